@@ -13,9 +13,9 @@ import { listenToTouches } from "./browser/touches.js";
 import { limitCheckpoints } from "./sim/engine.js";
 import { makeParts } from "./state/parts.js";
 import { followTheme } from "./browser/theme.js";
-import "./panels/earlier.js";
-import "./panels/page.js";
-import "./panels/way.js";
+import "./panels/layout/earlier.js";
+import "./panels/layout/page.js";
+import "./panels/layout/way.js";
 
 /** What a figure in a post may keep to go back in time. */
 const FIGURE_CHECKPOINT_BYTES = 24 * 1024 * 1024;

@@ -1,0 +1,187 @@
+/**
+ * Two runs side by side, in step: the one that a person steers, and another that follows. Where they part is said, and where their logs
+ * part is marked in both. Must never steer either.
+ */
+
+import { css, html, nothing } from "lit";
+import { partingOp } from "../../pure/parting.js";
+import { figure, shared, Panel } from "../panel.js";
+import "../tabs/diagram.js";
+import "../stage/matrix.js";
+import "../stage/stage.js";
+
+/** @typedef {import("../../pure/types.js").Frame} Frame */
+
+/** Both stages, with their logs. */
+export class Pair extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      :host {
+        display: grid;
+        grid-template: minmax(0, 1fr) auto / repeat(2, minmax(0, 1fr));
+        min-height: 0;
+      }
+      section {
+        display: grid;
+        grid-template: auto minmax(0, 1fr) auto / minmax(0, 1fr);
+        min-width: 0;
+        min-height: 0;
+      }
+      section + section {
+        border-left: 1px solid var(--rule);
+      }
+      .head {
+        display: flex;
+        flex-wrap: wrap;
+        align-items: baseline;
+        gap: 0 12px;
+        min-height: 42px;
+        padding: 10px 20px 0;
+      }
+      h2 {
+        font-size: 16px;
+        margin: 0;
+      }
+      .state {
+        color: var(--ok);
+        font-size: 14px;
+      }
+      .bad {
+        color: var(--bad);
+      }
+      vsr-matrix {
+        border-top: 1px solid var(--rule);
+      }
+      .both {
+        grid-column: 1 / 3;
+        grid-template-rows: auto auto minmax(0, 1fr);
+      }
+      .first {
+        grid-column: 1 / 3;
+        padding: 5px 20px;
+        border-top: 1px solid var(--rule);
+        font-size: 14px;
+        line-height: 1.3;
+        max-height: 47px;
+        overflow: auto;
+      }
+      .both .first {
+        border: 0;
+      }
+      .close {
+        margin: -5px -9px 0 auto;
+        padding: 0;
+        width: 28px;
+        min-height: 28px;
+      }
+      @media (max-width: 820px), (max-height: 700px) {
+        vsr-matrix {
+          display: none;
+        }
+        .head {
+          min-height: 26px;
+          padding: 5px 12px 0;
+        }
+      }
+      @media (max-width: 560px) {
+        :host {
+          grid-template: repeat(2, minmax(0, 1fr)) auto / minmax(0, 1fr);
+        }
+        .both,
+        .first {
+          grid-column: 1;
+        }
+        .both {
+          grid-row: 1 / 3;
+        }
+        section + section {
+          border-left: 0;
+          border-top: 1px solid var(--rule);
+        }
+      }
+      @media ${figure} {
+        .head {
+          min-height: 22px;
+          padding: 2px 10px 0;
+        }
+        .state {
+          display: none;
+        }
+      }
+    `,
+  ];
+
+  /** @type {(() => void) | null} */
+  #leaveOther = null;
+
+  /** @override */
+  connectedCallback() {
+    super.connectedCallback();
+    this.#leaveOther = this.state.beside?.app.store.subscribe(() => this.requestUpdate()) ?? null;
+  }
+
+  /** @override */
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    this.#leaveOther?.();
+  }
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched(state) {
+    return [state.frame, state.beside, state.scene];
+  }
+
+  /** @override */
+  render() {
+    const { frame, beside, scene } = this.state;
+    const other = beside?.app.store.state.frame;
+    if (!frame || !beside || !other) return nothing;
+    const parted = frame.tick === other.tick ? partingOp(frame, other) : null;
+    const [here, there] = beside.names;
+    const { parting } = beside;
+    const close = html`<button class="quiet close" aria-label="Close the comparison" @click=${() => this.app.beside.close()}>×</button>`;
+    const first =
+      parting && frame.tick >= parting.tick
+        ? html`<p class="first">They part in <button class="link" @click=${() => this.app.time.seek({ tick: parting.tick, step: 0 })}>tick ${parting.tick}</button>. ${here}: ${parting.here || "nothing new"}. ${there}: ${parting.there || "nothing new"}.</p>`
+        : nothing;
+    if (scene === "messages") {
+      return html`<section class="both" aria-label="${here}, and ${there}">
+        <div class="head"><h2>${here}</h2>${stateOf(frame, parted)}<span class="soft">above</span><h2>${there}</h2>${stateOf(other, parted)}<span class="soft">below</span>${close}</div>
+        ${first}
+        <vsr-diagram .app=${this.app}></vsr-diagram>
+      </section>`;
+    }
+    // What is done in the second would be done to a run that only follows.
+    return html`
+      <section aria-label=${here}>
+        <div class="head"><h2>${here}</h2>${stateOf(frame, parted)}</div>
+        <vsr-stage .app=${this.app} .isHalf=${true}></vsr-stage>
+        <vsr-matrix .app=${this.app} .parted=${parted}></vsr-matrix>
+      </section>
+      <section aria-label=${there}>
+        <div class="head">
+          <h2>${there}</h2>
+          ${stateOf(other, parted)}
+          ${close}
+        </div>
+        <vsr-stage .app=${beside.app} .isHalf=${true} inert></vsr-stage>
+        <vsr-matrix .app=${beside.app} .parted=${parted} inert></vsr-matrix>
+      </section>
+      ${first}
+    `;
+  }
+}
+
+/**
+ * @param {Frame} frame
+ * @param {number | null} parted
+ */
+function stateOf({ violations }, parted) {
+  const isBroken = violations.length > 0;
+  return html`<span class="state ${isBroken ? "bad" : ""}">${isBroken ? "✕ broken" : "✓ nothing broken"}</span>
+    ${parted === null ? nothing : html`<span class="soft small">the logs part at op ${parted}</span>`}`;
+}
+
+customElements.define("vsr-pair", Pair);

@@ -1,0 +1,67 @@
+/** From a figure in somebody's page to the whole playground, at the very moment that is seen. Must never change the run. */
+
+import { css, html, svg } from "lit";
+import { goOut } from "../../browser/out.js";
+import { shared, Panel } from "../panel.js";
+
+/** A link that knows where it leads when it is used. */
+export class Leave extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      a {
+        display: inline-flex;
+        gap: 6px;
+        align-items: center;
+        min-height: 32px;
+        padding: 0 4px;
+        color: var(--soft);
+        font-size: 14px;
+        text-underline-offset: 3px;
+        white-space: nowrap;
+      }
+      a:hover {
+        color: var(--ink);
+      }
+      svg {
+        width: 14px;
+        height: 14px;
+      }
+      input {
+        width: 9em;
+      }
+      @media (max-width: 640px) {
+        span {
+          position: absolute;
+          inline-size: 1px;
+          block-size: 1px;
+          overflow: hidden;
+          clip-path: inset(50%);
+        }
+        a {
+          min-width: 28px;
+          justify-content: center;
+        }
+      }
+    `,
+  ];
+
+  /** @override */
+  render() {
+    const aim = (/** @type {Event} */ event) => this.#aim(/** @type {HTMLAnchorElement} */ (event.currentTarget));
+    return html`<a href="./" target="_blank" rel="noopener" title="Open in the playground"
+      @pointerdown=${aim} @focus=${aim} @keydown=${aim} @contextmenu=${aim} @click=${(/** @type {MouseEvent} */ event) => {
+        aim(event);
+        goOut(event);
+      }}><span>Open in the playground</span>${svg`<svg viewBox="0 0 16 16" aria-hidden="true"><path d="M6.5 3H3v10h10V9.5M9.5 2.5h4v4M13.2 2.8L7.6 8.4" fill="none" stroke="currentColor" stroke-width="1.5"/></svg>`}</a>`;
+  }
+
+  /** Every tick has a link of its own; the one that is seen counts. @param {HTMLAnchorElement} link */
+  #aim(link) {
+    const { earlier } = this.state;
+    link.href = `./#${earlier?.now ?? this.app.now.link()}`;
+  }
+}
+
+customElements.define("vsr-leave", Leave);

@@ -1,0 +1,157 @@
+/** The moment that is seen as a picture of its own, for posts and slides. Must never change the run. */
+
+import { css, html, nothing } from "lit";
+import { filmKind, filmOf } from "../../browser/film.js";
+import { facesInline } from "../../browser/fonts.js";
+import { pngOf, save, svgFile } from "../../browser/picture-files.js";
+import { logPictureOf } from "../../pure/log-picture.js";
+import { pictureOf } from "../../pure/picture.js";
+import { SLIDE_SIZES, slideOf } from "../../pure/slide.js";
+import { stillOf } from "../../pure/still.js";
+import { shared, Panel } from "../panel.js";
+import { taking } from "./taking.js";
+
+/** @typedef {import("../../pure/slide.js").SlideSize} SlideSize */
+
+const FILM_SECONDS = 5;
+const SUBJECTS = { stage: "the stage", logs: "the logs" };
+
+/** A preview, and its files. */
+export class Portrait extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    taking,
+    css`
+      .preview {
+        aspect-ratio: 16 / 9;
+      }
+    `,
+  ];
+
+  /** @type {keyof typeof SUBJECTS} */
+  #subject = "stage";
+  /** @type {import("../../pure/palette.js").Look} */
+  #look = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
+  /** @type {SlideSize} */
+  #size = "post";
+  #hasWords = true;
+  #faces = "";
+  #said = "";
+  #isFilming = false;
+  /** @type {{ svg: string, address: string }} */
+  #shown = { svg: "", address: "" };
+
+  /** @override */
+  connectedCallback() {
+    super.connectedCallback();
+    void facesInline().then((faces) => {
+      this.#faces = faces;
+      this.requestUpdate();
+    });
+  }
+
+  /** @override */
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    URL.revokeObjectURL(this.#shown.address);
+    this.#shown = { svg: "", address: "" };
+  }
+
+  #picture() {
+    const { frame, packets, caption } = this.state;
+    if (!frame) return null;
+    const still = stillOf(frame, packets, this.app.now.ticks);
+    const words = this.#hasWords && caption ? { title: caption.title || caption.told.story, text: caption.text } : { title: "", text: "" };
+    /** @type {Parameters<typeof slideOf>[0]["draw"]} */
+    const draw = (form) => (this.#subject === "logs" ? logPictureOf(frame, form) : pictureOf(still, form));
+    return slideOf({ title: words.title, text: words.text, look: this.#look, size: this.#size, faces: this.#faces, draw });
+  }
+
+  /** @param {string} svg */
+  #addressOf(svg) {
+    if (svg !== this.#shown.svg) {
+      URL.revokeObjectURL(this.#shown.address);
+      this.#shown = { svg, address: URL.createObjectURL(svgFile(svg)) };
+    }
+    return this.#shown.address;
+  }
+
+  /** @override */
+  render() {
+    const picture = this.#picture();
+    if (!picture) return nothing;
+    const choice = (/** @type {string} */ label, /** @type {Record<string, string>} */ names, /** @type {string} */ now, /** @type {(value: string) => void} */ set) =>
+      html`<label>${label}
+        <select @change=${(/** @type {Event} */ event) => this.#set(() => set(/** @type {HTMLSelectElement} */ (event.target).value))}>
+          ${Object.entries(names).map(([value, name]) => html`<option value=${value} ?selected=${value === now}>${name}</option>`)}
+        </select>
+      </label>`;
+    const sizes = Object.fromEntries(Object.entries(SLIDE_SIZES).map(([key, { name }]) => [key, name]));
+    return html`<div class="fields">
+        ${choice("of", SUBJECTS, this.#subject, (value) => (this.#subject = /** @type {keyof typeof SUBJECTS} */ (value)))}
+        ${choice("for", sizes, this.#size, (value) => (this.#size = /** @type {SlideSize} */ (value)))}
+        ${choice("colours", { light: "light", dark: "dark" }, this.#look, (value) => (this.#look = /** @type {import("../../pure/palette.js").Look} */ (value)))}
+        ${
+          this.state.caption
+            ? html`<label class="check"><input type="checkbox" .checked=${this.#hasWords} @change=${() => this.#set(() => (this.#hasWords = !this.#hasWords))} /><span>with the words</span></label>`
+            : nothing
+        }
+      </div>
+      <img class="preview" alt="Preview" src=${this.#addressOf(picture.svg)} />
+      <div class="row">
+        <button class="main" ?disabled=${this.#isFilming} @click=${() => this.#save(picture, "png")}>Save as PNG</button>
+        <button ?disabled=${this.#isFilming} @click=${() => this.#save(picture, "svg")}>Save as SVG</button>
+        ${filmKind() ? html`<button ?disabled=${this.#isFilming} @click=${this.#film}>Record ${FILM_SECONDS} seconds</button>` : nothing}
+        <span role="status">${this.#said}</span>
+      </div>`;
+  }
+
+  /** @param {() => void} change */
+  #set(change) {
+    change();
+    this.#said = "";
+    this.requestUpdate();
+  }
+
+  /**
+   * @param {{ svg: string, width: number, height: number }} picture
+   * @param {"png" | "svg"} kind
+   */
+  async #save(picture, kind) {
+    await this.#keep(kind, () => (kind === "png" ? pngOf(picture) : svgFile(picture.svg)));
+  }
+
+  /** What follows, as long as the film takes; then the moment that was seen is seen again. */
+  async #film() {
+    const kind = filmKind();
+    const { shown, isPlaying } = this.state;
+    const { time } = this.app;
+    if (!kind) return;
+    this.#isFilming = true;
+    this.#said = "Recording.";
+    this.requestUpdate();
+    if (!isPlaying) time.togglePlay();
+    await this.#keep(kind.ending, () => filmOf({ type: kind.type, seconds: FILM_SECONDS, next: () => (this.isConnected ? this.#picture() : null) }), shown.tick);
+    this.#isFilming = false;
+    await time.seek(shown);
+    this.requestUpdate();
+  }
+
+  /**
+   * @param {string} ending
+   * @param {() => Blob | Promise<Blob>} make
+   * @param {number} [tick]
+   */
+  async #keep(ending, make, tick = this.state.shown.tick) {
+    try {
+      save(await make(), `vsr-${this.state.frame?.seed ?? ""}-${tick}.${ending}`);
+      this.#said = "Saved.";
+    } catch (error) {
+      this.#said = error instanceof Error ? error.message : String(error);
+    }
+    this.requestUpdate();
+  }
+}
+
+customElements.define("vsr-portrait", Portrait);

@@ -1,0 +1,386 @@
+/**
+ * A card of a story that is told: its words, its question, and how to go on. The words are an author's: they are shown as text,
+ * and nothing in them is ever markup. Must never choose what is told.
+ */
+
+import { css, html, nothing } from "lit";
+import { keyed } from "lit/directives/keyed.js";
+import { isEmbed } from "../../browser/host.js";
+import { piecesOf } from "../../pure/prose.js";
+import { cardsOf, storyAfter } from "../../pure/telling.js";
+import { branchOf } from "../../state/store.js";
+import { explain } from "../layout/term.js";
+import { figure, shared, Panel } from "../panel.js";
+
+/** @typedef {import("../../state/store.js").Told} Told */
+/** @typedef {{ label: string, work: () => unknown, isMain?: boolean, isOff?: boolean, more?: string | undefined }} Press more: what is said where there is room */
+
+/** Said where time stands on the way to a card, as a link may leave it. */
+const BETWEEN = "Time stands between two cards of this story.";
+
+/** What stands of a story. */
+export class StoryCardBox extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      /* As high as its words are, until there is no more room: then they scroll, and the presses stay. */
+      :host {
+        display: flex;
+        flex-direction: column;
+        min-height: 0;
+      }
+      article {
+        position: relative;
+        display: grid;
+        grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+        min-height: 0;
+        background: var(--sheet);
+        border: 1px solid var(--rule);
+        border-radius: 12px;
+        padding: 12px 18px 16px;
+        box-shadow: var(--shadow);
+      }
+      .content,
+      .room {
+        grid-area: 1 / 1;
+        min-width: 0;
+        min-height: 0;
+        display: flex;
+        flex-direction: column;
+      }
+      .room {
+        visibility: hidden;
+        display: none;
+      }
+      .words {
+        min-height: 0;
+        overflow: auto;
+        overscroll-behavior: contain;
+        margin: 0 -5px -4px;
+        padding: 0 5px 4px;
+      }
+      .head {
+        display: flex;
+        gap: 10px;
+        margin-right: 24px;
+        min-height: 20px;
+        color: var(--soft);
+        font-size: 13.5px;
+      }
+      .head span:first-child {
+        overflow: hidden;
+        text-overflow: ellipsis;
+        white-space: nowrap;
+      }
+      .head .num {
+        white-space: nowrap;
+      }
+      h2 {
+        font-size: 19px;
+        margin: 3px 0 4px;
+        text-wrap: balance;
+        overflow-wrap: anywhere;
+      }
+      p {
+        text-wrap: pretty;
+        overflow-wrap: anywhere;
+      }
+      p + p {
+        margin-top: 6px;
+      }
+      .keep {
+        white-space: nowrap;
+      }
+      code {
+        font-family: var(--mono);
+        font-size: 0.86em;
+      }
+      del {
+        color: var(--soft);
+        text-decoration-color: var(--bad);
+      }
+      .answers {
+        display: grid;
+        gap: 6px;
+        margin-top: 10px;
+      }
+      .answers button {
+        text-align: left;
+        white-space: normal;
+        padding: 5px 11px;
+      }
+      .answers [aria-disabled="true"] {
+        cursor: default;
+        color: var(--soft);
+        background: none;
+      }
+      .answers .right {
+        color: var(--ink);
+        border-color: var(--ink);
+        font-weight: 600;
+      }
+      .answers .wrong {
+        text-decoration: line-through;
+      }
+      .row {
+        margin-top: 12px;
+      }
+      .row button {
+        position: relative;
+        overflow: hidden;
+      }
+      .row .long {
+        flex: 0 1 auto;
+        text-overflow: ellipsis;
+      }
+      /* How long it waits for somebody who reads. */
+      i {
+        position: absolute;
+        left: 0;
+        right: 0;
+        bottom: 0;
+        height: 3px;
+        background: var(--on);
+        opacity: 0.55;
+        transform-origin: left;
+        animation: wait linear both var(--rest, 0s);
+      }
+      @keyframes wait {
+        from {
+          transform: scaleX(0);
+        }
+      }
+      .close {
+        position: absolute;
+        top: 7px;
+        right: 7px;
+        padding: 0;
+        width: 28px;
+        min-height: 28px;
+      }
+      @media (max-width: 1240px) {
+        article {
+          padding: 9px 14px 12px;
+          border-radius: 10px;
+          box-shadow: none;
+          max-height: 35dvh;
+        }
+        /* Room for the longest card: the stage stands still while one follows another. */
+        .room {
+          display: flex;
+        }
+        h2 {
+          font-size: 17px;
+          margin: 1px 0 2px;
+        }
+        .answers {
+          display: flex;
+          flex-wrap: wrap;
+          margin-top: 8px;
+        }
+        .row {
+          margin-top: auto;
+          padding-top: 8px;
+        }
+        .more {
+          display: none;
+        }
+      }
+      /* Beside a figure: words on the left, presses on the right. */
+      @media ${figure} {
+        article {
+          padding: 6px 10px 6px 12px;
+          border-width: 1px 0 0;
+          border-radius: 0;
+          font-size: 14px;
+          line-height: 1.35;
+          max-height: 40dvh;
+        }
+        .content,
+        .room {
+          display: grid;
+          grid-template-columns: minmax(0, 1fr) auto;
+          gap: 6px 14px;
+          align-items: start;
+        }
+        .head,
+        .close {
+          display: none;
+        }
+        .words {
+          max-height: calc(40dvh - 14px);
+        }
+        h2 {
+          display: inline;
+          font-size: 15px;
+          margin: 0 4px 0 0;
+        }
+        p {
+          display: inline;
+        }
+        .row {
+          margin: 0;
+          padding: 0;
+        }
+        .answers {
+          margin: 6px 0 0;
+        }
+        .answers button {
+          padding: 2px 9px;
+        }
+      }
+      /* Upright and narrow, there is room below the words. */
+      @media (max-width: 560px) and (min-height: 341px) {
+        .content,
+        .room {
+          grid-template-columns: minmax(0, 1fr);
+        }
+      }
+      /* In the lowest figures the stage needs the room: the words scroll by in one line. */
+      @media (max-height: 340px) {
+        article {
+          padding: 3px 8px;
+        }
+        .words,
+        .room .words {
+          max-height: 28px;
+          line-height: 28px;
+        }
+        .row button {
+          min-height: 28px;
+          padding-block: 2px;
+        }
+        .row button + button {
+          display: none;
+        }
+      }
+    `,
+  ];
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched(state) {
+    return [state.caption, state.isPlaying, state.beside, branchOf(state)?.telling];
+  }
+
+  /** @override */
+  render() {
+    const { caption } = this.state;
+    if (!caption) return nothing;
+    const { told, title, step } = caption;
+    const text = step === "way" && title === "" && !this.state.isPlaying ? BETWEEN : caption.text;
+    const telling = branchOf(this.state)?.telling;
+    return html`<article aria-label="Story">
+      ${telling ? cardsOf(telling).map((card) => html`<div class="room" aria-hidden="true" inert>${head(caption)}<div class="words">${wordsOf(card.title, card.text)}${answersOf(card.answers)}</div>${row([{ label: "Go on", work: () => {} }])}</div>`) : nothing}
+      <div class="content">
+        ${head(caption)}
+        <div class="words">
+          ${wordsOf(title, text)}
+          ${told.out.map(({ rule, instead }) => html`<p><del>${rule}</del> ${instead}</p> `)}
+          ${answersOf(told.answers, told, (answer) => this.app.audience.answer(answer))}
+        </div>
+        ${row(this.#presses(caption.step, told), told)}
+      </div>
+      <button class="quiet close" aria-label="Close the story" @click=${() => this.app.audience.dismiss()}>×</button>
+    </article>`;
+  }
+
+  /** @override */
+  updated() {
+    this.style.setProperty("--rest", `${this.state.caption?.told.restMs ?? 0}ms`);
+  }
+
+  /**
+   * @param {import("../../state/store.js").CaptionStep} step
+   * @param {Told} told
+   * @returns {Press[]} the obvious one first
+   */
+  #presses(step, { number, answers, chosen, hasRules, hasWritten, ahead }) {
+    const { audience } = this.app;
+    const { beside, isPlaying, stories } = this.state;
+    const goOn = () => audience.goOn();
+    const back = number > 0 ? [{ label: "Back", work: () => audience.back() }] : [];
+    const again = { label: "Again", work: () => audience.again() };
+    const mend = { label: "With the rule again", work: () => audience.mend(), isMain: step === "broke" };
+    const more = storyAfter(stories, branchOf(this.state)?.telling?.name ?? null)?.title;
+    // A figure tells what its post is about, and leads to no other story.
+    const next = isEmbed ? [] : [{ label: "Next story", more, work: () => audience.next() }];
+    // A story leaves something to do: to break its rule, or, where it has none, to write. Who has done so is led on.
+    const invites = hasRules ? { label: "Break it", work: () => audience.breakIt(), isMain: true } : { label: "Write something", work: () => audience.write(), isMain: true };
+    const leads = hasWritten && !hasRules ? [...next.map((press) => ({ ...press, isMain: true })), again] : [invites, ...next, again];
+    const isAsked = answers.length > 0 && chosen === null;
+    /** @type {Record<import("../../state/store.js").CaptionStep, Press[]>} */
+    const presses = {
+      card: [{ label: isAsked ? "Show me" : "Go on", work: goOn, isMain: !isAsked }, ...back],
+      way: [isPlaying ? { label: "Skip ahead", work: goOn } : { label: "Go on", work: goOn, isMain: true }, ...back],
+      end: leads,
+      over: leads,
+      stuck: [again, ...back, ...next],
+      aside: [{ label: "Back to the story", work: () => audience.comeBack(), isMain: true }],
+      // Its place is kept until it is known where to: else the press would meet the next button.
+      without: ahead === "nothing" ? [mend] : [{ label: "Skip ahead", work: () => audience.skip(), isOff: ahead === "sought" }, mend],
+      broke: beside ? [mend, ...next] : [{ label: "See both", more: "side by side", work: () => this.app.beside.openRules(), isMain: true }, { ...mend, isMain: false }, ...next],
+    };
+    return presses[step];
+  }
+}
+
+/** @param {import("../../state/store.js").Caption} caption */
+function head({ title, told: { story, number, count } }) {
+  return html`<div class="head"><span>${title === story ? "A story" : story}</span>${number === 0 ? nothing : html`<span class="num">${number} of ${count}</span>`}</div>`;
+}
+
+/**
+ * @param {string} title
+ * @param {string} text its paragraphs, a line each
+ */
+function wordsOf(title, text) {
+  const seen = new Set();
+  return html`${title === "" ? nothing : html`<h2>${proseOf(title, null)}</h2>`}
+    ${text.split("\n").map((line) => (line === "" ? nothing : html`<p>${proseOf(line, seen)}</p> `))}`;
+}
+
+/**
+ * @param {string} text
+ * @param {Set<string> | null} seen protocol words that were explained before; nothing where none is to be
+ */
+function proseOf(text, seen) {
+  return piecesOf(text).map(({ kind, text: piece }) => {
+    if (kind === "code") return html`<code>${piece}</code>`;
+    if (kind === "em") return html`<em>${piece}</em>`;
+    if (kind === "strong") return html`<strong>${piece}</strong>`;
+    return seen === null ? piece : explain(piece, seen);
+  });
+}
+
+/**
+ * @param {import("../../pure/types.js").StoryAnswer[]} answers
+ * @param {Told | null} told
+ * @param {(answer: number) => void} take
+ */
+function answersOf(answers, told = null, take = () => {}) {
+  if (answers.length === 0) return nothing;
+  const chosen = told?.chosen ?? null;
+  const markOf = (/** @type {number} */ index) => (answers[index]?.is_right ? "right" : index === chosen ? "wrong" : "");
+  return html`<div class="answers" role="group" aria-label="Answers">
+    ${answers.map(({ text }, index) => html`<button class=${chosen === null ? "" : markOf(index)} aria-disabled=${chosen !== null} @click=${() => take(index)}>${proseOf(text, null)}</button>`)}
+  </div>`;
+}
+
+/**
+ * @param {Press[]} presses
+ * @param {Told | null} told
+ */
+function row(presses, told = null) {
+  const restMs = told?.restMs ?? null;
+  const fill = restMs === null ? nothing : keyed(`${told?.number} ${told?.chosen}`, html`<i></i>`);
+  return html`<div class="row">
+    ${told?.verdict ? html`<strong>${told.verdict}</strong>` : nothing}
+    ${presses.map(
+      ({ label, more, work, isMain, isOff }, index) =>
+        html`<button class="${isMain ? "main" : ""} ${more ? "long" : ""}" title=${more ?? nothing} ?disabled=${isOff ?? false} @click=${work}>${label}${more ? html`<span class="more">: ${more}</span>` : nothing}${index === 0 ? fill : nothing}</button>`,
+    )}
+  </div>`;
+}
+
+customElements.define("vsr-card", StoryCardBox);

@@ -1,0 +1,709 @@
+/**
+ * Messages over time: a lane a process, a message an arrow with its fate, what is big as marks, faults that last as bands. Time runs
+ * rightwards, and downwards where there is little width. A run that stands beside the shown one has lanes of its own on the same scale.
+ * Only what is in sight is drawn. Must never keep a place of its own: a press goes there.
+ */
+
+import { css, html, nothing, svg } from "lit";
+import { repeat } from "lit/directives/repeat.js";
+import { facesInline } from "../../browser/fonts.js";
+import { pngOf, save, svgFile } from "../../browser/picture-files.js";
+import { seenPicture } from "../../browser/seen.js";
+import { durationText } from "../../pure/format.js";
+import { round } from "../../pure/geometry.js";
+import { isHeartbeat, lanesOf, placeNames, Scale, Unrolled } from "../../pure/diagram.js";
+import { isShown } from "../../pure/groups.js";
+import { comparePositions } from "../../pure/link.js";
+import { wayOf, wayText } from "../../pure/request-way.js";
+import { packetPath } from "../../pure/shapes.js";
+import { classOf, isAnswer, packetText, rowText } from "../../pure/words.js";
+import { markOf } from "../../state/marks.js";
+import { hueOf, shared, Panel } from "../panel.js";
+
+/** @typedef {import("../../pure/diagram.js").Arrow} Arrow */
+/** @typedef {import("../../pure/types.js").EventRow} EventRow */
+/** @typedef {import("../../pure/request-way.js").Way} Way */
+/** @typedef {NonNullable<ReturnType<typeof markOf>> & { lane: string | null, op: number | null }} Told */
+/** @typedef {Told & { place: number }} Mark */
+/** @typedef {(name: string) => number} Lane where a lane stands across time */
+
+/**
+ * @typedef {object} Track the lanes of a run
+ * @property {{ store: import("../../state/store.js").Store }} app
+ * @property {Unrolled<Told>} unrolled
+ * @property {string[]} lanes
+ * @property {Lane} lane
+ * @property {[number, number]} sides from where to where they reach across time
+ */
+
+/** Below this width time runs downwards. */
+const NARROW = 520;
+const HEAD = { wide: 74, narrow: 30 };
+const END = 26;
+/** Between the lanes of two runs. */
+const APART = 20;
+/** Lanes go on a little behind the end. */
+const TAIL = 16;
+/** Beyond so many messages the oldest are forgotten with the log. */
+const ARROWS_MAX = 30_000;
+/** Drawn beyond what is in sight, so that scrolling meets no gap. */
+const SPARE = 200;
+/** Where more arrows are in sight, names would lie on all of them. */
+const NAMED_MAX = 250;
+/** How far a lost message gets. */
+const LOST = 0.62;
+const SIZE = 4.5;
+
+/** @typedef {import("../../pure/diagram.js").Point} Point */
+
+/**
+ * @typedef {object} View what is in sight
+ * @property {(along: number, over: number) => Point} at a place along and across time
+ * @property {number} end along time
+ * @property {number} across
+ * @property {number} from
+ * @property {number} to
+ * @property {(start: number, end: number) => boolean} isSeen
+ */
+
+/** A picture that may be long. */
+export class Diagram extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      :host {
+        position: relative;
+        display: grid;
+        grid-template-rows: minmax(0, 1fr) auto;
+        min-height: 0;
+        min-width: 0;
+        background: var(--stage);
+      }
+      .scroll {
+        overflow: auto;
+        overscroll-behavior: contain;
+        position: relative;
+      }
+      svg {
+        display: block;
+      }
+      .lane {
+        stroke: var(--edge);
+        stroke-width: 1.2;
+      }
+      .down {
+        stroke-dasharray: 2 6;
+        opacity: 0.7;
+      }
+      .name {
+        fill: var(--ink);
+        font-size: 13.5px;
+        font-weight: 600;
+      }
+      .names {
+        position: absolute;
+        left: 0;
+        top: 0;
+        pointer-events: none;
+      }
+      .names rect {
+        fill: var(--stage);
+      }
+      .line {
+        fill: none;
+        stroke: var(--h, var(--ink));
+        stroke-width: 1.5;
+      }
+      .lost .line {
+        stroke-dasharray: 4 3;
+      }
+      .way .line {
+        stroke-dasharray: 1 4;
+        stroke-linecap: round;
+      }
+      .tip {
+        fill: var(--h, var(--ink));
+        stroke: var(--h, var(--ink));
+        stroke-width: 1.4;
+      }
+      .hollow .tip {
+        fill: var(--stage);
+      }
+      .end {
+        fill: none;
+        stroke: var(--ink);
+        stroke-width: 1.6;
+      }
+      .quiet,
+      .ahead {
+        opacity: 0.5;
+      }
+      .hit {
+        fill: none;
+        stroke: transparent;
+        stroke-width: 11;
+        cursor: pointer;
+      }
+      g.arrow:hover .line,
+      g.lit .line {
+        stroke-width: 3;
+      }
+      .faded {
+        opacity: 0.22;
+      }
+      text.word {
+        fill: var(--ink);
+        font-size: 11.5px;
+        paint-order: stroke;
+        stroke: var(--stage);
+        stroke-width: 4px;
+        stroke-linejoin: round;
+      }
+      .fold {
+        fill: url(#folded);
+      }
+      .fold-text,
+      .tick {
+        fill: var(--soft);
+        font-size: 11.5px;
+      }
+      .now {
+        stroke: var(--ink);
+        stroke-width: 2;
+      }
+      .mark {
+        fill: var(--ink);
+      }
+      .commit {
+        fill: none;
+        stroke: var(--ink);
+        stroke-width: 1.6;
+      }
+      .band {
+        fill: var(--wash);
+      }
+      .band-text {
+        fill: var(--soft);
+        font-size: 11.5px;
+      }
+      .part {
+        stroke: var(--accent);
+        stroke-width: 2;
+        stroke-dasharray: 2 4;
+      }
+      .part-text {
+        fill: var(--accent);
+        font-size: 12px;
+        font-weight: 600;
+      }
+      .mark.violation {
+        fill: var(--bad);
+      }
+      .view {
+        stroke: var(--h);
+        stroke-width: 2;
+        stroke-dasharray: 6 3;
+      }
+      .view-text {
+        fill: var(--h);
+        font-size: 12px;
+        font-weight: 600;
+      }
+      .foot {
+        display: flex;
+        flex-wrap: wrap;
+        gap: 4px 16px;
+        align-items: center;
+        min-height: 34px;
+        padding: 2px 14px;
+        border-top: 1px solid var(--rule);
+        color: var(--soft);
+        font-size: 14px;
+      }
+      .foot p {
+        flex: 1;
+        min-width: 0;
+        margin: 0;
+        overflow: hidden;
+        text-overflow: ellipsis;
+        white-space: nowrap;
+      }
+    `,
+  ];
+
+  #size = { width: 800, height: 400 };
+  #place = 0;
+  /** The place for which it was drawn last. */
+  #drawn = 0;
+  /** Where the shown moment stands. */
+  #now = 0;
+  #hasHeartbeats = false;
+  /** What is known of each run, also behind the shown moment once that was farther on. */
+  #known = { of: "", scale: new Scale(), runs: /** @type {Unrolled<Told>[]} */ ([]) };
+  /** How far before the shown moment the sight begins, while what comes before it is read. @type {number | null} */
+  #kept = null;
+  /** Whether the shown moment is kept in sight: until somebody scrolls away from it. */
+  #isFollowing = true;
+  #words = "";
+  #resize = new ResizeObserver(([entry]) => {
+    if (!entry || entry.contentRect.width === 0) return;
+    this.#size = { width: entry.contentRect.width, height: entry.contentRect.height };
+    this.requestUpdate();
+  });
+
+  /** @override */
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    this.#resize.disconnect();
+  }
+
+  /** @override */
+  firstUpdated() {
+    const scroll = this.renderRoot.querySelector(".scroll");
+    if (scroll) this.#resize.observe(scroll);
+  }
+
+  /** @override */
+  get restMs() {
+    return 100;
+  }
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched(state) {
+    return [state.rowsVersion, state.shown, state.frame?.group, state.lit, state.beside];
+  }
+
+  get #isDown() {
+    return this.#size.width < NARROW;
+  }
+
+  /** The log ends at the shown moment; what was seen behind it is kept for as long as it is the same future. */
+  #unrolled() {
+    const { beside } = this.state;
+    const apps = beside ? [this.app, beside.app] : [this.app];
+    const states = apps.map(({ store }) => store.state);
+    const of = [this.#hasHeartbeats, ...states.map(({ branch, frame }) => `${branch} ${frame?.group}`)].join();
+    const isLost = (/** @type {Unrolled<Told>} */ { first, arrows }, /** @type {number} */ index) => (states[index]?.rows[0]?.number ?? first) < first || arrows.length > ARROWS_MAX;
+    if (this.#known.of !== of || this.#known.runs.some(isLost)) {
+      const hasHeartbeats = this.#hasHeartbeats;
+      const scale = new Scale();
+      const runs = states.map(({ frame }) => new Unrolled((row) => isShown(row, frame) && (hasHeartbeats || !isHeartbeat(row)), tellings(), scale));
+      this.#known = { of, scale, runs };
+    }
+    const { runs } = this.#known;
+    const fresh = states.map(({ rows }, index) => {
+      let first = rows.length;
+      while (first > 0 && (rows[first - 1]?.number ?? 0) > (runs[index]?.last ?? -1)) first -= 1;
+      return rows.slice(first);
+    });
+    // Of two runs that are in step, one is read before the other.
+    const until = apps.length === 1 ? Infinity : Math.min(...states.map(({ shown }) => shown.tick));
+    takeInOrder(runs, fresh, until);
+    return { apps, runs, scale: this.#known.scale };
+  }
+
+  /**
+   * @param {{ apps: { store: import("../../state/store.js").Store }[], runs: Unrolled<Told>[] }} known
+   * @param {number} across
+   * @returns {Track[]}
+   */
+  #tracks({ apps, runs }, across) {
+    const lanes = apps.map(({ store: { state } }) => lanesOf(state.frame?.replica_count ?? 0, state.frame?.client_count ?? 0));
+    const count = lanes.reduce((all, { length }) => all + length, 0);
+    const room = (across - END - 8 - APART * (apps.length - 1)) / count;
+    let start = END;
+    return apps.flatMap((app, index) => {
+      const [unrolled, names] = [runs[index], lanes[index]];
+      if (!unrolled || !names) return [];
+      const from = start;
+      start += names.length * room + APART;
+      return { app, unrolled, lanes: names, lane: (name) => from + (names.indexOf(name) + 0.5) * room, sides: [from, from + names.length * room] };
+    });
+  }
+
+  /** @override */
+  render() {
+    const { frame, shown, lit, beside } = this.state;
+    if (!frame) return nothing;
+    this.#drawn = this.#place;
+    const known = this.#unrolled();
+    const { scale } = known;
+    const isDown = this.#isDown;
+    const head = isDown ? HEAD.narrow : HEAD.wide;
+    const across = isDown ? this.#size.width : this.#size.height;
+    const tracks = this.#tracks(known, across);
+    const [own] = tracks;
+    if (!own) return nothing;
+    const way = lit === null ? null : wayOf(lit, own.unrolled.arrows, own.unrolled.marks);
+    const last = Math.max(shown.tick, scale.last);
+    const end = scale.at(last);
+    const lastFold = scale.foldUpTo(last);
+    const length = head + end + END;
+    this.#now = head + scale.at(shown.tick);
+    const [width, height] = isDown ? [across, Math.max(length, this.#size.height)] : [Math.max(length, this.#size.width), across];
+    const at = (/** @type {number} */ along, /** @type {number} */ over) => (isDown ? { x: round(over), y: round(head + along) } : { x: round(head + along), y: round(over) });
+    const from = this.#place - head - SPARE;
+    const to = this.#place + (isDown ? this.#size.height : this.#size.width) + SPARE;
+    /** @type {View} */
+    const view = { at, end, across, from, to, isSeen: (start, end) => end >= from && start <= to };
+    const part = beside?.parting?.tick ?? null;
+    return html`<div class="scroll" tabindex="0" role="group" aria-label="Messages over time" @scroll=${this.#scrolled}>
+        <svg class="all" width=${width} height=${height} @click=${(/** @type {MouseEvent} */ event) => this.#pressed(event, scale, head)}>
+          <defs>
+            <pattern id="folded" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><rect width="1.6" height="6" fill="var(--rule)" /></pattern>
+          </defs>
+          ${[...scale.folds, ...(lastFold ? [lastFold] : [])].filter((fold) => view.isSeen(fold.at - END, fold.at + END)).map((fold) => this.#fold(fold, view))}
+          ${tracks.map((track) => this.#bands(track, scale, view))}
+          ${tracks.map((track) => this.#lanes(track, view))}
+          ${this.#arrows(tracks, way, head, view)}
+          ${tracks.map((track) => track.unrolled.marks.filter(({ place }) => view.isSeen(place, place)).map((mark) => this.#mark(mark, at, track.lane)))}
+          ${part === null || part > last ? nothing : svg`${lineOf("part", scale.at(part), [END, across - 6], at)}${textAt("part-text", at(scale.at(part) + 4, isDown ? END : END - 4), "here they part")}`}
+          ${lineOf("now", scale.at(shown.tick), [END, across - 6], at)}
+        </svg>
+      </div>
+      ${this.#names(tracks, across, head)}
+      <div class="foot">
+        <p role="status">${this.#words || (way ? wayText(way) : "Press an arrow or a place to go there.")}</p>
+        <span>Save as <button class="link" @click=${() => this.#save("png")}>PNG</button> <button class="link" @click=${() => this.#save("svg")}>SVG</button></span>
+        <label class="check"><input type="checkbox" .checked=${this.#hasHeartbeats} @change=${this.#toggleHeartbeats} /><span>heartbeats</span></label>
+      </div>`;
+  }
+
+  /**
+   * @param {import("../../pure/diagram.js").Fold} fold
+   * @param {View} view
+   */
+  #fold(fold, { at, across }) {
+    const isDown = this.#isDown;
+    const middle = at(fold.at, isDown ? 2 : END / 2 + 4);
+    const [a, b] = [at(fold.at - 15, END), at(fold.at + 15, across - 6)];
+    return svg`<rect class="fold" x=${a.x} y=${a.y} width=${b.x - a.x} height=${b.y - a.y}/>
+      ${fold.at - END < this.#place ? nothing : svg`<text class="fold-text" x=${middle.x} y=${middle.y} text-anchor=${isDown ? "start" : "middle"}>${durationText(fold.ticks)}</text>`}`;
+  }
+
+  /**
+   * Faults that last.
+   * @param {Track} track
+   * @param {Scale} scale
+   * @param {View} view
+   */
+  #bands({ unrolled, sides }, scale, { at, end, isSeen }) {
+    /** Ends of the names that stand there, line by line. @type {number[]} */
+    const lines = [];
+    return unrolled.bands.all.map(({ from, to, text }) => {
+      const [start, stop] = [scale.at(from), Math.min(end + TAIL, to === Infinity ? end + TAIL : scale.at(to))];
+      if (!isSeen(start, stop)) return nothing;
+      const [a, b] = [at(start, sides[0]), at(stop, sides[1])];
+      const begins = Math.max(start, this.#place - HEAD.wide + 80);
+      const line = Math.max(0, lines.findIndex((taken) => taken < begins));
+      const row = lines.length === 0 || (lines[line] ?? 0) < begins ? line : lines.length;
+      lines[row] = begins + text.length * 6;
+      const place = this.#isDown ? at(start + 12, sides[0] + 2) : at(begins + 4, sides[1] - 3 - row * 13);
+      return svg`<g><title>${text}</title><rect class="band" x=${a.x} y=${a.y} width=${Math.max(1, b.x - a.x)} height=${Math.max(1, b.y - a.y)}/>${textAt("band-text", place, text)}</g>`;
+    });
+  }
+
+  /**
+   * @param {Track} track
+   * @param {View} view
+   */
+  #lanes({ unrolled: { marks }, lanes, lane, sides }, { at, end, isSeen }) {
+    const drawn = lanes.flatMap((name) => stretchesOf(name, marks, end).map(({ from, to, isUp }) => lineOf(`lane ${isUp ? "" : "down"}`, from, [lane(name), lane(name)], at, to)));
+    const views = marks.filter(({ kind, op, place }) => kind === "view" && op !== null && isSeen(place, place));
+    return svg`${drawn}${views.map(({ place, view }) => {
+      const name = at(place + 5, this.#isDown ? sides[1] - 38 : sides[1] - 3);
+      return svg`<g class=${hueOf(view ?? 0)}>${lineOf("view", place, sides, at)}${textAt("view-text", { x: name.x, y: name.y + (this.#isDown ? 11 : 0) }, `view ${view}`)}</g>`;
+    })}`;
+  }
+
+  /**
+   * @param {Track[]} tracks
+   * @param {Way | null} way
+   * @param {number} head
+   * @param {View} view
+   */
+  #arrows(tracks, way, head, { at, end, isSeen }) {
+    const isDown = this.#isDown;
+    const inSight = tracks.flatMap(({ unrolled, lane, app }) =>
+      unrolled.arrows.filter((arrow) => isSeen(arrow.start, arrow.end)).map((arrow) => ({ arrow, isOwn: app === this.app, ...endsOf(arrow, end, at, lane) })),
+    );
+    const places = tracks.flatMap(({ lanes, lane }) => lanes.map(lane));
+    const names = placeNames(
+      (inSight.length > NAMED_MAX ? [] : inSight).map(({ arrow, a, b }) => ({ key: arrow, text: packetText(arrow.kind, arrow.sent.op ?? -1), a, b })),
+      ({ top, bottom, left, right }) => (isDown ? top : left) < this.#place + head || places.some((place) => (isDown ? place > left && place < right : place > top && place < bottom)),
+    );
+    // What stays in sight keeps its elements.
+    return repeat(
+      inSight,
+      ({ arrow, isOwn }) => `${isOwn} ${arrow.packet}`,
+      ({ arrow, isOwn, a, b }) => this.#arrow(arrow, a, b, names.get(arrow), isOwn ? way : null),
+    );
+  }
+
+  /**
+   * @param {Track[]} tracks
+   * @param {number} across
+   * @param {number} head
+   */
+  #names(tracks, across, head) {
+    const isDown = this.#isDown;
+    const [width, height] = isDown ? [across, head - 4] : [head - 10, across];
+    const texts = tracks.flatMap(({ lanes, lane }) =>
+      lanes.map((name) => {
+        const text = name.startsWith("c") ? (isDown ? name : `client ${name.slice(1)}`) : isDown ? name : `replica ${name}`;
+        return isDown
+          ? svg`<text class="name" x=${round(lane(name))} y="17" text-anchor="middle">${text}</text>`
+          : svg`<text class="name" x="10" y=${round(lane(name) + 4.5)}>${text}</text>`;
+      }),
+    );
+    return html`<svg class="names" aria-hidden="true" width=${width} height=${height}><rect width=${width} height=${height} />${texts}</svg>`;
+  }
+
+  /**
+   * @param {Arrow} arrow
+   * @param {Point} a
+   * @param {Point} b
+   * @param {Point | undefined} name where its name stands, if there is room
+   * @param {Way | null} way what is lit
+   */
+  #arrow(arrow, a, b, name, way) {
+    const { sent, met, fate, kind } = arrow;
+    const { lit } = this.state;
+    const isLit = lit !== null && ((sent.op === lit && sent.tick >= (way?.asked ?? 0)) || way?.requests.has(arrow.packet) === true);
+    const form = classOf(kind);
+    const classes = [
+      "arrow",
+      fate === "lost" ? "lost" : fate === "delivered" ? "" : "way",
+      sent.view === null ? "" : hueOf(sent.view),
+      isAnswer(kind) || form === "client" || form === "repair" ? "hollow" : "",
+      form === "heartbeat" ? "quiet" : "",
+      comparePositions(sent, this.state.shown) > 0 ? "ahead" : "",
+      isLit ? "lit" : lit === null ? "" : "faded",
+    ];
+    const d = `M${a.x} ${a.y}L${b.x} ${b.y}`;
+    const words = rowText(met ?? sent);
+    return svg`<g class=${classes.join(" ")} @click=${(/** @type {Event} */ event) => this.#go(event, met ?? sent)} @pointerenter=${() => this.#say(words)} @pointerleave=${() => this.#say("")}>
+      <path class="hit" d=${d}/>
+      <path class="line" d=${d}/>
+      ${fate === "lost" ? svg`<path class="end" d="M${b.x - 4} ${b.y - 4}l8 8m0 -8l-8 8"/>` : svg`<path class="tip" d=${packetPath(form, SIZE)} transform="translate(${b.x} ${b.y})"/>`}
+      ${name ? svg`<text class="word" x=${round(name.x)} y=${round(name.y)}>${packetText(kind, sent.op ?? -1)}</text>` : nothing}
+    </g>`;
+  }
+
+  /**
+   * @param {Mark} mark
+   * @param {(along: number, over: number) => { x: number, y: number }} at
+   * @param {(name: string) => number} lane
+   */
+  #mark(mark, at, lane) {
+    if (mark.lane === null || mark.kind === "view") return nothing;
+    const { x, y } = at(mark.place, lane(mark.lane));
+    const text = html`${mark.text}`;
+    if (mark.kind === "commit") {
+      const beside = at(mark.place, lane(mark.lane) - 13);
+      return svg`<path class="commit" d="M${beside.x - 4} ${beside.y}l3 4l6 -9"><title>${text}</title></path>`;
+    }
+    if (mark.kind === "crash") return svg`<path class="end" d="M${x - 6} ${y - 6}l12 12m0 -12l-12 12"><title>${text}</title></path>`;
+    return svg`<circle class="mark ${mark.kind}" cx=${x} cy=${y} r="4.5"><title>${text}</title></circle>`;
+  }
+
+  /** @param {string} words */
+  #say(words) {
+    if (this.#words === words) return;
+    this.#words = words;
+    this.requestUpdate();
+  }
+
+  /** @param {"png" | "svg"} kind */
+  async #save(kind) {
+    const [all, names] = this.renderRoot.querySelectorAll("svg");
+    const scroll = this.renderRoot.querySelector(".scroll");
+    if (!all || !scroll) return;
+    const box = { x: scroll.scrollLeft, y: scroll.scrollTop, width: scroll.clientWidth, height: scroll.clientHeight };
+    const picture = seenPicture(all, box, { over: names ?? null, paper: getComputedStyle(this).backgroundColor, faces: await facesInline() });
+    save(kind === "png" ? await pngOf(picture) : svgFile(picture.svg), `vsr-messages-${this.state.frame?.seed ?? ""}-${this.state.shown.tick}.${kind}`);
+  }
+
+  #toggleHeartbeats() {
+    this.#hasHeartbeats = !this.#hasHeartbeats;
+    this.requestUpdate();
+  }
+
+  /**
+   * @param {Event} event
+   * @param {EventRow} row
+   */
+  #go(event, row) {
+    event.stopPropagation();
+    this.#say("");
+    this.app.store.light(row.op);
+    void this.app.time.seek({ tick: row.tick, step: row.step });
+  }
+
+  /**
+   * @param {MouseEvent} event
+   * @param {Scale} scale
+   * @param {number} head
+   */
+  #pressed(event, scale, head) {
+    const box = /** @type {Element} */ (event.currentTarget).getBoundingClientRect();
+    const along = (this.#isDown ? event.clientY - box.top : event.clientX - box.left) - head;
+    this.app.store.light(null);
+    void this.app.time.seek({ tick: Math.round(scale.tickAt(along, Math.max(this.state.shown.tick, scale.last))), step: 0 });
+  }
+
+  /** @param {Element} scroll */
+  #placeOf(scroll) {
+    return this.#isDown ? scroll.scrollTop : scroll.scrollLeft;
+  }
+
+  /** @param {Event} event */
+  #scrolled(event) {
+    const place = this.#placeOf(/** @type {Element} */ (event.currentTarget));
+    // Else it followed by itself.
+    if (place === this.#place) return;
+    const isBack = place < this.#place;
+    this.#place = place;
+    this.#isFollowing = this.#missesNow() === 0;
+    if (isBack && place < SPARE && this.#kept === null) this.#readBack();
+    if (Math.abs(place - this.#drawn) > SPARE / 2) this.requestUpdate();
+  }
+
+  /** What comes before the log is laid out in front, and what is in sight stays there. */
+  #readBack() {
+    const { rowsVersion } = this.state;
+    this.app.now.readBack();
+    if (this.state.rowsVersion !== rowsVersion) this.#kept = this.#now - this.#place;
+  }
+
+  /** @returns {number} how far the shown moment lies outside of what is in sight; below 0 before it */
+  #missesNow() {
+    const extent = this.#isDown ? this.#size.height : this.#size.width;
+    const now = this.#now - this.#place;
+    return now < 0 ? now : Math.max(0, now - extent + END);
+  }
+
+  /** @override */
+  updated() {
+    const scroll = this.renderRoot.querySelector(".scroll");
+    if (!scroll) return;
+    const before = this.#place;
+    if (this.#kept !== null) {
+      const place = this.#now - this.#kept;
+      this.#kept = null;
+      scroll.scrollTo(this.#isDown ? { top: place } : { left: place });
+    }
+    this.#place = this.#placeOf(scroll);
+    const misses = this.#isFollowing ? this.#missesNow() : 0;
+    if (misses !== 0) {
+      // A little more than it takes, so that not every tick moves the picture.
+      const by = misses + Math.sign(misses) * SPARE;
+      scroll.scrollBy(this.#isDown ? { top: by } : { left: by });
+      this.#place = this.#placeOf(scroll);
+    }
+    if (this.#place !== before) this.requestUpdate();
+    // Where few ticks are full of messages, the log is shorter than the room that there is.
+    const { isPlaying, beside } = this.state;
+    const isShort = this.#isDown ? scroll.scrollHeight <= scroll.clientHeight : scroll.scrollWidth <= scroll.clientWidth;
+    if (isShort && !isPlaying && !beside && this.#kept === null) this.#readBack();
+  }
+}
+
+/**
+ * What is drawn of the rows of one run, in their order: what is big, and each op when the first replica knows it committed.
+ * @returns {(row: EventRow) => Told | null}
+ */
+function tellings() {
+  let committed = 0;
+  return (row) => {
+    const mark = markOf(row);
+    if (mark) return { ...mark, lane: laneOf(row), op: row.op };
+    if (row.commit === null || row.commit <= committed) return null;
+    committed = row.commit;
+    const { tick, step, view, replica, number, group } = row;
+    return { tick, step, view, replica, number, group, kind: "commit", text: rowText(row), lane: laneOf(row), op: row.commit };
+  };
+}
+
+/**
+ * Hands rows to the runs that they are of, all in the order of their ticks, since these share a scale.
+ * @param {Unrolled<Told>[]} runs
+ * @param {EventRow[][]} fresh rows of each
+ * @param {number} until a tick
+ */
+function takeInOrder(runs, fresh, until) {
+  const next = fresh.map(() => 0);
+  for (;;) {
+    const ticks = fresh.map((rows, index) => rows[next[index] ?? 0]?.tick ?? Infinity);
+    const first = Math.min(...ticks);
+    if (first === Infinity || first > until) return;
+    const index = ticks.indexOf(first);
+    const row = fresh[index]?.[next[index] ?? 0];
+    if (row) runs[index]?.take(row);
+    next[index] = (next[index] ?? 0) + 1;
+  }
+}
+
+/**
+ * @param {string} kind
+ * @param {number} along
+ * @param {[number, number]} sides
+ * @param {View["at"]} at
+ * @param {number} to where it ends along time, if it runs along it
+ */
+function lineOf(kind, along, sides, at, to = along) {
+  const [a, b] = [at(along, sides[0]), at(to, sides[1])];
+  return svg`<path class=${kind} d="M${a.x} ${a.y}L${b.x} ${b.y}"/>`;
+}
+
+/**
+ * @param {string} kind
+ * @param {Point} place
+ * @param {string} text
+ */
+function textAt(kind, { x, y }, text) {
+  return svg`<text class=${kind} x=${x} y=${y}>${text}</text>`;
+}
+
+/**
+ * @param {EventRow} row
+ * @returns {string | null} the lane of whom it is about
+ */
+function laneOf({ replica, client }) {
+  if (replica !== null) return String(replica);
+  return client === null ? null : `c${client}`;
+}
+
+/**
+ * @param {string} lane
+ * @param {Mark[]} marks
+ * @param {number} end
+ * @returns {{ from: number, to: number, isUp: boolean }[]} when its process was up, and when not
+ */
+function stretchesOf(lane, marks, end) {
+  const turns = marks.filter((mark) => mark.lane === lane && (mark.kind === "crash" || mark.kind === "restart"));
+  const stretches = [{ from: 0, to: end + TAIL, isUp: turns[0]?.kind !== "restart" }];
+  for (const { kind, place: from } of turns) {
+    const last = stretches[stretches.length - 1];
+    if (last) last.to = from;
+    stretches.push({ from, to: end + TAIL, isUp: kind === "restart" });
+  }
+  return stretches;
+}
+
+/**
+ * @param {Arrow} arrow
+ * @param {number} known the end of all that is known
+ * @param {(along: number, over: number) => Point} at
+ * @param {(name: string) => number} lane
+ * @returns {{ a: Point, b: Point }} what was lost ends on its way
+ */
+function endsOf({ from, to, start, end: met, fate }, known, at, lane) {
+  const end = Math.min(met, known);
+  const reach = fate === "delivered" ? 1 : LOST;
+  const [first, last] = [lane(from), lane(to)];
+  return { a: at(start, first), b: at(start + (end - start) * reach, first + (last - first) * reach) };
+}
+
+customElements.define("vsr-diagram", Diagram);

@@ -1,0 +1,138 @@
+/**
+ * Over the timeline's own scale: in which share of the futures of each moment it comes to what was asked. Must never play a future.
+ */
+
+import { css, html, nothing, svg } from "lit";
+import { round } from "../../pure/geometry.js";
+import { answerOf, QUESTIONS, shareOf } from "../../pure/odds.js";
+import { endOf } from "../../state/scale.js";
+import { figure, shared, Panel } from "../panel.js";
+
+/** Drawn in these units, and stretched to the width that there is. */
+const SIZE = { width: 1000, height: 100 };
+
+/** A strip with its answer. */
+export class OddsPanel extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      section {
+        display: grid;
+        grid-template-columns: minmax(0, 1fr) auto;
+        gap: 4px 12px;
+        align-items: start;
+      }
+      p {
+        line-height: 1.35;
+        min-height: 24px;
+        padding-top: 2px;
+      }
+      button.quiet {
+        padding: 0 8px;
+        min-height: 26px;
+      }
+      .strip {
+        grid-column: 1 / 3;
+        position: relative;
+        height: 46px;
+        border: 1px solid var(--rule);
+        border-radius: 7px;
+        background: var(--sheet);
+        overflow: hidden;
+      }
+      svg {
+        position: absolute;
+        inset: 0;
+        width: 100%;
+        height: 100%;
+      }
+      .between {
+        fill: var(--press);
+      }
+      .line {
+        fill: none;
+        stroke: var(--ink);
+        stroke-width: 2;
+        vector-effect: non-scaling-stroke;
+        stroke-linejoin: round;
+      }
+      .jump {
+        fill: var(--mark);
+      }
+      .strip span {
+        position: absolute;
+        right: 0;
+        padding: 0 6px;
+        background: var(--sheet);
+        font-size: 12px;
+        line-height: 14px;
+        color: var(--soft);
+      }
+      .top {
+        top: 0;
+      }
+      .bottom {
+        bottom: 0;
+      }
+      .left span {
+        right: auto;
+        left: 0;
+      }
+      @media ${figure} {
+        :host {
+          display: none;
+        }
+      }
+    `,
+  ];
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched(state) {
+    return [state.odds, state.branch, state.odds && endOf(state)];
+  }
+
+  /** @override */
+  render() {
+    const { odds, branch } = this.state;
+    if (!odds || odds.branch !== branch) return nothing;
+    const { oddsmaker, time } = this.app;
+    const { moments, jumps, isUnderWay, trouble, of } = odds;
+    const answer = answerOf(odds);
+    const sign = trouble || (isUnderWay ? `${QUESTIONS[of]?.name ?? of}: asking the futures of ${moments.length + 1} moments…` : answer.text);
+    const { at } = answer;
+    return html`<section aria-label="Odds">
+      <p role="status">${sign} ${isUnderWay || !at ? nothing : html`<button class="link" @click=${() => time.seek(at)}>Go there</button>`}
+        ${isUnderWay || moments.length === 0 ? nothing : html`<span class="soft small">In brackets: where the true share lies, 95 times of 100.</span>`}</p>
+      ${isUnderWay ? html`<button class="quiet" @click=${() => oddsmaker.stop()}>Stop</button>` : html`<button class="quiet" aria-label="Close the odds" @click=${() => oddsmaker.close()}>×</button>`}
+      <div class="strip ${(jumps[0]?.before ?? 0) > endOf(this.state) / 2 ? "left" : ""}">
+        <svg viewBox="0 0 ${SIZE.width} ${SIZE.height}" preserveAspectRatio="none" role="img" aria-label=${this.#words()}>${this.#strip(moments, jumps)}</svg>
+        <span class="top" aria-hidden="true">in all futures</span><span class="bottom" aria-hidden="true">in none</span>
+      </div>
+    </section>`;
+  }
+
+  /** What the strip shows, for who does not see it. */
+  #words() {
+    const told = this.state.odds?.moments.map((moment) => `after tick ${moment.tick} in ${moment.came.length} of ${moment.futures} futures`) ?? [];
+    return told.join(", ") || "nothing is known yet";
+  }
+
+  /**
+   * @param {import("../../pure/types.js").Moment[]} moments
+   * @param {import("../../pure/types.js").Jump[]} jumps
+   */
+  #strip(moments, jumps) {
+    if (moments.length === 0) return nothing;
+    const end = endOf(this.state);
+    const x = (/** @type {number} */ tick) => round((tick / end) * SIZE.width);
+    const y = (/** @type {number} */ share) => round(6 + (1 - share) * (SIZE.height - 12));
+    const points = (/** @type {(moment: import("../../pure/types.js").Moment) => number} */ of) => moments.map((moment) => `${x(moment.tick)} ${y(of(moment))}`);
+    const [low, high] = [points(({ interval }) => interval[0]), points(({ interval }) => interval[1])];
+    return svg`${jumps.slice(0, 1).map(({ before, after }) => svg`<rect class="jump" x=${x(before) - 2} y="0" width=${x(after) - x(before) + 4} height=${SIZE.height}/>`)}
+      <path class="between" d="M${high.join("L")}L${low.reverse().join("L")}Z"/>
+      <path class="line" d="M${points(shareOf).join("L")}"/>`;
+  }
+}
+
+customElements.define("vsr-odds", OddsPanel);

@@ -1,0 +1,393 @@
+/**
+ * The run: seed, sizes, load, fault profile and rates to start another one with, reset, undo, branches, opening a link.
+ * What is edited starts nothing before Start. Must never check a value: the engine says what was wrong.
+ */
+
+import { css, html, nothing } from "lit";
+import { live } from "lit/directives/live.js";
+import { countText, durationText } from "../../pure/format.js";
+import { textOfFile } from "../../browser/given.js";
+import { pairsOf, positionText, tickOf, valueIn } from "../../pure/link.js";
+import { branchOf } from "../../state/store.js";
+import { DURABILITIES, PLANES } from "../../pure/words.js";
+import "../layout/term.js";
+import { shared, Panel } from "../panel.js";
+
+/** The largest seed has 64 bits; dice of 32 read better and are as many as anybody throws. */
+const DICE = 2 ** 32;
+const PROFILES = ["none", "light", "heavy", "swarm"];
+
+/** Fields that start a run. */
+export class RunPanel extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      :host {
+        padding: 16px 18px 24px;
+      }
+      section,
+      .new {
+        margin-bottom: 20px;
+      }
+      /* In sight wherever one is among the fields. */
+      .start {
+        position: sticky;
+        bottom: 0;
+        background: var(--paper);
+        border-top: 1px solid var(--rule);
+        padding: 9px 0;
+      }
+      .start .bad {
+        flex: 1 0 100%;
+        margin: 0;
+      }
+      .after {
+        margin-top: 10px;
+      }
+      .field {
+        display: grid;
+        grid-template-columns: 128px minmax(0, 1fr);
+        gap: 8px;
+        align-items: center;
+        margin-bottom: 7px;
+      }
+      .field > label {
+        color: var(--soft);
+      }
+      .seed {
+        display: flex;
+        gap: 6px;
+      }
+      .seed input {
+        flex: 1;
+      }
+      input[type="number"] {
+        width: 84px;
+      }
+      .bad {
+        color: var(--bad);
+        margin: 0 0 10px;
+      }
+      ul {
+        list-style: none;
+        margin: 0;
+        padding: 0;
+      }
+      li button {
+        width: 100%;
+        text-align: left;
+        border: 0;
+        background: none;
+        padding: 3px 8px;
+        margin: 0 -8px;
+        white-space: normal;
+        display: flex;
+        gap: 10px;
+      }
+      li button:hover {
+        background: var(--wash);
+      }
+      li [aria-current="true"] {
+        font-weight: 600;
+      }
+      .drawn {
+        margin: -2px 0 10px;
+      }
+      .grow {
+        flex: 1;
+      }
+      ol {
+        margin: 8px 0 0;
+        padding: 0;
+        list-style: none;
+        counter-reset: step;
+      }
+      ol li {
+        display: grid;
+        grid-template-columns: 22px minmax(0, 1fr);
+        gap: 8px;
+        padding: 3px 0;
+        color: var(--soft);
+        counter-increment: step;
+      }
+      ol li::before {
+        content: counter(step);
+        text-align: right;
+        color: var(--faint);
+      }
+      ol .done::before {
+        content: "✓";
+        color: var(--ok);
+      }
+      ol [aria-current] {
+        color: var(--ink);
+        font-weight: 600;
+      }
+      .hash {
+        word-break: break-all;
+      }
+    `,
+  ];
+
+  /** Values that a person gave for the next run, by key of a link. @type {Record<string, string>} */
+  #edits = {};
+  /** The run beside which they were given. */
+  #run = -1;
+
+  /** @override */
+  get restMs() {
+    return 150;
+  }
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched(state) {
+    return [state.frame, state.branches, state.branch, state.runError, state.proof, state.canUndo, state.canRedo, state.caption === null];
+  }
+
+  /** @override */
+  willUpdate() {
+    const run = branchOf(this.state)?.run ?? -1;
+    if (run !== this.#run) this.#edits = {};
+    this.#run = run;
+  }
+
+  /** @override */
+  render() {
+    const { frame, runError, branches, branch, proof, canUndo, canRedo } = this.state;
+    if (!frame) return nothing;
+    const { hand, opener, time } = this.app;
+    const link = branchOf(this.state)?.cluster ?? "";
+    const isSwarm = frame.faults.profile === "swarm";
+    const drawn = (/** @type {unknown} */ perMillion) => (isSwarm ? String(Number(perMillion) / 1_000_000) : "0");
+    const crash = valueIn(link, "crash") ?? drawn(frame.faults.crash_per_million);
+    const restart = valueIn(link, "restart") ?? drawn(frame.faults.restart_per_million);
+    const isEdited = Object.keys(this.#edits).length > 0;
+    return html`${this.#story(frame)}
+      <form class="new" aria-label="New run" novalidate @submit=${this.#start}>
+        <h2>Start another run</h2>
+        <div class="field">
+          <label for="seed"><vsr-term word="seed">seed</vsr-term></label>
+          <span class="seed">
+            <input id="seed" aria-label="Seed" type="text" inputmode="numeric" autocomplete="off" .value=${live(this.#value("seed", frame.seed))} @input=${this.#on("seed")} />
+            <button type="button" @click=${() => this.#edit("seed", String(Math.floor(Math.random() * DICE)))} aria-label="Throw the dice for a seed">Dice</button>
+          </span>
+        </div>
+        ${this.#number("replicas", "Replicas", "1 to 9", frame.replica_count, 1, 9, 1)}
+        ${this.#number("clients", "Clients", "1 to 8", frame.client_count, 1, 8, 1)}
+        ${this.#groups(link, frame)}
+        ${this.#number("load", "Load", "chance that an idle client asks, a tick", frame.workload.load_per_million / 1_000_000, 0, 1, 0.001)}
+        ${this.#choice("faults", "faults", "Fault profile to start with", PROFILES, valueIn(link, "faults") ?? "none")}
+        ${this.#hint(isSwarm)}
+        ${this.#number("slots", "Journal slots", "16 or more, a power of two is usual", frame.knobs.journal_slots, 16, 1_048_576, 1)}
+        ${this.#number("crash", "Crash rate", "0 to 1, a tick", crash, 0, 1, 0.001)}
+        ${this.#number("restart", "Restart rate", "0 to 1, a tick", restart, 0, 1, 0.001)}
+        <div class="row start">
+          ${runError === null ? nothing : html`<p class="bad" role="alert">${runError}</p>`}
+          <button class="main">Start</button>
+          ${isEdited ? html`<button type="button" class="quiet" @click=${this.#discard}>Discard changes</button>` : nothing}
+        </div>
+      </form>
+      <section>
+        <h2>This run</h2>
+        <dl class="num">
+          <dt>replies</dt>
+          <dd>${countText(frame.totals.replies)}</dd>
+          <dt>commits</dt>
+          <dd>${countText(frame.totals.commits)}</dd>
+          <dt>view changes</dt>
+          <dd>${countText(frame.totals.view_changes)}</dd>
+          <dt>messages delivered, lost</dt>
+          <dd>${countText(frame.totals.delivered)}, ${countText(frame.totals.lost)}</dd>
+          <dt>virtual time</dt>
+          <dd>${durationText(frame.tick)}</dd>
+          <dt><vsr-term word="hash">hash</vsr-term></dt>
+          <dd class="mono hash" data-hash=${frame.hash}>${frame.hash}</dd>
+        </dl>
+        <div class="row after">
+          <button @click=${() => opener.start({})}>Reset</button>
+          <button ?disabled=${!canUndo} @click=${() => hand.undo()}>Undo</button>
+          <button ?disabled=${!canRedo} @click=${() => hand.redo()}>Redo</button>
+        </div>
+        ${
+          proof === null
+            ? nothing
+            : html`<p class="soft">${proof.is === "verified" ? `Verified: this build gives the link’s hash at tick ${proof.at}.` : `Differs: this build gives another hash at tick ${proof.at}.`}</p>`
+        }
+      </section>
+      <section>
+        <h2>Branches</h2>
+        <ul>
+          ${branches.map(
+            (other) => html`<li>
+              <button aria-current=${other.id === branch} @click=${() => time.switchBranch(other.id)}>
+                <span class="grow">${other.name}</span>
+                <span class="soft num">${other.parent === null ? "" : `from ${positionText(other.fork)} `}to ${positionText(other.live)}</span>
+              </button>
+            </li>`,
+          )}
+        </ul>
+      </section>
+      <section>
+        <h2>Open a run</h2>
+        <form class="row" @submit=${this.#paste}>
+          <input name="link" type="text" aria-label="Link of a run" placeholder="paste a link" autocomplete="off" />
+          <button>Open</button>
+          <label class="small soft">or a file, which can be dropped anywhere <input type="file" accept=".txt,.vsr,.md,text/plain,text/markdown" aria-label="File of a run" @change=${this.#file} /></label>
+        </form>
+      </section>`;
+  }
+
+  /** @param {import("../../pure/types.js").Frame} frame */
+  #story(frame) {
+    const { story, caption } = this.state;
+    if (!story || story.steps.length === 0) return nothing;
+    const { telling = null } = branchOf(this.state) ?? {};
+    const isUntold = telling !== null && caption === null;
+    const { done } = frame.story;
+    const act = branchOf(this.state)?.acts[0];
+    const isLed = act !== undefined && tickOf(act) <= frame.tick && done < story.steps.length;
+    return html`<section aria-label="Story">
+      <h2>${telling?.title ?? story.title ?? "A story"}</h2>
+      ${isUntold ? html`<p><button @click=${() => this.app.audience.resume()}>Tell it</button></p>` : nothing}
+      ${story.source === null ? nothing : html`<p class="soft small">After ${story.source}.</p>`}
+      <ol class="num">
+        ${story.steps.map(
+          (step, index) => html`<li class=${index < done ? "done" : ""} aria-current=${index === done ? "step" : nothing}><span>${step}${index < done ? html`<span class="unseen">, done</span>` : nothing}</span></li>`,
+        )}
+      </ol>
+      ${isLed ? html`<p class="soft small">You took part at tick ${tickOf(act)}: what is left may go another way.</p>` : nothing}
+    </section>`;
+  }
+
+  /**
+   * Partitions and shards, and what clients ask of them.
+   * @param {string} link
+   * @param {import("../../pure/types.js").Frame} frame
+   */
+  #groups(link, frame) {
+    const { plane, durability, retention } = frame.workload;
+    const kept = this.#value("durability", durability);
+    return html`${this.#number("partitions", "Partitions", "1 to 8", frame.partition_count, 1, 8, 1)}
+      ${this.#number("shards", "Shards", "1 to 4, of each replica", frame.shards.count, 1, 4, 1)}
+      <div class="field">
+        <label for="shell">clients <vsr-term word="login">log in</vsr-term></label>
+        <span><input id="shell" aria-label="Clients log in" type="checkbox" .checked=${live(this.#value("shell", frame.workload.shell ? "1" : "0") === "1")} @change=${this.#tick} /></span>
+      </div>
+      ${this.#choice("plane", "clients ask for", "What clients ask for", Object.keys(PLANES), valueIn(link, "plane") ?? plane, PLANES)}
+      ${this.#choice("durability", "messages are", "Durability of messages", Object.keys(DURABILITIES), durability)}
+      <p class="small soft drawn">${DURABILITIES[kept]}</p>
+      ${this.#number("retention", "Kept messages", "by each partition", retention, 1, 1_024, 1)}`;
+  }
+
+  /** @param {boolean} isSwarm */
+  #hint(isSwarm) {
+    if (this.#edits.faults === "swarm") return html`<p class="small soft drawn">Swarm draws every value from the seed, but those changed here.</p>`;
+    if (!isSwarm) return nothing;
+    return html`<p class="small soft drawn">Swarm draws every value from the seed. <button type="button" class="link" @click=${() => this.app.store.showTab("faults")}>All of them</button></p>`;
+  }
+
+  /**
+   * @param {string} key
+   * @param {unknown} now the value of the run that is shown
+   * @returns {string} what the next run would start with
+   */
+  #value(key, now) {
+    return this.#edits[key] ?? String(now);
+  }
+
+  /**
+   * @param {string} key
+   * @param {string} value
+   */
+  #edit(key, value) {
+    this.#edits = { ...this.#edits, [key]: value };
+    this.requestUpdate();
+  }
+
+  #discard = () => {
+    this.#edits = {};
+    this.app.store.dismissRunError();
+    this.requestUpdate();
+  };
+
+  /**
+   * Swarm draws what is not given: values of the run before would stand in its way.
+   * @param {SubmitEvent} event
+   */
+  #start = (event) => {
+    event.preventDefault();
+    const cluster = pairsOf(branchOf(this.state)?.cluster ?? "");
+    const given = this.#edits.faults === "swarm" ? cluster.filter(([key]) => key !== "v" && key !== "seed") : [];
+    const edits = Object.entries(this.#edits).map(([key, value]) => [key, value.trim()]);
+    void this.app.opener.start({ ...Object.fromEntries(given.map(([key]) => [key, null])), ...Object.fromEntries(edits) });
+  };
+
+  /**
+   * @param {string} key
+   * @param {string} name
+   * @param {string} unit
+   * @param {number | string} now
+   * @param {number} min
+   * @param {number} max
+   * @param {number} step
+   */
+  #number(key, name, unit, now, min, max, step) {
+    return html`<div class="field">
+      <label for=${key}>${name.toLowerCase()}</label>
+      <span><input id=${key} aria-label="${name}, ${unit}" type="number" min=${min} max=${max} step=${step} .value=${live(this.#value(key, now))} @input=${this.#on(key)} /></span>
+    </div>`;
+  }
+
+  /**
+   * @param {string} key
+   * @param {string} name
+   * @param {string} label
+   * @param {string[]} choices
+   * @param {string} now
+   * @param {Record<string, string>} [words]
+   */
+  #choice(key, name, label, choices, now, words = {}) {
+    const chosen = this.#value(key, now);
+    return html`<div class="field">
+      <label for=${key}>${name}</label>
+      <select id=${key} aria-label=${label} @change=${this.#on(key)}>
+        ${choices.map((choice) => html`<option value=${choice} .selected=${live(choice === chosen)}>${words[choice] ?? choice}</option>`)}
+      </select>
+    </div>`;
+  }
+
+  /** @param {string} key */
+  #on(key) {
+    return (/** @type {Event} */ event) => this.#edit(key, /** @type {HTMLInputElement} */ (event.target).value);
+  }
+
+  /** @param {Event} event */
+  #tick = (event) => this.#edit("shell", /** @type {HTMLInputElement} */ (event.target).checked ? "1" : "0");
+
+  /** @param {SubmitEvent} event */
+  #paste(event) {
+    event.preventDefault();
+    const form = /** @type {HTMLFormElement} */ (event.currentTarget);
+    const field = /** @type {HTMLInputElement} */ (form.elements.namedItem("link"));
+    const text = field.value.trim();
+    if (text !== "") this.#open(text);
+  }
+
+  /** @param {Event} event */
+  async #file(event) {
+    const field = /** @type {HTMLInputElement} */ (event.target);
+    const file = field.files?.[0];
+    if (!file) return;
+    this.#open(await textOfFile(file));
+    // The same file, once it is changed, is to be opened again.
+    field.value = "";
+  }
+
+  /** @param {string} text */
+  #open(text) {
+    void this.app.opener.open(text, { isCalm: true, isGiven: true });
+  }
+}
+
+customElements.define("vsr-run", RunPanel);
