@@ -13,6 +13,7 @@ import { listenToTouches } from "./browser/touches.js";
 import { limitCheckpoints } from "./sim/engine.js";
 import { makeParts } from "./state/parts.js";
 import { followTheme } from "./browser/theme.js";
+import "./panels/embed/embed.js";
 import "./panels/layout/earlier.js";
 import "./panels/layout/page.js";
 import "./panels/layout/way.js";
@@ -39,7 +40,7 @@ class App extends HTMLElement {
     };
     const draw = () => {
       const { earlier } = store.state;
-      render(html`${earlier ? html`<vsr-earlier .app=${app}></vsr-earlier>` : html`<vsr-page .app=${app}></vsr-page>`}<vsr-way .app=${app}></vsr-way>`, this);
+      render(html`${isEmbed ? html`<vsr-embed .app=${app}></vsr-embed>` : earlier ? html`<vsr-earlier .app=${app}></vsr-earlier>` : html`<vsr-page .app=${app}></vsr-page>`}<vsr-way .app=${app}></vsr-way>`, this);
     };
     let wasEarlier = false;
     const redraw = store.subscribe(({ earlier }) => {

@@ -4,8 +4,10 @@
  * fetch what a message names.
  */
 
+import { mergeLink } from "../pure/link.js";
 import { readCommand, written } from "../pure/messages.js";
 import { branchOf } from "../state/store.js";
+import { ArchivedEmbed, FIRST_EMBED_EPOCH } from "./archived.js";
 
 /** @typedef {import("../state/parts.js").App} App */
 /** @typedef {import("../pure/messages.js").Command} Command */
@@ -13,6 +15,9 @@ import { branchOf } from "../state/store.js";
 
 /** Whether this page is a figure in another one. */
 export const isEmbed = document.documentElement.hasAttribute("data-embed");
+
+/** exactReplay: the original link of a run whose own build cannot be embedded. */
+export const embedState = { exactReplay: "" };
 
 /** While time runs, where it is is told this seldom; what changes beside it, at once. */
 const TELL_MS = 250;
@@ -34,12 +39,35 @@ export function followHost(app) {
   let isLed = false;
   let at = Number(new URLSearchParams(location.search).get("at"));
 
+  /** @type {ArchivedEmbed | null} */
+  let archived = null;
+
+  const followEpoch = async () => {
+    const { earlier, theme } = store.state;
+    if (!earlier?.address) return;
+    if (earlier.epoch < FIRST_EMBED_EPOCH) {
+      embedState.exactReplay = earlier.link;
+      await app.opener.open(mergeLink(earlier.link, { epoch: null, hash: null }), { isCalm: true });
+      return;
+    }
+    const query = new URLSearchParams(location.search);
+    query.delete("autoplay");
+    query.set("theme", theme);
+    archived = new ArchivedEmbed(earlier.address, earlier.link, query, tell);
+  };
   const work = async () => {
     if (isAtWork) return;
     isAtWork = true;
     for (let next = wanted.shift(); next; next = wanted.shift()) {
       if (next.type !== "theme") isLed = next.type === "step";
-      await obey(app, next, isFresh);
+      if (next.type === "load") {
+        archived?.close();
+        archived = null;
+        embedState.exactReplay = "";
+      }
+      archived?.send(next);
+      if (!archived || next.type === "theme") await obey(app, next, isFresh);
+      if (next.type === "load") await followEpoch();
       isFresh = next.type === "load" || (isFresh && next.type === "theme");
     }
     isAtWork = false;
@@ -108,7 +136,7 @@ async function obey({ store, opener, time, audience }, command, isFresh) {
       return audience.showCard(command.to);
     case "load":
       await opener.open(command.run, { isCalm: true, isGiven: command.run !== "" });
-      if ("at" in command && command.at > 0) await time.seek({ tick: command.at, step: 0 });
+      if ("at" in command && command.at > 0 && !store.state.earlier) await time.seek({ tick: command.at, step: 0 });
       return;
     case "theme":
       store.setTheme(command.theme === "auto" ? "system" : command.theme);
@@ -116,8 +144,8 @@ async function obey({ store, opener, time, audience }, command, isFresh) {
 }
 
 /** The picture that stood there until now goes once the run can be seen. @param {import("../state/store.js").State} state */
-function uncover({ phase }) {
-  if (phase !== "loading") requestAnimationFrame(() => requestAnimationFrame(() => document.querySelector("#still")?.remove()));
+function uncover({ phase, earlier }) {
+  if (phase !== "loading" || earlier) requestAnimationFrame(() => requestAnimationFrame(() => document.querySelector("#still")?.remove()));
 }
 
 /** @param {import("../pure/messages.js").Report} report */
@@ -133,8 +161,8 @@ function tellStatus({ store }) {
   let known = "";
   let tick = -1;
   let toldAt = 0;
-  return store.subscribe(({ phase, isPlaying, shown, caption, frame }) => {
-    if (phase !== "ready") return;
+  return store.subscribe(({ phase, isPlaying, shown, caption, frame, earlier }) => {
+    if (phase !== "ready" || earlier) return;
     const told = caption?.told;
     const status = { isRunning: true, isPlaying, step: told?.number ?? null, steps: told?.count ?? 0, title: caption?.title ?? "", isViolated: (frame?.violations.length ?? 0) > 0 };
     const now = JSON.stringify(status);
@@ -156,7 +184,7 @@ function tellLink({ store, now }) {
   let known = "";
   const say = () => {
     const { isPlaying, trap } = store.state;
-    if (isPlaying || trap || now.isBusy || branchOf(store.state) === null) return;
+    if (isPlaying || trap || store.state.earlier || now.isBusy || branchOf(store.state) === null) return;
     const link = now.link();
     if (link !== known) tell({ type: "state", link });
     known = link;

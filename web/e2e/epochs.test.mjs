@@ -14,6 +14,7 @@ import { dist } from "../tools/server.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK } from "./person.mjs";
 
+const EPOCH = (await readFile(new URL("../../engine/epochs.txt", import.meta.url), "utf8")).trim().split("\n").length + 1;
 const EARLIER = join(dist, "v/1");
 const needsEarlier = { skip: existsSync(join(EARLIER, "index.html")) ? false : "the build of epoch 1 is not in dist/v/1" };
 
@@ -88,13 +89,13 @@ test("a link of an earlier epoch is verified by its own build, which the address
   await person.page.getByRole("link", { name: "Play it with today’s" }).click();
   await person.stands();
   assert.equal(await person.page.locator("iframe").count(), 0);
-  assert.match((await person.place()).link, /restart\.0&at=221&epoch=2/);
+  assert.match((await person.place()).link, new RegExp(`restart\\.0&at=221&epoch=${EPOCH}`));
   await person.page.goBack();
   await frame.getByText("verified", { exact: true }).waitFor();
   assert.equal(await fragment(person), copied);
   await person.page.goForward();
   await person.stands();
-  assert.match((await person.place()).link, /restart\.0&at=221&epoch=2/);
+  assert.match((await person.place()).link, new RegExp(`restart\\.0&at=221&epoch=${EPOCH}`));
   await person.close();
 });
 
@@ -115,9 +116,9 @@ test("a link of today opened inside an earlier build comes back to today's page"
   await person.page.goto(`${site.url}#${await earlierLink()}`);
   const frame = frameOf(person);
   await frame.getByRole("tab", { name: "Run" }).click();
-  await frame.getByRole("textbox", { name: "Link of a run" }).fill("v=1&seed=99&at=40&epoch=2");
+  await frame.getByRole("textbox", { name: "Link of a run" }).fill(`v=1&seed=99&at=40&epoch=${EPOCH}`);
   await frame.getByRole("button", { name: "Open", exact: true }).click();
-  await frame.getByRole("link", { name: /epoch 2/ }).click();
+  await frame.getByRole("link", { name: `epoch ${EPOCH}` }).click();
   await person.at(40);
   assert.equal(await person.page.locator("iframe").count(), 0);
   assert.match((await person.place()).link, /seed=99&/);
@@ -135,7 +136,7 @@ test("where the earlier build cannot be had, today's plays the run, and says so 
   const banner = person.page.getByRole("alert").filter({ hasText: "made with an earlier build, which is not here" });
   await banner.getByText("The page of epoch 1 is built from a commit that this shallow clone lacks.").waitFor();
   await person.replica(0, "crashed").waitFor();
-  assert.match((await person.place()).link, /at=220&epoch=2/);
+  assert.match((await person.place()).link, new RegExp(`at=220&epoch=${EPOCH}`));
   await banner.getByRole("button", { name: "Close" }).click();
   await banner.waitFor({ state: "detached" });
   assert.equal(await person.page.getByRole("alert").count(), 0);
@@ -177,7 +178,7 @@ test("a link of a newer epoch says so, and offers to reload", async () => {
 
 test("a link without an epoch, or of today's, is played here and nothing is said", async () => {
   const person = await Person.calm(site);
-  for (const link of [PLAIN, `${PLAIN}&epoch=2`]) {
+  for (const link of [PLAIN, `${PLAIN}&epoch=${EPOCH}`]) {
     await person.open(link);
     await person.replica(0, "crashed").waitFor();
     assert.equal(await person.page.getByRole("alert").count(), 0);
