@@ -99,7 +99,7 @@ test("a damaged op is cracked in matrix, journal and stage until it is repaired"
   const copies = page.getByRole("region", { name: "Superblock of replica 1" });
   assert.equal(await copies.getByRole("row").count(), 5, "a heading and four copies");
   assert.match(await person.acts(person.button("Crash replica 1")), /\.crash\.1$/);
-  await page.getByRole("cell", { name: "op 5 of view 0, its header alone, damaged on disk" }).waitFor();
+  await page.getByRole("cell", { name: "op 5 of view 0, header only, damaged on disk" }).waitFor();
   assert.match(await person.acts(person.button("Restart replica 1")), /\.restart\.1$/);
   await person.playUntil(person.replica(1, "backup, view 0, committed 7 of 7$"));
   assert.equal(await page.getByRole("cell", { name: /damaged/ }).count(), 0, "the others had it");

@@ -42,7 +42,7 @@ test("0 cut from 1 and 2: the others go on without it, and after Heal it follows
   await person.link(0, 1, ": 0 to 1 cut; 1 to 0 cut").waitFor();
   await person.link(0, 2, ": 0 to 2 cut; 2 to 0 cut").waitFor();
   await person.playUntil(person.replica(1, "primary, view 1"));
-  await person.replica(0, "thinks it leads, view 0").waitFor();
+  await person.replica(0, "stale primary, view 0").waitFor();
   assert.match(await person.acts(person.button("Heal all links")), /\.heal$/);
   await person.playUntil(person.replica(0, "backup, view 1"));
   assert.equal(await person.link(0, 1, "$").count(), 1, "nothing lies on the link");

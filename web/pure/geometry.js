@@ -107,7 +107,7 @@ export function layoutOf(width, height, replicaCount, clientCount, margin) {
 export function hasRoleName({ isLow, isSmall, replicas }, role) {
   const isCrowded = replicas.length > NAMED_MAX;
   if (isLow || (isSmall && isCrowded)) return false;
-  if (isSmall && replicas.length > FEW) return role === "primary" || role === "thinks it leads";
+  if (isSmall && replicas.length > FEW) return role === "primary" || role === "stale primary";
   return !((role === "backup" || role === "crashed") && isCrowded);
 }
 

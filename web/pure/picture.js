@@ -115,7 +115,7 @@ function linesOf({ replicas, clients, lanes }, layout, { edge }) {
 /** How the rim of a disc is drawn, by what its replica is. @type {Record<string, Attributes>} */
 const RIMS = {
   primary: { "stroke-width": 2.8, "fill-opacity": 0.2 },
-  "thinks it leads": { "stroke-width": 2.8, "fill-opacity": 0.2 },
+  "stale primary": { "stroke-width": 2.8, "fill-opacity": 0.2 },
   "view change": { "stroke-width": 2, "stroke-dasharray": "7 4" },
   recovering: { "stroke-width": 2.4, "stroke-dasharray": "1.5 4.5", "stroke-linecap": "round" },
   paused: { "stroke-dasharray": "12 3 3 3", fill: "none" },

@@ -14,7 +14,7 @@ export function badgePath(role, s) {
   const at = (/** @type {number} */ x, /** @type {number} */ y) => `${round(s * x)} ${round(s * y)}`;
   switch (role) {
     case "primary":
-    case "thinks it leads":
+    case "stale primary":
       return { d: `M${at(-1, 0.55)}L${at(-0.86, -0.5)}L${at(-0.4, 0.05)}L${at(0, -0.8)}L${at(0.4, 0.05)}L${at(0.86, -0.5)}L${at(1, 0.55)}Z`, isOpen: false };
     case "view change":
       return { d: `M${at(0, -0.8)}L${at(0.8, 0.6)}L${at(-0.8, 0.6)}Z`, isOpen: false };

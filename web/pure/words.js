@@ -36,7 +36,7 @@ export const KINDS = /** @type {const} */ ([
 export const CLIENT_KINDS = { up: ["Request", "Login"], down: ["Reply", "Eviction", "LoginReply"] };
 
 /** Kinds that travel between replicas, for filters. */
-export const REPLICA_KINDS = KINDS.filter((kind) => !CLIENT_KINDS.up.includes(kind) && !CLIENT_KINDS.down.includes(kind));
+export const REPLICA_KINDS = /* @__PURE__ */ KINDS.filter((kind) => !CLIENT_KINDS.up.includes(kind) && !CLIENT_KINDS.down.includes(kind));
 
 /** @type {PacketClass[]} */
 const CLASSES = [
@@ -124,12 +124,12 @@ export function diskTroubles({ disk, log }) {
   const damaged = log.filter(isDamaged).length;
   return [
     damaged > 0 ? `${damaged} damaged on disk` : "",
-    disk.lies ? "its disk lies" : "",
-    disk.tears ? "its next crash tears" : "",
-    disk.slow_factor > 1 ? "its disk is slow" : "",
-    disk.full ? "its disk is full" : "",
-    disk.fails_sync ? "its next sync fails" : "",
-    disk.fails_read ? "its next read fails" : "",
+    disk.lies ? "disk ignores fsync" : "",
+    disk.tears ? "next crash tears writes" : "",
+    disk.slow_factor > 1 ? "slow disk" : "",
+    disk.full ? "disk full" : "",
+    disk.fails_sync ? "next fsync fails" : "",
+    disk.fails_read ? "next read fails" : "",
   ].filter((text) => text !== "");
 }
 
@@ -138,9 +138,9 @@ const STATES = {
   committed: "committed",
   prepared: "prepared",
   writing: "being written",
-  header: "its header alone",
+  header: "header only",
   missing: "missing",
-  unproven: "held, not vouched for yet",
+  unproven: "stored, not yet verified",
 };
 
 /**
@@ -188,23 +188,23 @@ export function violatedProperties(violations) {
  */
 export const DURABILITIES = {
   persisted: "An acknowledged message is on the disks of a quorum: it outlives a power cut of all replicas.",
-  replicated: "An acknowledged message is in the memory of a quorum: it is lost if a quorum crashes at once, and the next view says so.",
+  replicated: "An acknowledged message is in the memory of a quorum: it is lost if a quorum crashes at once, and the next view reports the loss.",
 };
 
 /** What clients ask for, by the engine's names. @type {Record<string, string>} */
-export const PLANES = { partition: "messages", metadata: "metadata", mixed: "messages and metadata", uniform: "anything, evenly", lifecycle: "messages while topics come and go", consumer: "mostly reads", producer: "messages, and nobody reads" };
+export const PLANES = { partition: "messages", metadata: "metadata", mixed: "messages and metadata", uniform: "all operations, uniformly", lifecycle: "messages, with topic creation and deletion", consumer: "mostly reads", producer: "writes only" };
 
 /** @type {Record<string, string>} */
 const TIMERS = {
   heartbeat: "next heartbeat",
-  "heartbeat-wait": "heartbeat wait",
-  "view-change-wait": "view-change wait",
-  "start-view-change-resend": "vote again",
-  "do-view-change-resend": "send its log again",
-  "prepare-resend": "send prepares again",
-  abdicate: "give up leading",
-  probe: "ask who leads",
-  "repair-retry": "ask for missing ops again",
+  "heartbeat-wait": "heartbeat timeout",
+  "view-change-wait": "view change timeout",
+  "start-view-change-resend": "resend StartViewChange",
+  "do-view-change-resend": "resend DoViewChange",
+  "prepare-resend": "resend Prepares",
+  abdicate: "abdication timeout",
+  probe: "resend RequestStartView",
+  "repair-retry": "retry repair",
 };
 
 /**
@@ -253,7 +253,7 @@ export function roleInTruth(replica, all) {
   const role = roleOf(replica);
   if (role !== "primary") return role;
   const isReplaced = all.some((other) => other.up && other.status === "normal" && other.view > replica.view);
-  return isReplaced ? "thinks it leads" : role;
+  return isReplaced ? "stale primary" : role;
 }
 
 /**
@@ -267,45 +267,52 @@ export function rowText(row) {
   return row.text.charAt(0).toUpperCase() + row.text.slice(1);
 }
 
-/** @type {Record<string, string>} */
+const HEARTBEAT_TIMEOUT = "How long a backup waits without hearing from the primary before it votes for a view change.";
+const VIEW_CHANGE_TIMEOUT = "How long a view change may take before the replicas try the next view.";
+
+/** Tooltip definitions, by term. @type {Record<string, string>} */
 export const GLOSSARY = {
-  view: "A period with one leader. Views are numbered; when a leader is lost, the replicas move to the next number.",
-  primary: "The replica that leads a view: number (view mod replicas). It gives every request its place in the log.",
-  backup: "A replica that follows the primary: it stores what the primary sends and says so.",
-  op: "A position in the log: op 1 is the first entry. Every replica must hold the same entry at the same op.",
-  log: "The list of operations, in one order for all. Agreeing on it is what the protocol is for.",
-  head: "The last op in a replica’s log, committed or not.",
-  held: "How far the replica has the entries themselves, not only their headers.",
-  commit: "An op is committed once a quorum holds it on disk. From then on it must never be lost or changed.",
-  checkpoint: "A saved state up to some op. The journal’s slots before it may be used again.",
-  prepare: "The message by which the primary offers an op, and the log entry itself.",
-  quorum: "Enough replicas that any two such groups share a member, so that nothing agreed is forgotten.",
-  heartbeat: "A short message by which the primary says that it still leads.",
-  "heartbeat wait": "How long a backup hears nothing from the primary before it votes to leave the view.",
-  "view change": "How replicas move to the next primary: vote to leave, bring their logs, adopt the one that was chosen.",
-  "view-change wait": "How long a view change may take before its replicas try the view after.",
-  log_view: "The last view whose log this replica has adopted. It tells whose log is the newest, not the longest.",
-  recovering: "Restarted from its disk; it asks who leads before it does anything else.",
-  rebuilding: "Its disk was wiped. It neither votes nor acknowledges until others have given it their log.",
-  incarnation: "How often this replica has started. It tells answers to this life from answers to an earlier one.",
-  login: "A client shows a replica a password or an access token. The replica remembers it until it restarts, the user is deleted or the token expires.",
-  session: "A client’s number under which its requests count, so that a request sent twice runs once.",
-  journal: "The replica’s log on disk: a ring of slots that are used again after a checkpoint.",
-  hash: "One number that stands for everything that happened so far. The same run gives the same hash anywhere.",
-  clog: "The link keeps packets back and lets them go together later. Nothing is lost.",
-  cut: "The link loses every packet, until it is healed.",
-  filter: "The link loses packets of the chosen types and lets the others pass.",
-  hold: "The link parks packets of a type until they are released.",
-  seed: "The number that all dice of the run come from. The same seed gives the same run.",
-  tick: "The step of simulated time: 10 ms.",
-  superblock: "What a replica knows of itself, in four copies on its disk: view, log_view, how far it has committed. Two equal copies are enough to start.",
-  damaged: "The disk cannot give it back: rotten, torn, erased, or another op stands in its place. The others hold it, and repair it.",
-  "fault atlas": "A plan that lets dice damage only so much that the others can still repair it. What you do by hand is not held by it.",
-  group: "A log of its own with its own views and primary. Metadata is one group, and each partition is one.",
-  metadata: "The group that knows streams, topics, partitions and users.",
-  partition: "The group that holds the messages of one partition.",
-  shard: "A part of a replica with a mailbox of its own. Each group lives on one of them.",
-  mutation: "A rule of the protocol taken out on purpose, to see that it is needed and that a check notices.",
-  pipeline: "How many ops a primary offers before the first of them is committed.",
-  digest: "A checksum of the replica’s state. Replicas at the same commit must have the same one.",
+  view: "A numbered period with one primary, like a term in Raft. When the primary fails, the replicas move to the next view.",
+  primary: "The replica that orders requests in a view (the leader, in Raft). Its index is the view number modulo the replica count.",
+  backup: "A replica that stores and acknowledges the primary’s Prepares (a follower, in Raft).",
+  op: "A position in the log, starting at 1. All replicas must commit the same entry at the same op.",
+  log: "The ordered list of operations that the replicas agree on.",
+  head: "The highest op in a replica’s log, committed or not.",
+  held: "The op up to which the replica has full entries, not just headers.",
+  commit: "An op is committed once a replication quorum has it on disk. After that it must never be lost or changed.",
+  checkpoint: "A snapshot of the state machine at some op. WAL slots before it can be reused.",
+  prepare: "The message in which the primary replicates an op, and the log entry it carries.",
+  quorum: "The number of replicas needed to commit an op or to change view. The two quorums always intersect, so a new view sees every committed op.",
+  heartbeat: "A periodic Commit message that tells the backups that the primary is alive.",
+  "heartbeat timeout": HEARTBEAT_TIMEOUT,
+  "heartbeat wait": HEARTBEAT_TIMEOUT,
+  "view change": "VSR’s leader election: replicas vote to leave the view, send their logs to the next primary, and adopt the log it selects.",
+  "view change timeout": VIEW_CHANGE_TIMEOUT,
+  "view-change wait": VIEW_CHANGE_TIMEOUT,
+  log_view: "The last view whose log this replica adopted. A view change prefers the highest log_view over the longest log.",
+  recovering: "The replica restarted from disk and must learn the current view before it takes part.",
+  rebuilding: "The replica’s disk was wiped. It cannot vote or ack until it has copied the log from its peers.",
+  incarnation: "How many times this replica has started. It lets the replica ignore responses meant for it before a restart.",
+  login: "A client authenticates to a replica with a password or access token. The login lasts until the replica restarts, the user is deleted or the token expires.",
+  session: "Tracks a client’s request numbers, so that a retried request executes only once.",
+  journal: "The write-ahead log (WAL): a ring of slots on disk that are reused after a checkpoint.",
+  hash: "A fingerprint of every event so far. The same run has the same hash on every platform.",
+  clog: "A clogged link queues its packets and delivers them together when the clog ends.",
+  cut: "A cut link drops every packet until it is healed.",
+  filter: "The link drops messages of the selected types and delivers the rest.",
+  hold: "The link queues messages of the selected types until they are released.",
+  seed: "The PRNG seed for all randomness in the run. The same seed gives the same run.",
+  tick: "One step of simulated time: 10 ms.",
+  superblock: "A replica’s durable metadata (view, log_view, commit number), stored in four copies. It needs two matching copies to start.",
+  damaged: "The entry cannot be read: it is corrupt, torn, erased or overwritten by a misdirected write. The replica repairs it from its peers.",
+  "fault atlas": "Limits random disk faults to what the cluster can repair. It does not limit faults that you inject.",
+  group: "A consensus group with its own log, views and primary. There is one for metadata and one per topic partition.",
+  metadata: "The consensus group that stores streams, topics, topic partitions and users.",
+  partition: "A topic partition: the consensus group that stores part of a topic’s messages.",
+  "network partition": "A fault that splits the cluster into sides that cannot reach each other, in one or both directions.",
+  shard: "A part of a replica with its own inbox and message pump. Each group runs on one shard.",
+  mutation: "A protocol rule that is disabled on purpose, to show why it is needed and which invariant catches the bug.",
+  invariant: "A safety or liveness condition that the simulator checks throughout the run.",
+  pipeline: "The maximum number of uncommitted ops that a primary has in flight.",
+  digest: "A checksum of the state machine. Replicas at the same commit number must have the same digest.",
 };

@@ -7,7 +7,7 @@ import { actsUpTo, mergeLink, positionText } from "../pure/link.js";
 
 /**
  * @typedef {import("../pure/link.js").Position} Position
- * @typedef {{ tick: number, step: number, kind: string, text: string, view: number | null, replica: number | null, number: number, group: string | null }} Mark
+ * @typedef {{ tick: number, step: number, kind: string, text: string, view: number | null, replica: number | null, number: number, group: string | null, latency?: number | null }} Mark
  *   something the timeline paints
  * @typedef {{ from: number, view: number | null, group: string | null }} Span from this tick on, this view led; null: nobody did.
  *   Without a group it is about all

@@ -34,11 +34,11 @@ export class Hand {
   }
 
   /**
-   * Does something to the world at the next tick.
-   * @param {string} act `crash.2`
+   * Applies actions at the next tick, as one undo step. If one is invalid, none is applied.
+   * @param {string[]} acts `crash.2`
    */
-  async act(act) {
-    if (this.#opener.isBusy) return;
+  async act(...acts) {
+    if (this.#opener.isBusy || acts.length === 0) return;
     this.#store.change({ hasActed: true });
     await this.#travel.settled();
     const branch = branchOf(this.#store.state);
@@ -47,21 +47,22 @@ export class Hand {
     const { shown } = this.#store.state;
     const isPast = comparePositions(shown, branch.live) < 0;
     guarded(this.#store, () => {
-      /** @type {import("../pure/types.js").Acted} */
+      /** @type {import("../pure/types.js").Acted[]} */
       let done;
       try {
         if (isPast) sim.plan([]);
-        done = sim.act(act);
+        done = acts.map((act) => sim.act(act));
       } catch (error) {
         if (error instanceof EngineTrap) throw error;
-        if (isPast) sim.plan(actsAfter(branch.acts, shown.tick));
+        if (isPast || acts.length > 1) sim.plan(actsAfter(branch.acts, shown.tick));
         this.#store.notify(messageOf(error), "warn");
         return;
       }
-      const on = isPast ? this.#fork(branch, shown, `${done.words} at ${positionText(shown)}`) : branch;
+      const words = done.map((each) => each.words).join(", ");
+      const on = isPast ? this.#fork(branch, shown, `${words} at ${positionText(shown)}`) : branch;
       this.#travel.continueAs(on.id);
-      const branches = changeBranch(this.#store.state.branches, on.id, { acts: [...on.acts, done.act] });
-      this.#history.add({ branch: on.id, at: shown, from: branch.id, words: done.words });
+      const branches = changeBranch(this.#store.state.branches, on.id, { acts: [...on.acts, ...done.map(({ act }) => act)] });
+      this.#history.add({ branch: on.id, at: shown, from: branch.id, words });
       this.#store.change({ branches, ...this.#history.state });
       // The act is done in the next tick; going there at once is the answer to the click.
       sim.advanceTicks(shown.step > 0 ? 2 : 1);

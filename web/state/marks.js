@@ -14,7 +14,7 @@ export function markOf(row) {
   const kind = kindOf(row);
   if (kind === null) return null;
   const { tick, step, text, view, replica, number, group } = row;
-  return { tick, step, kind, text, view, replica, number, group };
+  return { tick, step, kind, text, view, replica, number, group, latency: row.waited_ticks };
 }
 
 /**

@@ -16,6 +16,7 @@ import { Recorder } from "./recorder.js";
 import { Store } from "./store.js";
 import { Teller } from "./teller.js";
 import { Time } from "./time.js";
+import { Tools } from "./tools.js";
 import { Travel } from "./travel.js";
 
 /** @typedef {ReturnType<typeof makeParts>["app"]} App what panels, keys and the address bar speak to */
@@ -35,11 +36,12 @@ export function makeParts(clock = null) {
   const opener = new Opener(store, travel);
   const time = new Time(store, opener, travel, player, teller);
   const hand = new Hand(store, opener, travel, player);
+  const tools = new Tools(store, hand);
   const now = new Now(store, opener, travel, clock ?? player, recorder);
   const audience = new Audience(store, opener, travel, hand, teller);
   /** @type {() => import("./beside.js").Parts} */
   const makeOthers = () => makeParts(player);
   const beside = new Beside(store, time, makeOthers);
   const [hunter, oddsmaker] = [new Hunter(store), new Oddsmaker(store)];
-  return { app: { store, opener, time, hand, now, audience, beside, hunter, oddsmaker }, travel, recorder };
+  return { app: { store, opener, time, hand, tools, now, audience, beside, hunter, oddsmaker }, travel, recorder };
 }

@@ -68,6 +68,7 @@ import { linkOf } from "./branches.js";
  * @property {string | null} group the group that was chosen; the engine's own choice if none was
  * @property {import("../pure/types.js").Story | null} story of the run, in words
  * @property {Selection} selection
+ * @property {import("./tools.js").Tool | null} tool the armed fault tool
  * @property {number | null} lit an op pointed at: its cells, packets and events are lit
  * @property {Scene} scene what is shown of the run
  * @property {import("./hunter.js").Hunt | null} hunt
@@ -119,6 +120,7 @@ export function initialState() {
     group: null,
     story: null,
     selection: { kind: "none" },
+    tool: null,
     lit: null,
     scene: "stage",
     hunt: null,

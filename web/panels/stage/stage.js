@@ -171,7 +171,7 @@ export class Stage extends Panel {
     const left = timer ? timer.left / Math.max(1, timer.of) : 0;
     const { selection } = this.state;
     const isSelected = selection.kind === "replicas" && selection.ids.includes(replica.id);
-    const kind = { "view change": "change", "thinks it leads": "primary", starting: "recovering", rebuilding: "recovering" }[role] ?? role;
+    const kind = { "view change": "change", "stale primary": "primary", starting: "recovering", rebuilding: "recovering" }[role] ?? role;
     const log = replica.up ? `, committed ${replica.commit_min} of ${replica.head}` : "";
     const isBroken = frame.violations.some(({ replicas }) => replicas.includes(replica.id));
     const disk = diskTroubles(replica);
