@@ -507,7 +507,9 @@ impl Session {
     /// A story that the end phase cut short shows nothing of what it is for.
     fn judge_vacuity(&self) -> Verdict {
         let (done, actions) = (self.simulator.story_done(), self.run.story.actions());
-        if let Some(next) = actions.get(done) {
+        if let Some(next) = actions.get(done)
+            && !self.simulator.is_story_cancelled()
+        {
             let text = format!(
                 "the end phase began before action {} of {}, {next}",
                 done + 1,

@@ -222,6 +222,7 @@ fn verb() -> impl Strategy<Value = Verb> {
         (0..4_usize).prop_map(|place| Verb::Profile(Profile::ALL[place])),
         (1..=u32::MAX).prop_map(Verb::Luck),
         Just(Verb::Settle),
+        Just(Verb::EndStory),
         (0..Mutation::ALL.len(), any::<bool>())
             .prop_map(|(place, on)| Verb::Mutate(Mutation::ALL[place], on)),
         (condition(), option::of(ticks())).prop_map(|(what, ticks)| Verb::Expect(what, ticks)),

@@ -307,6 +307,10 @@ verbs! {
     "settle" ["settle"] "nothing behind it"
     [] => Settle;
 
+    /// Cancels the rest of the story's script, including actions due in the same tick.
+    "end-story" ["end-story"] "no arguments"
+    [] => EndStory;
+
     /// The condition must come to hold within so many ticks, by default within five view-change waits.
     "expect-" group ["expect-same-log", "expect-no-primary.0"]
     "a condition, and a number of ticks, or nothing, behind it"

@@ -379,6 +379,7 @@ impl Simulator {
             | Verb::Profile(_)
             | Verb::Luck(_)
             | Verb::Settle
+            | Verb::EndStory
             | Verb::Expect(..)
             | Verb::Never(..)
             | Verb::Mutate(..)
@@ -436,6 +437,7 @@ impl Simulator {
                 self.end_holds_without_dice();
             }
             Verb::Luck(luck) => self.change_luck(luck),
+            Verb::EndStory => self.cancel_story(),
             Verb::Settle => self.begin_settling(),
             Verb::Mutate(mutation, on) => {
                 self.run.mutations = self.run.mutations.with(mutation, on);

@@ -100,9 +100,11 @@ impl Simulator {
     /// is done to the disk, the clock or the power of a replica outside is no business of the core.
     pub(super) fn disturbs_core(&self, verb: Verb) -> bool {
         match (&self.settle, verb) {
-            (None, _) | (_, Verb::Settle | Verb::Luck(_) | Verb::Expect(..) | Verb::Never(..)) => {
-                false
-            }
+            (None, _)
+            | (
+                _,
+                Verb::Settle | Verb::EndStory | Verb::Luck(_) | Verb::Expect(..) | Verb::Never(..),
+            ) => false,
             (
                 Some(settle),
                 Verb::Crash(replica)

@@ -25,6 +25,7 @@ pub struct StoryLane {
     refused: Option<String>,
     forbidden: Vec<Forbidden>,
     is_over: bool,
+    is_cancelled: bool,
 }
 
 /// A condition that must not come to hold.
@@ -148,6 +149,9 @@ impl Simulator {
         if self.warming.is_some() || self.story.stuck.is_some() || self.story.is_over {
             return false;
         }
+        if self.is_cancel_due() {
+            return false;
+        }
         match self.story_turn(&action) {
             Turn::Wait => false,
             Turn::Do => {
@@ -165,6 +169,26 @@ impl Simulator {
                 false
             }
         }
+    }
+
+    /// The story acts first in a tick, so it has to look ahead for a cancellation in that tick.
+    fn is_cancel_due(&self) -> bool {
+        let pending = self.run.acts.iter().skip(self.acts_done);
+        pending
+            .take_while(|act| act.tick == self.tick)
+            .any(|act| act.action.verb == Verb::EndStory)
+    }
+
+    /// Drops the remaining actions. Faults that the story already injected stay in place.
+    pub(super) fn cancel_story(&mut self) {
+        self.story.end();
+        self.story.is_cancelled = true;
+    }
+
+    /// Whether `end-story` cancelled the script, so that unfinished actions are not a failure.
+    #[must_use]
+    pub fn is_story_cancelled(&self) -> bool {
+        self.story.is_cancelled
     }
 
     fn story_turn(&mut self, action: &StoryAction) -> Turn {

@@ -185,3 +185,14 @@ fn one_request_to_the_metadata_group_changes_the_catalogue() {
     assert_eq!(coverage.of(Action::CreateTopic, Outcome::Success), 1);
     assert_eq!(coverage.of(Action::GetCatalogue, Outcome::Success), 1);
 }
+
+#[test]
+fn end_story_cancels_actions_from_its_own_tick_on() {
+    for (tick, done) in [(99, 1), (100, 1), (101, 2)] {
+        let session = told(&format!(
+            "0.warm.1_100.crash.0_200.crash.1&act={tick}.end-story"
+        ));
+        assert_eq!(session.simulator().story_done(), done, "tick {tick}");
+        assert_verdict(&session, VerdictKind::Converged);
+    }
+}

@@ -161,6 +161,7 @@ fn is_big_act(act: &Act) -> bool {
         | Verb::Profile(_)
         | Verb::Luck(_)
         | Verb::Settle
+        | Verb::EndStory
         | Verb::Corrupt(..)
         | Verb::Punch(..)
         | Verb::Misdirect(..)

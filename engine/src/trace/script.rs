@@ -149,6 +149,7 @@ fn done(verb: Verb) -> String {
             format!("the rule of {} is in force again", mutation.name())
         }
         Verb::Luck(luck) => format!("luck is another from here on, number {luck}"),
+        Verb::EndStory => "cancel the rest of the story".to_string(),
         Verb::Settle => "faults end, the rest must converge".to_string(),
         Verb::Expect(expected, within) => expectation(expected, within),
         Verb::Never(forbidden, true) => {
