@@ -30,7 +30,7 @@ for (const [form, viewport] of /** @type {const} */ ([
     await person.open(GROUPS);
     await isClean(person, "many groups", { part: "main" });
     await person.open(VIOLATED);
-    await person.tab("Checks");
+    await person.tab("Invariants");
     await isClean(person, "a violation", { part: "main" });
     await person.open(DISKS);
     await person.page.keyboard.press("2");
@@ -47,7 +47,7 @@ test("axe finds no weak colour in them on the dark page", async () => {
   const person = await Person.calm(site, { viewport: { width: 1440, height: 900 }, colorScheme: "dark" });
   for (const [state, link] of Object.entries({ "many groups": GROUPS, "a violation": VIOLATED, "damaged disks": DISKS })) {
     await person.open(link);
-    await person.tab("Checks");
+    await person.tab("Invariants");
     await isClean(person, state, { rules: COLOURS });
   }
   await person.close();

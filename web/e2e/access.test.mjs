@@ -27,7 +27,7 @@ test("axe finds nothing serious on the wide page", async () => {
   await person.page.keyboard.press("2");
   await person.page.getByRole("region", { name: "Replica 1", exact: true }).waitFor();
   await isClean(person, "a replica inspected", PANELS);
-  for (const tab of ["Run", "Faults", "Protocol", "Checks"]) {
+  for (const tab of ["Run", "Faults", "Rules", "Invariants"]) {
     await person.tab(tab);
     await isClean(person, tab, PANELS);
   }
@@ -43,7 +43,7 @@ test("axe finds nothing serious on the wide page", async () => {
   await person.page.getByRole("dialog").waitFor();
   await isClean(person, "the past, and the share dialog");
   await person.page.keyboard.press("Escape");
-  await person.button("Keys").click();
+  await person.button("Help").click();
   await isClean(person, "the list of keys", { part: "vsr-keys-dialog" });
   await person.open("v=1&colour=red");
   await person.page.getByRole("alert").waitFor();
@@ -78,7 +78,7 @@ for (const viewport of [
     await person.open(TROUBLE);
     await isClean(person, "in trouble", { rules: COLOURS });
     await person.page.keyboard.press("2");
-    for (const tab of ["Inspector", "Run", "Faults", "Protocol", "Checks"]) {
+    for (const tab of ["Inspector", "Run", "Faults", "Rules", "Invariants"]) {
       await person.tab(tab);
       await isClean(person, tab, { ...PANELS, rules: COLOURS });
     }

@@ -19,7 +19,7 @@ for (const [where, options] of /** @type {const} */ ([["beside the panels", {}],
   test(`a message leads to its moment, and what came after stays in sight, ${where}`, async () => {
     const person = await Person.calm(site, options);
     await person.open("v=1&story=a1&at=640");
-    await person.button("Messages over time").click();
+    await person.view("Messages");
     const diagram = person.page.getByRole("group", { name: "Messages over time" });
     await diagram.getByText("Reply 9", { exact: true }).click();
     await person.stands();
@@ -29,7 +29,7 @@ for (const [where, options] of /** @type {const} */ ([["beside the panels", {}],
     const crash = diagram.locator("path", { hasText: "crashed" });
     await crash.waitFor({ state: "attached" });
     await isClean(person, "messages over time", { part: ".scene" });
-    await person.button("The stage").click();
+    await person.view("Cluster");
     await person.button(/^Replica 1, primary/).waitFor();
     await person.close();
   });
@@ -38,7 +38,7 @@ for (const [where, options] of /** @type {const} */ ([["beside the panels", {}],
 test("who scrolls away from the moment is left there while time goes on", async () => {
   const person = await Person.calm(site);
   await person.open("v=1&seed=7&clients=1&at=3000");
-  await person.button("Messages over time").click();
+  await person.view("Messages");
   const diagram = person.page.getByRole("group", { name: "Messages over time" });
   const place = () => diagram.evaluate((scroll) => scroll.scrollLeft);
   // It opens where the run stands, behind what is read back.

@@ -186,7 +186,7 @@ test("the knobs of the protocol are acts, with a sentence each", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(`v=1&seed=7&${QUICK}&at=204`);
-  await person.tab("Protocol");
+  await person.tab("Rules");
   const knob = page.getByRole("slider", { name: "heartbeat wait", exact: true });
   const before = (await person.place()).acts.join("_");
   await knob.fill("9");

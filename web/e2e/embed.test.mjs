@@ -263,7 +263,7 @@ test("a story of one's own is told in the figure that Share gives, from the mome
   }, words);
   const card = page.getByRole("article", { name: "Story" });
   await card.getByRole("paragraph").filter({ hasText: "One of three answers late." }).waitFor();
-  await card.getByRole("button", { name: "Go on" }).click();
+  await card.getByRole("button", { name: "Next" }).click();
   await card.getByRole("paragraph").filter({ hasText: "Every copy takes longer." }).waitFor();
   await page.getByRole("button", { name: "Share" }).click();
   await page.getByRole("tab", { name: "Into a post" }).click();

@@ -32,7 +32,7 @@ async function hunt(person, seeds, first = 1) {
 test("a rule that is out is found by its seeds, made small, and handed on as a link that verifies and as a test", async () => {
   const person = await Person.calm(site, { permissions: ["clipboard-read", "clipboard-write"] });
   await person.open("v=1&seed=5&mutations=M08&at=100");
-  await person.tab("Checks");
+  await person.view("Fuzz");
   const panel = await hunt(person, 30, 100);
   const finding = panel.getByRole("listitem").filter({ hasText: "a new leader puts the logs of the others together" }).first();
   await isClean(person, "a hunt that found something", PANELS);
@@ -65,7 +65,7 @@ test("where the browser refuses workers it hunts in slices, and the run goes on"
     };
   });
   await person.open("v=1&seed=5&at=100");
-  await person.tab("Checks");
+  await person.view("Fuzz");
   const panel = await hunt(person, 4);
   await panel.getByText("Nothing broke.").waitFor();
   await person.button("Play").click();
@@ -93,7 +93,7 @@ test("a seed at which the engine itself fails is told of, and the hunt goes on p
     };
   });
   await person.open("v=1&seed=5&at=100");
-  await person.tab("Checks");
+  await person.view("Fuzz");
   const panel = await hunt(person, 6);
   await panel.getByText("The engine itself failed.").waitFor();
   await person.close();
@@ -103,7 +103,7 @@ test("the futures of a lost write name the act that doomed it, and lead there", 
   const person = await Person.calm(site);
   const { page } = person;
   await person.open("v=1&story=a9&mutations=M02&at=1600");
-  await person.tab("Checks");
+  await person.view("Fuzz");
   await page.getByRole("button", { name: "Ask", exact: true }).click();
   const odds = page.getByRole("region", { name: "Odds" });
   await odds.getByText("Tick 64 made the difference: the story: cut 0, 1 and 2 off from 3 and 4.").waitFor({ timeout: 60_000 });
@@ -120,7 +120,7 @@ test("charts stand over the timeline, and the slowest answer leads to its way", 
   const person = await Person.calm(site);
   const { page } = person;
   await person.open("v=1&seed=7&clients=2&load=0.1&plane=producer&at=900");
-  await person.button("Charts").click();
+  await person.view("Charts");
   const charts = page.getByRole("group", { name: "Charts" });
   await charts.getByText("Answers a second").waitFor();
   const [above, below] = await Promise.all([charts.locator("svg").first().boundingBox(), person.timeline.boundingBox()]);
@@ -142,14 +142,14 @@ test("two futures stand beside each other on one scale, with the first differenc
   await page.keyboard.press("1");
   await person.acts(person.button("Crash replica 0"));
   await person.seconds(1);
-  await page.getByRole("button", { name: /^Lay branch \d+ beside this one/ }).click();
+  await page.getByRole("button", { name: /^Compare with branch \d+/ }).click();
   const told = page.getByText(/^They part in tick 501\. crash 0 at 500: By hand: crash 0\. as opened: /);
   await told.waitFor();
   // By now the run may be so far on that the log shows only later events.
   await told.getByRole("button", { name: "tick 501" }).click();
   await person.stands();
   await page.locator("vsr-events li.parts").waitFor();
-  await person.button("Messages over time").click();
+  await person.view("Messages");
   const diagram = page.getByRole("group", { name: "Messages over time" });
   await diagram.getByText("here they part").waitFor();
   await isClean(person, "two futures", { part: ".scene" });

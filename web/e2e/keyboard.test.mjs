@@ -131,7 +131,7 @@ test("play, step, scrub, go back and return to live", async () => {
   assert.match(await actsBy(person, "3", "c"), /\.crash\.2$/);
   await person.page.getByRole("group", { name: "Other branches" }).getByRole("button", { name: /^Go to branch/ }).waitFor();
 
-  const pace = person.page.getByRole("slider", { name: "Pace" });
+  const pace = person.page.getByRole("slider", { name: "Speed" });
   const paces = [];
   for (const key of ["]", ".", "[", ",", "]", "."]) {
     await person.page.keyboard.press(key);
@@ -198,7 +198,7 @@ test("keys never take a letter from a field or Space from a button, and can be s
   assert.equal(await field.inputValue(), "c x h l 12");
   assert.deepEqual((await person.place()).acts, []);
 
-  await person.button("Keys").focus();
+  await person.button("Help").focus();
   await person.page.keyboard.press("Space");
   const dialog = person.page.getByRole("dialog", { name: "Keys and signs" });
   await dialog.getByRole("checkbox", { name: "use these keys" }).focus();

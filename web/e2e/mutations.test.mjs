@@ -27,7 +27,7 @@ test("rules are taken out one by one, several at once, and each says what it is 
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(`v=1&seed=7&${QUICK}&at=204`);
-  await person.tab("Protocol");
+  await person.tab("Rules");
   const boxes = rules(person).getByRole("checkbox");
   assert.ok((await boxes.count()) >= 12);
   for (const box of await boxes.all()) {
@@ -47,7 +47,7 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   await person.open(`${LOSES}&at=560`);
   assert.equal(await page.locator("vsr-timeline .bad").count(), 0);
   await person.replica(1, ".*concerned in a violation").waitFor({ state: "detached" });
-  const pace = page.getByRole("slider", { name: "Pace" });
+  const pace = page.getByRole("slider", { name: "Speed" });
   await pace.fill("6");
   await person.button("Play").click();
   await person.replica(1, ".*concerned in a violation").waitFor();
@@ -57,7 +57,7 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   await page.locator("vsr-timeline .bad").waitFor();
   assert.equal(await page.locator("vsr-timeline .bad").count(), 1);
   await page.locator("vsr-matrix td.bad").first().waitFor();
-  await person.tab("Checks");
+  await person.tab("Invariants");
   const panel = page.getByRole("tabpanel");
   await panel.getByText("1 started view 1 with head 2, but view 0 committed op 3").first().waitFor();
   const row = person.log.getByRole("button", { name: new RegExp(`^${tick}.* I3 commits only rise: 1 started view 1`) });

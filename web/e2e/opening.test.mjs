@@ -49,7 +49,7 @@ async function timed(link = "") {
 async function toItsEnd(person) {
   await person.open("");
   for (const title of ["The leader dies", "Replica 1 leads", "The write is safe", "Replica 0 comes back", "Your turn"]) {
-    await cardOf(person).getByRole("button", { name: "Go on" }).click();
+    await cardOf(person).getByRole("button", { name: "Next" }).click();
     if (title !== "The leader dies") {
       await isAt(person, title);
       continue;
@@ -104,7 +104,7 @@ test("under reduced motion it opens paused, with the same words", async () => {
   await person.page.clock.install();
   await person.page.clock.runFor(3000);
   assert.equal((await person.place()).tick, 0);
-  await cardOf(person).getByRole("button", { name: "Go on" }).click();
+  await cardOf(person).getByRole("button", { name: "Next" }).click();
   await isAt(person, "The leader dies");
   await person.replica(0, "crashed").waitFor();
   await person.close();
@@ -116,7 +116,7 @@ test("after a reload, and for a friend, the page is the one that was left", asyn
   await person.acts(cardOf(person).getByRole("button", { name: "Write something" }).first());
   await isAt(person, "The write is safe.");
   await person.button("Pause").click();
-  await person.tab("Protocol");
+  await person.tab("Rules");
   const { link, hash } = await person.place();
   const words = await cardOf(person).innerText();
   await person.page.waitForFunction((now) => location.hash === `#${now}` && history.state?.tab === "protocol", link);
@@ -126,7 +126,7 @@ test("after a reload, and for a friend, the page is the one that was left", asyn
   await isKnown(person);
   assert.equal((await person.place()).hash, hash);
   assert.equal(await cardOf(person).innerText(), words);
-  assert.equal(await person.page.getByRole("tab", { name: "Protocol" }).getAttribute("aria-selected"), "true");
+  assert.equal(await person.page.getByRole("tab", { name: "Rules" }).getAttribute("aria-selected"), "true");
 
   const friend = await Person.calm(site);
   await friend.open(link);

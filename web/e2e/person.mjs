@@ -140,15 +140,22 @@ export class Person {
     return this.page.getByRole("region", { name: "Event log" });
   }
 
-  /** @param {string} name of a tab */
+  /** Opens a side panel. @param {string} name Events, Run, Faults, Rules, Invariants or Inspector */
   async tab(name) {
-    await this.page.getByRole("tab", { name: new RegExp(`^${name}`) }).click();
+    const tabs = this.page.getByRole("tablist", { name: "Panels" });
+    if (!(await tabs.isVisible())) await this.page.getByRole("button", { name: /^(Settings|Details)$/, expanded: false }).first().click();
+    await tabs.getByRole("tab", { name, exact: true }).click();
+  }
+
+  /** Switches the main view. @param {string} name Cluster, Messages, Charts or Fuzz */
+  async view(name) {
+    await this.page.getByRole("tablist", { name: "Views" }).getByRole("tab", { name, exact: true }).click();
   }
 
   /** Plays as fast as the page can, until something is seen; then stands still. @param {Locator} seen */
   async playUntil(seen) {
-    const pace = this.page.getByRole("slider", { name: "Pace" });
-    if ((await pace.getAttribute("aria-valuetext")) !== "1 s = 1 s") {
+    const pace = this.page.getByRole("slider", { name: "Speed" });
+    if ((await pace.getAttribute("aria-valuetext")) !== "1×") {
       await pace.fill("6");
     }
     await this.button("Play").click();

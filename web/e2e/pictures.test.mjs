@@ -57,14 +57,14 @@ for (const [form, viewport] of /** @type {const} */ ([
       await picture("5-the-past-with-a-branch");
       if (form === "narrow") await person.tab("Inspector");
       await picture("6-a-replica");
-      for (const [tab, number] of /** @type {const} */ ([["Run", 7], ["Faults", 8], ["Checks", 9], ["Protocol", 14]])) {
+      for (const [tab, number] of /** @type {const} */ ([["Run", 7], ["Faults", 8], ["Invariants", 9], ["Rules", 14]])) {
         await person.tab(tab);
         await picture(`${number}-${tab.toLowerCase()}`);
       }
       await person.button("Share").click();
       await picture("10-share");
       await page.keyboard.press("Escape");
-      await person.button("Keys").click();
+      await person.button("Help").click();
       await picture("11-keys");
       await person.open(CROWD);
       await picture("12-a-crowd");
@@ -83,7 +83,7 @@ for (const [form, viewport] of /** @type {const} */ ([
       await picture("17-what-can-be-done-to-a-disk");
       await person.open(VIOLATED);
       await picture("18-violated");
-      await person.tab("Checks");
+      await person.tab("Invariants");
       await picture("19-a-violation");
       await person.open("v=1&story=a1&at=650");
       await person.tab("Run");

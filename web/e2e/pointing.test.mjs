@@ -133,7 +133,7 @@ test("the legend names what is on the stage, and the list of signs names all", a
   assert.deepEqual(rare.filter((word) => word !== "wall between sides" && !said.includes(word)), []);
   await person.open(`v=1&seed=7&${QUICK}&act=205.cut.0-12&at=206`);
   assert.ok((await signs()).includes("wall between sides"));
-  await person.button("Keys").click();
+  await person.button("Help").click();
   await page.getByRole("dialog").waitFor();
   const all = await page.getByRole("dialog").getByRole("list", { name: "Legend" }).getByRole("listitem").allInnerTexts();
   assert.deepEqual(rare.filter((word) => !all.includes(word)), []);

@@ -95,7 +95,7 @@ test("nothing lies on the cells that prove a violation, and it is told in one li
     const person = await Person.calm(site, { viewport });
     const { page } = person;
     await person.open(`${LOSES}&at=560`);
-    await page.getByRole("slider", { name: "Pace" }).fill("6");
+    await page.getByRole("slider", { name: "Speed" }).fill("6");
     await person.button("Play").click();
     await person.replica(1, ".*concerned in a violation").waitFor();
     await person.button("Play").waitFor();
@@ -163,7 +163,7 @@ test("with four clients and heavy faults the line above the stage speaks of stal
   await page.clock.install();
   await person.open("v=1&seed=8&clients=4&faults=heavy&load=0.2");
   await page.clock.pauseAt(Date.now() + 60_000);
-  await page.getByRole("slider", { name: "Pace" }).fill("6");
+  await page.getByRole("slider", { name: "Speed" }).fill("6");
   const line = page.getByText("Why is nothing committing?");
   let begun = 0;
   let stalls = 0;

@@ -103,7 +103,7 @@ test("a story that is dropped is told from its first card to its end without a t
   await person.replica(1, "primary, view 1").waitFor();
   await person.page.clock.runFor(20_000);
   assert.equal((await person.place()).tick, end.tick, "a story ends");
-  await cardOf(person).getByRole("button", { name: "Again" }).waitFor();
+  await cardOf(person).getByRole("button", { name: "Replay" }).waitFor();
   await person.close();
 });
 
@@ -114,7 +114,7 @@ test("by hand a story goes on at once, and one card back shows the stage as it s
   const card = cardOf(person);
   const heading = (/** @type {string} */ name) => card.getByRole("heading", { name }).waitFor();
   await heading("The next primary knows least");
-  await card.getByRole("button", { name: "Go on" }).click();
+  await card.getByRole("button", { name: "Next" }).click();
   await heading("Two of three hold the write");
   const first = await person.place();
   await person.page.locator("body").press("Space");
@@ -124,11 +124,11 @@ test("by hand a story goes on at once, and one card back shows the stage as it s
   await heading("Two of three hold the write");
   assert.equal((await person.place()).hash, first.hash);
   await person.replica(0, "primary, view 0").waitFor();
-  await card.getByRole("button", { name: "Go on" }).click();
+  await card.getByRole("button", { name: "Next" }).click();
   await heading("Replica 0 dies");
   await card.getByRole("button", { name: "Replica 2, which has the write" }).click();
   await card.getByText("No.", { exact: true }).waitFor();
-  await card.getByRole("button", { name: "Go on" }).click();
+  await card.getByRole("button", { name: "Next" }).click();
   await card.getByRole("button", { name: "Skip ahead" }).click();
   await heading("The promise holds");
 
@@ -136,7 +136,7 @@ test("by hand a story goes on at once, and one card back shows the stage as it s
   await heading("And it breaks.");
   assert.match((await person.place()).link, /mutations=M08/);
   await person.page.getByText(/^Violated: /).waitFor();
-  await card.getByRole("button", { name: "With the rule again" }).click();
+  await card.getByRole("button", { name: "Restore the rule" }).click();
   await heading("The next primary knows least");
   assert.doesNotMatch((await person.place()).link, /mutations/);
   await person.close();
@@ -147,7 +147,7 @@ test("who acts in the middle of a story has a run of their own, and a way back t
   await person.open("v=1&load=0");
   await drop(person, STORY);
   const card = cardOf(person);
-  await card.getByRole("button", { name: "Go on" }).click();
+  await card.getByRole("button", { name: "Next" }).click();
   await card.getByRole("heading", { name: "Two of three hold the write" }).waitFor();
   const { hash } = await person.place();
   await person.replica(2).click();
@@ -157,7 +157,7 @@ test("who acts in the middle of a story has a run of their own, and a way back t
   await card.getByRole("button", { name: "Back to the story" }).click();
   await card.getByRole("heading", { name: "Two of three hold the write" }).waitFor();
   assert.equal((await person.place()).hash, hash);
-  await card.getByRole("button", { name: "Go on" }).click();
+  await card.getByRole("button", { name: "Next" }).click();
   await card.getByRole("heading", { name: "Replica 0 dies" }).waitFor();
   await person.replica(2, "backup, view 0").waitFor();
   await person.close();
@@ -172,9 +172,9 @@ test("a story with a wrong line says which, tells the rest, and runs nothing of 
   await notice.getByText("Line 19").waitFor();
   assert.match(await notice.innerText(), /crassh/);
   const card = cardOf(person);
-  await card.getByRole("button", { name: "Go on" }).click();
+  await card.getByRole("button", { name: "Next" }).click();
   await card.getByRole("paragraph").filter({ hasText: "<img src=x onerror=alert(1)>" }).waitFor();
-  await card.getByRole("button", { name: "Go on" }).click();
+  await card.getByRole("button", { name: "Next" }).click();
   await person.replica(0, "crashed").waitFor();
   await notice.getByRole("button", { name: "Close" }).click();
   await notice.waitFor({ state: "detached" });

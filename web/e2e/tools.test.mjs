@@ -54,7 +54,7 @@ for (const viewport of SIZES) {
       await press(person.button("The stage"));
       await see(person.replica(0));
 
-      await press(page.getByRole("button", { name: /^Lay branch \d+ beside this one/ }));
+      await press(page.getByRole("button", { name: /^Compare with branch \d+/ }));
       await see(person.button("Close the comparison"));
       await press(person.button("Close the comparison"));
       await person.button("Close the comparison").waitFor({ state: "detached" });

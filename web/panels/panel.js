@@ -11,11 +11,8 @@ import { hueIndex } from "../pure/palette.js";
 /** @typedef {import("../state/parts.js").App} App */
 /** @typedef {import("../state/store.js").State} State */
 
-/**
- * Where there is room for a figure alone, the stage, a line of words, play and scrubber: a phone on its side, a laptop at
- * 200 %; and a frame in a post, whatever its size.
- */
-export const FIGURE = isEmbed ? "all" : "(max-height: 479px), (max-width: 1240px) and (max-height: 559px)";
+/** A media query that matches in an embed, where panels are compact. */
+export const FIGURE = isEmbed ? "all" : "not all";
 
 /** The same, for styles. */
 export const figure = unsafeCSS(FIGURE);

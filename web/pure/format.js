@@ -25,11 +25,10 @@ export const PACES = [0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 10_000];
 
 /**
  * @param {number} ticksPerSecond
- * @returns {string} `1 s = 20 ms`
+ * @returns {string} the speed relative to real time: `0.02×`
  */
 export function paceText(ticksPerSecond) {
-  const ms = ticksPerSecond * 10;
-  return ms < 1000 ? `1 s = ${ms} ms` : `1 s = ${ms / 1000} s`;
+  return `${ticksPerSecond / 100}×`;
 }
 
 /**

@@ -3,7 +3,8 @@
  * never on the way there. Must never know the DOM, or what is done inside a run.
  */
 
-import { actsOf, clusterOf, comparePositions, mergeLink, parsePosition, valueIn } from "../pure/link.js";
+import { actsOf, comparePositions, mergeLink, parsePosition, valueIn } from "../pure/link.js";
+import { newRunLink } from "../pure/new-run.js";
 import { Engine, EngineTrap } from "../sim/engine.js";
 import { isOfStory, isTitled, isWithoutRules } from "../pure/telling.js";
 import { branchOf } from "./store.js";
@@ -80,12 +81,14 @@ export class Opener {
   /**
    * Starts again with another cluster or other dice; the old run stays as a branch.
    * @param {Record<string, string | number | null>} changes
+   * @param {{ isPaused?: boolean, dropsStorySettings?: boolean }} how dropsStorySettings: do not inherit the timeouts and load that a
+   *   story tuned for its script
    * @returns {Promise<boolean>} whether it began; if not, the store says why
    */
-  async start(changes) {
-    const link = mergeLink(clusterOf(branchOf(this.#store.state)?.cluster ?? ""), changes);
+  async start(changes, { isPaused = false, dropsStorySettings = false } = {}) {
+    const branch = branchOf(this.#store.state);
+    const link = newRunLink(branch?.cluster ?? "v=1", changes, dropsStorySettings && Boolean(branch?.telling));
     const name = Object.entries(changes).flatMap(([key, value]) => (value === null ? [] : [`${key} ${value}`]));
-    const isCalm = !this.#store.state.isPlaying && this.#store.state.frame !== null;
     let hasBegun = false;
     await this.#take(link, async (isLast) => {
       const engine = await Engine.make();
@@ -94,7 +97,7 @@ export class Opener {
         const sim = engine.start(link);
         hasBegun = true;
         this.#store.change({ given: { link } });
-        await this.#begin(sim, link, { isCalm, name: name.join(", ") || "started again" });
+        await this.#begin(sim, link, { isCalm: isPaused, name: name.join(", ") || "restarted" });
       } catch (error) {
         if (error instanceof EngineTrap) throw error;
         this.#store.change({ runError: messageOf(error) });

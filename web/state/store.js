@@ -13,7 +13,7 @@ import { linkOf } from "./branches.js";
  * @typedef {{ kind: "none" } | { kind: "replicas", ids: number[] } | { kind: "client", id: number }
  *   | { kind: "wire", a: string, b: string } | { kind: "packet", key: string }} Selection
  * @typedef {"run" | "inspector" | "faults" | "protocol" | "checks" | "events"} Tab
- * @typedef {"stage" | "messages" | "charts"} Scene
+ * @typedef {"stage" | "messages" | "charts" | "fuzz"} Scene
  * @typedef {"system" | "light" | "dark"} Theme
  * @typedef {{ id: number, tone: "plain" | "good" | "warn" | "bad", text: string }} Notice
  * @typedef {"card" | "way" | "end" | "over" | "aside" | "stuck" | "without" | "broke"} CaptionStep

@@ -73,8 +73,8 @@ test("sides of a cut are digits before and behind a dash", () => {
 test("numbers read as people say them", () => {
   assert.equal(clockText(731), "00:07.310");
   assert.equal(clockText(360_000), "60:00.000");
-  assert.equal(paceText(2), "1 s = 20 ms");
-  assert.equal(paceText(100), "1 s = 1 s");
+  assert.equal(paceText(2), "0.02×");
+  assert.equal(paceText(100), "1×");
   assert.equal(percentText(5000), "0.5 %");
   assert.equal(listText([0, 1, 2]), "0, 1 and 2");
 });

@@ -23,7 +23,7 @@ export async function measureFrames(site) {
 async function scroll(site) {
   const person = await Person.calm(site, { viewport: { width: 1440, height: 900 } });
   await person.open(DENSE);
-  await person.button("Messages over time").click();
+  await person.view("Messages");
   const diagram = person.page.getByRole("group", { name: "Messages over time" });
   const frames = await diagram.evaluate(async (element) => {
     const next = () => new Promise(requestAnimationFrame);

@@ -14,11 +14,6 @@ export class Groups extends Panel {
   static styles = [
     shared,
     css`
-      nav {
-        border-bottom: 1px solid var(--rule);
-        background: var(--paper);
-        padding: 2px 14px;
-      }
       [role="tab"] {
         display: inline-flex;
         gap: 8px;
@@ -27,24 +22,21 @@ export class Groups extends Panel {
         background: none;
         color: var(--soft);
         flex: none;
+        min-height: 26px;
+        padding: 0 9px;
+        font-size: 13px;
       }
       [role="tab"]:hover {
         color: var(--ink);
       }
       [role="tab"][aria-selected="true"] {
         color: var(--ink);
-        border-color: var(--edge);
-        background: var(--sheet);
+        background: var(--wash);
         font-weight: 600;
       }
       small {
         font: 400 13px/1 var(--sans);
         color: var(--h);
-      }
-      @media (max-width: 820px) {
-        nav {
-          padding: 0 6px;
-        }
       }
     `,
   ];
@@ -104,8 +96,8 @@ export class Groups extends Panel {
  * @returns {string}
  */
 function titleOf({ primary, view, commit_max: commit, head, shard }) {
-  const leads = primary === null ? "nobody leads" : `${primary} leads view ${view}`;
-  return `${leads}; committed ${commit} of ${head}; shard ${shard}`;
+  const leads = primary === null ? "no primary" : `R${primary} is primary in view ${view}`;
+  return `Replication group: ${leads}; ${commit} of ${head} ops committed; shard ${shard}`;
 }
 
 customElements.define("vsr-groups", Groups);

@@ -7,8 +7,9 @@ import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { isEmbed } from "../../browser/host.js";
 import { piecesOf } from "../../pure/prose.js";
-import { cardsOf, storyAfter } from "../../pure/telling.js";
+import { storyAfter } from "../../pure/telling.js";
 import { branchOf } from "../../state/store.js";
+import { short, upright } from "../layout/sizes.js";
 import { explain } from "../layout/term.js";
 import { figure, shared, Panel } from "../panel.js";
 
@@ -16,7 +17,7 @@ import { figure, shared, Panel } from "../panel.js";
 /** @typedef {{ label: string, work: () => unknown, isMain?: boolean, isOff?: boolean, more?: string | undefined }} Press more: what is said where there is room */
 
 /** Said where time stands on the way to a card, as a link may leave it. */
-const BETWEEN = "Time stands between two cards of this story.";
+const BETWEEN = "Paused between two steps of this story.";
 
 /** What stands of a story. */
 export class StoryCardBox extends Panel {
@@ -36,22 +37,14 @@ export class StoryCardBox extends Panel {
         grid-template: minmax(0, 1fr) / minmax(0, 1fr);
         min-height: 0;
         background: var(--sheet);
-        border: 1px solid var(--rule);
-        border-radius: 12px;
-        padding: 12px 18px 16px;
-        box-shadow: var(--shadow);
+        flex: auto;
+        padding: 12px 18px 18px;
       }
-      .content,
-      .room {
-        grid-area: 1 / 1;
+      .content {
         min-width: 0;
         min-height: 0;
         display: flex;
         flex-direction: column;
-      }
-      .room {
-        visibility: hidden;
-        display: none;
       }
       .words {
         min-height: 0;
@@ -77,8 +70,8 @@ export class StoryCardBox extends Panel {
         white-space: nowrap;
       }
       h2 {
-        font-size: 19px;
-        margin: 3px 0 4px;
+        font-size: 21px;
+        margin: 8px 0 6px;
         text-wrap: balance;
         overflow-wrap: anywhere;
       }
@@ -159,57 +152,48 @@ export class StoryCardBox extends Panel {
         width: 28px;
         min-height: 28px;
       }
-      @media (max-width: 1240px) {
+      @media ${upright}, ${short}, ${figure} {
         article {
-          padding: 9px 14px 12px;
-          border-radius: 10px;
-          box-shadow: none;
-          max-height: 35dvh;
-        }
-        /* Room for the longest card: the stage stands still while one follows another. */
-        .room {
-          display: flex;
+          padding: 7px 12px 2px;
+          font-size: 14px;
+          line-height: 1.35;
         }
         h2 {
           font-size: 17px;
-          margin: 1px 0 2px;
+          margin: 0 0 2px;
+        }
+        .words {
+          overscroll-behavior: auto;
         }
         .answers {
           display: flex;
           flex-wrap: wrap;
-          margin-top: 8px;
+          margin-top: 6px;
+        }
+        .answers button {
+          padding: 2px 9px;
         }
         .row {
-          margin-top: auto;
-          padding-top: 8px;
+          position: sticky;
+          bottom: 0;
+          margin: 0;
+          padding: 6px 0;
+          background: var(--sheet);
+        }
+        .close {
+          top: 2px;
         }
         .more {
           display: none;
         }
       }
-      /* Beside a figure: words on the left, presses on the right. */
       @media ${figure} {
         article {
-          padding: 6px 10px 6px 12px;
-          border-width: 1px 0 0;
-          border-radius: 0;
-          font-size: 14px;
-          line-height: 1.35;
-          max-height: 40dvh;
-        }
-        .content,
-        .room {
-          display: grid;
-          grid-template-columns: minmax(0, 1fr) auto;
-          gap: 6px 14px;
-          align-items: start;
+          border-top: 1px solid var(--rule);
         }
         .head,
         .close {
           display: none;
-        }
-        .words {
-          max-height: calc(40dvh - 14px);
         }
         h2 {
           display: inline;
@@ -219,40 +203,17 @@ export class StoryCardBox extends Panel {
         p {
           display: inline;
         }
-        .row {
-          margin: 0;
-          padding: 0;
-        }
-        .answers {
-          margin: 6px 0 0;
-        }
-        .answers button {
-          padding: 2px 9px;
-        }
-      }
-      /* Upright and narrow, there is room below the words. */
-      @media (max-width: 560px) and (min-height: 341px) {
-        .content,
-        .room {
-          grid-template-columns: minmax(0, 1fr);
-        }
-      }
-      /* In the lowest figures the stage needs the room: the words scroll by in one line. */
-      @media (max-height: 340px) {
-        article {
-          padding: 3px 8px;
-        }
-        .words,
-        .room .words {
-          max-height: 28px;
-          line-height: 28px;
-        }
-        .row button {
-          min-height: 28px;
-          padding-block: 2px;
-        }
-        .row button + button {
-          display: none;
+        @media (width > 560px) {
+          .content {
+            display: grid;
+            grid-template: minmax(0, 1fr) / minmax(0, 1fr) fit-content(45%);
+            gap: 14px;
+            padding-bottom: 5px;
+          }
+          .row {
+            align-self: start;
+            padding: 0;
+          }
         }
       }
     `,
@@ -268,13 +229,11 @@ export class StoryCardBox extends Panel {
     const { caption } = this.state;
     if (!caption) return nothing;
     const { told, title, step } = caption;
-    const text = step === "way" && title === "" && !this.state.isPlaying ? BETWEEN : caption.text;
-    const telling = branchOf(this.state)?.telling;
+    const text = step === "way" && title === "" ? (this.state.isPlaying ? "Running to the next step…" : BETWEEN) : caption.text;
     return html`<article aria-label="Story">
-      ${telling ? cardsOf(telling).map((card) => html`<div class="room" aria-hidden="true" inert>${head(caption)}<div class="words">${wordsOf(card.title, card.text)}${answersOf(card.answers)}</div>${row([{ label: "Go on", work: () => {} }])}</div>`) : nothing}
       <div class="content">
         ${head(caption)}
-        <div class="words">
+        <div class="words" dir="auto">
           ${wordsOf(title, text)}
           ${told.out.map(({ rule, instead }) => html`<p><del>${rule}</del> ${instead}</p> `)}
           ${answersOf(told.answers, told, (answer) => this.app.audience.answer(answer))}
@@ -300,8 +259,8 @@ export class StoryCardBox extends Panel {
     const { beside, isPlaying, stories } = this.state;
     const goOn = () => audience.goOn();
     const back = number > 0 ? [{ label: "Back", work: () => audience.back() }] : [];
-    const again = { label: "Again", work: () => audience.again() };
-    const mend = { label: "With the rule again", work: () => audience.mend(), isMain: step === "broke" };
+    const again = { label: "Replay", work: () => audience.again() };
+    const mend = { label: "Restore the rule", work: () => audience.mend(), isMain: step === "broke" };
     const more = storyAfter(stories, branchOf(this.state)?.telling?.name ?? null)?.title;
     // A figure tells what its post is about, and leads to no other story.
     const next = isEmbed ? [] : [{ label: "Next story", more, work: () => audience.next() }];
@@ -311,15 +270,15 @@ export class StoryCardBox extends Panel {
     const isAsked = answers.length > 0 && chosen === null;
     /** @type {Record<import("../../state/store.js").CaptionStep, Press[]>} */
     const presses = {
-      card: [{ label: isAsked ? "Show me" : "Go on", work: goOn, isMain: !isAsked }, ...back],
-      way: [isPlaying ? { label: "Skip ahead", work: goOn } : { label: "Go on", work: goOn, isMain: true }, ...back],
+      card: [{ label: isAsked ? "Show me" : "Next", work: goOn, isMain: !isAsked }, ...back],
+      way: [isPlaying ? { label: "Skip ahead", work: goOn } : { label: "Next", work: goOn, isMain: true }, ...back],
       end: leads,
       over: leads,
       stuck: [again, ...back, ...next],
       aside: [{ label: "Back to the story", work: () => audience.comeBack(), isMain: true }],
       // Its place is kept until it is known where to: else the press would meet the next button.
       without: ahead === "nothing" ? [mend] : [{ label: "Skip ahead", work: () => audience.skip(), isOff: ahead === "sought" }, mend],
-      broke: beside ? [mend, ...next] : [{ label: "See both", more: "side by side", work: () => this.app.beside.openRules(), isMain: true }, { ...mend, isMain: false }, ...next],
+      broke: beside ? [mend, ...next] : [{ label: "Compare", more: "with and without the rule", work: () => this.app.beside.openRules(), isMain: true }, { ...mend, isMain: false }, ...next],
     };
     return presses[step];
   }
@@ -327,7 +286,7 @@ export class StoryCardBox extends Panel {
 
 /** @param {import("../../state/store.js").Caption} caption */
 function head({ title, told: { story, number, count } }) {
-  return html`<div class="head"><span>${title === story ? "A story" : story}</span>${number === 0 ? nothing : html`<span class="num">${number} of ${count}</span>`}</div>`;
+  return html`<div class="head"><span>${title === story ? "Story" : story}</span>${number === 0 ? nothing : html`<span class="num">${number} of ${count}</span>`}</div>`;
 }
 
 /**

@@ -6,7 +6,6 @@
 import { css, html, nothing } from "lit";
 import { countText, listText } from "../../pure/format.js";
 import { violatedProperties } from "../../pure/words.js";
-import "./hunt.js";
 import { shared, Panel } from "../panel.js";
 
 /** What the oracles say. */
@@ -136,7 +135,6 @@ export class Checks extends Panel {
       <p class="lead">At every tick the cluster is held against these. So far ${countText(compared)} ops were compared between replicas.</p>
       ${verdict.kind === "running" || frame.violations.length > 0 ? nothing : html`<p class="verdict"><b>${verdict.kind.replace("-", " ")}</b> ${verdict.text}</p>`}
       ${frame.violations.length === 0 ? nothing : this.#violations(frame)}
-      <vsr-hunt .app=${this.app}></vsr-hunt>
       <ul aria-label="Properties">
         ${frame.checks
           .filter(({ state }) => state === "holds")

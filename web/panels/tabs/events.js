@@ -45,10 +45,16 @@ export class Events extends Panel {
         flex-wrap: wrap;
         gap: 4px;
         align-items: center;
-        padding: 10px 18px 8px;
+        padding: 5px 8px 5px 18px;
       }
       .head h2 {
-        margin: 0 6px 0 0;
+        margin: 0 auto 0 0;
+      }
+      .filters {
+        display: flex;
+        flex-wrap: wrap;
+        gap: 4px;
+        width: 100%;
       }
       .chip {
         padding: 0 9px;
@@ -303,8 +309,10 @@ export class Events extends Panel {
     const first = Math.max(0, Math.floor(top / ROW) - SPARE);
     const last = Math.min(count, Math.ceil((top + this.#height) / ROW) + SPARE);
     const most = Math.ceil(this.#height / ROW) + 2 * SPARE + 1;
-    return html`<div class="head" role="group" aria-label="Filter events">
+    return html`<div class="head">
         <h2>Events</h2>
+        <button class="quiet small" aria-expanded=${this.#showsFilters} @click=${this.#toggleFilters}>Filter</button>
+        <div class="filters" role="group" aria-label="Filter events" ?hidden=${!this.#showsFilters}>
         ${GROUPS.map(
           ({ name }) =>
             html`<button class="chip" aria-pressed=${this.#shownGroups.has(name)} @click=${() => this.#toggle(name)}>${name}</button>`,
@@ -314,6 +322,7 @@ export class Events extends Panel {
             ? nothing
             : html`<button class="chip" aria-pressed=${this.#hasOthers} @click=${this.#toggleOthers}>other groups</button>`
         }
+        </div>
       </div>
       <div class="scroll" tabindex="0" role="region" aria-label="Event log" @scroll=${this.#scrolled} @wheel=${this.#leave} @touchmove=${this.#leave} @keydown=${this.#keyed}>
         ${count === 0 ? html`<p class="none">Nothing has happened yet.</p>` : nothing}
@@ -377,6 +386,13 @@ export class Events extends Panel {
     else this.#shownGroups.add(name);
     this.#rows = [];
     this.#filteredUpTo = 0;
+    this.requestUpdate();
+  }
+
+  #showsFilters = false;
+
+  #toggleFilters() {
+    this.#showsFilters = !this.#showsFilters;
     this.requestUpdate();
   }
 

@@ -11,6 +11,7 @@ import { comparePositions, positionText } from "../../pure/link.js";
 import { historyOf } from "../../state/branches.js";
 import { endOf, RAILS_MAX, railsOf } from "../../state/scale.js";
 import { liveOf } from "../../state/store.js";
+import { short, upright } from "../layout/sizes.js";
 import { figure, hueOf, shared, Panel } from "../panel.js";
 
 /** @typedef {import("../../state/branches.js").Branch} Branch */
@@ -32,7 +33,7 @@ export class Timeline extends Panel {
     css`
       .scrub {
         position: relative;
-        height: 34px;
+        height: 30px;
         border: 1px solid var(--rule);
         border-radius: 7px;
         overflow: hidden;
@@ -47,7 +48,7 @@ export class Timeline extends Panel {
         height: 100%;
       }
       .span {
-        fill: color-mix(in oklab, var(--h) 30%, var(--sheet));
+        fill: color-mix(in oklab, var(--h) 18%, var(--sheet));
       }
       .span.nobody {
         fill: url(#hatch);
@@ -93,8 +94,7 @@ export class Timeline extends Panel {
       }
       .rails {
         display: grid;
-        gap: 3px;
-        margin-top: 5px;
+        margin-top: 3px;
       }
       .track {
         display: grid;
@@ -145,6 +145,11 @@ export class Timeline extends Panel {
         stroke: var(--edge);
         stroke-width: 2;
         stroke-linejoin: round;
+      }
+      @media ${upright}, ${short} {
+        .track + .track {
+          display: none;
+        }
       }
       @media ${figure} {
         .rails {
@@ -275,7 +280,7 @@ export class Timeline extends Panel {
         <path class="thread" d="M${from} 0V4${way}" />
       </svg>
       <b data-left=${from + 2}>${branch.name}, to tick ${branch.live.tick}</b>
-    </button><button class="quiet beside" aria-label="Lay branch ${branch.id} beside this one: ${branch.name}" @click=${() => this.app.beside.openBranch(branch.id)}>compare</button></div>`;
+    </button><button class="quiet beside" aria-label="Compare with branch ${branch.id}: ${branch.name}" @click=${() => this.app.beside.openBranch(branch.id)}>Compare</button></div>`;
   }
 
   /**

@@ -6,7 +6,9 @@ import { css, html, nothing, svg } from "lit";
 import { clockText, PACES, paceText } from "../../pure/format.js";
 import { comparePositions, positionText } from "../../pure/link.js";
 import { liveOf } from "../../state/store.js";
-import { figure, shared, Panel } from "../panel.js";
+import { isEmbed } from "../../browser/host.js";
+import { short, upright } from "../layout/sizes.js";
+import { shared, Panel } from "../panel.js";
 
 const ICONS = {
   play: svg`<path d="M4 2.2v11.6L13.6 8z" fill="currentColor"/>`,
@@ -15,24 +17,28 @@ const ICONS = {
   tick: svg`<path d="M3 2.6v10.8L10 8z" fill="currentColor"/><path d="M12.5 2.6v10.8" stroke="currentColor" stroke-width="2"/>`,
 };
 
-/** @type {{ value: import("../../state/store.js").Scene, name: string, text: string }[]} */
-const SCENES = [
-  { value: "stage", name: "The stage", text: "stage" },
-  { value: "messages", name: "Messages over time", text: "messages" },
-  { value: "charts", name: "Charts", text: "charts" },
-];
-
-/** The buttons below the stage. */
+/** Playback controls and the clock, around the timeline in its slot. */
 export class Transport extends Panel {
   /** @override */
   static styles = [
     shared,
     css`
+      .frame {
+        display: grid;
+        grid-template: "bar where" auto "bar track" auto / auto minmax(0, 1fr);
+        gap: 0 20px;
+      }
+      slot {
+        grid-area: track;
+        display: block;
+      }
       .bar {
+        grid-area: bar;
         display: flex;
-        gap: 6px;
+        gap: 4px;
         align-items: center;
-        flex-wrap: wrap;
+        align-self: start;
+        margin-top: 9px;
       }
       .icon {
         padding: 0;
@@ -51,110 +57,86 @@ export class Transport extends Panel {
       .flip svg {
         transform: scaleX(-1);
       }
-      .pace {
-        display: flex;
-        gap: 8px;
+      .speed {
+        display: grid;
+        grid-template-columns: auto auto;
+        gap: 0 6px;
         align-items: center;
-        padding-left: 10px;
-      }
-      .pace input {
-        width: 104px;
-      }
-      .pace output {
-        min-width: 96px;
+        margin-left: 10px;
         color: var(--soft);
+        font-size: 13px;
+        white-space: nowrap;
       }
-      .skip {
-        color: var(--soft);
+      [type="range"] {
+        width: 96px;
       }
-      .skip-text {
-        min-width: 136px;
-        padding: 1px 9px;
-        margin-left: -6px;
-        border-radius: 20px;
+      output {
+        width: 40px;
+      }
+      label.check {
+        gap: 6px;
+        min-height: 24px;
       }
       .skips {
+        border-radius: 2px;
         color: var(--ink);
         background: var(--mark);
-      }
-      .grow {
-        flex: 1;
+        box-shadow: 0 0 0 3px var(--mark);
       }
       .where {
+        grid-area: where;
         display: flex;
-        gap: 12px;
+        gap: 10px;
         align-items: center;
-        font-size: 16px;
+        height: 27px;
+        font-size: 13px;
+        white-space: nowrap;
+        container-type: inline-size;
       }
-      .where small {
+      .clock {
         font-size: 14px;
-        color: var(--soft);
+        font-weight: 600;
       }
       .proof {
         color: var(--ok);
+        line-height: 17px;
       }
-      .scenes {
-        display: inline-flex;
+      .past {
+        margin-left: auto;
+        padding: 1px 8px;
+        overflow: hidden;
+        border-radius: 5px;
+        background: var(--mark);
+        text-overflow: ellipsis;
       }
-      .scenes button {
-        border-radius: 0;
-        margin-left: -1px;
-        padding: 4px 9px;
-      }
-      .scenes button:first-child {
-        border-radius: 7px 0 0 7px;
-      }
-      .scenes button:last-child {
-        border-radius: 0 7px 7px 0;
-      }
-      .scenes [aria-pressed="true"] {
-        background: var(--press);
-        border-color: var(--edge);
-        position: relative;
-      }
-      @media (max-width: 1400px) {
-        .skip .long,
-        .live .long {
-          display: none;
-        }
-        .skip-text {
-          min-width: 50px;
-        }
-        .pace input {
-          width: 80px;
-        }
-        .pace output {
-          min-width: 76px;
-        }
-        .scenes button {
-          padding: 4px 7px;
-        }
-      }
-      @media (max-width: 820px) {
-        .pace output {
-          min-width: 0;
-        }
-        .pace input {
-          width: 76px;
-        }
-        .pace {
-          padding-left: 2px;
-        }
-        .skip-text {
-          min-width: 62px;
-        }
-        .long {
+      @container (width < 600px) {
+        .long,
+        .where:has(.past) :is(.clock, .proof) {
           display: none;
         }
       }
-      @media (max-width: 460px) {
-        .word {
-          display: none;
+      @media ${short} {
+        .frame {
+          column-gap: 6px;
+        }
+        .bar {
+          margin-top: 4px;
         }
       }
-      @media ${figure} {
-        .bar > :not(.main, .away) {
-          display: none;
+      @media ${upright} {
+        .frame {
+          grid-template: "where" "track" "bar" / minmax(0, 1fr);
+        }
+        .bar {
+          margin-top: 6px;
+        }
+        .speed {
+          flex: 1;
+          grid-template-columns: minmax(24px, 1fr) auto auto;
+          margin-left: 4px;
+        }
+        [type="range"] {
+          width: 100%;
         }
       }
     `,
@@ -162,49 +144,54 @@ export class Transport extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.proof, state.isPlaying, state.pace, state.skipsQuiet, state.isSkipping, state.shown, state.branches, state.seeking, state.scene];
+    return [state.proof, state.isPlaying, state.pace, state.skipsQuiet, state.isSkipping, state.shown, state.branches, state.seeking];
   }
 
   /** @override */
   render() {
-    const { isPlaying, pace, skipsQuiet, isSkipping, shown, seeking, proof, scene } = this.state;
+    const { isPlaying, pace, skipsQuiet, isSkipping, shown, seeking, proof } = this.state;
     const { time } = this.app;
     const isPast = comparePositions(shown, liveOf(this.state)) < 0;
     const index = Math.max(0, PACES.indexOf(pace));
-    return html`<div class="bar" role="group" aria-label="Transport">
-      ${icon("One event back", ICONS.event, () => time.stepEventBack(), "flip", shown.tick === 0 && shown.step === 0)}
-      ${icon(isPlaying ? "Pause" : "Play", isPlaying ? ICONS.pause : ICONS.play, () => time.togglePlay(), "main")}
-      ${icon("Step one event", ICONS.event, () => time.stepEvent())}
-      ${icon("Step one tick", ICONS.tick, () => time.stepTicks(1))}
-      <span class="pace">
-        <input
-          type="range"
-          aria-label="Pace"
-          aria-valuetext=${paceText(pace)}
-          min="0"
-          max=${PACES.length - 1}
-          step="1"
-          .value=${String(index)}
-          @input=${(/** @type {Event} */ event) => time.setPace(PACES[Number(typed(event))] ?? pace)}
-        />
-        <output class="num">${paceText(pace)}</output>
-      </span>
-      <label class="check skip">
-        <input type="checkbox" .checked=${skipsQuiet} @change=${(/** @type {Event} */ event) => this.app.store.setSkipsQuiet(/** @type {HTMLInputElement} */ (event.target).checked)} />
-        <span class="skip-text ${isSkipping ? "skips" : ""}">${isSkipping ? html`quiet<span class="long">: running fast</span>` : html`skip<span class="long"> quiet</span>`}</span>
-      </label>
-      <span class="scenes ${scene === "stage" ? "" : "away"}" role="group" aria-label="What is shown">
-        ${SCENES.map(
-          ({ value, name, text }) => html`<button aria-pressed=${scene === value} aria-label=${name} title=${name} @click=${() => this.app.store.showScene(value)}>${text}</button>`,
-        )}
-      </span>
-      <span class="grow"></span>
-      ${proof?.is === "verified" && !seeking ? html`<span class="tag proof">verified</span>` : nothing}
-      ${seeking ? html`<span class="soft small num">replaying ${seeking.at} of ${seeking.to}</span>` : nothing}
-      <span class="where num">
-        ${clockText(shown.tick)} <small><span class="word">tick </span><span>${positionText(shown)}</span></small>
-      </span>
-      ${isPast ? html`<button class="main live" aria-label="Return to live" @click=${() => time.returnToLive()}><span class="long">Return to </span>live</button>` : nothing}
+    const play = icon(isPlaying ? "Pause" : "Play", isPlaying ? ICONS.pause : ICONS.play, () => time.togglePlay(), "main");
+    if (isEmbed) return play;
+    return html`<div class="frame">
+      <div class="bar" role="group" aria-label="Playback">
+        ${icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet flip", shown.tick === 0 && shown.step === 0)} ${play}
+        ${icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet")}
+        ${icon("Step one tick", ICONS.tick, () => time.stepTicks(1), "quiet")}
+        <span class="speed">
+          <input
+            type="range"
+            aria-label="Speed"
+            title="Speed, relative to real time"
+            aria-valuetext=${paceText(pace)}
+            min="0"
+            max=${PACES.length - 1}
+            step="1"
+            .value=${String(index)}
+            @input=${(/** @type {Event} */ event) => time.setPace(PACES[Number(typed(event))] ?? pace)}
+          />
+          <output class="num">${paceText(pace)}</output>
+          <label class="check" title="Fast-forward while the cluster only waits for a timeout">
+            <input type="checkbox" .checked=${skipsQuiet} @change=${(/** @type {Event} */ event) => this.app.store.setSkipsQuiet(/** @type {HTMLInputElement} */ (event.target).checked)} />
+            <span class=${isSkipping ? "skips" : ""}>Skip idle</span>
+          </label>
+        </span>
+      </div>
+      <div class="where num">
+        <span class="clock">${clockText(shown.tick)}</span>
+        <span class="soft">tick <span>${positionText(shown)}</span></span>
+        ${proof?.is === "verified" && !seeking ? html`<span class="tag proof" title="The replay matches the hash in the URL">verified</span>` : nothing}
+        ${seeking ? html`<span class="soft long">replaying tick ${seeking.at} of ${seeking.to}</span>` : nothing}
+        ${
+          isPast
+            ? html`<span class="past"><span class="long">You are in the past. </span>Acting here forks the run.</span>
+                <button class="link" @click=${() => time.returnToLive()}>Return to live</button>`
+            : nothing
+        }
+      </div>
+      <slot></slot>
     </div>`;
   }
 }

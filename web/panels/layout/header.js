@@ -1,0 +1,156 @@
+/** The page header: title, run controls, invariant status and the page-wide buttons. */
+
+import { css, html, nothing, svg } from "lit";
+import { violatedProperties } from "../../pure/words.js";
+import { Panel, shared } from "../panel.js";
+import "./run-controls.js";
+import { short, upright } from "./sizes.js";
+
+/** @typedef {import("../../state/store.js").Theme} Theme */
+
+/** @type {Record<Theme, Theme>} */
+const NEXT_THEME = { system: "light", light: "dark", dark: "system" };
+
+export class Header extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      header {
+        display: flex;
+        gap: 6px;
+        align-items: center;
+        min-height: 58px;
+        padding: 0 16px 0 20px;
+        border-bottom: 1px solid var(--rule);
+      }
+      hgroup {
+        margin-right: 18px;
+        white-space: nowrap;
+      }
+      h1 {
+        margin: 0;
+        font: 600 20px/1.15 var(--serif);
+        letter-spacing: -0.01em;
+      }
+      hgroup p {
+        color: var(--soft);
+        font-size: 12.5px;
+      }
+      .tools {
+        display: flex;
+        gap: inherit;
+        align-items: center;
+        margin-left: auto;
+      }
+      button.quiet {
+        padding-inline: 7px;
+      }
+      button.icon {
+        display: grid;
+        place-items: center;
+        width: 28px;
+        padding: 0;
+      }
+      svg {
+        width: 16px;
+      }
+      button.status {
+        color: var(--ok);
+      }
+      button.violated {
+        color: var(--bad);
+        background: var(--bad-wash);
+        font-weight: 600;
+      }
+      @media (width < 1260px), ${short} {
+        hgroup p {
+          display: none;
+        }
+      }
+      @media (width < 1140px) {
+        .long {
+          display: none;
+        }
+        hgroup {
+          margin-right: 6px;
+        }
+      }
+      @media (width < 960px) {
+        header {
+          flex-wrap: wrap;
+          padding-block: 6px;
+        }
+      }
+      @media ${upright}, ${short} {
+        header {
+          gap: 6px 3px;
+          min-height: 0;
+          padding: 6px 10px;
+        }
+        h1 {
+          font-size: 17px;
+        }
+        .settings {
+          display: none;
+        }
+        button {
+          padding-inline: 9px;
+          font-size: 14px;
+        }
+      }
+      @media (width < 760px) {
+        vsr-run-controls {
+          order: 1;
+          width: 100%;
+        }
+      }
+      @media ${short} and (width < 760px) {
+        vsr-run-controls {
+          display: none;
+        }
+      }
+    `,
+  ];
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched({ theme, frame, isDrawerOpen }) {
+    return [theme, isDrawerOpen, frame?.violations.length, frame?.violations.at(-1)?.property];
+  }
+
+  /** @override */
+  render() {
+    const { theme, isDrawerOpen } = this.state;
+    const { store } = this.app;
+    return html`<header>
+      <hgroup>
+        <h1>VSR Playground</h1>
+        <p>Deterministic simulation of Viewstamped Replication</p>
+      </hgroup>
+      <vsr-run-controls .app=${this.app}></vsr-run-controls>
+      <button class="quiet settings" aria-expanded=${isDrawerOpen} @click=${() => (isDrawerOpen ? store.closeDrawer() : store.showTab("run"))}>Settings</button>
+      <div class="tools">
+        ${this.#status()}
+        <button class="quiet icon" aria-label="Theme: ${theme}" title="Theme: ${theme}" @click=${() => store.setTheme(NEXT_THEME[theme])}>
+          <svg viewBox="0 0 16 16" aria-hidden="true">
+            <circle cx="8" cy="8" r="6.2" fill=${theme === "dark" ? "currentColor" : "none"} stroke="currentColor" stroke-width="1.5" />
+            ${theme === "system" ? svg`<path d="M8 1.8a6.2 6.2 0 0 1 0 12.4z" fill="currentColor"/>` : nothing}
+          </svg>
+        </button>
+        <button class="quiet icon" aria-label="Help" title="Keyboard shortcuts and legend" @click=${() => store.showDialog("keys")}>?</button>
+        <button @click=${() => store.showDialog("shelf")}>Stories</button>
+        <button class="main" @click=${() => store.showDialog("share")}>Share</button>
+      </div>
+    </header>`;
+  }
+
+  #status() {
+    const count = violatedProperties(this.state.frame?.violations ?? []).length;
+    const label = count === 0 ? "Invariants hold" : `${count} ${count === 1 ? "invariant" : "invariants"} violated`;
+    return html`<button class="quiet status ${count > 0 ? "violated" : ""}" aria-label=${label} title=${label} @click=${() => this.app.store.showTab("checks")}>
+      ${count === 0 ? "✓" : "✕"}<span class="long"> ${label}</span>
+    </button>`;
+  }
+}
+
+customElements.define("vsr-header", Header);

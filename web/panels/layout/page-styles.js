@@ -1,0 +1,232 @@
+/** The page grid in each of its layouts. */
+
+import { css } from "lit";
+import { short, upright } from "./sizes.js";
+
+export const pageStyles = css`
+  :host {
+    height: 100%;
+    display: grid;
+    grid-template: auto auto minmax(0, 1fr) / minmax(0, 1fr);
+  }
+  main {
+    display: grid;
+    grid-template:
+      "views side" auto
+      "work side" minmax(0, 1fr)
+      "time time" auto / minmax(0, 1fr) clamp(350px, 27vw, 420px);
+  }
+  .views {
+    grid-area: views;
+    display: flex;
+    gap: 0 12px;
+    align-items: center;
+    padding: 0 12px 0 8px;
+    border-bottom: 1px solid var(--rule);
+  }
+  .views [role="tablist"] {
+    flex: none;
+    margin-right: auto;
+  }
+  .context {
+    display: flex;
+    gap: 8px;
+    align-items: center;
+    min-width: 0;
+  }
+  vsr-groups {
+    min-width: 0;
+  }
+  .disabled-rules {
+    flex: none;
+    max-width: 230px;
+    min-height: 26px;
+    margin-block: 3px;
+    padding: 0 10px;
+    overflow: hidden;
+    border-color: transparent;
+    background: var(--mark);
+    font-size: 13px;
+    text-overflow: ellipsis;
+  }
+  .work {
+    grid-area: work;
+    position: relative;
+    display: flex;
+    flex-direction: column;
+    overflow: hidden auto;
+    background: var(--stage);
+  }
+  .work > * {
+    flex: none;
+  }
+  .toolbar {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 6px 16px;
+    align-items: start;
+    padding: 12px 20px 0;
+  }
+  .toolbar > :first-child {
+    flex: 1 1 420px;
+    min-width: 0;
+  }
+  .scene {
+    flex: 1 0 0;
+    position: relative;
+    display: grid;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+    min-height: max(200px, 40dvh);
+  }
+  .document {
+    overflow: auto;
+    padding: 20px;
+    background: var(--paper);
+  }
+  .reaction {
+    min-height: 38px;
+    padding: 0 20px 6px;
+  }
+  .logs {
+    display: flex;
+    border-top: 1px solid var(--rule);
+    background: var(--paper);
+  }
+  vsr-matrix {
+    flex: auto;
+  }
+  aside {
+    grid-area: side;
+    min-width: 0;
+    min-height: 0;
+    border-left: 1px solid var(--rule);
+    background: var(--paper);
+  }
+  .time {
+    grid-area: time;
+    padding: 6px 20px 12px;
+    border-top: 1px solid var(--rule);
+  }
+  vsr-notices {
+    position: fixed;
+    inset: 62px 8px auto;
+    z-index: 8;
+    pointer-events: none;
+  }
+  @media ${upright}, ${short} {
+    .toolbar {
+      padding: 6px 10px 0;
+    }
+    .reaction {
+      padding: 0 10px 4px;
+    }
+    .context {
+      padding: 0 10px;
+      background: var(--paper);
+    }
+    .logs {
+      flex-direction: column;
+    }
+    .logs vsr-send {
+      margin: 6px 10px 0;
+    }
+    .document {
+      padding: 14px;
+    }
+    .time {
+      padding: 2px 10px 6px;
+    }
+    aside {
+      z-index: 4;
+    }
+    aside:not(.open) {
+      display: none;
+    }
+    .views [aria-expanded="true"] {
+      color: var(--ink);
+      background: var(--press);
+    }
+    vsr-notices {
+      top: 6px;
+    }
+  }
+  @media ${upright} {
+    /* In a tiny window the whole page scrolls. */
+    :host {
+      min-height: 520px;
+    }
+    main {
+      grid-template: "work" minmax(0, 1fr) "time" auto "views" auto / minmax(0, 1fr);
+    }
+    .views {
+      gap: 0;
+      padding: 0 6px;
+      border-top: 1px solid var(--rule);
+      border-bottom: 0;
+    }
+    .views [role="tablist"] {
+      flex: 1;
+    }
+    .views button[role="tab"] {
+      flex: auto;
+      padding: 0 6px;
+    }
+    /* Cards differ in height. A fixed stage does not jump from one to the next. */
+    .story .scene {
+      flex: none;
+      height: 40dvh;
+    }
+    .story .logs {
+      flex-grow: 1;
+    }
+    vsr-card {
+      border-top: 1px solid var(--rule);
+    }
+    aside {
+      grid-area: work;
+      align-self: end;
+      height: 72%;
+      border-top: 1px solid var(--edge);
+      border-left: 0;
+      border-radius: 12px 12px 0 0;
+    }
+  }
+  @media ${short} {
+    main {
+      grid-template: "views work side" minmax(0, 1fr) "time time time" auto / auto minmax(0, 1fr) auto;
+    }
+    .views,
+    .views [role="tablist"] {
+      flex-direction: column;
+      align-items: stretch;
+    }
+    .views {
+      padding: 4px;
+      overflow: auto;
+      border-right: 1px solid var(--rule);
+      border-bottom: 0;
+      font-size: 14px;
+    }
+    .views button[role="tab"] {
+      min-height: 34px;
+      padding: 0 6px;
+      border: 0;
+      border-radius: 7px;
+    }
+    .views button[aria-selected="true"] {
+      background: var(--press);
+      font-weight: 600;
+    }
+    .work:has(.logs) .scene {
+      min-height: calc(100% - 80px);
+    }
+    vsr-card {
+      grid-area: side;
+      width: 31vw;
+      border-left: 1px solid var(--rule);
+    }
+    aside {
+      width: 350px;
+    }
+  }
+`;

@@ -1,0 +1,146 @@
+/** Seed, fault profile and cluster size, editable in the header. Each change starts a new run. */
+
+import { css, html, nothing } from "lit";
+import { live } from "lit/directives/live.js";
+import { profilesWith, randomSeed } from "../../pure/new-run.js";
+import { Panel, shared } from "../panel.js";
+import { short, upright } from "./sizes.js";
+
+const REPLICAS_MAX = 9;
+const CLIENTS_MAX = 8;
+
+export class RunControls extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      form {
+        display: flex;
+        gap: 6px;
+        font-size: 14px;
+      }
+      .seed,
+      select {
+        height: 30px;
+        border: 1px solid var(--rule);
+        border-radius: 7px;
+        background: var(--sheet);
+      }
+      .seed:hover,
+      select:hover {
+        border-color: var(--edge);
+      }
+      select {
+        padding: 0 2px 0 6px;
+        cursor: pointer;
+      }
+      .seed {
+        display: flex;
+        align-items: center;
+        padding-left: 9px;
+      }
+      .seed input {
+        width: 7.5ch;
+        min-height: 26px;
+        padding: 0 0 0 5px;
+        border: 0;
+        text-overflow: ellipsis;
+        outline-offset: -1px;
+      }
+      .seed button {
+        display: grid;
+        place-items: center;
+        width: 26px;
+        min-height: 28px;
+        padding: 0;
+      }
+      svg {
+        width: 14px;
+        fill: none;
+        stroke: currentColor;
+        stroke-width: 1.5;
+        stroke-linecap: round;
+        stroke-linejoin: round;
+      }
+      @media ${upright}, ${short} {
+        form {
+          gap: 4px;
+          font-size: 13px;
+        }
+        .seed {
+          padding-left: 6px;
+        }
+        .seed input {
+          width: 5ch;
+        }
+        select {
+          flex: auto;
+          padding: 0 2px;
+        }
+      }
+    `,
+  ];
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched({ frame }) {
+    return [frame?.seed, frame?.faults.profile, frame?.replica_count, frame?.client_count];
+  }
+
+  /** @override */
+  render() {
+    const { frame } = this.state;
+    if (!frame) return nothing;
+    const profile = String(frame.faults.profile);
+    const counts = (/** @type {number} */ max) => Array.from({ length: max }, (_, index) => String(index + 1));
+    const plural = (/** @type {string} */ noun) => (/** @type {string} */ count) => `${count} ${noun}${count === "1" ? "" : "s"}`;
+    return html`<form aria-label="Current run" title="Changing a value starts a new run" @submit=${(/** @type {Event} */ event) => event.preventDefault()}>
+      <span class="seed">
+        <label for="seed" class="soft">seed</label>
+        <input id="seed" name="seed" class="num" type="text" inputmode="numeric" autocomplete="off" .value=${live(String(frame.seed))} @change=${this.#changed} />
+        <button type="button" class="quiet" aria-label="New run with a random seed" title="New run with a random seed" @click=${() => this.#start("seed", randomSeed())}>
+          <svg viewBox="0 0 16 16" aria-hidden="true"><path d="M1 4h2c5 0 4 8 9 8h3M1 12h2c5 0 4-8 9-8h3M13 2l2 2-2 2M13 10l2 2-2 2" /></svg>
+        </button>
+      </span>
+      ${this.#select("faults", "Random faults", profilesWith(profile), profile, (name) => `faults: ${name}`)}
+      ${this.#select("replicas", "Number of replicas", counts(REPLICAS_MAX), String(frame.replica_count), plural("replica"))}
+      ${this.#select("clients", "Number of clients", counts(CLIENTS_MAX), String(frame.client_count), plural("client"))}
+    </form>`;
+  }
+
+  /**
+   * @param {string} key in the URL
+   * @param {string} label
+   * @param {string[]} values
+   * @param {string} current
+   * @param {(value: string) => string} text
+   */
+  #select(key, label, values, current, text) {
+    return html`<select name=${key} aria-label=${label} @change=${this.#changed}>
+      ${values.map((value) => html`<option value=${value} .selected=${live(value === current)}>${text(value)}</option>`)}
+    </select>`;
+  }
+
+  /** @param {Event} event */
+  #changed(event) {
+    const { name, value } = /** @type {HTMLInputElement} */ (event.target);
+    void this.#start(name, value.trim());
+  }
+
+  /**
+   * @param {string} key
+   * @param {string} value
+   */
+  async #start(key, value) {
+    const { opener, store } = this.app;
+    await opener.start({ [key]: value }, { isPaused: this.state.isCalm, dropsStorySettings: true });
+    const { runError } = this.state;
+    if (runError !== null) {
+      store.notify(runError, "warn");
+      store.dismissRunError();
+    }
+    // A rejected value goes back to the current one.
+    this.requestUpdate();
+  }
+}
+
+customElements.define("vsr-run-controls", RunControls);

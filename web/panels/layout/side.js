@@ -1,0 +1,133 @@
+/**
+ * The side column. By default it shows the story card, the selection and the events; a panel opened on request takes its full
+ * height. On small screens only that panel is shown, as a sheet.
+ */
+
+import { css, html, nothing } from "lit";
+import { keyed } from "lit/directives/keyed.js";
+import { Panel, shared } from "../panel.js";
+import "../story/card.js";
+import { tabList, tabStyles } from "./tab-list.js";
+import { PANELS } from "./views.js";
+
+export class Side extends Panel {
+  /** @override */
+  static properties = { ...Panel.properties, isSheet: { attribute: false } };
+
+  /** @override */
+  static styles = [
+    shared,
+    tabStyles,
+    css`
+      :host {
+        display: flex;
+        flex-direction: column;
+        height: 100%;
+      }
+      .bar {
+        display: flex;
+        align-items: center;
+        padding: 0 6px;
+        border-bottom: 1px solid var(--rule);
+      }
+      [role="tablist"] {
+        flex: 1;
+      }
+      button[role="tab"] {
+        flex: auto;
+        padding: 0 5px;
+        font-size: 14px;
+      }
+      .close {
+        flex: none;
+        width: 30px;
+        padding: 0;
+        font-size: 18px;
+      }
+      .panel {
+        position: relative;
+        flex: 2 1 0;
+        min-height: 0;
+        overflow: auto;
+        overscroll-behavior: contain;
+        outline-offset: -2px;
+      }
+      .panel > vsr-events {
+        height: 100%;
+      }
+      vsr-card {
+        flex: none;
+        max-height: 72%;
+        border-bottom: 1px solid var(--rule);
+      }
+      .selection {
+        border-bottom: 1px solid var(--rule);
+      }
+      .selection .close {
+        position: absolute;
+        top: 7px;
+        right: 6px;
+      }
+      vsr-events {
+        flex: 1 1 0;
+      }
+      /* There is no room for all three, but a list that is being used must not disappear. */
+      vsr-card ~ .selection ~ vsr-events:not(:focus-within) {
+        display: none;
+      }
+    `,
+  ];
+
+  #wasOpen = false;
+  /** Where the focus returns when the panel closes. @type {Element | null} */
+  #trigger = null;
+
+  constructor() {
+    super();
+    this.isSheet = false;
+  }
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched({ tab, isDrawerOpen, caption, selection }) {
+    return [tab, isDrawerOpen, caption === null, selection.kind];
+  }
+
+  /** @override */
+  render() {
+    const { app } = this;
+    const { isDrawerOpen, caption, selection } = this.state;
+    if (isDrawerOpen) return this.#panel();
+    if (this.isSheet) return nothing;
+    const details = html`<section class="panel selection" tabindex="0" aria-label="Selection">
+      <button class="quiet close" aria-label="Clear the selection" @click=${() => app.store.clearSelection()}>×</button>
+      ${PANELS.inspector.render(app)}
+    </section>`;
+    return html`${caption ? html`<vsr-card .app=${app}></vsr-card>` : nothing} ${selection.kind === "none" ? nothing : details} ${PANELS.events.render(app)}`;
+  }
+
+  #panel() {
+    const { store } = this.app;
+    const { tab } = this.state;
+    const { label, render } = PANELS[tab];
+    return html`<div class="bar">
+        ${tabList("Panels", PANELS, tab, (id) => store.showTab(id))}
+        <button class="quiet close" aria-label="Close the panel" @click=${() => store.closeDrawer()}>×</button>
+      </div>
+      ${keyed(tab, html`<div class="panel" role="tabpanel" tabindex="0" aria-label=${label}>${render(this.app)}</div>`)}`;
+  }
+
+  /** The panel is far from its triggers in tab order, so the focus follows it. @override */
+  updated() {
+    const { isDrawerOpen } = this.state;
+    if (isDrawerOpen === this.#wasOpen) return;
+    this.#wasOpen = isDrawerOpen;
+    let focused = document.activeElement;
+    while (focused?.shadowRoot?.activeElement) focused = focused.shadowRoot.activeElement;
+    if (isDrawerOpen) this.#trigger = focused;
+    const isLost = focused === document.body;
+    const target = isDrawerOpen ? !isLost && this.renderRoot.querySelector('[aria-selected="true"]') : isLost && this.#trigger;
+    if (target instanceof HTMLElement) target.focus({ preventScroll: true });
+  }
+}
+
+customElements.define("vsr-side", Side);
