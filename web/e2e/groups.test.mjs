@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { openSite } from "./harness.mjs";
-import { engine, Person, QUICK } from "./person.mjs";
+import { Person, QUICK } from "./person.mjs";
 
 /** @type {import("./harness.mjs").Site} */
 let site;
@@ -14,17 +14,6 @@ before(async () => {
   site = await openSite();
 });
 after(() => site?.close());
-
-const { read_link: readLink } = await engine("groups");
-/** @param {string} key */
-function waitsFor(key) {
-  try {
-    readLink(`v=1&${key}`);
-    return { skip: false };
-  } catch {
-    return { skip: `the engine has no ${key} yet` };
-  }
-}
 
 const TWO = `v=1&seed=7&partitions=2&${QUICK}&at=204`;
 
@@ -130,7 +119,7 @@ test("the fields of a run that swarm drew have what it drew", async () => {
   await person.close();
 });
 
-test("a run starts with as many shards as are asked for", waitsFor("shards=2"), async () => {
+test("a run starts with as many shards as are asked for", async () => {
   const person = await Person.calm(site);
   await person.open(TWO);
   await person.tab("Run");
@@ -158,7 +147,7 @@ test("a run starts with the durability that is chosen, and says what it promises
   await person.close();
 });
 
-test("a run starts with clients that log in where that is ticked", waitsFor("shell=1"), async () => {
+test("a run starts with clients that log in where that is ticked", async () => {
   const person = await Person.calm(site);
   await person.open(TWO);
   await person.tab("Run");
@@ -170,7 +159,7 @@ test("a run starts with clients that log in where that is ticked", waitsFor("she
   await person.close();
 });
 
-test("clients ask of the plane that is chosen, at the start and on the way", waitsFor("plane=mixed"), async () => {
+test("clients ask of the plane that is chosen, at the start and on the way", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(TWO);

@@ -18,7 +18,6 @@ export const pictures = fileURLToPath(new URL("./pictures/", import.meta.url));
 
 // Without these, a Chromium at rest looks up hosts of its maker, which a closed network refuses one by one.
 const quietFlags = [
-  "--no-sandbox",
   "--disable-gpu",
   "--disable-quic",
   "--no-first-run",
@@ -54,7 +53,9 @@ export async function openSite(options) {
     throw new Error("the page is not built: run `cargo xtask test build` first");
   }
   const server = await serve(options);
-  const browser = await chromium.launch({ executablePath: findChromium(), args: quietFlags });
+  // Chromium refuses to start its sandbox as root.
+  const chromiumSandbox = process.getuid?.() !== 0;
+  const browser = await chromium.launch({ executablePath: findChromium(), args: quietFlags, chromiumSandbox });
   return {
     url: server.url,
     browser,

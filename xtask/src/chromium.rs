@@ -12,7 +12,7 @@ use std::process::Command;
 /// The environment variable that names the browser, here and to the tests in `web/`.
 pub(crate) const VARIABLE: &str = "VSR_CHROMIUM";
 
-const ADVICE: &str = "install Chromium or Chrome (on Ubuntu: `sudo snap install chromium`), or name one in VSR_CHROMIUM";
+const ADVICE: &str = "install Chromium or Chrome (Debian: `sudo apt install chromium`, Ubuntu: `sudo snap install chromium`), or set VSR_CHROMIUM to its path";
 
 /// The first is Chromium without windows, which does the same work in less time.
 const PROGRAMS: [&str; 5] = [
@@ -73,17 +73,14 @@ fn install(project: &Project) -> Result<(), Failure> {
             "the browser tests need a Chromium, and there is no apt here: {ADVICE}"
         )));
     }
-    let is_root = answer(Command::new("id").arg("-u")).as_deref() == Some("0");
-    if !is_root && answer(Command::new("sudo").args(["-n", "true"])).is_none() {
+    // Root means a container or CI. On anyone's own machine, system packages are theirs to install.
+    if answer(Command::new("id").arg("-u")).as_deref() != Some("0") {
         return Err(Failure::work(format!(
-            "the browser tests need a Chromium, and apt needs root or a sudo without a password: {ADVICE}"
+            "the browser tests need Chromium: {ADVICE}"
         )));
     }
     let apt = |arguments: &[&str]| {
-        let mut command = Command::new(if is_root { "apt-get" } else { "sudo" });
-        if !is_root {
-            command.args(["-n", "DEBIAN_FRONTEND=noninteractive", "apt-get"]);
-        }
+        let mut command = Command::new("apt-get");
         command
             .args(["-q", "-o", "DPkg::Lock::Timeout=300"])
             .args(arguments);

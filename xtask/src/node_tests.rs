@@ -33,7 +33,7 @@ pub(crate) fn run_below(project: &Project, ready: &Ready, folder: &str) -> Resul
     if beside.failed.is_empty() {
         return judge(beside.outcome, beside.tally);
     }
-    println!("\nwhat failed beside other tests runs once more, alone");
+    println!("\nretrying the failed files one at a time");
     let failed: Vec<PathBuf> = beside.failed.into_iter().collect();
     let alone = play(project, ready, folder, &failed, 1)?;
     judge(alone.outcome, beside.tally.with_failures_of(alone.tally))
@@ -89,7 +89,9 @@ fn failed_files(report: &str) -> BTreeSet<PathBuf> {
 pub(crate) fn judge(outcome: Result<(), Failure>, tally: Tally) -> Result<Tally, Failure> {
     match outcome {
         Err(failure) if tally.failed == 0 => Err(failure),
-        Ok(()) if tally == Tally::default() => Err(Failure::work("no test ran")),
+        Ok(()) if tally.passed + tally.failed + tally.flaky == 0 => {
+            Err(Failure::work("no test ran"))
+        }
         Ok(()) | Err(_) => Ok(tally),
     }
 }

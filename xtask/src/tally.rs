@@ -2,6 +2,7 @@
 //!
 //! It must never run anything.
 
+use std::fmt;
 use std::ops::AddAssign;
 
 /// How many tests or checks passed and failed.
@@ -9,23 +10,37 @@ use std::ops::AddAssign;
 pub(crate) struct Tally {
     pub(crate) passed: u32,
     pub(crate) failed: u32,
+    pub(crate) skipped: u32,
+    /// Failed at first, and passed when retried.
+    pub(crate) flaky: u32,
 }
 
 impl Tally {
-    pub(crate) const ONE_PASSED: Self = Self {
-        passed: 1,
-        failed: 0,
+    pub(crate) const ONE_SKIPPED: Self = Self {
+        skipped: 1,
+        ..Self::new(0, 0)
     };
-    pub(crate) const ONE_FAILED: Self = Self {
-        passed: 0,
-        failed: 1,
-    };
+    pub(crate) const ONE_PASSED: Self = Self::new(1, 0);
+    pub(crate) const ONE_FAILED: Self = Self::new(0, 1);
+
+    pub(crate) const fn new(passed: u32, failed: u32) -> Self {
+        Self {
+            passed,
+            failed,
+            skipped: 0,
+            flaky: 0,
+        }
+    }
 
     /// The same tests, once those that failed were run again.
     pub(crate) fn with_failures_of(self, again: Self) -> Self {
         Self {
-            passed: (self.passed + self.failed).saturating_sub(again.failed),
+            passed: self
+                .passed
+                .saturating_sub(again.failed.saturating_sub(self.failed)),
             failed: again.failed,
+            skipped: self.skipped,
+            flaky: self.failed.saturating_sub(again.failed),
         }
     }
 
@@ -39,6 +54,8 @@ impl Tally {
         Some(Self {
             passed: count_before(counts, " passed")?,
             failed: count_before(counts, " failed")?,
+            skipped: count_before(counts, " ignored")?,
+            flaky: 0,
         })
     }
 
@@ -47,13 +64,11 @@ impl Tally {
         let (word, count) = line.strip_prefix("# ")?.split_once(' ')?;
         let count = count.trim().parse().ok()?;
         match word {
-            "pass" => Some(Self {
-                passed: count,
-                failed: 0,
-            }),
-            "fail" | "cancelled" => Some(Self {
-                passed: 0,
-                failed: count,
+            "pass" => Some(Self::new(count, 0)),
+            "fail" | "cancelled" => Some(Self::new(0, count)),
+            "skipped" | "todo" => Some(Self {
+                skipped: count,
+                ..Self::default()
             }),
             _ => None,
         }
@@ -63,10 +78,7 @@ impl Tally {
     pub(crate) fn of_table_line(line: &str) -> Option<Self> {
         let (_, counts) = line.split_once(": ")?;
         let (passed, failed) = counts.split_once(", ")?;
-        Some(Self {
-            passed: first_number(passed)?,
-            failed: first_number(failed)?,
-        })
+        Some(Self::new(first_number(passed)?, first_number(failed)?))
     }
 }
 
@@ -74,6 +86,23 @@ impl AddAssign for Tally {
     fn add_assign(&mut self, other: Self) {
         self.passed += other.passed;
         self.failed += other.failed;
+        self.skipped += other.skipped;
+        self.flaky += other.flaky;
+    }
+}
+
+impl fmt::Display for Tally {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self {
+            passed,
+            failed,
+            skipped,
+            flaky,
+        } = self;
+        if *flaky > 0 {
+            writeln!(out, "{flaky} flaky (failed, then passed when retried)")?;
+        }
+        write!(out, "{passed} passed, {failed} failed, {skipped} skipped")
     }
 }
 
@@ -102,28 +131,30 @@ mod tests {
             Tally::of_cargo_line(line),
             Some(Tally {
                 passed: 12,
-                failed: 3
+                failed: 3,
+                skipped: 1,
+                flaky: 0
             })
         );
         assert_eq!(Tally::of_cargo_line("test tidy::a ... ok"), None);
     }
 
     #[test]
-    fn what_passed_the_second_time_has_passed() {
-        let counts = |passed, failed| Tally { passed, failed };
-        // The failed one stood in a file with two others.
-        assert_eq!(counts(9, 1).with_failures_of(counts(3, 0)), counts(10, 0));
-        assert_eq!(counts(9, 2).with_failures_of(counts(4, 1)), counts(10, 1));
+    fn skipped_and_retried_tests_do_not_count_as_passed() {
+        let mut tally = Tally::new(9, 2);
+        tally += Tally::of_node_line("# skipped 2").expect("a count");
+        assert_eq!(tally.to_string(), "9 passed, 2 failed, 2 skipped");
+        assert_eq!(
+            tally.with_failures_of(Tally::new(4, 1)).to_string(),
+            "1 flaky (failed, then passed when retried)\n9 passed, 1 failed, 2 skipped"
+        );
     }
 
     #[test]
     fn the_closing_line_of_a_table_is_read_and_no_other() {
         assert_eq!(
             Tally::of_table_line("golden: 24 equal, 1 different"),
-            Some(Tally {
-                passed: 24,
-                failed: 1
-            })
+            Some(Tally::new(24, 1))
         );
         let row = "swarm-12  9f3a  9f3a  9f3a  equal";
         assert_eq!(Tally::of_table_line(row), None);
@@ -131,20 +162,8 @@ mod tests {
 
     #[test]
     fn the_closing_lines_of_node_are_read() {
-        assert_eq!(
-            Tally::of_node_line("# pass 7"),
-            Some(Tally {
-                passed: 7,
-                failed: 0
-            })
-        );
-        assert_eq!(
-            Tally::of_node_line("# fail 2"),
-            Some(Tally {
-                passed: 0,
-                failed: 2
-            })
-        );
+        assert_eq!(Tally::of_node_line("# pass 7"), Some(Tally::new(7, 0)));
+        assert_eq!(Tally::of_node_line("# fail 2"), Some(Tally::new(0, 2)));
         assert_eq!(Tally::of_node_line("# duration_ms 7.5"), None);
         assert_eq!(Tally::of_node_line("# Subtest: pass 7"), None);
     }

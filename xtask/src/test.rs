@@ -14,18 +14,18 @@ use std::time::{Duration, Instant};
 pub(crate) const HELP: &str = "\
 cargo xtask test [STEP...]
 
-Sets up what is missing (Chromium too, through apt where that is there), then runs every step:
+Installs missing tools (as root, also Chromium through apt), then runs every step:
 
-  format   cargo fmt --check              build    the page, earlier ones, the program
-  lints    clippy without a warning       script   JavaScript tests under Node
-  tidy     the rules of the source        stories  each with its rules and without
-  types    tsc over the JSDoc types       golden   the golden table on every platform
-  weblint  Biome's recommended rules      browser  the page in Chromium
-  native   cargo test                     counts   instructions of a few runs, beside those of before
+  format   cargo fmt --check              build    the site, earlier epochs and the CLI
+  lints    clippy, warnings denied        script   JavaScript tests in Node
+  tidy     layering and conventions       stories  each with its rules enabled and disabled
+  types    tsc over the JSDoc types       golden   golden hashes on every platform
+  weblint  Biome's recommended rules      counts   instruction counts against the recorded ones
+  native   cargo test                     browser  the page in Chromium
 
-With names of steps it sets up for those and runs only those. stories, golden and browser test the
-page that is in dist/: name build before them after a change. A step that fails does not stop the next.
-The last line is `N passed, N failed`.";
+Name steps to run only those. stories, golden and browser test the site in dist/, so add build after
+a change. A failed step does not stop the next. The last line is `N passed, N failed, N skipped`.
+A JavaScript test that passes only when retried alone is reported as flaky, and not counted as passed.";
 
 /// How one step ended.
 struct Entry {
@@ -113,14 +113,20 @@ fn report(entries: &[Entry], ready: &Ready) -> Result<(), Failure> {
         let mark = if entry.is_good() { "" } else { "  FAILED" };
         println!("{:<10} {:>12}{mark}", entry.step.name, seconds(entry.took));
     }
-    println!("\n{:<18} {:>8} {:>8}", "", "passed", "failed");
+    println!("\n{:<18}   passed   failed  skipped    flaky", "");
     let mut total = Tally::default();
     for (kind, tally) in by_kind(entries) {
-        println!("{kind:<18} {:>8} {:>8}", tally.passed, tally.failed);
+        let Tally {
+            passed,
+            failed,
+            skipped,
+            flaky,
+        } = tally;
+        println!("{kind:<18} {passed:>8} {failed:>8} {skipped:>8} {flaky:>8}");
         total += tally;
     }
     println!();
-    println!("{} passed, {} failed", total.passed, total.failed);
+    println!("{total}");
     if total.failed == 0 {
         return Ok(());
     }
@@ -161,30 +167,12 @@ mod tests {
     fn counts_are_kept_by_kind() {
         let entries = [
             entry("format", Tally::ONE_PASSED),
-            entry(
-                "native",
-                Tally {
-                    passed: 9,
-                    failed: 0,
-                },
-            ),
+            entry("native", Tally::new(9, 0)),
             entry("lints", Tally::ONE_FAILED),
         ];
         let expected = [
-            (
-                "checks",
-                Tally {
-                    passed: 1,
-                    failed: 1,
-                },
-            ),
-            (
-                "native tests",
-                Tally {
-                    passed: 9,
-                    failed: 0,
-                },
-            ),
+            ("checks", Tally::new(1, 1)),
+            ("native tests", Tally::new(9, 0)),
         ];
         assert_eq!(by_kind(&entries), expected);
     }
