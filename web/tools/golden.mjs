@@ -37,7 +37,7 @@ await site.close();
 
 const { lines, equal, different } = compare({ pinned, native, node, chromium });
 console.log(lines.join("\n"));
-console.log(different === 0 ? `${equal} Runs, all equal` : `${different} of ${equal + different} Runs differ`);
+console.log(different === 0 ? `${equal} runs, all equal` : `${different} of ${equal + different} runs differ`);
 console.log(`golden: ${equal} equal, ${different} different`);
 process.exitCode = different === 0 ? 0 : 1;
 

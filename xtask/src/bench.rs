@@ -18,21 +18,21 @@ cargo xtask bench [--json]
 cargo xtask bench --against COMMIT|PROGRAM
 cargo xtask bench --count [--bless]
 
-Times the same Runs natively and in Chromium, frames of the page where there is most to do, and how long it takes to go to
-any moment of a long run, and prints the size of the page after gzip.
+Measures simulation speed natively and in Chromium, the page's frame and seek times, its load time
+and its gzipped size.
 
-  --json     print one JSON object a line instead of a table, and nothing else on standard output
-  --against  play the same runs in turn with the program of another commit, which is built once, or with any
-             program that takes the same command line, and print how many times as fast this one is
-  --count    count the instructions of a few runs with valgrind, and compare them to cli/instructions.txt
-  --bless    write the counts there";
+  --json     print JSON Lines instead of a table
+  --against  alternate with the workload-fuzz of another commit (built once), or with any program that
+             takes the same flags, and print the speed ratio
+  --count    count the instructions of a few runs with valgrind, and compare with cli/instructions.txt
+  --bless    update that file";
 
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
     let is_json = arguments.flag("--json");
     let other = arguments.value("--against")?;
     let (counts, blesses) = (arguments.flag("--count"), arguments.flag("--bless"));
     if blesses && !counts {
-        return Err(arguments.refusal("--bless writes down what --count counts"));
+        return Err(arguments.refusal("--bless requires --count"));
     }
     arguments.finish()?;
     if let Some(other) = other {
@@ -55,7 +55,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
 fn count(project: &Project, blesses: bool) -> Result<(), Failure> {
     let Some(counted) = counts::count(project)? else {
         return Err(Failure::work(
-            "instructions are counted by valgrind, and there is none here",
+            "counting instructions needs valgrind, which is not installed",
         ));
     };
     for line in counts::report(project, &counted)? {

@@ -14,19 +14,19 @@ use std::fs;
 pub(crate) const HELP: &str = "\
 cargo xtask dist [--epoch N] [--address URL]
 
-Builds the release of the page into dist/. All its addresses are relative, so the folder can be
-copied to any static host as it is. Under v/N/ lies the page of each earlier epoch N, which replays
-the links of its time: built once from its own commit, and kept in your cache folder.
+Builds the release site into dist/. All its URLs are relative, so you can copy the folder to any
+static host. v/N/ holds the build of each earlier epoch N, which replays that epoch's share URLs.
+Each is built once from its own commit and cached.
 
-  --epoch N      bring only the page of epoch N, into dist/v/N/
-  --address URL  where it will be hosted: chats that show a picture beside a link need that";
+  --epoch N      build only epoch N, into dist/v/N/
+  --address URL  the URL where the site will be hosted; link previews need it for their image";
 
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
     let epoch = arguments.number("--epoch")?;
     let address = arguments.value("--address")?;
     if let Some(wrong) = address.as_deref().filter(|text| !is_web_address(text)) {
         return Err(arguments.refusal(&format!(
-            "--address takes where the page will be, https://example.org/vsr/ for instance, not `{wrong}`"
+            "--address takes the site's URL, such as https://example.org/vsr/, not `{wrong}`"
         )));
     }
     arguments.finish()?;
@@ -47,7 +47,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
         fs::write(&index, with_address(&html, &address))
             .map_err(|error| files::unusable("write", &index, &error))?;
     }
-    epochs::publish_all(project)?;
+    epochs::publish_all(project, &project.dist())?;
     println!("the site is in {}", project.dist().display());
     Ok(())
 }

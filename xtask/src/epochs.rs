@@ -6,21 +6,18 @@
 
 use crate::cache;
 use crate::cargo;
-use crate::conda;
 use crate::failure::Failure;
 use crate::files::{self, unusable};
 use crate::process::{self, answer};
 use crate::program;
 use crate::project::Project;
 use crate::site::EPOCHS;
+use crate::trunk;
 use std::env;
 use std::fs;
 use std::iter;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-
-/// What builds of earlier epochs take from PATH where it is there, and else build first.
-const TRUNK: (&str, &str) = ("trunk", "0.21.14");
 
 /// A released epoch and the commit that plays its links.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -54,11 +51,11 @@ fn released(project: &Project) -> Result<Vec<Epoch>, Failure> {
 
 /// Puts the builds of all earlier epochs under `dist/v/`, and prints a sentence for each that this copy of the source
 /// cannot make.
-pub(crate) fn publish_all(project: &Project) -> Result<(), Failure> {
+pub(crate) fn publish_all(project: &Project, dist: &Path) -> Result<(), Failure> {
     for epoch in released(project)? {
-        match publish(project, &epoch) {
+        match publish(project, &epoch, dist) {
             Ok(()) => {}
-            Err(Missing::History(sentence)) => eprintln!("left out: {sentence}"),
+            Err(Missing::History(sentence)) => eprintln!("skipped: {sentence}"),
             Err(Missing::Broken(failure)) => return Err(failure),
         }
     }
@@ -73,21 +70,21 @@ pub(crate) fn publish_one(project: &Project, number: u32) -> Result<(), Failure>
             "there is no page of epoch {number}: engine/epochs.txt names no commit for it"
         )));
     };
-    publish(project, epoch).map_err(|missing| match missing {
+    publish(project, epoch, &project.dist()).map_err(|missing| match missing {
         Missing::History(sentence) => Failure::work(sentence),
         Missing::Broken(failure) => failure,
     })
 }
 
 /// Copies the site so that it is there whole or not at all.
-fn publish(project: &Project, epoch: &Epoch) -> Result<(), Missing> {
+fn publish(project: &Project, epoch: &Epoch, dist: &Path) -> Result<(), Missing> {
     let name = format!("{}-{}", epoch.number, epoch.commit);
     let is_site = |folder: &Path| folder.join("index.html").is_file();
     let site = cache::folder("epochs", &name, is_site, |source| {
         require_history(project, epoch)?;
         Ok::<_, Missing>(build(project, epoch, source)?)
     })?;
-    let folder = project.dist().join(EPOCHS);
+    let folder = dist.join(EPOCHS);
     files::make(&folder)?;
     let part = folder.join(format!("{}.part", epoch.number));
     files::remove(&part)?;
@@ -100,14 +97,18 @@ fn publish(project: &Project, epoch: &Epoch) -> Result<(), Missing> {
 fn build(project: &Project, epoch: &Epoch, source: &Path) -> Result<PathBuf, Failure> {
     let number = epoch.number;
     program::export(project, &epoch.commit, source)?;
-    eprintln!(
-        "the page of epoch {number} is not here: it is built once, and kept in your cache folder"
-    );
+    eprintln!("epoch {number} is not cached: building it once into your cache folder");
     let mut command = cargo::elsewhere(source);
     command.args(["xtask", "dist"]);
     // Its own file names its toolchain.
     command.env_remove("RUSTUP_TOOLCHAIN");
-    if let Some(trunk) = conda::bring(project, TRUNK.0, TRUNK.1) {
+    // Epoch 1 builds with Trunk, which must not inherit the settings of a Trunk that called this.
+    for (name, _) in env::vars_os() {
+        if name.to_string_lossy().starts_with("TRUNK_") {
+            command.env_remove(name);
+        }
+    }
+    if let Some(trunk) = trunk::prebuilt(project) {
         let inherited = env::var_os("PATH").unwrap_or_default();
         let paths = iter::once(trunk).chain(env::split_paths(&inherited));
         if let Ok(paths) = env::join_paths(paths) {
@@ -142,10 +143,10 @@ fn require_history(project: &Project, epoch: &Epoch) -> Result<(), Missing> {
     Err(Missing::History(
         match git(&["rev-parse", "--is-shallow-repository"]).as_deref() {
             Some("true") => format!(
-                "the page of epoch {number} is built from commit {short}, which this shallow clone lacks: `git fetch --unshallow` brings it"
+                "the page of epoch {number} is built from commit {short}, which this shallow clone lacks: `git fetch --unshallow` downloads it"
             ),
             Some(_) => format!(
-                "the page of epoch {number} is built from commit {short}, which this repository lacks: `git fetch origin {commit}` brings it"
+                "the page of epoch {number} is built from commit {short}, which this repository lacks: `git fetch origin {commit}` downloads it"
             ),
             None => format!(
                 "the page of epoch {number} is built from commit {short}, and there is no git history here: build in a `git clone` to have it"

@@ -13,10 +13,10 @@ use crate::tally::Tally;
 pub(crate) const HELP: &str = "\
 cargo xtask golden [--bless]
 
-Runs every Run of golden.json natively, in wasm under Node and in Chromium, and compares the hashes.
+Replays every run of golden.json natively, in Node and in Chromium, and compares the hashes.
 
-  --bless    write what the native binary computed into golden.json. A moved hash breaks the links
-             that people have shared: raise the epoch with it.";
+  --bless    write the native hashes to golden.json. A changed hash breaks share URLs, so raise the
+             epoch with it.";
 
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
     let is_blessing = arguments.flag("--bless");
@@ -29,7 +29,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
         Ok(())
     } else {
         Err(Failure::work(format!(
-            "{} golden Runs differ",
+            "{} golden runs differ",
             tally.failed
         )))
     }

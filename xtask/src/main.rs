@@ -32,6 +32,8 @@ mod table;
 mod tally;
 mod test;
 mod tidy;
+mod tool;
+mod trunk;
 mod watch;
 
 use arguments::Arguments;
@@ -47,22 +49,22 @@ struct Command {
     run: fn(&Project, Arguments) -> Result<(), Failure>,
 }
 
-const COMMANDS: [Command; 8] = [
+const COMMANDS: [Command; 9] = [
     Command {
         name: "serve",
-        summary: "set up what is missing, build the page, serve it and print its address",
+        summary: "install missing tools, build the page, serve it and print its URL",
         help: serve::HELP,
         run: serve::run,
     },
     Command {
         name: "test",
-        summary: "set up what is missing, then run every check and every test",
+        summary: "install missing tools, then run every check and every test",
         help: test::HELP,
         run: test::run,
     },
     Command {
         name: "golden",
-        summary: "compare the golden table natively, under Node and in Chromium",
+        summary: "compare the golden hashes natively, under Node and in Chromium",
         help: golden::HELP,
         run: golden::run,
     },
@@ -74,27 +76,33 @@ const COMMANDS: [Command; 8] = [
     },
     Command {
         name: "stories",
-        summary: "play every built-in story with its rules and without, natively and in wasm",
+        summary: "run every built-in story with its rules enabled and disabled, natively and in wasm",
         help: stories::HELP,
         run: stories::run,
     },
     Command {
         name: "mutants",
-        summary: "switch rules of the protocol off, one by one, and see an oracle notice",
+        summary: "disable each protocol rule and check that an invariant catches it",
         help: mutants::HELP,
         run: mutants::run,
     },
     Command {
         name: "dist",
-        summary: "build the site to host into dist/",
+        summary: "build the release site into dist/",
         help: dist::HELP,
         run: dist::run,
     },
     Command {
         name: "tidy",
-        summary: "check the rules of the source that no compiler checks",
+        summary: "check module layering and other source conventions",
         help: tidy::HELP,
         run: tidy::run,
+    },
+    Command {
+        name: "trunk-hook",
+        summary: "build the site for Trunk (called by Trunk.toml)",
+        help: trunk::HELP,
+        run: trunk::hook,
     },
 ];
 
@@ -134,13 +142,11 @@ fn dispatch(mut words: Vec<String>) -> Result<(), Failure> {
 }
 
 fn overview() -> String {
-    let mut text = String::from(
-        "cargo xtask COMMAND\n\nThe commands, in the order in which you will need them:\n\n",
-    );
+    let mut text = String::from("cargo xtask COMMAND\n\nCommands:\n\n");
     for command in &COMMANDS {
-        text += &format!("  {:<8} {}\n", command.name, command.summary);
+        text += &format!("  {:<10} {}\n", command.name, command.summary);
     }
-    text += "\n`cargo xtask COMMAND --help` tells more about one.";
+    text += "\n`cargo xtask COMMAND --help` describes a command.";
     text
 }
 

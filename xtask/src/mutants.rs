@@ -11,12 +11,12 @@ use crate::project::Project;
 pub(crate) const HELP: &str = "\
 cargo xtask mutants [--sweep SEEDS] [--seconds SECONDS] [--json]
 
-Switches rules of the protocol off, one by one, and plays the schedule of each with the rule in force,
-where nothing may break, and without it, where an oracle must see it.
+Mutation testing for the checkers. Runs each protocol rule's story twice: it must pass with the rule
+enabled, and violate an invariant with the rule disabled.
 
-  --sweep SEEDS      how many random runs may be tried until one sees it: 50 unless given, 0 for none
-  --seconds SECONDS  when to begin no more of them: after 480 unless given
-  --json             print one JSON object a line";
+  --sweep SEEDS      also fuzz each mutation with up to this many seeds (default 50, 0 to skip)
+  --seconds SECONDS  start no new seeds after this time (default 480)
+  --json             print JSON Lines";
 
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
     let sweep = arguments.number("--sweep")?;

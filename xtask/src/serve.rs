@@ -16,9 +16,9 @@ use std::time::Duration;
 pub(crate) const HELP: &str = "\
 cargo xtask serve [--port N] [--debug] [--watch] [--check]
 
-Sets up what is missing, builds the page and serves it until you press Ctrl+C.
+Installs missing tools, builds the page and serves it until you press Ctrl+C.
 
-  --port N   serve at port N, or at the next free one (8080 unless given)
+  --port N   serve at port N, or at the next free one (default 8080)
   --debug    build fast and unoptimised, with source maps and Lit's warnings
   --watch    build again whenever a source file changes; reload the page to see it
   --check    build, fetch the page once from the running server, print OK and stop";

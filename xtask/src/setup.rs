@@ -10,6 +10,7 @@ use crate::failure::Failure;
 use crate::npm;
 use crate::process::{self, answer, seconds};
 use crate::project::{Project, WASM_TARGET};
+use crate::trunk;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::thread::{self, ScopedJoinHandle};
@@ -24,6 +25,8 @@ pub(crate) struct Needs {
     pub(crate) npm: bool,
     /// A Chromium.
     pub(crate) browser: bool,
+    /// Trunk: to test `Trunk.toml`.
+    pub(crate) trunk: bool,
 }
 
 impl Needs {
@@ -31,11 +34,13 @@ impl Needs {
         page_tools: true,
         npm: true,
         browser: false,
+        trunk: false,
     };
     pub(crate) const PAGE_AND_BROWSER: Self = Self {
         page_tools: true,
         npm: true,
         browser: true,
+        trunk: false,
     };
 
     pub(crate) fn and(self, other: Self) -> Self {
@@ -43,6 +48,7 @@ impl Needs {
             page_tools: self.page_tools || other.page_tools,
             npm: self.npm || other.npm,
             browser: self.browser || other.browser,
+            trunk: self.trunk || other.trunk,
         }
     }
 }
@@ -52,6 +58,7 @@ impl Needs {
 pub(crate) struct Ready {
     wasm_bindgen: Option<PathBuf>,
     chromium: Option<PathBuf>,
+    trunk: Option<PathBuf>,
     took: Duration,
 }
 
@@ -75,6 +82,9 @@ impl Ready {
         if let Some(chromium) = &self.chromium {
             command.env(chromium::VARIABLE, chromium);
         }
+        if let Some(trunk) = &self.trunk {
+            command.env(trunk::VARIABLE, trunk);
+        }
         command
     }
 }
@@ -95,6 +105,10 @@ pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<Ready, Failure>
         let browser = needs
             .browser
             .then(|| scope.spawn(|| chromium::bring(project)));
+        let trunk = needs
+            .trunk
+            .then(|| scope.spawn(|| trunk::find_or_install(project)));
+        ready.trunk = joined(trunk, &mut failures);
         joined(target, &mut failures);
         ready.wasm_bindgen = joined(wasm_bindgen, &mut failures);
         joined(packages, &mut failures);

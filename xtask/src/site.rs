@@ -30,11 +30,22 @@ pub(crate) enum Profile {
 
 /// Builds today's page into `dist/`, and leaves those of earlier epochs there as they are.
 pub(crate) fn build(project: &Project, ready: &Ready, profile: Profile) -> Result<(), Failure> {
-    eprintln!("building the page ...");
     let dist = project.dist();
     let stage = dist.join(STAGE);
     files::remove(&stage)?;
     files::make(&stage)?;
+    build_into(project, ready, profile, &stage)?;
+    put_in_place(&dist, &stage)
+}
+
+/// Compiles the engine and bundles the page into the existing folder `stage`.
+pub(crate) fn build_into(
+    project: &Project,
+    ready: &Ready,
+    profile: Profile,
+    stage: &Path,
+) -> Result<(), Failure> {
+    eprintln!("building the page ...");
     let module = compile(project, profile)?;
     let mut bindgen = ready.wasm_bindgen(project);
     bindgen.args(["--target=web", "--no-typescript", "--out-name=sim-wasm"]);
@@ -42,15 +53,14 @@ pub(crate) fn build(project: &Project, ready: &Ready, profile: Profile) -> Resul
         // Names of functions are a twentieth of what a visitor would load.
         bindgen.arg("--remove-name-section");
     }
-    bindgen.arg("--out-dir").arg(&stage).arg(module);
+    bindgen.arg("--out-dir").arg(stage).arg(module);
     process::run("making the wasm module", &mut bindgen)?;
     let mut bundle = ready.node(project);
-    bundle.arg("web/tools/build.mjs").arg(&stage);
+    bundle.arg("web/tools/build.mjs").arg(stage);
     if profile == Profile::Debug {
         bundle.arg("--debug");
     }
-    process::run("bundling the page", &mut bundle)?;
-    put_in_place(&dist, &stage)
+    process::run("bundling the page", &mut bundle)
 }
 
 /// Makes the new page in `stage` that of `dist`, and leaves those of earlier epochs there.

@@ -37,6 +37,7 @@ const NOTHING: Needs = Needs {
     page_tools: false,
     npm: false,
     browser: false,
+    trunk: false,
 };
 const NPM: Needs = Needs {
     npm: true,
@@ -45,6 +46,10 @@ const NPM: Needs = Needs {
 const BROWSER: Needs = Needs {
     browser: true,
     ..NPM
+};
+const BROWSER_AND_TRUNK: Needs = Needs {
+    trunk: true,
+    ..BROWSER
 };
 
 pub(crate) const BUILD: &str = "build";
@@ -60,9 +65,9 @@ pub(crate) const STEPS: [Step; 12] = [
     step(BUILD, "checks", Needs::PAGE, build),
     step("script", "JavaScript tests", NPM, script),
     on_page(step("stories", "stories", NPM, story_table)),
-    on_page(step("golden", "golden Runs", BROWSER, golden_table)),
+    on_page(step("golden", "golden runs", BROWSER, golden_table)),
     step("counts", "checks", NOTHING, count_instructions),
-    on_page(step("browser", "browser tests", BROWSER, browser)),
+    on_page(step("browser", "browser tests", BROWSER_AND_TRUNK, browser)),
 ];
 
 const fn step(
@@ -159,7 +164,7 @@ fn native(project: &Project, _: &Ready) -> Outcome {
 /// Each module and program ends in one long link on one core, so that two are made at a time.
 fn build(project: &Project, ready: &Ready) -> Outcome {
     thread::scope(|scope| {
-        let epochs = scope.spawn(|| epochs::publish_all(project));
+        let epochs = scope.spawn(|| epochs::publish_all(project, &project.dist()));
         site::build(project, ready, Profile::Release)?;
         // The steps after this one play it as well.
         program::here(project)?;
@@ -191,7 +196,10 @@ fn count_instructions(project: &Project, _: &Ready) -> Outcome {
         Some(counted) => counts::report(project, &counted)?
             .iter()
             .for_each(|line| println!("{line}")),
-        None => println!("left out: instructions are counted by valgrind, and there is none here"),
+        None => {
+            println!("skipped: counting instructions needs valgrind");
+            return Ok(Tally::ONE_SKIPPED);
+        }
     }
     Ok(Tally::ONE_PASSED)
 }

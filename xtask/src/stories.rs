@@ -13,11 +13,11 @@ use crate::tally::Tally;
 pub(crate) const HELP: &str = "\
 cargo xtask stories
 
-Plays every built-in story as it is written and without the rules that it is about, natively and in
-wasm under Node, and prints a row each. A story fails if it does not go as written, if nothing happens
-in it, if nothing breaks without its rules, or if its hash differs between the two.
+Runs every built-in story with its rules enabled and disabled, natively and in Node. A story fails if
+its script does not complete, if the run is vacuous, if disabling its rules breaks nothing, or if the
+two platforms give different hashes.
 
-`workload-fuzz story NAME` tells one card by card, and why it fails.";
+`workload-fuzz story NAME` prints one story card by card, and explains a failure.";
 
 pub(crate) fn run(project: &Project, arguments: Arguments) -> Result<(), Failure> {
     arguments.finish()?;

@@ -51,7 +51,7 @@ impl fmt::Display for Finding {
 pub(crate) fn run(project: &Project, arguments: Arguments) -> Result<(), Failure> {
     arguments.finish()?;
     let files = check(project)?;
-    println!("tidy: {files} files, nothing to say");
+    println!("tidy: {files} files, no findings");
     Ok(())
 }
 

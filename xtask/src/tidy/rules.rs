@@ -158,7 +158,7 @@ fn opens_with_comment(source: &Source<'_>) -> Option<Finding> {
             1,
             "module comment",
             "the file opens without one",
-            "a reader learns first what a module is for and what it must never know",
+            "every module starts by saying what it is for",
         )
     })
 }
@@ -195,8 +195,7 @@ fn engine_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
     if is_test || below == "lib.rs" {
         return Vec::new();
     }
-    let reason =
-        "a module's room says what it may know: each takes from those before it in the list";
+    let reason = "a layer may import only from the layers listed before it in ARCHITECTURE.md";
     let rank = |module: &str| {
         let mut rooms = ENGINE_ROOMS.iter();
         rooms.position(|room| is_in(module, room.trim_end_matches(".rs")))
@@ -269,8 +268,7 @@ fn leaves_no_test_out(source: &Source<'_>) -> Vec<Finding> {
 
 /// Whether a page module stands in a room, and takes from none above it.
 fn page_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
-    let reason =
-        "a module's room says what it may know: each takes from those before it in the list";
+    let reason = "a layer may import only from the layers listed before it in ARCHITECTURE.md";
     let rank = |path: &str| PAGE_ROOMS.iter().position(|room| is_in(path, room));
     let Some(own) = rank(source.path) else {
         let detail = format!("it is in none of {}", PAGE_ROOMS.join(", "));
@@ -311,7 +309,7 @@ fn map_is_the_list(
             before.lines().count() + 1,
             rule,
             format!("the map has {}", drawn.join(", ")),
-            "the map shows the rooms that tidy holds, in their order",
+            "ARCHITECTURE.md must list the enforced layers in order",
         )
     })
 }

@@ -215,7 +215,7 @@ fn a_finding_names_file_line_rule_and_reason() {
     });
     let text = findings[0].to_string();
     assert!(
-        text.starts_with("web/app.js:1: module comment: the file opens without one (a reader"),
+        text.starts_with("web/app.js:1: module comment: the file opens without one (every module"),
         "{text}"
     );
 }

@@ -1,0 +1,53 @@
+//! Trunk support: the build hook that `Trunk.toml` calls, and a Trunk binary for the test of it.
+
+use crate::arguments::Arguments;
+use crate::failure::Failure;
+use crate::project::Project;
+use crate::setup::{self, Needs};
+use crate::site::{self, Profile};
+use crate::tool::Tool;
+use crate::{conda, epochs};
+use std::env;
+use std::path::PathBuf;
+
+pub(crate) const HELP: &str = "\
+cargo xtask trunk-hook
+
+Builds the site into Trunk's staging folder. Trunk.toml calls this; run `trunk serve` or
+`trunk build --release` instead. A release build includes the builds of earlier epochs.";
+
+/// The environment variable that tells the browser tests where Trunk is.
+pub(crate) const VARIABLE: &str = "VSR_TRUNK";
+
+const TRUNK: Tool<'static> = Tool {
+    package: "trunk",
+    program: "trunk",
+    version: "0.21.14",
+    install_flags: &["--locked"],
+};
+
+pub(crate) fn hook(project: &Project, arguments: Arguments) -> Result<(), Failure> {
+    let Some(stage) = env::var_os("TRUNK_STAGING_DIR").map(PathBuf::from) else {
+        return Err(arguments.refusal("only Trunk can run this command"));
+    };
+    arguments.finish()?;
+    let ready = setup::prepare(project, Needs::PAGE)?;
+    if env::var("TRUNK_PROFILE").as_deref() != Ok("release") {
+        return site::build_into(project, &ready, Profile::Debug, &stage);
+    }
+    site::build_into(project, &ready, Profile::Release, &stage)?;
+    epochs::publish_all(project, &stage)
+}
+
+/// The folder of conda-forge's Trunk, if a conda installer is available. It saves minutes of compiling.
+pub(crate) fn prebuilt(project: &Project) -> Option<PathBuf> {
+    conda::bring(project, TRUNK.package, TRUNK.version)
+}
+
+/// Finds Trunk on PATH, or installs it into the cache folder.
+pub(crate) fn find_or_install(project: &Project) -> Result<PathBuf, Failure> {
+    TRUNK
+        .on_path()
+        .or_else(|| Some(prebuilt(project)?.join(TRUNK.program)))
+        .map_or_else(|| TRUNK.install(project), Ok)
+}
