@@ -42,14 +42,14 @@ impl Gates {
         if totals.commits < min_commits || (totals.replies == 0 && min_commits > 0) {
             let (commits, replies) = (totals.commits, totals.replies);
             return Some(format!(
-                "{commits} ops committed and {replies} replies are too little to say anything"
+                "too little progress to check anything (ops committed: {commits}, replies: {replies})"
             ));
         }
         if let Some((count, what)) = self.little_compared(run, record, is_settled) {
-            return Some(format!("{count} {what} are too little to say anything"));
+            return Some(format!("too few {what}: {count}"));
         }
         if self.entity_oracle && is_settled && totals.replicas_compared == 0 {
-            return Some("no replica's contents were compared with what clients were told".into());
+            return Some("no replica's state was compared with the replies to clients".into());
         }
         missing_fault(run, record).filter(|_| self.faults)
     }
@@ -76,27 +76,27 @@ impl Gates {
             (
                 min_ops.filter(|_| compares),
                 totals.ops_compared,
-                "ops compared on two replicas or more",
+                "ops compared across replicas",
             ),
             (
                 self.min_metadata_ops_compared.filter(|_| compares),
                 totals.metadata_ops_compared,
-                "ops of the metadata group compared on two replicas or more",
+                "metadata ops compared across replicas",
             ),
             (
                 self.min_messages_compared.filter(|_| compares_messages),
                 totals.messages_compared,
-                "messages compared on two replicas or more",
+                "messages compared across replicas",
             ),
             (
                 self.min_owners_compared,
                 answered(Action::JoinConsumerGroup, &[Outcome::Success]),
-                "owners of partitions in consumer groups compared",
+                "consumer group assignments compared",
             ),
             (
                 self.min_polls_compared,
                 answered(Action::Poll, &[Outcome::Success, Outcome::Trimmed]),
-                "polls with messages compared",
+                "non-empty polls compared",
             ),
         ];
         let little = |(min, count, what): (Option<u64>, u64, &'static str)| {
@@ -110,8 +110,8 @@ impl Gates {
 fn missing_fault(run: &Run, record: &Record) -> Option<String> {
     let faults = &run.faults;
     if faults.asks_for_crashes() && record.dice_crashes == 0 {
-        return Some("crashes were asked for, and none came".into());
+        return Some("crashes were enabled, but none occurred".into());
     }
     (faults.asks_for_restarts() && record.dice_restarts == 0)
-        .then(|| "restarts were asked for, and none came".into())
+        .then(|| "restarts were enabled, but none occurred".into())
 }

@@ -85,7 +85,7 @@ pub enum NotDone {
     #[error(transparent)]
     Input(#[from] InputError),
     /// It cannot be done now, for this reason.
-    #[error("Not done: {0}.")]
+    #[error("Action rejected: {0}.")]
     Refused(String),
 }
 
@@ -511,7 +511,7 @@ impl Session {
             && !self.simulator.is_story_cancelled()
         {
             let text = format!(
-                "the end phase began before action {} of {}, {next}",
+                "the quiesce phase started before action {} of {} ({next})",
                 done + 1,
                 actions.len()
             );
@@ -522,7 +522,7 @@ impl Session {
         }
         let totals = self.totals();
         let text = format!(
-            "{} ops committed, {} compared on two replicas or more, {} replies",
+            "ops committed: {}, compared across replicas: {}, replies: {}",
             totals.commits, totals.ops_compared, totals.replies
         );
         verdict(VerdictKind::Converged, text)

@@ -239,7 +239,7 @@ impl Errand {
 pub fn serve() -> Result<(), JsError> {
     console_error_panic_hook::set_once();
     let scope = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>();
-    let scope = scope.map_err(|_| JsError::new("only a worker can serve"))?;
+    let scope = scope.map_err(|_| JsError::new("this function must be called in a worker"))?;
     let answers = scope.clone();
     let heard = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         let mut tell = |report: &Report| {
@@ -381,11 +381,13 @@ impl Work for Small {
             Ok(shrunk) => tell(&shrunk_report(&shrunk, property)),
             Err(NotFound::Refused(error)) => return Err(error.into()),
             Err(NotFound::Never) => {
-                return Err(JsError::new("This run breaks nothing up to here."));
+                return Err(JsError::new(
+                    "This run has no invariant violation up to this tick.",
+                ));
             }
             Err(NotFound::NotAsScript) => {
                 return Err(JsError::new(
-                    "The faults of this run cannot be written as acts beside those of a person.",
+                    "This run's random faults cannot be combined with its manual actions into one script.",
                 ));
             }
         }

@@ -384,5 +384,6 @@ fn number(from: f64) -> u64 {
 /// table.
 fn to_js(value: &impl Serialize) -> Result<JsValue, JsError> {
     let text = serde_json::to_string(value)?;
-    js_sys::JSON::parse(&text).map_err(|_| JsError::new("the browser does not read JSON"))
+    js_sys::JSON::parse(&text)
+        .map_err(|_| JsError::new("the browser could not parse the engine's JSON"))
 }

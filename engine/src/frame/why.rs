@@ -62,7 +62,7 @@ pub fn why_nothing_commits(simulator: &Simulator, group: GroupId) -> Option<Why>
         None if running < quorums.view_change => Some(Why {
             code: "too-few",
             text: format!(
-                "{running} of {count} replicas run, and a new view needs the votes of {}",
+                "only {running} of {count} replicas up; a view change needs a quorum of {}",
                 quorums.view_change
             ),
             replica: None,
@@ -150,7 +150,7 @@ fn why_leader_waits(
     Some(Why {
         code: "acks",
         text: format!(
-            "op {op} is acknowledged by {}; it takes {quorum}",
+            "op {op} has been acked by {}; it needs a quorum of {quorum}",
             alone(&holders)
         ),
         replica: Some(leader),
@@ -159,10 +159,10 @@ fn why_leader_waits(
 
 fn alone(holders: &[ReplicaId]) -> String {
     match holders {
-        [] => "nobody yet".to_string(),
-        [one] => format!("{one} alone"),
+        [] => "no replica yet".to_string(),
+        [one] => format!("R{one} only"),
         many => {
-            let names: Vec<String> = many.iter().map(ToString::to_string).collect();
+            let names: Vec<String> = many.iter().map(|id| format!("R{id}")).collect();
             names.join(" and ")
         }
     }
@@ -183,33 +183,36 @@ fn why_nobody_leads(
         let view = core.view();
         let text = match core.status() {
             Status::ViewChange if core.is_primary() => format!(
-                "{newest} is to lead view {view} and has the logs of {} of the {} it needs",
+                "R{newest}, the next primary (view {view}), has {} of the {} DoViewChange messages it needs",
                 core.log_votes().len(),
                 quorums.view_change
             ),
             Status::ViewChange => format!(
-                "view {view} has not started: {} is to lead it",
+                "view {view} is waiting for its primary, R{}, to start it",
                 core.primary()
             ),
             Status::Normal if is_starting(simulator, (core.primary(), group), view) => format!(
-                "{} starts view {view} and still lacks what its log names",
+                "R{} is repairing its log before it starts view {view}",
                 core.primary()
             ),
             Status::Normal if core.timers().is_running(Timer::HeartbeatWait) => format!(
-                "{} leads view {view} and is gone; {newest} still waits for its heartbeat",
+                "R{}, the primary of view {view}, is unavailable; R{newest}'s heartbeat timeout has not \
+                 expired yet",
                 core.primary()
             ),
             Status::Normal => format!(
-                "{newest} voted to leave view {view}: {} of {} votes",
+                "R{newest} voted to leave view {view} and has {} of {} votes",
                 core.leave_votes(now).len(),
                 quorums.view_change
             ),
-            Status::Recovering => format!("{newest} has restarted and asks who leads"),
+            Status::Recovering => {
+                format!("R{newest} restarted and is probing for the current view")
+            }
             Status::Rebuilding => {
-                format!("the disk of {newest} was wiped, and it is not rebuilt yet")
+                format!("R{newest}'s disk was wiped and is not rebuilt yet")
             }
             Status::RecoveringHead => format!(
-                "{newest} has restarted, cannot read where its log ends, and asks who leads"
+                "R{newest} restarted with an unreadable log head and is probing for the current view"
             ),
         };
         Why {

@@ -191,7 +191,7 @@ impl Shrinker<'_> {
     fn mask(&mut self, first: &Probe) -> Probe {
         let run = self.run.clone();
         let mut best = first.clone();
-        self.say("masking faults", best.injected.len());
+        self.say("disabling fault types", best.injected.len());
         fewest(first.injected.clone(), FEW_FAULTS, |kept| {
             let Some(probe) = self.probe(&run, Some(kept)) else {
                 return self.unless_ended(false);
@@ -199,7 +199,7 @@ impl Shrinker<'_> {
             if let Some(found) = probe.found {
                 self.found = found;
             }
-            self.say("masking faults", probe.injected.len());
+            self.say("disabling fault types", probe.injected.len());
             best = probe;
             Some(true)
         });
@@ -212,7 +212,7 @@ impl Shrinker<'_> {
         let before = self.found;
         let mut script = rewrite(&self.run, &masked.injected);
         script.acts.retain(|act| act.tick <= before.tick);
-        self.say("writing faults as acts", script.acts.len());
+        self.say("converting faults to a script", script.acts.len());
         let probe = self.probe_at_any_time(&script, None);
         if !self.take_over(script, probe) {
             return Err(NotFound::NotAsScript);
@@ -250,7 +250,7 @@ impl Shrinker<'_> {
     }
 
     fn drop_acts(&mut self) {
-        self.say("dropping acts", self.run.acts.len());
+        self.say("removing actions", self.run.acts.len());
         let run = self.run.clone();
         fewest(run.acts.clone(), 0, |acts| {
             let candidate = Run {
@@ -259,7 +259,7 @@ impl Shrinker<'_> {
             };
             let accepted = self.accept(candidate);
             if accepted {
-                self.say("dropping acts", self.run.acts.len());
+                self.say("removing actions", self.run.acts.len());
             }
             self.unless_ended(accepted)
         });
@@ -267,7 +267,7 @@ impl Shrinker<'_> {
 
     fn drop_story(&mut self) {
         while self.accept_any(moves::shorter_stories(&self.run)) {
-            self.say("dropping the story's actions", self.run.acts.len());
+            self.say("removing story actions", self.run.acts.len());
         }
     }
 
@@ -277,7 +277,7 @@ impl Shrinker<'_> {
         if network.loss_per_million == 0 && network.replay_per_million == 0 {
             return;
         }
-        self.say("stilling loss and duplication", self.run.acts.len());
+        self.say("disabling packet loss and duplication", self.run.acts.len());
         let mut still = self.run.clone();
         still.faults.network.loss_per_million = 0;
         still.faults.network.replay_per_million = 0;
@@ -293,7 +293,7 @@ impl Shrinker<'_> {
     }
 
     fn reset_values(&mut self) {
-        self.say("resetting values", self.run.acts.len());
+        self.say("resetting settings", self.run.acts.len());
         while self.accept_any(moves::defaults(&self.run)) {}
         while self.accept_any(moves::fewer_mutations(&self.run)) {}
         while self.accept_any(moves::less_work(&self.run)) {}
@@ -306,7 +306,7 @@ impl Shrinker<'_> {
     }
 
     fn weaken_acts(&mut self) {
-        self.say("weakening acts", self.run.acts.len());
+        self.say("simplifying actions", self.run.acts.len());
         let mut place = 0;
         while !self.was_ended
             && let Some(act) = self.run.acts.get(place)

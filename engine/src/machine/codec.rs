@@ -424,12 +424,12 @@ pub fn describe(body: &[u8]) -> String {
         }
         Ok(Command::GetOffset { consumer }) => format!("get the offset of consumer {consumer}"),
         Ok(Command::NoteOffset { consumer, offset }) => {
-            format!("have the primary note offset {offset} for consumer {consumer}")
+            format!("store offset {offset} for consumer {consumer} in the primary's memory")
         }
         Ok(Command::GetNotedOffset { consumer }) => {
-            format!("get the offset that the primary noted for consumer {consumer}")
+            format!("get the in-memory offset of consumer {consumer}")
         }
-        Err(Malformed) => format!("{} bytes that are no command", body.len()),
+        Err(Malformed) => format!("malformed {}-byte command", body.len()),
     }
 }
 
@@ -437,12 +437,12 @@ pub fn describe(body: &[u8]) -> String {
 #[must_use]
 pub fn describe_answer(result: &[u8]) -> String {
     match Answer::decode(result) {
-        Ok(Answer::Refused(Refusal::Undecodable)) => "refused: not a command".to_owned(),
+        Ok(Answer::Refused(Refusal::Undecodable)) => "rejected: malformed command".to_owned(),
         Ok(Answer::Refused(Refusal::OutOfRange { next })) => {
-            format!("refused: no message stands there, the next offset is {next}")
+            format!("rejected: offset out of range, the next offset is {next}")
         }
         Ok(Answer::Refused(Refusal::UnknownConsumer)) => {
-            "refused: the consumer has no offset".to_owned()
+            "rejected: the consumer has no offset".to_owned()
         }
         Ok(Answer::Sent { first, count }) => format!("{} from offset {first}", messages(count)),
         Ok(Answer::Stored) => "stored".to_owned(),
@@ -458,9 +458,9 @@ pub fn describe_answer(result: &[u8]) -> String {
         Ok(Answer::Noted {
             offset: Some(offset),
             ..
-        }) => format!("the primary noted offset {offset}"),
-        Ok(Answer::Noted { offset: None, .. }) => "the primary noted no offset".to_owned(),
-        Err(Malformed) => format!("{} bytes that are no answer", result.len()),
+        }) => format!("in-memory offset {offset}"),
+        Ok(Answer::Noted { offset: None, .. }) => "no in-memory offset".to_owned(),
+        Err(Malformed) => format!("malformed {}-byte reply", result.len()),
     }
 }
 

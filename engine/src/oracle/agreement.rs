@@ -73,12 +73,12 @@ fn differ(op: Op, held: Checksum, replica: ReplicaId, record: &Record, report: &
     let others = record.executed_by.without(Replicas::one(replica));
     let text = if others.is_empty() {
         format!(
-            "{replica} executed {} at op {op} and now has {held} there",
+            "R{replica} executed {} at op {op} but now has {held} there",
             record.checksum
         )
     } else {
         format!(
-            "{replica} has {held} at op {op}, where {others} executed {}",
+            "R{replica} has {held} at op {op}, where {others} executed {}",
             record.checksum
         )
     };
@@ -87,14 +87,14 @@ fn differ(op: Op, held: Checksum, replica: ReplicaId, record: &Record, report: &
     report.violated(Property::Agreement, Some(op), concerned, text, |people| {
         let (ours, theirs) = (people.entry(op, held), people.entry(op, carried_out));
         let who = if others.is_empty() {
-            format!("replica {replica} itself")
+            format!("it previously")
         } else {
-            others.named()
+            others.to_string()
         };
         if ours == theirs {
-            format!("replica {replica} has {ours} in another form than {who} carried out")
+            format!("R{replica} has a different version of {ours} than {who} executed")
         } else {
-            format!("replica {replica} has {ours} where {who} carried out {theirs}")
+            format!("R{replica} has {ours} where {who} executed {theirs}")
         }
     });
 }

@@ -60,44 +60,41 @@ pub(super) fn words(
     match (violation.property, latest) {
         (Property::Durability, Some(Latest::Answered { reply, .. })) if reply.op > executed => {
             let promise = people.promise(reply.op, reply.checksum);
-            format!("{promise}, before any replica had carried it out")
+            format!("{promise} before any replica had executed it")
         }
         (Property::Durability, _) => {
-            "a replica lacks messages of which clients were told that they are safe".to_string()
+            "a replica is missing messages that were acknowledged to clients".to_string()
         }
         (Property::ExactlyOnce, Some(Latest::Executed { prepare, effect })) => {
             let request = people::entry(prepare);
             if *effect {
                 format!(
-                    "{request} was carried out, though it had been before, or its session was over"
+                    "{request} took effect although it was a duplicate or its session had ended"
                 )
             } else {
-                format!("{request} was passed over, though it was new and its session open")
+                format!("{request} was skipped although it was new and its session was open")
             }
         }
         (Property::Linearizability, Some(Latest::Answered { client, reply })) => {
             let what = match reply.request.0 {
-                0 => "when it asked for a session".to_string(),
-                number => format!("to its request {number}"),
+                0 => "to its session registration".to_string(),
+                number => format!("to request #{number}"),
             };
-            format!(
-                "client {client} was given an answer {what} that does not fit what had been done"
-            )
+            format!("C{client} got a reply {what} that contradicts the committed history")
         }
         (Property::Linearizability, Some(Latest::Executed { prepare, .. })) => format!(
-            "something was carried out for client {} that it never asked for",
+            "a request that C{} never sent was executed",
             prepare.header.client
         ),
         (Property::Linearizability, None) if violation.op.is_none() => {
-            "the answers that clients were given fit no order of their requests".to_string()
+            "the client history is not linearizable: no order of the requests explains the replies"
+                .to_string()
         }
         (Property::NoGaps, Some(Latest::Executed { prepare, .. })) => format!(
-            "{} was carried out, and what stands before it in the log was left out",
+            "{} was executed, but an earlier op was skipped",
             people::entry(prepare)
         ),
-        (Property::EqualState, _) => {
-            "what a replica keeps is not what its log makes of it".to_string()
-        }
+        (Property::EqualState, _) => "a replica's state does not match its log".to_string(),
         (property, _) => plain(property),
     }
 }
@@ -105,5 +102,5 @@ pub(super) fn words(
 /// All that is left to say where nothing else is known.
 fn plain(property: Property) -> String {
     let meaning = property.meaning().trim_end_matches('.');
-    format!("this does not hold any more: {meaning}")
+    format!("this invariant was violated: {meaning}")
 }

@@ -145,14 +145,15 @@ impl Availability {
             newest,
         } = crowd;
         let text = format!(
-            "{views} views began within {ticks} ticks, up to view {newest}, though {} could work \
-             together",
+            "{views} views started within {ticks} ticks, up to view {newest}, despite a healthy quorum ({})",
             self.core
         );
-        let core = self.core.named();
+        let core = self.core;
         report.violated(Property::Availability, None, self.core, text, |_| {
             let time = seconds(ticks);
-            format!("the leader changed {views} times in {time}, though {core} could work together")
+            format!(
+                "the primary changed {views} times in {time}, despite a healthy quorum ({core})"
+            )
         });
     }
 
@@ -215,15 +216,15 @@ impl Availability {
             None,
             self.core,
             format!(
-                "client {client} and everybody else had no reply for {} ticks, though {} could work \
-                 together",
+                "C{client} is waiting and no client got a reply for {} ticks, despite a healthy quorum ({})",
                 view.tick.0 - since.0,
                 self.core
             ),
             |_| {
-                let (waited, core) = (seconds(view.tick.0 - since.0), self.core.named());
+                let (waited, core) = (seconds(view.tick.0 - since.0), self.core);
                 format!(
-                    "client {client} asks, and for {waited} nobody has had an answer, though {core} could work together"
+                    "C{client} is waiting and no client got a reply for {waited}, despite a healthy \
+                     quorum ({core})"
                 )
             },
         );

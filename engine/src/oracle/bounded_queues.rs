@@ -28,22 +28,25 @@ impl BoundedQueues {
         let one = Replicas::one(member.replica);
         let queues = [
             (
-                ("frames in an inbox", "messages wait"),
+                ("frames in an inbox", "messages in its inbox"),
                 member.inbox_high,
                 self.bounds.inbox,
             ),
             (
-                ("frames in a channel between shards", "messages wait inside"),
+                (
+                    "frames in a channel between shards",
+                    "messages queued between shards",
+                ),
                 member.between_high,
                 self.bounds.channel,
             ),
             (
-                ("prepares in its pipeline", "writes wait"),
+                ("Prepares in its pipeline", "uncommitted ops"),
                 member.pipeline,
                 self.bounds.pipeline,
             ),
             (
-                ("sessions", "clients have a session"),
+                ("sessions", "client sessions"),
                 member.sessions,
                 self.bounds.sessions,
             ),
@@ -55,15 +58,9 @@ impl BoundedQueues {
         };
         if member.up && !self.over.contains(member.replica) {
             self.over = self.over.with(member.replica);
-            let text = format!(
-                "{} has {have} {what}, and {most} are allowed",
-                member.replica
-            );
+            let text = format!("R{} has {have} {what}; the limit is {most}", member.replica);
             report.violated(Property::BoundedQueues, None, one, text, |_| {
-                format!(
-                    "replica {} lets {have} {said} at once, and {most} are allowed",
-                    member.replica
-                )
+                format!("R{} has {have} {said}; the limit is {most}", member.replica)
             });
         }
     }
@@ -76,12 +73,12 @@ pub(super) fn links(fullest: &FullestLink, bounds: &Bounds, report: &mut Report)
         let ends = [fullest.from, fullest.to];
         let replicas = ends.into_iter().filter_map(replica_of).collect();
         let text = format!(
-            "{} packets are on the link from {} to {}, and {} are allowed",
+            "{} packets are in flight on link {}to{}; the limit is {}",
             fullest.in_flight, fullest.from, fullest.to, bounds.link
         );
         report.violated(Property::BoundedQueues, None, replicas, text, |_| {
             format!(
-                "{} messages are on one way at once, and {} are allowed",
+                "{} messages are in flight on one link; the limit is {}",
                 fullest.in_flight, bounds.link
             )
         });

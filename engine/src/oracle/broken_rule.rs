@@ -14,10 +14,10 @@ pub(super) fn broken(replica: ReplicaId, rule: &str, op: Op, report: &mut Report
         Property::BrokenRule,
         op,
         Replicas::one(replica),
-        format!("{replica} broke a rule of its own{place}: {rule}"),
+        format!("assertion failed on R{replica}{place}: {rule}"),
         |people| {
-            let with = op.map_or(String::new(), |op| format!(", at {}", people.entry_at(op)));
-            format!("replica {replica} halts: what it finds in itself{with} can never be")
+            let with = op.map_or(String::new(), |op| format!(" at {}", people.entry_at(op)));
+            format!("R{replica} halted on a failed assertion{with}")
         },
     );
 }

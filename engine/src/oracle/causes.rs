@@ -1,53 +1,76 @@
-//! Which rules that are out have decided anything: the end of the sentence that a violation is told in. Must never
-//! judge: the oracles do.
+//! Tracks the disabled rules, so that the description of a violation can name all of them.
 
 use super::property::Property;
 use crate::trace::rule_in_brief;
-use crate::vsr::mutation::Mutation;
+use crate::vsr::mutation::{Mutation, Mutations};
 
-/// Rules that are out and decided something, the one that did so last at the end.
+/// Further rules are named by their code only.
+const SPELLED_OUT_MAX: usize = 3;
+
 #[derive(Debug, Default)]
-pub(super) struct Causes(Vec<Mutation>);
+pub(super) struct Causes {
+    disabled: Mutations,
+    /// The rules whose absence has changed a decision.
+    triggered: Mutations,
+}
 
 impl Causes {
-    /// A rule that is out decided something.
+    /// A disabled rule changed a decision.
     pub(super) fn followed(&mut self, mutation: Mutation) {
-        if self.0.last() != Some(&mutation) {
-            self.put_back(mutation);
-            self.0.push(mutation);
-        }
+        self.triggered = self.triggered.with(mutation, true);
     }
 
-    /// A rule is in force again.
-    pub(super) fn put_back(&mut self, mutation: Mutation) {
-        self.0.retain(|&known| known != mutation);
+    pub(super) fn set_disabled(&mut self, mutation: Mutation, disabled: bool) {
+        self.disabled = self.disabled.with(mutation, disabled);
     }
 
-    /// What is told of a violation: a sentence that has no end yet, why it could come to that, and its end.
+    /// Turns a clause about a violation into a sentence, followed by the disabled rules.
     pub(super) fn sentence(&self, property: Property, words: &str) -> String {
         let mut letters = words.chars();
         let first = letters.next().into_iter().flat_map(char::to_uppercase);
         let begun: String = first.chain(letters).collect();
-        format!("{begun}{}.", self.cause(property))
+        format!("{begun}.{}", self.rules(property))
     }
 
-    /// Why a property could break, as the end of a sentence: the rules that are out and decided something
-    /// before. Where some of them are known to be what this property needs, those alone. Both of two, the last
-    /// one of more; nothing where there is none.
-    fn cause(&self, property: Property) -> String {
-        let is_needed = |rule: &&Mutation| rule.oracles().contains(&property.id());
-        let mut rules: Vec<Mutation> = self.0.iter().filter(is_needed).copied().collect();
-        if rules.is_empty() {
-            rules.clone_from(&self.0);
-        }
-        match rules[..] {
+    /// Lists every disabled rule, the likely causes first.
+    fn rules(&self, property: Property) -> String {
+        let mut rules: Vec<Mutation> = self.disabled.iter().collect();
+        rules.sort_by_key(|&rule| {
+            let protects = rule.oracles().contains(&property.id());
+            (!self.triggered.contains(rule), !protects)
+        });
+        let names = rules.iter().enumerate().map(|(index, &rule)| {
+            if index < SPELLED_OUT_MAX {
+                format!("“{}”", rule_in_brief(rule))
+            } else {
+                rule.name().to_owned()
+            }
+        });
+        match &names.collect::<Vec<_>>()[..] {
             [] => String::new(),
-            [one, other] => format!(
-                ", since the rules “{}” and “{}” are out",
-                rule_in_brief(one),
-                rule_in_brief(other)
-            ),
-            [.., last] => format!(", since the rule “{}” is out", rule_in_brief(last)),
+            [one] => format!(" Disabled rule: {one}."),
+            all => format!(" Disabled rules: {}.", all.join(", ")),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_every_disabled_rule_with_triggered_ones_first() {
+        let mut causes = Causes::default();
+        assert_eq!(causes.sentence(Property::I4, "lost"), "Lost.");
+        for code in ["M01", "M03", "M17", "M25", "M26"] {
+            causes.set_disabled(Mutation::from_name(code).unwrap(), true);
+        }
+        causes.set_disabled(Mutation::NackByOne, false);
+        causes.followed(Mutation::AckBeforeSync);
+        assert_eq!(
+            causes.sentence(Property::I4, "lost"),
+            "Lost. Disabled rules: “fsync before ack”, “commit only with a quorum”, \
+             “reply only after commit”, M26."
+        );
     }
 }

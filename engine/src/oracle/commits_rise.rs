@@ -78,14 +78,15 @@ impl CommitsRise {
                 Some(op),
                 Replicas::one(by),
                 format!(
-                    "{by} started view {view} with head {head}, but view {lower} committed op {op}"
+                    "R{by} started view {view} with its head at op {head}, but view {lower} committed op \
+                     {op}"
                 ),
                 |people| {
                     let lost = match durability.replied_at(op) {
                         Some(checksum) => people.promised(op, checksum),
-                        None => format!("{}, which counted as safe", people.entry_at(op)),
+                        None => format!("{}, which was committed", people.entry_at(op)),
                     };
-                    format!("replica {by} started view {view} without {lost}")
+                    format!("R{by} started view {view} without {lost}")
                 },
             );
         }
@@ -124,13 +125,13 @@ impl CommitsRise {
                 Some(before),
                 Replicas::one(member.replica),
                 format!(
-                    "{} had executed op {before} and went back to op {} without a restart",
+                    "R{} had executed op {before} and went back to op {} without a restart",
                     member.replica, member.commit_min
                 ),
                 |people| {
                     let entry = people.entry_at(before);
                     format!(
-                        "replica {} had carried out {entry}, and took it back",
+                        "R{} executed {entry} and then rolled it back",
                         member.replica
                     )
                 },

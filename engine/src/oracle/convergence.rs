@@ -48,53 +48,53 @@ pub(super) fn apart(members: &[&MemberView]) -> String {
         .iter()
         .find(|member| member.status != Status::Normal);
     let why = match (behind, idle) {
-        (Some(behind), _) => format!(
-            "replica {} stays behind in view {}",
-            behind.replica, behind.view
-        ),
+        (Some(behind), _) => format!("R{} is stuck in view {}", behind.replica, behind.view),
         (None, Some(idle)) => {
             let waits = match idle.status {
-                Status::Normal | Status::ViewChange => "waits for a leader",
-                Status::Recovering | Status::RecoveringHead => "asks who leads",
-                Status::Rebuilding => "waits to be restored",
+                Status::Normal | Status::ViewChange => "waiting for a primary",
+                Status::Recovering | Status::RecoveringHead => "recovering",
+                Status::Rebuilding => "waiting to be rebuilt",
             };
-            format!("replica {} still {waits}", idle.replica)
+            format!("R{} is still {waits}", idle.replica)
         }
-        (None, None) => "they agree who leads, and do not get on".to_string(),
+        (None, None) => "they agree on the primary but make no progress".to_string(),
     };
-    format!("all faults are over, and still the replicas do not work together: {why}")
+    format!("the replicas did not converge after faults stopped: {why}")
 }
 
 /// What is wrong with one replica by itself.
 fn alone(member: &MemberView) -> Option<String> {
     let replica = member.replica;
     if !member.up {
-        return Some(format!("{replica} is down"));
+        return Some(format!("R{replica} is down"));
     }
     if member.paused {
-        return Some(format!("{replica} is paused"));
+        return Some(format!("R{replica} is paused"));
     }
     match member.status {
         Status::Normal => {}
         Status::ViewChange => {
-            return Some(format!("{replica} is in a change to view {}", member.view));
+            return Some(format!(
+                "R{replica} is still changing to view {}",
+                member.view
+            ));
         }
         Status::Recovering | Status::RecoveringHead => {
-            return Some(format!("{replica} still asks who leads"));
+            return Some(format!("R{replica} is still recovering"));
         }
         Status::Rebuilding => {
-            return Some(format!("{replica} is being rebuilt: its disk was wiped"));
+            return Some(format!("R{replica} is still rebuilding its wiped disk"));
         }
     }
     if member.holes {
         return Some(format!(
-            "{replica} lacks bodies up to its head {}",
+            "R{replica} is missing entries up to its head, op {}",
             member.head
         ));
     }
     (member.commit_min != member.head).then(|| {
         format!(
-            "{replica} has executed op {} of a log that ends at op {}",
+            "R{replica} has executed up to op {}, but its log ends at op {}",
             member.commit_min, member.head
         )
     })
@@ -107,19 +107,19 @@ fn together(members: &[&MemberView]) -> Option<String> {
         let (one, other) = (first.replica, member.replica);
         if member.view != first.view {
             return Some(format!(
-                "{one} is in view {}, {other} in view {}",
+                "R{one} is in view {}, R{other} in view {}",
                 first.view, member.view
             ));
         }
         if member.head != first.head {
             return Some(format!(
-                "the log of {one} ends at op {}, that of {other} at op {}",
+                "R{one}'s log ends at op {}, R{other}'s at op {}",
                 first.head, member.head
             ));
         }
         if member.digest != first.digest {
             return Some(format!(
-                "{one} and {other} executed op {} and their states differ",
+                "R{one} and R{other} have different states after op {}",
                 first.head
             ));
         }
@@ -142,7 +142,7 @@ fn unled(
     });
     (!leads).then(|| {
         format!(
-            "view {} belongs to {primary}, which does not lead it",
+            "the primary of view {} is R{primary}, which has not started it",
             first.view
         )
     })

@@ -112,11 +112,11 @@ enum Fault {
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::EndsAt(head) => write!(f, "the log it started with ends at op {head}"),
+            Self::EndsAt(head) => write!(f, "its log ends at op {head}"),
             Self::Other { view, .. } => {
                 write!(
                     f,
-                    "its log has another entry there, prepared in view {view}"
+                    "its log has a different entry there, prepared in view {view}"
                 )
             }
         }
@@ -267,7 +267,8 @@ impl Durability {
         if copies.checksum != checksum {
             if copies.is_replied() && !copies.is_gone {
                 let text = format!(
-                    "client {client} has a reply for an entry {checksum} at op {op}, where {} was replied before",
+                    "C{client} got a reply for entry {checksum} at op {op}, where entry {} was already \
+                     acknowledged",
                     copies.checksum
                 );
                 let before = copies.checksum;
@@ -279,7 +280,7 @@ impl Durability {
                     |people| {
                         let other = people.entry(op, before);
                         format!(
-                            "{}, in the very place of the log that {other} was promised",
+                            "{}, but so was {other}, at the same log position",
                             people.promise(op, checksum)
                         )
                     },
@@ -392,16 +393,17 @@ impl Durability {
                     Some(op),
                     Replicas::one(leader.replica),
                     format!(
-                        "a client has the reply for op {op} from view {}, but {}, which leads view {}, has {what} there",
+                        "op {op} was acknowledged in view {}, but R{}, the primary of view {}, has {what} \
+                         there",
                         copies.view, leader.replica, leader.view
                     ),
                     |people| {
                         let promise = people.promise(op, copies.checksum);
                         let instead = match held {
-                            Some(other) => format!("has {} in its place", people.entry(op, other)),
+                            Some(other) => format!("has {} instead", people.entry(op, other)),
                             None => "does not have it".to_string(),
                         };
-                        format!("{promise}. Replica {}, which leads now, {instead}", leader.replica)
+                        format!("{promise}, but the current primary, R{}, {instead}", leader.replica)
                     },
                 );
                 return;
@@ -430,17 +432,18 @@ fn lose(
         Some(op),
         Replicas::one(by),
         format!(
-            "a client has the reply for op {op} from view {replied_in}, but {by} started view {view} without it: {fault}"
+            "op {op} was acknowledged in view {replied_in}, but R{by} started view {view} without it: \
+             {fault}"
         ),
         |people| {
             let how = match fault {
-                Fault::EndsAt(_) => "that ends before it".to_string(),
+                Fault::EndsAt(_) => "without it".to_string(),
                 Fault::Other { checksum, .. } => {
-                    format!("with {} in its place", people.entry(op, checksum))
+                    format!("with {} instead", people.entry(op, checksum))
                 }
             };
             let promise = people.promise(op, checksum);
-            format!("{promise}. It is gone: replica {by} started view {view} from a log {how}")
+            format!("{promise} and then lost: R{by} started view {view} {how}")
         },
     );
 }

@@ -22,7 +22,7 @@ pub(super) fn executed(
     }
     let others = record.executed_by.without(Replicas::one(replica));
     let whose = if others.is_empty() {
-        "its own earlier life".to_string()
+        "its previous incarnation".to_string()
     } else {
         others.to_string()
     };
@@ -31,18 +31,18 @@ pub(super) fn executed(
         Some(op),
         others.with(replica),
         format!(
-            "after op {op} the state of {replica} is {digest}, that of {whose} was {}",
+            "after op {op}, R{replica} has state {digest} but {whose} had {}",
             record.digest
         ),
         |people| {
             let entry = people.entry(op, record.checksum);
             if others.is_empty() {
                 return format!(
-                    "replica {replica} carried out {entry} anew after a restart, and came to another state than before"
+                    "R{replica} replayed {entry} after a restart and reached a different state"
                 );
             }
-            let all = others.with(replica).named();
-            format!("{all} carried out the same log up to {entry}, and now keep different things")
+            let all = others.with(replica);
+            format!("{all} executed the same log up to {entry} but have different states")
         },
     );
     false

@@ -93,15 +93,17 @@ impl ExactlyOnce {
             let state = match session.epoch {
                 Op(0) => "never registered".to_string(),
                 epoch if epoch == header.session => "was evicted".to_string(),
-                epoch => format!("has session {epoch} by now"),
+                epoch => format!("now has session {epoch}"),
             };
             format!(
-                "request {request} of client {client} took effect at op {op} under session {}, though the client {state}",
+                "C{client}'s request #{request} took effect at op {op} in session {}, although the client \
+                 {state}",
                 header.session
             )
         } else if request <= session.request {
             format!(
-                "request {request} of client {client} took effect at op {op}, after request {} of the same session had",
+                "C{client}'s request #{request} took effect at op {op}, after request #{} of the same \
+                 session",
                 session.request
             )
         } else {
@@ -116,11 +118,11 @@ impl ExactlyOnce {
             |people| {
                 let entry = people.entry(op, header.checksum);
                 if is_over {
-                    format!("{entry} was carried out, though its session was over")
+                    format!("{entry} took effect after its session had ended")
                 } else if request == last {
-                    format!("{entry} was carried out twice")
+                    format!("{entry} executed the same request a second time")
                 } else {
-                    format!("{entry} was carried out after its later request {last}")
+                    format!("{entry} took effect after the later request #{last}")
                 }
             },
         );

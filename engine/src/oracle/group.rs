@@ -284,14 +284,15 @@ impl Group {
         report.compared(Property::Durability);
         if let Some(trusted) = self.honest_stall.quorum_that_forgot_nothing(view) {
             let text = format!(
-                "{by} started view {view} as if acknowledged ops might be lost, though {trusted} voted and had forgotten nothing"
+                "{by} started view {view} accepting possible data loss, although {trusted} voted with \
+                 intact logs"
             );
             let by = Replicas::one(by);
             report.violated(Property::Durability, Some(head), by, text, |_| {
                 format!(
-                    "{} started view {view} as if promised writes might be lost, though {} had forgotten none",
-                    by.named(),
-                    trusted.named()
+                    "{} started view {view} accepting possible data loss, although {} had intact logs",
+                    by,
+                    trusted
                 )
             });
             return;

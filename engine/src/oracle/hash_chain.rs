@@ -19,13 +19,13 @@ pub(super) fn appended(header: &Header, replica: ReplicaId, canon: &Canon, repor
             Some(op),
             Replicas::one(replica),
             format!(
-                "{replica} executed op {op} under the identity {}, but its header sums to {}",
+                "R{replica} executed op {op} with checksum {}, but its header hashes to {}",
                 header.checksum,
                 header.identity()
             ),
             |people| {
                 let entry = people.entry(op, header.checksum);
-                format!("replica {replica} carried out {entry} in a form that was tampered with")
+                format!("R{replica} executed {entry} with an invalid checksum")
             },
         );
     }
@@ -39,7 +39,7 @@ pub(super) fn appended(header: &Header, replica: ReplicaId, canon: &Canon, repor
             Some(op),
             Replicas::one(replica),
             format!(
-                "{replica} executed an op {op} whose parent is {}, but op {} is {before}",
+                "R{replica} executed op {op} with parent {}, but op {} has checksum {before}",
                 header.parent,
                 op.previous()
             ),
@@ -49,7 +49,7 @@ pub(super) fn appended(header: &Header, replica: ReplicaId, canon: &Canon, repor
                     people.entry(op.previous(), before),
                 );
                 format!(
-                    "replica {replica} carried out {entry} right after {before}, but it was written to follow another entry"
+                    "R{replica} executed {entry} after {before}, which is not its parent in the hash chain"
                 )
             },
         );
@@ -63,7 +63,7 @@ pub(super) fn appended(header: &Header, replica: ReplicaId, canon: &Canon, repor
             Some(op),
             Replicas::one(replica),
             format!(
-                "op {op} is stamped {}, and op {} before it {}",
+                "op {op} has timestamp {}, but op {} before it has {}",
                 header.timestamp_micros,
                 op.previous(),
                 stamped.unwrap_or_default()
@@ -73,7 +73,7 @@ pub(super) fn appended(header: &Header, replica: ReplicaId, canon: &Canon, repor
                     people.entry(op, header.checksum),
                     people.entry(op.previous(), before),
                 );
-                format!("{entry} came after {before}, and its time stamp says that it did not")
+                format!("{entry} follows {before} but does not have a later timestamp")
             },
         );
     }

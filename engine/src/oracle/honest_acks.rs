@@ -148,18 +148,18 @@ impl HonestAcks {
                         Some(op),
                         Replicas::one(member.replica),
                         format!(
-                            "{} acknowledged op {op} as {checksum}, and booted with {what} on its disk there",
+                            "R{} acked op {op} as {checksum}, but restarted with {what} in that WAL slot",
                             member.replica
                         ),
                         |people| {
                             let replica = member.replica;
                             let entry = people.entry(op, checksum);
                             let instead = match found {
-                                Some(other) => format!("has {} there", people.entry(op, other)),
+                                Some(other) => format!("has {} instead", people.entry(op, other)),
                                 None => "does not have it".to_string(),
                             };
                             format!(
-                                "replica {replica} confirmed that {entry} is on its disk. It restarted, and its disk {instead}"
+                                "R{replica} acked {entry} as durable, but after a restart its disk {instead}"
                             )
                         },
                     );

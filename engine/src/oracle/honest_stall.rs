@@ -182,7 +182,7 @@ impl HonestStall {
             .map(|voter| voter.replica)
             .collect();
         let text = format!(
-            "{by} started view {view} without op {op}, though only {} of {} that it takes can say it was never acknowledged{}",
+            "{by} started view {view} without op {op}, although only {} of the required {} could nack it{}",
             deniers.count(),
             self.quorums.nack,
             if deniers.is_empty() {
@@ -198,8 +198,8 @@ impl HonestStall {
                 |identity| people.entry(op, identity),
             );
             format!(
-                "{} started view {view} without {entry}, and nobody could know that it was not safe already",
-                by.named()
+                "{} started view {view} without {entry}, which might have been committed",
+                by
             )
         });
     }

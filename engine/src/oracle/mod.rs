@@ -60,6 +60,7 @@ use crate::ids::{GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId, Tick};
 use crate::scenario::Verb;
 use crate::trace::{Event, EventKind};
 use crate::vsr::message::Message;
+use crate::vsr::mutation::Mutations;
 use crate::vsr::note::Note;
 use crate::vsr::timeout::Timer;
 
@@ -139,6 +140,15 @@ impl Oracles {
         }
     }
 
+    /// Sets the rules that are disabled from the start, which violations name.
+    #[must_use]
+    pub fn with_mutations(mut self, mutations: Mutations) -> Self {
+        for mutation in mutations.iter() {
+            self.causes.set_disabled(mutation, true);
+        }
+        self
+    }
+
     /// Looks at one event. All events of the run come here, in order.
     pub fn observe(&mut self, event: &Event) {
         self.is_calm &= is_routine(&event.kind);
@@ -205,8 +215,8 @@ impl Oracles {
                 _ => {}
             },
             EventKind::Acted(act) => {
-                if let Verb::Mutate(mutation, false) = act.action.verb {
-                    self.causes.put_back(mutation);
+                if let Verb::Mutate(mutation, disabled) = act.action.verb {
+                    self.causes.set_disabled(mutation, disabled);
                 }
             }
             _ => {}
@@ -276,7 +286,7 @@ impl Oracles {
     /// A core had its time and did not converge, and no proof excuses it.
     pub fn stuck(&mut self, tick: Tick, group: GroupId, core: Replicas, why: &Unconverged) {
         let (known, mut report) = self.at(tick, group);
-        let text = format!("the core {core} did not converge: {}", why.text);
+        let text = format!("the core ({core}) did not converge: {}", why.text);
         let apart = known.apart(core);
         report.violated(Property::Convergence, None, core, text, |_| apart);
     }

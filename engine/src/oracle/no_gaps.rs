@@ -76,7 +76,7 @@ impl NoGaps {
             let after = jump.before.map_or_else(
                 || {
                     format!(
-                        "first in this life, loaded from checkpoint {}",
+                        "first after loading the checkpoint at op {}",
                         member.restored
                     )
                 },
@@ -86,15 +86,15 @@ impl NoGaps {
                 Property::NoGaps,
                 Some(jump.op),
                 Replicas::one(jump.replica),
-                format!("{} executed op {} {after}", jump.replica, jump.op),
+                format!("R{} executed op {} {after}", jump.replica, jump.op),
                 |people| {
                     let Jump { replica, op, .. } = jump;
                     let due = jump.before.unwrap_or(member.restored).next();
                     let (entry, due_entry) = (people.entry_at(op), people.entry_at(due));
                     if op > due {
-                        format!("replica {replica} carried out {entry} and left out {due_entry} before it")
+                        format!("R{replica} executed {entry} but skipped {due_entry}")
                     } else {
-                        format!("replica {replica} carried out {entry} a second time")
+                        format!("R{replica} executed {entry} twice")
                     }
                 },
             );
@@ -146,14 +146,12 @@ fn present(member: &MemberView, op: Op, faults: &Faults, logs: &dyn Logs, report
             Some(op),
             Replicas::one(replica),
             format!(
-                "{replica} executed up to op {} and has nothing at op {op}",
+                "R{replica} executed up to op {} but has no entry at op {op}",
                 member.commit_min
             ),
             |people| {
                 let entry = people.entry_at(op);
-                format!(
-                    "replica {replica} carried out what follows {entry}, and does not have that"
-                )
+                format!("R{replica} executed past {entry} but does not have that entry")
             },
         );
     }

@@ -51,13 +51,13 @@ impl NoLostWakeup {
         }
         if member.inbox > 0 {
             return Some(format!(
-                "{} frames wait in the inbox of {} and nothing opens it",
+                "an inbox of length {} on R{} has no wakeup pending",
                 member.inbox, member.replica
             ));
         }
         if member.between > 0 {
             return Some(format!(
-                "{} frames wait between the shards of {} and nothing takes them",
+                "a shard channel of length {} on R{} has no wakeup pending",
                 member.between, member.replica
             ));
         }
@@ -65,14 +65,14 @@ impl NoLostWakeup {
         let lacks_nothing = !member.holes && !member.needs_state;
         if member.status == Status::Normal && lacks_nothing && member.commit_min < ready {
             return Some(format!(
-                "{} holds op {ready} and knows it committed, has executed op {} and waits for nothing",
+                "R{} has committed op {ready} in its log, but is idle after executing op {}",
                 member.replica, member.commit_min
             ));
         }
         let (timer, wait) = self.wait(member)?;
         (!member.timers.contains(timer)).then(|| {
             format!(
-                "{} {wait} and its timer {} does not run",
+                "R{} {wait}, but its {} timer is not running",
                 member.replica,
                 name(timer)
             )
@@ -94,27 +94,25 @@ impl NoLostWakeup {
                 None
             }
             Status::ViewChange | Status::Normal if has_voted => None,
-            Status::Recovering | Status::RecoveringHead => {
-                Some((Timer::Probe, "waits to learn who leads"))
-            }
-            Status::Rebuilding => Some((Timer::Probe, "waits to be rebuilt")),
-            Status::ViewChange => Some((Timer::ViewChangeWait, "waits for a view to start")),
+            Status::Recovering | Status::RecoveringHead => Some((Timer::Probe, "is recovering")),
+            Status::Rebuilding => Some((Timer::Probe, "is waiting to be rebuilt")),
+            Status::ViewChange => Some((Timer::ViewChangeWait, "is waiting for a view to start")),
             Status::Normal if member.needs_state && member.writes_pending == 0 => {
-                Some((Timer::StateRetry, "lacks a state"))
+                Some((Timer::StateRetry, "needs a snapshot"))
             }
             Status::Normal
                 if member.fetchable && !member.needs_state && missing(Timer::RepairRetry) =>
             {
-                Some((Timer::RepairRetry, "lacks bodies"))
+                Some((Timer::RepairRetry, "is missing entries"))
             }
-            Status::Normal if !leads => Some((Timer::HeartbeatWait, "follows a primary")),
+            Status::Normal if !leads => Some((Timer::HeartbeatWait, "is a backup")),
             Status::Normal if !member.abdicated && missing(Timer::Heartbeat) => {
                 Some((Timer::Heartbeat, "leads"))
             }
             Status::Normal
                 if member.pipeline > 0 && member.writes_pending == 0 && !member.abdicated =>
             {
-                Some((Timer::PrepareResend, "waits for acks"))
+                Some((Timer::PrepareResend, "is waiting for acks"))
             }
             Status::Normal => None,
         }
@@ -126,20 +124,20 @@ fn said(member: &MemberView) -> String {
     let replica = member.replica;
     match member.inbox + member.between {
         0 => {}
-        1 => return format!("a message waits at replica {replica}, and nobody tells it to look"),
+        1 => return format!("a message is queued at R{replica}, but nothing wakes its shard"),
         many => {
             return format!(
-                "{many} messages wait at replica {replica}, and nobody tells it to look"
+                "{many} messages are queued at R{replica}, but nothing wakes its shard"
             );
         }
     }
     let what = match member.status {
-        Status::Recovering | Status::RecoveringHead => " to learn who leads",
-        Status::Rebuilding => " to be restored",
-        Status::ViewChange => " for a new leader",
+        Status::Recovering | Status::RecoveringHead => " to learn the current view",
+        Status::Rebuilding => " to be rebuilt",
+        Status::ViewChange => " for a new primary",
         Status::Normal => "",
     };
-    format!("replica {replica} waits{what}, and nothing will ever end that wait")
+    format!("R{replica} is waiting{what} with no timeout running")
 }
 
 fn leads(view: View, replica_count: u8, member: &MemberView) -> bool {

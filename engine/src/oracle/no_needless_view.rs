@@ -178,23 +178,20 @@ impl NoNeedlessView {
     ) {
         let reasons = (0_u8..).map(ReplicaId).zip(&self.votes);
         let reasons = reasons.filter_map(|(by, vote)| match vote {
-            Some((view, cause)) if *view == left.view => Some(format!("{by} {}", say(*cause))),
+            Some((view, cause)) if *view == left.view => Some(format!("R{by} {}", say(*cause))),
             _ => None,
         });
         let others = loyal.without(Replicas::one(leader));
         let text = format!(
-            "{} left view {}, though {leader}, which led it, had been working with {} for {} ticks: {}",
+            "R{} left view {}, although its primary R{leader} had been working with {} for {} ticks: {}",
             left.by,
             left.view,
             if others.is_empty() { loyal } else { others },
             report.tick.0 - since.0,
             reasons.collect::<Vec<_>>().join(", ")
         );
-        let followers = others.named();
         report.violated(Property::NoNeedlessView, None, loyal, text, |_| {
-            format!(
-                "replica {leader} led, worked well with {followers}, and was replaced all the same"
-            )
+            format!("R{leader} was deposed although it was a healthy primary connected to {others}")
         });
     }
 }
@@ -221,11 +218,11 @@ fn patience(pace: &Pace) -> u64 {
 /// What a voter gave as its reason, said of itself.
 fn say(cause: LeaveCause) -> String {
     match cause {
-        LeaveCause::PrimarySilent { ticks } => format!("had heard nothing for {ticks} ticks"),
+        LeaveCause::PrimarySilent { ticks } => format!("had no heartbeat for {ticks} ticks"),
         LeaveCause::ViewChangeTooLong { ticks } => format!("had waited {ticks} ticks for the view"),
-        LeaveCause::PrimaryRestarted => "was asked who leads by the primary itself".to_string(),
+        LeaveCause::PrimaryRestarted => "was probed by the restarted primary".to_string(),
         LeaveCause::NothingCommits { ticks } => format!("had committed nothing for {ticks} ticks"),
-        LeaveCause::ProbesUnanswered { attempts } => format!("had {attempts} probes unanswered"),
+        LeaveCause::ProbesUnanswered { attempts } => format!("got no reply to probe #{attempts}"),
     }
 }
 

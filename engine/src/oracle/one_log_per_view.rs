@@ -44,12 +44,12 @@ impl OneLogPerView {
         let primary = view.primary(self.replica_count);
         if replica != primary {
             let text = format!(
-                "{replica} leads view {view}, whose primary is {primary}: {view} mod {}",
+                "R{replica} acts as primary of view {view}, which belongs to R{primary} ({view} mod {})",
                 self.replica_count
             );
             let one = Replicas::one(replica);
             report.violated(Property::OneLogPerView, None, one, text, |_| {
-                format!("replica {replica} leads view {view}, and it is replica {primary}’s turn")
+                format!("R{replica} acts as primary of view {view}, which belongs to R{primary}")
             });
         }
     }
@@ -83,7 +83,8 @@ impl OneLogPerView {
         };
         if before.head != head || !same_entry {
             let text = format!(
-                "{replica} started view {view} with head {head}, and {} had started it with {} head {}",
+                "R{replica} started view {view} with its head at op {head}, but R{} had started it with \
+                 {} head at op {}",
                 before.by,
                 if before.head == head { "another" } else { "a" },
                 before.head
@@ -92,14 +93,9 @@ impl OneLogPerView {
             let first = before.by;
             report.violated(Property::OneLogPerView, Some(head), both, text, |_| {
                 if first == replica {
-                    format!(
-                        "replica {replica} started view {view} twice, each time with another log"
-                    )
+                    format!("R{replica} started view {view} twice, with different logs")
                 } else {
-                    format!(
-                        "{} both started view {view}, each with another log",
-                        both.named()
-                    )
+                    format!("{} both started view {view}, with different logs", both)
                 }
             });
         }

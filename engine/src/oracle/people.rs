@@ -92,11 +92,11 @@ impl People {
         is_alone.then_some(entry.header.checksum)
     }
 
-    /// An entry by whose it is: `write 3 of client 0`.
+    /// Names an entry by its op, as the log does: `op 3 (C0's write, request #2)`.
     pub(super) fn entry(&self, op: Op, checksum: Checksum) -> String {
         match self.find(op, checksum) {
             Some(prepare) => entry(prepare),
-            None => format!("entry {op} of the log"),
+            None => format!("op {op}"),
         }
     }
 
@@ -104,75 +104,37 @@ impl People {
     pub(super) fn entry_at(&self, op: Op) -> String {
         match self.only_entry(op) {
             Some(checksum) => self.entry(op, checksum),
-            None => format!("entry {op} of the log"),
+            None => format!("op {op}"),
         }
     }
 
-    /// What a client that has the reply for an entry relies on, as a sentence: `Client 0 was told that write 3
-    /// is safe`.
+    /// A clause that says that a client has the reply for an entry.
     pub(super) fn promise(&self, op: Op, checksum: Checksum) -> String {
-        let Some(prepare) = self.find(op, checksum) else {
-            return format!("A client was told that entry {op} of the log is safe");
-        };
-        let client = prepare.header.client;
-        match prepare.header.operation {
-            Operation::Root | Operation::Register => {
-                format!("Client {client} was told that it has a session")
-            }
-            Operation::Machine => {
-                let (request, kept) = (request(prepare), kept(prepare));
-                format!("Client {client} was told that {request} is {kept}")
-            }
-        }
+        format!("{} was acknowledged", self.entry(op, checksum))
     }
 
-    /// The same, within a sentence: `write 3, which client 0 was told is safe`.
+    /// The same, as a noun phrase.
     pub(super) fn promised(&self, op: Op, checksum: Checksum) -> String {
-        let Some(prepare) = self.find(op, checksum) else {
-            return format!("entry {op} of the log, which a client was told is safe");
-        };
-        let client = prepare.header.client;
-        match prepare.header.operation {
-            Operation::Root | Operation::Register => {
-                format!("the session that client {client} was given")
-            }
-            Operation::Machine => {
-                let (request, kept) = (request(prepare), kept(prepare));
-                format!("{request}, which client {client} was told is {kept}")
-            }
-        }
+        format!("the acknowledged {}", self.entry(op, checksum))
     }
 }
 
-/// What the answer to a request says of it.
-fn kept(prepare: &Prepare) -> &'static str {
-    match Command::decode(&prepare.body) {
-        Ok(Command::SendMessages { .. }) => "safe",
-        _ => "done",
-    }
-}
-
-/// An entry by whose it is: `write 3 of client 0`.
+/// Names an entry by its op. The client and request number distinguish two entries at one op.
 pub(super) fn entry(prepare: &Prepare) -> String {
-    let client = prepare.header.client;
-    match prepare.header.operation {
-        Operation::Root => "the beginning of the log".to_string(),
-        Operation::Register => format!("the session of client {client}"),
-        Operation::Machine => format!("{} of client {client}", request(prepare)),
-    }
-}
-
-/// A request by the number that its client gave it, and by what it asks for: `write 3`, `read 4`.
-fn request(prepare: &Prepare) -> String {
-    let number = prepare.header.request;
-    match Command::decode(&prepare.body) {
-        Ok(Command::SendMessages { .. }) => format!("write {number}"),
-        Ok(Command::Poll { .. } | Command::GetOffset { .. } | Command::GetNotedOffset { .. }) => {
-            format!("read {number}")
-        }
-        Ok(
-            Command::StoreOffset { .. } | Command::DeleteOffset { .. } | Command::NoteOffset { .. },
-        )
-        | Err(_) => format!("request {number} ({})", machine::describe(&prepare.body)),
-    }
+    let header = &prepare.header;
+    let (op, client, request) = (header.op, header.client, header.request);
+    let what = match header.operation {
+        Operation::Root => return "the root entry".to_string(),
+        Operation::Register => "session registration".to_string(),
+        Operation::Machine => match Command::decode(&prepare.body) {
+            Ok(Command::SendMessages { .. }) => format!("write, request #{request}"),
+            Ok(
+                Command::Poll { .. } | Command::GetOffset { .. } | Command::GetNotedOffset { .. },
+            ) => {
+                format!("read, request #{request}")
+            }
+            _ => format!("request #{request}: {}", machine::describe(&prepare.body)),
+        },
+    };
+    format!("op {op} (C{client}'s {what})")
 }

@@ -46,46 +46,48 @@ macro_rules! properties {
 }
 
 properties! {
-    I0 BrokenRule "No broken rule"
-        "No replica found one of its own rules broken.";
+    I0 BrokenRule "Assertions"
+        "No internal assertion of a replica fails.";
     I1 Agreement "Agreement"
         "All replicas execute the same entry at the same op.";
     I2 HashChain "Hash chain"
-        "Every executed entry names the entry before it as its parent, and is stamped later.";
-    I3 CommitsRise "Commits only rise"
-        "A running replica never takes a commit back, and no view starts below what a lower view committed.";
+        "Every executed entry has the previous entry's checksum as its parent, and a later timestamp.";
+    I3 CommitsRise "Monotonic commits"
+        "A running replica never rolls back a commit, and no view starts without the ops that earlier \
+         views committed.";
     I4 Durability "Durability"
-        "Once a client has its reply, every later view that starts holds that op.";
+        "An op that was acknowledged to a client is in the log of every later view.";
     I5 ExactlyOnce "Exactly once"
-        "A request takes effect at most once, and never under a dead session.";
+        "A request takes effect at most once, and never after its session has ended.";
     I6 Linearizability "Linearizability"
-        "Replies fit one order of all operations that respects real time.";
-    I7 ViewsRise "Views only rise"
-        "A replica never speaks for a view below one it has promised, not even after a restart.";
+        "All replies are consistent with a single order of operations that respects real time.";
+    I7 ViewsRise "Monotonic views"
+        "A replica never acts in a view older than one it has joined, even after a restart.";
     I8 OneLogPerView "One primary, one log"
-        "View v is led by replica v mod n alone and starts with one log.";
+        "View v has exactly one primary, replica v mod n, and starts with exactly one log.";
     I9 EqualState "Equal state"
-        "Replicas that executed the same op have the same state.";
+        "Replicas that have executed up to the same op have the same state.";
     I10 NoGaps "No gaps"
         "A replica executes every op once and in order, and keeps it.";
-    I11 HonestAcks "Honest acks"
-        "What a replica acknowledged is on its disk until a later view replaces it.";
+    I11 HonestAcks "Durable acks"
+        "An entry that a replica acked stays on its disk until a later view replaces it.";
     I12 Convergence "Convergence"
-        "Once faults end, the replicas that are up agree on one view and one log.";
+        "After faults stop, the running replicas converge on one view and one log.";
     I13 RepairProgress "Repair progress"
-        "A replica that lags and can be helped catches up.";
+        "A lagging replica catches up if a reachable peer has what it is missing.";
     I14 NoLostWakeup "No lost wakeup"
-        "Nothing waits in an inbox that nobody opens, or without a timer that ends the wait.";
+        "Every queued message has a wakeup pending, and every wait has a timeout.";
     I15 BoundedQueues "Bounded queues"
         "Links, inboxes, pipelines and session tables stay within their limits.";
     I16 Availability "Availability"
-        "A quorum free of faults answers its clients in time.";
-    I17 HonestStall "Honest stall"
-        "An op that may have been committed is never cut off, and nobody stalls who could decide.";
-    I18 SaneStorage "Sane storage"
-        "An idle journal equals its disk, apart from recorded damage.";
-    I19 NoNeedlessView "No needless view"
-        "A primary that works with a quorum, all of them in order, is not left.";
+        "A healthy quorum replies to its clients within a time limit.";
+    I17 HonestStall "Safe truncation"
+        "A view change never truncates an op that may have been committed, and stalls only when it cannot \
+         decide.";
+    I18 SaneStorage "Storage consistency"
+        "An idle replica's log matches its WAL on disk, except for injected damage.";
+    I19 NoNeedlessView "Stable primary"
+        "A healthy primary that is connected to a healthy quorum is not deposed.";
 }
 
 impl Serialize for Property {

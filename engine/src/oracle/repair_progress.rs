@@ -97,12 +97,14 @@ impl RepairProgress {
                 Some(from),
                 Replicas::one(replica),
                 format!(
-                    "{replica} asks again for bodies from op {from} on, whose body came {came} times"
+                    "R{replica} requests repair from op {from} again, although it received that op {came} \
+                     times"
                 ),
                 |people| {
                     let entry = people.entry_at(from);
                     format!(
-                        "replica {replica} keeps asking for {entry} and what follows, though it was sent that {came} times"
+                        "R{replica} keeps requesting repair from {entry}, although it received that op \
+                         {came} times"
                     )
                 },
             );
@@ -242,19 +244,20 @@ impl Asker {
                 Some(hole),
                 Replicas::one(replica),
                 format!(
-                    "{replica} has lacked {} for {waited} ticks and got no other, though {helper} \
-                     has it and they reach each other",
+                    "R{replica} has been missing {} for {waited} ticks with no repair progress, although \
+                     R{helper} has it and is reachable",
                     what(member, hole)
                 ),
                 |people| {
                     let what = if member.needs_state {
-                        "all that the others have saved by now".to_string()
+                        "a snapshot".to_string()
                     } else {
                         people.entry_at(hole)
                     };
                     let waited = seconds(waited);
                     format!(
-                        "replica {replica} has lacked {what} for {waited}, though replica {helper} has it and nothing is between them"
+                        "R{replica} has been missing {what} for {waited}, although R{helper} has it and \
+                         is reachable"
                     )
                 },
             );
@@ -268,12 +271,13 @@ impl Asker {
             None,
             Replicas::one(replica),
             format!(
-                "{replica} has begun to fetch a state {begun} times and had none whole: newer ones took \
-                 its place"
+                "R{replica} started state transfer {begun} times and never finished: newer snapshots kept \
+                 replacing the target"
             ),
             |_| {
                 format!(
-                    "replica {replica} began {begun} times to fetch a saved state, and each time a newer one took its place before it had it whole"
+                    "R{replica} started state transfer {begun} times, and each time a newer snapshot \
+                     replaced the target before it finished"
                 )
             },
         );
@@ -282,7 +286,7 @@ impl Asker {
 
 fn what(member: &MemberView, hole: Op) -> String {
     if member.needs_state {
-        format!("the state of op {hole} or a later one, or a part of it,")
+        format!("all or part of a snapshot at op {hole} or later")
     } else {
         format!("the body of op {hole}")
     }

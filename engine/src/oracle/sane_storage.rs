@@ -85,15 +85,15 @@ impl SaneStorage {
             Some(op),
             Replicas::one(replica),
             format!(
-                "{replica} holds op {op} as {held} and writes nothing, and {stands} is on its disk there"
+                "R{replica} has op {op} as {held} with no write in flight, but its disk has {stands} there"
             ),
             |people| {
                 let entry = people.entry(op, held);
                 let instead = match stored {
-                    Some(other) => format!("has {} there", people.entry(op, other)),
+                    Some(other) => format!("has {} instead", people.entry(op, other)),
                     None => "does not have it".to_string(),
                 };
-                format!("replica {replica} takes it that {entry} is on its disk, and its disk {instead}")
+                format!("R{replica} considers {entry} durable, but its disk {instead}")
             },
         );
     }

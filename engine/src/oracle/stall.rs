@@ -140,11 +140,15 @@ impl std::fmt::Display for Stall {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::TooFewVoters { have, need } => {
-                write!(f, "{have} replicas can vote, and a view takes {need}")
+                write!(
+                    f,
+                    "a view change needs {need} replicas, but only {have} can vote"
+                )
             }
             Self::TooFewTrusted { have, need } => write!(
                 f,
-                "{have} replicas lost nothing of what they acknowledged from memory, a view takes {need} or all to answer"
+                "after acks from memory, a view change needs all replicas or {need} with intact logs, and \
+                 has {have}"
             ),
             Self::Undecidable {
                 op,
@@ -155,18 +159,24 @@ impl std::fmt::Display for Stall {
             } => {
                 write!(f, "op {op} may have been committed: ")?;
                 if !may_have.is_empty() {
-                    write!(f, "{may_have} may have acknowledged it, ")?;
+                    write!(f, "{may_have} may have acked it, ")?;
                 }
                 if *outside > 0 {
-                    write!(f, "{outside} outside cannot be asked, ")?;
+                    write!(f, "{outside} outside the core cannot be reached, ")?;
                 }
                 if !never.is_empty() {
-                    write!(f, "{never} never journaled it, ")?;
+                    write!(f, "{never} never wrote it, ")?;
                 }
-                write!(f, "{need} make a commit, and nobody here has its body")
+                write!(
+                    f,
+                    "the replication quorum is {need}, and no reachable replica has its body"
+                )
             }
             Self::BodyLost { op } => {
-                write!(f, "op {op} is in the log and nobody here has its body")
+                write!(
+                    f,
+                    "op {op} is in the log, but no reachable replica has its body"
+                )
             }
         }
     }

@@ -115,14 +115,12 @@ impl ViewsRise {
         let promise = self.promise(replica);
         if promise.must_be_silent {
             let text = format!(
-                "{replica} sent a {} of view {view}, though its disk was wiped and nobody has rebuilt it",
+                "R{replica} sent a {} in view {view} before its wiped disk was rebuilt",
                 kind.name()
             );
             let one = Replicas::one(replica);
             report.violated(Property::ViewsRise, None, one, text, |_| {
-                format!(
-                    "replica {replica} takes part in view {view}, though its disk was wiped and nobody has restored it"
-                )
+                format!("R{replica} took part in view {view} before its wiped disk was rebuilt")
             });
             return;
         }
@@ -134,16 +132,14 @@ impl ViewsRise {
             return;
         }
         let text = format!(
-            "{replica} sent a {} of view {view}, after it had promised view {} by a {}",
+            "R{replica} sent a {} in view {view} after joining view {} with a {}",
             kind.name(),
             promise.view,
             promise.by.name()
         );
         let (one, promised) = (Replicas::one(replica), promise.view);
         report.violated(Property::ViewsRise, None, one, text, |_| {
-            format!(
-                "replica {replica} had given its word to view {promised}, and went back to work in view {view}"
-            )
+            format!("R{replica} had joined view {promised} but went back to view {view}")
         });
     }
 
@@ -172,7 +168,7 @@ impl ViewsRise {
             ),
             (
                 true,
-                ("durable log_view", " with the log on its disk"),
+                ("durable log_view", " in its durable log_view"),
                 before.durable_log,
                 member.durable_log_view,
             ),
@@ -183,8 +179,8 @@ impl ViewsRise {
                     Property::ViewsRise,
                     None,
                     Replicas::one(replica),
-                    format!("the {what} of {replica} fell from {from} to {to}"),
-                    |_| format!("replica {replica} went back from view {from} to view {to}{place}"),
+                    format!("the {what} of R{replica} decreased from {from} to {to}"),
+                    |_| format!("R{replica} went back from view {from} to view {to}{place}"),
                 );
             }
         }

@@ -88,7 +88,7 @@ impl Serialize for Replicas {
     }
 }
 
-/// Reads `0`, `0 and 2`, `0, 1 and 2`.
+/// Reads `R0`, `R0 and R2`, `R0, R1 and R2`.
 impl std::fmt::Display for Replicas {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let last = self.count().saturating_sub(1);
@@ -98,17 +98,9 @@ impl std::fmt::Display for Replicas {
                 place if place == last => " and ",
                 _ => ", ",
             };
-            write!(f, "{glue}{replica}")?;
+            write!(f, "{glue}R{replica}")?;
         }
         Ok(())
-    }
-}
-
-impl Replicas {
-    /// Reads `replica 0`, `replicas 0 and 2`.
-    pub(super) fn named(self) -> String {
-        let plural = if self.count() == 1 { "" } else { "s" };
-        format!("replica{plural} {self}")
     }
 }
 
@@ -243,7 +235,7 @@ impl Report<'_> {
 pub(super) fn seconds(ticks: u64) -> String {
     let tenths = ticks * TICK_MICROS / 100_000;
     match (tenths / 10, tenths % 10) {
-        (1, 0) => "a second".to_string(),
+        (1, 0) => "1 second".to_string(),
         (whole, 0) => format!("{whole} seconds"),
         (whole @ 10.., _) => format!("{whole} seconds"),
         (whole, tenth) => format!("{whole}.{tenth} seconds"),
@@ -292,7 +284,7 @@ mod tests {
         let read = [20, 100, 130, 900, 1_270, 5_123].map(seconds);
         let expected = [
             "0.2 seconds",
-            "a second",
+            "1 second",
             "1.3 seconds",
             "9 seconds",
             "12 seconds",

@@ -309,12 +309,12 @@ impl Claim {
             _ => Err(Problem::new("", "")),
         };
         parsed.map_err(|_| {
-            let all = "a condition: primary, no-primary, view-1, new-view, reply, replies-5, \
-                 replied-c0-2, executed-c0-2, executed-c0-2-02, session-c0, session-c0-2, acks-1, \
-                 commit, commit-5, same-log, same-log-02, violation, violation-I4, or r1- before up, \
+            let all = "a condition: primary, no-primary, view-1, new-view, reply, replies-5, replied-c0-2, \
+                 executed-c0-2, executed-c0-2-02, session-c0, session-c0-2, acks-1, commit, commit-5, \
+                 same-log, same-log-02, violation, violation-I4; or, for one replica, r1- followed by up, \
                  down, primary, normal, view-change, recovering, voted-v1, view-1, head-5, disk-5, \
-                 commit-5, acks-1, executed-c0-2, session-c0 (and -v1 behind primary, normal, \
-                 view-change or recovering); not- before any of them";
+                 commit-5, acks-1, executed-c0-2 or session-c0 (append -v1 to primary, normal, \
+                 view-change or recovering to name a view); prefix not- to negate";
             Problem::new(shown(text), meant::corrected(text, all))
         })
     }
@@ -504,7 +504,7 @@ fn parse_view(text: &str) -> Result<View, Problem> {
 fn parse_named_view(text: &str) -> Result<View, Problem> {
     let digits = text
         .strip_prefix('v')
-        .ok_or_else(|| Problem::new(shown(text), "a view, v1 for instance"))?;
+        .ok_or_else(|| Problem::new(shown(text), "a view, such as v1"))?;
     parse_view(digits)
 }
 
@@ -530,7 +530,7 @@ fn parse_replicas(text: &str) -> Result<ProcessSet, Problem> {
 fn parse_property(text: &str) -> Result<Option<u8>, Problem> {
     let digits = text
         .strip_prefix('I')
-        .ok_or_else(|| Problem::new(shown(text), "a property, I4 for instance"))?;
+        .ok_or_else(|| Problem::new(shown(text), "an invariant, such as I4"))?;
     let property = number(digits, 0, 18)?;
     Ok(u8::try_from(property).ok())
 }

@@ -29,8 +29,8 @@ const KEYS_BEFORE: [&str; 6] = ["v", "seed", "replicas", "clients", "partitions"
 const KEYS_AFTER: [&str; 7] = ["mutations", "story", "do", "act", "at", "epoch", "hash"];
 
 /// What is said where none of all keys is near.
-const SOME_KEYS: &str = "one of v, seed, replicas, clients, faults, story, act, at, or a setting by its name, crash \
-     for instance";
+const SOME_KEYS: &str =
+    "v, seed, replicas, clients, faults, story, act, at, or a setting such as crash";
 
 /// All keys, in their order.
 pub(super) fn keys() -> impl Iterator<Item = &'static str> {
@@ -46,7 +46,7 @@ pub fn decode(text: &str) -> Result<Run, InputError> {
     if text.len() > LINK_BYTES_MAX {
         let found = format!("{} bytes", text.len());
         let expected = format!("at most {LINK_BYTES_MAX}");
-        return Err(InputError::new("link", found, expected));
+        return Err(InputError::new("URL", found, expected));
     }
     let text = text.strip_prefix('#').unwrap_or(text);
     check_alphabet(text)?;
@@ -145,18 +145,18 @@ fn check_alphabet(text: &str) -> Result<(), InputError> {
         .char_indices()
         .find(|&(_, character)| !u8::try_from(character).is_ok_and(allowed));
     if let Some((place, character)) = wrong {
-        let found = format!("the character {character:?} at place {}", place + 1);
+        let found = format!("invalid character {character:?} at position {}", place + 1);
         return Err(InputError::new(
-            "link",
+            "URL",
             found,
             "letters, digits, and . _ - & = only",
         ));
     }
     match text.chars().last() {
         Some(last) if !last.is_ascii_alphanumeric() => Err(InputError::new(
-            "link",
-            format!("{last:?} at its end"),
-            "a letter or digit there; it may have been cut off",
+            "URL",
+            format!("ends with {last:?}"),
+            "a final letter or digit (the URL may be truncated)",
         )),
         _ => Ok(()),
     }
@@ -170,12 +170,12 @@ impl<'a> Pairs<'a> {
         let mut pairs: Vec<(&str, &str)> = Vec::new();
         for part in text.split('&').filter(|_| !text.is_empty()) {
             let Some((key, value)) = part.split_once('=') else {
-                let expected = "a key, =, and a value: seed=211 for instance";
-                return Err(InputError::new("link", shown(part), expected));
+                let expected = "key=value, such as seed=211";
+                return Err(InputError::new("URL", shown(part), expected));
             };
             let Some(known) = keys().find(|&known| known == key) else {
                 let expected = meant::expected(key, keys(), SOME_KEYS);
-                return Err(InputError::new(shown(key), "no key of a link", expected));
+                return Err(InputError::new(shown(key), "unknown URL key", expected));
             };
             if pairs.iter().any(|&(other, _)| other == key) {
                 return Err(InputError::new(known, "given twice", "each key once"));
@@ -203,7 +203,7 @@ impl<'a> Pairs<'a> {
 }
 
 fn check_form(pairs: &Pairs<'_>) -> Result<(), InputError> {
-    let expected = format!("v={FORM}, the form of links that this build reads");
+    let expected = format!("v={FORM}, the URL format that this build supports");
     match pairs.get("v") {
         Some(FORM) => Ok(()),
         Some(other) => Err(InputError::new("v", shown(other), expected)),
@@ -221,8 +221,8 @@ fn read_run(pairs: &Pairs<'_>) -> Result<Run, InputError> {
     }
     if let Some(text) = pairs.get("do") {
         if pairs.get("story").is_some() {
-            let expected = "one of them: a story by its name, or one of your own";
-            return Err(InputError::new("do", "given beside story", expected));
+            let expected = "either a built-in story (story=) or a script (do=)";
+            return Err(InputError::new("do", "combined with story", expected));
         }
         run.story = Story::own(parse_story("do", text)?);
     }
@@ -264,7 +264,7 @@ fn parse_seed(text: &str) -> Result<u64, Problem> {
     number(text, 0, u64::MAX).map_err(|problem| {
         Problem::new(
             problem.found,
-            "a whole number from 0 to 18446744073709551615, which is 2^64 - 1",
+            "a whole number from 0 to 18446744073709551615 (2^64 - 1)",
         )
     })
 }
@@ -286,7 +286,7 @@ fn parse_cursor(text: &str) -> Result<Cursor, Problem> {
     let wrong = || {
         Problem::new(
             shown(text),
-            format!("a tick up to {TICK_MAX}, and a step if wanted: 1234 or 1234.7"),
+            format!("a tick up to {TICK_MAX} with an optional step, such as 1234 or 1234.7"),
         )
     };
     let (tick, step) = text.split_once('.').unwrap_or((text, "0"));

@@ -17,7 +17,7 @@ pub(crate) fn parse_processes(text: &str) -> Result<ProcessSet, Problem> {
     let wrong = || {
         Problem::new(
             shown(text),
-            "replicas by their digits and clients with a c before theirs, 01 or 2c0 for instance",
+            "replica digits and c-prefixed clients, such as 01 or 2c0",
         )
     };
     let mut set = ProcessSet::default();
@@ -115,7 +115,7 @@ pub(crate) fn parse_op(text: &str) -> Result<Op, Problem> {
     )
     .ok()
     .map(Op)
-    .ok_or_else(|| Problem::new(shown(text), "an op from 1 on, op5 for instance"))
+    .ok_or_else(|| Problem::new(shown(text), "an op number of at least 1, such as op5"))
 }
 
 /// Which ring's block of an op is meant.
@@ -176,12 +176,7 @@ impl Links {
     }
 
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
-        let wrong = || {
-            Problem::new(
-                shown(text),
-                "a link between two processes, 0to1, c0to1 or 0to12 for instance",
-            )
-        };
+        let wrong = || Problem::new(shown(text), "a network link, such as 0to1, c0to1 or 0to12");
         let (from, to) = text.split_once("to").ok_or_else(wrong)?;
         let set = Self {
             from: parse_processes(from).map_err(|_| wrong())?,
@@ -213,12 +208,7 @@ impl fmt::Display for Links {
 
 /// Two sides of a cut: `01-2`.
 pub(crate) fn parse_sides(text: &str) -> Result<Links, Problem> {
-    let wrong = || {
-        Problem::new(
-            shown(text),
-            "two sides without a common member, 01-2 for instance",
-        )
-    };
+    let wrong = || Problem::new(shown(text), "two sides that do not overlap, such as 01-2");
     let (from, to) = text.split_once('-').ok_or_else(wrong)?;
     let from = parse_processes(from).map_err(|_| wrong())?;
     let to = parse_processes(to).map_err(|_| wrong())?;
@@ -256,7 +246,7 @@ pub(crate) fn parse_kinds(text: &str) -> Result<KindSet, Problem> {
                 .into_iter()
                 .map(MessageKind::name)
                 .collect();
-            let some = "message types joined by -, Prepare-Commit for instance, or all, or none";
+            let some = "all, none, or message types joined by -, such as Prepare-Commit";
             Problem::new(shown(text), meant::corrected_with(text, &names, some))
         })
 }
@@ -285,10 +275,7 @@ impl PacketName {
     pub(crate) fn parse(link: &str, packet: &str) -> Result<Self, Problem> {
         let links: Vec<_> = Links::parse(link)?.iter().collect();
         let [(from, to)] = links.as_slice() else {
-            return Err(Problem::new(
-                shown(link),
-                "one link alone, 0to1 for instance",
-            ));
+            return Err(Problem::new(shown(link), "a single link, such as 0to1"));
         };
         Ok(Self {
             from: *from,

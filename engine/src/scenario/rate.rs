@@ -19,7 +19,7 @@ impl Rate {
     /// Reads a number as people and programs write it: `0.02`, `.02`, `1.`, `2e-2`, `2%`.
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         Self::read(text).ok_or_else(|| {
-            let expected = "a probability from 0 to 1, 0.02 for instance";
+            let expected = "a probability from 0 to 1, such as 0.02";
             Problem::new(shown(text), expected)
         })
     }
@@ -80,22 +80,18 @@ pub(crate) fn parse_millionths(text: &str) -> Result<u32, Problem> {
     if rate.is_exact {
         return Ok(rate.per_million);
     }
-    let found = format!("{}, finer than a millionth", shown(text));
+    let found = format!("{}, which is finer than 1 ppm", shown(text));
     let nearest = millionths_to_text(rate.per_million);
     Err(Problem::new(
         found,
-        format!("six decimals at most, {nearest} for instance"),
+        format!("at most six decimals, such as {nearest}"),
     ))
 }
 
 /// Reads a rate of an action: a whole number of millionths.
 pub(crate) fn parse_rate(text: &str) -> Result<u32, Problem> {
-    number_u32(text, 0, MILLION).map_err(|_| {
-        Problem::new(
-            shown(text),
-            "a rate per million, a whole number up to 1000000",
-        )
-    })
+    number_u32(text, 0, MILLION)
+        .map_err(|_| Problem::new(shown(text), "a rate in ppm, a whole number up to 1000000"))
 }
 
 /// Writes millionths as the shortest decimal.
@@ -169,7 +165,7 @@ mod tests {
             assert_eq!(error.found, format!("{text}, finer than a millionth"));
             assert_eq!(
                 error.expected,
-                format!("six decimals at most, {nearest} for instance")
+                format!("at most six decimals, such as {nearest}")
             );
             let rate = Rate::parse(text).unwrap();
             assert_eq!(millionths_to_text(rate.per_million), nearest);
@@ -205,7 +201,7 @@ mod tests {
         ] {
             let error = parse_millionths(text).unwrap_err();
             assert_eq!(
-                error.expected, "a probability from 0 to 1, 0.02 for instance",
+                error.expected, "a probability from 0 to 1, such as 0.02",
                 "{text}"
             );
         }

@@ -163,7 +163,7 @@ impl Run {
                 .map_err(|problem| problem.at(format!("act, action {act}")))?;
         }
         if self.expected_hash.is_some() && self.at.is_none() {
-            let expected = "at=TICK beside it, the place whose hash it is";
+            let expected = "at=TICK as well, the tick that the hash applies to";
             return Err(InputError::new("hash", "given without at", expected));
         }
         Ok(())

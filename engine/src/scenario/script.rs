@@ -102,7 +102,7 @@ fn joined<T: fmt::Display>(parts: &[T]) -> String {
 
 /// A trigger's condition may name a group, which no verb is called: `when-primary.meta.crash.0`.
 fn split_trigger(part: &str) -> Result<(&str, &str), Problem> {
-    let expected = "a trigger, a dot, a verb: 120.crash.2 for instance";
+    let expected = "TRIGGER.VERB, such as 120.crash.2";
     let none = || Problem::new(shown(part), expected);
     let (trigger, action) = part.split_once('.').ok_or_else(none)?;
     let (word, rest) = action.split_once('.').unwrap_or((action, ""));

@@ -96,135 +96,136 @@ macro_rules! settings {
 
 settings! {
     Crash "crash" faults.crash_per_million: Rate [Injects]
-        "chance a tick that a replica is crashed, for each";
+        "crash probability per replica per tick";
     Restart "restart" faults.restart_per_million: Rate [Injects]
-        "chance a tick that a crashed replica is restarted, for each";
+        "restart probability per crashed replica per tick";
     CrashPrimary "crash-primary" faults.crash_primary: Word(NO_YES)
-        "whether crashes hit the primary, too";
+        "whether random crashes can hit the primary";
     MinSurvivors "min-survivors" faults.min_survivors: Word(SURVIVORS)
-        "replicas that crashes leave alive";
+        "minimum number of replicas that random crashes leave running";
     Loss "loss" faults.network.loss_per_million: Rate
-        "chance that a packet is lost";
+        "packet loss probability";
     Replay "replay" faults.network.replay_per_million: Rate
-        "chance that a packet arrives twice";
+        "packet duplication probability";
     DelayMin "delay-min" faults.network.delay_min_ticks: Number(1, 10_000)
-        "shortest delay of a packet";
+        "minimum network latency, in ticks";
     DelayMean "delay-mean" faults.network.delay_mean_ticks: Number(1, 10_000)
-        "mean delay";
+        "mean network latency, in ticks";
     // A full link lets go of an earlier packet for the next. With room for one, whoever sends two in a row
     // never gets the first across.
     Capacity "capacity" faults.network.link_capacity: Number(2, 1_024)
-        "packets on the way on one link";
+        "maximum packets in flight per link";
     Partition "partition" faults.network.partition_per_million: Rate [Injects]
-        "chance a tick that the replicas part";
+        "probability per tick that a network partition starts";
     Unpartition "unpartition" faults.network.unpartition_per_million: Rate
-        "chance a tick that they meet again";
+        "probability per tick that a network partition heals";
     PartitionStability "partition-stability" faults.network.partition_stability_ticks: Number(0, TICKS_HIGH)
-        "how long a partition stands at least";
+        "minimum duration of a network partition, in ticks";
     UnpartitionStability "unpartition-stability" faults.network.unpartition_stability_ticks: Number(0, TICKS_HIGH)
-        "how long they stay together at least";
+        "minimum time between network partitions, in ticks";
     PartitionMode "partition-mode" faults.network.partition_mode: Word(PARTITION_MODES)
-        "how sides are drawn: `uniform-size`, `uniform-partition`, `isolate-single`";
+        "how a network partition's sides are chosen: `uniform-size`, `uniform-partition`, `isolate-single`";
     PartitionSymmetry "partition-symmetry" faults.network.partition_symmetry: Word(PARTITION_SYMMETRIES)
-        "whether one side still reaches the other";
+        "whether network partitions block both directions or only one";
     Clog "clog" faults.network.clog_per_million: Rate [Injects]
-        "chance a tick and link that it clogs";
+        "clog probability per link per tick";
     ClogMean "clog-mean" faults.network.clog_mean_ticks: Number(0, TICKS_HIGH)
-        "mean length of a clog";
+        "mean clog duration, in ticks";
     Load "load" workload.load_per_million: Rate
-        "chance a tick that an idle client asks";
+        "probability per tick that an idle client sends a request";
     Retry "retry" workload.retry_ticks: Number(1, TICKS_HIGH)
-        "how long a client waits before it asks the next replica";
+        "client timeout before it retries on the next replica, in ticks";
     Heartbeat "heartbeat" knobs.heartbeat_ticks: Number(1, TICKS_HIGH)
-        "interval of the primary's heartbeats";
+        "heartbeat interval, in ticks";
     HeartbeatWait "heartbeat-wait" knobs.heartbeat_wait_ticks: Number(1, TICKS_HIGH)
-        "silence after which a backup votes to leave the view";
+        "heartbeat timeout before a backup votes for a view change, in ticks";
     ViewChangeWait "view-change-wait" knobs.view_change_wait_ticks: Number(1, TICKS_HIGH)
-        "how long a view change may take";
+        "view change timeout, in ticks";
     VoteResend "vote-resend" knobs.vote_resend_ticks: Number(1, TICKS_HIGH)
-        "interval at which votes are sent again";
+        "resend interval for view change votes, in ticks";
     VoteExpiry "vote-expiry" knobs.vote_expiry_ticks: Number(1, TICKS_HIGH)
-        "how long a vote to leave counts";
+        "lifetime of a view change vote, in ticks";
     PrepareResend "prepare-resend" knobs.prepare_resend_ticks: Number(1, TICKS_HIGH)
-        "first interval at which prepares are sent again";
+        "initial resend interval for Prepares, in ticks";
     Abdicate "abdicate" knobs.abdicate_ticks: Number(1, TICKS_HIGH)
-        "how long a primary goes without a commit before it falls silent";
+        "time without a commit before the primary abdicates, in ticks";
     Probe "probe" knobs.probe_ticks: Number(1, TICKS_HIGH)
-        "interval at which a recovering replica asks who leads";
+        "interval between a recovering replica's probes for the current view, in ticks";
     ProbeAttempts "probe-attempts" knobs.probe_attempts_max: Number(1, 1_000)
-        "how often it asks before it votes";
+        "unanswered probes before a recovering replica votes for a view change";
     RepairRetry "repair-retry" knobs.repair_retry_ticks: Number(1, TICKS_HIGH)
-        "how long a request for missing ops waits";
+        "repair request timeout, in ticks";
     RepairChunk "repair-chunk" knobs.repair_chunk_max: Number(1, 1_024)
-        "ops in one such request";
+        "maximum ops per repair request";
     Pipeline "pipeline" knobs.pipeline_max: Number(1, 64) [AtStart]
-        "ops that wait for a quorum";
+        "maximum ops waiting for a quorum";
     Slots "slots" knobs.journal_slots: Number(16, 1 << 20) [AtStart]
-        "slots of the journal, at least three pipelines";
+        "number of WAL slots, at least three times the pipeline";
     Sessions "sessions" knobs.sessions_max: Number(1, 1_024) [AtStart]
-        "sessions that a group remembers; where clients are more, the one that asked longest ago loses its own";
+        "maximum client sessions per group; the least recently used is evicted";
     Tear "tear" faults.disk.tear_per_million: Rate
-        "chance that a crash tears a write that is not synced";
+        "probability that a crash tears a write that was not fsynced";
     Rot "rot" faults.disk.rot_per_million: Rate [Injects]
-        "chance that a written block rots";
+        "probability that a written block is corrupted (bit rot)";
     Misdirect "misdirect" faults.disk.misdirect_per_million: Rate [Injects]
-        "chance that a prepare lands in another slot";
+        "probability that a prepare is written to the wrong WAL slot";
     Lie "lie" faults.disk.lie_per_million: Rate [Injects]
-        "chance a tick that a disk begins to lie about syncs";
+        "probability per tick that a disk starts ignoring fsync";
     Slow "slow" faults.disk.slow_per_million: Rate [Injects]
-        "chance a tick that a disk becomes slow for a while";
+        "probability per tick that a disk becomes temporarily slow";
     Atlas "atlas" faults.disk.atlas: Word(NO_YES)
-        "whether damage stays within what a cluster must recover from";
+        "whether the fault atlas limits disk faults to recoverable ones";
     ClockOffsetMax "clock-offset-max" faults.clock.offset_max_ms: Number(0, OFFSET_MS_MAX) [AtStart, Injects]
-        "milliseconds that a clock is off at most";
+        "maximum clock offset, in milliseconds";
     ClockDriftMax "clock-drift-max" faults.clock.drift_max_ppm: Number(0, DRIFT_PPM_MAX) [AtStart, Injects]
-        "millionths that a clock gains or loses at most";
+        "maximum clock drift, in ppm";
     Plane "plane" workload.plane: Word(PLANES)
-        "what clients ask for: `partition`, `metadata`, `mixed`, `uniform`, `lifecycle`, `consumer`, `producer`";
+        "request mix: `partition`, `metadata`, `mixed`, `uniform`, `lifecycle`, `consumer`, `producer`";
     AckQuorumRatio "ack-quorum-ratio" workload.ack_quorum_ratio_per_million: Rate
-        "share of new topics that are persisted";
+        "fraction of new topics with persisted durability";
     Shell "shell" workload.shell: Word(&["0", "1"]) [AtStart]
         "whether clients log in";
     Retention "retention" workload.retention: Number(1, RETENTION_MAX) [AtStart]
-        "messages that a partition keeps";
+        "messages retained per topic partition";
     StateChunk "state-chunk" knobs.state_chunk_bytes: Number(16, 65_536)
-        "bytes of one part of a state that is handed over";
+        "state transfer chunk size, in bytes";
     Shards "shards" shards.count: Number(1, SHARDS_MAX as u32) [AtStart]
-        "shards of a replica, 1 to 4";
+        "shards per replica, 1 to 4";
     Mesh "mesh" shards.channel_frames_max: Number(1, 8_192) [AtStart]
-        "frames that may wait for one shard";
+        "maximum frames queued for one shard";
     Wipe "wipe" faults.disk.wipe_per_million: Rate [Injects]
-        "chance a tick that the disk of a crashed replica is wiped";
+        "probability per tick that a crashed replica's disk is wiped";
     Durability "durability" workload.durability: Word(DURABILITIES) [AtStart]
-        "what acknowledged messages of the first topic outlive: `persisted`, `replicated`";
+        "whether the first topic acks after fsync or from memory: `persisted`, `replicated`";
     ClusterCrash "cluster-crash" faults.cluster_crash_per_million: Rate [Injects]
-        "chance a tick that one replica of the cluster is crashed";
+        "probability per tick of one crash in the whole cluster";
     ClusterRestart "cluster-restart" faults.cluster_restart_per_million: Rate [Injects]
-        "chance a tick that one crashed replica of the cluster is restarted";
+        "probability per tick of one restart in the whole cluster";
     OffsetQuorum "offset-quorum" workload.offset_quorum_ratio_per_million: Rate
-        "share of consumers' offsets that go through the log; the others the primary notes in its memory";
+        "fraction of consumer offsets stored through the log; the rest stay in the primary's memory";
     SyncFail "sync-fail" faults.disk.sync_fail_per_million: Rate [Injects]
-        "chance a tick that the next sync of a disk fails";
+        "probability per tick that a disk's next fsync fails";
     ReadFail "read-fail" faults.disk.read_fail_per_million: Rate [Injects]
-        "chance a tick that the next read of a disk fails";
+        "probability per tick that a disk's next read fails";
     DiskFull "disk-full" faults.disk.full_per_million: Rate [Injects]
-        "chance a tick that a disk is full for a while";
+        "probability per tick that a disk becomes temporarily full";
     Serial "serial" workload.serial: Word(NO_YES)
-        "whether a client that waits for one group asks no other";
+        "whether a client has at most one request in flight across all groups";
     Jitter "jitter" knobs.jitter: Word(NO_YES)
-        "whether what is sent or asked for again waits a random time on top";
+        "whether retries add random jitter";
     Batch "batch" workload.batch: Number(0, BATCH_MAX)
-        "messages of a send; with 0 it has one to four";
+        "messages per write; 0 picks 1 to 4 at random";
     CrashStability "crash-stability" faults.crash_stability_ticks: Number(0, TICKS_HIGH)
-        "how long dice leave a crashed replica down at least";
+        "minimum downtime after a random crash, in ticks";
     RestartStability "restart-stability" faults.restart_stability_ticks: Number(0, TICKS_HIGH)
-        "how long dice spare a replica that was restarted";
+        "minimum uptime between a restart and a random crash, in ticks";
     Hold "hold" faults.network.hold_per_million: Rate [Injects]
-        "chance a tick that a link between replicas begins to hold back one type of message, or lets all go";
+        "probability per tick that a replica link starts holding one message type, or releases all";
     ViewChangeCrash "view-change-crash" faults.view_change_crash_per_million: Rate [Injects]
-        "chance a tick that replicas crash, each with one half, while a view is new";
+        "probability per tick, while a view is new, of a burst that crashes each replica with probability \
+         0.5";
     HoldAll "hold-all" faults.network.hold_all_per_million: Rate [Injects]
-        "chance a tick that all links between replicas begin anew to hold back some types of message, or none";
+        "probability per tick that all replica links pick new message types to hold";
 }
 
 impl Setting {

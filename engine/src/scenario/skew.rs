@@ -27,7 +27,7 @@ impl Skew {
                 drift_ppm: 0,
             }),
             [offset, drift] => {
-                let wrong = || Problem::new(shown(drift), "a drift in millionths: d20 or dm20");
+                let wrong = || Problem::new(shown(drift), "a drift in ppm, such as d20 or dm20");
                 let drift_ppm = signed(drift.strip_prefix('d').ok_or_else(wrong)?, DRIFT_PPM_MAX)?;
                 // There is one way to write a skew.
                 if drift_ppm == 0 {
@@ -40,7 +40,7 @@ impl Skew {
             }
             _ => Err(Problem::new(
                 shown(&words.join(".")),
-                "milliseconds and a drift: 500.d20",
+                "an offset in milliseconds and a drift, such as 500.d20",
             )),
         }
     }
@@ -49,7 +49,7 @@ impl Skew {
 /// A whole number, `m` before it where it is negative.
 fn signed(text: &str, high: u32) -> Result<i32, Problem> {
     let wrong = || {
-        let expected = format!("a whole number up to {high}, with m before it if negative");
+        let expected = format!("a whole number up to {high}, prefixed with m if negative");
         Problem::new(shown(text), expected)
     };
     let (sign, low, digits) = match text.strip_prefix('m') {

@@ -30,7 +30,7 @@ impl Trigger {
         parsed.map_err(|_| {
             Problem::new(
                 shown(text),
-                "a trigger: a tick (120), a delay after the action before (a10), or a condition \
+                "a trigger: a tick (120), a delay after the previous action (a10), or a condition \
                  (when-primary)",
             )
         })

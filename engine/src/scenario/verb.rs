@@ -111,7 +111,7 @@ verbs! {
     [at] => Restart(at: ReplicaId = parse_replica(at)?), ".{at}";
 
     /// A crashed replica is started as one of so many, whatever the cluster is.
-    "boot" ["boot.2.5"] "a replica, and of how many it is started as one"
+    "boot" ["boot.2.5"] "a replica and the cluster size to start it with"
     [at, count] => Boot(at: ReplicaId = parse_replica(at)?, count: u8 = parse_count(at, count)?), ".{at}.{count}";
 
     /// It stands still, keeps its memory, and what arrives waits.
@@ -143,7 +143,7 @@ verbs! {
     [links, ticks] => Delay(links: Links = Links::parse(links)?, ticks: u32 = parse_ticks(ticks)?), ".{links}.{ticks}";
 
     /// Every packet takes just so many ticks, whatever is drawn.
-    "delay" ["delay.0to2.3.exact"] "links, ticks, and exact where nothing is to be drawn"
+    "delay" ["delay.0to2.3.exact"] "links, ticks and exact, for a fixed latency"
     [links, ticks, "exact"] => DelayExactly(
         links: Links = Links::parse(links)?,
         ticks: u32 = number_u32(ticks, 1, ACTION_TICKS_MAX)?
@@ -152,7 +152,7 @@ verbs! {
     /// These kinds and no others are stopped there; `none` lifts it. Of one op alone: beside what else is
     /// stopped.
     "filter" group ["filter.0to1.Prepare-Commit", "filter.0to1.Prepare.op5"]
-    "links and message types, and an op if one alone is meant"
+    "links, message types and an optional op"
     [links, types, op @ ..] if op.len() <= 1 => Filter(
         links: Links = Links::parse(links)?,
         kinds: KindSet = parse_kinds(types)?,
@@ -161,7 +161,7 @@ verbs! {
 
     /// These kinds are parked there until released. `hold.0to1.Prepare.op5`: of one op alone.
     "hold" group ["hold.1to0.DoViewChange", "hold.0to1.Prepare.op5"]
-    "links and message types, and an op if one alone is meant"
+    "links, message types and an optional op"
     [links, types, op @ ..] if op.len() <= 1 => Hold(
         links: Links = Links::parse(links)?,
         kinds: KindSet = parse_kinds_to_hold(links, types)?,
@@ -173,19 +173,19 @@ verbs! {
     [links] => Release(links: Links = Links::parse(links)?), ".{links}";
 
     /// One packet in flight is lost.
-    "drop" ["drop.0to1.57"] "a packet, link and number"
+    "drop" ["drop.0to1.57"] "a link and a packet number"
     [link, number] => Drop(packet: PacketName = PacketName::parse(link, number)?), ".{packet}";
 
     /// One packet in flight will arrive twice.
-    "dup" ["dup.0to1.57"] "a packet, link and number"
+    "dup" ["dup.0to1.57"] "a link and a packet number"
     [link, number] => Dup(packet: PacketName = PacketName::parse(link, number)?), ".{packet}";
 
     /// One packet in flight arrives now.
-    "deliver" ["deliver.0to1.57"] "a packet, link and number"
+    "deliver" ["deliver.0to1.57"] "a link and a packet number"
     [link, number] => Deliver(packet: PacketName = PacketName::parse(link, number)?), ".{packet}";
 
     /// Lifts all that the user set on links, and the standing partition and clogs.
-    "heal" ["heal"] "nothing behind it"
+    "heal" ["heal"] "no arguments"
     [] => Heal;
 
     /// What a replica has on its disk of an op, prepare, header or both, rots.
@@ -202,7 +202,7 @@ verbs! {
 
     /// A disk has put the prepare of one op where that of another belongs; in its own place stands what stood
     /// there before.
-    "misdirect" group ["misdirect.1.op5.op6"] "a replica, an op, and the op whose place it took"
+    "misdirect" group ["misdirect.1.op5.op6"] "a replica, an op, and the op whose slot it overwrites"
     [at, op, to] => Misdirect(
         at: ReplicaId = parse_replica(at)?,
         op: Op = parse_op(op)?,
@@ -218,11 +218,11 @@ verbs! {
     [at] => Wipe(at: ReplicaId = parse_replica(at)?), ".{at}";
 
     /// A disk reports writes durable and loses them with a crash.
-    "lie" ["lie.1", "lie.1.off"] "a replica, and off to end it"
+    "lie" ["lie.1", "lie.1.off"] "a replica, optionally followed by off"
     [at, off @ ..] if is_off(off) => Lie(at: ReplicaId = parse_replica(at)?, on: bool = off.is_empty()), ".{at}{}", or_off(on);
 
     /// A disk takes so many times as long from now on; one takes it back.
-    "slow" ["slow.1.20"] "a replica and how many times as long"
+    "slow" ["slow.1.20"] "a replica and a slowdown factor"
     [at, factor] => Slow(
         at: ReplicaId = parse_replica(at)?,
         factor: u32 = number_u32(factor, 1, SLOW_FACTOR_MAX)?
@@ -237,28 +237,28 @@ verbs! {
     [at] => FailRead(at: ReplicaId = parse_replica(at)?), ".{at}";
 
     /// A disk has no room for anything new.
-    "fill" ["fill.1", "fill.1.off"] "a replica, and off to end it"
+    "fill" ["fill.1", "fill.1.off"] "a replica, optionally followed by off"
     [at, off @ ..] if is_off(off) => Fill(at: ReplicaId = parse_replica(at)?, on: bool = off.is_empty()), ".{at}{}", or_off(on);
 
     /// `skew.1.m500`: from now on 1's clock is half a second behind; `skew.1.500.d20`: ahead, and gaining 20
     /// millionths. It survives crashes; timers do not know it.
     "skew" ["skew.1.m500", "skew.1.500.d20"]
-    "a replica, milliseconds, m before them if behind, and drift in millionths if wanted"
+    "a replica, an offset in milliseconds (prefix m if negative) and an optional drift in ppm"
     [at, skew @ ..] if !skew.is_empty() => Skew(at: ReplicaId = parse_replica(at)?, skew: Skew = Skew::parse(skew)?), ".{at}.{skew}";
 
     /// A client writes, at once or behind whatever it waits for and has queued.
-    "write" group ["write.c0.queued"] "a client, and queued where it may wait"
+    "write" group ["write.c0.queued"] "a client and queued, to wait until it is idle"
     [client, "queued"] => Enqueue(client: ClientId = parse_client(client)?), ".c{client}.queued";
 
     /// An idle client writes, to the replica it prefers or to this one.
-    "write" group ["write.c0", "write.c0.to1"] "a client, and a replica if wanted"
+    "write" group ["write.c0", "write.c0.to1"] "a client and an optional replica"
     [client, to @ ..] if to.len() <= 1 => Write(
         client: ClientId = parse_client(client)?,
         to: Option<ReplicaId> = parse_target(to)?
     ), ".c{client}{}", to_replica(to);
 
     /// An idle client reads.
-    "read" group ["read.c0", "read.c0.to1"] "a client, and a replica if wanted"
+    "read" group ["read.c0", "read.c0.to1"] "a client and an optional replica"
     [client, to @ ..] if to.len() <= 1 => Read(
         client: ClientId = parse_client(client)?,
         to: Option<ReplicaId> = parse_target(to)?
@@ -278,7 +278,7 @@ verbs! {
     [writes] => Warm(writes: u32 = number_u32(writes, 1, 1_000)?), ".{writes}";
 
     /// Chance per million and tick that an idle client asks; zero stops.
-    "load" ["load.20000"] "a rate per million"
+    "load" ["load.20000"] "a rate in ppm"
     [rate] => Load(rate: u32 = parse_rate(rate)?), ".{rate}";
 
     /// Changes one setting.
@@ -293,18 +293,18 @@ verbs! {
     [profile] => Profile(profile: Profile = Profile::parse(profile)?), ".{}", profile.name();
 
     /// A rule of the protocol is off at every replica, or in force again.
-    "mutate" ["mutate.M03", "mutate.M03.off"] "a mutation, and off to end it"
+    "mutate" ["mutate.M03", "mutate.M03.off"] "a mutation, optionally followed by off"
     [mutation, off @ ..] if is_off(off) => Mutate(
         mutation: Mutation = parse_mutation(mutation)?,
         on: bool = off.is_empty()
     ), ".{}{}", mutation.name(), or_off(on);
 
     /// All that is drawn from now on is drawn anew. Each number is another luck.
-    "luck" ["luck.5"] "a number, whichever"
+    "luck" ["luck.5"] "a positive number to reseed with"
     [luck] => Luck(luck: u32 = number_u32(luck, 1, u32::MAX)?), ".{luck}";
 
     /// The end phase; faults freeze, a core heals and must converge.
-    "settle" ["settle"] "nothing behind it"
+    "settle" ["settle"] "no arguments"
     [] => Settle;
 
     /// Cancels the rest of the story's script, including actions due in the same tick.
@@ -313,19 +313,33 @@ verbs! {
 
     /// The condition must come to hold within so many ticks, by default within five view-change waits.
     "expect-" group ["expect-same-log", "expect-no-primary.0"]
-    "a condition, and a number of ticks, or nothing, behind it"
+    "a condition and an optional timeout in ticks"
     [condition, ticks @ ..] if ticks.len() <= 1 => Expect(
         condition: Condition = Condition::parse(condition)?,
         ticks: Option<u32> = ticks.first().map(|ticks| parse_ticks(ticks)).transpose()?
     ), "{condition}{}", within(ticks);
 
     /// From now on the condition must not come to hold, until that ends.
-    "never-" group ["never-new-view", "never-new-view.off"] "a condition, and off, or nothing, behind it"
+    "never-" group ["never-new-view", "never-new-view.off"] "a condition, optionally followed by off"
     [condition, off @ ..] if is_off(off) => Never(
         condition: Condition = Condition::parse(condition)?,
         on: bool = off.is_empty()
     ), "{condition}{}", or_off(on);
 }
+
+/// Other names that are accepted for a verb. Output always uses the verb's own name, which is part of the run hash.
+const ALIASES: [(&str, &str); 10] = [
+    ("reseed", "luck"),
+    ("quiesce", "settle"),
+    ("partition", "cut"),
+    ("one-way", "mute"),
+    ("reconnect", "join"),
+    ("duplicate", "dup"),
+    ("erase", "punch"),
+    ("ignore-fsync", "lie"),
+    ("fail-fsync", "fail-sync"),
+    ("disable-rule", "mutate"),
+];
 
 /// Longest wait, clog or delay that an action can name.
 const ACTION_TICKS_MAX: u32 = 10_000_000;
@@ -344,7 +358,8 @@ impl Verb {
                 return Self::read(before, &[&[condition][..], words].concat());
             }
         }
-        Self::read(name, words)
+        let alias = ALIASES.iter().find(|(alias, _)| *alias == name);
+        Self::read(alias.map_or(name, |(_, verb)| verb), words)
     }
 }
 
@@ -362,11 +377,12 @@ fn wrong_verb(name: &str, words: &[&str]) -> Problem {
         usages.map(|usage| format!("{}: {}", usage.arguments, usage.examples.join(" or ")));
     let usages: Vec<String> = usages.collect();
     if usages.is_empty() {
-        let some = "a verb: crash.2, cut.01-2, heal or write.c0 for instance";
-        return Problem::new(shown(name), meant::expected(name, names(), some));
+        let some = "a verb, such as crash.2, cut.01-2, heal or write.c0";
+        let known = names().chain(ALIASES.map(|(alias, _)| alias));
+        return Problem::new(shown(name), meant::expected(name, known, some));
     }
     let found = match words {
-        [] => format!("{name} alone"),
+        [] => format!("{name} without arguments"),
         _ if name.ends_with('-') => shown(&format!("{name}{}", words.join("."))),
         _ => shown(&format!("{name}.{}", words.join("."))),
     };
@@ -455,7 +471,7 @@ fn parse_ticks(text: &str) -> Result<u32, Problem> {
 fn parse_kinds_to_hold(links: Links, types: &str) -> Result<KindSet, Problem> {
     let kinds = parse_kinds(types)?;
     if kinds.is_empty() {
-        let expected = format!("message types to hold; release.{links} lets them go");
+        let expected = format!("message types to hold (use release.{links} to release them)");
         return Err(Problem::new(shown(types), expected));
     }
     Ok(kinds)
@@ -469,14 +485,14 @@ fn parse_op_of(types: &str, kinds: KindSet, op: &[&str]) -> Result<Option<Op>, P
     if kinds.without(about_one).is_empty() {
         return Ok(Some(op));
     }
-    let expected = format!("types whose messages are about one op each, {about_one}");
+    let expected = format!("message types that refer to a single op: {about_one}");
     Err(Problem::new(shown(types), expected))
 }
 
 fn parse_other_op(op: Op, text: &str) -> Result<Op, Problem> {
     let other = parse_op(text)?;
     if other == op {
-        let expected = "another op, whose place the block took";
+        let expected = "a different op, whose slot is overwritten";
         return Err(Problem::new(shown(text), expected));
     }
     Ok(other)
@@ -492,7 +508,7 @@ fn parse_target(words: &[&str]) -> Result<Option<ReplicaId>, Problem> {
     let &[target] = words else { return Ok(None) };
     let replica = target
         .strip_prefix("to")
-        .ok_or_else(|| Problem::new(shown(target), "the replica to ask, to1 for instance"))?;
+        .ok_or_else(|| Problem::new(shown(target), "a target replica, such as to1"))?;
     parse_replica(replica).map(Some)
 }
 
@@ -500,13 +516,12 @@ fn parse_setting(name: &str) -> Result<Setting, Problem> {
     let setting = Setting::from_name(name).ok_or_else(|| {
         let all = Setting::ALL.into_iter();
         let changing = all.filter(|setting| setting.changes_while_running());
-        let some = "a setting: crash, loss or heartbeat for instance";
+        let some = "a setting, such as crash, loss or heartbeat";
         let expected = meant::expected(name, changing.map(Setting::name), some);
         Problem::new(shown(name), expected)
     })?;
     if !setting.changes_while_running() {
-        let expected =
-            "a setting that may change while the run goes on, loss or heartbeat for instance";
+        let expected = "a setting that can change during a run, such as loss or heartbeat";
         return Err(Problem::new(setting.name(), expected));
     }
     Ok(setting)
@@ -555,7 +570,7 @@ impl Action {
         match group {
             Some(group) if !verb.takes_group() => Err(Problem::new(
                 format!("group {group}"),
-                format!("{verb} alone"),
+                format!("{verb} without a group"),
             )),
             _ => Ok(Self { verb, group }),
         }

@@ -252,8 +252,8 @@ fn host_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId, group: Group)
 
 fn not_found<B: MessageBus>(bus: &B, group: GroupId, unopenable: Unopenable) {
     let rule = match unopenable {
-        Unopenable::NotFound => "a disk holds a superblock",
-        Unopenable::QuorumLost => "two copies of a superblock agree",
+        Unopenable::NotFound => "the disk must have a superblock",
+        Unopenable::QuorumLost => "two superblock copies must agree",
     };
     bus.note(group, Note::RuleBroken { rule, op: Op(0) });
 }

@@ -299,7 +299,7 @@ impl<B: MessageBus> Shard<B> {
                 Err(StillHeld) => self.bus.note(
                     id,
                     Note::RuleBroken {
-                        rule: "no group is taken away while a task holds it",
+                        rule: "a group must not be removed while a task holds it",
                         op: Op(0),
                     },
                 ),

@@ -265,30 +265,32 @@ impl Simulator {
         let verb = action.verb;
         let place = |replica: ReplicaId| &self.places[usize::from(replica.0)];
         match verb {
-            Verb::Crash(r) if !place(r).up => Some(format!("replica {r} is down already")),
+            Verb::Crash(r) if !place(r).up => Some(format!("R{r} is already down")),
             Verb::Restart(r) | Verb::Boot(r, _) if place(r).up => {
-                Some(format!("replica {r} runs already"))
+                Some(format!("R{r} is already running"))
             }
-            Verb::Pause(r) if !place(r).up => Some(format!("replica {r} is down")),
-            Verb::Pause(r) if place(r).paused => Some(format!("replica {r} is paused already")),
-            Verb::Resume(r) if !place(r).paused => Some(format!("replica {r} is not paused")),
+            Verb::Pause(r) if !place(r).up => Some(format!("R{r} is down")),
+            Verb::Pause(r) if place(r).paused => Some(format!("R{r} is already paused")),
+            Verb::Resume(r) if !place(r).paused => Some(format!("R{r} is not paused")),
             Verb::Write(client, _) | Verb::Read(client, _) => self.refusal_to_ask(client, group),
             Verb::Create(client) | Verb::Delete(client) => {
                 self.refusal_to_ask(client, GROUP_METADATA)
             }
             Verb::Mutate(mutation, on) if self.run.mutations.contains(mutation) == on => {
                 let state = if on { "on" } else { "off" };
-                Some(format!("{} is {state} already", mutation.name()))
+                Some(format!("mutation {} is already {state}", mutation.name()))
             }
             Verb::Set(setting, value) => self.contradiction(setting, value),
-            Verb::Settle if self.settle.is_some() => Some("the end phase has begun".into()),
+            Verb::Settle if self.settle.is_some() => {
+                Some("the quiesce phase has already started".into())
+            }
             Verb::Expect(condition, _) => {
                 let awaited = Awaited {
                     condition,
                     group: action.group,
                 };
                 let holds = awaited.holds(self, self.story.baseline());
-                (!holds).then(|| format!("{awaited} does not hold"))
+                (!holds).then(|| format!("{awaited} is not true"))
             }
             Verb::Never(condition, on) => {
                 let forbidden = Awaited {
@@ -315,10 +317,10 @@ impl Simulator {
             return None;
         }
         Some(if asker.session().0 == 0 {
-            format!("client {client} has no session yet")
+            format!("C{client} has no session yet")
         } else {
             let request = asker.request();
-            format!("client {client} still waits for the answer to request {request}")
+            format!("C{client} is still waiting for the reply to request #{request}")
         })
     }
 

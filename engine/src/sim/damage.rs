@@ -36,34 +36,34 @@ impl Simulator {
             Verb::Misdirect(replica, op, to) => self.refusal_to_misdirect((replica, group), op, to),
             Verb::Tear(replica) => {
                 if !self.places[usize::from(replica.0)].up {
-                    return Some(format!("replica {replica} is down and writes nothing"));
+                    return Some(format!("R{replica} is down and has no writes in flight"));
                 }
                 let tears = self.world.disk(replica).tears();
-                tears.then(|| format!("the next crash of replica {replica} tears already"))
+                tears.then(|| format!("R{replica}'s next crash is already set to tear writes"))
             }
             Verb::Wipe(replica) => self.places[usize::from(replica.0)]
                 .up
-                .then(|| format!("replica {replica} runs: only a disk at rest is wiped")),
+                .then(|| format!("R{replica} is running; crash it before wiping its disk")),
             Verb::Lie(replica, lies) => match (self.world.disk(replica).lies(), lies) {
-                (true, true) => Some(format!("the disk of replica {replica} lies already")),
-                (false, false) => Some(format!("the disk of replica {replica} is honest")),
+                (true, true) => Some(format!("R{replica}'s disk already ignores fsync")),
+                (false, false) => Some(format!("R{replica}'s disk already honours fsync")),
                 (true, false) | (false, true) => None,
             },
             Verb::Slow(replica, factor) => {
                 let same = self.world.disk(replica).slow_factor() == factor;
-                same.then(|| format!("the disk of replica {replica} is just as slow already"))
+                same.then(|| format!("R{replica}'s disk already runs at that speed"))
             }
             Verb::FailSync(replica) => {
                 let fails = self.world.disk(replica).fails_sync();
-                fails.then(|| format!("the next sync of replica {replica} fails already"))
+                fails.then(|| format!("R{replica}'s next fsync is already set to fail"))
             }
             Verb::FailRead(replica) => {
                 let fails = self.world.disk(replica).fails_read();
-                fails.then(|| format!("the next read of replica {replica} fails already"))
+                fails.then(|| format!("R{replica}'s next disk read is already set to fail"))
             }
             Verb::Fill(replica, fills) => match (self.world.disk(replica).is_full(), fills) {
-                (true, true) => Some(format!("the disk of replica {replica} is full already")),
-                (false, false) => Some(format!("the disk of replica {replica} has room")),
+                (true, true) => Some(format!("R{replica}'s disk is already full")),
+                (false, false) => Some(format!("R{replica}'s disk is not full")),
                 (true, false) | (false, true) => None,
             },
             _ => None,
@@ -78,7 +78,7 @@ impl Simulator {
             return None;
         }
         Some(if held.contains(&Held::Damaged) {
-            format!("op {op} is damaged on the disk of replica {replica} already")
+            format!("op {op} is already corrupt on R{replica}'s disk")
         } else {
             nothing_of(replica, op)
         })
@@ -89,14 +89,14 @@ impl Simulator {
         match self.held(at, op, Zone::Prepares) {
             Held::Nothing => return Some(nothing_of(replica, op)),
             Held::Damaged => {
-                let reason = format!("op {op} is damaged on the disk of replica {replica}");
+                let reason = format!("op {op} is corrupt on R{replica}'s disk");
                 return Some(reason);
             }
             Held::Whole => {}
         }
         let place = |op| self.address(group, op, Zone::Prepares);
         let shared = place(op) == place(to);
-        shared.then(|| format!("ops {op} and {to} share a slot"))
+        shared.then(|| format!("ops {op} and {to} use the same WAL slot"))
     }
 
     /// Damages a disk, once nothing stands against it.
@@ -231,7 +231,7 @@ impl Simulator {
 }
 
 fn nothing_of(replica: ReplicaId, op: Op) -> String {
-    format!("the disk of replica {replica} holds nothing of op {op} there")
+    format!("R{replica}'s disk has no such block for op {op}")
 }
 
 /// The rings of a part.

@@ -59,7 +59,7 @@ pub enum Turn {
 
 /// Tasks kept waking each other without end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
-#[error("tasks kept waking each other: {polls} polls in one round and still not quiet")]
+#[error("executor livelock: tasks were still waking each other after {polls} polls in one round")]
 pub struct Livelock {
     /// Polls of the round.
     pub polls: u32,

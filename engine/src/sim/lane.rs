@@ -72,10 +72,10 @@ impl fmt::Display for NotSubmitted {
             Self::Waiting { request } => {
                 write!(
                     f,
-                    "the client still waits for the answer to request {request}"
+                    "the client is still waiting for the reply to request #{request}"
                 )
             }
-            Self::NoSuchReplica { replica } => write!(f, "there is no replica {replica}"),
+            Self::NoSuchReplica { replica } => write!(f, "there is no replica R{replica}"),
         }
     }
 }

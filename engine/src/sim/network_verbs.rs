@@ -25,7 +25,7 @@ pub enum NetworkRefusal {
         to: Process,
     },
     /// No link leads from one side to the other.
-    #[error("no link leads from {from} to {to}")]
+    #[error("there is no link from {from} to {to}")]
     NothingBetween {
         /// One side.
         from: ProcessSet,
@@ -36,13 +36,13 @@ pub enum NetworkRefusal {
     #[error("{0} is on both sides")]
     BothSides(ProcessSet),
     /// It is cut already.
-    #[error("that is cut already")]
+    #[error("those links are already cut")]
     CutAlready,
     /// The user cut nothing there.
-    #[error("nothing there is cut")]
+    #[error("none of those links is cut")]
     NotCut,
     /// No type is held there.
-    #[error("nothing is held on {from}to{to}")]
+    #[error("no messages are held on link {from}to{to}")]
     NothingHeld {
         /// Sender.
         from: Process,
@@ -50,7 +50,7 @@ pub enum NetworkRefusal {
         to: Process,
     },
     /// The packet has left the link, or never was on it.
-    #[error("packet {from}to{to}.{number} is not on its way")]
+    #[error("packet {from}to{to}.{number} is not in flight")]
     NoPacket {
         /// Sender.
         from: Process,
@@ -60,7 +60,7 @@ pub enum NetworkRefusal {
         number: u64,
     },
     /// Something would stop the packet, and it would be gone.
-    #[error("packet {from}to{to}.{number} would not get through: {}", stopped_by(*.fate))]
+    #[error("packet {from}to{to}.{number} cannot be delivered: {}", stopped_by(*.fate))]
     WouldBeStopped {
         /// Sender.
         from: Process,
@@ -76,14 +76,14 @@ pub enum NetworkRefusal {
 fn stopped_by(fate: Fate) -> &'static str {
     match fate {
         Fate::Cut => "the link is cut",
-        Fate::Partitioned => "a partition stands across the link",
-        Fate::Filtered => "its type is filtered",
+        Fate::Partitioned => "a network partition blocks the link",
+        Fate::Filtered => "its message type is filtered",
         Fate::Delivered
         | Fate::Lost
         | Fate::Evicted
         | Fate::TargetDown
         | Fate::Dropped
-        | Fate::InboxFull => "it cannot be handed on",
+        | Fate::InboxFull => "the receiver cannot accept it",
     }
 }
 

@@ -34,5 +34,5 @@ impl Simulator {
 /// There is no such group, by its name or the one that is meant without.
 pub(super) fn no_group(name: Option<GroupName>) -> String {
     let name = name.unwrap_or(GroupName::Partition(0));
-    format!("there is no group {name} now")
+    format!("group {name} does not exist at this tick")
 }

@@ -272,7 +272,7 @@ impl Simulator {
         }
         let waiting = self.clients.iter().find(|client| !client.is_ready(group))?;
         Some(Unconverged {
-            text: format!("client {} still waits for an answer", waiting.id()),
+            text: format!("C{} is still waiting for a reply", waiting.id()),
         })
     }
 

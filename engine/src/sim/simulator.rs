@@ -195,7 +195,8 @@ impl Simulator {
         if run.workload.shell {
             auditors = auditors.with_logins(&Rc::from(ROOT_PASSWORD));
         }
-        let mut record = Record::new(recorder, Oracles::new(oracle_roster(&run)), auditors);
+        let oracles = Oracles::new(oracle_roster(&run)).with_mutations(run.mutations);
+        let mut record = Record::new(recorder, oracles, auditors);
         // Two runs may begin alike, and their hashes must tell them apart all the same.
         record.fold(run.seed);
         let world = Rc::new(World::new(

@@ -47,7 +47,7 @@ impl Simulator {
             .any(|&replica| self.superblock_of(replica, group).is_none());
         if is_unheard_of && group != GROUP_METADATA {
             return match self.metadata_stall() {
-                Some(proof) => Ok(format!("{why}, since {proof}")),
+                Some(proof) => Ok(format!("{why}, because {proof}")),
                 None => Err(why),
             };
         }
@@ -91,7 +91,8 @@ impl Simulator {
         let wiped = wiped.into_iter().find(parted);
         wiped.filter(|_| is_outside && is_loyal).map(|wiped| {
             format!(
-                "only its primary {primary}, which lies outside, knows what {wiped} acknowledged before its disk was wiped, and they do not hear each other both ways"
+                "only the primary R{primary}, which is outside the core, knows what R{wiped} acked before \
+                 its disk was wiped, and they have no two-way connection"
             )
         })
     }

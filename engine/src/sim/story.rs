@@ -72,9 +72,8 @@ impl StoryLane {
     /// The action under way could not be done.
     pub(super) fn refuse(&mut self, action: Action, because: &str) {
         let place = self.next + 1;
-        self.refused.get_or_insert_with(|| {
-            format!("action {place}, {action}, could not be done: {because}")
-        });
+        self.refused
+            .get_or_insert_with(|| format!("action {place} ({action}) was rejected: {because}"));
     }
 }
 
@@ -84,11 +83,11 @@ impl Simulator {
         let mut forbidden = self.story.forbidden.iter();
         let stands = forbidden.any(|known| known.condition == condition);
         match (on, stands) {
-            (true, true) => Some(format!("{condition} is forbidden already")),
+            (true, true) => Some(format!("{condition} is already forbidden")),
             (false, false) => Some(format!("{condition} is not forbidden")),
             (true, false) => condition
                 .holds(self, &Baseline::of(self))
-                .then(|| format!("{condition} holds already")),
+                .then(|| format!("{condition} is already true")),
             (false, true) => None,
         }
     }
@@ -127,7 +126,7 @@ impl Simulator {
         {
             let tick = self.tick.0 - 1;
             self.story.stuck = Some(format!(
-                "{condition} came to hold in tick {tick}, and never-{condition} stood from tick {since} on"
+                "{condition} became true at tick {tick}, violating never-{condition} set at tick {since}"
             ));
         }
     }
@@ -164,7 +163,7 @@ impl Simulator {
             }
             Turn::Stuck { since, limit } => {
                 self.story.stuck = Some(format!(
-                    "{action} waited {limit} ticks from tick {since} on"
+                    "{action} timed out after {limit} ticks, starting at tick {since}"
                 ));
                 false
             }

@@ -9,25 +9,25 @@ use crate::vsr::message::MessageKind;
 pub(super) fn told(note: HostNote) -> String {
     match note {
         HostNote::Founded => {
-            "executed the creation of this group: it begins here in view 0, with an empty log"
+            "created this group locally, in view 0 with an empty log"
                 .to_string()
         }
         HostNote::Removed => {
-            "executed the deletion of this group, and hosts it no more".to_string()
+            "deleted this group locally".to_string()
         }
         HostNote::OtherRoster { disk, started } => format!(
-            "does not start: its disk is that of {}, and it was started as {}",
+            "refused to start: its disk belongs to {}, but it was started as {}",
             place(disk),
             place(started)
         ),
         HostNote::Parked { kind, from } => {
             format!(
-                "{} waits: this group is still to be created here",
+                "buffered {} until this group is created locally",
                 whose(from, kind)
             )
         }
         HostNote::ParkingFull { kind, from } => format!(
-            "dropped {}: too much waits for this group, which is still to be created here",
+            "dropped {}: this group is not created yet and its buffer is full",
             whose(from, kind)
         ),
         HostNote::Overflow {
@@ -37,31 +37,32 @@ pub(super) fn told(note: HostNote) -> String {
             owner,
             room,
         } => format!(
-            "dropped {} on shard {entry}: {room} frames wait for shard {owner}, whose channel is full",
+            "dropped {} on shard {entry}: the channel to shard {owner} is full (capacity {room})",
             whose(from, kind)
         ),
         HostNote::Gone { kind, from } => {
             format!("dropped {}: this group was deleted", whose(from, kind))
         }
         HostNote::Freed => {
-            "freed what its disk held of this deleted group: a durable checkpoint contains the deletion"
+            "freed this deleted group's disk space: a durable checkpoint covers the deletion"
                 .to_string()
         }
         HostNote::SyncFailed => {
-            "could not sync its disk and will not be told again: it stops, since its cache shows what the disk did not keep"
+            "stopped after a failed fsync: the page cache may hold data that is not on disk, so a retry \
+             is unsafe"
                 .to_string()
         }
         HostNote::ReadFailed => {
-            "could not read its disk and tries again: that says nothing of what stands there"
+            "got a disk read error and will retry: the data may still be intact"
                 .to_string()
         }
         HostNote::NoRoom { newcomer } => format!(
-            "finds its disk full: {}",
+            "ran out of disk space: {}",
             match newcomer {
                 Newcomer::Snapshot { op } => format!(
-                    "its snapshot of op {op} waits for room, and with it the checkpoint that frees slots"
+                    "the snapshot at op {op} must wait, so no checkpoint can free WAL slots"
                 ),
-                Newcomer::Group => "this group waits for room to begin in".to_string(),
+                Newcomer::Group => "this group cannot be created yet".to_string(),
             }
         ),
     }
@@ -69,13 +70,13 @@ pub(super) fn told(note: HostNote) -> String {
 
 fn place(roster: Roster) -> String {
     format!(
-        "replica {} in a cluster of {}",
+        "R{} in a cluster of {}",
         roster.replica, roster.replica_count
     )
 }
 
 fn whose(from: Option<ReplicaId>, kind: MessageKind) -> String {
-    let whose = from.map_or("a client's".to_string(), |from| format!("{from}'s"));
+    let whose = from.map_or("a client's".to_string(), |from| format!("R{from}'s"));
     format!("{whose} {}", kind.name())
 }
 
@@ -126,16 +127,17 @@ mod tests {
         assert_eq!(
             told,
             [
-                "executed the creation of this group: it begins here in view 0, with an empty log",
-                "executed the deletion of this group, and hosts it no more",
+                "created this group locally, in view 0 with an empty log",
+                "deleted this group locally",
                 "does not start: its disk is that of replica 1 in a cluster of 5, and it was started as replica 1 in a cluster of 3",
                 "2's Prepare waits: this group is still to be created here",
                 "dropped a client's Prepare: too much waits for this group, which is still to be created here",
                 "dropped 2's Prepare on shard 2: 8 frames wait for shard 1, whose channel is full",
                 "dropped 2's Prepare: this group was deleted",
-                "freed what its disk held of this deleted group: a durable checkpoint contains the deletion",
-                "could not sync its disk and will not be told again: it stops, since its cache shows what the disk did not keep",
-                "could not read its disk and tries again: that says nothing of what stands there",
+                "freed this deleted group's disk space: a durable checkpoint covers the deletion",
+                "stopped after a failed fsync: the page cache may hold data that is not on disk, so a \
+                 retry is unsafe",
+                "got a disk read error and will retry: the data may still be intact",
                 "finds its disk full: its snapshot of op 48 waits for room, and with it the checkpoint that frees slots",
                 "finds its disk full: this group waits for room to begin in",
             ]

@@ -6,7 +6,7 @@ use crate::vsr::login::{Login, LoginJudged, LoginRefusal, Proof};
 /// What a client showed, as the rest of *Login 3 …*.
 pub(super) fn shown(login: &Login) -> String {
     match &login.proof {
-        Proof::Password { name, .. } => format!("as {name}, with a password"),
+        Proof::Password { name, .. } => format!("as {name} with a password"),
         Proof::Token { .. } => "with an access token".to_string(),
     }
 }
@@ -14,18 +14,18 @@ pub(super) fn shown(login: &Login) -> String {
 /// Who was let in, or why nobody.
 pub(super) fn answer(answer: Result<UserId, LoginRefusal>) -> String {
     match answer {
-        Ok(user) => format!("welcome, user {user}"),
+        Ok(user) => format!("logged in as user {user}"),
         Err(refusal) => self::refusal(refusal).to_string(),
     }
 }
 
 fn refusal(refusal: LoginRefusal) -> &'static str {
     match refusal {
-        LoginRefusal::UnknownUser => "no user has this name",
-        LoginRefusal::WrongPassword => "the password is wrong",
-        LoginRefusal::UnknownToken => "no user has this token",
-        LoginRefusal::ExpiredToken => "the token has expired",
-        LoginRefusal::Changed => "who it is for changed while the secret was checked",
+        LoginRefusal::UnknownUser => "unknown user",
+        LoginRefusal::WrongPassword => "wrong password",
+        LoginRefusal::UnknownToken => "unknown token",
+        LoginRefusal::ExpiredToken => "token expired",
+        LoginRefusal::Changed => "the account changed during verification",
     }
 }
 
@@ -34,11 +34,11 @@ pub(super) fn told(judged: &LoginJudged) -> String {
     let client = judged.login.client;
     match judged.answer {
         Ok(user) => format!(
-            "let client {client} in {}: it is user {user}",
+            "accepted C{client}'s login {}: user {user}",
             shown(&judged.login)
         ),
         Err(reason) => format!(
-            "did not let client {client} in {}: {}",
+            "rejected C{client}'s login {}: {}",
             shown(&judged.login),
             refusal(reason)
         ),

@@ -214,7 +214,7 @@ fn title(kind: &EventKind) -> String {
         EventKind::Ended { kind, .. } => format!("lose {}", kind.name()),
         EventKind::Noted { note, .. } => note_title(note),
         EventKind::Acted(act) => act.action.to_string(),
-        EventKind::Skipped(skipped) => format!("{} (not done)", skipped.act.action),
+        EventKind::Skipped(skipped) => format!("{} (rejected)", skipped.act.action),
         EventKind::Crashed { .. } => "crash".into(),
         EventKind::Stopped { .. } => "stop".into(),
         EventKind::Restarted { .. } => "restart".into(),

@@ -16,7 +16,7 @@ use crate::vsr::quorum::Quorums;
 pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String {
     match note {
         Note::MessageIgnored { kind, from, reason } => {
-            let whose = from.map_or("a client's".to_string(), |from| format!("{from}'s"));
+            let whose = from.map_or("a client's".to_string(), |from| format!("R{from}'s"));
             format!("ignored {whose} {}: {}", kind.name(), ignored(reason))
         }
         Note::RequestDropped {
@@ -24,7 +24,7 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
             request,
             reason,
         } => format!(
-            "did not take {} of client {client}: {}",
+            "dropped {} from C{client}: {}",
             words::request(*request),
             dropped(reason)
         ),
@@ -33,7 +33,7 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
             request,
             rejection,
         } => format!(
-            "refused {} of client {client}: {}",
+            "rejected {} from C{client}: {}",
             words::request(*request),
             words::rejection(*rejection)
         ),
@@ -42,21 +42,21 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
             request,
             op,
         } => format!(
-            "sent client {client} the reply to {} again: it was executed as op {op} and is not executed again",
+            "resent C{client} the cached reply to {}, already executed as op {op}",
             words::request(*request)
         ),
         Note::Prepared { op, client, .. } => {
-            format!("gave client {client}'s request its place in the log: op {op}")
+            format!("prepared C{client}'s request as op {op}")
         }
         Note::Appended { op, .. } => format!("appended op {op} to its log"),
         Note::Filled { op, repair, .. } => {
             let by = if *repair { "repair" } else { "a Prepare" };
-            format!("has the body of op {op} now, by {by}")
+            format!("filled in op {op} through {by}")
         }
-        Note::Journaled { op, .. } => format!("has op {op} on disk, prepare and header"),
+        Note::Journaled { op, .. } => format!("wrote op {op} to its WAL and fsynced it"),
         Note::Acked {
             op, to, backing, ..
-        } => format!("acknowledged op {op} to {to}: {}", backed_by(*backing)),
+        } => format!("acked op {op} to R{to}: {}", backed_by(*backing)),
         Note::AckCounted {
             op,
             from,
@@ -66,20 +66,20 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
             let whose = if *from == replica {
                 "its own".to_string()
             } else {
-                format!("{from}'s")
+                format!("R{from}'s")
             };
-            format!("counted {whose} ack of op {op}: {have} of {need}")
+            format!("counted {whose} ack for op {op}: {have} of {need}")
         }
         Note::Executed {
             prepare, effect, ..
         } => executed(prepare, *effect),
         Note::CommitAdvanced { commit_max } => format!("committed op {commit_max}"),
         Note::SessionOpened { client, session } => {
-            format!("opened session {session} of client {client}")
+            format!("opened session {session} for C{client}")
         }
         Note::SessionEvicted { client, session } => {
             format!(
-                "dropped session {session} of client {client}: the table is full and it committed longest ago"
+                "evicted C{client}'s session {session}: the table is full and it was the least recently used"
             )
         }
         Note::LeaveVoted { view, cause } => format!(
@@ -87,7 +87,7 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
             leave_cause(*view, *cause, replica_count)
         ),
         Note::VoteWithdrawn { view } => format!(
-            "took back its vote to leave view {view}: {} was heard",
+            "withdrew its vote to leave view {view}: it heard from R{} again",
             view.primary(replica_count)
         ),
         Note::LeaveCounted {
@@ -95,10 +95,10 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
             from,
             have,
             need,
-        } => format!("counted {from}'s vote to leave view {view}: {have} of {need}"),
+        } => format!("counted R{from}'s vote to leave view {view}: {have} of {need}"),
         Note::ViewEntered { from, view, cause } => {
             let cause = enter_cause(*cause, replica_count);
-            format!("left view {from} for view {view}: {cause}")
+            format!("began a view change from view {from} to view {view}: {cause}")
         }
         Note::Merged { view, outcome } => merged(*view, *outcome),
         Note::OpDecided {
@@ -117,7 +117,7 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
             commit_max,
             ..
         } => format!(
-            "started view {view}, because {}: head {head}, committed up to op {commit_max}",
+            "started view {view} ({}): head op {head}, committed up to op {commit_max}",
             ring(*view, replica_count)
         ),
         Note::BecameNormal {
@@ -125,7 +125,7 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
             head,
             primary: true,
         } => format!(
-            "leads view {view}, because {}; head {head}",
+            "became primary of view {view} ({}): head op {head}",
             ring(*view, replica_count)
         ),
         Note::BecameNormal {
@@ -133,7 +133,7 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
             head,
             primary: false,
         } => format!(
-            "follows {} in view {view}; head {head}",
+            "became a backup of R{} in view {view}: head op {head}",
             view.primary(replica_count)
         ),
         Note::LogAdopted {
@@ -141,33 +141,33 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
             head_before,
             head,
         } => format!(
-            "adopted {}'s log of view {view}: its head was {head_before} and is {head}",
+            "adopted R{}'s log for view {view}: head op {head}, previously op {head_before}",
             view.primary(replica_count)
         ),
-        Note::EntryDropped { op, view, .. } => format!(
-            "dropped its op {op} of view {view}: the new log has another entry there or ends before it"
-        ),
+        Note::EntryDropped { op, view, .. } => {
+            format!("truncated op {op} from view {view}: that entry is not in the new log")
+        }
         Note::Abdicated { view, op } => format!(
-            "stopped its heartbeats in view {view}: op {op} does not get committed, so another should lead"
+            "abdicated in view {view} and stopped sending heartbeats: op {op} is not committing"
         ),
         Note::Proven { from } => {
-            format!("proved its log from the head down to op {from}: each names its parent")
+            format!("verified the hash chain from its head down to op {from}")
         }
         Note::Probed { view, attempts } => match attempts {
-            0 => format!("asked who leads; it knows view {view}"),
+            0 => format!("probed for the current view (last known: view {view})"),
             unanswered => format!(
-                "asked who leads; it knows view {view}, and {} went unanswered",
+                "probed for the current view (last known: view {view}; {} unanswered)",
                 count(u64::from(*unanswered), "probe")
             ),
         },
         Note::ProbeAnswered { to, head } => {
-            format!("told {to} who leads and sent the log's head {head}")
+            format!("sent R{to} the current view: head op {head}")
         }
         Note::RepairRequested { to, from, through } => {
-            format!("asked {to} for the bodies of {}", ops(*from, *through))
+            format!("requested repair from R{to} for {}", ops(*from, *through))
         }
         Note::WrittenAgain { op } => {
-            format!("wrote op {op} again: its disk could not give it back")
+            format!("rewrote op {op}: its copy on disk was unreadable")
         }
         Note::RepairServed {
             to,
@@ -175,7 +175,7 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
             through,
             held,
         } => format!(
-            "sends {to} the bodies it holds of {}: {held}",
+            "served R{to}'s repair request for {}: {held} found",
             ops(*from, *through)
         ),
         Note::SuperblockDurable {
@@ -184,7 +184,8 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
             commit_max,
             head,
         } => format!(
-            "has its superblock on disk: view {view}, the log of view {log_view}, head {head}, committed up to op {commit_max}"
+            "persisted its superblock: view {view}, log_view {log_view}, head op {head}, committed up to \
+             op {commit_max}"
         ),
         Note::Booted {
             incarnation,
@@ -195,28 +196,32 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
         } => {
             let found = match unproven {
                 0 => String::new(),
-                1 => "; nothing vouches yet for one entry more".to_string(),
-                more => format!("; nothing vouches yet for {more} entries more"),
+                1 => "; 1 more entry is unverified".to_string(),
+                more => format!("; {more} more entries are unverified"),
             };
             format!(
-                "read its disk for life {incarnation}: view {view}, the log of view {log_view}, head {head}{found}"
+                "recovered from disk as incarnation {incarnation}: view {view}, log_view {log_view}, head \
+                 op {head}{found}"
             )
         }
         Note::RebuildBegan { incarnation } => format!(
-            "knows nothing of former lives, its disk was wiped: in life {incarnation} it neither votes nor acks before it is rebuilt"
+            "started with a wiped disk as incarnation {incarnation}: it cannot vote or ack until it is \
+             rebuilt"
         ),
         Note::LifeRecorded { of, incarnation } => format!(
-            "records life {incarnation} of {of}, whose disk was wiped: votes of older ones are void"
+            "recorded incarnation {incarnation} of R{of}, whose disk was wiped: its earlier votes are \
+             invalid"
         ),
         Note::VoteVoid { of, voted, counts } => format!(
-            "does not count the log that {of} brought in life {voted}: its disk was wiped, and life {counts} is the first that counts"
+            "discarded the DoViewChange from R{of}'s incarnation {voted}: its disk was wiped before \
+             incarnation {counts}"
         ),
         Note::RebuildAimed { view, head } => {
-            format!("has to be rebuilt up to op {head}, the head of view {view}")
+            format!("must rebuild up to op {head}, the head of view {view}")
         }
-        Note::Rebuilt { view, head } => format!(
-            "is rebuilt: it holds view {view} up to op {head} on disk, and votes and acks again"
-        ),
+        Note::Rebuilt { view, head } => {
+            format!("finished rebuilding view {view} up to op {head} and can vote and ack again")
+        }
         Note::State(note) => state_words::note(note),
         Note::Forfeited {
             view,
@@ -224,20 +229,20 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
             theirs,
             by,
         } => format!(
-            "passes its turn to lead view {view}: {by} has checkpoint {theirs}, and it has nothing past op {ours}"
+            "forfeited view {view}: R{by} has a checkpoint at op {theirs}, and its own log ends at op {ours}"
         ),
-        Note::TrustRegained { head } => format!(
-            "has the whole log of a started view up to op {head}: its word on what it lacks counts again"
-        ),
+        Note::TrustRegained { head } => {
+            format!("has the full log of a started view up to op {head} and can nack again")
+        }
         Note::TimerFired { timer } => words::timer(*timer).to_string(),
         Note::RuleBroken { rule, op } => match op.0 {
-            0 => format!("found its own rule broken and halts: {rule}"),
-            op => format!("found its own rule broken at op {op} and halts: {rule}"),
+            0 => format!("halted on a failed assertion: {rule}"),
+            op => format!("halted on a failed assertion at op {op}: {rule}"),
         },
         Note::Hosting(note) => host_words::told(*note),
         Note::LoginJudged(judged) => login_words::told(judged),
         Note::Mutated { mutation } => format!(
-            "followed mutation {}: {}",
+            "skipped disabled rule {}: {}",
             mutation.name(),
             mutation.instead().trim_end_matches('.')
         ),
@@ -247,68 +252,76 @@ pub(super) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String
 /// What an ack stands on, as it was: not what the rules ask for.
 fn backed_by(backing: Backing) -> &'static str {
     match backing {
-        Backing::Disk => "it is on disk, and the disk knows every op before it",
-        Backing::Checkpoint => "a checkpoint on its disk contains it",
-        Backing::Memory => "it is in memory, and this group asks for no more",
-        Backing::Writing => "its write has begun, and it is not on disk yet",
-        Backing::Gap => "it is on disk, and an op before it is not",
-        Backing::OtherLog => {
-            "it is on disk, and the disk does not know yet that it is of this view's log"
-        }
+        Backing::Disk => "it is durable, and every earlier op is recorded on disk",
+        Backing::Checkpoint => "a durable checkpoint covers it",
+        Backing::Memory => "it is in memory, and this group does not wait for fsync",
+        Backing::Writing => "the write has started but is not durable yet",
+        Backing::Gap => "it is durable, but an earlier op is not",
+        Backing::OtherLog => "it is durable, but this view's log_view is not",
     }
 }
 
 fn ignored(reason: &Ignored) -> String {
     match reason {
-        Ignored::OlderView { view, ours } => format!("its view {view} is below my view {ours}"),
-        Ignored::NewerView { view, ours } => {
-            format!("its view {view} is above my view {ours}, so I ask for that view's log first")
+        Ignored::OlderView { view, ours } => {
+            format!("view {view} is older than the local view {ours}")
         }
-        Ignored::NotFromPrimary => "only the primary of its view may say this".to_string(),
+        Ignored::NewerView { view, ours } => {
+            format!(
+                "view {view} is newer than the local view {ours}, so its log must be fetched first"
+            )
+        }
+        Ignored::NotFromPrimary => "the sender is not the primary of that view".to_string(),
         Ignored::NotPrimary { primary } => {
-            format!("only the primary may act on it, and that is {primary}")
+            format!("only the primary, R{primary}, handles it")
         }
         Ignored::WrongStatus { status } => words::status(*status).to_string(),
-        Ignored::Foreign => "it is not of this cluster or group".to_string(),
+        Ignored::Foreign => "it belongs to another cluster or group".to_string(),
         Ignored::OtherRoster { theirs, ours } => format!(
-            "its sender takes this for a cluster of {theirs}, and it is one of {ours}: two such quorums need not meet"
+            "the sender's cluster size is {theirs}, not {ours}, so their quorums might not intersect"
         ),
-        Ignored::Gap { op, head } => format!("its op {op} does not follow my head {head}"),
-        Ignored::BrokenChain { op } => {
-            format!("its op {op} names another parent than the entry I have there")
+        Ignored::Gap { op, head } => {
+            format!("op {op} does not directly follow the head, op {head}")
         }
-        Ignored::OtherIdentity { op } => format!("I know another entry at op {op}"),
-        Ignored::Duplicate { op } => format!("I hold op {op} already"),
-        Ignored::StaleAck { op } => format!("op {op} does not wait for that ack"),
+        Ignored::BrokenChain { op } => {
+            format!("op {op} has the wrong parent checksum")
+        }
+        Ignored::OtherIdentity { op } => format!("a different entry is expected at op {op}"),
+        Ignored::Duplicate { op } => format!("op {op} is already in the log"),
+        Ignored::StaleAck { op } => format!("op {op} is not waiting for that ack"),
         Ignored::NothingNew { head, ours } => {
-            format!("its head {head} is not above my head {ours}, and I have that view's log")
+            format!(
+                "that view's log is already installed, and op {head} is not past the head, op {ours}"
+            )
         }
         Ignored::OtherIncarnation {
             answers: Incarnation(0),
             ours,
-        } => format!("it answers no question of mine, and I restarted: this is my life {ours}"),
+        } => format!("it is not a reply to a probe from this incarnation ({ours})"),
         Ignored::OtherIncarnation { answers, ours } => {
-            format!("it answers my life {answers}, and this is my life {ours}")
+            format!("it was meant for incarnation {answers}, and this is incarnation {ours}")
         }
         Ignored::RecoveringNotPulled => {
-            "I restarted and still ask who leads, so nobody pulls me into a view".to_string()
+            "a recovering replica cannot be pulled into a view change".to_string()
         }
-        Ignored::NotDurableYet => "what I would say to it is not on my disk yet".to_string(),
-        Ignored::AlreadyChosen => "the log of this view is chosen already".to_string(),
-        Ignored::NothingToServe => "I hold nothing of what it asks for".to_string(),
+        Ignored::NotDurableYet => "the state needed to reply is not durable yet".to_string(),
+        Ignored::AlreadyChosen => "this view's log is already chosen".to_string(),
+        Ignored::NothingToServe => "none of the requested data is available".to_string(),
         Ignored::JournalFull { slots } => {
-            format!("all {slots} slots of my journal are taken until the next checkpoint")
+            format!("all {slots} WAL slots are in use until the next checkpoint")
         }
         Ignored::Contained { op, checkpoint } => {
-            format!("op {op} is in my checkpoint {checkpoint} already")
+            format!("op {op} is already covered by the checkpoint at op {checkpoint}")
         }
-        Ignored::StateUnasked => "I asked for no such state, or have it already".to_string(),
-        Ignored::OtherPart { index } => format!("part {index} is not what was offered"),
-        Ignored::TargetGone => "I do not have that state any more".to_string(),
-        Ignored::NoWitness => "I am in no state to say where the group stands".to_string(),
-        Ignored::RebuildUnasked => "I asked nothing that this answers".to_string(),
+        Ignored::StateUnasked => "that snapshot was not requested or is already here".to_string(),
+        Ignored::OtherPart { index } => {
+            format!("chunk {index} does not match the offered snapshot")
+        }
+        Ignored::TargetGone => "that snapshot is no longer available".to_string(),
+        Ignored::NoWitness => "this replica cannot vouch for the group's current state".to_string(),
+        Ignored::RebuildUnasked => "it matches no pending rebuild request".to_string(),
         Ignored::RebuildUnsure { have, need } => format!(
-            "{have} have answered of the {need} that it takes, and the primary of the newest view must be among them"
+            "rebuilding has {have} of {need} replies, which must include the latest view's primary"
         ),
     }
 }
@@ -316,8 +329,8 @@ fn ignored(reason: &Ignored) -> String {
 fn dropped(reason: &RequestDropped) -> String {
     match reason {
         RequestDropped::NotPrimary { primary, status } => match status {
-            Status::Normal => format!("{primary} leads"),
-            Status::ViewChange => format!("the view that {primary} leads has not started"),
+            Status::Normal => format!("the primary is R{primary}"),
+            Status::ViewChange => format!("the next primary, R{primary}, has not started its view"),
             Status::Recovering | Status::RecoveringHead | Status::Rebuilding => {
                 words::status(*status).to_string()
             }
@@ -326,41 +339,41 @@ fn dropped(reason: &RequestDropped) -> String {
             format!("the pipeline is full, {} for a quorum", waits(*waiting))
         }
         RequestDropped::JournalFull { slots } => {
-            format!("all {slots} journal slots are taken, and none is free before a checkpoint")
+            format!("all {slots} WAL slots are in use until the next checkpoint")
         }
         RequestDropped::InFlight { op } => {
-            format!("it is prepared as op {op} already and waits for a quorum")
+            format!("it is already prepared as op {op} and waiting for a quorum")
         }
         RequestDropped::SessionAhead => {
-            "the op that opened its session is not executed here yet".to_string()
+            "the op that opened its session has not been executed yet".to_string()
         }
         RequestDropped::NumberMissing => {
             "a request with a lower number has never been executed".to_string()
         }
         RequestDropped::PipelineHalved { waiting, peer } => format!(
-            "{} for a quorum, and half a pipeline must do while {peer} is being handed a state",
+            "{} for a quorum, and the pipeline is halved during state transfer to R{peer}",
             waits(*waiting)
         ),
     }
 }
 
 fn waits(waiting: u32) -> String {
-    let verb = if waiting == 1 { "waits" } else { "wait" };
-    format!("{} {verb}", count(u64::from(waiting), "prepare"))
+    let verb = if waiting == 1 { "is" } else { "are" };
+    format!("{} {verb} waiting", count(u64::from(waiting), "op"))
 }
 
 fn executed(prepare: &Prepare, effect: bool) -> String {
     let header = &prepare.header;
     let what = match header.operation {
-        Operation::Root => "the root".to_string(),
-        Operation::Register => format!("client {} registers", header.client),
-        Operation::Machine => format!("request {} of client {}", header.request, header.client),
+        Operation::Root => "the root entry".to_string(),
+        Operation::Register => format!("C{}'s session registration", header.client),
+        Operation::Machine => format!("request #{} from C{}", header.request, header.client),
     };
     if effect {
         format!("executed op {}: {what}", header.op)
     } else {
         format!(
-            "executed op {} without effect: {what} came a second time or under a dead session",
+            "executed op {} as a no-op: {what} is a duplicate or its session has ended",
             header.op
         )
     }
@@ -368,7 +381,7 @@ fn executed(prepare: &Prepare, effect: bool) -> String {
 
 fn ring(view: View, replica_count: u8) -> String {
     format!(
-        "{} = view {view} mod {replica_count}",
+        "R{} = view {view} mod {replica_count}",
         view.primary(replica_count)
     )
 }
@@ -378,22 +391,25 @@ fn leave_cause(view: View, cause: LeaveCause, replica_count: u8) -> String {
     match cause {
         LeaveCause::PrimarySilent { ticks } => {
             format!(
-                "heard nothing from {primary} for {}",
+                "no heartbeat from R{primary} for {}",
                 words::ticks(u64::from(ticks))
             )
         }
         LeaveCause::ViewChangeTooLong { ticks } => {
-            format!("it has not started for {}", words::ticks(u64::from(ticks)))
+            format!(
+                "the view change timed out after {}",
+                words::ticks(u64::from(ticks))
+            )
         }
         LeaveCause::PrimaryRestarted => {
-            format!("its primary {primary} restarted and asks who leads")
+            format!("its primary, R{primary}, restarted and is recovering")
         }
         LeaveCause::NothingCommits { ticks } => format!(
-            "what it prepared has found no quorum for {}",
+            "no op reached a quorum for {}",
             words::ticks(u64::from(ticks))
         ),
         LeaveCause::ProbesUnanswered { attempts } => {
-            format!("nobody answered {}", count(u64::from(attempts), "probe"))
+            format!("no reply to {}", count(u64::from(attempts), "probe"))
         }
     }
 }
@@ -404,42 +420,47 @@ fn enter_cause(cause: EnterCause, replica_count: u8) -> String {
             let votes = count(u64::from(have), "vote");
             let quorum = Quorums::of(replica_count).view_change;
             if have >= quorum {
-                format!("{votes} to leave, {quorum} make a quorum")
+                format!("{votes}, and the quorum is {quorum}")
             } else {
-                format!("{votes} to leave; {need} was taken for enough, and a quorum is {quorum}")
+                format!("{votes}, with the quorum lowered from {quorum} to {need}")
             }
         }
         EnterCause::Pulled { by, kind } => {
-            format!("{by} is there already, says its {}", kind.name())
+            format!("R{by} sent a {} for that view", kind.name())
         }
-        EnterCause::Forfeit => "it passed its turn to lead, a checkpoint behind".to_string(),
+        EnterCause::Forfeit => "it forfeited because it is a checkpoint behind".to_string(),
     }
 }
 
 fn merged(view: View, outcome: MergeOutcome) -> String {
     match outcome {
         MergeOutcome::AwaitingVotes { have, need } => {
-            format!("has {have} of the {need} logs that view {view} needs")
+            format!("has {have} of {need} DoViewChange messages for view {view}")
         }
         MergeOutcome::AwaitingCopy { op, nacks, need } => format!(
-            "cannot choose the log of view {view} yet: of op {op} no log brought has a copy, and {nacks} of the {need} that it takes say they never had it"
+            "cannot choose the log for view {view} yet: op {op} has no available copy and only {nacks} of \
+             {need} nacks"
         ),
         MergeOutcome::AwaitingRest { op, nacks, need } => format!(
-            "waits for the other logs of view {view}: op {op} is not here, and views before this one failed; {nacks} of the {need} that it takes say they never had it"
+            "is waiting for more logs for view {view} after earlier views failed: op {op} is missing \
+             locally and has {nacks} of {need} nacks"
         ),
         MergeOutcome::Undecidable { op } => format!(
-            "cannot choose the log of view {view}: all have answered, op {op} may have been committed, and nobody has a copy"
+            "cannot choose the log for view {view}: op {op} may have been committed, but every replica \
+             replied and none has a copy"
         ),
         MergeOutcome::Chosen { head, commit_max } => {
             format!(
-                "merged the logs brought for view {view}: head {head}, committed up to op {commit_max}"
+                "merged the logs for view {view}: head op {head}, committed up to op {commit_max}"
             )
         }
         MergeOutcome::AwaitingTrust { trusted, need } => format!(
-            "cannot choose the log of view {view} yet: {trusted} of those who answered lost nothing at a restart, it takes {need} of them or the answers of all"
+            "cannot choose the log for view {view} yet: it has {trusted} of {need} logs that lost nothing \
+             in a restart, and not every replica has replied"
         ),
         MergeOutcome::ChosenAtRisk { head, commit_max } => format!(
-            "chose the longest log of view {view} since too few lost nothing: head {head}, committed up to op {commit_max}; what was acknowledged above op {head} is lost"
+            "chose the longest log for view {view} because too few logs are intact: head op {head}, \
+             committed up to op {commit_max}; any acknowledged op above op {head} is lost"
         ),
     }
 }
@@ -448,29 +469,29 @@ fn merged(view: View, outcome: MergeOutcome) -> String {
 /// knows; whether so many of them are proof depends on the quorum.
 fn decided(op: Op, (kept, is_proof): (bool, bool), (copies, nacks): (u8, u8), own: Vote) -> String {
     let copies = match copies {
-        0 => "no copy".to_string(),
+        0 => "no copies".to_string(),
         1 => "1 copy".to_string(),
         many => format!("{many} copies"),
     };
     let never = match nacks {
-        1 => "1 replica says that it never had it on disk".to_string(),
-        many => format!("{many} replicas say that they never had it on disk"),
+        1 => "1 nack".to_string(),
+        many => format!("{many} nacks"),
     };
     let own = match own {
-        Vote::Present => "its own log has an entry there",
-        Vote::Nack => "its own log has none",
-        Vote::Abstain => "its own disk cannot tell",
+        Vote::Present => "its own log has the op",
+        Vote::Nack => "its own log lacks the op",
+        Vote::Abstain => "it abstains",
     };
     match (kept, is_proof) {
-        (true, _) if nacks == 0 => format!("keeps op {op}: {copies} among the logs brought; {own}"),
-        (true, _) => format!("keeps op {op}: {copies} among the logs brought, {never}; {own}"),
+        (true, _) if nacks == 0 => format!("kept op {op} in the new view: {copies}; {own}"),
+        (true, _) => format!("kept op {op} in the new view: {copies}, {never}; {own}"),
         (false, true) => {
             format!(
-                "lets the log end before op {op}: {never}, so by their word no quorum had; {own}"
+                "ended the new log before op {op}: with {never}, it counts as uncommitted; {own}"
             )
         }
         (false, false) => format!(
-            "lets the log end before op {op}, though a quorum may have had it: {copies} among the logs brought, {never}; {own}"
+            "ended the new log before op {op}, although it may have been committed: {copies}, {never}; {own}"
         ),
     }
 }

@@ -18,8 +18,8 @@ pub fn step(action: &StoryAction) -> String {
         Trigger::At(tick) if tick.0 == 0 => format!("At the start: {what}"),
         Trigger::At(tick) => format!("At tick {tick}: {what}"),
         Trigger::After(0) => format!("Then: {what}"),
-        Trigger::After(wait) => format!("{} later: {what}", sentence(&ticks(u64::from(wait)))),
-        Trigger::When(awaited) => format!("Once {}: {what}", self::awaited(awaited)),
+        Trigger::After(wait) => format!("{} later: {what}", ticks(u64::from(wait))),
+        Trigger::When(awaited) => format!("When {}: {what}", self::awaited(awaited)),
     }
 }
 
@@ -42,128 +42,137 @@ pub fn act_in_brief(Action { verb, group }: Action) -> String {
 
 fn done(verb: Verb) -> String {
     match verb {
-        Verb::Crash(replica) => format!("crash {replica}"),
-        Verb::Restart(replica) => format!("restart {replica}"),
+        Verb::Crash(replica) => format!("crash R{replica}"),
+        Verb::Restart(replica) => format!("restart R{replica}"),
         Verb::Boot(replica, count) => {
-            format!("start {replica} as if the cluster had {count} replicas")
+            format!("start R{replica} configured for a cluster of {count}")
         }
-        Verb::Pause(replica) => format!("pause {replica}"),
-        Verb::Resume(replica) => format!("let {replica} go on"),
-        Verb::Cut(Links { from, to }) => format!("cut {} off from {}", side(from), side(to)),
+        Verb::Pause(replica) => format!("pause R{replica}"),
+        Verb::Resume(replica) => format!("resume R{replica}"),
+        Verb::Cut(Links { from, to }) => format!("partition {} from {}", side(from), side(to)),
         Verb::Mute(Links { from, to }) => {
-            format!("nothing from {} reaches {}", side(from), side(to))
+            format!(
+                "block messages from {} to {} (one-way partition)",
+                side(from),
+                side(to)
+            )
         }
-        Verb::Join(Links { from, to }) => format!("join {} and {} again", side(from), side(to)),
-        Verb::Clog(links, 0) => format!("clog the link {} until healed", between(links)),
+        Verb::Join(Links { from, to }) => format!("reconnect {} with {}", side(from), side(to)),
+        Verb::Clog(links, 0) => format!("clog the link from {} until healed", between(links)),
         Verb::Clog(links, wait) => {
             format!(
-                "clog the link {} for {}",
+                "clog the link from {} for {}",
                 between(links),
                 ticks(u64::from(wait))
             )
         }
         Verb::Delay(links, wait) => {
             format!(
-                "delay the link {} by {}",
+                "delay the link from {} by {}",
                 between(links),
                 ticks(u64::from(wait))
             )
         }
         Verb::DelayExactly(links, wait) => {
             format!(
-                "every packet from {} takes {}",
+                "fix the latency from {} at {}",
                 between(links),
                 ticks(u64::from(wait))
             )
         }
         Verb::Filter(links, kinds, op) if kinds.is_empty() => {
-            let what = op.map_or("everything".to_string(), |op| format!("all of op {op}"));
-            format!("let {what} pass on {}", between(links))
+            let what = op.map_or("all messages".to_string(), |op| {
+                format!("all messages for op {op}")
+            });
+            format!("allow {what} from {}", between(links))
         }
         Verb::Filter(links, kinds, op) => {
-            format!("stop {} on {}", packets(kinds, op), between(links))
+            format!("drop {} from {}", packets(kinds, op), between(links))
         }
         Verb::Hold(links, kinds, op) => {
-            format!("hold {} on {}", packets(kinds, op), between(links))
+            format!("hold {} from {}", packets(kinds, op), between(links))
         }
-        Verb::Release(links) => format!("release what is held on {}", between(links)),
+        Verb::Release(links) => format!("release held messages from {}", between(links)),
         Verb::Drop(PacketName { from, to, number }) => {
-            format!("drop packet {number} from {from} to {to}")
+            let (from, to) = (words::process(from), words::process(to));
+            format!("drop packet #{number} from {from} to {to}")
         }
         Verb::Dup(PacketName { from, to, number }) => {
-            format!("send packet {number} twice from {from} to {to}")
+            let (from, to) = (words::process(from), words::process(to));
+            format!("duplicate packet #{number} from {from} to {to}")
         }
         Verb::Deliver(PacketName { from, to, number }) => {
-            format!("deliver packet {number} from {from} to {to} now")
+            let (from, to) = (words::process(from), words::process(to));
+            format!("deliver packet #{number} from {from} to {to} now")
         }
-        Verb::Heal => "heal every link".to_string(),
+        Verb::Heal => "heal the network".to_string(),
         Verb::Corrupt(replica, op, part) => {
             let what = match part {
-                Part::Both => "all".to_string(),
+                Part::Both => "the prepare and header".to_string(),
                 Part::Prepare | Part::Header => format!("the {part}"),
             };
-            format!("on the disk of {replica} {what} of op {op} rots")
+            format!("corrupt {what} of op {op} on R{replica}'s disk")
         }
-        Verb::Punch(replica, op) => format!("op {op} vanishes from the disk of {replica}"),
+        Verb::Punch(replica, op) => format!("erase op {op} from R{replica}'s disk"),
         Verb::Misdirect(replica, op, to) => {
-            format!("the disk of {replica} put op {op} in the place of op {to}")
+            format!("misdirect R{replica}'s write of op {op} to the slot of op {to}")
         }
-        Verb::Tear(replica) => format!("the next crash of {replica} tears what it is writing"),
-        Verb::Wipe(replica) => format!("the disk of {replica} is wiped"),
+        Verb::Tear(replica) => format!("tear in-flight writes at R{replica}'s next crash"),
+        Verb::Wipe(replica) => format!("wipe R{replica}'s disk"),
         Verb::Lie(replica, true) => {
-            format!("the disk of {replica} says that writes are durable and keeps none")
+            format!("make R{replica}'s disk ignore fsync")
         }
-        Verb::Lie(replica, false) => format!("the disk of {replica} is honest again"),
+        Verb::Lie(replica, false) => format!("make R{replica}'s disk honour fsync again"),
         Verb::FailSync(replica) => {
-            format!("the next sync of {replica} fails, and its disk says so once")
+            format!("fail R{replica}'s next fsync")
         }
-        Verb::FailRead(replica) => format!("the next read of {replica} fails"),
-        Verb::Fill(replica, true) => format!("the disk of {replica} is full"),
-        Verb::Fill(replica, false) => format!("the disk of {replica} has room again"),
-        Verb::Slow(replica, 1) => format!("the disk of {replica} is as fast as ever again"),
+        Verb::FailRead(replica) => format!("fail R{replica}'s next disk read"),
+        Verb::Fill(replica, true) => format!("fill R{replica}'s disk"),
+        Verb::Fill(replica, false) => format!("free space on R{replica}'s disk"),
+        Verb::Slow(replica, 1) => format!("restore R{replica}'s disk speed"),
         Verb::Slow(replica, factor) => {
-            format!("the disk of {replica} takes {factor} times as long")
+            format!("slow R{replica}'s disk by a factor of {factor}")
         }
-        Verb::Skew(replica, skew) => format!("the clock of {replica} is {}", skewed(skew)),
-        Verb::Write(client, None) => format!("c{client} writes"),
-        Verb::Write(client, Some(to)) => format!("c{client} writes, to {to}"),
-        Verb::Enqueue(client) => format!("c{client} writes as soon as it is free"),
-        Verb::Read(client, None) => format!("c{client} reads"),
-        Verb::Read(client, Some(to)) => format!("c{client} reads, from {to}"),
-        Verb::Create(client) => format!("c{client} asks for one more partition"),
-        Verb::Delete(client) => format!("c{client} asks for the last partition to go"),
+        Verb::Skew(replica, skew) => format!("set R{replica}'s clock {}", skewed(skew)),
+        Verb::Write(client, None) => format!("C{client} writes"),
+        Verb::Write(client, Some(to)) => format!("C{client} writes to R{to}"),
+        Verb::Enqueue(client) => format!("C{client} queues a write"),
+        Verb::Read(client, None) => format!("C{client} reads"),
+        Verb::Read(client, Some(to)) => format!("C{client} reads from R{to}"),
+        Verb::Create(client) => format!("C{client} creates a topic partition"),
+        Verb::Delete(client) => format!("C{client} deletes the last topic partition"),
         Verb::Warm(1) => "every client registers and writes once".to_string(),
         Verb::Warm(writes) => format!("every client registers and writes {writes} times"),
-        Verb::Load(0) => "stop the load".to_string(),
+        Verb::Load(0) => "stop the background load".to_string(),
         Verb::Load(rate) => {
             let chance = millionths_to_text(rate);
-            format!("idle clients ask with a chance of {chance} a tick")
+            format!("set the load to {chance} requests per idle client per tick")
         }
         Verb::Set(setting, value) => {
             let value = setting.text_for_action(value);
             format!("set {} to {value}", setting.name())
         }
-        Verb::Profile(profile) => format!("faults {}", profile.name()),
-        Verb::Mutate(mutation, true) => format!("mutation {} at every replica", mutation.name()),
+        Verb::Profile(profile) => format!("switch to fault profile {}", profile.name()),
+        Verb::Mutate(mutation, true) => format!("disable rule {}", mutation.name()),
         Verb::Mutate(mutation, false) => {
-            format!("the rule of {} is in force again", mutation.name())
+            format!("enable rule {}", mutation.name())
         }
-        Verb::Luck(luck) => format!("luck is another from here on, number {luck}"),
+        Verb::Luck(luck) => format!("reseed the PRNG with {luck}"),
         Verb::EndStory => "cancel the rest of the story".to_string(),
-        Verb::Settle => "faults end, the rest must converge".to_string(),
+        Verb::Settle => "stop faults and wait for convergence".to_string(),
         Verb::Expect(expected, within) => expectation(expected, within),
         Verb::Never(forbidden, true) => {
-            format!("from now on it must never be that {}", condition(forbidden))
+            format!("from now on, fail if {}", condition(forbidden))
         }
         Verb::Never(forbidden, false) => {
-            format!("from now on it may be that {}", condition(forbidden))
+            format!("no longer fail if {}", condition(forbidden))
         }
     }
 }
 
 /// `0 and 1`, `c0`.
 fn side(set: ProcessSet) -> String {
-    let names: Vec<String> = set.iter().map(|process| process.to_string()).collect();
+    let names: Vec<String> = set.iter().map(words::process).collect();
     joined(&names)
 }
 
@@ -174,10 +183,10 @@ fn between(Links { from, to }: Links) -> String {
 
 /// `Prepare and Commit`, `Prepare of op 5`.
 fn packets(kinds: KindSet, op: Option<Op>) -> String {
-    let kinds = kinds_text(kinds).replace('-', " and ");
+    let kinds = kinds_text(kinds).replace('-', " and ") + " messages";
     match op {
         None => kinds,
-        Some(op) => format!("{kinds} of op {op}"),
+        Some(op) => format!("{kinds} for op {op}"),
     }
 }
 
@@ -185,25 +194,25 @@ fn packets(kinds: KindSet, op: Option<Op>) -> String {
 fn skewed(skew: Skew) -> String {
     let offset_ms = skew.offset_ms.unsigned_abs();
     let is = match skew.offset_ms {
-        0 => "right".to_string(),
+        0 => "to the correct time".to_string(),
         1.. => format!("{offset_ms} ms ahead"),
         _ => format!("{offset_ms} ms behind"),
     };
     let drift_ppm = skew.drift_ppm.unsigned_abs();
     match skew.drift_ppm {
         0 => is,
-        1.. => format!("{is}, and gains {drift_ppm} millionths"),
-        _ => format!("{is}, and loses {drift_ppm} millionths"),
+        1.. => format!("{is}, gaining {drift_ppm} ppm"),
+        _ => format!("{is}, losing {drift_ppm} ppm"),
     }
 }
 
 fn expectation(expected: Condition, within: Option<u32>) -> String {
     let expected = condition(expected);
     match within {
-        None => format!("expects that {expected}"),
-        Some(0) => format!("expects that now {expected}"),
+        None => format!("expect that {expected}"),
+        Some(0) => format!("assert that {expected}"),
         Some(wait) => {
-            format!("expects within {} that {expected}", ticks(u64::from(wait)))
+            format!("expect within {} that {expected}", ticks(u64::from(wait)))
         }
     }
 }
@@ -216,8 +225,8 @@ fn awaited(awaited: Awaited) -> String {
 fn in_group(what: String, group: Option<GroupName>) -> String {
     match group {
         None => what,
-        Some(GroupName::Metadata) => format!("{what}, in metadata"),
-        Some(GroupName::Partition(place)) => format!("{what}, in partition {place}"),
+        Some(GroupName::Metadata) => format!("{what} (metadata group)"),
+        Some(GroupName::Partition(place)) => format!("{what} (topic partition {place})"),
     }
 }
 
@@ -225,7 +234,7 @@ fn in_group(what: String, group: Option<GroupName>) -> String {
 fn condition(condition: Condition) -> String {
     let claim = claim(condition.claim);
     if condition.is_denied {
-        format!("it is not so that {claim}")
+        format!("it is not true that {claim}")
     } else {
         claim
     }
@@ -233,39 +242,35 @@ fn condition(condition: Condition) -> String {
 
 fn claim(claim: Claim) -> String {
     match claim {
-        Claim::Primary => "a replica leads".to_string(),
-        Claim::NoPrimary => "nobody leads".to_string(),
-        Claim::View(view) => format!("all are in view {view}"),
-        Claim::NewView => "another view starts".to_string(),
-        Claim::Reply => "a client has its reply".to_string(),
-        Claim::Replies(replies) => format!("replies so far are {replies}"),
+        Claim::Primary => "there is a primary".to_string(),
+        Claim::NoPrimary => "there is no primary".to_string(),
+        Claim::View(view) => format!("all replicas are in view {view}"),
+        Claim::NewView => "a new view starts".to_string(),
+        Claim::Reply => "a client gets a reply".to_string(),
+        Claim::Replies(replies) => format!("the reply count reaches {replies}"),
         Claim::Replied(client, request) => {
-            format!("c{client} has the reply to its {}", words::request(request))
+            format!("C{client} has the reply to {}", words::request(request))
         }
         Claim::Executed(client, request, replicas) => {
             let who = if replicas.is_empty() {
-                "all".to_string()
+                "all replicas".to_string()
             } else {
                 members(replicas)
             };
-            format!(
-                "{who} have executed c{client}'s {}",
-                words::request(request)
-            )
+            format!("{who} executed C{client}'s {}", words::request(request))
         }
-        Claim::Session(client, 0 | 1) => format!("c{client} has a session"),
-        Claim::Session(client, count) => format!("c{client} has session {count} of its own"),
+        Claim::Session(client, 0 | 1) => format!("C{client} has a session"),
+        Claim::Session(client, count) => format!("C{client} has opened {count} sessions"),
         Claim::Acks(acks) => format!("a primary has counted {}", others(acks)),
-        Claim::Commit => "something is committed".to_string(),
+        Claim::Commit => "an op commits".to_string(),
         Claim::CommitAt(op) => format!("op {op} is committed"),
         Claim::SameLog(replicas) if replicas.is_empty() => {
-            "all have the same log, executed to its end".to_string()
+            "all replicas have the same, fully executed log".to_string()
         }
-        Claim::SameLog(replicas) => format!(
-            "{} have the same log, executed to its end",
-            members(replicas)
-        ),
-        Claim::Violation(None) => "a property is violated".to_string(),
+        Claim::SameLog(replicas) => {
+            format!("{} have the same, fully executed log", members(replicas))
+        }
+        Claim::Violation(None) => "an invariant is violated".to_string(),
         Claim::Violation(Some(property)) => format!("I{property} is violated"),
         Claim::Replica(replica, asked) => about(replica, asked),
     }
@@ -273,36 +278,36 @@ fn claim(claim: Claim) -> String {
 
 fn about(replica: ReplicaId, ReplicaCondition { what, in_view }: ReplicaCondition) -> String {
     let (is, place) = match what {
-        ReplicaWhat::Up => ("runs".to_string(), "in"),
+        ReplicaWhat::Up => ("is up".to_string(), "in"),
         ReplicaWhat::Down => ("is down".to_string(), "in"),
-        ReplicaWhat::Primary => ("leads".to_string(), ""),
-        ReplicaWhat::Normal => ("takes part".to_string(), "in"),
-        ReplicaWhat::ViewChange => ("is between views".to_string(), "before"),
-        ReplicaWhat::Recovering => ("still asks who leads".to_string(), "in"),
-        ReplicaWhat::Voted(view) => (format!("has sent its log for view {view}"), "in"),
+        ReplicaWhat::Primary => ("is primary".to_string(), ""),
+        ReplicaWhat::Normal => ("has normal status".to_string(), "in"),
+        ReplicaWhat::ViewChange => ("is in a view change".to_string(), "to"),
+        ReplicaWhat::Recovering => ("is recovering".to_string(), "in"),
+        ReplicaWhat::Voted(view) => (format!("has sent DoViewChange for view {view}"), "in"),
         ReplicaWhat::View(view) => (format!("has reached view {view}"), "in"),
         ReplicaWhat::Head(op) => (format!("has a log up to op {op}"), "in"),
-        ReplicaWhat::Disk(op) => (format!("has op {op} on its disk"), "in"),
-        ReplicaWhat::Session(client) => (format!("remembers a session of c{client}"), "in"),
+        ReplicaWhat::Disk(op) => (format!("has op {op} on disk"), "in"),
+        ReplicaWhat::Session(client) => (format!("has a session for C{client}"), "in"),
         ReplicaWhat::Commit(op) => (format!("has executed op {op}"), "in"),
         ReplicaWhat::Acks(acks) => (format!("has counted {}", others(acks)), "in"),
         ReplicaWhat::Executed(client, request) => {
             let request = words::request(request);
-            (format!("has executed c{client}'s {request}"), "in")
+            (format!("has executed C{client}'s {request}"), "in")
         }
     };
     match (in_view, place) {
-        (None, _) => format!("{replica} {is}"),
-        (Some(view), "") => format!("{replica} {is} view {view}"),
-        (Some(view), place) => format!("{replica} {is}, {place} view {view}"),
+        (None, _) => format!("R{replica} {is}"),
+        (Some(view), "") => format!("R{replica} {is} of view {view}"),
+        (Some(view), place) => format!("R{replica} {is} {place} view {view}"),
     }
 }
 
 /// `the ack of one other`, `the acks of 2 others`.
 fn others(acks: u8) -> String {
     match acks {
-        1 => "the ack of one other".to_string(),
-        acks => format!("the acks of {} others", numeral(acks)),
+        1 => "an ack from one backup".to_string(),
+        acks => format!("acks from {} backups", numeral(acks)),
     }
 }
 
@@ -315,12 +320,6 @@ fn members(set: ProcessSet) -> String {
         })
         .collect();
     list(&replicas)
-}
-
-fn sentence(text: &str) -> String {
-    let mut letters = text.chars();
-    let first = letters.next().map(|letter| letter.to_ascii_uppercase());
-    first.into_iter().chain(letters).collect()
 }
 
 #[cfg(test)]

@@ -8,25 +8,23 @@ use crate::vsr::note::{StateNote, TransferCause, TransferEnd};
 pub(super) fn note(note: &StateNote) -> String {
     match note {
         StateNote::SnapshotTaken { op, bytes, .. } => {
-            format!(
-                "took a snapshot of its state after op {op}: {}",
-                count(*bytes, "byte")
-            )
+            format!("took a snapshot at op {op}: {}", count(*bytes, "byte"))
         }
         StateNote::SnapshotWritten { op, .. } => {
-            format!("has its snapshot of op {op} on disk, and names it in the superblock next")
+            format!("wrote the snapshot at op {op}; the superblock update is next")
         }
-        StateNote::Checkpointed { op, limit } => format!(
-            "has checkpoint {op} on disk: what it contains needs no slot, so that there is room up to op {limit}"
-        ),
+        StateNote::Checkpointed { op, limit } => {
+            format!("completed the checkpoint at op {op}: the WAL now has room up to op {limit}")
+        }
         StateNote::AckWithheld { op, until } => format!(
-            "keeps back its ack of op {op} until checkpoint {until} is on disk, so that a commit proves that a quorum has it"
+            "withheld its ack for op {op} until the checkpoint at op {until} is durable, so that a commit \
+             implies a quorum has that checkpoint"
         ),
         StateNote::StateUnreadable { checkpoint } => format!(
-            "cannot read its snapshot of op {checkpoint}: it has the log above and needs the state from others"
+            "cannot read its snapshot at op {checkpoint}: it has the later log but needs state transfer"
         ),
         StateNote::TransferStarted { wanted, cause } => format!(
-            "needs a state from others, of op {wanted} or later: {}",
+            "started state transfer for op {wanted} or later: {}",
             transfer_cause(*cause)
         ),
         StateNote::TransferPinned {
@@ -35,8 +33,8 @@ pub(super) fn note(note: &StateNote) -> String {
             chunks,
             kept: 0,
         } => format!(
-            "fetches checkpoint {op} from {from}: {}",
-            count(u64::from(*chunks), "part")
+            "is fetching the snapshot at op {op} from R{from}: {}",
+            count(u64::from(*chunks), "chunk")
         ),
         StateNote::TransferPinned {
             op,
@@ -44,46 +42,49 @@ pub(super) fn note(note: &StateNote) -> String {
             chunks,
             kept,
         } => format!(
-            "fetches checkpoint {op} from {from}: {}, {kept} of which it has already",
-            count(u64::from(*chunks), "part")
+            "is fetching the snapshot at op {op} from R{from}: {}, {kept} already received",
+            count(u64::from(*chunks), "chunk")
         ),
         StateNote::TransferChunk {
             op,
             index,
             have,
             of,
-        } => format!("got part {index} of checkpoint {op}: {have} of {of}"),
+        } => format!("received chunk {index} of the snapshot at op {op}: {have} of {of}"),
         StateNote::TransferServed {
             to, op, count: 0, ..
-        } => format!("offers {to} its checkpoint {op}, and keeps it for it"),
+        } => format!("offered R{to} its snapshot at op {op} and retained it for the transfer"),
         StateNote::TransferServed {
             to,
             op,
             first,
             count,
-        } => format!("sends {to} {} of checkpoint {op}", parts(*first, *count)),
+        } => format!(
+            "sent R{to} {} of the snapshot at op {op}",
+            parts(*first, *count)
+        ),
         StateNote::TransferAbandoned { op, because } => {
             let because = match because {
-                TransferEnd::TargetGone => "nobody has it any more",
-                TransferEnd::OtherContent => "its parts do not make what was offered",
-                TransferEnd::Unneeded => "it got there without",
+                TransferEnd::TargetGone => "no replica has it any more",
+                TransferEnd::OtherContent => "the chunks do not match the offered snapshot",
+                TransferEnd::Unneeded => "it caught up without the snapshot",
             };
-            format!("gave up fetching checkpoint {op}: {because}")
+            format!("abandoned the transfer of the snapshot at op {op}: {because}")
         }
-        StateNote::TransferFinished { op, executed } => format!(
-            "has the state of checkpoint {op} from others and goes on after it; it had executed op {executed}"
-        ),
+        StateNote::TransferFinished { op, executed } => {
+            format!("finished state transfer and advanced from op {executed} to op {op}")
+        }
     }
 }
 
 fn transfer_cause(cause: TransferCause) -> String {
     match cause {
         TransferCause::Evicted { by, op } => {
-            format!("op {op} is missing here and has left the ring of {by}")
+            format!("op {op} is missing locally and no longer in R{by}'s WAL")
         }
         TransferCause::LogAhead { head, .. } => {
-            format!("the log ends at op {head}, further ahead than rings reach back")
+            format!("the head, op {head}, is too far ahead for WAL repair")
         }
-        TransferCause::Unreadable => "its own snapshot cannot be read".to_string(),
+        TransferCause::Unreadable => "its own snapshot is unreadable".to_string(),
     }
 }

@@ -73,8 +73,8 @@ impl Row {
     #[must_use]
     pub fn sentence(&self) -> String {
         match (self.replica, self.client) {
-            (Some(replica), _) => format!("replica {replica} {}", self.text),
-            (None, Some(client)) => format!("client {client} {}", self.text),
+            (Some(replica), _) => format!("R{replica} {}", self.text),
+            (None, Some(client)) => format!("C{client} {}", self.text),
             (None, None) => self.text.clone(),
         }
     }
@@ -209,7 +209,7 @@ pub fn describe(event: &Event, context: &Context) -> Row {
             let wait = due.0.saturating_sub(event.tick.0);
             let (what, to) = (words::message(frame), words::process(frame.to));
             let verb = if *copy {
-                "duplicated on its way to"
+                "sent a network duplicate to"
             } else {
                 "sent to"
             };
@@ -257,7 +257,7 @@ pub fn describe(event: &Event, context: &Context) -> Row {
             let Skipped { act, because } = &**skipped;
             row.by = Some(act.by);
             row.refused = Some(because.to_string());
-            row.text = format!("{}; not done: {because}", act_text(act));
+            row.text = format!("{}; rejected: {because}", act_text(act));
         }
         EventKind::Crashed {
             replica,
@@ -267,14 +267,14 @@ pub fn describe(event: &Event, context: &Context) -> Row {
             row.replica = Some(*replica);
             row.up = Some(false);
             row.text = match writes_lost {
-                0 => "crashed; no write was under way".to_string(),
-                1 => "crashed; one write that was not on disk yet is gone".to_string(),
-                lost => format!("crashed; {lost} writes that were not on disk yet are gone"),
+                0 => "crashed with no disk writes in flight".to_string(),
+                1 => "crashed and lost 1 disk write that was not fsynced".to_string(),
+                lost => format!("crashed and lost {lost} disk writes that were not fsynced"),
             };
             match writes_torn {
                 0 => {}
-                1 => row.text += ", and one place is torn and unreadable",
-                torn => row.text += &format!(", and {torn} places are torn and unreadable"),
+                1 => row.text += "; 1 write was torn",
+                torn => row.text += &format!("; {torn} writes were torn"),
             }
         }
         EventKind::Stopped {
@@ -287,14 +287,13 @@ pub fn describe(event: &Event, context: &Context) -> Row {
             let lost = match writes_lost {
                 0 => String::new(),
                 lost => format!(
-                    "; {} that its disk does not hold {} gone",
+                    "; {} not yet on disk {} lost",
                     words::count(u64::from(*lost), "write"),
                     if *lost == 1 { "is" } else { "are" }
                 ),
             };
             let wait = words::ticks(*wait_ticks);
-            row.text =
-                format!("ended its process, and its supervisor starts it again in {wait}{lost}");
+            row.text = format!("exited; its supervisor restarts it in {wait}{lost}");
         }
         EventKind::Restarted {
             replica,
@@ -302,7 +301,7 @@ pub fn describe(event: &Event, context: &Context) -> Row {
         } => {
             row.replica = Some(*replica);
             row.up = Some(true);
-            row.text = format!("restarts; this is its life {incarnation}");
+            row.text = format!("restarted as incarnation {incarnation}");
         }
         EventKind::Requested { .. } | EventKind::Replied { .. } | EventKind::SessionLost { .. } => {
             client_row(&mut row, &event.kind);
@@ -345,25 +344,25 @@ fn end_of(what: &str, from: Process, to: Process, fate: Fate) -> String {
     let (from, to) = (words::process(from), words::process(to));
     let why = match fate {
         Fate::Delivered => return format!("received from {from}: {what}"),
-        Fate::Lost => "lost by the dice of the link".to_string(),
+        Fate::Lost => "random packet loss".to_string(),
         Fate::Cut => "the link is cut".to_string(),
-        Fate::Partitioned => "the fault profile has parted them".to_string(),
-        Fate::Filtered => "a filter stops its type".to_string(),
-        Fate::Evicted => "pushed out of the full link".to_string(),
+        Fate::Partitioned => "random network partition".to_string(),
+        Fate::Filtered => "its message type is filtered".to_string(),
+        Fate::Evicted => "the link's queue overflowed".to_string(),
         Fate::TargetDown => format!("{to} is down"),
-        Fate::Dropped => "dropped by hand".to_string(),
-        Fate::InboxFull => format!("the inbox of {to} is full"),
+        Fate::Dropped => "dropped by a drop action".to_string(),
+        Fate::InboxFull => format!("{to}'s inbox is full"),
     };
-    format!("did not reach {to} with {what}: {why}")
+    format!("could not deliver {what} to {to}: {why}")
 }
 
 fn act_text(act: &Act) -> String {
     let what = script::act(act.action);
     match act.by {
-        Actor::Person => format!("by hand: {what}"),
-        Actor::Story => format!("the story: {what}"),
-        Actor::Nemesis => format!("the fault profile: {what}"),
-        Actor::Settle => format!("the end phase: {what}"),
+        Actor::Person => format!("you: {what}"),
+        Actor::Story => format!("story: {what}"),
+        Actor::Nemesis => format!("fault injection: {what}"),
+        Actor::Settle => format!("quiesce phase: {what}"),
     }
 }
 
@@ -380,12 +379,13 @@ fn client_row(row: &mut Row, kind: &EventKind) {
             row.client = Some(*client);
             let again = match attempts {
                 0 => String::new(),
-                tries => format!(" again, try {}", tries + 1),
+                tries => format!(" (attempt {})", tries + 1),
             };
+            let verb = if *attempts == 0 { "sent" } else { "resent" };
             row.text = if *session == Op(0) {
-                format!("asked {to} for a session{again}")
+                format!("requested a session from R{to}{again}")
             } else {
-                format!("sent request {request} to {to}{again}")
+                format!("{verb} request #{request} to R{to}{again}")
             };
         }
         EventKind::Replied {
@@ -402,16 +402,15 @@ fn client_row(row: &mut Row, kind: &EventKind) {
             row.op = Some(reply.op).filter(|op| *op > Op(0));
             let what = words::request(reply.request);
             let means = match row.op {
-                Some(op) => format!("op {op} of view {view} must never be lost now"),
-                None => format!("the primary of view {view} alone says so, and may forget it"),
+                Some(op) => format!("acknowledged as op {op} in view {view}"),
+                None => format!("served by the primary of view {view} without replication"),
             };
             let waited = words::ticks(*latency_ticks);
-            row.text = format!("has the reply to {what} after {waited}: {means}");
+            row.text = format!("got the reply to {what} after {waited}: {means}");
         }
         EventKind::SessionLost { client, .. } => {
             row.client = Some(*client);
-            row.text =
-                "lost its session; what it still had under way has an unknown outcome".into();
+            row.text = "lost its session; the outcome of any request in flight is unknown".into();
         }
         EventKind::Sent { .. }
         | EventKind::Ended { .. }
@@ -503,11 +502,8 @@ fn committed((replica, group): (ReplicaId, GroupId), op: Op, context: &Context) 
         return format!("committed op {op}: {share}");
     }
     match holders.as_slice() {
-        [one] => format!("committed op {op}: replica {one} acknowledged it, {share}"),
-        many => format!(
-            "committed op {op}: replicas {} acknowledged it, {share}",
-            words::list(many)
-        ),
+        [one] => format!("committed op {op}: acked by R{one}; {share}"),
+        many => format!("committed op {op}: acked by {}; {share}", words::list(many)),
     }
 }
 

@@ -17,15 +17,15 @@ pub(super) fn group(id: GroupId) -> String {
 /// `2`, `client 0`.
 pub(super) fn process(process: Process) -> String {
     match process {
-        Process::Replica(replica) => replica.to_string(),
-        Process::Client(client) => format!("client {client}"),
+        Process::Replica(replica) => format!("R{replica}"),
+        Process::Client(client) => format!("C{client}"),
     }
 }
 
 /// `one tick`, `3 ticks`.
 pub(super) fn ticks(ticks: u64) -> String {
     match ticks {
-        1 => "one tick".to_string(),
+        1 => "1 tick".to_string(),
         many => format!("{many} ticks"),
     }
 }
@@ -47,7 +47,7 @@ pub(super) fn count(number: u64, thing: &str) -> String {
 
 /// `0`, `0 and 2`, `0, 1 and 2`.
 pub(super) fn list(replicas: &[ReplicaId]) -> String {
-    let names: Vec<String> = replicas.iter().map(ToString::to_string).collect();
+    let names: Vec<String> = replicas.iter().map(|id| format!("R{id}")).collect();
     joined(&names)
 }
 
@@ -71,51 +71,47 @@ pub(super) fn ops(from: Op, through: Op) -> String {
 /// A request by its number; a register has none.
 pub(super) fn request(request: RequestNumber) -> String {
     match request {
-        RequestNumber(0) => "its register".to_string(),
-        number => format!("request {number}"),
+        RequestNumber(0) => "session registration".to_string(),
+        number => format!("request #{number}"),
     }
 }
 
 /// How a replica is, in its own words.
 pub(super) fn status(status: Status) -> &'static str {
     match status {
-        Status::Normal => "I take part in my view as usual",
-        Status::ViewChange => "I am in a view change",
-        Status::Recovering => "I restarted and still ask who leads",
-        Status::RecoveringHead => {
-            "I restarted, cannot read where my log ends, and still ask who leads"
-        }
-        Status::Rebuilding => "my disk was wiped, and I am not rebuilt yet",
+        Status::Normal => "this replica is in normal status",
+        Status::ViewChange => "this replica is in a view change",
+        Status::Recovering => "this replica is still recovering",
+        Status::RecoveringHead => "this replica is still recovering, with an unreadable log head",
+        Status::Rebuilding => "this replica is still rebuilding its wiped disk",
     }
 }
 
 /// What a replica does when a timer runs out.
 pub(super) fn timer(timer: Timer) -> &'static str {
     match timer {
-        Timer::Heartbeat => "tells the others it is there: its heartbeat timer ran out",
-        Timer::HeartbeatWait => "waits no longer for its primary: the heartbeat wait ran out",
-        Timer::ViewChangeWait => {
-            "waits no longer for the view to start: the view-change wait ran out"
-        }
-        Timer::StartViewChangeResend => "sends its vote to leave again",
-        Timer::DoViewChangeResend => "sends its log again to whoever will lead",
-        Timer::PrepareResend => "sends prepares again that lack acks",
-        Timer::Abdicate => "waits no longer for a commit: the abdication wait ran out",
-        Timer::Probe => "asks again who leads",
-        Timer::RepairRetry => "asks again for bodies that did not come",
-        Timer::StateRetry => "asks again for a state, or for parts of one that did not come",
+        Timer::Heartbeat => "is due to send a heartbeat",
+        Timer::HeartbeatWait => "timed out waiting for the primary's heartbeat",
+        Timer::ViewChangeWait => "timed out waiting for the view to start",
+        Timer::StartViewChangeResend => "is due to resend StartViewChange",
+        Timer::DoViewChangeResend => "is due to resend DoViewChange",
+        Timer::PrepareResend => "is due to resend unacked Prepares",
+        Timer::Abdicate => "timed out waiting for a commit",
+        Timer::Probe => "timed out waiting for a reply to its probe",
+        Timer::RepairRetry => "timed out waiting for repair",
+        Timer::StateRetry => "timed out waiting for state transfer",
     }
 }
 
 /// Why a client is turned down, as the rest of *request 3 …*.
 pub(super) fn rejection(rejection: Rejection) -> &'static str {
     match rejection {
-        Rejection::NoSession => "it has no session here",
-        Rejection::SessionTooOld => "a newer session of the same client exists",
-        Rejection::RequestTooOld => "it is older than the replies that are kept",
-        Rejection::NumberReused => "its number was used before, for another body",
-        Rejection::NotLoggedIn => "the client has to log in here first",
-        Rejection::SessionOfAnother => "another user opened its session",
+        Rejection::NoSession => "the client has no session",
+        Rejection::SessionTooOld => "the client has a newer session",
+        Rejection::RequestTooOld => "the request is older than the cached replies",
+        Rejection::NumberReused => "the request number was already used for a different request",
+        Rejection::NotLoggedIn => "the client must log in to this replica first",
+        Rejection::SessionOfAnother => "the session belongs to another user",
     }
 }
 
@@ -124,35 +120,41 @@ pub(super) fn message(frame: &Frame) -> String {
     let view = frame.view;
     match &frame.message {
         Message::Request(request) => match request.operation {
-            Operation::Register => "a Request for a session".to_string(),
-            Operation::Root | Operation::Machine => format!("Request {}", request.request),
+            Operation::Register => "Request for a session".to_string(),
+            Operation::Root | Operation::Machine => format!("Request #{}", request.request),
         },
-        Message::Prepare { prepare, .. } => format!("Prepare of op {}", prepare.header.op),
-        Message::PrepareOk { op, .. } => format!("PrepareOk of op {op}"),
-        Message::Reply(reply) => format!("the Reply of op {}", reply.op),
+        Message::Prepare { prepare, .. } => format!("Prepare for op {}", prepare.header.op),
+        Message::PrepareOk { op, .. } => format!("PrepareOk for op {op}"),
+        Message::Reply(reply) => format!("Reply for op {}", reply.op),
         Message::Eviction {
             request, rejection, ..
         } => format!(
-            "an Eviction of {}: {}",
+            "Eviction for {} ({})",
             self::request(*request),
             self::rejection(*rejection)
         ),
-        Message::Commit { commit_max } => format!("a heartbeat, Commit up to op {commit_max}"),
-        Message::StartViewChange => format!("StartViewChange, to leave view {view}"),
+        Message::Commit { commit_max } => format!("Commit up to op {commit_max} (heartbeat)"),
+        Message::StartViewChange => format!("StartViewChange to leave view {view}"),
         Message::DoViewChange(vote) => format!(
-            "DoViewChange for view {view}, the log of view {} up to op {}",
+            "DoViewChange for view {view} (log_view {}, head op {})",
             vote.log_view, vote.head
         ),
-        Message::StartView(start) => format!("StartView of view {view}, head {}", start.head()),
+        Message::StartView(start) => {
+            format!("StartView for view {view} (head op {})", start.head())
+        }
         Message::RequestStartView { recovering, anyone } => {
-            let who = if *recovering { ", just restarted" } else { "" };
-            let whom = if *anyone { ", to whoever knows" } else { "" };
+            let who = if *recovering { ", recovering" } else { "" };
+            let whom = if *anyone {
+                ", any replica may reply"
+            } else {
+                ""
+            };
             format!("RequestStartView from view {view}{who}{whom}")
         }
         Message::RequestPrepares { from, to } => {
             format!("RequestPrepares for {}", ops(*from, *to))
         }
-        Message::RepairPrepare { prepare } => format!("RepairPrepare of op {}", prepare.header.op),
+        Message::RepairPrepare { prepare } => format!("RepairPrepare for op {}", prepare.header.op),
         Message::RepairDone {
             from,
             through,
@@ -162,26 +164,24 @@ pub(super) fn message(frame: &Frame) -> String {
             from,
             evicted: Some(checkpoint),
             ..
-        } => format!(
-            "RepairDone: op {from} has left the ring and can be had with checkpoint {checkpoint}"
-        ),
+        } => format!("RepairDone (op {from} is only in the checkpoint at op {checkpoint})"),
         Message::RequestStateTransfer { wanted, .. } => {
-            format!("RequestStateTransfer, for a checkpoint at op {wanted} or later")
+            format!("RequestStateTransfer for a checkpoint at op {wanted} or later")
         }
         Message::StateTransferTarget(target) => format!(
-            "StateTransferTarget, checkpoint {} in {}",
+            "StateTransferTarget for the checkpoint at op {} ({})",
             target.op(),
-            count(u64::from(target.len()), "part")
+            count(u64::from(target.len()), "chunk")
         ),
-        Message::RequestRebuild => "RequestRebuild, with a wiped disk".to_string(),
+        Message::RequestRebuild => "RequestRebuild after a disk wipe".to_string(),
         Message::RebuildAnswer { answers, leads, .. } => {
-            let who = if *leads { ", which it leads" } else { "" };
-            format!("RebuildAnswer to life {answers}, from view {view}{who}")
+            let who = if *leads { ", as its primary" } else { "" };
+            format!("RebuildAnswer for incarnation {answers} from view {view}{who}")
         }
-        Message::Login(login) => format!("Login {} {}", login.number, login_words::shown(login)),
+        Message::Login(login) => format!("Login #{} {}", login.number, login_words::shown(login)),
         Message::LoginReply { login, answer } => {
             format!(
-                "LoginReply to login {login}: {}",
+                "LoginReply for login #{login} ({})",
                 login_words::answer(*answer)
             )
         }
@@ -189,7 +189,7 @@ pub(super) fn message(frame: &Frame) -> String {
             first, count: many, ..
         } => format!("RequestStateChunk for {}", parts(*first, *many)),
         Message::StateChunk { index, bytes, .. } => {
-            format!("StateChunk, part {index} of {} bytes", bytes.len())
+            format!("StateChunk {index} ({} B)", bytes.len())
         }
     }
 }
@@ -197,7 +197,7 @@ pub(super) fn message(frame: &Frame) -> String {
 /// Parts of a state, by number.
 pub(super) fn parts(first: u32, many: u32) -> String {
     match many {
-        0 | 1 => format!("part {first}"),
-        many => format!("parts {first} to {}", first + many - 1),
+        0 | 1 => format!("chunk {first}"),
+        many => format!("chunks {first} to {}", first + many - 1),
     }
 }

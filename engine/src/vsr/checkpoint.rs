@@ -140,7 +140,11 @@ impl Replica {
     pub(super) fn on_snapshot_synced(&mut self, op: Op, checksum: Checksum, ctx: &mut Context<'_>) {
         let written = self.snapshots.writing.clone();
         let Some(snapshot) = written.filter(|it| it.op() == op && it.checksum == checksum) else {
-            return self.break_rule("a snapshot finished that was not being written", op, ctx);
+            return self.break_rule(
+                "a completed snapshot write must have been in flight",
+                op,
+                ctx,
+            );
         };
         let place = self.free_place();
         ctx.note_state(StateNote::SnapshotWritten { op, place });
@@ -170,7 +174,11 @@ impl Replica {
             Some(written) => self.snapshots.keep(written),
             None => {
                 let op = checkpoint.op();
-                return self.break_rule("a superblock names the snapshot just written", op, ctx);
+                return self.break_rule(
+                    "the superblock must reference the snapshot just written",
+                    op,
+                    ctx,
+                );
             }
         }
         self.log

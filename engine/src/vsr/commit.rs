@@ -40,7 +40,7 @@ impl Replica {
         }
         if !self.log.links_to(self.commit_min) {
             self.break_rule(
-                "the log of a view links to what was executed",
+                "a view's log must chain to the last executed op",
                 self.commit_min,
                 ctx,
             );

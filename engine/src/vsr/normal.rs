@@ -190,7 +190,11 @@ impl Replica {
     fn prepare(&mut self, request: &Rc<Request>, ctx: &mut Context<'_>) {
         let head = self.log.head();
         let Some(parent) = self.log.header(head).map(Rc::clone) else {
-            return self.break_rule("a normal primary knows its head", head, ctx);
+            return self.break_rule(
+                "a primary in normal status must have its head entry",
+                head,
+                ctx,
+            );
         };
         let after_parent = parent.timestamp_micros + 1;
         let is_behind = ctx.now_micros < after_parent;
@@ -489,7 +493,7 @@ impl Replica {
             self.phase.acks_owed.add(&prepare.header);
             self.write_prepare(prepare, ctx);
         } else {
-            self.break_rule("appends are contiguous", prepare.header.op, ctx);
+            self.break_rule("appends must be contiguous", prepare.header.op, ctx);
         }
         is_next
     }

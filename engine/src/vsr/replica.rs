@@ -309,13 +309,13 @@ impl Replica {
     fn on_superblock_synced(&mut self, sequence: u64, ctx: &mut Context<'_>) {
         let Some(written) = self.writing.take() else {
             return self.break_rule(
-                "a superblock finished that was not being written",
+                "a completed superblock write must have been in flight",
                 Op(0),
                 ctx,
             );
         };
         if written.sequence != sequence {
-            return self.break_rule("superblocks finish in order", Op(0), ctx);
+            return self.break_rule("superblock writes must complete in order", Op(0), ctx);
         }
         let before = std::mem::replace(&mut self.durable, written);
         self.count_safe_from_suffix();

@@ -366,7 +366,11 @@ impl Replica {
         let merge = match self.merge_logs(&senders, ctx) {
             Ok(merge) => merge,
             Err(conflict) => {
-                return self.break_rule("logs of one view agree and link", conflict.op, ctx);
+                return self.break_rule(
+                    "logs from the same view must agree and form a hash chain",
+                    conflict.op,
+                    ctx,
+                );
             }
         };
         if let Some(outcome) = self.reason_to_wait_for_all(&merge, brought.len()) {
@@ -458,7 +462,11 @@ impl Replica {
             self.commit_max = self.commit_max.min(head);
         }
         if is_new_log && head < self.commit_max {
-            return self.break_rule("a view's log holds every op known committed", head, ctx);
+            return self.break_rule(
+                "a view's log must contain every op known to be committed",
+                head,
+                ctx,
+            );
         }
         self.log_view = self.view;
         self.commit_max = self.commit_max.max(commit_max);
@@ -468,14 +476,18 @@ impl Replica {
         };
         if let Some(header) = suffix.iter().find(contradicts) {
             let op = header.op;
-            return self.break_rule("a view's log holds what the checkpoint contains", op, ctx);
+            return self.break_rule("a view's log must agree with the checkpoint", op, ctx);
         }
         self.make_room(suffix, head, checkpoint, ctx);
         let dropped = self.log.install(suffix, head);
         let lost = dropped.iter().map(|entry| entry.header.op).min();
         Self::note_dropped(dropped, ctx);
         if let Some(op) = lost.filter(|&op| op <= self.commit_min) {
-            return self.break_rule("a view's log holds every op executed here", op, ctx);
+            return self.break_rule(
+                "a view's log must contain every op this replica executed",
+                op,
+                ctx,
+            );
         }
         self.prove(ctx);
     }

@@ -128,7 +128,7 @@ impl Accounts {
             return None;
         }
         Some(format!(
-            "login {} of client {} was answered {:?} after op {}, not {right:?}",
+            "login #{} of C{} got {:?} after op {}; expected {right:?}",
             judged.login.number, judged.login.client, judged.answer, judged.at
         ))
     }

@@ -298,11 +298,11 @@ impl Auditor {
         let (client, request) = (header.client, header.request);
         let wrong = match (standing, effect) {
             (Standing::Good, true) | (Standing::Dead | Standing::Repeated, false) => return,
-            (Standing::Good, false) => "had no effect, though its session was open",
-            (Standing::Dead, true) => "had an effect, though its session was over",
-            (Standing::Repeated, true) => "had an effect a second time",
+            (Standing::Good, false) => "had no effect although its session was open",
+            (Standing::Dead, true) => "took effect after its session had ended",
+            (Standing::Repeated, true) => "took effect twice",
         };
-        let text = format!("request {request} of client {client} at op {}", header.op);
+        let text = format!("C{client}'s request #{request} at op {}", header.op);
         self.find(AuditProperty::I5, header, format!("{text} {wrong}"));
     }
 
@@ -313,7 +313,7 @@ impl Auditor {
         let Some(sent) = self.under_way.get_mut(&key) else {
             // A repeated or dead one was told of already, and may well have had its answer.
             if standing == Standing::Good && !self.lost_track {
-                let text = format!("op {} is a request its client never made", header.op);
+                let text = format!("op {} is a request that its client never sent", header.op);
                 self.find(AuditProperty::I6, header, text);
             }
             return;
@@ -332,7 +332,10 @@ impl Auditor {
             self.under_way.remove(&key);
         }
         if altered {
-            let text = format!("op {} has another body than its client sent", header.op);
+            let text = format!(
+                "the body of op {} differs from what its client sent",
+                header.op
+            );
             self.find(AuditProperty::I6, header, text);
         }
     }
@@ -370,14 +373,14 @@ impl Auditor {
         let model = self.reference.partition();
         let next = model.map_or(0, PartitionModel::next_offset);
         let wrong = match (asked, offset) {
-            (None, _) => Some("was given a note of the primary that it did not ask for".to_owned()),
+            (None, _) => Some("got an in-memory offset that it did not request".to_owned()),
             (Some(_), Some(offset)) if offset >= next && !self.lost_track => Some(format!(
-                "was given the noted offset {offset} of {next} messages"
+                "got in-memory offset {offset}, but the topic ends before offset {next}"
             )),
             (Some(_), _) => None,
         };
         if let Some(wrong) = wrong {
-            let text = format!("client {client} {wrong}");
+            let text = format!("C{client} {wrong}");
             self.find_answer(AuditProperty::I6, client, reply, text);
         } else if let Some(asked) = asked
             && let Some((action, outcome)) = Outcome::of(&asked.encode(), &reply.result)
@@ -390,7 +393,7 @@ impl Auditor {
     /// An answer before anybody executed the op: whatever it promises may yet be lost.
     fn find_unfounded(&mut self, client: ClientId, reply: &Reply) {
         let text = format!(
-            "client {client} was answered for op {}, which no replica has executed",
+            "C{client} got a reply for op {}, which no replica has executed",
             reply.op
         );
         self.find_answer(AuditProperty::I4, client, reply, text);
@@ -409,7 +412,7 @@ impl Auditor {
         });
         if reply.session != reply.op || !(is_known || may_be_older) {
             let text = format!(
-                "client {client} was given session {} at op {}, which did not open it",
+                "C{client} got session {} from op {}, which did not open it",
                 reply.session, reply.op
             );
             self.find_answer(AuditProperty::I6, client, reply, text);
@@ -419,7 +422,7 @@ impl Auditor {
     fn check_answer(&mut self, client: ClientId, reply: &Reply) {
         let key = (client, reply.session, reply.request);
         let Some(sent) = self.under_way.get(&key) else {
-            let text = format!("client {client} was answered what it did not ask");
+            let text = format!("C{client} got a reply to a request that it never sent");
             self.find_answer(AuditProperty::I6, client, reply, text);
             return;
         };
@@ -430,8 +433,8 @@ impl Auditor {
         }
         if reply.op <= after {
             let text = format!(
-                "request {} of client {client} took op {}, though op {after} was acknowledged \
-                 before it was sent",
+                "request #{} of C{client} became op {}, although op {after} was acknowledged before it \
+                 was sent",
                 reply.request, reply.op
             );
             self.find_answer(AuditProperty::I6, client, reply, text);
@@ -443,7 +446,7 @@ impl Auditor {
             .filter(|executed| executed.op == reply.op && executed.checksum == reply.checksum)
         else {
             let text = format!(
-                "request {} of client {client} was answered for op {}, which is another's",
+                "request #{} of C{client} got the reply for op {}, which is a different request",
                 reply.request, reply.op
             );
             self.find_answer(AuditProperty::I6, client, reply, text);
@@ -451,7 +454,7 @@ impl Auditor {
         };
         if let Some(difference) = executed.expected.difference(&reply.result) {
             let text = format!(
-                "client {client} was answered at op {}: {difference}",
+                "C{client} got a wrong reply at op {}: {difference}",
                 reply.op
             );
             self.find_answer(AuditProperty::I6, client, reply, text);
@@ -468,8 +471,8 @@ impl Auditor {
     fn check_read_alone(&mut self, client: ClientId, reply: &Reply, after: Op) {
         if reply.op < after {
             let text = format!(
-                "client {client} was shown what there was after op {}, though op {after} was acknowledged \
-                 before it asked",
+                "stale read: C{client} saw the state at op {}, although op {after} was acknowledged \
+                 before the read was sent",
                 reply.op
             );
             self.find_answer(AuditProperty::I6, client, reply, text);

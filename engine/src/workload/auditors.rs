@@ -179,7 +179,8 @@ impl Auditors {
             // Its id names the op that made it: a later one than any that was executed.
             let made_by = Op(group.0 >> 8);
             if made_by > self.executed(GROUP_METADATA) && is_execution {
-                let text = format!("group {group} executes before op {made_by}, which makes it");
+                let text =
+                    format!("group {group} executed an op before metadata op {made_by} created it");
                 self.keep(
                     GROUP_METADATA,
                     AuditFinding {

@@ -30,7 +30,7 @@ impl Auditor {
         if self.lost_track || executed != self.executed || *catalogue == model.catalogue() {
             return;
         }
-        let text = format!("replica {replica} knows other streams or users than the log made");
+        let text = format!("R{replica}'s streams or users do not match the log");
         self.find_contents(AuditProperty::I9, executed, text);
     }
 
@@ -52,7 +52,7 @@ impl Auditor {
         for (offset, payload) in messages {
             let is_known = !model.has_forgotten(offset);
             if is_known && model.message(offset) != Some(checksum_bytes(payload)) {
-                let text = format!("replica {replica} holds another message at offset {offset}");
+                let text = format!("R{replica} has the wrong message at offset {offset}");
                 self.find_contents(AuditProperty::I9, executed, text);
                 return;
             }
@@ -66,19 +66,19 @@ impl Auditor {
         let oldest = model.oldest_readable_of(next);
         if let Some(first) = first.filter(|first| *first != oldest) {
             let text =
-                format!("replica {replica} keeps messages from offset {first}, not {oldest}");
+                format!("R{replica} retains messages from offset {first}; expected {oldest}");
             self.find_contents(AuditProperty::I9, executed, text);
             return;
         }
         let whole = model.next_offset();
         if executed >= self.acknowledged && next < self.acknowledged_messages {
             let text = format!(
-                "replica {replica} holds messages up to offset {next}, but clients were told of {}",
+                "R{replica}'s messages end at offset {next}, but acknowledged messages end at offset {}",
                 self.acknowledged_messages
             );
             self.find_contents(AuditProperty::I4, executed, text);
         } else if executed == self.executed && next != whole {
-            let text = format!("replica {replica} holds {next} messages of {whole}");
+            let text = format!("R{replica} has {next} of {whole} messages");
             self.find_contents(AuditProperty::I9, executed, text);
         }
     }

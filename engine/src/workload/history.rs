@@ -260,14 +260,11 @@ fn words(operations: &[Operation], longest: usize, blocked: usize) -> String {
     let asked = operations.get(blocked);
     let what = asked.map_or_else(String::new, |asked| {
         let body = machine::describe(&asked.body);
-        format!(
-            "the answer that client {} accepted to \"{body}\"",
-            asked.client
-        )
+        format!("the reply that C{} got to \"{body}\"", asked.client)
     });
     format!(
-        "no order of the {} operations that clients saw gives them their answers: {longest} can be \
-         put in order, and then nothing explains {what}",
+        "the {}-operation client history is not linearizable: the longest valid order has length \
+         {longest} and cannot explain {what}",
         operations.len()
     )
 }

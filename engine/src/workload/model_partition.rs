@@ -155,7 +155,7 @@ impl Expected {
     /// What is wrong with an answer, in words, or nothing.
     pub(super) fn difference(&self, result: &[u8]) -> Option<String> {
         let Ok(answer) = Answer::decode(result) else {
-            return Some(format!("{} bytes that are no answer", result.len()));
+            return Some(format!("malformed {}-byte reply", result.len()));
         };
         let given = match answer {
             Answer::Refused(refusal) => Self::Refused(refusal),
@@ -173,10 +173,10 @@ impl Expected {
             }
             Answer::Offset(offset) => Self::Offset(offset),
             Answer::Noted { .. } => {
-                return Some("a note of the primary, which is in no log".to_owned());
+                return Some("an in-memory offset, which is not in the log".to_owned());
             }
         };
-        (given != *self).then(|| format!("{}, not {}", given.words(), self.words()))
+        (given != *self).then(|| format!("{}; expected {}", given.words(), self.words()))
     }
 
     fn wrong_message(&self, given_first: u64, payloads: Payloads<'_>) -> Option<String> {
@@ -191,7 +191,7 @@ impl Expected {
             if *checksum != checksum_bytes(payload) {
                 let text = String::from_utf8_lossy(payload);
                 return Some(format!(
-                    "a message at offset {offset} that is not there: {text:?}"
+                    "a message that was not written at offset {offset}: {text:?}"
                 ));
             }
         }
@@ -200,11 +200,11 @@ impl Expected {
 
     fn words(&self) -> String {
         match self {
-            Self::Refused(Refusal::Undecodable) => "a refusal of the body".to_owned(),
+            Self::Refused(Refusal::Undecodable) => "a malformed-command error".to_owned(),
             Self::Refused(Refusal::OutOfRange { next }) => {
-                format!("a refusal of an offset past {next}")
+                format!("an out-of-range error (next offset {next})")
             }
-            Self::Refused(Refusal::UnknownConsumer) => "a refusal of the consumer".to_owned(),
+            Self::Refused(Refusal::UnknownConsumer) => "an unknown-consumer error".to_owned(),
             Self::Sent { first, count } => format!("{count} sent at offset {first}"),
             Self::Stored => "stored".to_owned(),
             Self::Deleted => "deleted".to_owned(),

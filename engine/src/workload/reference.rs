@@ -57,12 +57,12 @@ impl Expected {
                     let (given_words, words) = (given.words(), expected.words());
                     if given_words == words {
                         // The few words leave out where they differ.
-                        Some(format!("{given:?}, not {expected:?}"))
+                        Some(format!("{given:?}; expected {expected:?}"))
                     } else {
-                        Some(format!("{given_words}, not {words}"))
+                        Some(format!("{given_words}; expected {words}"))
                     }
                 }
-                Err(_) => Some(format!("{} bytes that are no answer", result.len())),
+                Err(_) => Some(format!("malformed {}-byte reply", result.len())),
             },
         }
     }

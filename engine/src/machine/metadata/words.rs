@@ -9,7 +9,7 @@ use crate::vsr::io::{Durability, Malformed};
 #[must_use]
 pub fn describe(body: &[u8]) -> String {
     let Ok(command) = Command::decode(body) else {
-        return format!("{} bytes that are no command", body.len());
+        return format!("malformed {}-byte command", body.len());
     };
     match command {
         Command::CreateStream { name } => format!("create stream {name}"),
@@ -41,7 +41,7 @@ pub fn describe(body: &[u8]) -> String {
             user,
             name,
             permissions,
-        } => format!("make user {user} {name} with permissions {permissions:#04x}"),
+        } => format!("update user {user} to name {name} and permissions {permissions:#04x}"),
         Command::ChangePassword { user, .. } => format!("change the password of user {user}"),
         Command::DeleteUser { user } => format!("delete user {user}"),
         Command::CreateToken { user, name, .. } => format!("create token {name} of user {user}"),
@@ -55,7 +55,7 @@ pub fn describe(body: &[u8]) -> String {
         Command::GetStream { stream } => format!("get stream {stream}"),
         Command::GetTopic { of } => format!("get {}", topic(of)),
         Command::GetUser { user } => format!("get user {user}"),
-        Command::GetCatalogue => "get everything".to_owned(),
+        Command::GetCatalogue => "get all metadata".to_owned(),
     }
 }
 
@@ -64,7 +64,7 @@ pub fn describe(body: &[u8]) -> String {
 pub fn describe_answer(result: &[u8]) -> String {
     match Answer::decode(result) {
         Ok(answer) => answer.words(),
-        Err(Malformed) => format!("{} bytes that are no answer", result.len()),
+        Err(Malformed) => format!("malformed {}-byte reply", result.len()),
     }
 }
 
@@ -73,7 +73,7 @@ impl Answer {
     #[must_use]
     pub fn words(&self) -> String {
         match self {
-            Self::Refused(refusal) => format!("refused: {}", refusal.words()),
+            Self::Refused(refusal) => format!("rejected: {}", refusal.words()),
             Self::Done => "done".to_owned(),
             Self::StreamCreated(stream) => format!("stream {stream}"),
             Self::TopicCreated { topic, partitions } => {
@@ -83,14 +83,14 @@ impl Answer {
                 )
             }
             Self::PartitionsCreated(partitions) => {
-                format!("{} more", listed(partitions.len(), "partition"))
+                format!("added {}", listed(partitions.len(), "partition"))
             }
             Self::UserCreated(user) => format!("user {user}"),
             Self::ConsumerGroupCreated(made) => format!("consumer group {made}"),
             Self::Joined {
                 generation,
                 partitions,
-            } => format!("joined as generation {generation} with share {partitions:#010b}"),
+            } => format!("joined in generation {generation} with assignment {partitions:#010b}"),
             Self::Left { generation } => format!("left, generation {generation}"),
             Self::Stream(stream) => {
                 let topics = listed(stream.topics.len(), "topic");
@@ -123,27 +123,27 @@ impl Refusal {
     #[must_use]
     pub fn words(self) -> &'static str {
         match self {
-            Self::Undecodable => "not a command",
-            Self::StreamNotFound => "there is no such stream",
-            Self::TopicNotFound => "there is no such topic",
-            Self::UserNotFound => "there is no such user",
-            Self::TokenNotFound => "there is no such token",
-            Self::ConsumerGroupNotFound => "there is no such consumer group",
-            Self::NameTaken => "the name is taken",
-            Self::TokenTaken => "the token is there already",
-            Self::StreamsFull => "there may be no more streams",
-            Self::TopicsFull => "the stream may have no more topics",
-            Self::TopicFull => "the topic may not have so many partitions",
-            Self::PartitionsFull => "the cluster may not have so many partitions",
-            Self::UsersFull => "there may be no more users",
-            Self::TokensFull => "there may be no more tokens",
-            Self::ConsumerGroupsFull => "the topic may have no more consumer groups",
-            Self::MembersFull => "the consumer group may have no more members",
-            Self::TooFewPartitions => "the topic has fewer partitions",
-            Self::WrongPassword => "the password is another",
-            Self::RootProtected => "the user root stays what it is",
-            Self::Expired => "the token's time has passed",
-            Self::AlreadyMember => "the client is a member already",
+            Self::Undecodable => "malformed command",
+            Self::StreamNotFound => "stream not found",
+            Self::TopicNotFound => "topic not found",
+            Self::UserNotFound => "user not found",
+            Self::TokenNotFound => "token not found",
+            Self::ConsumerGroupNotFound => "consumer group not found",
+            Self::NameTaken => "name already in use",
+            Self::TokenTaken => "token already exists",
+            Self::StreamsFull => "stream limit reached",
+            Self::TopicsFull => "the stream's topic limit is reached",
+            Self::TopicFull => "too many partitions for one topic",
+            Self::PartitionsFull => "too many topic partitions in the cluster",
+            Self::UsersFull => "user limit reached",
+            Self::TokensFull => "token limit reached",
+            Self::ConsumerGroupsFull => "the topic's consumer group limit is reached",
+            Self::MembersFull => "the consumer group is full",
+            Self::TooFewPartitions => "the topic does not have that many partitions",
+            Self::WrongPassword => "wrong password",
+            Self::RootProtected => "the root user is protected",
+            Self::Expired => "token expired",
+            Self::AlreadyMember => "the client is already a member",
             Self::NotAMember => "the client is not a member",
         }
     }

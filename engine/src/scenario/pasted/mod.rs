@@ -40,9 +40,9 @@ pub struct FoundLink {
 /// If there is none, if it is wrong, or if the text holds several that mean different runs.
 pub fn find_link(text: &str) -> Result<FoundLink, InputError> {
     if text.len() > TEXT_BYTES_MAX {
-        let found = format!("a text of {} bytes", text.len());
+        let found = format!("{} bytes of text", text.len());
         let expected = format!("at most {TEXT_BYTES_MAX}");
-        return Err(InputError::new("link", found, expected));
+        return Err(InputError::new("URL", found, expected));
     }
     let text = coding::undone(text);
     let text = listed(&text).unwrap_or(text);
@@ -119,8 +119,8 @@ fn read(place: &Place) -> Result<FoundLink, InputError> {
     // These stand at the end of each link that a build writes.
     let last = place.sure().rsplit('&').next().unwrap_or_default();
     if place.is_shortened && !last.starts_with("epoch=") && !last.starts_with("hash=") {
-        let expected = "the whole link; it may have been shortened";
-        return Err(InputError::new("link", "three dots at its end", expected));
+        let expected = "the full URL (this one looks truncated)";
+        return Err(InputError::new("URL", "ends with an ellipsis", expected));
     }
     let mut readings = place.readings().map(read_text);
     readings
@@ -137,7 +137,7 @@ fn read_text(text: &str) -> Result<FoundLink, InputError> {
     Ok(FoundLink {
         run: decode(&link)?,
         link,
-        passed_over: (!left_out.is_empty()).then(|| format!("{} left out", left_out.join(", "))),
+        passed_over: (!left_out.is_empty()).then(|| format!("ignored {}", left_out.join(", "))),
     })
 }
 
@@ -153,8 +153,8 @@ fn listed(text: &str) -> Option<String> {
 }
 
 fn two_links(one: &str, other: &str) -> InputError {
-    let found = format!("two different ones, {} and {}", shown(one), shown(other));
-    InputError::new("link", found, "one of them")
+    let found = format!("two different URLs, {} and {}", shown(one), shown(other));
+    InputError::new("URL", found, "only one")
 }
 
 /// What is said of a text without a link. Pairs alone lack their form.
@@ -167,9 +167,9 @@ fn none_in(text: &str) -> InputError {
     match pairs.map(decode) {
         Some(Err(error)) => error,
         _ => InputError::new(
-            "link",
-            format!("none in {}", shown(text.trim())),
-            "one such as v=1&seed=211",
+            "URL",
+            format!("no run found in {}", shown(text.trim())),
+            "a URL containing a run, such as v=1&seed=211",
         ),
     }
 }
