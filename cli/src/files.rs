@@ -7,7 +7,7 @@ use std::io::ErrorKind;
 pub(crate) fn size(name: &str) -> Result<Option<u64>, String> {
     match std::fs::metadata(name) {
         Ok(found) if found.is_file() => Ok(Some(found.len())),
-        Ok(_) => Err(format!("{name}: no regular file")),
+        Ok(_) => Err(format!("{name}: not a regular file")),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
         Err(error) => Err(format!("{name}: {error}")),
     }

@@ -40,7 +40,7 @@ pub(crate) fn run(arguments: &JsonArgs) -> Result<u8, InputError> {
         }
         if !equal {
             out::note!(
-                "{} did not repeat itself: {} and {}",
+                "{} is not deterministic: it gave hashes {} and {}",
                 golden.name,
                 hex(first.0),
                 hex(second.0)

@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use crate::coverage::Coverage;
 use crate::files;
 use crate::out;
+use crate::summary::counted;
 
 /// Longest line that is read at once; rows are far shorter.
 const LINE_BYTES_MAX: u64 = 1 << 20;
@@ -25,6 +26,9 @@ const FILE_BYTES_MAX: u64 = 16 << 30;
 
 /// How an identity line begins. No other line holds this: inside texts, JSON escapes the quotes.
 const IDENTITY_BEGINS: &[u8] = b"{\"sweep\":";
+
+/// Some editors and Windows shells start a UTF-8 file with this.
+const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
 /// What is kept of one seed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -101,13 +105,13 @@ impl Ledger {
         take: impl FnMut(Row),
     ) -> Result<Opened, InputError> {
         let wrong = |found: String| {
-            let expected = "a file of this sweep, or the name of a new one";
+            let expected = "this sweep's resume file, or a new file name";
             InputError::new("--resume", found, expected)
         };
         let failed = |error: std::io::Error| wrong(format!("{name}: {error}"));
         let size = files::size(name).map_err(wrong)?.unwrap_or(0);
         if size > FILE_BYTES_MAX {
-            return Err(wrong(format!("{name}: a file of {size} bytes")));
+            return Err(wrong(format!("{name}: too large ({size} bytes)")));
         }
         // Not to append: Windows lets nobody cut a file that is open for that alone.
         let mut options = OpenOptions::new();
@@ -118,8 +122,8 @@ impl Ledger {
         let held = held.map_err(|found| wrong(format!("{name}: {found}")))?;
         if held.unreadable > 0 {
             out::note!(
-                "{name}: {} unreadable lines are skipped, their seeds played again",
-                held.unreadable
+                "{name}: skipped {}; the affected seeds will run again",
+                counted(held.unreadable, "unreadable line", "unreadable lines")
             );
         }
         if let Some(epoch) = held.other_build {
@@ -153,23 +157,19 @@ impl Ledger {
         let written = self.file.write_all(line(value).as_bytes());
         written.map_err(|error| {
             let found = format!("{}: {error}", self.name);
-            InputError::new("--resume", found, "a file that can be written to")
+            InputError::new("--resume", found, "a writable file")
         })
     }
 }
 
 /// Rows of builds that play runs otherwise do not mix.
 fn other_build(name: &str, epoch: u32) -> InputError {
-    let found = format!("{name}: this sweep by another build, whose runs differ");
+    let found = format!("{name}: written by another build, whose results differ");
     let build = match commit_of_epoch(epoch) {
-        Some(commit) => format!("the build of commit {commit} to go on with it"),
-        None => "the build that began it to go on with it".to_owned(),
+        Some(commit) => format!("the build of commit {commit} to resume it"),
+        None => "the build that created it to resume it".to_owned(),
     };
-    InputError::new(
-        "--resume",
-        found,
-        format!("{build}, or the name of a new file"),
-    )
+    InputError::new("--resume", found, format!("{build}, or a new file name"))
 }
 
 fn lock(file: &File, name: &str) -> Result<(), InputError> {
@@ -177,11 +177,15 @@ fn lock(file: &File, name: &str) -> Result<(), InputError> {
         Ok(()) => Ok(()),
         Err(TryLockError::WouldBlock) => {
             let found = format!("{name}: another sweep is writing to it");
-            Err(InputError::new("--resume", found, "a file for each sweep"))
+            Err(InputError::new(
+                "--resume",
+                found,
+                "a separate file for each sweep",
+            ))
         }
         // Some network file systems have no locks; their users are told, not turned away.
         Err(TryLockError::Error(error)) => {
-            out::note!("{name} cannot be locked, so let no other sweep write to it: {error}");
+            out::note!("cannot lock {name} ({error}); make sure that no other sweep writes to it");
             Ok(())
         }
     }
@@ -217,6 +221,10 @@ fn read(
         let limited = &mut text.by_ref().take(LINE_BYTES_MAX);
         let read = limited.read_until(b'\n', &mut part);
         bytes += read.map_err(|error| error.to_string())? as u64;
+        // On any line, because shard files may be concatenated.
+        if part.starts_with(BYTE_ORDER_MARK) {
+            part.drain(..BYTE_ORDER_MARK.len());
+        }
         if held.whole_bytes == 0 {
             if !is_begun(&part, identities, &mut held)? {
                 return Ok(held);
@@ -247,10 +255,15 @@ fn is_begun(first: &[u8], identities: &Identities, held: &mut Held) -> Result<bo
     if line(&identities.now).as_bytes().starts_with(first) && !first.ends_with(b"\n") {
         return Ok(false);
     }
+    if matches!(first, [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) {
+        return Err("encoded as UTF-16 (convert it to UTF-8)".into());
+    }
     let whole = Some(first).filter(|first| first.ends_with(b"\n"));
     match whole.map(serde_json::from_slice) {
         Some(Ok(Line::Identity(found))) => held.compare(&found, identities).map(|()| true),
-        Some(Ok(Line::Row(_)) | Err(_)) | None => Err("its first line is none of a sweep".into()),
+        Some(Ok(Line::Row(_)) | Err(_)) | None => {
+            Err("its first line is not a sweep header".into())
+        }
     }
 }
 
@@ -285,14 +298,16 @@ impl Held {
         let phase = if found.settle {
             ""
         } else {
-            " without end phase"
+            " without a quiesce phase"
         };
         let given = match found.sweep.as_str() {
-            "" => "default runs",
+            "" => "default settings",
             given => given,
         };
         let ticks = found.ticks;
-        Err(format!("another sweep, {given} over {ticks} ticks{phase}"))
+        Err(format!(
+            "belongs to another sweep, {given} over {ticks} ticks{phase}"
+        ))
     }
 }
 

@@ -96,7 +96,7 @@ fn foreign_files_are_refused_with_and_without_a_last_newline() {
     let headless = file(&[1]).split_inclusive('\n').nth(1).unwrap().to_owned();
     for text in ["hello\n", "{}\n", "[1]\n", "precious notes", &headless] {
         let refusal = held(text, &identity()).unwrap_err();
-        assert!(refusal.contains("none of a sweep"), "{text}: {refusal}");
+        assert!(refusal.contains("not a sweep header"), "{text}: {refusal}");
     }
     let other = Identity {
         ticks: 501,

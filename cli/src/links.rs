@@ -22,7 +22,7 @@ pub(crate) fn read(given: &str) -> Result<Run, InputError> {
     }
     if found.link == "v=1" {
         out::note!(
-            "--link: v=1 alone; a shell ends a command at &, unless the link stands in quotes"
+            "--link: got only v=1; put the URL in quotes, because the shell ends a command at &"
         );
     }
     say_epoch(&found.run);
@@ -36,11 +36,11 @@ fn say_epoch(run: &Run) {
         return;
     }
     out::note!(
-        "this link is of epoch {epoch}; this build plays epoch {EPOCH}, and may go another way"
+        "this URL is from engine epoch {epoch}; this build is epoch {EPOCH}, so the run may differ"
     );
     if let Some(commit) = commit_of_epoch(epoch) {
         out::note!(
-            "exactly: git worktree add ../epoch-{epoch} {commit} && cd ../epoch-{epoch} && \
+            "for an exact replay: git worktree add ../epoch-{epoch} {commit} && cd ../epoch-{epoch} && \
              cargo run --release -p cli -- replay --link '{}'",
             encode(run)
         );
@@ -57,7 +57,7 @@ fn find(given: &str) -> Result<FoundLink, InputError> {
         Err(error) => error,
     };
     let wrong = |found: String| {
-        let expected = "a link (v=1&seed=211) or the name of a file that holds one";
+        let expected = "a share link (v=1&seed=211) or the name of a file that contains one";
         InputError::new("--link", found, expected)
     };
     match files::size(given) {
@@ -80,7 +80,7 @@ fn find_in(name: &str, source: impl Read) -> Result<FoundLink, InputError> {
     let limit = u64::try_from(TEXT_BYTES_MAX).unwrap_or(u64::MAX) + 1;
     let read = source.take(limit).read_to_end(&mut bytes);
     let found = read
-        .map_err(|error| InputError::new("text", error.to_string(), "a text that can be read"))
+        .map_err(|error| InputError::new("text", error.to_string(), "readable text"))
         .and_then(|_| find_link(&text_from_bytes(&bytes)));
     found.map_err(|error| {
         InputError::new(

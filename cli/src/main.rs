@@ -23,6 +23,7 @@ mod shrink;
 mod single;
 mod stop;
 mod story;
+mod summary;
 mod sweep;
 mod tally;
 mod target;
@@ -54,7 +55,7 @@ fn explained(mut error: clap::Error) -> clap::Error {
     let given = error.get(ContextKind::InvalidSubcommand);
     let is_link = matches!(given, Some(ContextValue::String(word)) if word.contains("v=1"));
     if error.kind() == ErrorKind::InvalidSubcommand && is_link {
-        let tip = "`workload-fuzz replay` plays a link".into();
+        let tip = "use `workload-fuzz replay` to run a share link".into();
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip]));
     }
     error

@@ -124,7 +124,7 @@ fn print(mutant: &Mutant, trial: &Trial, swept: Option<&Swept>) {
     for mutation in mutant.mutations().iter() {
         let (rule, instead) = (mutation.rule(), mutation.instead());
         out::line(format_args!(
-            "          {} {rule} Here: {instead}",
+            "          {} {rule} When disabled: {instead}",
             mutation.name()
         ));
     }

@@ -28,7 +28,7 @@ pub(crate) fn text_is_read(text: &str) -> bool {
         Ok(()) => true,
         Err(error) if error.kind() == ErrorKind::BrokenPipe => false,
         Err(error) => {
-            let expected = "a place that can be written to";
+            let expected = "a writable destination";
             let error = InputError::new("standard output", error.to_string(), expected);
             note!("error: {error}");
             std::process::exit(BAD_INPUT.into());

@@ -13,20 +13,7 @@ use engine::sim::record::Totals;
 use engine::trace::{Recorder, Recording};
 use engine::vsr::message::MessageKind;
 
-use crate::args::shape::ShapeArgs;
-use crate::args::values;
 use crate::coverage::Coverage;
-
-/// How the flags have a run played that they describe.
-pub(crate) fn storm_of(shape: &ShapeArgs, run: &Run) -> Result<Storm, InputError> {
-    let settle = !shape.no_settle;
-    Ok(Storm {
-        ticks: values::ticks(&shape.ticks)?,
-        settle,
-        heal: shape.heal_before_quiesce && settle,
-        gates: shape.gates.gates(run, settle)?,
-    })
-}
 
 /// What came of a run.
 #[derive(Debug)]

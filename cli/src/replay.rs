@@ -10,6 +10,7 @@ use crate::links;
 use crate::out;
 use crate::play::{self, exit_code};
 use crate::report;
+use crate::summary;
 
 /// Plays it, prints it, compares its hash, gives the exit code.
 pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
@@ -20,7 +21,14 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
         settle: true,
         ..Storm::default()
     };
-    if !arguments.json {
+    let summarize = summary::is_wanted(arguments.json, arguments.verbose);
+    if summarize {
+        out::line(summary::header(
+            &run,
+            summary::url_defaults(&run),
+            storm.ticks,
+        ));
+    } else if !arguments.json {
         out::text(&report::header(&run, storm.ticks));
         out::text("\n");
     }
@@ -40,6 +48,11 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
         let mut value = report::outcome_json(&run, storm.ticks, &outcome);
         value["verified"] = repeats.into();
         out::line(value);
+    } else if summarize {
+        out::text(&summary::outcome(&outcome));
+        if let Some(expected) = run.expected_hash {
+            out::text(&summary::hash_check(expected, outcome.hash));
+        }
     } else {
         out::text(&report::outcome(&outcome));
         match (repeats, run.expected_hash) {

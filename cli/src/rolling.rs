@@ -162,7 +162,7 @@ pub(crate) fn run(arguments: &RollingArgs) -> Result<u8, InputError> {
             "without",
             "window",
             "requests",
-            "asked most often",
+            "most requested ops",
             "acknowledged",
             "lost"
         ));

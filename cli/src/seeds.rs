@@ -97,7 +97,7 @@ fn parse_range(text: &str) -> Result<RangeInclusive<u64>, InputError> {
         InputError::new(
             "--seeds",
             text,
-            "two whole numbers below 2^64, the first not above the last: 1..2001 or 1..=2000",
+            "a non-empty range of seeds below 2^64, such as 1..2001 or 1..=2000",
         )
     };
     let (from, to) = text.split_once("..").ok_or_else(wrong)?;

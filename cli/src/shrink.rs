@@ -11,6 +11,7 @@ use crate::args::hunt::ShrinkArgs;
 use crate::args::values;
 use crate::out;
 use crate::stop::{self, Stop};
+use crate::summary::counted;
 use crate::target::{Target, nothing_shown};
 
 /// Shrinks it, prints the script.
@@ -33,8 +34,8 @@ pub(crate) fn run(arguments: &ShrinkArgs) -> Result<u8, InputError> {
         NotFound::Never => nothing_shown(&goal.name()),
         NotFound::NotAsScript => InputError::new(
             "--link",
-            "a run in which a person's acts and random faults share links",
-            "one whose faults can be written as acts",
+            "scripted actions and random faults affect the same network links",
+            "a run whose random faults can be converted to a script",
         ),
     })?;
     print(&shrunk, &goal.name(), began.elapsed(), arguments.json);
@@ -98,10 +99,10 @@ fn print(shrunk: &Shrunk, goal: &str, took: Duration, as_json: bool) {
     } else {
         out::line(format_args!("goal           {goal}, met at tick {tick}"));
         out::line(format_args!(
-            "shrunk         {} random faults to {} acts, {} runs in {seconds:.1} s",
-            shrunk.faults,
-            acts.len(),
-            shrunk.runs
+            "shrunk         {} to {}, {} in {seconds:.1} s",
+            counted(shrunk.faults as u64, "random fault", "random faults"),
+            counted(acts.len() as u64, "action", "actions"),
+            counted(shrunk.runs, "run", "runs")
         ));
         for act in acts {
             out::line(format_args!("  {act}"));
@@ -109,12 +110,12 @@ fn print(shrunk: &Shrunk, goal: &str, took: Duration, as_json: bool) {
         out::line(format_args!("link           {link}"));
     }
     if !shrunk.is_minimal {
-        out::note!("stopped before the end: it may not be minimal yet");
+        out::note!("stopped early: the script may not be minimal yet");
     }
     if link.len() > LINK_BYTES_MAX {
         out::note!(
-            "this link is longer than the {LINK_BYTES_MAX} bytes that are read: shrink the first one with \
-             more --seconds"
+            "this share link exceeds the limit of {LINK_BYTES_MAX} bytes: shrink the original run \
+             with more --seconds"
         );
     }
 }

@@ -7,17 +7,22 @@ use crate::args::SingleArgs;
 use crate::out;
 use crate::play::{self, exit_code};
 use crate::report;
+use crate::summary;
 
 /// Runs it, prints it, gives the exit code.
 pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
     let run = arguments.to_run()?;
-    let storm = play::storm_of(&arguments.shape, &run)?;
+    let storm = arguments.shape.storm(&run)?;
     let ticks = storm.ticks;
-    arguments.shape.say_idle(&run);
+    arguments.shape.print_warnings(&run);
     if arguments.json && arguments.seed.is_none() {
-        out::note!("seed {}, drawn from the time", run.seed);
+        out::note!("seed {}, derived from the clock", run.seed);
     }
-    if !arguments.json {
+    let summarize = summary::is_wanted(arguments.json, arguments.verbose);
+    if summarize {
+        let defaults = arguments.shape.defaults(run.seed)?;
+        out::line(summary::header(&run, defaults, ticks));
+    } else if !arguments.json {
         out::text(&report::header(&run, ticks));
         out::text("\n");
     }
@@ -26,6 +31,8 @@ pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
             let outcome = outcome?;
             if arguments.json {
                 out::line(report::outcome_json(&run, ticks, &outcome));
+            } else if summarize {
+                out::text(&summary::outcome(&outcome));
             } else {
                 out::text(&report::outcome(&outcome));
             }

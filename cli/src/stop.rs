@@ -29,7 +29,9 @@ impl Stop {
                 flag::register_conditional_shutdown(signal, INTERRUPTED.into(), asked.clone())
                     .and_then(|_| flag::register(signal, asked.clone()));
             if let Err(error) = is_heard {
-                out::note!("signal {signal} ends this at once, without a result: {error}");
+                out::note!(
+                    "cannot handle signal {signal} ({error}); it will exit without a result"
+                );
             }
         }
         Self {

@@ -24,6 +24,7 @@ use crate::play;
 use crate::report::{self, verdict_name};
 use crate::seeds::Seeds;
 use crate::stop::{self, Stop};
+use crate::summary;
 use crate::tally::{End, Played, Tally};
 
 /// Where there is no terminal to draw a bar on, a line of progress each time this has passed.
@@ -38,10 +39,10 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
         .map(values::seconds)
         .transpose()?;
     let first = arguments.shape.to_run(seeds.first())?;
-    let storm = play::storm_of(&arguments.shape, &first)?;
-    arguments.shape.say_idle(&first);
+    let storm = arguments.shape.storm(&first)?;
+    arguments.shape.print_warnings(&first);
     if arguments.seeds.is_none() {
-        out::note!("{seeds}: those of today");
+        out::note!("{seeds} (today's range)");
     }
     play::silence_panics();
     let mut tally = Tally::default();
@@ -50,8 +51,12 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
         None => File::default(),
     };
     let resumed = tally.seeds;
+    let summarize = summary::is_wanted(arguments.json, arguments.verbose);
     if arguments.json {
         file.rest.iter().for_each(print_json);
+    } else if summarize {
+        let defaults = arguments.shape.defaults(first.seed)?;
+        out::line(summary::sweep_header(&seeds, &first, defaults, storm.ticks));
     } else {
         print_header(&seeds, &first, storm.ticks, resumed);
     }
@@ -93,6 +98,8 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     };
     if arguments.json {
         tally.print_json(&summary);
+    } else if summarize {
+        out::text(&tally.summary(&summary));
     } else {
         tally.print(&summary);
     }
@@ -142,13 +149,13 @@ fn take_up(
     let engine = report::hex(play::fingerprint(&shape.to_run(0)?)?);
     let identity = |epoch| {
         Ok(Identity {
-            sweep: shape.given(epoch)?,
+            sweep: shape.identity(epoch)?,
             epoch,
             engine: engine.clone(),
             ticks: storm.ticks,
             settle: storm.settle,
             heal: storm.heal,
-            gates: shape.gates.given()?,
+            gates: shape.given_gates()?,
         })
     };
     let identities = Identities {
@@ -229,7 +236,7 @@ impl Sweep<'_> {
     fn play_seed(&self, seed: u64) -> Result<Option<Row>, InputError> {
         let run = self.shape.to_run(seed)?;
         // What it must show hangs on what this seed drew.
-        let storm = play::storm_of(self.shape, &run)?;
+        let storm = self.shape.storm(&run)?;
         let is_over = || self.stop.is_due();
         let played = play::caught(|| play::play_unless(run.clone(), storm, &is_over));
         let outcome = match played {
@@ -301,7 +308,7 @@ impl Meter {
         *said = Instant::now();
         let left = self.bar.eta().as_secs();
         out::note!(
-            "{}/{} seeds, {:.1} a second, {left} s left",
+            "{}/{} seeds, {:.1} per second, {left} s left",
             self.bar.position(),
             self.bar.length().unwrap_or(0),
             self.bar.per_sec()

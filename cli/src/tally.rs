@@ -15,6 +15,7 @@ use crate::out;
 use crate::play;
 use crate::report::{self, verdict_name};
 use crate::seeds::Seeds;
+use crate::summary::{self, counted, row};
 
 /// A sweep proves little if more of its runs than this were vacuous.
 const VACUOUS_PERCENT_MAX: u64 = 1;
@@ -126,6 +127,47 @@ impl Tally {
         out::text(&report::totals(&self.totals));
         out::text(&report::list("compared", &self.named_checks()));
         out::text(&self.coverage.text());
+    }
+
+    /// The short form of [`Tally::print`], for a terminal.
+    pub(crate) fn summary(&self, played: &Played<'_>) -> String {
+        let (done, all) = (self.seeds, played.seeds.count());
+        let mut progress = format!("{done} of {all} in {:.1} s", played.took.as_secs_f64());
+        if played.resumed > 0 {
+            progress += &format!(", {} from the resume file", played.resumed);
+        }
+        progress += match played.end {
+            End::Whole => "",
+            End::Early => " (ended early)",
+            End::Interrupted => " (interrupted)",
+        };
+        let unfinished: Vec<_> = played
+            .unfinished
+            .iter()
+            .map(|seed| format!("seed {seed}"))
+            .collect();
+        let verdicts: Vec<_> = self
+            .named_verdicts()
+            .iter()
+            .map(|(name, count)| format!("{count} {name}"))
+            .collect();
+        let mut text = row("seeds", &progress)
+            + &row("unfinished", &unfinished.join(", "))
+            + &summary::counts(&self.totals)
+            + &row("verdicts", &verdicts.join(", "));
+        for ((verdict, id), finding) in &self.findings {
+            let share = format!("in {} of {}", finding.seeds, counted(done, "seed", "seeds"));
+            let shortest = &finding.shortest;
+            let detail = match Property::CHECKED.iter().find(|known| known.id() == id) {
+                Some(invariant) => format!("{} ({id}) {share}", invariant.name()),
+                None => format!("{share}; seed {}: {}", shortest.seed, shortest.explanation),
+            };
+            if *verdict != VerdictKind::Running {
+                text += &row(verdict_name(*verdict), &detail);
+                text += &summary::replay(&shortest.link);
+            }
+        }
+        text
     }
 
     pub(crate) fn print_json(&self, played: &Played<'_>) {

@@ -58,7 +58,7 @@ impl Target {
 pub(crate) fn nothing_shown(what: &str) -> InputError {
     InputError::new(
         "--link",
-        format!("a run that never comes to {what}"),
-        "one that does, within its place or --ticks",
+        format!("the run never reaches {what}"),
+        "a run that does so by its `at` position or within --ticks",
     )
 }

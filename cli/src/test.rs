@@ -16,11 +16,15 @@ pub(crate) fn run(arguments: &TestArgs) -> Result<u8, InputError> {
     let property = match target.property(arguments.goal.property.as_deref())? {
         Shown::Broken(property) => property,
         Shown::EngineFault => {
-            let expected = "a run that breaks a property";
-            let found = "a run in which the engine fails";
+            let expected = "a run that violates an invariant";
+            let found = "the run ends in an engine fault";
             return Err(InputError::new("--link", found, expected));
         }
-        Shown::Nothing => return Err(nothing_shown("a violation; --property names one to assert")),
+        Shown::Nothing => {
+            return Err(nothing_shown(
+                "a violation (use --invariant to choose one to assert)",
+            ));
+        }
     };
     let name = match &arguments.name {
         Some(name) => check_name(name)?.to_owned(),
@@ -35,7 +39,7 @@ fn check_name(name: &str) -> Result<&str, InputError> {
     let letters = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'_';
     let is_name = name.bytes().all(letters) && name.starts_with(|c: char| c.is_ascii_lowercase());
     is_name.then_some(name).ok_or_else(|| {
-        let expected = "a function's name: small letters, digits and _, a letter first";
+        let expected = "a function name of lowercase letters, digits and _, starting with a letter";
         InputError::new("--name", name, expected)
     })
 }

@@ -25,7 +25,7 @@ pub(crate) fn run(arguments: &TraceArgs) -> Result<u8, InputError> {
         },
     };
     if from > to {
-        let expected = format!("a tick up to {to}, the last one printed");
+        let expected = format!("at most {to}, the last tick of the trace");
         return Err(InputError::new("--from", from.to_string(), expected));
     }
     let mut writer = Writer::new(arguments.format);

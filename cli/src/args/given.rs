@@ -51,7 +51,7 @@ const NAMED: [(&str, &str, Setting); 5] = [
 impl ShapeArgs {
     /// All that was given of a run, in the form of links, as a build of an epoch writes it down: equal texts
     /// mean equal sweeps, whatever a seed draws.
-    pub(crate) fn given(&self, epoch: u32) -> Result<String, InputError> {
+    pub(crate) fn identity(&self, epoch: u32) -> Result<String, InputError> {
         let faults = match self.faults.as_deref() {
             Some("swarm") if epoch == 1 => Some(Profile::Swarm),
             name => name.map(profile).transpose()?,
@@ -116,7 +116,7 @@ impl ShapeArgs {
 
     /// Says what is taken and does nothing in this run. With `swarm` the seed draws the rates, and a
     /// story may bring its own.
-    pub(crate) fn say_idle(&self, run: &Run) {
+    pub(crate) fn print_warnings(&self, run: &Run) {
         self.say_rounded();
         self.iggy.say_idle();
         self.gates.say_idle(run, !self.no_settle);

@@ -7,12 +7,11 @@ use clap::{Args, ValueEnum};
 #[derive(Args)]
 #[group(required = true, multiple = false)]
 pub(crate) struct GivenLink {
-    /// The link: its text, the address, whatever text holds it, or the name of a file that does; - reads
-    /// standard input
-    #[arg(long, value_name = "TEXT|FILE")]
+    /// A share link or URL, text that contains one, or a file that does; - reads standard input
+    #[arg(long, visible_alias = "url", value_name = "URL|FILE")]
     link: Option<String>,
-    /// The same, without its flag
-    #[arg(value_name = "LINK")]
+    /// Same as --link
+    #[arg(value_name = "URL")]
     bare: Option<String>,
 }
 
@@ -29,7 +28,7 @@ impl GivenLink {
 pub(crate) struct LinkArgs {
     #[command(flatten)]
     pub(crate) link: GivenLink,
-    /// How far to play a link that names no place (`at`), before the end phase
+    /// Length of the fault phase, if the URL has no `at` position
     #[arg(
         long,
         value_name = "TICKS",
@@ -42,8 +41,8 @@ pub(crate) struct LinkArgs {
 /// What is looked for in a run.
 #[derive(Args)]
 pub(crate) struct GoalArgs {
-    /// The property whose violation is looked for, I4 for instance [default: the first that breaks]
-    #[arg(long, value_name = "PROPERTY")]
+    /// The violated invariant to look for, such as I4 [default: the first one violated]
+    #[arg(long, visible_alias = "invariant", value_name = "INVARIANT")]
     pub(crate) property: Option<String>,
 }
 
@@ -54,10 +53,10 @@ pub(crate) struct ShrinkArgs {
     pub(crate) link: LinkArgs,
     #[command(flatten)]
     pub(crate) goal: GoalArgs,
-    /// Look for a condition instead, as stories write it: r1-primary-v1 for instance
+    /// Preserve a script condition instead of a violation, such as r1-primary-v1
     #[arg(long, value_name = "CONDITION", conflicts_with = "property")]
     pub(crate) until: Option<String>,
-    /// Stop after so long, and print the best so far
+    /// Time limit; print the smallest script so far when it expires
     #[arg(
         long,
         value_name = "SECONDS",
@@ -75,23 +74,29 @@ pub(crate) struct ShrinkArgs {
 pub(crate) struct OddsArgs {
     #[command(flatten)]
     pub(crate) link: LinkArgs,
-    /// What may come: a condition, as stories write it, or never- before one that may fail to come: new-view,
-    /// violation-I4, never-reply
-    #[arg(long, value_name = "CONDITION", default_value = "violation")]
-    pub(crate) of: String,
-    /// Within so many ticks after each moment; a violation also when everything is mended then [default: five
-    /// view-change waits]
-    #[arg(long, value_name = "TICKS", allow_hyphen_values = true)]
-    pub(crate) within: Option<String>,
-    /// Futures of each moment
+    /// The outcome to measure: a script condition such as new-view or violation-I4. The prefix never-
+    /// negates it, as in never-reply
     #[arg(
         long,
+        visible_alias = "condition",
+        value_name = "CONDITION",
+        default_value = "violation"
+    )]
+    pub(crate) of: String,
+    /// Length of each reseeded run; violations also count in the quiesce phase that follows [default: five
+    /// view change timeouts]
+    #[arg(long, value_name = "TICKS", allow_hyphen_values = true)]
+    pub(crate) within: Option<String>,
+    /// Reseeded runs per sampled tick
+    #[arg(
+        long,
+        visible_alias = "runs",
         value_name = "COUNT",
         default_value = "16",
         allow_hyphen_values = true
     )]
     pub(crate) futures: String,
-    /// Stop after so long, and print what is known
+    /// Time limit; print the measurements so far when it expires
     #[arg(
         long,
         value_name = "SECONDS",
@@ -109,8 +114,7 @@ pub(crate) struct OddsArgs {
 pub(crate) struct TraceArgs {
     #[command(flatten)]
     pub(crate) link: GivenLink,
-    /// The last tick to print of a link that names no place (`at`); no end phase follows unless the
-    /// link's acts begin one
+    /// Ticks to run, if the URL has no `at` position; no quiesce phase follows unless its script starts one
     #[arg(
         long,
         value_name = "TICKS",
@@ -118,10 +122,10 @@ pub(crate) struct TraceArgs {
         allow_hyphen_values = true
     )]
     pub(crate) ticks: String,
-    /// The form
+    /// Output format
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub(crate) format: Format,
-    /// The first tick to print
+    /// First tick to print
     #[arg(
         long,
         value_name = "TICK",
@@ -129,17 +133,17 @@ pub(crate) struct TraceArgs {
         allow_hyphen_values = true
     )]
     pub(crate) from: String,
-    /// The last tick to print [default: the link's place, or the end of --ticks]
+    /// Last tick to print [default: the URL's `at` position, or --ticks]
     #[arg(long, value_name = "TICK", allow_hyphen_values = true)]
     pub(crate) to: Option<String>,
 }
 
-/// The forms of a trace.
+/// Trace output formats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Format {
-    /// A line for each event, for people
+    /// One readable line per event
     Text,
-    /// A JSON object a line, for programs
+    /// One JSON object per event
     Jsonl,
     /// For ui.perfetto.dev and chrome://tracing
     Perfetto,
@@ -154,7 +158,7 @@ pub(crate) struct TestArgs {
     pub(crate) link: LinkArgs,
     #[command(flatten)]
     pub(crate) goal: GoalArgs,
-    /// The test's name [default: made of the property and the seed]
+    /// Name of the test function [default: derived from the invariant and the seed]
     #[arg(long, value_name = "NAME")]
     pub(crate) name: Option<String>,
 }
@@ -162,14 +166,14 @@ pub(crate) struct TestArgs {
 /// `story`.
 #[derive(Args)]
 pub(crate) struct StoryArgs {
-    /// Stories that are built in, a3 for instance, or files written as docs/stories.md says [default: all
-    /// that are built in, a row each]
+    /// Built-in story ids such as a3, or story files (see docs/stories.md) [default: all built-in stories,
+    /// one row each]
     #[arg(value_name = "NAME|FILE")]
     pub(crate) names: Vec<String>,
-    /// Play the file again whenever it is saved
+    /// Rerun the file whenever it is saved
     #[arg(long, conflicts_with = "json")]
     pub(crate) watch: bool,
-    /// Print one JSON object a story
+    /// Print one JSON object per story
     #[arg(long)]
     pub(crate) json: bool,
 }
@@ -177,16 +181,17 @@ pub(crate) struct StoryArgs {
 /// `mutants`.
 #[derive(Args)]
 pub(crate) struct MutantsArgs {
-    /// Also play this many random runs of `swarm` at most with each mutation, from seed 1 on, until one
-    /// shows it; 0 for none
+    /// Also fuzz each mutation with up to this many swarm seeds, from seed 1 until it is caught; 0 skips
+    /// fuzzing
     #[arg(
         long,
+        visible_alias = "max-seeds",
         value_name = "SEEDS",
         default_value = "50",
         allow_hyphen_values = true
     )]
     pub(crate) sweep: String,
-    /// Begin no random run later than this, and share the time out among the mutations
+    /// Time limit for fuzzing, divided among the mutations
     #[arg(
         long,
         value_name = "SECONDS",
@@ -194,7 +199,7 @@ pub(crate) struct MutantsArgs {
         allow_hyphen_values = true
     )]
     pub(crate) seconds: String,
-    /// Print one JSON object a line
+    /// Print one JSON object per line
     #[arg(long)]
     pub(crate) json: bool,
 }
@@ -202,10 +207,10 @@ pub(crate) struct MutantsArgs {
 /// `rolling`.
 #[derive(Args)]
 pub(crate) struct RollingArgs {
-    /// Rules to take out, M38-M71 for instance, or "" for none [default: none, M38, M38-M71 in turn]
-    #[arg(long, value_name = "RULES")]
+    /// Rules to disable, such as M38-M71, or "" for none [default: none, then M38, then M38-M71]
+    #[arg(long, visible_alias = "disable-rules", value_name = "RULES")]
     pub(crate) mutations: Option<String>,
-    /// Print one JSON object a line, with the link that replays it
+    /// Print one JSON object per line, including its share link
     #[arg(long)]
     pub(crate) json: bool,
 }

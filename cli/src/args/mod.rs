@@ -22,51 +22,50 @@ use shape::ShapeArgs;
 
 const EXIT_CODES: &str = "\
 Exit codes:
-  0    converged: every replica of the core agrees, nothing was lost
-  1    mutants and story alone: a rule was off, and nothing broke
-  2    bad input: a flag, a link or a file
-  3    vacuous: too little happened to prove anything
-  4    stuck: the core did not converge, and could have
-  5    stuck but excused: it could not, with the proof printed
-  6    story stuck: a story's condition or expectation did not come to hold
-  70   engine fault: a bug of the simulator itself, or a run that did not repeat itself
-  101  safety violation: a property was broken
-  130  interrupted: a sweep or shrink printed what it had
+  0    converged: the healed replicas agree and no invariant was violated
+  1    mutants and story only: a disabled rule caused no violation
+  2    bad input: an invalid flag, URL or file
+  3    vacuous: too little happened to test anything, or time ran out before any result
+  4    stuck: a liveness failure; the healed replicas should have converged
+  5    excused: an expected stall, printed with its reason
+  6    story stuck: a story's condition or expectation was never met
+  70   engine fault: a simulator bug, or a replay with a different hash
+  101  violation: a safety invariant was violated
+  130  interrupted: partial results were printed
 
-A run that fails prints the complete link that reproduces it: open it behind the page's
-address, or give it to `workload-fuzz replay --link`.";
+Every run prints a share link that reproduces it. Paste it into the playground, or pass
+it to `workload-fuzz replay --link`.";
 
 const EXAMPLES: &str = "\
 Examples:
   workload-fuzz --seed 211 --ticks 4000 --crash-prob 0.02 --restart-prob 0.08 --crash-primary
-      crash replicas, the primary too, for 40 virtual seconds, then heal and check
+      Crash replicas, including the primary, for 40 simulated seconds, then heal and check
   workload-fuzz --replicas 5 --clients 4 --faults heavy --json
-      a bad network, a random seed (printed), the result as JSON
+      Run a random seed on an unreliable network and print the result as JSON
   workload-fuzz --seed 211 --plane metadata --journal-slots 80 --require-faults --crash-prob 0.02 \
       --restart-prob 0.08 --crash-primary --ticks 4000
-      structural operations, frequent checkpoints, and no pass unless something went wrong
+      Run metadata operations with frequent checkpoints; fail if no fault was injected
   workload-fuzz --story a1
-      play a prepared schedule to its expectation
+      Run a built-in scenario and check its expectation
   workload-fuzz --seed 7 --packet-loss-prob 0.1 --set heartbeat-wait=200
-      change single values; the names of --set are those of links
+      Override individual settings; --set takes their URL keys
   workload-fuzz sweep --seeds 1..=2000 --replicas 5 --faults light --crash-prob 0.01
-      many seeds on all cores, with totals by verdict
+      Fuzz 2,000 seeds on all cores and count the verdicts
   workload-fuzz sweep --seeds 1..=100000 --faults swarm --resume swarm.jsonl
-      a different cluster, network and load for every seed; interrupt it and start it again at will
+      Randomize the cluster, network and load per seed; run it again to resume
   workload-fuzz sweep --faults swarm --plane mixed --seconds 28800
-      a night's work: fresh seeds every day, for eight hours
+      Fuzz for eight hours, with a new seed range each day
   workload-fuzz shrink --link 'v=1&seed=211&faults=heavy&mutations=M23'
-      the few acts that matter of a run that fails, here for want of a rule; `test` makes a Rust test
-      of its link
+      Reduce a failure, here caused by a disabled rule, to a minimal script
   workload-fuzz odds --link 'v=1&story=a9&mutations=M02'
-      was it bad luck that the write was lost, and since when was it bound to be?
+      Find the tick at which losing the write became inevitable
   workload-fuzz trace --link 'v=1&seed=211&at=500' --format perfetto > trace.json
-      look at a run in ui.perfetto.dev
+      Export a trace for ui.perfetto.dev
   workload-fuzz replay --link 'v=1&seed=211&faults=light&at=4000'
-      play a link again, and compare its hash where it has one";
+      Replay a share link, and verify its hash if it has one";
 
-/// Deterministic simulation of a Viewstamped Replication cluster: one seed, one run, the same hash
-/// every time.
+/// Deterministic simulation testing of a Viewstamped Replication cluster: inject faults, check safety
+/// and liveness invariants, and reproduce any run from its seed.
 #[derive(Parser)]
 #[command(
     name = "workload-fuzz",
@@ -85,42 +84,50 @@ pub(crate) struct Arguments {
 /// What else can be done.
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Plays a link again, and compares its hash where it carries one
+    /// Replay a share link or URL, and verify its hash if it has one
     Replay(ReplayArgs),
-    /// Runs many seeds on all cores and prints totals by verdict
+    /// Fuzz many seeds on all cores and count the verdicts
+    #[command(visible_aliases = ["fuzz"])]
     Sweep(Box<SweepArgs>),
-    /// Makes a failing run small: the shortest script that fails in the same way
+    /// Reduce a failing run to a minimal script with the same failure
     Shrink(ShrinkArgs),
-    /// Plays a run on with other luck from many moments, and says when it was bound to come to what it came to
+    /// Reseed a run at many ticks to find when its failure became inevitable
+    #[command(visible_aliases = ["probability", "reseed"])]
     Odds(OddsArgs),
-    /// Prints the events of a run, for people, programs, Perfetto or ShiViz
+    /// Export a run as text, JSON Lines, a Perfetto trace or a ShiViz log
     Trace(TraceArgs),
-    /// Prints a Rust test that asserts that a run does not break its property again
+    /// Generate a Rust regression test from a failing run
+    #[command(visible_aliases = ["regression-test"])]
     Test(TestArgs),
-    /// Plays stories, built in or written in files, as they are and without the rules that they are about
+    /// Run stories (scripted scenarios), both as written and with their rules disabled
     Story(StoryArgs),
-    /// Switches rules of the protocol off, one by one, and shows that an oracle sees it
+    /// Mutation testing: disable each protocol rule and check that an invariant catches it
+    #[command(visible_aliases = ["mutations"])]
     Mutants(MutantsArgs),
-    /// Kills one replica after the other while producers write, and says which messages are lost, with and without the
-    /// rules of repair
+    /// Crash and restart each replica in turn under load, and count lost messages with and without the log
+    /// repair rules
+    #[command(visible_aliases = ["rolling-restart"])]
     Rolling(RollingArgs),
-    /// Runs the table of golden Runs, each twice, and prints their hashes
+    /// Check determinism: run each golden run twice and print its hash
     Golden(JsonArgs),
-    /// Measures the speed of a few standard Runs
+    /// Measure simulation speed on standard workloads
     Bench(JsonArgs),
 }
 
 /// One run.
 #[derive(Args)]
 pub(crate) struct SingleArgs {
-    /// Where all randomness comes from, below 2^64 [default: drawn from the time, and printed]
+    /// PRNG seed, below 2^64 [default: derived from the clock, and printed]
     #[arg(long, value_name = "NUMBER", allow_hyphen_values = true)]
     pub(crate) seed: Option<String>,
     #[command(flatten)]
     pub(crate) shape: ShapeArgs,
     /// Print the result as one JSON object
-    #[arg(long)]
+    #[arg(long, help_heading = "Output")]
     pub(crate) json: bool,
+    /// Print every setting and counter instead of a summary (the default when output is piped)
+    #[arg(long, short, help_heading = "Output")]
+    pub(crate) verbose: bool,
 }
 
 /// `replay`.
@@ -129,27 +136,28 @@ pub(crate) struct ReplayArgs {
     #[command(flatten)]
     pub(crate) link: LinkArgs,
     /// Print the result as one JSON object
-    #[arg(long)]
+    #[arg(long, help_heading = "Output")]
     pub(crate) json: bool,
+    /// Print every setting and counter instead of a summary (the default when output is piped)
+    #[arg(long, short, help_heading = "Output")]
+    pub(crate) verbose: bool,
 }
 
 /// `sweep`.
 #[derive(Args)]
 pub(crate) struct SweepArgs {
-    /// The seeds: 1..2001 (without the last) or 1..=2000 (with it) [default: a million that are the
-    /// day's own]
+    /// Seed range: 1..2001 (exclusive) or 1..=2000 (inclusive) [default: a million seeds derived from
+    /// today's date]
     #[arg(long, value_name = "A..B", allow_hyphen_values = true)]
     pub(crate) seeds: Option<String>,
-    /// Stop after so long, and print the totals so far
+    /// Time limit; print the totals so far when it expires
     #[arg(long, value_name = "SECONDS", allow_hyphen_values = true)]
     pub(crate) seconds: Option<String>,
-    #[command(flatten)]
-    pub(crate) shape: ShapeArgs,
-    /// A file to which each finished seed is appended as a JSON line; those it holds are not played
-    /// again, so that an interrupted sweep goes on where it was
+    /// Append each result to this JSON Lines file and skip the seeds already in it, so that an interrupted
+    /// sweep can resume
     #[arg(long, value_name = "FILE")]
     pub(crate) resume: Option<String>,
-    /// Play every n-th seed alone, from this one on, counted from 0: for batch systems
+    /// Run only this shard of the seed range, counting from 0
     #[arg(
         long,
         value_name = "INDEX",
@@ -157,7 +165,7 @@ pub(crate) struct SweepArgs {
         allow_hyphen_values = true
     )]
     pub(crate) shard_index: Option<String>,
-    /// How many shards share the seeds
+    /// Number of shards to split the seed range into
     #[arg(
         long,
         value_name = "COUNT",
@@ -165,15 +173,20 @@ pub(crate) struct SweepArgs {
         allow_hyphen_values = true
     )]
     pub(crate) shard_count: Option<String>,
-    /// Print one JSON object for each seed that did not converge, as it ends, and one with the totals
-    #[arg(long)]
+    #[command(flatten)]
+    pub(crate) shape: ShapeArgs,
+    /// Print a JSON line for each seed that does not converge, then one with the totals
+    #[arg(long, help_heading = "Output")]
     pub(crate) json: bool,
+    /// Print every setting and counter instead of a summary (the default when output is piped)
+    #[arg(long, short, help_heading = "Output")]
+    pub(crate) verbose: bool,
 }
 
 /// `golden`, `bench`.
 #[derive(Args)]
 pub(crate) struct JsonArgs {
-    /// Print one JSON object a line
+    /// Print one JSON object per line
     #[arg(long)]
     pub(crate) json: bool,
 }

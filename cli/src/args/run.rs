@@ -11,12 +11,7 @@ impl ShapeArgs {
     pub(crate) fn to_run(&self, seed: u64) -> Result<Run, InputError> {
         self.iggy.refuse_geo()?;
         self.check_twice()?;
-        let mut run = self.base()?;
-        run.seed = seed;
-        if let Some(name) = &self.faults {
-            run.set_profile(profile(name)?);
-        }
-        self.fill_in(&mut run);
+        let mut run = self.defaults(seed)?;
         if let Some(text) = &self.replicas {
             run.cluster.replicas = whole_number("--replicas", text, 1..=9)?;
         }
@@ -48,6 +43,33 @@ impl ShapeArgs {
         run.reconcile();
         run.validate().map_err(|error| self.in_flags(error))?;
         Ok(run)
+    }
+
+    /// The run that the story and the fault profile give, before any override.
+    pub(crate) fn defaults(&self, seed: u64) -> Result<Run, InputError> {
+        let mut run = self.base()?;
+        run.seed = seed;
+        if let Some(name) = &self.faults {
+            run.set_profile(profile(name)?);
+        }
+        self.fill_in(&mut run);
+        Ok(run)
+    }
+
+    /// The coverage requirements that were given explicitly.
+    pub(crate) fn given_gates(&self) -> Result<engine::run::Gates, InputError> {
+        self.gates.given()
+    }
+
+    /// How long the fault phase lasts, and what follows it.
+    pub(crate) fn storm(&self, run: &Run) -> Result<engine::hunt::Storm, InputError> {
+        let settle = !self.no_settle;
+        Ok(engine::hunt::Storm {
+            ticks: super::values::ticks(&self.ticks)?,
+            settle,
+            heal: self.heal_before_quiesce && settle,
+            gates: self.gates.gates(run, settle)?,
+        })
     }
 
     /// What leaving a flag out means, where a link that leaves the value out means something else. An idle

@@ -103,7 +103,7 @@ fn a_printed_link_replays_to_the_same_hash_and_ending() {
 #[test]
 fn who_gives_a_link_alone_hears_what_plays_it() {
     let output = fuzz("v=1&seed=3");
-    assert!(stderr(&output).contains("`workload-fuzz replay` plays a link"));
+    assert!(stderr(&output).contains("use `workload-fuzz replay`"));
     assert_eq!(output.status.code(), Some(2));
 }
 
@@ -377,7 +377,7 @@ fn help_teaches_with_examples_and_says_how_runs_end() {
     for part in [
         "Examples:",
         "Exit codes:",
-        "1    mutants and story alone",
+        "1    mutants and story only",
         "101",
         "130  interrupted",
         "--crash-primary",
@@ -391,8 +391,8 @@ fn help_teaches_with_examples_and_says_how_runs_end() {
 #[test]
 fn the_help_of_a_command_tells_its_own_limits() {
     let trace = stdout(&fuzz("trace --help"));
-    assert!(trace.contains("no end phase follows"), "{trace}");
-    assert!(!trace.contains("before the end phase"), "{trace}");
+    assert!(trace.contains("no quiesce phase follows"), "{trace}");
+    assert!(!trace.contains("fault phase"), "{trace}");
     for (command, limit) in [("mutants", "[default: 50]"), ("shrink", "[default: 60]")] {
         let help = stdout(&fuzz(&format!("{command} --help")));
         assert!(help.contains(limit), "{help}");

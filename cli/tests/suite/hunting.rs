@@ -208,12 +208,12 @@ const REFUSED: &[(&str, &str)] = &[
         "sweep --seeds 1..3 --resume /no/such/folder/x",
         "--resume: /no/such/folder/x",
     ),
-    ("shrink --link v=1&at=100", "never comes to a violation"),
+    ("shrink --link v=1&at=100", "never reaches a violation"),
     ("shrink --link v=1&at=100 --property I99", "--property: I99"),
     ("shrink --link v=1&at=100 --until never", "--until: never"),
     (
         "shrink --link v=1&at=100 --until r1-primary-v3",
-        "never comes to r1-primary-v3",
+        "never reaches r1-primary-v3",
     ),
     (
         "shrink --link v=1&at=100 --until r9-primary",
@@ -222,7 +222,7 @@ const REFUSED: &[(&str, &str)] = &[
     ("shrink --link v=1&at=100 --seconds -1", "--seconds: -1"),
     ("trace --link v=1&seed=1 --from 9 --to 3", "--from: 9"),
     ("trace --link v=1&seed=1 --to x", "--to: x"),
-    ("test --link v=1&at=100", "never comes to a violation"),
+    ("test --link v=1&at=100", "never reaches a violation"),
     ("odds --link v=1&at=100 --of leader", "--of"),
     ("odds --link v=1&at=100 --futures 0", "--futures"),
     (

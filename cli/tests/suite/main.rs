@@ -16,3 +16,5 @@ mod mutants;
 mod released;
 mod stories;
 mod sweeping;
+#[cfg(unix)]
+mod terminal;

@@ -17,7 +17,7 @@ fn a_file_that_is_no_sweeps_is_left_as_it_is() {
             "sweep --seeds 1..3 {SHORT} --resume {}",
             notes.name()
         ));
-        assert_refused(&output, "none of a sweep");
+        assert_refused(&output, "not a sweep header");
         assert_eq!(notes.text(), text);
     }
 }
@@ -28,7 +28,7 @@ fn devices_are_neither_read_nor_written() {
         "sweep --seeds 1..3 --resume /dev/full",
         "replay --link /dev/zero",
     ] {
-        assert_refused(&fuzz(arguments), "no regular file");
+        assert_refused(&fuzz(arguments), "not a regular file");
     }
 }
 
@@ -65,7 +65,7 @@ fn what_another_build_played_is_counted_and_left_as_it_is() {
     let more = sweep(4);
     assert_eq!(more.status.code(), Some(2));
     assert!(stderr(&more).contains("another build"), "{}", stderr(&more));
-    assert!(stderr(&more).contains("the build that began it"));
+    assert!(stderr(&more).contains("the build that created it"));
     let more = totals(&more);
     assert_eq!(
         (&more["seeds"], &more["complete"]),
@@ -190,7 +190,7 @@ fn joined_files_with_a_torn_line_lose_only_that_seed() {
         all.name()
     ));
     assert!(
-        stderr(&sum).contains("1 unreadable lines"),
+        stderr(&sum).contains("1 unreadable line;"),
         "{}",
         stderr(&sum)
     );
@@ -322,4 +322,31 @@ fn when_time_is_up_the_totals_come_and_the_day_has_seeds_of_its_own() {
     assert!(text.contains(" of 1000000 seeds"), "{text}");
     assert!(text.contains("  create-stream "), "{text}");
     assert_ne!(output.status.code(), Some(130));
+}
+
+#[test]
+fn a_resume_file_may_have_byte_order_marks_and_crlf() {
+    let file = Scratch::named("marked");
+    let sweep = |last: u64| {
+        let name = file.name();
+        fuzz(&format!("sweep --seeds 1..={last} {SHORT} --resume {name}"))
+    };
+    sweep(2);
+    let marked = format!("\u{feff}{}", file.text().replace('\n', "\r\n")).repeat(2);
+    file.write(&marked);
+    for resumed in [2, 4] {
+        let output = sweep(4);
+        assert!(!stderr(&output).contains("unreadable"));
+        assert_eq!(totals(&output)["resumed"], resumed);
+        assert!(file.text().starts_with(&marked));
+    }
+    file.write("\u{feff}");
+    assert_eq!(totals(&sweep(1))["seeds"], 1);
+    file.write(
+        marked
+            .encode_utf16()
+            .flat_map(u16::to_le_bytes)
+            .collect::<Vec<_>>(),
+    );
+    assert_refused(&sweep(1), "UTF-16");
 }

@@ -1,0 +1,104 @@
+//! The summary that the binary prints on a terminal, read through a real pseudoterminal.
+
+use std::collections::BTreeSet;
+use std::fs::File;
+use std::io::Read as _;
+use std::process::Stdio;
+
+use engine::oracle::Property;
+use rustix::fs::{Mode, OFlags};
+use rustix::pty::{OpenptFlags, grantpt, openpt, ptsname, unlockpt};
+use serde_json::Value;
+
+use crate::harness::{command, fuzz, stdout, value};
+
+const CLEAN: &str = "--seed 211 --ticks 1000 --replicas 5 --crash-prob 0.005 --restart-prob 0.02";
+
+/// Runs the binary with a terminal as standard output. Returns the text and the exit code.
+fn on_terminal(arguments: &str) -> (String, i32) {
+    let master = openpt(OpenptFlags::RDWR | OpenptFlags::NOCTTY).unwrap();
+    grantpt(&master).unwrap();
+    unlockpt(&master).unwrap();
+    let name = ptsname(&master, Vec::new()).unwrap();
+    let flags = OFlags::RDWR | OFlags::NOCTTY | OFlags::CLOEXEC;
+    let terminal = rustix::fs::open(name, flags, Mode::empty()).unwrap();
+    let mut child = command(arguments)
+        .stdout(terminal)
+        .stderr(Stdio::null())
+        .spawn()
+        .unwrap();
+    let mut bytes = Vec::new();
+    // Linux reports the end of a pseudoterminal as an I/O error.
+    let _ = File::from(master).read_to_end(&mut bytes);
+    let text = String::from_utf8(bytes).unwrap().replace('\r', "");
+    (text, child.wait().unwrap().code().unwrap())
+}
+
+fn run_replay_command(summary: &str) -> (String, i32) {
+    let line = value(summary, "replay").replace('\'', "");
+    on_terminal(line.strip_prefix("workload-fuzz ").unwrap())
+}
+
+#[test]
+fn the_summary_shows_changed_settings_the_verdict_and_a_working_replay_command() {
+    let (text, code) = on_terminal(CLEAN);
+    assert_eq!(code, 0);
+    assert!(text.lines().count() <= 10, "{text}");
+    assert_eq!(
+        value(&text, "run"),
+        "seed 211, 5 replicas, 1 client, 1000 ticks"
+    );
+    assert_eq!(
+        value(&text, "settings"),
+        "cluster-crash=0.005 cluster-restart=0.02"
+    );
+    assert_eq!(value(&text, "verdict"), "converged");
+    let commits = value(&stdout(&fuzz(CLEAN)), "commits");
+    assert!(value(&text, "workload").starts_with(&format!("{commits} ops committed")));
+    let (replayed, _) = run_replay_command(&text);
+    assert_eq!(value(&replayed, "hash"), "verified");
+    assert!(replayed.lines().count() <= 11, "{replayed}");
+}
+
+#[test]
+fn each_violated_invariant_is_named_once() {
+    let flags = "--seed 211 --ticks 2000 --faults heavy --mutations M23";
+    let full = stdout(&fuzz(flags));
+    let violations = full.lines().filter(|line| line.starts_with("violation "));
+    let all: Vec<_> = violations
+        .filter_map(|line| line.split_whitespace().nth(1))
+        .collect();
+    let distinct: BTreeSet<_> = all.iter().copied().collect();
+    assert!(all.len() > distinct.len(), "{full}");
+    let (text, code) = on_terminal(flags);
+    assert_eq!(code, 101);
+    for invariant in Property::CHECKED {
+        let name = format!("{} ({})", invariant.name(), invariant.id());
+        let expected = usize::from(distinct.contains(invariant.id()));
+        assert_eq!(text.matches(&name).count(), expected, "{text}");
+    }
+}
+
+#[test]
+fn verbose_and_json_print_what_a_pipe_gets() {
+    let untimed = |text: String| text.replace(&value(&text, "wall time"), "");
+    let (verbose, _) = on_terminal(&format!("{CLEAN} --verbose"));
+    assert_eq!(untimed(verbose), untimed(stdout(&fuzz(CLEAN))));
+    let (json, _) = on_terminal(&format!("{CLEAN} --json"));
+    assert_eq!(serde_json::from_str::<Value>(&json).unwrap()["seed"], "211");
+}
+
+#[test]
+fn a_sweep_summary_gives_a_replay_command_for_each_kind_of_failure() {
+    let sweep = "fuzz --seeds 1..=8 --ticks 600 --faults heavy --mutations M23";
+    let (text, code) = on_terminal(sweep);
+    assert_eq!(code, 101);
+    assert!(text.lines().count() <= 20, "{text}");
+    assert!(value(&text, "violation").ends_with("of 8 seeds"), "{text}");
+    assert_eq!(run_replay_command(&text).1, 101);
+    assert!(
+        on_terminal(&format!("{sweep} -v"))
+            .0
+            .contains("\nops compared ")
+    );
+}
