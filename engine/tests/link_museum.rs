@@ -18,7 +18,7 @@ use std::path::Path;
 use engine::scenario::{Run, Setting, decode, encode, write_acts, write_mutations, write_story};
 
 /// Settings that a build did not know yet when it handed out links, and the value that is what it did.
-const LATER: [(&str, &str); 11] = [
+const LATER: [(&str, &str); 12] = [
     ("cluster-crash", "0"),
     ("cluster-restart", "0"),
     ("offset-quorum", "1"),
@@ -30,6 +30,7 @@ const LATER: [(&str, &str); 11] = [
     ("hold", "0"),
     ("view-change-crash", "0"),
     ("hold-all", "0"),
+    ("ordered", "no"),
 ];
 
 /// Every value of a Run, defaults too, so that a changed default is noticed.

@@ -38,6 +38,8 @@ pub struct NetworkOptions {
     pub hold_per_million: u32,
     /// Chance a tick that it is drawn anew for all links between replicas which types of message they hold back.
     pub hold_all_per_million: u32,
+    /// Whether each link delivers packets in the order they were sent, as a TCP connection does.
+    pub ordered: bool,
 }
 
 /// How the two sides of a partition are drawn.
@@ -86,6 +88,7 @@ impl NetworkOptions {
             clog_mean_ticks: 0,
             hold_per_million: 0,
             hold_all_per_million: 0,
+            ordered: false,
         }
     }
 

@@ -226,6 +226,8 @@ settings! {
          0.5";
     HoldAll "hold-all" faults.network.hold_all_per_million: Rate [Injects]
         "probability per tick that all replica links pick new message types to hold";
+    Ordered "ordered" faults.network.ordered: Word(NO_YES)
+        "whether each link delivers packets in the order they were sent, like TCP";
 }
 
 impl Setting {

@@ -174,6 +174,7 @@ fn network(seed: u64) -> NetworkOptions {
         clog_mean_ticks: lots.between(Draw::ClogMean, 0, 40),
         hold_per_million: 0,
         hold_all_per_million: 0,
+        ordered: false,
     }
 }
 

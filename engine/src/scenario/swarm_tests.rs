@@ -56,6 +56,7 @@ fn every_value_varies_and_every_size_and_mode_comes_up() {
         Setting::OffsetQuorum,
         Setting::Serial,
         Setting::Batch,
+        Setting::Ordered,
     ];
     for setting in Setting::ALL {
         let first = setting.read(&runs[0]);
@@ -181,6 +182,7 @@ fn draws_are_pinned() {
          plane partition ack-quorum-ratio 0.5 shell 0 retention 512 state-chunk 128 \
          shards 1 mesh 2 wipe 0.0005 durability persisted cluster-crash 0 cluster-restart 0 \
          offset-quorum 1 sync-fail 0 read-fail 0 disk-full 0 serial no jitter yes batch 0 \
-         crash-stability 300 restart-stability 500 hold 0 view-change-crash 0 hold-all 0"
+         crash-stability 300 restart-stability 500 hold 0 view-change-crash 0 hold-all 0 \
+         ordered no"
     );
 }

@@ -434,7 +434,10 @@ impl Simulator {
             }
             Verb::Profile(profile) => {
                 self.run.faults.profile = profile;
+                let ordered = self.run.faults.network.ordered;
                 self.run.faults.network = profile.network(self.run.seed);
+                // Ordering is a property of the transport, so it outlasts a change of faults.
+                self.run.faults.network.ordered = ordered;
                 self.apply_values();
                 self.end_holds_without_dice();
             }

@@ -23,6 +23,8 @@ pub(crate) struct Link<P> {
     pub(crate) numbered: u64,
     /// Originals submitted so far.
     pub(crate) originals: u64,
+    /// On an ordered link, the latest arrival tick drawn so far. Later packets queue behind it.
+    pub(crate) ordered_until: u64,
     /// On their way, by number.
     travelling: Vec<Packet<P>>,
     /// Due and kept back, in the order they came to be.
@@ -77,6 +79,7 @@ impl<P> Default for Link<P> {
             types: TypeLayer::default(),
             numbered: 0,
             originals: 0,
+            ordered_until: 0,
             travelling: Vec::new(),
             waiting: Vec::new(),
             due_tick: u64::MAX,

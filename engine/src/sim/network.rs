@@ -162,6 +162,13 @@ impl<P: Payload> Network<P> {
 
     /// Changes the dice from now on. What they did already stands.
     pub fn set_options(&mut self, options: NetworkOptions) {
+        let delays = |options: &NetworkOptions| (options.delay_min_ticks, options.delay_mean_ticks);
+        if delays(&options) != delays(&self.options) {
+            // A lower latency must take effect at once, not after the slowest packet in flight.
+            for &index in &self.live {
+                self.links[index].ordered_until = 0;
+            }
+        }
         self.options = options;
     }
 
@@ -204,7 +211,15 @@ impl<P: Payload> Network<P> {
         let key = [index as u64, draw_key];
         let mut rng = Rng::keyed(seed, Purpose::Delay, key);
         let min = options.delay_min_ticks.max(1);
-        let drawn = rng.draw().exponential_from(min, options.delay_mean_ticks);
+        let mut drawn = rng.draw().exponential_from(min, options.delay_mean_ticks);
+        let mut order = rng.next_u64();
+        if options.ordered {
+            // The user's delay is added afterwards, so that healing it unblocks the link immediately.
+            link.ordered_until = link.ordered_until.max(now + drawn);
+            drawn = link.ordered_until - now;
+            // Ties are broken by packet number.
+            order = u64::MAX;
+        }
         let exact = link.user.exact_delay_ticks.map(u64::from);
         let delay = exact.unwrap_or(drawn + u64::from(link.user.extra_delay_ticks));
         let packet = Packet {
@@ -214,7 +229,7 @@ impl<P: Payload> Network<P> {
             due_tick: now + delay,
             cause,
             payload,
-            order: rng.next_u64(),
+            order,
             copies: 0,
             is_copy,
             express: false,

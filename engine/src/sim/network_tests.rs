@@ -423,3 +423,65 @@ fn a_fault_reads_as_the_act_that_would_do_the_same() {
     let expected = ["cut.2-01", "mute.2-01", "join.2-01", "clog.c0to2.25"];
     assert_eq!(said.map(|verb| verb.expect("an act").to_string()), expected);
 }
+
+fn ordered_network(delay_mean_ticks: u32) -> Network<Note> {
+    network(
+        2,
+        NetworkOptions {
+            ordered: true,
+            delay_mean_ticks,
+            link_capacity: 1_024,
+            ..NetworkOptions::none()
+        },
+    )
+}
+
+#[test]
+fn an_ordered_link_delivers_in_send_order_even_through_a_clog() {
+    let mut net = ordered_network(8);
+    let mut numbers = Vec::new();
+    for now in 0..400 {
+        if now == 30 {
+            net.clog(now, r(0), r(1), 40).unwrap();
+        }
+        numbers.extend(drain(&mut net, now).iter().map(|told| told.2));
+        if now < 100 {
+            net.submit(now, r(0), r(1), note(now), 0);
+            net.submit(now, r(0), r(1), note(now), 0);
+        }
+    }
+    assert_eq!(numbers, Vec::from_iter(1..=200));
+}
+
+#[test]
+fn removing_a_delay_unblocks_an_ordered_link() {
+    let mut net = ordered_network(10_000);
+    assert!(net.submit(0, r(0), r(1), note(0), 0).due_tick > 100);
+    net.set_options(*ordered_network(3).options());
+    net.delay(r(0), r(1), 1_000_000).unwrap();
+    net.submit(1, r(0), r(1), note(1), 0);
+    net.heal(2);
+    assert!(net.submit(2, r(0), r(1), note(2), 0).due_tick < 100);
+}
+
+#[test]
+fn backups_rarely_need_repair_on_ordered_links() {
+    use crate::testing::{converged, count_notes};
+    use crate::vsr::note::Note::{Appended, Filled};
+
+    let repaired_percent = |link| {
+        let session = converged(link, 1_000);
+        let repaired = count_notes(&session, |_, note| {
+            matches!(note, Filled { repair: true, .. })
+        });
+        let copies = count_notes(&session, |_, note| {
+            matches!(note, Appended { .. } | Filled { .. })
+        });
+        100 * repaired / copies
+    };
+    assert!(repaired_percent("v=1&seed=1&clients=8&load=1") > 30);
+    assert_eq!(
+        repaired_percent("v=1&seed=1&clients=8&load=1&ordered=yes&act=5.profile.none"),
+        0
+    );
+}
