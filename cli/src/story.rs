@@ -43,7 +43,7 @@ pub(crate) fn run(arguments: &StoryArgs) -> Result<u8, InputError> {
     if is_table {
         out::line(format_args!(
             "{:<8} {:<12} {:<20} {:<16}  title",
-            "story", "as written", "without its rules", "hash"
+            "story", "verdict", "rules disabled", "hash"
         ));
     }
     let mut worst = 0;
@@ -77,7 +77,7 @@ fn watch(name: &str) -> Result<u8, InputError> {
             if let Err(error) = read(name).and_then(|story| tell(name, &story)) {
                 out::note!("error: {error}");
             }
-            out::line("\nwaiting for a change; Ctrl-C ends\n");
+            out::line("\nwaiting for a change; press Ctrl-C to stop\n");
         } else if seen.is_none() {
             // Says what is wrong with a name that is none.
             read(name)?;
@@ -104,7 +104,7 @@ fn open(name: &str) -> Result<Telling, InputError> {
 fn read(name: &str) -> Result<Telling, InputError> {
     let wrong = |found: String| {
         let names: Vec<&str> = BUILT_IN.iter().map(|story| story.name).collect();
-        let expected = format!("a file with a story, or one of {}", names.join(", "));
+        let expected = format!("a story file, or one of {}", names.join(", "));
         InputError::new(name, found, expected)
     };
     if files::size(name).map_err(&wrong)?.is_none() {
@@ -112,7 +112,7 @@ fn read(name: &str) -> Result<Telling, InputError> {
     }
     let mut bytes = Vec::new();
     // UTF-16 takes two bytes a letter.
-    let limit = u64::try_from(2 * STORY_BYTES_MAX).unwrap_or(u64::MAX) + 3;
+    let limit = u64::try_from(2 * STORY_BYTES_MAX).unwrap_or(u64::MAX) + 4;
     let file = File::open(name).map_err(|error| wrong(error.to_string()))?;
     let read = file.take(limit).read_to_end(&mut bytes);
     read.map_err(|error| wrong(error.to_string()))?;
@@ -129,11 +129,12 @@ fn read(name: &str) -> Result<Telling, InputError> {
 
 fn tell(name: &str, story: &Telling) -> Result<u8, InputError> {
     out::line(format_args!("{}\n{}\n", story.title, story.hook));
+    print_metadata(story);
     for problem in &story.problems {
         complain(name, problem);
     }
     if !story.problems.is_empty() {
-        out::line("so it is played without what these lines say\n");
+        out::line("running the story despite these errors\n");
     }
     // What is left of a story with wrong lines still shows its author the others.
     if story.run.validate().is_err() {
@@ -164,16 +165,34 @@ fn tell(name: &str, story: &Telling) -> Result<u8, InputError> {
     if let Some(without) = &without {
         let broke = match &without.broke {
             Some(broke) => format!(
-                "{} at tick {}: {}",
+                "{} at tick {}: {} violated: {}",
                 broke.property.id(),
                 broke.tick,
+                broke.property.name(),
                 broke.text
             ),
-            None => "nothing broke".to_owned(),
+            None => "no violation".to_owned(),
         };
         out::line(format_args!("without {:<6} {broke}", rules(story)));
     }
     Ok(code_of(without.as_ref()))
+}
+
+fn print_metadata(story: &Telling) {
+    let tags = story.tags.join(", ");
+    let mut fields = vec![
+        ("topic", story.shelf.as_str()),
+        ("level", story.level.unwrap_or_default()),
+        ("tags", &tags),
+    ];
+    fields.extend(story.sources.iter().map(|text| ("source", text.as_str())));
+    fields.retain(|(_, value)| !value.is_empty());
+    for (label, value) in &fields {
+        out::line(format_args!("{label:<14} {value}"));
+    }
+    if !fields.is_empty() {
+        out::line("");
+    }
 }
 
 fn complain(name: &str, problem: &StoryProblem) {
@@ -224,11 +243,8 @@ fn unseen_cards(story: &Telling, played: &AsWritten) -> Vec<StoryProblem> {
         let is_unseen = earlier == tick && before.after_actions < card.after_actions;
         is_unseen.then(|| StoryProblem {
             line: card.line,
-            found: format!(
-                "a card in the tick of {:?}, which nobody sees stand",
-                before.title
-            ),
-            expected: "a delay before its first action, a1 for instance".to_owned(),
+            found: format!("this card appears in the same tick as {:?}", before.title),
+            expected: "a delay before its first action, such as a1".to_owned(),
         })
     });
     pairs.collect()
@@ -236,13 +252,13 @@ fn unseen_cards(story: &Telling, played: &AsWritten) -> Vec<StoryProblem> {
 
 fn kind_in_words(kind: VerdictKind) -> &'static str {
     match kind {
-        VerdictKind::Running | VerdictKind::Converged => "as written; all replicas agree",
-        VerdictKind::Excused => "as written; the cluster stands still, and has to",
-        VerdictKind::Vacuous => "too little happened to show anything",
-        VerdictKind::Stuck => "the cluster stands still without need",
-        VerdictKind::StoryStuck => "not as written",
-        VerdictKind::Violation => "a property was broken",
-        VerdictKind::EngineFault => "the simulator failed",
+        VerdictKind::Running | VerdictKind::Converged => "as written; all replicas converged",
+        VerdictKind::Excused => "as written; the cluster stalled, as expected",
+        VerdictKind::Vacuous => "vacuous: too little activity to check the invariants",
+        VerdictKind::Stuck => "liveness failure: the cluster stalled unexpectedly",
+        VerdictKind::StoryStuck => "not as written: a trigger or expectation was not met",
+        VerdictKind::Violation => "an invariant was violated",
+        VerdictKind::EngineFault => "internal simulator error",
     }
 }
 
@@ -295,8 +311,8 @@ impl<'a> Row<'a> {
 
     fn text(&self) -> String {
         let broke = match &self.without {
-            None => "names none".to_owned(),
-            Some(WithoutRules { broke: None, .. }) => "nothing broke".to_owned(),
+            None => "no rules listed".to_owned(),
+            Some(WithoutRules { broke: None, .. }) => "no violation".to_owned(),
             Some(WithoutRules {
                 broke: Some(broke), ..
             }) => format!("{} at {}", broke.property.id(), broke.tick),

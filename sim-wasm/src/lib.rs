@@ -309,7 +309,7 @@ struct Asked {
     start: String,
 }
 
-/// Reads a story as its author wrote it: `{title, hook, shelf, link, rules, sources, problems, cards}`, whose
+/// Reads a story as its author wrote it: `{title, hook, shelf, tags, level, link, rules, sources, problems, cards}`, whose
 /// `link` is the text for [`Playground`].
 ///
 /// # Errors
@@ -319,7 +319,7 @@ pub fn read_story(text: &str) -> Result<JsValue, JsError> {
     to_js(&Story::of(None, &Telling::read(text)?))
 }
 
-/// The built-in stories, in the order of the shelf, as [`read_story`] has them, with their names.
+/// The built-in stories, as [`read_story`] has them, with their names.
 ///
 /// # Errors
 /// None that a person can cause.
@@ -339,6 +339,8 @@ struct Story<'a> {
     title: &'a str,
     hook: &'a str,
     shelf: &'a str,
+    tags: &'a [String],
+    level: Option<&'static str>,
     link: String,
     rules: Vec<&'static str>,
     sources: &'a [String],
@@ -353,6 +355,8 @@ impl<'a> Story<'a> {
             title: &told.title,
             hook: &told.hook,
             shelf: &told.shelf,
+            tags: &told.tags,
+            level: told.level,
             link: encode(&told.run),
             rules: told.rules.iter().map(|rule| rule.name()).collect(),
             sources: &told.sources,

@@ -83,7 +83,7 @@ const until = (page, selector, wanted) =>
 test("before it is pressed it is a picture of the moment with its words, under 15 KiB, and then it runs", async () => {
   const { page, context, answers, complaints } = await post('<vsr-playground story="a3" height="400"></vsr-playground>');
   const figure = frameOf(page);
-  await figure.getByText("The next primary knows least").waitFor();
+  await figure.getByText("The new primary lacks a committed op").waitFor();
   await figure.getByRole("img", { name: /replica/i }).waitFor();
   await page.waitForLoadState("networkidle");
   const bytes = (await Promise.all(answers.map((answer) => answer.bytes))).reduce((sum, each) => sum + each, 0);

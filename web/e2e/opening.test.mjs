@@ -48,21 +48,21 @@ async function timed(link = "") {
 /** Presses on until the last card stands. @param {Person} person */
 async function toItsEnd(person) {
   await person.open("");
-  for (const title of ["The leader dies", "Replica 1 leads", "The write is safe", "Replica 0 comes back", "Your turn"]) {
+  for (const title of ["The primary crashes", "View change: R1 takes over", "The write commits", "R0 restarts", "Your turn"]) {
     await cardOf(person).getByRole("button", { name: "Next" }).click();
-    if (title !== "The leader dies") {
+    if (title !== "The primary crashes") {
       await isAt(person, title);
       continue;
     }
     await isAt(person, title);
-    await cardOf(person).getByRole("button", { name: "Replica 1" }).click();
+    await cardOf(person).getByRole("button", { name: "R1" }).click();
     await cardOf(person).getByText("Right.", { exact: true }).waitFor();
   }
 }
 
 test("it moves at once, holds while it is read, and comes to its end without a touch", async () => {
   const person = await timed();
-  await isAt(person, "The leader dies, and nothing is lost");
+  await isAt(person, "Failover: the primary crashes");
   const start = await person.place();
   await person.page.clock.runFor(1000);
   assert.ok((await person.place()).tick > start.tick, "requests flow under the title");
@@ -77,8 +77,8 @@ test("it moves at once, holds while it is read, and comes to its end without a t
     if (title !== titles.at(-1)) titles.push(title);
     ticks.set(title, (ticks.get(title) ?? new Set()).add((await person.place()).tick));
   }
-  const cards = ["The leader dies", "Replica 1 leads", "The write is safe", "Replica 0 comes back", "Your turn"];
-  assert.deepEqual(titles, ["The leader dies, and nothing is lost", ...cards]);
+  const cards = ["The primary crashes", "View change: R1 takes over", "The write commits", "R0 restarts", "Your turn"];
+  assert.deepEqual(titles, ["Failover: the primary crashes", ...cards]);
   for (const card of cards) assert.equal(ticks.get(card)?.size, 1, `time holds at “${card}”`);
   await person.replica(1, "primary, view 1").waitFor();
   await person.close();
@@ -100,12 +100,12 @@ test("at its end a visitor writes, and follows the write to its reply", async ()
 test("under reduced motion it opens paused, with the same words", async () => {
   const person = await Person.calm(site);
   await person.open("");
-  await isAt(person, "The leader dies, and nothing is lost");
+  await isAt(person, "Failover: the primary crashes");
   await person.page.clock.install();
   await person.page.clock.runFor(3000);
   assert.equal((await person.place()).tick, 0);
   await cardOf(person).getByRole("button", { name: "Next" }).click();
-  await isAt(person, "The leader dies");
+  await isAt(person, "The primary crashes");
   await person.replica(0, "crashed").waitFor();
   await person.close();
 });

@@ -90,7 +90,7 @@ test("a story tells its steps in words, and so do the rows it makes", async () =
   await person.open("v=1&story=a1&at=650");
   await person.tab("Run");
   const story = page.getByRole("region", { name: "Story" });
-  await story.getByRole("heading", { name: "The longest log is lying" }).waitFor();
+  await story.getByRole("heading", { name: "Divergent logs: the latest view beats the longest log" }).waitFor();
   const steps = await story.getByRole("listitem").allInnerTexts();
   assert.equal(steps.length, 12);
   assert.ok(steps.every((step) => /^[A-Z0-9][^_]*: [a-z0-9]/.test(step)), steps.join("\n"));

@@ -35,7 +35,7 @@ test("the moment is saved as a picture, of the stage or of the logs, for a post 
   const drawing = (await save("SVG")).toString("utf8");
   assert.match(drawing, /^<svg .*width="1200" height="675"/);
   assert.match(drawing, />stale primary</);
-  assert.match(drawing, />The longest log is lying</);
+  assert.match(drawing, />Divergent logs: the latest view beats the longest log</);
   const [which, size] = [page.locator("vsr-portrait select").nth(0), page.locator("vsr-portrait select").nth(1)];
   await which.selectOption("logs");
   await size.selectOption("slide");

@@ -21,9 +21,10 @@ fn the_example_of_the_manual_is_told_and_breaks_without_its_rule() {
     let said = stdout(&output);
     assert_eq!(output.status.code(), Some(0), "{said}");
     let places = [
-        "Two of three hold the write",
-        "Replica 0 dies",
-        "The promise holds",
+        "tags           data loss, view change",
+        "Op 3 commits",
+        "The primary crashes",
+        "The committed op survives",
         "without M08",
     ];
     let places = places.map(|card| said.find(card).unwrap_or_else(|| panic!("{card}: {said}")));
@@ -36,18 +37,24 @@ fn an_author_is_told_the_line_that_is_wrong_and_the_card_that_never_came() {
     let output = fuzz(&format!("story {}", file.name()));
     assert_eq!(output.status.code(), Some(2));
     let said = stdout(&output);
-    assert!(said.contains("wrong.md:21: crush; expected"), "{said}");
+    assert!(said.contains("wrong.md:27: crush; expected"), "{said}");
 
     let file = Scratch::holding("stuck.md", example("r1-primary-v1", "r2-primary-v1"));
     let output = fuzz(&format!("story {}", file.name()));
     assert_eq!(output.status.code(), Some(6));
     let said = stdout(&output);
     assert!(
-        said.contains("never   The promise holds (line 28)"),
+        said.contains("never   The committed op survives (line 34)"),
         "{said}"
     );
 
     assert_refused(&fuzz("story no-such-file.md"), "no-such-file.md");
+}
+
+#[test]
+fn an_oversized_story_is_reported_by_the_limit_it_exceeds() {
+    let file = Scratch::holding("large.md", example("", "") + &"word ".repeat(240_000));
+    assert_refused(&fuzz(&format!("story {}", file.name())), "more than 64 KiB");
 }
 
 #[test]
@@ -63,10 +70,10 @@ fn a_watched_story_is_played_again_when_it_is_saved() {
             .by_ref()
             .find(|line| line.as_ref().unwrap().contains(words))
     };
-    assert!(next("The next primary knows least").is_some());
+    assert!(next("The new primary lacks a committed op").is_some());
     assert!(next("waiting for a change").is_some());
-    file.write(example("knows least", "knows nothing at all"));
-    assert!(next("knows nothing at all").is_some());
+    file.write(example("lacks a committed op", "is behind"));
+    assert!(next("The new primary is behind").is_some());
     child.kill().unwrap();
     child.wait().unwrap();
 }

@@ -160,6 +160,8 @@ mod tests {
             assert_eq!(told.problems, [], "{}", story.name);
             let words = [told.hook, told.shelf, told.sources.join("")];
             assert!(!words.contains(&String::new()), "{}", story.name);
+            assert!(told.level.is_some(), "{} has no level", story.name);
+            assert!(!told.tags.is_empty(), "{} has no tags", story.name);
         }
     }
 

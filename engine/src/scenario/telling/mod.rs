@@ -21,8 +21,12 @@ pub struct Telling {
     pub title: String,
     /// The line that makes curious.
     pub hook: String,
-    /// The question under which it stands among others, where it has one.
+    /// The library section, from `Topic:` or `Shelf:`. Empty if there is none.
     pub shelf: String,
+    /// Search terms, most relevant first.
+    pub tags: Vec<String>,
+    /// `beginner`, `intermediate` or `advanced`.
+    pub level: Option<&'static str>,
     /// The run, with the actions of all cards as its story.
     pub run: Run,
     /// The cards, in order.
@@ -75,6 +79,8 @@ impl Telling {
             title: story.title,
             hook: story.hook,
             shelf: story.shelf,
+            tags: story.tags,
+            level: story.level,
             run,
             cards: story.cards,
             rules: story.rules,
@@ -109,8 +115,8 @@ fn read_settings(text: &str) -> Result<Run, Problem> {
         Ok(run)
     } else {
         Err(Problem::new(
-            "a link with a script",
-            "settings alone, since the cards have the actions",
+            "settings that include a script",
+            "settings only (put the actions in cards)",
         ))
     }
 }

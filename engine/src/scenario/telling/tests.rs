@@ -148,5 +148,30 @@ fn what_is_no_story_is_refused_at_once() {
     }
     let long = STORY.repeat(STORY_BYTES_MAX / STORY.len() + 1);
     let error = Telling::read(&long).unwrap_err().to_string();
-    assert!(error.contains("at most"), "{error}");
+    assert!(error.contains("more than 64 KiB"), "{error}");
+}
+
+fn with_header(fields: &str) -> Telling {
+    read(&STORY.replace("Rules:", &format!("{fields}\n\nRules:")))
+}
+
+#[test]
+fn the_header_sets_topic_level_and_tags() {
+    let story = with_header("Topic: Disks\n\n**Level:** Beginner.\n\ntags: `fsync`, torn write,");
+    assert_eq!(story.shelf, "Disks");
+    assert_eq!(story.level, Some("beginner"));
+    assert_eq!(story.tags, ["fsync", "torn write"]);
+    assert_eq!(story.hook, read(STORY).hook);
+    assert_eq!(with_header("Shelf: Who leads?").shelf, "Who leads?");
+}
+
+#[test]
+fn prose_that_resembles_a_library_field_stays_prose() {
+    let story = with_header("Level: second-year students");
+    assert!(story.hook.ends_with("Level: second-year students"));
+    assert_eq!((story.level, story.problems), (None, Vec::new()));
+    for text in ["Topic: orders", "Tags: none", "Level: advanced"] {
+        let story = read(&format!("{STORY}\n{text}\n"));
+        assert_eq!(story.cards[2].text, text);
+    }
 }

@@ -19,13 +19,18 @@ pub const STORY_BYTES_MAX: usize = 64 << 10;
 /// The most words of a card: what is read at a glance, beside something that moves.
 pub const CARD_WORDS_MAX: usize = 30;
 
+/// The values of `Level:`, easiest first.
+const LEVELS: [&str; 3] = ["beginner", "intermediate", "advanced"];
+
 /// What stands in a story.
 #[derive(Clone, Debug, Default)]
 pub(in crate::scenario) struct StoryText {
     pub(in crate::scenario) title: String,
     pub(in crate::scenario) hook: String,
-    /// The question under which it stands among others.
+    /// The library section, from `Topic:` or `Shelf:`.
     pub(in crate::scenario) shelf: String,
+    pub(in crate::scenario) tags: Vec<String>,
+    pub(in crate::scenario) level: Option<&'static str>,
     /// The settings as they stand, and their line.
     pub(in crate::scenario) settings: (u32, String),
     pub(in crate::scenario) cards: Vec<Card>,
@@ -91,8 +96,10 @@ impl StoryText {
     /// If it is no story: too long, or without a title and cards.
     pub(in crate::scenario) fn read(text: &str) -> Result<Self, InputError> {
         if text.len() > STORY_BYTES_MAX {
-            let found = format!("{} bytes", text.len());
-            let expected = format!("at most {STORY_BYTES_MAX}");
+            // Callers stop reading an oversized file early, so `text.len()` is not its size.
+            let kib = STORY_BYTES_MAX >> 10;
+            let found = format!("more than {kib} KiB");
+            let expected = format!("at most {kib} KiB of Markdown");
             return Err(InputError::new("story", found, expected));
         }
         let mut story = Self::default();
@@ -101,13 +108,13 @@ impl StoryText {
         }
         let lacks = match (story.title.is_empty(), story.cards.is_empty()) {
             (true, _) => "no title",
-            (false, true) => "no card",
+            (false, true) => "no cards",
             (false, false) => {
                 story.check_cards();
                 return Ok(story);
             }
         };
-        let expected = "\"# Title\", then cards: \"## Heading\", actions as code, a few words";
+        let expected = "a \"# Title\" line, then a \"## Heading\" for each card";
         Err(InputError::new("story", lacks, expected))
     }
 
@@ -136,14 +143,16 @@ impl StoryText {
             Some(card) => card.answers.push(answer),
             None => self.wrong(
                 line,
-                Problem::new("an answer", "a card's heading before it"),
+                Problem::new("a quiz answer outside a card", "a \"## Heading\" above it"),
             ),
         }
     }
 
     fn read_words(&mut self, line: u32, text: &str) {
-        if let Some((name, value)) = field(text) {
-            return self.read_field(line, &name, value);
+        if let Some((name, value)) = field(text)
+            && self.read_field(line, &name, value)
+        {
+            return;
         }
         if let Some((text, act)) = invitation(text) {
             return self.read_invite(line, text, act);
@@ -161,8 +170,11 @@ impl StoryText {
     fn read_invite(&mut self, line: u32, text: &str, act: &str) {
         let act: String = act.chars().filter_map(as_typed).collect();
         let Some(card) = self.cards.last_mut() else {
-            let expected = "a card's heading before it";
-            return self.wrong(line, Problem::new("something to do", expected));
+            let expected = "a \"## Heading\" above it";
+            return self.wrong(
+                line,
+                Problem::new("an action link outside a card", expected),
+            );
         };
         match Action::parse(&act) {
             Ok(action) => {
@@ -176,11 +188,29 @@ impl StoryText {
         }
     }
 
-    fn read_field(&mut self, line: u32, name: &str, value: &str) {
+    /// Returns false if the paragraph is ordinary text. Stories that predate `Topic:`, `Tags:` and
+    /// `Level:` may start a sentence with those words, so they are fields only above the first card.
+    fn read_field(&mut self, line: u32, name: &str, value: &str) -> bool {
+        let is_header = self.cards.is_empty();
         match name {
+            "topic" if is_header && self.shelf.is_empty() => value.clone_into(&mut self.shelf),
+            "tags" if is_header => {
+                let tags = value
+                    .split([',', ';'])
+                    .map(|tag| tag.trim_matches(['`', ' ', '\t']));
+                self.tags
+                    .extend(tags.filter(|tag| !tag.is_empty()).map(str::to_owned));
+            }
+            "level" if is_header && self.level.is_none() => {
+                let value = value.trim_matches(|mark: char| !mark.is_alphanumeric());
+                self.level = LEVELS
+                    .into_iter()
+                    .find(|level| level.eq_ignore_ascii_case(value));
+                return self.level.is_some();
+            }
             "shelf" => value.clone_into(&mut self.shelf),
             "settings" => self.settings = (line, value.to_owned()),
-            "rules" => {
+            "rule" | "rules" => {
                 let names = value.split(|mark: char| !mark.is_ascii_alphanumeric());
                 for name in names.filter(|name| !name.is_empty()) {
                     match parse_mutation(name) {
@@ -189,8 +219,10 @@ impl StoryText {
                     }
                 }
             }
-            _ => self.sources.push(value.to_owned()),
+            "source" | "sources" => self.sources.push(value.to_owned()),
+            _ => return false,
         }
+        true
     }
 
     /// Actions stand alone in a line, or parted by spaces or `_`.
@@ -226,7 +258,7 @@ impl StoryText {
             let Card { line, text, .. } = &self.cards[place];
             let (line, words) = (*line, text.split_whitespace().count());
             if words > CARD_WORDS_MAX {
-                let expected = format!("at most {CARD_WORDS_MAX}");
+                let expected = format!("at most {CARD_WORDS_MAX} words per card");
                 self.wrong(
                     line,
                     Problem::new(format!("a card of {words} words"), expected),
@@ -237,12 +269,10 @@ impl StoryText {
                 && action.trigger == Trigger::After(0)
                 && !matches!(action.action.verb, Verb::Expect(..) | Verb::Never(..))
             {
-                let found = format!(
-                    "{action}, in the tick of the card before, whose words are past by then"
-                );
+                let found = format!("{action} runs in the same tick as the previous card");
                 self.wrong(
                     line,
-                    Problem::new(found, "a card that begins later: a1 for instance"),
+                    Problem::new(found, "a delay of at least one tick, such as a1"),
                 );
             }
         }
@@ -253,12 +283,6 @@ impl StoryText {
 fn field(text: &str) -> Option<(String, &str)> {
     let (name, value) = text.split_once(':')?;
     let name = name.trim_matches(['*', '_', ' ']).to_lowercase();
-    let name = match name.as_str() {
-        "settings" | "rules" | "shelf" => name,
-        "rule" => "rules".to_owned(),
-        "source" | "sources" => "sources".to_owned(),
-        _ => return None,
-    };
     Some((name, value.trim_start_matches(['*', '_']).trim()))
 }
 
