@@ -3,6 +3,7 @@
  * never know the store or the simulator.
  */
 
+import { sectionsOf } from "./library.js";
 import { mergeLink, runOf, valueIn } from "./link.js";
 
 /** @typedef {import("./types.js").Telling} Telling */
@@ -56,21 +57,12 @@ export function paceBetween(pace, gone, left) {
 }
 
 /**
- * @param {Telling[]} stories
- * @returns {{ shelf: string, stories: Telling[] }[]} each under the question that people ask
- */
-export function shelvesOf(stories) {
-  const names = [...new Set(stories.map(({ shelf }) => shelf))];
-  return names.map((shelf) => ({ shelf, stories: stories.filter((story) => story.shelf === shelf) }));
-}
-
-/**
  * @param {Telling[]} stories the built-in ones
  * @param {string | null} name of the one that was told; nothing where it is none of them
- * @returns {Telling | undefined} the next of its shelf, or of the shelf after; behind the last one comes the first
+ * @returns {Telling | undefined} the next story in library order, wrapping around
  */
 export function storyAfter(stories, name) {
-  const order = shelvesOf(stories).flatMap((shelf) => shelf.stories);
+  const order = [...new Set(sectionsOf(stories).flatMap((section) => section.stories))];
   const place = order.findIndex((story) => name !== null && story.name === name);
   return order[(place + 1) % order.length];
 }

@@ -107,7 +107,9 @@
  * @property {string} title
  * @property {string | null} name in links, of a built-in one
  * @property {string} hook the line that makes curious
- * @property {string} shelf the question under which it stands
+ * @property {string} shelf its topic in the library
+ * @property {string[]} tags search terms, most relevant first
+ * @property {"beginner" | "intermediate" | "advanced" | null} level
  * @property {string} link of its run
  * @property {string[]} rules the mutations that take out what it is about
  * @property {string[]} sources

@@ -20,7 +20,7 @@ const ASKS = card("Dead", 3, "Who leads?", [
 
 /** @returns {import("../pure/types.js").Telling} */
 const story = (cards = [card("All agree", 2, "Each has it."), ASKS, card("The end", 4)]) => ({
-  name: null, title: "A death", hook: "It goes on.", shelf: "", link: RUN, rules: ["M08"], sources: [], problems: [], cards, words: "",
+  name: null, title: "A death", hook: "It goes on.", shelf: "", tags: [], level: null, link: RUN, rules: ["M08"], sources: [], problems: [], cards, words: "",
 });
 
 /** Where the actions of the story are done, each with the tick at which it is. */

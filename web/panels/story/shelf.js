@@ -1,19 +1,19 @@
-/**
- * The shelf: every built-in story by its title and one line, under the question that people ask. Must never tell a story.
- */
+/** The story library: a dialog that lists the built-in stories by section, or ranked by a search. */
 
 import { css, html, nothing } from "lit";
 import { pictureOf } from "../../pure/picture.js";
 import { readStill } from "../../pure/still.js";
-import { shelvesOf } from "../../pure/telling.js";
+import { sectionsOf } from "../../pure/library.js";
+import { StorySearch } from "../../pure/story-search.js";
 import { Dialog } from "../share/dialogs.js";
 import { shared } from "../panel.js";
+import { sourceLinks } from "./sources.js";
 
 /** @typedef {import("../../pure/types.js").Telling} Telling */
 
 const THUMB = { width: 264, height: 176 };
+const TAGS_SHOWN = 3;
 
-/** One press from anywhere. */
 export class ShelfDialog extends Dialog {
   /** @override */
   static styles = [
@@ -21,7 +21,7 @@ export class ShelfDialog extends Dialog {
     Dialog.dialogStyles,
     css`
       dialog {
-        width: min(960px, calc(100vw - 24px));
+        width: min(1100px, calc(100vw - 24px));
         height: calc(100dvh - 40px);
       }
       input {
@@ -34,30 +34,43 @@ export class ShelfDialog extends Dialog {
         border: 1px solid var(--edge);
         border-radius: 8px;
       }
-      h3 {
-        font: 600 17px/1.3 var(--serif);
-        margin: 18px 0 8px;
+      nav {
+        display: flex;
+        flex-wrap: wrap;
+        gap: 6px;
       }
-      ul {
+      nav button {
+        padding: 2px 9px;
+        font-size: 13.5px;
+      }
+      h3 {
+        font: 600 19px/1.3 var(--serif);
+        margin: 22px 0 2px;
+        scroll-margin-top: 16px;
+      }
+      ol {
         list-style: none;
-        margin: 0;
+        margin: 8px 0 0;
         padding: 0;
         display: grid;
-        grid-template-columns: repeat(auto-fill, minmax(min(280px, 100%), 1fr));
+        grid-template-columns: repeat(auto-fill, minmax(min(380px, 100%), 1fr));
         gap: 8px;
       }
       li {
         display: grid;
+        grid-template: 1fr auto auto / minmax(0, 1fr);
+        border: 1px solid var(--rule);
+        border-radius: 8px;
       }
-      li button {
+      .story {
         display: grid;
         grid-template-columns: 88px minmax(0, 1fr);
         gap: 2px 12px;
         align-content: start;
-        height: 100%;
         text-align: left;
         white-space: normal;
-        padding: 10px 13px 12px;
+        padding: 10px 12px 6px;
+        border: 0;
         font-weight: 400;
       }
       img,
@@ -70,7 +83,6 @@ export class ShelfDialog extends Dialog {
       }
       b {
         font-weight: 600;
-        margin-bottom: 3px;
       }
       .hook {
         color: var(--soft);
@@ -78,10 +90,59 @@ export class ShelfDialog extends Dialog {
         line-height: 1.4;
         text-wrap: pretty;
       }
+      .tags,
+      .sources {
+        margin: 2px 12px 6px;
+        color: var(--soft);
+        font-size: 12.5px;
+        overflow-wrap: anywhere;
+      }
+      .tags {
+        display: flex;
+        flex-wrap: wrap;
+        align-items: center;
+        gap: 4px;
+      }
+      .tags button {
+        min-height: 24px;
+        padding: 0 8px;
+        border-color: var(--rule);
+        border-radius: 12px;
+        font: inherit;
+      }
+      .level {
+        width: 96px;
+        text-transform: capitalize;
+      }
+      .all {
+        margin-top: 12px;
+      }
+      a {
+        color: inherit;
+      }
+      @media (max-width: 560px) {
+        dialog {
+          padding: 14px 12px;
+        }
+        nav {
+          flex-wrap: nowrap;
+          overflow-x: auto;
+          padding: 3px;
+        }
+        nav button {
+          flex: none;
+        }
+        .level {
+          width: auto;
+          margin-right: 4px;
+        }
+      }
     `,
   ];
 
-  #sought = "";
+  #query = "";
+  /** @type {StorySearch | null} built on the first search */
+  #search = null;
   /** @type {Record<string, string> | null} codes of the stories' pictures, once the shelf was opened */
   #stills = null;
   /** @type {Map<string, string>} */
@@ -94,32 +155,92 @@ export class ShelfDialog extends Dialog {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.dialog === this.dialogName, state.stories];
+    return [state.dialog === this.dialogName, state.stories, state.frame === null];
   }
 
   /** @override */
   render() {
     if (this.state.dialog !== this.dialogName) {
-      this.#sought = "";
+      this.#query = "";
       return this.frame("Stories", nothing);
     }
     if (!this.#stills) void this.#loadStills();
-    const found = this.state.stories.filter((story) => isAbout(story, this.#sought));
-    const seek = (/** @type {Event} */ event) => {
-      this.#sought = /** @type {HTMLInputElement} */ (event.target).value;
-      this.requestUpdate();
-    };
+    const found = this.#find();
     return this.frame(
       "Stories",
-      html`<input type="search" aria-label="Search the stories" placeholder="Search: crash, disk, vote …" autofocus .value=${this.#sought} @input=${seek} />
-        ${shelvesOf(found).map(
-          ({ shelf, stories }) => html`<h3>${shelf}</h3>
-            <ul>
-              ${stories.map((story) => html`<li><button @click=${() => this.#open(story)}>${this.#picture(story.name ?? "")}<b>${story.title}</b><span class="hook">${story.hook}</span></button></li>`)}
-            </ul>`,
-        )}
-        ${found.length === 0 ? html`<p class="soft" role="status">No story speaks of that.</p>` : nothing}`,
+      html`<input
+          type="search"
+          aria-label="Search the stories"
+          placeholder="Search: split brain, fsync, leader election, M08 …"
+          autofocus
+          .value=${this.#query}
+          @input=${(/** @type {Event} */ event) => this.#setQuery(/** @type {HTMLInputElement} */ (event.target).value)}
+        />
+        <p class="soft" role="status">${found ? summaryOf(found) : nothing}</p>
+        ${found ? html`${this.#list(found.stories, false)}<p class="all"><button @click=${() => this.#replaceQuery("")}>Show all stories</button></p>` : this.#sections()}`,
     );
+  }
+
+  #find() {
+    if (this.#query.trim() === "") return null;
+    const { stories, frame } = this.state;
+    // Rule and invariant names come with the first frame. An index without them is not kept.
+    const search = this.#search ?? new StorySearch(stories, frame ?? { mutations: [], checks: [] });
+    if (frame) this.#search = search;
+    return search.find(this.#query);
+  }
+
+  /** @param {string} query */
+  #setQuery(query) {
+    this.#query = query;
+    this.requestUpdate();
+  }
+
+  /**
+   * The pressed button disappears with the old list, so focus moves to the search box.
+   * @param {string} query
+   */
+  #replaceQuery(query) {
+    this.#setQuery(query);
+    this.renderRoot.querySelector("input")?.focus();
+  }
+
+  #sections() {
+    const sections = sectionsOf(this.state.stories);
+    return html`<nav aria-label="Library sections">${sections.map(({ title }, index) => html`<button @click=${() => this.#jumpTo(index)}>${title}</button>`)}</nav>
+      ${sections.map(
+        ({ title, description, stories, isNumbered }) =>
+          html`<h3 tabindex="-1">${title}</h3>${description ? html`<p class="soft">${description}</p>` : nothing}${this.#list(stories, isNumbered)}`,
+      )}`;
+  }
+
+  /** @param {number} section */
+  #jumpTo(section) {
+    const heading = this.renderRoot.querySelectorAll("h3")[section];
+    heading?.focus({ preventScroll: true });
+    heading?.scrollIntoView();
+  }
+
+  /**
+   * Tags are left out of the tab order: typing one does the same, and they would more than double the tab stops.
+   * @param {Telling[]} stories
+   * @param {boolean} isNumbered
+   */
+  #list(stories, isNumbered) {
+    return html`<ol>
+      ${stories.map(
+        (story, index) => html`<li>
+          <button class="story" @click=${() => this.#open(story)}>
+            ${this.#picture(story.name ?? "")}<b>${isNumbered ? `${index + 1}. ` : ""}${story.title}</b><span class="hook">${story.hook}</span>
+          </button>
+          <div class="tags">
+            <span class="level">${story.level}</span>
+            ${story.tags.slice(0, TAGS_SHOWN).map((tag) => html`<button tabindex="-1" aria-label="Search for ${tag}" @click=${() => this.#replaceQuery(tag)}>${tag}</button>`)}
+          </div>
+          <p class="sources">Source: ${sourceLinks(story.sources)}</p>
+        </li>`,
+      )}
+    </ol>`;
   }
 
   async #loadStills() {
@@ -150,14 +271,11 @@ export class ShelfDialog extends Dialog {
   }
 }
 
-/**
- * @param {Telling} story
- * @param {string} sought
- * @returns {boolean} whether every word that is sought stands in it
- */
-function isAbout({ title, hook, shelf, cards, rules }, sought) {
-  const text = [title, hook, shelf, ...rules, ...cards.flatMap((card) => [card.title, card.text])].join(" ").toLowerCase();
-  return sought.toLowerCase().split(/\s+/).every((word) => text.includes(word));
+/** @param {ReturnType<StorySearch["find"]>} found */
+function summaryOf({ stories, isPartial }) {
+  if (stories.length === 0) return "No stories match. Try a broader term, such as partition, crash or disk.";
+  if (isPartial) return "No story matches every word. These match some of them.";
+  return stories.length === 1 ? "1 story" : `${stories.length} stories, best match first`;
 }
 
 customElements.define("vsr-shelf-dialog", ShelfDialog);

@@ -1,0 +1,114 @@
+/** Library sections, search and source links, checked against the built engine's stories. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { test } from "node:test";
+import { PATHS, sectionsOf } from "../pure/library.js";
+import { parseSources } from "../pure/sources.js";
+import { StorySearch } from "../pure/story-search.js";
+import { SYNONYMS } from "../pure/story-synonyms.js";
+import { storyAfter } from "../pure/telling.js";
+import { dist } from "../tools/server.mjs";
+
+// Older Node versions do not load a .js file in dist/ as a module.
+const glue = await import(`data:text/javascript;base64,${await readFile(`${dist}sim-wasm.js`, "base64")}`);
+glue.initSync({ module: await readFile(`${dist}sim-wasm_bg.wasm`) });
+
+/** @type {import("../pure/types.js").Telling[]} */
+const stories = glue.built_in_stories();
+/** @type {import("../pure/types.js").Frame} */
+const frame = new glue.Playground(glue.default_link()).frame();
+const search = new StorySearch(stories, frame);
+const find = (/** @type {string} */ query) => search.find(query).stories.map(({ name }) => name);
+
+/** Story id → queries that must rank it in the top three. The relevance judgements are model-labelled. */
+const EXPECTED = {
+  opening: "failover, leader crash, tutorial",
+  unheard: "view change, leader election, commit index, high watermark",
+  m01: "quorum, ISR, acks=all, min.insync.replicas, qourum",
+  m03: "nack",
+  m14: "fencing token",
+  m29: "checkpoint, ENOSPC, log compaction",
+  m41: "term, zombie leader",
+  m46: "back pressure, flow control",
+  m58: "packet loss, dropped messages, AppendEntries",
+  a2: "figure 8",
+  a3: "unclean leader election, https://github.com/apache/iggy/pull/3824",
+  a5: "split brain, two leaders, split br, what is split brain?",
+  a9: "partition, netsplit, CAP",
+  a15: "4433, iggy#4433, PR 4433",
+  a21: "bit rot, bitrot",
+  a22: "data loss, lost writes",
+  a24: "WAL, write-ahead log",
+  a25: "fsync, fsyncgate",
+  a26: "torn write, partial writes",
+  a31: "asymmetric partition, one-way partition, asymetric",
+  a32: "CheckQuorum",
+  a33: "Cloudflare, bridge",
+  a36: "clog, clogged, latency, Jepsen",
+  a37: "election timeout, backoff",
+  a42: "stale read, linearizability, linearisable, lineariz, I6, ReadIndex",
+  a43: "pre-vote, PreVote",
+  a44: "clock skew, NTP",
+  a45: "idempotent, idempotency, exactly-once, retries",
+  a52: "state transfer, InstallSnapshot",
+};
+
+test("common terms rank a relevant story in the top three", () => {
+  const misses = Object.entries(EXPECTED).flatMap(([id, queries]) =>
+    queries.split(", ").flatMap((query) => (find(query).slice(0, 3).includes(id) ? [] : [`${query}: wanted ${id}, got ${find(query).slice(0, 3)}`])),
+  );
+  assert.deepEqual(misses, []);
+});
+
+test("case, hyphens, plurals and zero padding do not change the results", () => {
+  for (const query of ["Torn-Writes", ' "TORN  write" ', "torn_write", "torn–write"]) assert.deepEqual(find(query), find("torn write"));
+  assert.deepEqual(find("m8"), find("M08"));
+});
+
+test("every story is found by its title, id, tags, rules and invariants", () => {
+  for (const { name, title, tags, rules } of stories) {
+    assert.equal(find(title)[0], name);
+    const codes = frame.mutations.filter(({ id }) => rules.includes(id)).flatMap(({ oracles }) => oracles);
+    const names = frame.checks.filter(({ id }) => codes.includes(id)).map((check) => check.name);
+    for (const query of [name ?? "", ...tags, ...rules, ...codes, ...names]) assert.ok(find(query).includes(name), `${query} finds ${name}`);
+  }
+});
+
+test("every synonym finds the best story for its term", () => {
+  for (const [term, queries] of Object.entries(SYNONYMS)) {
+    for (const query of queries.split(", ")) assert.ok(find(query).includes(find(term)[0] ?? ""), `${query} finds ${term}`);
+  }
+});
+
+test("unknown words give no results, or results marked as partial", () => {
+  for (const query of ["blockchain", "M99", "(*", "共识", "x".repeat(10_000)]) assert.deepEqual(find(query), []);
+  assert.equal(search.find("fsync").isPartial, false);
+  assert.deepEqual(search.find("postgres fsync"), { stories: search.find("fsync").stories, isPartial: true });
+});
+
+test("the library starts with its paths, and Next story visits every story", () => {
+  const sections = sectionsOf(stories);
+  for (const [index, { ids }] of PATHS.entries()) assert.deepEqual(sections[index]?.stories.map(({ name }) => name), ids);
+  assert.ok(sections[0]?.stories.every(({ level }) => level === "beginner"));
+  assert.ok(sections[1]?.stories.every(({ sources }) => /Iggy|TigerBeetle/.test(sources.join())));
+  /** @type {(string | null)[]} */
+  const visited = [];
+  while (visited.length < stories.length) visited.push(storyAfter(stories, visited.at(-1) ?? null)?.name ?? null);
+  assert.deepEqual(visited.slice(0, PATHS[0]?.ids.length), PATHS[0]?.ids);
+  assert.equal(new Set(visited).size, stories.length);
+});
+
+test("every story has a source with a URL", () => {
+  for (const { name, sources } of stories) assert.ok(sources.flatMap(parseSources).some(({ url }) => url !== null), `${name}`);
+});
+
+test("sources are read in the usual spellings, and only HTTP(S) URLs become links", () => {
+  const url = "https://example.org/Raft_(algorithm)";
+  for (const line of [`Raft, ${url}`, `[Raft](${url})`, `*Raft*: <${url}>`, `Raft (${url}).`, `Raft ${url}.`]) {
+    assert.deepEqual(parseSources(line), [{ label: "Raft", url }], line);
+  }
+  assert.deepEqual(parseSources(`<${url}>; B, ${url}`), [{ label: "example.org/Raft_(algorithm)", url }, { label: "B", url }]);
+  assert.deepEqual(parseSources("Lecture 3 (2026)"), [{ label: "Lecture 3 (2026)", url: null }]);
+  assert.deepEqual(parseSources("[x](javascript:alert(1))").map((source) => source.url), [null]);
+});
