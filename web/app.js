@@ -10,6 +10,7 @@ import { listenToGifts } from "./browser/given.js";
 import { followHost, followSight, isEmbed } from "./browser/host.js";
 import { listenToKeys } from "./browser/keys.js";
 import { listenToTouches } from "./browser/touches.js";
+import { showView } from "./browser/view-query.js";
 import { limitCheckpoints } from "./sim/engine.js";
 import { makeParts } from "./state/parts.js";
 import { followTheme } from "./browser/theme.js";
@@ -35,8 +36,11 @@ class App extends HTMLElement {
     const query = new URLSearchParams(location.search);
     const calm = matchMedia("(prefers-reduced-motion: reduce)");
     const open = async (/** @type {string} */ link, /** @type {import("./browser/address.js").Look | null} */ look) => {
-      const isShown = await opener.open(link, { isCalm: calm.matches, words: look?.words ?? null });
-      if (isShown && look) showLook(app, look);
+      const { search } = location;
+      const isShown = await opener.open(link, { isCalm: calm.matches, reusesBranch: true, words: look?.words ?? null });
+      if (!isShown) return;
+      if (look) showLook(app, look);
+      await showView(app, search);
     };
     const draw = () => {
       const { earlier } = store.state;
@@ -49,6 +53,11 @@ class App extends HTMLElement {
       draw();
     });
     draw();
+    const uncover = store.subscribe(({ phase, earlier }) => {
+      if (phase === "loading" && !earlier) return;
+      document.querySelector("#loading")?.remove();
+      uncover();
+    });
     const followCalm = () => store.setCalm(calm.matches);
     followCalm();
     calm.addEventListener("change", followCalm);

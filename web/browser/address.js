@@ -5,6 +5,7 @@
  */
 
 import { branchOf } from "../state/store.js";
+import { pageUrl, viewQuery } from "./view-query.js";
 
 /** Safari throws after a hundred changes in thirty seconds. */
 const WRITE_MS = 500;
@@ -14,6 +15,7 @@ const WRITE_MS = 500;
  * @property {import("../state/store.js").Tab} tab
  * @property {boolean} isDrawerOpen
  * @property {string | null} group
+ * @property {string} view the query that the URL carries
  * @property {boolean} hasCaption
  * @property {string | null} words of the story that the run is of, where a link does not bring them
  */
@@ -24,7 +26,7 @@ const WRITE_MS = 500;
  */
 function lookOf(state) {
   const { tab, isDrawerOpen, group, caption } = state;
-  return { tab, isDrawerOpen, group, hasCaption: caption !== null, words: branchOf(state)?.telling?.words || null };
+  return { tab, isDrawerOpen, group, view: viewQuery(state), hasCaption: caption !== null, words: branchOf(state)?.telling?.words || null };
 }
 
 /**
@@ -33,7 +35,7 @@ function lookOf(state) {
  * @param {Look} look
  */
 export function showLook({ store, now, audience }, { tab, isDrawerOpen, group, hasCaption }) {
-  if (!hasCaption) audience.dismiss();
+  if (!hasCaption) audience.hide();
   store.change({ tab, isDrawerOpen });
   if (group !== null) now.showGroup(group);
 }
@@ -59,10 +61,11 @@ export function followAddress({ store, now }, open) {
     const seen = lookOf(store.state);
     const isSame = !isNew && (link === null || `#${link}` === known) && JSON.stringify(seen) === look;
     if (isSame) return;
-    look = JSON.stringify(seen);
+    // A new entry gets its query once its run is shown.
+    look = isNew ? "" : JSON.stringify(seen);
     try {
-      if (isNew) history.pushState(seen, "", `#${link}`);
-      else history.replaceState(seen, "", link === null ? undefined : `#${link}`);
+      if (isNew) history.pushState(seen, "", pageUrl(link ?? "", ""));
+      else history.replaceState(seen, "", pageUrl(link ?? location.hash, seen.view));
       known = location.hash;
     } catch {
       // A sandbox may refuse, and a browser that counts changes may be tired of them: the share dialog still has it.
@@ -93,12 +96,15 @@ export function followAddress({ store, now }, open) {
     known = location.hash;
     open(known.slice(1), history.state);
   };
+  // Entries that differ in their query too fire only popstate.
+  window.addEventListener("popstate", changed);
   window.addEventListener("hashchange", changed);
   known = location.hash;
   open(known.slice(1), history.state);
   return () => {
     stop();
     clearTimeout(timer);
+    window.removeEventListener("popstate", changed);
     window.removeEventListener("hashchange", changed);
   };
 }

@@ -8,6 +8,8 @@ import { isTitled } from "../pure/telling.js";
 
 /** The engine looks through no longer text, and says so; a film is not read to its end for that. */
 const BYTES_MAX = 16 * 1024 * 1024;
+/** Marks a drag that began on this page, such as a slip while selecting text. */
+const OWN_DRAG = "application/x-vsr-playground";
 
 /**
  * @param {Blob} file
@@ -27,6 +29,7 @@ export function listenToGifts(open) {
     const target = event.composedPath()[0];
     return target instanceof Element && target.matches("input, textarea");
   };
+  const start = (/** @type {DragEvent} */ event) => event.dataTransfer?.setData(OWN_DRAG, "1");
   const over = (/** @type {DragEvent} */ event) => {
     // Without this the browser leaves the page for the file.
     if (!isField(event)) event.preventDefault();
@@ -34,8 +37,10 @@ export function listenToGifts(open) {
   const drop = async (/** @type {DragEvent} */ event) => {
     if (isField(event) || !event.dataTransfer) return;
     event.preventDefault();
+    if (event.dataTransfer.types.includes(OWN_DRAG)) return;
+    const isFile = event.dataTransfer.files.length > 0;
     const text = await textOf(event.dataTransfer);
-    if (text.trim() !== "") open(text);
+    if (isFile ? text.trim() !== "" : isTitled(text) || hasRun(text)) open(text);
   };
   const paste = async (/** @type {ClipboardEvent} */ event) => {
     if (isField(event) || !event.clipboardData) return;
@@ -43,10 +48,12 @@ export function listenToGifts(open) {
     // Whatever else is pasted beside a field does nothing on any page.
     if (isTitled(text) || hasRun(text)) open(text);
   };
+  window.addEventListener("dragstart", start);
   window.addEventListener("dragover", over);
   window.addEventListener("drop", drop);
   window.addEventListener("paste", paste);
   return () => {
+    window.removeEventListener("dragstart", start);
     window.removeEventListener("dragover", over);
     window.removeEventListener("drop", drop);
     window.removeEventListener("paste", paste);

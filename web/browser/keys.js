@@ -9,18 +9,18 @@ import { keyOf } from "../pure/keyboard.js";
 
 /** As the dialog lists them. */
 export const KEYS = [
-  { keys: ["Space"], text: "play and pause" },
-  { keys: ["←", "→"], text: "one event back, one event on" },
-  { keys: ["Shift ←", "Shift →"], text: "one second of virtual time" },
-  { keys: ["Home", "End"], text: "to the start, to the live end" },
-  { keys: [",", "."], text: "slower, faster; [ and ] as well" },
-  { keys: ["L"], text: "return to live" },
-  { keys: ["1", "… 9"], text: "select replica 0 … 8; with Shift, add it" },
-  { keys: ["C"], text: "crash the selected replicas, or restart them" },
-  { keys: ["X"], text: "cut the selected replicas off, or the selected link" },
-  { keys: ["H"], text: "heal all links" },
-  { keys: ["Esc"], text: "select nothing" },
-  { keys: ["?"], text: "this list" },
+  { keys: ["Space"], text: "Play or pause" },
+  { keys: ["←", "→"], text: "Previous or next event" },
+  { keys: ["Shift ←", "Shift →"], text: "Back or forward one simulated second" },
+  { keys: ["Home", "End"], text: "Go to the start or the latest tick" },
+  { keys: [",", "."], text: "Slower or faster (also [ and ])" },
+  { keys: ["L"], text: "Return to live" },
+  { keys: ["1", "… 9"], text: "Select R0 … R8; Shift adds to the selection" },
+  { keys: ["C"], text: "Crash or restart the selected replicas" },
+  { keys: ["X"], text: "Isolate the selected replicas, or cut the selected link" },
+  { keys: ["H"], text: "Heal the network" },
+  { keys: ["Esc"], text: "Cancel, clear the selection or close the panel" },
+  { keys: ["?"], text: "Show this help" },
 ];
 
 const SECOND_TICKS = 100;

@@ -12,7 +12,7 @@ export async function pngOf(picture) {
   canvas.height = picture.height;
   await drawOn(canvas, picture);
   return new Promise((resolve, reject) => {
-    canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new Error("This browser made no picture."))), "image/png");
+    canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new Error("The browser could not create the image. Try SVG instead."))), "image/png");
   });
 }
 

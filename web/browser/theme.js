@@ -4,8 +4,7 @@
  */
 
 import { isEmbed } from "./host.js";
-
-const KEY = "vsr-theme";
+import { savedTheme, THEME_KEY } from "./saved-theme.js";
 
 /**
  * @param {import("../state/store.js").Store} store
@@ -14,7 +13,7 @@ const KEY = "vsr-theme";
  */
 export function followTheme(store, asked) {
   const system = matchMedia("(prefers-color-scheme: dark)");
-  const kept = asked ?? read();
+  const kept = asked ?? (isEmbed ? null : savedTheme());
   if (kept === "light" || kept === "dark") store.setTheme(kept);
   const show = () => {
     const { theme } = store.state;
@@ -30,7 +29,7 @@ export function followTheme(store, asked) {
   });
   // What is chosen in another tab, or in a frame of this page, holds here too.
   const other = (/** @type {StorageEvent} */ { key, newValue }) => {
-    if (!isEmbed && key === KEY && (newValue === "light" || newValue === "dark" || newValue === "system")) store.setTheme(newValue);
+    if (!isEmbed && key === THEME_KEY && (newValue === "light" || newValue === "dark" || newValue === "system")) store.setTheme(newValue);
   };
   system.addEventListener("change", show);
   window.addEventListener("storage", other);
@@ -42,21 +41,11 @@ export function followTheme(store, asked) {
   };
 }
 
-/** @returns {string | null} */
-function read() {
-  if (isEmbed) return null;
-  try {
-    return localStorage.getItem(KEY);
-  } catch {
-    return null;
-  }
-}
-
 /** @param {string} theme */
 function write(theme) {
   if (isEmbed) return;
   try {
-    localStorage.setItem(KEY, theme);
+    localStorage.setItem(THEME_KEY, theme);
   } catch {
     // Refused: the choice holds for this visit.
   }

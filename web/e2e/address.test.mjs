@@ -73,7 +73,7 @@ test("the address carries a run once something was done in it, and steps back le
   assert.equal(await fragment(person), acted);
 
   await person.tab("Run");
-  await person.page.getByRole("textbox", { name: "Link of a run" }).fill(`${site.url}#v=1&seed=5&${QUICK}&at=70`);
+  await person.page.getByRole("textbox", { name: "URL or command line" }).fill(`${site.url}#v=1&seed=5&${QUICK}&at=70`);
   await person.button("Open").click();
   await person.at(70);
   assert.equal(await fragment(person), `v=1&seed=5&${QUICK}&at=70`, "a link opened by hand can be copied, too");

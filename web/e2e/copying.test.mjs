@@ -23,13 +23,13 @@ test("the link is copied from within the dialog, and the focus stays", async () 
   const { link } = await person.place();
   await person.button("Share").click();
   const dialog = page.getByRole("dialog", { name: "Share this run" });
-  const copy = dialog.getByRole("button", { name: "Copy link" });
+  const copy = dialog.getByRole("button", { name: "Copy URL" });
   await copy.click();
   await dialog.getByText("Copied.").waitFor();
   assert.ok(await copy.evaluate((button) => button.matches(":focus")));
   await page.keyboard.press("Escape");
   await person.tab("Run");
-  const field = page.getByRole("textbox", { name: "Link of a run" });
+  const field = page.getByRole("textbox", { name: "URL or command line" });
   await field.focus();
   await page.keyboard.press("Control+V");
   assert.equal(await field.inputValue(), `${site.url}#${link}`);

@@ -160,7 +160,7 @@ test("swarm draws everything and prints every value", async () => {
   await person.open(QUIET);
   await person.tab("Run");
   const { link } = await person.place();
-  await page.getByRole("combobox", { name: "Fault profile to start with" }).selectOption("swarm");
+  await page.getByRole("combobox", { name: "Fault profile" }).selectOption("swarm");
   await person.button("Start").click();
   await person.elsewhere(link);
   assert.match((await person.place()).link, /^v=1&seed=7&faults=swarm&at=0&/, "nothing given stands in the way of what is drawn");

@@ -237,7 +237,7 @@ test("the code that Share gives is the figure, in a page of another origin", asy
   const { page, close } = await site.open({ reducedMotion: "reduce" });
   await page.goto(`${site.url}#v=1&story=a3&at=300`);
   await page.getByRole("button", { name: "Share" }).click();
-  await page.getByRole("tab", { name: "Into a post" }).click();
+  await page.getByRole("tab", { name: "Embed" }).click();
   await page.getByLabel("caption").fill('Mine & "yours"');
   await page.getByLabel("caption").press("Tab");
   const code = await page.getByLabel("Code", { exact: true }).inputValue();
@@ -266,7 +266,7 @@ test("a story of one's own is told in the figure that Share gives, from the mome
   await card.getByRole("button", { name: "Next" }).click();
   await card.getByRole("paragraph").filter({ hasText: "Every copy takes longer." }).waitFor();
   await page.getByRole("button", { name: "Share" }).click();
-  await page.getByRole("tab", { name: "Into a post" }).click();
+  await page.getByRole("tab", { name: "Embed" }).click();
   const code = await page.getByLabel("Code", { exact: true }).inputValue();
   await close();
   const given = await post(code);

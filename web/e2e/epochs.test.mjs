@@ -86,7 +86,7 @@ test("a link of an earlier epoch is verified by its own build, which the address
   await frameOf(friend).getByText("verified", { exact: true }).waitFor();
   await friend.close();
 
-  await person.page.getByRole("link", { name: "Play it with today’s" }).click();
+  await person.page.getByRole("link", { name: "Open in the current build" }).click();
   await person.stands();
   assert.equal(await person.page.locator("iframe").count(), 0);
   assert.match((await person.place()).link, new RegExp(`restart\\.0&at=221&epoch=${EPOCH}`));
@@ -116,7 +116,7 @@ test("a link of today opened inside an earlier build comes back to today's page"
   await person.page.goto(`${site.url}#${await earlierLink()}`);
   const frame = frameOf(person);
   await frame.getByRole("tab", { name: "Run" }).click();
-  await frame.getByRole("textbox", { name: "Link of a run" }).fill(`v=1&seed=99&at=40&epoch=${EPOCH}`);
+  await frame.getByRole("textbox", { name: "URL or command line" }).fill(`v=1&seed=99&at=40&epoch=${EPOCH}`);
   await frame.getByRole("button", { name: "Open", exact: true }).click();
   await frame.getByRole("link", { name: `epoch ${EPOCH}` }).click();
   await person.at(40);
@@ -133,7 +133,7 @@ test("where the earlier build cannot be had, today's plays the run, and says so 
   });
   const person = await Person.calm(bare);
   await person.open(`${PLAIN}&epoch=1`);
-  const banner = person.page.getByRole("alert").filter({ hasText: "made with an earlier build, which is not here" });
+  const banner = person.page.getByRole("alert").filter({ hasText: "made with an earlier build, which this site does not host" });
   await banner.getByText("The page of epoch 1 is built from a commit that this shallow clone lacks.").waitFor();
   await person.replica(0, "crashed").waitFor();
   assert.match((await person.place()).link, new RegExp(`at=220&epoch=${EPOCH}`));
@@ -155,7 +155,7 @@ test("while the site is still making the earlier build it says so, and the run o
   const person = await Person.calm(slow);
   await person.page.goto(`${slow.url}#${await earlierLink()}`);
   await person.page.getByText("The page of epoch 1 is being built, which takes a few minutes the first time.").waitFor();
-  assert.equal(await person.page.getByRole("link", { name: "Play it with today’s" }).count(), 1);
+  assert.equal(await person.page.getByRole("link", { name: "Open in the current build" }).count(), 1);
   finish();
   await frameOf(person).getByText("verified", { exact: true }).waitFor();
   assert.match(person.complaints.splice(0).join("\n"), /503/);

@@ -97,7 +97,7 @@ test("a run starts with as many partitions as are asked for", async () => {
   await person.open(TWO);
   await person.tab("Run");
   const { link } = await person.place();
-  const field = person.page.getByRole("spinbutton", { name: /^Partitions/ });
+  const field = person.page.getByRole("spinbutton", { name: /^Topic partitions/ });
   await field.fill("3");
   await field.press("Enter");
   await person.elsewhere(link);
@@ -115,7 +115,7 @@ test("the fields of a run that swarm drew have what it drew", async () => {
   const [partitions, shards] = [await drawn("partitions at the start"), await drawn("shards of a replica")];
   await person.tab("Run");
   const field = (/** @type {RegExp} */ name) => page.getByRole("spinbutton", { name }).inputValue();
-  assert.deepEqual([await field(/^Partitions/), await field(/^Shards/)], [partitions, shards]);
+  assert.deepEqual([await field(/^Topic partitions/), await field(/^Shards/)], [partitions, shards]);
   await person.close();
 });
 
@@ -139,7 +139,7 @@ test("a run starts with the durability that is chosen, and says what it promises
   await person.tab("Run");
   await page.getByText("it outlives a power cut of all replicas").waitFor();
   const { link } = await person.place();
-  await page.getByRole("combobox", { name: "Durability of messages" }).selectOption("replicated");
+  await page.getByRole("combobox", { name: "Durability" }).selectOption("replicated");
   await person.button("Start").click();
   await person.elsewhere(link);
   assert.ok((await person.place()).link.includes("&durability=replicated&"));
@@ -165,7 +165,7 @@ test("clients ask of the plane that is chosen, at the start and on the way", asy
   await person.open(TWO);
   await person.tab("Run");
   const { link } = await person.place();
-  await page.getByRole("combobox", { name: "What clients ask for" }).selectOption("metadata");
+  await page.getByRole("combobox", { name: "Workload" }).selectOption("metadata");
   await person.button("Start").click();
   await person.elsewhere(link);
   await person.stands();

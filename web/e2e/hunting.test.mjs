@@ -42,7 +42,7 @@ test("a rule that is out is found by its seeds, made small, and handed on as a l
   await finding.getByRole("button", { name: "Copy a Rust test" }).click();
   await finding.getByText("Copied.").waitFor();
   assert.match(await clipboard(), /#\[test\]\nfn i\d+_holds_with_seed_\d+\(\)/);
-  await finding.getByRole("button", { name: "Copy link" }).click();
+  await finding.getByRole("button", { name: "Copy URL" }).click();
   await person.page.waitForFunction(async () => (await navigator.clipboard.readText()).includes("#v=1"));
   const link = new URL(await clipboard()).hash.slice(1);
   await person.close();
@@ -143,7 +143,7 @@ test("two futures stand beside each other on one scale, with the first differenc
   await person.acts(person.button("Crash replica 0"));
   await person.seconds(1);
   await page.getByRole("button", { name: /^Compare with branch \d+/ }).click();
-  const told = page.getByText(/^They part in tick 501\. crash 0 at 500: By hand: crash 0\. as opened: /);
+  const told = page.getByText(/^The runs diverge at tick 501\. crash 0 at 500: By hand: crash 0\. as opened: /);
   await told.waitFor();
   // By now the run may be so far on that the log shows only later events.
   await told.getByRole("button", { name: "tick 501" }).click();

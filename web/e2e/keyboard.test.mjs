@@ -178,7 +178,7 @@ test("share by keyboard, and Escape gives the focus back", async () => {
   await person.page.keyboard.press("Enter");
   const dialog = person.page.getByRole("dialog", { name: "Share this run" });
   await dialog.waitFor();
-  assert.equal(await focusedName(person), "Copy link");
+  assert.equal(await focusedName(person), "Copy URL");
   await person.page.keyboard.press("Enter");
   await dialog.getByText("Copied.").waitFor();
   await person.page.keyboard.press("Escape");
@@ -192,7 +192,7 @@ test("keys never take a letter from a field or Space from a button, and can be s
   await person.open(RUNNING);
   await person.page.keyboard.press("1");
   await person.tab("Run");
-  const field = person.page.getByRole("textbox", { name: "Link of a run" });
+  const field = person.page.getByRole("textbox", { name: "URL or command line" });
   await field.focus();
   await person.page.keyboard.type("c x h l 12");
   assert.equal(await field.inputValue(), "c x h l 12");
@@ -200,8 +200,8 @@ test("keys never take a letter from a field or Space from a button, and can be s
 
   await person.button("Help").focus();
   await person.page.keyboard.press("Space");
-  const dialog = person.page.getByRole("dialog", { name: "Keys and signs" });
-  await dialog.getByRole("checkbox", { name: "use these keys" }).focus();
+  const dialog = person.page.getByRole("dialog", { name: "Keyboard shortcuts and legend" });
+  await dialog.getByRole("checkbox", { name: "Enable keyboard shortcuts" }).focus();
   await person.page.keyboard.press("Space");
   await person.page.keyboard.press("Escape");
   await dialog.waitFor({ state: "hidden" });

@@ -27,10 +27,10 @@ async function copied() {
   await person.playUntil(person.replica(1, "primary, view 1"));
   await person.button("Share").click();
   const dialog = person.page.getByRole("dialog", { name: "Share this run" });
-  await dialog.getByRole("button", { name: "Copy link" }).click();
+  await dialog.getByRole("button", { name: "Copy URL" }).click();
   await dialog.getByText("Copied.").waitFor();
   const address = await person.page.evaluate(() => navigator.clipboard.readText());
-  assert.equal(address, await dialog.getByRole("textbox", { name: "Link" }).inputValue());
+  assert.equal(address, await dialog.getByRole("textbox", { name: "URL" }).inputValue());
   assert.ok(address.startsWith(`${site.url}#v=1&`), address);
   assert.match(address, /[A-Za-z0-9]$/);
   assert.match(await dialog.innerText(), new RegExp(`${address.length} characters`));
@@ -102,7 +102,7 @@ test("each broken link has its own message, beside a default cluster that works"
   const messages = new Set();
   for (const [what, link, words] of BROKEN) {
     await person.open(link);
-    const banner = alert(person).filter({ hasText: "This link cannot be opened." });
+    const banner = alert(person).filter({ hasText: "This run cannot be opened." });
     await banner.waitFor();
     const text = (await banner.innerText()).replace(/\s+/g, " ");
     assert.match(text, words, what);
@@ -122,7 +122,7 @@ test("a link pasted into the run panel is opened, and a broken one refused in wo
   const person = await Person.calm(site);
   await person.open("v=1");
   await person.tab("Run");
-  const field = person.page.getByRole("textbox", { name: "Link of a run" });
+  const field = person.page.getByRole("textbox", { name: "URL or command line" });
   await field.fill("https://example.org/playground/#v=1&seed=99&at=40");
   await person.button("Open").click();
   await person.at(40);
@@ -140,13 +140,13 @@ test("a link opens as people paste, save and drop it, and what was left out is t
   assert.match((await person.place()).link, /seed=7&at=50/);
 
   await person.tab("Run");
-  await person.page.getByRole("textbox", { name: "Link of a run" }).fill(`see <${site.url}#v=1&amp;seed=8&amp;at=60>, it is odd.`);
+  await person.page.getByRole("textbox", { name: "URL or command line" }).fill(`see <${site.url}#v=1&amp;seed=8&amp;at=60>, it is odd.`);
   await person.button("Open").click();
   await person.at(60);
 
   /** As a shell of Windows saves it. */
   const file = (/** @type {string} */ link) => Buffer.from(`\ufeff${site.url}#${link}\r\n`, "utf16le");
-  const input = person.page.getByLabel("File of a run");
+  const input = person.page.getByLabel("Run or story file");
   await input.setInputFiles({ name: "run.txt", mimeType: "text/plain", buffer: file("v=1&seed=9&at=70") });
   await person.at(70);
 
@@ -179,7 +179,7 @@ test("what is edited for another run starts nothing before Start, and then one r
     await field(person, name).fill(value);
     await field(person, name).press("Tab");
   }
-  await field(person, "Fault profile to start with").selectOption("light");
+  await field(person, "Fault profile").selectOption("light");
   await field(person, "Clients log in").check();
   await person.seconds(1);
   assert.equal(await field(person, "Seed").inputValue(), "77", "an edit outlives what goes on meanwhile");
@@ -187,7 +187,7 @@ test("what is edited for another run starts nothing before Start, and then one r
   await person.button("Start").click();
   await person.at(0);
   assert.match((await person.place()).link, /^v=1&seed=77&replicas=5&clients=3&.*faults=light/);
-  const branches = person.page.getByRole("button", { name: /^as opened|^seed 77/ });
+  const branches = person.page.getByRole("button", { name: /^seed 5, as opened|^seed 77/ });
   assert.equal(await branches.count(), 2, "the run before, and this one");
   await person.page.goBack();
   await person.at(before.tick + 100);
@@ -195,7 +195,7 @@ test("what is edited for another run starts nothing before Start, and then one r
   await field(person, "Seed").fill("6");
   await person.button("Discard changes").click();
   assert.equal(await field(person, "Seed").inputValue(), "5");
-  await person.button("Throw the dice for a seed").click();
+  await person.button("Random seed").click();
   const thrown = await field(person, "Seed").inputValue();
   assert.notEqual(thrown, "5");
   await field(person, "Seed").press("Enter");
@@ -213,7 +213,7 @@ test("a bad number in the run panel is refused in words, and the run goes on as 
     ["Seed", "seven", /seed: seven/],
     ["Replicas, 1 to 9", "10", /replicas: 10; expected .*1 to 9/],
     ["Clients, 1 to 8", "0", /clients: 0; expected .*1 to 8/],
-    ["Crash rate, 0 to 1, a tick", "1.5", /crash: 1\.5; expected a probability/],
+    ["Crash rate, per replica and tick", "1.5", /crash: 1\.5; expected a probability/],
   ])) {
     await field(person, name).fill(value);
     await field(person, name).press("Enter");

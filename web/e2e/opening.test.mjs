@@ -56,7 +56,7 @@ async function toItsEnd(person) {
     }
     await isAt(person, title);
     await cardOf(person).getByRole("button", { name: "R1" }).click();
-    await cardOf(person).getByText("Right.", { exact: true }).waitFor();
+    await cardOf(person).getByText("Correct.", { exact: true }).waitFor();
   }
 }
 

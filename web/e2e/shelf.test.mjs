@@ -29,7 +29,7 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
     await page.keyboard.press("Tab");
     await page.keyboard.press("Enter");
     const card = page.getByRole("article", { name: "Story" });
-    await card.getByRole("button", { name: "Go on" }).waitFor();
+    await card.getByRole("button", { name: "Next" }).waitFor();
     assert.match(await page.evaluate(() => location.hash), /story=a3/);
     await person.picture(`shelf-${form}-told`);
     await person.close();
@@ -40,11 +40,11 @@ test("a rule leads to what breaks without it, in two presses", async () => {
   const person = new Person(await site.open(), site.url);
   const { page } = person;
   await person.open("");
-  await person.tab("Protocol");
+  await person.tab("Rules");
   await person.picture("shelf-rules");
   await person.button("Break it without M08").click();
   const card = page.getByRole("article", { name: "Story" });
-  await card.getByText("And it breaks.").waitFor({ timeout: 60_000 });
+  await card.getByText("An invariant is violated.").waitFor({ timeout: 60_000 });
   await card.getByText("Client 0 was told that write 2 is safe. It is gone").waitFor();
   await person.picture("shelf-broken");
   await person.close();

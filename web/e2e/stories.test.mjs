@@ -127,13 +127,13 @@ test("by hand a story goes on at once, and one card back shows the stage as it s
   await card.getByRole("button", { name: "Next" }).click();
   await heading("Replica 0 dies");
   await card.getByRole("button", { name: "Replica 2, which has the write" }).click();
-  await card.getByText("No.", { exact: true }).waitFor();
+  await card.getByText("Not quite.", { exact: true }).waitFor();
   await card.getByRole("button", { name: "Next" }).click();
   await card.getByRole("button", { name: "Skip ahead" }).click();
   await heading("The promise holds");
 
   await card.getByRole("button", { name: "Break it" }).click();
-  await heading("And it breaks.");
+  await heading("An invariant is violated.");
   assert.match((await person.place()).link, /mutations=M08/);
   await person.page.getByText(/^Violated: /).waitFor();
   await card.getByRole("button", { name: "Restore the rule" }).click();
@@ -152,7 +152,7 @@ test("who acts in the middle of a story has a run of their own, and a way back t
   const { hash } = await person.place();
   await person.replica(2).click();
   await person.acts(person.button("Crash replica 2"));
-  await card.getByRole("heading", { name: "The story stepped aside." }).waitFor();
+  await card.getByRole("heading", { name: "You left the story." }).waitFor();
   await person.seconds(1);
   await card.getByRole("button", { name: "Back to the story" }).click();
   await card.getByRole("heading", { name: "Two of three hold the write" }).waitFor();

@@ -26,7 +26,7 @@ async function share(way) {
 }
 
 test("the moment is saved as a picture, of the stage or of the logs, for a post or a slide", async () => {
-  const { person, page } = await share("As a picture");
+  const { person, page } = await share("Image");
   const save = async (/** @type {string} */ kind) => {
     const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: `Save as ${kind}` }).click()]);
     assert.equal(download.suggestedFilename(), `vsr-211-640.${kind.toLowerCase()}`);
@@ -47,7 +47,7 @@ test("the moment is saved as a picture, of the stage or of the logs, for a post 
 });
 
 test("what follows is recorded as a film, and then the moment is seen again", async () => {
-  const { person, page } = await share("As a picture");
+  const { person, page } = await share("Image");
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: /^Record/ }).click()]);
   assert.equal(download.suggestedFilename(), "vsr-211-640.webm");
   const film = await readFile(await download.path());
@@ -59,7 +59,7 @@ test("what follows is recorded as a film, and then the moment is seen again", as
 });
 
 test("where the clipboard is refused, the code for a post is selected instead", async () => {
-  const { person, page } = await share("Into a post");
+  const { person, page } = await share("Embed");
   await page.evaluate(() => {
     Object.defineProperty(navigator, "clipboard", { value: { writeText: () => Promise.reject(new DOMException("refused", "NotAllowedError")) } });
     document.execCommand = () => false;
@@ -80,6 +80,6 @@ test("a page from before its site was built again never runs with the new engine
   const emptyModule = Buffer.from([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0]);
   await page.route("**/sim-wasm_bg.wasm*", (route) => route.fulfill({ contentType: "application/wasm", body: emptyModule }));
   await page.goto(site.url);
-  await page.getByText("The site has a newer playground than this page. Reload it.").first().waitFor();
+  await page.getByText("The site was updated since this page was loaded. Reload it.").first().waitFor();
   await context.close();
 });

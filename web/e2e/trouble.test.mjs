@@ -54,19 +54,19 @@ test("after a trap the page says so, keeps the link, and reloads just before", a
     /** @type {any} */ (window).trapNext = true;
   });
   await person.button("Step one tick").click();
-  const banner = person.page.getByRole("alert").filter({ hasText: "The engine stopped after tick 240." });
+  const banner = person.page.getByRole("alert").filter({ hasText: "The engine crashed after tick 240." });
   await banner.waitFor();
   const text = await banner.innerText();
   assert.match(text, /unreachable/);
   assert.match(text, /#v=1&seed=7&.*act=205\.crash\.0&at=240/);
   assert.match((await person.place()).link, /act=205\.crash\.0&at=240/);
-  await banner.getByRole("button", { name: "Copy link" }).click();
-  await person.page.getByRole("status").getByText("The link is copied.").waitFor();
+  await banner.getByRole("button", { name: "Copy URL" }).click();
+  await person.page.getByRole("status").getByText("URL copied.").waitFor();
   await person.button("Step one tick").click();
   await person.button("Step one event").click();
   await person.page.keyboard.press("Home");
   assert.equal(await person.page.evaluate(() => /** @type {any} */ (window).callsAfterTrap), 0, "a trapped instance is never called again");
-  await banner.getByRole("button", { name: "Reload just before" }).click();
+  await banner.getByRole("button", { name: "Reload before the crash" }).click();
   await banner.waitFor({ state: "detached" });
   await person.at(240);
   assert.equal((await person.place()).hash, before.hash);
@@ -121,8 +121,8 @@ test("a refused clipboard leaves the link selected and says so", async () => {
   await person.open(RUNNING);
   await person.button("Share").click();
   const dialog = person.page.getByRole("dialog");
-  await dialog.getByRole("button", { name: "Copy link" }).click();
-  await dialog.getByText("The clipboard was refused. The link is selected").waitFor();
+  await dialog.getByRole("button", { name: "Copy URL" }).click();
+  await dialog.getByText("Clipboard access was denied. The text is selected").waitFor();
   const selected = await person.page.evaluate(() => {
     let element = document.activeElement;
     while (element?.shadowRoot?.activeElement) element = element.shadowRoot.activeElement;
@@ -141,8 +141,8 @@ test("a page without a clipboard at all does the same", async () => {
   });
   await person.open(RUNNING);
   await person.button("Share").click();
-  await person.page.getByRole("dialog").getByRole("button", { name: "Copy link" }).click();
-  await person.page.getByText("The clipboard was refused. The link is selected").waitFor();
+  await person.page.getByRole("dialog").getByRole("button", { name: "Copy URL" }).click();
+  await person.page.getByText("Clipboard access was denied. The text is selected").waitFor();
   await person.close();
 });
 

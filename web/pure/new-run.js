@@ -1,6 +1,6 @@
 /** Derives the link of a new run from the current run and the user's changes. */
 
-import { clusterOf, mergeLink, pairsOf } from "./link.js";
+import { clusterOf, mergeLink, pairsOf, valueIn } from "./link.js";
 
 const PROFILES = ["none", "light", "heavy", "swarm"];
 /** The keys that the header shows. */
@@ -29,5 +29,10 @@ export function newRunLink(link, changes, isBasic) {
   // Swarm draws only the values that a link leaves out.
   const kept = String(changes.faults).startsWith("swarm") ? ["v", "seed"] : isBasic ? BASIC_KEYS : null;
   const dropped = pairsOf(link).filter(([key]) => kept !== null && !kept.includes(key));
-  return mergeLink(clusterOf(link), { ...Object.fromEntries(dropped.map(([key]) => [key, null])), ...changes });
+  const base = mergeLink(clusterOf(link), Object.fromEntries(dropped.map(([key]) => [key, null])));
+  // Without faults, links deliver in order as TCP does. A fault profile brings reordering back.
+  const isFaultFree = (changes.faults ?? valueIn(base, "faults") ?? "none") === "none";
+  const isRestart = Object.keys(changes).length === 0;
+  const order = isRestart ? {} : isFaultFree ? { ordered: "yes" } : "faults" in changes ? { ordered: null } : {};
+  return mergeLink(base, { ...order, ...changes });
 }

@@ -6,6 +6,7 @@
  */
 
 import { CheckpointTable } from "./checkpoints.js";
+import { downloadEngine, OUTDATED } from "./download.js";
 import { Images } from "./image.js";
 import { groupNameOf } from "../pure/groups.js";
 import { valueIn } from "../pure/link.js";
@@ -61,15 +62,14 @@ let packer = null;
 /** @type {Promise<Parts> | null} */
 let parts = null;
 
-/** A browser may hold this page from before its site was built again: it must never run with another build's engine. */
-const UPDATED = "The site has a newer playground than this page. Reload it.";
-
 /** @returns {Promise<Parts>} */
 async function load() {
-  const beside = (/** @type {string} */ name) => new URL(`${name}?${ENGINE.mark}`, import.meta.url).href;
-  const address = beside("./sim-glue.js");
-  const [module, glue] = await Promise.all([compile(beside("./sim-wasm_bg.wasm")), import(address)]);
-  if (glue.mark !== ENGINE.mark) throw new Error(UPDATED);
+  const address = new URL(`./sim-glue.js?${ENGINE.mark}`, import.meta.url).href;
+  const download = window.earlyEngine ?? downloadEngine(import.meta.url);
+  // If it fails, the next attempt downloads again.
+  delete window.earlyEngine;
+  const [module, glue] = await Promise.all([download, import(address)]);
+  if (glue.mark !== ENGINE.mark) throw new Error(OUTDATED);
   return { module, glue: address, makeGlue: glue.makeGlue };
 }
 
@@ -97,22 +97,6 @@ export async function openWorker() {
   if (isReady) return worker;
   worker.terminate();
   return null;
-}
-
-/**
- * @param {string} address
- * @returns {Promise<WebAssembly.Module>}
- */
-async function compile(address) {
-  const response = await fetch(address, { integrity: ENGINE.integrity }).catch(async (error) => {
-    // What is there, and is not this, is another build's.
-    const isThere = await fetch(address).then(({ ok }) => ok, () => false);
-    throw isThere ? new Error(UPDATED) : error;
-  });
-  if (!response.ok) throw new Error(`The engine could not be loaded: the site answers ${response.status} for ${address}.`);
-  // Browsers compile on the way only what a host calls by its name.
-  const isNamed = response.headers.get("Content-Type")?.startsWith("application/wasm");
-  return isNamed ? WebAssembly.compileStreaming(response) : WebAssembly.compile(await response.arrayBuffer());
 }
 
 /** An instance of the engine without a run yet: it reads links, and starts one. */
@@ -433,7 +417,7 @@ export class Sim {
    * @returns {T}
    */
   #call(work) {
-    if (this.#isDead) throw new EngineTrap("the engine stopped before");
+    if (this.#isDead) throw new EngineTrap("the engine has already crashed");
     try {
       return guard(work);
     } catch (error) {

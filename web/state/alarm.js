@@ -28,6 +28,6 @@ export class Alarm {
     if (!worst) return;
     for (const { property } of fresh) this.#heard.add(property);
     this.#store.change({ isPlaying: false, isSkipping: false });
-    this.#store.say(`${worst.first.words} The run stops at tick ${worst.first.tick}.`);
+    this.#store.say(`${worst.first.words} Paused at tick ${worst.first.tick}.`);
   }
 }

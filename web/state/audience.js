@@ -9,6 +9,7 @@ import { storyAfter } from "../pure/telling.js";
 import { forkBranch } from "./branches.js";
 import { endingAct } from "./scout.js";
 import { branchOf } from "./store.js";
+import { END_STORY, isStoryRunning } from "./story-exit.js";
 
 const LOOK_MS = 50;
 const FOUND_MS_MAX = 10_000;
@@ -67,6 +68,7 @@ export class Audience {
    * @param {import("../pure/types.js").Telling} story
    */
   async open({ link, words }) {
+    this.#revealCard();
     await this.#opener.open(link, { isCalm: this.#store.state.isCalm, isGiven: true, words: words || null });
   }
 
@@ -100,13 +102,23 @@ export class Audience {
     this.#teller.touch();
   }
 
-  /** The cards are not wanted. */
-  dismiss() {
+  /** Closes the story: cancels the rest of its script and lets the cluster run on. */
+  async dismiss() {
+    const wasHolding = this.#teller.isHolding;
+    this.hide();
+    await this.#travel.settled();
+    if (isStoryRunning(this.#store.state)) await this.#hand.act(END_STORY);
+    if (wasHolding && !this.#store.state.isCalm) this.#store.play();
+  }
+
+  /** Hides the cards without changing the run. */
+  hide() {
     this.#teller.dismiss();
   }
 
   /** They are wanted again. */
   resume() {
+    this.#revealCard();
     this.#teller.resume();
   }
 
@@ -126,6 +138,7 @@ export class Audience {
   async breakStory({ link, rules, words }) {
     const out = valueIn(link, "mutations")?.split("-") ?? [];
     const mutations = [...new Set([...out, ...rules])].join("-");
+    this.#revealCard();
     const without = mergeLink(link, { mutations });
     await this.#opener.open(mergeLink(without, { act: await endingAct(without) }), { isCalm: false, isGiven: true, words: words || null });
   }
@@ -134,6 +147,12 @@ export class Audience {
   async mend() {
     const { telling } = branchOf(this.#store.state) ?? {};
     if (telling) await this.open(telling);
+  }
+
+  /** An open panel hides the card, and the Fuzz view hides the run. */
+  #revealCard() {
+    this.#store.closeDrawer();
+    if (this.#store.state.scene === "fuzz") this.#store.showScene("stage");
   }
 
   /** @param {number} card */

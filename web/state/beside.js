@@ -3,10 +3,11 @@
  * stands on parts of its own, and follows whatever a person does with time. Must never change the run that it follows.
  */
 
-import { mergeLink, positionText, valueIn } from "../pure/link.js";
+import { mergeLink, positionText, runOf, valueIn } from "../pure/link.js";
 import { Engine, EngineTrap } from "../sim/engine.js";
 import { rowText } from "../pure/words.js";
 import { linkOf } from "./branches.js";
+import { messageOf } from "./errors.js";
 import { nextSlice } from "./slices.js";
 import { branchOf } from "./store.js";
 
@@ -81,10 +82,25 @@ export class Beside {
   }
 
   /**
+   * Reopens a shared comparison at the current tick.
+   * @param {string} other link of the second run
+   * @param {[string, string]} names
+   */
+  async restore(other, names) {
+    const link = this.#linkShown();
+    try {
+      await this.#open({ other: runOf(other), names, until: this.#store.state.shown.tick, isGood: () => this.#linkShown() === link }, false);
+    } catch (error) {
+      this.#store.notify(`The comparison in this URL cannot be opened: ${messageOf(error)}`, "warn");
+    }
+  }
+
+  /**
    * Shows both, from shortly before they part, and lets them run.
    * @param {Pairing} pairing
+   * @param {boolean} replays false to stay at the current tick
    */
-  async #open({ other, names, until, isGood }) {
+  async #open({ other, names, until, isGood }, replays = true) {
     this.close();
     this.#turns += 1;
     const turn = this.#turns;
@@ -96,6 +112,8 @@ export class Beside {
     if (!isWanted() || !isGood()) return;
     this.#store.change({ beside: { app: parts.app, names, parting } });
     this.#follow(parts, isGood);
+    if (!replays) return;
+    if (this.#store.state.scene !== "messages") this.#store.showScene("stage");
     if (parting === null) return;
     await this.#time.seek({ tick: Math.max(0, parting.tick - LEAD_TICKS), step: 0 });
     if (isWanted()) this.#store.play();

@@ -149,3 +149,14 @@ export function historyOf(branches, id, group = null) {
 export function changeBranch(branches, id, change) {
   return branches.map((branch) => (branch.id === id ? { ...branch, ...change } : branch));
 }
+
+/**
+ * @param {Branch[]} branches
+ * @param {string} cluster
+ * @param {string[]} acts
+ * @param {import("../pure/types.js").Telling | null} telling
+ * @returns {Branch | undefined} the newest branch that plays exactly this run
+ */
+export function findBranch(branches, cluster, acts, telling) {
+  return branches.findLast((branch) => branch.cluster === cluster && branch.acts.join() === acts.join() && branch.telling?.words === telling?.words);
+}

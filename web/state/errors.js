@@ -19,7 +19,7 @@ export function messageOf(error) {
  */
 export function tellTrap(store, error, link, tick = store.state.shown.tick) {
   store.change({ phase: "ready", isPlaying: false, trap: { link, tick, text: error.message } });
-  store.say(`The engine stopped at tick ${tick}.`);
+  store.say(`The engine crashed at tick ${tick}.`);
 }
 
 /**

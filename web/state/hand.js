@@ -3,12 +3,13 @@
  * old future stays. Must never judge whether an act is possible; the engine does.
  */
 
-import { actsAfter, comparePositions, positionText } from "../pure/link.js";
+import { actsAfter, comparePositions, positionText, tickOf } from "../pure/link.js";
 import { EngineTrap } from "../sim/engine.js";
 import { branchWith, changeBranch, forkBranch } from "./branches.js";
 import { guarded, messageOf } from "./errors.js";
 import { History } from "./history.js";
 import { branchOf } from "./store.js";
+import { END_STORY, leavesStory } from "./story-exit.js";
 
 /** @typedef {import("./branches.js").Branch} Branch */
 
@@ -46,22 +47,26 @@ export class Hand {
     if (!branch || !sim || this.#store.state.trap) return;
     const { shown } = this.#store.state;
     const isPast = comparePositions(shown, branch.live) < 0;
+    const all = leavesStory(this.#store.state, acts) ? [END_STORY, ...acts] : acts;
     guarded(this.#store, () => {
       /** @type {import("../pure/types.js").Acted[]} */
       let done;
       try {
         if (isPast) sim.plan([]);
-        done = acts.map((act) => sim.act(act));
+        done = all.map((act) => sim.act(act));
       } catch (error) {
         if (error instanceof EngineTrap) throw error;
-        if (isPast || acts.length > 1) sim.plan(actsAfter(branch.acts, shown.tick));
+        if (isPast || all.length > 1) sim.plan(actsAfter(branch.acts, shown.tick));
         this.#store.notify(messageOf(error), "warn");
         return;
       }
-      const words = done.map((each) => each.words).join(", ");
-      const on = isPast ? this.#fork(branch, shown, `${words} at ${positionText(shown)}`) : branch;
+      this.#store.dismissWarnings();
+      const words = done.slice(-acts.length).map((each) => each.words).join(", ");
+      const on = isPast ? this.#fork(branch, shown, `${words} at tick ${positionText(shown)}`) : branch;
       this.#travel.continueAs(on.id);
-      const branches = changeBranch(this.#store.state.branches, on.id, { acts: [...on.acts, ...done.map(({ act }) => act)] });
+      // A URL may have brought actions that are still to come.
+      const merged = [...on.acts, ...done.map(({ act }) => act)].sort((a, b) => tickOf(a) - tickOf(b));
+      const branches = changeBranch(this.#store.state.branches, on.id, { acts: merged });
       this.#history.add({ branch: on.id, at: shown, from: branch.id, words });
       this.#store.change({ branches, ...this.#history.state });
       // The act is done in the next tick; going there at once is the answer to the click.
@@ -80,7 +85,7 @@ export class Hand {
     this.#store.takeOver();
     await this.#travel.settled();
     const made = branchWith(this.#store.state.branches, entry.branch);
-    const id = entry.from === entry.branch ? this.#fork(made, entry.at, `without ${entry.words}`).id : entry.from;
+    const id = entry.from === entry.branch ? this.#fork(made, entry.at, `undo ${entry.words}`).id : entry.from;
     await this.#travel.go(id, entry.at);
   }
 

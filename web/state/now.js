@@ -56,6 +56,8 @@ export class Now {
    */
   disk(replica) {
     const { standing } = this.#travel;
+    // A panel of the previous run may render once more before it is removed.
+    if (!this.#store.state.frame?.replicas[replica]) return null;
     return standing && guarded(this.#store, () => standing.disk(replica));
   }
 

@@ -8,7 +8,7 @@ import { newRunLink } from "../pure/new-run.js";
 import { Engine, EngineTrap } from "../sim/engine.js";
 import { isOfStory, isTitled, isWithoutRules } from "../pure/telling.js";
 import { branchOf } from "./store.js";
-import { rootBranch } from "./branches.js";
+import { findBranch, rootBranch } from "./branches.js";
 import { findBuild, siteAbove } from "./builds.js";
 import { messageOf, tellTrap } from "./errors.js";
 
@@ -39,14 +39,16 @@ export class Opener {
   }
 
   /**
-   * Opens what a person gives as a link or as a story; an empty text is the opening. A bad one is reported and a default
-   * cluster opened beside it.
+   * Opens what a person gives as a link or as a story; an empty text is the opening. Bad input is reported, and the current
+   * run stays; without one, the default cluster opens.
    * @param {string} text
-   * @param {{ isCalm: boolean, isGiven?: boolean, words?: string | null }} how isCalm: nothing moves until asked; isGiven:
-   *   by hand, so that the address is still another; words: the story that the link is of, where it is known
+   * @param {{ isCalm: boolean, isGiven?: boolean, reusesBranch?: boolean, words?: string | null }} how isCalm: nothing moves until asked; isGiven:
+   *   by hand, so that the address is still another; words: the story that the link is of, where it is known;
+   *   reusesBranch: return to the branch with this run if there is one, as Back and Forward should
    * @returns {Promise<boolean>} whether it is what is shown now
    */
-  async open(text, { isCalm, isGiven = false, words = null }) {
+  async open(text, { isCalm, isGiven = false, reusesBranch = false, words = null }) {
+    let isRejected = false;
     const isShown = await this.#take(text, async (isLast) => {
       const engine = await Engine.make();
       if (!isLast()) return;
@@ -60,20 +62,26 @@ export class Opener {
         const sim = engine.start(link);
         const run = sim.link();
         const telling = (story ? [story] : stories).find((each) => isOfStory(each, run)) ?? null;
-        const name = telling === null ? "as opened" : isWithoutRules(telling, run) ? `without ${valueIn(run, "mutations")}` : telling.title;
+        const name = telling === null ? `seed ${valueIn(run, "seed")}, as opened` : isWithoutRules(telling, run) ? `without ${valueIn(run, "mutations")}` : telling.title;
         // A story goes on by itself, once its first card was read.
         const isStill = isCalm && (telling === null || this.#store.state.isCalm);
-        await this.#begin(sim, link, { isCalm: isStill, name, isForeign: epoch !== null, telling });
+        await this.#begin(sim, link, { isCalm: isStill, name, isForeign: epoch !== null, telling, reusesBranch });
         if (!isLast()) return;
         this.#store.change({ epoch, problems: words === null ? (telling?.problems ?? []) : [] });
         if (passedOver !== null) this.#store.notify(`${passedOver} of the link.`);
       } catch (error) {
         if (error instanceof EngineTrap || !isLast()) throw error;
-        const cluster = engine.defaultLink;
+        isRejected = this.#travel.sim !== null && !this.#store.state.trap;
+        if (isRejected) {
+          this.#store.change({ broken: { link: text, text: messageOf(error), isRunKept: true } });
+          return;
+        }
+        const cluster = newRunLink(engine.defaultLink, { faults: "none" }, false);
         await this.#begin(engine.start(cluster), cluster, { isCalm, name: "default cluster" });
         if (isLast()) this.#store.change({ broken: { link: text, text: messageOf(error) } });
       }
     });
+    if (isRejected) return false;
     if (isShown) this.#store.change({ hasActed: false });
     return isShown;
   }
@@ -167,21 +175,22 @@ export class Opener {
   /**
    * @param {Sim} sim
    * @param {string} link
-   * @param {{ isCalm: boolean, name: string, isForeign?: boolean, telling?: Telling | null }} how isForeign: of another epoch,
+   * @param {{ isCalm: boolean, name: string, isForeign?: boolean, reusesBranch?: boolean, telling?: Telling | null }} how isForeign: of another epoch,
    *   whose hash is no proof
    */
   async #begin(sim, link, how) {
     this.#runs += 1;
     const cluster = mergeLink(sim.link(), { act: null, at: null, hash: null });
-    const root = rootBranch(this.#store.nextBranch(), this.#runs, cluster, actsOf(link), how.name, how.telling);
     const { branches, earlier } = this.#store.state;
-    this.#store.change({ branches: [...branches, root], ...(earlier ? { earlier: null, phase: "loading" } : {}) });
-    this.#travel.hold(sim, root);
     const at = parsePosition(valueIn(link, "at") ?? "");
+    const known = how.reusesBranch ? findBranch(branches, cluster, actsOf(link), how.telling ?? null) : undefined;
+    const root = known ?? rootBranch(this.#store.nextBranch(), this.#runs, cluster, actsOf(link), how.name, how.telling);
+    this.#store.change({ branches: known ? branches : [...branches, root], ...(earlier ? { earlier: null, phase: "loading" } : {}) });
+    this.#travel.open(sim, root);
     const isThere = await this.#travel.go(root.id, at ?? { tick: 0, step: 0 });
     if (!isThere) {
       // Nobody saw it. One that trapped is told of by its branch.
-      if (!sim.isDead) this.#store.change({ branches: this.#store.state.branches.filter(({ id }) => id !== root.id) });
+      if (!sim.isDead && !known) this.#store.change({ branches: this.#store.state.branches.filter(({ id }) => id !== root.id) });
       return;
     }
     if (!how.isForeign) this.#prove(sim, link);
@@ -199,7 +208,7 @@ export class Opener {
     if (at === null || place === null || hash === null || sim.isDead || comparePositions(place, sim.place()) !== 0) return;
     const is = sim.hash() === hash ? "verified" : "differs";
     this.#store.change({ proof: { is, at } });
-    this.#store.say(is === "verified" ? `Verified: the hash at tick ${at} is the same.` : `The hash at tick ${at} differs.`);
+    this.#store.say(is === "verified" ? `Verified: the hash at tick ${at} matches.` : `The hash at tick ${at} differs.`);
   }
 }
 

@@ -3,7 +3,7 @@
  * is to say of it. Must never advance a run.
  */
 
-import { actsUpTo } from "../pure/link.js";
+import { actsUpTo, valueIn } from "../pure/link.js";
 import { Alarm } from "./alarm.js";
 import { branchWith } from "./branches.js";
 
@@ -17,6 +17,7 @@ export class Reader {
   #recorder;
   #teller;
   #alarm;
+  #run = -1;
 
   /**
    * @param {import("./store.js").Store} store
@@ -32,6 +33,11 @@ export class Reader {
     this.#alarm = new Alarm(store);
   }
 
+  /** Treats the next arrival as a newly opened run. */
+  forgetRun() {
+    this.#run = -1;
+  }
+
   /**
    * Shows the place that was gone to.
    * @param {Sim} sim
@@ -39,9 +45,11 @@ export class Reader {
    * @param {boolean} isAnew nothing was read yet from this simulator
    */
   arrive(sim, id, isAnew) {
-    const { branches, branch, phase } = this.#store.state;
+    const { branches, phase } = this.#store.state;
     const to = branchWith(branches, id);
-    const isOther = phase !== "ready" || branches.find((other) => other.id === branch)?.run !== to.run;
+    const isOther = phase !== "ready" || this.#run !== to.run;
+    this.#run = to.run;
+    if (isOther) this.#store.dismissWarnings();
     if (isAnew) this.#recorder.forget();
     if (isAnew) this.#player.reset();
     this.#player.stand();
@@ -93,7 +101,8 @@ function freshRun(sim) {
     epoch: null,
     caption: null,
     isPlaying: false,
-    group: null,
+    // A metadata workload leaves the topic partitions idle.
+    group: valueIn(sim.link(), "plane") === "metadata" ? "meta" : null,
     story: sim.story(),
     selection: { kind: "none" },
     lit: null,

@@ -161,7 +161,7 @@ export class Recorder {
       if (this.#hashes.size > HASHES_MAX) this.#hashes.clear();
       this.#hashes.set(`${branch}@${frame.tick}`, frame.hash);
     } else if (seen !== frame.hash) {
-      const text = `The replay differs at tick ${frame.tick}. This is a fault of the playground: please report the link.`;
+      const text = `The replay differs at tick ${frame.tick}. This is a bug in the playground. Please report it with the URL.`;
       this.#store.notify(text, "bad");
     }
   }

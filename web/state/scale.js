@@ -26,7 +26,7 @@ export function endOf(state) {
 }
 
 /**
- * The futures that are not the shown one, the newest first, each from where it goes another way.
+ * The other branches of the shown run, the newest first, each from where it goes another way.
  * @param {Branch[]} branches
  * @param {number} shown
  * @returns {{ other: Branch, from: number }[]}
@@ -35,10 +35,10 @@ export function railsOf(branches, shown) {
   const path = pathTo(branches, shown);
   const run = path[0]?.run;
   return branches
-    .filter((other) => other.id !== shown)
+    .filter((other) => other.id !== shown && other.run === run)
     .map((other) => {
       const place = path.indexOf(other);
-      const from = place >= 0 ? (path[place + 1]?.fork.tick ?? 0) : other.run === run ? other.fork.tick : 0;
+      const from = place >= 0 ? (path[place + 1]?.fork.tick ?? 0) : other.fork.tick;
       return { other, from };
     })
     .filter(({ other, from }) => other.live.tick > from)

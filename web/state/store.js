@@ -13,7 +13,7 @@ import { linkOf } from "./branches.js";
  * @typedef {{ kind: "none" } | { kind: "replicas", ids: number[] } | { kind: "client", id: number }
  *   | { kind: "wire", a: string, b: string } | { kind: "packet", key: string }} Selection
  * @typedef {"run" | "inspector" | "faults" | "protocol" | "checks" | "events"} Tab
- * @typedef {"stage" | "messages" | "charts" | "fuzz"} Scene
+ * @typedef {typeof SCENES[number]} Scene
  * @typedef {"system" | "light" | "dark"} Theme
  * @typedef {{ id: number, tone: "plain" | "good" | "warn" | "bad", text: string }} Notice
  * @typedef {"card" | "way" | "end" | "over" | "aside" | "stuck" | "without" | "broke"} CaptionStep
@@ -83,7 +83,7 @@ import { linkOf } from "./branches.js";
  * @property {boolean} isCalm nothing moves until asked: a person wants little motion
  * @property {Notice[]} notices
  * @property {{ is: "verified" | "differs", at: string } | null} proof
- * @property {{ link: string, text: string } | null} broken
+ * @property {{ link: string, text: string, isRunKept?: boolean } | null} broken
  * @property {{ link: string, tick: number, text: string } | null} trap
  * @property {{ theirs: number, ours: number, text: string } | null} epoch of a run that is played here though another
  *   build made it; text: what the site says of that build
@@ -96,6 +96,9 @@ import { linkOf } from "./branches.js";
  *   a run that is shown beside this one, in step with it, with a name for each; parting: where they go different ways first, as far as both are known
  * @property {string} said
  */
+
+/** The views of the main column, as the `view` query parameter names them. */
+export const SCENES = /** @type {const} */ (["stage", "messages", "charts", "fuzz"]);
 
 /** @returns {State} */
 export function initialState() {
@@ -266,7 +269,8 @@ export class Store {
 
   /** @param {"share" | "keys" | "shelf" | null} dialog */
   showDialog(dialog) {
-    this.change({ dialog });
+    // Every way to share must show the same moment.
+    this.change(dialog === "share" ? { dialog, isPlaying: false, isSkipping: false } : { dialog });
   }
 
   /** @param {boolean} skipsQuiet */
@@ -306,6 +310,11 @@ export class Store {
   dismiss(id) {
     const notices = this.#state.notices.filter((notice) => notice.id !== id);
     if (notices.length !== this.#state.notices.length) this.change({ notices });
+  }
+
+  /** Something succeeded, so earlier warnings are out of date. */
+  dismissWarnings() {
+    for (const { id, tone } of this.#state.notices) if (tone === "warn") this.dismiss(id);
   }
 
   /** The message about a broken link was read. */

@@ -10,6 +10,7 @@ import { violatedProperties } from "../pure/words.js";
 import { writerOf } from "../pure/written.js";
 import { Errand } from "./errand.js";
 import { Outlook, playAhead } from "./scout.js";
+import { hasEndedStory } from "./story-exit.js";
 
 /** @typedef {import("../pure/types.js").Frame} Frame */
 /** @typedef {import("../pure/types.js").StoryCard} StoryCard */
@@ -20,7 +21,9 @@ import { Outlook, playAhead } from "./scout.js";
 /** Long enough to see which answer was right. */
 const ANSWERED_MS = 2500;
 const NOTHING_READ = { card: -1, tick: -1 };
-const YOURS = "Select a replica, a link or a packet to see what can be done to it.";
+const YOURS = "Crash a replica, partition the network or clog a link, and watch the cluster react.";
+const LEFT = { title: "You left the story.", text: "The rest of its script is cancelled. Faults that it already injected stay until you undo them." };
+const CHANGED = { title: "You changed the run.", text: "The story’s script continues, but its outcome may differ." };
 
 /** One for the page; it says nothing in runs without a story that has words. */
 export class Teller {
@@ -271,7 +274,7 @@ export class Teller {
       const out = frame.mutations.filter(({ on }) => on);
       const isOver = frame.violations.length > 0;
       const isVain = outlook.known === Number.POSITIVE_INFINITY && outlook.ticks.length === 0;
-      const title = isOver ? "And it breaks." : isVain ? "Nothing breaks here." : `Without ${out.length === 1 ? "one rule" : `${out.length} rules`}`;
+      const title = isOver ? "An invariant is violated." : isVain ? "No invariant is violated in this run." : `${out.length === 1 ? "One rule" : `${out.length} rules`} disabled`;
       const isSought = outlook.ticks.length === 0 && outlook.known !== Number.POSITIVE_INFINITY;
       const isKnown = outlook.ticks.some((tick) => tick > frame.tick);
       const ahead = isOver || first !== undefined ? "nothing" : isSought ? "sought" : isKnown ? "known" : "nothing";
@@ -282,12 +285,12 @@ export class Teller {
     const isOver = this.#isLast(before);
     if (first !== undefined) {
       const write = errand.words(frame, this.#acts, this.#store.state.rows);
-      const words = write ?? (isOver ? { title: "The cluster is yours.", text: YOURS } : { title: "The story stepped aside.", text: "Somebody took part, and this run goes a way of its own." });
+      const words = write ?? (isOver ? { title: "Try it yourself.", text: YOURS } : hasEndedStory(this.#acts) ? LEFT : CHANGED);
       return { step: isOver ? "over" : "aside", ...words, told: { ...told, hasWritten: this.#acts.some((act) => writerOf(act) !== null) } };
     }
-    if (isOver) return { step: "over", title: "The cluster is yours.", text: YOURS, told };
+    if (isOver) return { step: "over", title: "Try it yourself.", text: YOURS, told };
     if (outlook.stuck !== "" && before === outlook.ticks.length - 1) {
-      return { step: "stuck", title: `“${cards[before + 1]?.title}” never comes.`, text: outlook.stuck, told };
+      return { step: "stuck", title: `“${cards[before + 1]?.title}” is never reached.`, text: outlook.stuck, told };
     }
     const [cover] = cards;
     const isCovered = cover !== undefined && frame.tick <= outlook.quietUntil && !this.#holds(0);
@@ -334,5 +337,5 @@ export class Teller {
  */
 function verdictOf({ answers }, answer) {
   if (answer < 0) return "";
-  return answers[answer]?.is_right ? "Right." : "No.";
+  return answers[answer]?.is_right ? "Correct." : "Not quite.";
 }

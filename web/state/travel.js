@@ -6,7 +6,7 @@
 
 import { actsAfter } from "../pure/link.js";
 import { Engine, EngineTrap } from "../sim/engine.js";
-import { branchWith, lineageOf, linkOf } from "./branches.js";
+import { branchWith, lineageOf, linkOf, pathTo } from "./branches.js";
 import { tellTrap } from "./errors.js";
 import { nextSlice } from "./slices.js";
 
@@ -100,7 +100,19 @@ export class Travel {
     this.#branch = branch.id;
     this.#run = branch.run;
     this.#isAnew = true;
-    sim.maybeCheckpoint(0, branch.id, true);
+    // Tick 0 belongs to the root, so that every branch of the run can start from it.
+    const [root = branch] = pathTo(this.#store.state.branches, branch.id);
+    sim.maybeCheckpoint(0, root.id, true);
+  }
+
+  /**
+   * Like `hold`, and resets story, selection and banners even if the branch belongs to the run on screen.
+   * @param {Sim} sim
+   * @param {Branch} branch
+   */
+  open(sim, branch) {
+    this.hold(sim, branch);
+    this.#reader.forgetRun();
   }
 
   /** No run is played here. */

@@ -95,7 +95,7 @@ test("a question waits for longer than it takes to read, and says in a word whet
   teller.pass(10_000);
   assert.equal(store.state.caption?.told.chosen, null);
   teller.answer(1);
-  assert.equal(store.state.caption?.told.verdict, "No.");
+  assert.equal(store.state.caption?.told.verdict, "Not quite.");
   assert.equal(store.state.isPlaying, false, "the right answer is seen first");
   teller.pass(3000);
   assert.equal(store.state.isPlaying, true);

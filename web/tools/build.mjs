@@ -16,6 +16,7 @@ import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { writeFirstPaint } from "./first-paint.mjs";
 import { writeStills } from "./stills.mjs";
 import { bytesOf } from "./wat.mjs";
 
@@ -27,10 +28,10 @@ if (folder === undefined || flags.some((flag) => flag !== "--debug")) {
 const web = fileURLToPath(new URL("../", import.meta.url));
 const isRelease = flags.length === 0;
 
-const files = ["index.html", "style.css", "preview.png", "_headers"];
+const files = ["index.html", "style.css", "favicon.svg", "preview.png", "_headers"];
 const embedFiles = ["embed.html", "embed.d.ts", "sample-post.html"];
 /** The pages, and what they load by its mark. */
-const marked = { "index.html": ["style.css", "app.js"], "embed.html": ["embed.css", "embed-still.js", "app.js"] };
+const marked = { "index.html": ["style.css", "boot.js", "app.js"], "embed.html": ["embed.css", "embed-still.js", "app.js"] };
 const fonts = [
   "source-sans-3/files/source-sans-3-latin-400-normal.woff2",
   "source-sans-3/files/source-sans-3-latin-600-normal.woff2",
@@ -53,7 +54,9 @@ const mark = digest(engine).update(await readFile(join(folder, "sim-wasm.js"))).
 const small = { absWorkingDir: web, bundle: true, target: "es2022", minify: isRelease, legalComments: /** @type {const} */ ("none"), logLevel: /** @type {const} */ ("warning") };
 await build({ ...small, entryPoints: ["sim/worker.js"], outfile: resolve(folder, "sim-worker.js"), format: "esm" });
 const worker = digest(await readFile(join(folder, "sim-worker.js"))).digest("hex").slice(0, 12);
+const ENGINE = JSON.stringify({ mark, integrity, worker, file: `./sim-wasm_bg.wasm?${mark}`, bytes: engine.length });
 
+await build({ ...small, entryPoints: ["browser/boot.js"], outfile: resolve(folder, "boot.js"), format: "iife", define: { ENGINE } });
 await build({
   absWorkingDir: web,
   entryPoints: ["app.js"],
@@ -62,7 +65,7 @@ await build({
   format: "esm",
   target: "es2022",
   define: {
-    ENGINE: JSON.stringify({ mark, integrity, worker }),
+    ENGINE,
     SUMS: await codeOf("sim/sums.wat"),
     PACKS: await codeOf("sim/packs.wat"),
   },
@@ -93,6 +96,7 @@ await build({ ...small, entryPoints: ["embed/still.js"], outfile: resolve(folder
 await build({ ...small, entryPoints: ["embed/element.js"], outfile: resolve(folder, "embed.js"), format: "iife" });
 await build({ ...small, entryPoints: ["embed/embed.css"], outfile: resolve(folder, "embed.css"), external: ["*.woff2"] });
 await writeStills(folder);
+await writeFirstPaint(folder, `./sim-glue.js?${mark}`);
 
 for (const [page, names] of Object.entries(marked)) {
   let text = await readFile(join(folder, page), "utf8");

@@ -2,36 +2,56 @@
 
 import { gzipSync, constants } from "node:zlib";
 
-/** @typedef {{ visit: string, shownMs: number, movingMs: number, gzipBytes: number }} Visit */
+/** @typedef {{ visit: string, contentMs: number, shownMs: number, movingMs: number, gzipBytes: number }} Visit */
 
-const VISITS = 7;
+/** Throughput is in bytes per second. The server does not compress, so a real host is faster. */
+const SLOW = { offline: false, latency: 150, downloadThroughput: 200_000, uploadThroughput: 93_750 };
 
 /**
  * @param {import("../e2e/harness.mjs").Site} site
  * @returns {Promise<Visit[]>}
  */
 export async function measureVisit(site) {
+  return [await measure(site, "first visit", 7, null), await measure(site, "1.6 Mbit/s, 150 ms, no gzip", 3, SLOW)];
+}
+
+/**
+ * @param {import("../e2e/harness.mjs").Site} site
+ * @param {string} name
+ * @param {number} visits
+ * @param {typeof SLOW | null} network
+ * @returns {Promise<Visit>} medians
+ */
+async function measure(site, name, visits, network) {
+  const content = [];
   const shown = [];
   const moving = [];
   let gzipBytes = 0;
-  for (let visit = 0; visit < VISITS; visit += 1) {
+  for (let visit = 0; visit < visits; visit += 1) {
     // A context of its own has nothing stored.
     const { page, close } = await site.open({ viewport: { width: 1440, height: 900 } });
     /** @type {import("playwright-core").Response[]} */
     const loaded = [];
     page.on("response", (response) => loaded.push(response));
+    page.setDefaultTimeout(120_000);
+    if (network) {
+      const devtools = await page.context().newCDPSession(page);
+      await devtools.send("Network.enable");
+      await devtools.send("Network.emulateNetworkConditions", network);
+    }
     await page.addInitScript(watch);
     await page.goto(site.url);
     const seen = await page.waitForFunction(() => /** @type {any} */ (globalThis).firstSeen?.movingMs && /** @type {any} */ (globalThis).firstSeen);
     const { shownMs, movingMs } = await seen.jsonValue();
+    content.push(await page.evaluate(() => performance.getEntriesByName("first-contentful-paint")[0]?.startTime ?? Number.NaN));
     shown.push(shownMs);
     moving.push(movingMs);
-    const bodies = await Promise.all(loaded.map((response) => response.body()));
+    const bodies = await Promise.all(loaded.map(async (response) => (await fetch(response.url())).arrayBuffer()));
     gzipBytes = bodies.reduce((sum, body) => sum + gzipSync(body, { level: constants.Z_BEST_COMPRESSION }).length, 0);
     await close();
   }
   const median = (/** @type {number[]} */ all) => all.sort((one, other) => one - other)[Math.floor(all.length / 2)] ?? 0;
-  return [{ visit: "first visit", shownMs: median(shown), movingMs: median(moving), gzipBytes }];
+  return { visit: name, contentMs: median(content), shownMs: median(shown), movingMs: median(moving), gzipBytes };
 }
 
 /** Runs in the page: notes when the cluster was painted first, and when a packet had moved. */

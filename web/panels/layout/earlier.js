@@ -103,14 +103,14 @@ export class Earlier extends Panel {
     if (!earlier) return nothing;
     const { link, now, address, text } = earlier;
     return html`<nav aria-label="Build">
-        <p>Made with an earlier build${address === null ? nothing : html`<span class="more">, and shown by it</span>`}.</p>
-        <a href="#${mergeLink(now, { epoch: null, hash: null })}">Play it with today’s</a>
+        <p>Made with an earlier build${address === null ? nothing : html`<span class="more">, which replays it here</span>`}.</p>
+        <a href="#${mergeLink(now, { epoch: null, hash: null })}">Open in the current build</a>
       </nav>
       ${
         address === null
           ? html`<section role="status">
-              <h2>The build that made this run is on its way.</h2>
-              <p>${text} The run opens here as soon as it is there.</p>
+              <h2>Preparing the build that recorded this run.</h2>
+              <p>${text} The run opens when it is ready.</p>
             </section>`
           : keyed(link, html`<iframe ${ref(this.#take)} src="${address}${location.search}#${link}" title="The run, in the build that made it"></iframe>`)
       }`;

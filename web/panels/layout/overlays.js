@@ -126,7 +126,7 @@ export class Banners extends Panel {
       ${
         broken
           ? html`<div class="banner" role="alert">
-              <p><b>This ${isTitled(broken.link) ? "story" : "link"} cannot be opened.</b> ${broken.text}${/[.!?]$/.test(broken.text) ? "" : "."} Here is the default cluster instead.<code>${broken.link.slice(0, 400)}</code></p>
+              <p><b>This ${isTitled(broken.link) ? "story" : "run"} cannot be opened.</b> ${broken.text}${/[.!?]$/.test(broken.text) ? "" : "."} ${broken.isRunKept ? "The current run is unchanged." : "Showing the default cluster instead."}<code>${broken.link.slice(0, 400)}</code></p>
               <button @click=${() => store.dismissBroken()}>Close</button>
             </div>`
           : nothing
@@ -135,11 +135,11 @@ export class Banners extends Panel {
         trap
           ? html`<div class="banner bad" role="alert">
               <p>
-                <b>The engine stopped after tick ${trap.tick}.</b> This is a fault of the playground, not of your run. The link is kept; please report it.
+                <b>The engine crashed after tick ${trap.tick}.</b> This is a bug in the playground. Please report it with the URL below.
                 <code>${trap.text}</code><code>#${trap.link}</code>
               </p>
-              <button class="main" @click=${() => opener.reloadBefore()}>Reload just before</button>
-              <button @click=${() => this.#copy(trap.link)}>Copy link</button>
+              <button class="main" @click=${() => opener.reloadBefore()}>Reload before the crash</button>
+              <button @click=${() => this.#copy(trap.link)}>Copy URL</button>
             </div>`
           : nothing
       }
@@ -148,7 +148,7 @@ export class Banners extends Panel {
       ${
         proof?.is === "differs"
           ? html`<div class="banner bad" role="alert">
-              <p><b>The replay differs.</b> At tick ${proof.at} this page does not come to the hash that the link names. The link was changed, or this build is not the one that made it.</p>
+              <p><b>The replay differs.</b> The hash at tick ${proof.at} does not match the URL. The URL was edited, or it comes from a different build.</p>
             </div>`
           : nothing
       }
@@ -157,10 +157,10 @@ export class Banners extends Panel {
 
   /** @param {import("../../pure/types.js").StoryProblem[]} problems */
   #problems(problems) {
-    const lines = problems.length === 1 ? "One line of this story is" : `${problems.length} lines of this story are`;
+    const lines = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
     return html`<div class="banner" role="alert">
       <div class="grow">
-        <p><b>${lines} not as they should be.</b> The rest is told.</p>
+        <p><b>This story has ${lines}.</b> The rest of it still plays.</p>
         <ul>
           ${problems.map(({ line, found, expected }) => html`<li><b>Line ${line}</b>: ${found}; expected ${expected}.</li>`)}
         </ul>
@@ -172,8 +172,8 @@ export class Banners extends Panel {
   /** @param {string} link */
   async #copy(link) {
     const isCopied = await copyText(addressOf(link), this.renderRoot);
-    if (isCopied) this.app.store.notify("The link is copied.");
-    else this.app.store.notify("The clipboard was refused: select the link in the banner and copy it.", "warn");
+    if (isCopied) this.app.store.notify("URL copied.");
+    else this.app.store.notify("Clipboard access was denied. Copy the URL from the banner.", "warn");
   }
 
   /** @param {NonNullable<import("../../state/store.js").State["epoch"]>} epoch */
@@ -183,9 +183,9 @@ export class Banners extends Panel {
     return html`<div class="banner" role="alert">
       ${
         isNewer
-          ? html`<p><b>This run was made with a newer build than this page.</b> It may go another way here. Reload the page to get that build.</p>
+          ? html`<p><b>This run was made with a newer build than this page.</b> It may replay differently here. Reload the page to get that build.</p>
               <button class="main" @click=${reload}>Reload</button>`
-          : html`<p><b>This run was made with an earlier build, which is not here.</b> ${text} Today’s build plays it, and it may go another way.</p>`
+          : html`<p><b>This run was made with an earlier build, which this site does not host.</b> ${text} The current build may replay it differently.</p>`
       }
       <button @click=${close}>Close</button>
     </div>`;

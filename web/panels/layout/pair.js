@@ -144,7 +144,7 @@ export class Pair extends Panel {
     const close = html`<button class="quiet close" aria-label="Close the comparison" @click=${() => this.app.beside.close()}>×</button>`;
     const first =
       parting && frame.tick >= parting.tick
-        ? html`<p class="first">They part in <button class="link" @click=${() => this.app.time.seek({ tick: parting.tick, step: 0 })}>tick ${parting.tick}</button>. ${here}: ${parting.here || "nothing new"}. ${there}: ${parting.there || "nothing new"}.</p>`
+        ? html`<p class="first">The runs diverge at <button class="link" @click=${() => this.app.time.seek({ tick: parting.tick, step: 0 })}>tick ${parting.tick}</button>. ${here}: ${parting.here || "no event"}. ${there}: ${parting.there || "no event"}.</p>`
         : nothing;
     if (scene === "messages") {
       return html`<section class="both" aria-label="${here}, and ${there}">
@@ -180,8 +180,8 @@ export class Pair extends Panel {
  */
 function stateOf({ violations }, parted) {
   const isBroken = violations.length > 0;
-  return html`<span class="state ${isBroken ? "bad" : ""}">${isBroken ? "✕ broken" : "✓ nothing broken"}</span>
-    ${parted === null ? nothing : html`<span class="soft small">the logs part at op ${parted}</span>`}`;
+  return html`<span class="state ${isBroken ? "bad" : ""}">${isBroken ? "✕ invariant violated" : "✓ invariants hold"}</span>
+    ${parted === null ? nothing : html`<span class="soft small">logs diverge at op ${parted}</span>`}`;
 }
 
 customElements.define("vsr-pair", Pair);

@@ -53,7 +53,7 @@ export class Way extends Panel {
     const { seeking } = this.state;
     if (!seeking?.isLong) return nothing;
     const { from, to, at } = seeking;
-    return html`<section aria-label="On the way">
+    return html`<section aria-label="Replay progress">
       <h2>Replaying to tick ${countText(to)}</h2>
       <progress max=${to - from} value=${at - from} aria-label="Replayed"></progress>
       <div class="row">

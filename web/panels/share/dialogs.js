@@ -7,7 +7,9 @@ import { copyText } from "../../browser/clipboard.js";
 import { save } from "../../browser/picture-files.js";
 import { countText } from "../../pure/format.js";
 import { KEYS } from "../../browser/keys.js";
-import "../layout/overlays.js";
+import { pageUrl, viewQuery } from "../../browser/view-query.js";
+import { tabList, tabStyles } from "../layout/tab-list.js";
+import "../stage/legend.js";
 import "./portrait.js";
 import "./post.js";
 import { shared, Panel } from "../panel.js";
@@ -18,12 +20,8 @@ const TOO_LONG = 8000;
 
 /** @typedef {"link" | "picture" | "post"} Way */
 
-/** @type {{ way: Way, name: string }[]} */
-const WAYS = [
-  { way: "link", name: "As a link" },
-  { way: "picture", name: "As a picture" },
-  { way: "post", name: "Into a post" },
-];
+/** @type {Record<Way, { label: string }>} */
+const WAYS = { link: { label: "URL" }, picture: { label: "Image" }, post: { label: "Embed" } };
 
 /** A modal dialog that is open while the state says so. */
 export class Dialog extends Panel {
@@ -78,7 +76,8 @@ export class Dialog extends Panel {
 
   /** @protected */
   close() {
-    this.app.store.showDialog(null);
+    // The close event arrives late, when another dialog may be open already.
+    if (this.state.dialog === this.dialogName) this.app.store.showDialog(null);
   }
 
   /**
@@ -98,7 +97,10 @@ export class Dialog extends Panel {
 
   /** @param {MouseEvent} event */
   #outside(event) {
-    if (event.target === event.currentTarget) this.close();
+    if (event.target !== event.currentTarget) return;
+    // A click on the dialog's padding has the same target as one on the backdrop.
+    const { left, right, top, bottom } = /** @type {HTMLElement} */ (event.target).getBoundingClientRect();
+    if (event.clientX < left || event.clientX > right || event.clientY < top || event.clientY > bottom) this.close();
   }
 }
 
@@ -108,6 +110,7 @@ export class ShareDialog extends Dialog {
   static styles = [
     shared,
     Dialog.dialogStyles,
+    tabStyles,
     css`
       textarea {
         width: 100%;
@@ -116,12 +119,9 @@ export class ShareDialog extends Dialog {
         margin: 10px 0;
         word-break: break-all;
       }
-      .ways {
-        margin: 2px 0 12px;
-      }
-      .ways [aria-selected="true"] {
-        border-color: var(--ink);
-        font-weight: 600;
+      [role="tablist"] {
+        margin-bottom: 14px;
+        border-bottom: 1px solid var(--rule);
       }
       .warn {
         border-left: 3px solid var(--edge);
@@ -144,34 +144,30 @@ export class ShareDialog extends Dialog {
   /** @override */
   render() {
     const isOpen = this.state.dialog === "share";
-    if (isOpen && this.#link === "") this.#link = addressOf(this.app.now.link());
+    if (isOpen) this.#link = pageUrl(this.app.now.link(), viewQuery(this.state));
     if (!isOpen) {
       this.#link = "";
       this.#said = "";
       this.#way = "link";
       return this.frame("Share this run", nothing);
     }
-    const ways = html`<div class="row ways" role="tablist" aria-label="Ways to share">
-      ${WAYS.map(
-        ({ way, name }) => html`<button role="tab" aria-selected=${this.#way === way} @click=${() => this.#choose(way)}>${name}</button>`,
-      )}
-    </div>`;
+    const ways = tabList("Ways to share", WAYS, this.#way, (way) => this.#choose(way));
     if (this.#way === "picture") return this.frame("Share this run", html`${ways}<vsr-portrait .app=${this.app}></vsr-portrait>`);
     if (this.#way === "post") return this.frame("Share this run", html`${ways}<vsr-post .app=${this.app}></vsr-post>`);
     const { length } = this.#link;
-    const content = html`<p class="soft">Whoever opens it sees this very run, up to this tick, and their page checks that it is the same.</p>
-      <textarea readonly aria-label="Link" .value=${this.#link} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
+    const content = html`<p class="soft">This URL replays the run up to tick ${this.state.shown.tick}, verifies its hash and opens the same view.</p>
+      <textarea readonly aria-label="URL" .value=${this.#link} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
       <div class="row">
-        <button class="main" autofocus @click=${this.#copy}>Copy link</button>
+        <button class="main" autofocus @click=${this.#copy}>Copy URL</button>
         <button @click=${this.#save}>Save as a file</button>
         <span class="soft num">${countText(length)} characters</span>
         <span role="status">${this.#said}</span>
       </div>
       ${
         length > TOO_LONG
-          ? html`<p class="warn">This link is too long for most places. Save it as a file: the run panel opens it again.</p>`
+          ? html`<p class="warn">This URL is too long for most apps. Save it as a file, and drop the file on the page to open it.</p>`
           : length > LONG
-            ? html`<p class="warn">Some chats cut links of more than ${countText(LONG)} characters. A file is safer.</p>`
+            ? html`<p class="warn">Some chat apps truncate URLs longer than ${countText(LONG)} characters. A file is safer.</p>`
             : nothing
       }`;
     return this.frame("Share this run", html`${ways}${content}`);
@@ -191,7 +187,7 @@ export class ShareDialog extends Dialog {
       const field = /** @type {HTMLTextAreaElement} */ (this.renderRoot.querySelector("textarea"));
       field.focus();
       field.select();
-      this.#said = "The clipboard was refused. The link is selected: copy it with your keyboard or menu.";
+      this.#said = "Clipboard access was denied. The text is selected: copy it with your keyboard or menu.";
     }
     this.requestUpdate();
   }
@@ -201,16 +197,6 @@ export class ShareDialog extends Dialog {
     this.#said = "Saved.";
     this.requestUpdate();
   }
-}
-
-/**
- * @param {string} link
- * @returns {string} the page's address with the run behind it
- */
-function addressOf(link) {
-  const address = new URL(location.href);
-  address.hash = "";
-  return `${address.href.replace(/#$/, "")}#${link}`;
 }
 
 /** All keys, and the switch that turns them off. */
@@ -264,11 +250,11 @@ export class KeysDialog extends Dialog {
       </dl>
       <label class="check">
         <input type="checkbox" .checked=${this.state.hasKeys} @change=${(/** @type {Event} */ event) => store.setKeys(/** @type {HTMLInputElement} */ (event.target).checked)} />
-        <span>use these keys</span>
+        <span>Enable keyboard shortcuts</span>
       </label>
-      <h3 class="signs">On the stage</h3>
+      <h3 class="signs">Legend</h3>
       <vsr-legend whole .app=${this.app}></vsr-legend>`;
-    return this.frame("Keys and signs", content);
+    return this.frame("Keyboard shortcuts and legend", content);
   }
 }
 

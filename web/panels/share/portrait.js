@@ -14,7 +14,7 @@ import { taking } from "./taking.js";
 /** @typedef {import("../../pure/slide.js").SlideSize} SlideSize */
 
 const FILM_SECONDS = 5;
-const SUBJECTS = { stage: "the stage", logs: "the logs" };
+const SUBJECTS = { stage: "Cluster", logs: "Logs" };
 
 /** A preview, and its files. */
 export class Portrait extends Panel {
@@ -89,12 +89,12 @@ export class Portrait extends Panel {
       </label>`;
     const sizes = Object.fromEntries(Object.entries(SLIDE_SIZES).map(([key, { name }]) => [key, name]));
     return html`<div class="fields">
-        ${choice("of", SUBJECTS, this.#subject, (value) => (this.#subject = /** @type {keyof typeof SUBJECTS} */ (value)))}
-        ${choice("for", sizes, this.#size, (value) => (this.#size = /** @type {SlideSize} */ (value)))}
-        ${choice("colours", { light: "light", dark: "dark" }, this.#look, (value) => (this.#look = /** @type {import("../../pure/palette.js").Look} */ (value)))}
+        ${choice("Content", SUBJECTS, this.#subject, (value) => (this.#subject = /** @type {keyof typeof SUBJECTS} */ (value)))}
+        ${choice("Size", sizes, this.#size, (value) => (this.#size = /** @type {SlideSize} */ (value)))}
+        ${choice("Theme", { light: "light", dark: "dark" }, this.#look, (value) => (this.#look = /** @type {import("../../pure/palette.js").Look} */ (value)))}
         ${
           this.state.caption
-            ? html`<label class="check"><input type="checkbox" .checked=${this.#hasWords} @change=${() => this.#set(() => (this.#hasWords = !this.#hasWords))} /><span>with the words</span></label>`
+            ? html`<label class="check"><input type="checkbox" .checked=${this.#hasWords} @change=${() => this.#set(() => (this.#hasWords = !this.#hasWords))} /><span>Include the story text</span></label>`
             : nothing
         }
       </div>
@@ -129,7 +129,7 @@ export class Portrait extends Panel {
     const { time } = this.app;
     if (!kind) return;
     this.#isFilming = true;
-    this.#said = "Recording.";
+    this.#said = "Recording…";
     this.requestUpdate();
     if (!isPlaying) time.togglePlay();
     await this.#keep(kind.ending, () => filmOf({ type: kind.type, seconds: FILM_SECONDS, next: () => (this.isConnected ? this.#picture() : null) }), shown.tick);

@@ -7,15 +7,13 @@ import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { countText, durationText } from "../../pure/format.js";
 import { textOfFile } from "../../browser/given.js";
-import { pairsOf, positionText, tickOf, valueIn } from "../../pure/link.js";
+import { positionText, tickOf, valueIn } from "../../pure/link.js";
+import { newRunLink, profilesWith, randomSeed } from "../../pure/new-run.js";
 import { branchOf } from "../../state/store.js";
+import { hasEndedStory } from "../../state/story-exit.js";
 import { DURABILITIES, PLANES } from "../../pure/words.js";
 import "../layout/term.js";
 import { shared, Panel } from "../panel.js";
-
-/** The largest seed has 64 bits; dice of 32 read better and are as many as anybody throws. */
-const DICE = 2 ** 32;
-const PROFILES = ["none", "light", "heavy", "swarm"];
 
 /** Fields that start a run. */
 export class RunPanel extends Panel {
@@ -63,7 +61,17 @@ export class RunPanel extends Panel {
         flex: 1;
       }
       input[type="number"] {
-        width: 84px;
+        flex: none;
+        width: 80px;
+      }
+      .unit {
+        display: flex;
+        gap: 8px;
+        align-items: center;
+      }
+      .unit small {
+        color: var(--soft);
+        line-height: 1.15;
       }
       .bad {
         color: var(--bad);
@@ -84,6 +92,17 @@ export class RunPanel extends Panel {
         white-space: normal;
         display: flex;
         gap: 10px;
+      }
+      ul li {
+        display: flex;
+        gap: 16px;
+        align-items: baseline;
+      }
+      li .compare {
+        width: auto;
+      }
+      li .num {
+        white-space: nowrap;
       }
       li button:hover {
         background: var(--wash);
@@ -158,30 +177,31 @@ export class RunPanel extends Panel {
     if (!frame) return nothing;
     const { hand, opener, time } = this.app;
     const link = branchOf(this.state)?.cluster ?? "";
-    const isSwarm = frame.faults.profile === "swarm";
-    const drawn = (/** @type {unknown} */ perMillion) => (isSwarm ? String(Number(perMillion) / 1_000_000) : "0");
-    const crash = valueIn(link, "crash") ?? drawn(frame.faults.crash_per_million);
-    const restart = valueIn(link, "restart") ?? drawn(frame.faults.restart_per_million);
+    const isSwarm = String(frame.faults.profile).startsWith("swarm");
+    const rate = (/** @type {string} */ key) => valueIn(link, key) ?? (isSwarm ? Number(frame.faults[`${key.replace("-", "_")}_per_million`]) / 1_000_000 : 0);
+    const profile = valueIn(link, "faults") ?? "none";
     const isEdited = Object.keys(this.#edits).length > 0;
-    return html`${this.#story(frame)}
-      <form class="new" aria-label="New run" novalidate @submit=${this.#start}>
-        <h2>Start another run</h2>
+    return html`<form class="new" aria-label="New run" novalidate @submit=${this.#start}>
+        <h2>New run</h2>
         <div class="field">
-          <label for="seed"><vsr-term word="seed">seed</vsr-term></label>
+          <label for="seed"><vsr-term word="seed">Seed</vsr-term></label>
           <span class="seed">
             <input id="seed" aria-label="Seed" type="text" inputmode="numeric" autocomplete="off" .value=${live(this.#value("seed", frame.seed))} @input=${this.#on("seed")} />
-            <button type="button" @click=${() => this.#edit("seed", String(Math.floor(Math.random() * DICE)))} aria-label="Throw the dice for a seed">Dice</button>
+            <button type="button" @click=${() => this.#edit("seed", randomSeed())} aria-label="Random seed">Random</button>
           </span>
         </div>
         ${this.#number("replicas", "Replicas", "1 to 9", frame.replica_count, 1, 9, 1)}
         ${this.#number("clients", "Clients", "1 to 8", frame.client_count, 1, 8, 1)}
         ${this.#groups(link, frame)}
-        ${this.#number("load", "Load", "chance that an idle client asks, a tick", frame.workload.load_per_million / 1_000_000, 0, 1, 0.001)}
-        ${this.#choice("faults", "faults", "Fault profile to start with", PROFILES, valueIn(link, "faults") ?? "none")}
+        ${this.#number("load", "Load", "requests per idle client and tick", frame.workload.load_per_million / 1_000_000, 0, 1, 0.001)}
+        ${this.#choice("faults", "Fault profile", profilesWith(profile), profile)}
         ${this.#hint(isSwarm)}
-        ${this.#number("slots", "Journal slots", "16 or more, a power of two is usual", frame.knobs.journal_slots, 16, 1_048_576, 1)}
-        ${this.#number("crash", "Crash rate", "0 to 1, a tick", crash, 0, 1, 0.001)}
-        ${this.#number("restart", "Restart rate", "0 to 1, a tick", restart, 0, 1, 0.001)}
+        ${this.#choice("ordered", "Links", ["yes", "no"], valueIn(newRunLink(link, this.#edits, false), "ordered") ?? "no", { yes: "ordered, like TCP", no: "may reorder messages" })}
+        ${this.#number("slots", "WAL slots", "16 or more", frame.knobs.journal_slots, 16, 1_048_576, 1)}
+        ${this.#number("crash", "Crash rate", "per replica and tick", rate("crash"), 0, 1, 0.001)}
+        ${this.#number("restart", "Restart rate", "per replica and tick", rate("restart"), 0, 1, 0.001)}
+        ${this.#number("cluster-crash", "Cluster crash rate", "per tick, one replica", rate("cluster-crash"), 0, 1, 0.001)}
+        ${this.#number("cluster-restart", "Cluster restart rate", "per tick, one replica", rate("cluster-restart"), 0, 1, 0.001)}
         <div class="row start">
           ${runError === null ? nothing : html`<p class="bad" role="alert">${runError}</p>`}
           <button class="main">Start</button>
@@ -199,31 +219,32 @@ export class RunPanel extends Panel {
           <dd>${countText(frame.totals.view_changes)}</dd>
           <dt>messages delivered, lost</dt>
           <dd>${countText(frame.totals.delivered)}, ${countText(frame.totals.lost)}</dd>
-          <dt>virtual time</dt>
+          <dt>simulated time</dt>
           <dd>${durationText(frame.tick)}</dd>
           <dt><vsr-term word="hash">hash</vsr-term></dt>
           <dd class="mono hash" data-hash=${frame.hash}>${frame.hash}</dd>
         </dl>
         <div class="row after">
-          <button @click=${() => opener.start({})}>Reset</button>
+          <button @click=${() => opener.start({}, { isPaused: !this.state.isPlaying })}>Reset</button>
           <button ?disabled=${!canUndo} @click=${() => hand.undo()}>Undo</button>
           <button ?disabled=${!canRedo} @click=${() => hand.redo()}>Redo</button>
         </div>
         ${
           proof === null
             ? nothing
-            : html`<p class="soft">${proof.is === "verified" ? `Verified: this build gives the link’s hash at tick ${proof.at}.` : `Differs: this build gives another hash at tick ${proof.at}.`}</p>`
+            : html`<p class="soft">${proof.is === "verified" ? `Verified: the hash at tick ${proof.at} matches the URL.` : `The hash at tick ${proof.at} does not match the URL.`}</p>`
         }
       </section>
       <section>
-        <h2>Branches</h2>
+        <h2>Runs and branches</h2>
         <ul>
           ${branches.map(
             (other) => html`<li>
               <button aria-current=${other.id === branch} @click=${() => time.switchBranch(other.id)}>
                 <span class="grow">${other.name}</span>
-                <span class="soft num">${other.parent === null ? "" : `from ${positionText(other.fork)} `}to ${positionText(other.live)}</span>
+                <span class="soft num">ticks ${positionText(other.fork)}–${positionText(other.live)}</span>
               </button>
+              ${other.id === branch ? nothing : html`<button class="compare small soft" aria-label="Compare with ${other.name}" @click=${() => this.app.beside.openBranch(other.id)}>Compare</button>`}
             </li>`,
           )}
         </ul>
@@ -231,11 +252,12 @@ export class RunPanel extends Panel {
       <section>
         <h2>Open a run</h2>
         <form class="row" @submit=${this.#paste}>
-          <input name="link" type="text" aria-label="Link of a run" placeholder="paste a link" autocomplete="off" />
+          <input name="link" type="text" class="grow" aria-label="URL or command line" placeholder="URL or workload-fuzz command" autocomplete="off" />
           <button>Open</button>
-          <label class="small soft">or a file, which can be dropped anywhere <input type="file" accept=".txt,.vsr,.md,text/plain,text/markdown" aria-label="File of a run" @change=${this.#file} /></label>
+          <label class="small soft">Or choose a run or story file. You can also drop it on the page. <input type="file" accept=".txt,.vsr,.md,text/plain,text/markdown" aria-label="Run or story file" @change=${this.#file} /></label>
         </form>
-      </section>`;
+      </section>
+      ${this.#story(frame)}`;
   }
 
   /** @param {import("../../pure/types.js").Frame} frame */
@@ -248,15 +270,15 @@ export class RunPanel extends Panel {
     const act = branchOf(this.state)?.acts[0];
     const isLed = act !== undefined && tickOf(act) <= frame.tick && done < story.steps.length;
     return html`<section aria-label="Story">
-      <h2>${telling?.title ?? story.title ?? "A story"}</h2>
-      ${isUntold ? html`<p><button @click=${() => this.app.audience.resume()}>Tell it</button></p>` : nothing}
-      ${story.source === null ? nothing : html`<p class="soft small">After ${story.source}.</p>`}
+      <h2>${telling?.title ?? story.title ?? "Script"}</h2>
+      ${isUntold ? html`<p><button @click=${() => this.app.audience.resume()}>Show the story</button></p>` : nothing}
+      ${story.source === null ? nothing : html`<p class="soft small">Source: ${story.source}.</p>`}
       <ol class="num">
         ${story.steps.map(
           (step, index) => html`<li class=${index < done ? "done" : ""} aria-current=${index === done ? "step" : nothing}><span>${step}${index < done ? html`<span class="unseen">, done</span>` : nothing}</span></li>`,
         )}
       </ol>
-      ${isLed ? html`<p class="soft small">You took part at tick ${tickOf(act)}: what is left may go another way.</p>` : nothing}
+      ${isLed ? html`<p class="soft small">You changed the run at tick ${tickOf(act)}. The remaining steps ${hasEndedStory(branchOf(this.state)?.acts ?? []) ? "are cancelled" : "may have a different outcome"}.</p>` : nothing}
     </section>`;
   }
 
@@ -268,23 +290,23 @@ export class RunPanel extends Panel {
   #groups(link, frame) {
     const { plane, durability, retention } = frame.workload;
     const kept = this.#value("durability", durability);
-    return html`${this.#number("partitions", "Partitions", "1 to 8", frame.partition_count, 1, 8, 1)}
-      ${this.#number("shards", "Shards", "1 to 4, of each replica", frame.shards.count, 1, 4, 1)}
+    return html`${this.#number("partitions", "Topic partitions", "1 to 8", frame.partition_count, 1, 8, 1)}
+      ${this.#number("shards", "Shards", "1 to 4 per replica", frame.shards.count, 1, 4, 1)}
       <div class="field">
-        <label for="shell">clients <vsr-term word="login">log in</vsr-term></label>
+        <label for="shell">Clients <vsr-term word="login">log in</vsr-term></label>
         <span><input id="shell" aria-label="Clients log in" type="checkbox" .checked=${live(this.#value("shell", frame.workload.shell ? "1" : "0") === "1")} @change=${this.#tick} /></span>
       </div>
-      ${this.#choice("plane", "clients ask for", "What clients ask for", Object.keys(PLANES), valueIn(link, "plane") ?? plane, PLANES)}
-      ${this.#choice("durability", "messages are", "Durability of messages", Object.keys(DURABILITIES), durability)}
+      ${this.#choice("plane", "Workload", Object.keys(PLANES), valueIn(link, "plane") ?? plane, PLANES)}
+      ${this.#choice("durability", "Durability", Object.keys(DURABILITIES), durability)}
       <p class="small soft drawn">${DURABILITIES[kept]}</p>
-      ${this.#number("retention", "Kept messages", "by each partition", retention, 1, 1_024, 1)}`;
+      ${this.#number("retention", "Retention", "messages per topic partition", retention, 1, 1_024, 1)}`;
   }
 
   /** @param {boolean} isSwarm */
   #hint(isSwarm) {
-    if (this.#edits.faults === "swarm") return html`<p class="small soft drawn">Swarm draws every value from the seed, but those changed here.</p>`;
+    if (this.#edits.faults?.startsWith("swarm")) return html`<p class="small soft drawn">Swarm draws every setting from the seed, except those you edit here.</p>`;
     if (!isSwarm) return nothing;
-    return html`<p class="small soft drawn">Swarm draws every value from the seed. <button type="button" class="link" @click=${() => this.app.store.showTab("faults")}>All of them</button></p>`;
+    return html`<p class="small soft drawn">Swarm draws every setting from the seed. <button type="button" class="link" @click=${() => this.app.store.showTab("faults")}>Show settings</button></p>`;
   }
 
   /**
@@ -311,16 +333,10 @@ export class RunPanel extends Panel {
     this.requestUpdate();
   };
 
-  /**
-   * Swarm draws what is not given: values of the run before would stand in its way.
-   * @param {SubmitEvent} event
-   */
+  /** @param {SubmitEvent} event */
   #start = (event) => {
     event.preventDefault();
-    const cluster = pairsOf(branchOf(this.state)?.cluster ?? "");
-    const given = this.#edits.faults === "swarm" ? cluster.filter(([key]) => key !== "v" && key !== "seed") : [];
-    const edits = Object.entries(this.#edits).map(([key, value]) => [key, value.trim()]);
-    void this.app.opener.start({ ...Object.fromEntries(given.map(([key]) => [key, null])), ...Object.fromEntries(edits) });
+    void this.app.opener.start(Object.fromEntries(Object.entries(this.#edits).map(([key, value]) => [key, value.trim()])));
   };
 
   /**
@@ -334,24 +350,23 @@ export class RunPanel extends Panel {
    */
   #number(key, name, unit, now, min, max, step) {
     return html`<div class="field">
-      <label for=${key}>${name.toLowerCase()}</label>
-      <span><input id=${key} aria-label="${name}, ${unit}" type="number" min=${min} max=${max} step=${step} .value=${live(this.#value(key, now))} @input=${this.#on(key)} /></span>
+      <label for=${key}>${name}</label>
+      <span class="unit"><input id=${key} aria-label="${name}, ${unit}" type="number" min=${min} max=${max} step=${step} .value=${live(this.#value(key, now))} @input=${this.#on(key)} /><small aria-hidden="true">${unit}</small></span>
     </div>`;
   }
 
   /**
    * @param {string} key
    * @param {string} name
-   * @param {string} label
    * @param {string[]} choices
    * @param {string} now
    * @param {Record<string, string>} [words]
    */
-  #choice(key, name, label, choices, now, words = {}) {
+  #choice(key, name, choices, now, words = {}) {
     const chosen = this.#value(key, now);
     return html`<div class="field">
       <label for=${key}>${name}</label>
-      <select id=${key} aria-label=${label} @change=${this.#on(key)}>
+      <select id=${key} @change=${this.#on(key)}>
         ${choices.map((choice) => html`<option value=${choice} .selected=${live(choice === chosen)}>${words[choice] ?? choice}</option>`)}
       </select>
     </div>`;

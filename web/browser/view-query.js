@@ -1,0 +1,65 @@
+/**
+ * How a run is being viewed, as a URL query: `view`, `group`, and `compare` with its two `name`s. The fragment holds only the run,
+ * so the CLI and older builds read such URLs too.
+ */
+
+import { linkOf } from "../state/branches.js";
+import { branchOf, SCENES } from "../state/store.js";
+
+const KEYS = ["view", "group", "compare", "name"];
+const NAME_LENGTH_MAX = 80;
+
+/**
+ * @param {Readonly<import("../state/store.js").State>} state
+ * @returns {string} empty for the default view
+ */
+export function viewQuery({ scene, group, beside }) {
+  const query = new URLSearchParams();
+  if (scene !== "stage") query.set("view", scene);
+  if (group !== null) query.set("group", group);
+  const other = beside && branchOf(beside.app.store.state);
+  if (other) {
+    // Encoded, so that a search for the run in a pasted URL does not find two.
+    query.set("compare", btoa(linkOf(other, null)).replaceAll("=", ""));
+    for (const name of beside.names) query.append("name", name);
+  }
+  return query.toString();
+}
+
+/**
+ * Unknown views and groups are ignored: they must not keep the run from opening.
+ * @param {import("../state/parts.js").App} app
+ * @param {string} search
+ */
+export async function showView({ store, now, beside }, search) {
+  const query = new URLSearchParams(search);
+  store.showScene(SCENES.find((scene) => scene === query.get("view")) ?? "stage");
+  const group = store.state.frame?.groups.find(({ name }) => name === query.get("group"));
+  if (group) now.showGroup(group.name);
+  const compare = query.get("compare");
+  if (!compare) return;
+  const [here = "This run", there = "Other run"] = query.getAll("name").map((name) => name.slice(0, NAME_LENGTH_MAX));
+  await beside.restore(decoded(compare), [here, there]);
+}
+
+/** @param {string} text base64; anything else is left for the engine to read or reject */
+function decoded(text) {
+  try {
+    return atob(text);
+  } catch {
+    return text;
+  }
+}
+
+/**
+ * @param {string} link
+ * @param {string} view from `viewQuery`
+ * @returns {string} this page's URL for a run
+ */
+export function pageUrl(link, view) {
+  const url = new URL(location.href);
+  for (const key of KEYS) url.searchParams.delete(key);
+  for (const [key, value] of new URLSearchParams(view)) url.searchParams.append(key, value);
+  url.hash = link;
+  return url.href;
+}

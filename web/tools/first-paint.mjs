@@ -1,0 +1,24 @@
+/** Inlines the loading screen's cluster image into the built `index.html`, so that it needs no request of its own. */
+
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { pictureOf } from "../pure/picture.js";
+import { readStill } from "../pure/still.js";
+
+const SIZE = { width: 520, height: 340 };
+
+/**
+ * @param {string} folder the built site, with its `stills/`
+ * @param {string} glue URL of the engine's glue module, to preload
+ */
+export async function writeFirstPaint(folder, glue) {
+  const still = readStill(JSON.parse(await readFile(join(folder, "stills/opening.json"), "utf8")).still);
+  if (!still) throw new Error("the poster of the opening story cannot be read");
+  const images = /** @type {const} */ (["light", "dark"]).map((look) => {
+    const svg = encodeURIComponent(pictureOf(still, { ...SIZE, look }));
+    return `<img class="${look}" width="${SIZE.width}" height="${SIZE.height}" alt="A cluster of three replicas and a client" src="data:image/svg+xml,${svg}" />`;
+  });
+  const path = join(folder, "index.html");
+  const page = await readFile(path, "utf8");
+  await writeFile(path, page.replace("<!-- cluster image -->", images.join("")).replace("<!-- preload -->", `<link rel="modulepreload" href="${glue}" />`));
+}
