@@ -6,14 +6,14 @@ use thiserror::Error;
 
 use crate::error::InputError;
 pub use crate::gates::Gates;
-use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0, GroupId, ReplicaId, Tick};
+use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0, GroupId, Tick};
 use crate::oracle::{Check, Property, Violation};
 use crate::scenario::{
     Action, Awaited, Baseline, Cursor, GroupName, Run, TimedAct, Verb, encode, parse_acts,
 };
 use crate::sim::executor::Livelock;
 use crate::sim::record::Totals;
-use crate::sim::{Outcome, Simulator, StopAt};
+use crate::sim::{Outcome, Settle, Simulator, StopAt};
 use crate::trace::Recorder;
 use crate::vsr::message::MessageKind;
 use crate::vsr::mutation::Mutation;
@@ -215,7 +215,9 @@ impl Session {
 
     fn is_settled(&self) -> bool {
         let settling = self.simulator.settling();
+        let next = Tick(self.simulator.tick().0 + 1);
         settling.is_some_and(|settle| settle.outcome.is_some())
+            && !self.run.acts.iter().any(|act| act.tick == next)
     }
 
     /// Whether a tick ended, or nothing where the engine has failed.
@@ -249,7 +251,11 @@ impl Session {
 
     /// Searches what clients saw, once it is over, for an order that explains every answer. What finds
     /// none is a violation of I6.
+    /// Also audits the durability of acknowledged ops, unless the quiesce phase just did.
     pub fn search_histories(&mut self) {
+        if !self.is_settled() {
+            self.simulator.audit_durability();
+        }
         let mut record = self.simulator.world().record.borrow_mut();
         record.search_histories();
     }
@@ -284,17 +290,9 @@ impl Session {
         }
     }
 
-    /// Heals all links and starts all replicas in the next tick, as acts: the link carries them.
+    /// Heals every link, disk and replica in the next tick, with actions that the URL records.
     pub fn heal(&mut self) {
-        let places = self.simulator.places();
-        let replicas = (0..).map(ReplicaId).zip(places);
-        let started = replicas.filter_map(|(replica, place)| match place {
-            place if !place.up => Some(Verb::Restart(replica)),
-            place if place.paused => Some(Verb::Resume(replica)),
-            _ => None,
-        });
-        let verbs: Vec<Verb> = [Verb::Heal].into_iter().chain(started).collect();
-        for verb in verbs {
+        for verb in self.simulator.healing_verbs() {
             self.add(Action::of(verb));
         }
     }
@@ -315,7 +313,7 @@ impl Session {
         Ok(action)
     }
 
-    fn add(&mut self, action: Action) -> TimedAct {
+    pub(crate) fn add(&mut self, action: Action) -> TimedAct {
         let tick = Tick(self.simulator.tick().0 + 1);
         let act = TimedAct { tick, action };
         self.run.add_act(act);
@@ -483,12 +481,23 @@ impl Session {
             return verdict(VerdictKind::StoryStuck, stuck.to_string());
         }
         let settle = self.simulator.settling();
-        match settle.and_then(|settle| settle.outcome.as_ref()) {
+        let Verdict { kind, text } = match settle.and_then(|settle| settle.outcome.as_ref()) {
             None => self.judge_unsettled(),
             Some(Outcome::Stuck(text)) => verdict(VerdictKind::Stuck, text.clone()),
             Some(Outcome::Excused(text)) => verdict(VerdictKind::Excused, text.clone()),
             Some(Outcome::Converged) => self.judge_vacuity(),
-        }
+        };
+        let notes = [
+            Some(text),
+            settle.and_then(Settle::stall_report),
+            self.simulator.loss_report(),
+        ];
+        let notes: Vec<String> = notes
+            .into_iter()
+            .flatten()
+            .filter(|it| !it.is_empty())
+            .collect();
+        verdict(kind, notes.join(". "))
     }
 
     /// A run that is not settled is held to nothing but what was asked for.

@@ -1,5 +1,6 @@
 //! Tracks the disabled rules, so that the description of a violation can name all of them.
 
+use super::assumptions::BrokenAssumptions;
 use super::property::Property;
 use crate::trace::rule_in_brief;
 use crate::vsr::mutation::{Mutation, Mutations};
@@ -12,6 +13,7 @@ pub(super) struct Causes {
     disabled: Mutations,
     /// The rules whose absence has changed a decision.
     triggered: Mutations,
+    pub(super) assumptions: BrokenAssumptions,
 }
 
 impl Causes {
@@ -29,7 +31,15 @@ impl Causes {
         let mut letters = words.chars();
         let first = letters.next().into_iter().flat_map(char::to_uppercase);
         let begun: String = first.chain(letters).collect();
-        format!("{begun}.{}", self.rules(property))
+        format!("{}.{}", self.with_assumptions(begun), self.rules(property))
+    }
+
+    /// Appends the faults that broke the protocol's assumptions, if there were any.
+    pub(super) fn with_assumptions(&self, text: String) -> String {
+        match self.assumptions.sentence() {
+            Some(faults) => format!("{text}. {faults}"),
+            None => text,
+        }
     }
 
     /// Lists every disabled rule, the likely causes first.

@@ -17,6 +17,8 @@ use std::collections::VecDeque;
 use std::fmt;
 use std::rc::Rc;
 
+use super::faults::Faults;
+use super::loss::Loss;
 use super::property::Property;
 use super::view::{ClusterView, MemberView};
 use super::violation::{Replicas, Report};
@@ -132,8 +134,12 @@ pub(super) struct Durability {
     /// The largest op that a client has a reply for.
     replied_max: Op,
     started: VecDeque<Started>,
-    /// An op that a client had a reply for was lost, and that is excused.
-    has_excused: bool,
+    /// Acknowledged ops that a view was allowed to drop.
+    dropped: Loss,
+    /// Acknowledged ops whose copies were all destroyed, as of the last audit.
+    destroyed: Loss,
+    /// Acknowledged ops below `base`.
+    folded_replies: u64,
     /// The last view that started with a log that may lack what was acknowledged, and that log's
     /// head: a reply from before may still be under way.
     cut: Option<(View, Op)>,
@@ -147,14 +153,20 @@ impl Durability {
             copies: VecDeque::new(),
             replied_max: Op(0),
             started: VecDeque::new(),
-            has_excused: false,
+            dropped: Loss::default(),
+            destroyed: Loss::default(),
+            folded_replies: 0,
             cut: None,
         }
     }
 
     /// Whether what a client was told was lost without anybody's fault.
     pub(super) fn has_excused(&self) -> bool {
-        self.has_excused
+        self.dropped.count > 0
+    }
+
+    pub(super) fn loss(&self) -> Loss {
+        self.dropped.and(self.destroyed)
     }
 
     fn get(&self, op: Op) -> Option<&Copies> {
@@ -222,8 +234,7 @@ impl Durability {
             return false;
         }
         let kept = usize::try_from((head.0 + 1).saturating_sub(self.base.0)).unwrap_or(usize::MAX);
-        let mut lost = self.copies.iter().skip(kept);
-        self.has_excused |= lost.any(Copies::is_replied);
+        self.let_go_above(head);
         self.copies.truncate(kept);
         self.replied_max = self.replied_max.min(head);
         self.cut = Some((view, head));
@@ -258,7 +269,7 @@ impl Durability {
     ) {
         let (op, checksum) = (reply.op, reply.checksum);
         if self.cut.is_some_and(|(cut, head)| view < cut && op > head) {
-            self.has_excused = true;
+            self.dropped.add(op);
             return;
         }
         let Some(copies) = self.entry(op) else {
@@ -296,7 +307,7 @@ impl Durability {
         let is_gone = copies.is_gone;
         self.replied_max = self.replied_max.max(op);
         if is_gone {
-            self.has_excused = true;
+            self.dropped.add(op);
             return;
         }
         for started in self.started.iter().filter(|started| started.view > view) {
@@ -350,13 +361,58 @@ impl Durability {
         }
     }
 
-    /// Lies lost the op after `head`, and a view goes on without it and all that came after it.
+    /// A view goes on without the ops above `head`, which lying disks or lost memory allow.
     fn let_go_above(&mut self, head: Op) {
-        let kept = (head.0 + 1).saturating_sub(self.base.0);
-        let gone = self.copies.iter_mut();
-        for copies in gone.skip(usize::try_from(kept).unwrap_or(usize::MAX)) {
-            copies.is_gone = true;
-            self.has_excused |= copies.is_replied();
+        self.destroyed = Loss::default();
+        let ops = (self.base.0..).map(Op).zip(&mut self.copies);
+        for (op, copies) in ops.filter(|(op, _)| *op > head) {
+            if !std::mem::replace(&mut copies.is_gone, true) && copies.is_replied() {
+                self.dropped.add(op);
+            }
+        }
+    }
+
+    /// Every acknowledged op is in a snapshot or has a copy, unless injected faults hit each replica that held it.
+    pub(super) fn audit(
+        &mut self,
+        snapshot: Op,
+        has_copy: &dyn Fn(Op, Checksum) -> bool,
+        faults: &Faults,
+        report: &mut Report,
+    ) {
+        let folded = self.base.previous();
+        let uncovered = folded.0.saturating_sub(snapshot.0).min(self.folded_replies);
+        self.destroyed = Loss::between(snapshot.next(), folded, uncovered);
+        for (op, copies) in (self.base.0..).map(Op).zip(&self.copies) {
+            if op <= snapshot || !copies.is_replied() || copies.is_gone {
+                continue;
+            }
+            report.compared(Property::Durability);
+            if has_copy(op, copies.checksum) {
+                continue;
+            }
+            let holders = copies
+                .holders
+                .without(copies.wiped.and(copies.liars))
+                .iter();
+            let intact: Replicas = holders.filter(|&it| !faults.contains(it, op)).collect();
+            if intact.is_empty() && !copies.holders.is_empty() {
+                self.destroyed.add(op);
+                continue;
+            }
+            // One lost op takes the later ones along, and a view change may have reported it already.
+            if report.book.found(Property::Durability) == 0 {
+                let text = format!(
+                    "op {op} was acknowledged in view {}, but no replica has it",
+                    copies.view
+                );
+                report.violated(Property::Durability, Some(op), intact, text, |people| {
+                    format!(
+                        "{}, but no replica has it",
+                        people.promise(op, copies.checksum)
+                    )
+                });
+            }
         }
     }
 
@@ -413,7 +469,10 @@ impl Durability {
 
     /// Forgets the ops below `op`: every disk has them in a checkpoint.
     pub(super) fn fold_below(&mut self, op: Op) {
-        while self.base < op && self.copies.pop_front().is_some() {
+        while self.base < op
+            && let Some(copies) = self.copies.pop_front()
+        {
+            self.folded_replies += u64::from(copies.is_replied());
             self.base = self.base.next();
         }
     }

@@ -10,6 +10,7 @@
 //! (`people` knows whose request an entry is, `causes` which rules that are out made a difference).
 
 mod agreement;
+mod assumptions;
 mod audited;
 mod availability;
 mod bounded_queues;
@@ -27,6 +28,7 @@ mod hash_chain;
 mod honest_acks;
 mod honest_stall;
 mod linearizability;
+mod loss;
 mod no_gaps;
 mod no_lost_wakeup;
 mod no_needless_view;
@@ -44,8 +46,10 @@ mod views_rise;
 mod violation;
 mod weather;
 
+pub use assumptions::BrokenAssumption;
 pub use convergence::{Unconverged, converged};
 pub use linearizability::{Operation, Searched, Sequential, search};
+pub use loss::Loss;
 pub use property::{PROPERTIES, Property};
 pub use stall::{DiskFacts, Slot, SlotFact, Stall, lost_body, undecidable};
 pub use view::{Bounds, ClusterView, FullestLink, Logs, MemberView, Roster, Timers};
@@ -56,7 +60,7 @@ use std::rc::Rc;
 
 use serde::Serialize;
 
-use crate::ids::{GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId, Tick};
+use crate::ids::{Checksum, GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId, Tick};
 use crate::scenario::Verb;
 use crate::trace::{Event, EventKind};
 use crate::vsr::message::Message;
@@ -118,6 +122,8 @@ pub struct Oracles {
     past_shared: u64,
     /// Damaged ops that were repaired in them.
     past_mended: u64,
+    /// Acknowledged ops that they lost.
+    past_losses: Vec<(GroupId, Loss)>,
     book: Book,
 }
 
@@ -136,6 +142,7 @@ impl Oracles {
             is_calm: false,
             past_shared: 0,
             past_mended: 0,
+            past_losses: Vec::new(),
             book: Book::default(),
         }
     }
@@ -283,6 +290,49 @@ impl Oracles {
         }
     }
 
+    /// Checks that every acknowledged op above the newest snapshot has a copy, or that faults destroyed all of them.
+    pub fn audit_durability(
+        &mut self,
+        tick: Tick,
+        group: GroupId,
+        snapshot: Op,
+        has_copy: &dyn Fn(Op, Checksum) -> bool,
+    ) {
+        let (group, mut report) = self.at(tick, group);
+        group
+            .durability
+            .audit(snapshot, has_copy, &group.faults, &mut report);
+    }
+
+    /// The groups that lost acknowledged ops without a violation.
+    pub fn losses(&self) -> impl Iterator<Item = (GroupId, Loss)> {
+        let live = self
+            .groups
+            .iter()
+            .map(|group| (group.id, group.durability.loss()));
+        live.filter(|(_, loss)| loss.count > 0)
+            .chain(self.past_losses.iter().copied())
+    }
+
+    /// Records a fault outside the fault atlas. Later violations name it.
+    pub fn assumption_broken(&mut self, tick: Tick, fault: BrokenAssumption) {
+        self.causes.assumptions.record(tick, fault);
+    }
+
+    /// Appends those faults to the description of a failure.
+    pub(crate) fn with_broken_assumptions(&self, text: String) -> String {
+        self.causes.with_assumptions(text)
+    }
+
+    /// The most packets that a link may carry.
+    pub(crate) fn link_limit(&self) -> u32 {
+        self.roster.bounds.link
+    }
+
+    pub(crate) fn set_link_limit(&mut self, packets: u32) {
+        self.roster.bounds.link = packets;
+    }
+
     /// A core had its time and did not converge, and no proof excuses it.
     pub fn stuck(&mut self, tick: Tick, group: GroupId, core: Replicas, why: &Unconverged) {
         let (known, mut report) = self.at(tick, group);
@@ -342,13 +392,14 @@ impl Oracles {
     }
 
     /// Takes in what somebody else found: the auditor of what clients were told.
-    pub fn report(&mut self, violation: Violation) {
+    pub fn report(&mut self, mut violation: Violation) {
         let executed = self.executed_max(violation.group);
         let nobody = People::default();
         let place = self.place_of(violation.group);
         let people = place.map_or(&nobody, |place| &self.people[place]);
         let (property, latest) = (violation.property, self.latest.as_ref());
         let words = audited::words(&violation, latest, executed, people);
+        violation.text = self.causes.with_assumptions(violation.text);
         self.book
             .report(violation, || self.causes.sentence(property, &words));
     }
@@ -405,6 +456,9 @@ impl Oracles {
             let gone = self.groups.remove(place);
             self.past_shared += gone.canon.shared();
             self.past_mended += gone.faults.mended();
+            let loss = gone.durability.loss();
+            self.past_losses
+                .extend((loss.count > 0).then_some((id, loss)));
         }
     }
 

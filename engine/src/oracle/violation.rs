@@ -224,7 +224,7 @@ impl Report<'_> {
             group: self.group,
             op,
             replicas,
-            text,
+            text: causes.with_assumptions(text),
         };
         self.book
             .report(violation, || causes.sentence(property, &words(people)));

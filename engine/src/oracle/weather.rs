@@ -44,7 +44,9 @@ impl Pace {
         let silence = self
             .heartbeat_wait_ticks
             .saturating_sub(self.heartbeat_ticks);
-        let shortest = silence.min(self.view_change_wait_ticks);
+        let shortest = silence
+            .min(self.view_change_wait_ticks)
+            .min(self.abdicate_ticks);
         self.delay_mean_ticks.saturating_mul(20) <= shortest
     }
 

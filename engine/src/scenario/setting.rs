@@ -237,6 +237,29 @@ impl Setting {
         Self::ALL.into_iter().find(|setting| setting.name() == name)
     }
 
+    /// The timeouts and intervals of replicas and clients.
+    pub(crate) const TIMEOUTS: [Self; 10] = [
+        Self::Retry,
+        Self::Heartbeat,
+        Self::HeartbeatWait,
+        Self::ViewChangeWait,
+        Self::VoteResend,
+        Self::VoteExpiry,
+        Self::PrepareResend,
+        Self::Abdicate,
+        Self::Probe,
+        Self::RepairRetry,
+    ];
+
+    /// The values that it accepts.
+    pub(crate) fn range(self) -> std::ops::RangeInclusive<u32> {
+        match self.form() {
+            Form::Rate => 0..=MILLION,
+            Form::Number(low, high) => low..=high,
+            Form::Word(words) => 0..=u32::try_from(words.len()).unwrap_or(0).saturating_sub(1),
+        }
+    }
+
     /// Whether it may change while the run goes on.
     #[must_use]
     pub fn changes_while_running(self) -> bool {
@@ -261,11 +284,7 @@ impl Setting {
 
     /// Whether a value lies within the bounds of its setting.
     pub(crate) fn check(self, value: u32) -> Result<(), Problem> {
-        let (low, high) = match self.form() {
-            Form::Rate => (0, MILLION),
-            Form::Number(low, high) => (low, high),
-            Form::Word(words) => (0, u32::try_from(words.len()).unwrap_or(0).saturating_sub(1)),
-        };
+        let (low, high) = self.range().into_inner();
         if (low..=high).contains(&value) {
             return Ok(());
         }

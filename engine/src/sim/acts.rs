@@ -74,7 +74,7 @@ impl Simulator {
     /// Does the next thing that is due in this tick: supervisors, story, then acts, then nemesis. Whether
     /// there was one.
     pub(super) fn act_next(&mut self) -> bool {
-        if self.supervise() || self.story_next() {
+        if self.supervise() || self.heal_after_stall() || self.story_next() {
             return true;
         }
         if let Some(act) = self.run.acts.get(self.acts_done)
@@ -223,7 +223,7 @@ impl Simulator {
     pub(super) fn act(&mut self, action: Action, by: Actor) {
         self.wake_hands();
         let act = Act { action, by };
-        let group = self.group_or_first(action.group);
+        let group = self.group_of(action);
         let refused = match (group, action.group) {
             (None, name) => Some(no_group(name)),
             (Some(group), name) => self.refusal(action, group).or_else(|| {
@@ -253,8 +253,15 @@ impl Simulator {
                 let group = action.group;
                 self.forbid(Awaited { condition, group }, on);
             }
+            self.note_broken_assumption(action);
             if let Some(group) = group {
                 self.perform(action.verb, group);
+            }
+            if matches!(
+                action.verb,
+                Verb::Set(Setting::Capacity, _) | Verb::Profile(_) | Verb::Deliver(_)
+            ) {
+                self.raise_link_limit();
             }
         }
         self.world.count_step();
@@ -472,6 +479,9 @@ impl Simulator {
     }
 
     pub(super) fn set(&mut self, setting: Setting, value: u32) {
+        if Setting::TIMEOUTS.contains(&setting) {
+            self.timeouts_changed = Some(self.tick);
+        }
         setting.write(value, &mut self.run);
         self.apply_values();
     }
@@ -572,6 +582,12 @@ impl Simulator {
             return;
         };
         let group = warming.group;
+        if !self.groups.contains(&group) {
+            return;
+        }
+        if self.settle.is_some() {
+            warming.left.fill(0);
+        }
         let mut is_done = true;
         for (place, left) in (0_u8..).zip(&mut warming.left) {
             let client = ClientId(place);

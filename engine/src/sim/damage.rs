@@ -4,6 +4,7 @@
 
 use crate::ids::{GroupId, Op, ReplicaId};
 use crate::journal::{self, Block, Sector, Window, Zone};
+use crate::oracle::BrokenAssumption;
 use crate::scenario::{Part, Verb};
 use crate::sim::disk_faults::Outage;
 use crate::sim::simulator::Simulator;
@@ -166,6 +167,11 @@ impl Simulator {
         let record = &mut *self.world.record.borrow_mut();
         record.counted.torn_writes += outage.torn.len() as u64;
         record.counted.disk_faults += outage.unkept.len() as u64;
+        if outage.broke_promises() {
+            record
+                .oracles
+                .assumption_broken(self.tick, BrokenAssumption::IgnoredFsync(replica));
+        }
         for (address, block) in &outage.unkept {
             let oracles = &mut record.oracles;
             let group = journal::group(*address);
@@ -174,7 +180,11 @@ impl Simulator {
                     // The entry that had the slot before may have gone with it, and the checkpoint, too.
                     let op = block.op().unwrap_or_default();
                     let slots = u64::from(self.run.knobs.journal_slots);
-                    for op in [Some(op.0), op.0.checked_sub(slots)].into_iter().flatten() {
+                    // So did every entry written to the slot since the one that the disk kept.
+                    let kept = self.op_at(replica, *address).unwrap_or_default();
+                    let oldest = (kept.0 + 1).min(op.0.saturating_sub(slots));
+                    let laps = std::iter::successors(Some(op.0), |op| op.checked_sub(slots));
+                    for op in laps.take_while(|&op| op >= oldest) {
                         oracles.disk_lied(replica, group, Op(op));
                     }
                 }

@@ -1,8 +1,9 @@
 //! The fault atlas: which of the faults that dice want a cluster must recover from. Must never judge what
 //! people do.
 
-use crate::ids::{Op, ReplicaId};
+use crate::ids::{GROUP_METADATA, Op, ReplicaId};
 use crate::journal::{Block, Sector, Zone};
+use crate::oracle::BrokenAssumption;
 use crate::scenario::{Action, Part, Verb};
 use crate::shard::GroupHandle;
 use crate::sim::damage::{Held, Member};
@@ -14,16 +15,38 @@ impl Simulator {
     /// Whether the dice may do this now. Damage that has found nothing to damage is no news, and the
     /// atlas lets no dice do what a cluster could not recover from.
     pub(super) fn may_dice_do(&self, action: Action) -> bool {
-        let Some(group) = self.group_or_first(action.group) else {
+        let Some(group) = self.group_of(action) else {
             return false;
         };
         if self.refusal_to_damage(action.verb, group).is_some() {
             return false;
         }
-        if !self.run.faults.disk.atlas {
-            return true;
+        !self.run.faults.disk.atlas || self.is_within_atlas(action)
+    }
+
+    /// Records damage outside the atlas, so that later violations can name it.
+    pub(super) fn note_broken_assumption(&self, action: Action) {
+        // A failed fsync is only a crash, and an ignored one does no harm until a crash loses the write.
+        let is_harmless = matches!(action.verb, Verb::FailSync(_) | Verb::Lie(..));
+        if !is_harmless && !self.is_within_atlas(action) {
+            let oracles = &mut self.world.record.borrow_mut().oracles;
+            oracles.assumption_broken(self.tick, BrokenAssumption::Damage(action));
         }
+    }
+
+    /// Whether the cluster must recover if this action happens now.
+    pub(crate) fn is_within_atlas(&self, action: Action) -> bool {
+        let Some(group) = self.group_of(action) else {
+            return true;
+        };
         match action.verb {
+            // A replica cannot detect either loss, and nacks ops that it has acked.
+            Verb::Lie(_, true) | Verb::Punch(..) => false,
+            // An empty disk cannot tell that the cluster size is wrong.
+            Verb::Boot(replica, count) => {
+                count == self.run.cluster.replicas
+                    || self.superblock_of(replica, GROUP_METADATA).is_some()
+            }
             Verb::Corrupt(replica, op, part) => {
                 let at = (replica, group);
                 self.is_within_budget(at, op)

@@ -215,11 +215,23 @@ impl<B: Clone> Disk<B> {
         done
     }
 
+    /// Ticks until every operation that began while the disk was slow has completed.
+    pub(super) fn slow_ticks_left(&self) -> u64 {
+        let until = self.state.borrow().troubles.slow_until_micros;
+        until
+            .saturating_sub(self.clock.now_micros())
+            .div_ceil(crate::ids::TICK_MICROS)
+    }
+
     fn start(&self, operation: Operation<B>) {
         let mut state = self.state.borrow_mut();
         state.operations += 1;
         let number = state.operations;
         let micros = state.latency_micros(&operation);
+        if state.troubles.slow_factor > 1 {
+            let until = &mut state.troubles.slow_until_micros;
+            *until = (*until).max(self.clock.now_micros() + micros);
+        }
         state.in_flight.push((number, operation));
         let owner = state.replica;
         self.clock.set_alarm(micros, Alarm { owner, number });

@@ -51,6 +51,7 @@ pub(super) struct Troubles {
     pub(super) lies: bool,
     pub(super) tears: bool,
     pub(super) slow_factor: u32,
+    pub(super) slow_until_micros: u64,
     crashes: u64,
     whims: Vec<Whim>,
 }
@@ -62,6 +63,7 @@ impl Default for Troubles {
             lies: false,
             tears: false,
             slow_factor: 1,
+            slow_until_micros: 0,
             crashes: 0,
             whims: Vec::new(),
         }
@@ -196,6 +198,7 @@ impl<B: Clone> Disk<B> {
     pub fn crash(&self) -> Outage<B> {
         let mut state = self.state.borrow_mut();
         state.troubles.crashes += 1;
+        state.troubles.slow_until_micros = 0;
         state.bring_back_discarded();
         let under_way = std::mem::take(&mut state.in_flight);
         let cached = std::mem::take(&mut state.volatile);

@@ -97,6 +97,18 @@ impl Simulator {
         has_changed
     }
 
+    /// The most packets that a link may carry. Lowering the capacity drops none that are already in flight.
+    pub(super) fn link_limit(&self) -> u32 {
+        let in_flight = self.network.links(self.tick.0).map(|link| link.travelling);
+        in_flight.fold(self.run.faults.network.link_capacity, u32::max)
+    }
+
+    /// Tells the checkers about an action that allows more packets on a link.
+    pub(super) fn raise_link_limit(&self) {
+        let oracles = &mut self.world.record.borrow_mut().oracles;
+        oracles.set_link_limit(oracles.link_limit().max(self.link_limit()));
+    }
+
     pub(super) fn cluster_view(&self) -> ClusterView<'_> {
         ClusterView {
             tick: self.tick,

@@ -9,6 +9,7 @@ use crate::digest::{RunHash, checksum_bytes};
 use crate::ids::{CLIENTS_MAX, ClientId, GROUP_METADATA, GroupId, Op, ReplicaId, Tick};
 use crate::oracle::{Oracles, Property, Replicas, Searched, Violation};
 use crate::scenario::Verb;
+use crate::sim::StallCounts;
 use crate::trace::{Act, Actor, EventKind, Fate, Recorder};
 use crate::vsr::host_note::HostNote;
 use crate::vsr::login::LoginRefusal;
@@ -102,6 +103,12 @@ pub struct Totals {
     pub not_logged_in: u64,
     /// Requests refused because another user had opened their session.
     pub sessions_of_others: u64,
+    /// Acknowledged ops that `replicated` durability or faults outside the fault atlas lost.
+    pub acked_ops_lost: u64,
+    /// Expected stalls that ended once everything was healed.
+    pub stalls_recovered: StallCounts,
+    /// Expected stalls that remained with everything healed.
+    pub stalls_permanent: StallCounts,
 }
 
 /// What has happened in one group, counted: what conditions ask for.
@@ -407,6 +414,7 @@ impl Record {
             ops_compared: self.oracles.ops_compared(),
             metadata_ops_compared: self.oracles.ops_compared_in(GROUP_METADATA),
             ops_mended: self.oracles.ops_mended(),
+            acked_ops_lost: self.oracles.losses().map(|(_, loss)| loss.count).sum(),
             ..self.counted
         }
     }

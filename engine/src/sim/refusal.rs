@@ -7,7 +7,7 @@ impl Simulator {
     /// Why an action would be refused if it came next. What it would do to links is tried on them and
     /// taken back.
     pub fn refusal_next(&mut self, action: Action) -> Option<String> {
-        let Some(group) = self.group_or_first(action.group) else {
+        let Some(group) = self.group_of(action) else {
             return Some(no_group(action.group));
         };
         let refused = self.refusal(action, group);

@@ -1,26 +1,21 @@
-//! The end phase: faults freeze, a drawn core of replicas heals and must converge in time, what lies
-//! outside stays broken. Must never help a core beyond healing it.
+//! The quiesce phase. Fault injection stops and a random core of replicas is healed, while the rest stay broken. The
+//! core must converge. If it provably cannot, everything is healed, and then the whole cluster must converge.
 
 use crate::digest::checksum_words;
-use crate::ids::{Checksum, ClientId, GroupId, Process, ReplicaId, Tick};
-use crate::oracle::{Replicas, Unconverged, converged};
-use crate::process_set::ProcessSet;
+use crate::ids::{Checksum, GroupId, ReplicaId, Tick};
+use crate::oracle::{ClusterView, Replicas, Unconverged, converged};
 use crate::scenario::network::NetworkOptions;
-use crate::scenario::{Setting, Verb};
+use crate::scenario::{Action, Setting, Verb};
 use crate::sim::observe::oracle_roster;
 use crate::sim::simulator::Simulator;
+use crate::sim::stall_cause::{ExpectedStall, StallCause};
+use crate::trace::Actor;
 use crate::vsr::quorum::Quorums;
 
-/// Waits that a core has, in view-change waits, before its size adds to them. The wait doubles up to
-/// 16×, and every replica may have to take its turn at that length.
-const WAITS_BASE: u64 = 40;
-const WAITS_PER_REPLICA: u64 = 20;
-/// How often the slowest of the other timers may have to run out, for each replica and once more: a
-/// client asks one replica after the other, twice.
-const TURNS_PER_REPLICA: u64 = 2;
-/// A stall is judged at such parts of the time, too: where nothing moved for a part, which is longer
-/// than the longest wait, and a proof says that nothing can, the rest would show nothing new.
+/// A proven stall ends the wait early once no log has moved for such a part of the time allowed.
 const PARTS: u64 = 4;
+/// The longest part while healing everything is still to come, since that stall is not the final verdict.
+const FIRST_PART_TICKS_MAX: u64 = 2_000;
 
 /// How the end phase ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,6 +41,23 @@ pub struct Settle {
     looked: (Tick, Option<Checksum>),
     /// How it ended.
     pub outcome: Option<Outcome>,
+    /// The expected stall that made it heal everything.
+    stall: Option<ExpectedStall>,
+    /// Whether everything is healed in the next tick.
+    is_heal_due: bool,
+}
+
+impl Settle {
+    /// Describes the stall that the cluster recovered from, if there was one.
+    pub(crate) fn stall_report(&self) -> Option<String> {
+        let ExpectedStall { cause, proof } = self.stall.as_ref()?;
+        let remedy = match cause {
+            StallCause::Timeouts => "the timeouts were reset",
+            _ => "every fault was healed",
+        };
+        (self.outcome == Some(Outcome::Converged))
+            .then(|| format!("Stalled until {remedy}: {proof}"))
+    }
 }
 
 impl Simulator {
@@ -56,44 +68,49 @@ impl Simulator {
     }
 
     pub(super) fn begin_settling(&mut self) {
-        let core = self.draw_core();
-        let ticks = self.settle_ticks_max();
+        let core = if self.is_healed() {
+            self.replica_ids().collect()
+        } else {
+            self.draw_core()
+        };
+        self.quiesce(core, None);
+    }
+
+    /// Heals the whole cluster in the tick after an expected stall. Returns whether it did.
+    pub(super) fn heal_after_stall(&mut self) -> bool {
+        let Some(settle) = self.settle.take_if(|settle| settle.is_heal_due) else {
+            return false;
+        };
+        if self.unusable_timeouts().is_some() {
+            self.reset_timeouts();
+        }
+        self.act(Action::of(Verb::Heal), Actor::Settle);
+        self.quiesce(self.replica_ids().collect(), settle.stall);
+        true
+    }
+
+    fn quiesce(&mut self, core: Vec<ReplicaId>, stall: Option<ExpectedStall>) {
         self.calm_disks(&core);
         self.freeze_faults();
-        let members = core.iter().map(|&replica| Process::Replica(replica));
-        self.network
-            .heal_among(self.tick.0, members.collect::<ProcessSet>());
-        self.heal_clients();
-        for &replica in &core {
-            // An operator's mistake is put right like any other fault.
-            if self.is_miscounted(replica) {
-                self.crash(replica);
-            }
-            let place = &self.places[usize::from(replica.0)];
-            if !place.up {
-                self.restart(replica);
-            } else if place.paused {
-                self.set_paused(replica, false);
-            }
+        self.heal_core(&core);
+        let ticks = self.convergence_ticks();
+        let mut part_ticks = ticks / PARTS;
+        if self.can_heal_more(&core) {
+            part_ticks = part_ticks.min(FIRST_PART_TICKS_MAX);
         }
         self.settle = Some(Settle {
             core,
             deadline: Tick(self.tick.0 + ticks),
-            part_ticks: ticks / PARTS,
-            looked: (Tick(self.tick.0 + ticks / PARTS), None),
+            part_ticks,
+            looked: (Tick(self.tick.0 + part_ticks), None),
             outcome: None,
+            stall,
+            is_heal_due: false,
         });
     }
 
-    /// How long a core may take to converge, whatever its timers are set to.
-    fn settle_ticks_max(&self) -> u64 {
-        let (knobs, replicas) = (&self.run.knobs, u64::from(self.run.cluster.replicas));
-        let waits = WAITS_BASE + WAITS_PER_REPLICA * replicas;
-        let views = waits * u64::from(knobs.view_change_wait_ticks);
-        let slowest = knobs
-            .timer_ticks_max()
-            .max(u64::from(self.run.workload.retry_ticks));
-        views.max(slowest * TURNS_PER_REPLICA * (replicas + 1))
+    fn can_heal_more(&self, core: &[ReplicaId]) -> bool {
+        core.len() < self.places.len() || self.unusable_timeouts().is_some()
     }
 
     /// Whether an action ends the end phase: a core that is left alone must converge, and nobody else. What
@@ -128,18 +145,6 @@ impl Simulator {
         }
     }
 
-    /// Clients reach everybody again: the primary may lie outside the core.
-    fn heal_clients(&mut self) {
-        for replica in self.replica_ids() {
-            let clients = (0..self.run.cluster.clients).map(ClientId);
-            let ends = clients
-                .map(Process::Client)
-                .chain([Process::Replica(replica)]);
-            self.network
-                .heal_among(self.tick.0, ends.collect::<ProcessSet>());
-        }
-    }
-
     /// A random set of at least a view-change quorum.
     fn draw_core(&self) -> Vec<ReplicaId> {
         let count = self.run.cluster.replicas;
@@ -155,9 +160,12 @@ impl Simulator {
     }
 
     fn freeze_faults(&mut self) {
-        let capacity = self.run.faults.network.link_capacity;
-        self.run.faults.network = NetworkOptions::none();
-        self.run.faults.network.link_capacity = capacity;
+        let network = &mut self.run.faults.network;
+        *network = NetworkOptions {
+            link_capacity: network.link_capacity,
+            ordered: network.ordered,
+            ..NetworkOptions::none()
+        };
         self.run.faults.crash_per_million = 0;
         self.run.faults.restart_per_million = 0;
         self.run.faults.cluster_crash_per_million = 0;
@@ -173,22 +181,53 @@ impl Simulator {
         if settle.outcome.is_some() {
             return;
         }
-        let (is_over, deadline) = (self.tick >= settle.deadline, settle.deadline);
+        let is_over = self.tick >= settle.deadline;
         let has_changed = !self.moved.is_empty() || self.step() > 0;
         let mut groups = self.groups.iter();
-        let outcome = if has_changed && groups.all(|&group| self.unconverged_in(group).is_none()) {
-            Some(Outcome::Converged)
-        } else if is_over {
-            Some(self.judge_stalls(&self.unconverged()))
-        } else if self.stands_still() {
-            self.excuses(&self.unconverged()).ok().map(Outcome::Excused)
-        } else {
-            None
-        };
-        if let Some(outcome) = outcome {
-            debug_assert!(self.tick <= deadline, "judged once");
-            self.end_settling(outcome);
+        if has_changed && groups.all(|&group| self.unconverged_in(group).is_none()) {
+            self.end_settling(Outcome::Converged);
+        } else if is_over || self.stands_still() {
+            match self.excuses(&self.unconverged()) {
+                Ok(None) => self.end_settling(Outcome::Converged),
+                Ok(Some(stall)) => self.on_expected_stall(stall),
+                Err((group, text)) if is_over => self.on_deadline(group, text),
+                Err(_) => {}
+            }
         }
+    }
+
+    fn on_expected_stall(&mut self, stall: ExpectedStall) {
+        if self.can_heal_more(&self.core())
+            && let Some(settle) = &mut self.settle
+        {
+            settle.stall = Some(stall);
+            settle.is_heal_due = true;
+            self.wake_hands();
+            return;
+        }
+        self.world
+            .record
+            .borrow_mut()
+            .counted
+            .stalls_permanent
+            .count(stall.cause);
+        self.end_settling(Outcome::Excused(stall.proof));
+    }
+
+    /// The time is over and the disks do not explain why a group has not converged.
+    fn on_deadline(&mut self, group: GroupId, text: String) {
+        if let Some(reason) = self.unusable_timeouts() {
+            return self.on_expected_stall(ExpectedStall {
+                cause: StallCause::Timeouts,
+                proof: format!("{text}, and {reason}"),
+            });
+        }
+        let (core, why) = (Replicas::from_iter(self.core()), Unconverged { text });
+        let mut record = self.world.record.borrow_mut();
+        record.oracles.stuck(self.tick, group, core, &why);
+        let text = record.oracles.with_broken_assumptions(why.text);
+        drop(record);
+        self.end_settling(Outcome::Stuck(text));
     }
 
     /// Whether a part of the time is over and the log of no replica of the core moved in it. Views do: those
@@ -221,14 +260,27 @@ impl Simulator {
     }
 
     fn end_settling(&mut self, outcome: Outcome) {
-        if matches!(outcome, Outcome::Converged) {
-            let view = self.cluster_view();
-            let oracles = &mut self.world.record.borrow_mut().oracles;
-            for &group in &self.groups {
-                oracles.converged(self.tick, group);
-            }
-            oracles.at_rest(&view);
+        let stall = self.settle.as_ref().and_then(|it| it.stall.as_ref());
+        if let (Outcome::Converged, Some(stall)) = (&outcome, stall) {
+            self.world
+                .record
+                .borrow_mut()
+                .counted
+                .stalls_recovered
+                .count(stall.cause);
         }
+        for members in self.members.chunks(self.places.len()) {
+            let group = members[0].group;
+            if self.unconverged_in(group).is_none() {
+                let oracles = &mut self.world.record.borrow_mut().oracles;
+                oracles.converged(self.tick, group);
+                oracles.at_rest(&ClusterView {
+                    members,
+                    ..self.cluster_view()
+                });
+            }
+        }
+        self.audit_durability();
         self.check_contents();
         self.world.record.borrow_mut().tell_violations();
         if let Some(settle) = &mut self.settle {
@@ -274,19 +326,5 @@ impl Simulator {
         Some(Unconverged {
             text: format!("C{} is still waiting for a reply", waiting.id()),
         })
-    }
-
-    /// The time is over. A stall without an excuse is told to the oracles.
-    fn judge_stalls(&self, stalls: &[(GroupId, Unconverged)]) -> Outcome {
-        match self.excuses(stalls) {
-            Ok(proofs) => Outcome::Excused(proofs),
-            Err((group, text)) => {
-                let why = Unconverged { text: text.clone() };
-                let core = self.core().into_iter().collect::<Replicas>();
-                let oracles = &mut self.world.record.borrow_mut().oracles;
-                oracles.stuck(self.tick, group, core, &why);
-                Outcome::Stuck(text)
-            }
-        }
     }
 }

@@ -12,7 +12,7 @@ use crate::ids::{
 use crate::machine::Genesis;
 use crate::oracle::{ClusterView, FullestLink, MemberView, Oracles, Replicas};
 use crate::prng::Seeds;
-use crate::scenario::{GroupName, Run, Story, TimedAct, Verb};
+use crate::scenario::{Action, GroupName, Run, Story, TimedAct, Verb};
 use crate::shard::boot::Boot;
 use crate::shard::{Group, Host, Mesh, Room};
 use crate::sim::acts::{Agenda, FaultMask, Warming};
@@ -154,6 +154,8 @@ pub struct Simulator {
     pub(super) generator: Generator,
     pub(super) story: StoryLane,
     pub(super) settle: Option<Settle>,
+    /// When a timeout setting last changed.
+    pub(super) timeouts_changed: Option<Tick>,
     /// The groups there are, ascending: metadata first.
     pub(super) groups: Vec<GroupId>,
     /// The metadata op up to which they are known.
@@ -223,6 +225,7 @@ impl Simulator {
             generator: Generator::new(seeds.workload, load_of(&run)),
             story: StoryLane::default(),
             settle: None,
+            timeouts_changed: None,
             groups,
             catalogued: Op(0),
             members: Vec::new(),
@@ -293,6 +296,14 @@ impl Simulator {
     /// The group of an action that may name one: by default the first partition.
     pub(super) fn group_or_first(&self, name: Option<GroupName>) -> Option<GroupId> {
         self.group_named(name.unwrap_or(GroupName::Partition(0)))
+    }
+
+    /// The group that an action applies to. Actions that need none still work after the last topic partition is deleted.
+    pub(super) fn group_of(&self, action: Action) -> Option<GroupId> {
+        let covers_all = matches!(action.verb, Verb::Filter(..) | Verb::Hold(..));
+        let needs_group = action.group.is_some() || action.verb.takes_group() && !covers_all;
+        self.group_or_first(action.group)
+            .or((!needs_group).then_some(GROUP_METADATA))
     }
 
     // Driving.
@@ -457,6 +468,9 @@ impl Simulator {
             };
             let record = &mut *self.world.record.borrow_mut();
             record.oracles.end_of_tick(&view);
+            if record.oracles.link_limit() > self.run.faults.network.link_capacity {
+                record.oracles.set_link_limit(self.link_limit());
+            }
             record.tell_violations();
         }
         self.watch_settling();

@@ -2,29 +2,32 @@
 //! excuse what the protocol did.
 
 use crate::ids::{GROUP_METADATA, GroupId, Process, ReplicaId};
-use crate::oracle::{DiskFacts, Stall, Unconverged, Weather, lost_body, undecidable};
+use crate::oracle::{DiskFacts, Replicas, Stall, Unconverged, Weather, lost_body, undecidable};
 use crate::scenario::GroupName;
 use crate::sim::simulator::Simulator;
+use crate::sim::stall_cause::{ExpectedStall, StallCause};
 use crate::vsr::io::Status;
 use crate::vsr::message::MessageKind;
 use crate::vsr::quorum::Quorums;
 
 impl Simulator {
-    /// Every group that stalls needs an excuse of its own: the proofs, or the first group without.
+    /// Proves every group's stall, or returns the first group without a proof. The cause is the first group's.
     pub(super) fn excuses(
         &self,
         stalls: &[(GroupId, Unconverged)],
-    ) -> Result<String, (GroupId, String)> {
-        let judged = stalls.iter().map(|(group, why)| {
-            let verdict = self.judge_stall(*group, why);
-            verdict.map_err(|text| (*group, text))
-        });
-        let proofs = judged.collect::<Result<Vec<String>, _>>()?;
-        Ok(proofs.join("; "))
+    ) -> Result<Option<ExpectedStall>, (GroupId, String)> {
+        let judged = stalls
+            .iter()
+            .map(|(group, why)| self.judge_stall(*group, why).map_err(|text| (*group, text)));
+        let stalls = judged.collect::<Result<Vec<_>, _>>()?;
+        Ok(stalls.into_iter().reduce(|all, next| ExpectedStall {
+            proof: format!("{}; {}", all.proof, next.proof),
+            ..all
+        }))
     }
 
     /// The proof that a group cannot move, or what keeps it from converging.
-    fn judge_stall(&self, group: GroupId, why: &Unconverged) -> Result<String, String> {
+    fn judge_stall(&self, group: GroupId, why: &Unconverged) -> Result<ExpectedStall, String> {
         let core = self.core();
         let voters: Vec<ReplicaId> = core
             .iter()
@@ -42,12 +45,22 @@ impl Simulator {
             Some(name) => format!("in {name} "),
         };
         let why = format!("{place}{}", why.text);
+        let expected = |cause, proof: &str| ExpectedStall {
+            cause,
+            proof: format!("{why}, and {proof}"),
+        };
+        if let Some(proof) = core
+            .iter()
+            .find_map(|&replica| self.wrong_cluster_size(replica))
+        {
+            return Ok(expected(StallCause::WrongClusterSize, &proof));
+        }
         let is_unheard_of = core
             .iter()
             .any(|&replica| self.superblock_of(replica, group).is_none());
         if is_unheard_of && group != GROUP_METADATA {
             return match self.metadata_stall() {
-                Some(proof) => Ok(format!("{why}, because {proof}")),
+                Some(stall) => Ok(expected(stall.cause, &stall.proof)),
                 None => Err(why),
             };
         }
@@ -58,12 +71,31 @@ impl Simulator {
             undecidable(&disks, count, Quorums::of(count))
         };
         if let Some(stall) = stall.filter(|stall| self.is_of_the_world(stall, &disks, group)) {
-            return Ok(format!("{why}, and {stall}"));
+            let wiped: Replicas = core
+                .iter()
+                .copied()
+                .filter(|it| !voters.contains(it))
+                .collect();
+            let proof = match wiped.is_empty() {
+                true => stall.to_string(),
+                false => format!("{stall} ({wiped} lost all data in a disk wipe)"),
+            };
+            return Ok(expected(StallCause::from(&stall), &proof));
         }
         match self.parted_from_its_past(&core, group) {
-            Some(proof) => Ok(format!("{why}, and {proof}")),
+            Some(proof) => Ok(expected(StallCause::PrimaryUnreachable, &proof)),
             None => Err(why),
         }
+    }
+
+    /// A replica refuses to start from a disk that was formatted for another cluster size.
+    fn wrong_cluster_size(&self, replica: ReplicaId) -> Option<String> {
+        let size = self
+            .superblock_of(replica, GROUP_METADATA)?
+            .roster()
+            .replica_count;
+        (size != self.run.cluster.replicas)
+            .then(|| format!("R{replica}'s disk was wiped and formatted for a cluster of {size}"))
     }
 
     /// A replica whose disk was wiped must hear from its view's primary what it had acknowledged: nobody else
@@ -111,7 +143,7 @@ impl Simulator {
     }
 
     /// The proof that the metadata cannot move. Whoever never heard of a group waits for that.
-    fn metadata_stall(&self) -> Option<String> {
+    fn metadata_stall(&self) -> Option<ExpectedStall> {
         let cause = self.unconverged_in(GROUP_METADATA)?;
         self.judge_stall(GROUP_METADATA, &cause).ok()
     }

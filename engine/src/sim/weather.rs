@@ -34,7 +34,12 @@ impl Weather for Simulator {
             self.world.disk(replica),
         );
         let has_sound_disk = !disk.lies() && disk.slow_factor() == 1 && !disk.is_full();
-        place.up && !place.paused && has_sound_disk
+        let has_leftovers = disk.slow_ticks_left() > 0 || self.old_timer_ticks(replica) > 0;
+        place.up
+            && !place.paused
+            && has_sound_disk
+            && !has_leftovers
+            && !self.is_miscounted(replica)
     }
 
     fn is_free(&self, from: Process, to: Process) -> bool {
