@@ -5,6 +5,7 @@
 //! asks whether what came was bound to.
 //! Must never know how a property is checked, nor who watches.
 
+mod actions;
 mod as_test;
 mod goal;
 mod minimise;
@@ -18,6 +19,7 @@ mod shrink;
 mod storm;
 mod weaken;
 
+pub use actions::Strategy;
 pub use as_test::{test_name, test_source};
 pub use goal::{EngineFails, Goal, Reaches};
 pub use mutants::{MUTANTS, Mutant, Trial};

@@ -1,6 +1,7 @@
 //! How a sweep plays a run: for a time its faults rage, then a core of it has to converge. In slices, so that
 //! whoever waits for many runs can say how far they are. Must never know how the run was chosen.
 
+use super::actions::{ActionFuzzer, Strategy};
 use crate::error::InputError;
 use crate::gates::Gates;
 use crate::run::Session;
@@ -28,6 +29,7 @@ pub struct Storming {
     session: Session,
     storm: Storm,
     left: u32,
+    fuzzer: Option<ActionFuzzer>,
     is_over: bool,
 }
 
@@ -44,8 +46,14 @@ impl Storming {
             session,
             storm,
             left: storm.ticks,
+            fuzzer: None,
             is_over: false,
         })
+    }
+
+    /// Adds fuzzed actions to the fault phase.
+    pub fn fuzz_actions(&mut self, strategy: Strategy) {
+        self.fuzzer = Some(ActionFuzzer::new(strategy, self.session.run(), self.left));
     }
 
     /// Whether its faults last on.
@@ -58,8 +66,15 @@ impl Storming {
     pub fn go_on(&mut self) -> bool {
         if self.left > 0 {
             let slice = self.left.min(SLICE_TICKS);
-            self.session.advance_ticks(slice);
             self.left -= slice;
+            if let Some(fuzzer) = &mut self.fuzzer {
+                if !fuzzer.advance(&mut self.session, slice) || self.left == 0 {
+                    self.left = 0;
+                    fuzzer.finish(&mut self.session);
+                }
+            } else {
+                self.session.advance_ticks(slice);
+            }
             if self.left == 0 && self.storm.heal {
                 self.session.heal();
             }

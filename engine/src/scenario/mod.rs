@@ -56,4 +56,5 @@ pub use stories::{BUILT_IN, BuiltIn};
 pub use telling::{Answer, CARD_WORDS_MAX, Card, Invite, STORY_BYTES_MAX, StoryProblem, Telling};
 pub use trigger::Trigger;
 pub use values::{Cluster, Shards, Values, Workload};
+pub(crate) use verb::{ACTION_TICKS_MAX, ArgumentSource};
 pub use verb::{Action, Verb};

@@ -61,6 +61,22 @@ macro_rules! verbs {
                 }
             }
 
+            /// Builds the verb in one row of the table from a source of arguments. They may be out of range.
+            pub(crate) fn generate<S>(row: usize, source: &mut S) -> Option<Self>
+            where
+                $($($(S: ArgumentSource<$type>,)+)?)+
+            {
+                let rows: &[fn(&mut S) -> Option<Self>] = &[
+                    $(|_source| Some(Self::$verb $(($(ArgumentSource::<$type>::argument(_source)?),+))?),)+
+                ];
+                rows.get(row)?(source)
+            }
+
+            /// The name of each row of the table.
+            pub(crate) fn row_names() -> impl Iterator<Item = &'static str> {
+                [$($name),+].into_iter()
+            }
+
             pub(crate) fn check(&self, cluster: Cluster) -> Result<(), Problem> {
                 match *self {
                     $(Self::$verb $(($($value),+))? => {
@@ -71,7 +87,7 @@ macro_rules! verbs {
             }
 
             /// Whether it can be about one group alone.
-            pub(super) fn takes_group(&self) -> bool {
+            pub(crate) fn takes_group(&self) -> bool {
                 match self {
                     $(Self::$verb { .. } => is_given!($($group)?),)+
                 }
@@ -90,6 +106,11 @@ macro_rules! verbs {
             }
         }
     };
+}
+
+/// Supplies verb arguments of one type to the action fuzzer (`hunt/actions/arguments.rs`).
+pub(crate) trait ArgumentSource<T> {
+    fn argument(&mut self) -> Option<T>;
 }
 
 macro_rules! is_given {
@@ -342,7 +363,7 @@ const ALIASES: [(&str, &str); 10] = [
 ];
 
 /// Longest wait, clog or delay that an action can name.
-const ACTION_TICKS_MAX: u32 = 10_000_000;
+pub(crate) const ACTION_TICKS_MAX: u32 = 10_000_000;
 
 /// Slowest disk.
 const SLOW_FACTOR_MAX: u32 = 1_000;

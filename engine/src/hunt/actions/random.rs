@@ -1,0 +1,122 @@
+//! The `random` strategy: each seed enables a subset of the verb table and draws actions from it. Most faults are
+//! undone after a while, because a cluster that stays broken exercises little.
+
+use super::arguments::draw_action;
+use super::sampler::Sampler;
+use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
+use crate::scenario::{Action, Run, Setting, Verb};
+use crate::sim::Simulator;
+use crate::vsr::kind::KindSet;
+
+/// `set` is a single row of the verb table, but stands for dozens of controls.
+const SET_WEIGHT: usize = 8;
+
+/// Draws the cluster size and the settings that cannot change during a run.
+pub(super) fn configure(run: &mut Run, sampler: &mut Sampler) {
+    let mut size = |usual: [u8; 3], most: u8| {
+        let any = sampler.pick(1..=most).filter(|_| sampler.percent(20));
+        any.unwrap_or_else(|| sampler.one_of(usual))
+    };
+    run.cluster.replicas = size([3, 3, 5], REPLICAS_MAX);
+    run.cluster.clients = size([1, 2, 3], CLIENTS_MAX);
+    run.cluster.partitions = size([1, 1, 1], PARTITIONS_MAX);
+    run.workload.load_per_million = sampler.one_of([20_000, 20_000, 100_000]);
+    shorten_timeouts(run, sampler.one_of([1, 4, 8]));
+    for setting in Setting::ALL {
+        if !setting.changes_while_running() && sampler.percent(25) {
+            let mut changed = run.clone();
+            setting.write(sampler.log_uniform(setting.range()), &mut changed);
+            if changed.validate().is_ok() {
+                *run = changed;
+            }
+        }
+    }
+}
+
+/// Shorter timeouts fit more view changes into a run.
+pub(super) fn shorten_timeouts(run: &mut Run, divisor: u32) {
+    for setting in Setting::TIMEOUTS {
+        setting.write(setting.read(run).div_ceil(divisor), run);
+    }
+}
+
+pub(super) struct RandomActions {
+    /// Enabled rows of the verb table, repeated by weight.
+    rows: Vec<usize>,
+    gap_ticks_max: u32,
+    undo_percent: u32,
+    next_draw: u64,
+    /// Actions that undo earlier ones, each with its tick.
+    undos: Vec<(u64, Action)>,
+}
+
+impl RandomActions {
+    pub(super) fn new(ticks: u32, sampler: &mut Sampler) -> Self {
+        let share = sampler.one_of([25, 50, 100]);
+        let mut rows = Vec::new();
+        for (row, name) in Verb::row_names().enumerate() {
+            let weight = match name {
+                "set" => SET_WEIGHT * sampler.one_of([0, 1, 4]),
+                // Most disk faults show only after a restart.
+                "crash" => sampler.one_of([1, 4, 12]),
+                _ if sampler.percent(share) => sampler.one_of([1, 1, 4]),
+                _ => 0,
+            };
+            rows.extend(std::iter::repeat_n(row, weight));
+        }
+        Self {
+            rows,
+            gap_ticks_max: (ticks / sampler.one_of([3, 8, 20])).max(1),
+            undo_percent: sampler.one_of([50, 90, 100]),
+            next_draw: u64::from(sampler.uniform(0..=ticks / 5)),
+            undos: Vec::new(),
+        }
+    }
+
+    /// At most one action per tick: the fault atlas judges each against the state that the last one left.
+    pub(super) fn next(&mut self, simulator: &Simulator, sampler: &mut Sampler) -> Option<Action> {
+        let now = simulator.tick().0;
+        if let Some(due) = self.undos.iter().position(|&(tick, _)| tick <= now) {
+            return Some(self.undos.remove(due).1);
+        }
+        if now < self.next_draw {
+            return None;
+        }
+        self.next_draw = now + u64::from(sampler.log_uniform(1..=self.gap_ticks_max));
+        let action = draw_action(*sampler.pick(&self.rows)?, simulator, sampler)?;
+        if let Some(verb) = undo(action.verb, simulator.values())
+            && sampler.percent(self.undo_percent)
+        {
+            let most = sampler.one_of([20, 200, 1_000]);
+            let tick = now + u64::from(sampler.uniform(1..=most));
+            let group = action.group.filter(|_| verb.takes_group());
+            self.undos.push((tick, Action { verb, group }));
+        }
+        Some(action)
+    }
+
+    /// The pending undos of setting changes, newest first. The quiesce phase undoes the other faults.
+    pub(super) fn setting_resets(&mut self) -> impl Iterator<Item = Action> {
+        let pending = self.undos.drain(..).rev().map(|(_, action)| action);
+        pending.filter(|action| matches!(action.verb, Verb::Set(..)))
+    }
+}
+
+fn undo(verb: Verb, before: &Run) -> Option<Verb> {
+    Some(match verb {
+        Verb::Crash(replica) => Verb::Restart(replica),
+        Verb::Pause(replica) => Verb::Resume(replica),
+        Verb::Cut(links) | Verb::Mute(links) => Verb::Join(links),
+        Verb::Clog(links, _) => Verb::Clog(links, 1),
+        Verb::Delay(links, _) | Verb::DelayExactly(links, _) => Verb::Delay(links, 0),
+        Verb::Filter(links, _, op) => Verb::Filter(links, KindSet::default(), op),
+        Verb::Hold(links, ..) => Verb::Release(links),
+        Verb::Lie(replica, true) => Verb::Lie(replica, false),
+        Verb::Fill(replica, true) => Verb::Fill(replica, false),
+        Verb::Slow(replica, _) => Verb::Slow(replica, 1),
+        Verb::Set(setting, _) => Verb::Set(setting, setting.read(before)),
+        Verb::Load(_) | Verb::Settle => Verb::Load(before.workload.load_per_million),
+        Verb::Profile(_) => Verb::Profile(before.faults.profile),
+        _ => return None,
+    })
+}
