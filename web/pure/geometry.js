@@ -1,183 +1,25 @@
-/**
- * Where things stand on the stage: the ring, the clients' column, links with a lane for each direction, walls, timer
- * arcs, and packets under way. Pure numbers: must never know the DOM or the store.
- */
+/** Geometry within a layout: link curves, packet positions, timer arcs and label placement. */
+
+import { captionHeight } from "./layout.js";
+import { isClient, isWalled, sideOf } from "./sides.js";
 
 /**
  * @typedef {{ x: number, y: number }} Point
- * @typedef {object} Layout
- * @property {number} width
- * @property {number} height
- * @property {Point} center of the ring
- * @property {number} radius of a replica's disc
- * @property {Point[]} replicas
- * @property {Point[]} clients
- * @property {number} clientSize half the height of a client's box
- * @property {number} packetSize
- * @property {boolean} isCrowded clients' links that carry nothing are left out
- * @property {boolean} hasViews a disc has room for its view; else its hue tells it
- * @property {boolean} hasNames there is room for the names of packets
- * @property {boolean} isLow no words fit below a replica
- * @property {boolean} isSmall words below many replicas would lie on each other
+ * @typedef {import("./layout.js").Layout} Layout
+ * @typedef {{ a: Point, control: Point, b: Point, length: number, angle: number }} Curve a quadratic Bézier; angle: of its chord, in degrees
  */
 
-/** What a figure keeps free around its stage: above it, a line of words. */
-export const FIGURE_MARGIN = { left: 8, right: 8, top: 46, bottom: 8 };
+/** Packets keep this far to the right of a link, so that the two directions do not overlap. */
+const LANE = 4;
 
-/** A smaller disc has room for its number alone. */
-const VIEW_RADIUS_MIN = 24;
-const CLIENT_LINES_MAX = 12;
-/** Height that a client takes in its column; where all do not fit, there is another column. */
-const CLIENT_ROOM = 28;
-/** From one column of clients to the next. */
-const CLIENT_COLUMN = 66;
-/** More replicas than this leave no room for the names of packets. */
-const NAMED_MAX = 5;
-/** More of them need the width of a small stage. */
-const FEW = 3;
-/** Lower, a stage has no room for words below a replica. */
-const ROLE_HEIGHT_MIN = 150;
+/** @param {Layout} layout @param {string} name `0` or `c0` @returns {Point} */
+export const placeOf = (layout, name) => layout.nodes[name] ?? { x: 0, y: 0 };
 
-/** Distance of a direction's lane from the middle of its link. */
-const LANE = 5;
+/** @param {Layout} layout */
+export const packetSize = ({ radius }) => Math.max(3.4, Math.min(5.6, round(radius / 7)));
 
-/**
- * @param {number} width
- * @param {number} height
- * @param {number} replicaCount
- * @param {number} clientCount
- * @param {{ left: number, right: number, top: number, bottom: number }} margin kept free for what lies above the stage
- * @returns {Layout}
- */
-export function layoutOf(width, height, replicaCount, clientCount, margin) {
-  const left = margin.left;
-  const right = Math.max(left + 200, width - margin.right);
-  const top = margin.top;
-  const bottom = Math.max(top + 100, height - margin.bottom);
-  const isSmall = right - left < 480;
-  const perColumn = isSmall ? clientCount : Math.max(1, Math.min(clientCount, Math.floor((bottom - top) / CLIENT_ROOM)));
-  const columnCount = Math.ceil(clientCount / perColumn);
-  const column = isSmall ? 44 : 76 + (columnCount - 1) * CLIENT_COLUMN;
-  const isLow = bottom - top < ROLE_HEIGHT_MIN;
-  const crowd = replicaCount > 6 ? (isSmall ? 0.62 : 0.72) : replicaCount > 4 ? 0.84 : 1;
-  const room = Math.min(right - left - column, (bottom - top) * 1.15);
-  const radius = isLow ? Math.max(17, Math.min(22, (bottom - top) / 6.5)) : Math.max(17, Math.min(46, (room / (isSmall ? 8.6 : 10)) * crowd));
-  const label = isLow ? 14 : 30;
-  const ringLeft = left + column + radius + 26;
-  const ringRight = right - radius - 26;
-  const height2 = (bottom - top - 2 * radius - label - 16) / 2;
-  const radiusY = Math.max(isLow ? 20 : 30, height2);
-  // On a low stage those below stand beside the one on top.
-  // Those at the sides stand beside those below, where there is no room above them.
-  const isFlat = replicaCount > FEW && (isSmall || radiusY * 1.1 < 2 * radius + label + 16);
-  const radiusX = Math.max(46, Math.min((ringRight - ringLeft) / 2, isFlat ? radius * Math.max(7.5, 1.6 * replicaCount) : Math.max(radiusY * 1.5, radius * (isSmall ? 4.6 : 3.9))));
-  const center = { x: (ringLeft + ringRight) / 2, y: top + radius + 8 + radiusY };
-  const replicas = replicaCount === 1 ? [center] : replicaCount === 3 ? triangleOf(center, radiusX, radiusY) : ringOf(center, radiusX, radiusY, replicaCount);
-  const inColumn = Math.ceil(clientCount / columnCount);
-  const clientSize = Math.max(12, Math.min(20, (bottom - top) / (inColumn * 2.6)));
-  const clientX = Math.max(left + (isSmall ? 22 : 38), center.x - radiusX - radius - (isSmall ? 42 : 190 + (columnCount - 1) * CLIENT_COLUMN));
-  const columnHeight = Math.min(bottom - top - 2 * clientSize, (inColumn - 1) * clientSize * 3.4);
-  const reach = columnHeight / 2 + clientSize;
-  const middle = Math.max(top + reach, Math.min(bottom - reach, center.y));
-  const clients = Array.from({ length: columnCount }, (_, index) =>
-    columnOf(clientX + index * CLIENT_COLUMN, middle, columnHeight, Math.min(inColumn, clientCount - index * inColumn)),
-  ).flat();
-  return {
-    width,
-    height,
-    center,
-    radius,
-    replicas,
-    clients,
-    clientSize,
-    packetSize: Math.max(3.4, Math.min(5.6, radius / 7.5)),
-    isCrowded: clientCount * replicaCount > CLIENT_LINES_MAX,
-    hasViews: radius >= VIEW_RADIUS_MIN,
-    hasNames: width > 520 && replicaCount <= NAMED_MAX,
-    isLow,
-    isSmall,
-  };
-}
-
-/**
- * @param {Layout} layout
- * @param {string} role
- * @returns {boolean} whether a replica says what it is, beside its badge
- */
-export function hasRoleName({ isLow, isSmall, replicas }, role) {
-  const isCrowded = replicas.length > NAMED_MAX;
-  if (isLow || (isSmall && isCrowded)) return false;
-  if (isSmall && replicas.length > FEW) return role === "primary" || role === "stale primary";
-  return !((role === "backup" || role === "crashed") && isCrowded);
-}
-
-/**
- * Three on a ring would leave the lower quarter of it empty: these fill its height.
- * @param {Point} center
- * @param {number} radiusX
- * @param {number} radiusY
- * @returns {Point[]} places clockwise from the top
- */
-function triangleOf(center, radiusX, radiusY) {
-  const aside = radiusX * Math.sin(Math.PI / 3);
-  const below = center.y + radiusY;
-  return [{ x: center.x, y: center.y - radiusY }, { x: center.x + aside, y: below }, { x: center.x - aside, y: below }];
-}
-
-/** Steps in which the way around a ring is measured. */
-const RING_STEPS = 120;
-
-/**
- * @param {Point} center
- * @param {number} radiusX
- * @param {number} radiusY
- * @param {number} count
- * @returns {Point[]} places clockwise from the top, each as far along the oval from the next; the next primary is the next place
- */
-function ringOf(center, radiusX, radiusY, count) {
-  const at = (/** @type {number} */ step) => {
-    const angle = (step / RING_STEPS) * 2 * Math.PI;
-    return { x: center.x + radiusX * Math.sin(angle), y: center.y - radiusY * Math.cos(angle) };
-  };
-  const steps = Array.from({ length: RING_STEPS }, (_, step) => {
-    const [a, b] = [at(step), at(step + 1)];
-    return Math.hypot(b.x - a.x, b.y - a.y);
-  });
-  const around = steps.reduce((sum, step) => sum + step, 0);
-  /** @type {Point[]} */
-  const places = [];
-  let before = 0;
-  for (const [index, length] of steps.entries()) {
-    const next = (places.length / count) * around;
-    if (places.length < count && next < before + length) places.push(at(index + (next - before) / length));
-    before += length;
-  }
-  return places;
-}
-
-/**
- * @param {number} x
- * @param {number} middle
- * @param {number} height
- * @param {number} count
- * @returns {Point[]}
- */
-function columnOf(x, middle, height, count) {
-  return Array.from({ length: count }, (_, index) => ({
-    x,
-    y: count === 1 ? middle : middle - height / 2 + (height * index) / (count - 1),
-  }));
-}
-
-/**
- * @param {Layout} layout
- * @param {string} name `0` or `c0`
- * @returns {Point}
- */
-export function placeOf(layout, name) {
-  const point = name.startsWith("c") ? layout.clients[Number(name.slice(1))] : layout.replicas[Number(name)];
-  return point ?? layout.center;
-}
+/** Whether there is room to label packets: a wide stage with at most five replicas. @param {Layout} layout */
+export const hasPacketNames = ({ width, nodes }) => width > 520 && !nodes[5];
 
 /**
  * @param {number} index a process's dense number: replicas from 0, clients from 9
@@ -188,25 +30,77 @@ export function nameOf(index) {
 }
 
 /**
- * One direction of a link, moved to its own side so that two directions never lie on each other, cut at the rims.
+ * A link from rim to rim. It is straight unless that would take it behind another node.
  * @param {Layout} layout
  * @param {string} from
  * @param {string} to
- * @returns {{ a: Point, b: Point }}
+ * @returns {Curve}
  */
-export function laneOf(layout, from, to) {
-  const start = placeOf(layout, from);
-  const end = placeOf(layout, to);
-  const length = Math.hypot(end.x - start.x, end.y - start.y) || 1;
-  const unit = { x: (end.x - start.x) / length, y: (end.y - start.y) / length };
-  const rim = (/** @type {string} */ name) => (name.startsWith("c") ? layout.clientSize + 8 : layout.radius + 9);
-  const side = { x: -unit.y * LANE, y: unit.x * LANE };
-  const head = rim(from);
-  const tail = rim(to);
-  return {
-    a: { x: start.x + unit.x * head + side.x, y: start.y + unit.y * head + side.y },
-    b: { x: end.x - unit.x * tail + side.x, y: end.y - unit.y * tail + side.y },
+export function curveOf(layout, from, to) {
+  const [low, high] = from < to ? [from, to] : [to, from];
+  const bend = layout.bends.get(`${low}-${high}`) ?? bestBend(layout.target ?? layout, low, high);
+  layout.bends.set(`${low}-${high}`, bend);
+  return bentCurve(layout, from, to, from < to ? bend : -bend);
+}
+
+/** @param {Layout} layout @param {string} from @param {string} to @param {number} bend as a share of the distance @returns {Curve} */
+function bentCurve(layout, from, to, bend) {
+  const { radius, client } = layout;
+  const [start, end] = [placeOf(layout, from), placeOf(layout, to)];
+  const [dx, dy] = [end.x - start.x, end.y - start.y];
+  const rim = (/** @type {string} */ name, /** @type {Point} */ centre, /** @type {number} */ sign) => {
+    const [x, y] = [(sign * dx) / 2 - dy * bend, (sign * dy) / 2 + dx * bend];
+    const distance = Math.hypot(x, y) || 1;
+    const reach = radius + 3 + (y > distance * 0.85 ? captionHeight(radius) : 0);
+    const part = Math.min(1, isClient(name) ? 1 / Math.max(Math.abs(x) / client.x, Math.abs(y) / client.y) : reach / distance);
+    return { x: centre.x + x * part, y: centre.y + y * part };
   };
+  const [a, b] = [rim(from, start, 1), rim(to, end, -1)];
+  const control = bend ? { x: start.x + dx / 2 - dy * bend, y: start.y + dy / 2 + dx * bend } : between(a, b, 0.5);
+  return { a, control, b, length: Math.hypot(b.x - a.x, b.y - a.y) || 1, angle: round((Math.atan2(dy, dx) * 180) / Math.PI) };
+}
+
+/** @param {Layout} layout @param {string} from @param {string} to @returns {number} the slightest bend that clears other nodes best */
+function bestBend(layout, from, to) {
+  const others = Object.entries(layout.nodes).filter(([name]) => name !== from && name !== to);
+  let [best, least] = [0, Number.POSITIVE_INFINITY];
+  for (let step = 0; step < 17 && least > 0; step += 1) {
+    const bend = Math.ceil(step / 2) * (step % 2 ? 0.07 : -0.07);
+    const curve = bentCurve(layout, from, to, bend);
+    let depth = 0;
+    for (let part = 0.05; part < 1; part += 0.05) {
+      const { x, y } = pointOn(curve, part);
+      depth = Math.max(depth, -x, -y, x - layout.width, y - layout.height);
+      for (const [name, node] of others) depth = Math.max(depth, (isClient(name) ? layout.client.x : layout.radius * 1.25) - Math.sqrt((node.x - x) ** 2 + (node.y - y) ** 2));
+    }
+    if (depth < least) [best, least] = [bend, depth];
+  }
+  return best;
+}
+
+/** @param {Curve} curve @param {number} part 0 to 1 */
+export const pointOn = ({ a, control, b }, part) => between(between(a, control, part), between(control, b, part), part);
+
+/** @param {Curve} curve */
+export const curvePath = ({ a, control, b }) => `M${round(a.x)} ${round(a.y)}Q${round(control.x)} ${round(control.y)} ${round(b.x)} ${round(b.y)}`;
+
+/**
+ * @param {Layout} layout
+ * @param {string} from
+ * @param {string} to
+ * @param {number} part of the way; on a link that a wall blocks, `OBSTACLE` is at the wall
+ * @returns {Point}
+ */
+export function packetPoint(layout, from, to, part) {
+  const { split, walls } = layout;
+  const curve = curveOf(layout, from, to);
+  const { a, b, length } = curve;
+  if (!split?.isDraft && isWalled(split, from, to)) {
+    const wall = walls[sideOf(split, from) - Number(b.x < a.x)] ?? b.x;
+    return between(a, b, Math.max(0, Math.min(1, ((wall - a.x) / (b.x - a.x || 1)) * Math.min(1, part / OBSTACLE))));
+  }
+  const { x, y } = pointOn(curve, part);
+  return { x: x - ((b.y - a.y) / length) * LANE, y: y + ((b.x - a.x) / length) * LANE };
 }
 
 /**
@@ -261,104 +155,13 @@ export function arcPath(center, radius, part) {
 }
 
 /**
- * Groups of replicas that no frame crosses, either way.
- * @param {number} count
- * @param {(from: number, to: number) => boolean} isCut
- * @returns {number[][]} one group if there is no wall
- */
-export function islandsOf(count, isCut) {
-  /** @type {number[]} */
-  const group = Array.from({ length: count }, (_, index) => index);
-  for (let a = 0; a < count; a += 1) {
-    for (let b = a + 1; b < count; b += 1) {
-      if (isCut(a, b) && isCut(b, a)) continue;
-      const [keep, drop] = [group[a] ?? a, group[b] ?? b];
-      for (let index = 0; index < count; index += 1) if (group[index] === drop) group[index] = keep;
-    }
-  }
-  const names = [...new Set(group)];
-  return names.map((name) => group.flatMap((value, index) => (value === name ? [index] : [])));
-}
-
-/**
- * @param {number[][]} islands
- * @returns {number[][]} those that get a wall: of two, the smaller one, which parts both
- */
-export function wallsOf(islands) {
-  if (islands.length < 2) return [];
-  const largest = islands.reduce((best, island) => (island.length > best.length ? island : best));
-  return islands.filter((island) => island !== largest || islands.length > 2 || island.length === 1);
-}
-
-/**
- * The wall that parts a stretch of neighbours on the ring from the rest.
- * @param {Layout} layout
- * @param {number[]} island
- * @returns {string | null} an SVG path, or nothing where the island is not one stretch
- */
-export function wallPath(layout, island) {
-  const count = layout.replicas.length;
-  const isInside = (/** @type {number} */ index) => island.includes(((index % count) + count) % count);
-  const starts = island.filter((index) => !isInside(index - 1));
-  const first = starts[0];
-  if (starts.length !== 1 || first === undefined || island.length === count) return null;
-  const last = first + island.length - 1;
-  const edge = (/** @type {number} */ a, /** @type {number} */ b) => {
-    const middle = between(at(layout, a), at(layout, b), 0.5);
-    return awayFrom(middle, layout.center, layout.radius * 1.1 + (count === 3 ? 16 : 30));
-  };
-  const from = edge(first - 1, first);
-  const to = edge(last, last + 1);
-  const island2 = middleOf(island.map((index) => at(layout, index)));
-  const rest = layout.replicas.flatMap((point, index) => (isInside(index) ? [] : [point]));
-  const bend = between(island2, middleOf(rest), island.length === 1 ? 0.62 : 0.5);
-  return `M${round(from.x)} ${round(from.y)}Q${round(bend.x)} ${round(bend.y)} ${round(to.x)} ${round(to.y)}`;
-}
-
-/**
- * Which replicas lie on the left of a drawn line, if it crosses the ring.
  * @param {Layout} layout
  * @param {Point} a
  * @param {Point} b
- * @returns {number[]}
+ * @returns {string[]} the replicas to the left of the line from a to b
  */
-export function leftOf(layout, a, b) {
-  return layout.replicas.flatMap((point, index) =>
-    (b.x - a.x) * (point.y - a.y) - (b.y - a.y) * (point.x - a.x) < 0 ? [index] : [],
-  );
-}
-
-/**
- * @param {Layout} layout
- * @param {number} index may run past either end
- * @returns {Point}
- */
-function at(layout, index) {
-  const count = layout.replicas.length;
-  return layout.replicas[((index % count) + count) % count] ?? layout.center;
-}
-
-/**
- * @param {Point[]} points
- * @returns {Point}
- */
-function middleOf(points) {
-  const sum = points.reduce((total, point) => ({ x: total.x + point.x, y: total.y + point.y }), { x: 0, y: 0 });
-  return { x: sum.x / Math.max(1, points.length), y: sum.y / Math.max(1, points.length) };
-}
-
-/**
- * @param {Point} point
- * @param {Point} center
- * @param {number} distance
- * @returns {Point} pushed outwards
- */
-function awayFrom(point, center, distance) {
-  const length = Math.hypot(point.x - center.x, point.y - center.y) || 1;
-  return {
-    x: point.x + ((point.x - center.x) / length) * distance,
-    y: point.y + ((point.y - center.y) / length) * distance,
-  };
+export function leftOf({ nodes }, a, b) {
+  return Object.entries(nodes).flatMap(([name, { x, y }]) => (!isClient(name) && (b.x - a.x) * (y - a.y) < (b.y - a.y) * (x - a.x) ? [name] : []));
 }
 
 /**
@@ -379,12 +182,11 @@ const CLEAR = 3;
  * @param {Layout} layout
  * @returns {Box[]}
  */
-export function takenBoxes({ replicas, radius, clients, clientSize, width }) {
-  const half = clientSize + (width < 520 ? 6 : 14) + CLEAR;
-  return [
-    ...replicas.map(({ x, y }) => ({ left: x - radius - 10, top: y - radius - 10, right: x + radius + 10, bottom: y + radius + 40 })),
-    ...clients.map(({ x, y }) => ({ left: x - half, top: y - clientSize - CLEAR, right: x + half, bottom: y + clientSize + CLEAR })),
-  ];
+export function takenBoxes({ nodes, radius, client }) {
+  return Object.entries(nodes).map(([name, { x, y }]) => {
+    const [wide, high, below] = isClient(name) ? [client.x + CLEAR, client.y + CLEAR, 0] : [radius + CLEAR, radius + CLEAR, captionHeight(radius)];
+    return { left: x - wide, top: y - high, right: x + wide, bottom: y + high + below };
+  });
 }
 
 /**

@@ -4,10 +4,13 @@
  */
 
 /** @typedef {"light" | "dark"} Look */
-/** @typedef {{ stage: string, sheet: string, ink: string, soft: string, faint: string, edge: string, rule: string, on: string, bad: string, views: string[] }} Palette */
+/** @typedef {{ stage: string, sheet: string, ink: string, soft: string, faint: string, edge: string, rule: string, on: string, bad: string, quorum: string, views: string[] }} Palette */
 
 /** How many hues there are; views further on take them again, with their number beside. */
 const HUES = 5;
+
+/** Faults are black on hazard yellow in both themes. Red is reserved for violations. */
+export const FAULT = { fill: "#ffd23c", ink: "#1d1f24" };
 
 /** @type {Record<Look, Palette>} */
 export const PALETTES = {
@@ -21,6 +24,7 @@ export const PALETTES = {
     rule: "#ddd9cf",
     on: "#fbfaf6",
     bad: "#b3261e",
+    quorum: "#1f7048",
     views: ["#00579a", "#955600", "#57288f", "#00757a", "#841c58"],
   },
   dark: {
@@ -33,6 +37,7 @@ export const PALETTES = {
     rule: "#2c323c",
     on: "#11141a",
     bad: "#ff7b6b",
+    quorum: "#72d3a0",
     views: ["#63b9fe", "#f3b94c", "#b99af0", "#6fd8d1", "#f07fba"],
   },
 };

@@ -24,8 +24,6 @@ export function badgePath(role, s) {
       return { d: `M${at(0.66, -0.2)}A${at(0.7, 0.7)} 0 1 0 ${at(0.5, 0.5)}M${at(0.8, -0.85)}L${at(0.68, -0.15)}L${at(0.02, -0.36)}`, isOpen: true };
     case "paused":
       return { d: `M${at(-0.36, -0.6)}L${at(-0.36, 0.6)}M${at(0.36, -0.6)}L${at(0.36, 0.6)}`, isOpen: true };
-    case "crashed":
-      return { d: `M${at(-0.6, -0.6)}L${at(0.6, 0.6)}M${at(0.6, -0.6)}L${at(-0.6, 0.6)}`, isOpen: true };
     default:
       return null;
   }
@@ -91,5 +89,8 @@ export function packetPath(kind, s) {
   }
 }
 
-/** What stands on a link whose packets are filtered, and on one that holds some back. */
-export const LANE_SIGNS = { filter: "M-7 -6H7L1.6 1V7H-1.6V1Z", hold: "M-6 -6H6V6H-6ZM-2 -2V2M2 -2V2" };
+/** @param {number} size @returns {string} an X around 0 0 */
+export function crossPath(size) {
+  const s = round(size);
+  return `M${-s} ${-s}L${s} ${s}M${s} ${-s}L${-s} ${s}`;
+}

@@ -7,6 +7,7 @@
 import { isShown } from "./groups.js";
 import { hueIndex } from "./palette.js";
 import { onTheirWay } from "./underway.js";
+import { staysClogged } from "./wires.js";
 import { classOf, decidingTimer, diskTroubles, isAboutOp, isClockOff, isDamaged, roleInTruth } from "./words.js";
 
 /** @typedef {{ state: "" | "known" | "done", hue: number, isDamaged: boolean }} StillCell an op at the end of the log; hue: of its view */
@@ -31,13 +32,14 @@ import { classOf, decidingTimer, diskTroubles, isAboutOp, isClockOff, isDamaged,
  * @property {"" | "cut" | "partitioned"} block
  * @property {boolean} isClogged
  * @property {number} waiting
+ * @property {number} ticksLeft of the clog; 0 if it lasts until healed
  * @property {"" | "filter" | "hold"} sign
  * @property {number} delay ticks more than usual
  */
 
 /** @typedef {{ from: string, to: string, kind: number, hue: number, op: number, part: number, isQueued: boolean }} StillPacket part: of its way, 0 to 1; op: -1 for none */
 
-/** @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[] }} Still */
+/** @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number] }} Still quorums: replication and view change */
 
 /** Ops shown as cells below a replica. */
 export const CELLS = 8;
@@ -64,7 +66,7 @@ const READ_MAX = 1000;
  */
 export function stillOf(frame, packets, now) {
   const newest = Math.max(CELLS, ...frame.replicas.map(({ head }) => head));
-  const seen = onTheirWay(packets, frame.links, now).filter(({ packet }) => isShown(packet, frame));
+  const seen = packets.length === 0 ? [] : onTheirWay(packets, frame.links, now).filter(({ packet }) => isShown(packet, frame));
   return {
     replicas: frame.replicas.map((replica) => {
       const timer = replica.up && !replica.paused ? decidingTimer(replica) : null;
@@ -84,7 +86,8 @@ export function stillOf(frame, packets, now) {
       target,
       queued,
     })),
-    lanes: frame.links.map(laneWith).filter(({ block, isClogged, sign, delay }) => block !== "" || isClogged || sign !== "" || delay > 0),
+    quorums: [frame.quorums.replication, frame.quorums.view_change],
+    lanes: frame.links.map((wire) => laneWith(wire, frame.tick)).filter(({ block, isClogged, sign, delay }) => block !== "" || isClogged || sign !== "" || delay > 0),
     packets: seen.map(({ packet, part, isQueued }) => ({
       from: packet.from,
       to: packet.to,
@@ -95,6 +98,22 @@ export function stillOf(frame, packets, now) {
       isQueued,
     })),
   };
+}
+
+/** @type {WeakMap<import("./types.js").Frame, Still>} */
+const clusters = /* @__PURE__ */ new WeakMap();
+
+/** The still of a frame without its packets, cached because several panels need it. @param {import("./types.js").Frame} frame */
+export function clusterOf(frame) {
+  const still = clusters.get(frame) ?? stillOf(frame, [], frame.tick);
+  clusters.set(frame, still);
+  return still;
+}
+
+/** The engine's `Quorums::of`, for codes that carry no quorums. @param {number} count @returns {[number, number]} */
+function standardQuorums(count) {
+  const replication = Math.min(3, Math.ceil(count / 2));
+  return count === 2 ? [2, 2] : [replication, count - replication + 1];
 }
 
 /**
@@ -108,6 +127,7 @@ export function idleStill(replicas, clients) {
   return {
     replicas: within(replicas, 9).map((_, id) => ({ role: id === 0 ? "primary" : "backup", view: 0, wait: 1, cells, hasDiskTrouble: false, isClockOff: false, isBroken: false })),
     clients: within(clients, 8).map(() => ({ state: "idle", request: 0, target: 0, queued: 0 })),
+    quorums: standardQuorums(replicas),
     lanes: [],
     packets: [],
   };
@@ -126,11 +146,15 @@ function cellOf({ head, log, view }, op) {
 
 /**
  * @param {import("./types.js").Wire} wire
+ * @param {number} tick
  * @returns {StillLane}
  */
-function laneWith({ from, to, cut, partitioned, clogged, waiting, filtered, held_kinds: held, extra_delay_ticks: delay }) {
+function laneWith(wire, tick) {
+  const { from, to, cut, partitioned, waiting, filtered, held_kinds: held, extra_delay_ticks: delay } = wire;
+  const clogged = staysClogged(wire, tick);
+  const ticksLeft = clogged ? (wire.clogged_until ?? tick) - tick : 0;
   const block = cut ? "cut" : partitioned ? "partitioned" : "";
-  return { from, to, block, isClogged: clogged, waiting: clogged ? waiting : 0, sign: filtered.length > 0 ? "filter" : held.length > 0 ? "hold" : "", delay };
+  return { from, to, block, isClogged: clogged, ticksLeft, waiting: clogged ? waiting : 0, sign: filtered.length > 0 ? "filter" : held.length > 0 ? "hold" : "", delay };
 }
 
 /**
@@ -156,7 +180,7 @@ function isQuiet({ kind, isQueued }) {
  * @param {Still} still
  * @returns {string}
  */
-function write({ replicas, clients, lanes, packets }) {
+function write({ replicas, clients, lanes, packets, quorums }) {
   const bits = new Writer();
   const ends = bitsFor(replicas.length + clients.length);
   const end = (/** @type {string} */ name) => bits.put(name.startsWith("c") ? replicas.length + Number(name.slice(1)) : Number(name), ends);
@@ -206,6 +230,10 @@ function write({ replicas, clients, lanes, packets }) {
     bits.flag(isQueued);
     if (isAboutOp(kind)) bits.number(op + 1);
   }
+  // An optional tail: older codes end here, and older readers ignore it.
+  bits.flag(true);
+  for (const quorum of quorums) bits.put(quorum, 4);
+  for (const { isClogged, ticksLeft } of lanes) if (isClogged) bits.number(ticksLeft);
   return FORM + bits.text();
 }
 
@@ -224,7 +252,9 @@ export function readStill(code) {
       const index = bits.within(0, replicaCount + clientCount - 1, ends);
       return index < replicaCount ? String(index) : `c${index - replicaCount}`;
     };
-    return {
+    /** @type {Still} */
+    const still = {
+      quorums: standardQuorums(replicaCount),
       replicas: repeat(replicaCount, () => {
         const [role, view, wait] = [bits.one(ROLES, 4), bits.number(), bits.take(4) / 15];
         const [hasDiskTrouble, isClockOff, isBroken] = [bits.flag(), bits.flag(), bits.flag()];
@@ -240,13 +270,18 @@ export function readStill(code) {
         const [from, to, block, hasMore] = [end(), end(), bits.one(BLOCKS, 2), bits.flag()];
         /** @type {Pick<StillLane, "isClogged" | "waiting" | "sign" | "delay">} */
         const more = hasMore ? { isClogged: bits.flag(), waiting: bits.number(), sign: bits.one(SIGNS, 2), delay: bits.number() } : { isClogged: false, waiting: 0, sign: "", delay: 0 };
-        return { from, to, block, ...more };
+        return { from, to, block, ticksLeft: 0, ...more };
       }),
       packets: repeat(bits.number(), () => {
         const [from, to, kind, hue, part, isQueued] = [end(), end(), bits.take(5), hueIndex(bits.take(3)), bits.take(5) / 31, bits.flag()];
         return { from, to, kind, hue, part, isQueued, op: isAboutOp(kind) ? bits.number() - 1 : -1 };
       }),
     };
+    if (bits.hasMore() && bits.flag()) {
+      still.quorums = [bits.take(4), bits.take(4)];
+      for (const lane of still.lanes) if (lane.isClogged) lane.ticksLeft = bits.number();
+    }
+    return still;
   } catch (error) {
     if (error instanceof RangeError) return null;
     throw error;
@@ -331,6 +366,10 @@ class Reader {
       this.#at += 1;
     }
     return value;
+  }
+
+  hasMore() {
+    return this.#at < this.#text.length * 6;
   }
 
   /** @returns {boolean} */

@@ -3,13 +3,13 @@
  * address of a run. Pure: must never know the DOM.
  */
 
-import { islandsOf } from "./geometry.js";
+import { nodeLabel } from "./sides.js";
 
 /** @typedef {import("./types.js").Frame} Frame */
 /** @typedef {import("./types.js").Wire} Wire */
 
 /** Nine replicas and eight clients have 216 directions; each drawing asks for most of them. @type {WeakMap<Frame, Map<string, Wire>>} */
-const indexes = new WeakMap();
+const indexes = /* @__PURE__ */ new WeakMap();
 
 /**
  * @param {Frame} frame
@@ -35,11 +35,13 @@ export function isBlocked(wire) {
 }
 
 /**
- * @param {Frame} frame
- * @returns {number[][]} groups of replicas with a wall around each; one if there is none
+ * Unclogging sets a one-tick clog, which should look cleared even on a paused page.
+ * @param {Wire} wire
+ * @param {number} tick
+ * @returns {boolean} whether the link is still clogged in the next tick
  */
-export function islandsIn(frame) {
-  return islandsOf(frame.replica_count, (a, b) => isBlocked(wireOf(frame, String(a), String(b))));
+export function staysClogged({ clogged, clogged_until: until }, tick) {
+  return clogged && (until === null || until > tick + 1);
 }
 
 /**
@@ -52,11 +54,11 @@ export function wireWords(wire) {
   if (wire.cut) words.push("cut");
   if (wire.partitioned) words.push("partitioned by the fault profile");
   const until = wire.clogged_until === null ? "until healed" : `until tick ${wire.clogged_until}`;
-  if (wire.clogged) words.push(`clogged, ${wire.waiting} waiting, ${until}`);
+  if (wire.clogged) words.push(`clogged, ${wire.waiting} queued, ${until}`);
   if (wire.filtered.length > 0) words.push(`filters ${wire.filtered.join(", ")}`);
   if (wire.held_kinds.length > 0) words.push(`holds ${wire.held_kinds.join(", ")}`);
-  if (wire.extra_delay_ticks > 0) words.push(`slower by ${wire.extra_delay_ticks * 10} ms`);
-  return words.length === 0 ? "" : `${wire.from} to ${wire.to} ${words.join(", ")}`;
+  if (wire.extra_delay_ticks > 0) words.push(`delayed by ${wire.extra_delay_ticks * 10} ms`);
+  return words.length === 0 ? "" : `${nodeLabel(wire.from)} to ${nodeLabel(wire.to)} ${words.join(", ")}`;
 }
 
 /**

@@ -1,22 +1,163 @@
 /** The armed fault tool, and what picking a replica, client or link does while it is armed. */
 
+import { activeFaults, healActs, isValidSplit, partitionActs } from "../pure/faults.js";
+import { isClient, nodeNames, sideOf, splitOf } from "../pure/sides.js";
+import { clusterOf } from "../pure/still.js";
+import { branchOf } from "./store.js";
+
 /**
- * @typedef {"both" | "right" | "left"} Flow for a one-way partition, the direction in which packets still pass
- * @typedef {{ left: string[], right: string[], flow: Flow }} Draft a partition being built; nodes on neither side reach both
- * @typedef {"crash" | "restart" | "pause" | "isolate" | "slow" | "lie"} ReplicaTool
- * @typedef {"clog" | "cut" | "delay"} LinkTool
- * @typedef {{ kind: "replica", name: ReplicaTool }
- *   | { kind: "link", name: LinkTool, from: string | null, isOneWay: boolean, clogTicks: number }
- *   | { kind: "partition", name: "partition", draft: Draft }} Tool
+ * @typedef {import("../pure/sides.js").Split} Split
+ * @typedef {import("../pure/types.js").Replica} Replica
+ * @typedef {"crash" | "restart" | "pause" | "slow" | "lie"} ReplicaToolName
+ * @typedef {{ kind: "link", name: "clog" | "cut" | "delay", from: string | null, isOneWay: boolean, clogTicks: number }} LinkTool from: the end that was picked first
+ * @typedef {{ kind: "replica", name: ReplicaToolName } | LinkTool | { kind: "partition", name: "partition", draft: Split }} Tool
  */
 
+/** Longer than the default heartbeat timeout, so that the cluster has to react. */
+export const CLOG_TICKS = 1000;
+export const DELAY_TICKS = 20;
+const SLOW_FACTOR = 20;
+
+/** The action of each replica tool, or false where it does not apply. @type {Record<ReplicaToolName, (replica: Replica) => string | false>} */
+const REPLICA_ACTS = {
+  crash: ({ id, up }) => up && `crash.${id}`,
+  restart: ({ id, up }) => !up && `restart.${id}`,
+  pause: ({ id, up, paused }) => up && !paused && `pause.${id}`,
+  slow: ({ id, disk }) => disk.slow_factor <= 1 && `slow.${id}.${SLOW_FACTOR}`,
+  lie: ({ id, disk }) => !disk.lies && `lie.${id}`,
+};
+
 export class Tools {
+  #store;
+  #hand;
+  /** The run in which the tool was armed. @type {number | undefined} */
+  #run;
+
   /**
    * @param {import("./store.js").Store} store
    * @param {import("./hand.js").Hand} hand
    */
   constructor(store, hand) {
-    this.store = store;
-    this.hand = hand;
+    this.#store = store;
+    this.#hand = hand;
+    store.subscribe((state) => {
+      if (state.tool && (state.scene !== "stage" || branchOf(state)?.run !== this.#run)) this.cancel();
+    });
+  }
+
+  /** Arms a tool, or cancels it if it is armed. @param {Tool["name"]} name */
+  toggle(name) {
+    const { frame, tool } = this.#store.state;
+    if (!frame || tool?.name === name) {
+      this.cancel();
+      return;
+    }
+    this.#run = branchOf(this.#store.state)?.run;
+    this.#store.showScene("stage");
+    const armed = this.#create(name, frame);
+    this.#store.clearSelection();
+    this.#store.change({ tool: armed });
+  }
+
+  /** @param {Tool["name"]} name @param {import("../pure/types.js").Frame} frame @returns {Tool} */
+  #create(name, frame) {
+    if (name === "clog" || name === "cut" || name === "delay") return { kind: "link", name, from: null, isOneWay: false, clogTicks: CLOG_TICKS };
+    if (name !== "partition") return { kind: "replica", name };
+    const { selection } = this.#store.state;
+    const current = splitOf(clusterOf(frame));
+    const left = current?.sides[0] ?? (selection.kind === "replicas" ? selection.ids.map(String) : []);
+    const right = [...nodeNames(frame.replica_count), ...(current?.sides.flat().filter(isClient) ?? [])].filter((node) => !left.includes(node));
+    return { kind: "partition", name, draft: { sides: [left, right], flow: current?.flow ?? "both", isDraft: true } };
+  }
+
+  cancel() {
+    if (this.#store.state.tool) this.#store.change({ tool: null });
+  }
+
+  /** @param {string} node @returns {boolean} whether the armed tool applies to it */
+  accepts(node) {
+    const { tool } = this.#store.state;
+    if (tool?.kind === "replica") return this.#replicaAct(tool.name, node) !== false;
+    if (tool?.kind === "link") return tool.from === null || tool.from === node || !isClient(tool.from) || !isClient(node);
+    return tool !== null;
+  }
+
+  /** @param {ReplicaToolName} name @param {string} node */
+  #replicaAct(name, node) {
+    const replica = this.#store.state.frame?.replicas[Number(node)];
+    return replica !== undefined && REPLICA_ACTS[name](replica);
+  }
+
+  /** Uses the armed tool on a node, or selects the node if none is armed. @param {string} node @param {boolean} [extend] the selection */
+  pickNode(node, extend = false) {
+    const { tool } = this.#store.state;
+    if (!tool) {
+      if (isClient(node)) this.#store.selectClient(Number(node.slice(1)));
+      else this.#store.selectReplica(Number(node), extend);
+    } else if (tool.kind === "replica") {
+      const act = this.#replicaAct(tool.name, node);
+      if (act) this.#finish([act]);
+    } else if (tool.kind === "partition") {
+      const side = sideOf(tool.draft, node);
+      this.moveTo(node, side === 0 ? 1 : side === 1 && isClient(node) ? -1 : 0);
+    } else if (tool.from === null || tool.from === node) this.configure({ from: tool.from === null ? node : null });
+    else if (this.accepts(node)) this.pickLink(tool.from, node);
+  }
+
+  /** Uses the armed tool on a link, or selects the link if none is armed. @param {string} from @param {string} to */
+  pickLink(from, to) {
+    const { tool } = this.#store.state;
+    if (!tool) this.#store.selectWire(from, to);
+    if (tool?.kind !== "link") return;
+    const lanes = tool.isOneWay ? [`${from}to${to}`] : [`${from}to${to}`, `${to}to${from}`];
+    if (tool.name === "cut") this.#finish([`${tool.isOneWay ? "mute" : "cut"}.${from}-${to}`]);
+    else this.#finish(lanes.map((lane) => `${tool.name}.${lane}.${tool.name === "clog" ? tool.clogTicks : DELAY_TICKS}`));
+  }
+
+  /** @param {Partial<LinkTool>} change */
+  configure(change) {
+    const { tool } = this.#store.state;
+    if (tool?.kind === "link") this.#store.change({ tool: { ...tool, ...change } });
+  }
+
+  /** @param {string} node @param {number} side of the draft; -1 lets a client reach both */
+  moveTo(node, side) {
+    this.#editDraft(({ sides }) => ({ sides: sides.map((nodes, index) => [...nodes.filter((other) => other !== node), ...(index === side ? [node] : [])].sort()) }));
+  }
+
+  /** @param {import("../pure/sides.js").Flow} flow */
+  setFlow(flow) {
+    this.#editDraft(() => ({ flow }));
+  }
+
+  /** @param {(draft: Split) => Partial<Split>} edit */
+  #editDraft(edit) {
+    const { tool } = this.#store.state;
+    if (tool?.kind === "partition") this.#store.change({ tool: { ...tool, draft: { ...tool.draft, ...edit(tool.draft) } } });
+  }
+
+  /** Replaces the current partition. @param {Split} split */
+  partition(split) {
+    const { frame } = this.#store.state;
+    if (frame && isValidSplit(split)) this.#finish(partitionActs(frame, split));
+  }
+
+  /** @returns {import("../pure/faults.js").Fault[]} */
+  get faults() {
+    const { state } = this.#store;
+    return state.frame ? activeFaults(state.frame, branchOf(state)?.acts ?? []) : [];
+  }
+
+  /** Undoes every active fault: heals the network, and restarts or resumes replicas. */
+  heal() {
+    const acts = healActs(this.faults);
+    // A frame does not report every link fault (exact delays, for one), so Heal always does something.
+    this.#finish(acts.length > 0 ? acts : ["heal"]);
+  }
+
+  /** @param {string[]} acts */
+  #finish(acts) {
+    this.cancel();
+    void this.#hand.act(...acts);
   }
 }

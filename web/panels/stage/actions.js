@@ -1,83 +1,52 @@
-/**
- * What can be done to what is selected, as buttons with words, beside the stage. Each appends an act. Must never keep a
- * state of its own.
- */
+/** The actions for the selected replicas, link, client or packet. The stage places this card next to the selection. */
 
 import { css, html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
 import { restOf, sidesAct, writeAct } from "../../pure/acts.js";
-import { listText } from "../../pure/format.js";
-import { wireOf } from "../../pure/wires.js";
+import { nodeLabel, nodeNames } from "../../pure/sides.js";
+import { staysClogged, wireOf } from "../../pure/wires.js";
 import { packetText } from "../../pure/words.js";
-import "../layout/strip.js";
-import { shared, Panel } from "../panel.js";
+import { CLOG_TICKS, DELAY_TICKS } from "../../state/tools.js";
+import { shared } from "../panel.js";
+import { controlStyles, FaultPanel, icon } from "./controls.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
+/** @typedef {{ title: string, buttons: unknown[] }} Card */
 
-/** How long a clog and a delay set from here last; the inspector offers others. */
-const CLOG_TICKS = 200;
-const DELAY_TICKS = 20;
-
-/** A row of verbs. */
-export class Actions extends Panel {
+export class Actions extends FaultPanel {
   /** @override */
   static styles = [
     shared,
+    controlStyles,
     css`
-      :host {
-        pointer-events: none;
+      .card {
+        display: grid;
+        grid-template-columns: 1fr 1fr;
+        gap: 3px;
+        padding: 2px 5px 5px;
+        border: 1px solid var(--edge);
+        border-radius: 10px;
+        background: var(--sheet);
+        font-size: 13.5px;
       }
-      .bar {
+      .title {
+        grid-column: 1 / -1;
         display: flex;
-        flex-wrap: wrap;
-        gap: 6px;
         align-items: center;
-      }
-      .bar > *,
-      vsr-strip > * {
-        pointer-events: auto;
-        flex: none;
-      }
-      .what {
-        font: 600 15.5px/1.2 var(--serif);
-        padding: 0 6px 0 2px;
-        white-space: nowrap;
-      }
-      .hint {
-        color: var(--soft);
-        padding-left: 4px;
+        justify-content: space-between;
+        padding-left: 5px;
+        font-weight: 600;
       }
       button {
-        box-shadow: 0 1px 2px #0000000d;
+        min-height: 28px;
+        padding: 0 7px;
       }
-      button.quiet {
-        box-shadow: none;
-      }
-      @media (max-width: 1240px) {
-        :host {
-          pointer-events: auto;
-        }
-        .hint {
-          font-size: 13px;
-          white-space: nowrap;
-        }
+      .title button {
+        min-height: 24px;
+        padding: 0 4px;
       }
     `,
   ];
-
-  #isNarrow = matchMedia("(max-width: 1240px)");
-  #redraw = () => this.requestUpdate();
-
-  /** @override */
-  connectedCallback() {
-    super.connectedCallback();
-    this.#isNarrow.addEventListener("change", this.#redraw);
-  }
-
-  /** @override */
-  disconnectedCallback() {
-    super.disconnectedCallback();
-    this.#isNarrow.removeEventListener("change", this.#redraw);
-  }
 
   /** @override */
   get restMs() {
@@ -91,161 +60,118 @@ export class Actions extends Panel {
 
   /** @override */
   render() {
-    const { frame } = this.state;
-    if (!frame) return nothing;
-    const content = this.#content(frame);
-    return this.#isNarrow.matches
-      ? html`<vsr-strip role="toolbar" aria-label="Actions">${content}</vsr-strip>`
-      : html`<div class="bar" role="toolbar" aria-label="Actions">${content}</div>`;
+    const card = this.state.frame && this.#card(this.state.frame);
+    if (!card || card.buttons.every((button) => button === nothing)) return nothing;
+    return html`<div class="card" role="toolbar" aria-label="Actions">
+      <div class="title">${card.title}<button class="quiet" aria-label="Deselect" @click=${() => this.app.store.clearSelection()}>${icon("close")}</button></div>
+      ${card.buttons}
+    </div>`;
   }
 
-  /** @param {Frame} frame */
-  #content(frame) {
+  /** @param {Frame} frame @returns {Card | null} */
+  #card(frame) {
     const { selection } = this.state;
     switch (selection.kind) {
       case "replicas":
         return this.#replicas(selection.ids, frame);
       case "wire":
-        return this.#wire(selection.a, selection.b, frame);
+        return this.#link(selection.a, selection.b, frame);
       case "packet":
         return this.#packet(selection.key);
       case "client":
         return this.#client(selection.id, frame);
       default:
-        return html`${this.#write()}${this.#heal(frame)}
-          <span class="hint">${queueText(frame) || "Select a replica, link or packet."}</span>`;
+        return null;
     }
   }
 
-  /**
-   * @param {number[]} ids
-   * @param {Frame} frame
-   */
+  /** @param {number[]} ids @param {Frame} frame @returns {Card} */
   #replicas(ids, frame) {
-    const chosen = frame.replicas.filter((replica) => ids.includes(replica.id));
+    const chosen = frame.replicas.filter(({ id }) => ids.includes(id));
+    const up = chosen.filter((replica) => replica.up);
+    const active = up.filter(({ paused }) => !paused);
     const rest = restOf(ids, frame.replica_count);
-    const names = listText(ids);
-    const isCut = rest.some((other) => ids.some((id) => wireOf(frame, String(id), String(other))?.cut));
-    const hasRest = rest.length > 0;
-    return html`<span class="what">${ids.length === 1 ? "Replica" : "Replicas"} ${names}</span>
-      ${chosen.map((replica) => {
-        const tail = ids.length === 1 ? "" : ` ${replica.id}`;
-        const name = (/** @type {string} */ verb) => `${verb} replica ${replica.id}`;
-        // One button that changes its words, so that the focus stays on it.
-        const power = replica.up ? "Crash" : "Restart";
-        const halt = replica.paused ? "Resume" : "Pause";
-        return html`${this.#button(`${power}${tail}`, `${power.toLowerCase()}.${replica.id}`, name(power))}
-        ${replica.up ? this.#button(`${halt}${tail}`, `${halt.toLowerCase()}.${replica.id}`, name(halt)) : nothing}`;
-      })}
-      ${
-        hasRest
-          ? html`${this.#button("Cut off", sidesAct("cut", ids, rest), `Cut off ${names}, both ways`)}
-            ${this.#button("Mute", sidesAct("mute", ids, rest), `Cut what ${names} sends, one way`)}
-            ${this.#button("Deafen", sidesAct("mute", rest, ids), `Cut what ${names} hears, one way`)}
-            ${isCut ? this.#button("Join", sidesAct("join", ids, rest), `Join ${names} again`) : nothing}`
-          : nothing
-      }
-      ${ids.length === 1 ? html`<button class="quiet" title="What can be done to its disk and clock" @click=${() => this.app.store.showTab("faults")}>Disk…</button>` : nothing}
-      ${this.#heal(frame)}`;
+    const title = ids.map((id) => `R${id}`).join(", ");
+    const isCut = rest.some((other) => ids.some((id) => hasCut(frame, String(id), String(other))));
+    /** @param {import("./controls.js").Control} control @param {string} verb @param {{ id: number }[]} replicas */
+    const forAll = (control, verb, replicas) =>
+      this.#button(control, verb, `${verb} replica ${replicas.map(({ id }) => id).join(", ")}`, ...replicas.map(({ id }) => `${verb.toLowerCase()}.${id}`));
+    const network = [
+      isCut ? this.#button("partition", "Rejoin", `Rejoin ${title}`, sidesAct("join", ids, rest)) : this.#button("partition", "Isolate", `Isolate ${title}`, sidesAct("cut", ids, rest)),
+      this.#button("partition", "Cut outbound", `Cut outbound links of ${title}`, sidesAct("mute", ids, rest)),
+      this.#button("partition", "Cut inbound", `Cut inbound links of ${title}`, sidesAct("mute", rest, ids)),
+    ];
+    const buttons = [
+      up.length > 0 ? forAll("crash", "Crash", up) : forAll("restart", "Restart", chosen),
+      ...(rest.length > 0 ? network : []),
+      active.length > 0 ? forAll("more", "Pause", active) : forAll("more", "Resume", up),
+      ids.length === 1 ? this.#opens("faults", "Disk…") : nothing,
+      this.#opens("inspector", "Details…"),
+    ];
+    return { title, buttons };
   }
 
-  /**
-   * @param {string} a
-   * @param {string} b
-   * @param {Frame} frame
-   */
-  #wire(a, b, frame) {
-    const isClient = a.startsWith("c");
-    const there = wireOf(frame, a, b);
-    const back = wireOf(frame, b, a);
-    const isCut = there?.cut || back?.cut;
-    const cuts = isClient
-      ? nothing
-      : html`${this.#button("Cut", `cut.${a}-${b}`, `Cut link ${a}–${b}, both ways`)}
-        ${this.#button(`Cut ${a} → ${b}`, `mute.${a}-${b}`, `Cut link ${a} to ${b}, one way`)}
-        ${this.#button(`Cut ${b} → ${a}`, `mute.${b}-${a}`, `Cut link ${b} to ${a}, one way`)}
-        ${isCut ? this.#button("Join", `join.${a}-${b}`, `Join link ${a}–${b} again`) : nothing}`;
-    return html`<span class="what">Link ${a} – ${b}</span>
-      ${cuts}
-      ${this.#button(`Clog ${a} → ${b}`, `clog.${a}to${b}.${CLOG_TICKS}`, `Clog link ${a} to ${b}`)}
-      ${this.#button(`Clog ${b} → ${a}`, `clog.${b}to${a}.${CLOG_TICKS}`, `Clog link ${b} to ${a}`)}
-      ${this.#button("Delay", `delay.${a}to${b}.${DELAY_TICKS}`, `Delay link ${a} to ${b}`)}
-      ${this.#more()} ${this.#heal(frame)}`;
+  /** @param {string} a @param {string} b @param {Frame} frame @returns {Card} */
+  #link(a, b, frame) {
+    const title = `${nodeLabel(a)}–${nodeLabel(b)}`;
+    const wires = [wireOf(frame, a, b), wireOf(frame, b, a)].filter((wire) => wire !== undefined);
+    const clogged = wires.filter((wire) => staysClogged(wire, frame.tick));
+    const acts = (/** @type {string} */ verb, /** @type {number} */ ticks, on = wires) => on.map(({ from, to }) => `${verb}.${from}to${to}.${ticks}`);
+    const buttons = [
+      hasCut(frame, a, b) ? this.#button("partition", "Rejoin", `Rejoin ${title}`, `join.${a}-${b}`) : this.#button("partition", "Cut", `Cut ${title}`, `cut.${a}-${b}`),
+      clogged.length > 0 ? this.#button("clog", "Unclog", `Unclog ${title}`, ...acts("clog", 1, clogged)) : this.#button("clog", "Clog", `Clog ${title}`, ...acts("clog", CLOG_TICKS)),
+      ...wires.flatMap((wire) => {
+        const way = `${nodeLabel(wire.from)} → ${nodeLabel(wire.to)}`;
+        return [this.#button("partition", `Cut ${way}`, `Cut ${way}`, `mute.${wire.from}-${wire.to}`), this.#button("clog", `Clog ${way}`, `Clog ${way}`, ...acts("clog", CLOG_TICKS, [wire]))];
+      }),
+      this.#button("more", "Delay", `Delay ${title}`, ...acts("delay", DELAY_TICKS)),
+      this.#opens("inspector", "Details…"),
+    ];
+    return { title: `Link ${title}`, buttons };
   }
 
-  /** @param {string} key */
+  /** @param {string} key @returns {Card | null} */
   #packet(key) {
     const packet = this.state.packets.find((other) => other.key === key);
-    const [link = "", number = ""] = key.split(".");
-    if (!packet) return html`<span class="what">Packet ${key}</span><span class="hint">has ended its way.</span>`;
-    return html`<span class="what">${packetText(packet.kind, packet.op)}, ${packet.from} → ${packet.to}</span>
-      ${this.#button("Drop", `drop.${link}.${number}`, "Drop this packet")}
-      ${this.#button("Duplicate", `dup.${link}.${number}`, "Duplicate this packet")}
-      ${this.#button("Deliver now", `deliver.${link}.${number}`, "Deliver this packet now")}
-      ${this.#more()}`;
+    if (!packet) return null;
+    const buttons = [
+      this.#button("more", "Drop", "Drop this packet", `drop.${key}`),
+      this.#button("more", "Duplicate", "Duplicate this packet", `dup.${key}`),
+      this.#button("more", "Deliver", "Deliver this packet now", `deliver.${key}`),
+      this.#opens("inspector", "Details…"),
+    ];
+    return { title: `${packetText(packet.kind, packet.op)}, ${nodeLabel(packet.from)} → ${nodeLabel(packet.to)}`, buttons };
   }
 
-  /**
-   * @param {number} id
-   * @param {Frame} frame
-   */
+  /** @param {number} id @param {Frame} frame @returns {Card} */
   #client(id, frame) {
-    return html`<span class="what">Client ${id}</span>
-      ${this.#write(id)} ${this.#more()} <span class="hint">${queueText(frame, id)}</span>`;
+    const replicas = nodeNames(frame.replica_count);
+    const [label, verb] = replicas.some((replica) => hasCut(frame, `c${id}`, replica)) ? ["Rejoin", "join"] : ["Isolate", "cut"];
+    // The client may have become busy since this was rendered.
+    const write = () => this.app.hand.act(writeAct(this.state.frame ?? frame, id));
+    const buttons = [
+      this.allows("more") ? html`<button aria-label="Write from C${id}" @click=${write}>Write</button>` : nothing,
+      this.#button("partition", label, `${label} C${id}`, `${verb}.c${id}-${replicas.join("")}`),
+      this.#opens("inspector", "Details…"),
+    ];
+    return { title: `C${id}`, buttons };
   }
 
-  /**
-   * Who is free is asked when it is pressed: by then another may be.
-   * @param {number} [id] the client that is to write, if not any
-   */
-  #write(id) {
-    const write = () => {
-      const { frame } = this.state;
-      if (frame) void this.app.hand.act(writeAct(frame, id));
-    };
-    const name = id === undefined ? "Write a request" : `Write a request from client ${id}`;
-    return html`<button aria-label=${name} title=${id === undefined ? nothing : name} @click=${write}>Write a request</button>`;
+  /** @param {import("../../state/store.js").Tab} tab @param {string} label */
+  #opens(tab, label) {
+    return isEmbed ? nothing : html`<button class="quiet" @click=${() => this.app.store.showTab(tab)}>${label}</button>`;
   }
 
-  #more() {
-    return html`<button class="quiet" @click=${() => this.app.store.showTab("inspector")}>More…</button>`;
-  }
-
-  /** @param {Frame} frame */
-  #heal(frame) {
-    const isHurt = frame.links.some(
-      (link) =>
-        link.cut ||
-        link.partitioned ||
-        link.clogged ||
-        link.filtered.length > 0 ||
-        link.held_kinds.length > 0 ||
-        link.extra_delay_ticks > 0,
-    );
-    return html`<button ?disabled=${!isHurt} aria-label="Heal all links" @click=${() => this.app.hand.act("heal")}>Heal</button>`;
-  }
-
-  /**
-   * @param {string} label
-   * @param {string} act
-   * @param {string} name
-   */
-  #button(label, act, name = label) {
-    return html`<button aria-label=${name} title=${name === label ? nothing : name} @click=${() => this.app.hand.act(act)}>${label}</button>`;
+  /** @param {import("./controls.js").Control} control @param {string} label @param {string} name @param {string[]} acts */
+  #button(control, label, name, ...acts) {
+    if (!this.allows(control) || acts.length === 0) return nothing;
+    return html`<button aria-label=${name} @click=${() => this.app.hand.act(...acts)}>${label}</button>`;
   }
 }
 
-/**
- * @param {Frame} frame
- * @param {number} [id] of one client alone
- * @returns {string} what of a person's writes is still to be sent
- */
-function queueText({ clients }, id) {
-  const asked = clients.filter((client) => id === undefined || client.id === id);
-  const queued = asked.reduce((sum, client) => sum + client.queued, 0);
-  if (queued === 0) return "";
-  const whom = asked.length === 1 ? `client ${asked[0]?.id}` : "a client";
-  return `${queued === 1 ? "1 request waits" : `${queued} requests wait`} until ${whom} is free.`;
+/** @param {Frame} frame @param {string} a @param {string} b */
+function hasCut(frame, a, b) {
+  return wireOf(frame, a, b)?.cut || wireOf(frame, b, a)?.cut;
 }
 
 customElements.define("vsr-actions", Actions);

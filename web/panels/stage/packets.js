@@ -3,7 +3,7 @@
  * where they were lost. It also says which packet is near a point. Must never change the state.
  */
 
-import { between, laneOf, OBSTACLE, placeName, placeOf, takenBoxes } from "../../pure/geometry.js";
+import { hasPacketNames, OBSTACLE, packetPoint, packetSize, placeName, placeOf, takenBoxes } from "../../pure/geometry.js";
 import { isShown } from "../../pure/groups.js";
 import { hueIndex } from "../../pure/palette.js";
 import { packetPath } from "../../pure/shapes.js";
@@ -87,7 +87,7 @@ export class PacketPainter {
 
   /**
    * @param {object} scene
-   * @param {import("../../pure/geometry.js").Layout} scene.layout
+   * @param {import("../../pure/layout.js").Layout} scene.layout
    * @param {Packet[]} scene.packets
    * @param {import("../../pure/types.js").Wire[]} scene.links
    * @param {{ row: import("../../pure/types.js").EventRow, at: number }[]} scene.bursts
@@ -106,8 +106,8 @@ export class PacketPainter {
     const seen = bursts.filter(({ row }) => isShown(row, shown));
     for (const burst of seen) this.#locate(layout, burst);
     this.#placed = place(layout, packets, links, now).map((each) => ({ ...each, isOther: !isShown(each.packet, shown) }));
-    const size = layout.packetSize;
-    const isNamed = pace <= LABEL_PACE && layout.hasNames;
+    const size = packetSize(layout);
+    const isNamed = pace <= LABEL_PACE && hasPacketNames(layout);
     this.#taken = takenBoxes(layout);
     const sides = this.#sides;
     this.#sides = new Map();
@@ -118,7 +118,7 @@ export class PacketPainter {
       const strength = isSelected ? 1 : isOther ? FAINT.group : lit !== null ? FAINT.op : 1;
       this.#drawPacket(context, packet, x, y, size, isSelected, strength);
       const isLoud = classOf(packet.kind) !== "heartbeat" && strength === 1;
-      if (!isSelected && !(isNamed && isLoud && !isQueued && names < LABELS_MAX)) continue;
+      if (!isSelected && !(isNamed && isLoud && !isQueued && !packet.isHeld && names < LABELS_MAX)) continue;
       const isLeftwards = placeOf(layout, packet.to).x < placeOf(layout, packet.from).x - layout.radius;
       const before = sides.get(packet.key) ?? (isLeftwards ? 1 : 0);
       const side = this.#name(context, layout, packetText(packet.kind, packet.op), { x, y, reach: size + 6 }, before);
@@ -135,17 +135,16 @@ export class PacketPainter {
   }
 
   /**
-   * @param {import("../../pure/geometry.js").Layout} layout
+   * @param {import("../../pure/layout.js").Layout} layout
    * @param {{ row: import("../../pure/types.js").EventRow }} burst
    */
   #locate(layout, burst) {
     const { row } = burst;
     if (this.#spots.has(burst) || row.from === null || row.to === null) return;
-    const { a, b } = laneOf(layout, row.from, row.to);
     const seen = this.#placed.find(({ packet }) => packet.key === row.packet);
     const isAtEnd = row.fate === "target-down" || row.fate === "inbox-full";
     const isAtWall = row.fate === "cut" || row.fate === "partitioned" || row.fate === "filtered";
-    this.#spots.set(burst, isAtEnd ? between(a, b, 0.98) : seen && !isAtWall ? seen : between(a, b, OBSTACLE));
+    this.#spots.set(burst, seen && !isAtEnd && !isAtWall ? seen : packetPoint(layout, row.from, row.to, isAtEnd ? 0.98 : OBSTACLE));
   }
 
   /**
@@ -195,7 +194,7 @@ export class PacketPainter {
   /**
    * Sets a name beside a mark, unless it would cover a replica, a client or another name.
    * @param {CanvasRenderingContext2D} context
-   * @param {import("../../pure/geometry.js").Layout} layout
+   * @param {import("../../pure/layout.js").Layout} layout
    * @param {string} text
    * @param {Point & { reach: number }} mark
    * @param {number} before the side where it was
@@ -221,7 +220,7 @@ export class PacketPainter {
 
   /**
    * @param {CanvasRenderingContext2D} context
-   * @param {import("../../pure/geometry.js").Layout} layout
+   * @param {import("../../pure/layout.js").Layout} layout
    * @param {{ row: import("../../pure/types.js").EventRow, at: number }} burst
    * @param {number} time
    * @param {boolean} isNamed
@@ -253,15 +252,12 @@ export class PacketPainter {
 }
 
 /**
- * @param {import("../../pure/geometry.js").Layout} layout
+ * @param {import("../../pure/layout.js").Layout} layout
  * @param {Packet[]} packets
  * @param {import("../../pure/types.js").Wire[]} links
  * @param {number} now
  * @returns {Omit<Placed, "isOther">[]}
  */
 function place(layout, packets, links, now) {
-  return onTheirWay(packets, links, now).map(({ packet, part, isQueued }) => {
-    const { a, b } = laneOf(layout, packet.from, packet.to);
-    return { packet, ...between(a, b, part), isQueued };
-  });
+  return onTheirWay(packets, links, now).map(({ packet, part, isQueued }) => ({ packet, ...packetPoint(layout, packet.from, packet.to, part), isQueued }));
 }

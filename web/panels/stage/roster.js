@@ -5,6 +5,7 @@
 
 import { css, html, nothing } from "lit";
 import { groupText, isShown } from "../../pure/groups.js";
+import { nodeLabel } from "../../pure/sides.js";
 import { wireWords } from "../../pure/wires.js";
 import { isAboutOp, packetText, roleInTruth } from "../../pure/words.js";
 import { hueOf, shared, Panel } from "../panel.js";
@@ -96,7 +97,7 @@ export class Roster extends Panel {
           ${frame.replicas.map(
             (replica) => html`<li>
               <button class=${hueOf(replica.view)} aria-label="Select replica ${replica.id}" @click=${() => store.selectReplica(replica.id, false)}>
-                <b>${replica.id}</b>
+                <b>R${replica.id}</b>
                 <span class="grow">${roleInTruth(replica, frame.replicas)}</span>
                 <span class="soft num">view ${replica.view}${replica.up ? `, committed ${replica.commit_min} of ${replica.head}` : ""}</span>
               </button>
@@ -110,7 +111,7 @@ export class Roster extends Panel {
           ${frame.clients.map(
             (client) => html`<li>
               <button aria-label="Select client ${client.id}" @click=${() => store.selectClient(client.id)}>
-                <span class="grow">client ${client.id}: ${client.state}</span>
+                <span class="grow">C${client.id}: ${client.state}</span>
                 <span class="soft num">${client.replies} ${client.replies === 1 ? "reply" : "replies"}</span>
               </button>
             </li>`,
@@ -121,11 +122,11 @@ export class Roster extends Panel {
         touched.length === 0
           ? nothing
           : html`<section>
-              <h3>Links in trouble</h3>
+              <h3>Faulty links</h3>
               <ul>
                 ${touched.map(
                   (wire) => html`<li>
-                    <button aria-label="Select link ${wire.from} to ${wire.to}" @click=${() => store.selectWire(wire.from, wire.to)}>
+                    <button aria-label="Select link ${nodeLabel(wire.from)} to ${nodeLabel(wire.to)}" @click=${() => store.selectWire(wire.from, wire.to)}>
                       <span class="grow">${wireWords(wire)}</span>
                     </button>
                   </li>`,
@@ -137,18 +138,18 @@ export class Roster extends Panel {
         <h3>Links</h3>
         <p class="pairs">
           ${pairsOf(frame.replica_count).map(
-            ([a, b]) => html`<button class="quiet num" aria-label="Select link ${a}–${b}" @click=${() => store.selectWire(a, b)}>${a}–${b}</button>`,
+            ([a, b]) => html`<button class="quiet num" aria-label="Select link R${a}–R${b}" @click=${() => store.selectWire(a, b)}>R${a}–R${b}</button>`,
           )}
         </p>
       </section>
       <section>
-        <h3>Packets under way <span class="soft small num">${packets.length}</span></h3>
+        <h3>Packets in flight <span class="soft small num">${packets.length}</span></h3>
         <ul>
           ${packets.slice(0, PACKETS_MAX).map(
             (packet) => html`<li>
               <button class="${hueOf(packet.view)} ${this.#isLit(packet) ? "lit" : ""}" aria-label="Select packet ${packet.key}" @click=${() => store.selectPacket(packet.key)}>
                 <span class="grow">${packetText(packet.kind, packet.op)}</span>
-                <span class="soft num">${groupOf(packet, frame)}${packet.from} → ${packet.to}, due at ${packet.due}</span>
+                <span class="soft num">${groupOf(packet, frame)}${nodeLabel(packet.from)} → ${nodeLabel(packet.to)}, due at tick ${packet.due}</span>
               </button>
             </li>`,
           )}

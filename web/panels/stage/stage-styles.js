@@ -1,17 +1,18 @@
-/** How the stage looks: strokes, shapes and hues of replicas, links and what lies on them. Styles alone. */
+/** Styles for the stage's layers and targets. The drawing carries its own colours, so that it can be exported. */
 
 import { css } from "lit";
 
-/** For the stage's shadow root. */
 export const stageStyles = css`
   :host {
     position: relative;
+    container-type: size;
     min-height: 0;
     overflow: hidden;
     background: var(--stage);
-    touch-action: manipulation;
+    direction: ltr;
     user-select: none;
     -webkit-user-select: none;
+    -webkit-tap-highlight-color: transparent;
   }
   svg,
   canvas {
@@ -20,261 +21,114 @@ export const stageStyles = css`
     width: 100%;
     height: 100%;
   }
+  .drawing,
   canvas {
     pointer-events: none;
   }
-  text {
-    font-family: var(--sans);
+  .targets {
+    touch-action: pinch-zoom;
+  }
+  /* A reader must be able to scroll past an embed. */
+  .embedded:not(.armed) {
+    touch-action: pan-y pinch-zoom;
   }
   [role="button"] {
-    cursor: pointer;
-    outline: none;
-  }
-  .track {
-    fill: none;
-    stroke: var(--rule);
-    stroke-width: 3;
-  }
-  .arc {
-    fill: none;
-    stroke: var(--h);
-    stroke-width: 3.4;
-    stroke-linecap: round;
-  }
-  .arc.ends {
-    stroke-width: 5;
-  }
-  .back {
-    fill: var(--stage);
-  }
-  .disc {
-    fill: color-mix(in oklab, var(--h) 13%, var(--stage));
-    stroke: var(--h);
-    stroke-width: 1.3;
-  }
-  .primary .disc {
-    stroke-width: 2.8;
-    fill: color-mix(in oklab, var(--h) 20%, var(--stage));
-  }
-  .change .disc {
-    stroke-dasharray: 7 4;
-    stroke-width: 2;
-  }
-  .recovering .disc {
-    stroke-dasharray: 1.5 4.5;
-    stroke-linecap: round;
-    stroke-width: 2.4;
-  }
-  .paused .disc {
-    stroke-dasharray: 12 3 3 3;
-    fill: none;
-  }
-  .crashed {
-    --h: var(--faint);
-  }
-  .crashed .disc {
-    stroke-dasharray: 3 6;
-    fill: none;
-  }
-  .ring {
-    fill: none;
-    stroke: transparent;
-    stroke-width: 2;
-  }
-  [aria-pressed="true"] .ring {
-    stroke: var(--ink);
-  }
-  [role="button"]:focus-visible .ring {
-    stroke: var(--accent);
-    stroke-dasharray: 3 3;
-  }
-  .number {
-    fill: var(--h);
-    font-weight: 600;
-    text-anchor: middle;
-  }
-  .view {
-    fill: var(--h);
-    text-anchor: middle;
-  }
-  .role {
-    fill: var(--soft);
-    text-anchor: middle;
-    paint-order: stroke;
-    stroke: var(--stage);
-    stroke-width: 5px;
-    stroke-linejoin: round;
-  }
-  .shelf {
-    fill: var(--stage);
-  }
-  .badge {
-    fill: var(--h);
-  }
-  .badge.open {
-    fill: none;
-    stroke: var(--h);
-    stroke-width: 2.2;
-    stroke-linecap: round;
-    stroke-linejoin: round;
-  }
-  .cell {
-    fill: none;
-    stroke: var(--rule);
-    stroke-width: 1;
-  }
-  .cell.known {
-    stroke: var(--h);
-  }
-  .cell.done {
-    fill: var(--h);
-    stroke: var(--h);
-  }
-  .cell.lit {
-    stroke: var(--ink);
-    stroke-width: 2;
-  }
-  .gap {
-    fill: none;
-    stroke: var(--stage);
-    stroke-width: 3.6;
-  }
-  .crack {
-    fill: none;
-    stroke: var(--ink);
-    stroke-width: 1.4;
-    stroke-linejoin: round;
-  }
-  .disk-sign {
-    fill: var(--stage);
-    stroke: var(--ink);
-    stroke-width: 1.5;
-  }
-  .disk-sign circle,
-  .clock-sign .under {
-    stroke: none;
-  }
-  .clock-sign {
-    fill: var(--stage);
-    stroke: var(--ink);
-    stroke-width: 1.5;
-    stroke-linecap: round;
-  }
-  .clock-sign path {
-    fill: none;
-  }
-  .broken {
-    fill: none;
-    stroke: var(--bad);
-    stroke-width: 3;
-  }
-  .alarm {
-    fill: var(--bad);
-    stroke: var(--stage);
-    stroke-width: 2.5;
-    stroke-linejoin: round;
-    paint-order: stroke;
-  }
-  .alarm .mark {
-    stroke: var(--on);
-    stroke-width: 2;
-    stroke-linecap: round;
-  }
-  .line {
-    fill: none;
-    stroke: var(--edge);
-    stroke-width: 1.1;
-  }
-  .line.off {
-    stroke-dasharray: 2 6;
-  }
-  .line.client {
-    stroke-opacity: 0.38;
-  }
-  .line.client.asks {
-    stroke-opacity: 0.85;
-  }
-  .hit {
     fill: transparent;
-  }
-  .link {
     cursor: pointer;
     outline: none;
   }
-  .link:hover .glow {
-    stroke: color-mix(in oklab, var(--ink) 9%, transparent);
+  .node {
+    stroke-width: 2;
   }
-  .glow {
-    fill: none;
-    stroke: transparent;
-    stroke-width: 9;
-    stroke-linecap: round;
+  .node:hover {
+    stroke: var(--edge);
   }
-  .link[data-selected="true"] .glow {
-    stroke: color-mix(in oklab, var(--ink) 20%, transparent);
+  .armed .node {
+    stroke: var(--fault);
+    stroke-width: 4;
   }
-  .link:focus-visible .glow {
-    stroke: color-mix(in oklab, var(--accent) 45%, transparent);
+  .partition-tool .node {
+    cursor: grab;
+    stroke-width: 2.5;
   }
-  .bar {
+  .armed .node:hover,
+  .targets .node[aria-pressed="true"] {
     stroke: var(--ink);
-    stroke-width: 2.6;
-    stroke-linecap: round;
   }
-  .bar.given {
-    stroke-dasharray: 2 3.4;
-  }
-  .clog {
-    stroke: var(--ink);
-    stroke-opacity: 0.3;
-    stroke-width: 7;
-    stroke-linecap: round;
-  }
-  .count {
-    fill: var(--ink);
-  }
-  .count-text {
-    fill: var(--on);
-    font-size: 11.5px;
-    font-weight: 600;
-    text-anchor: middle;
-  }
-  .sign {
+  .armed .node[aria-disabled="true"] {
     fill: var(--stage);
+    fill-opacity: 0.6;
+    stroke: none;
+    cursor: not-allowed;
+  }
+  .targets .node:focus-visible {
     stroke: var(--ink);
-    stroke-width: 1.6;
-    stroke-linejoin: round;
+    stroke-width: 3;
+    stroke-dasharray: 5 4;
   }
-  .sign-text {
-    fill: var(--ink);
-    font-size: 11.5px;
-    text-anchor: middle;
+  .link path {
+    fill: none;
+    stroke-width: 10;
+    stroke-opacity: 0.2;
+    pointer-events: stroke;
   }
-  .wall {
+  .armed .link path {
+    stroke: var(--fault);
+    stroke-opacity: 0.4;
+  }
+  .targets .link:is(:hover, :focus-visible, [aria-pressed="true"]) path {
+    stroke: var(--ink);
+  }
+  .link:focus-visible circle,
+  .lit {
     fill: none;
     stroke: var(--ink);
-    stroke-width: 2.6;
-    stroke-dasharray: 0.1 7;
-    stroke-linecap: round;
-    pointer-events: none;
+    stroke-width: 2;
   }
   .stroke {
-    stroke: var(--ink);
-    stroke-width: 2;
-    stroke-dasharray: 6 5;
+    stroke: var(--fault);
+    stroke-width: 7;
+  }
+  .stripes {
+    stroke: var(--on-fault);
+    stroke-dasharray: 9;
+  }
+  .prompt {
+    position: absolute;
+    inset: 0 6px auto;
+    display: flex;
+    justify-content: center;
     pointer-events: none;
   }
-  .box {
-    fill: var(--sheet);
-    stroke: var(--edge);
-    stroke-width: 1.2;
+  vsr-tool-prompt {
+    min-width: 0;
+    padding-top: 4px;
+    pointer-events: auto;
   }
-  .box.waits {
-    stroke: var(--ink);
-    stroke-width: 1.8;
+  .actions {
+    position: absolute;
+    z-index: 1;
+    top: 0;
+    left: 0;
+    max-height: calc(100% - 2px);
+    overflow: auto;
+    border-radius: 10px;
+    box-shadow: var(--shadow);
   }
-  .box-text {
-    fill: var(--soft);
-    text-anchor: middle;
+  button.legend {
+    position: absolute;
+    top: 1px;
+    right: 4px;
+    min-height: 24px;
+    padding: 0 8px;
+    font-size: 13px;
+  }
+  #legend {
+    padding: 12px;
+  }
+  @container (max-height: 170px) {
+    button.legend {
+      display: none;
+    }
   }
 `;

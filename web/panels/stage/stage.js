@@ -1,502 +1,246 @@
 /**
- * The stage: the ring of replicas, clients beside it, links with what lies on them, walls, and a canvas of packets
- * above. Everything on it can be selected by mouse, touch and keyboard. Must never do more than select and cut.
+ * The live cluster. It stacks the shared drawing, a canvas of packets and a layer of targets, and hosts the armed tool's
+ * prompt, the actions for the selection and the legend. It fills the box it is given.
  */
 
 import { html, nothing, svg } from "lit";
-import { restOf, sidesAct } from "../../pure/acts.js";
-import { arcPath, between, FIGURE_MARGIN, hasRoleName, laneOf, layoutOf, leftOf, OBSTACLE, placeOf, round, wallPath, wallsOf } from "../../pure/geometry.js";
+import { isEmbed } from "../../browser/host.js";
+import { primaryOf } from "../../pure/faults.js";
+import { curveOf, placeOf, pointOn } from "../../pure/geometry.js";
 import { isShown } from "../../pure/groups.js";
-import { LANE_SIGNS } from "../../pure/shapes.js";
-import { CELLS } from "../../pure/still.js";
-import { isBlocked, islandsIn, wireOf, wireWords } from "../../pure/wires.js";
-import { decidingTimer, diskTroubles, isClockOff, isDamaged, roleInTruth } from "../../pure/words.js";
-import { alarmSign, badge, clockSign, countSign, crack, diskSign } from "./glyphs.js";
-import { clockText } from "../tabs/clock-verbs.js";
+import { layoutOf } from "../../pure/layout.js";
+import { PALETTES } from "../../pure/palette.js";
+import { layersOf } from "../../pure/picture.js";
+import { splitOf, splitText } from "../../pure/sides.js";
+import { blend, placeCard } from "../../pure/stage-motion.js";
+import { clusterOf } from "../../pure/still.js";
+import { shared } from "../panel.js";
+import "./actions.js";
+import { controlStyles, FaultPanel, placePopover, popoverStyles } from "./controls.js";
+import { Gestures } from "./gestures.js";
+import "./legend.js";
 import { PacketPainter } from "./packets.js";
 import { stageStyles } from "./stage-styles.js";
-import { FIGURE, hueOf, shared, Panel } from "../panel.js";
+import { linkTargets, litCells, nodeTargets, selectedNodes } from "./targets.js";
+import "./tool-prompt.js";
 
-/** @typedef {import("../../pure/types.js").Frame} Frame */
-/** @typedef {import("../../pure/types.js").Replica} Replica */
-/** @typedef {import("../../pure/types.js").Wire} Wire */
-/** @typedef {import("../../pure/geometry.js").Point} Point */
+/** @typedef {import("../../pure/layout.js").Layout} Layout */
 
+const TRANSITION_MS = 380;
+/** From this many ticks a second, random partitions come and go too fast to move replicas for each. */
+const FAST_PACE = 200;
+const LEGEND_WIDTH = 480;
 
-/** The cluster, drawn. */
-export class Stage extends Panel {
+export class Stage extends FaultPanel {
   /** @override */
-  static styles = [
-    shared,
-    stageStyles,
-  ];
+  static styles = [shared, controlStyles, popoverStyles, stageStyles];
 
   /** @override */
-  static properties = { ...Panel.properties, isHalf: { attribute: false } };
+  static properties = { ...FaultPanel.properties, isHalf: { attribute: false } };
 
+  /** What is on screen, which may be part of the way through a transition. @type {Layout | null} */
+  layout = null;
+  /** @type {{ key: string, from: Layout, to: Layout, start: number } | null} */
+  #transition = null;
   /** @type {PacketPainter | null} */
   #painter = null;
-  /** @type {import("../../pure/geometry.js").Layout | null} */
-  #layout = null;
-  #size = { width: 0, height: 0 };
-  #frame = 0;
-  #resize = new ResizeObserver(([entry]) => entry && this.#measure(entry.contentRect));
-  /** A line being drawn, and the link it began on: a short one selects that. @type {{ from: Point, to: Point, link: SVGElement | null } | null} */
-  #stroke = null;
-  #isWide = matchMedia("(min-width: 1241px)");
-  #isFigure = matchMedia(FIGURE);
-  #isCalm = matchMedia("(prefers-reduced-motion: reduce)");
+  #gestures = new Gestures(this);
+  #size = { width: 0, height: 0, top: 0 };
+  #resize = new ResizeObserver(() => this.#measure());
+  #reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
+  #animation = 0;
+  /** @type {import("../../pure/palette.js").Look} */
+  #look = "light";
+  #cardKey = "";
+  /** @type {string | undefined} */
+  #toolName;
+  /** The button that armed the tool by keyboard, and gets the focus back. @type {HTMLElement | null} */
+  #opener = null;
 
   constructor() {
     super();
-    /** Another stands beside it, and nothing lies above either. */
+    /** One of two stages side by side. */
     this.isHalf = false;
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.frame, state.selection, state.lit, state.theme, state.caption === null];
+    return [state.frame, state.selection, state.tool, state.lit, state.isPlaying];
   }
 
   /** @override */
   connectedCallback() {
     super.connectedCallback();
-    this.#resize.observe(this);
+    window.addEventListener("keydown", this.#cancelOnEscape, true);
+    void this.updateComplete.then(() => {
+      if (this.isConnected) for (const element of [this, this.#part(".prompt"), this.#part(".actions")]) this.#resize.observe(element);
+    });
     const loop = (/** @type {number} */ time) => {
-      this.#frame = requestAnimationFrame(loop);
+      this.#animation = requestAnimationFrame(loop);
+      if (this.#look !== currentLook() || this.layout?.target) this.requestUpdate();
       this.#paint(time);
     };
-    this.#frame = requestAnimationFrame(loop);
+    this.#animation = requestAnimationFrame(loop);
   }
 
   /** @override */
   disconnectedCallback() {
     super.disconnectedCallback();
+    window.removeEventListener("keydown", this.#cancelOnEscape, true);
     this.#resize.disconnect();
-    cancelAnimationFrame(this.#frame);
+    cancelAnimationFrame(this.#animation);
   }
 
-  /** @param {{ width: number, height: number }} size */
-  #measure({ width, height }) {
-    this.#size = { width, height };
+  #cancelOnEscape = (/** @type {KeyboardEvent} */ event) => {
+    if (event.key !== "Escape" || this.state.dialog) return;
+    this.#gestures.cancel();
+    this.app.tools.cancel();
+  };
+
+  /** @param {string} selector */
+  #part(selector) {
+    return /** @type {HTMLElement} */ (this.renderRoot.querySelector(selector));
+  }
+
+  /** @param {import("../../pure/geometry.js").Point} point @param {number} reach */
+  packetNear(point, reach) {
+    return this.#painter?.near(point, reach);
+  }
+
+  #measure() {
+    const { clientWidth: width, clientHeight: height } = this;
+    if (width !== this.#size.width || height !== this.#size.height) this.#painter?.resize(width, height);
+    this.#size = { width, height, top: this.#part(".prompt").offsetHeight };
+    this.#cardKey = "";
     this.requestUpdate();
   }
 
   /** @override */
-  updated() {
-    const canvas = this.renderRoot.querySelector("canvas");
-    if (!canvas) return;
-    this.#painter ??= new PacketPainter(canvas);
-    const theme = document.documentElement.dataset.theme ?? "";
-    if (this.#theme !== theme) {
-      this.#theme = theme;
-      this.#painter.readColours();
+  willUpdate() {
+    const { frame, tool, isPlaying, pace } = this.state;
+    if (!frame || this.#size.width === 0) return;
+    const isFlickering = isPlaying && pace >= FAST_PACE && frame.links.some(({ partitioned }) => partitioned);
+    const cluster = clusterOf(frame);
+    const lanes = isFlickering ? cluster.lanes.filter(({ block }) => block === "cut") : cluster.lanes;
+    const split = tool?.kind === "partition" ? tool.draft : splitOf({ ...cluster, lanes });
+    const key = JSON.stringify([this.#size, frame.replica_count, frame.client_count, split]);
+    const now = performance.now();
+    if (key !== this.#transition?.key) {
+      const to = layoutOf(this.#size, frame.replica_count, frame.client_count, split);
+      const isAnimated = this.layout?.width === to.width && this.layout.height === to.height && !this.#reducedMotion.matches;
+      this.#transition = { key, from: this.layout ?? to, to, start: isAnimated ? now : Number.NEGATIVE_INFINITY };
     }
-    const { width, height } = this.#size;
-    if (this.#sized !== `${width}x${height}` && canvas.clientWidth > 0) {
-      this.#sized = `${width}x${height}`;
-      this.#painter.resize(width, height);
-    }
-  }
-
-  #sized = "";
-  /** Whose colours the painter has. */
-  #theme = "";
-
-  /** @param {number} time */
-  #paint(time) {
-    const { frame, pace, selection, lit, caption } = this.state;
-    if (!this.#painter || !this.#layout || !frame) return;
-    const { group } = frame;
-    // While a caption leads, what it does not speak of stays away.
-    const packets = caption ? this.state.packets.filter((packet) => isShown(packet, frame)) : this.state.packets;
-    this.#painter.paint({
-      layout: this.#layout,
-      packets,
-      links: frame.links,
-      bursts: this.app.now.bursts,
-      now: this.#isCalm.matches ? frame.tick : this.app.now.ticks,
-      time,
-      pace,
-      selected: selection.kind === "packet" ? selection.key : null,
-      group,
-      lit,
-    });
+    const { from, to, start } = this.#transition;
+    const layout = blend(from, to, (now - start) / TRANSITION_MS);
+    const { dragged } = this.#gestures;
+    this.layout = dragged ? { ...layout, nodes: { ...layout.nodes, ...dragged }, target: to } : layout;
   }
 
   /** @override */
   render() {
-    const { frame } = this.state;
-    const { width, height } = this.#size;
-    if (!frame || width === 0) return nothing;
-    // Why nothing commits, and on a wide page actions, legend and caption, lie above the stage: what they cover is kept free.
-    const right = this.state.caption ? 330 : 215;
-    const isFigure = this.#isFigure.matches;
-    const isWide = this.#isWide.matches && !isFigure;
-    const margin = this.isHalf ? { left: 8, right: 8, top: 12, bottom: 8 } : isFigure ? FIGURE_MARGIN : isWide ? { left: 28, right, top: 94, bottom: 18 } : { left: 8, right: 8, top: width < 520 ? 58 : 46, bottom: 8 };
-    const layout = layoutOf(width, height, frame.replica_count, frame.client_count, margin);
-    this.#layout = layout;
+    const { app, layout } = this;
+    const { frame, tool, selection, lit } = this.state;
+    const { down, move, up, cancel, click, key, stroke } = this.#gestures;
+    const split = layout?.split;
+    const isReady = frame && layout;
+    const layers = isReady ? layersOf(clusterOf(frame), layout, PALETTES[currentLook()]) : [];
     return html`
-      <svg
-        role="group"
-        aria-label="Cluster, drawn"
-        viewBox="0 0 ${width} ${height}"
-        @pointerdown=${this.#pressed}
-        @pointermove=${this.#dragged}
-        @pointerup=${this.#released}
-        @pointercancel=${this.#released}
-        @click=${this.#clicked}
-      >
-        <g aria-hidden="true">${this.#clientLines(frame, layout)}${this.#links(frame, layout, "drawn")}</g>
-        <g>${frame.replicas.map((replica) => this.#replica(replica, frame, layout))}</g>
-        <g>${frame.clients.map((client) => this.#client(client, layout))}</g>
-        <g>${this.#links(frame, layout, "held")}</g>
-        <g>${this.#walls(frame, layout)}</g>
-        ${this.#stroke ? svg`<line class="stroke" x1=${this.#stroke.from.x} y1=${this.#stroke.from.y} x2=${this.#stroke.to.x} y2=${this.#stroke.to.y}/>` : nothing}
-      </svg>
+      <svg class="drawing" aria-hidden="true">${layers.map((markup) => svg`<g .innerHTML=${markup}></g>`)}</svg>
       <canvas aria-hidden="true"></canvas>
+      <svg
+        class="targets ${tool ? `armed ${tool.kind}-tool` : ""} ${isEmbed ? "embedded" : ""}"
+        role="group"
+        aria-label="Cluster diagram${split && !split.isDraft ? `, partitioned: ${splitText(split)}` : ""}"
+        @pointerdown=${down}
+        @pointermove=${move}
+        @pointerup=${up}
+        @pointercancel=${cancel}
+        @click=${click}
+        @keydown=${key}
+      >
+        ${isReady ? [nodeTargets(app, frame, layout), linkTargets(app, frame, layout), litCells(lit, frame, layout)] : nothing}
+        ${stroke ? ["stroke", "stroke stripes"].map((kind) => svg`<path class=${kind} d="M${stroke.from.x} ${stroke.from.y}L${stroke.to.x} ${stroke.to.y}"/>`) : nothing}
+      </svg>
+      <div class="prompt">${tool ? html`<vsr-tool-prompt .app=${app}></vsr-tool-prompt>` : nothing}</div>
+      <div class="actions">${selection.kind === "none" || tool ? nothing : html`<vsr-actions .app=${app} .controls=${this.controls}></vsr-actions>`}</div>
+      ${this.isHalf || tool ? nothing : this.#legend()}
     `;
   }
 
-  /**
-   * @param {Replica} replica
-   * @param {Frame} frame
-   * @param {import("../../pure/geometry.js").Layout} layout
-   */
-  #replica(replica, frame, layout) {
-    const { x, y } = placeOf(layout, String(replica.id));
-    const r = layout.radius;
-    const role = roleInTruth(replica, frame.replicas);
-    const timer = replica.up && !replica.paused ? decidingTimer(replica) : null;
-    const left = timer ? timer.left / Math.max(1, timer.of) : 0;
-    const { selection } = this.state;
-    const isSelected = selection.kind === "replicas" && selection.ids.includes(replica.id);
-    const kind = { "view change": "change", "stale primary": "primary", starting: "recovering", rebuilding: "recovering" }[role] ?? role;
-    const log = replica.up ? `, committed ${replica.commit_min} of ${replica.head}` : "";
-    const isBroken = frame.violations.some(({ replicas }) => replicas.includes(replica.id));
-    const disk = diskTroubles(replica);
-    const troubles = isClockOff(replica) ? [...disk, `its clock ${clockText(replica)}`] : disk;
-    const name = `Replica ${replica.id}, ${role}, view ${replica.view}${log}${troubles.map((text) => `, ${text}`).join("")}${isBroken ? ", concerned in a violation" : ""}`;
-    const font = (/** @type {number} */ size) => round(Math.max(10, size * (r / 46)));
-    return svg`<g class="${kind} ${hueOf(replica.view)}" role="button" tabindex="0" aria-label=${name} aria-pressed=${isSelected}
-        data-replica=${replica.id} @keydown=${this.#keyed}>
-      <circle class="back" cx=${round(x)} cy=${round(y)} r=${round(r + 8)}/>
-      <circle class="ring" cx=${round(x)} cy=${round(y)} r=${round(r + 10)}/>
-      ${isBroken ? svg`<circle class="broken" cx=${round(x)} cy=${round(y)} r=${round(r + 14)}/>` : nothing}
-      <circle class="track" cx=${round(x)} cy=${round(y)} r=${round(r + 4)}/>
-      ${timer ? svg`<path class="arc ${left < 0.1 ? "ends" : ""}" d=${arcPath({ x, y }, r + 4, left)}/>` : nothing}
-      <circle class="disc" cx=${round(x)} cy=${round(y)} r=${round(r - 4)}/>
-      ${badge(role, round(x), round(y - r * 0.56), Math.max(5, r * 0.2))}
-      <text class="number" x=${round(x)} y=${round(y + r * (layout.hasViews ? 0.24 : 0.4))} font-size=${Math.max(14, font(30))}>${replica.id}</text>
-      ${layout.hasViews ? svg`<text class="view" x=${round(x)} y=${round(y + r * 0.57)} font-size=${font(12.5)}>view ${replica.view}</text>` : nothing}
-      ${this.#cells(replica, frame, x, y + r + 13, r)}
-      ${disk.length > 0 ? diskSign(round(x + r * 0.86), round(y + r * 0.86), Math.max(6, r * 0.19)) : nothing}
-      ${isClockOff(replica) ? clockSign(round(x - r * 0.86), round(y + r * 0.86), Math.max(6, r * 0.18)) : nothing}
-      ${isBroken ? alarmSign(round(x + r * 0.86), round(y - r * 0.86), Math.max(8, r * 0.24)) : nothing}
-      ${hasRoleName(layout, role) ? svg`<text class="role" x=${round(x)} y=${round(y + r + 34)} font-size=${Math.max(11.5, font(13.5))}>${role}</text>` : nothing}
-    </g>`;
+  #legend() {
+    const isOpen = this.renderRoot.querySelector("#legend:popover-open") !== null;
+    return html`<div @keydown=${this.keepEscape}>
+      <button class="quiet legend" popovertarget="legend" @click=${() => placePopover(this.#part("#legend"), this.#part(".legend"), LEGEND_WIDTH)}>Legend</button>
+      <div id="legend" popover tabindex="0" @toggle=${() => this.requestUpdate()}>${isOpen ? html`<vsr-legend></vsr-legend>` : nothing}</div>
+    </div>`;
   }
 
-  /**
-   * The end of a replica's log, as cells.
-   * @param {Replica} replica
-   * @param {Frame} frame
-   * @param {number} x
-   * @param {number} y
-   * @param {number} r
-   */
-  #cells(replica, frame, x, y, r) {
-    const newest = Math.max(CELLS, ...frame.replicas.map((other) => other.head));
-    const first = newest - CELLS + 1;
-    const width = Math.max(3.4, (r * 1.7) / CELLS);
-    const start = x - (width * CELLS) / 2;
-    const shelf = svg`<rect class="shelf" x=${round(start - 2)} y=${round(y - 3)} width=${round(width * CELLS + 4)} height="11"/>`;
-    const cells = Array.from({ length: CELLS }, (_, index) => {
-      const op = first + index;
-      const entry = op <= replica.head ? entryAt(replica, op) : undefined;
-      const state = !entry || entry.state === "missing" ? "" : entry.state === "committed" ? "done" : "known";
-      const hue = entry?.view == null ? "" : hueOf(entry.view);
-      const isLit = op === this.state.lit;
-      const left = start + index * width + 0.7;
-      return svg`<rect class="cell ${state} ${replica.up ? hue : ""} ${isLit ? "lit" : ""}" x=${round(left)} y=${round(y)} width=${round(width - 1.4)} height="5" rx="1"/>
-        ${entry && isDamaged(entry) ? crack(left, y - 2, width - 1.4, 9) : nothing}`;
-    });
-    return [shelf, ...cells];
-  }
-
-  /**
-   * @param {import("../../pure/types.js").Client} client
-   * @param {import("../../pure/geometry.js").Layout} layout
-   */
-  #client(client, layout) {
-    const { x, y } = placeOf(layout, `c${client.id}`);
-    const s = layout.clientSize;
-    const isAlone = layout.clients.length === 1;
-    const { selection } = this.state;
-    const isSelected = selection.kind === "client" && selection.id === client.id;
-    const isWaiting = client.state === "waiting" || client.state === "registering";
-    const asks = isWaiting ? `waits for a reply from ${client.target}` : "has nothing to ask";
-    const label = client.queued > 0 ? `${asks}, ${client.queued} more to ask` : asks;
-    const half = s + (layout.width < 520 ? 6 : 14);
-    return svg`<g role="button" tabindex="0" aria-label="Client ${client.id}, ${label}" aria-pressed=${isSelected} data-client=${client.id} @keydown=${this.#keyed}>
-      <rect class="ring" x=${round(x - half - 4)} y=${round(y - s - 4)} width=${round(half * 2 + 8)} height=${round(s * 2 + 8)} rx="11"/>
-      <rect class="box ${isWaiting ? "waits" : ""}" x=${round(x - half)} y=${round(y - s)} width=${round(half * 2)} height=${round(s * 2)} rx="8"/>
-      <text class="box-text" x=${round(x)} y=${round(y + (isWaiting && s > 15 ? -1 : 4.5))} font-size=${layout.width < 520 ? 11.5 : 13}>${isAlone ? "client" : `client ${client.id}`}</text>
-      ${isWaiting && s > 15 ? svg`<text class="box-text" x=${round(x)} y=${round(y + 13)} font-size="11">${client.state === "registering" ? "registers" : `asks ${client.request}`}</text>` : nothing}
-      ${client.queued > 0 ? countSign(round(x + half - 2), round(y - s + 2), client.queued) : nothing}
-    </g>`;
-  }
-
-  /**
-   * @param {Frame} frame
-   * @param {import("../../pure/geometry.js").Layout} layout
-   */
-  #clientLines(frame, layout) {
-    return frame.clients.flatMap((client) =>
-      frame.replicas.map((replica) => {
-        const asks = client.target === replica.id;
-        if (layout.isCrowded && !asks) return nothing;
-        const [a, b] = [`c${client.id}`, String(replica.id)];
-        return [this.#line(frame, layout, a, b, `client ${asks ? "asks" : ""}`), this.#handle(frame, layout, a, b)];
-      }),
-    );
-  }
-
-  /**
-   * Links are drawn below the replicas and held above them, so that they come after them for the keyboard.
-   * @param {Frame} frame
-   * @param {import("../../pure/geometry.js").Layout} layout
-   * @param {"drawn" | "held"} part
-   */
-  #links(frame, layout, part) {
-    const lines = [];
-    for (let a = 0; a < frame.replica_count; a += 1) {
-      for (let b = a + 1; b < frame.replica_count; b += 1) {
-        lines.push(part === "drawn" ? this.#line(frame, layout, String(a), String(b), "") : this.#handle(frame, layout, String(a), String(b)));
-      }
+  /** @override */
+  updated() {
+    if (!this.#painter || this.#look !== currentLook()) {
+      this.#look = currentLook();
+      this.#painter ??= new PacketPainter(/** @type {HTMLCanvasElement} */ (this.#part("canvas")));
+      this.#painter.readColours();
     }
-    return lines;
+    this.#placeActions();
+    this.#moveFocus();
   }
 
-  /**
-   * @param {Frame} frame
-   * @param {import("../../pure/geometry.js").Layout} layout
-   * @param {string} a
-   * @param {string} b
-   * @param {string} kind
-   */
-  #line(frame, layout, a, b, kind) {
-    const there = wireOf(frame, a, b);
-    const back = wireOf(frame, b, a);
-    const { start, end } = middleOf(layout, a, b);
-    const isOff = isBlocked(there) && isBlocked(back);
-    return svg`<path class="line ${kind} ${isOff ? "off" : ""}" d="M${round(start.x)} ${round(start.y)}L${round(end.x)} ${round(end.y)}"/>
-      ${there ? this.#onLane(there, laneOf(layout, a, b)) : nothing}${back ? this.#onLane(back, laneOf(layout, b, a)) : nothing}`;
+  #placeActions() {
+    const { selection, packets } = this.state;
+    if (selection.kind === "none" || !this.#transition) return;
+    const { key, to: layout } = this.#transition;
+    const cardKey = key + JSON.stringify(selection);
+    if (cardKey === this.#cardKey) return;
+    this.#cardKey = cardKey;
+    const packet = packets.find((each) => selection.kind === "packet" && each.key === selection.key);
+    const [a, b] = selection.kind === "wire" ? [selection.a, selection.b] : [packet?.from, packet?.to];
+    const anchor = a && b ? pointOn(curveOf(layout, a, b), 0.5) : placeOf(layout, selectedNodes(selection)[0] ?? "0");
+    const card = this.#part(".actions");
+    const { x, y } = placeCard(layout, anchor, card.offsetWidth, card.offsetHeight);
+    card.style.translate = `${x}px ${y}px`;
   }
 
-  /**
-   * What of a link can be selected.
-   * @param {Frame} frame
-   * @param {import("../../pure/geometry.js").Layout} layout
-   * @param {string} a
-   * @param {string} b
-   */
-  #handle(frame, layout, a, b) {
-    const { selection } = this.state;
-    const isSelected = selection.kind === "wire" && selection.a === a && selection.b === b;
-    const isClient = a.startsWith("c");
-    const { start, end } = middleOf(layout, a, b);
-    const words = [wireWords(wireOf(frame, a, b)), wireWords(wireOf(frame, b, a))].filter((text) => text !== "").join("; ");
-    const name = `Link ${a}–${b}${words === "" ? "" : `: ${words}`}`;
-    return svg`<g class="link" role=${isClient ? "presentation" : "button"} tabindex=${isClient ? nothing : 0} aria-label=${isClient ? nothing : name}
-        aria-pressed=${isClient ? nothing : isSelected} data-selected=${isSelected} data-link="${a}-${b}" @keydown=${this.#keyed}>
-      <path class="glow" d="M${round(start.x)} ${round(start.y)}L${round(end.x)} ${round(end.y)}"/><polygon class="hit" points=${bandOf(start, end)}/>
-    </g>`;
-  }
-
-  /**
-   * What lies on one direction of a wire.
-   * @param {Wire} wire
-   * @param {{ a: Point, b: Point } | undefined} lane
-   */
-  #onLane(wire, lane) {
-    if (!lane) return nothing;
-    const { a, b } = lane;
-    const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
-    const side = { x: (-(b.y - a.y) / length) * 9, y: ((b.x - a.x) / length) * 9 };
-    const middle = between(a, b, OBSTACLE);
-    const marks = [];
-    if (isBlocked(wire)) {
-      marks.push(
-        svg`<line class="bar ${wire.cut ? "" : "given"}" x1=${round(middle.x - side.x * 0.45)} y1=${round(middle.y - side.y * 0.45)} x2=${round(middle.x + side.x)} y2=${round(middle.y + side.y)}/>`,
-      );
-    }
-    if (wire.clogged) {
-      const until = between(a, b, OBSTACLE - 0.05);
-      marks.push(
-        svg`<line class="clog" x1=${round(a.x)} y1=${round(a.y)} x2=${round(until.x)} y2=${round(until.y)}/>`,
-      );
-    }
-    if (wire.clogged && wire.waiting > 0) {
-      const spot = { x: middle.x + side.x * 1.4, y: middle.y + side.y * 1.4 };
-      marks.push(
-        countSign(round(spot.x), round(spot.y), wire.waiting),
-      );
-    }
-    if (wire.filtered.length > 0 || wire.held_kinds.length > 0) {
-      const spot = between(a, b, OBSTACLE + 0.12);
-      const shape = LANE_SIGNS[wire.filtered.length > 0 ? "filter" : "hold"];
-      marks.push(svg`<path class="sign" transform="translate(${round(spot.x + side.x)} ${round(spot.y + side.y)})" d=${shape}/>`);
-    }
-    if (wire.extra_delay_ticks > 0) {
-      const spot = between(a, b, OBSTACLE - 0.2);
-      marks.push(
-        svg`<text class="sign-text" x=${round(spot.x + side.x * 1.7)} y=${round(spot.y + side.y * 1.7 + 4)}>+${wire.extra_delay_ticks * 10} ms</text>`,
-      );
-    }
-    return marks;
-  }
-
-  /**
-   * @param {Frame} frame
-   * @param {import("../../pure/geometry.js").Layout} layout
-   */
-  #walls(frame, layout) {
-    return wallsOf(islandsIn(frame)).map((island) => {
-      const path = wallPath(layout, island);
-      return path ? svg`<path class="wall" d=${path}/>` : nothing;
-    });
-  }
-
-  /** @param {PointerEvent} event */
-  #pressed(event) {
-    const point = this.#pointOf(event);
-    const reach = event.pointerType === "touch" ? 24 : 13;
-    const packet = this.#painter?.near(point, reach);
-    const target = targetOf(event);
-    if (packet && !target?.dataset.replica) {
-      this.app.store.selectPacket(packet.key);
+  /** A tool armed by keyboard moves the focus to a target, and back to its button when it is done. */
+  #moveFocus() {
+    const { tool, frame } = this.state;
+    if (tool?.name === this.#toolName || !frame || !this.layout) return;
+    this.#toolName = tool?.name;
+    if (!tool) {
+      if (this.matches(":focus-within") || document.activeElement === document.body) this.#opener?.focus({ preventScroll: true });
+      this.#opener = null;
       return;
     }
-    const link = target?.dataset.link === undefined ? null : target;
-    if (target && !link) {
-      this.#select(target, event.shiftKey || event.ctrlKey || event.metaKey);
-      return;
-    }
-    if (event.button !== 0) return;
-    this.#stroke = { from: point, to: point, link };
-    /** @type {Element} */ (event.currentTarget).setPointerCapture(event.pointerId);
+    let focused = document.activeElement;
+    while (focused?.shadowRoot?.activeElement) focused = focused.shadowRoot.activeElement;
+    if (!(focused instanceof HTMLElement) || !focused.matches("button:focus-visible")) return;
+    this.#opener = focused;
+    const valid = '.node[aria-disabled="false"]';
+    (this.#part(`${valid}[data-node="${primaryOf(frame)}"]`) ?? this.#part(valid))?.focus({ preventScroll: true });
   }
 
-  /** @param {PointerEvent} event */
-  #dragged(event) {
-    if (!this.#stroke) return;
-    this.#stroke = { ...this.#stroke, to: this.#pointOf(event) };
-    this.requestUpdate();
-  }
-
-  /** @param {PointerEvent} event */
-  #released(event) {
-    const stroke = this.#stroke;
-    this.#stroke = null;
-    this.requestUpdate();
-    const { frame } = this.state;
-    if (!stroke || !this.#layout || !frame) return;
-    const length = Math.hypot(stroke.to.x - stroke.from.x, stroke.to.y - stroke.from.y);
-    if (length < 12 && stroke.link) this.#select(stroke.link, false);
-    else if (length < 12) this.app.store.clearSelection();
-    if (length < this.#layout.radius * 2.5 || event.type === "pointercancel") return;
-    const side = leftOf(this.#layout, stroke.from, stroke.to);
-    const other = restOf(side, frame.replica_count);
-    if (side.length === 0 || other.length === 0) return;
-    const [small, large] = side.length <= other.length ? [side, other] : [other, side];
-    this.app.store.selectReplicas(small);
-    void this.app.hand.act(sidesAct("cut", small, large));
-  }
-
-  /**
-   * Assistive technology presses without a pointer.
-   * @param {MouseEvent} event
-   */
-  #clicked(event) {
-    const target = event.detail === 0 ? targetOf(event) : null;
-    if (target) this.#select(target, event.shiftKey);
-  }
-
-  /** @param {KeyboardEvent} event */
-  #keyed(event) {
-    if (event.key !== "Enter" && event.key !== " ") return;
-    event.preventDefault();
-    event.stopPropagation();
-    this.#select(/** @type {SVGElement} */ (event.currentTarget), event.shiftKey);
-  }
-
-  /**
-   * @param {SVGElement} target
-   * @param {boolean} isAdded
-   */
-  #select({ dataset }, isAdded) {
-    const { store } = this.app;
-    if (dataset.replica !== undefined) store.selectReplica(Number(dataset.replica), isAdded);
-    else if (dataset.client !== undefined) store.selectClient(Number(dataset.client));
-    else if (dataset.link !== undefined) {
-      const [a = "", b = ""] = dataset.link.split("-");
-      store.selectWire(a, b);
-    }
-  }
-
-  /** @param {PointerEvent} event */
-  #pointOf(event) {
-    const box = this.getBoundingClientRect();
-    return { x: event.clientX - box.left, y: event.clientY - box.top };
+  /** @param {number} time */
+  #paint(time) {
+    const { frame, pace, selection, lit, caption, packets } = this.state;
+    if (!this.layout || !frame) return;
+    this.#painter?.paint({
+      layout: this.layout,
+      // During a story, other groups' packets would only distract.
+      packets: caption ? packets.filter((packet) => isShown(packet, frame)) : packets,
+      links: frame.links,
+      bursts: this.app.now.bursts,
+      now: this.#reducedMotion.matches ? frame.tick : this.app.now.ticks,
+      time,
+      pace,
+      selected: selection.kind === "packet" ? selection.key : null,
+      group: frame.group,
+      lit,
+    });
   }
 }
 
-/**
- * @param {import("../../pure/geometry.js").Layout} layout
- * @param {string} a
- * @param {string} b
- * @returns {{ start: Point, end: Point }} the line between both lanes
- */
-function middleOf(layout, a, b) {
-  const there = laneOf(layout, a, b);
-  const back = laneOf(layout, b, a);
-  return { start: between(there.a, back.b, 0.5), end: between(there.b, back.a, 0.5) };
-}
-
-/**
- * A link is thin; this is what a finger hits, and what gives the link a size.
- * @param {Point} start
- * @param {Point} end
- * @returns {string} a polygon's points
- */
-function bandOf(start, end) {
-  const length = Math.hypot(end.x - start.x, end.y - start.y) || 1;
-  const side = { x: (-(end.y - start.y) / length) * 13, y: ((end.x - start.x) / length) * 13 };
-  const corners = [
-    [start.x + side.x, start.y + side.y],
-    [end.x + side.x, end.y + side.y],
-    [end.x - side.x, end.y - side.y],
-    [start.x - side.x, start.y - side.y],
-  ];
-  return corners.map(([x, y]) => `${round(x ?? 0)},${round(y ?? 0)}`).join(" ");
-}
-
-/**
- * @param {Event} event
- * @returns {SVGElement | null}
- */
-function targetOf(event) {
-  const element = /** @type {Element} */ (event.composedPath()[0]);
-  return /** @type {SVGElement | null} */ (element.closest("[data-replica], [data-client], [data-link]"));
-}
-
-/**
- * @param {Replica} replica
- * @param {number} op
- */
-function entryAt(replica, op) {
-  return replica.log.find((entry) => entry.op === op);
+function currentLook() {
+  return document.documentElement.dataset.theme === "dark" ? "dark" : "light";
 }
 
 customElements.define("vsr-stage", Stage);

@@ -1,0 +1,102 @@
+/** One chip per active fault, each with a button that undoes it. The row has a fixed height, so the stage never jumps. */
+
+import { css, html, nothing } from "lit";
+import { repeat } from "lit/directives/repeat.js";
+import "../layout/strip.js";
+import { shared } from "../panel.js";
+import { controlStyles, FaultPanel } from "./controls.js";
+
+/** The partition chip's direction button cycles through these. */
+const NEXT_FLOW = /** @type {const} */ ({ both: ["right", "Make one-way"], right: ["left", "Reverse"], left: ["both", "Block both ways"] });
+
+export class ActiveFaults extends FaultPanel {
+  /** @override */
+  static styles = [
+    shared,
+    controlStyles,
+    css`
+      :host {
+        min-width: 0;
+        font-size: 13.5px;
+      }
+      [role="group"] {
+        display: grid;
+        grid-template-columns: minmax(0, 1fr);
+        align-content: center;
+        height: 32px;
+        white-space: nowrap;
+        outline: none;
+      }
+      p {
+        overflow: hidden;
+        text-overflow: ellipsis;
+      }
+      .chip {
+        display: inline-flex;
+        flex: none;
+        gap: 3px;
+        align-items: center;
+        padding: 2px 2px 2px 11px;
+        border-radius: 14px;
+        background: var(--fault);
+        color: var(--on-fault);
+      }
+      b {
+        margin-right: 4px;
+        font-weight: 600;
+      }
+      .chip button {
+        min-height: 24px;
+        padding: 0 9px;
+        border: 0;
+        border-radius: 12px;
+        background: #fff6d6;
+        outline-color: var(--on-fault);
+        outline-offset: -1px;
+      }
+      .chip button:hover {
+        background: #fff;
+      }
+    `,
+  ];
+
+  /** @override */
+  get restMs() {
+    return 150;
+  }
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched({ frame }) {
+    return [frame];
+  }
+
+  /** @override */
+  render() {
+    const { faults } = this.app.tools;
+    const canPartition = this.allows("partition") && (this.state.frame?.replica_count ?? 0) > 1;
+    return html`<div role="group" aria-label="Active faults" tabindex="-1">
+      ${
+        faults.length === 0
+          ? html`<p class="soft">No active faults.${canPartition ? " Drag across the cluster to partition it." : ""}</p>`
+          : html`<vsr-strip>${repeat(faults, ({ split, label }) => (split ? "partition" : label), (fault) => this.#chip(fault))}</vsr-strip>`
+      }
+    </div>`;
+  }
+
+  /** @param {import("../../pure/faults.js").Fault} fault */
+  #chip({ label, verb, undo, control, split }) {
+    const [flow, change] = NEXT_FLOW[split?.flow ?? "both"];
+    const remove = () => {
+      // The button is about to disappear.
+      /** @type {HTMLElement} */ (this.renderRoot.querySelector("[role=group]")).focus({ preventScroll: true });
+      void this.app.hand.act(...undo);
+    };
+    return html`<span class="chip">
+      <b>${label}</b>
+      ${split && this.allows(control) ? html`<button @click=${() => this.app.tools.partition({ ...split, flow })}>${change}</button>` : nothing}
+      ${this.allows(control) || this.allows("heal") ? html`<button aria-label="${verb}: ${label}" @click=${remove}>${verb}</button>` : nothing}
+    </span>`;
+  }
+}
+
+customElements.define("vsr-active-faults", ActiveFaults);

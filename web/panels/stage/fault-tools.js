@@ -1,0 +1,130 @@
+/** The row of fault buttons. Each arms a tool, and the stage then asks for its target. */
+
+import { css, html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
+import { shared } from "../panel.js";
+import { controlStyles, FaultPanel, icon, placePopover, popoverStyles } from "./controls.js";
+
+/** @type {[import("../../state/tools.js").Tool["name"], string, string][]} */
+const MORE = [
+  ["restart", "Restart a replica", "Boots from its disk"],
+  ["pause", "Pause a replica", "Freezes with its memory intact"],
+  ["cut", "Cut a link", "Drops every packet"],
+  ["delay", "Delay a link", "Adds 200 ms of latency"],
+  ["slow", "Slow down a disk", "I/O takes 20 times as long"],
+  ["lie", "Make a disk ignore fsync", "A crash then loses synced writes"],
+];
+const MENU_WIDTH = 256;
+
+export class FaultTools extends FaultPanel {
+  /** @override */
+  static styles = [
+    shared,
+    controlStyles,
+    popoverStyles,
+    css`
+      .bar {
+        display: flex;
+        gap: 6px;
+      }
+      .bar > button {
+        height: 36px;
+        padding: 0 13px 0 11px;
+        font-weight: 600;
+        border-color: var(--edge);
+      }
+      .bar > .needed {
+        background: var(--ink);
+        border-color: var(--ink);
+        color: var(--on);
+      }
+      [popover] button {
+        display: block;
+        width: 100%;
+        border: 0;
+        text-align: left;
+      }
+      [popover] button:hover {
+        background: var(--press);
+      }
+      small {
+        display: block;
+        color: var(--soft);
+      }
+      @media (max-width: 560px) {
+        .bar {
+          gap: 4px;
+        }
+        .bar > button {
+          flex: auto;
+          gap: 3px;
+          padding: 0 5px;
+          font-size: 14px;
+        }
+      }
+      @media (max-width: 374px) {
+        .icon {
+          display: none;
+        }
+      }
+    `,
+  ];
+
+  /** @override */
+  get restMs() {
+    return 100;
+  }
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched({ tool, frame }) {
+    return [tool?.name, frame];
+  }
+
+  /** @override */
+  render() {
+    const { tools } = this.app;
+    const isNeeded = tools.faults.some(({ control }) => control !== "heal");
+    return html`<div class="bar" role="group" aria-label="Fault tools" @keydown=${this.keepEscape}>
+      ${this.#tool("crash", "Crash", "Crash a replica")}
+      ${this.allows("more") ? nothing : this.#tool("restart", "Restart", "Restart a crashed replica")}
+      ${this.#tool("partition", "Partition", "Split the network")}
+      ${this.#tool("clog", "Clog", "Queue a link’s packets for a while")}
+      ${this.allows("more") ? this.#more() : nothing}
+      ${
+        this.allows("heal")
+          ? html`<button class=${isNeeded ? "needed" : ""} title="Heal the network and restart crashed replicas" @click=${() => tools.heal()}>${icon("heal")}Heal</button>`
+          : nothing
+      }
+    </div>`;
+  }
+
+  /** @param {"crash" | "restart" | "partition" | "clog"} name @param {string} label @param {string} hint */
+  #tool(name, label, hint) {
+    if (!this.allows(name)) return nothing;
+    return html`<button aria-pressed=${this.state.tool?.name === name} title=${hint} @click=${() => this.app.tools.toggle(name)}>${icon(name)}${label}</button>`;
+  }
+
+  #more() {
+    const { tools, store } = this.app;
+    const menu = () => /** @type {HTMLElement} */ (this.renderRoot.querySelector("#menu"));
+    const item = (/** @type {string} */ label, /** @type {string} */ hint, /** @type {() => void} */ choose) =>
+      html`<button
+        @click=${() => {
+          menu().hidePopover();
+          choose();
+        }}
+      >${label} <small>${hint}</small></button>`;
+    return html`<button
+        class=${MORE.some(([name]) => name === this.state.tool?.name) ? "armed" : ""}
+        popovertarget="menu"
+        aria-label="More faults"
+        @click=${(/** @type {Event} */ event) => placePopover(menu(), /** @type {Element} */ (event.currentTarget), MENU_WIDTH)}
+      >More${icon("more")}</button>
+      <div id="menu" popover>
+        ${MORE.map(([name, label, hint]) => item(label, hint, () => tools.toggle(name)))}
+        ${isEmbed ? nothing : item("All faults…", "Random faults, corruption, clock skew", () => store.showTab("faults"))}
+      </div>`;
+  }
+}
+
+customElements.define("vsr-fault-tools", FaultTools);

@@ -1,0 +1,122 @@
+/** Turns pointer and keyboard input on the stage into picks, drags between sides, and the drag-to-partition gesture. */
+
+import { visibleLinks } from "../../pure/draw-network.js";
+import { leftOf } from "../../pure/geometry.js";
+import { isClient, nodeNames } from "../../pure/sides.js";
+import { distance, linkNear, nodeNear } from "../../pure/stage-motion.js";
+import { clusterOf } from "../../pure/still.js";
+
+/** @typedef {import("../../pure/geometry.js").Point} Point */
+/** @typedef {{ from: Point, to: Point, node: string | undefined, packet: string | undefined, isDrag: boolean }} Press */
+
+/** A press that moves less than this is a tap. */
+const TAP_SLOP = 10;
+const STROKE_MIN = 60;
+
+export class Gestures {
+  #stage;
+  /** @type {Press | null} */
+  #press = null;
+
+  /** @param {import("./stage.js").Stage} stage */
+  constructor(stage) {
+    this.#stage = stage;
+  }
+
+  /** The node being dragged in the partition builder, and where it is. */
+  get dragged() {
+    const press = this.#press;
+    return press?.isDrag && press.node && this.#stage.state.tool?.kind === "partition" ? { [press.node]: press.to } : null;
+  }
+
+  /** The line being drawn: across the cluster to partition it, or between the ends of a link. */
+  get stroke() {
+    const press = this.#press;
+    const kind = this.#stage.state.tool?.kind;
+    return press?.isDrag && (press.node ? kind === "link" : (kind ?? "partition") === "partition" && this.#stage.allows("partition")) ? press : null;
+  }
+
+  down = (/** @type {PointerEvent} */ event) => {
+    const { layout, state } = this.#stage;
+    this.#press = null;
+    if (!layout || event.button !== 0 || !event.isPrimary) return;
+    const point = this.#pointOf(event);
+    const isTouch = event.pointerType === "touch";
+    const node = nodeNear(layout, point, state.tool && state.tool.kind !== "link" ? 20 : 5);
+    // Packets move, so the one under the pointer is noted now.
+    const packet = state.tool ? undefined : this.#stage.packetNear(point, isTouch ? 18 : 11)?.key;
+    this.#press = { from: point, to: point, node, packet, isDrag: false };
+    /** @type {Element} */ (event.currentTarget).setPointerCapture(event.pointerId);
+  };
+
+  move = (/** @type {PointerEvent} */ event) => {
+    const press = this.#press;
+    if (!press) return;
+    press.to = this.#pointOf(event);
+    press.isDrag ||= distance(press.from, press.to) > TAP_SLOP;
+    this.#stage.requestUpdate();
+  };
+
+  cancel = () => {
+    this.#press = null;
+    this.#stage.requestUpdate();
+  };
+
+  up = (/** @type {PointerEvent} */ event) => {
+    const { stroke, dragged } = this;
+    const { layout, app, state } = this.#stage;
+    if (!this.#press?.isDrag || !layout) return;
+    const { from, to, node } = this.#press;
+    this.cancel();
+    if (node && dragged) {
+      const offset = to.x - (layout.walls[0] ?? 0);
+      const isBetween = Math.abs(offset) < 24 || to.y < (layout.regions[0]?.y ?? 0);
+      app.tools.moveTo(node, isClient(node) && isBetween ? -1 : Number(offset > 0));
+    } else if (node) {
+      const end = nodeNear(layout, to, 12);
+      if (end === node) app.tools.pickNode(node, event.shiftKey);
+      else if (stroke && end && !(isClient(node) && isClient(end))) app.tools.pickLink(node, end);
+    } else if (stroke && distance(from, to) >= STROKE_MIN) {
+      const left = leftOf(layout, from, to);
+      const right = nodeNames(state.frame?.replica_count ?? 0).filter((other) => !left.includes(other));
+      app.tools.partition({ sides: [left, right].sort((a, b) => a.length - b.length), flow: "both" });
+    }
+  };
+
+  /** A tap acts on the click, not on release: the click would otherwise land on the card that the tap opens. */
+  click = (/** @type {MouseEvent} */ event) => {
+    const press = this.#press;
+    const { layout, app, state } = this.#stage;
+    this.#press = null;
+    // Assistive technology clicks without a pointer.
+    if (!press && event.detail === 0) this.#activate(event);
+    if (!press || !layout || !state.frame) return;
+    const link = linkNear(layout, visibleLinks(clusterOf(state.frame), layout), press.from, state.tool ? 22 : 13);
+    if (press.node) app.tools.pickNode(press.node, event.shiftKey || event.ctrlKey || event.metaKey);
+    else if (press.packet) app.store.selectPacket(press.packet);
+    else if (link && !(state.tool?.kind === "link" && state.tool.isOneWay)) app.tools.pickLink(link.a, link.b);
+    else if (!state.tool) app.store.clearSelection();
+  };
+
+  key = (/** @type {KeyboardEvent} */ event) => {
+    if (event.key !== "Enter" && event.key !== " ") return;
+    event.preventDefault();
+    event.stopPropagation();
+    if (!event.repeat) this.#activate(event);
+  };
+
+  /** @param {MouseEvent | KeyboardEvent} event */
+  #activate(event) {
+    const target = /** @type {SVGElement | null} */ (/** @type {Element} */ (event.target).closest("[role=button]"));
+    const { tools } = this.#stage.app;
+    const [a, b] = target?.dataset.link?.split("-") ?? [];
+    if (target?.dataset.node) tools.pickNode(target.dataset.node, event.shiftKey);
+    else if (a && b) tools.pickLink(a, b);
+  }
+
+  /** @param {MouseEvent} event */
+  #pointOf({ clientX, clientY }) {
+    const { left, top } = this.#stage.getBoundingClientRect();
+    return { x: clientX - left, y: clientY - top };
+  }
+}

@@ -1,0 +1,121 @@
+/** The line under the cluster: a violated invariant, why nothing commits, or how the cluster is reacting. */
+
+import { css, html, nothing } from "lit";
+import { comparePositions } from "../../pure/link.js";
+import { narrate } from "../../pure/narration.js";
+import { violatedProperties } from "../../pure/words.js";
+import { historyOf } from "../../state/branches.js";
+import { Panel, shared } from "../panel.js";
+
+/** During playback a stall is reported only after this long, because shorter ones would flash. */
+const STALL_MS = 900;
+
+export class Narration extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      :host {
+        --lines: 1;
+        min-width: 0;
+      }
+      .line {
+        display: flex;
+        gap: 8px;
+        align-items: center;
+        max-width: 100%;
+        height: calc(var(--lines) * 18px + 8px);
+        min-height: 0;
+        line-height: 18px;
+        text-align: left;
+      }
+      p::before {
+        content: "";
+        flex: none;
+        width: 10px;
+        height: 10px;
+        border: 2px solid var(--ink);
+        border-radius: 50%;
+      }
+      .ok::before {
+        border: 5px solid var(--ok);
+      }
+      .stalled::before {
+        border-width: 5px;
+        border-radius: 1px;
+      }
+      .text {
+        display: -webkit-box;
+        -webkit-line-clamp: var(--lines);
+        -webkit-box-orient: vertical;
+        overflow: hidden;
+        white-space: normal;
+      }
+      b {
+        font-weight: 600;
+      }
+      button.line {
+        padding: 0 10px;
+        background: color-mix(in oklab, var(--bad) 10%, var(--sheet));
+        border-color: var(--bad);
+      }
+      button b {
+        color: var(--bad);
+      }
+      @media (max-width: 1100px) {
+        :host {
+          font-size: 13.5px;
+        }
+      }
+      @media (max-width: 700px) {
+        :host(:not([compact])) {
+          --lines: 2;
+        }
+        p b {
+          display: none;
+        }
+      }
+    `,
+  ];
+
+  /** When the engine began to report the current stall. @type {number | null} */
+  #stalledSince = null;
+
+  /** @override */
+  get restMs() {
+    return 100;
+  }
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched({ frame, isPlaying }) {
+    return [frame, isPlaying];
+  }
+
+  /** @override */
+  willUpdate() {
+    const { frame, isPlaying } = this.state;
+    this.#stalledSince = !frame?.why ? null : isPlaying ? (this.#stalledSince ?? performance.now()) : Number.NEGATIVE_INFINITY;
+  }
+
+  /** @override */
+  render() {
+    const { frame, branches, branch, shown } = this.state;
+    if (!frame) return nothing;
+    const [violated, ...others] = violatedProperties(frame.violations);
+    if (violated) {
+      const { words } = violated.first;
+      return html`<button class="line" title=${words} @click=${() => this.app.store.showTab("checks")}>
+        <span class="text"><b>Violated:</b> ${words}</span>
+        ${others.length === 0 ? nothing : html`<u>${others.length} more</u>`}
+      </button>`;
+    }
+    const marks = historyOf(branches, branch, frame.group).marks.filter((mark) => comparePositions(mark, shown) <= 0);
+    let { tone, text } = narrate(frame, marks);
+    const why = this.#stalledSince !== null && performance.now() - this.#stalledSince >= STALL_MS ? frame.why?.text : undefined;
+    // The primary has a quorum, so only the engine knows what is wrong.
+    if (why && tone === "ok") [tone, text] = ["stalled", why.charAt(0).toUpperCase() + why.slice(1)];
+    return html`<p class="line num ${tone}" title=${text}><span class="text">${why ? html`<b>Why is nothing committing?</b> ` : nothing}${text}</span></p>`;
+  }
+}
+
+customElements.define("vsr-narration", Narration);

@@ -1,0 +1,88 @@
+/** The transparent layer over the drawing that makes replicas, clients and links clickable, focusable and readable by screen readers. */
+
+import { nothing, svg } from "lit";
+import { repeat } from "lit/directives/repeat.js";
+import { visibleLinks } from "../../pure/draw-network.js";
+import { curveOf, curvePath, placeOf, pointOn, round } from "../../pure/geometry.js";
+import { DETAIL } from "../../pure/layout.js";
+import { isClient, nodeLabel, nodeNames, quorumsBySide, sideOf } from "../../pure/sides.js";
+import { CELLS, clusterOf } from "../../pure/still.js";
+import { wireOf, wireWords } from "../../pure/wires.js";
+import { diskTroubles, isClockOff, roleInTruth } from "../../pure/words.js";
+
+/** @typedef {import("../../pure/types.js").Frame} Frame */
+/** @typedef {import("../../pure/layout.js").Layout} Layout */
+/** @typedef {import("../panel.js").App} App */
+
+/** @param {App} app @param {Frame} frame @param {Layout} layout */
+export function nodeTargets({ store, tools }, frame, layout) {
+  const { tool, selection } = store.state;
+  const { split } = layout;
+  const quorums = split ? quorumsBySide(clusterOf(frame), split) : [];
+  const selected = tool?.kind === "link" ? [tool.from] : selectedNodes(selection);
+  return [...nodeNames(frame.replica_count), ...nodeNames(frame.client_count, "c")].map((node) => {
+    const { x, y } = placeOf(layout, node);
+    const half = isClient(node) ? { x: layout.client.x + 4, y: layout.client.y + 4 } : { x: layout.radius + 3, y: layout.radius + 3 };
+    const side = sideOf(split, node);
+    const where = side < 0 ? "" : `, side ${side + 1} (${quorums[side]?.title})`;
+    return svg`<rect class="node" role="button" tabindex="0" data-node=${node} aria-label=${describeNode(frame, node) + where}
+      aria-pressed=${selected.includes(node)} aria-disabled=${tool ? !tools.accepts(node) : nothing}
+      x=${round(x - half.x)} y=${round(y - half.y)} width=${round(2 * half.x)} height=${round(2 * half.y)} rx=${isClient(node) ? 10 : round(half.x)}/>`;
+  });
+}
+
+/** @param {import("../../state/store.js").Selection} selection */
+export function selectedNodes(selection) {
+  return selection.kind === "replicas" ? selection.ids.map(String) : selection.kind === "client" ? [`c${selection.id}`] : [];
+}
+
+/** @param {Frame} frame @param {string} node */
+function describeNode(frame, node) {
+  const client = isClient(node) && frame.clients[Number(node.slice(1))];
+  if (client) {
+    const state = client.state === "waiting" || client.state === "registering" ? `waiting for R${client.target}` : "idle";
+    return `Client ${client.id}, ${state}${client.queued > 0 ? `, ${client.queued} queued` : ""}`;
+  }
+  const replica = frame.replicas[Number(node)];
+  if (!replica) return "";
+  const facts = [
+    `Replica ${node}, ${roleInTruth(replica, frame.replicas)}, view ${replica.view}`,
+    replica.up && `committed ${replica.commit_min} of ${replica.head}`,
+    ...diskTroubles(replica),
+    isClockOff(replica) && "clock skew",
+    frame.violations.some(({ replicas }) => replicas.includes(replica.id)) && "concerned in a violation",
+  ];
+  return facts.filter(Boolean).join(", ");
+}
+
+/** @param {App} app @param {Frame} frame @param {Layout} layout */
+export function linkTargets({ store }, frame, layout) {
+  const { tool, selection } = store.state;
+  // A line has no direction, so a one-way fault is picked by its ends.
+  if (tool && (tool.kind !== "link" || tool.isOneWay)) return nothing;
+  return repeat(
+    visibleLinks(clusterOf(frame), layout),
+    ({ a, b }) => `${a}-${b}`,
+    ({ a, b }) => {
+      const curve = curveOf(layout, a, b);
+      const middle = pointOn(curve, 0.5);
+      const faults = [wireWords(wireOf(frame, a, b)), wireWords(wireOf(frame, b, a))].filter(Boolean).join("; ");
+      return svg`<g class="link" role="button" tabindex="0" data-link="${a}-${b}" aria-label="Link ${nodeLabel(a)}–${nodeLabel(b)}${faults && `: ${faults}`}"
+          aria-pressed=${selection.kind === "wire" && selection.a === a && selection.b === b}>
+        <path d=${curvePath(curve)}/><circle cx=${round(middle.x)} cy=${round(middle.y)} r="12"/>
+      </g>`;
+    },
+  );
+}
+
+/** Outlines the log cell of the op that is pointed at. @param {number | null} op @param {Frame} frame @param {Layout} layout */
+export function litCells(op, { replicas }, layout) {
+  const { radius } = layout;
+  const index = op === null ? -1 : op - Math.max(CELLS, ...replicas.map(({ head }) => head)) + CELLS - 1;
+  if (index < 0 || index >= CELLS || radius < DETAIL.cells) return nothing;
+  const width = (radius * 1.7) / CELLS;
+  return replicas.map(({ id }) => {
+    const { x, y } = placeOf(layout, String(id));
+    return svg`<rect class="lit" x=${round(x + (index - CELLS / 2) * width)} y=${round(y + radius + 4)} width=${round(width)} height="7"/>`;
+  });
+}

@@ -1,0 +1,157 @@
+/** The bar at the top of the stage while a tool is armed: what to pick, the tool's options, and the partition builder's controls. */
+
+import { css, html, nothing } from "lit";
+import { isValidSplit, partitionPresets } from "../../pure/faults.js";
+import { nodeLabel, nodeNames } from "../../pure/sides.js";
+import "../layout/strip.js";
+import { Panel, shared } from "../panel.js";
+import { controlStyles, icon } from "./controls.js";
+
+const PURPOSES = { crash: "to crash", restart: "to restart", pause: "to pause", slow: "to get a slow disk", lie: "to ignore fsync" };
+const CLOG_DURATIONS = /** @type {const} */ ([[200, "for 2 s"], [1000, "for 10 s"], [3000, "for 30 s"], [0, "until healed"]]);
+const FLOWS = /** @type {const} */ ([
+  ["both", "Both ways", "Block both ways"],
+  ["right", "→", "One-way: only left to right gets through"],
+  ["left", "←", "One-way: only right to left gets through"],
+]);
+
+export class ToolPrompt extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    controlStyles,
+    css`
+      .bar {
+        display: flex;
+        flex-wrap: wrap;
+        gap: 4px 10px;
+        align-items: center;
+        padding: 4px 4px 4px 12px;
+        border: 1px solid var(--edge);
+        border-radius: 10px;
+        background: var(--sheet);
+        box-shadow: inset 5px 0 var(--fault), var(--shadow);
+        font-size: 14px;
+      }
+      p {
+        flex: auto;
+        font-weight: 600;
+      }
+      .group {
+        display: flex;
+        gap: 4px;
+        align-items: center;
+      }
+      .end {
+        margin-left: auto;
+      }
+      .check {
+        margin-right: 6px;
+      }
+      vsr-strip {
+        min-width: 0;
+        max-width: 100%;
+      }
+      button {
+        flex: none;
+        min-width: 32px;
+        padding: 0 8px;
+      }
+      @container (max-width: 460px) {
+        .bar {
+          font-size: 13px;
+        }
+        vsr-strip button {
+          padding: 0 5px;
+        }
+        .soft {
+          display: none;
+        }
+      }
+      @container (max-height: 230px) {
+        .bar {
+          flex-wrap: nowrap;
+          padding-block: 1px;
+          line-height: 1.1;
+        }
+        button,
+        select {
+          min-height: 26px;
+        }
+        .check {
+          white-space: nowrap;
+        }
+      }
+      @container (max-height: 230px) and (max-width: 460px) {
+        .option {
+          display: none;
+        }
+      }
+    `,
+  ];
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched({ tool }) {
+    return [tool, this.#hasTarget()];
+  }
+
+  #hasTarget() {
+    return nodeNames(this.state.frame?.replica_count ?? 0).some((node) => this.app.tools.accepts(node));
+  }
+
+  /** @override */
+  render() {
+    const { tool } = this.state;
+    if (!tool) return nothing;
+    const cancel = html`<button class="quiet" aria-label="Cancel" title="Cancel (Esc)" @click=${() => this.app.tools.cancel()}>${icon("close")}</button>`;
+    if (tool.kind === "partition") return this.#builder(tool.draft, cancel);
+    if (tool.kind === "link") return this.#link(tool, cancel);
+    return html`<div class="bar"><p role="status">${this.#hasTarget() ? "Pick a replica" : "There is no replica"} ${PURPOSES[tool.name]}</p>${cancel}</div>`;
+  }
+
+  /** @param {import("../../state/tools.js").LinkTool} tool @param {unknown} cancel */
+  #link({ name, from, isOneWay, clogTicks }, cancel) {
+    const { tools } = this.app;
+    const first = isOneWay ? "Pick the sender, then the receiver" : `Pick a link to ${name}, or its two ends`;
+    const setDuration = (/** @type {Event} */ event) => tools.configure({ clogTicks: Number(/** @type {HTMLSelectElement} */ (event.target).value) });
+    return html`<div class="bar">
+      <p role="status">${from === null ? first : `From ${nodeLabel(from)}: now pick the other end`}</p>
+      <div class="group end">
+        <div class="group option">
+          <label class="check"><input type="checkbox" .checked=${isOneWay} @change=${() => tools.configure({ isOneWay: !isOneWay })} />One-way</label>
+          ${
+            name === "clog"
+              ? html`<select aria-label="Clog duration" @change=${setDuration}>
+                  ${CLOG_DURATIONS.map(([ticks, label]) => html`<option value=${ticks} ?selected=${ticks === clogTicks}>${label}</option>`)}
+                </select>`
+              : nothing
+          }
+        </div>
+        ${cancel}
+      </div>
+    </div>`;
+  }
+
+  /** @param {import("../../pure/sides.js").Split} draft @param {unknown} cancel */
+  #builder(draft, cancel) {
+    const { tools } = this.app;
+    // Evaluated again on a press, because the primary may have changed.
+    const presets = () => (this.state.frame ? partitionPresets(this.state.frame) : []);
+    return html`<div class="bar" role="group" aria-label="Partition builder">
+      <vsr-strip role="group" aria-label="Presets">
+        <span class="soft">Presets</span>
+        ${presets().map(({ label, hint, split }, index) => html`<button title=${hint} @click=${() => tools.partition(presets()[index]?.split ?? split)}>${label}</button>`)}
+      </vsr-strip>
+      <div class="group option" role="group" aria-label="Direction">
+        <span class="soft">Direction</span>
+        ${FLOWS.map(([flow, label, name]) => html`<button aria-pressed=${flow === draft.flow} aria-label=${name} title=${name} @click=${() => tools.setFlow(flow)}>${label}</button>`)}
+      </div>
+      <div class="group end">
+        <button class=${isValidSplit(draft) ? "main" : ""} aria-label="Apply partition" ?disabled=${!isValidSplit(draft)} @click=${() => tools.partition(draft)}>Apply</button>
+        ${cancel}
+      </div>
+    </div>`;
+  }
+}
+
+customElements.define("vsr-tool-prompt", ToolPrompt);

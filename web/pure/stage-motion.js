@@ -1,0 +1,68 @@
+/** Geometry that only the live stage needs: transitions between layouts, hit testing, and where the actions card goes. */
+
+import { between, curveOf, placeOf, pointOn, takenBoxes } from "./geometry.js";
+import { isClient } from "./sides.js";
+
+/** @typedef {import("./geometry.js").Point} Point */
+/** @typedef {import("./layout.js").Layout} Layout */
+
+/**
+ * @param {Layout} from
+ * @param {Layout} to
+ * @param {number} part of the transition's duration
+ * @returns {Layout}
+ */
+export function blend(from, to, part) {
+  if (part >= 1) return to;
+  const eased = 1 - (1 - part) ** 3;
+  const nodes = Object.entries(to.nodes).map(([name, point]) => [name, between(from.nodes[name] ?? point, point, eased)]);
+  return { ...to, nodes: Object.fromEntries(nodes), radius: from.radius + (to.radius - from.radius) * eased, target: to };
+}
+
+/** @template T @param {T[]} items @param {(item: T) => number} costOf @param {number} [limit] @returns {T | undefined} */
+function cheapest(items, costOf, limit = Number.POSITIVE_INFINITY) {
+  return items
+    .map((item) => ({ item, cost: costOf(item) }))
+    .filter(({ cost }) => cost <= limit)
+    .sort((a, b) => a.cost - b.cost)[0]?.item;
+}
+
+/** @param {Point} a @param {Point} b */
+export const distance = (a, b) => Math.hypot(a.x - b.x, a.y - b.y);
+
+/** @param {Layout} layout @param {Point} point @param {number} reach beyond a node's rim */
+export function nodeNear(layout, point, reach) {
+  const gapTo = (/** @type {string} */ name) => {
+    const centre = placeOf(layout, name);
+    return isClient(name) ? Math.max(Math.abs(centre.x - point.x) - layout.client.x, Math.abs(centre.y - point.y) - layout.client.y) : distance(centre, point) - layout.radius;
+  };
+  return cheapest(Object.keys(layout.nodes), gapTo, reach);
+}
+
+/** @param {Layout} layout @param {{ a: string, b: string }[]} links @param {Point} point @param {number} reach */
+export function linkNear(layout, links, point, reach) {
+  const gapTo = (/** @type {{ a: string, b: string }} */ { a, b }) => {
+    const curve = curveOf(layout, a, b);
+    return Math.min(...Array.from({ length: 101 }, (_, step) => distance(pointOn(curve, step / 100), point)));
+  };
+  return cheapest(links, gapTo, reach);
+}
+
+/**
+ * @param {Layout} layout
+ * @param {Point} anchor
+ * @param {number} width
+ * @param {number} height
+ * @returns {Point} the top left corner of a card that is near the anchor and covers as little of the nodes as possible
+ */
+export function placeCard(layout, anchor, width, height) {
+  const boxes = [...takenBoxes(layout), { left: anchor.x - 24, right: anchor.x + 24, top: anchor.y - 24, bottom: anchor.y + 24 }];
+  const spots = [];
+  for (let x = 2; x + width <= layout.width; x += 10) for (let y = 2; y + height <= layout.height; y += 10) spots.push({ x, y });
+  const costOf = (/** @type {Point} */ { x, y }) =>
+    boxes.reduce(
+      (cost, { left, right, top, bottom }) => cost + (Math.max(0, Math.min(right, x + width) - Math.max(left, x)) * Math.max(0, Math.min(bottom, y + height) - Math.max(top, y))) / 4,
+      distance({ x: x + width / 2, y: y + height / 2 }, anchor),
+    );
+  return cheapest(spots, costOf) ?? { x: 2, y: 0 };
+}

@@ -1,0 +1,39 @@
+/** Builds SVG markup as text. Nothing is escaped here: callers pass only numbers and fixed words. */
+
+import { round } from "./geometry.js";
+
+/** @typedef {Record<string, string | number | false>} Attributes */
+/** @typedef {import("./geometry.js").Point} Point */
+
+export const BOLD = { "font-weight": 600 };
+
+/** @param {string} name @param {Attributes} attributes false omits one @param {string} [content] */
+export function tag(name, attributes, content = "") {
+  let markup = `<${name}`;
+  for (const key in attributes) {
+    const value = attributes[key];
+    if (value !== false) markup += ` ${key}="${typeof value === "number" && Math.abs(value) > 1 ? round(value) : value}"`;
+  }
+  return `${markup}>${content}</${name}>`;
+}
+
+/** @param {Point} origin @param {string} content @param {string} [transform] applied around the origin */
+export const at = ({ x, y }, content, transform = "") => tag("g", { transform: `translate(${round(x)} ${round(y)})${transform}` }, content);
+
+/** Text centred on (0, y). @param {number} y @param {string | number} content @param {number} size @param {string} fill @param {Attributes} [more] */
+export const text = (y, content, size, fill, more) => tag("text", { y: y + size * 0.34, "font-size": size, fill, "text-anchor": "middle", ...more }, String(content));
+
+/** @param {string} d @param {string} stroke @param {number} width @param {Attributes} [more] */
+export const line = (d, stroke, width, more) => tag("path", { d, fill: "none", stroke, "stroke-width": width, "stroke-linecap": "round", "stroke-linejoin": "round", ...more });
+
+/** An outline that keeps text legible over lines. @param {string} stroke @param {number} [width] */
+export const halo = (stroke, width = 4) => ({ stroke, "stroke-width": width, "stroke-linejoin": "round", "paint-order": "stroke" });
+
+/** An estimate, since no font is available to measure. @param {string} content @param {number} size */
+export const pillWidth = (content, size) => (content.length * 0.53 + 1.1) * size;
+
+/** A rounded label centred on (0, y). @param {number} y @param {string} content @param {number} size @param {string} fill @param {string} ink */
+export function pill(y, content, size, fill, ink) {
+  const width = pillWidth(content, size);
+  return tag("rect", { x: -width / 2, y: y - size * 0.72, width, height: size * 1.44, rx: size * 0.72, fill }) + text(y, content, size, ink, BOLD);
+}
