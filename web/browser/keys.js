@@ -66,7 +66,7 @@ function isTaken(event) {
  * @returns {boolean} whether the key is ours
  */
 function press(key, { shiftKey, repeat }, app) {
-  const { store, time, hand } = app;
+  const { store, time, tools } = app;
   const count = store.state.frame?.replica_count ?? 0;
   const replica = /^[1-9]$/.test(key) && Number(key) <= count ? Number(key) - 1 : null;
   /** @type {Record<string, () => unknown>} */
@@ -83,11 +83,11 @@ function press(key, { shiftKey, repeat }, app) {
     l: () => time.returnToLive(),
     c: () => crash(app),
     x: () => cut(app),
-    h: () => hand.act("heal"),
+    h: () => tools.heal(),
     "?": () => store.showDialog("keys"),
     Escape: () => store.clearSelection(),
   };
-  const work = replica === null ? table[key] : () => store.selectReplica(replica, shiftKey);
+  const work = replica === null ? table[key] : () => tools.pickNode(String(replica), shiftKey);
   if (!work) return false;
   if (!repeat || REPEATED.has(key)) work();
   return true;

@@ -3,10 +3,10 @@
 import { html, nothing } from "lit";
 import { Panel, shared } from "../panel.js";
 import "../share/dialogs.js";
-import "../stage/actions.js";
-import "../stage/legend.js";
+import "../stage/active-faults.js";
+import "../stage/fault-tools.js";
 import "../stage/matrix.js";
-import "../stage/why.js";
+import "../stage/narration.js";
 import "../story/card.js";
 import "../story/shelf.js";
 import "../tabs/odds.js";
@@ -109,9 +109,9 @@ export class Page extends Panel {
     const hasLogs = view.hasLogs && !isPair;
     const send = html`<vsr-send .app=${app}></vsr-send>`;
     return html`<div class="work ${hasCard && hasLogs ? "story" : ""}">
-      ${hasTools ? html`<div class="toolbar"><vsr-actions .app=${app}></vsr-actions>${isWide ? send : nothing}</div>` : nothing}
+      ${hasTools ? html`<div class="toolbar"><vsr-fault-tools .app=${app}></vsr-fault-tools>${isWide ? send : nothing}</div>` : nothing}
       <section class="scene" aria-label=${view.label}>${isPair ? html`<vsr-pair .app=${app}></vsr-pair>` : view.render(app)}</section>
-      ${hasTools ? html`<div class="reaction"><vsr-why .app=${app}></vsr-why></div>` : nothing}
+      ${hasTools ? html`<div class="reaction"><vsr-active-faults .app=${app}></vsr-active-faults><vsr-narration .app=${app}></vsr-narration></div>` : nothing}
       ${hasCard ? html`<vsr-card .app=${app}></vsr-card>` : nothing}
       ${hasLogs ? html`<div class="logs">${isWide ? nothing : send}<vsr-matrix .app=${app}></vsr-matrix><vsr-writes .app=${app}></vsr-writes></div>` : nothing}
       ${isWide ? nothing : this.#context()}

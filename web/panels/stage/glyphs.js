@@ -1,7 +1,7 @@
-/** The mark for a damaged log entry, as a Lit template. */
+/** The marks for a damaged log entry and a violation, as Lit templates. */
 
 import { svg } from "lit";
-import { crackPath } from "../../pure/shapes.js";
+import { alarmPaths, crackPath } from "../../pure/shapes.js";
 
 /**
  * A crack through a cell, from its upper to its lower edge: what is damaged.
@@ -14,4 +14,16 @@ import { crackPath } from "../../pure/shapes.js";
 export function crack(x, y, width, height) {
   const path = crackPath(x, y, width, height);
   return svg`<path class="gap" d=${path}/><path class="crack" d=${path}/>`;
+}
+
+/**
+ * A property is violated here.
+ * @param {number} x
+ * @param {number} y
+ * @param {number} size
+ * @returns {unknown}
+ */
+export function alarmSign(x, y, size) {
+  const [triangle, mark] = alarmPaths(size);
+  return svg`<g class="alarm" transform="translate(${x} ${y})"><path d=${triangle}/><path class="mark" d=${mark}/></g>`;
 }
