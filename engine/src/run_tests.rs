@@ -56,7 +56,7 @@ fn a_story_that_was_cut_short_shows_nothing() {
     let session = ended("v=1&story=a1", 100);
     assert_verdict(&session, VerdictKind::StoryStuck);
     let text = session.verdict().text;
-    let expected = "the end phase began before action ";
+    let expected = "the quiesce phase started before action ";
     assert!(text.starts_with(expected), "{text}");
     converged("v=1&story=a1", 4_000);
 }
@@ -195,17 +195,17 @@ fn what_is_refused_leaves_nothing_in_the_run() {
     let mut session = played("v=1&seed=7&load=1", 50);
     let (link, hash) = (session.link(), session.hash());
     for (verb, because) in [
-        ("restart.1", "replica 1 runs already"),
-        ("write.c0", "client 0 still waits"),
-        ("write.c0.queued.g7", "there is no group g7 now"),
-        ("join.0-12", "nothing there is cut"),
-        ("drop.0to1.999", "packet 0to1.999 is not on its way"),
-        ("dup.0to1.999", "packet 0to1.999 is not on its way"),
-        ("release.0to1", "nothing is held on 0to1"),
+        ("restart.1", "R1 is already running"),
+        ("write.c0", "C0 is still waiting"),
+        ("write.c0.queued.g7", "group g7 does not exist at this tick"),
+        ("join.0-12", "none of those links is cut"),
+        ("drop.0to1.999", "packet 0to1.999 is not in flight"),
+        ("dup.0to1.999", "packet 0to1.999 is not in flight"),
+        ("release.0to1", "no messages are held on link 0to1"),
     ] {
         let refused = session.press(verb).unwrap_err().to_string();
         assert!(
-            refused.starts_with(&format!("Not done: {because}")),
+            refused.starts_with(&format!("Action rejected: {because}")),
             "{refused}"
         );
     }
@@ -231,7 +231,7 @@ fn a_press_is_judged_by_what_stands_when_it_is_done() {
     };
     assert!(!session.simulator().is_between_ticks());
     let refused = session.press(&format!("drop.{due}")).unwrap_err();
-    let expected = format!("Not done: packet {due} is not on its way.");
+    let expected = format!("Action rejected: packet {due} is not in flight.");
     assert_eq!(refused.to_string(), expected);
 }
 

@@ -11,7 +11,7 @@ use engine::hunt::MUTANTS;
 use engine::ids::Tick;
 use engine::run::Session;
 use engine::scenario::{BUILT_IN, Run, Telling};
-use engine::trace::{Recorder, Recording};
+use engine::trace::{Recorder, Recording, rule_in_brief};
 use engine::vsr::mutation::Mutations;
 
 /// Ticks until the end phase, where nothing broke before.
@@ -68,7 +68,11 @@ fn the_first_violation_of_every_story_is_told_in_words() {
             "{name} {names} {:?}\n    {words}\n    {}",
             found.violation.property, found.violation.text
         );
-        let fault = fault_of(&words);
+        for rule in rules.iter() {
+            let is_named = words.contains(rule_in_brief(rule)) || words.contains(rule.name());
+            assert!(is_named, "{name} does not name {}: {words}", rule.name());
+        }
+        let fault = fault_of(words.split(" Disabled rule").next().unwrap());
         faults.extend(fault.map(|fault| format!("{name} without {names}: {fault}: {words}")));
     }
     assert!(faults.is_empty(), "{faults:#?}");

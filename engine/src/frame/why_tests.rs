@@ -37,7 +37,7 @@ fn a_stall_is_told_with_what_is_missing() {
     let link = "v=1&seed=7&clients=4&load=0.2&act=300.cut.0-12";
     let text = said(&played(link, 500)).unwrap();
     assert!(
-        text.ends_with("is acknowledged by 0 alone; it takes 2"),
+        text.ends_with("has been acked by R0 only; it needs a quorum of 2"),
         "{text}"
     );
 }
@@ -78,32 +78,29 @@ fn the_votes_that_are_missing_are_those_that_replicas_go_by() {
     };
     let all_in_force = needs(Mutations::NONE);
     assert!(
-        all_in_force.ends_with("needs the votes of 3"),
+        all_in_force.ends_with("a view change needs a quorum of 3"),
         "{all_in_force}"
     );
     let fewer = needs([Mutation::SmallViewQuorum].into_iter().collect());
-    assert!(!fewer.contains("needs the votes"), "{fewer}");
+    assert!(!fewer.contains("a view change needs"), "{fewer}");
 }
 
 /// For each rule a reason that holds only while it is off, or that must not be given then.
 const TOLD: &[(Mutation, &str)] = &[
     (
         Mutation::SmallViewQuorum,
-        "2 was taken for enough, and a quorum is 3",
+        "with the quorum lowered from 3 to 2",
     ),
-    (Mutation::NackByOne, "though a quorum may have had it"),
-    (
-        Mutation::LogViewLate,
-        "the disk does not know yet that it is of this view's log",
-    ),
+    (Mutation::NackByOne, "although it may have been committed"),
+    (Mutation::LogViewLate, "this view's log_view is not"),
     (
         Mutation::AckBeforeSync,
-        "its write has begun, and it is not on disk yet",
+        "the write has started but is not durable yet",
     ),
-    (Mutation::AnyRoster, "because 0 = view 3 mod 3"),
+    (Mutation::AnyRoster, "R0 = view 3 mod 3"),
     (
         Mutation::AckOutOfOrder,
-        "it is on disk, and an op before it is not",
+        "it is durable, but an earlier op is not",
     ),
 ];
 

@@ -33,7 +33,7 @@ pub fn test_source(run: &Run, property: Property, name: &str, ticks: u64) -> Str
         _ => ("", ""),
     };
     format!(
-        r#"//! Printed by `workload-fuzz test`: a run that broke a property and must not break it again.
+        r#"//! Printed by `workload-fuzz test`: a regression test for a run that violated an invariant.
 
 use engine::oracle::Property;
 use engine::run::Session;
@@ -44,9 +44,9 @@ use engine::trace::{{Recorder, Recording}};
 #[test]
 fn {name}() {{
     let link = "{link}";
-    let run = decode(link).expect("a link that this build reads");
+    let run = decode(link).expect("the URL is valid for this build");
     let recorder = Recorder::new(Recording::Nothing, 0);
-    let mut session = Session::new(run, recorder).expect("a run that its cluster can play");{keep}
+    let mut session = Session::new(run, recorder).expect("the run is valid for its cluster");{keep}
     session.advance_ticks({ticks});{search}
     let mut violations = session.violations();
     violations.retain(|violation| violation.property == Property::{id});

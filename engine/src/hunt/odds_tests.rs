@@ -35,7 +35,7 @@ fn a_write_is_doomed_from_the_act_on_that_the_story_is_about() {
     } = &jumps[0];
     assert_eq!(after.0 - before.0, 1, "{known:?}");
     assert_eq!(
-        events[0].text, "the story: cut 0, 1 and 2 off from 3 and 4",
+        events[0].text, "story: partition R0, R1 and R2 from R3 and R4",
         "{events:?}"
     );
 }

@@ -154,8 +154,8 @@ fn bodies_and_results_are_put_in_words() {
     assert_eq!(describe(&send_messages(&[b"a"])), "send 1 message");
     assert_eq!(describe(&send_messages(&[b"a", b"b"])), "send 2 messages");
     assert_eq!(describe(&poll), "poll up to 1 message from offset 7");
-    assert_eq!(describe(b"zz"), "2 bytes that are no command");
+    assert_eq!(describe(b"zz"), "malformed 2-byte command");
     let sent = Answer::Sent { first: 4, count: 2 }.encode();
     assert_eq!(describe_answer(&sent), "2 messages from offset 4");
-    assert_eq!(describe_answer(b""), "0 bytes that are no answer");
+    assert_eq!(describe_answer(b""), "malformed 0-byte reply");
 }

@@ -24,7 +24,7 @@ fn words_go_by_the_first_byte() {
     assert_eq!(describe(&poll), "get the offset of consumer 1");
     let create = metadata::Command::CreateStream { name: "s" }.encode();
     assert_eq!(describe(&create), "create stream s");
-    assert_eq!(describe(b""), "0 bytes that are no command");
+    assert_eq!(describe(b""), "malformed 0-byte command");
     assert_eq!(describe_answer(&codec::Answer::Stored.encode()), "stored");
     assert_eq!(describe_answer(&metadata::Answer::Done.encode()), "done");
 }

@@ -123,7 +123,7 @@ mod tests {
         assert_eq!(found.property, Property::Agreement);
         assert_eq!(found.op, Some(Op(1)));
         assert_eq!(found.replicas, [0, 1].map(ReplicaId).into_iter().collect());
-        assert!(found.text.contains("where 0 executed"), "{}", found.text);
+        assert!(found.text.contains("where R0 executed"), "{}", found.text);
     }
 
     #[test]

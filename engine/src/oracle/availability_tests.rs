@@ -88,10 +88,7 @@ fn a_client_that_nobody_answers_is_found_once() {
     wait(&mut world, LONG);
     assert_eq!(world.found(Property::Availability), 1);
     let text = &world.kept()[0].text;
-    assert!(
-        text.contains("though 0, 1 and 2 could work together"),
-        "{text}"
-    );
+    assert!(text.contains("healthy quorum (R0, R1 and R2)"), "{text}");
     assert!(world.compared(Property::Availability) > 100);
 }
 
@@ -115,7 +112,7 @@ fn outsiders_that_half_hear_are_no_excuse() {
     block(&mut world, 1, 2);
     ask(&mut world);
     wait(&mut world, LONG);
-    assert!(world.kept()[0].text.contains("though 0 and 1 could"));
+    assert!(world.kept()[0].text.contains("healthy quorum (R0 and R1)"));
 }
 
 #[test]
@@ -200,7 +197,7 @@ fn too_many_views_in_a_calm_cluster_are_found() {
     assert_eq!(world.found(Property::Availability), 1);
     let text = &world.kept()[0].text;
     assert!(
-        text.starts_with("7 views began within 3000 ticks, up to view 7"),
+        text.starts_with("7 views started within 3000 ticks, up to view 7"),
         "{text}"
     );
 }

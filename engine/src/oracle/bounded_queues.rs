@@ -135,6 +135,6 @@ mod tests {
         world.fullest_link = Some(link);
         world.tick();
         assert_eq!(world.kept()[0].replicas, Replicas::one(ReplicaId(2)));
-        assert!(world.kept()[0].text.contains("from c0 to 2"));
+        assert!(world.kept()[0].text.contains("link c0to2"));
     }
 }

@@ -43,7 +43,7 @@ mod tests {
         assert_eq!(found.replicas, Replicas::one(ReplicaId(1)));
         assert_eq!(
             found.text,
-            "1 broke a rule of its own at op 7: the pipeline ends at the head"
+            "assertion failed on R1 at op 7: the pipeline ends at the head"
         );
     }
 

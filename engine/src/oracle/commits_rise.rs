@@ -196,7 +196,7 @@ mod tests {
         assert_eq!(world.found(Property::CommitsRise), 1);
         assert_eq!(
             world.kept()[0].text,
-            "1 started view 1 with head 2, but view 0 committed op 3"
+            "R1 started view 1 with its head at op 2, but view 0 committed op 3"
         );
     }
 

@@ -171,34 +171,34 @@ mod tests {
     fn whatever_still_differs_is_named() {
         type Change = fn(&mut World);
         let cases: [(Change, &str); 8] = [
-            (|w| w.members[1].up = false, "1 is down"),
+            (|w| w.members[1].up = false, "R1 is down"),
             (|w| w.members[1].paused = true, "1 is paused"),
             (
                 |w| w.members[1].status = Status::ViewChange,
-                "1 is in a change to view 0",
+                "R1 is still changing to view 0",
             ),
             (
                 |w| w.members[0].holes = true,
-                "0 lacks bodies up to its head 3",
+                "R0 is missing entries up to its head, op 3",
             ),
             (
                 |w| w.members[1].commit_min = Op(2),
-                "1 has executed op 2 of a log that ends at op 3",
+                "R1 has executed up to op 2, but its log ends at op 3",
             ),
             (
                 |w| w.members[1].view = View(1),
-                "0 is in view 0, 1 in view 1",
+                "R0 is in view 0, R1 in view 1",
             ),
             (
                 |w| w.members[1].digest = crate::ids::Checksum(9),
-                "0 and 1 executed op 3 and their states differ",
+                "R0 and R1 have different states after op 3",
             ),
             (
                 |w| {
                     w.members[0].view = View(2);
                     w.members[1].view = View(2);
                 },
-                "view 2 belongs to 2, which does not lead it",
+                "the primary of view 2 is R2, which has not started it",
             ),
         ];
         for (change, text) in cases {

@@ -164,7 +164,11 @@ mod tests {
         ask(&mut world, 1, 1, true);
         ask(&mut world, 1, 1, true);
         assert_eq!(world.found(Property::ExactlyOnce), 1);
-        assert!(world.kept()[0].text.contains("after request 1 of the same"));
+        assert!(
+            world.kept()[0]
+                .text
+                .contains("after request #1 of the same")
+        );
     }
 
     #[test]
@@ -173,7 +177,7 @@ mod tests {
         ask(&mut world, 0, 0, true);
         ask(&mut world, 0, 0, true);
         ask(&mut world, 1, 1, true);
-        assert!(world.kept()[0].text.contains("has session 2 by now"));
+        assert!(world.kept()[0].text.contains("now has session 2"));
     }
 
     #[test]

@@ -99,7 +99,7 @@ mod tests {
         world.execute(0, &fork(&headers[0]), 1);
         world.execute(0, &headers[1], 2);
         assert_eq!(world.kept()[0].property, Property::HashChain);
-        assert!(world.kept()[0].text.contains("whose parent is"));
+        assert!(world.kept()[0].text.contains("with parent"));
     }
 
     #[test]
@@ -111,7 +111,7 @@ mod tests {
         world.execute(0, &headers[0], 1);
         world.execute(0, &second, 2);
         assert_eq!(world.found(Property::HashChain), 1);
-        assert!(world.kept()[0].text.starts_with("op 2 is stamped 1, "));
+        assert!(world.kept()[0].text.starts_with("op 2 has timestamp 1, "));
     }
 
     #[test]
@@ -120,6 +120,6 @@ mod tests {
         let mut header = chain(1)[0].clone();
         header.timestamp_micros += 1;
         world.execute(0, &header, 1);
-        assert!(world.kept()[0].text.contains("sums to"));
+        assert!(world.kept()[0].text.contains("hashes to"));
     }
 }

@@ -210,7 +210,11 @@ mod tests {
         world.restart(1);
         world.tick();
         assert_eq!(world.found(Property::HonestAcks), 1);
-        assert!(world.kept()[0].text.contains("with nothing on its disk"));
+        assert!(
+            world.kept()[0]
+                .text
+                .contains("with nothing in that WAL slot")
+        );
     }
 
     #[test]

@@ -182,7 +182,7 @@ impl HonestStall {
             .map(|voter| voter.replica)
             .collect();
         let text = format!(
-            "{by} started view {view} without op {op}, although only {} of the required {} could nack it{}",
+            "R{by} started view {view} without op {op}, although only {} of the required {} could nack it{}",
             deniers.count(),
             self.quorums.nack,
             if deniers.is_empty() {
@@ -197,10 +197,7 @@ impl HonestStall {
                 || people.entry_at(op),
                 |identity| people.entry(op, identity),
             );
-            format!(
-                "{} started view {view} without {entry}, which might have been committed",
-                by
-            )
+            format!("{by} started view {view} without {entry}, which might have been committed")
         });
     }
 

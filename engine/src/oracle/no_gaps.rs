@@ -186,8 +186,8 @@ mod tests {
         assert_eq!(
             texts[..2],
             [
-                "0 executed op 3 right after op 1",
-                "0 executed op 3 right after op 3"
+                "R0 executed op 3 right after op 1",
+                "R0 executed op 3 right after op 3"
             ]
         );
     }
@@ -269,7 +269,7 @@ mod tests {
         assert!(world.found(Property::NoGaps) > 0);
         assert_eq!(
             world.kept()[0].text,
-            "1 executed up to op 3 and has nothing at op 2"
+            "R1 executed up to op 3 but has no entry at op 2"
         );
     }
 }

@@ -171,12 +171,8 @@ mod tests {
     #[test]
     fn each_wait_without_its_timer_is_a_violation_once() {
         let cases: [(u8, Change, &str); 9] = [
-            (
-                1,
-                |m| m.between = 3,
-                "3 frames wait between the shards of 1",
-            ),
-            (1, |m| m.inbox = 2, "2 frames wait in the inbox of 1"),
+            (1, |m| m.between = 3, "a shard channel of length 3 on R1"),
+            (1, |m| m.inbox = 2, "an inbox of length 2 on R1"),
             (1, |m| m.timers = Timers::default(), "heartbeat-wait"),
             (0, |m| m.timers = Timers::default(), "0 leads"),
             (1, |m| m.status = Status::ViewChange, "view-change-wait"),
@@ -263,7 +259,11 @@ mod tests {
         world.members[1].holes = false;
         world.tick();
         assert_eq!(world.found(Property::NoLostWakeup), 1);
-        assert!(world.kept()[0].text.contains("has executed op 3 and waits"));
+        assert!(
+            world.kept()[0]
+                .text
+                .contains("is idle after executing op 3")
+        );
     }
 
     #[test]

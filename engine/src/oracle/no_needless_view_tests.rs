@@ -42,8 +42,8 @@ fn a_primary_that_is_left_without_a_cause_is_found() {
     assert_eq!(world.found(Property::NoNeedlessView), 1);
     assert_eq!(
         world.kept()[0].text,
-        "1 left view 0, though 0, which led it, had been working with 1 and 2 for 3000 ticks: \
-         1 had heard nothing for 500 ticks"
+        "R1 left view 0, although its primary R0 had been working with R1 and R2 for 3000 ticks: R1 \
+             had no heartbeat for 500 ticks"
     );
     // The others follow into that view, and nobody led the next one.
     enter(&mut world, 2, 0, 1, EnterCause::Votes { have: 2, need: 2 });
@@ -60,7 +60,7 @@ fn a_quorum_is_enough_and_whoever_is_outside_may_be_in_any_trouble() {
     wait(&mut world, LONG);
     leave(&mut world, 4, 0);
     assert_eq!(world.found(Property::NoNeedlessView), 1);
-    assert!(world.kept()[0].text.contains("working with 1 and 2 for"));
+    assert!(world.kept()[0].text.contains("working with R1 and R2 for"));
 }
 
 #[test]

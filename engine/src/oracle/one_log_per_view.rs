@@ -95,7 +95,7 @@ impl OneLogPerView {
                 if first == replica {
                     format!("R{replica} started view {view} twice, with different logs")
                 } else {
-                    format!("{} both started view {view}, with different logs", both)
+                    format!("{both} both started view {view}, with different logs")
                 }
             });
         }
@@ -122,7 +122,7 @@ mod tests {
         world.note(2, lead(4, true));
         assert_eq!(
             world.kept()[0].text,
-            "2 leads view 4, whose primary is 1: 4 mod 3"
+            "R2 acts as primary of view 4, which belongs to R1 (4 mod 3)"
         );
     }
 
@@ -144,6 +144,6 @@ mod tests {
         world.start_view(1, &headers, 1);
         world.start_view(1, &chain(2), 1);
         assert_eq!(world.found(Property::OneLogPerView), 2);
-        assert!(world.kept()[0].text.contains("another head 3"));
+        assert!(world.kept()[0].text.contains("another head at op 3"));
     }
 }

@@ -84,7 +84,7 @@ fn the_livelock_of_chunk_and_fence_is_found() {
     assert!(
         world.kept()[0]
             .text
-            .starts_with("1 asks again for bodies from op 1 on"),
+            .starts_with("R1 requests repair from op 1 again"),
         "{}",
         world.kept()[0].text
     );
@@ -128,7 +128,8 @@ fn a_replica_that_gets_nothing_though_it_could_be_helped_is_found_once() {
     assert_eq!(world.found(Property::RepairProgress), 1);
     let text = &world.kept()[0].text;
     assert!(
-        text.starts_with("1 has lacked the body of op 4") && text.contains("though 0 has it"),
+        text.starts_with("R1 has been missing the body of op 4")
+            && text.contains("although R0 has it"),
         "{text}"
     );
 }
@@ -168,7 +169,7 @@ fn a_replica_that_gets_no_part_of_a_state_though_peers_have_it_is_found() {
     let mut found = found.filter(|violation| violation.property == Property::RepairProgress);
     let text = &found.next().unwrap().text;
     assert!(
-        text.starts_with("1 has lacked the state of op 4 or a later one"),
+        text.starts_with("R1 has been missing all or part of a snapshot at op 4 or later"),
         "{text}"
     );
 }
@@ -248,7 +249,7 @@ fn whatever_excuses_a_replica_excuses_it() {
     let way = [0, 1].map(|replica| Process::Replica(ReplicaId(replica)));
     world.weather.blocked = vec![(way[0], way[1])];
     wait(&mut world, 20_000);
-    assert!(world.kept()[0].text.contains("though 2 has it"));
+    assert!(world.kept()[0].text.contains("although R2 has it"));
 }
 
 #[test]

@@ -408,7 +408,10 @@ mod tests {
     #[test]
     fn too_few_voters_are_an_excuse() {
         let stall = judge(&[disk(0, 0, 0, "b")], 3).expect("one of three cannot vote a view in");
-        assert_eq!(stall.to_string(), "1 replicas can vote, and a view takes 2");
+        assert_eq!(
+            stall.to_string(),
+            "a view change needs 2 replicas, but only 1 can vote"
+        );
     }
 
     #[test]
@@ -418,7 +421,8 @@ mod tests {
         let stall = judge(&core, 3).expect("op 2 cannot be decided");
         assert_eq!(
             stall.to_string(),
-            "op 2 may have been committed: 1 may have acknowledged it, 1 outside cannot be asked, 2 never journaled it, 2 make a commit, and nobody here has its body"
+            "op 2 may have been committed: R1 may have acked it, 1 outside the core cannot be reached, R2 \
+             never wrote it, the replication quorum is 2, and no reachable replica has its body"
         );
         let healed = [disk(0, 0, 1, "bbb"), core[0].clone(), core[1].clone()];
         assert_eq!(judge(&healed, 3), None);

@@ -76,6 +76,6 @@ fn a_stuck_core_is_a_violation_with_its_reason() {
     world.oracles.stuck(Tick(9), GROUP, core, &why);
     assert_eq!(
         world.kept()[0].text,
-        "the core 0 and 1 did not converge: 1 is down"
+        "the core (R0 and R1) did not converge: 1 is down"
     );
 }

@@ -253,7 +253,7 @@ mod tests {
             .iter()
             .map(|ids| set(ids).to_string())
             .collect();
-        assert_eq!(read, ["", "2", "0 and 2", "0, 1 and 3"]);
+        assert_eq!(read, ["", "R2", "R0 and R2", "R0, R1 and R3"]);
     }
 
     #[test]

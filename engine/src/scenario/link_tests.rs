@@ -88,15 +88,15 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     ("", "v: missing", "v=1"),
     ("seed=1", "v: missing", "v=1"),
     ("v=2", "v: 2", "v=1"),
-    ("v=", "link: '='", "a letter or digit"),
+    ("v=", "URL: ends with '='", "a final letter or digit"),
     (
         "v=1&colour=red",
-        "colour: no key",
-        "one of v, seed, replicas",
+        "colour: unknown URL key",
+        "v, seed, replicas",
     ),
-    ("v=1&=red", "nothing: no key", "one of v, seed"),
-    ("v=1&seed", "link: seed", "a key, =, and a value"),
-    ("v=1&&seed=1", "link: nothing", "a key, =, and a value"),
+    ("v=1&=red", "nothing: unknown URL key", "v, seed"),
+    ("v=1&seed", "URL: seed", "key=value"),
+    ("v=1&&seed=1", "URL: nothing", "key=value"),
     ("v=1&seed=1&seed=2", "seed: given twice", "each key once"),
     ("v=1&v=1", "v: given twice", "each key once"),
     (
@@ -174,19 +174,11 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     ("v=1&story=a99", "story: a99", "one of opening, a1"),
     (
         "v=1&story=a1&do=1.heal",
-        "do: given beside story",
-        "one of them",
+        "do: combined with story",
+        "either a built-in story",
     ),
-    (
-        "v=1&do=&seed=1",
-        "do, action 1 (nothing)",
-        "a trigger, a dot, a verb",
-    ),
-    (
-        "v=1&do=heal",
-        "do, action 1 (heal)",
-        "a trigger, a dot, a verb",
-    ),
+    ("v=1&do=&seed=1", "do, action 1 (nothing)", "TRIGGER.VERB"),
+    ("v=1&do=heal", "do, action 1 (heal)", "TRIGGER.VERB"),
     (
         "v=1&do=soon.heal",
         "do, action 1 (soon.heal)",
@@ -195,7 +187,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     (
         "v=1&do=a.heal",
         "do, action 1 (a.heal)",
-        "a delay after the action before",
+        "a delay after the previous action",
     ),
     (
         "v=1&do=when-happy.heal",
@@ -233,7 +225,11 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "act, action 1 (a5.heal): a5",
         "a tick from 1",
     ),
-    ("v=1&act=9.crash", "crash alone", "one replica: crash.2"),
+    (
+        "v=1&act=9.crash",
+        "crash without arguments",
+        "one replica: crash.2",
+    ),
     (
         "v=1&act=9.crash.9",
         "act, action 1 (9.crash.9): 9",
@@ -262,12 +258,12 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     (
         "v=1&act=9.write.c0.1",
         "act, action 1",
-        "the replica to ask, to1",
+        "a target replica, such as to1",
     ),
     (
         "v=1&act=9.boot.1",
         "boot.1",
-        "a replica, and of how many it is started as one: boot.2.5",
+        "a replica and the cluster size to start it with: boot.2.5",
     ),
     ("v=1&act=9.boot.2.2", "2", "a whole number from 3 to 9"),
     ("v=1&act=9.boot.1.10", "10", "a whole number from 2 to 9"),
@@ -279,15 +275,11 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     (
         "v=1&act=9.cut.01-12",
         "01-12",
-        "two sides without a common member",
+        "two sides that do not overlap",
     ),
     ("v=1&act=9.cut.012", "012", "two sides"),
     ("v=1&act=9.cut.00-1", "00-1", "two sides"),
-    (
-        "v=1&act=9.clog.0to0.5",
-        "0to0",
-        "a link between two processes",
-    ),
+    ("v=1&act=9.clog.0to0.5", "0to0", "a network link"),
     ("v=1&act=9.clog.0to1", "clog.0to1", "links and ticks"),
     ("v=1&act=9.delay.0to1.x", "x", "a whole number from 0"),
     (
@@ -296,17 +288,17 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "message types joined by -",
     ),
     ("v=1&act=9.hold.0to1.none", "none", "release.0to1"),
-    ("v=1&act=9.drop.0to12.5", "0to12", "one link alone"),
+    ("v=1&act=9.drop.0to12.5", "0to12", "a single link"),
     ("v=1&act=9.drop.0to1.0", "0", "a whole number from 1"),
     ("v=1&act=9.warm.0", "0", "a whole number from 1"),
-    ("v=1&act=9.load.0.5", "load.0.5", "a rate per million"),
-    ("v=1&act=9.load.1000001", "1000001", "a rate per million"),
+    ("v=1&act=9.load.0.5", "load.0.5", "a rate in ppm"),
+    ("v=1&act=9.load.1000001", "1000001", "a rate in ppm"),
+    ("v=1&act=9.set.slots.64", "slots", "can change during a run"),
     (
-        "v=1&act=9.set.slots.64",
-        "slots",
-        "may change while the run goes on",
+        "v=1&act=9.set.colour.1",
+        "colour",
+        "a setting, such as crash",
     ),
-    ("v=1&act=9.set.colour.1", "colour", "a setting: crash"),
     (
         "v=1&act=9.set.loss.0.5",
         "set.loss.0.5",
@@ -317,7 +309,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "storm",
         "none, light, heavy, swarm or swarm-2",
     ),
-    ("v=1&act=9.heal.1", "heal.1", "nothing behind it"),
+    ("v=1&act=9.heal.1", "heal.1", "no arguments"),
     ("v=1&rot=2", "rot: 2", "a probability from 0 to 1"),
     ("v=1&atlas=maybe", "atlas: maybe", "no, yes"),
     (
@@ -328,7 +320,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     (
         "v=1&act=9.corrupt.1.o5.both",
         "(9.corrupt.1.o5.both): o5",
-        "an op from 1 on, op5",
+        "an op number of at least 1, such as op5",
     ),
     (
         "v=1&act=9.corrupt.1.op5.body",
@@ -340,41 +332,57 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "replica 3",
         "a replica from 0 to 2",
     ),
-    ("v=1&act=9.punch.1.op0", "op0", "an op from 1 on"),
+    ("v=1&act=9.punch.1.op0", "op0", "an op number of at least 1"),
     ("v=1&act=9.punch.1", "punch.1", "a replica and an op"),
     (
         "v=1&act=9.misdirect.1.op5",
         "misdirect.1.op5",
-        "the op whose place it took",
+        "the op whose slot it overwrites",
     ),
     (
         "v=1&act=9.misdirect.1.op5.op5",
         "op5",
-        "another op, whose place",
+        "a different op, whose slot",
     ),
-    ("v=1&act=9.tear", "tear alone", "one replica: tear.1"),
+    (
+        "v=1&act=9.tear",
+        "tear without arguments",
+        "one replica: tear.1",
+    ),
     ("v=1&act=9.lie.1.on", "lie.1.on", "lie.1 or lie.1.off"),
-    ("v=1&act=9.slow.1", "slow.1", "how many times as long"),
+    ("v=1&act=9.slow.1", "slow.1", "a slowdown factor"),
     ("v=1&act=9.slow.1.0", "0", "a whole number from 1 to 1000"),
     (
         "v=1&act=9.skew.1",
         "skew.1",
         "skew.1.m500 or skew.1.500.d20",
     ),
-    ("v=1&act=9.skew.1.-5", "-5", "with m before it if negative"),
+    ("v=1&act=9.skew.1.-5", "-5", "prefixed with m if negative"),
     (
         "v=1&act=9.skew.1.5.20",
         "20",
-        "a drift in millionths: d20 or dm20",
+        "a drift in ppm, such as d20 or dm20",
     ),
     ("v=1&act=9.skew.7.5", "replica 7", "from 0 to 2"),
-    ("v=1&act=9.tear.1.g0", "group g0", "tear.1 alone"),
-    ("v=1&act=9.crash.1.g0", "group g0", "crash.1 alone"),
-    ("v=1&act=9.crash.1.meta", "group meta", "crash.1 alone"),
-    ("v=1&act=9.write.c0.g1000", "g1000", "the replica to ask"),
-    ("v=1&do=when-primary.meta", "when-primary.meta", "a trigger"),
+    ("v=1&act=9.tear.1.g0", "group g0", "tear.1 without a group"),
+    (
+        "v=1&act=9.crash.1.g0",
+        "group g0",
+        "crash.1 without a group",
+    ),
+    (
+        "v=1&act=9.crash.1.meta",
+        "group meta",
+        "crash.1 without a group",
+    ),
+    ("v=1&act=9.write.c0.g1000", "g1000", "a target replica"),
+    (
+        "v=1&do=when-primary.meta",
+        "when-primary.meta",
+        "TRIGGER.VERB",
+    ),
     ("v=1&partitions=9", "partitions: 9", "from 1 to 8"),
-    ("v=1&act=9.expect-reply.1.2", "1.2", "a number of ticks"),
+    ("v=1&act=9.expect-reply.1.2", "1.2", "an optional timeout"),
     ("v=1&at=x", "at: x", "1234 or 1234.7"),
     ("v=1&at=99999999999", "at: 99999999999", "a tick up to"),
     ("v=1&epoch=0", "epoch: 0", "from 1"),
@@ -389,21 +397,17 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "hash: given without at",
         "at=TICK",
     ),
-    (
-        "v=1&seed=1.",
-        "link: '.' at its end",
-        "may have been cut off",
-    ),
+    ("v=1&seed=1.", "URL: ends with '.'", "may be truncated"),
     (
         "v=1&seed=%31",
-        "link: the character '%' at place 10",
+        "URL: invalid character '%' at position 10",
         "letters, digits",
     ),
-    ("v=1 ", "link: the character ' '", "letters, digits"),
-    ("##v=1", "link: the character '#'", "letters, digits"),
+    ("v=1 ", "URL: invalid character ' '", "letters, digits"),
+    ("##v=1", "URL: invalid character '#'", "letters, digits"),
     (
         "v=1&seed=\u{0661}",
-        "link: the character",
+        "URL: invalid character",
         "letters, digits",
     ),
 ];
@@ -432,7 +436,7 @@ fn a_link_over_the_limit_is_refused_before_it_is_read() {
     let message = error_of(&text);
     assert_eq!(
         message,
-        format!("link: {} bytes; expected at most 16384", text.len())
+        format!("URL: {} bytes; expected at most 16384", text.len())
     );
 }
 

@@ -162,7 +162,7 @@ mod tests {
             ("0.9999999", "1"),
         ] {
             let error = parse_millionths(text).unwrap_err();
-            assert_eq!(error.found, format!("{text}, finer than a millionth"));
+            assert_eq!(error.found, format!("{text}, which is finer than 1 ppm"));
             assert_eq!(
                 error.expected,
                 format!("at most six decimals, such as {nearest}")

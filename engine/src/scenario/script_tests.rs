@@ -2,7 +2,7 @@
 //! is wrong is told with what was expected.
 
 use super::*;
-use crate::scenario::verb::USAGES;
+use crate::scenario::verb::{ALIASES, USAGES};
 use crate::scenario::{Action, Awaited};
 
 const PAGE: &str = include_str!("../../../docs/scripts.md");
@@ -57,8 +57,11 @@ fn the_page_shows_every_trigger_and_condition() {
     }
     // The message that refuses a condition names them all.
     let told = Awaited::from_text("?").unwrap_err().expected;
-    let (of_cluster, of_replica) = told.split_once("or r1- before ").unwrap();
-    let of_replica = of_replica.split(" (and").next().unwrap().split(", ");
+    let (of_cluster, of_replica) = told
+        .split_once("; or, for one replica, r1- followed by ")
+        .unwrap();
+    let of_replica = of_replica.split(" (append").next().unwrap();
+    let of_replica = of_replica.split(", ").flat_map(|part| part.split(" or "));
     let of_replica = of_replica.map(|what| format!("r1-{what}"));
     let of_cluster = of_cluster.trim_start_matches("a condition: ").split(", ");
     let known = of_cluster
@@ -68,6 +71,15 @@ fn the_page_shows_every_trigger_and_condition() {
         let word = known.trim_end_matches(|letter: char| letter.is_ascii_digit() || letter == '-');
         let is_shown = |shown: &&str| shown.starts_with(word);
         assert!(shown.iter().any(is_shown), "{known} is not on the page");
+    }
+}
+
+#[test]
+fn aliases_parse_as_the_verbs_that_the_docs_pair_them_with() {
+    let pairs = examples("## Aliases");
+    assert_eq!(pairs.len(), 2 * ALIASES.len());
+    for pair in pairs.chunks(2) {
+        assert_eq!(Action::from_text(pair[0]).unwrap().to_string(), pair[1]);
     }
 }
 
@@ -107,9 +119,9 @@ fn what_is_wrong_is_told_with_what_was_expected() {
         (
             "hold.0to1.Commit.op5",
             "Commit",
-            "about one op each, Prepare-PrepareOk-Reply-RepairPrepare",
+            "a single op: Prepare-PrepareOk-Reply-RepairPrepare",
         ),
-        ("hold.0to1.Prepare.opx", "opx", "an op from 1 on"),
+        ("hold.0to1.Prepare.opx", "opx", "an op number of at least 1"),
         ("hold.0to1.none.op5", "none", "message types to hold"),
         ("delay.0to1.0.exact", "0", "1 to 10000000"),
         (
@@ -117,7 +129,7 @@ fn what_is_wrong_is_told_with_what_was_expected() {
             "delay.0to1.3.about",
             "delay.0to2.3.exact",
         ),
-        ("never-new-view.9", "9", "off, or nothing"),
+        ("never-new-view.9", "9", "optionally followed by off"),
         ("never-nothing", "nothing", "a condition"),
         ("expect-not-not-primary", "not-primary", "a condition"),
         (

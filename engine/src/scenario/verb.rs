@@ -349,7 +349,7 @@ verbs! {
 }
 
 /// Other names that are accepted for a verb. Output always uses the verb's own name, which is part of the run hash.
-const ALIASES: [(&str, &str); 10] = [
+pub(super) const ALIASES: [(&str, &str); 10] = [
     ("reseed", "luck"),
     ("quiesce", "settle"),
     ("partition", "cut"),

@@ -97,7 +97,7 @@ fn a_lane_opens_where_a_person_writes_first_and_groups_that_are_not_there_refuse
     until(&mut session, "replied-c0-1.g1", 400);
     let refused = refusals(&session);
     assert!(refused[0].contains("has no session yet"), "{refused:?}");
-    assert_eq!(refused[1], "there is no group g2 now");
+    assert_eq!(refused[1], "group g2 does not exist at this tick");
     assert_eq!(session.totals().replies, 1);
     let record = session.simulator().world().record.borrow();
     assert_eq!(record.tally(GroupId(2)).replies, 1);

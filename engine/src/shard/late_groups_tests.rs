@@ -132,7 +132,7 @@ fn a_group_that_a_replica_never_heard_of_is_excused_by_its_metadata() {
         let verdict = ended(&link, 3_000).verdict();
         let is_well = matches!(verdict.kind, VerdictKind::Converged | VerdictKind::Excused);
         assert!(is_well, "{seed}: {}", verdict.text);
-        excused += u32::from(verdict.text.contains("is down, since"));
+        excused += u32::from(verdict.text.contains("is down, because"));
     }
     assert!(excused > 0);
 }

@@ -169,7 +169,7 @@ fn each_ring_can_be_damaged_alone_and_the_rest_of_both_after_it() {
     assert_eq!(sectors(&simulator, 1, 3), [Sector::Damaged; 2]);
     assert_eq!(
         act(&mut simulator, "corrupt.1.op3.both"),
-        "op 3 is damaged on the disk of replica 1 already"
+        "op 3 is already corrupt on R1's disk"
     );
 }
 
@@ -179,7 +179,7 @@ fn a_punched_op_was_never_there() {
     act(&mut simulator, "corrupt.1.op3.header");
     assert_eq!(act(&mut simulator, "punch.1.op3"), "");
     assert_eq!(sectors(&simulator, 1, 3), [Sector::Empty; 2]);
-    let gone = "the disk of replica 1 holds nothing of op 3 there";
+    let gone = "R1's disk has no such block for op 3";
     assert_eq!(act(&mut simulator, "punch.1.op3"), gone);
     assert_eq!(act(&mut simulator, "corrupt.1.op3.both"), gone);
     assert_eq!(act(&mut simulator, "misdirect.1.op3.op4"), gone);
@@ -201,12 +201,12 @@ fn a_misdirected_prepare_stands_in_the_other_slot_and_not_in_its_own() {
     assert_eq!(journaled.len(), 4, "a stray is not what belongs there");
     assert_eq!(
         act(&mut simulator, "misdirect.1.op4.op28"),
-        "ops 4 and 28 share a slot"
+        "ops 4 and 28 use the same WAL slot"
     );
     act(&mut simulator, "corrupt.1.op4.prepare");
     assert_eq!(
         act(&mut simulator, "misdirect.1.op4.op3"),
-        "op 4 is damaged on the disk of replica 1"
+        "op 4 is corrupt on R1's disk"
     );
 }
 
@@ -214,15 +214,15 @@ fn a_misdirected_prepare_stands_in_the_other_slot_and_not_in_its_own() {
 fn troubles_that_stand_already_are_refused() {
     let mut simulator = warm("");
     for (text, refused) in [
-        ("tear.1", "the next crash of replica 1 tears already"),
-        ("lie.1", "the disk of replica 1 lies already"),
-        ("lie.1.off", "the disk of replica 1 is honest"),
-        ("slow.1.20", "the disk of replica 1 is just as slow already"),
-        ("slow.1.1", "the disk of replica 1 is just as slow already"),
-        ("fill.1", "the disk of replica 1 is full already"),
-        ("fill.1.off", "the disk of replica 1 has room"),
-        ("fail-sync.1", "the next sync of replica 1 fails already"),
-        ("fail-read.1", "the next read of replica 1 fails already"),
+        ("tear.1", "R1's next crash is already set to tear writes"),
+        ("lie.1", "R1's disk already ignores fsync"),
+        ("lie.1.off", "R1's disk already honours fsync"),
+        ("slow.1.20", "R1's disk already runs at that speed"),
+        ("slow.1.1", "R1's disk already runs at that speed"),
+        ("fill.1", "R1's disk is already full"),
+        ("fill.1.off", "R1's disk is not full"),
+        ("fail-sync.1", "R1's next fsync is already set to fail"),
+        ("fail-read.1", "R1's next disk read is already set to fail"),
     ] {
         assert_eq!(act(&mut simulator, text), "", "{text}");
         assert_eq!(act(&mut simulator, text), refused);
@@ -230,7 +230,7 @@ fn troubles_that_stand_already_are_refused() {
     simulator.act(Action::of(verb("crash.1")), Actor::Person);
     assert_eq!(
         act(&mut simulator, "tear.1"),
-        "replica 1 is down and writes nothing"
+        "R1 is down and has no writes in flight"
     );
 }
 

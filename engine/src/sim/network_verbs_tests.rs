@@ -62,11 +62,11 @@ fn what_cannot_be_done_says_why() {
         said,
         [
             "1 is on both sides",
-            "no link leads from c0 to c1",
-            "nothing there is cut",
+            "there is no link from c0 to c1",
+            "none of those links is cut",
             "there is no link 0to5",
-            "nothing is held on 0to1",
-            "packet 0to1.57 is not on its way",
+            "no messages are held on link 0to1",
+            "packet 0to1.57 is not in flight",
         ]
     );
 }
@@ -141,7 +141,7 @@ fn a_packet_is_dropped_copied_or_delivered_by_name() {
     let left: Vec<u64> = net.packets().map(|view| view.packet.number).collect();
     assert_eq!(left, [4, 1]);
     let gone = net.deliver_packet(100, r(0), r(1), 3).expect_err("gone");
-    assert_eq!(gone.to_string(), "packet 0to1.3 is not on its way");
+    assert_eq!(gone.to_string(), "packet 0to1.3 is not in flight");
 }
 
 #[test]
@@ -150,7 +150,7 @@ fn a_packet_that_would_be_stopped_is_not_handed_on() {
     net.submit(0, r(0), r(1), note(1), 0);
     net.cut(side(&[r(0)]), side(&[r(1)])).expect("possible");
     let refusal = net.deliver_packet(1, r(0), r(1), 1).expect_err("cut");
-    let said = "packet 0to1.1 would not get through: the link is cut";
+    let said = "packet 0to1.1 cannot be delivered: the link is cut";
     assert_eq!(refusal.to_string(), said);
     assert_eq!(net.packet_count(), 1);
 }

@@ -565,7 +565,7 @@ mod tests {
             ]
         );
         assert!(
-            rows[1].text.starts_with("I0 no broken rule: "),
+            rows[1].text.starts_with("I0 assertions: "),
             "{}",
             rows[1].text
         );

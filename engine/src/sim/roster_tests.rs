@@ -74,7 +74,7 @@ fn a_wrong_roster_is_put_right_when_all_heals() {
 fn only_a_crashed_replica_is_started_with_a_roster_and_its_own_is_a_plain_restart() {
     let link = "v=1&load=0.5&act=100.boot.1.5_200.crash.1_201.boot.1.3";
     let mut session = played(link, 600);
-    assert_eq!(refusals(&session), ["replica 1 runs already"]);
+    assert_eq!(refusals(&session), ["R1 is already running"]);
     assert!(is_up(&session, 1));
     assert_converges(&mut session);
 }

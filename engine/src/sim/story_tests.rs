@@ -82,7 +82,7 @@ fn a_story_whose_acts_could_not_be_done_is_no_pass() {
     assert_verdict(&session, VerdictKind::StoryStuck);
     assert_eq!(
         session.verdict().text,
-        "action 2, corrupt.1.op99.both, could not be done: the disk of replica 1 holds nothing of op 99 there"
+        "action 2 (corrupt.1.op99.both) was rejected: R1's disk has no such block for op 99"
     );
     assert_eq!(session.totals().acts_refused, 3);
     assert_eq!(
@@ -104,7 +104,7 @@ fn a_release_lets_go_whatever_is_held_on_any_of_its_links() {
     let script = "0.warm.1_a0.hold.2to1.Commit_a90.release.2to01_a0.release.2to1_a0.expect-r0-up";
     assert_eq!(
         verdict_of(script).text,
-        "action 4, release.2to1, could not be done: nothing is held on 2to1"
+        "action 4 (release.2to1) was rejected: no messages are held on link 2to1"
     );
 }
 
@@ -114,7 +114,7 @@ fn what_must_never_be_is_watched_from_then_on_until_it_may_be() {
     let verdict = verdict_of(script);
     assert_eq!(verdict.kind, VerdictKind::StoryStuck);
     assert!(
-        verdict.text.starts_with("new-view came to hold in tick "),
+        verdict.text.starts_with("new-view became true at tick "),
         "{}",
         verdict.text
     );
@@ -122,10 +122,10 @@ fn what_must_never_be_is_watched_from_then_on_until_it_may_be() {
                    _when-r1-primary-v1.expect-r2-normal-v1";
     assert_verdict(&told(allowed), VerdictKind::Converged);
     for (script, expected) in [
-        ("0.warm.1_a0.never-primary", "primary holds already"),
+        ("0.warm.1_a0.never-primary", "primary is already true"),
         (
             "0.warm.1_a0.never-view-3_a0.never-view-3",
-            "view-3 is forbidden already",
+            "view-3 is already forbidden",
         ),
         ("0.warm.1_a0.never-view-3.off", "view-3 is not forbidden"),
     ] {

@@ -117,7 +117,7 @@ fn a_wiped_replica_that_does_not_hear_a_half_connected_primary_is_no_vote_agains
     for seed in 1..=20 {
         let link = format!("v=1&seed={seed}&replicas=5&load=0&do={script}");
         let verdict = ended(&link, 1_000).verdict();
-        excused += u32::from(verdict.text.contains("only its primary 0"));
+        excused += u32::from(verdict.text.contains("only the primary R0"));
     }
     assert!(excused > 0, "the cores that leave 0 out");
 }
@@ -144,7 +144,7 @@ fn one_alone_that_was_wiped_stalls_and_pretends_nothing() {
 fn a_disk_that_is_in_use_is_not_wiped() {
     let session = played("v=1&load=0&act=10.wipe.1", 20);
     assert_eq!(session.totals().wipes, 0);
-    let expected = "replica 1 runs: only a disk at rest is wiped";
+    let expected = "R1 is running; crash it before wiping its disk";
     assert_eq!(refusals(&session), [expected]);
 }
 

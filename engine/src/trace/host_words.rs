@@ -129,17 +129,18 @@ mod tests {
             [
                 "created this group locally, in view 0 with an empty log",
                 "deleted this group locally",
-                "does not start: its disk is that of replica 1 in a cluster of 5, and it was started as replica 1 in a cluster of 3",
-                "2's Prepare waits: this group is still to be created here",
-                "dropped a client's Prepare: too much waits for this group, which is still to be created here",
-                "dropped 2's Prepare on shard 2: 8 frames wait for shard 1, whose channel is full",
-                "dropped 2's Prepare: this group was deleted",
+                "refused to start: its disk belongs to R1 in a cluster of 5, but it was started as R1 in a \
+             cluster of 3",
+                "buffered R2's Prepare until this group is created locally",
+                "dropped a client's Prepare: this group is not created yet and its buffer is full",
+                "dropped R2's Prepare on shard 2: the channel to shard 1 is full (capacity 8)",
+                "dropped R2's Prepare: this group was deleted",
                 "freed this deleted group's disk space: a durable checkpoint covers the deletion",
                 "stopped after a failed fsync: the page cache may hold data that is not on disk, so a \
                  retry is unsafe",
                 "got a disk read error and will retry: the data may still be intact",
-                "finds its disk full: its snapshot of op 48 waits for room, and with it the checkpoint that frees slots",
-                "finds its disk full: this group waits for room to begin in",
+                "ran out of disk space: the snapshot at op 48 must wait, so no checkpoint can free WAL slots",
+                "ran out of disk space: this group cannot be created yet",
             ]
         );
     }

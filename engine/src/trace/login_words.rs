@@ -85,14 +85,13 @@ mod tests {
         assert_eq!(
             told,
             [
-                "let client 2 in as root, with a password: it is user 1",
-                "let client 2 in with an access token: it is user 2",
-                "did not let client 2 in with an access token: no user has this name",
-                "did not let client 2 in with an access token: the password is wrong",
-                "did not let client 2 in with an access token: no user has this token",
-                "did not let client 2 in with an access token: the token has expired",
-                "did not let client 2 in with an access token: who it is for changed while the \
-                 secret was checked",
+                "accepted C2's login as root with a password: user 1",
+                "accepted C2's login with an access token: user 2",
+                "rejected C2's login with an access token: unknown user",
+                "rejected C2's login with an access token: wrong password",
+                "rejected C2's login with an access token: unknown token",
+                "rejected C2's login with an access token: token expired",
+                "rejected C2's login with an access token: the account changed during verification",
             ]
         );
         assert!(told.iter().all(|text| !text.contains("hunter2")));

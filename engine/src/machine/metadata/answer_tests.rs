@@ -103,9 +103,9 @@ fn every_answer_has_words_of_its_own() {
         .map(|answer| describe_answer(&answer.encode()))
         .collect();
     assert_eq!(words.len(), answers.len(), "{words:?}");
-    assert!(words.contains("refused: the name is taken"));
+    assert!(words.contains("rejected: name already in use"));
     assert!(words.contains("1 stream, 2 users"));
-    assert_eq!(describe_answer(&[255]), "1 bytes that are no answer");
+    assert_eq!(describe_answer(&[255]), "malformed 1-byte reply");
 }
 
 #[cfg(not(target_arch = "wasm32"))]

@@ -150,7 +150,7 @@ fn every_command_has_words_of_its_own() {
     assert_eq!(words.len(), commands.len(), "{words:?}");
     assert!(words.contains("create replicated topic a.b_c-D9 with 4 partitions in stream 7"));
     assert!(words.contains("join consumer group 5 of topic 300 of stream 7"));
-    assert_eq!(describe(&[200, 1]), "2 bytes that are no command");
+    assert_eq!(describe(&[200, 1]), "malformed 2-byte command");
 }
 
 #[cfg(not(target_arch = "wasm32"))]

@@ -377,35 +377,35 @@ const PASSED_OVER: &[(&str, &str, &str)] = &[
     (
         "v=1&seed=5&fbclid=IwAR0x_-y",
         "v=1&seed=5",
-        "fbclid left out",
+        "ignored fbclid",
     ),
     (
         "v=1&seed=5&utm_source=chat&utm_medium=a+b&fbclid=x~y",
         "v=1&seed=5",
-        "fbclid, utm_medium, utm_source left out",
+        "ignored fbclid, utm_medium, utm_source",
     ),
     (
         "v=1&utm_campaign=spring%20sale&seed=5",
         "v=1&seed=5",
-        "utm_campaign left out",
+        "ignored utm_campaign",
     ),
     (
         "§#v=1&seed=5?utm_source=chat",
         "v=1&seed=5",
-        "utm_source left out",
+        "ignored utm_source",
     ),
     (
         "§#utm_source=chat&v=1&seed=5",
         "v=1&seed=5",
-        "utm_source left out",
+        "ignored utm_source",
     ),
-    ("v=1&seed=5&theme=dark", "v=1&seed=5", "theme left out"),
+    ("v=1&seed=5&theme=dark", "v=1&seed=5", "ignored theme"),
     (
         "§#_gl=1*b2*_ga*Mx..&v=1&seed=5",
         "v=1&seed=5",
-        "_gl left out",
+        "ignored _gl",
     ),
-    ("v=1&_gl=1*b2*_ga*Mx..&seed=5", "v=1&seed=5", "_gl left out"),
+    ("v=1&_gl=1*b2*_ga*Mx..&seed=5", "v=1&seed=5", "ignored _gl"),
 ];
 
 /// What is put right within a value.
@@ -441,56 +441,56 @@ const VALUES: &[(&str, &str)] = &[
 const REFUSED: &[(&str, &str)] = &[
     (
         "v=1&seed=1 and v=1&seed=2",
-        "link: two different ones, v=1&seed=1 and v=1&seed=2; expected one of them",
+        "URL: two different URLs, v=1&seed=1 and v=1&seed=2; expected only one",
     ),
     (
         "v=1&seed=1&seed=2",
         "seed: given twice, as 1 and as 2; expected one value",
     ),
-    ("v=1&sede=5", "sede: no key of a link; expected seed"),
+    ("v=1&sede=5", "sede: unknown URL key; expected seed"),
     (
         "v=1&seed=5&",
-        "link: '&' at its end; expected a letter or digit there; it may have been cut off",
+        "URL: ends with '&'; expected a final letter or digit (the URL may be truncated)",
     ),
     (
         "v=1&seed=5&act=",
-        "link: '=' at its end; expected a letter or digit there; it may have been cut off",
+        "URL: ends with '='; expected a final letter or digit (the URL may be truncated)",
     ),
     (
         "v=1&seed=5&act=1.heal_",
-        "link: '_' at its end; expected a letter or digit there; it may have been cut off",
+        "URL: ends with '_'; expected a final letter or digit (the URL may be truncated)",
     ),
     (
         "seed=5",
-        "v: missing; expected v=1, the form of links that this build reads",
+        "v: missing; expected v=1, the URL format that this build supports",
     ),
     (
         "§#seed=5&at=3",
-        "v: missing; expected v=1, the form of links that this build reads",
+        "v: missing; expected v=1, the URL format that this build supports",
     ),
     (
         "v=2&seed=5",
-        "v: 2; expected v=1, the form of links that this build reads",
+        "v: 2; expected v=1, the URL format that this build supports",
     ),
     (
         "Dear diary,",
-        "link: none in Dear diary,; expected one such as v=1&seed=211",
+        "URL: no run found in Dear diary,; expected a URL containing a run, such as v=1&seed=211",
     ),
     (
         "",
-        "link: none in nothing; expected one such as v=1&seed=211",
+        "URL: no run found in nothing; expected a URL containing a run, such as v=1&seed=211",
     ),
     (
         "https://video.example/watch?v=3xY",
-        "link: none in https://video.example/watch?v=3xY; expected one such as v=1&seed=211",
+        "URL: no run found in https://video.example/watch?v=3xY; expected a URL containing a run, such as v=1&seed=211",
     ),
     (
         "v=1&seed=5,6",
-        "link: the character ',' at place 11; expected letters, digits, and . _ - & = only",
+        "URL: invalid character ',' at position 11; expected letters, digits, and . _ - & = only",
     ),
     (
         "v=1&seed=5+6",
-        "link: the character '+' at place 11; expected letters, digits, and . _ - & = only",
+        "URL: invalid character '+' at position 11; expected letters, digits, and . _ - & = only",
     ),
 ];
 
