@@ -116,6 +116,7 @@
  * @property {StoryProblem[]} problems
  * @property {StoryCard[]} cards
  * @property {string} words the text that it was read from
+ * @property {string} [packed] that text, compressed for a URL
  */
 
 /**

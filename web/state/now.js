@@ -3,8 +3,9 @@
  * advance a run.
  */
 
+import { withStory } from "../pure/story-url.js";
 import { guarded } from "./errors.js";
-import { linkShown } from "./store.js";
+import { branchOf, linkShown } from "./store.js";
 
 /** One for the page. */
 export class Now {
@@ -45,9 +46,10 @@ export class Now {
     return this.#travel.isUnderWay || this.#opener.isBusy;
   }
 
-  /** @returns {string} the link of what is shown */
+  /** @returns {string} the link of what is shown, with the text of a custom story */
   link() {
-    return this.#travel.standing?.link() ?? linkShown(this.#store.state);
+    const { state } = this.#store;
+    return withStory(this.#travel.standing?.link() ?? linkShown(state), branchOf(state)?.telling?.packed);
   }
 
   /**

@@ -6,15 +6,19 @@
 import { actsOf, comparePositions, mergeLink, parsePosition, valueIn } from "../pure/link.js";
 import { newRunLink } from "../pure/new-run.js";
 import { Engine, EngineTrap } from "../sim/engine.js";
-import { isOfStory, isTitled, isWithoutRules } from "../pure/telling.js";
+import { isOfStory, isWithoutRules } from "../pure/telling.js";
+import { withStory } from "../pure/story-url.js";
 import { branchOf } from "./store.js";
 import { findBranch, rootBranch } from "./branches.js";
 import { findBuild, siteAbove } from "./builds.js";
 import { messageOf, tellTrap } from "./errors.js";
+import { findRun, fitStory } from "./find-run.js";
 
 /** @typedef {import("../sim/engine.js").Sim} Sim */
 /** @typedef {import("../pure/types.js").Telling} Telling */
-/** @typedef {{ link: string, passedOver: string | null, story: Telling | null }} Found story: the one that its words tell, where it came with some */
+
+/** Earlier builds refuse a link that has the `text` key. */
+const FIRST_EPOCH_WITH_TEXT = 3;
 
 /** One for the page. */
 export class Opener {
@@ -42,12 +46,12 @@ export class Opener {
    * Opens what a person gives as a link or as a story; an empty text is the opening. Bad input is reported, and the current
    * run stays; without one, the default cluster opens.
    * @param {string} text
-   * @param {{ isCalm: boolean, isGiven?: boolean, reusesBranch?: boolean, words?: string | null }} how isCalm: nothing moves until asked; isGiven:
-   *   by hand, so that the address is still another; words: the story that the link is of, where it is known;
+   * @param {{ isCalm: boolean, isGiven?: boolean, reusesBranch?: boolean, words?: string | null, changes?: Record<string, string | null> }} how isCalm: nothing moves until asked; isGiven:
+   *   by hand, so that the address is still another; words: the story that the link is of, where it is known; changes: link keys to override;
    *   reusesBranch: return to the branch with this run if there is one, as Back and Forward should
    * @returns {Promise<boolean>} whether it is what is shown now
    */
-  async open(text, { isCalm, isGiven = false, reusesBranch = false, words = null }) {
+  async open(text, { isCalm, isGiven = false, reusesBranch = false, words = null, changes = {} }) {
     let isRejected = false;
     const isShown = await this.#take(text, async (isLast) => {
       const engine = await Engine.make();
@@ -55,19 +59,21 @@ export class Opener {
       try {
         if (this.#store.state.stories.length === 0) this.#store.change({ stories: engine.stories });
         const { stories } = this.#store.state;
-        const { link, passedOver, story } = findRun(engine, text, isGiven, words, stories);
-        if (isGiven) this.#store.change({ given: { link } });
-        const epoch = await this.#openElsewhere(link, engine.epoch, isLast);
+        const { link, passedOver, story, warning } = await findRun(engine, text, { isGiven, words, changes }, stories);
+        if (!isLast()) return;
+        if (isGiven) this.#store.change({ given: { link: withStory(link, story?.packed) } });
+        const epoch = await this.#openElsewhere(link, story, engine.epoch, isLast);
         if (epoch === "elsewhere") return;
         const sim = engine.start(link);
         const run = sim.link();
-        const telling = (story ? [story] : stories).find((each) => isOfStory(each, run)) ?? null;
+        const telling = (story ? [fitStory(story, run)] : stories).find((each) => isOfStory(each, run)) ?? null;
         const name = telling === null ? `seed ${valueIn(run, "seed")}, as opened` : isWithoutRules(telling, run) ? `without ${valueIn(run, "mutations")}` : telling.title;
         // A story goes on by itself, once its first card was read.
         const isStill = isCalm && (telling === null || this.#store.state.isCalm);
         await this.#begin(sim, link, { isCalm: isStill, name, isForeign: epoch !== null, telling, reusesBranch });
         if (!isLast()) return;
         this.#store.change({ epoch, problems: words === null ? (telling?.problems ?? []) : [] });
+        if (warning !== null) this.#store.notify(warning, "warn");
         if (passedOver !== null) this.#store.notify(`${passedOver} of the link.`);
       } catch (error) {
         if (error instanceof EngineTrap || !isLast()) throw error;
@@ -147,14 +153,16 @@ export class Opener {
 
   /**
    * Shows a run of another epoch in its own build, where the site has it.
-   * @param {string} link
+   * @param {string} run
+   * @param {Telling | null} story
    * @param {number} ours
    * @param {() => boolean} isLast
    * @returns {Promise<"elsewhere" | import("./store.js").State["epoch"]>} what there is to say where it is played here
    */
-  async #openElsewhere(link, ours, isLast) {
-    const theirs = Number(valueIn(link, "epoch") ?? ours);
+  async #openElsewhere(run, story, ours, isLast) {
+    const theirs = Number(valueIn(run, "epoch") ?? ours);
     if (theirs === ours) return null;
+    const link = theirs >= FIRST_EPOCH_WITH_TEXT ? withStory(run, story?.packed) : run;
     const above = siteAbove(location.href, ours);
     if (above !== null) {
       location.assign(`${above}#${link}`);
@@ -209,49 +217,5 @@ export class Opener {
     const is = sim.hash() === hash ? "verified" : "differs";
     this.#store.change({ proof: { is, at } });
     this.#store.say(is === "verified" ? `Verified: the hash at tick ${at} matches.` : `The hash at tick ${at} differs.`);
-  }
-}
-
-/**
- * @param {Engine} engine
- * @param {string} text
- * @param {boolean} isGiven
- * @param {string | null} words
- * @param {Telling[]} stories the built-in ones, which links name
- * @returns {Found}
- */
-function findRun(engine, text, isGiven, words, stories) {
-  const [opening] = stories;
-  if (text === "" && opening) return { link: opening.link, passedOver: null, story: opening };
-  if (isGiven && words === null) return findGiven(engine, text);
-  const { link, passed_over: passedOver } = engine.read(text);
-  return { link, passedOver, story: words === null ? null : engine.readStory(words) };
-}
-
-/**
- * A text that a person gives may be a story, whose own links do not lead to it: links come second. One in which nothing is
- * done is rather a letter with headings.
- * @param {Engine} engine
- * @param {string} text
- * @returns {Found}
- */
-function findGiven(engine, text) {
-  /** @type {Telling | null} */
-  let story = null;
-  /** @type {unknown} */
-  let wrong = null;
-  try {
-    story = engine.readStory(text);
-    if (story.cards.some((card) => card.after_actions > 0)) return { link: story.link, passedOver: null, story };
-  } catch (error) {
-    if (error instanceof EngineTrap) throw error;
-    wrong = error;
-  }
-  try {
-    const { link, passed_over: passedOver } = engine.read(text);
-    return { link, passedOver, story: null };
-  } catch (error) {
-    if (story) return { link: story.link, passedOver: null, story };
-    throw isTitled(text) ? wrong : error;
   }
 }
