@@ -7,7 +7,7 @@ import { html, render } from "lit";
 import { followAddress, showLook } from "./browser/address.js";
 import { loadFonts } from "./browser/fonts.js";
 import { listenToGifts } from "./browser/given.js";
-import { followHost, followSight, isEmbed } from "./browser/host.js";
+import { followSight, isEmbed } from "./browser/host.js";
 import { listenToKeys } from "./browser/keys.js";
 import { listenToTouches } from "./browser/touches.js";
 import { showView } from "./browser/view-query.js";
@@ -66,9 +66,8 @@ class App extends HTMLElement {
       redraw,
       listenToTouches(() => app.audience.touch()),
       followTheme(store, query.get("theme")),
-      listenToKeys(app),
       listenToGifts((text) => void opener.open(text, { isCalm: true, isGiven: true })),
-      isEmbed ? followHost(app) : followAddress(app, open),
+      ...(isEmbed ? [] : [listenToKeys(app), followAddress(app, open)]),
       animate(this.#parts),
     ];
     requestAnimationFrame(() => setTimeout(loadFonts));

@@ -15,7 +15,7 @@ export function goOut(event) {
   const address = document.createElement("input");
   address.readOnly = true;
   address.value = link.href;
-  address.setAttribute("aria-label", "Address of this run: copy it into a new tab");
+  address.setAttribute("aria-label", "URL of this run");
   link.replaceWith(address);
   address.select();
 }

@@ -1,200 +1,256 @@
 /**
- * `<vsr-playground>`: a figure that runs, for anybody's page. It makes a frame with the run that its attributes name or that it is
- * wrapped round, and lets the page drive it. Without this script what it is wrapped round still reads. It runs as a classic script,
- * too: a module of another site loads only if that site sends a header for it. Must never depend on the page that it is in, nor load
- * the engine itself.
+ * `<vsr-playground>`: shows the run that its attributes or content describe, in a frame that the page can control. It is built
+ * as a classic script, because a cross-origin module needs CORS headers. It counts towards the size of an unpressed embed.
  */
 
-import { readReport, written } from "../pure/messages.js";
+import { RUN_MAX, written } from "../pure/messages.js";
+import { contentOf } from "./content.js";
 
 /** @typedef {import("../pure/messages.js").Command} Command */
-/** @typedef {import("../pure/messages.js").Status} Status */
 
-/** What is said about the frame; every other attribute is a key of the run's link. */
-const OURS = new Set(["link", "height", "theme", "caption", "still", "autoplay", "site"]);
-/** Attributes that every element may have. */
-const COMMON = /^(id|class|style|slot|title|lang|dir|hidden|role|part|tabindex|data-.*|aria-.*|on.*)$/;
-const HEIGHT = 420;
-/** The site that this script came from; nothing where it was bundled with others. */
-const SITE = (/** @type {HTMLScriptElement | null} */ (document.currentScript) ?? document.querySelector('script[src*="embed.js"]'))?.src ?? "";
+const TAG = "vsr-playground";
+const KEYS = LINK_KEYS.split(" ");
+/** Attributes that go into the frame's query unchanged. */
+const OPTIONS = ["caption", "still", "controls", "show", "group", "compare"];
+const PROPERTIES = [...KEYS, ...OPTIONS, "link", "theme", "site", "width", "height", "autoplay"];
+const VISIBILITY_POLL_MS = 250;
 
-class PlaygroundElement extends HTMLElement {
-  static observedAttributes = ["link", "story", "height", "theme"];
+const hasDom = typeof customElements !== "undefined";
+/** Empty if this script was bundled with others. */
+const SCRIPT_URL = (hasDom && (/** @type {HTMLScriptElement | null} */ (document.currentScript) ?? document.querySelector('script[src*="embed.js"]'))?.src) || "";
 
+class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLElement} */ (class {})) {
+  #root = this.attachShadow({ mode: "open" });
+  /** Unlike a style attribute, this passes the host's content security policy and does not disturb hydration. */
+  #sheet = new CSSStyleSheet();
   /** @type {HTMLIFrameElement | null} */
   #frame = null;
-  /** What was asked for before the frame could hear. @type {Command[] | null} */
-  #waiting = [];
-  /** @type {Status | null} */
+  /** What the frame was last told. */
+  #applied = { page: "", run: "", settings: "", query: "", theme: "" };
+  /** Commands sent before the frame was listening. @type {Command[] | null} */
+  #pending = [];
+  /** The last `load()` call, until an attribute replaces it. @type {Command[]} */
+  #loaded = [];
+  #isStarted = false;
+  #isParsed = this.isConnected || document.readyState === "loading";
+  /** @type {boolean | undefined} */
+  #isUnclosed;
+  /** @type {import("../pure/messages.js").Status | null} */
   #status = null;
-  #link = "";
-  /** @param {MessageEvent} event */
-  #hear = (event) => this.#take(event);
+  #state = "";
+  /** The link of the moment in the last status. */
+  #position = "";
+  #neededHeight = 0;
+  #isVisible = true;
+  #timer = 0;
+
+  constructor() {
+    super();
+    this.#root.adoptedStyleSheets = [this.#sheet];
+    new MutationObserver(this.#update).observe(this, { attributes: true, childList: true, characterData: true, subtree: true });
+  }
 
   connectedCallback() {
-    window.addEventListener("message", this.#hear);
-    if (this.#frame) return;
-    // What stands between the tags comes after the element itself.
-    if (document.readyState === "loading") document.addEventListener("DOMContentLoaded", () => this.#begin(), { once: true });
-    else this.#begin();
+    // A property that was set before this script loaded would hide the accessor.
+    for (const [name, value] of Object.entries(this)) {
+      if (PROPERTIES.includes(name) && Reflect.deleteProperty(this, name)) Reflect.set(this, name, value);
+    }
+    window.addEventListener("message", this.#receive);
+    document.addEventListener("readystatechange", this.#update);
+    this.#timer = window.setInterval(this.#checkVisibility, VISIBILITY_POLL_MS);
+    this.#update();
   }
 
   disconnectedCallback() {
-    window.removeEventListener("message", this.#hear);
+    window.removeEventListener("message", this.#receive);
+    document.removeEventListener("readystatechange", this.#update);
+    clearInterval(this.#timer);
+    this.#frame?.remove();
+    this.#frame = null;
+    // A detached frame loses its document, so the next one is brought back to the same moment.
+    if (this.#pending) return;
+    this.#pending = [...this.#loaded];
+    if (this.#position) this.#pending.push({ type: "restore", link: this.#position });
+    if (this.#status?.isPlaying) this.#pending.push({ type: "play" });
   }
 
-  /**
-   * @param {string} name
-   * @param {string | null} before
-   * @param {string | null} now
-   */
-  attributeChangedCallback(name, before, now) {
-    if (!this.#frame || before === now) return;
-    if (name === "theme") this.#ask({ type: "theme", theme: themeOf(now) });
-    else if (name === "height") this.#frame.style.height = lengthOf(now);
-    else this.load(this.#run());
-  }
-
-  /** @returns {Status | null} where it stands; nothing before it runs */
   get status() {
     return this.#status;
   }
 
-  /** @returns {string} the link of the moment that is seen, where it has told one */
   get state() {
-    return this.#link;
+    return this.#state;
   }
 
-  /** Lets time run; at a card of a story it goes on to the next. */
+  get autoplay() {
+    return !/^(0|false|no)$/.test(this.getAttribute("autoplay") ?? "0");
+  }
+
   play() {
-    this.#ask({ type: "play" });
+    this.#command({ type: "play" });
   }
 
-  /** Time stands still. */
   pause() {
-    this.#ask({ type: "pause" });
+    this.#send({ type: "pause" });
   }
 
   /** @param {number} tick */
   seek(tick) {
-    this.#ask({ type: "seek", tick });
+    this.#command({ type: "seek", tick: Math.max(0, Math.round(tick)) });
   }
 
-  /** @param {number} [to] a card of the story, 0 for its title; without it, the next */
-  step(to) {
-    this.#ask({ type: "step", to: to ?? null });
+  /** @param {number | null} to */
+  step(to = null) {
+    this.#command({ type: "step", to: to && Number(to) });
   }
 
-  /** @param {string} run a link, or a story's text */
+  /** @param {string} action */
+  act(action) {
+    this.#command({ type: "act", action });
+  }
+
+  reset() {
+    this.#command({ type: "reset" });
+  }
+
+  /** @param {string} run */
   load(run) {
-    this.#ask({ type: "load", run });
+    /** @type {Command} */
+    const command = { type: "load", run: run.slice(0, RUN_MAX) };
+    this.#command(command);
+    this.#loaded = [command];
+    this.#position = "";
   }
 
-  #begin() {
-    if (this.#frame || !this.isConnected) return;
-    const frame = document.createElement("iframe");
-    frame.src = this.#address();
-    frame.title = this.getAttribute("caption") ?? "A Viewstamped Replication cluster";
-    frame.loading = "lazy";
-    frame.allow = "clipboard-write";
-    frame.style.cssText = "display: block; width: 100%; border: 0; border-radius: 8px";
-    frame.style.height = lengthOf(this.getAttribute("height"));
-    this.#frame = frame;
-    this.attachShadow({ mode: "open" }).append(frame);
-    this.style.display ||= "block";
-  }
-
-  /** @returns {string} */
-  #address() {
-    const site = this.getAttribute("site") ?? SITE;
-    const address = new URL("embed.html", new URL(site, document.baseURI));
-    for (const key of ["theme", "caption", "still", "autoplay"]) {
-      const value = this.getAttribute(key);
-      if (value !== null) address.searchParams.set(key, value || "1");
-    }
-    const run = this.#run();
-    // A link needs no escapes, and is easier to read without; a story's text does.
-    address.hash = /^v=\d[\w.&=-]*$/.test(run) ? run : encodeURIComponent(run);
-    return address.href;
-  }
-
-  /** @returns {string} a link, or a story's text */
-  #run() {
-    const link = this.getAttribute("link");
-    if (link !== null) return link;
-    const keys = [...this.attributes].filter(({ name }) => !OURS.has(name) && !COMMON.test(name));
-    if (keys.length > 0) return ["v=1", ...keys.map(({ name, value }) => `${name}=${value}`)].join("&");
-    return unindented(this.textContent ?? "");
+  /** Sends a command that starts the simulator, after any attribute change that came before it. @param {Command} command */
+  #command(command) {
+    this.#update();
+    this.#isStarted = true;
+    this.#send(command);
   }
 
   /** @param {Command} command */
-  #ask(command) {
-    if (this.#waiting) this.#waiting.push(command);
+  #send(command) {
+    if (this.#pending) this.#pending.push(command);
     else this.#frame?.contentWindow?.postMessage(written(command), "*");
   }
 
-  /** @param {MessageEvent} event */
-  #take({ source, data }) {
-    const report = this.#frame && source === this.#frame.contentWindow ? readReport(data) : null;
-    if (report === null) return;
-    switch (report.type) {
+  /** Brings the frame in line with the attributes and the content. */
+  #update = () => {
+    const isReady = this.isConnected && document.readyState !== "loading";
+    const before = this.#applied;
+    if (isReady) this.#applied = this.#read();
+    this.#resize();
+    if (!isReady) return;
+    const { page, run, settings, query, theme } = this.#applied;
+    const isNewRun = run !== before.run || settings !== before.settings;
+    if (!this.#frame || page !== before.page || (!this.#isStarted && (isNewRun || query !== before.query))) {
+      this.#frame = document.createElement("iframe");
+      this.#frame.allow = "clipboard-write";
+      this.#frame.src = `${page}?${query}&${new URLSearchParams({ theme, settings })}#${run.replace(/[%\s]/g, encodeURIComponent)}`;
+      this.#pending ??= [];
+      this.#isVisible = true;
+      this.#root.replaceChildren(this.#frame, document.createElement("slot"));
+    } else {
+      if (theme !== before.theme) this.#send({ type: "theme", theme: theme === "light" || theme === "dark" ? theme : "auto" });
+      if (query !== before.query) this.#send({ type: "configure", query });
+    }
+    if (isNewRun && before.page && this.#isStarted) {
+      this.#loaded = [];
+      this.#position = "";
+      this.#send({ type: "load", run, settings });
+    }
+    this.#frame.title = this.title || this.getAttribute("caption") || "VSR Playground";
+  };
+
+  #read() {
+    const pairs = (/** @type {string[]} */ names) => [...this.attributes].filter(({ name }) => names.includes(name)).map(({ name, value }) => [name, value]);
+    const keys = pairs(KEYS).map(([name, value]) => `${name}=${value?.trim() || "yes"}`);
+    const content = contentOf(this);
+    const isContentRun = !this.matches("[link],[story],[do]") && /^(# |===|<h1|\S*\bv=\d)/m.test(content);
+    const source = this.getAttribute("link") ?? (isContentRun ? content : "");
+    // HTML ignores the slash in `<vsr-playground />`, so the rest of the parent ends up inside the element.
+    this.#isUnclosed ??= this.#isParsed && !isContentRun && !this.nextSibling;
+    const site = this.getAttribute("site")?.replace(/(\/(\w+\.html|embed\.js)?)?$/, "/") ?? SCRIPT_URL;
+    return {
+      page: new URL("embed.html", new URL(site, document.baseURI)).href,
+      run: (source || (keys.length > 0 ? ["v=1", ...keys].join("&") : this.#isUnclosed ? "" : content)).slice(0, RUN_MAX),
+      settings: source && keys.join("&"),
+      query: `${new URLSearchParams(pairs(OPTIONS))}${this.autoplay ? "&autoplay=1" : ""}`,
+      theme: this.getAttribute("theme") ?? "",
+    };
+  }
+
+  /** The size is known before the frame loads, and the host's CSS overrides it. It only grows when the content does not fit. */
+  #resize() {
+    const length = (/** @type {string} */ name) => this.getAttribute(name)?.trim().replace(/^[\d.]+$/, "$&px").replace(/[;{}]/g, "");
+    const height = length("height");
+    const size = height ? `height:${height}` : `aspect-ratio:5/3;max-height:520px;min-height:${Math.max(420, this.#neededHeight)}px`;
+    const layout =
+      this.#isUnclosed && this.innerHTML.trim()
+        ? `iframe{${size}}`
+        : `:host{height:${height || "auto"};overflow:clip;break-inside:avoid}:host::before{content:"";display:block;width:100%;${size}}iframe{position:absolute;inset:0;height:100%}slot{display:none}`;
+    this.#sheet.replaceSync(
+      `:host{display:block;position:relative;width:${length("width") || "100%"};max-width:100%}:host([hidden]){display:none}iframe{display:block;width:100%;border:0;border-radius:8px}${layout}`,
+    );
+  }
+
+  /** Slide decks hide slides with opacity, which the frame cannot observe. */
+  #checkVisibility = () => {
+    const isVisible = this.checkVisibility?.({ checkOpacity: true, checkVisibilityCSS: true }) ?? true;
+    if (isVisible !== this.#isVisible) this.#send({ type: "visible", isVisible });
+    this.#isVisible = isVisible;
+  };
+
+  /** @param {MessageEvent<import("../pure/messages.js").Report>} event */
+  #receive = ({ source, data }) => {
+    if (source !== this.#frame?.contentWindow) return;
+    const emit = (/** @type {string} */ name, /** @type {unknown} */ detail) => this.dispatchEvent(new CustomEvent(name, { detail, bubbles: true }));
+    switch (data?.type) {
       case "ready": {
-        const waiting = this.#waiting ?? [];
-        this.#waiting = null;
-        for (const command of waiting) this.#ask(command);
+        const pending = this.#pending ?? [];
+        this.#pending = null;
+        for (const command of pending) this.#send(command);
         break;
       }
       case "height":
-        if (this.#frame && !this.hasAttribute("height")) this.#frame.style.height = `${report.height}px`;
+        this.#neededHeight = data.needed ?? 0;
+        this.#resize();
+        break;
+      case "key":
+        this.dispatchEvent(new KeyboardEvent("keydown", { ...data, bubbles: true, cancelable: true }));
         break;
       case "state":
-        this.#link = report.link;
-        this.#tell("state", { link: report.link });
+        this.#state = data.link;
+        emit("state", { link: data.link });
         break;
       case "status": {
-        const before = this.#status;
-        this.#status = report.status;
-        this.#tell("status", report.status);
-        if (report.status.step !== null && before?.step !== report.status.step) this.#tell("step", report.status);
+        const { status, link } = data;
+        const isNewStep = status.step !== null && status.step !== this.#status?.step;
+        this.#isStarted = true;
+        this.#status = status;
+        this.#position = link ?? "";
+        emit("status", status);
+        if (isNewStep) emit("step", status);
       }
     }
-  }
-
-  /**
-   * @param {string} name
-   * @param {unknown} detail
-   */
-  #tell(name, detail) {
-    this.dispatchEvent(new CustomEvent(name, { detail, bubbles: true }));
-  }
+  };
 }
 
-/**
- * @param {string | null} height a number of pixels, or a length of CSS
- * @returns {string}
- */
-function lengthOf(height) {
-  if (height === null || height.trim() === "") return `${HEIGHT}px`;
-  return /^\s*[\d.]+\s*$/.test(height) ? `${height.trim()}px` : height;
+// React and Vue assign a property wherever one exists, so every property writes its attribute. `load` and `act` are both link
+// keys and methods: reading them gives the method.
+for (const name of PROPERTIES) {
+  const own = Object.getOwnPropertyDescriptor(PlaygroundElement.prototype, name);
+  Object.defineProperty(PlaygroundElement.prototype, name, {
+    configurable: true,
+    get() {
+      return own?.value ?? own?.get?.call(this) ?? this.getAttribute(name) ?? "";
+    },
+    set(value) {
+      if (value === null || value === undefined || (value === false && name === "autoplay")) this.removeAttribute(name);
+      else this.setAttribute(name, value === true ? "" : value === false ? "no" : value);
+    },
+  });
 }
 
-/**
- * @param {string | null} theme
- * @returns {"auto" | "light" | "dark"}
- */
-function themeOf(theme) {
-  return theme === "light" || theme === "dark" ? theme : "auto";
-}
-
-/**
- * @param {string} text as it stands in the source of a page, moved in with the elements round it
- * @returns {string}
- */
-function unindented(text) {
-  const lines = text.replace(/^\s*\n/, "").trimEnd().split("\n");
-  const margins = lines.filter((line) => line.trim() !== "").map((line) => /^\s*/.exec(line)?.[0].length ?? 0);
-  const margin = Math.min(...margins, 1000);
-  return lines.map((line) => line.slice(margin)).join("\n");
-}
-
-if (!customElements.get("vsr-playground")) customElements.define("vsr-playground", PlaygroundElement);
+if (hasDom && !customElements.get(TAG)) customElements.define(TAG, PlaygroundElement);

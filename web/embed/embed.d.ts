@@ -1,46 +1,115 @@
-/** What `embed.js` gives: the element `<vsr-playground>`. */
+/** Types for the `<vsr-playground>` element, in the DOM and in JSX. */
 
-/** Where a figure stands. */
 export interface PlaygroundStatus {
-  /** The engine is there; before, there is a picture alone. */
+  /** The simulator has loaded. */
   isRunning: boolean;
   isPlaying: boolean;
   /** Virtual time, in ticks of 10 ms. */
   tick: number;
-  /** The card of the story that stands, or came last: 0 is its title. Nothing where no story is told. */
+  /** The current story card, where 0 is the title card. Null if there is no story. */
   step: number | null;
-  /** How many cards it has. */
+  /** The number of the last card. */
   steps: number;
-  /** The title of that card. */
+  /** The title of the current card. */
   title: string;
-  /** A property is violated. */
+  /** An invariant has been violated. */
   isViolated: boolean;
 }
 
-export interface PlaygroundElement extends HTMLElement {
-  /** Where it stands; nothing before it runs. */
-  readonly status: PlaygroundStatus | null;
-  /** The link of the moment that is seen, once time stands still. */
-  readonly state: string;
-  /** Lets time run; at a card of a story it goes on to the next. */
-  play(): void;
-  pause(): void;
-  seek(tick: number): void;
-  /** To a card of the story, 0 for its title; without a number, to the next. */
-  step(to?: number): void;
-  /** Another run: a link, or a story's text. */
-  load(run: string): void;
+/** Each is both an attribute and a property. Any other link key, such as `delay-mean`, works in the same way. */
+export interface PlaygroundOptions {
+  /** A share URL, or its part after `#`. */
+  link: string;
+  /** The id of a built-in story. */
+  story: string;
+  seed: string | number;
+  replicas: string | number;
+  clients: string | number;
+  faults: string;
+  /** Disabled rules, such as `M03-M08`. */
+  mutations: string;
+  /** The tick to open at. */
+  at: string | number;
+  /** Pins the run to the engine of this epoch. */
+  epoch: string | number;
+  /** `all`, `none`, or some of `crash restart partition clog heal send reset`. */
+  controls: string | boolean;
+  /** Some of `cluster logs messages charts compare`. */
+  show: string;
+  /** The second run: a share URL, or the keys that differ. */
+  compare: string;
+  caption: string;
+  theme: "" | "auto" | "light" | "dark";
+  /** The poster code from the Share dialog. */
+  still: string;
+  autoplay: boolean;
+  /** Pixels or a CSS length. */
+  width: string | number;
+  /** Pixels or a CSS length. Without it the element grows to fit. */
+  height: string | number;
+  /** Where the playground is hosted. Required when the script is bundled. */
+  site: string;
 }
 
 export interface PlaygroundEvents {
-  /** Another card of the story stands. */
+  /** The story reached another card. */
   step: CustomEvent<PlaygroundStatus>;
   status: CustomEvent<PlaygroundStatus>;
+  /** The run paused at the moment that `link` describes. */
   state: CustomEvent<{ link: string }>;
+}
+
+type EventMap = HTMLElementEventMap & PlaygroundEvents;
+
+export interface PlaygroundElement extends HTMLElement, PlaygroundOptions {
+  /** Null until the simulator has loaded. */
+  readonly status: PlaygroundStatus | null;
+  /** The link from the last `state` event. */
+  readonly state: string;
+  /** Plays. At a story card, continues to the next one. */
+  play(): void;
+  pause(): void;
+  seek(tick: number): void;
+  /** Goes to a story card, by default the next one. */
+  step(to?: number): void;
+  /** Performs a script action such as `crash.0` at the next tick. */
+  act(action: string): void;
+  /** Discards the reader's actions and reopens the run. */
+  reset(): void;
+  /** Opens another run: a link or a story's Markdown. */
+  load(run: string): void;
+
+  addEventListener<K extends keyof EventMap>(type: K, listener: (this: PlaygroundElement, event: EventMap[K]) => unknown, options?: boolean | AddEventListenerOptions): void;
+  addEventListener(type: string, listener: EventListenerOrEventListenerObject, options?: boolean | AddEventListenerOptions): void;
+  removeEventListener<K extends keyof EventMap>(type: K, listener: (this: PlaygroundElement, event: EventMap[K]) => unknown, options?: boolean | EventListenerOptions): void;
+  removeEventListener(type: string, listener: EventListenerOrEventListenerObject, options?: boolean | EventListenerOptions): void;
+}
+
+/** The element's props in JSX. */
+export interface PlaygroundAttributes extends Partial<PlaygroundOptions> {
+  ref?: { current: HTMLElement | null } | ((element: PlaygroundElement | null) => void) | null | undefined;
+  onstep?: (event: PlaygroundEvents["step"]) => void;
+  onstatus?: (event: PlaygroundEvents["status"]) => void;
+  onstate?: (event: PlaygroundEvents["state"]) => void;
+  /** Other link keys, global attributes and children. */
+  [attribute: string]: unknown;
 }
 
 declare global {
   interface HTMLElementTagNameMap {
     "vsr-playground": PlaygroundElement;
+  }
+  namespace JSX {
+    interface IntrinsicElements {
+      "vsr-playground": PlaygroundAttributes;
+    }
+  }
+}
+
+declare module "react" {
+  namespace JSX {
+    interface IntrinsicElements {
+      "vsr-playground": PlaygroundAttributes;
+    }
   }
 }

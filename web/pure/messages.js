@@ -3,10 +3,10 @@
  * that nothing gets further that has another form, another size, or was meant for somebody else. Pure: must never know a window.
  */
 
-const APP = "vsr-playground";
+export const APP = "vsr-playground";
 const VERSION = 1;
-/** The engine reads no longer text. */
-export const RUN_MAX = 64 * 1024;
+/** Above the engine's own limits, so that oversized input reaches it and gets its error message. */
+export const RUN_MAX = 110_000;
 const TICK_MAX = 1_000_000_000;
 const STEP_MAX = 1000;
 const HEIGHT_MAX = 10_000;
@@ -25,17 +25,21 @@ const TEXT_MAX = 4000;
 
 /**
  * @typedef {{ type: "play" } | { type: "pause" } | { type: "seek", tick: number } | { type: "step", to: number | null }
- *   | { type: "load", run: string } | { type: "theme", theme: "auto" | "light" | "dark" }} Command what a page asks of its figure
- * @typedef {{ type: "ready" } | { type: "height", height: number } | { type: "status", status: Status }
+ *   | { type: "load", run: string, settings?: string | null } | { type: "act", action: string } | { type: "reset" }
+ *   | { type: "restore", link: string } | { type: "configure", query: string } | { type: "visible", isVisible: boolean }
+ *   | { type: "theme", theme: "auto" | "light" | "dark" }} Command what a page asks of its figure
+ * @typedef {{ type: "ready" } | { type: "height", height: number, needed?: number | null } | { type: "status", status: Status, link?: string | null }
+ *   | { type: "key", key: string, code: string, keyCode: number, shiftKey: boolean, altKey: boolean, ctrlKey: boolean, metaKey: boolean }
  *   | { type: "state", link: string }} Report what a figure tells the page around it
  */
 
 /** @typedef {(value: unknown) => boolean} Is */
 
-const isText = (/** @type {number} */ max) => (/** @type {unknown} */ value) => typeof value === "string" && value.length <= max;
-const isWhole = (/** @type {number} */ max) => (/** @type {unknown} */ value) => Number.isInteger(value) && Number(value) >= 0 && Number(value) <= max;
+// The annotations let the bundler drop the tables below from scripts that only send messages.
+const isText = /* @__NO_SIDE_EFFECTS__ */ (/** @type {number} */ max) => (/** @type {unknown} */ value) => typeof value === "string" && value.length <= max;
+const isWhole = /* @__NO_SIDE_EFFECTS__ */ (/** @type {number} */ max) => (/** @type {unknown} */ value) => Number.isInteger(value) && Number(value) >= 0 && Number(value) <= max;
 const isFlag = (/** @type {unknown} */ value) => typeof value === "boolean";
-const isNothingOr = (/** @type {Is} */ is) => (/** @type {unknown} */ value) => value === null || is(value);
+const isNothingOr = /* @__NO_SIDE_EFFECTS__ */ (/** @type {Is} */ is) => (/** @type {unknown} */ value) => value === null || is(value);
 
 /** @type {Record<string, Is>} */
 const STATUS = {
@@ -54,15 +58,21 @@ const COMMANDS = {
   pause: {},
   seek: { tick: isWhole(TICK_MAX) },
   step: { to: isNothingOr(isWhole(STEP_MAX)) },
-  load: { run: isText(RUN_MAX) },
+  load: { run: isText(RUN_MAX), settings: isNothingOr(isText(RUN_MAX)) },
+  act: { action: isText(TEXT_MAX) },
+  reset: {},
+  restore: { link: isText(RUN_MAX) },
+  configure: { query: isText(RUN_MAX) },
+  visible: { isVisible: isFlag },
   theme: { theme: (value) => value === "auto" || value === "light" || value === "dark" },
 };
 
 /** @type {Record<string, Record<string, Is>>} */
 const REPORTS = {
   ready: {},
-  height: { height: isWhole(HEIGHT_MAX) },
-  status: { status: (value) => takeKeys(value, STATUS) !== null },
+  height: { height: isWhole(HEIGHT_MAX), needed: isNothingOr(isWhole(HEIGHT_MAX)) },
+  status: { status: (value) => takeKeys(value, STATUS) !== null, link: isNothingOr(isText(RUN_MAX)) },
+  key: { key: isText(TEXT_MAX), code: isText(TEXT_MAX), keyCode: isWhole(255), shiftKey: isFlag, altKey: isFlag, ctrlKey: isFlag, metaKey: isFlag },
   state: { link: isText(RUN_MAX) },
 };
 

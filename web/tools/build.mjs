@@ -17,6 +17,7 @@ import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { writeFirstPaint } from "./first-paint.mjs";
+import { linkKeys } from "./link-keys.mjs";
 import { writeStills } from "./stills.mjs";
 import { bytesOf } from "./wat.mjs";
 
@@ -28,10 +29,10 @@ if (folder === undefined || flags.some((flag) => flag !== "--debug")) {
 const web = fileURLToPath(new URL("../", import.meta.url));
 const isRelease = flags.length === 0;
 
-const files = ["index.html", "style.css", "favicon.svg", "preview.png", "_headers"];
+const files = ["index.html", "style.css", "favicon.svg", "preview.png", "_headers", "THIRD-PARTY-NOTICES.txt", "../LICENSE"];
 const embedFiles = ["embed.html", "embed.d.ts", "sample-post.html"];
 /** The pages, and what they load by its mark. */
-const marked = { "index.html": ["style.css", "boot.js", "app.js"], "embed.html": ["embed.css", "embed-still.js", "app.js"] };
+const marked = { "index.html": ["style.css", "boot.js", "app.js"], "embed.html": ["embed.css", "embed-still.js", "style.css", "app.js"] };
 const fonts = [
   "source-sans-3/files/source-sans-3-latin-400-normal.woff2",
   "source-sans-3/files/source-sans-3-latin-600-normal.woff2",
@@ -39,7 +40,7 @@ const fonts = [
 ];
 
 await mkdir(join(folder, "fonts"), { recursive: true });
-for (const file of files) await copyFile(join(web, file), join(folder, file));
+for (const file of files) await copyFile(join(web, file), join(folder, basename(file)));
 for (const file of embedFiles) await copyFile(join(web, "embed", file), join(folder, file));
 for (const font of fonts) {
   await copyFile(join(web, "node_modules/@fontsource", font), join(folder, "fonts", basename(font)));
@@ -93,7 +94,7 @@ await build({
 });
 
 await build({ ...small, entryPoints: ["embed/still.js"], outfile: resolve(folder, "embed-still.js"), format: "iife" });
-await build({ ...small, entryPoints: ["embed/element.js"], outfile: resolve(folder, "embed.js"), format: "iife" });
+await build({ ...small, entryPoints: ["embed/element.js"], outfile: resolve(folder, "embed.js"), format: "iife", define: { LINK_KEYS: JSON.stringify((await linkKeys()).join(" ")) } });
 await build({ ...small, entryPoints: ["embed/embed.css"], outfile: resolve(folder, "embed.css"), external: ["*.woff2"] });
 await writeStills(folder);
 await writeFirstPaint(folder, `./sim-glue.js?${mark}`);

@@ -7,12 +7,18 @@ import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promi
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { comparisonOf } from "../pure/comparison.js";
+import { VIEWS } from "../pure/embed-options.js";
+import { groupNameOf } from "../pure/groups.js";
+import { posterCode } from "../pure/poster-code.js";
 import { codeOf, stillOf } from "../pure/still.js";
 import { packetsOf } from "../sim/packets.js";
 
 /** A story is shown where its second card stands: its first one only sets the scene. */
 const CARD = 1;
 const TICKS_MAX = 20_000;
+/** Enough events to hold the messages that a poster shows. */
+const EVENTS = 200;
 
 /** @param {string} folder that holds the engine, and gets `stills/` */
 export async function writeStills(folder) {
@@ -25,13 +31,17 @@ export async function writeStills(folder) {
     await mkdir(join(folder, "stills"), { recursive: true });
     /** @type {Record<string, string>} */
     const all = {};
-    for (const { name, title, link, cards } of glue.built_in_stories()) {
+    for (const { name, title, link, cards, rules } of glue.built_in_stories()) {
       const run = new glue.Playground(link);
       const after = (cards[CARD] ?? cards[0])?.after_actions ?? 0;
       for (let tick = 0; tick < TICKS_MAX && run.story_done() < after; tick += 1) run.advance_ticks(1);
-      const frame = run.frame();
-      const still = codeOf(stillOf(frame, packetsOf(run.packets(), frame.groups), run.tick()));
+      const other = new glue.Playground(comparisonOf(link, "", rules)?.other ?? link);
+      other.advance_ticks(run.tick());
+      const still = clusterCode(run);
+      const views = posterCode([...VIEWS], momentOf(run), still, clusterCode(other));
       run.free();
+      other.free();
+      await writeFile(join(folder, "stills", `${name}.views.json`), JSON.stringify({ title, still: views }));
       all[name] = still;
       await writeFile(join(folder, "stills", `${name}.json`), JSON.stringify({ title, still }));
     }
@@ -40,4 +50,18 @@ export async function writeStills(folder) {
   } finally {
     await rm(scratch, { recursive: true });
   }
+}
+
+/** @param {import("../pure/types.js").Playground} run */
+function clusterCode(run) {
+  const frame = run.frame();
+  return codeOf(stillOf(frame, packetsOf(run.packets(), frame.groups), run.tick()));
+}
+
+/** @param {import("../pure/types.js").Playground} run */
+function momentOf(run) {
+  const frame = run.frame();
+  const events = run.events(Math.max(0, frame.next_event - EVENTS), EVENTS);
+  const rows = events.map((row) => ({ ...row, group: row.group === null ? null : groupNameOf(frame.groups, row.group) }));
+  return { frame, rows, seconds: run.series().seconds };
 }

@@ -1,65 +1,128 @@
-/** The layout of an embed: the cluster, the story card and the playback bar. */
+/** The layout of an embed: the controls and views that its author chose, the story card, the playback bar and the caption. */
 
-import { css, html, nothing } from "lit";
+import { html, nothing } from "lit";
 import "../layout/overlays.js";
-import "../layout/pair.js";
 import "../share/leave.js";
-import "../stage/stage.js";
+import "../stage/active-faults.js";
+import "../stage/fault-tools.js";
+import "../stage/narration.js";
 import "../story/card.js";
 import "../timeline/timeline.js";
 import "../timeline/transport.js";
-import { embedState } from "../../browser/host.js";
+import { EmbedController } from "../../browser/embed/controller.js";
+import { preferredHeight, report } from "../../browser/embed/parent.js";
+import { goOut } from "../../browser/out.js";
+import { controlsIn } from "../../pure/embed-options.js";
+import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
+import { embedStyles } from "./styles.js";
+import { EMBED_VIEWS } from "./views.js";
+
+/** @typedef {Readonly<import("../../state/store.js").State>} State */
 
 export class Embed extends Panel {
   /** @override */
-  static styles = [
-    shared,
-    css`
-      :host {
-        height: 100%;
-        display: flex;
-        flex-direction: column;
-      }
-      main {
-        flex: 1;
-        display: grid;
-        min-height: 0;
-      }
-      footer {
-        display: grid;
-        grid-template-columns: auto minmax(0, 1fr) auto;
-        gap: 9px;
-        align-items: center;
-        padding: 6px 10px;
-      }
-    `,
-  ];
+  static styles = [shared, embedStyles];
 
-  /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ phase, earlier, beside }) {
-    return [phase, earlier, beside, embedState.exactReplay];
+  /** @type {EmbedController | null} */
+  #controller = null;
+  #sizes = new ResizeObserver(() => this.#reportHeight());
+  #reported = { width: 0, needed: 0 };
+
+  /** @override */
+  connectedCallback() {
+    super.connectedCallback();
+    if (this.#controller) return;
+    this.#controller = new EmbedController(this.app, () => this.requestUpdate());
+    this.#controller.start();
+  }
+
+  /** @override @param {State} state */
+  watched(state) {
+    const { phase, earlier, beside, frame, seeking } = state;
+    return [phase, earlier, beside, seeking?.isLong, isFreeRun(state), frame?.replica_count, branchOf(state)?.telling];
   }
 
   /** @override */
   render() {
-    const { app } = this;
-    const { phase, failure, earlier, beside } = this.state;
-    const { exactReplay } = embedState;
-    if (phase === "failed") return html`<p role="alert">The simulator could not start. ${failure}</p>`;
-    if (earlier) return earlier.address ? nothing : html`<p role="status">${earlier.text}</p>`;
-    if (phase === "loading") return nothing;
-    return html`<vsr-banners .app=${app}></vsr-banners>
-      ${exactReplay ? html`<p role="note">Recorded with an older version, so it may play differently here. <a href="./#${exactReplay}" target="_blank" rel="noopener">Open the exact replay</a></p>` : nothing}
-      <main>${beside ? html`<vsr-pair .app=${app}></vsr-pair>` : html`<vsr-stage .app=${app}></vsr-stage>`}</main>
+    const { app, state } = this;
+    const controller = this.#controller;
+    if (state.phase === "failed") return html`<p class="note" role="alert">The simulator could not start. ${state.failure}</p>`;
+    if (state.earlier) return state.earlier.address ? nothing : html`<p class="note" role="status">${state.earlier.text}</p>`;
+    if (state.phase === "loading" || !controller) return nothing;
+    const { options, exactReplay } = controller;
+    const views = this.#views();
+    const controls = controlsIn(options.get("controls"), isFreeRun(state));
+    // The fault tools pick their targets in the cluster.
+    const hasCluster = controller.views.includes("cluster");
+    const faults = controls.filter((name) => hasCluster && name !== "send" && name !== "reset");
+    const hasSend = controls.includes("send");
+    const caption = options.get("caption") ?? branchOf(state)?.telling?.title;
+    return html`
+      <vsr-banners .app=${app}></vsr-banners>
+      ${exactReplay ? olderVersionNote(exactReplay) : nothing}
+      <div class="tools" ?hidden=${faults.length === 0 && !hasSend}>
+        ${faults.length > 0 ? html`<vsr-fault-tools .app=${app} .controls=${faults}></vsr-fault-tools>` : nothing}
+        ${hasSend ? html`<vsr-send .app=${app}></vsr-send>` : nothing}
+      </div>
+      <main class="views" ?hidden=${views.every(({ height }) => !height)}>${views.map((view) => (view.height ? view.render(app, faults) : nothing))}</main>
+      <div class="reaction">
+        ${faults.length > 0 ? html`<vsr-active-faults .app=${app} .controls=${faults}></vsr-active-faults>` : nothing}
+        ${isFreeRun(state) && hasCluster ? html`<vsr-narration .app=${app}></vsr-narration>` : nothing}
+      </div>
+      <div class="rows">${views.map((view) => (view.height ? nothing : view.render(app, faults)))}</div>
       <vsr-card .app=${app}></vsr-card>
-      <vsr-notices .app=${app}></vsr-notices>
       <footer>
         <vsr-transport .app=${app}></vsr-transport>
         <vsr-timeline .app=${app}></vsr-timeline>
+        ${controls.includes("reset") ? html`<button @click=${() => controller.enqueue({ type: "reset" })}>Reset</button>` : nothing}
         <vsr-leave .app=${app}></vsr-leave>
-      </footer>`;
+      </footer>
+      ${caption ? html`<p class="caption" dir="auto">${caption}</p>` : nothing}
+      <vsr-notices .app=${app}></vsr-notices>
+    `;
   }
+
+  /** @override */
+  updated() {
+    const { phase, earlier, seeking } = this.state;
+    if (phase !== "loading" || earlier || seeking?.isLong) document.querySelector("#still")?.remove();
+    this.#sizes.disconnect();
+    for (const child of this.renderRoot.children) this.#sizes.observe(child);
+  }
+
+  /** While a comparison is open, it takes the place of the cluster. */
+  #views() {
+    const names = (this.#controller?.views ?? []).filter((name) => name !== "compare");
+    if (!this.state.beside) return names.map((name) => EMBED_VIEWS[name]);
+    return [EMBED_VIEWS.compare, ...names.filter((name) => name !== "cluster").map((name) => EMBED_VIEWS[name])];
+  }
+
+  /** Tells the host what height fits everything. At one width it never shrinks, so the text below does not jump with each card. */
+  #reportHeight() {
+    const grid = this.renderRoot.querySelector(".views");
+    if (!grid || innerWidth === 0) return;
+    const rows = new Set([...grid.children].map((view) => view.getBoundingClientRect().top)).size;
+    const rowHeight = Math.max(...this.#views().map(({ height }) => height?.(this.state.frame?.replica_count ?? 0, innerWidth) ?? 0));
+    const others = [...this.renderRoot.children].filter((child) => !child.matches(".views, vsr-notices"));
+    const needed = Math.ceil(others.reduce((sum, child) => sum + child.getBoundingClientRect().height, rows * rowHeight));
+    if (innerWidth === this.#reported.width && needed <= this.#reported.needed) return;
+    this.#reported = { width: innerWidth, needed };
+    report({ type: "height", height: Math.max(needed, preferredHeight()), needed });
+  }
+}
+
+/** @param {State} state */
+function isFreeRun({ caption, beside }) {
+  return caption === null ? beside === null : ["end", "over", "aside"].includes(caption.step);
+}
+
+/** @param {string} link */
+function olderVersionNote(link) {
+  return html`<p class="note" role="note">
+    This run was recorded with an older version and may play differently here.
+    <a href="./#${link}" target="_blank" rel="noopener" @click=${goOut}>Open the exact replay</a>
+  </p>`;
 }
 
 customElements.define("vsr-embed", Embed);

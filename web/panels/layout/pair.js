@@ -102,6 +102,9 @@ export class Pair extends Panel {
         }
       }
       @media ${figure} {
+        vsr-matrix {
+          display: none;
+        }
         .head {
           min-height: 22px;
           padding: 2px 10px 0;
@@ -115,6 +118,8 @@ export class Pair extends Panel {
 
   /** @type {(() => void) | null} */
   #leaveOther = null;
+  /** The fault actions that an embed allows. @type {string[] | null} */
+  controls = null;
 
   /** @override */
   connectedCallback() {
@@ -157,7 +162,7 @@ export class Pair extends Panel {
     return html`
       <section aria-label=${here}>
         <div class="head"><h2>${here}</h2>${stateOf(frame, parted)}</div>
-        <vsr-stage .app=${this.app} .isHalf=${true}></vsr-stage>
+        <vsr-stage .app=${this.app} .isHalf=${true} .controls=${this.controls}></vsr-stage>
         <vsr-matrix .app=${this.app} .parted=${parted}></vsr-matrix>
       </section>
       <section aria-label=${there}>

@@ -2,6 +2,7 @@
 
 import { css, html, svg } from "lit";
 import { goOut } from "../../browser/out.js";
+import { viewQuery } from "../../browser/view-query.js";
 import { shared, Panel } from "../panel.js";
 
 /** A link that knows where it leads when it is used. */
@@ -59,8 +60,8 @@ export class Leave extends Panel {
 
   /** Every tick has a link of its own; the one that is seen counts. @param {HTMLAnchorElement} link */
   #aim(link) {
-    const { earlier } = this.state;
-    link.href = `./#${earlier?.now ?? this.app.now.link()}`;
+    const query = viewQuery(this.state);
+    link.href = `./${query && `?${query}`}#${this.app.now.link()}`;
   }
 }
 

@@ -1,31 +1,46 @@
-/** The code that puts the moment that is seen into a post, with what it will look like there. Must never change the run. */
+/** The Embed tab of the Share dialog: options, a live preview and the code to paste. */
 
 import { css, html, nothing } from "lit";
+import { keyed } from "lit/directives/keyed.js";
+import { live } from "lit/directives/live.js";
 import { copyText } from "../../browser/clipboard.js";
+import { comparisonOf } from "../../pure/comparison.js";
+import { CONTROLS, controlsIn, VIEWS, viewsIn } from "../../pure/embed-options.js";
+import { posterCode } from "../../pure/poster-code.js";
 import { codeFor, FILE_KINDS } from "../../pure/snippets.js";
 import { codeOf, stillOf } from "../../pure/still.js";
-import { isWithoutRules } from "../../pure/telling.js";
+import { linkOf } from "../../state/branches.js";
+import { messageOf } from "../../state/errors.js";
+import { stillAt } from "../../state/preview-still.js";
 import { branchOf } from "../../state/store.js";
-import { shared, Panel } from "../panel.js";
+import { EMBED_VIEWS } from "../embed/views.js";
+import { Panel, shared } from "../panel.js";
 import { taking } from "./taking.js";
 
 /** @typedef {import("../../pure/snippets.js").FileKind} FileKind */
 
-const HEIGHT = { least: 240, usual: 420, most: 900 };
+const HEIGHT = { min: 240, usual: 420, combined: 560, max: 900 };
 const CAPTION_MAX = 200;
+const THEMES = { auto: "Reader's setting", light: "Light", dark: "Dark" };
 
-/** A form, a preview, and the code. */
 export class Post extends Panel {
   /** @override */
   static styles = [
     shared,
     taking,
     css`
-      .caption {
+      .wide {
         flex: 1 1 100%;
       }
       input[type="number"] {
         width: 5.5em;
+      }
+      [role="group"] {
+        gap: 0 12px;
+        font-size: 14px;
+      }
+      [role="group"] > span {
+        width: 3.8em;
       }
       textarea {
         width: 100%;
@@ -42,95 +57,149 @@ export class Post extends Panel {
   /** @type {FileKind} */
   #kind = "html";
   #theme = "auto";
-  #height = HEIGHT.usual;
-  /** @type {string | null} */
-  #caption = null;
-  #said = "";
-  /** The moment at which it was opened. */
-  #moment = { run: "", at: 0, still: "", title: "" };
+  #caption = "";
+  /** Null until the author sets it. @type {number | null} */
+  #height = null;
+  /** Null until the author sets it. @type {string | null} */
+  #controls = null;
+  /** @type {import("../../pure/embed-options.js").View[]} */
+  #views = [];
+  #compare = "";
+  #second = { still: "", error: "" };
+  #message = "";
 
   /** @override */
   connectedCallback() {
     super.connectedCallback();
-    const { frame, packets } = this.state;
-    const { now } = this.app;
-    const branch = branchOf(this.state);
-    const told = branch?.telling ?? null;
-    // A story of one's own has its words with it; what was done in it, or what rules it lacks, only a link says.
-    const isText = Boolean(told?.words) && told !== null && branch?.acts.length === 0 && !isWithoutRules(told, branch.cluster);
-    this.#moment = {
-      run: isText ? encodeURIComponent(told?.words ?? "") : now.link(),
-      at: isText ? this.state.shown.tick : 0,
-      still: frame ? codeOf(stillOf(frame, packets, now.ticks)) : "",
-      title: told?.title ?? "",
-    };
-  }
-
-  /** @returns {string} */
-  get #words() {
-    return this.#caption ?? (this.#moment.title || "A Viewstamped Replication cluster. Press to run it.");
-  }
-
-  /** @returns {string} */
-  #address() {
-    const address = new URL("embed.html", location.href);
-    address.search = "";
-    address.searchParams.set("still", this.#moment.still);
-    if (this.#theme !== "auto") address.searchParams.set("theme", this.#theme);
-    address.searchParams.set("caption", this.#words);
-    if (this.#moment.at > 0) address.searchParams.set("at", String(this.#moment.at));
-    address.hash = this.#moment.run;
-    return address.href;
+    const { scene, beside } = this.state;
+    const other = beside && branchOf(beside.app.store.state);
+    this.#caption = branchOf(this.state)?.telling?.title ?? "A Viewstamped Replication cluster";
+    this.#views = viewsIn(scene, other !== null);
+    this.#compare = other ? linkOf(other, null) : "";
+    void this.#loadSecondRun();
   }
 
   /** @override */
   render() {
-    if (this.#moment.run === "") return nothing;
     const address = this.#address();
-    const code = codeFor(this.#kind, { address, caption: this.#words, height: this.#height });
-    const set = (/** @type {() => void} */ change) => {
-      change();
-      this.#said = "";
-      this.requestUpdate();
-    };
-    const typed = (/** @type {Event} */ event) => /** @type {HTMLInputElement | HTMLSelectElement} */ (event.target).value;
-    return html`<div class="fields">
-        <label class="caption">caption
-          <input type="text" maxlength=${CAPTION_MAX} .value=${this.#words} @change=${(/** @type {Event} */ event) => set(() => (this.#caption = typed(event)))} />
-        </label>
-        <label>for
-          <select @change=${(/** @type {Event} */ event) => set(() => (this.#kind = /** @type {FileKind} */ (typed(event))))}>
-            ${Object.entries(FILE_KINDS).map(([kind, { name }]) => html`<option value=${kind} ?selected=${kind === this.#kind}>${name}</option>`)}
-          </select>
-        </label>
-        <label>colours
-          <select @change=${(/** @type {Event} */ event) => set(() => (this.#theme = typed(event)))}>
-            ${["auto", "light", "dark"].map((theme) => html`<option value=${theme} ?selected=${theme === this.#theme}>${theme === "auto" ? "as the reader has it" : theme}</option>`)}
-          </select>
-        </label>
-        <label>height
-          <input type="number" min=${HEIGHT.least} max=${HEIGHT.most} step="10" .value=${String(this.#height)}
-            @change=${(/** @type {Event} */ event) => set(() => (this.#height = Math.min(HEIGHT.most, Math.max(HEIGHT.least, Number(typed(event)) || HEIGHT.usual))))} />
-        </label>
-      </div>
-      <iframe class="preview" src=${address} title="Preview" height=${this.#height}></iframe>
+    if (address === null) return nothing;
+    const height = this.#height ?? (this.#views.length > 1 ? HEIGHT.combined : HEIGHT.usual);
+    const code = codeFor(this.#kind, { address, caption: this.#caption, height });
+    return html`${this.#fields(height)}
+      ${keyed(address, html`<iframe class="preview" src=${address} title="Preview" height=${height}></iframe>`)}
       <p class="soft">${FILE_KINDS[this.#kind].hint}</p>
       <textarea readonly aria-label="Code" .value=${code} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
       <div class="row">
         <button class="main" @click=${() => this.#copy(code)}>Copy code</button>
-        <span role="status">${this.#said}</span>
+        <span role="status">${this.#message}</span>
       </div>`;
+  }
+
+  /** @param {number} height */
+  #fields(height) {
+    const isCompared = this.#views.includes("compare");
+    const controls = controlsIn(this.#controls, this.state.caption === null && !isCompared);
+    const setViews = (/** @type {string} */ list) => {
+      this.#views = viewsIn(list, false);
+      void this.#loadSecondRun();
+    };
+    const setCompare = (/** @type {string} */ value) => {
+      this.#compare = value;
+      void this.#loadSecondRun();
+    };
+    return html`<div class="fields">
+      <label class="wide">Caption
+        <input type="text" dir="auto" maxlength=${CAPTION_MAX} .value=${this.#caption} @change=${this.#edit((value) => (this.#caption = value))} />
+      </label>
+      ${this.#checkboxes("Show", VIEWS, this.#views, (view) => EMBED_VIEWS[view].label, setViews)}
+      <label class="wide" ?hidden=${!isCompared}>Second run
+        <input type="text" placeholder="A share URL, or settings such as seed=8" .value=${this.#compare} @change=${this.#edit(setCompare)} />
+        ${this.#second.error ? html`<span role="alert">${this.#second.error}</span>` : nothing}
+      </label>
+      ${this.#checkboxes("Controls", CONTROLS, controls, (name) => name.charAt(0).toUpperCase() + name.slice(1), (list) => (this.#controls = list || "none"))}
+      <label>Format
+        <select @change=${this.#edit((value) => (this.#kind = /** @type {FileKind} */ (value)))}>
+          ${Object.entries(FILE_KINDS).map(([kind, { name }]) => html`<option value=${kind}>${name}</option>`)}
+        </select>
+      </label>
+      <label>Theme
+        <select @change=${this.#edit((value) => (this.#theme = value))}>
+          ${Object.entries(THEMES).map(([theme, label]) => html`<option value=${theme}>${label}</option>`)}
+        </select>
+      </label>
+      <label ?hidden=${this.#kind === "element"}>Height
+        <input type="number" min=${HEIGHT.min} max=${HEIGHT.max} step="10" .value=${live(String(height))}
+          @change=${this.#edit((value) => (this.#height = Math.min(HEIGHT.max, Math.max(HEIGHT.min, Number(value) || HEIGHT.usual))))} />
+      </label>
+    </div>`;
+  }
+
+  /**
+   * @template {string} Name
+   * @param {string} title
+   * @param {readonly Name[]} names
+   * @param {Name[]} checked
+   * @param {(name: Name) => string} label
+   * @param {(list: string) => void} set
+   */
+  #checkboxes(title, names, checked, label, set) {
+    const toggle = (/** @type {Name} */ name) => set(names.filter((each) => checked.includes(each) !== (each === name)).join(" "));
+    return html`<div class="wide row" role="group" aria-label=${title}>
+      <span class="soft">${title}</span>
+      ${names.map((name) => html`<label class="check"><input type="checkbox" .checked=${live(checked.includes(name))} @change=${this.#edit(() => toggle(name))} />${label(name)}</label>`)}
+    </div>`;
+  }
+
+  /**
+   * @param {(value: string) => void} set
+   * @returns {(event: Event) => void} the change handler of a field
+   */
+  #edit(set) {
+    return (event) => {
+      set(/** @type {HTMLInputElement} */ (event.target).value);
+      this.#message = "";
+      this.requestUpdate();
+    };
+  }
+
+  /** @returns {string | null} the URL of the frame */
+  #address() {
+    const { frame, packets, rows, group } = this.state;
+    const { now } = this.app;
+    if (!frame) return null;
+    const address = new URL(`embed.html#${now.link()}`, location.href);
+    const query = address.searchParams;
+    const moment = { frame, rows, seconds: now.series()?.seconds ?? [] };
+    query.set("still", posterCode(this.#views, moment, codeOf(stillOf(frame, packets, now.ticks)), this.#second.still));
+    if (this.#theme !== "auto") query.set("theme", this.#theme);
+    query.set("caption", this.#caption);
+    if (this.#views.join(" ") !== "cluster") query.set("show", this.#views.join(" "));
+    if (this.#views.includes("compare") && this.#compare !== "") query.set("compare", this.#compare);
+    if (group !== null) query.set("group", group);
+    if (this.#controls !== null) query.set("controls", this.#controls);
+    return address.href;
+  }
+
+  async #loadSecondRun() {
+    const branch = branchOf(this.state);
+    if (!branch || !this.#views.includes("compare")) return;
+    const second = { still: "", error: "" };
+    this.#second = second;
+    const comparison = comparisonOf(linkOf(branch, null), this.#compare, branch.telling?.rules ?? []);
+    try {
+      if (comparison) second.still = await stillAt(comparison.other, this.state.shown.tick, () => this.isConnected && this.#second === second);
+      else second.error = "Enter how the second run differs from this one.";
+    } catch (error) {
+      second.error = messageOf(error);
+    }
+    this.requestUpdate();
   }
 
   /** @param {string} code */
   async #copy(code) {
     const isCopied = await copyText(code, this.renderRoot);
-    const field = /** @type {HTMLTextAreaElement} */ (this.renderRoot.querySelector("textarea"));
-    if (!isCopied) {
-      field.focus();
-      field.select();
-    }
-    this.#said = isCopied ? "Copied." : "The clipboard was refused. The code is selected: copy it with your keyboard or menu.";
+    if (!isCopied) this.renderRoot.querySelector("textarea")?.focus();
+    this.#message = isCopied ? "Copied." : "Clipboard access was denied. The code is selected, so you can copy it yourself.";
     this.requestUpdate();
   }
 }

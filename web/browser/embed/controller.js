@@ -1,0 +1,183 @@
+/** Runs an embed: opens the run in the frame's URL, in the build of its epoch, and executes the host page's commands in order. */
+
+import { viewsIn } from "../../pure/embed-options.js";
+import { mergeLink, pairsOf } from "../../pure/link.js";
+import { readCommand } from "../../pure/messages.js";
+import { setHiddenByHost } from "../host.js";
+import { ArchivedEmbed, FIRST_EMBED_EPOCH } from "./archived.js";
+import { openComparison } from "./comparison.js";
+import { listenToEmbedKeys } from "./keys.js";
+import { LISTENING, runInUrl } from "./parent.js";
+import { storyFromHtml } from "./rendered-story.js";
+import { reportState, reportStatus } from "./reports.js";
+
+/** @typedef {import("../../pure/messages.js").Command} Command */
+
+/** What reveal.js posts to the plain iframes of a slide. @type {Map<unknown, Command>} */
+const SLIDE_MESSAGES = new Map([
+  ["slide:start", { type: "visible", isVisible: true }],
+  ["slide:stop", { type: "visible", isVisible: false }],
+]);
+
+export class EmbedController {
+  /** The author's options: `caption`, `controls`, `show`, `group` and `compare`. */
+  options = new URLSearchParams(location.search);
+  /** The original link of a run whose own build cannot be embedded. */
+  exactReplay = "";
+
+  #app;
+  #onChange;
+  /** @type {Command[]} */
+  #queue = [];
+  #isWorking = false;
+  /** What Reset goes back to. */
+  #source = { run: "", settings: "" };
+  /** The run was just opened, so Play must not skip its first card. */
+  #isFresh = true;
+  /** The host steps from card to card, so cards must not advance by themselves. */
+  #isHostStepping = false;
+  /** @type {ArchivedEmbed | null} */
+  #archived = null;
+
+  /**
+   * @param {import("../../state/parts.js").App} app
+   * @param {() => void} onChange called when the run or the options change
+   */
+  constructor(app, onChange) {
+    this.#app = app;
+    this.#onChange = onChange;
+  }
+
+  get views() {
+    return viewsIn(this.options.get("show"), this.options.has("compare"));
+  }
+
+  /** An embed runs for as long as its document exists, so nothing is unsubscribed. */
+  start() {
+    const { store, audience } = this.#app;
+    window.addEventListener("message", ({ source, data }) => {
+      const command = source === window.parent ? (SLIDE_MESSAGES.get(data) ?? readCommand(data)) : null;
+      if (command) this.enqueue(command);
+    });
+    window.addEventListener("hashchange", () => this.enqueue({ type: "load", run: runInUrl() }));
+    store.subscribe(({ caption }) => {
+      if (this.#isHostStepping && (caption?.told?.restMs ?? null) !== null) queueMicrotask(() => audience.touch());
+    });
+    listenToEmbedKeys(this.#app);
+    reportStatus(this.#app);
+    reportState(this.#app);
+    const at = Number(this.options.get("at"));
+    this.enqueue({ type: "load", run: runInUrl(), settings: at > 0 ? `at=${at}` : this.options.get("settings") });
+    window.dispatchEvent(new Event(LISTENING));
+  }
+
+  /** @param {Command} command */
+  enqueue(command) {
+    // A scrolling page asks for many places, and only the last one matters.
+    if (command.type !== "act" && this.#queue.at(-1)?.type === command.type) this.#queue.pop();
+    this.#queue.push(command);
+    if (!this.#isWorking) void this.#work();
+  }
+
+  async #work() {
+    this.#isWorking = true;
+    for (let next = this.#queue.shift(); next; next = this.#queue.shift()) await this.#execute(next).catch(reportError);
+    this.#isWorking = false;
+  }
+
+  /** @param {Command} command */
+  async #execute(command) {
+    const { store } = this.#app;
+    switch (command.type) {
+      case "load": {
+        const source = { run: command.run.startsWith("<h1") ? storyFromHtml(command.run) : command.run, settings: command.settings ?? "" };
+        await this.#open(source);
+        if (!store.state.broken?.isRunKept) this.#source = source;
+        return;
+      }
+      case "restore":
+        return this.#open({ run: command.link, settings: "" });
+      case "reset": {
+        const { isPlaying } = store.state;
+        await this.#open(this.#source);
+        if (isPlaying) await this.#control({ type: "play" });
+        return;
+      }
+      case "configure": {
+        const comparison = () => this.views.includes("compare") && this.options.get("compare");
+        const before = comparison();
+        this.options = new URLSearchParams(command.query);
+        this.#onChange();
+        if (comparison() !== before) return this.#open(this.#source);
+        break;
+      }
+      case "theme":
+        store.setTheme(command.theme === "auto" ? "system" : command.theme);
+        break;
+      case "visible":
+        setHiddenByHost(!command.isVisible);
+        break;
+      default:
+        if (!this.#archived) await this.#control(command);
+    }
+    this.#archived?.send(command);
+  }
+
+  /** @param {{ run: string, settings: string }} source */
+  async #open({ run, settings }) {
+    const { store, opener, beside, now } = this.#app;
+    const how = { isCalm: true, isGiven: run !== "", changes: Object.fromEntries(pairsOf(settings)) };
+    this.#archived?.close();
+    this.#archived = null;
+    this.exactReplay = "";
+    this.#isFresh = true;
+    this.#isHostStepping = false;
+    if (!(await opener.open(run, how))) return;
+    beside.close();
+    const { earlier, theme } = store.state;
+    if (earlier?.address && earlier.epoch >= FIRST_EMBED_EPOCH) {
+      const query = new URLSearchParams(this.options);
+      for (const key of ["autoplay", "at", "settings"]) query.delete(key);
+      query.set("theme", theme);
+      this.#archived = new ArchivedEmbed(earlier.address, earlier.link, query);
+    } else {
+      if (earlier) {
+        this.exactReplay = earlier.link;
+        await opener.open(mergeLink(earlier.link, { epoch: null, hash: null }), { isCalm: true });
+      }
+      const group = store.state.frame?.groups.find(({ name }) => name === this.options.get("group"));
+      if (group) now.showGroup(group.name);
+      if (this.views.includes("compare")) await openComparison(this.#app, this.options.get("compare") ?? "");
+    }
+    this.#onChange();
+  }
+
+  /** @param {Command} command */
+  async #control(command) {
+    const { store, time, audience, hand } = this.#app;
+    const { caption, isPlaying } = store.state;
+    const isAtCard = caption?.step === "card" || caption?.step === "end";
+    const isFresh = this.#isFresh;
+    this.#isFresh = false;
+    this.#isHostStepping = command.type === "step";
+    switch (command.type) {
+      case "play":
+        if (!isAtCard) store.play();
+        else if (!isFresh) await audience.goOn();
+        return;
+      case "pause":
+        audience.touch();
+        if (isPlaying) store.takeOver();
+        return;
+      case "seek":
+        return time.seek({ tick: command.tick, step: 0 });
+      case "act":
+        return hand.act(...command.action.trim().split(/\s+/));
+      case "step":
+        if (caption === null) return time.stepEvent();
+        // The next card is reached by playing, so that the reader sees what leads to it.
+        if (command.to === null || (isAtCard && command.to === caption.told.number + 1)) return audience.goOn();
+        return audience.showCard(Math.min(command.to, caption.told.count));
+    }
+  }
+}

@@ -1,0 +1,35 @@
+/** What both the poster and the running embed need for talking to the host page. It is part of the poster script, so it must stay small. */
+
+import { written } from "../../pure/messages.js";
+
+/** The window event by which the running embed takes over the host's commands from the poster. */
+export const LISTENING = "vsr-listening";
+
+/** @param {import("../../pure/messages.js").Report} message */
+export function report(message) {
+  if (window.parent !== window) window.parent.postMessage(written(message), "*");
+}
+
+/** @returns {string} the link or story text in the frame's URL */
+export function runInUrl() {
+  const run = location.hash.slice(1);
+  try {
+    return decodeURIComponent(run);
+  } catch {
+    return run;
+  }
+}
+
+/** @returns {number} the height that the element gives itself at this width */
+export function preferredHeight() {
+  return Math.round(Math.min(520, Math.max(420, innerWidth * 0.6)));
+}
+
+/** Passes a key that the embed did not use to the host, so that slide decks keep working. @param {KeyboardEvent} event */
+export function forwardKeys(event) {
+  const { key, code, keyCode, shiftKey, altKey, ctrlKey, metaKey } = event;
+  const target = /** @type {Element} */ (event.composedPath()[0]);
+  if (key === "Tab" || target.closest(key === " " || key === "Enter" ? "input,select,button,a,summary" : "input,select")) return;
+  // Listeners that were added later have not seen the event yet.
+  setTimeout(() => event.defaultPrevented || report({ type: "key", key, code, keyCode, shiftKey, altKey, ctrlKey, metaKey }));
+}

@@ -1,0 +1,59 @@
+/** Sends the `status` and `state` messages of a running embed to the host page. */
+
+import { branchOf } from "../../state/store.js";
+import { report } from "./parent.js";
+
+/** @typedef {import("../../state/parts.js").App} App */
+
+/** While playing, the tick is reported at this interval. Other changes are reported at once. */
+const STATUS_MS = 250;
+/** The link is reported once the run has been paused for this long. */
+const STATE_MS = 400;
+
+/**
+ * @param {App} app
+ * @returns {() => void} stops reporting
+ */
+export function reportStatus({ store, now }) {
+  let known = "";
+  let tick = -1;
+  let sentAt = 0;
+  return store.subscribe(({ phase, isPlaying, shown, caption, frame, earlier, trap, branch }) => {
+    if (earlier) known = "";
+    if (phase !== "ready" || earlier) return;
+    const told = caption?.told;
+    const status = { isRunning: true, isPlaying, step: told?.number ?? null, steps: told?.count ?? 0, title: caption?.title ?? "", isViolated: (frame?.violations.length ?? 0) > 0 };
+    const current = JSON.stringify([status, branch]);
+    const isDue = shown.tick !== tick && (!isPlaying || performance.now() - sentAt > STATUS_MS);
+    if (current === known && !isDue) return;
+    known = current;
+    tick = shown.tick;
+    sentAt = performance.now();
+    report({ type: "status", status: { ...status, tick }, link: trap ? null : now.link() });
+  });
+}
+
+/**
+ * @param {App} app
+ * @returns {() => void} stops reporting
+ */
+export function reportState({ store, now }) {
+  let timer = 0;
+  let known = "";
+  const send = () => {
+    const { isPlaying, trap, earlier } = store.state;
+    if (earlier) known = "";
+    if (isPlaying || trap || earlier || now.isBusy || branchOf(store.state) === null) return;
+    const link = now.link();
+    if (link !== known) report({ type: "state", link });
+    known = link;
+  };
+  const stop = store.subscribe(({ isPlaying }) => {
+    clearTimeout(timer);
+    if (!isPlaying) timer = setTimeout(send, STATE_MS);
+  });
+  return () => {
+    stop();
+    clearTimeout(timer);
+  };
+}

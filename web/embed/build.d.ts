@@ -1,0 +1,2 @@
+/** Set by the build: the keys of a link except `v`, separated by spaces. */
+declare const LINK_KEYS: string;

@@ -1,0 +1,23 @@
+/** Reads the link or story that an author wrapped in the element, after their site generator has processed it. */
+
+/**
+ * @param {Element} element
+ * @returns {string} the source text; HTML from the first heading on if the generator rendered the story as Markdown
+ */
+export function contentOf(element) {
+  if (element.querySelector("h1")) return element.innerHTML.replace(/^.*?(?=<h1)| style="[^"]*"/gs, "");
+  // Generators put language labels, copy buttons and line numbers around a code block. The code comes last.
+  const text = textOf([...element.querySelectorAll("pre,pre code")].pop() ?? element);
+  const indent = /^[ \t]*(?=\S)/m.exec(text)?.[0].length ?? 0;
+  return text.replace(new RegExp(`^[ \t]{0,${indent}}`, "gm"), "").trim();
+}
+
+/**
+ * Some highlighters end a line with `<br>` or wrap it in a `<div>`, which `textContent` would drop.
+ * @param {Node} node
+ * @returns {string}
+ */
+function textOf(node) {
+  const text = node instanceof Text ? node.data : [...node.childNodes].map(textOf).join("");
+  return /^(BR|DIV|P)$/.test(node.nodeName) && !text.endsWith("\n") ? `${text}\n` : text;
+}

@@ -1,0 +1,47 @@
+/** Draws the poster of an embed, one pane per view. `pure/poster-code.js` writes and describes the code that it reads. */
+
+import { PALETTES } from "../pure/palette.js";
+import { pictureOf, pictureText } from "../pure/picture.js";
+import { idleStill, readStill } from "../pure/still.js";
+
+/**
+ * @param {HTMLElement} box
+ * @param {{ views: string[], still: string, look: "light" | "dark", note: string, replicas: number, clients: number }} poster
+ *   note: shown instead of the views
+ */
+export function drawPoster(box, { views, still, look, note, replicas, clients }) {
+  const palette = PALETTES[look];
+  const [cluster = "", ...others] = still.split("*");
+  for (const name of /** @type {const} */ (["stage", "ink", "on"])) box.parentElement?.style.setProperty(`--${name}`, palette[name]);
+  const panes = (note ? [""] : views).map((className) => Object.assign(document.createElement("div"), { className }));
+  box.replaceChildren(...panes);
+  for (const pane of panes) {
+    const view = pane.className;
+    const code = others.find((other) => other.startsWith(`${view}.`))?.slice(view.length + 1);
+    if (view === "cluster" || view === "compare") {
+      const shown = readStill(code ?? cluster) ?? idleStill(replicas, clients);
+      // A frame that is off screen may have no size yet, and must still print.
+      pane.innerHTML = pictureOf(shown, { width: pane.clientWidth || 640, height: pane.clientHeight || 360, look });
+      pane.ariaLabel = pictureText(shown);
+    } else if (code) {
+      const colours = [...palette.views, palette.soft, palette.edge];
+      pane.innerHTML = `<svg text-anchor="middle" font-size="12">${code.split("_").map((mark) => markOf(mark, colours, palette.on)).join("")}</svg>`;
+      pane.ariaLabel = view;
+    } else pane.textContent = note || `Press Play to see the ${view}`;
+    if (pane.ariaLabel) pane.role = "img";
+  }
+}
+
+/**
+ * @param {string} mark
+ * @param {string[]} colours
+ * @param {string} onFill the colour of text on a filled box
+ */
+function markOf(mark, colours, onFill) {
+  const [kind, index] = mark;
+  const colour = colours[Number(index)];
+  const [x = 0, y = 0, x2 = 0, y2 = 0] = [2, 4, 6, 8].map((at) => Number.parseInt(mark.slice(at, at + 2), 36) / 10 || 0);
+  const shape = kind === "l" ? `line x1="${x}%" y1="${y}%" x2="${x2}%" y2="${y2}%"` : `rect x="${x}%" y="${y}%" width="${x2 - x}%" height="${y2 - y}%" rx="2"`;
+  const label = mark.slice(10).replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+  return `<${shape} stroke="${colour}" fill="${kind === "f" ? colour : "none"}"/><text x="${(x + x2) / 2}%" y="${(y + y2) / 2}%" dy="4" fill="${kind === "f" ? onFill : colour}">${label}</text>`;
+}

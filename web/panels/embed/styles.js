@@ -1,0 +1,84 @@
+/** The styles of the embed layout. If the frame is too short, the views shrink first; then the content scrolls. */
+
+import { css } from "lit";
+
+export const embedStyles = css`
+  :host {
+    height: 100dvh;
+    display: flex;
+    flex-direction: column;
+    overflow: hidden auto;
+  }
+  :host > * {
+    flex: none;
+  }
+  .views,
+  .rows {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(280px, 100%), 1fr));
+  }
+  .views {
+    flex: 1 0 auto;
+    grid-auto-rows: minmax(140px, 1fr);
+    gap: 1px;
+  }
+  .views > * {
+    contain: size;
+  }
+  .views[hidden] ~ vsr-card {
+    margin-top: auto;
+  }
+  .tools {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 4px 10px;
+    align-items: center;
+    padding: 4px 8px;
+    border-bottom: 1px solid var(--rule);
+  }
+  vsr-fault-tools {
+    flex: 3 1 340px;
+    min-width: 0;
+  }
+  vsr-send {
+    flex: 1 1 190px;
+    min-width: 0;
+  }
+  .reaction {
+    background: var(--stage);
+    padding: 0 10px;
+  }
+  vsr-notices {
+    position: fixed;
+    inset: 48px 8px auto;
+    z-index: 5;
+    pointer-events: none;
+  }
+  footer {
+    position: sticky;
+    bottom: 0;
+    display: flex;
+    gap: 8px;
+    align-items: center;
+    padding: 5px 10px;
+    background: var(--paper);
+    border-top: 1px solid var(--rule);
+  }
+  vsr-timeline {
+    flex: 1;
+    min-width: 0;
+  }
+  .caption,
+  .note {
+    padding: 0 10px 5px;
+    font-size: 14px;
+    overflow-wrap: anywhere;
+  }
+  .note {
+    padding-top: 5px;
+    background: var(--mark);
+  }
+  a {
+    color: inherit;
+  }
+`;

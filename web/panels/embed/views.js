@@ -1,0 +1,38 @@
+/** The views that an embed's `show` option can name. To add one, add a row here and its name in `pure/embed-options.js`. */
+
+import { html } from "lit";
+import { keyed } from "lit/directives/keyed.js";
+import "../layout/pair.js";
+import "../stage/matrix.js";
+import "../stage/stage.js";
+import "../tabs/charts.js";
+import "../tabs/diagram.js";
+
+/**
+ * @typedef {object} EmbedView
+ * @property {string} label
+ * @property {(app: import("../panel.js").App, controls: string[]) => unknown} render
+ * @property {((replicas: number, width: number) => number) | null} height the pixels it needs to be readable; null if it is as tall
+ *   as its content
+ */
+
+const clusterHeight = (/** @type {number} */ replicas) => (replicas > 5 ? 300 : replicas > 3 ? 250 : 210);
+
+/** @type {Record<import("../../pure/embed-options.js").View, EmbedView>} */
+export const EMBED_VIEWS = {
+  cluster: { label: "Cluster", height: clusterHeight, render: (app, controls) => html`<vsr-stage .app=${app} .controls=${controls}></vsr-stage>` },
+  compare: {
+    label: "Two runs side by side",
+    height: (replicas, width) => (clusterHeight(replicas) + 50) * (width > 560 ? 1 : 2),
+    render: (app, controls) => html`<vsr-pair .app=${app} .controls=${controls}></vsr-pair>`,
+  },
+  messages: { label: "Messages", height: () => 260, render: (app) => html`<vsr-diagram .app=${app}></vsr-diagram>` },
+  charts: { label: "Charts", height: () => 260, render: (app) => html`<vsr-charts .app=${app}></vsr-charts>` },
+  logs: { label: "Logs", height: null, render: logs },
+};
+
+/** @param {import("../panel.js").App} app */
+function logs(app) {
+  const { beside } = app.store.state;
+  return html`<vsr-matrix .app=${app}></vsr-matrix>${beside && keyed(beside, html`<vsr-matrix .app=${beside.app} inert></vsr-matrix>`)}`;
+}

@@ -1,0 +1,60 @@
+/**
+ * Collects the licences of the third-party code in the built site: bundled npm packages, fonts, and the crates in the wasm module.
+ *
+ * Usage: node web/tools/notices.mjs    rewrites web/THIRD-PARTY-NOTICES.txt
+ */
+
+import { execFileSync } from "node:child_process";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { buildSync } from "esbuild";
+
+/** @typedef {{ name: string, license: string, folder: string }} Dependency */
+
+const web = fileURLToPath(new URL("../", import.meta.url));
+export const NOTICES = join(web, "THIRD-PARTY-NOTICES.txt");
+
+/** @returns {string} dependencies with the same licence text share a section */
+export function notices() {
+  /** @type {Map<string, Set<string>>} */
+  const sections = new Map();
+  for (const dependency of [...npmPackages(), ...crates()]) {
+    const text = licenceOf(dependency);
+    sections.set(text, (sections.get(text) ?? new Set()).add(`${dependency.name} (${dependency.license})`));
+  }
+  const rule = "-".repeat(80);
+  const body = [...sections].map(([text, names]) => [rule, ...names, rule, "", text, ""].join("\n"));
+  return ["VSR Playground includes the Rust standard library (MIT OR Apache-2.0) and the\nfollowing third-party software.\n", ...body].join("\n");
+}
+
+/** @returns {Dependency[]} */
+function npmPackages() {
+  const { metafile } = buildSync({ absWorkingDir: web, entryPoints: ["app.js"], bundle: true, format: "esm", write: false, metafile: true });
+  const bundled = Object.keys(metafile.inputs).flatMap((path) => /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? []);
+  const fonts = readdirSync(join(web, "node_modules/@fontsource")).map((font) => `@fontsource/${font}`);
+  return [...new Set([...bundled, ...fonts])].sort().map((name) => {
+    const folder = join(web, "node_modules", name);
+    return { name, folder, license: JSON.parse(readFileSync(join(folder, "package.json"), "utf8")).license };
+  });
+}
+
+/** @returns {Dependency[]} */
+function crates() {
+  const cargo = (/** @type {string} */ line) => execFileSync("cargo", line.split(" "), { cwd: web, encoding: "utf8", maxBuffer: 1 << 26 });
+  const linked = cargo("tree --locked --package sim-wasm --target wasm32-unknown-unknown --edges normal,no-proc-macro --prefix none").split(/\r?\n/);
+  /** @type {{ packages: { name: string, version: string, license: string, manifest_path: string }[] }} */
+  const { packages } = JSON.parse(cargo("metadata --locked --format-version 1 --filter-platform wasm32-unknown-unknown"));
+  // The workspace's own crates are listed with a path, so they do not match.
+  return packages.filter(({ name, version }) => linked.includes(`${name} v${version}`)).map(({ name, license, manifest_path }) => ({ name, license, folder: dirname(manifest_path) }));
+}
+
+/** Where there is a choice of licences, MIT is used. @param {Dependency} dependency */
+function licenceOf({ name, license, folder }) {
+  const all = readdirSync(folder).filter((file) => /^(licen[sc]e|copying|notice)/i.test(file)).sort();
+  const files = all.some((file) => /mit/i.test(file)) && !license.includes("AND") ? all.filter((file) => /mit|notice/i.test(file)) : all;
+  if (files.length === 0) throw new Error(`${name} has no licence file in ${folder}`);
+  return files.map((file) => readFileSync(join(folder, file), "utf8").replace(/[ \t\r]+$/gm, "").trim()).join("\n\n");
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) writeFileSync(NOTICES, notices());
