@@ -1,21 +1,34 @@
 /**
- * Puts the built site where `npm pack` takes it from, so that a documentation site can host its own. npm calls it before it packs. It
- * must never build anything.
+ * Stages the npm package in the current folder: the built site, the licences and the `vsr-playground` command. npm runs it
+ * before packing `web/`, and with `--build` when it installs the repository from a git URL.
  *
- * Usage: node web/tools/package.mjs [FOLDER]
+ * Usage: node web/tools/package.mjs [--build]
+ * `VSR_SITE` names a built site to use instead of building or reading `dist/`.
  */
 
-import { cp, rm, stat } from "node:fs/promises";
-import { resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { cp, rm } from "node:fs/promises";
+import { join } from "node:path";
 import { dist } from "./server.mjs";
 
-const [folder] = process.argv.slice(2);
-const site = folder === undefined ? fileURLToPath(new URL("../build/site/", import.meta.url)) : resolve(folder);
+const LICENCES = ["LICENSE", "THIRD-PARTY-NOTICES.txt"];
+const site = process.env.VSR_SITE || dist;
 
-if (!(await stat(`${dist}index.html`).catch(() => null))) {
-  console.error("there is no site to pack: run `cargo xtask dist` first");
+/** @param {string} message */
+function fail(message) {
+  console.error(`error: ${message}`);
   process.exit(1);
 }
-await rm(site, { recursive: true, force: true });
-await cp(dist, site, { recursive: true });
+
+if (process.argv.includes("--build") && !process.env.VSR_SITE) {
+  const { status, error } = spawnSync("cargo", ["xtask", "dist"], { stdio: "inherit" });
+  if (status !== 0) fail(error ? "building the site needs Rust, but `cargo` is not on PATH" : "`cargo xtask dist` failed");
+}
+const missing = ["index.html", "embed.js", "sim-wasm_bg.wasm", ...LICENCES].find((file) => !existsSync(join(site, file)));
+if (missing) fail(`the site is not built (${join(site, missing)} is missing). Run \`cargo xtask dist\` first.`);
+
+await rm("build/site", { recursive: true, force: true });
+await cp(site, "build/site", { recursive: true, dereference: true });
+await cp(new URL("copy-site.mjs", import.meta.url), "build/cli.mjs");
+for (const file of LICENCES) await cp(join(site, file), file, { force: false });

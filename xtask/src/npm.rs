@@ -24,6 +24,10 @@ pub(crate) fn bring(project: &Project) -> Result<(), Failure> {
     let mut command = Command::new(program);
     command
         .args(["ci", "--no-audit", "--no-fund"])
+        // No dependency needs an install script. In `.npmrc`, this would also disable our `prepack`.
+        .arg("--ignore-scripts")
+        // The build tools are dev dependencies, which NODE_ENV=production would leave out.
+        .arg("--include=dev")
         .current_dir(&web);
     // The browser tests use the system's browser.
     command.env("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1");

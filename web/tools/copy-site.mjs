@@ -1,0 +1,34 @@
+#!/usr/bin/env node
+/** The package's `vsr-playground` command: copies the built site, which lies beside it, into a folder of static files. */
+
+import { cpSync, existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+const USAGE = `Usage: vsr-playground copy FOLDER
+
+Copies the playground into your site's static files, for example:
+
+  vsr-playground copy public/vsr`;
+
+const site = fileURLToPath(new URL("site/", import.meta.url));
+const words = process.argv.slice(2);
+const [command, folder] = words;
+
+if (words.includes("--help") || words.includes("-h")) {
+  console.log(USAGE);
+} else if (command !== "copy" || !folder || folder.startsWith("-") || words.length > 2) {
+  console.error(USAGE);
+  process.exitCode = 2;
+} else {
+  try {
+    const isEarlierCopy = existsSync(join(folder, "embed-still.js"));
+    const clash = isEarlierCopy ? undefined : readdirSync(site).find((name) => existsSync(join(folder, name)));
+    if (clash) throw new Error(`${join(folder, clash)} would be overwritten. Use a separate folder, such as ${join(folder, "vsr")}.`);
+    cpSync(site, folder, { recursive: true });
+    console.log(`Copied the playground to ${folder}`);
+  } catch (error) {
+    console.error(`error: ${error instanceof Error ? error.message : error}`);
+    process.exitCode = 1;
+  }
+}
