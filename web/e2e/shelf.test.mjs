@@ -25,16 +25,37 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
     assert.ok((await shelf.getByRole("listitem").count()) >= 50);
     await person.picture(`shelf-${form}`);
     // The search has the focus: somebody types, and goes on by keyboard alone.
-    await page.keyboard.type("next leader knows least");
+    await page.keyboard.type("unclean leader election");
     await page.keyboard.press("Tab");
     await page.keyboard.press("Enter");
     const card = page.getByRole("article", { name: "Story" });
     await card.getByRole("button", { name: "Next" }).waitFor();
     assert.match(await page.evaluate(() => location.hash), /story=a3/);
+    assert.equal(await card.getByRole("link", { name: "Apache Iggy #3824" }).getAttribute("href"), "https://github.com/apache/iggy/pull/3824");
     await person.picture(`shelf-${form}-told`);
     await person.close();
   });
 }
+
+test("sections, tags and sources can be browsed by touch", async () => {
+  const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
+  await person.open("");
+  await person.button("Stories").tap();
+  const library = person.page.getByRole("dialog", { name: "Stories" });
+  await library.getByRole("button", { name: "Real bugs" }).tap();
+  assert.deepEqual((await library.getByRole("heading", { level: 3 }).allInnerTexts()).slice(0, 2), ["Start here", "Real bugs"]);
+  const heading = await library.getByRole("heading", { name: "Real bugs" }).boundingBox();
+  assert.ok(heading && heading.y > 0 && heading.y < 200, "the section is scrolled into view");
+  await library.getByRole("button", { name: "Search for torn write" }).first().tap();
+  await library.getByText("best match first").waitFor();
+  const best = library.getByRole("listitem").first();
+  assert.match(await best.innerText(), /Torn write or corruption/);
+  assert.match((await best.getByRole("link").getAttribute("href")) ?? "", /^https:\/\/www\.usenix\.org\//);
+  await person.picture("shelf-search");
+  await library.getByRole("button", { name: "Show all stories" }).tap();
+  await library.getByRole("heading", { name: "Start here" }).waitFor();
+  await person.close();
+});
 
 test("a rule leads to what breaks without it, in two presses", async () => {
   const person = new Person(await site.open(), site.url);
@@ -45,17 +66,17 @@ test("a rule leads to what breaks without it, in two presses", async () => {
   await person.button("Break it without M08").click();
   const card = page.getByRole("article", { name: "Story" });
   await card.getByText("An invariant is violated.").waitFor({ timeout: 60_000 });
-  await card.getByText("Client 0 was told that write 2 is safe. It is gone").waitFor();
+  await card.getByText(/Op 3 .*request #2.* was acknowledged and then lost/).waitFor();
   await person.picture("shelf-broken");
   await person.close();
 });
 
-test("what no story speaks of is said", async () => {
+test("a search without results says so", async () => {
   const person = await Person.calm(site);
   await person.open("");
   await person.button("Stories").click();
   await person.page.keyboard.type("blockchain");
-  await person.page.getByText("No story speaks of that.").waitFor();
+  await person.page.getByText("No stories match.").waitFor();
   // The first press empties the search, as everywhere.
   await person.page.keyboard.press("Escape");
   await person.page.keyboard.press("Escape");

@@ -12,6 +12,7 @@ import { branchOf } from "../../state/store.js";
 import { short, upright } from "../layout/sizes.js";
 import { explain } from "../layout/term.js";
 import { figure, shared, Panel } from "../panel.js";
+import { sourceLinks } from "./sources.js";
 
 /** @typedef {import("../../state/store.js").Told} Told */
 /** @typedef {{ label: string, work: () => unknown, isMain?: boolean, isOff?: boolean, more?: string | undefined }} Press more: what is said where there is room */
@@ -112,6 +113,15 @@ export class StoryCardBox extends Panel {
         color: var(--ink);
         border-color: var(--ink);
         font-weight: 600;
+      }
+      .sources {
+        display: block;
+        margin-top: 6px;
+        color: var(--soft);
+        font-size: 12.5px;
+      }
+      .sources a {
+        color: inherit;
       }
       .answers .wrong {
         text-decoration: line-through;
@@ -237,11 +247,22 @@ export class StoryCardBox extends Panel {
           ${wordsOf(title, text)}
           ${told.out.map(({ rule, instead }) => html`<p><del>${rule}</del> ${instead}</p> `)}
           ${answersOf(told.answers, told, (answer) => this.app.audience.answer(answer))}
+          ${this.#sources(caption)}
         </div>
         ${row(this.#presses(caption.step, told), told)}
       </div>
       <button class="quiet close" aria-label="Close the story" @click=${() => this.app.audience.dismiss()}>×</button>
     </article>`;
+  }
+
+  /**
+   * Shown at the end, and on the cover except in embeds, where height is scarce.
+   * @param {import("../../state/store.js").Caption} caption
+   */
+  #sources({ step, title, told }) {
+    const sources = branchOf(this.state)?.telling?.sources ?? [];
+    const isShown = ["end", "over", "broke"].includes(step) || (title === told.story && !isEmbed);
+    return isShown && sources.length > 0 ? html`<p class="sources">Source: ${sourceLinks(sources)}</p>` : nothing;
   }
 
   /** @override */
