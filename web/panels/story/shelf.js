@@ -21,7 +21,7 @@ export class ShelfDialog extends Dialog {
     Dialog.dialogStyles,
     css`
       dialog {
-        width: min(1100px, calc(100vw - 24px));
+        width: min(1160px, calc(100vw - 24px));
         height: calc(100dvh - 40px);
       }
       input {
@@ -64,7 +64,7 @@ export class ShelfDialog extends Dialog {
       }
       .story {
         display: grid;
-        grid-template-columns: 88px minmax(0, 1fr);
+        grid-template: auto 1fr / 88px minmax(0, 1fr);
         gap: 2px 12px;
         align-content: start;
         text-align: left;
