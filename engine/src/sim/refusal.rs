@@ -19,6 +19,16 @@ impl Simulator {
             // What is due in this tick will have arrived.
             while self.network.next_due(self.tick.0).is_some() {}
         }
+        // A partition is replaced by a join and a cut in one tick, and the cut depends on the join.
+        let next_tick = self.tick.0 + 1;
+        let pending = self.run.acts.iter().filter(|act| act.tick.0 == next_tick);
+        let pending: Vec<Verb> = pending.map(|act| act.action.verb).collect();
+        for verb in pending {
+            if matches!(verb, Verb::Cut(_) | Verb::Mute(_) | Verb::Join(_)) {
+                // A refused action changes nothing.
+                let _ = self.change_links(verb, None);
+            }
+        }
         let tried = match action.verb {
             Verb::Drop(name) | Verb::Dup(name) => {
                 let taken = self.network.drop_packet(name.from, name.to, name.number);
