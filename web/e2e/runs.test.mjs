@@ -1,0 +1,143 @@
+/** Starting, leaving, switching and sharing runs: nothing is lost, and nothing of one run leaks into the next. */
+
+import assert from "node:assert/strict";
+import { after, afterEach, before, beforeEach, test } from "node:test";
+import { openSite } from "./harness.mjs";
+import { Person } from "./person.mjs";
+
+/** @type {import("./harness.mjs").Site} */
+let site;
+/** @type {Person} */
+let person;
+before(async () => {
+  site = await openSite();
+});
+beforeEach(async () => {
+  person = await Person.calm(site);
+});
+afterEach(() => person.close());
+after(() => site?.close());
+
+/** Waits for the run or tick that an input leads to. @param {() => Promise<unknown>} input */
+async function change(input) {
+  const { link } = await person.place();
+  await input();
+  await person.elsewhere(link);
+  return person.place();
+}
+
+/** @param {string} link */
+const navigate = (link) => change(() => person.page.evaluate((hash) => location.assign(`#${hash}`), link));
+
+/** @param {number} replica */
+async function crash(replica) {
+  await person.page.keyboard.press(String(replica + 1));
+  return change(() => person.page.keyboard.press("c"));
+}
+
+/** @param {string} text */
+async function openText(text) {
+  await person.tab("Run");
+  await person.page.getByLabel("URL or command line").fill(text);
+  await person.button("Open").click();
+}
+
+test("the header starts new runs, with ordered links while there are no faults", async () => {
+  const { page } = person;
+  await person.open("");
+  const five = await change(() => page.getByLabel("Number of replicas").selectOption("5"));
+  assert.match(five.link, /^v=1&seed=211&replicas=5&ordered=(yes|1)&at=0&/);
+  const seed = page.getByLabel("seed", { exact: true });
+  await seed.fill("many");
+  await seed.press("Enter");
+  const warning = page.getByRole("status").getByText(/many/);
+  await warning.waitFor();
+  assert.deepEqual(await person.place(), five);
+  await seed.fill(" 42 ");
+  await change(() => seed.press("Enter"));
+  assert.equal(await warning.count(), 0, "a success clears the warning");
+  const heavy = await change(() => page.getByLabel("Random faults").selectOption("heavy"));
+  assert.match(heavy.link, /^v=1&seed=42&replicas=5&faults=heavy&at=0&/);
+});
+
+test("closing a story or injecting a fault cancels its script, also in the URL", async () => {
+  for (const closes of [true, false]) {
+    await person.open("");
+    if (closes) await person.acts(person.button("Close the story"));
+    assert.deepEqual((await crash(2)).acts, ["1.end-story", `${closes ? 2 : 1}.crash.2`]);
+    await person.seconds(1);
+    await person.open((await person.place()).link);
+    await person.page.getByText("verified", { exact: true }).waitFor();
+    await person.replica(0, "primary, view 0").waitFor();
+  }
+});
+
+test("a selected replica does not carry over into a smaller cluster", async () => {
+  await person.open("v=1&story=a9");
+  await person.replica(3).click();
+  const selection = person.page.getByRole("region", { name: "Selection", exact: true });
+  await selection.waitFor();
+  await navigate("v=1&story=a5");
+  assert.equal(await selection.count(), 0);
+  await person.seconds(1);
+});
+
+test("acting in the past forks, and both branches open after another run", async () => {
+  await person.open("v=1&seed=7&at=500");
+  const original = await person.place();
+  await person.seconds(-1);
+  await person.page.getByText("Acting here forks the run.").waitFor();
+  const fork = await crash(0);
+  await navigate("v=1&story=a5");
+  await person.tab("Run");
+  assert.deepEqual(await change(() => person.button(/^crash R0 at/).click()), fork);
+  assert.deepEqual(await change(() => person.button(/^seed 7, as opened/).click()), original);
+});
+
+test("Back and Forward add no branches", async () => {
+  await person.open("v=1&seed=1&at=50");
+  await navigate("v=1&seed=2&at=60");
+  await change(() => person.page.goBack());
+  await change(() => person.page.goForward());
+  await person.tab("Run");
+  assert.equal(await person.button(/^seed \d, as opened/).count(), 2);
+});
+
+test("bad input and dragged text keep the run", async () => {
+  const { page } = person;
+  await person.open("v=1&seed=7&at=50");
+  const place = await person.place();
+  await openText("v=1&seed=x");
+  await page.getByRole("alert").getByText("The current run is unchanged.").waitFor();
+  for (const [text, isOwn] of /** @type {const} */ ([["some words", false], ["v=1&seed=9", true]])) {
+    const dataTransfer = await page.evaluateHandle(() => new DataTransfer());
+    await dataTransfer.evaluate((data, value) => data.setData("text/plain", value), text);
+    if (isOwn) await page.locator("h1").dispatchEvent("dragstart", { dataTransfer });
+    await page.locator("vsr-stage").dispatchEvent("drop", { dataTransfer });
+    await person.stands();
+    assert.deepEqual(await person.place(), place);
+    assert.match(await page.getByRole("alert").innerText(), /seed=x/);
+  }
+});
+
+test("Share pauses, and its URL keeps the view and the comparison", async () => {
+  const { page } = person;
+  await person.open("v=1&seed=7&at=300");
+  await person.seconds(-1);
+  await crash(0);
+  await person.view("Messages");
+  await person.button(/^Compare with branch/).click();
+  await page.getByRole("group", { name: "Playback" }).getByRole("button", { name: "Pause" }).waitFor();
+  await person.button("Share").click();
+  const url = new URL(await page.getByRole("textbox", { name: "URL", exact: true }).inputValue());
+  await page.keyboard.press("Escape");
+  await person.button("Play").waitFor();
+  const { link } = await person.place();
+  assert.equal(url.hash, `#${link}`);
+  await person.open(link, url.search);
+  await person.button("Close the comparison").waitFor();
+  await page.getByRole("tab", { name: "Messages", selected: true }).waitFor();
+  assert.equal((await person.place()).link, link);
+  await person.open(link, "?view=nothing&compare=junk");
+  await page.getByText("The comparison in this URL cannot be opened").waitFor();
+});
