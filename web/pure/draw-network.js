@@ -30,9 +30,12 @@ export function drawRegions(still, { split, regions, scale, footer }, { quorum, 
 }
 
 /** @param {Layout} layout */
-export function drawWalls({ split, regions: [region], walls, scale }) {
+export function drawWalls({ split, regions: [region], walls, scale, radius }) {
   if (!split || !region) return "";
-  const wall = tag("g", { opacity: split.isDraft ? 0.5 : 1 }, drawWall(region.height, scale, split.flow));
+  // A bridge stands in a gap between two halves.
+  const height = split.bridge ? Math.max(0, region.height / 2 - radius - 22) : region.height;
+  const piece = drawWall(height, scale, split.flow);
+  const wall = tag("g", { opacity: split.isDraft ? 0.5 : 1 }, piece + (split.bridge ? at({ x: 0, y: region.height - height }, piece) : ""));
   return walls.map((x) => at({ x, y: region.y }, wall)).join("");
 }
 
@@ -116,7 +119,7 @@ export function drawLinks(still, layout, { edge, ink }) {
   const size = Math.max(10, 11.5 * scale);
   let [open, dead, marks, labels] = ["", "", "", ""];
   /** @type {{ x: number, y: number, half: number }[]} */
-  const placed = Object.values(layout.nodes).flatMap(({ x, y }) => [-0.5, 0.5].map((part) => ({ x, y: y + part * layout.radius, half: layout.radius * 0.8 })));
+  const placed = Object.values(layout.nodes).flatMap(({ x, y }) => [-0.5, 0.4, 1.3].map((part) => ({ x, y: y + part * layout.radius, half: layout.radius * 0.8 })));
   for (const { a, b, faults } of links) {
     const d = curvePath(curveOf(layout, a, b));
     const isSevered = faults.filter(({ block }) => block).length === 2;
@@ -135,7 +138,7 @@ export function drawLinks(still, layout, { edge, ink }) {
     const middle = pointOn(curveOf(layout, a, b), OBSTACLE);
     const half = pillWidth(label, size) / 2;
     const reach = 14 * scale + size;
-    const spots = [[0, -reach], [0, reach], [half + reach, 0], [-half - reach, 0], [half, -reach], [-half, -reach], [0, 2 * reach]].map(([dx = 0, dy = 0]) => ({
+    const spots = [[0, reach], [0, -reach], [half + reach, 0], [-half - reach, 0], [-half, reach], [half, reach], [half, -reach], [-half, -reach]].map(([dx = 0, dy = 0]) => ({
       x: Math.max(half, Math.min(layout.width - half, middle.x + dx)),
       y: Math.max(size, middle.y + dy),
       half,
@@ -144,7 +147,7 @@ export function drawLinks(still, layout, { edge, ink }) {
     if (Math.abs(Math.abs(curveOf(layout, a, b).angle) - 90) < 65) spots.push(...spots.splice(0, 2));
     const spot = spots.find(({ x, y }) => placed.every((other) => Math.abs(other.x - x) > other.half + half || Math.abs(other.y - y) > size * 1.6));
     if (spot) placed.push(spot);
-    if (spot || waiting) labels += at(spot ?? middle, pill(0, spot ? label : String(waiting), size, FAULT.fill, FAULT.ink));
+    labels += at(spot ?? middle, pill(0, label, size, FAULT.fill, FAULT.ink));
   }
   for (const [client, [only]] of pinnedClients(still, layout)) {
     labels += at(placeOf(layout, client), pill(layout.client.y + 4, only ? `${nodeLabel(only)} only` : "cut off", size - 1.5, FAULT.fill, FAULT.ink));

@@ -21,7 +21,7 @@ export function drawReplica({ role, view }, id, r, { stage, sheet, ink, soft, ru
   const face = isDown ? "#fff" : isPrimary ? on : hue;
   const hasView = r >= DETAIL.view && !isDown;
   const badge = isDown || r < 12 ? null : badgePath(role, r * 0.2);
-  const size = Math.max(11, r * 0.28);
+  const size = Math.max(11, r * 0.27);
   const below = r + captionHeight(r) - 8;
   const parts = [
     isDown
@@ -32,7 +32,7 @@ export function drawReplica({ role, view }, id, r, { stage, sheet, ink, soft, ru
     text(r * (isDown ? 0.44 : badge && !hasView ? 0.15 : 0), `R${id}`, Math.max(Math.min(isDown ? 10 : 12, r), r * (isDown ? 0.44 : 0.54)), face, BOLD),
     hasView && text(r * 0.44, `view ${view}`, Math.max(10, r * 0.26), face),
     r >= DETAIL.role &&
-      (isDown || role === "paused" ? pill(below + 1, role, size, FAULT.fill, FAULT.ink) : text(below, role, size, role === "backup" ? soft : hue, { ...halo(stage), ...(role !== "backup" && BOLD) })),
+      (isDown || role === "paused" ? pill(below + 2, role, size, FAULT.fill, FAULT.ink) : text(below, role, size, role === "backup" ? soft : hue, { ...halo(stage), ...(role !== "backup" && BOLD) })),
   ];
   return parts.filter(Boolean).join("");
 }

@@ -148,11 +148,16 @@ function linkFaults({ links, tick, faults }, split, acts) {
   /** @type {Fault[]} */
   const found = [];
   for (const [control, verb, describe, undo] of kinds) {
-    for (const wires of groupBy(links.filter(describe), (wire) => `${wireEnds(wire.from, wire.to)} ${describe(wire)}`).values()) {
+    const pairs = [...groupBy(links.filter(describe), (wire) => `${wireEnds(wire.from, wire.to)} ${describe(wire)}`).values()].flatMap((wires) => {
       const [wire, back] = wires;
-      if (!wire) continue;
-      const ends = back ? wireEnds(wire.from, wire.to) : [wire.from, wire.to];
-      found.push({ label: `${ends.map(nodeLabel).join(back ? "–" : " → ")} ${describe(wire)}`, verb, undo: undo(wires), control, isNetwork: true });
+      if (!wire) return [];
+      const [a, b] = back ? wireEnds(wire.from, wire.to) : [wire.from, wire.to];
+      return [{ wires, head: nodeLabel(a) + (back ? "–" : " → "), peer: nodeLabel(b), what: describe(wire), isFanOut: isClient(a) || (!back && control === "more") }];
+    });
+    // One action often affects all links of a sender; those share a chip.
+    for (const group of groupBy(pairs, ({ head, peer, what, isFanOut }) => `${head}${isFanOut || peer} ${what}`).values()) {
+      const label = `${group[0]?.head}${group.map(({ peer }) => peer).join(", ")} ${group[0]?.what}`;
+      found.push({ label, verb, undo: undo(group.flatMap(({ wires }) => wires)), control, isNetwork: true });
     }
   }
   if (links.some(({ partitioned, from, to }) => partitioned && !isWalled(split, from, to))) found.push({ ...RANDOM, label: "Random cuts" });

@@ -39,7 +39,7 @@ export const captionHeight = (radius) => (radius >= DETAIL.cells ? 28 : radius >
  */
 export function layoutOf({ width, height, top = 0 }, replicaCount, clientCount, split) {
   const room = Math.min(width, (height - top) * 1.7);
-  const scale = clamp(room / 560, 0.6, 1.2);
+  const scale = clamp(room / 500, 0.6, 1.2);
   const margin = clamp(room / 50, 4, 16);
   const innerWidth = Math.min(1100, width - 2 * margin);
   const area = { x: (width - innerWidth) / 2, y: top + margin, width: innerWidth, height: Math.max(40, height - top - 2 * margin) };
@@ -60,7 +60,7 @@ function placeRing(layout, area, replicas, clients) {
   const step = 2 * client.x + 8;
   const aside = columns * step + clamp((area.width - 300) / 5, 8, 120);
   const box = { ...area, x: area.x + aside, width: area.width - aside };
-  layout.radius = largestRadius(box, replicas.length);
+  layout.radius = Math.min(largestRadius(box, replicas.length), Math.max(DETAIL.role, Math.floor(Math.min(area.width / 10, area.height / 7))));
   const points = arrange(box, replicas.length, layout.radius) ?? [];
   for (const [id, point] of points.entries()) nodes[id] = point;
   const left = Math.max(area.x, Math.min(...points.map(({ x }) => x)) - layout.radius - aside - 20);
@@ -143,12 +143,12 @@ function arrange(box, count, radius) {
     return points.map((point) => ({ x: box.x + box.width / 2 + unit(point, "x") * wide, y: box.y + (box.height - caption) / 2 + unit(point, "y") * high }));
   };
   const ids = [...Array(count).keys()];
-  const options = (radius > DETAIL.view + 5 ? [1.6] : [1.6, 2.6, 5]).map((aspect) => {
+  const options = (radius > DETAIL.view + 5 ? [1.8] : [1.8, 2.6, 5]).map((aspect) => {
     const high = Math.min(height, count > 2 ? width * 1.8 : 260, 460);
     const wide = Math.min(width, high * aspect);
     // Evens out the spacing along an ellipse.
     const skew = (0.3 * (wide - high)) / (wide + high || 1);
-    const angles = ids.map((id) => (2 * Math.PI * id) / count).map((angle) => angle - skew * Math.sin(2 * angle));
+    const angles = ids.map((id) => (2 * Math.PI * (count === 4 ? id - 0.5 : id)) / count).map((angle) => angle - skew * Math.sin(2 * angle));
     return stretch(angles.map((angle) => ({ x: Math.sin(angle), y: -Math.cos(angle) })), wide, high);
   });
   for (let columns = 1; columns <= count && (radius < DETAIL.cells - 2 || count === 2); columns += 1) {

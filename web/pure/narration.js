@@ -12,7 +12,7 @@ import { delivers, healthOf } from "./health.js";
 const LIST = new Intl.ListFormat("en-GB");
 
 /** @param {number} ticks */
-const seconds = (ticks) => `${(Math.ceil(ticks / 10) / 10).toFixed(1)} s`;
+const seconds = (ticks) => `${(Math.ceil(ticks / 10) / 10).toFixed(1)}\u00a0s`;
 
 /** @param {Replica[]} replicas */
 const names = (replicas) => (replicas.length > 3 ? `${replicas.length} replicas` : LIST.format(replicas.map(({ id }) => `R${id}`)));
@@ -42,7 +42,8 @@ export function narrate(frame, marks) {
     return { tone: "stalled", text: `${down}No quorum: ${need} of ${replicas.length} connected, and the largest group has ${members.length}.` };
   }
   const apart = running.filter((replica) => !members.includes(replica) && !recovering.includes(replica) && replica.view <= view);
-  const cause = down + are(apart, phase === "available" ? "cut off from the primary" : "cut off");
+  const isPartial = apart.some((replica) => members.some((member) => delivers(frame, replica.id, member.id)));
+  const cause = down + are(apart, phase === "available" && isPartial ? "cut off from the primary" : "cut off");
   if (phase === "available") return { tone: "ok", text: cause + availableText(frame, marks, view, cause !== "") };
   const primary = replicas[id];
   const wait = (/** @type {string} */ text) => /** @type {Narration} */ ({ tone: "waiting", text: cause + text });

@@ -49,13 +49,14 @@ export function layersOf(still, layout, colours) {
 /**
  * @param {Still} still
  * @param {{ width: number, height: number, look: import("./palette.js").Look }} form
+ * @param {typeof drawPacketNames} [overlay] passed in so that the poster, which has a size budget, can do without it
  * @returns {string} a complete SVG document
  */
-export function pictureOf(still, { width, height, look }) {
+export function pictureOf(still, { width, height, look }, overlay) {
   const colours = PALETTES[look];
   const layout = layoutOf({ width, height }, still.replicas.length, still.clients.length, splitOf(still));
   const content = tag("rect", { width, height, fill: colours.stage }) + layersOf(still, layout, colours).join("") + drawPackets(still, layout, colours);
-  return tag("svg", { xmlns: "http://www.w3.org/2000/svg", width, height, viewBox: `0 0 ${width} ${height}`, "font-family": FONTS, direction: "ltr" }, content);
+  return tag("svg", { xmlns: "http://www.w3.org/2000/svg", width, height, viewBox: `0 0 ${width} ${height}`, "font-family": FONTS, direction: "ltr" }, content + (overlay?.(still, layout, colours) ?? ""));
 }
 
 /** @param {Still} still @returns {string} alternative text */
@@ -66,25 +67,27 @@ export function pictureText(still) {
 
 /** @param {Still} still @param {Layout} layout @param {Palette} colours */
 function drawPackets({ packets }, layout, { stage, ink, views }) {
-  const size = packetSize(layout);
-  const taken = takenBoxes(layout);
-  /** @type {string[]} */
-  const names = [];
-  const marks = packets.map(({ from, to, kind, hue, op, part, isQueued }) => {
-    const point = packetPoint(layout, from, to, part);
+  const marks = packets.map(({ from, to, kind, hue, part }) => {
     const shape = classOf(kind);
     const colour = from.startsWith("c") ? ink : (views[hue] ?? ink);
-    if (shape !== "heartbeat" && !isQueued && hasPacketNames(layout) && names.length < NAMES_MAX) {
-      const name = packetText(kind, op);
-      const box = placeName(layout, taken, { ...point, reach: size + 4 }, { width: name.length * 6, height: 15 })?.box;
-      if (box) {
-        taken.push(box);
-        names.push(at({ x: (box.left + box.right) / 2, y: box.top }, text(7, name, 12, ink, halo(stage))));
-      }
-    }
     const isHollow = shape === "client" || shape === "repair" || isAnswer(kind);
     const paint = isHollow ? { fill: stage, stroke: colour, "stroke-width": 1.8 } : { fill: colour, "fill-opacity": shape === "heartbeat" && 0.5 };
-    return at(point, tag("path", { d: packetPath(shape, size), ...paint }));
+    return at(packetPoint(layout, from, to, part), tag("path", { d: packetPath(shape, packetSize(layout)), ...paint }));
   });
-  return [...marks, ...names].join("");
+  return marks.join("");
+}
+
+/** @param {Still} still @param {Layout} layout @param {Palette} colours */
+export function drawPacketNames({ packets }, layout, { stage, ink }) {
+  if (!hasPacketNames(layout)) return "";
+  const taken = takenBoxes(layout);
+  const named = packets.filter(({ kind, isQueued }) => classOf(kind) !== "heartbeat" && !isQueued).slice(0, NAMES_MAX);
+  const names = named.map(({ from, to, kind, op, part }) => {
+    const name = packetText(kind, op);
+    const box = placeName(layout, taken, { ...packetPoint(layout, from, to, part), reach: packetSize(layout) + 4 }, { width: name.length * 6, height: 15 })?.box;
+    if (!box) return "";
+    taken.push(box);
+    return at({ x: (box.left + box.right) / 2, y: box.top }, text(7, name, 12, ink, halo(stage)));
+  });
+  return names.join("");
 }

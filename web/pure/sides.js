@@ -48,7 +48,7 @@ export function cutsOf({ lanes }) {
  * @param {(a: string, b: string) => boolean} isLinked
  * @returns {string[][]} connected components, smallest first
  */
-export function componentsOf(nodes, isLinked) {
+function componentsOf(nodes, isLinked) {
   /** @type {string[][]} */
   let groups = [];
   for (const node of nodes) {

@@ -4,15 +4,16 @@
  */
 
 import { PALETTES } from "./palette.js";
+import { isRightToLeft, wrapText } from "./wrap.js";
 
 /** The drawing's own units; both sizes are made of them. */
 const WIDTH = 960;
 const HEIGHT = 540;
 const MARGIN = 32;
-const TITLE = { size: 26, line: 38 };
-const TEXT = { size: 18, line: 25 };
-/** Mean width of a letter, by its height: rather too wide, so that no line runs out of the picture. */
-const LETTER = 0.47;
+const TITLE = { size: 26, line: 38, linesMax: 2 };
+const TEXT = { size: 18, line: 25, linesMax: 10 };
+/** How much wider the title's font is than the text's. */
+const BOLD_SERIF = 1.1;
 
 /** How many pixels each unit takes. */
 export const SLIDE_SIZES = { post: { name: "a post, 1200 × 675", scale: 1.25 }, slide: { name: "a slide, 1920 × 1080", scale: 2 } };
@@ -32,40 +33,27 @@ export const SLIDE_SIZES = { post: { name: "a post, 1200 × 675", scale: 1.25 },
 export function slideOf({ title, text, look, size, faces, draw }) {
   const { stage, ink, soft } = PALETTES[look];
   const { scale } = SLIDE_SIZES[size];
-  const lines = wrap(text, Math.floor((WIDTH - 2 * MARGIN) / (TEXT.size * LETTER)));
-  const top = title === "" ? MARGIN / 2 : MARGIN + TITLE.line;
+  const titles = wrapText(title, (WIDTH - 2 * MARGIN) / (TITLE.size * BOLD_SERIF), TITLE.linesMax);
+  const lines = wrapText(text, (WIDTH - 2 * MARGIN) / TEXT.size, TEXT.linesMax);
+  const top = titles.length === 0 ? MARGIN / 2 : MARGIN + titles.length * TITLE.line;
   const bottom = lines.length === 0 ? MARGIN / 2 : MARGIN + lines.length * TEXT.line;
   const form = { width: WIDTH - 2 * MARGIN, height: HEIGHT - top - bottom, look };
-  const write = (/** @type {string} */ words, /** @type {number} */ y, /** @type {string} */ looks) => `<text x="${MARGIN}" y="${y}" ${looks}>${asText(words)}</text>`;
+  /** @param {string} words @param {boolean} isRtl @param {number} y @param {string} style */
+  const write = (words, isRtl, y, style) => `<text x="${isRtl ? WIDTH - MARGIN : MARGIN}" y="${y}" direction="${isRtl ? "rtl" : "ltr"}" ${style}>${asText(words)}</text>`;
   const parts = [
     faces === "" ? "" : `<style>${faces}</style>`,
     `<rect width="${WIDTH}" height="${HEIGHT}" fill="${stage}"/>`,
-    title === "" ? "" : write(title, MARGIN + TITLE.size * 0.8, `font-family="'Source Serif 4',Georgia,serif" font-weight="600" font-size="${TITLE.size}" fill="${ink}"`),
+    ...titles.map((line, index) => write(line, isRightToLeft(title), MARGIN + index * TITLE.line + TITLE.size * 0.8, `font-family="'Source Serif 4',Georgia,serif" font-weight="600" font-size="${TITLE.size}" fill="${ink}"`)),
     `<g transform="translate(${MARGIN} ${top})">${draw(form)}</g>`,
-    ...lines.map((line, index) => write(line, HEIGHT - bottom + TEXT.line * (index + 1) - 4, `font-size="${TEXT.size}" fill="${soft}"`)),
+    ...lines.map((line, index) => write(line, isRightToLeft(text), HEIGHT - bottom + TEXT.line * (index + 1) - 4, `font-size="${TEXT.size}" fill="${soft}"`)),
   ];
   const [width, height] = [WIDTH * scale, HEIGHT * scale];
   const type = "'Source Sans 3','Segoe UI','Helvetica Neue',system-ui,sans-serif";
   return { svg: `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${WIDTH} ${HEIGHT}" font-family="${type}">${parts.join("")}</svg>`, width, height };
 }
 
-/**
- * @param {string} text
- * @param {number} letters of a line
- * @returns {string[]}
- */
-function wrap(text, letters) {
-  /** @type {string[]} */
-  const lines = [];
-  for (const word of text.split(/\s+/).filter(Boolean)) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + 1 + word.length <= letters) lines[lines.length - 1] = `${last} ${word}`;
-    else lines.push(word);
-  }
-  return lines;
-}
-
 /** @param {string} text */
 function asText(text) {
-  return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+  // XML allows neither control characters nor lone surrogates.
+  return text.replace(/[\p{Cc}\p{Cs}\ufffe\uffff]/gu, "").replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 }

@@ -56,13 +56,19 @@ export function linkNear(layout, links, point, reach) {
  * @returns {Point} the top left corner of a card that is near the anchor and covers as little of the nodes as possible
  */
 export function placeCard(layout, anchor, width, height) {
-  const boxes = [...takenBoxes(layout), { left: anchor.x - 24, right: anchor.x + 24, top: anchor.y - 24, bottom: anchor.y + 24 }];
+  const around = (/** @type {Point} */ { x, y }, /** @type {number} */ half) => ({ left: x - half, right: x + half, top: y - half, bottom: y + half });
+  // Covering a node's label costs little; covering its centre or the selection costs a lot.
+  const boxes = [
+    ...takenBoxes(layout).map((box) => ({ ...box, weight: 0.2 })),
+    ...Object.values(layout.nodes).map((node) => ({ ...around(node, 14), weight: 8 })),
+    { ...around(anchor, layout.radius + 6), weight: 4 },
+  ];
   const spots = [];
   for (let x = 2; x + width <= layout.width; x += 10) for (let y = 2; y + height <= layout.height; y += 10) spots.push({ x, y });
   const costOf = (/** @type {Point} */ { x, y }) =>
     boxes.reduce(
-      (cost, { left, right, top, bottom }) => cost + (Math.max(0, Math.min(right, x + width) - Math.max(left, x)) * Math.max(0, Math.min(bottom, y + height) - Math.max(top, y))) / 4,
-      distance({ x: x + width / 2, y: y + height / 2 }, anchor),
+      (cost, { left, right, top, bottom, weight }) => cost + weight * Math.max(0, Math.min(right, x + width) - Math.max(left, x)) * Math.max(0, Math.min(bottom, y + height) - Math.max(top, y)),
+      8 * Math.hypot(Math.max(0, x - anchor.x, anchor.x - x - width), Math.max(0, y - anchor.y, anchor.y - y - height)) + distance({ x: x + width / 2, y: y + height / 2 }, anchor) / 4,
     );
   return cheapest(spots, costOf) ?? { x: 2, y: 0 };
 }

@@ -3,6 +3,9 @@
  * no replica or client changes; skipping stops before a timer that decides. Pure: must never know the clock.
  */
 
+import { healthOf } from "../pure/health.js";
+import { isBlocked, wireOf } from "../pure/wires.js";
+
 /** @typedef {import("../pure/types.js").Frame} Frame */
 /** @typedef {import("../pure/types.js").Packet} Packet */
 
@@ -14,6 +17,9 @@ const STALE_TICKS = 30;
 const LEAD_TICKS = 3;
 /** Virtual ticks a second at the height of a skip. */
 export const SKIP_TICKS_PER_SECOND = 320;
+
+/** A failover is many round trips, so slow motion speeds up by this factor, to at most this many ticks a second. */
+const FAILOVER = { factor: 6, paceMax: 20 };
 
 const TIMERS_THAT_DECIDE = new Set(["heartbeat-wait", "view-change-wait", "abdicate", "probe"]);
 
@@ -77,4 +83,29 @@ export function skippableTicks(frame) {
     }
   }
   return Math.max(0, least - LEAD_TICKS);
+}
+
+/**
+ * How to play the present moment when idle time is skipped.
+ * @param {Frame} frame
+ * @param {Packet[]} packets
+ * @param {number} unchangedTicks
+ * @param {number} pace the chosen speed, in ticks a second
+ * @returns {{ least: number, isIdle: boolean }} least: the speed when not skipping
+ */
+export function tempoOf(frame, packets, unchangedTicks, pace) {
+  const { phase, members, view } = healthOf(frame);
+  const isElecting = phase === "view-change" || (phase === "detecting" && members.some(({ status }) => status !== "booting"));
+  // A failover ends when the clients have found the new primary.
+  const isFailover = isElecting || (view > 0 && frame.clients.some(({ state, attempts }) => state === "waiting" && attempts > 1));
+  const timeout = phase === "detecting" ? "heartbeat-wait" : "view-change-wait";
+  const canProceed = phase === "view-change" && members.some(({ id }) => id === view % frame.replica_count);
+  const timedOut = members.filter(({ timers }) => !timers.some(({ timer }) => timer === timeout));
+  // Until a quorum has timed out, no packet changes anything.
+  const awaitsTimeout = isElecting && !canProceed && timedOut.length < frame.quorums.view_change;
+  const arriving = packets.filter(({ from, to }) => !isBlocked(wireOf(frame, from, to)) && frame.replicas[Number(to)]?.up !== false);
+  return {
+    least: isFailover ? Math.max(pace, Math.min(FAILOVER.paceMax, pace * FAILOVER.factor)) : pace,
+    isIdle: skippableTicks(frame) > 0 && (awaitsTimeout || isQuiet(frame, arriving, unchangedTicks)),
+  };
 }

@@ -3,7 +3,7 @@
  * many ticks are due at a frame. Must never choose when to play.
  */
 
-import { isQuiet, signatureOf, SKIP_TICKS_PER_SECOND, skippableTicks } from "./pacing.js";
+import { signatureOf, SKIP_TICKS_PER_SECOND, skippableTicks, tempoOf } from "./pacing.js";
 
 /** @typedef {import("../pure/types.js").Frame} Frame */
 
@@ -76,7 +76,7 @@ export class Player {
     if (!frame) return 0;
     // A story knows when its next card comes: nothing is skipped on the way.
     if (asked !== null) this.#skipSpeed = 0;
-    this.#fraction += (passed / 1000) * (asked ?? this.#speed(frame, this.#store.state.pace));
+    this.#fraction += (passed / 1000) * (asked ?? this.#speed(frame, this.#store.state.pace, passed));
     // Nobody has sent anything yet: who waits for that sees a still picture.
     if (frame.tick === 0) this.#fraction = Math.max(1, this.#fraction);
     return Math.floor(this.#fraction);
@@ -85,18 +85,21 @@ export class Player {
   /**
    * @param {Frame} frame
    * @param {number} pace
+   * @param {number} passed milliseconds since the last frame
    * @returns {number} ticks a second
    */
-  #speed(frame, pace) {
+  #speed(frame, pace, passed) {
     const { skipsQuiet, packets, isSkipping } = this.#store.state;
-    const skips = skipsQuiet && pace < SKIP_TICKS_PER_SECOND && skippableTicks(frame) > 0;
-    if (!skips || !isQuiet(frame, packets, frame.tick - this.#changedAt)) {
+    const skips = skipsQuiet && pace < SKIP_TICKS_PER_SECOND;
+    const { least, isIdle } = skips ? tempoOf(frame, packets, frame.tick - this.#changedAt, pace) : { least: pace, isIdle: false };
+    if (!isIdle) {
       this.#skipSpeed = pace;
       if (isSkipping) this.#store.change({ isSkipping: false });
-      return pace;
+      return least;
     }
     // Gathers speed, so that the eye sees the arcs run instead of a jump.
-    this.#skipSpeed = Math.min(SKIP_TICKS_PER_SECOND, Math.max(pace, this.#skipSpeed) * 1.09 + 0.3);
+    const frames = (passed * 60) / 1000;
+    this.#skipSpeed = Math.min(SKIP_TICKS_PER_SECOND, Math.max(least, this.#skipSpeed) * 1.09 ** frames + 0.3 * frames);
     if (!isSkipping && this.#skipSpeed > pace * 3) this.#store.change({ isSkipping: true });
     return this.#skipSpeed;
   }

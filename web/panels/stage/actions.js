@@ -20,29 +20,30 @@ export class Actions extends FaultPanel {
     controlStyles,
     css`
       .card {
-        display: grid;
-        grid-template-columns: 1fr 1fr;
+        display: flex;
+        flex-wrap: wrap;
         gap: 3px;
-        padding: 2px 5px 5px;
-        border: 1px solid var(--edge);
+        align-items: center;
+        width: max-content;
+        max-width: min(312px, 100cqw - 4px);
+        padding: 4px 28px 4px 4px;
+        border: 1px solid var(--ink);
         border-radius: 10px;
         background: var(--sheet);
         font-size: 13.5px;
       }
-      .title {
-        grid-column: 1 / -1;
-        display: flex;
-        align-items: center;
-        justify-content: space-between;
-        padding-left: 5px;
+      b {
+        padding: 0 6px;
         font-weight: 600;
       }
       button {
-        min-height: 28px;
+        flex: auto;
         padding: 0 7px;
       }
-      .title button {
-        min-height: 24px;
+      .close {
+        position: absolute;
+        top: 5px;
+        right: 2px;
         padding: 0 4px;
       }
     `,
@@ -63,8 +64,9 @@ export class Actions extends FaultPanel {
     const card = this.state.frame && this.#card(this.state.frame);
     if (!card || card.buttons.every((button) => button === nothing)) return nothing;
     return html`<div class="card" role="toolbar" aria-label="Actions">
-      <div class="title">${card.title}<button class="quiet" aria-label="Deselect" @click=${() => this.app.store.clearSelection()}>${icon("close")}</button></div>
+      <b>${card.title}</b>
       ${card.buttons}
+      <button class="quiet close" aria-label="Deselect" @click=${() => this.app.store.clearSelection()}>${icon("close")}</button>
     </div>`;
   }
 
@@ -96,16 +98,17 @@ export class Actions extends FaultPanel {
     /** @param {import("./controls.js").Control} control @param {string} verb @param {{ id: number }[]} replicas */
     const forAll = (control, verb, replicas) =>
       this.#button(control, verb, `${verb} replica ${replicas.map(({ id }) => id).join(", ")}`, ...replicas.map(({ id }) => `${verb.toLowerCase()}.${id}`));
-    const network = [
+    const [isolate, ...oneWay] = [
       isCut ? this.#button("partition", "Rejoin", `Rejoin ${title}`, sidesAct("join", ids, rest)) : this.#button("partition", "Isolate", `Isolate ${title}`, sidesAct("cut", ids, rest)),
       this.#button("partition", "Cut outbound", `Cut outbound links of ${title}`, sidesAct("mute", ids, rest)),
       this.#button("partition", "Cut inbound", `Cut inbound links of ${title}`, sidesAct("mute", rest, ids)),
     ];
     const buttons = [
       up.length > 0 ? forAll("crash", "Crash", up) : forAll("restart", "Restart", chosen),
-      ...(rest.length > 0 ? network : []),
       active.length > 0 ? forAll("more", "Pause", active) : forAll("more", "Resume", up),
+      rest.length > 0 ? isolate : nothing,
       ids.length === 1 ? this.#opens("faults", "Disk…") : nothing,
+      ...(rest.length > 0 ? oneWay : []),
       this.#opens("inspector", "Details…"),
     ];
     return { title, buttons };

@@ -40,9 +40,6 @@ export const stageStyles = css`
   .node {
     stroke-width: 2;
   }
-  .node:hover {
-    stroke: var(--edge);
-  }
   .armed .node {
     stroke: var(--fault);
     stroke-width: 4;
@@ -51,7 +48,12 @@ export const stageStyles = css`
     cursor: grab;
     stroke-width: 2.5;
   }
-  .armed .node:hover,
+  @media (hover: hover) {
+    .targets .node:hover,
+    .targets .link:hover path {
+      stroke: var(--edge);
+    }
+  }
   .targets .node[aria-pressed="true"] {
     stroke: var(--ink);
   }
@@ -76,7 +78,7 @@ export const stageStyles = css`
     stroke: var(--fault);
     stroke-opacity: 0.4;
   }
-  .targets .link:is(:hover, :focus-visible, [aria-pressed="true"]) path {
+  .targets .link:is(:focus-visible, [aria-pressed="true"]) path {
     stroke: var(--ink);
   }
   .link:focus-visible circle,

@@ -163,7 +163,7 @@ export class Stage extends FaultPanel {
       </svg>
       <div class="prompt">${tool ? html`<vsr-tool-prompt .app=${app}></vsr-tool-prompt>` : nothing}</div>
       <div class="actions">${selection.kind === "none" || tool ? nothing : html`<vsr-actions .app=${app} .controls=${this.controls}></vsr-actions>`}</div>
-      ${this.isHalf || tool ? nothing : this.#legend()}
+      ${this.isHalf || tool || this.controls?.length === 0 ? nothing : this.#legend()}
     `;
   }
 

@@ -64,7 +64,7 @@ export class ToolPrompt extends Panel {
         vsr-strip button {
           padding: 0 5px;
         }
-        .soft {
+        vsr-strip .soft {
           display: none;
         }
       }
