@@ -1,9 +1,7 @@
 //! Whether what a run came to was bound to come, moment by moment. Must never know how a future is made.
 
-use std::sync::Mutex;
-
 use engine::error::InputError;
-use engine::hunt::{Inquiry, Jump, Limit, Moment, Question, Reaches, future_of, jumps, play};
+use engine::hunt::{Inquiry, Jump, Limit, Moment, Question, Reaches, jumps, play_unless};
 use engine::ids::Tick;
 use engine::scenario::{Run, whole_number};
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
@@ -12,7 +10,8 @@ use serde_json::json;
 use crate::args::hunt::OddsArgs;
 use crate::args::values;
 use crate::out;
-use crate::stop::{self, Stop};
+use crate::stop::Stop;
+use crate::summary::counted;
 use crate::target::Target;
 
 /// Most futures of a moment: their interval is then two hundredths wide.
@@ -40,32 +39,39 @@ pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
         futures,
         stop,
     };
-    let end = asked.end(target.limit)?;
     let within_ticks = question.within_ticks();
     if !arguments.json {
         out::line(format_args!(
-            "of {of}, within {within_ticks} ticks, {futures} futures a moment\n\n{:>10}  {:>9}  95 of 100 times",
-            "after tick", "it comes"
+            "probability of {of} within {within_ticks} ticks, {} per row\n\n{:>10}  {:>9}  95% confidence interval",
+            counted(futures.into(), "reseeded run", "reseeded runs"),
+            "after tick",
+            "runs"
         ));
     }
-    let known = asked.ask_all(end, |moment| {
+    let (known, is_complete) = asked.ask_all(target.limit, |moment| {
         if !arguments.json {
             out::line(row(moment));
         }
     })?;
     let jumps = jumps(&target.run, &known)?;
     if arguments.json {
-        out::line(
-            json!({ "of": of, "moments": known, "jumps": jumps, "whole": !asked.stop.is_due() }),
-        );
-    } else {
+        out::line(json!({ "of": of, "moments": known, "jumps": jumps, "whole": is_complete }));
+    } else if is_complete || !jumps.is_empty() {
         out::text(&told(&jumps, &known));
     }
-    Ok(if asked.stop.is_interrupted() {
-        stop::INTERRUPTED
-    } else {
-        0
-    })
+    if !is_complete {
+        let measured = counted(known.len() as u64, "tick", "ticks");
+        let text = format!(
+            "{} after measuring {measured}; for a full result, raise --seconds or lower --runs",
+            asked.stop.reason()
+        );
+        if arguments.json {
+            out::note!("{text}");
+        } else {
+            out::line(format_args!("\n{text}"));
+        }
+    }
+    Ok(asked.stop.exit_code(is_complete || !jumps.is_empty()))
 }
 
 struct Asked<'a> {
@@ -76,50 +82,45 @@ struct Asked<'a> {
 }
 
 impl Asked<'_> {
-    /// The tick at which the run itself comes to it; else where it ends.
-    fn end(&self, limit: Limit) -> Result<Tick, InputError> {
+    /// Measures ticks up to the one where the original run has the outcome, until every jump is located
+    /// or it is time to stop. Also returns whether the search finished.
+    fn ask_all(
+        &self,
+        limit: Limit,
+        say: impl Fn(&Moment),
+    ) -> Result<(Vec<Moment>, bool), InputError> {
         let goal = Reaches(*self.question.awaited());
-        let found = play(self.run, None, &goal, limit)?.found;
+        let Some(probe) = play_unless(self.run, None, &goal, limit, &|| self.stop.is_due())? else {
+            return Ok((Vec::new(), false));
+        };
         let (Limit::At(last) | Limit::Settled(last)) = limit;
-        Ok(found.map_or(last, |found| found.tick))
-    }
-
-    /// Asks moment after moment until each jump is found, or time is up: then those that are whole count.
-    fn ask_all(&self, end: Tick, say: impl Fn(&Moment)) -> Result<Vec<Moment>, InputError> {
-        let mut inquiry = Inquiry::up_to(end);
+        let mut inquiry = Inquiry::up_to(probe.found.map_or(last, |found| found.tick));
         while let Some(tick) = inquiry.next_moment() {
             let Some(moment) = self.ask(tick)? else {
-                break;
+                return Ok((inquiry.known().to_vec(), false));
             };
             say(&moment);
             inquiry.learn(moment);
         }
-        Ok(inquiry.known().to_vec())
+        Ok((inquiry.known().to_vec(), true))
     }
 
     fn ask(&self, tick: Tick) -> Result<Option<Moment>, InputError> {
-        let came = Mutex::new(Vec::new());
-        (1..=self.futures).into_par_iter().try_for_each(|luck| {
-            if self.stop.is_due() {
-                return Ok(());
+        let stop = || self.stop.is_due();
+        let samples = (1..=self.futures).into_par_iter().map(|seed| {
+            if stop() {
+                return Ok(None);
             }
-            let mut future = future_of(self.run, tick, luck)?;
-            if self.question.is_met(&mut future)
-                && let Ok(mut came) = came.lock()
-            {
-                came.push(luck);
-            }
-            Ok(())
-        })?;
-        if self.stop.is_due() {
-            return Ok(None);
-        }
-        let mut came = came.into_inner().unwrap_or_default();
-        came.sort_unstable();
-        Ok(Some(Moment {
+            self.question.sample(self.run, tick, seed, &stop)
+        });
+        let samples: Option<Vec<bool>> = samples.collect::<Result<_, InputError>>()?;
+        Ok(samples.map(|samples| Moment {
             tick,
             futures: self.futures,
-            came,
+            came: (1..)
+                .zip(samples)
+                .filter_map(|(seed, met)| met.then_some(seed))
+                .collect(),
         }))
     }
 }
@@ -136,7 +137,7 @@ fn row(moment: &Moment) -> String {
 /// Where the share jumps, in words.
 fn told(jumps: &[Jump], known: &[Moment]) -> String {
     if jumps.is_empty() {
-        return "\nno moment made a difference that chance does not explain\n".into();
+        return "\nthe probability does not change significantly at any tick\n".into();
     }
     let share = |tick: Tick| {
         let moment = known.iter().find(|moment| moment.tick == tick);
@@ -146,11 +147,11 @@ fn told(jumps: &[Jump], known: &[Moment]) -> String {
     for jump in jumps {
         let (from, to) = (share(jump.before), share(jump.after));
         let ticks = if jump.after.0 - jump.before.0 == 1 {
-            format!("in tick {}", jump.after)
+            format!("at tick {}", jump.after)
         } else {
             format!("between ticks {} and {}", jump.before, jump.after)
         };
-        text += &format!("\n{ticks} it went from {from:.0} % to {to:.0} %:\n");
+        text += &format!("\n{ticks} the probability went from {from:.0} % to {to:.0} %:\n");
         for event in &jump.events {
             text += &format!("  {:>6}  {}\n", event.tick.0, event.sentence());
         }

@@ -10,7 +10,7 @@ use serde_json::json;
 use crate::args::hunt::ShrinkArgs;
 use crate::args::values;
 use crate::out;
-use crate::stop::{self, Stop};
+use crate::stop::Stop;
 use crate::summary::counted;
 use crate::target::{Target, nothing_shown};
 
@@ -20,7 +20,9 @@ pub(crate) fn run(arguments: &ShrinkArgs) -> Result<u8, InputError> {
     let target = Target::read(&arguments.link)?;
     let stop = Stop::on_signals().after(Some(limit));
     let began = Instant::now();
-    let goal = goal(arguments, &target)?;
+    let Some(goal) = goal(arguments, &target, &stop)? else {
+        return Ok(stopped_early(&stop, arguments.json));
+    };
     let mut ticker = Ticker::new(began);
     let hunt = Hunt {
         run: &target.run,
@@ -29,38 +31,56 @@ pub(crate) fn run(arguments: &ShrinkArgs) -> Result<u8, InputError> {
         is_over: &|| stop.is_due(),
     };
     let shrunk = shrink(&hunt, &mut |progress| ticker.say(progress));
-    let shrunk = shrunk.map_err(|refusal| match refusal {
-        NotFound::Refused(error) => error,
-        NotFound::Never => nothing_shown(&goal.name()),
-        NotFound::NotAsScript => InputError::new(
-            "--link",
-            "scripted actions and random faults affect the same network links",
-            "a run whose random faults can be converted to a script",
-        ),
-    })?;
+    let shrunk = match shrunk {
+        Ok(shrunk) => shrunk,
+        Err(NotFound::Stopped) => return Ok(stopped_early(&stop, arguments.json)),
+        Err(NotFound::Refused(error)) => return Err(error),
+        Err(NotFound::Never) => return Err(nothing_shown(&goal.name())),
+        Err(NotFound::NotAsScript) => {
+            return Err(InputError::new(
+                "--link",
+                "scripted actions and random faults affect the same network links",
+                "a run whose random faults can be converted to a script",
+            ));
+        }
+    };
     print(&shrunk, &goal.name(), began.elapsed(), arguments.json);
-    Ok(if stop.is_interrupted() {
-        stop::INTERRUPTED
-    } else {
-        0
-    })
+    Ok(stop.exit_code(true))
 }
 
-fn goal(arguments: &ShrinkArgs, target: &Target) -> Result<Box<dyn Goal>, InputError> {
-    if let Some(text) = &arguments.until {
-        return Ok(Box::new(Reaches(condition(text, target.run.cluster)?)));
+fn stopped_early(stop: &Stop, as_json: bool) -> u8 {
+    let reason = stop.reason();
+    out::note!("{reason} before the run reached anything to shrink; --seconds sets the limit");
+    if as_json {
+        out::line(json!({ "minimal": false, "link": null }));
     }
-    match target.property(arguments.goal.property.as_deref())? {
-        Shown::Broken(property) => Ok(Box::new(Reaches::violation_of(property))),
-        Shown::EngineFault => Ok(Box::new(EngineFails)),
-        Shown::Nothing => Err(nothing_shown("a violation")),
+    stop.exit_code(false)
+}
+
+/// What the shrunk run must preserve. `None` if it was time to stop before the run failed.
+fn goal(
+    arguments: &ShrinkArgs,
+    target: &Target,
+    stop: &Stop,
+) -> Result<Option<Box<dyn Goal>>, InputError> {
+    if let Some(text) = &arguments.until {
+        return Ok(Some(Box::new(Reaches(condition(
+            text,
+            target.run.cluster,
+        )?))));
+    }
+    match target.property(arguments.goal.property.as_deref(), &|| stop.is_due())? {
+        Some(Shown::Broken(property)) => Ok(Some(Box::new(Reaches::violation_of(property)))),
+        Some(Shown::EngineFault) => Ok(Some(Box::new(EngineFails))),
+        Some(Shown::Nothing) => Err(nothing_shown("a violation")),
+        None => Ok(None),
     }
 }
 
 fn condition(text: &str, cluster: Cluster) -> Result<Awaited, InputError> {
     check_replica(text, cluster)?;
     let named = |error: InputError| InputError::new("--until", error.found, error.expected);
-    Awaited::from_text(text).map_err(named)
+    Awaited::for_cluster(text, cluster).map_err(named)
 }
 
 /// Refuses a condition on a replica that the cluster lacks, where all else of it is right.

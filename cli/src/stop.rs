@@ -4,10 +4,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use engine::run::VerdictKind;
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag;
 
-use crate::out;
+use crate::{out, play};
 
 /// The exit code of what was interrupted.
 pub(crate) const INTERRUPTED: u8 = 130;
@@ -44,6 +45,24 @@ impl Stop {
     pub(crate) fn after(self, limit: Option<Duration>) -> Self {
         let deadline = limit.map(|limit| Instant::now() + limit);
         Self { deadline, ..self }
+    }
+
+    /// Why the work stopped early.
+    pub(crate) fn reason(&self) -> &'static str {
+        if self.is_interrupted() {
+            "interrupted"
+        } else {
+            "ran out of time"
+        }
+    }
+
+    /// The exit code of a command that may have stopped early. Having no result is never a success.
+    pub(crate) fn exit_code(&self, has_result: bool) -> u8 {
+        match (self.is_interrupted(), has_result) {
+            (true, _) => INTERRUPTED,
+            (false, true) => 0,
+            (false, false) => play::exit_code(VerdictKind::Vacuous),
+        }
     }
 
     /// Whether a signal came.

@@ -45,11 +45,15 @@ impl Target {
         })
     }
 
-    /// The property that was asked for, or the first that breaks.
-    pub(crate) fn property(&self, asked: Option<&str>) -> Result<Shown, InputError> {
+    /// The property that was asked for, or the first that breaks. `None` if `stop` came first.
+    pub(crate) fn property(
+        &self,
+        asked: Option<&str>,
+        stop: &dyn Fn() -> bool,
+    ) -> Result<Option<Shown>, InputError> {
         match asked {
-            Some(text) => values::property(text).map(Shown::Broken),
-            None => Shown::first_of(&self.run, self.limit),
+            Some(text) => values::property(text).map(Shown::Broken).map(Some),
+            None => Shown::first_unless(&self.run, self.limit, stop),
         }
     }
 }

@@ -13,7 +13,8 @@ use crate::target::{Target, nothing_shown};
 /// Prints the test.
 pub(crate) fn run(arguments: &TestArgs) -> Result<u8, InputError> {
     let target = Target::read(&arguments.link)?;
-    let property = match target.property(arguments.goal.property.as_deref())? {
+    let shown = target.property(arguments.goal.property.as_deref(), &|| false)?;
+    let property = match shown.unwrap_or(Shown::Nothing) {
         Shown::Broken(property) => property,
         Shown::EngineFault => {
             let expected = "a run that violates an invariant";

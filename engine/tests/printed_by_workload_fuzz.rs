@@ -14,6 +14,8 @@ fn i4_holds_with_seed_211() {
     let recorder = Recorder::new(Recording::Nothing, 0);
     let mut session = Session::new(run, recorder).expect("the run is valid for its cluster");
     session.advance_ticks(3000);
+    // A livelock stops the simulation early, so the check below would prove nothing.
+    assert!(!session.has_failed(), "{}", session.verdict().text);
     let mut violations = session.violations();
     violations.retain(|violation| violation.property == Property::I4);
     assert!(violations.is_empty(), "{violations:#?}");

@@ -380,6 +380,11 @@ impl Work for Small {
         match shrink(&hunt, &mut watch) {
             Ok(shrunk) => tell(&shrunk_report(&shrunk, property)),
             Err(NotFound::Refused(error)) => return Err(error.into()),
+            Err(NotFound::Stopped) => {
+                return Err(JsError::new(
+                    "Time ran out before the run reached its failure.",
+                ));
+            }
             Err(NotFound::Never) => {
                 return Err(JsError::new(
                     "This run has no invariant violation up to this tick.",

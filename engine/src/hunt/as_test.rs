@@ -48,6 +48,8 @@ fn {name}() {{
     let recorder = Recorder::new(Recording::Nothing, 0);
     let mut session = Session::new(run, recorder).expect("the run is valid for its cluster");{keep}
     session.advance_ticks({ticks});{search}
+    // A livelock stops the simulation early, so the check below would prove nothing.
+    assert!(!session.has_failed(), "{{}}", session.verdict().text);
     let mut violations = session.violations();
     violations.retain(|violation| violation.property == Property::{id});
     assert!(violations.is_empty(), "{{violations:#?}}");

@@ -24,7 +24,7 @@ pub use as_test::{test_name, test_source};
 pub use goal::{EngineFails, Goal, Reaches};
 pub use mutants::{MUTANTS, Mutant, Trial};
 pub use odds::{Inquiry, Jump, Moment, Question, future_of, jumps};
-pub use probe::{Found, Limit, Probe, play};
+pub use probe::{Found, Limit, Probe, play, play_unless};
 pub use rewrite::{rewrite, spell_out_packets};
 pub use shown::Shown;
 pub use shrink::{Hunt, NotFound, Progress, Shrunk, shrink};

@@ -4,10 +4,11 @@
 
 use serde::Serialize;
 
+use super::probe::{POLL_TICKS, should_stop};
 use crate::error::InputError;
 use crate::ids::Tick;
 use crate::run::Session;
-use crate::scenario::{Awaited, Baseline, Claim, Run};
+use crate::scenario::{Awaited, Baseline, Claim, Cursor, Run};
 use crate::trace::{Class, Recorder, Recording, Row};
 
 /// Stretches between the first moments that are asked.
@@ -45,7 +46,7 @@ impl Question {
         let denied = text.strip_prefix("never-");
         let usual = run.knobs.view_change_wait_ticks.saturating_mul(WAITS);
         Ok(Self {
-            awaited: Awaited::from_text(denied.unwrap_or(text))?,
+            awaited: Awaited::for_cluster(denied.unwrap_or(text), run.cluster)?,
             is_denied: denied.is_some(),
             within_ticks: within_ticks.unwrap_or(usual),
         })
@@ -66,14 +67,54 @@ impl Question {
     /// Whether a run comes to it that nobody touches any more. What is lost may show only once all that is broken
     /// is mended: a violation has that long.
     pub fn is_met(&self, future: &mut Session) -> bool {
-        let came = future.advance_until(&self.awaited, self.within_ticks)
+        self.is_met_unless(future, &|| false) == Some(true)
+    }
+
+    /// Reseeds a run after a tick and tests the outcome. Abandons a long run and returns `None` once
+    /// `stop` is true.
+    ///
+    /// # Errors
+    /// If the run is invalid.
+    pub fn sample(
+        &self,
+        run: &Run,
+        after: Tick,
+        seed: u32,
+        stop: &dyn Fn() -> bool,
+    ) -> Result<Option<bool>, InputError> {
+        let mut session = Session::new(run.clone(), Recorder::new(Recording::Nothing, 0))?;
+        while session.cursor().tick < after && !session.has_failed() {
+            if should_stop(&session, stop) {
+                return Ok(None);
+            }
+            let tick = after.min(Tick(session.cursor().tick.0 + POLL_TICKS));
+            session.advance_to(Cursor { tick, step: 0 });
+        }
+        session.leave_alone(seed);
+        Ok(self.is_met_unless(&mut session, stop))
+    }
+
+    fn is_met_unless(&self, future: &mut Session, stop: &dyn Fn() -> bool) -> Option<bool> {
+        let baseline = Baseline::of(future.simulator());
+        let mut holds = false;
+        for _ in 0..self.within_ticks {
+            if should_stop(future, stop) {
+                return None;
+            }
+            future.advance_ticks(1);
+            holds = self.awaited.holds(future.simulator(), &baseline);
+            if holds || future.has_failed() {
+                break;
+            }
+        }
+        let came = holds
             || self.is_of_violation() && {
                 future.heal();
                 future.settle();
                 let simulator = future.simulator();
                 self.awaited.holds(simulator, &Baseline::default())
             };
-        came != self.is_denied
+        Some(came != self.is_denied)
     }
 
     fn is_of_violation(&self) -> bool {

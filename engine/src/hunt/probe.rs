@@ -35,6 +35,9 @@ pub struct Probe {
     pub injected: Vec<TimedAct>,
 }
 
+/// Ticks between two checks of a time limit.
+pub(super) const POLL_TICKS: u64 = 1_000;
+
 /// Events of one tick that are kept; a tick has some thousands at most.
 const EVENTS_KEPT: usize = 1 << 16;
 
@@ -49,6 +52,29 @@ pub fn play(
     goal: &dyn Goal,
     limit: Limit,
 ) -> Result<Probe, InputError> {
+    let probe = play_unless(run, kept, goal, limit, &|| false)?;
+    Ok(probe.expect("only `stop` abandons a run"))
+}
+
+/// Whether to abandon a run at this tick. Runs of the default length always finish, so that even a
+/// short time limit gives a result.
+pub(super) fn should_stop(session: &Session, stop: &dyn Fn() -> bool) -> bool {
+    const GRACE_TICKS: u64 = 15_000;
+    let tick = session.cursor().tick.0;
+    tick >= GRACE_TICKS && tick.is_multiple_of(POLL_TICKS) && stop()
+}
+
+/// Like [`play`], but abandons a long run and returns `None` once `stop` is true.
+///
+/// # Errors
+/// If the run is invalid.
+pub fn play_unless(
+    run: &Run,
+    kept: Option<&[TimedAct]>,
+    goal: &dyn Goal,
+    limit: Limit,
+    stop: &dyn Fn() -> bool,
+) -> Result<Option<Probe>, InputError> {
     let recorder = Recorder::new(Recording::ActsOnly, EVENTS_KEPT);
     let mut session = Session::new(run.clone(), recorder)?;
     if let Some(kept) = kept {
@@ -61,6 +87,9 @@ pub fn play(
     let mut next = 0;
     let mut is_met = false;
     while !is_met && !is_over(&session, limit) {
+        if should_stop(&session, stop) {
+            return Ok(None);
+        }
         session.advance_ticks(1);
         next = gather(&session, next, &mut injected);
         is_met = goal.is_met(&session);
@@ -73,7 +102,7 @@ pub fn play(
         tick: session.cursor().tick,
         hash: session.hash(),
     });
-    Ok(Probe { found, injected })
+    Ok(Some(Probe { found, injected }))
 }
 
 fn is_over(session: &Session, limit: Limit) -> bool {

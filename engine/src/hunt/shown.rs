@@ -1,12 +1,13 @@
 //! What a run shows first: which property it breaks, or that the engine fails. Must never know who asks.
 
+use std::cell::Cell;
+
 use super::goal::{EngineFails, Goal, Reaches};
-use super::probe::{Limit, play};
+use super::probe::{Limit, play_unless};
 use crate::error::InputError;
 use crate::oracle::Property;
 use crate::run::Session;
 use crate::scenario::{Claim, Run};
-use crate::trace::{Recorder, Recording};
 
 /// What a run shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,23 +26,25 @@ impl Shown {
     /// # Errors
     /// If the run contradicts itself.
     pub fn first_of(run: &Run, limit: Limit) -> Result<Self, InputError> {
-        let Some(found) = play(run, None, &AnyTrouble, limit)?.found else {
-            return Ok(Self::Nothing);
-        };
-        let recorder = Recorder::new(Recording::Nothing, 0);
-        let mut session = Session::new(run.clone(), recorder)?;
-        session.keep_histories();
-        session.advance_ticks(u32::try_from(found.tick.0).unwrap_or(u32::MAX));
-        session.search_histories();
-        let violations = session.violations();
-        Ok(match violations.first() {
-            Some(violation) => Self::Broken(violation.property),
-            None => Self::EngineFault,
-        })
+        Ok(Self::first_unless(run, limit, &|| false)?.unwrap_or(Self::Nothing))
+    }
+
+    /// Like [`Shown::first_of`], but abandons a long run and returns `None` once `stop` is true.
+    ///
+    /// # Errors
+    /// If the run is invalid.
+    pub fn first_unless(
+        run: &Run,
+        limit: Limit,
+        stop: &dyn Fn() -> bool,
+    ) -> Result<Option<Self>, InputError> {
+        let goal = AnyTrouble(Cell::new(Self::Nothing));
+        Ok(play_unless(run, None, &goal, limit, stop)?.map(|_| goal.0.get()))
     }
 }
 
-struct AnyTrouble;
+/// Met by any failure, and remembers which one.
+struct AnyTrouble(Cell<Shown>);
 
 impl Goal for AnyTrouble {
     fn name(&self) -> String {
@@ -49,7 +52,13 @@ impl Goal for AnyTrouble {
     }
 
     fn is_met(&self, session: &Session) -> bool {
-        EngineFails.is_met(session) || Reaches(Claim::Violation(None).into()).is_met(session)
+        let failed =
+            EngineFails.is_met(session) || Reaches(Claim::Violation(None).into()).is_met(session);
+        if failed {
+            let first = session.violations().first().map(|found| found.property);
+            self.0.set(first.map_or(Shown::EngineFault, Shown::Broken));
+        }
+        failed
     }
 
     fn needs_histories(&self) -> bool {

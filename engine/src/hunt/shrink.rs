@@ -4,7 +4,7 @@
 
 use crate::error::InputError;
 use crate::hunt::minimise::fewest;
-use crate::hunt::probe::{Found, Limit, Probe, play};
+use crate::hunt::probe::{Found, Limit, Probe, play_unless};
 use crate::hunt::rewrite::{rewrite, spell_out_packets};
 use crate::hunt::{Goal, moves, weaken};
 use crate::ids::Tick;
@@ -27,7 +27,7 @@ pub struct Hunt<'a> {
     pub goal: &'a dyn Goal,
     /// Where it is given up if it does not.
     pub limit: Limit,
-    /// Asked before each run: whether to end with the smallest so far.
+    /// Asked before each run and during long ones: whether to end with the smallest so far.
     pub is_over: &'a dyn Fn() -> bool,
 }
 
@@ -69,6 +69,8 @@ pub enum NotFound {
     Never,
     /// It does, but not once its faults are acts.
     NotAsScript,
+    /// The time limit or a signal came before the original run met the goal.
+    Stopped,
 }
 
 /// Makes a run that meets a goal as small as it goes; `watch` is told how it goes.
@@ -76,7 +78,8 @@ pub enum NotFound {
 /// # Errors
 /// Where the run does not meet the goal in the first place.
 pub fn shrink(hunt: &Hunt<'_>, watch: &mut dyn FnMut(Progress)) -> Result<Shrunk, NotFound> {
-    let first = play(hunt.run, None, hunt.goal, hunt.limit).map_err(NotFound::Refused)?;
+    let first = play_unless(hunt.run, None, hunt.goal, hunt.limit, hunt.is_over);
+    let first = first.map_err(NotFound::Refused)?.ok_or(NotFound::Stopped)?;
     let found = first.found.ok_or(NotFound::Never)?;
     let mut shrinker = Shrinker {
         goal: hunt.goal,
@@ -145,7 +148,7 @@ impl Shrinker<'_> {
         if self.was_ended {
             return None;
         }
-        self.probe_at_any_time(run, kept)
+        self.probe_unless(run, kept, self.is_over)
     }
 
     /// What became of a candidate, or nothing once time is up and no other will be played.
@@ -154,11 +157,16 @@ impl Shrinker<'_> {
     }
 
     /// Plays a candidate that contradicts itself, perhaps: then it is none.
-    fn probe_at_any_time(&mut self, run: &Run, kept: Option<&[TimedAct]>) -> Option<Probe> {
+    fn probe_unless(
+        &mut self,
+        run: &Run,
+        kept: Option<&[TimedAct]>,
+        stop: &dyn Fn() -> bool,
+    ) -> Option<Probe> {
         self.runs += 1;
-        let probe = play(run, kept, self.goal, self.limit()).ok()?;
-        probe.found?;
-        Some(probe)
+        let probe = play_unless(run, kept, self.goal, self.limit(), stop).ok()?;
+        self.was_ended |= probe.is_none();
+        probe.filter(|probe| probe.found.is_some())
     }
 
     /// Takes a candidate over if it meets the goal.
@@ -213,7 +221,7 @@ impl Shrinker<'_> {
         let mut script = rewrite(&self.run, &masked.injected);
         script.acts.retain(|act| act.tick <= before.tick);
         self.say("converting faults to a script", script.acts.len());
-        let probe = self.probe_at_any_time(&script, None);
+        let probe = self.probe_unless(&script, None, &|| false);
         if !self.take_over(script, probe) {
             return Err(NotFound::NotAsScript);
         }

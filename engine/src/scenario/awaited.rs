@@ -59,6 +59,18 @@ impl Awaited {
         Self::parse(text).map_err(|problem| problem.at("condition"))
     }
 
+    /// Parses a condition that is safe to evaluate on this cluster.
+    ///
+    /// # Errors
+    /// If it is invalid, or names a replica or client that the cluster does not have.
+    pub fn for_cluster(text: &str, cluster: Cluster) -> Result<Self, InputError> {
+        let awaited = Self::from_text(text)?;
+        awaited
+            .check(cluster)
+            .map_err(|problem| problem.at("condition"))?;
+        Ok(awaited)
+    }
+
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         let named = text
             .rsplit_once('.')
