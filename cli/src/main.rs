@@ -8,6 +8,7 @@ mod coverage;
 mod files;
 mod forms;
 mod golden;
+mod history;
 mod ledger;
 mod links;
 mod mutants;

@@ -1,9 +1,9 @@
 //! A link, played again.
 
+use engine::command::replay_phases;
 use engine::error::InputError;
-use engine::hunt::Storm;
 use engine::run::VerdictKind;
-use engine::scenario::{EPOCH, Run};
+use engine::scenario::EPOCH;
 
 use crate::args::{ReplayArgs, values};
 use crate::links;
@@ -16,11 +16,7 @@ use crate::summary;
 pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
     let run = links::read(arguments.link.link.text())?;
     let ticks = values::ticks(&arguments.link.ticks)?;
-    let storm = Storm {
-        ticks: length(&run, ticks),
-        settle: true,
-        ..Storm::default()
-    };
+    let storm = replay_phases(&run, ticks);
     let summarize = summary::is_wanted(arguments.json, arguments.verbose);
     if summarize {
         out::line(summary::header(
@@ -69,13 +65,4 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
         return Ok(exit_code(VerdictKind::EngineFault));
     }
     Ok(exit_code(outcome.verdict))
-}
-
-/// How many ticks to play. Without a place to stop at, a storm ends no sooner than its last act,
-/// which may be the one that begins the end phase.
-fn length(run: &Run, ticks: u32) -> u32 {
-    let last_act = run.acts.last().map(|act| act.tick.0);
-    let named = run.at.map(|at| at.tick.0);
-    let given = u64::from(ticks).max(last_act.unwrap_or(0));
-    u32::try_from(named.unwrap_or(given)).unwrap_or(u32::MAX)
 }

@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use crate::args::hunt::{Format, TraceArgs};
 use crate::args::values::{tick, ticks};
+use crate::history::History;
 use crate::links;
 use crate::out;
 
@@ -26,6 +27,10 @@ pub(crate) fn run(arguments: &TraceArgs) -> Result<u8, InputError> {
     };
     if from > to {
         let expected = format!("at most {to}, the last tick of the trace");
+        return Err(InputError::new("--from", from.to_string(), expected));
+    }
+    if from > 0 && arguments.format == Format::History {
+        let expected = "0 with --format history, because a checker needs every earlier write";
         return Err(InputError::new("--from", from.to_string(), expected));
     }
     let mut writer = Writer::new(arguments.format);
@@ -51,15 +56,15 @@ fn write_ticks(session: &mut Session, writer: &mut Writer, from: u64, to: u64) -
         let recorder = record.recorder();
         if session.cursor().tick.0 >= from {
             let replicas = session.run().cluster.replicas;
-            let rows = recorder.rows(next, usize::MAX, replicas);
             let first = recorder
                 .events()
                 .partition_point(|event| event.number < next);
             let events = recorder.events().range(first..);
             let text: String = events
-                .zip(&rows)
-                .filter(|(event, _)| event.tick.0 >= from)
-                .map(|(event, row)| writer.event(event, row))
+                .filter(|event| event.tick.0 >= from)
+                .map(|event| {
+                    writer.event(event, || recorder.rows(event.number, 1, replicas).remove(0))
+                })
                 .collect();
             if !out::text_is_read(&text) {
                 return false;
@@ -75,6 +80,7 @@ enum Writer {
     Jsonl,
     Perfetto { export: Perfetto, is_first: bool },
     Shiviz(ShiViz),
+    History(History),
 }
 
 impl Writer {
@@ -87,6 +93,7 @@ impl Writer {
                 is_first: true,
             },
             Format::Shiviz => Self::Shiviz(ShiViz::default()),
+            Format::History => Self::History(History::default()),
         }
     }
 
@@ -105,6 +112,7 @@ impl Writer {
                     + &elements(&tracks, is_first)
             }
             Self::Shiviz(_) => SHIVIZ_HEADER.to_owned(),
+            Self::History(_) => String::new(),
         };
         out::text_is_read(&text)
     }
@@ -122,22 +130,25 @@ impl Writer {
         elements(&begun, is_first)
     }
 
-    fn event(&mut self, event: &Event, row: &Row) -> String {
+    /// `row` describes the event in words, which is costly and which a history does not need.
+    fn event(&mut self, event: &Event, row: impl FnOnce() -> Row) -> String {
         match self {
-            Self::Text => format!("{row}\n"),
-            Self::Jsonl => json_line(&Line::Event(Box::new(row.clone()))),
-            Self::Perfetto { export, is_first } => elements(&export.event(event, row), is_first),
-            Self::Shiviz(export) => export.entry(event, row).unwrap_or_default(),
+            Self::Text => format!("{}\n", row()),
+            Self::Jsonl => json_line(&Line::Event(Box::new(row()))),
+            Self::Perfetto { export, is_first } => elements(&export.event(event, &row()), is_first),
+            Self::Shiviz(export) => export.entry(event, &row()).unwrap_or_default(),
+            Self::History(history) => history.event(event).unwrap_or_default(),
         }
     }
 
-    fn end(&self, tick: Tick, hash: u64) {
+    fn end(self, tick: Tick, hash: u64) {
         let hash = crate::report::hex(hash);
         match self {
             Self::Text => out::line(format_args!("# tick {tick}, run hash {hash}")),
             Self::Jsonl => out::text(&json_line(&Line::End { tick: tick.0, hash })),
             Self::Perfetto { .. } => out::text("\n]}\n"),
             Self::Shiviz(_) => {}
+            Self::History(history) => history.finish(tick),
         }
     }
 }

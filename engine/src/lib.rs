@@ -10,6 +10,7 @@ pub mod ids;
 pub mod prng;
 pub mod process_set;
 
+pub mod command;
 mod gates;
 pub mod hunt;
 pub mod journal;

@@ -4,10 +4,11 @@
 
 mod errand;
 
+use engine::command::{read_pasted, replay_command};
 use engine::frame::{disk, frame, packets};
 use engine::run::Session;
 use engine::scenario::{
-    Awaited, BUILT_IN, BuiltIn, Card, Run, StoryProblem, Telling, decode, encode, find_link,
+    Awaited, BUILT_IN, BuiltIn, Card, Run, StoryProblem, Telling, decode, encode,
 };
 use engine::trace::{Recorder, Recording, SecondFrame, SlowReply, act_in_brief, story_step};
 use serde::Serialize;
@@ -69,9 +70,9 @@ impl Playground {
     /// Goes on until a condition holds, for so many ticks at most; whether it came to hold.
     ///
     /// # Errors
-    /// If the text is no condition.
+    /// If the text is not a valid condition for this cluster.
     pub fn advance_until(&mut self, condition: &str, ticks_max: u32) -> Result<bool, JsError> {
-        let awaited = Awaited::from_text(condition)?;
+        let awaited = Awaited::for_cluster(condition, self.session.run().cluster)?;
         Ok(self.session.advance_until(&awaited, ticks_max))
     }
 
@@ -121,11 +122,14 @@ impl Playground {
         to_js(&frame(&self.session))
     }
 
-    /// A replica's disk in full: rings and copies of the superblock.
+    /// A replica's disk in full: rings and copies of the superblock. Null if there is no such replica.
     ///
     /// # Errors
     /// None that a person can cause.
     pub fn disk(&self, replica: u8) -> Result<JsValue, JsError> {
+        if replica >= self.session.run().cluster.replicas {
+            return Ok(JsValue::NULL);
+        }
         let replica = engine::ids::ReplicaId(replica);
         to_js(&disk(&self.session, replica, self.session.shown_group()))
     }
@@ -239,19 +243,23 @@ impl Playground {
     }
 }
 
-/// Finds the link in a text as people paste it, and tells what it asks for without playing it. Of the
-/// answer, `link` is the text for [`Playground`], and `passed_over` says in a few words what was left
-/// out of it, or is null; the rest is what the link asks for: `{tick, step, hash, epoch, seed}`, sizes.
+/// Finds the run in pasted text: a share link or a `workload-fuzz` command. In the result, `link` is
+/// the text for [`Playground`], `passed_over` names ignored URL keys or is null, `notes` lists warnings
+/// about a command's flags, and `group` is the group to show first or null. The rest describes the run.
 ///
 /// # Errors
 /// The engine's sentence, where there is no link, a wrong one, or several.
 #[wasm_bindgen]
 pub fn read_link(text: &str) -> Result<JsValue, JsError> {
-    let found = find_link(text)?;
+    let pasted = read_pasted(text)?;
+    let group = pasted.group();
+    let found = pasted.found;
     let run = found.run;
     to_js(&Asked {
         link: found.link,
         passed_over: found.passed_over,
+        notes: pasted.notes,
+        group,
         tick: run.at.map_or(0, |at| at.tick.0),
         step: run.at.map_or(0, |at| at.step),
         hash: run.expected_hash.map(|hash| format!("{hash:016x}")),
@@ -295,6 +303,8 @@ struct StoryTold {
 struct Asked {
     link: String,
     passed_over: Option<String>,
+    notes: Vec<String>,
+    group: Option<&'static str>,
     tick: u64,
     step: u32,
     hash: Option<String>,
@@ -364,6 +374,15 @@ impl<'a> Story<'a> {
             cards: &told.cards,
         }
     }
+}
+
+/// The shell command that replays a share link.
+///
+/// # Errors
+/// If the link is invalid.
+#[wasm_bindgen]
+pub fn command_line(link: &str) -> Result<String, JsError> {
+    Ok(replay_command(&encode(&decode(link)?)))
 }
 
 /// The link of the default cluster.

@@ -2,6 +2,7 @@
 //! never run anything.
 
 use clap::{Args, ValueEnum};
+use engine::command::TICKS_DEFAULT;
 
 /// A link, with or without the name of its flag.
 #[derive(Args)]
@@ -32,7 +33,7 @@ pub(crate) struct LinkArgs {
     #[arg(
         long,
         value_name = "TICKS",
-        default_value = "10000",
+        default_value = TICKS_DEFAULT,
         allow_hyphen_values = true
     )]
     pub(crate) ticks: String,
@@ -118,7 +119,7 @@ pub(crate) struct TraceArgs {
     #[arg(
         long,
         value_name = "TICKS",
-        default_value = "10000",
+        default_value = TICKS_DEFAULT,
         allow_hyphen_values = true
     )]
     pub(crate) ticks: String,
@@ -149,6 +150,8 @@ pub(crate) enum Format {
     Perfetto,
     /// For bestchai.bitbucket.io/shiviz: vector clocks
     Shiviz,
+    /// The client history as Jepsen operations (invoke, ok, fail, info), one JSON object per line
+    History,
 }
 
 /// `test`.

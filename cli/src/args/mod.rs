@@ -1,10 +1,6 @@
 //! The command line: commands, their flags and help. Must never run anything.
 
-pub(crate) mod gates;
-pub(crate) mod given;
 pub(crate) mod hunt;
-pub(crate) mod iggy;
-pub(crate) mod run;
 pub(crate) mod shape;
 pub(crate) mod values;
 
@@ -94,7 +90,7 @@ pub(crate) enum Command {
     /// Reseed a run at many ticks to find when its failure became inevitable
     #[command(visible_aliases = ["probability", "reseed"])]
     Odds(OddsArgs),
-    /// Export a run as text, JSON Lines, a Perfetto trace or a ShiViz log
+    /// Export a run as text, JSON Lines, a Perfetto trace, a ShiViz log or a Jepsen-style history
     Trace(TraceArgs),
     /// Generate a Rust regression test from a failing run
     #[command(visible_aliases = ["regression-test"])]

@@ -177,7 +177,7 @@ const REFUSED: &[(&str, &str, &str)] = &[
     ("--min-survivors 5", "min-survivors: 5", "from 0 to 3"),
     (
         "--one-way-delay-min 9",
-        "--one-way-delay-mean: 3, as it was not given",
+        "--one-way-delay-mean: 3 (the default)",
         "at least --one-way-delay-min, 9",
     ),
     (
@@ -188,17 +188,17 @@ const REFUSED: &[(&str, &str, &str)] = &[
     (
         "--journal-slots 16",
         "--journal-slots: 16",
-        "three times --set pipeline, 24",
+        "3 times --set pipeline, 24",
     ),
     (
         "--set heartbeat=600",
-        "--set heartbeat-wait: 500, as it was not given",
+        "--set heartbeat-wait: 500 (the default)",
         "more than --set heartbeat, 600",
     ),
     (
         "--partition-prob 0.1 --partition-mode none",
-        "--partition-mode: none beside a partition rate",
-        "or no --partition-prob",
+        "--partition-mode: none;",
+        "or --partition-prob=0",
     ),
     (
         "--partition-mode half",
@@ -207,7 +207,7 @@ const REFUSED: &[(&str, &str, &str)] = &[
     ),
     ("--story a99", "--story: a99", "opening, a1"),
     ("--story a9 --replicas 3", "story, action", "from 0 to 2"),
-    ("--set colour=red", "--set: colour=red", "that runs print"),
+    ("--set colour=red", "--set: colour=red", "--verbose lists"),
     (
         "--set slot=64",
         "--set: slot=64",
@@ -238,12 +238,12 @@ const REFUSED: &[(&str, &str, &str)] = &[
     ),
     (
         "--packet-loss-prob 0.1 --set loss=0.2",
-        "--set: loss=0.2, given beside --packet-loss-prob",
+        "--set: loss=0.2, already set by --packet-loss-prob",
         "each value once",
     ),
     (
         "--crash-prob 0.1 --set crash=0.2",
-        "--set: crash=0.2, given beside --crash-prob",
+        "--set: crash=0.2, already set by --crash-prob",
         "each value once",
     ),
     (
@@ -253,7 +253,7 @@ const REFUSED: &[(&str, &str, &str)] = &[
     ),
     (
         "--shell --set shell=0",
-        "given beside --shell",
+        "already set by --shell",
         "each value once",
     ),
     (

@@ -224,6 +224,8 @@ const REFUSED: &[(&str, &str)] = &[
     ("trace --link v=1&seed=1 --to x", "--to: x"),
     ("test --link v=1&at=100", "never reaches a violation"),
     ("odds --link v=1&at=100 --of leader", "--of"),
+    ("odds --link v=1&at=100 --of r7-primary", "--of"),
+    ("trace v=1&at=100 --format history --from 5", "--from: 5"),
     ("odds --link v=1&at=100 --futures 0", "--futures"),
     (
         "test --link v=1&at=100 --property I4 --name 4x",
@@ -291,4 +293,35 @@ fn results_that_cannot_be_written_are_no_success() {
             "{arguments}: {said}"
         );
     }
+}
+
+#[test]
+fn running_out_of_time_without_a_result_says_so_and_is_not_a_success() {
+    for arguments in [
+        "odds v=1&story=a3&mutations=M08 --futures 10000 --seconds 0",
+        "odds v=1&seed=1 --ticks 100000000 --seconds 0",
+        "odds v=1&load=1&clients=8&at=9 --within 1000000 --seconds 1",
+        "shrink v=1&seed=1 --ticks 100000000 --seconds 0",
+        "shrink v=1&seed=1 --ticks 100000000 --seconds 0 --invariant I4",
+    ] {
+        let output = fuzz(arguments);
+        let text = stdout(&output) + &stderr(&output);
+        assert_eq!(output.status.code(), Some(3), "{arguments}: {text}");
+        assert!(text.contains("ran out of time"), "{text}");
+        assert!(!text.contains("does not change"), "{text}");
+    }
+}
+
+#[test]
+fn the_first_interrupt_stops_the_search_for_a_failure() {
+    let mut child = command("odds v=1&seed=1 --ticks 100000000")
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
+    // The header is printed after the signal handler is installed.
+    lines.next();
+    kill(&child, "-INT");
+    assert!(lines.any(|line| line.unwrap().starts_with("interrupted")));
+    assert_eq!(child.wait().unwrap().code(), Some(130));
 }

@@ -19,13 +19,13 @@ const IDLE: &[(&str, &str)] = &[
     ),
     (
         "--persisted-topic-ratio 1",
-        "--persisted-topic-ratio is for topics that clients create, and with the plane partition they create none; \
-         --set durability=replicated is for the first\n",
+        "--persisted-topic-ratio does nothing because --plane partition creates no topics; \
+         use --set durability=replicated for the initial topic\n",
     ),
     ("--plane mixed --persisted-topic-ratio 1", ""),
     (
         "--plane metadata --ack-quorum-ratio 1",
-        "--ack-quorum-ratio is for offsets of consumers, and with the plane metadata clients store none\n",
+        "--ack-quorum-ratio does nothing because --plane metadata stores no consumer offsets\n",
     ),
     (
         "--require-faults --packet-loss-prob 0.1",
@@ -33,20 +33,19 @@ const IDLE: &[(&str, &str)] = &[
     ),
     (
         "--replicas 1 --min-ops-compared 5",
-        "--min-ops-compared does nothing with one replica, which has nobody to be compared with\n",
+        "--min-ops-compared does nothing with one replica\n",
     ),
     (
         "--heal-before-quiesce --require-entity-oracle",
-        "--require-entity-oracle does nothing without the end phase\n\
-         --heal-before-quiesce does nothing without the end phase\n",
+        "--heal-before-quiesce does nothing without the quiesce phase\n\
+         --require-entity-oracle does nothing without the quiesce phase\n",
     ),
     (
         "--reuse-data-dir --restore-partition-frontier --visit-every-partition --geo-partitions 2",
-        "--reuse-data-dir: nothing is read there; every run begins with formatted disks\n\
-         --restore-partition-frontier: always so here; a restarted replica reads its partitions' logs from \
-         its disk\n\
-         --visit-every-partition: changes nothing; a partition that sleeps has nothing to do\n\
-         --geo-partitions does nothing without --geo, which is not simulated here\n",
+        "--reuse-data-dir does nothing because every run starts with freshly formatted disks\n\
+         --restore-partition-frontier does nothing because replicas always recover from disk\n\
+         --visit-every-partition does nothing because idle topic partitions have no work\n\
+         --geo-partitions does nothing without --geo, which is not simulated\n",
     ),
     ("--faults heavy --partition-mode isolate-single", ""),
     ("--crash-primary --crash-prob 0.1", ""),
@@ -92,8 +91,8 @@ fn every_flag_of_iggys_fuzzer_is_taken() {
     ] {
         assert!(link.contains(part), "{part} in {link}");
     }
-    assert!(stderr(&output).contains("nothing is written there"));
-    assert!(stderr(&output).contains("nothing is read there"));
+    assert!(stderr(&output).contains("--data-dir does nothing"));
+    assert!(stderr(&output).contains("--reuse-data-dir does nothing"));
 }
 
 #[test]
@@ -182,14 +181,14 @@ fn flags(text: &str) -> impl Iterator<Item = String> {
 fn the_page_on_iggy_tells_of_every_flag_that_there_is() {
     let iggy: BTreeSet<String> = IGGY.split_whitespace().map(str::to_owned).collect();
     assert_eq!(documented("## Flags\n"), iggy);
-    let ours = documented("## Flags of this program alone\n");
+    let ours = documented("## Additional flags\n");
     assert!(ours.is_disjoint(&iggy), "{ours:?}");
     // A flag stands at the start of its paragraph, other names of it in brackets.
     let help = stdout(&fuzz("--help"));
     let lines = help.lines().map(str::trim_start);
     let named = lines.filter(|line| line.starts_with('-') || line.starts_with("[alias"));
     let there: BTreeSet<String> = named.flat_map(flags).collect();
-    let known = ["help", "version", "no-settle"].map(str::to_owned);
+    let known = ["help", "version"].map(str::to_owned);
     let all: BTreeSet<String> = iggy.union(&ours).cloned().chain(known).collect();
     assert_eq!(there, all);
 }

@@ -83,8 +83,8 @@ fn probabilities_are_taken_as_typed_and_what_no_link_holds_is_told() {
     let (out, notes) = (stdout(&output), stderr(&output));
     assert_eq!(
         notes,
-        "--crash-prob: 0.0000001 is finer than a millionth, and taken as 0\n\
-         --set rot: .0000019 is finer than a millionth, and taken as 0.000002\n"
+        "--crash-prob: 0.0000001 was rounded to 0 (1 ppm resolution)\n\
+         --set rot: .0000019 was rounded to 0.000002 (1 ppm resolution)\n"
     );
     for pair in ["&loss=0.02&", "&replay=0.001&", "&rot=0.000002&"] {
         assert!(out.contains(pair), "{out}");

@@ -8,11 +8,13 @@
 
 mod cli;
 mod harness;
+mod history;
 mod hunting;
 mod iggy;
 mod installing;
 mod links;
 mod mutants;
+mod pasted;
 mod released;
 mod stories;
 mod sweeping;

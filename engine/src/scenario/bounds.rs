@@ -1,7 +1,6 @@
 //! Whether the values of a run are within their bounds and go together. Must never know the script.
 
 use super::network::PartitionMode;
-use super::problem::Problem;
 use super::setting::Setting;
 use super::values::Values;
 use crate::error::InputError;
@@ -34,44 +33,87 @@ impl Values {
                 .check(setting.read(self))
                 .map_err(|problem| problem.at(setting.name()))?;
         }
-        let network = &self.faults.network;
-        if network.delay_mean_ticks < network.delay_min_ticks {
-            return Err(Problem::new(
-                network.delay_mean_ticks.to_string(),
-                format!("at least delay-min, {}", network.delay_min_ticks),
-            )
-            .at("delay-mean"));
+        self.conflict().map_or(Ok(()), |conflict| {
+            Err(conflict.to_error(self, &|setting| setting.name().to_owned()))
+        })
+    }
+
+    /// The first constraint between two settings that does not hold.
+    pub(crate) fn conflict(&self) -> Option<Constraint> {
+        let mut all = CONSTRAINTS
+            .into_iter()
+            .map(|(setting, relation, other)| Constraint {
+                setting,
+                relation,
+                other,
+            });
+        all.find(|constraint| !constraint.holds(self))
+    }
+}
+
+const CONSTRAINTS: [(Setting, Relation, Setting); 5] = [
+    (
+        Setting::DelayMean,
+        Relation::AtLeastTimes(1),
+        Setting::DelayMin,
+    ),
+    (
+        Setting::PartitionMode,
+        Relation::PartitionModeFor,
+        Setting::Partition,
+    ),
+    (
+        Setting::Slots,
+        Relation::AtLeastTimes(SLOTS_PER_PIPELINE),
+        Setting::Pipeline,
+    ),
+    (Setting::HeartbeatWait, Relation::Above, Setting::Heartbeat),
+    // Votes that expire before they are resent never form a quorum.
+    (Setting::VoteExpiry, Relation::Above, Setting::VoteResend),
+];
+
+/// A requirement on one setting that depends on another.
+pub(crate) struct Constraint {
+    /// The setting that an error blames.
+    pub(crate) setting: Setting,
+    relation: Relation,
+    other: Setting,
+}
+
+#[derive(Clone, Copy)]
+enum Relation {
+    AtLeastTimes(u32),
+    Above,
+    PartitionModeFor,
+}
+
+impl Constraint {
+    fn holds(&self, values: &Values) -> bool {
+        let (value, other) = (self.setting.read(values), self.other.read(values));
+        match self.relation {
+            Relation::AtLeastTimes(factor) => value >= other.saturating_mul(factor),
+            Relation::Above => value > other,
+            Relation::PartitionModeFor => {
+                other == 0 || values.faults.network.partition_mode != PartitionMode::None
+            }
         }
-        if network.partition_per_million > 0 && network.partition_mode == PartitionMode::None {
-            return Err(Problem::new(
-                "none beside a partition rate",
-                "uniform-size, uniform-partition or isolate-single, or partition=0",
-            )
-            .at("partition-mode"));
-        }
-        let slots_min = SLOTS_PER_PIPELINE * self.knobs.pipeline_max;
-        if self.knobs.journal_slots < slots_min {
-            return Err(Problem::new(
-                self.knobs.journal_slots.to_string(),
-                format!("at least three pipelines, {slots_min}"),
-            )
-            .at("slots"));
-        }
-        if self.knobs.heartbeat_wait_ticks <= self.knobs.heartbeat_ticks {
-            return Err(Problem::new(
-                self.knobs.heartbeat_wait_ticks.to_string(),
-                format!("more than heartbeat, {}", self.knobs.heartbeat_ticks),
-            )
-            .at("heartbeat-wait"));
-        }
-        // Votes that are gone before they are sent again never meet.
-        if self.knobs.vote_expiry_ticks <= self.knobs.vote_resend_ticks {
-            return Err(Problem::new(
-                self.knobs.vote_expiry_ticks.to_string(),
-                format!("more than vote-resend, {}", self.knobs.vote_resend_ticks),
-            )
-            .at("vote-expiry"));
-        }
-        Ok(())
+    }
+
+    /// Describes the conflict. `name` spells a setting as a URL key or as a flag.
+    pub(crate) fn to_error(&self, values: &Values, name: &dyn Fn(Setting) -> String) -> InputError {
+        let (other, bound) = (name(self.other), self.other.read(values));
+        let expected = match self.relation {
+            Relation::AtLeastTimes(1) => format!("at least {other}, {bound}"),
+            Relation::AtLeastTimes(factor) => format!(
+                "at least {factor} times {other}, {}",
+                bound.saturating_mul(factor)
+            ),
+            Relation::Above => format!("more than {other}, {bound}"),
+            Relation::PartitionModeFor => {
+                format!("uniform-size, uniform-partition or isolate-single, or {other}=0")
+            }
+        };
+        let found = self.setting.text_for_link(self.setting.read(values));
+        InputError::new(name(self.setting), found, expected)
     }
 }

@@ -135,7 +135,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     ),
     (
         "v=1&partition=0.1&partition-mode=none",
-        "partition-mode: none beside",
+        "partition-mode: none;",
         "partition=0",
     ),
     ("v=1&heartbeat=0", "heartbeat: 0", "from 1 to 100000"),

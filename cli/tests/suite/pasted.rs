@@ -1,0 +1,60 @@
+//! A command pasted into the page opens the run that the binary prints for it, and the reverse.
+
+use engine::command::{Flag, read_pasted};
+
+use crate::harness::{fuzz, stderr, stdout, value};
+
+fn assert_same_run(arguments: &str) {
+    let output = fuzz(arguments);
+    match read_pasted(&format!("$ workload-fuzz {arguments}")) {
+        Ok(pasted) => assert_eq!(pasted.found.link, value(&stdout(&output), "link ")),
+        Err(error) => assert_eq!(stderr(&output), format!("error: {error}\n")),
+    }
+}
+
+#[test]
+fn a_pasted_command_gives_the_link_and_hash_of_the_binary() {
+    for arguments in [
+        "--seed 211 --ticks 4000 --plane metadata --faults none --journal-slots 80 --crash-prob 0.02 \
+         --restart-prob 0.08 --crash-primary",
+        "--seed=5 --ticks=900 --faults=swarm --heal-before-quiesce",
+        "--seed 211 --ticks 1500 --story a3 --disable-rules M08",
+        "--seed 1 --ticks 200 --set loss=0.1 --set slots=64 --partition-mode isolate-single --partition-prob 1%",
+        "replay --link v=1&seed=3&act=20.crash.1",
+        "replay v=1&seed=3 --ticks=70",
+    ] {
+        assert!(read_pasted(&format!("workload-fuzz {arguments}")).is_ok());
+        assert_same_run(arguments);
+    }
+}
+
+#[test]
+fn every_flag_and_alias_gives_the_same_run_or_error_in_both() {
+    for flag in Flag::ALL.iter().filter(|flag| **flag != Flag::Ticks) {
+        let value = match flag.value_name() {
+            None => "",
+            Some("PROBABILITY" | "FRACTION") => "0.01",
+            Some(_) => "2",
+        };
+        for name in flag.alias().into_iter().chain([flag.name()]) {
+            assert_same_run(&format!("--seed 3 --ticks 40 {name} {value}"));
+        }
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn the_replay_command_survives_a_real_shell() {
+    let in_shell = |link: &str, program: &str| {
+        let line = engine::command::replay_command(link).replacen("workload-fuzz", "\"$0\"", 1);
+        let mut shell = std::process::Command::new("sh");
+        stdout(&shell.args(["-c", &line, program]).output().unwrap())
+    };
+    let link = value(&stdout(&fuzz("--seed 3 --ticks 100")), "link ");
+    let replayed = in_shell(&link, env!("CARGO_BIN_EXE_workload-fuzz"));
+    assert_eq!(value(&replayed, "hash"), "verified");
+    assert_eq!(
+        in_shell("it's $x & *", "echo"),
+        "replay --link it's $x & *\n"
+    );
+}

@@ -1,0 +1,183 @@
+//! The table of flags that configure a run. A flag that Apache Iggy's `workload-fuzz` also has keeps
+//! its meaning and default from there.
+
+use crate::scenario::Setting;
+
+/// Each row is: variant, name, `| alias`, `<VALUE>`, `=> Setting`, help. The help text is only
+/// reachable through [`Flag::help`], so the linker leaves it out of the wasm module.
+macro_rules! flags {
+    ($($heading:literal { $(
+        $flag:ident $name:literal $(| $alias:literal)? $(<$value:ident>)? $(=> $setting:ident)?: $help:literal;
+    )* })*) => {
+        /// A flag that configures a run.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum Flag {
+            $($(#[doc = concat!("`", $name, "`")] $flag,)*)*
+        }
+
+        impl Flag {
+            /// Every flag, in the order in which they are listed and applied.
+            pub const ALL: &[Self] = &[$($(Self::$flag,)*)*];
+
+            /// The name, with its dashes.
+            #[must_use]
+            pub fn name(self) -> &'static str {
+                match self { $($(Self::$flag => $name,)*)* }
+            }
+
+            /// A second accepted name.
+            #[must_use]
+            pub fn alias(self) -> Option<&'static str> {
+                match self { $($($(Self::$flag => Some($alias),)?)*)* _ => None }
+            }
+
+            /// The placeholder for its value, or `None` for a switch.
+            #[must_use]
+            pub fn value_name(self) -> Option<&'static str> {
+                match self { $($($(Self::$flag => Some(stringify!($value)),)?)*)* _ => None }
+            }
+
+            /// The setting that it overrides.
+            #[must_use]
+            pub fn setting(self) -> Option<Setting> {
+                match self { $($($(Self::$flag => Some(Setting::$setting),)?)*)* _ => None }
+            }
+
+            /// Its section of `--help`.
+            #[must_use]
+            pub fn heading(self) -> &'static str {
+                match self { $($(Self::$flag)|* => $heading,)* }
+            }
+
+            /// Its description in `--help`.
+            #[must_use]
+            pub fn help(self) -> &'static str {
+                match self { $($(Self::$flag => $help,)*)* }
+            }
+        }
+    };
+}
+
+flags! {
+    "Run" {
+        Ticks "--ticks" <TICKS>:
+            "Length of the fault phase, in ticks of 10 simulated ms; the quiesce phase follows [default: 10000]";
+        NoQuiesce "--no-quiesce" | "--no-settle":
+            "Stop after the fault phase, without healing or checking convergence";
+        HealBeforeQuiesce "--heal-before-quiesce":
+            "Heal the whole cluster before the quiesce phase, instead of only a random quorum of replicas";
+        Story "--story" <NAME>: "Run a built-in scenario, such as opening, a1 or a15";
+        Mutations "--mutations" | "--disable-rules" <RULES>:
+            "Protocol rules to disable, joined by hyphens: M03-M09";
+        Set "--set" <SETTING>:
+            "Override any setting by its URL key, as NAME=VALUE: --set heartbeat-wait=200 --set slots=1024";
+    }
+    "Cluster (a story or swarm may change the defaults)" {
+        Replicas "--replicas" <COUNT>: "Number of replicas, 1 to 9 [default: 3]";
+        Partitions "--partitions" | "--topic-partitions" <COUNT>:
+            "Number of topic partitions, 1 to 8; each is a consensus group, in addition to the metadata \
+             group [default: 1]";
+        Shards "--shards" <COUNT> => Shards: "Shards per replica, 1 to 4 [default: 1]";
+        Mesh "--mesh" | "--shard-channel-capacity" <COUNT> => Mesh:
+            "Capacity of each shard's channel for messages from other shards";
+        JournalSlots "--journal-slots" | "--wal-slots" <COUNT> => Slots:
+            "Slots in each write-ahead log (WAL); fewer slots force more checkpoints";
+        Retention "--retention" <COUNT> => Retention: "Messages retained per topic partition [default: 128]";
+    }
+    "Workload (a story or swarm may change the defaults)" {
+        Clients "--clients" <COUNT>: "Number of clients, 1 to 8 [default: 1]";
+        Load "--load" <PROBABILITY> => Load:
+            "Probability per tick that an idle client sends a request [default: 1]";
+        Plane "--plane" | "--workload" <MIX> => Plane:
+            "Request mix: partition (messages and offsets), metadata, mixed, uniform, producer (writes \
+             only), lifecycle (topics and consumer groups are created and deleted under load) or consumer \
+             (mostly reads, with consumer group churn) [default: partition]";
+        AckQuorumRatio "--ack-quorum-ratio" <FRACTION> => OffsetQuorum:
+            "Fraction of consumer offset writes that are replicated through the log; the rest stay in the \
+             primary's memory and are lost with it [default: 0.5]";
+        PersistedTopicRatio "--persisted-topic-ratio" <FRACTION> => AckQuorumRatio:
+            "Fraction of new topics that are `persisted` (acknowledged after a quorum fsyncs); the rest are \
+             `replicated` (acknowledged from a quorum's memory, so a power failure can lose writes) \
+             [default: 0.5]";
+        Shell "--shell" | "--auth" => Shell:
+            "Require clients to log in at each replica, with passwords or expiring access tokens, and bind \
+             sessions to users";
+    }
+    "Fault injection" {
+        Faults "--faults" <PROFILE>:
+            "Fault profile: none, light, heavy or swarm. Swarm derives the cluster, network, crashes, load \
+             and timeouts from the seed. Other flags override the profile [default: none, or the story's]";
+        CrashProb "--crash-prob" <PROBABILITY> => ClusterCrash:
+            "Probability per tick that one replica crashes, such as 0.02; `--set crash=` gives a rate per \
+             replica instead";
+        RestartProb "--restart-prob" <PROBABILITY> => ClusterRestart:
+            "Probability per tick that one crashed replica restarts; without it, crashed replicas stay down";
+        CrashPrimary "--crash-primary" => CrashPrimary: "Allow random crashes of the primary";
+        MinSurvivors "--min-survivors" <COUNT> => MinSurvivors:
+            "Replicas that random crashes must leave up and able to vote [default: the view change quorum]";
+        ClockOffsetMax "--clock-offset-max" <MILLISECONDS> => ClockOffsetMax:
+            "Maximum clock skew of a replica [default: 0, or chosen by swarm]";
+        ClockDriftMax "--clock-drift-max" <PPM> => ClockDriftMax:
+            "Maximum clock drift of a replica, in parts per million";
+    }
+    "Network (overrides the fault profile)" {
+        PacketLossProb "--packet-loss-prob" <PROBABILITY> => Loss: "Probability that a packet is lost";
+        ReplayProb "--replay-prob" | "--duplicate-prob" <PROBABILITY> => Replay:
+            "Probability that a packet is duplicated";
+        DelayMin "--one-way-delay-min" <TICKS> => DelayMin: "Minimum one-way latency";
+        DelayMean "--one-way-delay-mean" <TICKS> => DelayMean: "Mean one-way latency";
+        LinkCapacity "--link-capacity" <COUNT> => Capacity: "Maximum packets in flight per network link";
+        // The rate picks a default mode, so it must be applied before `--partition-mode`.
+        PartitionProb "--partition-prob" <PROBABILITY> => Partition:
+            "Probability per tick that a network partition starts";
+        UnpartitionProb "--unpartition-prob" <PROBABILITY> => Unpartition:
+            "Probability per tick that a network partition heals";
+        PartitionStability "--partition-stability" <TICKS> => PartitionStability:
+            "Minimum duration of a network partition";
+        UnpartitionStability "--unpartition-stability" <TICKS> => UnpartitionStability:
+            "Minimum time between network partitions";
+        PartitionMode "--partition-mode" <MODE> => PartitionMode:
+            "How replicas are split: none, uniform-size, uniform-partition or isolate-single";
+        PartitionSymmetry "--partition-symmetry" <SYMMETRY> => PartitionSymmetry:
+            "Direction of network partitions: symmetric or asymmetric (one-way)";
+        ClogProb "--clog-prob" <PROBABILITY> => Clog:
+            "Probability per tick and network link of a clog, which holds packets and delivers them late";
+        ClogDurationMean "--clog-duration-mean" <TICKS> => ClogMean: "Mean duration of a clog";
+    }
+    "Coverage requirements (a run that misses one is vacuous and exits with 3)" {
+        MinCommits "--min-commits" <COUNT>: "Minimum committed ops [default: 1]";
+        MinOps "--min-ops-compared" <COUNT>:
+            "Minimum ops compared across replicas; ignored with one replica [default: 1 after the quiesce phase]";
+        MinMetadataOps "--min-metadata-ops-compared" <COUNT>:
+            "Minimum metadata ops compared across replicas [default: 1 after the quiesce phase, if the \
+             workload has metadata requests]";
+        MinRecords "--min-data-records-compared" <COUNT>:
+            "Minimum messages found intact on two or more replicas at the end, if any were acknowledged \
+             [default: 1]";
+        MinOwners "--min-owners-compared" <COUNT>:
+            "Minimum consumer group assignments checked against the log [default: 0]";
+        MinPolls "--min-polls-compared" <COUNT>:
+            "Minimum poll results checked against the log [default: 1 with --plane consumer]";
+        RequireEntityOracle "--require-entity-oracle" | "--require-state-check":
+            "Require that a replica's final state was checked against the replies that clients received";
+        RequireFaults "--require-faults": "Require that the configured crashes and restarts actually occurred";
+    }
+    "Apache Iggy compatibility" {
+        DataDir "--data-dir" <DIRECTORY>: "Ignored: disks and snapshots are simulated in memory";
+        ReuseDataDir "--reuse-data-dir": "Ignored: every run starts with freshly formatted disks";
+        RestorePartitionFrontier "--restore-partition-frontier":
+            "Always on: a restarted replica recovers its topic partitions from disk";
+        VisitEveryPartition "--visit-every-partition": "Ignored: visiting idle topic partitions does not change a run";
+        Geo "--geo": "Rejected: geo-replication through object storage is not simulated";
+        GeoPartitions "--geo-partitions" <COUNT>: "Ignored: applies only to --geo";
+    }
+}
+
+impl Flag {
+    /// The flag with this name or alias.
+    #[must_use]
+    pub fn from_name(name: &str) -> Option<Self> {
+        let mut all = Self::ALL.iter().copied();
+        all.find(|flag| flag.name() == name || flag.alias() == Some(name))
+    }
+}

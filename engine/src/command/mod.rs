@@ -1,0 +1,56 @@
+//! `workload-fuzz` command lines as data. The CLI and the page both use this mapping from flags to a
+//! run, so a command gives the same hash in either.
+
+mod flag;
+mod gates;
+mod pasted;
+mod run_flags;
+mod shell;
+mod warnings;
+
+pub use flag::Flag;
+pub use pasted::{Pasted, read_pasted};
+pub use run_flags::RunFlags;
+
+use crate::error::InputError;
+use crate::hunt::Storm;
+use crate::scenario::{Run, whole_number};
+
+/// The longest fault phase.
+pub const TICKS_MAX: u32 = 100_000_000;
+
+/// The value of `--ticks` when it is left out.
+pub const TICKS_DEFAULT: &str = "10000";
+
+/// Parses the value of `--ticks`.
+///
+/// # Errors
+/// If it is not a number from 1 to [`TICKS_MAX`].
+pub fn parse_ticks(text: &str) -> Result<u32, InputError> {
+    whole_number("--ticks", text, 1..=TICKS_MAX)
+}
+
+/// How `replay` runs a URL. Without an `at` position, the fault phase covers the last scripted
+/// action, which may be the one that starts the quiesce phase.
+#[must_use]
+pub fn replay_phases(run: &Run, ticks: u32) -> Storm {
+    let last_action = run.acts.last().map_or(0, |act| act.tick.0);
+    let ticks = run.at.map_or(last_action.max(ticks.into()), |at| at.tick.0);
+    Storm {
+        ticks: u32::try_from(ticks).unwrap_or(u32::MAX),
+        settle: true,
+        ..Storm::default()
+    }
+}
+
+/// The command that replays a share link, quoted for a shell.
+#[must_use]
+pub fn replay_command(link: &str) -> String {
+    format!(
+        "workload-fuzz replay --link '{}'",
+        link.replace('\'', r"'\''")
+    )
+}
+
+#[cfg(test)]
+mod tests;

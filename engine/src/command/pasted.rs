@@ -1,0 +1,204 @@
+//! Reads pasted text that contains a share link or a `workload-fuzz` command.
+
+use super::run_flags::story_run;
+use super::{Flag, RunFlags, TICKS_DEFAULT, parse_ticks, replay_phases, shell};
+use crate::error::InputError;
+use crate::hunt::{Storm, Storming};
+use crate::ids::Tick;
+use crate::scenario::{
+    Action, Cursor, EPOCH, FoundLink, Plane, Run, TimedAct, Verb, decode, encode, find_link, meant,
+    seed_from_text, shown,
+};
+use crate::trace::{Recorder, Recording};
+
+/// Longer texts are only searched for share links.
+const COMMAND_BYTES_MAX: usize = 64 << 10;
+
+/// The longest fault phase of a pasted command.
+const PASTED_TICKS_MAX: u32 = 1_000_000;
+
+/// Bounds the work of finding where a command ends, during which the page cannot respond.
+const DELIVERIES_MAX: u64 = 500_000;
+
+/// The run that a pasted text describes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Pasted {
+    /// The run and its share link.
+    pub found: FoundLink,
+    /// Warnings to show to the user, one line each.
+    pub notes: Vec<String>,
+}
+
+impl Pasted {
+    /// The group to show first, if the default one gets no requests.
+    #[must_use]
+    pub fn group(&self) -> Option<&'static str> {
+        (self.found.run.workload.plane == Plane::Metadata).then_some("meta")
+    }
+
+    fn of(link: String) -> Result<Self, InputError> {
+        let run = decode(&link)?;
+        Ok(FoundLink {
+            run,
+            link,
+            passed_over: None,
+        }
+        .into())
+    }
+}
+
+impl From<FoundLink> for Pasted {
+    fn from(found: FoundLink) -> Self {
+        Self {
+            found,
+            notes: Vec::new(),
+        }
+    }
+}
+
+/// Finds the run in a text. A command gives the share link that the CLI would print for it.
+///
+/// # Errors
+/// If the text has no run, an invalid one, or several different ones.
+pub fn read_pasted(text: &str) -> Result<Pasted, InputError> {
+    let link = find_link(text);
+    if text.len() > COMMAND_BYTES_MAX {
+        return link.map(Pasted::from);
+    }
+    let mut commands = shell::commands(text);
+    commands.retain(|words| {
+        words.first().is_some_and(|first| {
+            first.starts_with('-') || ["replay", "story", "sweep", "fuzz"].contains(&first.as_str())
+        })
+    });
+    // `cargo run` echoes the command.
+    commands.dedup();
+    let words: Vec<&str> = commands
+        .iter()
+        .take(1)
+        .flatten()
+        .map(String::as_str)
+        .collect();
+    match (link, words.as_slice()) {
+        (link, ["replay", rest @ ..]) => replay(link?, rest),
+        // A link next to a command is its output, which also has the seed that was used.
+        (link @ Ok(_), _) | (link, []) => link.map(Pasted::from),
+        _ if commands.len() > 1 => {
+            let found = format!("{} different commands", commands.len());
+            Err(InputError::new("command line", found, "one command"))
+        }
+        (_, ["story", name, ..]) => Pasted::of(encode(&story_run(name)?)),
+        (_, [name @ ("sweep" | "fuzz" | "story"), ..]) => {
+            let expected = "a single run, such as workload-fuzz --seed 211";
+            Err(InputError::new(*name, "a command with many runs", expected))
+        }
+        (_, flags) => single_run(flags),
+    }
+}
+
+fn replay(found: FoundLink, words: &[&str]) -> Result<Pasted, InputError> {
+    // Only its own build can tell where a run of another epoch ends.
+    if found.run.at.is_some() || found.run.epoch != EPOCH {
+        return Ok(found.into());
+    }
+    let parts = words.iter().flat_map(|word| word.split('='));
+    let ticks = parts.skip_while(|part| *part != "--ticks").nth(1);
+    let phases = replay_phases(&found.run, parse_ticks(ticks.unwrap_or(TICKS_DEFAULT))?);
+    let mut pasted = run_to_end(found.run, phases, DELIVERIES_MAX)?;
+    pasted.found.passed_over = found.passed_over;
+    Ok(pasted)
+}
+
+fn single_run(words: &[&str]) -> Result<Pasted, InputError> {
+    let (flags, seed) = parse_flags(words)?;
+    let run = flags.to_run(seed.unwrap_or(Run::default().seed))?;
+    let mut notes = flags.warnings(&run);
+    if seed.is_none() {
+        notes.push(format!(
+            "The command has no --seed, so this run uses seed {}",
+            run.seed
+        ));
+    }
+    let phases = flags.storm(&run)?;
+    let mut pasted = run_to_end(run, phases, DELIVERIES_MAX)?;
+    pasted.notes.extend(notes);
+    Ok(pasted)
+}
+
+fn parse_flags(words: &[&str]) -> Result<(RunFlags, Option<u64>), InputError> {
+    let (mut flags, mut seed) = (RunFlags::default(), None);
+    let mut words = words.iter().copied();
+    while let Some(word) = words.next() {
+        let (name, inline) = word
+            .split_once('=')
+            .map_or((word, None), |(name, value)| (name, Some(value)));
+        let mut value = || {
+            let value = inline.or_else(|| words.next());
+            value.ok_or_else(|| InputError::new(name, "no value", "a value after the flag"))
+        };
+        let twice = || InputError::new(name, "given twice", "each flag once");
+        match (name, Flag::from_name(name), inline) {
+            ("--json" | "--verbose" | "-v", ..) => {}
+            ("--seed", ..) if seed.is_some() => return Err(twice()),
+            ("--seed", ..) => seed = Some(seed_from_text(name, value()?)?),
+            (_, Some(flag), _) if flag != Flag::Set && flags.has(flag) => return Err(twice()),
+            (_, Some(flag), _) if flag.value_name().is_some() => flags.add(flag, value()?),
+            (_, Some(flag), None) => flags.add(flag, ""),
+            (_, Some(_), Some(text)) => return Err(InputError::new(name, shown(text), "no value")),
+            (_, None, _) => {
+                let names = Flag::ALL.iter().map(|flag| flag.name()).chain(["--seed"]);
+                let expected = meant::expected(name, names, "a flag such as --seed or --faults");
+                return Err(InputError::new(shown(name), "unknown flag", expected));
+            }
+        }
+    }
+    Ok((flags, seed))
+}
+
+/// Simulates the run, because what gets healed and when the quiesce phase ends depend on its state.
+pub(super) fn run_to_end(
+    run: Run,
+    phases: Storm,
+    deliveries_max: u64,
+) -> Result<Pasted, InputError> {
+    if phases.ticks > PASTED_TICKS_MAX {
+        return Err(too_long(phases));
+    }
+    let mut running = Storming::begin(run.clone(), phases, Recorder::new(Recording::Nothing, 0))?;
+    while !running.go_on() {
+        if running.rages() && running.session().totals().delivered > deliveries_max {
+            return end_of_fault_phase(run, phases);
+        }
+    }
+    Pasted::of(running.session().link())
+}
+
+/// The same run at a position that is known without simulating it.
+fn end_of_fault_phase(mut run: Run, phases: Storm) -> Result<Pasted, InputError> {
+    if phases.heal {
+        return Err(too_long(phases));
+    }
+    let tick = Tick(phases.ticks.into());
+    run.at = Some(Cursor { tick, step: 0 });
+    let mut notes = Vec::new();
+    if phases.settle && run.acts.iter().all(|act| act.action.verb != Verb::Settle) {
+        run.add_act(TimedAct {
+            tick: Tick(tick.0 + 1),
+            action: Action::of(Verb::Settle),
+        });
+        notes.push("This long run opens before its quiesce phase; press Play to finish it".into());
+    }
+    Ok(Pasted {
+        notes,
+        ..Pasted::of(encode(&run))?
+    })
+}
+
+fn too_long(phases: Storm) -> InputError {
+    let found = format!("{} is too long for a pasted command", phases.ticks);
+    InputError::new(
+        "--ticks",
+        found,
+        "fewer ticks, or the share link that the command prints",
+    )
+}

@@ -1,0 +1,312 @@
+//! Turns flags into a run. Values go through the same parsers as those of a URL.
+
+use std::collections::BTreeMap;
+
+use super::{Flag, TICKS_DEFAULT, parse_ticks};
+use crate::error::InputError;
+use crate::hunt::Storm;
+use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
+use crate::scenario::{
+    BUILT_IN, BuiltIn, MILLION, Profile, Run, Setting, meant, mutations_from_text, shown,
+    whole_number, write_mutations,
+};
+use crate::vsr::mutation::Mutations;
+
+/// Shorter than a URL's default. Iggy's clients recover a lost reply with one resend, while ours try
+/// the other replicas first.
+const RETRY_TICKS: u32 = 50;
+
+/// The flags of one command line, apart from the seed, with their values still as text.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RunFlags(pub(super) Vec<(Flag, String)>);
+
+/// A setting given by its own flag or by `--set`.
+pub(super) struct Override<'a> {
+    flag: Flag,
+    pub(super) setting: Setting,
+    pub(super) text: &'a str,
+    value: u32,
+}
+
+impl RunFlags {
+    /// Adds a flag. The value of a switch is ignored.
+    pub fn add(&mut self, flag: Flag, value: &str) {
+        self.0.push((flag, value.to_owned()));
+    }
+
+    /// Whether a flag was given.
+    #[must_use]
+    pub fn has(&self, flag: Flag) -> bool {
+        self.value(flag).is_some()
+    }
+
+    pub(super) fn value(&self, flag: Flag) -> Option<&str> {
+        self.values(flag).next()
+    }
+
+    fn values(&self, flag: Flag) -> impl Iterator<Item = &str> {
+        let given = self.0.iter().filter(move |(other, _)| *other == flag);
+        given.map(|(_, value)| value.as_str())
+    }
+
+    /// The run that the flags describe, with this seed.
+    ///
+    /// # Errors
+    /// If a value is invalid or conflicts with another. The error names the flags.
+    pub fn to_run(&self, seed: u64) -> Result<Run, InputError> {
+        self.apply_overrides(self.defaults(seed)?)
+    }
+
+    /// Applies the fault profile and the overrides to an existing run, which keeps its other values.
+    ///
+    /// # Errors
+    /// As for [`RunFlags::to_run`].
+    pub fn to_run_from(&self, base: Run) -> Result<Run, InputError> {
+        self.apply_overrides(self.apply_profile(base)?)
+    }
+
+    fn apply_profile(&self, mut run: Run) -> Result<Run, InputError> {
+        if let Some(name) = self.value(Flag::Faults) {
+            run.set_profile(parse_profile(name)?);
+        }
+        Ok(run)
+    }
+
+    fn apply_overrides(&self, mut run: Run) -> Result<Run, InputError> {
+        if self.has(Flag::Geo) {
+            let found = "geo-replication through object storage, which is not simulated";
+            return Err(InputError::new("--geo", found, "a run of one cluster"));
+        }
+        let cluster = &mut run.values.cluster;
+        for (flag, size, max) in [
+            (Flag::Replicas, &mut cluster.replicas, REPLICAS_MAX),
+            (Flag::Clients, &mut cluster.clients, CLIENTS_MAX),
+            (Flag::Partitions, &mut cluster.partitions, PARTITIONS_MAX),
+        ] {
+            if let Some(text) = self.value(flag) {
+                *size = whole_number(flag.name(), text, 1..=max)?;
+            }
+        }
+        for given in self.overrides()? {
+            given.setting.write(given.value, &mut run);
+            for replaced in replaced_by(given.flag) {
+                replaced.write(0, &mut run);
+            }
+        }
+        if let Some(text) = self.value(Flag::Mutations) {
+            run.mutations = parse_mutations(text)?;
+        }
+        run.reconcile();
+        self.validate(&run)?;
+        Ok(run)
+    }
+
+    /// The run that the story and the fault profile give, before any override.
+    ///
+    /// # Errors
+    /// If either is unknown.
+    pub fn defaults(&self, seed: u64) -> Result<Run, InputError> {
+        let story = self.value(Flag::Story).map(story_run).transpose()?;
+        let mut run = self.apply_profile(Run {
+            seed,
+            ..story.unwrap_or_default()
+        })?;
+        // These follow Iggy, and so differ from a URL's defaults.
+        if !self.has(Flag::Story) && !run.faults.profile.is_drawn() {
+            Setting::OffsetQuorum.write(MILLION / 2, &mut run);
+            Setting::Load.write(MILLION, &mut run);
+            Setting::Retry.write(RETRY_TICKS, &mut run);
+            Setting::Serial.write(1, &mut run);
+        }
+        Ok(run)
+    }
+
+    /// How long the fault phase lasts, what follows it, and what the run must cover.
+    ///
+    /// # Errors
+    /// If a count is invalid.
+    pub fn storm(&self, run: &Run) -> Result<Storm, InputError> {
+        let settle = !self.has(Flag::NoQuiesce);
+        Ok(Storm {
+            ticks: parse_ticks(self.value(Flag::Ticks).unwrap_or(TICKS_DEFAULT))?,
+            settle,
+            heal: settle && self.has(Flag::HealBeforeQuiesce),
+            gates: self.gates(run)?,
+        })
+    }
+
+    /// The text that identifies a sweep with these flags in a resume file of the given epoch.
+    ///
+    /// # Errors
+    /// If a value is invalid.
+    pub fn identity(&self, epoch: u32) -> Result<String, InputError> {
+        let mut pairs = BTreeMap::new();
+        for flag in [Flag::Story, Flag::Replicas, Flag::Clients, Flag::Partitions] {
+            if let Some(text) = self.value(flag) {
+                pairs.insert(flag.name().trim_start_matches('-'), text.to_owned());
+            }
+        }
+        if let Some(name) = self.value(Flag::Faults) {
+            // `swarm` meant the newest version at the time.
+            let name = match (name, epoch) {
+                ("swarm", 1) => "swarm",
+                ("swarm", 2) => "swarm-2",
+                _ => parse_profile(name)?.name(),
+            };
+            pairs.insert("faults", name.to_owned());
+        }
+        for given in self.overrides()? {
+            let setting = match (given.flag, epoch) {
+                (Flag::CrashProb, 1) => Setting::Crash,
+                (Flag::RestartProb, 1) => Setting::Restart,
+                (Flag::AckQuorumRatio, 1) => Setting::AckQuorumRatio,
+                _ => given.setting,
+            };
+            pairs.insert(setting.name(), setting.text_for_link(given.value));
+        }
+        if let Some(text) = self.value(Flag::Mutations) {
+            pairs.insert("mutations", write_mutations(parse_mutations(text)?));
+        }
+        let pairs: Vec<_> = pairs
+            .iter()
+            .map(|(key, value)| format!("{key}={value}"))
+            .collect();
+        Ok(pairs.join("&"))
+    }
+
+    /// The given settings, in the order in which they apply.
+    pub(super) fn overrides(&self) -> Result<Vec<Override<'_>>, InputError> {
+        let mut all = Vec::new();
+        for &flag in Flag::ALL {
+            if let (Some(setting), Some(text)) = (flag.setting(), self.value(flag)) {
+                let value = match flag.value_name() {
+                    Some(_) => setting.value_from_text(flag.name(), text)?,
+                    None => 1,
+                };
+                all.push(Override {
+                    flag,
+                    setting,
+                    text,
+                    value,
+                });
+            }
+        }
+        for pair in self.values(Flag::Set) {
+            let given = parse_set(pair)?;
+            let earlier = all.iter().find(|other| {
+                other.setting == given.setting
+                    || replaced_by(other.flag).first() == Some(&given.setting)
+            });
+            if let Some(earlier) = earlier {
+                let found = format!("{}, already set by {}", shown(pair), earlier.flag.name());
+                return Err(InputError::new("--set", found, "each value once"));
+            }
+            all.push(given);
+        }
+        Ok(all)
+    }
+
+    /// The flag that gave a setting its value.
+    pub(super) fn source(&self, setting: Setting) -> Option<Flag> {
+        let all = self.overrides().ok()?;
+        all.iter()
+            .find(|given| given.setting == setting)
+            .map(|given| given.flag)
+    }
+
+    /// A setting as the user wrote it, or else as they could write it.
+    pub(super) fn spelling(&self, setting: Setting) -> String {
+        let own = Flag::ALL
+            .iter()
+            .copied()
+            .find(|flag| flag.setting() == Some(setting));
+        match self.source(setting).or(own) {
+            Some(Flag::Set) | None => format!("--set {}", setting.name()),
+            Some(flag) => flag.name().to_owned(),
+        }
+    }
+
+    /// [`Run::validate`], with flags in place of URL keys.
+    fn validate(&self, run: &Run) -> Result<(), InputError> {
+        if let Some(conflict) = run.conflict() {
+            let mut error = conflict.to_error(run, &|setting| self.spelling(setting));
+            if self.source(conflict.setting).is_none() {
+                error.found += " (the default)";
+            }
+            return Err(error);
+        }
+        run.validate().map_err(|error| InputError {
+            what: match Setting::from_name(&error.what) {
+                Some(setting) => self.spelling(setting),
+                None => format!("--{}", error.what),
+            },
+            ..error
+        })
+    }
+}
+
+/// The rates of a story or swarm that a cluster-wide rate replaces. The first is the same rate per
+/// replica, so giving both is an error.
+fn replaced_by(flag: Flag) -> &'static [Setting] {
+    match flag {
+        Flag::CrashProb => &[Setting::Crash, Setting::ViewChangeCrash],
+        Flag::RestartProb => &[Setting::Restart],
+        _ => &[],
+    }
+}
+
+pub(super) fn story_run(name: &str) -> Result<Run, InputError> {
+    let story = BUILT_IN.iter().find(|story| story.name == name);
+    story.map(BuiltIn::run).ok_or_else(|| {
+        let names: Vec<_> = BUILT_IN.iter().map(|story| story.name).collect();
+        InputError::new(
+            "--story",
+            shown(name),
+            format!("one of {}", names.join(", ")),
+        )
+    })
+}
+
+/// As a flag, `swarm` is the newest version. In a URL it is always the first.
+fn parse_profile(name: &str) -> Result<Profile, InputError> {
+    let mut profiles = Profile::ALL.into_iter();
+    let profile = match name {
+        "swarm" => profiles.rfind(|known| known.is_drawn()),
+        _ => profiles.find(|known| known.name() == name),
+    };
+    profile.ok_or_else(|| InputError::new("--faults", shown(name), "none, light, heavy or swarm"))
+}
+
+fn parse_set(pair: &str) -> Result<Override<'_>, InputError> {
+    let (name, text) = pair.split_once('=').unwrap_or((pair, ""));
+    let Some(setting) = Setting::from_name(name).filter(|_| pair.contains('=')) else {
+        let similar = meant::expected(name, Setting::ALL.map(Setting::name), "");
+        let expected = if similar.is_empty() {
+            "NAME=VALUE, such as heartbeat-wait=200; --verbose lists the names".to_owned()
+        } else {
+            format!("NAME=VALUE; similar names: {similar}")
+        };
+        return Err(InputError::new("--set", shown(pair), expected));
+    };
+    let value = setting.value_from_text(&format!("--set {name}"), text)?;
+    Ok(Override {
+        flag: Flag::Set,
+        setting,
+        text,
+        value,
+    })
+}
+
+fn parse_mutations(text: &str) -> Result<Mutations, InputError> {
+    if text
+        .bytes()
+        .all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
+    {
+        return mutations_from_text("--mutations", text);
+    }
+    Err(InputError::new(
+        "--mutations",
+        shown(text),
+        "rule ids joined by -: M03-M09",
+    ))
+}

@@ -1,0 +1,114 @@
+//! Warnings about flags that are accepted but rounded or without effect.
+
+use super::{Flag, RunFlags};
+use crate::scenario::{Run, Setting};
+use crate::workload::Action;
+
+/// Fault rates, and the settings that have no effect while all of those rates are zero.
+const DEPENDENTS: [(&[Setting], &[Setting]); 3] = [
+    (
+        &[
+            Setting::ClusterCrash,
+            Setting::Crash,
+            Setting::ViewChangeCrash,
+        ],
+        &[
+            Setting::ClusterRestart,
+            Setting::Restart,
+            Setting::CrashPrimary,
+            Setting::MinSurvivors,
+        ],
+    ),
+    (
+        &[Setting::Partition],
+        &[
+            Setting::Unpartition,
+            Setting::PartitionStability,
+            Setting::UnpartitionStability,
+            Setting::PartitionMode,
+            Setting::PartitionSymmetry,
+        ],
+    ),
+    (&[Setting::Clog], &[Setting::ClogMean]),
+];
+
+/// Settings that only matter if the workload has a certain request.
+const WORKLOAD_DEPENDENTS: [(Setting, Action, &str); 2] = [
+    (
+        Setting::AckQuorumRatio,
+        Action::CreateTopic,
+        "creates no topics; use --set durability=replicated for the initial topic",
+    ),
+    (
+        Setting::OffsetQuorum,
+        Action::StoreOffset,
+        "stores no consumer offsets",
+    ),
+];
+
+impl RunFlags {
+    /// The warnings for a run that [`RunFlags::to_run`] returned, one line each.
+    #[must_use]
+    pub fn warnings(&self, run: &Run) -> Vec<String> {
+        let mut warnings = Vec::new();
+        for given in self.overrides().unwrap_or_default() {
+            if let Some(rounded) = given.setting.rounded(given.text) {
+                let (name, text) = (self.spelling(given.setting), given.text);
+                warnings.push(format!(
+                    "{name}: {text} was rounded to {rounded} (1 ppm resolution)"
+                ));
+            }
+        }
+        for &(flag, _) in &self.0 {
+            if let Some(reason) = self.why_unused(flag, run) {
+                warnings.push(format!("{} does nothing {reason}", flag.name()));
+            }
+        }
+        // Swarm and stories can turn faults on without any flag.
+        if !run.faults.profile.is_drawn() && run.story.actions().is_empty() {
+            self.unused_settings(run, &mut warnings);
+        }
+        warnings
+    }
+
+    fn why_unused(&self, flag: Flag, run: &Run) -> Option<&'static str> {
+        let has_crashes = run.faults.asks_for_crashes() || run.faults.asks_for_restarts();
+        Some(match flag {
+            Flag::DataDir => "because disks are simulated in memory",
+            Flag::ReuseDataDir => "because every run starts with freshly formatted disks",
+            Flag::RestorePartitionFrontier => "because replicas always recover from disk",
+            Flag::VisitEveryPartition => "because idle topic partitions have no work",
+            Flag::GeoPartitions => "without --geo, which is not simulated",
+            Flag::RequireFaults if !has_crashes => "without --crash-prob or --restart-prob",
+            Flag::HealBeforeQuiesce | Flag::RequireEntityOracle | Flag::MinRecords
+                if self.has(Flag::NoQuiesce) =>
+            {
+                "without the quiesce phase"
+            }
+            Flag::MinOps | Flag::MinMetadataOps | Flag::MinRecords if run.cluster.replicas == 1 => {
+                "with one replica"
+            }
+            _ => return None,
+        })
+    }
+
+    fn unused_settings(&self, run: &Run, warnings: &mut Vec<String>) {
+        for (rates, settings) in DEPENDENTS {
+            for &setting in settings {
+                if self.source(setting).is_some() && rates.iter().all(|rate| rate.read(run) == 0) {
+                    let (name, rate) = (self.spelling(setting), self.spelling(rates[0]));
+                    warnings.push(format!("{name} does nothing without {rate}"));
+                }
+            }
+        }
+        let plane = Setting::Plane.text_for_link(Setting::Plane.read(run));
+        for (setting, request, reason) in WORKLOAD_DEPENDENTS {
+            if self.source(setting).is_some() && !run.workload.plane.has(request) {
+                let name = self.spelling(setting);
+                warnings.push(format!(
+                    "{name} does nothing because --plane {plane} {reason}"
+                ));
+            }
+        }
+    }
+}
