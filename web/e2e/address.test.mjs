@@ -37,7 +37,7 @@ async function goTo(person, link) {
 test("every link that is put into the address opens, also when the page is about to write there", async () => {
   const person = new Person(await site.open(), site.url);
   await person.open(`v=1&seed=1&${QUICK}`);
-  await person.acts(person.button("Write a request"));
+  await person.write();
   for (let seed = 2; seed <= 13; seed += 1) {
     // The address is changed and the tab is busy until the page's next writing is due: that comes first then.
     await person.page.evaluate((hash) => {
@@ -50,7 +50,7 @@ test("every link that is put into the address opens, also when the page is about
       return app.link.includes(`seed=${wanted}&`) && !app.isSeeking;
     }, seed);
     assert.match(await fragment(person), new RegExp(`seed=${seed}&`));
-    await person.acts(person.button("Write a request"));
+    await person.write();
   }
   await person.close();
 });
@@ -61,7 +61,7 @@ test("the address carries a run once something was done in it, and steps back le
   await person.open(links[0] ?? "");
   await goTo(person, links[1] ?? "");
   assert.equal(await fragment(person), links[1]);
-  await person.acts(person.button("Write a request"));
+  await person.write();
   await person.page.waitForFunction(() => /\.write\.c0&at=61&epoch=\d+&hash=/.test(location.hash));
   const acted = await fragment(person);
   await person.page.goBack();

@@ -68,9 +68,9 @@ test("what is done to a log is done to that of the shown group", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(`v=1&seed=7&partitions=2&${QUICK.replace("load=0.2", "load=0")}&at=204`);
-  assert.equal(await person.acts(person.button("Write a request")), "205.write.c0");
+  assert.equal(await person.write(), "205.write.c0");
   await groupTab(person, "partition 1").click();
-  assert.equal(await person.acts(person.button("Write a request")), "206.write.c0.g1");
+  assert.equal(await person.write(), "206.write.c0.g1");
   await person.seconds(1);
   await page.getByRole("row", { name: /replica 0/ }).getByRole("cell", { name: /^op 1 of view 0/ }).waitFor();
   await person.replica(1, "backup").click();
@@ -87,6 +87,7 @@ test("the log of events is that of the shown group, and of all on demand", async
   await person.open(TWO);
   const others = person.log.getByText(/^(partition 1|metadata): $/);
   assert.equal(await others.count(), 0);
+  await person.button("Filter").click();
   await person.button("other groups").click();
   await others.first().waitFor();
   await person.close();
@@ -170,6 +171,9 @@ test("clients ask of the plane that is chosen, at the start and on the way", asy
   await person.elsewhere(link);
   await person.stands();
   assert.ok((await person.place()).link.includes("&plane=metadata&"));
+  await person.button("Pause").click();
+  await person.page.keyboard.press("Home");
+  await person.at(0);
   await person.seconds(3);
   await person.tab("Faults");
   const before = (await person.place()).acts.join("_");

@@ -109,7 +109,7 @@ test("each broken link has its own message, beside a default cluster that works"
     messages.add(text.replace(link, ""));
     await person.replica(0, "primary, view 0").waitFor();
     await person.replica(2, "backup, view 0").waitFor();
-    const act = await person.acts(person.button("Write a request"));
+    const act = await person.write();
     assert.match(act, /\.write\.c0(\.queued)?$/, what);
     await banner.getByRole("button", { name: "Close" }).click();
     await banner.waitFor({ state: "detached" });
@@ -185,7 +185,7 @@ test("what is edited for another run starts nothing before Start, and then one r
   assert.equal(await field(person, "Seed").inputValue(), "77", "an edit outlives what goes on meanwhile");
   assert.match((await person.place()).link, /^v=1&seed=5&at=140&/);
   await person.button("Start").click();
-  await person.at(0);
+  await person.button("Pause").click();
   assert.match((await person.place()).link, /^v=1&seed=77&replicas=5&clients=3&.*faults=light/);
   const branches = person.page.getByRole("button", { name: /^seed 5, as opened|^seed 77/ });
   assert.equal(await branches.count(), 2, "the run before, and this one");
@@ -199,7 +199,7 @@ test("what is edited for another run starts nothing before Start, and then one r
   const thrown = await field(person, "Seed").inputValue();
   assert.notEqual(thrown, "5");
   await field(person, "Seed").press("Enter");
-  await person.at(0);
+  await person.button("Pause").click();
   assert.ok((await person.place()).link.includes(`seed=${thrown}&`));
   await person.close();
 });

@@ -116,17 +116,18 @@ test("after a reload, and for a friend, the page is the one that was left", asyn
   await person.acts(cardOf(person).getByRole("button", { name: "Write something" }).first());
   await isAt(person, "The write is safe.");
   await person.button("Pause").click();
-  await person.tab("Rules");
   const { link, hash } = await person.place();
   const words = await cardOf(person).innerText();
+  await person.tab("Rules");
   await person.page.waitForFunction((now) => location.hash === `#${now}` && history.state?.tab === "protocol", link);
   await person.page.reload();
   await person.stands();
+  await person.page.getByRole("tab", { name: "Rules", selected: true }).waitFor();
+  await person.button("Close the panel").click();
   await isAt(person, "The write is safe.");
   await isKnown(person);
   assert.equal((await person.place()).hash, hash);
   assert.equal(await cardOf(person).innerText(), words);
-  assert.equal(await person.page.getByRole("tab", { name: "Rules" }).getAttribute("aria-selected"), "true");
 
   const friend = await Person.calm(site);
   await friend.open(link);

@@ -152,6 +152,13 @@ export class Person {
     await this.page.getByRole("tablist", { name: "Views" }).getByRole("tab", { name, exact: true }).click();
   }
 
+  /** Has client C0 write. @returns {Promise<string>} the act, with its tick */
+  async write() {
+    const write = this.button("Write from C0");
+    if (!(await write.isVisible())) await this.button(/^Client 0, /).press("Enter");
+    return this.acts(write);
+  }
+
   /** Plays as fast as the page can, until something is seen; then stands still. @param {Locator} seen */
   async playUntil(seen) {
     const pace = this.page.getByRole("slider", { name: "Speed" });

@@ -69,10 +69,11 @@ test("a row that has room for all, once the page's type has come, points to no m
   /** @type {Promise<void>} */
   const isOpen = new Promise((resolve) => (letCome = resolve));
   await page.route("**/fonts/*", (route) => isOpen.then(() => route.continue()));
-  await person.open("");
+  await person.open("v=1");
+  await page.locator("vsr-groups vsr-strip").waitFor();
   letCome();
   await page.waitForFunction(() => document.fonts.size > 0);
-  await page.locator("vsr-actions vsr-strip .right").waitFor({ state: "detached" });
+  await page.locator("vsr-groups vsr-strip .right").waitFor({ state: "detached" });
   await person.close();
 });
 
@@ -181,17 +182,16 @@ test("with four clients and heavy faults the line above the stage speaks of stal
   await person.close();
 });
 
-test("in a figure the stage is whole, and nothing lies on anything", async () => {
+test("in a short window the cluster, narration and playback are visible and do not overlap", async () => {
   for (const viewport of [
     { width: 844, height: 390 },
     { width: 720, height: 420 },
     { width: 640, height: 360 },
-    { width: 320, height: 240 },
   ]) {
     const person = await Person.calm(site, { viewport });
     for (const link of ["", `v=1&seed=7&${QUICK}&act=205.cut.0-12_230.cut.1-2&at=420`, `${LOSES}&at=600`]) {
       await person.open(link);
-      const line = person.page.locator("vsr-why .line, vsr-card article").first();
+      const line = person.page.locator("vsr-narration .line").first();
       const parts = [person.replica(0), person.replica(1), person.replica(2), person.button("Play"), person.timeline, line];
       const boxes = await Promise.all(parts.map(boxOf));
       for (const [index, box] of boxes.entries()) {
@@ -204,4 +204,21 @@ test("in a figure the stage is whole, and nothing lies on anything", async () =>
     await person.button("Pause").click();
     await person.close();
   }
+});
+
+test("on a phone the cluster gets 40% of the height, and a whole quiz fits below it", async () => {
+  const person = await Person.calm(site, { viewport: PHONE });
+  await person.open("v=1&story=opening&at=24");
+  const last = await boxOf(person.button("Show me"));
+  assert.ok((await boxOf(person.page.locator("vsr-stage"))).height >= Math.floor(PHONE.height * 0.4));
+  assert.ok(last.y + last.height <= (await boxOf(person.page.getByRole("region", { name: "Time", exact: true }))).y);
+  await person.close();
+});
+
+test("at 400% zoom the page scrolls vertically to every control", async () => {
+  const person = await Person.calm(site, { viewport: { width: 320, height: 240 } });
+  await person.open("v=1&at=50");
+  assert.equal(await person.page.evaluate(() => document.documentElement.scrollWidth), 320);
+  for (const name of ["Play", "Pause", "Details", "Close the panel", "Share"]) await person.button(name).click();
+  await person.close();
 });

@@ -54,9 +54,11 @@ async function scrub(person, part) {
 test("one request, step by step: Request, Prepare, PrepareOk, Reply", async () => {
   const person = await Person.calm(site);
   await person.open("v=1&seed=7&load=0&act=1.warm.1&at=102");
+  await person.tab("Events");
+  await person.button("Filter").click();
   const filter = person.page.getByRole("group", { name: "Filter events" });
   await filter.getByRole("button", { name: "packets" }).click();
-  assert.match(await person.acts(person.button("Write a request")), /\.write\.c0(\.queued)?$/);
+  assert.match(await person.write(), /\.write\.c0(\.queued)?$/);
   /** @type {string[]} */
   const seen = [];
   for (let step = 0; step < 40 && !seen.some((text) => /has the reply to request 2/.test(text)); step += 1) {
@@ -302,12 +304,12 @@ test("from every checkpoint, going on and acting gives what a fresh replay gives
     await scrub(person, (checkpoint + (next - checkpoint) * 0.5) / end.tick);
     const { tick } = await isAsReplayed(person);
     assert.ok(tick >= checkpoint && tick < next, `tick ${tick} is between ${checkpoint} and ${next}`);
-    await person.button("Write a request").click();
+    await person.write();
     await person.at(tick + 1);
     await isAsReplayed(person);
     await person.seconds(1);
     await isAsReplayed(person);
-    await person.button(/^as opened/).click();
+    await person.button(/^seed 11, as opened/).click();
     await person.at(end.tick);
     assert.equal((await isAsReplayed(person)).hash, end.hash);
   }
@@ -355,7 +357,7 @@ test("a way that would take hours can be ended, and the tick reached is kept", a
   const { tick } = await isAsReplayed(person);
   assert.ok(tick > 0 && tick < 1_000_000_000, `stands at tick ${tick}`);
   assert.equal(await stop.count(), 0);
-  assert.match(await person.acts(person.button("Write a request")), new RegExp(`^${tick + 1}\\.write`));
+  assert.match(await person.write(), new RegExp(`^${tick + 1}\\.write`));
 
   await person.page.evaluate((hash) => {
     location.hash = hash;

@@ -47,11 +47,17 @@ for (const viewport of SIZES) {
     await person.seconds(1);
     for (const [way, press] of Object.entries(WAYS)) {
       const see = (/** @type {Locator} */ found) => found.waitFor({ timeout: 10_000 }).catch(() => assert.fail(`by ${way}: ${found}`));
-      await press(person.button("Charts"));
+      const view = async (/** @type {string} */ name) => {
+        const tabs = page.getByRole("tablist", { name: "Views" });
+        if (way !== "keys") return press(tabs.getByRole("tab", { name }));
+        const selected = tabs.getByRole("tab", { selected: true });
+        for (let left = await tabs.getByRole("tab").count(); left > 0 && (await selected.innerText()) !== name; left -= 1) await selected.press("ArrowRight");
+      };
+      await view("Charts");
       await see(page.getByRole("group", { name: "Charts" }));
-      await press(person.button("Messages over time"));
+      await view("Messages");
       await see(page.getByRole("group", { name: "Messages over time" }));
-      await press(person.button("The stage"));
+      await view("Cluster");
       await see(person.replica(0));
 
       await press(page.getByRole("button", { name: /^Compare with branch \d+/ }));
@@ -60,8 +66,7 @@ for (const viewport of SIZES) {
       await person.button("Close the comparison").waitFor({ state: "detached" });
       await page.keyboard.press("Escape");
 
-      const checks = page.getByRole("tab", { name: /^Checks/ });
-      await press(checks);
+      await view("Fuzz");
       await press(page.getByRole("button", { name: "Ask", exact: true }));
       const odds = page.getByRole("region", { name: "Odds" });
       await see(odds);
@@ -69,13 +74,10 @@ for (const viewport of SIZES) {
       if (way === "mouse") await isClean(person, `odds at ${viewport.width}`, { part: ".time" });
       await press(odds.getByRole("button", { name: "Close the odds" }));
 
-      await press(checks);
       const hunt = page.getByRole("region", { name: "Hunt" });
       await press(hunt.getByRole("button", { name: "Hunt" }));
       await press(hunt.getByRole("button", { name: "Stop" }));
       await see(hunt.getByRole("button", { name: "Hunt" }));
-      // On a phone that closes the panel.
-      await press(checks);
     }
     await person.close();
   });

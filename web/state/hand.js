@@ -72,6 +72,9 @@ export class Hand {
       // The act is done in the next tick; going there at once is the answer to the click.
       sim.advanceTicks(shown.step > 0 ? 2 : 1);
       this.#player.stand();
+      // The story paused the run, not the user, who now wants to see the reaction.
+      const { caption, isCalm } = this.#store.state;
+      if (!isCalm && (caption?.step === "card" || caption?.step === "end")) this.#store.play();
       this.#travel.show(true);
     });
   }

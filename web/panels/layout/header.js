@@ -76,14 +76,9 @@ export class Header extends Panel {
           margin-right: 6px;
         }
       }
-      @media (width < 960px) {
+      @media (width < 960px), ${short} {
         header {
           flex-wrap: wrap;
-          padding-block: 6px;
-        }
-      }
-      @media ${upright}, ${short} {
-        header {
           gap: 6px 3px;
           min-height: 0;
           padding: 6px 10px;
@@ -91,12 +86,22 @@ export class Header extends Panel {
         h1 {
           font-size: 17px;
         }
-        .settings {
-          display: none;
-        }
         button {
           padding-inline: 9px;
           font-size: 14px;
+        }
+      }
+      @media ${upright}, ${short} {
+        .settings {
+          display: none;
+        }
+      }
+      @media (width < 385px) {
+        hgroup {
+          margin: 0;
+        }
+        button {
+          padding-inline: 6px;
         }
       }
       @media (width < 760px) {

@@ -65,7 +65,7 @@ export const pageStyles = css`
     flex-wrap: wrap;
     gap: 6px 16px;
     align-items: start;
-    padding: 12px 20px 0;
+    padding: 10px 20px 4px;
   }
   .toolbar > :first-child {
     flex: 1 1 420px;
@@ -139,7 +139,7 @@ export const pageStyles = css`
     aside {
       z-index: 4;
     }
-    aside:not(.open) {
+    main:not(.panel-open) aside {
       display: none;
     }
     .views [aria-expanded="true"] {
@@ -180,15 +180,25 @@ export const pageStyles = css`
       flex-grow: 1;
     }
     vsr-card {
-      border-top: 1px solid var(--rule);
+      border-block: 1px solid var(--rule);
+    }
+    /* The whole view stays visible above an open panel. */
+    .panel-open .work {
+      height: 36%;
+    }
+    .panel-open .work > :not(.scene) {
+      display: none;
+    }
+    .panel-open .scene {
+      flex: 1 0 0;
+      min-height: 0;
     }
     aside {
       grid-area: work;
       align-self: end;
-      height: 72%;
+      height: 64%;
       border-top: 1px solid var(--edge);
       border-left: 0;
-      border-radius: 12px 12px 0 0;
     }
   }
   @media ${short} {
@@ -218,7 +228,7 @@ export const pageStyles = css`
       font-weight: 600;
     }
     .work:has(.logs) .scene {
-      min-height: calc(100% - 80px);
+      min-height: calc(100% - 104px);
     }
     vsr-card {
       grid-area: side;

@@ -44,7 +44,7 @@ export class Page extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.phase, state.isDrawerOpen, state.caption === null, state.beside, state.scene, disabledRules(state).join()];
+    return [state.phase, state.isDrawerOpen, state.caption === null, isNarrated(state), state.beside, state.scene, disabledRules(state).join()];
   }
 
   /** @override */
@@ -56,10 +56,10 @@ export class Page extends Panel {
     return html`
       <vsr-header .app=${app}></vsr-header>
       <vsr-banners .app=${app}></vsr-banners>
-      <main>
+      <main class=${isDrawerOpen ? "panel-open" : ""}>
         ${this.#switcher()} ${this.#view()}
         ${caption && this.#short.matches && !isDrawerOpen ? html`<vsr-card .app=${app}></vsr-card>` : nothing}
-        <aside class=${isDrawerOpen ? "open" : ""} aria-label="Details"><vsr-side .app=${app} .isSheet=${!this.#wide.matches}></vsr-side></aside>
+        <aside aria-label="Details"><vsr-side .app=${app} .isSheet=${!this.#wide.matches}></vsr-side></aside>
         <section class="time" aria-label="Time">
           <vsr-transport .app=${app}>
             <vsr-odds .app=${app}></vsr-odds>
@@ -107,12 +107,14 @@ export class Page extends Panel {
     const hasTools = view.hasTools && !isPair;
     const hasCard = caption !== null && !isWide && !this.#short.matches;
     const hasLogs = view.hasLogs && !isPair;
+    const card = hasCard ? html`<vsr-card .app=${app}></vsr-card>` : nothing;
     const send = html`<vsr-send .app=${app}></vsr-send>`;
     return html`<div class="work ${hasCard && hasLogs ? "story" : ""}">
       ${hasTools ? html`<div class="toolbar"><vsr-fault-tools .app=${app}></vsr-fault-tools>${isWide ? send : nothing}</div>` : nothing}
       <section class="scene" aria-label=${view.label}>${isPair ? html`<vsr-pair .app=${app}></vsr-pair>` : view.render(app)}</section>
+      ${isNarrated(this.state) ? card : nothing}
       ${hasTools ? html`<div class="reaction"><vsr-active-faults .app=${app}></vsr-active-faults><vsr-narration .app=${app}></vsr-narration></div>` : nothing}
-      ${hasCard ? html`<vsr-card .app=${app}></vsr-card>` : nothing}
+      ${isNarrated(this.state) ? nothing : card}
       ${hasLogs ? html`<div class="logs">${isWide ? nothing : send}<vsr-matrix .app=${app}></vsr-matrix><vsr-writes .app=${app}></vsr-writes></div>` : nothing}
       ${isWide ? nothing : this.#context()}
     </div>`;
@@ -125,6 +127,14 @@ export class Page extends Panel {
  */
 function disabledRules({ frame }) {
   return frame?.mutations.filter(({ on }) => on).map(({ id }) => id) ?? [];
+}
+
+/**
+ * @param {Readonly<import("../../state/store.js").State>} state
+ * @returns {boolean} whether the story explains the run, so that on a phone its card matters more than the active faults
+ */
+function isNarrated({ caption }) {
+  return caption !== null && caption.step !== "aside" && caption.step !== "over";
 }
 
 customElements.define("vsr-page", Page);

@@ -4,7 +4,7 @@ import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { profilesWith, randomSeed } from "../../pure/new-run.js";
 import { Panel, shared } from "../panel.js";
-import { short, upright } from "./sizes.js";
+import { short } from "./sizes.js";
 
 const REPLICAS_MAX = 9;
 const CLIENTS_MAX = 8;
@@ -62,7 +62,7 @@ export class RunControls extends Panel {
         stroke-linecap: round;
         stroke-linejoin: round;
       }
-      @media ${upright}, ${short} {
+      @media (width < 960px), ${short} {
         form {
           gap: 4px;
           font-size: 13px;

@@ -57,8 +57,11 @@ export class Side extends Panel {
       }
       vsr-card {
         flex: none;
-        max-height: 72%;
+        max-height: calc(100% - 40px);
         border-bottom: 1px solid var(--rule);
+      }
+      vsr-card:has(+ .selection) {
+        max-height: 55%;
       }
       .selection {
         border-bottom: 1px solid var(--rule);
@@ -70,6 +73,7 @@ export class Side extends Panel {
       }
       vsr-events {
         flex: 1 1 0;
+        overflow: hidden;
       }
       /* There is no room for all three, but a list that is being used must not disappear. */
       vsr-card ~ .selection ~ vsr-events:not(:focus-within) {

@@ -184,11 +184,8 @@ export class StoryCardBox extends Panel {
           padding: 2px 9px;
         }
         .row {
-          position: sticky;
-          bottom: 0;
           margin: 0;
           padding: 6px 0;
-          background: var(--sheet);
         }
         .close {
           top: 2px;

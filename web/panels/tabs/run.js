@@ -143,6 +143,15 @@ export class RunPanel extends Panel {
         color: var(--ink);
         font-weight: 600;
       }
+      ::file-selector-button {
+        margin: 4px 8px 0 0;
+        padding: 3px 9px;
+        border: 1px solid var(--rule);
+        border-radius: 7px;
+        background: var(--sheet);
+        color: var(--ink);
+        font: inherit;
+      }
       .hash {
         word-break: break-all;
       }
@@ -181,7 +190,15 @@ export class RunPanel extends Panel {
     const rate = (/** @type {string} */ key) => valueIn(link, key) ?? (isSwarm ? Number(frame.faults[`${key.replace("-", "_")}_per_million`]) / 1_000_000 : 0);
     const profile = valueIn(link, "faults") ?? "none";
     const isEdited = Object.keys(this.#edits).length > 0;
-    return html`<form class="new" aria-label="New run" novalidate @submit=${this.#start}>
+    return html`<section>
+        <h2>Open a run</h2>
+        <form class="row" @submit=${this.#paste}>
+          <input name="link" type="text" class="grow" aria-label="URL or command line" placeholder="URL or workload-fuzz command" autocomplete="off" />
+          <button>Open</button>
+          <label class="small soft">Or drop a run or story file anywhere on the page. <input type="file" accept=".txt,.vsr,.md,text/plain,text/markdown" aria-label="Run or story file" @change=${this.#file} /></label>
+        </form>
+      </section>
+      <form class="new" aria-label="New run" novalidate @submit=${this.#start}>
         <h2>New run</h2>
         <div class="field">
           <label for="seed"><vsr-term word="seed">Seed</vsr-term></label>
@@ -248,14 +265,6 @@ export class RunPanel extends Panel {
             </li>`,
           )}
         </ul>
-      </section>
-      <section>
-        <h2>Open a run</h2>
-        <form class="row" @submit=${this.#paste}>
-          <input name="link" type="text" class="grow" aria-label="URL or command line" placeholder="URL or workload-fuzz command" autocomplete="off" />
-          <button>Open</button>
-          <label class="small soft">Or choose a run or story file. You can also drop it on the page. <input type="file" accept=".txt,.vsr,.md,text/plain,text/markdown" aria-label="Run or story file" @change=${this.#file} /></label>
-        </form>
       </section>
       ${this.#story(frame)}`;
   }

@@ -138,13 +138,28 @@ export class Transport extends Panel {
         [type="range"] {
           width: 100%;
         }
+        /* On a small phone the story card needs the room, and has its own Next and Back. */
+        @media (height < 760px) {
+          .story {
+            grid-template: "where where" "bar track" / auto minmax(0, 1fr);
+            column-gap: 8px;
+            align-items: end;
+          }
+          .story .bar > :not(.main),
+          .story .where:not(:has(.past, .proof)) {
+            display: none;
+          }
+          .story .bar {
+            margin-top: 4px;
+          }
+        }
       }
     `,
   ];
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.proof, state.isPlaying, state.pace, state.skipsQuiet, state.isSkipping, state.shown, state.branches, state.seeking];
+    return [state.proof, state.isPlaying, state.pace, state.skipsQuiet, state.isSkipping, state.shown, state.branches, state.seeking, state.caption === null];
   }
 
   /** @override */
@@ -155,7 +170,7 @@ export class Transport extends Panel {
     const index = Math.max(0, PACES.indexOf(pace));
     const play = icon(isPlaying ? "Pause" : "Play", isPlaying ? ICONS.pause : ICONS.play, () => time.togglePlay(), "main");
     if (isEmbed) return play;
-    return html`<div class="frame">
+    return html`<div class="frame ${this.state.caption ? "story" : ""}">
       <div class="bar" role="group" aria-label="Playback">
         ${icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet flip", shown.tick === 0 && shown.step === 0)} ${play}
         ${icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet")}
