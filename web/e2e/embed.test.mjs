@@ -4,63 +4,15 @@
  */
 
 import assert from "node:assert/strict";
-import { mkdir, readFile, writeFile } from "node:fs/promises";
-import { fileURLToPath } from "node:url";
-import { after, before, test } from "node:test";
-import { gzipSync } from "node:zlib";
-import { serve } from "../tools/server.mjs";
-import { openSite } from "./harness.mjs";
+import { readFile } from "node:fs/promises";
+import { after, test } from "node:test";
+import { frameOf, openHost } from "./host-page.mjs";
 
-const folder = fileURLToPath(new URL("../build/posts/", import.meta.url));
 const STILL_BYTES_MAX = 15 * 1024;
 
-/** @type {import("./harness.mjs").Site} */
-let site;
-/** @type {Awaited<ReturnType<typeof serve>>} */
-let host;
-before(async () => {
-  await mkdir(folder, { recursive: true });
-  [site, host] = await Promise.all([openSite(), serve({ root: folder })]);
-});
-after(async () => {
-  await host?.close();
-  await site?.close();
-});
-
-let posts = 0;
-
-/**
- * Opens a page of somebody's, with a figure or several in it.
- * @param {string} body
- * @param {import("playwright-core").BrowserContextOptions} [options]
- */
-async function post(body, options = {}) {
-  posts += 1;
-  const name = `post-${posts}.html`;
-  await writeFile(`${folder}${name}`, `<!doctype html><html lang="en"><meta charset="utf-8"><title>A post</title><link rel="icon" href="data:,"><script src="${site.url}embed.js"></script><h1>A post</h1>${body}`);
-  const context = await site.browser.newContext({ viewport: { width: 820, height: 900 }, ...options });
-  const page = await context.newPage();
-  page.setDefaultTimeout(30_000);
-  /** @type {{ address: string, bytes: Promise<number> }[]} */
-  const answers = [];
-  /** @type {string[]} */
-  const complaints = [];
-  page.on("console", (message) => {
-    if (message.type() === "error") complaints.push(message.text());
-  });
-  page.on("pageerror", ({ message }) => complaints.push(message));
-  page.on("response", (answer) => {
-    if (answer.url().startsWith(site.url)) answers.push({ address: answer.url(), bytes: answer.body().then((bytes) => gzipSync(bytes).length, () => 0) });
-  });
-  await page.goto(`${host.url}${name}`);
-  return { page, context, answers, complaints };
-}
-
-/**
- * @param {import("playwright-core").Page} page
- * @param {string} selector of the element round it
- */
-const frameOf = (page, selector = "vsr-playground") => page.locator(selector).locator("iframe").contentFrame();
+const host = await openHost();
+const { site, post } = host;
+after(() => host.close());
 
 /**
  * @param {import("playwright-core").Page} page
@@ -164,7 +116,7 @@ test("boxed in, it says where it runs instead of standing blank", async () => {
   const { page, context } = await post(`<iframe sandbox="allow-scripts" width="700" height="320" src="${site.url}embed.html#v=1&seed=7"></iframe>`);
   const figure = page.locator("iframe").contentFrame();
   await figure.getByRole("button", { name: "Play" }).click();
-  await figure.getByRole("alert").getByText("does not let it run here").waitFor();
+  await figure.getByRole("alert").getByText("sandbox blocks the simulator").waitFor();
   assert.match((await figure.getByRole("link", { name: "Open in the playground" }).getAttribute("href")) ?? "", /v=1&seed=7/);
   await context.close();
 });
@@ -233,6 +185,21 @@ test("of several, one that goes far does not hold up the others; and one may be 
   await context.close();
 });
 
+test("three embeds stay under 100 MiB after five minutes of virtual time each", async (t) => {
+  const { page, context, close } = await post(['seed="1" faults="light"', 'seed="2" replicas="5"', 'story="a3"'].map((run) => `<vsr-playground ${run} height="260"></vsr-playground>`).join(""));
+  await page.evaluate('window.all = [...document.querySelectorAll("vsr-playground")]; for (const v of all) { v.seek(30000); v.play(); }');
+  await page.waitForFunction("all.every((v) => v.status?.tick > 30000)", null, { timeout: 120_000 });
+  const devtools = await context.newCDPSession(page);
+  await devtools.send("HeapProfiler.collectGarbage");
+  // The frames are same-site, so they share this heap. Checkpoints are in its backing storage; wasm memory is not.
+  const { usedSize, embedderHeapUsedSize, backingStorageSize } = await devtools.send("Runtime.getHeapUsage");
+  let bytes = usedSize + embedderHeapUsedSize + backingStorageSize;
+  for (const frame of page.frames().slice(1)) bytes += await frame.locator("vsr-app").evaluate((app) => /** @type {any} */ (app).footprint.memory);
+  t.diagnostic(`${Math.round(bytes / 2 ** 20)} MiB`);
+  assert.ok(bytes < 100 * 2 ** 20, `${bytes} bytes`);
+  await close();
+});
+
 test("the code that Share gives is the figure, in a page of another origin", async () => {
   const { page, close } = await site.open({ reducedMotion: "reduce" });
   await page.goto(`${site.url}#v=1&story=a3&at=300`);
@@ -271,6 +238,7 @@ test("a story of one's own is told in the figure that Share gives, from the mome
   await close();
   const given = await post(code);
   const figure = given.page.locator("iframe").contentFrame();
+  assert.match(code, /epoch=\d+.*text=/, "it is pinned, and carries the story");
   await figure.getByText("Far away").waitFor();
   await figure.getByRole("button", { name: "Play" }).click();
   await figure.getByRole("paragraph").filter({ hasText: "Every copy takes longer." }).waitFor();
@@ -280,7 +248,8 @@ test("a story of one's own is told in the figure that Share gives, from the mome
 
 test("every piece of code in the manual does what it says", async () => {
   const manual = await readFile(new URL("../../docs/embedding.md", import.meta.url), "utf8");
-  const codes = [...manual.matchAll(/```(html|js)\n([\s\S]*?)```/g)].map(([, kind, code]) => ({ kind, code: (code ?? "").replaceAll("https://example.org/vsr/", site.url) }));
+  // package.test.mjs runs the recipes.
+  const codes = [...manual.slice(0, manual.indexOf("## Recipes")).matchAll(/```(html|js)\n([\s\S]*?)```/g)].map(([, kind, code]) => ({ kind, code: (code ?? "").replaceAll("https://example.org/vsr/", site.url) }));
   assert.ok(codes.length >= 4);
   for (const { kind, code } of codes) {
     const { page, context, complaints } = await post(kind === "html" ? code : '<vsr-playground story="a3"></vsr-playground>');
@@ -309,7 +278,7 @@ for (const width of [1440, 820, 390]) {
     await page.goto(`${site.url}sample-post.html`);
     await frameOf(page, "#stuck").getByRole("button", { name: "Play" }).waitFor();
     await inBoth("before");
-    await page.getByRole("button", { name: "again, and again" }).click();
+    await page.getByRole("button", { name: "again and again" }).click();
     await frameOf(page, "#stuck").getByRole("button", { name: /^Replica 2, .*concerned in a violation/ }).waitFor();
     await page.locator("[data-step='3']").evaluate((text) => scrollBy(0, text.getBoundingClientRect().top - 600));
     await until(page, "#led", "status.step === 3");

@@ -12,7 +12,29 @@ import { openSite } from "./harness.mjs";
 /** @typedef {Awaited<ReturnType<typeof openHost>>} Host */
 
 /** The documentation's stand-in for the URL of the site. */
-export const EXAMPLE_SITE = "https://example.org/vsr/";
+const EXAMPLE_SITE = "https://example.org/vsr/";
+
+export const STORY = `# Slow backup
+
+One replica replies late.
+
+Settings: \`load=0&delay-mean=1\`
+
+## A write
+
+    0.warm.1
+    a0.write.c0
+
+C0 sends a request.
+
+## Committed
+
+    when-replied-c0-2.expect-primary
+
+How many replicas were needed?
+
+- [x] Two of three
+- [ ] All three`;
 
 export async function openHost() {
   const root = await mkdtemp(join(tmpdir(), "vsr-host-"));

@@ -65,7 +65,7 @@ test("where the clipboard is refused, the code for a post is selected instead", 
     document.execCommand = () => false;
   });
   await page.getByRole("button", { name: "Copy code" }).click();
-  await page.getByText("The clipboard was refused. The code is selected").waitFor();
+  await page.getByText("Clipboard access was denied. The code is selected").waitFor();
   const selected = await page.getByLabel("Code", { exact: true }).evaluate((field) => {
     const { value, selectionStart, selectionEnd } = /** @type {HTMLTextAreaElement} */ (field);
     return value.slice(selectionStart, selectionEnd);
