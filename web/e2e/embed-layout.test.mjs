@@ -54,8 +54,8 @@ test("the views chosen in Share appear in the poster and in the running embed", 
   await author.close();
 
   for (const [name, text] of Object.entries({ logs: "op ", messages: "Prepare", charts: "Replies per second" })) await embed.getByRole("img", { name }).filter({ hasText: text }).waitFor();
-  assert.match((await embed.locator(".cluster").getAttribute("aria-label")) ?? "", /crashed/);
-  assert.doesNotMatch((await embed.locator(".compare").getAttribute("aria-label")) ?? "", /crashed/);
+  assert.match((await embed.locator(".cluster > svg").getAttribute("aria-label")) ?? "", /crashed/);
+  assert.doesNotMatch((await embed.locator(".compare > svg").getAttribute("aria-label")) ?? "", /crashed/);
   await pressPlay(embed);
   await embed.getByRole("heading", { name: "No actions" }).waitFor();
   const count = () => Promise.all(["stage", "matrix", "diagram", "charts"].map((tag) => embed.locator(`vsr-${tag}:visible`).count()));

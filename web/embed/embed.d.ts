@@ -38,6 +38,8 @@ export interface PlaygroundOptions {
   show: string;
   /** The second run: a share URL, or the keys that differ. */
   compare: string;
+  /** The consensus group to show, such as `meta`. */
+  group: string;
   caption: string;
   theme: "" | "auto" | "light" | "dark";
   /** The poster code from the Share dialog. */

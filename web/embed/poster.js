@@ -18,17 +18,17 @@ export function drawPoster(box, { views, still, look, note, replicas, clients })
   for (const pane of panes) {
     const view = pane.className;
     const code = others.find((other) => other.startsWith(`${view}.`))?.slice(view.length + 1);
+    let label = view;
     if (view === "cluster" || view === "compare") {
       const shown = readStill(code ?? cluster) ?? idleStill(replicas, clients);
       // A frame that is off screen may have no size yet, and must still print.
       pane.innerHTML = pictureOf(shown, { width: pane.clientWidth || 640, height: pane.clientHeight || 360, look });
-      pane.ariaLabel = pictureText(shown);
+      label = pictureText(shown);
     } else if (code) {
       const colours = [...palette.views, palette.soft, palette.edge];
       pane.innerHTML = `<svg text-anchor="middle" font-size="12">${code.split("_").map((mark) => markOf(mark, colours, palette.on)).join("")}</svg>`;
-      pane.ariaLabel = view;
     } else pane.textContent = note || `Press Play to see the ${view}`;
-    if (pane.ariaLabel) pane.role = "img";
+    Object.assign(pane.firstElementChild ?? {}, { role: "img", ariaLabel: label });
   }
 }
 

@@ -27,11 +27,20 @@ export function viewsIn(show, hasSecondRun) {
 }
 
 /**
+ * @param {{ step: string } | null} card the current story card
+ * @param {boolean} isCompared
+ * @returns {boolean} whether no story or comparison is in progress
+ */
+export function isFreeRun(card, isCompared) {
+  return card === null ? !isCompared : ["end", "over", "aside"].includes(card.step);
+}
+
+/**
  * @param {string | null} controls
- * @param {boolean} isFreeRun no story or comparison is in progress
+ * @param {boolean} isOnByDefault
  * @returns {Control[]}
  */
-export function controlsIn(controls, isFreeRun) {
-  const list = controls ?? (isFreeRun ? "all" : "none");
+export function controlsIn(controls, isOnByDefault) {
+  const list = controls ?? (isOnByDefault ? "all" : "none");
   return /^(|all|controls|true|yes|1)$/i.test(list.trim()) ? [...CONTROLS] : namesIn(CONTROLS, list);
 }

@@ -12,7 +12,7 @@ import "../timeline/transport.js";
 import { EmbedController } from "../../browser/embed/controller.js";
 import { preferredHeight, report } from "../../browser/embed/parent.js";
 import { goOut } from "../../browser/out.js";
-import { controlsIn } from "../../pure/embed-options.js";
+import { controlsIn, isFreeRun } from "../../pure/embed-options.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import { embedStyles } from "./styles.js";
@@ -27,7 +27,7 @@ export class Embed extends Panel {
   /** @type {EmbedController | null} */
   #controller = null;
   #sizes = new ResizeObserver(() => this.#reportHeight());
-  #reported = { width: 0, needed: 0 };
+  #reported = { key: "", needed: 0 };
 
   /** @override */
   connectedCallback() {
@@ -40,7 +40,7 @@ export class Embed extends Panel {
   /** @override @param {State} state */
   watched(state) {
     const { phase, earlier, beside, frame, seeking } = state;
-    return [phase, earlier, beside, seeking?.isLong, isFreeRun(state), frame?.replica_count, branchOf(state)?.telling];
+    return [phase, earlier, beside, seeking?.isLong, state.caption?.step, frame?.replica_count, branchOf(state)?.telling];
   }
 
   /** @override */
@@ -52,7 +52,8 @@ export class Embed extends Panel {
     if (state.phase === "loading" || !controller) return nothing;
     const { options, exactReplay } = controller;
     const views = this.#views();
-    const controls = controlsIn(options.get("controls"), isFreeRun(state));
+    const isFree = isFreeRun(state.caption, state.beside !== null);
+    const controls = controlsIn(options.get("controls"), isFree);
     // The fault tools pick their targets in the cluster.
     const hasCluster = controller.views.includes("cluster");
     const faults = controls.filter((name) => hasCluster && name !== "send" && name !== "reset");
@@ -66,9 +67,9 @@ export class Embed extends Panel {
         ${hasSend ? html`<vsr-send .app=${app}></vsr-send>` : nothing}
       </div>
       <main class="views" ?hidden=${views.every(({ height }) => !height)}>${views.map((view) => (view.height ? view.render(app, faults) : nothing))}</main>
-      <div class="reaction">
+      <div class="reaction" ?hidden=${state.caption?.step === "end"}>
         ${faults.length > 0 ? html`<vsr-active-faults .app=${app} .controls=${faults}></vsr-active-faults>` : nothing}
-        ${isFreeRun(state) && hasCluster ? html`<vsr-narration .app=${app}></vsr-narration>` : nothing}
+        ${isFree && hasCluster ? html`<vsr-narration .app=${app}></vsr-narration>` : nothing}
       </div>
       <div class="rows">${views.map((view) => (view.height ? nothing : view.render(app, faults)))}</div>
       <vsr-card .app=${app}></vsr-card>
@@ -98,7 +99,7 @@ export class Embed extends Panel {
     return [EMBED_VIEWS.compare, ...names.filter((name) => name !== "cluster").map((name) => EMBED_VIEWS[name])];
   }
 
-  /** Tells the host what height fits everything. At one width it never shrinks, so the text below does not jump with each card. */
+  /** Tells the host what height fits everything. Within one run it never shrinks, so the text below does not jump with each card. */
   #reportHeight() {
     const grid = this.renderRoot.querySelector(".views");
     if (!grid || innerWidth === 0) return;
@@ -106,15 +107,11 @@ export class Embed extends Panel {
     const rowHeight = Math.max(...this.#views().map(({ height }) => height?.(this.state.frame?.replica_count ?? 0, innerWidth) ?? 0));
     const others = [...this.renderRoot.children].filter((child) => !child.matches(".views, vsr-notices"));
     const needed = Math.ceil(others.reduce((sum, child) => sum + child.getBoundingClientRect().height, rows * rowHeight));
-    if (innerWidth === this.#reported.width && needed <= this.#reported.needed) return;
-    this.#reported = { width: innerWidth, needed };
+    const key = [innerWidth, branchOf(this.state)?.cluster, this.#controller?.options].join();
+    if (key === this.#reported.key && needed <= this.#reported.needed) return;
+    this.#reported = { key, needed };
     report({ type: "height", height: Math.max(needed, preferredHeight()), needed });
   }
-}
-
-/** @param {State} state */
-function isFreeRun({ caption, beside }) {
-  return caption === null ? beside === null : ["end", "over", "aside"].includes(caption.step);
 }
 
 /** @param {string} link */

@@ -37,7 +37,7 @@ export const embedStyles = css`
     border-bottom: 1px solid var(--rule);
   }
   vsr-fault-tools {
-    flex: 3 1 340px;
+    flex: 1 1 auto;
     min-width: 0;
   }
   vsr-send {
@@ -47,6 +47,11 @@ export const embedStyles = css`
   .reaction {
     background: var(--stage);
     padding: 0 10px;
+  }
+  @media (max-height: 360px) {
+    .reaction {
+      display: none;
+    }
   }
   vsr-notices {
     position: fixed;

@@ -5,7 +5,7 @@ import { keyed } from "lit/directives/keyed.js";
 import { live } from "lit/directives/live.js";
 import { copyText } from "../../browser/clipboard.js";
 import { comparisonOf } from "../../pure/comparison.js";
-import { CONTROLS, controlsIn, VIEWS, viewsIn } from "../../pure/embed-options.js";
+import { CONTROLS, controlsIn, isFreeRun, VIEWS, viewsIn } from "../../pure/embed-options.js";
 import { posterCode } from "../../pure/poster-code.js";
 import { codeFor, FILE_KINDS } from "../../pure/snippets.js";
 import { codeOf, stillOf } from "../../pure/still.js";
@@ -40,11 +40,14 @@ export class Post extends Panel {
         font-size: 14px;
       }
       [role="group"] > span {
-        width: 3.8em;
+        width: 100%;
+      }
+      p {
+        margin-top: 10px;
       }
       textarea {
         width: 100%;
-        height: 6em;
+        height: 4.8em;
         resize: vertical;
         margin: 8px 0 10px;
         font-family: var(--mono);
@@ -86,19 +89,19 @@ export class Post extends Panel {
     const height = this.#height ?? (this.#views.length > 1 ? HEIGHT.combined : HEIGHT.usual);
     const code = codeFor(this.#kind, { address, caption: this.#caption, height });
     return html`${this.#fields(height)}
-      ${keyed(address, html`<iframe class="preview" src=${address} title="Preview" height=${height}></iframe>`)}
       <p class="soft">${FILE_KINDS[this.#kind].hint}</p>
       <textarea readonly aria-label="Code" .value=${code} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
       <div class="row">
         <button class="main" @click=${() => this.#copy(code)}>Copy code</button>
         <span role="status">${this.#message}</span>
-      </div>`;
+      </div>
+      ${keyed(address, html`<iframe class="preview" src=${address} title="Preview" height=${height}></iframe>`)}`;
   }
 
   /** @param {number} height */
   #fields(height) {
     const isCompared = this.#views.includes("compare");
-    const controls = controlsIn(this.#controls, this.state.caption === null && !isCompared);
+    const controls = controlsIn(this.#controls, isFreeRun(this.state.caption, isCompared));
     const setViews = (/** @type {string} */ list) => {
       this.#views = viewsIn(list, false);
       void this.#loadSecondRun();
