@@ -77,8 +77,8 @@ test("a link to a place inside a tick is verified there", async () => {
 
 /** What is wrong with each, and what its message must say. @type {[string, string, RegExp][]} */
 const BROKEN = [
-  ["a pair without a value", "v=1&seed", /link: seed; expected a key, =, and a value/],
-  ["an unknown key", "v=1&colour=red", /colour: no key of a link; expected one of v, seed/],
+  ["a pair without a value", "v=1&seed", /URL: seed; expected key=value/],
+  ["an unknown key", "v=1&colour=red", /colour: unknown URL key; expected v, seed/],
   ["a key given twice", "v=1&seed=1&seed=2", /seed: given twice, as 1 and as 2; expected one value/],
   ["a seed over 2^64", "v=1&seed=18446744073709551616", /seed: 18446744073709551616; expected .*2\^64/],
   ["a seed that is no number", "v=1&seed=lucky", /seed: lucky; expected a whole number/],
@@ -87,12 +87,12 @@ const BROKEN = [
   ["a probability over 1", "v=1&crash=1.5", /crash: 1\.5; expected a probability from 0 to 1/],
   ["an act on a replica that does not exist", "v=1&act=9.crash.7", /act, action 9\.crash\.7: replica 7; expected .*0 to 2/],
   ["an act cut off", "v=1&act=20.crash.1_31.cra", /act, action 2 \(31\.cra\): cra; expected a verb/],
-  ["a link cut off", "v=1&act=20.crash.", /act, action 1 \(20\.crash\): crash alone; expected one replica/],
+  ["a link cut off", "v=1&act=20.crash.", /act, action 1 \(20\.crash\): crash without arguments; expected one replica/],
   ["a bad hash", "v=1&at=5&hash=12345", /hash: 12345; expected 16 hex digits/],
-  ["more than 16 KiB", `v=1&act=${"9.heal_".repeat(2500)}9.heal`, /link: \d+ bytes; expected at most 16384/],
+  ["more than 16 KiB", `v=1&act=${"9.heal_".repeat(2500)}9.heal`, /URL: \d+ bytes; expected at most 16384/],
   ["another form", "v=2&seed=1", /v: 2; expected v=1/],
   ["no form", "seed=1", /v: missing; expected v=1/],
-  ["a mistyped key", "v=1&sede=5", /sede: no key of a link; expected seed/],
+  ["a mistyped key", "v=1&sede=5", /sede: unknown URL key; expected seed/],
   ["no link at all", "hello", /hello/],
 ];
 
@@ -136,7 +136,7 @@ test("a link pasted into the run panel is opened, and a broken one refused in wo
 test("a link opens as people paste, save and drop it, and what was left out is told", async () => {
   const person = await Person.calm(site);
   await person.open("v=1%26SEED%3D7%26at%3D50&fbclid=IwAR0x");
-  await person.page.getByText("fbclid left out of the link.").waitFor();
+  await person.page.getByText("ignored fbclid").waitFor();
   assert.match((await person.place()).link, /seed=7&at=50/);
 
   await person.tab("Run");

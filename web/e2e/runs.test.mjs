@@ -141,3 +141,20 @@ test("Share pauses, and its URL keeps the view and the comparison", async () => 
   await person.open(link, "?view=nothing&compare=junk");
   await page.getByText("The comparison in this URL cannot be opened").waitFor();
 });
+
+test("a pasted command line opens verified, and Share gives one that reopens the run", async () => {
+  const { page } = person;
+  await person.open("v=1&seed=7");
+  const flags = "--seed 211 --ticks 4000 --plane metadata --faults none --journal-slots 80 --crash-prob 0.02 --restart-prob 0.08 --crash-primary";
+  const { hash } = await change(() => openText(`workload-fuzz ${flags}`));
+  await page.getByText("verified", { exact: true }).waitFor();
+  await page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
+  assert.equal(await page.getByLabel(/^Cluster crash rate/).inputValue(), "0.02");
+  await person.button("Share").click();
+  await page.getByRole("tab", { name: "Command line" }).click();
+  await person.button("Copy command").click();
+  const command = await page.getByRole("textbox", { name: "Command", exact: true }).inputValue();
+  assert.match(command, /^workload-fuzz replay /);
+  await person.open("v=1&seed=7");
+  assert.equal((await change(() => openText(command))).hash, hash);
+});

@@ -61,7 +61,7 @@ test("one request, step by step: Request, Prepare, PrepareOk, Reply", async () =
   assert.match(await person.write(), /\.write\.c0(\.queued)?$/);
   /** @type {string[]} */
   const seen = [];
-  for (let step = 0; step < 40 && !seen.some((text) => /has the reply to request 2/.test(text)); step += 1) {
+  for (let step = 0; step < 40 && !seen.some((text) => /got the reply to request #2/.test(text)); step += 1) {
     const { link } = await person.place();
     await person.button("Step one event").click();
     await person.elsewhere(link);
@@ -70,16 +70,16 @@ test("one request, step by step: Request, Prepare, PrepareOk, Reply", async () =
     if (step % 6 === 0) await isAsReplayed(person);
   }
   const order = [
-    /^Client 0 sent to 0: Request 2/,
-    /^Replica 0 received from client 0: Request 2/,
-    /^Replica 0 sent to [12]: Prepare of op 3/,
-    /^Replica [12] received from 0: Prepare of op 3/,
-    /^Replica [12] sent to 0: PrepareOk of op 3/,
-    /^Replica 0 received from [12]: PrepareOk of op 3/,
+    /^Client 0 sent to R0: Request #2/,
+    /^Replica 0 received from C0: Request #2/,
+    /^Replica 0 sent to R[12]: Prepare for op 3/,
+    /^Replica [12] received from R0: Prepare for op 3/,
+    /^Replica [12] sent to R0: PrepareOk for op 3/,
+    /^Replica 0 received from R[12]: PrepareOk for op 3/,
     /^Replica 0 committed op 3/,
-    /^Replica 0 sent to client 0: the Reply of op 3/,
-    /^Client 0 received from 0: the Reply of op 3/,
-    /^Client 0 has the reply to request 2/,
+    /^Replica 0 sent to C0: Reply for op 3/,
+    /^Client 0 received from R0: Reply for op 3/,
+    /^Client 0 got the reply to request #2/,
   ].map((pattern) => seen.findIndex((text) => pattern.test(text)));
   assert.ok(order.every((index, at) => index >= 0 && (at === 0 || index > (order[at - 1] ?? 0))), `${order}\n${seen.join("\n")}`);
   await person.close();

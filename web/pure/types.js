@@ -201,7 +201,7 @@
 
 /** @typedef {{ act: string, words: string }} Acted an act with its tick, `731.crash.2`, and in a few words */
 
-/** @typedef {{ link: string, passed_over: string | null, epoch: number, current_epoch: number }} FoundLink in a text; passed_over: what was left out of it, in words */
+/** @typedef {{ link: string, passed_over: string | null, notes: string[], epoch: number, current_epoch: number }} FoundLink in a text; passed_over: what was left out of it, in words */
 
 /** @typedef {{ delivered: number[], replies: number, median_ticks: number, slowest_ticks: number }} Second delivered: by type, in their order */
 /** @typedef {{ tick: number, client: number, group: number | string, op: number | null, waited_ticks: number }} SlowReply */

@@ -24,6 +24,7 @@ import { sumsOf } from "./sums.js";
  * @property {(text: string) => import("../pure/types.js").FoundLink} read_link
  * @property {(text: string) => Omit<import("../pure/types.js").Telling, "words">} read_story
  * @property {() => Omit<import("../pure/types.js").Telling, "words">[]} built_in_stories
+ * @property {(link: string) => string} command_line
  * @property {() => string} default_link
  * @property {new (order: import("../pure/types.js").Order) => { go_on: (ms: number, heard: (report: import("../pure/types.js").Report) => void) => boolean }} Errand
  */
@@ -145,6 +146,14 @@ export class Engine {
    */
   read(text) {
     return guard(() => this.#glue.read_link(text));
+  }
+
+  /**
+   * @param {string} link
+   * @returns {string} the shell command that replays it
+   */
+  commandLine(link) {
+    return guard(() => this.#glue.command_line(link));
   }
 
   /**

@@ -8,7 +8,7 @@ import { messageOf } from "./errors.js";
 
 /** @typedef {import("../sim/engine.js").Engine} Engine */
 /** @typedef {import("../pure/types.js").Telling} Telling */
-/** @typedef {{ link: string, passedOver: string | null, story: Telling | null }} Found story: the one that came with the input */
+/** @typedef {{ link: string, notes: string[], story: Telling | null }} Found story: the one that came with the input */
 
 /**
  * Throws the engine's message if the input describes no run. Unreadable story text in a URL is only a warning, because the
@@ -56,10 +56,10 @@ export function fitStory(story, link) {
  */
 function readInput(engine, text, isGiven, words, stories) {
   const [opening] = stories;
-  if (text === "" && opening) return { link: opening.link, passedOver: null, story: opening };
+  if (text === "" && opening) return { link: opening.link, notes: [], story: opening };
   if (isGiven && words === null) return findGiven(engine, text);
-  const { link, passed_over: passedOver } = engine.read(text);
-  return { link, passedOver, story: words === null ? null : engine.readStory(words) };
+  const { link, notes } = engine.read(text);
+  return { link, notes, story: words === null ? null : engine.readStory(words) };
 }
 
 /**
@@ -76,16 +76,16 @@ function findGiven(engine, text) {
   let wrong = null;
   try {
     story = engine.readStory(text);
-    if (story.cards.some((card) => card.after_actions > 0)) return { link: story.link, passedOver: null, story };
+    if (story.cards.some((card) => card.after_actions > 0)) return { link: story.link, notes: [], story };
   } catch (error) {
     if (error instanceof EngineTrap) throw error;
     wrong = error;
   }
   try {
-    const { link, passed_over: passedOver } = engine.read(text);
-    return { link, passedOver, story: null };
+    const { link, notes } = engine.read(text);
+    return { link, notes, story: null };
   } catch (error) {
-    if (story) return { link: story.link, passedOver: null, story };
+    if (story) return { link: story.link, notes: [], story };
     throw isTitled(text) ? wrong : error;
   }
 }

@@ -4,6 +4,7 @@
  */
 
 import { withStory } from "../pure/story-url.js";
+import { Engine } from "../sim/engine.js";
 import { guarded } from "./errors.js";
 import { branchOf, linkShown } from "./store.js";
 
@@ -52,14 +53,18 @@ export class Now {
     return withStory(this.#travel.standing?.link() ?? linkShown(state), branchOf(state)?.telling?.packed);
   }
 
+  /** @returns {Promise<string>} the shell command that replays the run up to the shown tick */
+  async commandLine() {
+    const link = this.#travel.standing?.link() ?? linkShown(this.#store.state);
+    return (await Engine.make()).commandLine(link);
+  }
+
   /**
    * @param {number} replica
    * @returns {import("../pure/types.js").Disk | null} its disk; nothing on the way to another place
    */
   disk(replica) {
     const { standing } = this.#travel;
-    // A panel of the previous run may render once more before it is removed.
-    if (!this.#store.state.frame?.replicas[replica]) return null;
     return standing && guarded(this.#store, () => standing.disk(replica));
   }
 

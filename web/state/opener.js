@@ -59,7 +59,7 @@ export class Opener {
       try {
         if (this.#store.state.stories.length === 0) this.#store.change({ stories: engine.stories });
         const { stories } = this.#store.state;
-        const { link, passedOver, story, warning } = await findRun(engine, text, { isGiven, words, changes }, stories);
+        const { link, notes, story, warning } = await findRun(engine, text, { isGiven, words, changes }, stories);
         if (!isLast()) return;
         if (isGiven) this.#store.change({ given: { link: withStory(link, story?.packed) } });
         const epoch = await this.#openElsewhere(link, story, engine.epoch, isLast);
@@ -74,7 +74,7 @@ export class Opener {
         if (!isLast()) return;
         this.#store.change({ epoch, problems: words === null ? (telling?.problems ?? []) : [] });
         if (warning !== null) this.#store.notify(warning, "warn");
-        if (passedOver !== null) this.#store.notify(`${passedOver} of the link.`);
+        for (const note of notes) this.#store.notify(`Note: ${note}.`);
       } catch (error) {
         if (error instanceof EngineTrap || !isLast()) throw error;
         isRejected = this.#travel.sim !== null && !this.#store.state.trap;

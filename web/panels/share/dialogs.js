@@ -10,6 +10,7 @@ import { KEYS } from "../../browser/keys.js";
 import { pageUrl, viewQuery } from "../../browser/view-query.js";
 import { tabList, tabStyles } from "../layout/tab-list.js";
 import "../stage/legend.js";
+import "./command.js";
 import "./portrait.js";
 import "./post.js";
 import { shared, Panel } from "../panel.js";
@@ -18,10 +19,10 @@ import { shared, Panel } from "../panel.js";
 const LONG = 1800;
 const TOO_LONG = 8000;
 
-/** @typedef {"link" | "picture" | "post"} Way */
+/** @typedef {"link" | "command" | "picture" | "post"} Way */
 
 /** @type {Record<Way, { label: string }>} */
-const WAYS = { link: { label: "URL" }, picture: { label: "Image" }, post: { label: "Embed" } };
+const WAYS = { link: { label: "URL" }, command: { label: "Command line" }, picture: { label: "Image" }, post: { label: "Embed" } };
 
 /** A modal dialog that is open while the state says so. */
 export class Dialog extends Panel {
@@ -152,6 +153,7 @@ export class ShareDialog extends Dialog {
       return this.frame("Share this run", nothing);
     }
     const ways = tabList("Ways to share", WAYS, this.#way, (way) => this.#choose(way));
+    if (this.#way === "command") return this.frame("Share this run", html`${ways}<vsr-command .app=${this.app}></vsr-command>`);
     if (this.#way === "picture") return this.frame("Share this run", html`${ways}<vsr-portrait .app=${this.app}></vsr-portrait>`);
     if (this.#way === "post") return this.frame("Share this run", html`${ways}<vsr-post .app=${this.app}></vsr-post>`);
     const { length } = this.#link;
