@@ -18,6 +18,7 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { writeFirstPaint } from "./first-paint.mjs";
 import { linkKeys } from "./link-keys.mjs";
+import { minifyInPlace } from "./minify.mjs";
 import { writeStills } from "./stills.mjs";
 import { bytesOf } from "./wat.mjs";
 
@@ -95,6 +96,7 @@ await build({
 
 await build({ ...small, entryPoints: ["embed/still.js"], outfile: resolve(folder, "embed-still.js"), format: "iife" });
 await build({ ...small, entryPoints: ["embed/element.js"], outfile: resolve(folder, "embed.js"), format: "iife", define: { LINK_KEYS: JSON.stringify((await linkKeys()).join(" ")) } });
+if (isRelease) for (const script of ["embed-still.js", "embed.js"]) await minifyInPlace(resolve(folder, script));
 await build({ ...small, entryPoints: ["embed/embed.css"], outfile: resolve(folder, "embed.css"), external: ["*.woff2"] });
 await writeStills(folder);
 await writeFirstPaint(folder, `./sim-glue.js?${mark}`);

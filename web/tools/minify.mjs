@@ -1,0 +1,18 @@
+/** A second minifier pass for the scripts of an unpressed embed, which has a budget of 15 KiB. It saves about 7% after gzip. */
+
+import { readFile, writeFile } from "node:fs/promises";
+import { minify } from "terser";
+
+/** Fields of the drawing's own records. They never cross a script boundary and are never looked up by a string. */
+const PRIVATE_FIELDS =
+  /^(is(Broken|ClockOff|Clogged|Damaged|Draft|Open|Queued)|has(DiskTrouble|More|Quorum)|canCommit|ticksLeft|quorums?|radius|regions|walls|footer|bends|sides|bridge|flow|lanes|packets|cells|nodes|control|angle|hue|ink|soft|faint|edge|within|flag|needs)$/;
+
+/** @param {string} path */
+export async function minifyInPlace(path) {
+  const { code = "" } = await minify(await readFile(path, "utf8"), {
+    ecma: 2020,
+    compress: { passes: 3, unsafe_arrows: true },
+    mangle: { properties: { regex: PRIVATE_FIELDS, builtins: true } },
+  });
+  await writeFile(path, code);
+}
