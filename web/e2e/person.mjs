@@ -122,7 +122,7 @@ export class Person {
    * @returns {Locator} a link on the stage
    */
   link(a, b, is = "") {
-    return this.page.getByRole("button", { name: new RegExp(`^Link ${a}–${b}${is}`) });
+    return this.page.getByRole("button", { name: new RegExp(`^Link R${a}–R${b}${is}`) });
   }
 
   /** @returns {Locator} */
