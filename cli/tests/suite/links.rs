@@ -6,7 +6,7 @@ use std::process::{Output, Stdio};
 
 use crate::harness::{Scratch, command, fuzz, stderr, stdout};
 
-const LINK: &str = "v=1&seed=3&act=20.crash.1&at=100&epoch=2";
+const LINK: &str = "v=1&seed=3&act=20.crash.1&at=100&epoch=3";
 
 /// Replays what is given as `--link`, with a text on standard input.
 fn replay(given: &str, input: &[u8]) -> (Output, String, String) {

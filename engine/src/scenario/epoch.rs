@@ -2,7 +2,7 @@
 
 /// The behaviour of this build. It rises whenever a golden run hash moves; links carry it, so that a
 /// link of another build is told from a wrong one.
-pub const EPOCH: u32 = 2;
+pub const EPOCH: u32 = 3;
 
 /// `EPOCH COMMIT` for each epoch that was released before this one. `cargo xtask dist` reads it, too.
 const RELEASED: &str = include_str!("../../epochs.txt");

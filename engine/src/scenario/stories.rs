@@ -148,7 +148,7 @@ mod tests {
     fn a_link_names_the_story_and_nothing_that_its_setup_says() {
         for story in BUILT_IN {
             let link = encode(&story.run());
-            assert_eq!(link, format!("v=1&seed=211&story={}&epoch=2", story.name));
+            assert_eq!(link, format!("v=1&seed=211&story={}&epoch=3", story.name));
             assert_eq!(decode(&link).unwrap(), story.run());
         }
     }

@@ -38,7 +38,7 @@ fn every_drawn_run_is_valid_and_fits_a_short_link() {
         assert_eq!(run.validate(), Ok(()), "seed {seed}");
         let link = encode(&run);
         let faults = profile.name();
-        assert_eq!(link, format!("v=1&seed={seed}&faults={faults}&epoch=2"));
+        assert_eq!(link, format!("v=1&seed={seed}&faults={faults}&epoch=3"));
         assert_eq!(decode(&link), Ok(run), "seed {seed}");
     }
 }
