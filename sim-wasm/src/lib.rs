@@ -122,6 +122,14 @@ impl Playground {
         to_js(&frame(&self.session))
     }
 
+    /// Rules, settings with their current values, and invariants, for grouped lists.
+    ///
+    /// # Errors
+    /// Only if serialization fails.
+    pub fn catalog(&self) -> Result<JsValue, JsError> {
+        to_js(&engine::frame::catalog(self.session.simulator().values()))
+    }
+
     /// A replica's disk in full: rings and copies of the superblock. Null if there is no such replica.
     ///
     /// # Errors

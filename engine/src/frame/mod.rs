@@ -1,7 +1,9 @@
 //! What a page may see of a run at one moment, as plain serialisable data, and why nothing commits. Must never
 //! change anything, nor know who draws it.
 
+mod catalog;
 mod clients;
+mod data;
 mod disk;
 mod groups;
 mod links;
@@ -11,6 +13,7 @@ mod settings;
 mod violations;
 mod why;
 
+pub use catalog::{Catalog, catalog};
 pub use clients::ClientFrame;
 pub use disk::{DiskView, disk};
 pub use groups::{GroupFrame, Plane};
@@ -60,6 +63,7 @@ pub struct Frame {
     pub workload: WorkloadView,
     pub replicas: Vec<ReplicaFrame>,
     pub clients: Vec<ClientFrame>,
+    pub data: data::DataFrame,
     pub links: Vec<LinkFrame>,
     /// Every group there is.
     pub groups: Vec<GroupFrame>,
@@ -128,6 +132,7 @@ pub fn frame(session: &Session) -> Frame {
             .map(|replica| replica_frame(simulator, replica, shown))
             .collect(),
         clients: client_frames(simulator, shown),
+        data: data::data_frame(simulator, shown),
         links: simulator
             .network()
             .links(simulator.tick().0)

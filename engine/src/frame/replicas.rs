@@ -3,6 +3,7 @@
 
 use serde::Serialize;
 
+use super::data::{EntryLabel, entry_label, pinned_ops};
 use super::disk::{self, Damage, Troubles};
 use crate::ids::{Checksum, GroupId, Incarnation, Op, ReplicaId, RequestNumber, View};
 use crate::shard::Group;
@@ -47,6 +48,8 @@ pub struct ReplicaFrame {
     pub log_votes: Vec<ReplicaId>,
     pub acks: Vec<AckFrame>,
     pub log: Vec<OpFrame>,
+    /// Entries older than `log` at the ops of the latest messages.
+    pub pinned: Vec<OpFrame>,
     pub sessions: Vec<SessionFrame>,
     pub digest: Checksum,
     pub clock: ClockFrame,
@@ -112,6 +115,8 @@ pub struct OpFrame {
     pub view: Option<View>,
     pub checksum: Option<Checksum>,
     pub state: OpState,
+    /// `None` without the body.
+    pub label: Option<EntryLabel>,
     /// The disk could not give it back.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub damaged: bool,
@@ -159,6 +164,10 @@ fn running(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame 
     let core = &group.replica;
     let now = simulator.world().ticks();
     let seen = running_member(id, group);
+    let log = core.log();
+    let lowest = log.floor().next();
+    let first = Op(log.head().0.saturating_sub(OPS_SHOWN - 1)).max(lowest);
+    let pinned = pinned_ops(simulator, core.roster().group).into_iter();
     ReplicaFrame {
         id,
         up: place.up,
@@ -213,7 +222,13 @@ fn running(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame 
                 from: holders.iter().collect(),
             })
             .collect(),
-        log: op_frames(simulator, id, group),
+        log: op_frames(simulator, id, group, (first.0..=log.head().0).map(Op)),
+        pinned: op_frames(
+            simulator,
+            id,
+            group,
+            pinned.filter(|op| (lowest..first).contains(op)),
+        ),
         sessions: core
             .sessions()
             .iter()
@@ -229,31 +244,33 @@ fn running(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame 
     }
 }
 
-fn op_frames(simulator: &Simulator, id: ReplicaId, group: &Group) -> Vec<OpFrame> {
+fn op_frames(
+    simulator: &Simulator,
+    id: ReplicaId,
+    group: &Group,
+    ops: impl Iterator<Item = Op>,
+) -> Vec<OpFrame> {
     let core = &group.replica;
     let log = core.log();
-    let lowest = log.floor().next();
-    let first = Op(log.head().0.saturating_sub(OPS_SHOWN - 1)).max(lowest);
-    (first.0..=log.head().0)
-        .map(Op)
-        .map(|op| OpFrame {
-            op,
-            view: log.header(op).map(|header| header.view),
-            checksum: log.identity(op),
-            state: match log.state(op) {
-                SlotState::Missing | SlotState::Contained => OpState::Missing,
-                SlotState::Known => OpState::Header,
-                SlotState::Held { .. } if op <= core.commit_min() => OpState::Committed,
-                SlotState::Held { .. } if op < log.proven_from() => OpState::Unproven,
-                SlotState::Held { synced: true } => OpState::Prepared,
-                SlotState::Held { synced: false } => OpState::Writing,
-            },
-            damaged: {
-                let is_synced = log.state(op) == SlotState::Held { synced: true };
-                disk::is_damaged(simulator, id, core.roster().group, op, is_synced)
-            },
-        })
-        .collect()
+    ops.map(|op| OpFrame {
+        op,
+        view: log.header(op).map(|header| header.view),
+        checksum: log.identity(op),
+        label: log.prepare(op).map(|prepare| entry_label(prepare)),
+        state: match log.state(op) {
+            SlotState::Missing | SlotState::Contained => OpState::Missing,
+            SlotState::Known => OpState::Header,
+            SlotState::Held { .. } if op <= core.commit_min() => OpState::Committed,
+            SlotState::Held { .. } if op < log.proven_from() => OpState::Unproven,
+            SlotState::Held { synced: true } => OpState::Prepared,
+            SlotState::Held { synced: false } => OpState::Writing,
+        },
+        damaged: {
+            let is_synced = log.state(op) == SlotState::Held { synced: true };
+            disk::is_damaged(simulator, id, core.roster().group, op, is_synced)
+        },
+    })
+    .collect()
 }
 
 /// A replica that is down or boots shows what its disk vouches for.
@@ -261,7 +278,7 @@ fn powered_off(simulator: &Simulator, id: ReplicaId, group: GroupId) -> ReplicaF
     let place = &simulator.places()[usize::from(id.0)];
     let superblock = simulator.superblock_of(id, group);
     let superblock = superblock.as_deref();
-    let log = disk_frames(simulator, id, group);
+    let (log, pinned) = disk_frames(simulator, id, group);
     let head = superblock.map_or(Op(0), crate::vsr::io::Superblock::head);
     let head = log.last().map_or(head, |entry| entry.op.max(head));
     let commit_max = superblock.map_or(Op(0), |superblock| superblock.commit_max);
@@ -300,6 +317,7 @@ fn powered_off(simulator: &Simulator, id: ReplicaId, group: GroupId) -> ReplicaF
         log_votes: Vec::new(),
         acks: Vec::new(),
         log,
+        pinned,
         sessions: Vec::new(),
         digest: Checksum(0),
         clock: clock_frame(place),
@@ -314,8 +332,13 @@ fn clock_frame(place: &ReplicaPlace) -> ClockFrame {
     }
 }
 
-/// What stands in the journal of a replica that is down, and what does not any more.
-fn disk_frames(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> Vec<OpFrame> {
+/// What stands in the journal of a replica that is down, and what does not any more: the newest entries, and
+/// older pinned ones.
+fn disk_frames(
+    simulator: &Simulator,
+    replica: ReplicaId,
+    group: GroupId,
+) -> (Vec<OpFrame>, Vec<OpFrame>) {
     let damages = disk::damages(simulator, replica, group);
     let is_lost = |op| damages.iter().any(|damage| damage.op == op);
     let prepares = simulator.journaled(replica, group);
@@ -327,13 +350,16 @@ fn disk_frames(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> Vec
         view: Some(prepare.header.view),
         checksum: Some(prepare.header.checksum),
         state: OpState::Prepared,
+        label: Some(entry_label(prepare)),
         damaged: false,
     });
     let mut frames: Vec<OpFrame> = whole.chain(damages.iter().map(damaged_frame)).collect();
     frames.sort_by_key(|frame| frame.op);
     let head = frames.last().map_or(0, |frame| frame.op.0);
-    frames.retain(|frame| frame.op.0 + OPS_SHOWN > head);
-    frames
+    let newest = frames.split_off(frames.partition_point(|frame| frame.op.0 + OPS_SHOWN <= head));
+    let pinned = pinned_ops(simulator, group);
+    frames.retain(|frame| pinned.contains(&frame.op));
+    (newest, frames)
 }
 
 fn damaged_frame(damage: &Damage) -> OpFrame {
@@ -345,6 +371,7 @@ fn damaged_frame(damage: &Damage) -> OpFrame {
             Some(_) => OpState::Header,
             None => OpState::Missing,
         },
+        label: None,
         damaged: true,
     }
 }

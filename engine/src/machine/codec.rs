@@ -14,6 +14,8 @@ pub const BATCH_MAX: u32 = 32;
 pub const PAYLOAD_BYTES_MAX: usize = 255;
 /// Most messages of one poll.
 pub const POLL_MAX: u32 = 32;
+/// Pinned messages that a partition keeps regardless of retention. They fit in one reply.
+pub const PINNED_MAX: usize = POLL_MAX as usize;
 
 /// What a client asks of a partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,6 +44,8 @@ pub enum Command<'a> {
         /// At most this many, 1 to [`POLL_MAX`].
         count: u32,
     },
+    /// Reads the latest [`PINNED_MAX`] pinned messages. The reply numbers them from 0.
+    PollPinned,
     /// Reads how far a consumer has read.
     GetOffset {
         /// Which consumer.
@@ -116,6 +120,7 @@ pub enum Refusal {
 pub struct Payloads<'a> {
     count: u32,
     bytes: &'a [u8],
+    pinned: bool,
 }
 
 impl<'a> Payloads<'a> {
@@ -128,7 +133,17 @@ impl<'a> Payloads<'a> {
             }
             Ok(())
         })?;
-        Ok(Self { count, bytes })
+        Ok(Self {
+            count,
+            bytes,
+            pinned: false,
+        })
+    }
+
+    /// The payload, if this send is a pinned message: one that background load cannot push out of retention.
+    #[must_use]
+    pub fn pinned(self) -> Option<&'a [u8]> {
+        self.pinned.then(|| self.iter().next())?
     }
 
     /// How many.
@@ -163,6 +178,8 @@ const POLL: u8 = 4;
 const GET_OFFSET: u8 = 5;
 const NOTE_OFFSET: u8 = 6;
 const GET_NOTED_OFFSET: u8 = 7;
+const SEND_PINNED: u8 = 16;
+const POLL_PINNED: u8 = 17;
 
 impl<'a> Command<'a> {
     /// Whether it is for what the primary alone remembers, and not for the log.
@@ -184,6 +201,13 @@ impl<'a> Command<'a> {
                     payloads: Payloads::read(&mut reader, within(count, 1, BATCH_MAX)?)?,
                 }
             }
+            SEND_PINNED => Self::SendMessages {
+                payloads: Payloads {
+                    pinned: true,
+                    ..Payloads::read(&mut reader, 1)?
+                },
+            },
+            POLL_PINNED => Self::PollPinned,
             STORE_OFFSET => Self::StoreOffset {
                 consumer: reader.u8()?,
                 offset: reader.u64()?,
@@ -216,6 +240,11 @@ impl<'a> Command<'a> {
     pub fn encode(self) -> Rc<[u8]> {
         let mut out = Vec::with_capacity(16);
         match self {
+            Self::SendMessages { payloads } if payloads.pinned => {
+                out.push(SEND_PINNED);
+                out.extend_from_slice(payloads.bytes);
+            }
+            Self::PollPinned => out.push(POLL_PINNED),
             Self::SendMessages { payloads } => {
                 let count = u8::try_from(payloads.count).expect("a batch was counted by a byte");
                 return Rc::from([&[SEND_MESSAGES, count], payloads.bytes].concat());
@@ -265,8 +294,43 @@ pub fn send_messages(payloads: &[&[u8]]) -> Rc<[u8]> {
     let payloads = Payloads {
         count,
         bytes: &bytes,
+        pinned: false,
     };
     Command::SendMessages { payloads }.encode()
+}
+
+/// The body that sends one pinned message of at most [`PAYLOAD_BYTES_MAX`] bytes.
+pub(crate) fn send_pinned(text: &str) -> Rc<[u8]> {
+    let mut gathered = Gathered::default();
+    gathered.push(text.as_bytes());
+    let payloads = Payloads {
+        pinned: true,
+        ..gathered.payloads()
+    };
+    Command::SendMessages { payloads }.encode()
+}
+
+/// The text of a request that sends a pinned message.
+pub(crate) fn pinned_text(body: &[u8]) -> Option<&str> {
+    let Ok(Command::SendMessages { payloads }) = Command::decode(body) else {
+        return None;
+    };
+    std::str::from_utf8(payloads.pinned()?).ok()
+}
+
+/// Quotes a user's text for one line of output, escaping control characters, line separators and bidi overrides.
+pub(crate) fn quoted(text: &str) -> String {
+    let mut out = String::from("“");
+    for letter in text.chars() {
+        if letter.is_control()
+            || matches!(letter, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+        {
+            out.extend(letter.escape_default());
+        } else {
+            out.push(letter);
+        }
+    }
+    out + "”"
 }
 
 const REFUSED: u8 = 0;
@@ -404,6 +468,7 @@ impl Gathered {
         Payloads {
             count: self.count,
             bytes: &self.bytes,
+            pinned: false,
         }
     }
 }
@@ -412,7 +477,11 @@ impl Gathered {
 #[must_use]
 pub fn describe(body: &[u8]) -> String {
     match Command::decode(body) {
-        Ok(Command::SendMessages { payloads }) => format!("send {}", messages(payloads.count)),
+        Ok(Command::SendMessages { payloads }) => format!(
+            "send {}",
+            pinned_text(body).map_or_else(|| messages(payloads.count), quoted)
+        ),
+        Ok(Command::PollPinned) => "read back the sent messages".to_owned(),
         Ok(Command::StoreOffset { consumer, offset }) => {
             format!("store offset {offset} for consumer {consumer}")
         }

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
-use super::codec::{Answer, Command, Gathered, Payloads, Refusal};
+use super::codec::{Answer, Command, Gathered, PINNED_MAX, Payloads, Refusal};
 use crate::digest::{checksum_bytes, mix};
 use crate::ids::Checksum;
 use crate::vsr::io::{Malformed, StateMachine};
@@ -28,6 +28,8 @@ pub struct Partition {
     /// nothing but the entries before it.
     retention: u32,
     batches: VecDeque<Batch>,
+    /// The latest pinned messages, which retention does not remove.
+    pinned: VecDeque<Rc<[u8]>>,
     next_offset: u64,
     consumers: BTreeMap<u8, u64>,
     digest: u64,
@@ -65,6 +67,7 @@ impl StateMachine for Partition {
     fn read(&self, body: &[u8]) -> Option<Rc<[u8]>> {
         match Command::decode(body) {
             Ok(Command::Poll { from, count }) => Some(self.poll(from, count)),
+            Ok(Command::PollPinned) => Some(self.poll_pinned()),
             Ok(Command::GetOffset { consumer }) => Some(self.get_offset(consumer)),
             Ok(_) | Err(Malformed) => None,
         }
@@ -97,6 +100,7 @@ impl Partition {
         Self {
             retention,
             batches: VecDeque::new(),
+            pinned: VecDeque::new(),
             next_offset: 0,
             consumers: BTreeMap::new(),
             digest: 0,
@@ -109,6 +113,7 @@ impl Partition {
             Ok(Command::StoreOffset { consumer, offset }) => self.store_offset(consumer, offset),
             Ok(Command::DeleteOffset { consumer }) => self.delete_offset(consumer),
             Ok(Command::Poll { from, count }) => self.poll(from, count),
+            Ok(Command::PollPinned) => self.poll_pinned(),
             Ok(Command::GetOffset { consumer }) => self.get_offset(consumer),
             // Notes mean nothing in the log.
             Ok(Command::NoteOffset { .. } | Command::GetNotedOffset { .. }) | Err(Malformed) => {
@@ -125,6 +130,13 @@ impl Partition {
         });
         self.next_offset += u64::from(count);
         self.drop_old_batches();
+        if let Some(payload) = payloads.pinned() {
+            if self.pinned.len() == PINNED_MAX {
+                self.pinned.pop_front();
+            }
+            self.pinned.push_back(Rc::from(payload));
+            self.fold(first);
+        }
         for payload in payloads.iter() {
             self.fold(checksum_bytes(payload).0);
         }
@@ -183,6 +195,15 @@ impl Partition {
         }
         let payloads = gathered.payloads();
         Answer::Messages { first, payloads }.encode()
+    }
+
+    fn poll_pinned(&self) -> Rc<[u8]> {
+        let mut gathered = Gathered::default();
+        for payload in &self.pinned {
+            gathered.push(payload);
+        }
+        let payloads = gathered.payloads();
+        Answer::Messages { first: 0, payloads }.encode()
     }
 
     /// The place of the batch that holds an offset, or of the end.

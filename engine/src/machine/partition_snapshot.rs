@@ -6,17 +6,23 @@ use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 use super::{Batch, Partition};
-use crate::machine::codec::{BATCH_MAX, Command, Payloads};
-use crate::machine::wire::{Reader, within};
+use crate::machine::codec::{BATCH_MAX, Command, PAYLOAD_BYTES_MAX, PINNED_MAX, Payloads};
+use crate::machine::wire::{Reader, Writer, within};
 use crate::vsr::io::Malformed;
 
 /// Marks the snapshot of a partition, so that no other group takes it for its own.
 const PARTITION: u8 = b'P';
+/// Precedes each pinned message. These come first, so a snapshot without any needs no extra bytes.
+const PINNED: u8 = b'!';
 /// No log is long enough to reach this offset; below it sums cannot overflow.
 const OFFSET_MAX: u64 = u64::MAX / 4;
 
 pub(super) fn write(partition: &Partition) -> Rc<[u8]> {
-    let mut out = vec![PARTITION];
+    let mut out = Vec::new();
+    for payload in &partition.pinned {
+        out.extend_from_slice(&Writer::tagged(PINNED).counted(payload).finish());
+    }
+    out.push(PARTITION);
     out.extend_from_slice(&partition.digest.to_le_bytes());
     out.extend_from_slice(&partition.next_offset.to_le_bytes());
     for (_, payload) in partition.messages() {
@@ -33,10 +39,20 @@ pub(super) fn write(partition: &Partition) -> Rc<[u8]> {
 
 pub(super) fn read(bytes: &[u8], retention: u32) -> Result<Partition, Malformed> {
     let mut reader = Reader::new(bytes);
-    within(reader.u8()?, PARTITION, PARTITION)?;
+    let mut pinned = VecDeque::new();
+    loop {
+        match reader.u8()? {
+            PARTITION => break,
+            PINNED if pinned.len() < PINNED_MAX => {
+                pinned.push_back(Rc::from(reader.counted(PAYLOAD_BYTES_MAX)?))
+            }
+            _ => return Err(Malformed),
+        }
+    }
     let digest = reader.u64()?;
     let next_offset = within(reader.u64()?, 0, OFFSET_MAX)?;
     let mut partition = Partition {
+        pinned,
         digest,
         next_offset,
         ..Partition::new(retention)

@@ -13,7 +13,7 @@ fn a_view_that_starts_without_a_replied_op_is_a_violation() {
     assert_eq!(world.found(Property::Durability), 1);
     assert_eq!(
         world.kept()[0].text,
-        "a client has the reply for op 3 from view 0, but 1 started view 1 without it: the log it started with ends at op 2"
+        "op 3 was acknowledged in view 0, but R1 started view 1 without it: its log ends at op 2"
     );
 }
 
@@ -25,7 +25,7 @@ fn a_view_that_starts_with_another_entry_there_is_a_violation() {
     headers[2] = fork(&headers[2]);
     world.start_view(1, &headers, 2);
     assert_eq!(world.found(Property::Durability), 1);
-    assert!(world.kept()[0].text.contains("another entry"));
+    assert!(world.kept()[0].text.contains("a different entry"));
 }
 
 #[test]
@@ -230,5 +230,9 @@ fn nobody_may_call_a_log_at_risk_where_a_quorum_forgot_nothing() {
     let mut world = World::new(3);
     start_at_risk(&mut world, &[0]);
     assert!(world.found(Property::Durability) > 0);
-    assert!(world.kept()[0].text.contains("1 and 2 voted and had"));
+    assert!(
+        world.kept()[0]
+            .text
+            .contains("R1 and R2 voted with intact logs")
+    );
 }

@@ -284,15 +284,13 @@ impl Group {
         report.compared(Property::Durability);
         if let Some(trusted) = self.honest_stall.quorum_that_forgot_nothing(view) {
             let text = format!(
-                "{by} started view {view} accepting possible data loss, although {trusted} voted with \
+                "R{by} started view {view} accepting possible data loss, although {trusted} voted with \
                  intact logs"
             );
             let by = Replicas::one(by);
             report.violated(Property::Durability, Some(head), by, text, |_| {
                 format!(
-                    "{} started view {view} accepting possible data loss, although {} had intact logs",
-                    by,
-                    trusted
+                    "{by} started view {view} accepting possible data loss, although {trusted} had intact logs"
                 )
             });
             return;

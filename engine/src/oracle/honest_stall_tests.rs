@@ -49,7 +49,7 @@ fn cutting_an_op_that_nobody_can_read_is_a_violation() {
     assert_eq!(world.found(Property::HonestStall), 1);
     assert_eq!(
         world.kept()[0].text,
-        "1 started view 1 without op 2, though only 1 of 2 that it takes can say it was never acknowledged: 2"
+        "R1 started view 1 without op 2, although only 1 of the required 2 could nack it: R2"
     );
 }
 

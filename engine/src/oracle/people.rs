@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use crate::ids::{Checksum, Op};
+use crate::machine::codec::{pinned_text, quoted};
 use crate::machine::{self, Command};
 use crate::vsr::message::{Operation, Prepare};
 
@@ -127,9 +128,15 @@ pub(super) fn entry(prepare: &Prepare) -> String {
         Operation::Root => return "the root entry".to_string(),
         Operation::Register => "session registration".to_string(),
         Operation::Machine => match Command::decode(&prepare.body) {
-            Ok(Command::SendMessages { .. }) => format!("write, request #{request}"),
+            Ok(Command::SendMessages { .. }) => match pinned_text(&prepare.body) {
+                Some(text) => format!("write {}", quoted(text)),
+                None => format!("write, request #{request}"),
+            },
             Ok(
-                Command::Poll { .. } | Command::GetOffset { .. } | Command::GetNotedOffset { .. },
+                Command::Poll { .. }
+                | Command::PollPinned
+                | Command::GetOffset { .. }
+                | Command::GetNotedOffset { .. },
             ) => {
                 format!("read, request #{request}")
             }

@@ -210,7 +210,7 @@ mod tests {
         world.send(2, 0, ack());
         assert_eq!(
             world.kept()[0].text,
-            "2 sent a PrepareOk of view 0, after it had promised view 1 by a Commit"
+            "R2 sent a PrepareOk in view 0 after joining view 1 with a Commit"
         );
     }
 
@@ -241,7 +241,7 @@ mod tests {
         world.send(2, 0, ack());
         assert_eq!(
             world.kept()[0].text,
-            "2 sent a PrepareOk of view 0, though its disk was wiped and nobody has rebuilt it"
+            "R2 sent a PrepareOk in view 0 before its wiped disk was rebuilt"
         );
         let (view, head) = (View(0), Op(1));
         world.note(2, Note::Rebuilt { view, head });
@@ -305,7 +305,7 @@ mod tests {
         world.tick();
         assert_eq!(
             world.kept()[0].text,
-            "the durable view of 1 fell from 3 to 2"
+            "the durable view of R1 decreased from 3 to 2"
         );
     }
 }

@@ -37,16 +37,16 @@ fn the_example_of_the_design_means_what_it_says() {
 
 #[test]
 fn defaults_are_left_out_and_keys_keep_their_order() {
-    assert_eq!(encode(&Run::default()), "v=1&seed=211&epoch=2");
+    assert_eq!(encode(&Run::default()), "v=1&seed=211&epoch=3");
     let run = decode(
         "act=9.heal&hash=00000000000000ff&at=12.7&loss=0.5&delay-mean=3&clients=2&v=1&faults=light\
-         &sessions=64&crash-primary=yes&min-survivors=2&epoch=2",
+         &sessions=64&crash-primary=yes&min-survivors=2&epoch=3",
     )
     .unwrap();
     assert_eq!(
         encode(&run),
         "v=1&seed=211&clients=2&faults=light&crash-primary=yes&min-survivors=2&loss=0.5\
-         &act=9.heal&at=12.7&epoch=2&hash=00000000000000ff"
+         &act=9.heal&at=12.7&epoch=3&hash=00000000000000ff"
     );
 }
 
@@ -73,7 +73,7 @@ fn mutations_stand_before_the_story_in_order_of_their_numbers() {
     let run = decode("v=1&story=a3&act=9.mutate.M52_10.mutate.M52.off&mutations=M08-M03").unwrap();
     assert_eq!(
         encode(&run),
-        "v=1&seed=211&mutations=M03-M08&story=a3&act=9.mutate.M52_10.mutate.M52.off&epoch=2"
+        "v=1&seed=211&mutations=M03-M08&story=a3&act=9.mutate.M52_10.mutate.M52.off&epoch=3"
     );
 }
 
@@ -167,7 +167,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     ),
     (
         "v=1&act=9.mutate",
-        "mutate alone",
+        "mutate without arguments",
         "mutate.M03 or mutate.M03.off",
     ),
     ("v=1&act=9.mutate.m3", "m3", "a mutation: M01"),

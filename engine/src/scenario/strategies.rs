@@ -213,6 +213,9 @@ fn verb() -> impl Strategy<Value = Verb> {
         ),
         (client(), option::of(replica())).prop_map(|(client, to)| Verb::Write(client, to)),
         client().prop_map(Verb::Enqueue),
+        client().prop_map(Verb::ReadBack),
+        (client(), "[a-z0-9-]{1,8}|.{1,25}")
+            .prop_map(|(client, text)| Verb::Send(client, super::MessageText::new(&text).unwrap())),
         (client(), option::of(replica())).prop_map(|(client, to)| Verb::Read(client, to)),
         client().prop_map(Verb::Create),
         client().prop_map(Verb::Delete),

@@ -7,6 +7,7 @@ use super::condition::Condition;
 use super::faults::Profile;
 use super::group_name::GroupName;
 use super::meant;
+use super::message_text::MessageText;
 use super::mutations::parse_mutation;
 use super::places::{
     Links, OP_KINDS, PacketName, Part, check_process, kinds_text, parse_client, parse_kinds,
@@ -278,6 +279,17 @@ verbs! {
         to: Option<ReplicaId> = parse_target(to)?
     ), ".c{client}{}", to_replica(to);
 
+    /// A client queues a write of this text, as a pinned message.
+    "send" group ["send.c0.hello", "send.c0.hex.486921"] "a client and a message"
+    [client, text @ ..] if !text.is_empty() => Send(
+        client: ClientId = parse_client(client)?,
+        text: MessageText = MessageText::parse(text)?
+    ), ".c{client}.{text}";
+
+    /// A client queues a read of the messages that `send` wrote.
+    "read-back" group ["read-back.c0"] "one client"
+    [client] => ReadBack(client: ClientId = parse_client(client)?), ".c{client}";
+
     /// An idle client reads.
     "read" group ["read.c0", "read.c0.to1"] "a client and an optional replica"
     [client, to @ ..] if to.len() <= 1 => Read(
@@ -461,6 +473,7 @@ impl Named for Op {}
 impl Named for Part {}
 impl Named for KindSet {}
 impl Named for Skew {}
+impl Named for MessageText {}
 impl Named for Setting {}
 impl Named for Profile {}
 impl Named for Mutation {}
@@ -583,7 +596,11 @@ impl Action {
 
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         let mut words: Vec<&str> = text.split('.').collect();
-        let group = words.last().and_then(|word| GroupName::parse(word));
+        let group = match words[..] {
+            // The message may look like a group name.
+            ["send", _, _] => None,
+            _ => words.last().and_then(|word| GroupName::parse(word)),
+        };
         if group.is_some() {
             words.pop();
         }

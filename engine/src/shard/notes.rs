@@ -37,6 +37,7 @@ impl Notes {
             | Command::StoreOffset { .. }
             | Command::DeleteOffset { .. }
             | Command::Poll { .. }
+            | Command::PollPinned
             | Command::GetOffset { .. } => return None,
         };
         let last = self.last.entry(request.client).or_insert(name);

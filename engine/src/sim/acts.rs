@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 use crate::ids::{ClientId, GROUP_METADATA, GroupId, Process, ReplicaId, Tick};
+use crate::machine::codec;
 use crate::machine::metadata::{Command, TopicPath};
 use crate::oracle::Replicas;
 use crate::prng::{Purpose, Rng};
@@ -280,6 +281,9 @@ impl Simulator {
             Verb::Pause(r) if place(r).paused => Some(format!("R{r} is already paused")),
             Verb::Resume(r) if !place(r).paused => Some(format!("R{r} is not paused")),
             Verb::Write(client, _) | Verb::Read(client, _) => self.refusal_to_ask(client, group),
+            Verb::Send(..) | Verb::ReadBack(_) if group == GROUP_METADATA => {
+                Some("the metadata group stores no messages; choose a topic partition".into())
+            }
             Verb::Create(client) | Verb::Delete(client) => {
                 self.refusal_to_ask(client, GROUP_METADATA)
             }
@@ -381,6 +385,8 @@ impl Simulator {
             | Verb::Skew(..)
             | Verb::Write(..)
             | Verb::Enqueue(_)
+            | Verb::Send(..)
+            | Verb::ReadBack(_)
             | Verb::Read(..)
             | Verb::Warm(_)
             | Verb::Load(_)
@@ -426,7 +432,16 @@ impl Simulator {
             Verb::Create(client) => self.ask_for_partition(client, true),
             Verb::Delete(client) => self.ask_for_partition(client, false),
             Verb::Write(client, target) => self.ask((client, group), target, true),
-            Verb::Enqueue(client) => self.enqueue_write(client, group),
+            Verb::Enqueue(client) => {
+                let body = self.next_write(client, group);
+                self.enqueue(client, group, body);
+            }
+            Verb::Send(client, text) => {
+                self.enqueue(client, group, codec::send_pinned(text.as_str()))
+            }
+            Verb::ReadBack(client) => {
+                self.enqueue(client, group, codec::Command::PollPinned.encode())
+            }
             Verb::Read(client, target) => self.ask((client, group), target, false),
             Verb::Warm(writes) => {
                 self.warming = Some(Warming {
@@ -528,6 +543,9 @@ impl Simulator {
                 self.generator.next_poll(client, known)
             }
         };
+        if write {
+            self.track(client, group, &body);
+        }
         self.submit_as((client, group), body, target);
     }
 
@@ -541,8 +559,13 @@ impl Simulator {
         }
     }
 
-    fn enqueue_write(&mut self, client: ClientId, group: GroupId) {
-        let body = self.next_write(client, group);
+    fn track(&self, client: ClientId, group: GroupId, body: &Rc<[u8]>) {
+        let tracker = &mut self.world.record.borrow_mut().tracker;
+        tracker.track(self.tick, client, group, Rc::clone(body));
+    }
+
+    fn enqueue(&mut self, client: ClientId, group: GroupId, body: Rc<[u8]>) {
+        self.track(client, group, &body);
         let mut effects = Vec::new();
         if let Some(asker) = self.clients.get_mut(usize::from(client.0)) {
             asker.enqueue(self.tick, group, body, &mut effects);

@@ -37,6 +37,7 @@ pub mod record;
 mod refusal;
 #[cfg(test)]
 mod repair_tests;
+pub(crate) mod requests;
 #[cfg(test)]
 mod roster_tests;
 pub mod round_trip;

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use super::requests::RequestTracker;
 use crate::digest::{RunHash, checksum_bytes};
 use crate::ids::{CLIENTS_MAX, ClientId, GROUP_METADATA, GroupId, Op, ReplicaId, Tick};
 use crate::oracle::{Oracles, Property, Replicas, Searched, Violation};
@@ -150,6 +151,7 @@ pub struct Record {
     halted: Vec<ReplicaId>,
     /// Replicas that end their process.
     stopped: Vec<ReplicaId>,
+    pub(crate) tracker: RequestTracker,
     hash: RunHash,
     /// Violations that are events by now.
     told: usize,
@@ -176,6 +178,7 @@ impl Record {
             mutation_hits: [0; Mutation::ALL.len()],
             halted: Vec::new(),
             stopped: Vec::new(),
+            tracker: RequestTracker::default(),
             hash: RunHash::default(),
             told: 0,
             last: 0,
@@ -258,6 +261,7 @@ impl Record {
     /// Records an event; its number.
     pub fn push(&mut self, kind: EventKind) -> u64 {
         self.count(&kind);
+        self.tracker.observe(&kind);
         let event = self.recorder.stamp(kind);
         let number = event.number;
         self.last = number;

@@ -141,6 +141,8 @@ fn is_big_act(act: &Act) -> bool {
         | Verb::Deliver(_)
         | Verb::Write(..)
         | Verb::Enqueue(_)
+        | Verb::Send(..)
+        | Verb::ReadBack(_)
         | Verb::Read(..)
         | Verb::Warm(_)
         | Verb::Load(_)

@@ -3,6 +3,7 @@
 
 use super::words::{self, joined, list, numeral, ticks};
 use crate::ids::{Op, Process, ReplicaId};
+use crate::machine::codec::quoted;
 use crate::process_set::ProcessSet;
 use crate::scenario::{
     Action, Awaited, Claim, Condition, GroupName, Links, PacketName, Part, ReplicaCondition,
@@ -137,6 +138,8 @@ fn done(verb: Verb) -> String {
         Verb::Write(client, None) => format!("C{client} writes"),
         Verb::Write(client, Some(to)) => format!("C{client} writes to R{to}"),
         Verb::Enqueue(client) => format!("C{client} queues a write"),
+        Verb::Send(client, text) => format!("C{client} sends {}", quoted(text.as_str())),
+        Verb::ReadBack(client) => format!("C{client} reads the messages back"),
         Verb::Read(client, None) => format!("C{client} reads"),
         Verb::Read(client, Some(to)) => format!("C{client} reads from R{to}"),
         Verb::Create(client) => format!("C{client} creates a topic partition"),

@@ -369,7 +369,7 @@ fn holders_in_another_group_do_not_make_a_quorum() {
     let row = recorder.rows(3, 1, 3).remove(0);
     assert_eq!(
         row.text,
-        "committed op 4: replicas 0 and 1 acknowledged it, two of three is a quorum"
+        "committed op 4: acked by R0 and R1; two of three is a quorum"
     );
     assert_eq!(row.group, Some(GroupId(1)));
     assert!(row.to_string().contains(" g0 "), "{row}");

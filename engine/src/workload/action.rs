@@ -106,7 +106,7 @@ impl Action {
                 Self::StoreOffset
             }
             PartitionCommand::DeleteOffset { .. } => Self::DeleteOffset,
-            PartitionCommand::Poll { .. } => Self::Poll,
+            PartitionCommand::Poll { .. } | PartitionCommand::PollPinned => Self::Poll,
             PartitionCommand::GetOffset { .. } | PartitionCommand::GetNotedOffset { .. } => {
                 Self::GetOffset
             }

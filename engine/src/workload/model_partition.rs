@@ -7,7 +7,7 @@ use std::rc::Rc;
 use super::aim::{CONSUMERS, Known};
 use crate::digest::checksum_bytes;
 use crate::ids::Checksum;
-use crate::machine::codec::{Answer, Command, Payloads, Refusal};
+use crate::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
 
 /// The messages at the end of a partition, by their checksums, and the consumers' offsets.
 #[derive(Debug)]
@@ -18,6 +18,7 @@ pub(super) struct PartitionModel {
     messages: VecDeque<(u64, Checksum)>,
     next_offset: u64,
     offsets: Vec<(u8, u64)>,
+    pinned: Vec<Checksum>,
 }
 
 /// The right answer to one command.
@@ -45,6 +46,7 @@ impl PartitionModel {
             messages: VecDeque::new(),
             next_offset: 0,
             offsets: Vec::new(),
+            pinned: Vec::new(),
         }
     }
 
@@ -57,6 +59,7 @@ impl PartitionModel {
             Command::SendMessages { payloads } => {
                 let first = self.next_offset;
                 payloads.iter().for_each(|payload| self.add(payload));
+                self.pinned.extend(payloads.pinned().map(checksum_bytes));
                 Expected::Sent {
                     first,
                     count: payloads.count(),
@@ -86,6 +89,10 @@ impl PartitionModel {
                     checksums: read.collect(),
                 }
             }
+            Command::PollPinned => Expected::Messages {
+                first: 0,
+                checksums: self.pinned[self.pinned.len().saturating_sub(PINNED_MAX)..].into(),
+            },
             Command::GetOffset { consumer } => Expected::Offset(self.offset(consumer)),
             Command::NoteOffset { .. } | Command::GetNotedOffset { .. } => {
                 Expected::Refused(Refusal::Undecodable)

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use crate::digest::{checksum_bytes, mix};
 use crate::ids::Checksum;
-use crate::machine::codec::{Answer, Command, Payloads, Refusal};
+use crate::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
 use crate::oracle::{Operation, Sequential};
 
 /// Messages by their checksums, and how far consumers have read.
@@ -17,6 +17,8 @@ pub(super) struct PartitionModel {
     messages: Vec<Checksum>,
     /// Digest of the messages up to each, itself included.
     digests: Vec<u64>,
+    /// Indices of the pinned messages.
+    pinned: Vec<usize>,
     offsets: BTreeMap<u8, u64>,
 }
 
@@ -34,6 +36,7 @@ impl PartitionModel {
             retention: u64::from(retention),
             messages: Vec::new(),
             digests: Vec::new(),
+            pinned: Vec::new(),
             offsets: BTreeMap::new(),
         }
     }
@@ -49,6 +52,7 @@ impl PartitionModel {
             // What a primary noted binds nobody else.
             Ok(
                 Command::Poll { .. }
+                | Command::PollPinned
                 | Command::GetOffset { .. }
                 | Command::NoteOffset { .. }
                 | Command::GetNotedOffset { .. },
@@ -62,15 +66,28 @@ impl PartitionModel {
     }
 
     fn send(&mut self, payloads: Payloads<'_>) -> Undo {
+        let is_pinned = payloads.pinned().is_some();
+        self.pinned.extend(is_pinned.then_some(self.messages.len()));
         for payload in payloads.iter() {
             let checksum = checksum_bytes(payload);
             let before = self.digests.last().copied().unwrap_or_default();
             self.messages.push(checksum);
-            self.digests.push(mix(before, checksum.0));
+            self.digests
+                .push(mix(before, checksum.0 ^ u64::from(is_pinned)));
         }
         Undo::Sent {
             count: payloads.count() as usize,
         }
+    }
+
+    fn is_pinned_poll(&self, answer: Answer<'_>) -> bool {
+        let Answer::Messages { first: 0, payloads } = answer else {
+            return false;
+        };
+        let latest = self.pinned.iter().rev().take(PINNED_MAX).rev();
+        latest
+            .map(|&index| self.messages[index])
+            .eq(payloads.iter().map(checksum_bytes))
     }
 
     /// Whether an answer to a poll holds what stands there.
@@ -133,6 +150,9 @@ impl Sequential for PartitionModel {
             Command::Poll { from, count } => answer
                 .is_none_or(|answer| self.is_poll((from, count), answer))
                 .then_some(Undo::Nothing),
+            Command::PollPinned => answer
+                .is_none_or(|answer| self.is_pinned_poll(answer))
+                .then_some(Undo::Nothing),
             Command::GetOffset { consumer } => {
                 let right = Answer::Offset(self.offsets.get(&consumer).copied());
                 fits(right).then_some(Undo::Nothing)
@@ -150,6 +170,7 @@ impl Sequential for PartitionModel {
                 let left = self.messages.len() - count;
                 self.messages.truncate(left);
                 self.digests.truncate(left);
+                self.pinned.retain(|&index| index < left);
             }
             Undo::Offset { consumer, before } => {
                 match before {

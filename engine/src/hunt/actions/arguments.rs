@@ -4,8 +4,8 @@ use super::sampler::Sampler;
 use crate::ids::{ClientId, GroupId, Op, Process, REPLICAS_MAX, ReplicaId};
 use crate::process_set::ProcessSet;
 use crate::scenario::{
-    ACTION_TICKS_MAX, Action, ArgumentSource, Condition, DRIFT_PPM_MAX, Links, OFFSET_MS_MAX,
-    PacketName, Part, Profile, Setting, Skew, Verb,
+    ACTION_TICKS_MAX, Action, ArgumentSource, Condition, DRIFT_PPM_MAX, Links, MessageText,
+    OFFSET_MS_MAX, PacketName, Part, Profile, Setting, Skew, Verb,
 };
 use crate::sim::Simulator;
 use crate::vsr::kind::{KindSet, MessageKind};
@@ -65,6 +65,7 @@ arguments! {
     u32 = |from| Some(from.number());
     ReplicaId = |from| from.sampler.pick(0..from.simulator.values().cluster.replicas).map(ReplicaId);
     ClientId = |from| from.sampler.pick(0..from.simulator.values().cluster.clients).map(ClientId);
+    MessageText = |from| MessageText::new(from.sampler.pick(["hello", "meta", "Grüße 🦀"])?);
     Links = |from| from.links();
     KindSet = |from| Some(from.kinds());
     PacketName = |from| from.packet();

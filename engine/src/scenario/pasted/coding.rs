@@ -80,7 +80,7 @@ fn without_quoted_printable(text: &str) -> String {
 
 /// `%26` for `&`. Where a whole address is the value of another one's query, as redirectors have it,
 /// the other's next `&` ends it.
-fn without_percent(text: &str) -> String {
+pub(super) fn without_percent(text: &str) -> String {
     let bytes = text.as_bytes();
     let mut plain = Vec::with_capacity(bytes.len());
     let mut is_value = false;

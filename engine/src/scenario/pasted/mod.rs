@@ -6,6 +6,7 @@
 mod belonging;
 pub(super) mod coding;
 mod keys;
+mod messages;
 mod pairs;
 mod place;
 
@@ -44,7 +45,7 @@ pub fn find_link(text: &str) -> Result<FoundLink, InputError> {
         let expected = format!("at most {TEXT_BYTES_MAX}");
         return Err(InputError::new("URL", found, expected));
     }
-    let text = coding::undone(text);
+    let text = coding::undone(&messages::with_hex_messages(text));
     let text = listed(&text).unwrap_or(text);
     let mut best: Option<Candidate> = None;
     for place in places(&text).take(PLACES_MAX) {

@@ -87,7 +87,9 @@ fn small_action(action: &str) -> String {
     let mut words: Vec<String> = Vec::new();
     for word in action.split('.') {
         let has = |verb: &str| words.iter().any(|word| word == verb);
-        let named = if (has("mutate") || has("disable-rule")) && word != "off" {
+        let named = if has("send") {
+            word.to_owned()
+        } else if (has("mutate") || has("disable-rule")) && word != "off" {
             word.to_ascii_uppercase()
         } else if has("filter") || has("hold") {
             let kinds: Vec<&str> = word.split('-').map(kind).collect();

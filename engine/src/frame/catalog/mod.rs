@@ -1,0 +1,190 @@
+//! Reference data for lists of rules, settings and invariants. Tests keep the docs in step with it.
+
+use serde::Serialize;
+
+use crate::oracle::Property;
+use crate::scenario::{Setting, Values};
+use crate::trace::rule_in_brief;
+use crate::vsr::mutation::Mutation;
+
+/// Topics in display order, each with its rules. A test checks that every rule is listed once.
+const RULE_TOPICS: &[(&str, &str)] = &[
+    (
+        "Replication and commit",
+        "M01 M04 M05 M14 M17 M22 M28 M46 M50 M52 M58 M63 M66",
+    ),
+    ("Clients and sessions", "M23 M25 M26 M62 M68 M69"),
+    ("Failure detection", "M20 M34 M35 M36 M37 M57 M70"),
+    (
+        "View change",
+        "M02 M06 M07 M08 M15 M16 M19 M21 M41 M44 M48 M53 M65 M71",
+    ),
+    ("Nacks and truncation", "M03 M09 M10 M11 M61 M67"),
+    (
+        "Crash recovery and storage",
+        "M13 M18 M30 M31 M32 M51 M55 M56 M60",
+    ),
+    ("Log repair", "M27 M38 M40 M64"),
+    ("Checkpoints and state transfer", "M24 M29 M42 M54"),
+    ("Shards and cluster configuration", "M45 M47 M49"),
+];
+
+/// The same for settings, by URL key.
+const SETTING_TOPICS: &[(&str, &str)] = &[
+    (
+        "Crashes",
+        "crash restart cluster-crash cluster-restart view-change-crash crash-primary min-survivors \
+         crash-stability restart-stability",
+    ),
+    (
+        "Network",
+        "loss replay delay-min delay-mean capacity ordered clog clog-mean hold hold-all",
+    ),
+    (
+        "Network partitions",
+        "partition unpartition partition-stability unpartition-stability partition-mode partition-symmetry",
+    ),
+    (
+        "Disk faults",
+        "tear rot misdirect lie slow wipe sync-fail read-fail disk-full atlas",
+    ),
+    ("Clocks", "clock-offset-max clock-drift-max"),
+    (
+        "Workload",
+        "load plane batch serial shell durability ack-quorum-ratio offset-quorum",
+    ),
+    (
+        "Timeouts",
+        "heartbeat heartbeat-wait view-change-wait vote-resend vote-expiry prepare-resend abdicate probe \
+         probe-attempts repair-retry retry jitter",
+    ),
+    (
+        "Sizes and limits",
+        "pipeline slots sessions retention repair-chunk state-chunk shards mesh",
+    ),
+];
+
+/// All rules, settings and invariants. Rules and settings are ordered by topic.
+#[derive(Debug, Serialize)]
+pub struct Catalog {
+    rules: Vec<RuleEntry>,
+    settings: Vec<SettingEntry>,
+    invariants: Vec<InvariantEntry>,
+}
+
+#[derive(Debug, Serialize)]
+struct RuleEntry {
+    id: Mutation,
+    topic: &'static str,
+    name: &'static str,
+}
+
+#[derive(Debug, Serialize)]
+struct SettingEntry {
+    key: &'static str,
+    topic: &'static str,
+    meaning: &'static str,
+    /// In URL form.
+    value: String,
+    /// Whether `set` can change it during a run.
+    live: bool,
+}
+
+#[derive(Debug, Serialize)]
+struct InvariantEntry {
+    id: Property,
+    kind: &'static str,
+    meaning: &'static str,
+    when: &'static str,
+}
+
+/// The catalog, with the setting values of a run.
+#[must_use]
+pub fn catalog(values: &Values) -> Catalog {
+    let rules = by_topic(RULE_TOPICS, Mutation::from_name).map(|(topic, id)| RuleEntry {
+        id,
+        topic,
+        name: rule_in_brief(id),
+    });
+    let settings =
+        by_topic(SETTING_TOPICS, Setting::from_name).map(|(topic, setting)| SettingEntry {
+            key: setting.name(),
+            topic,
+            meaning: setting.meaning(),
+            value: setting.text_for_link(setting.read(values)),
+            live: setting.changes_while_running(),
+        });
+    let invariants = Property::CHECKED.map(|id| InvariantEntry {
+        id,
+        kind: kind(id),
+        meaning: id.meaning(),
+        when: when_checked(id),
+    });
+    Catalog {
+        rules: rules.collect(),
+        settings: settings.collect(),
+        invariants: invariants.into(),
+    }
+}
+
+fn by_topic<T>(
+    topics: &'static [(&str, &str)],
+    parse: fn(&str) -> Option<T>,
+) -> impl Iterator<Item = (&'static str, T)> {
+    topics.iter().flat_map(move |&(topic, names)| {
+        names
+            .split(' ')
+            .filter_map(parse)
+            .map(move |item| (topic, item))
+    })
+}
+
+fn kind(invariant: Property) -> &'static str {
+    match invariant {
+        Property::Convergence
+        | Property::RepairProgress
+        | Property::NoLostWakeup
+        | Property::Availability
+        | Property::NoNeedlessView => "liveness",
+        _ => "safety",
+    }
+}
+
+fn when_checked(invariant: Property) -> &'static str {
+    match invariant {
+        Property::BrokenRule => "Whenever a replica reaches an assertion.",
+        Property::Agreement | Property::NoGaps => {
+            "At every execution, and by a background scan of the logs."
+        }
+        Property::HashChain | Property::ExactlyOnce => "When an op is first executed.",
+        Property::CommitsRise => {
+            "When a view starts, and after each tick in which a replica's state changed."
+        }
+        Property::Durability => {
+            "When a view starts, when a client gets a reply, and at the end of the quiesce phase."
+        }
+        Property::Linearizability => {
+            "At every reply. The CLI and the fuzzer also search the client history after a run."
+        }
+        Property::ViewsRise => {
+            "When a replica sends a message, and after each tick in which its state changed."
+        }
+        Property::OneLogPerView => "When a view starts or a replica becomes primary.",
+        Property::EqualState => "At every execution.",
+        Property::HonestAcks => "When a replica restarts.",
+        Property::Convergence => "During the quiesce phase only.",
+        Property::RepairProgress => {
+            "At every repair request, and periodically while a replica lags."
+        }
+        Property::NoLostWakeup | Property::BoundedQueues => {
+            "After each tick in which a replica's state or queues changed."
+        }
+        Property::Availability => "Periodically, while a healthy quorum exists.",
+        Property::HonestStall => "When a view starts, and when the quiesce phase stalls.",
+        Property::SaneStorage => "By a background scan of the logs, and in full after convergence.",
+        Property::NoNeedlessView => "When a replica leaves a view.",
+    }
+}
+
+#[cfg(all(test, not(target_arch = "wasm32")))]
+mod tests;

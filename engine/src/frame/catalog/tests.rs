@@ -1,0 +1,82 @@
+//! The catalog is complete, and the docs match it. `UPDATE_EXPECT=1` regenerates `docs/rules.md`.
+
+use std::fmt::Write;
+
+use super::*;
+
+#[test]
+fn every_rule_and_setting_has_exactly_one_topic() {
+    for (topics, mut known) in [
+        (RULE_TOPICS, Mutation::ALL.map(Mutation::name).to_vec()),
+        (SETTING_TOPICS, Setting::ALL.map(Setting::name).to_vec()),
+    ] {
+        let mut listed: Vec<_> = topics
+            .iter()
+            .flat_map(|(_, names)| names.split(' '))
+            .collect();
+        listed.sort_unstable();
+        known.sort_unstable();
+        assert_eq!(listed, known);
+    }
+}
+
+#[test]
+fn the_rules_page_matches_the_table() {
+    let introduction = include_str!("../../../../docs/rules.md")
+        .split("\n## ")
+        .next();
+    let mut page = introduction.unwrap().to_owned();
+    for rules in catalog(&Values::default())
+        .rules
+        .chunk_by(|a, b| a.topic == b.topic)
+    {
+        writeln!(page, "\n## {}", rules[0].topic).unwrap();
+        for RuleEntry { id, name, .. } in rules {
+            let (code, rule, instead) = (id.name(), id.rule(), id.instead());
+            let title = name[..1].to_uppercase() + &name[1..];
+            let links = id.oracles().iter().map(|code| {
+                let invariant = Property::CHECKED
+                    .iter()
+                    .find(|it| it.id() == *code)
+                    .unwrap();
+                format!(
+                    "[{code} {}](invariants.md#{})",
+                    invariant.name(),
+                    code.to_lowercase()
+                )
+            });
+            let links = links.collect::<Vec<_>>().join(", ");
+            writeln!(page, "\n### {code}\n\n**{title}.** {rule}\n").unwrap();
+            writeln!(page, "- When disabled: {instead}\n- Protects: {links}").unwrap();
+            if let Some(mutant) = crate::hunt::MUTANTS.iter().find(|it| it.mutation == *id) {
+                let disabled = crate::scenario::write_mutations(mutant.mutations());
+                writeln!(
+                    page,
+                    "- Example: `v=1&story={}&mutations={disabled}`",
+                    mutant.story
+                )
+                .unwrap();
+            }
+        }
+    }
+    expect_test::expect_file!["../../../../docs/rules.md"].assert_eq(&page);
+}
+
+#[test]
+fn the_invariants_page_matches_the_table() {
+    let page = include_str!("../../../../docs/invariants.md");
+    assert_eq!(page.matches("\n## I").count(), Property::CHECKED.len());
+    for InvariantEntry {
+        id,
+        kind,
+        meaning,
+        when,
+    } in catalog(&Values::default()).invariants
+    {
+        let (code, name) = (id.id(), id.name());
+        let section = format!(
+            "## {code}\n\n**{name}** ({kind}). {meaning}\n\n- Checked: {when}\n- Exceptions: "
+        );
+        assert!(page.contains(&section), "missing:\n{section}");
+    }
+}

@@ -1,0 +1,160 @@
+//! The data that a page shows: what each log entry holds, the state of writes that actions made, and the last read.
+
+use serde::Serialize;
+
+use crate::ids::{Checksum, ClientId, GroupId, Op, RequestNumber, Tick};
+use crate::machine::codec::{Answer, Command, PINNED_MAX, pinned_text};
+use crate::scenario::MESSAGE_BYTES_MAX;
+use crate::sim::Simulator;
+use crate::sim::requests::RequestState;
+use crate::trace::Actor;
+use crate::vsr::message::{Operation, Prepare};
+use crate::workload::Action;
+
+/// Requests that actions made in the shown group.
+#[derive(Debug, Serialize)]
+pub struct DataFrame {
+    /// The latest writes, oldest first.
+    pub writes: Vec<WriteFrame>,
+    /// The latest `read-back`.
+    pub read: Option<ReadFrame>,
+    /// The ops of the latest messages, newest first. The logs keep showing them.
+    pub pinned_ops: Vec<Op>,
+    pub message_bytes_max: usize,
+}
+
+#[derive(Debug, Serialize)]
+pub struct WriteFrame {
+    pub client: ClientId,
+    pub by: Option<Actor>,
+    /// `None` for a generated payload.
+    pub text: Option<String>,
+    pub state: RequestState,
+    /// The entry that the reply names.
+    pub op: Option<Op>,
+    pub checksum: Option<Checksum>,
+}
+
+#[derive(Debug, Serialize)]
+pub struct ReadFrame {
+    pub client: ClientId,
+    pub tick: Tick,
+    pub state: RequestState,
+    /// Decoded from the reply that the client received.
+    pub texts: Option<Vec<String>>,
+}
+
+/// The request in a log entry.
+#[derive(Debug, Serialize)]
+pub struct EntryLabel {
+    kind: &'static str,
+    client: ClientId,
+    request: RequestNumber,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    text: Option<String>,
+}
+
+pub(super) fn data_frame(simulator: &Simulator, group: GroupId) -> DataFrame {
+    let record = simulator.world().record.borrow();
+    let (mut writes, mut read) = (Vec::new(), None);
+    for request in record
+        .tracker
+        .requests()
+        .iter()
+        .rev()
+        .filter(|it| it.group == group)
+    {
+        let reply = request.reply.as_ref().map(|(reply, _)| reply);
+        if matches!(Command::decode(&request.body), Ok(Command::PollPinned)) {
+            read.get_or_insert_with(|| ReadFrame {
+                client: request.client,
+                tick: request.tick,
+                state: request.state,
+                texts: reply.and_then(|reply| texts(&reply.result)),
+            });
+        } else if writes.len() < PINNED_MAX {
+            writes.push(WriteFrame {
+                client: request.client,
+                by: request.by,
+                text: pinned_text(&request.body).map(str::to_owned),
+                state: request.state,
+                op: reply.map(|reply| reply.op),
+                checksum: reply.map(|reply| reply.checksum),
+            });
+        }
+    }
+    writes.reverse();
+    DataFrame {
+        writes,
+        read,
+        pinned_ops: pinned_ops(simulator, group),
+        message_bytes_max: MESSAGE_BYTES_MAX,
+    }
+}
+
+pub(super) fn pinned_ops(simulator: &Simulator, group: GroupId) -> Vec<Op> {
+    const SHOWN: usize = 3;
+    let record = simulator.world().record.borrow();
+    let requests = record.tracker.requests().iter().rev();
+    let messages = requests.filter(|it| it.group == group && pinned_text(&it.body).is_some());
+    messages
+        .filter_map(|it| Some(it.reply.as_ref()?.0.op))
+        .take(SHOWN)
+        .collect()
+}
+
+fn texts(result: &[u8]) -> Option<Vec<String>> {
+    let Ok(Answer::Messages { payloads, .. }) = Answer::decode(result) else {
+        return None;
+    };
+    Some(
+        payloads
+            .iter()
+            .map(|bytes| String::from_utf8_lossy(bytes).into_owned())
+            .collect(),
+    )
+}
+
+pub(super) fn entry_label(prepare: &Prepare) -> EntryLabel {
+    let header = &prepare.header;
+    EntryLabel {
+        kind: match header.operation {
+            Operation::Root | Operation::Register => "session",
+            Operation::Machine => Action::of(&prepare.body).map_or("invalid", kind),
+        },
+        client: header.client,
+        request: header.request,
+        text: pinned_text(&prepare.body).map(str::to_owned),
+    }
+}
+
+fn kind(action: Action) -> &'static str {
+    match action {
+        Action::SendMessages => "write",
+        Action::Poll
+        | Action::GetOffset
+        | Action::GetStream
+        | Action::GetTopic
+        | Action::GetUser
+        | Action::GetCatalogue => "read",
+        Action::StoreOffset | Action::DeleteOffset => "offset",
+        Action::CreateStream
+        | Action::CreateTopic
+        | Action::CreatePartitions
+        | Action::CreateUser
+        | Action::CreateToken
+        | Action::CreateConsumerGroup => "create",
+        Action::UpdateStream
+        | Action::UpdateTopic
+        | Action::UpdateUser
+        | Action::ChangePassword => "update",
+        Action::DeleteStream
+        | Action::DeleteTopic
+        | Action::DeletePartitions
+        | Action::DeleteUser
+        | Action::DeleteToken
+        | Action::DeleteConsumerGroup => "delete",
+        Action::JoinConsumerGroup => "join",
+        Action::LeaveConsumerGroup => "leave",
+    }
+}

@@ -1,0 +1,38 @@
+//! Protects message text that was typed into a URL. URL repair would lowercase it, drop its spaces, or end the URL at
+//! its first non-ASCII letter.
+
+use super::coding::without_percent;
+use crate::scenario::message_text::to_hex;
+
+/// Rewrites the text of each `send` action as hex if repair could change it.
+pub(super) fn with_hex_messages(text: &str) -> String {
+    const VERB: &str = ".send.c";
+    let mut parts = text.split(VERB);
+    let mut out = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        out += VERB;
+        out += encoded(part).as_deref().unwrap_or(part);
+    }
+    out
+}
+
+/// `part` starts at the client's digit.
+fn encoded(part: &str) -> Option<String> {
+    let (client, rest) = part
+        .split_once('.')
+        .filter(|(client, _)| client.len() == 1)?;
+    let is_text = |(at, letter): (usize, char)| match letter {
+        // An encoded space or non-ASCII byte. Other escapes may be the URL's own separators.
+        '%' => matches!(
+            rest.as_bytes()[at + 1..],
+            [b'2', b'0', ..] | [b'8' | b'9' | b'a'..=b'f' | b'A'..=b'F', ..]
+        ),
+        // Symbols and emoji.
+        '-' | '\u{2600}'..='\u{27bf}' | '\u{fe0f}' | '\u{1f000}'.. => true,
+        _ => letter.is_alphanumeric(),
+    };
+    let end = rest.char_indices().find(|&it| !is_text(it));
+    let (typed, rest) = rest.split_at(end.map_or(rest.len(), |(at, _)| at));
+    let is_fragile = typed.contains(|letter| !matches!(letter, 'a'..='z' | '0'..='9' | '-'));
+    is_fragile.then(|| format!("{client}.hex.{}{rest}", to_hex(&without_percent(typed))))
+}

@@ -1,0 +1,210 @@
+//! Follows the requests that actions make, as opposed to background load, from the client's queue to their outcome.
+//! It only observes events, so it cannot change a run.
+
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+use serde::Serialize;
+
+use crate::digest::checksum_bytes;
+use crate::ids::{ClientId, GroupId, Op, Tick, View};
+use crate::trace::{Actor, EventKind};
+use crate::vsr::message::{Header, Reply};
+use crate::vsr::note::Note;
+
+const REQUESTS_KEPT: usize = 128;
+const VIEWS_KEPT: usize = 64;
+
+/// What has become of a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum RequestState {
+    /// Queued at the client, or sent and not answered.
+    Pending,
+    /// The client has the reply.
+    Acknowledged,
+    /// The client has the reply, but the log went on without the entry.
+    Lost,
+    /// The session ended before a reply came.
+    Unknown,
+}
+
+#[derive(Debug)]
+pub(crate) struct Tracked {
+    pub client: ClientId,
+    pub group: GroupId,
+    pub body: Rc<[u8]>,
+    pub tick: Tick,
+    pub by: Option<Actor>,
+    pub state: RequestState,
+    pub reply: Option<(Rc<Reply>, View)>,
+    is_sent: bool,
+}
+
+#[derive(Debug)]
+struct ViewStart {
+    group: GroupId,
+    view: View,
+    head: Op,
+    suffix: Rc<[Rc<Header>]>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct RequestTracker {
+    requests: VecDeque<Tracked>,
+    /// Kept because a deposed primary can reply after the view that loses the write has started.
+    views: VecDeque<ViewStart>,
+    actor: Option<Actor>,
+}
+
+impl RequestTracker {
+    /// Call this before the client gets the request.
+    pub fn track(&mut self, tick: Tick, client: ClientId, group: GroupId, body: Rc<[u8]>) {
+        if self.requests.len() >= REQUESTS_KEPT
+            && let Some(oldest) = self
+                .requests
+                .iter()
+                .position(|it| it.state != RequestState::Pending)
+        {
+            self.requests.remove(oldest);
+        }
+        self.requests.push_back(Tracked {
+            client,
+            group,
+            body,
+            tick,
+            by: self.actor,
+            state: RequestState::Pending,
+            reply: None,
+            is_sent: false,
+        });
+    }
+
+    /// Oldest first.
+    pub fn requests(&self) -> &VecDeque<Tracked> {
+        &self.requests
+    }
+
+    #[inline]
+    pub fn observe(&mut self, event: &EventKind) {
+        match event {
+            EventKind::Acted(act) => self.actor = Some(act.by),
+            EventKind::Noted {
+                group,
+                note:
+                    Note::ViewStarted {
+                        view, head, suffix, ..
+                    },
+                ..
+            } => {
+                self.view_started(ViewStart {
+                    group: *group,
+                    view: *view,
+                    head: *head,
+                    suffix: Rc::clone(suffix),
+                });
+            }
+            _ if self.requests.is_empty() => {}
+            _ => self.update(event),
+        }
+    }
+
+    fn view_started(&mut self, start: ViewStart) {
+        self.views.truncate(VIEWS_KEPT);
+        self.views.push_front(start);
+        for request in &mut self.requests {
+            request.check(&self.views);
+        }
+    }
+
+    fn update(&mut self, event: &EventKind) {
+        // A client sends its requests to a group one at a time, in order.
+        let mut pending = self
+            .requests
+            .iter_mut()
+            .filter(|it| it.state == RequestState::Pending);
+        let mut oldest =
+            |client, group| pending.find(|it| (it.client, it.group) == (client, group));
+        match event {
+            EventKind::Requested {
+                client,
+                group,
+                body_checksum,
+                ..
+            } => {
+                if let Some(request) = oldest(*client, *group) {
+                    request.is_sent |= checksum_bytes(&request.body) == *body_checksum;
+                }
+            }
+            EventKind::Replied {
+                client,
+                group,
+                reply,
+                view,
+                ..
+            } => {
+                if let Some(request) = oldest(*client, *group).filter(|it| it.is_sent) {
+                    request.state = RequestState::Acknowledged;
+                    request.reply = Some((Rc::clone(reply), *view));
+                    request.check(&self.views);
+                }
+            }
+            EventKind::SessionLost { client, group } => {
+                if let Some(request) = oldest(*client, *group).filter(|it| it.is_sent) {
+                    request.state = RequestState::Unknown;
+                }
+            }
+            EventKind::Noted {
+                note: Note::Executed { prepare, .. },
+                ..
+            } => {
+                for request in &mut self.requests {
+                    if request.is_replaced_by(&prepare.header) {
+                        request.state = RequestState::Lost;
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Tracked {
+    /// The highest view whose starting log shows whether it has the entry decides.
+    fn check(&mut self, views: &VecDeque<ViewStart>) {
+        let Some((reply, view)) = &self.reply else {
+            return;
+        };
+        let later = views
+            .iter()
+            .filter(|start| start.group == self.group && start.view > *view);
+        let verdicts = later.filter_map(|start| Some((start.view, start.contains(reply)?)));
+        match verdicts.max() {
+            Some((_, true)) => self.state = RequestState::Acknowledged,
+            Some((_, false)) => self.state = RequestState::Lost,
+            None => {}
+        }
+    }
+
+    fn is_replaced_by(&self, executed: &Header) -> bool {
+        self.reply.as_ref().is_some_and(|(reply, view)| {
+            (executed.group, executed.op) == (self.group, reply.op)
+                && executed.view >= *view
+                && executed.checksum != reply.checksum
+        })
+    }
+}
+
+impl ViewStart {
+    /// `None` if the op lies below the headers that the view started with.
+    fn contains(&self, reply: &Reply) -> Option<bool> {
+        if reply.op > self.head {
+            return Some(false);
+        }
+        let header = self.suffix.iter().find(|header| header.op == reply.op)?;
+        Some(header.checksum == reply.checksum)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,90 @@
+//! Messages sent and read back in whole runs, as the page sees them.
+
+use super::RequestState::{self, Acknowledged, Lost, Pending, Unknown};
+use crate::frame::frame;
+use crate::run::Session;
+use crate::testing::{assert_converges, played, refusals, session};
+
+fn states(session: &Session) -> Vec<RequestState> {
+    frame(session)
+        .data
+        .writes
+        .iter()
+        .map(|write| write.state)
+        .collect()
+}
+
+fn read_back(session: &mut Session) -> Vec<String> {
+    session.press("read-back.c0").unwrap();
+    session.advance_ticks(1_500);
+    frame(session).data.read.unwrap().texts.unwrap()
+}
+
+#[test]
+fn a_message_outlives_retention_state_transfer_and_failover() {
+    let mut run = session(
+        "v=1&load=0.2&retention=4&slots=16&pipeline=4&act=50.crash.1_100.send.c0.hello_100.send.c0.hello\
+         _100.send.c0.hex.f09fa680_1500.restart.1_2500.crash.0",
+    );
+    run.keep_histories();
+    run.advance_ticks(100);
+    assert_eq!(states(&run), [Pending; 3]);
+    run.advance_ticks(2_400);
+    assert!(run.totals().transfers > 0);
+    assert_eq!(read_back(&mut run), ["hello", "hello", "🦀"]);
+    assert!(frame(&run).replicas[1].primary);
+    assert_eq!(states(&run), [Acknowledged; 3]);
+    run.search_histories();
+    assert_converges(&mut run);
+}
+
+#[test]
+fn a_write_to_an_isolated_primary_is_lost_only_without_the_quorum_rule() {
+    // Before and after the other replicas start view 1.
+    for tick in [110, 900] {
+        let url = format!("v=1&load=0&act=100.cut.0-12_{tick}.send.c0.hello_1000.crash.0");
+        let mut broken = played(&format!("{url}&mutations=M01"), 1_000);
+        assert_eq!(states(&broken), [Lost]);
+        assert!(read_back(&mut broken).is_empty());
+        assert!(frame(&broken).violations[0].words.contains("“hello”"));
+        let mut sound = played(&url, 1_000);
+        assert_eq!(read_back(&mut sound), ["hello"]);
+        assert_eq!(states(&sound), [Acknowledged]);
+    }
+}
+
+#[test]
+fn an_evicted_session_leaves_the_outcome_unknown() {
+    let url =
+        "v=1&clients=2&sessions=1&load=0&act=1.cut.c1-012_100.heal_900.send.c0.a_900.send.c0.b";
+    assert_eq!(states(&played(url, 1_200)), [Unknown, Acknowledged]);
+}
+
+#[test]
+fn a_read_returns_the_latest_32_messages() {
+    let mut run = session("v=1");
+    run.keep_histories();
+    let texts: Vec<_> = (0..40).map(|number| number.to_string()).collect();
+    for text in &texts {
+        run.press(&format!("send.c0.{text}")).unwrap();
+    }
+    assert_eq!(read_back(&mut run), texts[8..]);
+    run.search_histories();
+    assert_eq!(run.violations(), []);
+}
+
+#[test]
+fn the_metadata_group_takes_no_messages() {
+    let run = played("v=1&act=9.send.c0.hello.meta_9.read-back.c0.meta", 10);
+    assert_eq!(refusals(&run).len(), 2);
+    assert_eq!(states(&run), []);
+}
+
+#[test]
+fn event_text_escapes_control_characters() {
+    let action = crate::scenario::Action::from_text("send.c0.hex.c3a90a1be280a8").unwrap();
+    assert_eq!(
+        crate::trace::act_in_brief(action),
+        r"C0 sends “é\n\u{1b}\u{2028}”"
+    );
+}
