@@ -123,6 +123,11 @@ impl History {
 /// The function and arguments of a request that is meant to be linearizable.
 fn call(body: &[u8]) -> Option<(&'static str, Value)> {
     Some(match Command::decode(body).ok()? {
+        Command::SendMessages { payloads } if payloads.pinned().is_some() => (
+            "send",
+            json!({ "messages": texts(payloads), "pinned": true }),
+        ),
+        Command::PollPinned => ("read-back", json!({})),
         Command::SendMessages { payloads } => ("send", json!({ "messages": texts(payloads) })),
         Command::Poll { from, count } => ("poll", json!({ "from": from, "count": count })),
         Command::StoreOffset { consumer, offset } => (
@@ -147,6 +152,9 @@ fn complete(mut operation: Value, result: &[u8]) -> Value {
         }
         ("poll", Ok(Answer::Messages { first, payloads })) => {
             value["first"] = first.into();
+            value["messages"] = texts(payloads).into();
+        }
+        ("read-back", Ok(Answer::Messages { payloads, .. })) => {
             value["messages"] = texts(payloads).into();
         }
         ("get-offset", Ok(Answer::Offset(offset))) => value["offset"] = offset.into(),
