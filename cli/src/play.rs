@@ -1,12 +1,12 @@
 //! The only door to the engine: plays a Run and gathers what came of it.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::time::{Duration, Instant};
 
 use engine::digest::mix;
 use engine::error::InputError;
 use engine::frame::{ViolationFrame, violations};
-use engine::hunt::{Storm, Storming};
+use engine::hunt::{Storm, Storming, Strategy};
 use engine::run::{MutationState, Session, VerdictKind};
 use engine::scenario::{Cursor, Run, decode};
 use engine::sim::record::Totals;
@@ -54,26 +54,36 @@ pub(crate) fn exit_code(verdict: VerdictKind) -> u8 {
 }
 
 /// Plays a Run for the length of a storm and, if asked, through the end phase.
-pub(crate) fn play(run: Run, storm: Storm) -> Result<Outcome, InputError> {
-    let outcome = play_unless(run, storm, &|| false)?;
+pub(crate) fn play(mut run: Run, storm: Storm) -> Result<Outcome, InputError> {
+    let outcome = play_unless(&mut run, storm, None, &|| false)?;
     Ok(outcome.expect("nobody asked to drop it"))
 }
 
 /// [`play`], but drops the run where `is_over` says so during its storm, unless it has broken a property
 /// by then: that is a result, however long the run would have gone on.
+///
+/// If the engine panics, `script` is left with the fuzzed actions that led there.
 pub(crate) fn play_unless(
-    run: Run,
+    script: &mut Run,
     storm: Storm,
+    actions: Option<Strategy>,
     is_over: &dyn Fn() -> bool,
 ) -> Result<Option<Outcome>, InputError> {
     let began = Instant::now();
-    let mut run = Storming::begin(run, storm, unread())?;
+    let mut run = Storming::begin(script.clone(), storm, unread())?;
+    if let Some(strategy) = actions {
+        run.fuzz_actions(strategy);
+    }
     loop {
         if run.rages() && is_over() {
             let is_broken = run.session().verdict().kind == VerdictKind::Violation;
             return Ok(is_broken.then(|| outcome(run.session(), began)));
         }
-        if run.go_on() {
+        let is_done = catch_unwind(AssertUnwindSafe(|| run.go_on())).unwrap_or_else(|panic| {
+            script.clone_from(run.session().run());
+            resume_unwind(panic)
+        });
+        if is_done {
             return Ok(Some(outcome(run.session(), began)));
         }
     }

@@ -6,6 +6,7 @@ use engine::ids::Tick;
 use engine::oracle::Violation;
 use engine::run::{MutationState, VerdictKind};
 use engine::scenario::{Action, Run, Setting, TimedAct, Verb, encode};
+use engine::sim::StallCounts;
 use engine::sim::record::Totals;
 use engine::vsr::login::LoginRefusal;
 use serde_json::{Map, Value, json};
@@ -116,7 +117,12 @@ pub(crate) fn totals(totals: &Totals) -> String {
         .into_iter()
         .filter(|&(name, count)| name != "mutated" || count > 0)
         .map(|(name, count)| format!("{name:<17} {count}\n"));
-    let text: String = rows.collect();
+    let mut text: String = rows.collect();
+    for (heading, stalls) in stall_rows(totals) {
+        if !stalls.named().is_empty() {
+            text += &list(heading, &stalls.named());
+        }
+    }
     let logins = login_rows(totals);
     if logins.iter().all(|&(_, count)| count == 0) {
         return text;
@@ -139,7 +145,14 @@ fn login_rows(totals: &Totals) -> [(&'static str, u64); 8] {
     ]
 }
 
-fn rows(totals: &Totals) -> [(&'static str, u64); 34] {
+fn stall_rows(totals: &Totals) -> [(&'static str, StallCounts); 2] {
+    [
+        ("stalls recovered", totals.stalls_recovered),
+        ("stalls permanent", totals.stalls_permanent),
+    ]
+}
+
+fn rows(totals: &Totals) -> [(&'static str, u64); 35] {
     [
         ("crashes", totals.crashes),
         ("restarts", totals.restarts),
@@ -148,6 +161,7 @@ fn rows(totals: &Totals) -> [(&'static str, u64); 34] {
         ("repairs", totals.repairs),
         ("replies", totals.replies),
         ("sessions lost", totals.sessions_lost),
+        ("acked ops lost", totals.acked_ops_lost),
         ("delivered", totals.delivered),
         ("lost", totals.lost),
         ("lost by dice", totals.dice_lost),
@@ -182,6 +196,9 @@ fn rows(totals: &Totals) -> [(&'static str, u64); 34] {
 pub(crate) fn sum<'a>(all: impl Iterator<Item = &'a Totals>) -> Totals {
     all.fold(Totals::default(), |sum, run| Totals {
         commits: sum.commits + run.commits,
+        acked_ops_lost: sum.acked_ops_lost + run.acked_ops_lost,
+        stalls_recovered: sum.stalls_recovered + run.stalls_recovered,
+        stalls_permanent: sum.stalls_permanent + run.stalls_permanent,
         view_changes: sum.view_changes + run.view_changes,
         crashes: sum.crashes + run.crashes,
         restarts: sum.restarts + run.restarts,
@@ -280,10 +297,12 @@ pub(crate) fn outcome_json(run: &Run, ticks: u32, outcome: &Outcome) -> Value {
 /// Counters as JSON.
 pub(crate) fn totals_json(totals: &Totals) -> Value {
     let rows = rows(totals).into_iter().chain(login_rows(totals));
-    Value::Object(
-        rows.map(|(name, count)| (name.replace(' ', "_"), json!(count)))
-            .collect(),
-    )
+    let counts = rows.map(|(name, count)| (name, json!(count)));
+    let stalls = stall_rows(totals).map(|(name, stalls)| (name, json!(stalls)));
+    counts
+        .chain(stalls)
+        .map(|(name, value)| (name.replace(' ', "_"), value))
+        .collect()
 }
 
 /// What is said of a Run that the engine could not finish; `storm` is how it was played.

@@ -6,6 +6,7 @@ use std::io::IsTerminal as _;
 use engine::frame::ViolationFrame;
 use engine::run::VerdictKind;
 use engine::scenario::{BUILT_IN, BuiltIn, Run, Setting};
+use engine::sim::StallCounts;
 use engine::sim::record::Totals;
 
 use crate::play::Outcome;
@@ -146,7 +147,26 @@ pub(crate) fn counts(totals: &Totals) -> String {
         (totals.repairs, "log repair", "log repairs"),
         (totals.transfers, "state transfer", "state transfers"),
     ];
-    row("workload", &workload) + &nonzero("faults", &faults) + &nonzero("recovery", &recovery)
+    row("workload", &workload)
+        + &nonzero("faults", &faults)
+        + &nonzero("recovery", &recovery)
+        + &nonzero(
+            "data loss",
+            &[(totals.acked_ops_lost, "acknowledged op", "acknowledged ops")],
+        )
+        + &stalls(totals.stalls_recovered, "recovered once fully healed")
+        + &stalls(totals.stalls_permanent, "permanent")
+}
+
+fn stalls(counts: StallCounts, outcome: &str) -> String {
+    let causes = counts.named().into_iter();
+    let causes: Vec<_> = causes
+        .map(|(cause, count)| format!("{count} {cause}"))
+        .collect();
+    if causes.is_empty() {
+        return String::new();
+    }
+    row("stalls", &format!("{} ({outcome})", causes.join(", ")))
 }
 
 /// The first violation of each invariant.

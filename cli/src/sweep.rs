@@ -15,7 +15,7 @@ use rayon::iter::{ParallelBridge as _, ParallelIterator as _};
 use serde_json::json;
 
 use crate::args::SweepArgs;
-use crate::args::shape::ShapeArgs;
+
 use crate::args::values;
 use crate::coverage::Coverage;
 use crate::ledger::{Identities, Identity, Ledger, Row};
@@ -38,7 +38,7 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
         .as_deref()
         .map(values::seconds)
         .transpose()?;
-    let first = arguments.shape.to_run(seeds.first())?;
+    let first = arguments.to_run(seeds.first())?;
     let storm = arguments.shape.storm(&first)?;
     arguments.shape.print_warnings(&first);
     if arguments.seeds.is_none() {
@@ -54,6 +54,12 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     let summarize = summary::is_wanted(arguments.json, arguments.verbose);
     if arguments.json {
         file.rest.iter().for_each(print_json);
+    } else if let Some(strategy) = arguments.actions {
+        let (ticks, name) = (storm.ticks, strategy.name());
+        out::line(summary::row(
+            "sweep",
+            &format!("{seeds}, {ticks} ticks of {name} actions each"),
+        ));
     } else if summarize {
         let defaults = arguments.shape.defaults(first.seed)?;
         out::line(summary::sweep_header(&seeds, &first, defaults, storm.ticks));
@@ -62,7 +68,7 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     }
     let began = Instant::now();
     let sweep = Sweep {
-        shape: &arguments.shape,
+        arguments,
         stop: Stop::on_signals().after(limit),
         meter: Meter::new(seeds.count().saturating_sub(resumed)),
         book: Mutex::new(Book {
@@ -147,9 +153,12 @@ fn take_up(
 ) -> Result<File, InputError> {
     let shape = &arguments.shape;
     let engine = report::hex(play::fingerprint(&shape.to_run(0)?)?);
+    let actions = arguments
+        .actions
+        .map_or(String::new(), |it| format!(" --actions {}", it.name()));
     let identity = |epoch| {
         Ok(Identity {
-            sweep: shape.identity(epoch)?,
+            sweep: shape.identity(epoch)? + &actions,
             epoch,
             engine: engine.clone(),
             ticks: storm.ticks,
@@ -186,7 +195,7 @@ fn take_up(
 
 /// What all cores share.
 struct Sweep<'a> {
-    shape: &'a ShapeArgs,
+    arguments: &'a SweepArgs,
     stop: Stop,
     meter: Meter,
     book: Mutex<Book>,
@@ -234,11 +243,12 @@ impl Sweep<'_> {
 
     /// Plays one seed; nothing comes of it where it is time to stop.
     fn play_seed(&self, seed: u64) -> Result<Option<Row>, InputError> {
-        let run = self.shape.to_run(seed)?;
+        let mut run = self.arguments.to_run(seed)?;
         // What it must show hangs on what this seed drew.
-        let storm = self.shape.storm(&run)?;
+        let storm = self.arguments.shape.storm(&run)?;
         let is_over = || self.stop.is_due();
-        let played = play::caught(|| play::play_unless(run.clone(), storm, &is_over));
+        let played =
+            play::caught(|| play::play_unless(&mut run, storm, self.arguments.actions, &is_over));
         let outcome = match played {
             Ok(outcome) => outcome?,
             Err(message) => {

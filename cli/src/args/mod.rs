@@ -6,9 +6,11 @@ pub(crate) mod values;
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, Subcommand};
 use engine::digest::mix;
 use engine::error::InputError;
+use engine::hunt::Strategy;
 use engine::scenario::{Run, seed_from_text};
 
 use hunt::{
@@ -169,6 +171,11 @@ pub(crate) struct SweepArgs {
         allow_hyphen_values = true
     )]
     pub(crate) shard_count: Option<String>,
+
+    /// Also fuzz script actions: `random` draws every verb and setting change, `view-change` times faults to hit view
+    /// changes. The cluster is drawn from the seed unless flags set it
+    #[arg(long, value_name = "STRATEGY", num_args = 0..=1, default_missing_value = "random", value_parser = strategies(), conflicts_with = "story")]
+    pub(crate) actions: Option<Strategy>,
     #[command(flatten)]
     pub(crate) shape: ShapeArgs,
     /// Print a JSON line for each seed that does not converge, then one with the totals
@@ -185,6 +192,23 @@ pub(crate) struct JsonArgs {
     /// Print one JSON object per line
     #[arg(long)]
     pub(crate) json: bool,
+}
+
+fn strategies() -> impl TypedValueParser<Value = Strategy> {
+    PossibleValuesParser::new(Strategy::ALL.map(Strategy::name)).try_map(|name| {
+        let mut all = Strategy::ALL.into_iter();
+        all.find(|it| it.name() == name).ok_or("unknown strategy")
+    })
+}
+
+impl SweepArgs {
+    /// The run of one seed, before any fuzzed action.
+    pub(crate) fn to_run(&self, seed: u64) -> Result<Run, InputError> {
+        match self.actions {
+            Some(strategy) => self.shape.to_run_from(strategy.initial_run(seed)),
+            None => self.shape.to_run(seed),
+        }
+    }
 }
 
 impl SingleArgs {
