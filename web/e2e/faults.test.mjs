@@ -38,15 +38,14 @@ test("0 cut from 1 and 2: the others go on without it, and after Heal it follows
   const person = await Person.calm(site);
   await person.open(RUNNING);
   await person.replica(0, "primary, view 0").click();
-  assert.equal(await person.acts(person.button("Cut off 0, both ways")), "205.cut.0-12");
-  await person.link(0, 1, ": 0 to 1 cut; 1 to 0 cut").waitFor();
-  await person.link(0, 2, ": 0 to 2 cut; 2 to 0 cut").waitFor();
+  assert.equal(await person.acts(person.button("Isolate R0")), "205.cut.0-12");
+  await person.button("Rejoin: R0 | R1 R2").waitFor();
   await person.playUntil(person.replica(1, "primary, view 1"));
   await person.replica(0, "stale primary, view 0").waitFor();
-  assert.match(await person.acts(person.button("Heal all links")), /\.heal$/);
+  assert.match(await person.acts(person.button("Heal")), /\.heal$/);
   await person.playUntil(person.replica(0, "backup, view 1"));
   assert.equal(await person.link(0, 1, "$").count(), 1, "nothing lies on the link");
-  assert.equal(await person.button("Heal all links").isDisabled(), true);
+  await person.page.getByText("No active faults.").waitFor();
   await person.close();
 });
 
@@ -54,10 +53,10 @@ test("a link cut one way: its other direction still carries packets", async () =
   const person = await Person.calm(site);
   await person.open(RUNNING);
   await person.link(0, 1).click();
-  assert.equal(await person.acts(person.button("Cut link 0 to 1, one way")), "205.mute.0-1");
-  await person.link(0, 1, ": 0 to 1 cut$").waitFor();
-  await person.playUntil(person.log.getByRole("button", { name: /replica 0 did not reach 1 with .*: the link is cut/ }).first());
-  assert.match(await person.acts(person.button("Join link 0–1 again")), /\.join\.0-1$/);
+  assert.equal(await person.acts(person.button("Cut R0 → R1")), "205.mute.0-1");
+  await person.link(0, 1, ": R0 to R1 cut$").waitFor();
+  await person.playUntil(person.log.getByRole("button", { name: /R1.*the link is cut/ }).first());
+  assert.match(await person.acts(person.button("Rejoin R0–R1")), /\.join\.0-1$/);
   await person.link(0, 1, "$").waitFor();
   await person.close();
 });
@@ -73,8 +72,8 @@ test("a cluster that cannot commit says why, whichever way one came there", asyn
   await person.page.keyboard.press("End");
   await person.at(420);
   assert.equal(await why.locator("..").innerText(), said);
-  await person.button("Heal all links").click();
-  await person.playUntil(person.log.getByRole("button", { name: /has the reply/ }).last());
+  await person.button("Heal").click();
+  await person.playUntil(person.log.getByRole("button", { name: /got the reply/ }).last());
   await why.waitFor({ state: "detached" });
   await person.close();
 });
@@ -83,26 +82,29 @@ test("what a replica sends, or hears, is cut by one button each", async () => {
   const person = await Person.calm(site);
   await person.open(RUNNING);
   await person.replica(2, "backup").click();
-  assert.equal(await person.acts(person.button("Cut what 2 sends, one way")), "205.mute.2-01");
-  await person.link(0, 2, ": 2 to 0 cut$").waitFor();
-  assert.equal(await person.acts(person.button("Join 2 again")), "206.join.2-01");
+  assert.equal(await person.acts(person.button("Cut outbound links of R2")), "205.mute.2-01");
+  await person.button("Rejoin: R2 ← R0 R1").waitFor();
+  assert.equal(await person.acts(person.button("Rejoin R2")), "206.join.2-01");
   await person.link(0, 2, "$").waitFor();
-  assert.equal(await person.acts(person.button("Cut what 2 hears, one way")), "207.mute.01-2");
-  await person.link(0, 2, ": 0 to 2 cut$").waitFor();
+  assert.equal(await person.acts(person.button("Cut inbound links of R2")), "207.mute.01-2");
+  await person.button("Rejoin: R2 → R0 R1").waitFor();
   await person.close();
 });
 
 test("behind a clog packets wait, with their count on the link, and then come all at once", async () => {
   const person = await Person.calm(site);
   await person.open(RUNNING);
-  await person.link(0, 1).click();
-  assert.equal(await person.acts(person.button("Clog link 0 to 1")), "205.clog.0to1.200");
-  await person.link(0, 1, ": 0 to 1 clogged").waitFor();
+  await person.button("Clog").click();
+  await person.page.getByRole("checkbox", { name: "One-way" }).check();
+  await person.page.getByRole("combobox", { name: "Clog duration" }).selectOption("for 2 s");
+  await person.replica(0).click();
+  assert.equal(await person.acts(person.replica(1)), "205.clog.0to1.200");
+  await person.link(0, 1, ": R0 to R1 clogged").waitFor();
   await person.seconds(1);
   const name = (await person.link(0, 1).getAttribute("aria-label")) ?? "";
-  const waiting = Number(/0 to 1 clogged, (\d+) waiting, until tick 405/.exec(name)?.[1]);
+  const waiting = Number(/R0 to R1 clogged, (\d+) queued, until tick 405/.exec(name)?.[1]);
   assert.ok(waiting >= 3, name);
-  const drawn = person.page.getByRole("group", { name: "Cluster, drawn" }).getByText(String(waiting), { exact: true });
+  const drawn = person.page.locator("vsr-stage").getByText(`${waiting} queued · 1.0 s`, { exact: true });
   assert.equal(await drawn.count(), 1, "the count is on the link");
   await person.seconds(1);
   await person.link(0, 1, "$").waitFor();
@@ -126,8 +128,8 @@ test("each act has its button, and its button its act", async () => {
   // By keyboard: a heartbeat may lie before the link by now.
   await person.link(0, 2).focus();
   await page.keyboard.press("Enter");
-  assert.equal(await person.acts(person.button("Delay link 0 to 2")), "207.delay.0to2.20");
-  await person.link(0, 2, ": 0 to 2 slower by 200 ms").waitFor();
+  assert.equal(await person.acts(person.button("Delay R0–R2")), "207.delay.2to0.20");
+  await person.link(0, 2, ": R0 to R2 delayed by 200 ms").waitFor();
   const there = page.getByRole("region", { name: "From 0 to 2" });
   assert.equal(await person.acts(there.getByRole("checkbox", { name: "Prepare", exact: true })), "208.filter.0to2.Prepare");
   await person.link(0, 2, ": .*filters Prepare").waitFor();
@@ -141,11 +143,12 @@ test("each act has its button, and its button its act", async () => {
   assert.match(await person.acts(there.getByRole("button", { name: "Delay 0 to 2" })), /\.delay\.0to2\.20$/);
   await there.getByRole("spinbutton", { name: /^Clog 0 to 2/ }).fill("0");
   assert.match(await person.acts(there.getByRole("button", { name: "Clog 0 to 2" })), /\.clog\.0to2\.0$/);
-  assert.match(await person.acts(person.button("Heal all links")), /\.heal$/);
+  assert.match(await person.acts(person.button("Heal")), /\.heal$/);
   await person.link(0, 2, "$").waitFor();
 
   await page.locator("body").press("Escape");
-  assert.match(await person.acts(person.button("Write a request")), /\.write\.c0(\.queued)?$/);
+  await person.button(/^Client 0,/).click();
+  assert.match(await person.acts(person.button("Write from C0")), /\.write\.c0(\.queued)?$/);
   await person.close();
 });
 
@@ -158,11 +161,13 @@ test("one packet is dropped, another delivered at once, another sent twice", asy
     ["Deliver this packet now", "deliver"],
   ]) {
     await person.open(SLOW);
+    await person.tab("Inspector");
     await packet.first().waitFor();
     const key = ((await packet.first().getAttribute("aria-label")) ?? "").replace("Select packet ", "");
     await packet.first().click();
     assert.equal(await person.acts(person.button(button ?? "")), `345.${verb}.${key}`);
-    if (verb === "drop") await person.log.getByRole("button", { name: /dropped by hand/ }).waitFor();
+    await person.tab("Events");
+    if (verb === "drop") await person.log.getByRole("button", { name: /dropped by a drop action/ }).waitFor();
   }
   await person.close();
 });

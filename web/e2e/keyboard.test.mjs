@@ -60,7 +60,7 @@ test("crash, restart, cut and heal by the page's keys", async () => {
   await person.replica(0, "crashed").waitFor();
   assert.equal(await actsBy(person, "c"), "206.restart.0");
   assert.equal(await actsBy(person, "Escape", "1", "Shift+Digit2", "x"), "207.cut.01-2");
-  await person.link(0, 2, ": .*cut").waitFor();
+  await person.button("Rejoin: R2 | R0 R1").waitFor();
   assert.equal(await actsBy(person, "h"), "208.heal");
   await person.link(0, 2, "$").waitFor();
   await person.close();
@@ -82,14 +82,35 @@ test("crash, cut, clog and heal by Tab and Enter", async () => {
     while (element?.shadowRoot?.activeElement) element = element.shadowRoot.activeElement;
     /** @type {HTMLElement | null} */ (element)?.blur();
   });
-  await tabTo(person, /^Link 0–2$/);
+  await tabTo(person, /^Link R0–R2$/);
   await person.page.keyboard.press("Enter");
-  await tabTo(person, /^Cut link 0–2, both ways$/);
+  await tabTo(person, /^Cut R0–R2$/);
   assert.equal(await actsBy(person, "Enter"), "207.cut.0-2");
-  await tabTo(person, /^Clog link 0 to 2$/);
-  assert.equal(await actsBy(person, "Enter"), "208.clog.0to2.200");
-  await tabTo(person, /^Heal all links$/);
+  await tabTo(person, /^Clog R0 → R2$/);
+  assert.equal(await actsBy(person, "Enter"), "208.clog.0to2.1000");
+  await tabTo(person, /^Heal$/);
   assert.equal(await actsBy(person, "Enter"), "209.heal");
+  await person.close();
+});
+
+test("an armed tool takes the focus to its targets and gives it back", async () => {
+  const person = await Person.calm(site);
+  await person.open(`${RUNNING}&replicas=5`);
+  const { keyboard } = person.page;
+  await tabTo(person, /^Crash$/);
+  await keyboard.press("Enter");
+  assert.match(await focusedName(person), /^Replica 0, primary/);
+  await keyboard.press("Escape");
+  assert.equal(await focusedName(person), "Crash");
+  assert.equal(await actsBy(person, "Enter", "Enter"), "205.crash.0");
+  for (const key of ["Tab", "Enter", "Enter", "Tab", "Enter"]) await keyboard.press(key);
+  await tabTo(person, /^Apply partition$/);
+  assert.equal(await actsBy(person, "Enter"), "206.cut.01-234");
+  assert.equal(await focusedName(person), "Partition");
+  assert.equal(await actsBy(person, "Tab", "Enter", "3", "4"), "207.clog.3to2.1000");
+  await tabTo(person, /^Make one-way$/);
+  assert.equal(await actsBy(person, "Enter"), "208.mute.234-01");
+  assert.equal(await focusedName(person), "Reverse");
   await person.close();
 });
 

@@ -49,18 +49,23 @@ test("pointing at a cell of the matrix lights its packets and its events, on the
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(SLOW);
+  await person.tab("Inspector");
   await page.getByRole("button", { name: /^Select packet/ }).filter({ hasText: "Prepare" }).first().waitFor();
   assert.deepEqual(await litPackets(person), []);
   const before = await inkOn(page);
   const cell = page.getByRole("row", { name: /replica 0/ }).getByRole("cell", { name: "op 3 of view 0, prepared" });
   await cell.hover();
-  await page.locator("vsr-events li.lit").first().waitFor();
+  await page.locator("vsr-roster .lit").first().waitFor();
   assert.ok((await inkOn(page)) > before + 100, "rings and names around its packets");
   const lit = await litPackets(person);
   assert.ok(lit.length >= 2 && lit.every((text) => text === "Prepare 3"), lit.join());
   await page.getByRole("heading", { name: "Replicas" }).hover();
+  await page.locator("vsr-roster .lit").first().waitFor({ state: "detached" });
+  await person.tab("Events");
+  await cell.hover();
+  await page.locator("vsr-events li.lit").first().waitFor();
+  await person.button("Crash").hover();
   await page.locator("vsr-events li.lit").first().waitFor({ state: "detached" });
-  assert.deepEqual(await litPackets(person), []);
   await person.close();
 });
 
@@ -68,6 +73,7 @@ test("the keyboard walks the matrix and lights what it stands on", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(SLOW);
+  await person.tab("Inspector");
   const cells = page.locator("vsr-matrix td[tabindex='0']");
   assert.equal(await cells.count(), 1, "one cell takes part in the order of Tab");
   await cells.focus();
@@ -95,47 +101,37 @@ test("a story tells its steps in words, and so do the rows it makes", async () =
   assert.equal(steps.length, 12);
   assert.ok(steps.every((step) => /^[A-Z0-9][^_]*: [a-z0-9]/.test(step)), steps.join("\n"));
   assert.equal(await story.locator("[aria-current='step']").count(), 1);
-  const rows = await person.log.getByRole("button", { name: /the story: / }).allInnerTexts();
+  await person.tab("Events");
+  const rows = await person.log.getByRole("button", { name: /story: / }).allInnerTexts();
   assert.ok(rows.length > 0);
   assert.ok(rows.every((row) => !/expect-|when-|warm\.|\.to\d/.test(row)), rows.join("\n"));
   await person.close();
 });
 
-test("on a phone a toolbar that runs out of the page shows where it goes on", async () => {
+test("on a phone, fault chips that do not fit can be scrolled to", async () => {
   const person = await Person.calm(site, { viewport: { width: 390, height: 844 } });
-  const { page } = person;
-  await person.open(`v=1&seed=7&${QUICK}&at=204`);
-  await person.link(0, 1).focus();
-  await page.keyboard.press("Enter");
-  const bar = page.locator("vsr-actions vsr-strip");
-  await bar.locator(".right").waitFor();
-  assert.equal(await bar.locator(".left").count(), 0, "it starts at its start");
-  for (let presses = 0; presses < 6 && (await bar.locator(".right").count()) > 0; presses += 1) {
-    await bar.locator(".right").click();
-    await page.waitForTimeout(400);
-  }
-  await bar.locator(".left").waitFor();
-  const heal = await person.button("Heal all links").boundingBox();
-  assert.ok(heal && heal.x + heal.width <= 390, "the last button came into sight");
+  await person.open(`v=1&seed=7&${QUICK}&act=205.crash.0_205.pause.1_205.clog.1to2.0&at=206`);
+  const strip = person.page.locator("vsr-active-faults vsr-strip");
+  await strip.locator(".right").waitFor();
+  assert.equal(await strip.locator(".left").count(), 0);
+  await strip.locator(".right").click();
+  await strip.locator(".right").waitFor({ state: "detached" });
+  const last = await person.button("Unclog: R1 → R2 clogged").boundingBox();
+  assert.ok(last && last.x + last.width <= 390);
   await person.close();
 });
 
-test("the legend names what is on the stage, and the list of signs names all", async () => {
-  const person = await Person.calm(site, { viewport: { width: 1440, height: 900 } });
-  const { page } = person;
-  const signs = () => page.getByRole("region", { name: "Cluster" }).getByRole("list", { name: "Legend" }).getByRole("listitem").allInnerTexts();
-  const rare = ["wall between sides", "clog, with what waits", "crashed", "damaged op", "cut, one way or both", "paused", "filter", "hold"];
+test("the legend opens on request, from the stage and from Help", async () => {
+  const person = await Person.calm(site);
   await person.open(`v=1&seed=7&${QUICK}&at=204`);
-  assert.deepEqual((await signs()).filter((sign) => rare.includes(sign)), []);
-  const acts = "205.crash.0_205.clog.1to2.0_205.cut.1-2_205.corrupt.1.op3.both_205.pause.2_205.filter.0to1.Prepare_205.hold.1to0.Commit";
-  await person.open(`v=1&seed=7&${QUICK}&act=${acts}&at=206`);
-  const said = await signs();
-  assert.deepEqual(rare.filter((word) => word !== "wall between sides" && !said.includes(word)), []);
-  await person.open(`v=1&seed=7&${QUICK}&act=205.cut.0-12&at=206`);
-  assert.ok((await signs()).includes("wall between sides"));
-  await person.button("Help").click();
-  await page.getByRole("dialog").waitFor();
-  const all = await page.getByRole("dialog").getByRole("list", { name: "Legend" }).getByRole("listitem").allInnerTexts();
-  assert.deepEqual(rare.filter((word) => !all.includes(word)), []);
+  const legend = person.page.getByRole("list", { name: "Legend" });
+  for (const button of ["Legend", "Help"]) {
+    await legend.waitFor({ state: "hidden" });
+    await person.button(button).click();
+    for (const label of ["Network partition", "Clog", "Crashed", "Damaged ops", "Link cut both ways", "Paused", "Filter, hold or delay"]) {
+      await legend.getByText(label, { exact: true }).waitFor();
+    }
+    await person.page.keyboard.press("Escape");
+  }
   await person.close();
 });

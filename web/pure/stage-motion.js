@@ -62,6 +62,8 @@ export function placeCard(layout, anchor, width, height) {
     ...takenBoxes(layout).map((box) => ({ ...box, weight: 0.2 })),
     ...Object.values(layout.nodes).map((node) => ({ ...around(node, 14), weight: 8 })),
     { ...around(anchor, layout.radius + 6), weight: 4 },
+    // The Legend button.
+    { left: layout.width - 64, right: layout.width, top: 0, bottom: 26, weight: 2 },
   ];
   const spots = [];
   for (let x = 2; x + width <= layout.width; x += 10) for (let y = 2; y + height <= layout.height; y += 10) spots.push({ x, y });

@@ -2,74 +2,60 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { arcPath, behindObstacle, between, islandsOf, laneOf, layoutOf, leftOf, OBSTACLE, placeName, progressOf, takenBoxes, wallPath } from "../pure/geometry.js";
+import { arcPath, behindObstacle, curveOf, leftOf, OBSTACLE, packetPoint, placeName, placeOf, pointOn, progressOf, takenBoxes } from "../pure/geometry.js";
+import { layoutOf } from "../pure/layout.js";
+import { isClient, nodeNames, sideOf } from "../pure/sides.js";
+import { distance } from "../pure/stage-motion.js";
 
-const margin = { left: 8, right: 8, top: 12, bottom: 8 };
+const DESKTOP = { width: 900, height: 560 };
+const PHONE = { width: 390, height: 338 };
+const SIZES = [DESKTOP, PHONE, { width: 390, height: 185 }, { width: 888, height: 275 }, { width: 1400, height: 700 }, { width: 264, height: 176 }];
 
-test("every replica and client stands inside the stage, at any size", () => {
-  for (const [width, height] of [[360, 300], [390, 320], [820, 600], [1400, 700]]) {
-    for (let replicas = 1; replicas <= 9; replicas += 1) {
-      for (let clients = 1; clients <= 8; clients += 1) {
-        const layout = layoutOf(width ?? 0, height ?? 0, replicas, clients, margin);
-        for (const { x, y } of [...layout.replicas, ...layout.clients]) {
-          assert.ok(x > 0 && x < (width ?? 0), `${replicas}×${clients} at ${width}: x ${x}`);
-          assert.ok(y > 0 && y < (height ?? 0), `${replicas}×${clients} at ${width}×${height}: y ${y}`);
+/** @param {number} count @param {number} left @returns {import("../pure/sides.js").Split} */
+const splitAt = (count, left) => ({ sides: [nodeNames(left), nodeNames(count).slice(left)], flow: "both" });
+
+test("nodes stay inside the stage and their region, and never overlap", () => {
+  for (const size of SIZES) {
+    for (let count = 1; count <= 9; count += 1) {
+      for (const clients of [1, 2, 8]) {
+        for (let left = 0; left <= count / 2; left += 1) {
+          const { nodes, radius, client, regions, split } = layoutOf(size, count, clients, left === 0 ? null : splitAt(count, left));
+          const boxes = Object.entries(nodes).map(([name, centre]) => ({ name, ...centre, half: isClient(name) ? client : { x: radius, y: radius } }));
+          assert.equal(boxes.length, count + clients);
+          boxes.forEach(({ name, x, y, half }, index) => {
+            const where = JSON.stringify({ size, count, clients, left, name });
+            const area = regions[sideOf(split, name)] ?? { x: 0, y: 0, ...size };
+            assert.ok(x - half.x >= area.x && x + half.x <= area.x + area.width && y - half.y >= area.y && y + half.y <= area.y + area.height, where);
+            for (const other of boxes.slice(0, index)) assert.ok(Math.abs(x - other.x) > half.x + other.half.x || Math.abs(y - other.y) > half.y + other.half.y, where);
+          });
         }
       }
     }
   }
 });
 
-test("replicas do not lie on each other", () => {
-  for (const [width, height] of [[360, 300], [1400, 700]]) {
-    for (let count = 2; count <= 9; count += 1) {
-      const { replicas, radius } = layoutOf(width ?? 0, height ?? 0, count, 1, margin);
-      replicas.forEach((a, i) => {
-        for (const b of replicas.slice(i + 1)) {
-          const distance = Math.hypot(a.x - b.x, a.y - b.y);
-          assert.ok(distance > radius * 2, `${count} at ${width}: ${distance} of ${radius * 2}`);
+test("a client's link never runs behind another replica", () => {
+  for (const size of [DESKTOP, PHONE, { width: 920, height: 290 }]) {
+    for (const count of [3, 5]) {
+      const layout = layoutOf(size, count, 1, null);
+      for (const target of nodeNames(count)) {
+        for (let part = 0; part <= 1; part += 0.02) {
+          const point = pointOn(curveOf(layout, "c0", target), part);
+          for (const other of nodeNames(count)) assert.ok(distance(point, placeOf(layout, other)) > layout.radius, `${size.width}: to R${target} behind R${other} of ${count}`);
         }
-      });
+      }
     }
   }
 });
 
-test("above a card on a phone five replicas stand apart, rings and all", () => {
-  for (const count of [2, 3, 4, 5]) {
-    const { replicas, radius } = layoutOf(390, 185, count, 2, { left: 8, right: 8, top: 58, bottom: 8 });
-    replicas.forEach((a, i) => {
-      for (const b of replicas.slice(i + 1)) {
-        const distance = Math.hypot(a.x - b.x, a.y - b.y);
-        assert.ok(distance > (radius + 5) * 2, `${count}: ${distance} between ${i} and another`);
-      }
-    });
-  }
+test("moving one replica in the partition builder moves no other", () => {
+  const [before, after] = [0, 1].map((left) => layoutOf(PHONE, 5, 1, { ...splitAt(5, left), isDraft: true }).nodes);
+  assert.deepEqual({ ...before, 0: null }, { ...after, 0: null });
 });
 
-test("on a laptop with a row of groups nine replicas stand apart, and so do eight clients", () => {
-  const margin = { left: 28, right: 215, top: 94, bottom: 18 };
-  for (const [width = 0, height = 0] of [[888, 275], [888, 380], [1048, 560]]) {
-    const { replicas, radius, clients, clientSize } = layoutOf(width, height, 9, 8, margin);
-    replicas.forEach((a, i) => {
-      for (const b of replicas.slice(i + 1)) {
-        const distance = Math.hypot(a.x - b.x, a.y - b.y);
-        assert.ok(distance > (radius + 8) * 2, `${width}×${height}: ${distance} between ${i} and another`);
-      }
-    });
-    clients.forEach((a, i) => {
-      for (const b of clients.slice(i + 1)) {
-        const isApart = Math.abs(a.y - b.y) > clientSize * 2 || Math.abs(a.x - b.x) > (clientSize + 14) * 2;
-        assert.ok(isApart, `${width}×${height}: ${i} and another client`);
-      }
-    });
-  }
-});
-
-test("two directions of a link have lanes of their own", () => {
-  const layout = layoutOf(800, 600, 3, 1, margin);
-  const there = laneOf(layout, "0", "1");
-  const back = laneOf(layout, "1", "0");
-  assert.ok(Math.hypot(there.a.x - back.b.x, there.a.y - back.b.y) > 8);
+test("the two directions of a link have separate lanes", () => {
+  const layout = layoutOf(DESKTOP, 3, 1, null);
+  assert.ok(distance(packetPoint(layout, "0", "1", 0.5), packetPoint(layout, "1", "0", 0.5)) > 7);
 });
 
 test("a packet leaves when sent and arrives when due", () => {
@@ -86,26 +72,13 @@ test("what waits stands before the obstacle, one behind the other", () => {
   assert.equal(behindObstacle(0.9, false, 3), 0.9);
 });
 
-test("islands are what no frame crosses either way", () => {
-  const cut = (/** @type {[number, number][]} */ pairs) => (/** @type {number} */ a, /** @type {number} */ b) =>
-    pairs.some(([x, y]) => x === a && y === b);
-  assert.deepEqual(islandsOf(3, cut([])), [[0, 1, 2]]);
-  assert.deepEqual(islandsOf(3, cut([[0, 1], [1, 0], [0, 2], [2, 0]])), [[0], [1, 2]]);
-  assert.deepEqual(islandsOf(3, cut([[0, 1], [0, 2]])), [[0, 1, 2]]);
+test("packets stop at the wall, from either side", () => {
+  const layout = layoutOf(DESKTOP, 5, 1, splitAt(5, 2));
+  for (const { x } of [packetPoint(layout, "0", "3", OBSTACLE), packetPoint(layout, "3", "0", OBSTACLE)]) assert.ok(Math.abs(x - (layout.walls[0] ?? 0)) < 1);
 });
 
-test("a wall is drawn around neighbours only", () => {
-  const layout = layoutOf(800, 600, 5, 1, margin);
-  assert.match(wallPath(layout, [0, 1]) ?? "", /^M.*Q/);
-  assert.match(wallPath(layout, [4, 0]) ?? "", /^M.*Q/);
-  assert.equal(wallPath(layout, [0, 2]), null);
-  assert.equal(wallPath(layout, [0, 1, 2, 3, 4]), null);
-});
-
-test("a drawn line parts the ring", () => {
-  const layout = layoutOf(800, 600, 3, 1, margin);
-  const left = leftOf(layout, { x: layout.center.x - 400, y: layout.center.y }, { x: layout.center.x + 400, y: layout.center.y });
-  assert.deepEqual(left, [0]);
+test("a drawn line splits the ring", () => {
+  assert.deepEqual(leftOf(layoutOf(DESKTOP, 3, 1, null), { x: 0, y: 280 }, { x: 900, y: 280 }), ["0"]);
 });
 
 test("an arc of everything is no point", () => {
@@ -117,26 +90,25 @@ test("an arc of everything is no point", () => {
 });
 
 test("a packet's name never covers a replica's number or role, a client or another name, and stays on its side", () => {
-  const layout = layoutOf(900, 560, 3, 2, { left: 28, right: 215, top: 86, bottom: 18 });
+  const layout = layoutOf(DESKTOP, 3, 2, null);
   const size = { width: 84, height: 15 };
   let named = 0;
   for (const [from, to] of /** @type {const} */ ([["0", "1"], ["1", "0"], ["2", "0"], ["c0", "0"], ["0", "c1"], ["1", "2"]])) {
-    const { a, b } = laneOf(layout, from, to);
     /** @type {number | undefined} */
     let side;
     for (let step = 0; step <= 40; step += 1) {
       const taken = takenBoxes(layout);
-      const place = placeName(layout, taken, { ...between(a, b, step / 40), reach: 11 }, size, side);
+      const place = placeName(layout, taken, { ...packetPoint(layout, from, to, step / 40), reach: 11 }, size, side);
       if (!place) continue;
       named += 1;
       const { box } = place;
-      for (const { x, y } of layout.replicas) {
+      for (const { x, y } of nodeNames(3).map((name) => placeOf(layout, name))) {
         const nearest = Math.hypot(Math.max(box.left - x, 0, x - box.right), Math.max(box.top - y, 0, y - box.bottom));
         assert.ok(nearest > layout.radius, `${from} to ${to}, ${step}: ${nearest} from a replica`);
       }
-      const again = placeName(layout, [...taken, box], { ...between(a, b, step / 40), reach: 11 }, size, side);
+      const again = placeName(layout, [...taken, box], { ...packetPoint(layout, from, to, step / 40), reach: 11 }, size, side);
       assert.notDeepEqual(again?.box, box, "two names have two places");
-      if (side !== undefined && placeName(layout, taken, { ...between(a, b, step / 40), reach: 11 }, size, side)?.side === side) {
+      if (side !== undefined && placeName(layout, taken, { ...packetPoint(layout, from, to, step / 40), reach: 11 }, size, side)?.side === side) {
         assert.equal(place.side, side);
       }
       side = place.side;

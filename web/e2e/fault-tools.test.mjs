@@ -1,0 +1,118 @@
+/** The fault tools by mouse and by touch, using visible controls only. */
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { isClean } from "./axe.mjs";
+import { openSite } from "./harness.mjs";
+import { Person, replayer } from "./person.mjs";
+
+/** @typedef {import("playwright-core").Locator} Locator */
+/** @typedef {{ x: number, y: number }} Point */
+
+/** @type {import("./harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+const FIVE = "v=1&seed=7&replicas=5&at=300";
+const PHONE = { width: 390, height: 844 };
+
+/** @param {Locator} target @returns {Promise<Point>} */
+async function centreOf(target) {
+  await target.hover({ trial: true });
+  const box = await target.boundingBox();
+  assert.ok(box);
+  return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
+}
+
+/** @param {Person} person @param {boolean} isTouch @param {Point} from @param {Point} to */
+async function drag({ page }, isTouch, from, to) {
+  if (!isTouch) {
+    await page.mouse.move(from.x, from.y);
+    await page.mouse.down();
+    await page.mouse.move(to.x, to.y, { steps: 4 });
+    await page.mouse.up();
+    return;
+  }
+  const session = await page.context().newCDPSession(page);
+  for (const part of [0, 0.25, 0.5, 0.75, 1]) {
+    const point = { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };
+    await session.send("Input.dispatchTouchEvent", { type: part === 0 ? "touchStart" : "touchMove", touchPoints: [point] });
+  }
+  await session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
+}
+
+for (const hasTouch of [false, true]) {
+  const input = hasTouch ? "touch" : "mouse";
+
+  test(`by ${input} on a running cluster: crash in 2 presses, partition in 4, one-way in 1, clog in 3, heal in 1`, async () => {
+    const person = new Person(await site.open({ viewport: PHONE, hasTouch }), site.url);
+    await person.open(FIVE);
+    await person.button("Play").click();
+    /** @param {Locator[]} targets */
+    const press = async (...targets) => {
+      const { acts } = await person.place();
+      for (const target of targets) await (hasTouch ? target.tap() : target.click());
+      await person.lastAct(acts.join("_"));
+      return (await person.place()).acts.slice(acts.length).map((act) => act.replace(/^\d+\./, ""));
+    };
+    const heal = await person.button("Heal").boundingBox();
+    assert.ok(heal && heal.x + heal.width <= PHONE.width);
+    assert.deepEqual(await press(person.button("Crash"), person.replica(0, "primary")), ["crash.0"]);
+    assert.deepEqual(await press(person.button("Partition"), person.replica(0), person.replica(1), person.button("Apply partition")), ["cut.01-234"]);
+    await person.replica(1, ".*no quorum").waitFor();
+    await person.replica(2, ".*has quorum").waitFor();
+    assert.deepEqual(await press(person.button("Make one-way")), ["join.01-234", "mute.234-01"]);
+    assert.deepEqual(await press(person.button("Clog"), person.replica(2), person.replica(3)), ["clog.2to3.1000", "clog.3to2.1000"]);
+    assert.deepEqual(await press(person.button("Heal")), ["heal", "restart.0"]);
+    await person.page.getByText("No active faults.").waitFor();
+    const { link, hash } = await person.place();
+    assert.equal((await replayer())(link), hash);
+    await person.close();
+  });
+
+  test(`by ${input}, a drag across the cluster partitions it, and nodes can be dragged between sides`, async () => {
+    const person = await Person.calm(site, { viewport: PHONE, hasTouch });
+    await person.open(FIVE);
+    const y = ((await centreOf(person.replica(1))).y + 2 * (await centreOf(person.replica(2))).y) / 3;
+    await drag(person, hasTouch, { x: 20, y }, { x: 370, y });
+    assert.equal(await person.lastAct(""), "301.cut.23-014");
+    await person.button("Partition").click();
+    for (const node of [person.replica(4), person.button(/^Client 0,/)]) await drag(person, hasTouch, await centreOf(node), { x: 60, y });
+    assert.equal(await person.acts(person.button("Apply partition")), "302.cut.234c0-01");
+    await person.acts(person.button("Rejoin: R0 R1 | R2 R3 R4 C0"));
+    await person.page.getByText("No active faults.").waitFor();
+    await person.close();
+  });
+}
+
+test("a tool accepts only valid targets, ends with its run, and passes axe", async () => {
+  const person = await Person.calm(site);
+  await person.open(`${FIVE}&act=200.crash.4`);
+  await person.button("Crash").click();
+  assert.equal(await person.replica(4).isDisabled(), true);
+  await person.button("Clog").click();
+  await isClean(person, "clog armed", { part: ".work" });
+  assert.equal(await person.acts(person.link(2, 3)), "301.clog.3to2.1000");
+  await person.button("More faults").click();
+  await person.button(/^Pause a replica/).click();
+  assert.equal(await person.acts(person.replica(1)), "302.pause.1");
+  await person.replica(0).click();
+  await person.button("Legend").click();
+  await isClean(person, "selection and legend", { part: ".work" });
+  await person.button("Partition").click();
+  await isClean(person, "partition builder", { part: ".work" });
+  await person.page.evaluate(() => location.assign("#v=1&replicas=2&at=50"));
+  await person.at(50);
+  assert.equal(await person.button("Partition").getAttribute("aria-pressed"), "false");
+  await person.close();
+});
+
+test("after a failover the narration says how long requests waited", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&act=301.crash.0&at=1200");
+  await person.page.getByText(/^R0 is down\. R1 started view 1; requests resumed after [4-7]\.\d\ss\.$/).waitFor();
+  await person.close();
+});
