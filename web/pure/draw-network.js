@@ -128,7 +128,7 @@ export function drawLinks(still, layout, { edge, ink }) {
     if (faults.some(({ isClogged }) => isClogged)) marks += line(d, FAULT.fill, 18 * scale, { "stroke-opacity": 0.4, "stroke-linecap": "butt" });
     for (const lane of isSevered ? faults.slice(1) : faults) {
       const curve = curveOf(layout, lane.from, lane.to);
-      const queue = lane.isClogged ? line(`M-5 0h${-round(Math.min(curve.length / scale / 2 - 8, 9 * Math.sqrt(lane.waiting)))}`, FAULT.fill, 18, { "stroke-linecap": "butt" }) : "";
+      const queue = lane.isClogged ? line(`M-5 0h${-round(Math.min(curve.length / scale / 2.4, 9 * Math.sqrt(lane.waiting)))}`, FAULT.fill, 18, { "stroke-linecap": "butt" }) : "";
       const obstacle = drawObstacle(lane.block ? "cut" : lane.isClogged ? "clog" : "other", !isSevered && !lane.waiting, curve.angle, ink);
       marks += at(pointOn(curve, OBSTACLE), queue + obstacle, `rotate(${curve.angle})scale(${scale})`);
     }

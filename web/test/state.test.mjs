@@ -28,7 +28,7 @@ function replica(change) {
  * @returns {Frame}
  */
 function frame(replicas, clients = []) {
-  return /** @type {any} */ ({ replicas, clients, groups: [] });
+  return /** @type {any} */ ({ replicas, clients, groups: [], quorums: { replication: 2, view_change: 2 } });
 }
 
 test("a click selects one, a second click nothing, shift adds", () => {

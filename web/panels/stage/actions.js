@@ -123,11 +123,11 @@ export class Actions extends FaultPanel {
     const buttons = [
       hasCut(frame, a, b) ? this.#button("partition", "Rejoin", `Rejoin ${title}`, `join.${a}-${b}`) : this.#button("partition", "Cut", `Cut ${title}`, `cut.${a}-${b}`),
       clogged.length > 0 ? this.#button("clog", "Unclog", `Unclog ${title}`, ...acts("clog", 1, clogged)) : this.#button("clog", "Clog", `Clog ${title}`, ...acts("clog", CLOG_TICKS)),
+      this.#button("more", "Delay", `Delay ${title}`, ...acts("delay", DELAY_TICKS)),
       ...wires.flatMap((wire) => {
         const way = `${nodeLabel(wire.from)} → ${nodeLabel(wire.to)}`;
         return [this.#button("partition", `Cut ${way}`, `Cut ${way}`, `mute.${wire.from}-${wire.to}`), this.#button("clog", `Clog ${way}`, `Clog ${way}`, ...acts("clog", CLOG_TICKS, [wire]))];
       }),
-      this.#button("more", "Delay", `Delay ${title}`, ...acts("delay", DELAY_TICKS)),
       this.#opens("inspector", "Details…"),
     ];
     return { title: `Link ${title}`, buttons };

@@ -123,12 +123,13 @@ export const stageStyles = css`
     right: 4px;
     min-height: 24px;
     padding: 0 8px;
+    background: var(--stage);
     font-size: 13px;
   }
   #legend {
     padding: 12px;
   }
-  @container (max-height: 170px) {
+  @container (max-height: 210px) {
     button.legend {
       display: none;
     }

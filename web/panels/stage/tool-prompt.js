@@ -57,15 +57,17 @@ export class ToolPrompt extends Panel {
         min-width: 32px;
         padding: 0 8px;
       }
+      @container (max-width: 780px) {
+        .soft {
+          display: none;
+        }
+      }
       @container (max-width: 460px) {
         .bar {
           font-size: 13px;
         }
         vsr-strip button {
           padding: 0 5px;
-        }
-        vsr-strip .soft {
-          display: none;
         }
       }
       @container (max-height: 230px) {
