@@ -58,7 +58,7 @@ function readInput(engine, text, isGiven, words, stories) {
   const [opening] = stories;
   if (text === "" && opening) return { link: opening.link, notes: [], story: opening };
   if (isGiven && words === null) return findGiven(engine, text);
-  const { link, notes } = engine.read(text);
+  const { link, notes } = readRun(engine, text);
   return { link, notes, story: words === null ? null : engine.readStory(words) };
 }
 
@@ -82,10 +82,20 @@ function findGiven(engine, text) {
     wrong = error;
   }
   try {
-    const { link, notes } = engine.read(text);
+    const { link, notes } = readRun(engine, text);
     return { link, notes, story: null };
   } catch (error) {
     if (story) return { link: story.link, notes: [], story };
     throw isTitled(text) ? wrong : error;
   }
+}
+
+/**
+ * @param {Engine} engine
+ * @param {string} text a URL or a command line
+ * @returns {{ link: string, notes: string[] }} notes: the keys and flags that were ignored
+ */
+function readRun(engine, text) {
+  const { link, notes, passed_over: ignored } = engine.read(text);
+  return { link, notes: ignored === null ? notes : [`${ignored} in the URL`, ...notes] };
 }
