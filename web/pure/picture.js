@@ -25,23 +25,27 @@ const NAMES_MAX = 9;
  * @param {Still} still
  * @param {Layout} layout
  * @param {Palette} colours
+ * @param {import("./memo.js").Memo} [memo] skips a layer whose inputs are as they were in the last call
  * @returns {string[]} from the bottom up
  */
-export function layersOf(still, layout, colours) {
+export function layersOf(still, layout, colours, memo = (_, draw) => draw()) {
   const { radius } = layout;
-  const { lines, marks, labels } = drawLinks(still, layout, colours);
-  const perReplica = (/** @type {(replica: import("./still.js").StillReplica, id: number) => string} */ draw) =>
-    still.replicas.map((replica, id) => at(placeOf(layout, String(id)), draw(replica, id)));
+  const { replicas, clients, lanes } = still;
+  const { lines, marks, labels } = memo([lanes, replicas.map(({ role }) => role), clients.map(({ target }) => target)], () => drawLinks(still, layout, colours));
+  const node = (/** @type {string | number} */ name, /** @type {unknown} */ inputs, /** @type {() => string} */ draw) => memo(inputs, () => at(placeOf(layout, `${name}`), draw()));
   return [
     drawRegions(still, layout, colours),
     lines,
-    drawWalls(layout),
+    memo(0, () => drawWalls(layout)),
     marks,
-    ...perReplica((replica) => drawCells(replica, radius, colours)),
-    ...perReplica((replica, id) => drawReplica(replica, id, radius, colours)),
-    perReplica((replica) => drawTimer(replica, radius, colours)).join(""),
-    ...perReplica((replica) => drawWarnings(replica, radius, colours)),
-    ...still.clients.map((client, id) => at(placeOf(layout, `c${id}`), drawClient(client, id, layout.client, colours))),
+    ...replicas.flatMap((replica, id) => [
+      node(id, [replica.role, replica.cells], () => drawCells(replica, radius, colours)),
+      node(id, [replica.role, replica.view], () => drawReplica(replica, id, radius, colours)),
+      // The ring is redrawn when it has moved by about three pixels.
+      node(id, [Math.ceil(replica.wait * radius * 2), replica.view], () => drawTimer({ ...replica, wait: Math.ceil(replica.wait * radius * 2) / radius / 2 }, radius, colours)),
+      node(id, [replica.hasDiskTrouble, replica.isClockOff, replica.isBroken], () => drawWarnings(replica, radius, colours)),
+    ]),
+    ...clients.map((client, id) => node(`c${id}`, client, () => drawClient(client, id, layout.client, colours))),
     labels,
   ];
 }

@@ -35,6 +35,7 @@ export class PacketPainter {
   /** Where losses burst: where the packet was last seen. @type {WeakMap<object, Point>} */
   #spots = new WeakMap();
   #font = "";
+  #wasEmpty = false;
   /** What is taken in the picture under way; names are added as they are set. @type {import("../../pure/geometry.js").Box[]} */
   #taken = [];
   /** On which side of its packet each name stands, so that it stays there. @type {Map<string, number>} */
@@ -101,6 +102,10 @@ export class PacketPainter {
   paint({ layout, packets, links, bursts, now, time, pace, selected, group, lit }) {
     const context = this.#context;
     if (!context) return;
+    // Clearing an empty canvas would still make the browser composite it again.
+    const isEmpty = packets.length === 0 && bursts.length === 0;
+    if (isEmpty && this.#wasEmpty) return;
+    this.#wasEmpty = isEmpty;
     context.clearRect(0, 0, layout.width, layout.height);
     const shown = { group };
     const seen = bursts.filter(({ row }) => isShown(row, shown));

@@ -9,6 +9,7 @@ import { primaryOf } from "../../pure/faults.js";
 import { curveOf, placeOf, pointOn } from "../../pure/geometry.js";
 import { isShown } from "../../pure/groups.js";
 import { layoutOf } from "../../pure/layout.js";
+import { MemoTable } from "../../pure/memo.js";
 import { PALETTES } from "../../pure/palette.js";
 import { layersOf } from "../../pure/picture.js";
 import { splitOf, splitText } from "../../pure/sides.js";
@@ -45,6 +46,7 @@ export class Stage extends FaultPanel {
   /** @type {PacketPainter | null} */
   #painter = null;
   #gestures = new Gestures(this);
+  #layers = new MemoTable();
   #size = { width: 0, height: 0, top: 0 };
   #resize = new ResizeObserver(() => this.#measure());
   #reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
@@ -143,7 +145,7 @@ export class Stage extends FaultPanel {
     const { down, move, up, cancel, click, key, stroke } = this.#gestures;
     const split = layout?.split;
     const isReady = frame && layout;
-    const layers = isReady ? layersOf(clusterOf(frame), layout, PALETTES[currentLook()]) : [];
+    const layers = isReady ? layersOf(clusterOf(frame), layout, PALETTES[currentLook()], this.#layers.begin(layout, currentLook())) : [];
     return html`
       <svg class="drawing" aria-hidden="true">${layers.map((markup) => svg`<g .innerHTML=${markup}></g>`)}</svg>
       <canvas aria-hidden="true"></canvas>

@@ -1,6 +1,7 @@
 /** The transparent layer over the drawing that makes replicas, clients and links clickable, focusable and readable by screen readers. */
 
 import { nothing, svg } from "lit";
+import { guard } from "lit/directives/guard.js";
 import { repeat } from "lit/directives/repeat.js";
 import { visibleLinks } from "../../pure/draw-network.js";
 import { curveOf, curvePath, placeOf, pointOn, round } from "../../pure/geometry.js";
@@ -60,6 +61,11 @@ export function linkTargets({ store }, frame, layout) {
   const { tool, selection } = store.state;
   // A line has no direction, so a one-way fault is picked by its ends.
   if (tool && (tool.kind !== "link" || tool.isOneWay)) return nothing;
+  return guard([layout, selection, clusterOf(frame).lanes.length, frame.links.map(wireWords).join(""), ...frame.clients.map(({ target }) => target)], () => linkButtons(frame, layout, selection));
+}
+
+/** @param {Frame} frame @param {Layout} layout @param {import("../../state/store.js").Selection} selection */
+function linkButtons(frame, layout, selection) {
   return repeat(
     visibleLinks(clusterOf(frame), layout),
     ({ a, b }) => `${a}-${b}`,
