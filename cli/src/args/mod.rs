@@ -174,7 +174,7 @@ pub(crate) struct SweepArgs {
 
     /// Also fuzz script actions: `random` draws every verb and setting change, `view-change` times faults to hit view
     /// changes. The cluster is drawn from the seed unless flags set it
-    #[arg(long, value_name = "STRATEGY", num_args = 0..=1, default_missing_value = "random", value_parser = strategies(), conflicts_with = "story")]
+    #[arg(long, value_name = "STRATEGY", num_args = 0..=1, default_missing_value = "random", value_parser = strategies(), conflicts_with = "--story")]
     pub(crate) actions: Option<Strategy>,
     #[command(flatten)]
     pub(crate) shape: ShapeArgs,
