@@ -187,6 +187,7 @@ fn start_at_risk(world: &mut World, forgetful: &[u8]) {
             entries: Vec::new(),
             uncertain: false,
             trusted: !forgetful.contains(&replica),
+            rebuilding: false,
             checkpoint: Op(0),
             lives: Default::default(),
         };

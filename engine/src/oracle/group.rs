@@ -95,7 +95,7 @@ impl Group {
     /// A replica sent a frame.
     pub(super) fn sent(&mut self, replica: ReplicaId, frame: &Frame, report: &mut Report) {
         self.views_rise
-            .sent(replica, frame.message.kind(), frame.view, report);
+            .sent(replica, &frame.message, frame.view, report);
         if let Message::DoViewChange(vote) = &frame.message {
             self.honest_stall.voted(replica, frame.view, vote);
         }

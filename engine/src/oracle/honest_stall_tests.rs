@@ -27,6 +27,7 @@ fn vote(log_view: u32, votes: &[Vote], forked: bool) -> Rc<DoViewChange> {
         entries,
         uncertain: false,
         trusted: true,
+        rebuilding: false,
         checkpoint: Op(0),
         lives: Default::default(),
     })

@@ -221,6 +221,9 @@ fn say(cause: LeaveCause) -> String {
         LeaveCause::PrimarySilent { ticks } => format!("had no heartbeat for {ticks} ticks"),
         LeaveCause::ViewChangeTooLong { ticks } => format!("had waited {ticks} ticks for the view"),
         LeaveCause::PrimaryRestarted => "was probed by the restarted primary".to_string(),
+        LeaveCause::PrimaryBehind { committed } => {
+            format!("found the primary behind committed op {committed}")
+        }
         LeaveCause::NothingCommits { ticks } => format!("had committed nothing for {ticks} ticks"),
         LeaveCause::ProbesUnanswered { attempts } => format!("got no reply to probe #{attempts}"),
     }

@@ -7,13 +7,14 @@
 //! Exceptions. StartViewChange, RequestStartView, repair and replies promise nothing, so their views
 //! are not looked at. A disk that lied about a superblock, or was wiped, takes its replica's promises with it.
 //! But who was wiped promises nothing at all until others have rebuilt it: the votes of its former life are
-//! void only because of that.
+//! void only because of that. It may send an untrusted DoViewChange marked `rebuilding`, which is no vote,
+//! and is then held to that view like any other replica (protocol section 9).
 
 use super::property::Property;
 use super::view::MemberView;
 use super::violation::{Replicas, Report};
 use crate::ids::{Incarnation, ReplicaId, View};
-use crate::vsr::message::MessageKind;
+use crate::vsr::message::{Message, MessageKind};
 
 /// The highest promise of a replica, and what was last seen of its views.
 #[derive(Clone, Copy, Debug)]
@@ -104,16 +105,19 @@ impl ViewsRise {
     pub(super) fn sent(
         &mut self,
         replica: ReplicaId,
-        kind: MessageKind,
+        message: &Message,
         view: View,
         report: &mut Report,
     ) {
+        let kind = message.kind();
         if !promises(kind) {
             return;
         }
         report.compared(Property::ViewsRise);
         let promise = self.promise(replica);
-        if promise.must_be_silent {
+        let is_non_voting =
+            matches!(message, Message::DoViewChange(dvc) if dvc.rebuilding && !dvc.trusted);
+        if promise.must_be_silent && !is_non_voting {
             let text = format!(
                 "R{replica} sent a {} in view {view} before its wiped disk was rebuilt",
                 kind.name()

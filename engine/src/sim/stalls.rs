@@ -68,7 +68,13 @@ impl Simulator {
         let stall = if is_led {
             lost_body(&disks)
         } else {
-            undecidable(&disks, count, Quorums::of(count))
+            match undecidable(&disks, count, Quorums::of(count)) {
+                // Wiped replicas report their logs too, so a complete cluster can always merge.
+                Some(Stall::TooFewTrusted { .. }) if core.len() == usize::from(count) => {
+                    lost_body(&disks)
+                }
+                stall => stall,
+            }
         };
         if let Some(stall) = stall.filter(|stall| self.is_of_the_world(stall, &disks, group)) {
             let wiped: Replicas = core

@@ -216,3 +216,10 @@ fn equal_runs_with_wipes_have_equal_hashes() {
     let [one, other] = [(); 2].map(|()| hashes(&played(link, 1_500)));
     assert_eq!(one, other);
 }
+
+#[test]
+fn a_replicated_group_recovers_from_a_wipe_and_a_restart_of_its_primary() {
+    let link = "v=1&durability=replicated&act=500.crash.2_500.wipe.2_510.crash.0_550.restart.0_550.restart.2";
+    let session = crate::testing::converged(link, 3_000);
+    assert_eq!(session.simulator().loss_report(), None);
+}

@@ -404,6 +404,9 @@ fn leave_cause(view: View, cause: LeaveCause, replica_count: u8) -> String {
         LeaveCause::PrimaryRestarted => {
             format!("its primary, R{primary}, restarted and is recovering")
         }
+        LeaveCause::PrimaryBehind { committed } => {
+            format!("the primary is behind op {committed}, which is already committed")
+        }
         LeaveCause::NothingCommits { ticks } => format!(
             "no op reached a quorum for {}",
             words::ticks(u64::from(ticks))

@@ -119,6 +119,7 @@ fn every_message_reads_well() {
         entries: Vec::new(),
         uncertain: false,
         trusted: true,
+        rebuilding: false,
         checkpoint: Op(0),
         lives: Default::default(),
     });

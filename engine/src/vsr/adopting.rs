@@ -95,7 +95,7 @@ impl Replica {
     }
 
     /// Whether the last op executed here was prepared in that view, or a later one.
-    fn has_executed_of(&self, view: View) -> bool {
+    pub(super) fn has_executed_of(&self, view: View) -> bool {
         let last = self.log.header(self.commit_min);
         last.is_some_and(|header| header.view >= view)
     }

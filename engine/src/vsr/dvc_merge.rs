@@ -51,14 +51,15 @@ pub fn merge(
     mutations: Mutations,
 ) -> Result<Merge, Conflict> {
     let quorums = mutations.quorums(replica_count);
-    let have = u8::try_from(senders.len()).unwrap_or(u8::MAX);
+    let voters = senders.iter().filter(|dvc| !dvc.rebuilding);
+    let have = u8::try_from(voters.count()).unwrap_or(u8::MAX);
     if have < quorums.view_change {
         return Ok(waiting(MergeOutcome::AwaitingVotes {
             have,
             need: quorums.view_change,
         }));
     }
-    let all_answered = have == replica_count;
+    let all_answered = senders.len() == usize::from(replica_count);
     let trusted = senders.iter().filter(|dvc| dvc.trusted).count();
     let trusted = u8::try_from(trusted).unwrap_or(u8::MAX);
     // Every committed op has a trusted witness only where a view-change quorum of them speaks.

@@ -136,6 +136,7 @@ impl Universe {
             entries: entries.collect(),
             uncertain: voter.uncertain,
             trusted: true,
+            rebuilding: false,
             checkpoint: Op(0),
             lives: Default::default(),
         }

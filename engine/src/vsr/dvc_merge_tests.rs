@@ -45,6 +45,7 @@ fn holds(log_view: u32, commit_max: u64, entries: &[Rc<Header>]) -> Rc<DoViewCha
             .collect(),
         uncertain: false,
         trusted: true,
+        rebuilding: false,
         checkpoint: Op(0),
         lives: Default::default(),
     })
@@ -76,6 +77,7 @@ fn uncertain(dvc: &DoViewChange) -> Rc<DoViewChange> {
         entries: dvc.entries.clone(),
         uncertain: true,
         trusted: true,
+        rebuilding: false,
         ..*dvc
     })
 }

@@ -108,6 +108,9 @@ pub struct DoViewChange {
     pub uncertain: bool,
     /// What it lacks it never acknowledged; otherwise its nacks count for nothing (protocol section 9).
     pub trusted: bool,
+    /// The sender's disk was wiped and is not rebuilt yet. It counts towards "every replica has
+    /// reported", but never towards a quorum (protocol section 9).
+    pub rebuilding: bool,
     /// The newest checkpoint whose state this replica has.
     pub checkpoint: Op,
     /// The oldest life of each replica that counts, as the sender's disk knows.
@@ -425,7 +428,9 @@ impl DoViewChange {
             u64::from(self.log_view.0),
             self.commit_max.0,
             self.head.0,
-            u64::from(self.uncertain) | u64::from(!self.trusted) << 1,
+            u64::from(self.uncertain)
+                | u64::from(!self.trusted) << 1
+                | u64::from(self.rebuilding) << 2,
             self.checkpoint.0,
         ];
         let hash = head.iter().fold(hash, |hash, &word| mix(hash, word));

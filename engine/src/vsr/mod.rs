@@ -15,6 +15,7 @@ mod in_force;
 pub mod io;
 pub mod kind;
 pub mod knobs;
+mod lagging_primary;
 pub mod log;
 pub mod login;
 pub mod message;

@@ -450,7 +450,7 @@ impl Replica {
         commit_max: Op,
         ctx: &mut Context<'_>,
     ) {
-        if !self.hears_primary(MessageKind::Prepare, sender, ctx) {
+        if !self.hears_primary(MessageKind::Prepare, sender, commit_max, ctx) {
             return;
         }
         let op = prepare.header.op;
@@ -582,7 +582,8 @@ impl Replica {
     }
 
     pub(super) fn on_heartbeat(&mut self, sender: Sender, commit_max: Op, ctx: &mut Context<'_>) {
-        if self.hears_primary(MessageKind::Commit, sender, ctx) {
+        self.abdicate_if_behind(sender, commit_max, ctx);
+        if self.hears_primary(MessageKind::Commit, sender, commit_max, ctx) {
             self.learn_commit(commit_max, ctx);
             self.pass_heartbeat_on(ctx);
         } else if sender.view < self.view {
@@ -603,8 +604,14 @@ impl Replica {
     }
 
     /// Whether a message comes from the primary of our view and we follow it. Hearing the primary
-    /// withdraws a vote to leave.
-    fn hears_primary(&mut self, kind: MessageKind, sender: Sender, ctx: &mut Context<'_>) -> bool {
+    /// withdraws a vote to leave, unless the primary has lost its log.
+    fn hears_primary(
+        &mut self,
+        kind: MessageKind,
+        sender: Sender,
+        commit_max: Op,
+        ctx: &mut Context<'_>,
+    ) -> bool {
         let from = Some(sender.replica);
         if sender.view < self.view {
             let may_append =
@@ -637,8 +644,9 @@ impl Replica {
         self.phase.primary_life = sender.incarnation;
         self.timers
             .start(Timer::HeartbeatWait, self.knobs.heartbeat_wait_ticks);
-        self.withdraw_vote(ctx);
-        true
+        self.watch_primary_commit(commit_max, ctx);
+        // Our vote may have completed a quorum.
+        self.status == Status::Normal
     }
 
     pub(super) fn learn_commit(&mut self, commit_max: Op, ctx: &mut Context<'_>) {

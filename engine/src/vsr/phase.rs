@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, ReplicaId};
 use crate::vsr::acks::AcksOwed;
+use crate::vsr::lagging_primary::PrimaryLag;
 use crate::vsr::message::DoViewChange;
 use crate::vsr::replica_set::ReplicaSet;
 
@@ -17,6 +18,7 @@ pub(super) struct Phase {
     pub(super) has_voted: bool,
     /// The life in which the primary of our view was last heard.
     pub(super) primary_life: Incarnation,
+    pub(super) primary_lag: Option<PrimaryLag>,
 
     // Choosing the log of the next one.
     pub(super) brought: Vec<Option<(Incarnation, Rc<DoViewChange>)>>,

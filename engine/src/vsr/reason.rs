@@ -271,6 +271,11 @@ pub enum LeaveCause {
         /// How many.
         attempts: u32,
     },
+    /// The primary has lost ops that it committed in this view.
+    PrimaryBehind {
+        /// An op that a backup has executed and the primary does not report as committed.
+        committed: Op,
+    },
 }
 
 /// How a replica came into a view change.

@@ -236,6 +236,7 @@ fn elsewhere() -> Vec<Ignored> {
         entries: Vec::new(),
         uncertain: false,
         trusted: true,
+        rebuilding: false,
         checkpoint: Op(0),
         lives: Default::default(),
     });
@@ -414,6 +415,7 @@ fn merge_of_damaged_logs() -> Cluster {
         entries: listed.collect(),
         uncertain: false,
         trusted: true,
+        rebuilding: false,
         checkpoint: Op(0),
         lives: Default::default(),
     });

@@ -1,6 +1,8 @@
 //! Rebuilding after a wiped disk (protocol section 6): such a replica has forgotten what it acked and
 //! what it promised, so it does neither before others have given it back. Must never vote, ack, or
 //! take one replica's word for where the group stands.
+//! In a `replicated` group it does report its log to a view change, without counting towards the quorum.
+//! The safety argument for that is in protocol section 9, and `rebuilding/model.rs` checks it.
 //!
 //! Why it is safe. It asks n − vc + 1 others that vote, and any view-change quorum, less the wiped
 //! replica itself, has vc − 1 others: together n of n − 1, so one is in both. Either that one promised
@@ -30,7 +32,7 @@ use crate::vsr::log::SlotState;
 use crate::vsr::message::{DoViewChange, Lives, Message, StartView};
 use crate::vsr::mutation::{Mutation, Rules};
 use crate::vsr::note::Note;
-use crate::vsr::reason::{Ignored, LeaveCause};
+use crate::vsr::reason::{EnterCause, Ignored, LeaveCause};
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::roster::Roster;
 use crate::vsr::status::Status;
@@ -203,10 +205,10 @@ impl Replica {
     /// A newer view's log replaces the aim, or one whose checkpoint lies beyond our head.
     fn reason_to_keep_aim(&self, view: View, start: &StartView) -> Option<Ignored> {
         let ours = self.view;
-        self.rebuild.aim.as_ref()?;
         if view < ours {
             return Some(Ignored::OlderView { view, ours });
         }
+        self.rebuild.aim.as_ref()?;
         let (head, ours) = (start.checkpoint, self.log.head());
         (view == self.view && head <= ours).then_some(Ignored::NothingNew { head, ours })
     }
@@ -293,6 +295,37 @@ impl Replica {
             && self.has_state()
             && self.log.head() >= head
             && (first.0..=head.0).map(Op).all(is_safe)
+    }
+
+    /// Whether a view change may be waiting for this wiped replica. An untrusted log can force the merge to
+    /// wait for every replica, while the rebuild waits for that merge to produce a primary.
+    pub(super) fn should_promise_view(&self, view: View, dvc: &DoViewChange) -> bool {
+        let would_lead = view.primary(self.roster.replica_count) == self.roster.replica;
+        self.is_rebuilding() && !dvc.trusted && view > self.view && !would_lead
+    }
+
+    /// Abandons any rebuild in an older view, and persists the sender's view. Our log is sent once that is
+    /// durable, so it cannot be outdated by anything that we fetch or ack later.
+    pub(super) fn promise_view(&mut self, sender: Sender, ctx: &mut Context<'_>) {
+        ctx.note(Note::ViewEntered {
+            from: self.view,
+            view: sender.view,
+            cause: EnterCause::Pulled {
+                by: sender.replica,
+                kind: MessageKind::DoViewChange,
+            },
+        });
+        self.view = sender.view;
+        self.rebuild.aim = None;
+        self.rebuild.offer = None;
+        self.reset_phase();
+        self.timers.start(Timer::Probe, self.knobs.probe_ticks);
+        self.write_superblock(ctx);
+    }
+
+    /// Whether this wiped replica has promised a view whose log it has not adopted yet.
+    pub(super) fn has_promised_view(&self) -> bool {
+        self.is_rebuilding() && self.log_view < self.view
     }
 
     // At the others.
@@ -395,3 +428,6 @@ fn learn(lives: &mut Lives, recorded: &Lives) {
 #[cfg(test)]
 #[path = "rebuilding_tests.rs"]
 mod tests;
+
+#[cfg(test)]
+mod model;

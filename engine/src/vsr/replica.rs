@@ -353,7 +353,10 @@ impl Replica {
             Status::ViewChange if self.phase.is_chosen => self.announce_view(ctx),
             Status::ViewChange => self.send_do_view_change(ctx),
             Status::Recovering | Status::RecoveringHead => self.begin_probing(ctx),
-            Status::Rebuilding => self.rebuild_step(ctx),
+            Status::Rebuilding => {
+                self.send_do_view_change(ctx);
+                self.rebuild_step(ctx);
+            }
         }
     }
 

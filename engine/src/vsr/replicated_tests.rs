@@ -200,6 +200,84 @@ fn a_session_lost_with_the_memory_of_all_is_told_to_its_client() {
     assert!(cluster.open(0, 1) > session);
 }
 
+/// R2 is wiped and the primary restarts, which leaves R1 as the only trusted replica.
+fn wipe_a_backup_and_restart_the_primary(cluster: &mut Cluster) {
+    cluster.crash(2);
+    cluster.wipe(2);
+    cluster.crash(0);
+    cluster.restart(0);
+    cluster.restart(2);
+}
+
+#[test]
+fn a_view_change_that_needs_every_log_gets_one_from_a_wiped_replica() {
+    let mut cluster = answered_from_the_memory_of_one();
+    cluster.fast_disk(1);
+    cluster.heal();
+    wipe_a_backup_and_restart_the_primary(&mut cluster);
+    assert!(cluster.run_until(10 * WAIT, |cluster| cluster.is_whole(2)));
+    cluster.run(200);
+    assert_eq!(cluster.at(2).commit_min(), Op(3));
+    cluster.assert_one_log();
+}
+
+#[test]
+fn a_wiped_replica_persists_the_view_before_it_sends_its_log() {
+    let mut cluster = three();
+    wipe_a_backup_and_restart_the_primary(&mut cluster);
+    cluster.settle();
+    cluster.slow_disk(2);
+    assert!(cluster.run_until(10 * WAIT, |cluster| cluster.at(2).view() == View(1)));
+    cluster.run(200);
+    assert_eq!(cluster.count_sent(2, MessageKind::DoViewChange), 0);
+    cluster.finish_superblock(2);
+    assert_eq!(cluster.disk_superblock(2).view, View(1));
+    assert!(cluster.count_sent(2, MessageKind::DoViewChange) > 0);
+    assert_eq!(cluster.count_sent(2, MessageKind::StartViewChange), 0);
+}
+
+#[test]
+fn a_delayed_log_of_an_older_view_does_not_rebuild_a_replica_that_promised_a_newer_one() {
+    let mut cluster = three();
+    cluster.crash(2);
+    cluster.wipe(2);
+    cluster.block(0, 2, MessageKind::StartView);
+    cluster.restart(2);
+    cluster.run(50);
+    let (_, _, delayed) = cluster.start_views(0).pop().unwrap();
+    // R2 keeps the answers from view 0, and view 1 cannot start without its log.
+    cluster.mute(2, 0);
+    cluster.mute(2, 1);
+    cluster.crash(0);
+    cluster.restart(0);
+    assert!(cluster.run_until(
+        10 * WAIT,
+        |cluster| cluster.count_sent(2, MessageKind::DoViewChange) > 0
+    ));
+    cluster.inject(0, 2, 0, Message::StartView(delayed));
+    assert_eq!(cluster.at(2).view(), View(1));
+    assert_eq!(cluster.at(2).log().head(), Op(0));
+}
+
+#[test]
+fn wiped_replicas_do_not_count_towards_the_view_change_quorum() {
+    let empty = Past {
+        acked: 0,
+        landed: 0,
+        has_restarted: true,
+    };
+    let restarted = vote_of(empty, &[]);
+    let wiped = DoViewChange {
+        rebuilding: true,
+        ..vote_of(empty, &[])
+    };
+    let merged = merge(&[&restarted, &wiped, &wiped], 3, Mutations::NONE).unwrap();
+    assert_eq!(
+        merged.outcome,
+        MergeOutcome::AwaitingVotes { have: 1, need: 2 }
+    );
+}
+
 /// What became of one replica's log in view 0.
 #[derive(Clone, Copy, Debug)]
 struct Past {
@@ -248,6 +326,7 @@ fn vote_of(past: Past, log: &[Rc<Header>]) -> DoViewChange {
         entries: entries.collect(),
         uncertain: false,
         trusted: !past.has_restarted,
+        rebuilding: false,
         checkpoint: Op(0),
     }
 }

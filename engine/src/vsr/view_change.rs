@@ -238,7 +238,8 @@ impl Replica {
 
     /// Sends our log to all, once the view is durable, and again every 50 ticks until it starts.
     pub(super) fn send_do_view_change(&mut self, ctx: &mut Context<'_>) {
-        if self.status != Status::ViewChange || self.phase.is_chosen {
+        let is_changing = self.status == Status::ViewChange || self.has_promised_view();
+        if !is_changing || self.phase.is_chosen {
             return;
         }
         self.timers
@@ -289,7 +290,8 @@ impl Replica {
             head,
             entries: entries.collect(),
             uncertain: hidden.is_some(),
-            trusted: self.is_trusted,
+            trusted: self.is_trusted && !self.is_rebuilding(),
+            rebuilding: self.is_rebuilding(),
             checkpoint: self.servable_checkpoint(),
             lives: self.durable.lives,
         }
@@ -319,6 +321,9 @@ impl Replica {
         ctx: &mut Context<'_>,
     ) {
         let kind = MessageKind::DoViewChange;
+        if self.should_promise_view(sender.view, &dvc) {
+            return self.promise_view(sender, ctx);
+        }
         if !self.follows_into_view(kind, sender, ctx) {
             return;
         }
