@@ -64,11 +64,13 @@ pub(crate) struct Identity {
     pub(crate) gates: Gates,
 }
 
-/// Which sweep it is, as this build writes it down, and as one of the first epoch did.
+/// Which sweep it is, as this build writes it down, and as those of earlier epochs did.
 #[derive(Clone, Debug)]
 pub(crate) struct Identities {
     pub(crate) now: Identity,
     pub(crate) first: Identity,
+    /// In epoch 2, `--faults swarm` meant `swarm-2`.
+    pub(crate) second: Identity,
 }
 
 fn first_epoch() -> u32 {
@@ -281,10 +283,10 @@ impl Held {
         if *found == identities.now {
             return Ok(());
         }
-        let written = if found.epoch == first_epoch() {
-            &identities.first
-        } else {
-            &identities.now
+        let written = match found.epoch {
+            1 => &identities.first,
+            2 => &identities.second,
+            _ => &identities.now,
         };
         let of_that_build = Identity {
             epoch: found.epoch,

@@ -34,6 +34,7 @@ fn held(text: &str, identity: &Identity) -> Result<Held, String> {
     let mut taken = Vec::new();
     let identities = Identities {
         now: identity.clone(),
+        second: identity.clone(),
         first: Identity {
             sweep: "as it was written then".into(),
             epoch: 1,

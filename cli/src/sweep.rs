@@ -170,6 +170,7 @@ fn take_up(
     let identities = Identities {
         now: identity(EPOCH)?,
         first: identity(1)?,
+        second: identity(2)?,
     };
     let mut rest = Vec::new();
     let opened = Ledger::open(name, &identities, |row| {

@@ -125,6 +125,10 @@ pub enum Purpose {
     DiskFull = 26,
     /// Which link holds which type of message from a tick on.
     Hold = 27,
+    /// Whether a crashed replica's snapshot is corrupted in a tick, and in which group.
+    SnapshotRot = 28,
+    /// Whether a crashed replica's superblock is corrupted in a tick, and which copy of which group.
+    SuperblockRot = 29,
 }
 
 const _: () = assert!(

@@ -2,7 +2,7 @@
 //! means, value by value, defaults and the script of its story too; a file is never changed once
 //! released. A failure here means that links in chats, papers and bug reports would open wrongly.
 //!
-//! Those whose names begin with `e1-` were made by the build of epoch 1: their hashes are its own, and
+//! Those whose names begin with `eN-` were made by the build of epoch N: their hashes are its own, and
 //! `web/test/museum.test.mjs` plays them there.
 
 #![expect(
@@ -18,7 +18,7 @@ use std::path::Path;
 use engine::scenario::{Run, Setting, decode, encode, write_acts, write_mutations, write_story};
 
 /// Settings that a build did not know yet when it handed out links, and the value that is what it did.
-const LATER: [(&str, &str); 12] = [
+const LATER: [(&str, &str); 14] = [
     ("cluster-crash", "0"),
     ("cluster-restart", "0"),
     ("offset-quorum", "1"),
@@ -31,6 +31,8 @@ const LATER: [(&str, &str); 12] = [
     ("view-change-crash", "0"),
     ("hold-all", "0"),
     ("ordered", "no"),
+    ("snapshot-rot", "0"),
+    ("superblock-rot", "0"),
 ];
 
 /// Every value of a Run, defaults too, so that a changed default is noticed.
@@ -120,7 +122,7 @@ fn check(name: &str, link: &str, expected: &str) {
 #[test]
 fn links_of_the_museum_open_and_mean_what_they_meant() {
     let pieces = pieces();
-    assert!(pieces.len() >= 91, "the museum has lost pieces");
+    assert!(pieces.len() >= 154, "the museum has lost pieces");
     for (name, (link, expected)) in &pieces {
         check(name, link, expected);
     }

@@ -14,7 +14,7 @@ const SWEEP: &str = "--faults swarm --ticks 500 --no-settle --json";
 #[test]
 fn swarm_prints_every_value_it_drew_and_a_short_link() {
     let text = stdout(&fuzz("--seed 211 --faults swarm --ticks 200 --no-settle"));
-    let drawn = engine::scenario::decode("v=1&seed=211&faults=swarm-2").unwrap();
+    let drawn = engine::scenario::decode("v=1&seed=211&faults=swarm-3").unwrap();
     let sizes = [
         format!("replicas {}", drawn.cluster.replicas),
         format!("clients {}", drawn.cluster.clients),
@@ -27,7 +27,7 @@ fn swarm_prints_every_value_it_drew_and_a_short_link() {
         assert!(text.contains(value), "{value} in:\n{text}");
     }
     assert!(
-        text.contains("v=1&seed=211&faults=swarm-2&at=200"),
+        text.contains("v=1&seed=211&faults=swarm-3&at=200"),
         "{text}"
     );
     let given = stdout(&fuzz(

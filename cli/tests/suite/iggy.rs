@@ -115,10 +115,10 @@ fn swarm_is_its_newest_edition_and_given_dice_replace_those_it_draws() {
         "--seed 5 --ticks 100 --faults swarm --replicas 3 --crash-prob 0.01 --no-quiesce",
     ));
     let link = value(&text, "link");
-    for part in ["&faults=swarm-2&", "&crash=0&", "&cluster-crash=0.01&"] {
+    for part in ["&faults=swarm-3&", "&crash=0&", "&cluster-crash=0.01&"] {
         assert!(link.contains(part), "{part} in {link}");
     }
-    let drawn = engine::scenario::decode("v=1&seed=5&faults=swarm-2").unwrap();
+    let drawn = engine::scenario::decode("v=1&seed=5&faults=swarm-3").unwrap();
     assert!(drawn.faults.crash_per_million > 0);
     assert!(drawn.faults.view_change_crash_per_million > 0);
     let run = engine::scenario::decode(&link).unwrap();

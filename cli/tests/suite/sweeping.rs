@@ -35,7 +35,7 @@ fn devices_are_neither_read_nor_written() {
 #[test]
 fn what_was_given_tells_sweeps_apart_not_what_a_seed_draws() {
     let file = Scratch::holding("given", "");
-    let drawn = engine::scenario::decode("v=1&seed=0&faults=swarm-2").unwrap();
+    let drawn = engine::scenario::decode("v=1&seed=0&faults=swarm-3").unwrap();
     let swarm = format!(
         "sweep --seeds 1..3 --faults swarm {SHORT} --resume {}",
         file.name()
@@ -43,7 +43,7 @@ fn what_was_given_tells_sweeps_apart_not_what_a_seed_draws() {
     assert_eq!(totals(&fuzz(&swarm))["seeds"], 2);
     let replicas = drawn.cluster.replicas;
     let other = fuzz(&format!("{swarm} --replicas {replicas}"));
-    assert_refused(&other, "another sweep, faults=swarm-2");
+    assert_refused(&other, "another sweep, faults=swarm-3");
     assert_eq!(totals(&fuzz(&swarm))["resumed"], 2);
 }
 
@@ -74,24 +74,32 @@ fn what_another_build_played_is_counted_and_left_as_it_is() {
     assert_eq!(file.text(), older, "nothing is cut off or added");
 }
 
-/// Files of the first epoch: what stands in each, the flags that made it, seeds that broke a property.
-const EPOCH_1: &[(&str, &str, u64)] = &[
+/// Files of earlier epochs: the epoch, what stands in each, the flags that made it, seeds that broke a property.
+const EARLIER: &[(u32, &str, &str, u64)] = &[
     (
+        1,
         include_str!("museum/epoch-1.jsonl"),
         "--ticks 500 --crash-prob 0.01 --restart-prob 0.05 --crash-primary --ack-quorum-ratio 0.25 \
          --plane mixed --require-faults --min-commits 2",
         0,
     ),
     (
+        1,
         include_str!("museum/epoch-1-swarm.jsonl"),
         "--ticks 400 --faults swarm --mutations M23 --replicas 3",
         1,
     ),
+    (
+        2,
+        include_str!("museum/epoch-2-swarm.jsonl"),
+        "--ticks 1000 --faults swarm --replicas 3 --plane partition",
+        0,
+    ),
 ];
 
 #[test]
-fn files_of_the_first_epoch_are_understood_for_ever() {
-    for (text, flags, violations) in EPOCH_1 {
+fn files_of_earlier_epochs_are_understood_for_ever() {
+    for (epoch, text, flags, violations) in EARLIER {
         let file = Scratch::holding("museum", text);
         let sweep = |seeds: &str| {
             let name = file.name();
@@ -115,7 +123,7 @@ fn files_of_the_first_epoch_are_understood_for_ever() {
         );
         let more = sweep("1..=9");
         assert_eq!(more.status.code(), Some(2));
-        let commit = engine::scenario::commit_of_epoch(1).unwrap();
+        let commit = engine::scenario::commit_of_epoch(*epoch).unwrap();
         assert!(stderr(&more).contains(commit), "{}", stderr(&more));
         assert_eq!(totals(&more)["seeds"], 3);
         let other = fuzz(&format!(
@@ -208,7 +216,7 @@ fn a_drawn_size_of_one_replica_neither_ends_a_sweep_nor_fails_its_gate() {
         "sweep --seeds 1..=40 --faults swarm --ticks 300 --min-ops-compared 1 --require-faults --json",
     );
     let drawn =
-        (1..=40).map(|seed| engine::scenario::decode(&format!("v=1&seed={seed}&faults=swarm-2")));
+        (1..=40).map(|seed| engine::scenario::decode(&format!("v=1&seed={seed}&faults=swarm-3")));
     let alone = drawn.filter(|run| run.as_ref().unwrap().cluster.replicas == 1);
     assert!(alone.count() > 0, "a seed with one replica is needed here");
     assert_eq!(totals(&output)["seeds"], 40, "{}", stderr(&output));
@@ -217,7 +225,7 @@ fn a_drawn_size_of_one_replica_neither_ends_a_sweep_nor_fails_its_gate() {
 #[test]
 fn a_seed_that_asks_for_no_topics_need_not_show_any_whichever_came_first() {
     let asks = |seed: &u64| {
-        let run = engine::scenario::decode(&format!("v=1&seed={seed}&faults=swarm-2")).unwrap();
+        let run = engine::scenario::decode(&format!("v=1&seed={seed}&faults=swarm-3")).unwrap();
         run.workload.plane.asks_metadata()
     };
     let first = (1..100)

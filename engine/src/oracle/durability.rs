@@ -375,7 +375,7 @@ impl Durability {
     /// Every acknowledged op is in a snapshot or has a copy, unless injected faults hit each replica that held it.
     pub(super) fn audit(
         &mut self,
-        snapshot: Op,
+        (snapshot, checkpoint): (Op, Op),
         has_copy: &dyn Fn(Op, Checksum) -> bool,
         faults: &Faults,
         report: &mut Report,
@@ -396,7 +396,8 @@ impl Durability {
                 .without(copies.wiped.and(copies.liars))
                 .iter();
             let intact: Replicas = holders.filter(|&it| !faults.contains(it, op)).collect();
-            if intact.is_empty() && !copies.holders.is_empty() {
+            let is_in_corrupt_snapshot = op <= checkpoint;
+            if is_in_corrupt_snapshot || intact.is_empty() && !copies.holders.is_empty() {
                 self.destroyed.add(op);
                 continue;
             }

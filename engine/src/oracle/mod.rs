@@ -291,17 +291,18 @@ impl Oracles {
     }
 
     /// Checks that every acknowledged op above the newest snapshot has a copy, or that faults destroyed all of them.
+    /// `checkpoints` are the newest one with an intact snapshot, and the newest of all.
     pub fn audit_durability(
         &mut self,
         tick: Tick,
         group: GroupId,
-        snapshot: Op,
+        checkpoints: (Op, Op),
         has_copy: &dyn Fn(Op, Checksum) -> bool,
     ) {
         let (group, mut report) = self.at(tick, group);
         group
             .durability
-            .audit(snapshot, has_copy, &group.faults, &mut report);
+            .audit(checkpoints, has_copy, &group.faults, &mut report);
     }
 
     /// The groups that lost acknowledged ops without a violation.

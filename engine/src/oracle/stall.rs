@@ -59,6 +59,8 @@ pub struct DiskFacts {
     pub commit_max: Op,
     /// Its checkpoint.
     pub checkpoint: Op,
+    /// Whether it has the state of that checkpoint. False if its snapshot was corrupt at boot.
+    pub has_snapshot: bool,
     /// The head of its log.
     pub head: Op,
     /// The highest slot that cannot be read, where that lies above the head: what it acknowledged may
@@ -133,6 +135,11 @@ pub enum Stall {
         /// The op.
         op: Op,
     },
+    /// Every replica of the core that has reached the newest checkpoint has lost its snapshot.
+    SnapshotLost {
+        /// The checkpoint.
+        op: Op,
+    },
 }
 
 /// The proof in words.
@@ -171,6 +178,9 @@ impl std::fmt::Display for Stall {
                     f,
                     "the replication quorum is {need}, and no reachable replica has its body"
                 )
+            }
+            Self::SnapshotLost { op } => {
+                write!(f, "every reachable snapshot of op {op} is corrupt")
             }
             Self::BodyLost { op } => {
                 write!(
@@ -237,10 +247,21 @@ pub fn lost_body(core: &[DiskFacts]) -> Option<Stall> {
 }
 
 /// The last op of a log, above the newest checkpoint, that nobody has a body of: what stood before it is
-/// named by that body alone.
+/// named by that body alone. Up to the checkpoint, the snapshot stands in for the bodies.
 fn body_lost(core: &[DiskFacts], log: &Log, head: Op) -> Option<Stall> {
-    let floor = core.iter().map(|disk| disk.checkpoint).max();
-    let ops = (floor.unwrap_or_default().0 + 1..=head.0).map(Op);
+    let floor = core
+        .iter()
+        .map(|disk| disk.checkpoint)
+        .max()
+        .unwrap_or_default();
+    if floor > Op(0)
+        && !core
+            .iter()
+            .any(|disk| disk.checkpoint == floor && disk.has_snapshot)
+    {
+        return Some(Stall::SnapshotLost { op: floor });
+    }
+    let ops = (floor.0 + 1..=head.0).map(Op);
     let lost = ops.rev().find(|&op| {
         let identity = log.identity(op);
         !core.iter().any(|disk| disk.holds(op, identity))
@@ -350,6 +371,7 @@ mod tests {
             .collect();
         DiskFacts {
             trusted: true,
+            has_snapshot: true,
             replica: ReplicaId(replica),
             log_view: View(log_view),
             commit_max: Op(commit_max),
@@ -366,7 +388,9 @@ mod tests {
 
     fn op_of(stall: Option<Stall>) -> Option<u64> {
         match stall? {
-            Stall::Undecidable { op, .. } | Stall::BodyLost { op } => Some(op.0),
+            Stall::Undecidable { op, .. } | Stall::BodyLost { op } | Stall::SnapshotLost { op } => {
+                Some(op.0)
+            }
             Stall::TooFewVoters { .. } | Stall::TooFewTrusted { .. } => None,
         }
     }

@@ -27,16 +27,20 @@ pub enum Profile {
     /// The same, and what runs learned since: disks that fail, few sessions.
     #[serde(rename = "swarm-2")]
     Swarm2,
+    /// Like `swarm-2`, and also draws ordered links and corrupt snapshots and superblocks.
+    #[serde(rename = "swarm-3")]
+    Swarm3,
 }
 
 impl Profile {
     /// All profiles, mildest first.
-    pub const ALL: [Self; 5] = [
+    pub const ALL: [Self; 6] = [
         Self::None,
         Self::Light,
         Self::Heavy,
         Self::Swarm,
         Self::Swarm2,
+        Self::Swarm3,
     ];
 
     /// The name, as links and scripts spell it.
@@ -48,13 +52,14 @@ impl Profile {
             Self::Heavy => "heavy",
             Self::Swarm => "swarm",
             Self::Swarm2 => "swarm-2",
+            Self::Swarm3 => "swarm-3",
         }
     }
 
     /// Whether it draws all values of a run from the seed.
     #[must_use]
     pub fn is_drawn(self) -> bool {
-        matches!(self, Self::Swarm | Self::Swarm2)
+        matches!(self, Self::Swarm | Self::Swarm2 | Self::Swarm3)
     }
 
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
@@ -63,7 +68,8 @@ impl Profile {
             .find(|profile| profile.name() == text)
             .ok_or_else(|| {
                 let names = Self::ALL.into_iter().map(Self::name);
-                let expected = meant::expected(text, names, "none, light, heavy, swarm or swarm-2");
+                let expected =
+                    meant::expected(text, names, "none, light, heavy, swarm, swarm-2 or swarm-3");
                 Problem::new(shown(text), expected)
             })
     }
@@ -146,6 +152,10 @@ pub struct DiskFaults {
     pub read_fail_per_million: u32,
     /// Chance per tick that a replica's disk is full for a while.
     pub full_per_million: u32,
+    /// Probability per tick that a snapshot of a crashed replica is corrupted.
+    pub snapshot_rot_per_million: u32,
+    /// Probability per tick that a superblock copy of a crashed replica is corrupted.
+    pub superblock_rot_per_million: u32,
     /// Whether damage stays within what a cluster must recover from: at most r - 1 replicas for one
     /// op, each in a way that it can tell, and no lies. What people do is not held by it.
     pub atlas: bool,
@@ -194,6 +204,8 @@ impl Default for DiskFaults {
             sync_fail_per_million: 0,
             read_fail_per_million: 0,
             full_per_million: 0,
+            snapshot_rot_per_million: 0,
+            superblock_rot_per_million: 0,
             atlas: true,
         }
     }

@@ -117,7 +117,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     (
         "v=1&faults=storm",
         "faults: storm",
-        "none, light, heavy, swarm or swarm-2",
+        "none, light, heavy, swarm, swarm-2 or swarm-3",
     ),
     ("v=1&crash=1.5", "crash: 1.5", "a probability from 0 to 1"),
     ("v=1&restart=2", "restart: 2", "a probability from 0 to 1"),
@@ -307,7 +307,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     (
         "v=1&act=9.profile.storm",
         "storm",
-        "none, light, heavy, swarm or swarm-2",
+        "none, light, heavy, swarm, swarm-2 or swarm-3",
     ),
     ("v=1&act=9.heal.1", "heal.1", "no arguments"),
     ("v=1&rot=2", "rot: 2", "a probability from 0 to 1"),

@@ -228,6 +228,10 @@ settings! {
         "probability per tick that all replica links pick new message types to hold";
     Ordered "ordered" faults.network.ordered: Word(NO_YES)
         "whether each link delivers packets in the order they were sent, like TCP";
+    SnapshotRot "snapshot-rot" faults.disk.snapshot_rot_per_million: Rate [Injects]
+        "probability per tick that a snapshot of a crashed replica is corrupted";
+    SuperblockRot "superblock-rot" faults.disk.superblock_rot_per_million: Rate [Injects]
+        "probability per tick that a superblock copy of a crashed replica is corrupted";
 }
 
 impl Setting {

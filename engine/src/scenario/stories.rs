@@ -124,6 +124,8 @@ stories! {
     "m61"
     "m62"
     "rolling"
+    "snapshot"
+    "superblock"
     "untold"
     "unheard"
 }

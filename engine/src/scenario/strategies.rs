@@ -191,6 +191,8 @@ fn verb() -> impl Strategy<Value = Verb> {
             Part::ALL[part]
         )),
         (replica(), op()).prop_map(|(at, op)| Verb::Punch(at, op)),
+        replica().prop_map(Verb::CorruptSnapshot),
+        (replica(), 0..4_u8).prop_map(|(at, copy)| Verb::CorruptSuperblock(at, copy)),
         (replica(), op(), op())
             .prop_filter("another op", |(_, op, to)| op != to)
             .prop_map(|(at, op, to)| Verb::Misdirect(at, op, to)),

@@ -87,6 +87,9 @@ enum Draw {
     IsolatePause = 70,
     Sort = 71,
     SortOften = 72,
+    Ordered = 73,
+    SnapshotRot = 74,
+    SuperblockRot = 75,
 }
 
 const _: () = assert!(
@@ -133,7 +136,7 @@ impl Profile {
             Self::None => NetworkOptions::none(),
             Self::Light => NetworkOptions::light(),
             Self::Heavy => NetworkOptions::heavy(),
-            Self::Swarm | Self::Swarm2 => network(seed),
+            Self::Swarm | Self::Swarm2 | Self::Swarm3 => network(seed),
         }
     }
 }
@@ -219,7 +222,7 @@ pub(super) fn draw_into(values: &mut Values, profile: Profile, seed: u64) {
         ..values.workload
     };
     values.knobs = knobs(&lots, lots.one_of(Draw::Haste, [1, 1, 2, 4]));
-    if profile == Profile::Swarm2 {
+    if profile != Profile::Swarm {
         values.knobs.jitter = lots.one_of(Draw::Jitter, [true, true, true, false]);
         // Fewer than clients in some runs: who asks seldom loses its session to the others.
         let few = lots.between(Draw::FewSessions, 1, 24);
@@ -235,11 +238,17 @@ pub(super) fn draw_into(values: &mut Values, profile: Profile, seed: u64) {
             ]
         });
     }
-    if profile == Profile::Swarm2 && lots.one_of(Draw::Hurry, [true, true, true, false]) {
+    if profile != Profile::Swarm && lots.one_of(Draw::Hurry, [true, true, true, false]) {
         hurry(values, &lots);
     }
     values.shards.count = lots.one_of(Draw::Shards, [1, 1, 2, 3, 4]);
     values.shards.channel_frames_max = lots.one_of(Draw::Mesh, [2, 8, 64, 1_024]);
+    if profile == Profile::Swarm3 {
+        let Faults { network, disk, .. } = &mut values.faults;
+        network.ordered = lots.one_of(Draw::Ordered, [false, false, true]);
+        disk.snapshot_rot_per_million = lots.one_of(Draw::SnapshotRot, [0, 0, 2_000, 20_000]);
+        disk.superblock_rot_per_million = lots.one_of(Draw::SuperblockRot, [0, 0, 2_000, 20_000]);
+    }
 }
 
 /// The highest chance of a crash where all replicas may be down at once: above it many runs commit nothing.
@@ -336,7 +345,7 @@ fn aim(faults: &mut Faults, lots: &Lots) {
 /// What disks do wrong, within what a cluster must recover from; no lies.
 fn disk(lots: &Lots, profile: Profile) -> DiskFaults {
     let since_2 = |draw, rates: [u32; 3]| match profile {
-        Profile::Swarm2 => lots.one_of(draw, rates),
+        Profile::Swarm2 | Profile::Swarm3 => lots.one_of(draw, rates),
         Profile::None | Profile::Light | Profile::Heavy | Profile::Swarm => 0,
     };
     DiskFaults {

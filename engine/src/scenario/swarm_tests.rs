@@ -3,7 +3,7 @@
 use super::*;
 use crate::scenario::{Run, Setting, decode, encode};
 
-const EDITIONS: [Profile; 2] = [Profile::Swarm, Profile::Swarm2];
+const EDITIONS: [Profile; 3] = [Profile::Swarm, Profile::Swarm2, Profile::Swarm3];
 
 /// What only the second edition draws.
 const SINCE_2: [Setting; 6] = [
@@ -46,7 +46,7 @@ fn every_drawn_run_is_valid_and_fits_a_short_link() {
 #[test]
 fn every_value_varies_and_every_size_and_mode_comes_up() {
     let runs: Vec<Run> = (0..500)
-        .map(|seed| drawn_by(Profile::Swarm2, seed))
+        .map(|seed| drawn_by(Profile::Swarm3, seed))
         .collect();
     let constant = [
         Setting::Lie,
@@ -56,7 +56,6 @@ fn every_value_varies_and_every_size_and_mode_comes_up() {
         Setting::OffsetQuorum,
         Setting::Serial,
         Setting::Batch,
-        Setting::Ordered,
     ];
     for setting in Setting::ALL {
         let first = setting.read(&runs[0]);
@@ -183,6 +182,22 @@ fn draws_are_pinned() {
          shards 1 mesh 2 wipe 0.0005 durability persisted cluster-crash 0 cluster-restart 0 \
          offset-quorum 1 sync-fail 0 read-fail 0 disk-full 0 serial no jitter yes batch 0 \
          crash-stability 300 restart-stability 500 hold 0 view-change-crash 0 hold-all 0 \
-         ordered no"
+         ordered no snapshot-rot 0 superblock-rot 0"
     );
+}
+
+#[test]
+fn swarm_3_only_adds_settings_that_swarm_2_leaves_off() {
+    for seed in 0..200 {
+        let mut run = drawn_by(Profile::Swarm3, seed);
+        for setting in [
+            Setting::Ordered,
+            Setting::SnapshotRot,
+            Setting::SuperblockRot,
+        ] {
+            setting.write(0, &mut run);
+        }
+        run.faults.profile = Profile::Swarm2;
+        assert_eq!(run, drawn_by(Profile::Swarm2, seed));
+    }
 }

@@ -20,6 +20,7 @@ use super::skew::Skew;
 use super::values::Cluster;
 use crate::error::InputError;
 use crate::ids::{ClientId, Op, Process, REPLICAS_MAX, ReplicaId};
+use crate::journal::COPIES;
 use crate::vsr::kind::KindSet;
 use crate::vsr::mutation::Mutation;
 
@@ -218,6 +219,14 @@ verbs! {
         part: Part = Part::parse(part)?
     ), ".{at}.op{op}.{part}";
 
+    /// Corrupts the snapshot that a replica's superblock references.
+    "corrupt-snapshot" group ["corrupt-snapshot.1"] "one replica"
+    [at] => CorruptSnapshot(at: ReplicaId = parse_replica(at)?), ".{at}";
+
+    /// Corrupts one of the four copies of a replica's superblock.
+    "corrupt-superblock" group ["corrupt-superblock.1.0"] "a replica, and a superblock copy from 0 to 3"
+    [at, copy] => CorruptSuperblock(at: ReplicaId = parse_replica(at)?, copy: u8 = parse_copy(copy)?), ".{at}.{copy}";
+
     /// An op is gone from both rings of a disk, as if it had never been written.
     "punch" group ["punch.1.op5"] "a replica and an op"
     [at, op] => Punch(at: ReplicaId = parse_replica(at)?, op: Op = parse_op(op)?), ".{at}.op{op}";
@@ -322,7 +331,7 @@ verbs! {
     ), ".{}.{}", setting.name(), setting.text_for_action(value);
 
     /// The network values of a profile.
-    "profile" ["profile.heavy"] "none, light, heavy, swarm or swarm-2"
+    "profile" ["profile.heavy"] "none, light, heavy, swarm, swarm-2 or swarm-3"
     [profile] => Profile(profile: Profile = Profile::parse(profile)?), ".{}", profile.name();
 
     /// A rule of the protocol is off at every replica, or in force again.
@@ -402,6 +411,14 @@ fn names() -> impl Iterator<Item = &'static str> {
         "never-" => "never-CONDITION",
         name => name,
     })
+}
+
+fn parse_copy(text: &str) -> Result<u8, Problem> {
+    let copy = text
+        .parse()
+        .ok()
+        .filter(|&copy: &u8| u32::from(copy) < COPIES);
+    copy.ok_or_else(|| Problem::new(shown(text), "a superblock copy from 0 to 3"))
 }
 
 fn wrong_verb(name: &str, words: &[&str]) -> Problem {

@@ -377,6 +377,8 @@ impl Simulator {
             | Verb::Pause(_)
             | Verb::Resume(_)
             | Verb::Corrupt(..)
+            | Verb::CorruptSnapshot(_)
+            | Verb::CorruptSuperblock(..)
             | Verb::Punch(..)
             | Verb::Misdirect(..)
             | Verb::Tear(_)
@@ -416,6 +418,8 @@ impl Simulator {
             Verb::Pause(replica) => self.set_paused(replica, true),
             Verb::Resume(replica) => self.set_paused(replica, false),
             Verb::Corrupt(..)
+            | Verb::CorruptSnapshot(_)
+            | Verb::CorruptSuperblock(..)
             | Verb::Punch(..)
             | Verb::Misdirect(..)
             | Verb::Tear(_)

@@ -27,6 +27,10 @@ impl Simulator {
     pub(super) fn refusal_to_damage(&self, verb: Verb, group: GroupId) -> Option<String> {
         match verb {
             Verb::Corrupt(replica, op, part) => self.refusal_to_corrupt((replica, group), op, part),
+            Verb::CorruptSnapshot(replica) => self.refusal_to_corrupt_snapshot((replica, group)),
+            Verb::CorruptSuperblock(replica, copy) => {
+                self.refusal_to_corrupt_superblock((replica, group), copy)
+            }
             Verb::Punch(replica, op) => {
                 let mut held = zones(Part::Both)
                     .iter()
@@ -134,6 +138,10 @@ impl Simulator {
                 }
             }
             Verb::Tear(replica) => self.world.disk(replica).set_tearing(true),
+            Verb::CorruptSnapshot(replica) => self.corrupt_snapshot((replica, group)),
+            Verb::CorruptSuperblock(replica, copy) => {
+                self.corrupt_superblock((replica, group), copy)
+            }
             Verb::Lie(replica, lies) => self.world.disk(replica).set_lying(lies),
             Verb::Slow(replica, factor) => self.world.disk(replica).set_slow_factor(factor),
             Verb::FailSync(replica) => self.world.disk(replica).set_sync_failing(true),

@@ -53,6 +53,10 @@ impl Simulator {
                     && (part == Part::Prepare || self.does_prepare_match(at, op))
             }
             Verb::Wipe(replica) => self.is_spare(replica),
+            Verb::CorruptSnapshot(replica) => self.may_lose_snapshot((replica, group)),
+            Verb::CorruptSuperblock(replica, copy) => {
+                self.may_lose_superblock_copy((replica, group), copy)
+            }
             Verb::FailSync(replica) => self.has_voters_without(replica),
             // The redundant header must still tell that something is missing.
             Verb::Misdirect(replica, op, to) => [op, to].into_iter().all(|op| {
@@ -124,6 +128,7 @@ impl Simulator {
                 let mut ops = ops.map(|prepare| prepare.header.op);
                 self.replica_ids()
                     .all(|each| !self.is_unrebuilt(each, group))
+                    && !self.is_snapshot_needed(replica, group)
                     && ops.all(|op| self.is_within_budget((replica, group), op))
             })
     }

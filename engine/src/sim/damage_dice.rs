@@ -1,8 +1,8 @@
 //! What disks do wrong on their own: the dice of the fault profile, in the words that a person would use
 //! for the same. Must never do anything to a disk itself.
 
-use crate::ids::{Op, ReplicaId, Tick};
-use crate::journal::{self, Block, Zone};
+use crate::ids::{GroupId, Op, ReplicaId, Tick};
+use crate::journal::{self, Block, COPIES, Zone};
 use crate::prng::{Purpose, Rng, Throw};
 use crate::scenario::{Action, DiskFaults, GroupName, Part, Verb};
 use crate::sim::disk::Disk;
@@ -114,6 +114,8 @@ impl Simulator {
                 self.roll_failed_read(replica, faults),
             ];
             actions.extend(verbs.into_iter().flatten().map(Action::of));
+            actions.extend(self.roll_snapshot_rot(replica, faults));
+            actions.extend(self.roll_superblock_rot(replica, faults));
         }
         actions
     }
@@ -124,8 +126,11 @@ impl Simulator {
         let group = match whim {
             Whim::Rot { address } | Whim::Misdirect { address, .. } => journal::group(address),
         };
+        self.action_in(group, verb_of(replica, self.world.disk(replica), whim)?)
+    }
+
+    fn action_in(&self, group: GroupId, verb: Verb) -> Option<Action> {
         let name = self.name_of(group)?;
-        let verb = verb_of(replica, self.world.disk(replica), whim)?;
         let is_first = name == GroupName::Partition(0);
         Some(Action {
             verb,
@@ -196,6 +201,33 @@ impl Simulator {
         Some(Verb::Wipe(replica))
     }
 
+    fn roll_snapshot_rot(&self, replica: ReplicaId, faults: &DiskFaults) -> Option<Action> {
+        let (group, _) = self.strike_while_down(replica, Purpose::SnapshotRot, faults)?;
+        self.action_in(group, Verb::CorruptSnapshot(replica))
+    }
+
+    fn roll_superblock_rot(&self, replica: ReplicaId, faults: &DiskFaults) -> Option<Action> {
+        let (group, mut rng) = self.strike_while_down(replica, Purpose::SuperblockRot, faults)?;
+        let copy = u8::try_from(rng.below(COPIES)).ok()?;
+        self.action_in(group, Verb::CorruptSuperblock(replica, copy))
+    }
+
+    /// Draws a fault in a random group of a crashed replica. Snapshots and superblocks are read only at boot, so
+    /// a running replica would usually overwrite the corruption without noticing it.
+    fn strike_while_down(
+        &self,
+        replica: ReplicaId,
+        purpose: Purpose,
+        faults: &DiskFaults,
+    ) -> Option<(GroupId, Rng)> {
+        if self.places[usize::from(replica.0)].up {
+            return None;
+        }
+        let mut rng = self.strike(replica, purpose, faults)?;
+        let index = rng.below(u32::try_from(self.groups.len()).ok()?);
+        Some((*self.groups.get(index as usize)?, rng))
+    }
+
     fn roll_failed_sync(&self, replica: ReplicaId, faults: &DiskFaults) -> Option<Verb> {
         self.strike(replica, Purpose::SyncFail, faults)?;
         Some(Verb::FailSync(replica))
@@ -229,7 +261,7 @@ impl Simulator {
 }
 
 /// The dice that fall for each disk in every tick, and how often each strikes. One that is not here never does.
-fn dice(faults: &DiskFaults) -> [(Purpose, u32); 6] {
+fn dice(faults: &DiskFaults) -> [(Purpose, u32); 8] {
     [
         (Purpose::Lie, faults.lie_per_million),
         (Purpose::Slow, faults.slow_per_million),
@@ -237,10 +269,12 @@ fn dice(faults: &DiskFaults) -> [(Purpose, u32); 6] {
         (Purpose::Wipe, faults.wipe_per_million),
         (Purpose::SyncFail, faults.sync_fail_per_million),
         (Purpose::ReadFail, faults.read_fail_per_million),
+        (Purpose::SnapshotRot, faults.snapshot_rot_per_million),
+        (Purpose::SuperblockRot, faults.superblock_rot_per_million),
     ]
 }
 
-/// What dice want, as the verb that does it. Superblocks suffer torn writes alone.
+/// What dice want, as the verb that does it. Snapshots and superblocks have their own rates.
 fn verb_of(replica: ReplicaId, disk: &Disk<Block>, whim: Whim) -> Option<Verb> {
     match whim {
         Whim::Rot { address } => match disk.durable(address).block()? {

@@ -42,6 +42,7 @@ impl Simulator {
             log_view: superblock.log_view,
             commit_max: superblock.commit_max,
             checkpoint,
+            has_snapshot: self.has_snapshot((replica, group)),
             head,
             hidden,
             slots: slots.collect(),

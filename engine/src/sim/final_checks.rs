@@ -9,27 +9,32 @@ impl Simulator {
     /// Checks in every group that each acknowledged op still exists somewhere.
     pub(crate) fn audit_durability(&self) {
         for &group in &self.groups {
-            let checkpoint = self.newest_snapshot(group);
+            let stored = self
+                .replica_ids()
+                .filter_map(|replica| self.superblock_of(replica, group));
+            let newest = stored.map(|superblock| superblock.checkpoint.op()).max();
+            let checkpoints = (self.newest_snapshot(group), newest.unwrap_or_default());
             let has_copy = |op, checksum| self.has_copy(group, op, checksum);
             let record = &mut *self.world.record.borrow_mut();
             record
                 .oracles
-                .audit_durability(self.tick, group, checkpoint, &has_copy);
+                .audit_durability(self.tick, group, checkpoints, &has_copy);
             record.tell_violations();
         }
     }
 
-    /// The highest op that any replica has in a snapshot.
+    /// The highest op that any replica has in an intact snapshot.
     fn newest_snapshot(&self, group: GroupId) -> Op {
-        let checkpoints =
-            self.replica_ids()
-                .filter_map(|replica| match self.group(replica, group) {
-                    Some(running) => {
-                        let running = &running.borrow().replica;
-                        Some(running.checkpoint().max(running.restored()))
-                    }
-                    None => Some(self.superblock_of(replica, group)?.checkpoint.op()),
-                });
+        let checkpoints = self
+            .replica_ids()
+            .filter(|&replica| self.has_snapshot((replica, group)))
+            .filter_map(|replica| match self.group(replica, group) {
+                Some(running) => {
+                    let running = &running.borrow().replica;
+                    Some(running.checkpoint().max(running.restored()))
+                }
+                None => Some(self.superblock_of(replica, group)?.checkpoint.op()),
+            });
         checkpoints.max().unwrap_or_default()
     }
 

@@ -4,6 +4,7 @@
 mod acts;
 #[cfg(test)]
 mod aimed_dice_tests;
+mod checkpoint_corruption;
 pub mod client;
 mod damage;
 mod damage_atlas;

@@ -129,6 +129,8 @@ impl Simulator {
                 | Verb::Pause(replica)
                 | Verb::Resume(replica)
                 | Verb::Corrupt(replica, ..)
+                | Verb::CorruptSnapshot(replica)
+                | Verb::CorruptSuperblock(replica, _)
                 | Verb::Punch(replica, ..)
                 | Verb::Misdirect(replica, ..)
                 | Verb::Tear(replica)

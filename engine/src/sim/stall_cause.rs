@@ -33,6 +33,7 @@ stall_causes! {
     TooFewTrusted "too-few-trusted" "Too many replicas lost acks that they had sent from memory.";
     UndecidableOp "undecidable-op" "An op may have been committed, and no reachable replica has it.";
     MissingBody "missing-body" "An op is in the log, and no reachable replica has its body.";
+    CorruptSnapshot "corrupt-snapshot" "Every reachable snapshot of the newest checkpoint is corrupt.";
     PrimaryUnreachable "primary-unreachable" "A wiped replica cannot reach the primary that must rebuild it.";
     WrongClusterSize "wrong-cluster-size" "A wiped disk was formatted for another cluster size.";
     Timeouts "timeouts" "The timeouts are too short for the network, or too long to wait for.";
@@ -45,6 +46,7 @@ impl From<&Stall> for StallCause {
             Stall::TooFewTrusted { .. } => Self::TooFewTrusted,
             Stall::Undecidable { .. } => Self::UndecidableOp,
             Stall::BodyLost { .. } => Self::MissingBody,
+            Stall::SnapshotLost { .. } => Self::CorruptSnapshot,
         }
     }
 }

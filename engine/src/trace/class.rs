@@ -165,6 +165,8 @@ fn is_big_act(act: &Act) -> bool {
         | Verb::Settle
         | Verb::EndStory
         | Verb::Corrupt(..)
+        | Verb::CorruptSnapshot(_)
+        | Verb::CorruptSuperblock(..)
         | Verb::Punch(..)
         | Verb::Misdirect(..)
         | Verb::Tear(_)

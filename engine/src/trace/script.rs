@@ -114,6 +114,10 @@ fn done(verb: Verb) -> String {
             };
             format!("corrupt {what} of op {op} on R{replica}'s disk")
         }
+        Verb::CorruptSnapshot(replica) => format!("corrupt R{replica}'s snapshot"),
+        Verb::CorruptSuperblock(replica, copy) => {
+            format!("corrupt copy {copy} of R{replica}'s superblock")
+        }
         Verb::Punch(replica, op) => format!("erase op {op} from R{replica}'s disk"),
         Verb::Misdirect(replica, op, to) => {
             format!("misdirect R{replica}'s write of op {op} to the slot of op {to}")

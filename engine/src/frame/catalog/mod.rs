@@ -46,7 +46,7 @@ const SETTING_TOPICS: &[(&str, &str)] = &[
     ),
     (
         "Disk faults",
-        "tear rot misdirect lie slow wipe sync-fail read-fail disk-full atlas",
+        "tear rot snapshot-rot superblock-rot misdirect lie slow wipe sync-fail read-fail disk-full atlas",
     ),
     ("Clocks", "clock-offset-max clock-drift-max"),
     (
