@@ -279,7 +279,7 @@ for (const width of [1440, 820, 390]) {
     await frameOf(page, "#stuck").getByRole("button", { name: "Play" }).waitFor();
     await inBoth("before");
     await page.getByRole("button", { name: "again and again" }).click();
-    await frameOf(page, "#stuck").getByRole("button", { name: /^Replica 2, .*concerned in a violation/ }).waitFor();
+    await frameOf(page, "#stuck").getByRole("button", { name: /^Replica 2, .*involved in a violation/ }).waitFor();
     await page.locator("[data-step='3']").evaluate((text) => scrollBy(0, text.getBoundingClientRect().top - 600));
     await until(page, "#led", "status.step === 3");
     await inBoth("after");

@@ -138,7 +138,7 @@ test("a run starts with the durability that is chosen, and says what it promises
   const { page } = person;
   await person.open(TWO);
   await person.tab("Run");
-  await page.getByText("it outlives a power cut of all replicas").waitFor();
+  await page.getByText("it survives a power loss on all replicas").waitFor();
   const { link } = await person.place();
   await page.getByRole("combobox", { name: "Durability" }).selectOption("replicated");
   await person.button("Start").click();

@@ -46,11 +46,11 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   const { page } = person;
   await person.open(`${LOSES}&at=560`);
   assert.equal(await page.locator("vsr-timeline .bad").count(), 0);
-  await person.replica(1, ".*concerned in a violation").waitFor({ state: "detached" });
+  await person.replica(1, ".*involved in a violation").waitFor({ state: "detached" });
   const pace = page.getByRole("slider", { name: "Speed" });
   await pace.fill("6");
   await person.button("Play").click();
-  await person.replica(1, ".*concerned in a violation").waitFor();
+  await person.replica(1, ".*involved in a violation").waitFor();
   await person.button("Play").waitFor();
   const said = await page.getByTestId("live").getByText(/^Client 0 was told that write 2 is safe\. It is gone: .* The run stops at tick \d+\.$/).innerText();
   const tick = Number(/tick (\d+)/.exec(said)?.[1]);
@@ -77,7 +77,7 @@ test("the same schedule with the rule in force violates nothing", async () => {
   const person = await Person.calm(site);
   await person.open("v=1&story=a3&at=900");
   assert.equal(await person.page.locator("vsr-timeline .bad").count(), 0);
-  assert.equal(await person.page.getByRole("button", { name: /concerned in a violation/ }).count(), 0);
+  assert.equal(await person.page.getByRole("button", { name: /involved in a violation/ }).count(), 0);
   await person.close();
 });
 

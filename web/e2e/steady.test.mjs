@@ -98,7 +98,7 @@ test("nothing lies on the cells that prove a violation, and it is told in one li
     await person.open(`${LOSES}&at=560`);
     await page.getByRole("slider", { name: "Speed" }).fill("6");
     await person.button("Play").click();
-    await person.replica(1, ".*concerned in a violation").waitFor();
+    await person.replica(1, ".*involved in a violation").waitFor();
     await person.button("Play").waitFor();
     const line = page.getByRole("button", { name: /^Violated: / });
     await line.waitFor();
@@ -128,7 +128,7 @@ test("on a phone a violation is found in 100,000 ticks, and one press leads to i
   assert.ok(width >= 10, `${width} pixels`);
   assert.ok(x >= 0 && x + width <= PHONE.width);
   await page.mouse.click(x + width / 2, y + height / 2);
-  await person.replica(1, ".*concerned in a violation").waitFor();
+  await person.replica(1, ".*involved in a violation").waitFor();
   await person.elsewhere("");
   const { tick } = await person.place();
   assert.ok(tick > 500 && tick < 700, `tick ${tick}`);

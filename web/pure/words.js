@@ -187,7 +187,7 @@ export function violatedProperties(violations) {
  * @type {Record<string, string>}
  */
 export const DURABILITIES = {
-  persisted: "An acknowledged message is on the disks of a quorum: it outlives a power cut of all replicas.",
+  persisted: "An acknowledged message is on the disks of a quorum: it survives a power loss on all replicas.",
   replicated: "An acknowledged message is in the memory of a quorum: it is lost if a quorum crashes at once, and the next view reports the loss.",
 };
 

@@ -51,7 +51,7 @@ function describeNode(frame, node) {
     replica.up && `committed ${replica.commit_min} of ${replica.head}`,
     ...diskTroubles(replica),
     isClockOff(replica) && "clock skew",
-    frame.violations.some(({ replicas }) => replicas.includes(replica.id)) && "concerned in a violation",
+    frame.violations.some(({ replicas }) => replicas.includes(replica.id)) && "involved in a violation",
   ];
   return facts.filter(Boolean).join(", ");
 }
