@@ -1,5 +1,5 @@
 /**
- * A person's own writes: each press of *Write a request* is one, whatever clients are busy with. It must never wait for a
+ * A person's own writes: each press of *Write* is one, whatever clients are busy with. It must never wait for a
  * quiet moment.
  */
 
@@ -22,15 +22,15 @@ test("in the opening every press writes, and what waits is shown until a client 
   const { acts: before } = await person.place();
   /** @type {string[]} */
   const written = [];
-  for (let press = 0; press < 14; press += 1) written.push(await person.acts(person.button("Write a request")));
+  for (let press = 0; press < 14; press += 1) written.push(await person.write());
   assert.ok(written.every((act) => /^\d+\.write\.c0(\.queued)?$/.test(act)), written.join());
   assert.equal(new Set(written).size, 14);
   assert.equal(await person.page.getByText(/^Not done/).count(), 0);
-  await person.page.getByText(/^1?\d requests wait until client 0 is free\.$/).waitFor();
-  await person.page.getByRole("button", { name: /^Client 0, .*, 1?\d more to ask$/ }).waitFor();
+  await person.page.locator("vsr-stage").getByText(/^\+1?\d$/).waitFor();
+  await person.page.getByRole("button", { name: /^Client 0, .*, 1?\d queued$/ }).waitFor();
 
   await person.seconds(5);
-  await person.page.getByText(/until client 0 is free/).waitFor({ state: "detached" });
+  await person.button(/^Client 0, .* queued$/).waitFor({ state: "detached" });
   const { link, hash, acts } = await person.place();
   assert.equal(acts.length, before.length + 14);
   assert.equal((await replayer())(link), hash);
@@ -52,9 +52,9 @@ test("a press that is refused says why once, and leaves nothing in the link", as
   const before = await person.place();
   await person.link(0, 1, ": ").focus();
   await person.page.keyboard.press("Enter");
-  const cut = person.button("Cut link 0–1, both ways");
+  const cut = person.button("Cut R0 → R1");
   for (let press = 0; press < 3; press += 1) await cut.click();
-  const notice = person.page.getByRole("status").getByText("Not done: that is cut already.");
+  const notice = person.page.getByRole("status").getByText(/^Not done: .*already/);
   await notice.waitFor();
   assert.equal(await notice.count(), 1);
   const after = await person.place();
