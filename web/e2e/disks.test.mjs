@@ -77,7 +77,7 @@ test("an act that finds nothing to do says why at once", async () => {
   await person.button("Disk…").click();
   await person.page.getByRole("spinbutton", { name: "op", exact: true }).fill("90");
   await person.button("Erase op 90").click();
-  await person.page.getByRole("status").getByText("Not done: the disk of replica 1 holds nothing of op 90 there.").waitFor();
+  await person.page.getByRole("status").getByText("Action rejected: R1's disk has no such block for op 90.").waitFor();
   assert.doesNotMatch((await person.place()).link, /punch/);
   await person.close();
 });

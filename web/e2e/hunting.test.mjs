@@ -106,7 +106,7 @@ test("the futures of a lost write name the act that doomed it, and lead there", 
   await person.view("Fuzz");
   await page.getByRole("button", { name: "Ask", exact: true }).click();
   const odds = page.getByRole("region", { name: "Odds" });
-  await odds.getByText("Tick 64 made the difference: the story: cut 0, 1 and 2 off from 3 and 4.").waitFor({ timeout: 60_000 });
+  await odds.getByText("Tick 64 made the difference: story: partition R0, R1 and R2 from R3 and R4.").waitFor({ timeout: 60_000 });
   await isClean(person, "odds", { part: ".time" });
   await odds.getByRole("button", { name: "Go there" }).click();
   await person.stands();
@@ -143,7 +143,7 @@ test("two futures stand beside each other on one scale, with the first differenc
   await person.acts(person.button("Crash replica 0"));
   await person.seconds(1);
   await page.getByRole("button", { name: /^Compare with branch \d+/ }).click();
-  const told = page.getByText(/^The runs diverge at tick 501\. crash 0 at 500: By hand: crash 0\. as opened: /);
+  const told = page.getByText(/^The runs diverge at tick 501\. crash R0 at 500: You: crash R0\. as opened: /);
   await told.waitFor();
   // By now the run may be so far on that the log shows only later events.
   await told.getByRole("button", { name: "tick 501" }).click();

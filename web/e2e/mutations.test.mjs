@@ -52,15 +52,15 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   await person.button("Play").click();
   await person.replica(1, ".*involved in a violation").waitFor();
   await person.button("Play").waitFor();
-  const said = await page.getByTestId("live").getByText(/^Client 0 was told that write 2 is safe\. It is gone: .* The run stops at tick \d+\.$/).innerText();
+  const said = await page.getByTestId("live").getByText(/^Op 3 \(C0's write, request #2\) was acknowledged and then lost: .* The run stops at tick \d+\.$/).innerText();
   const tick = Number(/tick (\d+)/.exec(said)?.[1]);
   await page.locator("vsr-timeline .bad").waitFor();
   assert.equal(await page.locator("vsr-timeline .bad").count(), 1);
   await page.locator("vsr-matrix td.bad").first().waitFor();
   await person.tab("Invariants");
   const panel = page.getByRole("tabpanel");
-  await panel.getByText("1 started view 1 with head 2, but view 0 committed op 3").first().waitFor();
-  const row = person.log.getByRole("button", { name: new RegExp(`^${tick}.* I3 commits only rise: 1 started view 1`) });
+  await panel.getByText("R1 started view 1 with its head at op 2, but view 0 committed op 3").first().waitFor();
+  const row = person.log.getByRole("button", { name: new RegExp(`^${tick}.* I3 monotonic commits: R1 started view 1`) });
   await row.waitFor();
   await person.page.keyboard.press("Home");
   await person.at(0);

@@ -89,8 +89,8 @@ test("at its end a visitor writes, and follows the write to its reply", async ()
   await toItsEnd(person);
   const act = await person.acts(cardOf(person).getByRole("button", { name: "Write something" }).first());
   assert.match(act, /\.write\.c0/);
-  await isAt(person, "The write is safe.");
-  await cardOf(person).getByText("Client 0 has the reply").waitFor();
+  await isAt(person, "The write is acknowledged.");
+  await cardOf(person).getByText("C0 has the reply").waitFor();
   await cardOf(person).getByRole("button", { name: /^Next story/ }).click();
   await isAt(person, await cardOf(person).getByRole("heading").innerText());
   assert.match((await person.place()).link, /story=/);
@@ -114,7 +114,7 @@ test("after a reload, and for a friend, the page is the one that was left", asyn
   const person = await Person.hasty(site);
   await toItsEnd(person);
   await person.acts(cardOf(person).getByRole("button", { name: "Write something" }).first());
-  await isAt(person, "The write is safe.");
+  await isAt(person, "The write is acknowledged.");
   await person.button("Pause").click();
   const { link, hash } = await person.place();
   const words = await cardOf(person).innerText();
@@ -124,14 +124,14 @@ test("after a reload, and for a friend, the page is the one that was left", asyn
   await person.stands();
   await person.page.getByRole("tab", { name: "Rules", selected: true }).waitFor();
   await person.button("Close the panel").click();
-  await isAt(person, "The write is safe.");
+  await isAt(person, "The write is acknowledged.");
   await isKnown(person);
   assert.equal((await person.place()).hash, hash);
   assert.equal(await cardOf(person).innerText(), words);
 
   const friend = await Person.calm(site);
   await friend.open(link);
-  await isAt(friend, "The write is safe.");
+  await isAt(friend, "The write is acknowledged.");
   await isKnown(friend);
   assert.equal(await cardOf(friend).innerText(), words);
   await friend.close();

@@ -25,7 +25,7 @@ test("in the opening every press writes, and what waits is shown until a client 
   for (let press = 0; press < 14; press += 1) written.push(await person.write());
   assert.ok(written.every((act) => /^\d+\.write\.c0(\.queued)?$/.test(act)), written.join());
   assert.equal(new Set(written).size, 14);
-  assert.equal(await person.page.getByText(/^Not done/).count(), 0);
+  assert.equal(await person.page.getByText(/^Action rejected/).count(), 0);
   await person.page.locator("vsr-stage").getByText(/^\+1?\d$/).waitFor();
   await person.page.getByRole("button", { name: /^Client 0, .*, 1?\d queued$/ }).waitFor();
 
@@ -37,12 +37,12 @@ test("in the opening every press writes, and what waits is shown until a client 
   await person.close();
 });
 
-test("of several clients one that is free writes", async () => {
+test("with several clients, the visitor chooses which one sends", async () => {
   const person = await Person.calm(site);
-  await person.open(`v=1&seed=7&${QUICK.replace("load=0.2", "load=0")}&clients=3&act=100.cut.c0-012_101.write.c0&at=110`);
-  assert.equal(await person.acts(person.button("Write a request")), "111.write.c1");
-  assert.equal(await person.acts(person.button("Write a request")), "112.write.c2");
-  assert.equal(await person.acts(person.button("Write a request")), "113.write.c0.queued");
+  await person.open("v=1&clients=3&at=110");
+  await person.page.getByRole("combobox", { name: "Send from" }).selectOption("2");
+  assert.equal(await person.acts(person.button("Send")), "111.send.c2.hello");
+  assert.equal(await person.acts(person.button("Read")), "112.read-back.c2");
   await person.close();
 });
 
@@ -54,7 +54,7 @@ test("a press that is refused says why once, and leaves nothing in the link", as
   await person.page.keyboard.press("Enter");
   const cut = person.button("Cut R0 → R1");
   for (let press = 0; press < 3; press += 1) await cut.click();
-  const notice = person.page.getByRole("status").getByText(/^Not done: .*already/);
+  const notice = person.page.getByRole("status").getByText(/^Action rejected: .*already/);
   await notice.waitFor();
   assert.equal(await notice.count(), 1);
   const after = await person.place();

@@ -58,7 +58,7 @@ export function countText(value) {
 }
 
 /**
- * @param {number[]} ids
+ * @param {(number | string)[]} ids
  * @returns {string} `0`, `0 and 1`, `0, 1 and 2`
  */
 export function listText(ids) {

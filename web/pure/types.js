@@ -20,6 +20,7 @@
  * @property {{ load_per_million: number, retry_ticks: number, running: boolean, plane: string, ack_quorum_ratio_per_million: number, durability: string, shell: boolean, retention: number }} workload
  * @property {Replica[]} replicas
  * @property {Client[]} clients
+ * @property {import("./data.js").Data} data
  * @property {Wire[]} links
  * @property {{ code: string, text: string, replica: number | null } | null} why
  * @property {Check[]} checks
@@ -84,13 +85,14 @@
  * @property {number[]} log_votes
  * @property {{ op: number, from: number[] }[]} acks
  * @property {LogEntry[]} log
+ * @property {LogEntry[]} pinned older entries, at the ops of the latest messages
  * @property {{ client: number, session: number, request: number }[]} sessions
  * @property {string} digest
  * @property {{ lies: boolean, tears: boolean, slow_factor: number, full: boolean, fails_sync: boolean, fails_read: boolean, starts_again: number | null, pending: number, unsynced: number }} disk
  * @property {{ offset_micros: number, drift_ppm: number }} clock
  */
 
-/** @typedef {{ op: number, view: number | null, checksum: string | null, state: "committed" | "prepared" | "writing" | "header" | "missing" | "unproven", damaged?: boolean }} LogEntry damaged: the disk could not give it back */
+/** @typedef {{ op: number, view: number | null, checksum: string | null, state: "committed" | "prepared" | "writing" | "header" | "missing" | "unproven", label?: import("./data.js").EntryLabel | null, damaged?: boolean }} LogEntry damaged: the disk could not give it back */
 
 /** @typedef {{ state: "empty" | "whole" | "damaged" | "astray", op: number | null, view: number | null }} DiskBlock astray: it belongs elsewhere */
 /** @typedef {{ slot: number, prepare: DiskBlock, header: DiskBlock }} DiskSlot */
@@ -154,6 +156,13 @@
 /** @typedef {{ id: string, name: string, state: "holds" | "violated", compared: number, found: number, text: string }} Check found: how often it was violated */
 /** @typedef {{ property: string, tick: number, group: number | string, op: number | null, replicas: number[], text: string, words: string, felt: boolean }} Violation text: for who knows the protocol; words: for everybody; felt: a client would notice */
 /** @typedef {{ kind: string, text: string }} Verdict */
+
+/**
+ * @typedef {object} Catalog rules and settings are ordered by topic
+ * @property {{ id: string, topic: string, name: string }[]} rules
+ * @property {{ key: string, topic: string, meaning: string, value: string, live: boolean }[]} settings live: it can change during a run
+ * @property {{ id: string, kind: "safety" | "liveness", meaning: string, when: string }[]} invariants
+ */
 
 /**
  * @typedef {object} EventRow

@@ -14,8 +14,8 @@ import { listText } from "./format.js";
  * @returns {{ client: number, group: string } | null} who writes, and where; nothing where it is no write
  */
 export function writerOf(act) {
-  const found = /^\d+\.write\.c(\d+)/.exec(act);
-  return found ? { client: Number(found[1]), group: /\.(meta|g\d+)\b/.exec(act)?.[1] ?? "g0" } : null;
+  const found = /^\d+\.(?:write\.c(\d)|send\.c(\d)\.[^.]+)/.exec(act);
+  return found ? { client: Number(found[1] ?? found[2]), group: /\.(meta|g\d+)\b/.exec(act.slice(found[0].length))?.[1] ?? "g0" } : null;
 }
 
 /**
@@ -39,22 +39,24 @@ export function requestOf(act, frame) {
 export function tellRequest(request, frame, rows) {
   const client = frame.clients.find(({ id }) => id === request.client);
   if (!client || frame.group !== request.group || client.session !== request.session) return null;
-  const who = `Client ${client.id}`;
+  const who = `C${client.id}`;
   if (client.request < request.number) {
-    return { title: "The write waits its turn.", text: `${who} asks for one thing at a time, and has no reply to the last one yet.` };
+    return { title: "The write is queued.", text: `${who} sends one request at a time and is still waiting for an earlier reply.` };
   }
   if (client.request > request.number || client.state !== "waiting") {
-    return { title: "The write is safe.", text: `${who} has the reply: a promise that this write is never lost.` };
+    const isLost = frame.data.writes.findLast(({ by }) => by === "person")?.state === "lost";
+    if (isLost) return { title: "The write is lost.", text: `${who} had the reply, but the log went on without the write.` };
+    return { title: "The write is acknowledged.", text: `${who} has the reply. Crash the primary to see whether the write survives.` };
   }
   const holders = holdersOf(client, frame, rows);
   if (holders.length > 0) {
     const has = holders.length === 1 ? "has" : "have";
-    const text = `${holders.length === 1 ? "Replica" : "Replicas"} ${listText(holders)} ${has} it, ${holders.length} of ${frame.replica_count}. ${who} waits for the reply.`;
+    const text = `${listText(holders.map((id) => `R${id}`))} ${has} it, ${holders.length} of ${frame.replica_count}. ${who} is waiting for the reply.`;
     return { title: "The write is in the log.", text };
   }
   const target = frame.replicas[client.target];
-  const means = !target?.up ? ", which is down. If no reply comes, it asks the next one." : target.primary ? ", which leads." : ", and waits for the reply.";
-  return { title: "The write is on its way.", text: `${who} sent it to replica ${client.target}${means}` };
+  const means = !target?.up ? ", which is down. After a timeout it retries on the next replica." : target.primary ? ", the primary." : " and is waiting for the reply.";
+  return { title: "The write is in flight.", text: `${who} sent it to R${client.target}${means}` };
 }
 
 /**

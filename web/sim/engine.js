@@ -274,6 +274,11 @@ export class Sim {
     return this.#call(() => this.#handle.disk(replica));
   }
 
+  /** @returns {import("../pure/types.js").Catalog} */
+  catalog() {
+    return this.#call(() => this.#handle.catalog());
+  }
+
   /** @returns {import("../pure/types.js").Series} what the run did, second by second */
   series() {
     return this.#call(() => this.#handle.series());

@@ -68,6 +68,12 @@ export class Now {
     return standing && guarded(this.#store, () => standing.disk(replica));
   }
 
+  /** @returns {import("../pure/types.js").Catalog | null} all rules, settings and invariants; null while seeking */
+  catalog() {
+    const { standing } = this.#travel;
+    return standing && guarded(this.#store, () => standing.catalog());
+  }
+
   /** @returns {import("../pure/types.js").Series | null} what the run did until now, second by second; nothing on the way to another place */
   series() {
     const { standing } = this.#travel;

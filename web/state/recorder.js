@@ -187,7 +187,7 @@ export class Recorder {
   tell(rows, marks) {
     const time = performance.now();
     for (const row of rows) {
-      if (row.refused !== null && row.by === "person") this.#store.notify(`Not done: ${row.refused}.`, "warn");
+      if (row.refused !== null && row.by === "person") this.#store.notify(`Action rejected: ${row.refused}.`, "warn");
       if (row.packet !== null && row.fate !== null && row.fate !== "delivered") this.bursts.push({ row, at: time });
     }
     for (const row of marks) if (row.big) this.#store.say(rowText(row));

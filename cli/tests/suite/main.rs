@@ -13,6 +13,7 @@ mod hunting;
 mod iggy;
 mod installing;
 mod links;
+mod messages;
 mod mutants;
 mod pasted;
 mod released;

@@ -1,6 +1,7 @@
 /** The layout of an embed: the controls and views that its author chose, the story card, the playback bar and the caption. */
 
 import { html, nothing } from "lit";
+import "../data/send.js";
 import "../layout/overlays.js";
 import "../share/leave.js";
 import "../stage/active-faults.js";

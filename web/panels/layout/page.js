@@ -3,6 +3,8 @@
 import { html, nothing } from "lit";
 import { Panel, shared } from "../panel.js";
 import "../share/dialogs.js";
+import "../data/send.js";
+import "../data/writes.js";
 import "../stage/active-faults.js";
 import "../stage/fault-tools.js";
 import "../stage/matrix.js";

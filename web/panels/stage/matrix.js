@@ -1,9 +1,10 @@
 /**
- * The log matrix: a row a replica, a column an op; hue is the view, filled is committed, hollow is prepared, cracked is
- * damaged on disk. Pointing at a cell lights its op everywhere. Must never show what no replica and no disk says.
+ * The log matrix: one row per replica, one column per op. A cell names its request. Colour shows the view, and so does a tag
+ * wherever it changes. Filled is committed, hollow is prepared, cracked is corrupt. Pointing at a cell highlights its op.
  */
 
 import { css, html, nothing } from "lit";
+import { cellLabel, fullLabel, logColumns } from "../../pure/data.js";
 import { brokenOps, entryText, isAboutOp, isDamaged } from "../../pure/words.js";
 import { alarmSign, crack } from "./glyphs.js";
 import { hueOf, shared, Panel } from "../panel.js";
@@ -11,7 +12,11 @@ import { hueOf, shared, Panel } from "../panel.js";
 /** @typedef {import("../../pure/types.js").Replica} Replica */
 /** @typedef {import("../../pure/types.js").LogEntry} LogEntry */
 
-const CELL = 26;
+/** Column widths in pixels, as in the styles: without and with the client in the label. */
+const COLUMN = { short: 60, long: 76 };
+const TAG_WIDTH = 20;
+/** How far back a frame reaches in each log. */
+const ENTRIES_SHOWN = 64;
 const SIZE = { width: 24, height: 19 };
 
 /** Rows of cells. */
@@ -60,7 +65,7 @@ export class Matrix extends Panel {
       .c {
         position: relative;
         display: block;
-        width: 24px;
+        width: 58px;
         height: 19px;
         border-radius: 4px;
         border: 1.5px solid var(--h);
@@ -68,6 +73,44 @@ export class Matrix extends Panel {
         font-size: 11.5px;
         line-height: 17px;
         text-align: center;
+      }
+      .long .c {
+        width: 74px;
+      }
+      bdi {
+        display: block;
+        overflow: hidden;
+        text-overflow: ellipsis;
+        white-space: nowrap;
+      }
+      .message bdi {
+        margin: 1px 4px;
+        border-radius: 2px;
+        line-height: 15px;
+        background: var(--mark);
+        color: var(--ink);
+        font-weight: 600;
+      }
+      .lost bdi {
+        text-decoration: line-through 2px var(--bad);
+      }
+      td.tagged {
+        padding-left: 20px;
+      }
+      .c[data-view]::before {
+        content: "v" attr(data-view);
+        position: absolute;
+        right: calc(100% + 3px);
+        color: var(--h);
+        font-weight: 600;
+      }
+      thead th.tagged {
+        padding-left: 20px;
+      }
+      thead th.skips::before {
+        content: "⋯";
+        float: left;
+        margin-left: -17px;
       }
       .committed {
         background: var(--h);
@@ -90,6 +133,7 @@ export class Matrix extends Panel {
       .folded {
         border: 0;
         background: var(--rule);
+        color: var(--ink);
       }
       .saved .c::after {
         content: "";
@@ -100,7 +144,7 @@ export class Matrix extends Panel {
       }
       .c svg {
         position: absolute;
-        inset: -1.5px;
+        inset: -1.5px -1.5px auto auto;
         width: 24px;
         height: 19px;
         overflow: visible;
@@ -161,6 +205,9 @@ export class Matrix extends Panel {
         color: var(--soft);
         white-space: nowrap;
       }
+      .narrow td.says {
+        display: none;
+      }
       tr.down .c {
         --h: var(--faint);
       }
@@ -174,17 +221,15 @@ export class Matrix extends Panel {
         th {
           padding-right: 6px;
         }
-        .word,
-        td.says {
-          display: none;
-        }
         .c,
         .c svg {
-          width: 21px;
           height: 16px;
         }
         .c {
           line-height: 14px;
+        }
+        .message bdi {
+          line-height: 12px;
         }
       }
     `,
@@ -242,15 +287,18 @@ export class Matrix extends Panel {
     const { frame } = this.state;
     if (!frame) return nothing;
     const isNarrow = this.#width < 640;
-    const room = this.#width - (isNarrow ? 40 : 310);
-    const count = Math.max(4, Math.floor(room / (isNarrow ? 23 : CELL)));
-    const newest = Math.max(count, ...frame.replicas.map((replica) => replica.head + 1));
-    const ops = Array.from({ length: count }, (_, index) => newest - count + 1 + index);
-    const lit = this.state.lit ?? this.#selectedOp();
-    const first = ops[0] ?? 1;
+    const withClient = frame.client_count > 1;
+    const logs = frame.replicas.map(({ pinned, log }) => new Map([...pinned, ...log].map((entry) => [entry.op, entry])));
     const head = Math.max(...frame.replicas.map((replica) => replica.head));
-    this.#at = { row: Math.min(this.#at.row, frame.replica_count - 1), op: Math.min(newest, Math.max(first, this.#op ?? head)) };
-    return html`<div class="wrap">
+    const firstBroken = Math.min(...frame.replicas.flatMap(({ id }) => [...brokenOps(frame, id)]));
+    const marked = [firstBroken, this.parted ?? 0].filter((op) => op + ENTRIES_SHOWN > head && logs.some((log) => log.has(op)));
+    const room = this.#width - (isNarrow ? 28 : 210);
+    const { ops, tagged } = fitColumns(logs, head, [...marked, ...frame.data.pinned_ops], room, withClient ? COLUMN.long : COLUMN.short);
+    const lit = this.state.lit ?? this.#selectedOp();
+    const lost = new Set(frame.data.writes.filter(({ state }) => state === "lost").map(({ checksum }) => checksum));
+    const columnClass = (/** @type {number} */ op) => `${op === lit ? "lit" : ""} ${op === this.parted ? "parts" : ""} ${tagged.has(op) ? "tagged" : ""}`;
+    this.#at = { row: Math.min(this.#at.row, frame.replica_count - 1), op: ops.find((op) => op >= (this.#op ?? head)) ?? ops.at(-1) ?? 1 };
+    return html`<div class="wrap ${isNarrow ? "narrow" : ""} ${withClient ? "long" : ""}">
       <table
         aria-label="Log matrix"
         class="num"
@@ -258,30 +306,31 @@ export class Matrix extends Panel {
         @pointerleave=${this.#unlight}
         @focusin=${(/** @type {Event} */ event) => this.#light(event)}
         @focusout=${this.#unlight}
-        @keydown=${(/** @type {KeyboardEvent} */ event) => this.#keyed(event, first, newest)}
+        @keydown=${(/** @type {KeyboardEvent} */ event) => this.#keyed(event, ops)}
       >
         <thead>
           <tr>
-            <th scope="col"><span class="word">log, by </span>op</th>
-            ${ops.map((op) => html`<th scope="col" class="${op === lit ? "lit" : ""} ${op === this.parted ? "parts" : ""}">${op}</th>`)}
-            <th class="unseen" scope="col">frontiers</th>
+            <th scope="col">op</th>
+            ${ops.map((op, index) => html`<th scope="col" class="${columnClass(op)} ${index > 0 && ops[index - 1] !== op - 1 ? "skips" : ""}">${op}</th>`)}
+            <th class="unseen" scope="col">progress</th>
           </tr>
         </thead>
         <tbody>
           ${frame.replicas.map((replica, row) => {
-            const byOp = new Map(replica.log.map((entry) => [entry.op, entry]));
             const broken = brokenOps(frame, replica.id);
             return html`<tr class=${replica.up ? "" : "down"}>
-              <th scope="row"><span class="word">replica </span><b>${replica.id}</b></th>
+              <th scope="row" aria-label="replica ${replica.id}"><b>R${replica.id}</b></th>
               ${ops.map((op) => {
                 const isBroken = broken.has(op);
+                const entry = logs[row]?.get(op);
                 const marks = [
-                  op === lit ? "lit" : "",
+                  columnClass(op),
                   isBroken ? "bad" : "",
-                  op > 0 && op === replica.checkpoint ? "saved" : "",
-                  op === this.parted ? "parts" : "",
+                  op === replica.checkpoint ? "saved" : "",
+                  entry?.label?.text === undefined ? "" : "message",
+                  entry && lost.has(entry.checksum) ? "lost" : "",
                 ];
-                return this.#cell(byOp.get(op), row, op, { kind: marks.join(" "), isSaved: op <= replica.checkpoint, isBroken });
+                return this.#cell(entry, row, op, { kind: marks.join(" "), isSaved: op <= replica.checkpoint, isBroken, isTagged: tagged.has(op), withClient });
               })}
               <td class="says">${frontiers(replica)}</td>
             </tr>`;
@@ -303,19 +352,21 @@ export class Matrix extends Panel {
    * @param {LogEntry | undefined} entry
    * @param {number} row
    * @param {number} op
-   * @param {{ kind: string, isSaved: boolean, isBroken: boolean }} marks isSaved: the checkpoint has it; isBroken: it shows that a check is violated
+   * @param {{ kind: string, isSaved: boolean, isBroken: boolean, isTagged: boolean, withClient: boolean }} marks isSaved: the checkpoint has it; isBroken: it shows that a check is violated
    */
-  #cell(entry, row, op, { kind, isSaved, isBroken }) {
+  #cell(entry, row, op, { kind, isSaved, isBroken, isTagged, withClient }) {
     const isHere = this.#at.row === row && this.#at.op === op;
     const view = entry?.view ?? null;
     const isFolded = isSaved && view === null && !(entry && isDamaged(entry));
     const state = isFolded ? "folded" : entry ? (view === null ? "missing" : `${entry.state} ${hueOf(view)}`) : "none";
     const text = isFolded ? `op ${op}, in the checkpoint` : entry ? entryText(entry) : "";
     // Its title is the cell's name. Words in the cell would be laid out, unseen as they are, and there are hundreds of cells.
-    const title = [text, isBroken ? "a check is violated here" : ""].filter(Boolean).join(", ");
+    const title = [text, entry?.label && fullLabel(entry.label), isBroken && "an invariant is violated here"].filter(Boolean).join(", ");
+    const withoutBody = isFolded ? "snapshot" : view === null ? "missing" : "header";
+    const label = entry?.label ? cellLabel(entry.label, withClient) : entry || isFolded ? withoutBody : "";
     return html`<td class=${kind} data-op=${op} data-row=${row} tabindex=${isHere ? 0 : -1} title=${title || nothing}>
-      <span class="c ${state}" aria-hidden="true"
-        >${view}${
+      <span class="c ${state}" data-view=${isTagged ? (view ?? nothing) : nothing} aria-hidden="true"
+        ><bdi>${label}</bdi>${
           entry && isDamaged(entry) ? html`<svg viewBox="0 0 ${SIZE.width} ${SIZE.height}" aria-hidden="true">${crack(0, 0, SIZE.width, SIZE.height)}</svg>` : nothing
         }${isBroken ? html`<svg class="sign" viewBox="0 0 12 11" aria-hidden="true">${alarmSign(6, 6, 5)}</svg>` : nothing}</span
       >
@@ -345,17 +396,16 @@ export class Matrix extends Panel {
   /**
    * Arrows go from cell to cell, so that Tab need not pass them all.
    * @param {KeyboardEvent} event
-   * @param {number} first
-   * @param {number} newest
+   * @param {number[]} ops
    */
-  #keyed(event, first, newest) {
+  #keyed(event, ops) {
     const step = { ArrowLeft: [0, -1], ArrowRight: [0, 1], ArrowUp: [-1, 0], ArrowDown: [1, 0] }[event.key];
     if (!step || event.shiftKey) return;
     event.preventDefault();
     event.stopPropagation();
     const rows = this.state.frame?.replica_count ?? 1;
     const row = Math.min(rows - 1, Math.max(0, this.#at.row + (step[0] ?? 0)));
-    this.#op = Math.min(newest, Math.max(first, this.#at.op + (step[1] ?? 0)));
+    this.#op = ops[ops.indexOf(this.#at.op) + (step[1] ?? 0)] ?? this.#at.op;
     this.#at = { row, op: this.#op };
     this.requestUpdate();
     void this.updateComplete.then(() => this.#focusCell());
@@ -368,14 +418,31 @@ export class Matrix extends Panel {
 }
 
 /**
+ * Chooses as many columns as fit. A column is tagged with its views if it follows a gap or the view changes in any log.
+ * @param {Map<number, LogEntry>[]} logs
+ * @param {number} head
+ * @param {number[]} pinned
+ * @param {number} room
+ * @param {number} width of a column
+ */
+function fitColumns(logs, head, pinned, room, width) {
+  const startsView = (/** @type {number} */ op) => logs.some((log) => typeof log.get(op)?.view === "number" && log.get(op)?.view !== log.get(op - 1)?.view);
+  for (let count = Math.max(2, Math.floor(room / width)); ; count--) {
+    const ops = logColumns(head, count, pinned);
+    const tagged = new Set(ops.filter((op, index) => ops[index - 1] !== op - 1 || startsView(op)));
+    if (count === 2 || count * width + tagged.size * TAG_WIDTH <= room) return { ops, tagged };
+  }
+}
+
+/**
  * @param {Replica} replica
  * @returns {string}
  */
 function frontiers(replica) {
   const { asked } = replica;
-  if (replica.up && asked) return `committed ${replica.commit_min}, asks for ${asked.from} to ${asked.through}${asked.times > 1 ? ` ×${asked.times}` : ""}`;
+  if (replica.up && asked) return `commit ${replica.commit_min}, repairing ${asked.from}–${asked.through}${asked.times > 1 ? ` ×${asked.times}` : ""}`;
   if (replica.up) return `head ${replica.head}, committed ${replica.commit_min}`;
-  return `down, with op ${replica.log[replica.log.length - 1]?.op ?? 0} on disk`;
+  return `down, WAL ends at op ${replica.log.at(-1)?.op ?? 0}`;
 }
 
 customElements.define("vsr-matrix", Matrix);

@@ -1,0 +1,51 @@
+//! A visitor's message stays intact, and stays text, in every output of the CLI.
+
+use serde_json::{Value, json};
+
+use crate::harness::{fuzz, stderr, stdout};
+
+const TEXT: &str = "\"é'\\\n$x";
+const SEND: &str = "send.c0.hex.22c3a9275c0a2478";
+
+#[test]
+fn a_message_survives_failover_and_every_trace_format() {
+    let url = format!("v=1&act=100.{SEND}_200.crash.0_210.read-back.c0&at=1500");
+    let trace = |format: &str| {
+        let output = fuzz(&format!("trace --link {url} --format {format}"));
+        assert!(output.status.success(), "{}", stderr(&output));
+        stdout(&output)
+    };
+    let lines = |format: &str| -> Vec<Value> {
+        trace(format)
+            .lines()
+            .map(|line| serde_json::from_str(line).unwrap())
+            .collect()
+    };
+    let history = lines("history");
+    let read = history.iter().rfind(|it| it["f"] == "read-back").unwrap();
+    assert_eq!(read["value"]["messages"], json!([TEXT]));
+    let event = format!("you: C0 sends “{}”", TEXT.replace('\n', "\\n"));
+    assert!(trace("text").contains(&event));
+    assert!(trace("shiviz").contains(&event));
+    assert!(lines("jsonl").iter().any(|it| it["text"] == event));
+    let perfetto: Value = serde_json::from_str(&trace("perfetto")).unwrap();
+    assert!(perfetto.to_string().contains(&json!(event).to_string()));
+}
+
+#[test]
+fn a_lost_message_survives_replay_shrinking_and_a_printed_test() {
+    let url = format!("v=1&load=0&mutations=M01&act=100.cut.0-12_110.{SEND}&at=1000");
+    let replay = fuzz(&format!("replay --link {url}"));
+    assert_eq!(replay.status.code(), Some(1));
+    assert!(stdout(&replay).contains(SEND));
+    // Losing the session's op would violate I4 too, so the shrinker is asked for the message's reply.
+    for command in ["shrink --until replied-c0-1", "test --property I4"] {
+        let output = fuzz(&format!("{command} --link {url}"));
+        assert!(
+            stdout(&output).contains(SEND),
+            "{}{}",
+            stdout(&output),
+            stderr(&output)
+        );
+    }
+}

@@ -1,0 +1,110 @@
+/** A text box that sends the visitor's message through a client, and a button that reads the messages back. */
+
+import { css, html, nothing } from "lit";
+import { sendAction } from "../../pure/data.js";
+import { Panel, shared } from "../panel.js";
+
+const DEFAULT_TEXT = "hello";
+
+export class Send extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      form {
+        display: flex;
+        gap: 6px;
+      }
+      input {
+        flex: auto;
+        width: 130px;
+      }
+      p {
+        /* Wraps within the form instead of widening it. */
+        contain: inline-size;
+      }
+      @media (pointer: coarse) {
+        input {
+          /* iOS zooms the page for smaller text. */
+          font-size: 16px;
+        }
+      }
+    `,
+  ];
+
+  #text = "";
+  #chosenClient = 0;
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched({ frame }) {
+    return [frame?.client_count];
+  }
+
+  get #client() {
+    return this.#chosenClient < (this.state.frame?.client_count ?? 0) ? this.#chosenClient : 0;
+  }
+
+  get #error() {
+    const bytes = new TextEncoder().encode(this.#text).length;
+    const limit = this.state.frame?.data.message_bytes_max ?? 0;
+    return bytes > limit ? `Message too long: ${bytes} bytes. The limit is ${limit}.` : "";
+  }
+
+  /** @override */
+  render() {
+    const { frame } = this.state;
+    if (!frame?.client_count) return nothing;
+    const error = this.#error;
+    const clients = frame.clients.map(({ id }) => html`<option value=${id} .selected=${id === this.#client}>C${id}</option>`);
+    return html`<form @submit=${this.#send}>
+        ${clients.length > 1 ? html`<select aria-label="Send from" @change=${this.#choose}>${clients}</select>` : nothing}
+        <input
+          type="text"
+          dir="auto"
+          aria-label="Message"
+          aria-invalid=${error !== ""}
+          title="Any text, up to ${frame.data.message_bytes_max} bytes"
+          placeholder=${DEFAULT_TEXT}
+          autocomplete="off"
+          enterkeyhint="send"
+          .value=${this.#text}
+          @input=${this.#type}
+        />
+        <button title="Write this message to the replicated log">Send</button>
+        <button type="button" title="Read your messages back from the cluster" @click=${() => this.#act(`read-back.c${this.#client}`)}>Read</button>
+      </form>
+      ${error ? html`<p class="small" role="alert">${error}</p>` : nothing}`;
+  }
+
+  /** @param {Event} event */
+  #type(event) {
+    this.#text = /** @type {HTMLInputElement} */ (event.target).value;
+    this.requestUpdate();
+  }
+
+  /** @param {Event} event */
+  #choose(event) {
+    this.#chosenClient = Number(/** @type {HTMLSelectElement} */ (event.target).value);
+  }
+
+  /** @param {Event} event */
+  async #send(event) {
+    event.preventDefault();
+    if (this.#error) return;
+    const text = this.#text;
+    const { branches } = this.state;
+    await this.#act(sendAction(this.#client, text.trim() === "" ? DEFAULT_TEXT : text));
+    // A rejected action changes no branch, and the text stays for another try.
+    if (this.state.branches !== branches && this.#text === text) this.#text = "";
+    this.requestUpdate();
+  }
+
+  /** Acts in the topic partition on screen. The metadata group holds no messages, so it gives way to the first one. @param {string} action */
+  #act(action) {
+    const { group = "g0", groups = [] } = this.state.frame ?? {};
+    if (group === "meta" && groups.length > 1) this.app.now.showGroup("g0");
+    return this.app.hand.act(group === "meta" || group === "g0" ? action : `${action}.${group}`);
+  }
+}
+
+customElements.define("vsr-send", Send);

@@ -1,0 +1,122 @@
+/** The visitor's writes with their state, and the result of the last read. Takes no space until there is one. */
+
+import { css, html, nothing } from "lit";
+import { clockText } from "../../pure/format.js";
+import { upright } from "../layout/sizes.js";
+import { figure, Panel, shared } from "../panel.js";
+
+const STATES = {
+  pending: { sign: "…", help: "The client has no reply yet" },
+  acknowledged: { sign: "✓", help: "The client has the reply" },
+  lost: { sign: "✕", help: "The client had the reply, but the log went on without this write" },
+  unknown: { sign: "?", help: "The client lost its session, so this write may or may not have taken effect" },
+};
+
+export class Writes extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      :host {
+        flex: none;
+        font-size: 13.5px;
+      }
+      section {
+        /* Beside the logs it takes their height, so the stage does not move. */
+        contain: size;
+        width: 270px;
+        height: 100%;
+        min-height: 72px;
+        padding: 8px 14px;
+        border-left: 1px solid var(--rule);
+        overflow-y: auto;
+        overflow-wrap: anywhere;
+      }
+      section:focus-visible {
+        outline-offset: -2px;
+      }
+      ul {
+        margin: 0;
+        padding: 0;
+      }
+      li {
+        display: flex;
+        gap: 8px;
+        white-space: nowrap;
+      }
+      bdi {
+        font-weight: 600;
+      }
+      li bdi {
+        overflow: hidden;
+        text-overflow: ellipsis;
+      }
+      .state {
+        margin-left: auto;
+      }
+      .acknowledged .state {
+        color: var(--ok);
+      }
+      .lost {
+        color: var(--bad);
+        font-weight: 600;
+      }
+      .lost bdi {
+        text-decoration: line-through;
+      }
+      @media ${upright}, ${figure} {
+        section {
+          contain: inline-size;
+          width: auto;
+          min-height: 0;
+          max-height: 64px;
+          padding: 2px 12px;
+          border: 0;
+        }
+      }
+    `,
+  ];
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched({ frame, isPlaying }) {
+    return [JSON.stringify(frame?.data), frame?.client_count, isPlaying];
+  }
+
+  /** @override */
+  render() {
+    const { frame, isPlaying } = this.state;
+    if (!frame) return nothing;
+    const { read } = frame.data;
+    // A story's cards already describe its generated writes.
+    const writes = frame.data.writes.filter(({ by, text }) => by === "person" || text !== null).reverse();
+    if (writes.length === 0 && !read) return nothing;
+    const isWaiting = !isPlaying && [read, ...writes].some((request) => request?.state === "pending");
+    return html`<section aria-label="Your writes" aria-live="polite" tabindex="0">
+      ${read ? html`<p data-testid="read-back"><span class="soft">Read at ${clockText(read.tick)}:</span> ${readResult(read)}</p>` : nothing}
+      <ul>${writes.map((write) => writeRow(write, frame.client_count > 1))}</ul>
+      ${isWaiting ? html`<p class="soft">Paused. Press Play to continue.</p>` : nothing}
+    </section>`;
+  }
+}
+
+/** @param {import("../../pure/data.js").Read} read */
+function readResult({ state, texts }) {
+  if (texts === null) return state === "pending" ? "waiting for the reply" : "no reply, the session was lost";
+  if (texts.length === 0) return "none of your messages found";
+  return texts.map((text, index) => html`${index > 0 ? ", " : ""}“<bdi>${text}</bdi>”`);
+}
+
+/**
+ * @param {import("../../pure/data.js").Write} write
+ * @param {boolean} withClient
+ */
+function writeRow({ client, text, state, op }, withClient) {
+  const { sign, help } = STATES[state];
+  return html`<li class=${state}>
+    <bdi title=${text ?? nothing}>${text ?? "write"}</bdi>
+    <span class="soft num">${withClient ? `C${client} ` : ""}${op === null ? "" : `op ${op}`}</span>
+    <span class="state" title=${help}><span aria-hidden="true">${sign}</span> ${state}</span>
+  </li>`;
+}
+
+customElements.define("vsr-writes", Writes);

@@ -1,0 +1,49 @@
+/** Labels for log entries, the choice of log columns, and the actions that send a message and read it back. */
+
+/** @typedef {"pending" | "acknowledged" | "lost" | "unknown"} RequestState */
+/** @typedef {{ kind: string, client: number, request: number, text?: string }} EntryLabel */
+/** @typedef {{ client: number, by: string | null, text: string | null, state: RequestState, op: number | null, checksum: string | null }} Write */
+/** @typedef {{ client: number, tick: number, state: RequestState, texts: string[] | null }} Read */
+/** @typedef {{ writes: Write[], read: Read | null, pinned_ops: number[], message_bytes_max: number }} Data */
+
+/**
+ * @param {EntryLabel} label
+ * @param {boolean} withClient request numbers are unique only per client
+ * @returns {string} `hello`, `write #3` or `C1 read #4`
+ */
+export function cellLabel({ kind, client, request, text }, withClient) {
+  return text ?? `${withClient ? `C${client} ` : ""}${kind}${request > 0 ? ` #${request}` : ""}`;
+}
+
+/**
+ * @param {EntryLabel} label
+ * @returns {string}
+ */
+export function fullLabel({ kind, client, request, text }) {
+  if (request === 0) return `C${client}'s session registration`;
+  return `C${client}'s request #${request}, ${kind}${text === undefined ? "" : ` “${text}”`}`;
+}
+
+/**
+ * The newest ops, preceded by pinned ops that would otherwise have scrolled away. Those get at most half of the columns.
+ * @param {number} newest
+ * @param {number} count
+ * @param {number[]} pinned most important first
+ * @returns {number[]} ascending
+ */
+export function logColumns(newest, count, pinned) {
+  const ops = new Set([...new Set(pinned)].slice(0, Math.floor(count / 2)));
+  for (let op = Math.max(newest, count); ops.size < count; op--) ops.add(op);
+  return [...ops].sort((a, b) => a - b);
+}
+
+/**
+ * The engine rewrites hex as plain text in URLs where it can.
+ * @param {number} client
+ * @param {string} text
+ * @returns {string}
+ */
+export function sendAction(client, text) {
+  const digits = Array.from(new TextEncoder().encode(text), (byte) => byte.toString(16).padStart(2, "0"));
+  return `send.c${client}.hex.${digits.join("")}`;
+}
