@@ -164,12 +164,12 @@ impl Ticker {
         self.stage = progress.stage;
         self.said = Instant::now();
         out::note!(
-            "{:>6.1} s  {}: {} left, met at tick {}, {} runs",
+            "{:>6.1} s  {}: {} left, goal met at tick {}, {}",
             self.began.elapsed().as_secs_f64(),
             progress.stage,
             progress.left,
             progress.tick,
-            progress.runs
+            counted(progress.runs, "run", "runs")
         );
     }
 }

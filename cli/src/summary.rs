@@ -3,6 +3,7 @@
 
 use std::io::IsTerminal as _;
 
+use engine::command::replay_command;
 use engine::frame::ViolationFrame;
 use engine::run::VerdictKind;
 use engine::scenario::{BUILT_IN, BuiltIn, Run, Setting};
@@ -187,7 +188,7 @@ fn violations(violations: &[ViolationFrame]) -> String {
 
 /// The command that reproduces a run.
 pub(crate) fn replay(link: &str) -> String {
-    row("replay", &format!("workload-fuzz replay --link '{link}'"))
+    row("replay", &replay_command(link))
 }
 
 /// Whether a replay reproduced the hash in its URL.

@@ -57,7 +57,7 @@ pub(crate) struct ShrinkArgs {
     /// Preserve a script condition instead of a violation, such as r1-primary-v1
     #[arg(long, value_name = "CONDITION", conflicts_with = "property")]
     pub(crate) until: Option<String>,
-    /// Time limit; print the smallest script so far when it expires
+    /// Time limit; then print the smallest script so far
     #[arg(
         long,
         value_name = "SECONDS",

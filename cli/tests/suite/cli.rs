@@ -123,7 +123,7 @@ fn a_link_is_read_from_a_file_too() {
 fn what_is_wrong_in_a_links_file_is_said_with_its_name() {
     let file = Scratch::holding("foreign", "Dear diary,\n");
     let output = fuzz(&format!("replay --link {}", file.name()));
-    assert_refused(&output, &format!("{}: link: ", file.name()));
+    assert_refused(&output, &format!("{}: URL: ", file.name()));
 }
 
 #[test]
@@ -277,8 +277,8 @@ const REFUSED: &[(&str, &str, &str)] = &[
     ),
     (
         "replay --link v=1&colour=red",
-        "colour: no key",
-        "one of v, seed",
+        "colour: unknown URL key",
+        "expected v, seed",
     ),
     (
         "replay --link /no/such/file",
@@ -322,18 +322,21 @@ const VACUOUS: &[(&str, &str)] = &[
     ("--min-ops-compared 100000", "ops compared"),
     (
         "--require-faults --crash-prob 0.000001",
-        "crashes were asked for",
+        "crashes were enabled",
     ),
     (
         "--require-faults --faults heavy --restart-prob 0.1",
-        "restarts were asked for",
+        "restarts were enabled",
     ),
-    ("--min-metadata-ops-compared 1", "ops of the metadata group"),
+    ("--min-metadata-ops-compared 1", "too few metadata ops"),
     (
         "--plane metadata --min-polls-compared 1",
-        "polls with messages",
+        "too few non-empty polls",
     ),
-    ("--plane uniform --min-owners-compared 9000", "owners"),
+    (
+        "--plane uniform --min-owners-compared 9000",
+        "too few consumer group assignments",
+    ),
     ("--min-data-records-compared 100000", "messages compared"),
     ("--load 0", "too little"),
     ("--no-quiesce --min-commits 100000", "ops committed"),
@@ -395,6 +398,7 @@ fn the_help_of_a_command_tells_its_own_limits() {
     assert!(!trace.contains("fault phase"), "{trace}");
     for (command, limit) in [("mutants", "[default: 50]"), ("shrink", "[default: 60]")] {
         let help = stdout(&fuzz(&format!("{command} --help")));
+        let help = help.split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(help.contains(limit), "{help}");
     }
 }

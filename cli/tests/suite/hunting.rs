@@ -101,7 +101,7 @@ fn shrink_prints_the_few_acts_and_a_link_that_replays() {
     ));
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     assert!(
-        stderr(&output).contains("masking faults"),
+        stderr(&output).contains("removing random faults"),
         "{}",
         stderr(&output)
     );
@@ -239,7 +239,7 @@ fn odds_name_the_crash_that_doomed_a_write() {
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let odds: Value = serde_json::from_str(&stdout(&output)).unwrap();
     let event = &odds["jumps"][0]["events"][0];
-    assert_eq!(event["text"], "the story: crash 0", "{odds}");
+    assert_eq!(event["text"], "story: crash R0", "{odds}");
     assert_eq!(odds["jumps"][0]["after"], event["tick"], "{odds}");
 }
 

@@ -49,7 +49,7 @@ fn a_file_may_be_the_output_of_a_shell_that_writes_utf_16() {
 #[test]
 fn what_hung_on_to_a_link_is_told() {
     let given = format!("https://example.org/#{LINK}&utm_source=chat&fbclid=x");
-    assert_replayed(replay(&given, b""), "--link: fbclid, utm_source left out\n");
+    assert_replayed(replay(&given, b""), "--link: ignored fbclid, utm_source\n");
 }
 
 #[test]

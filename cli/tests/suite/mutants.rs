@@ -73,8 +73,8 @@ fn a_run_with_mutations_says_which_and_how_often_they_mattered() {
     let text = stdout(&output);
     assert_eq!(output.status.code(), Some(101), "{text}");
     for line in [
-        "mutation M08: It starts with its own log.",
-        "mutation M56: Its log",
+        "mutation M08: The new primary uses only its own log.",
+        "mutation M56: Recovery truncates the log",
         "M08 hits          1\n",
         "M56 hits          0\n",
         "&mutations=M08-M56&story=a3",

@@ -199,7 +199,7 @@ impl Shrinker<'_> {
     fn mask(&mut self, first: &Probe) -> Probe {
         let run = self.run.clone();
         let mut best = first.clone();
-        self.say("disabling fault types", best.injected.len());
+        self.say("removing random faults", best.injected.len());
         fewest(first.injected.clone(), FEW_FAULTS, |kept| {
             let Some(probe) = self.probe(&run, Some(kept)) else {
                 return self.unless_ended(false);
@@ -207,7 +207,7 @@ impl Shrinker<'_> {
             if let Some(found) = probe.found {
                 self.found = found;
             }
-            self.say("disabling fault types", probe.injected.len());
+            self.say("removing random faults", probe.injected.len());
             best = probe;
             Some(true)
         });
