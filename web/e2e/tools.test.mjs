@@ -36,7 +36,7 @@ const SIZES = [
 ];
 
 for (const viewport of SIZES) {
-  test(`charts, messages, odds, hunts and comparisons by mouse, finger and keys at ${viewport.width} by ${viewport.height}`, async () => {
+  test(`charts, messages, estimates, fuzzing and comparisons by mouse, finger and keys at ${viewport.width} by ${viewport.height}`, async () => {
     const person = await Person.calm(site, { viewport, hasTouch: true });
     const { page } = person;
     await person.open("v=1&seed=7&clients=2&load=0.2&at=300&act=200.crash.1");
@@ -67,17 +67,18 @@ for (const viewport of SIZES) {
       await page.keyboard.press("Escape");
 
       await view("Fuzz");
-      await press(page.getByRole("button", { name: "Ask", exact: true }));
-      const odds = page.getByRole("region", { name: "Odds" });
-      await see(odds);
-      await press(odds.getByRole("button", { name: "Stop" }));
-      if (way === "mouse") await isClean(person, `odds at ${viewport.width}`, { part: ".time" });
-      await press(odds.getByRole("button", { name: "Close the odds" }));
+      const estimate = page.getByRole("region", { name: "Failure probability" });
+      await press(estimate.getByRole("button", { name: "Estimate" }));
+      await press(estimate.getByRole("button", { name: "Stop" }));
+      await see(estimate.getByText("The estimate is incomplete."));
+      if (way === "mouse") await isClean(person, `Fuzz at ${viewport.width}`, { part: ".scene" });
 
-      const hunt = page.getByRole("region", { name: "Hunt" });
-      await press(hunt.getByRole("button", { name: "Hunt" }));
+      const hunt = page.getByRole("region", { name: "Fuzz seeds" });
+      await press(hunt.getByRole("button", { name: "Fuzz" }));
       await press(hunt.getByRole("button", { name: "Stop" }));
-      await see(hunt.getByRole("button", { name: "Hunt" }));
+      await see(hunt.getByRole("button", { name: "Fuzz" }));
+      await view("Cluster");
+      await press(person.button("Close the estimate"));
     }
     await person.close();
   });

@@ -10,11 +10,11 @@ const COLUMNS_MAX = 240;
 
 /** Classes of messages, with what they are for. */
 export const CLASSES = /** @type {const} */ ([
-  ["client", "requests and answers"],
-  ["replication", "copies of writes"],
-  ["heartbeat", "signs of life"],
-  ["view-change", "changes of leader"],
-  ["repair", "repair"],
+  ["client", "Requests and replies"],
+  ["replication", "Prepares and acks"],
+  ["heartbeat", "Heartbeats"],
+  ["view-change", "View change messages"],
+  ["repair", "Repair and state transfer"],
 ]);
 
 /**

@@ -28,6 +28,7 @@ const TICK = 22;
 /** So many quiet ticks are drawn as they are. */
 const QUIET = 3;
 const FOLD = 46;
+const LABEL_TICKS = 5;
 
 /** How far apart two ticks stand, with nothing between them. */
 const apart = (/** @type {number} */ gap) => (gap > QUIET ? FOLD : gap * TICK);
@@ -41,6 +42,9 @@ export class Scale {
   /** @type {Fold[]} */
   folds = [];
 
+  /** Round ticks to label on the time axis, and the first tick after each fold. @type {{ tick: number, at: number }[]} */
+  labels = [];
+
   /** The last tick in which something happens. */
   get last() {
     return this.#ticks.at(-1) ?? 0;
@@ -51,6 +55,10 @@ export class Scale {
     const fold = this.foldUpTo(tick);
     if (fold) this.folds.push(fold);
     if (tick === this.#ticks.at(-1)) return;
+    const isStart = fold !== null || this.#ticks.length === 0;
+    const labelled = isStart ? tick : tick - (tick % LABEL_TICKS);
+    const at = this.at(labelled);
+    if (isStart || (labelled > this.last && at - (this.labels.at(-1)?.at ?? 0) >= FOLD)) this.labels.push({ tick: labelled, at });
     this.#places.push(this.at(tick));
     this.#ticks.push(tick);
   }
@@ -111,6 +119,8 @@ function between(from, to, value) {
  */
 export class Unrolled {
   bands = new Bands();
+  /** @type {EventRow[]} */
+  rows = [];
   /** @type {Arrow[]} by when they were sent */
   arrows = [];
   /** @type {(Mark & { place: number })[]} */
@@ -140,6 +150,7 @@ export class Unrolled {
     this.first = Math.min(this.first, row.number);
     this.last = row.number;
     if (!this.#isSeen(row)) return;
+    this.rows.push(row);
     this.bands.take(row);
     const mark = this.#markOf(row);
     if (mark) {

@@ -21,12 +21,12 @@ function fromNetwork({ faults, knobs }) {
   const sentences = [];
   const wait = knobs.heartbeat_wait_ticks;
   const beat = knobs.heartbeat_ticks;
-  if (Number(faults.delay_mean_ticks) * 3 + beat > wait) sentences.push("Packets can take longer than the heartbeat wait: expect view changes.");
+  if (Number(faults.delay_mean_ticks) * 3 + beat > wait) sentences.push("Packets can take longer than the heartbeat timeout: expect view changes.");
   const missed = (Number(faults.loss_per_million) / 1_000_000) ** Math.floor(wait / beat);
-  if (missed > 0.001) sentences.push("So many packets are lost that backups will sometimes miss a living primary.");
+  if (missed > 0.001) sentences.push("At this loss rate, backups will sometimes time out on a healthy primary.");
   if (Number(faults.partition_per_million) > 0) {
-    if (faults.partition_mode === "none") sentences.push("No kind of partition is chosen, so none begins.");
-    else if (Number(faults.unpartition_per_million) === 0) sentences.push("Partitions begin but never end.");
+    if (faults.partition_mode === "none") sentences.push("The partition rate has no effect until you choose a partition mode.");
+    else if (Number(faults.unpartition_per_million) === 0) sentences.push("The heal rate is 0, so network partitions never end.");
   }
   return sentences;
 }
@@ -41,14 +41,14 @@ function fromPower({ faults, quorums }) {
 function fromDisks({ faults, replica_count: replicas }) {
   const sentences = [];
   const has = (/** @type {string} */ rate) => Number(faults[`${rate}_per_million`]) > 0;
-  if (has("tear") && !has("crash")) sentences.push("Writes tear only in a crash, and nothing crashes by itself.");
-  if (has("lie") && faults.atlas === true) sentences.push("The fault atlas lets no disk lie by dice: switch it off for lies.");
+  if (has("tear") && !["crash", "cluster_crash", "view_change_crash"].some(has)) sentences.push("Writes tear only in a crash, and random crashes are off.");
+  if (has("lie") && faults.atlas === true) sentences.push("The fault atlas prevents disks from ignoring fsync. Turn it off to inject this fault.");
   if ((has("rot") || has("misdirect")) && faults.atlas === true && replicas === 1) {
-    sentences.push("A lone replica has nobody to repair it: the fault atlas lets nothing rot or go astray.");
+    sentences.push("A single replica has no peer to repair from, so the fault atlas prevents corruption and misdirected writes.");
   }
-  if (has("slow")) sentences.push(`A slow disk takes ${SLOW_FACTORS} times as long: its replica acknowledges late, and prepares are sent again.`);
+  if (has("slow")) sentences.push(`A slow disk takes ${SLOW_FACTORS} times as long: its replica acks late, and Prepares are resent.`);
   if (faults.atlas === false && ["tear", "rot", "misdirect", "lie"].some(has)) {
-    sentences.push("Without the fault atlas damage may take the last copy of an op. No protocol survives that: the cluster may stand still for good.");
+    sentences.push("Without the fault atlas, disk faults can destroy the last copy of an op. No protocol survives that: the cluster may stall permanently.");
   }
   return sentences;
 }
@@ -63,9 +63,9 @@ export function followsFromKnobs({ knobs, faults }) {
   const wait = knobs.heartbeat_wait_ticks;
   const change = knobs.view_change_wait_ticks;
   const mean = Number(faults.delay_mean_ticks);
-  if (wait < beat * 2) sentences.push("Fewer than two heartbeats fit into the heartbeat wait: one that is late begins a view change.");
-  if (change < mean * 4 + 4) sentences.push("A view change takes three packets in a row. The wait may end before: views follow one another and none starts.");
-  if (knobs.abdicate_ticks < mean * 2 + 2) sentences.push("A primary gives up before acks can come back.");
+  if (wait < beat * 2) sentences.push("Fewer than two heartbeats fit into the heartbeat timeout: one late heartbeat can trigger a view change.");
+  if (change < mean * 4 + 4) sentences.push("A view change needs three message delays. With this timeout, view changes may repeat without ever completing.");
+  if (knobs.abdicate_ticks < mean * 2 + 2) sentences.push("The primary abdicates before acks can arrive.");
   if (knobs.pipeline_max === 1) sentences.push("One op at a time: each waits for the one before to be committed.");
   return sentences;
 }

@@ -1,5 +1,6 @@
 /** Which runs a hunt plays, and what it found, sorted. Pure: must never know who plays them. */
 
+import { countText } from "./format.js";
 import { clusterOf, mergeLink, valueIn } from "./link.js";
 
 /** @typedef {import("./types.js").Finding} Finding */
@@ -7,13 +8,13 @@ import { clusterOf, mergeLink, valueIn } from "./link.js";
 
 /** @type {Record<Weather, string>} */
 export const WEATHERS = {
-  storm: "crashes and a bad network, in this cluster",
-  here: "what goes wrong in this run, and no more",
-  swarm: "everything, in another cluster for each seed",
+  storm: "Crashes and network faults",
+  here: "This run’s random faults",
+  swarm: "Swarm: all faults, any cluster",
 };
 
 /** Most of what a profile does not bring: crashes, and clients that ask. */
-const STORM = { faults: "heavy", "cluster-crash": "0.005", "cluster-restart": "0.02", "crash-primary": "yes", load: "0.1" };
+const STORM = { faults: "heavy", ordered: null, "cluster-crash": "0.005", "cluster-restart": "0.02", "crash-primary": "yes", load: "0.1" };
 
 /**
  * @param {string} link of the run that is shown
@@ -23,7 +24,7 @@ const STORM = { faults: "heavy", "cluster-crash": "0.005", "cluster-restart": "0
  */
 export function huntedRun(link, { replicas, clients, mutations }, weather) {
   const rules = { mutations: mutations.join("-") || null };
-  if (weather === "swarm") return mergeLink("v=1", { faults: "swarm-2", ...rules });
+  if (weather === "swarm") return mergeLink("v=1", { faults: "swarm-3", ...rules });
   // The settings of a story stand behind its name.
   const isTold = valueIn(link, "story") !== null;
   const run = isTold ? mergeLink("v=1", { replicas, clients }) : mergeLink(clusterOf(link), { seed: null });
@@ -32,27 +33,42 @@ export function huntedRun(link, { replicas, clients, mutations }, weather) {
 
 /**
  * @typedef {object} Kind
- * @property {string} name of the property, or what else went wrong
- * @property {string} code nothing where it is no property
- * @property {Finding[]} found the shortest run first
+ * @property {string} name what failed
+ * @property {Finding[]} found
  */
 
 /** @type {Record<string, string>} */
-const VERDICTS = { stuck: "Stuck without an excuse", "engine-fault": "The engine itself failed", "story-stuck": "A story stuck" };
+const VERDICTS = { stuck: "Unexpected stall", "engine-fault": "Engine crashed", "story-stuck": "Script did not finish" };
 
 /**
  * @param {Finding[]} findings
- * @returns {Kind[]} by what broke, the most frequent first
+ * @returns {Kind[]} grouped by failure, in order of discovery, so that new findings move no row
  */
 export function kindsOf(findings) {
   /** @type {Map<string, Kind>} */
   const kinds = new Map();
   for (const finding of findings) {
-    const [code, name] = finding.property ?? ["", VERDICTS[finding.verdict] ?? finding.verdict];
-    const kind = kinds.get(name) ?? { name, code, found: [] };
+    const name = failureName(finding);
+    const kind = kinds.get(name) ?? { name, found: [] };
     kinds.set(name, kind);
     kind.found.push(finding);
   }
-  for (const { found } of kinds.values()) found.sort((a, b) => a.tick - b.tick || a.seed - b.seed);
-  return [...kinds.values()].sort((a, b) => b.found.length - a.found.length);
+  return [...kinds.values()];
+}
+
+/** @param {Finding} finding */
+function failureName({ property, verdict }) {
+  if (!property) return VERDICTS[verdict] ?? verdict;
+  const [id, name] = property;
+  return id === "I0" ? "Assertion failed (I0)" : `${name} violated (${id})`;
+}
+
+/**
+ * @param {number} failed
+ * @param {number} total
+ * @returns {string} `5 of 62 seeds failed`
+ */
+export function sweepText(failed, total) {
+  const seeds = `${countText(total)} ${total === 1 ? "seed" : "seeds"}`;
+  return failed === 0 ? `${seeds} passed` : `${countText(failed)} of ${seeds} failed`;
 }

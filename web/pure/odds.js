@@ -1,49 +1,66 @@
-/** What the shares of futures say, in words. Pure: must never draw. */
+/** Describes a failure probability estimate. */
 
 /** @typedef {import("./types.js").Moment} Moment */
-/** @typedef {import("./types.js").Jump} Jump */
+/** @typedef {{ of: string, moments: Moment[], jumps: import("./types.js").Jump[] }} Estimate */
 
-/** @type {Record<string, { asked: string, name: string }>} */
+/** The outcomes that can be estimated. @type {Record<string, { clause: string, name: string }>} */
 export const QUESTIONS = {
-  violation: { asked: "something breaks", name: "Something breaks" },
-  "new-view": { asked: "another view begins", name: "Another view begins" },
-  "never-reply": { asked: "no client has an answer", name: "No client has an answer" },
+  violation: { clause: "an invariant is violated", name: "Invariant violation" },
+  "new-view": { clause: "a new view starts", name: "View change" },
+  "never-reply": { clause: "no client gets a reply", name: "No reply to any client" },
 };
 
-/** From this share on it is as good as bound to come; below the other, as good as not. */
-const SURE = 0.9;
-const RARE = 0.1;
+const LIKELY = 0.9;
+const UNLIKELY = 0.1;
 
 /** @param {Moment} moment */
 export const shareOf = ({ came, futures }) => came.length / Math.max(1, futures);
 
 /**
- * @param {{ of: string, moments: Moment[], jumps: Jump[] }} odds
- * @returns {{ text: string, at: { tick: number, step: number } | null }} the answer, and the moment that it is about
+ * @param {Estimate} estimate
+ * @returns {{ text: string, at: { tick: number, step: number } | null }} the conclusion, and the event that it names
  */
 export function answerOf({ of, moments, jumps }) {
-  const asked = QUESTIONS[of]?.asked ?? of;
+  const outcome = QUESTIONS[of]?.clause ?? of;
   const [jump] = jumps;
-  const [first, last] = [moments[0], moments[moments.length - 1]];
-  if (!first || !last) return { text: "", at: null };
+  const last = moments.at(-1);
+  if (!last) return { text: "", at: null };
   if (!jump) {
-    const [low, high] = [Math.min(...moments.map(shareOf)), Math.max(...moments.map(shareOf))];
-    if (low >= SURE) return { text: `Bound to come from the start: in nearly every future ${asked}.`, at: null };
-    if (high <= RARE) return { text: `Chance alone: in hardly any future ${asked}.`, at: null };
-    return { text: `A matter of luck all along: in ${countsOf(last)} ${asked}.`, at: null };
+    const shares = moments.map(shareOf);
+    const total = `${outcome} in ${moments.flatMap(({ came }) => came).length} of ${moments.reduce((sum, { futures }) => sum + futures, 0)} reseeded runs`;
+    if (Math.min(...shares) >= LIKELY) return { text: `Almost certain from the start: ${total}.`, at: null };
+    if (Math.max(...shares) <= UNLIKELY) return { text: `Unlikely throughout: ${total}.`, at: null };
+    return { text: `No single tick is decisive. Reseeded at tick ${last.tick}, ${outcome} in ${countsOf(last)}.`, at: null };
   }
   const [before, after] = [jump.before, jump.after].map((tick) => countsOf(moments.find((moment) => moment.tick === tick) ?? last));
   const [event] = jump.events;
-  const when = jump.after - jump.before === 1 ? `Tick ${jump.after}` : `Between ticks ${jump.before} and ${jump.after}`;
-  const why = event ? `: ${event.text}` : "";
-  return { text: `${when} made the difference${why}. Before it ${asked} in ${before}, after it in ${after}.`, at: event ?? { tick: jump.after, step: 0 } };
+  const when = jump.after - jump.before === 1 ? `at tick ${jump.after}` : `between ticks ${jump.before} and ${jump.after}`;
+  return {
+    text: `The probability jumps ${when}${event ? ` (${event.text})` : ""}: ${outcome} in ${before} before, and in ${after} after.`,
+    at: event ?? { tick: jump.after, step: 0 },
+  };
+}
+
+/**
+ * @param {Estimate & { isUnderWay: boolean, trouble: string }} estimate
+ * @returns {string} its progress, error or conclusion
+ */
+export function statusOf(estimate) {
+  return estimate.trouble || (estimate.isUnderWay ? `Sampling point ${estimate.moments.length + 1}…` : answerOf(estimate).text);
 }
 
 /**
  * @param {Moment} moment
- * @returns {string} `3 of 16 futures (7 to 43 %)`: the number, and where the true share lies in 95 of 100 cases
+ * @returns {string} `3 of 16 runs (95% CI 7–43%)`
  */
-function countsOf(moment) {
-  const [low, high] = moment.interval.map((share) => Math.round(share * 100));
-  return `${moment.came.length} of ${moment.futures} futures (${low} to ${high} %)`;
+export function countsOf({ came, futures, interval }) {
+  return `${came.length} of ${futures} runs (95% CI ${interval.map((share) => Math.round(share * 100)).join("–")}%)`;
+}
+
+/**
+ * @param {Moment[]} moments
+ * @returns {string} the text alternative of the chart
+ */
+export function samplesText(moments) {
+  return moments.map(({ tick, came, futures }) => `tick ${tick}: ${came.length} of ${futures} runs`).join(", ") || "No samples yet";
 }

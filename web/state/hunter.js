@@ -5,6 +5,9 @@
 
 import { huntedRun } from "../pure/hunting.js";
 import { send } from "../sim/errands.js";
+import { linkOf } from "./branches.js";
+import { messageOf } from "./errors.js";
+import { describeRun } from "./reproduction.js";
 import { branchOf } from "./store.js";
 
 /** @typedef {import("../pure/types.js").Finding} Finding */
@@ -13,6 +16,7 @@ import { branchOf } from "./store.js";
 /**
  * @typedef {object} Hunt
  * @property {number} seeds to be played, from the first on
+ * @property {string[]} mutations the disabled rules
  * @property {number} played
  * @property {number} perSecond
  * @property {boolean} isUnderWay
@@ -22,10 +26,10 @@ import { branchOf } from "./store.js";
 
 /**
  * @typedef {object} Small what is left of a run that broke something
- * @property {number} seed
+ * @property {number | string} seed
  * @property {string} stage what is being done; nothing once it is done
  * @property {number} left acts
- * @property {{ link: string, acts: string[], test: string | null, isMinimal: boolean } | null} result
+ * @property {({ link: string, test: string | null, isMinimal: boolean } & import("./reproduction.js").Reproduction) | null} result
  * @property {string} trouble
  */
 
@@ -49,25 +53,27 @@ export class Hunter {
   /**
    * @param {Weather} weather
    * @param {{ first: number, seeds: number, ticks: number }} range
+   * @param {string} [rule] to disable, instead of those disabled in the shown run
    */
-  start(weather, { first, seeds, ticks }) {
+  start(weather, { first, seeds, ticks }, rule) {
     const { frame } = this.#store.state;
     const branch = branchOf(this.#store.state);
     if (!frame || !branch) return;
     this.stop();
-    const mutations = frame.mutations.filter(({ on }) => on).map(({ id }) => id);
+    this.stopShrinking();
+    const mutations = rule ? [rule] : frame.mutations.filter(({ on }) => on).map(({ id }) => id);
     const run = huntedRun(branch.cluster, { replicas: frame.replica_count, clients: frame.client_count, mutations }, weather);
     const began = performance.now();
     // One core is left to the page.
     const count = Math.min(WORKERS_MAX, seeds, Math.max(1, (navigator.hardwareConcurrency || 2) - 1));
     let atWork = count;
-    this.#store.change({ hunt: { seeds, played: 0, perSecond: 0, isUnderWay: true, found: [], trouble: "" }, small: null });
+    this.#store.change({ hunt: { seeds, mutations, played: 0, perSecond: 0, isUnderWay: true, found: [], trouble: "" }, small: null });
     const add = (/** @type {number} */ played, /** @type {Finding[]} */ found) => {
       const { hunt } = this.#store.state;
       if (!hunt) return;
       const all = hunt.played + played;
       this.#store.change({ hunt: { ...hunt, played: all, perSecond: all / Math.max(0.001, (performance.now() - began) / 1000), found: [...hunt.found, ...found] } });
-      for (const { words } of found.slice(0, 1)) if (hunt.found.length === 0) this.#store.say(`The hunt found something. ${words}`);
+      for (const { words } of found.slice(0, 1)) if (hunt.found.length === 0) this.#store.say(`A seed failed. ${words}`);
     };
     const leave = (/** @type {string} */ trouble) => {
       atWork -= 1;
@@ -93,7 +99,7 @@ export class Hunter {
         add(report.seeds, report.found);
       } else if (report.kind === "trapped") {
         const isFound = isSingle;
-        if (isFound) add(1, [{ seed: to, verdict: "engine-fault", property: null, words: "The engine itself failed.", tick: 0, link: `${run}&seed=${to}` }]);
+        if (isFound) add(1, [{ seed: to, verdict: "engine-fault", property: null, words: "The engine crashed. This is a bug in the playground.", tick: 0, link: `${run}&seed=${to}` }]);
         this.#play({ run, next: isFound ? to + step : to, last, step, ticks }, place, add, leave, !isFound);
       } else if (report.kind === "over" || report.kind === "refused") {
         leave(report.kind === "refused" ? report.text : "");
@@ -106,28 +112,45 @@ export class Hunter {
     for (const end of this.#ends.splice(0)) end();
     const { hunt } = this.#store.state;
     if (hunt?.isUnderWay) this.#store.change({ hunt: { ...hunt, isUnderWay: false } });
-    this.stopShrinking();
+  }
+
+  /** Shrinks the shown run, up to its first violation. */
+  shrinkShown() {
+    const { frame } = this.#store.state;
+    const branch = branchOf(this.#store.state);
+    const violation = frame?.violations[0];
+    if (frame && branch && violation) this.shrink({ seed: frame.seed, link: linkOf(branch, { tick: violation.tick, step: 0 }) });
   }
 
   /**
    * Looks for the few acts that matter.
-   * @param {Finding} finding
+   * @param {{ seed: number | string, link: string }} run
    */
   shrink({ seed, link }) {
     this.#endSmall();
     /** @type {Small} */
-    const begun = { seed, stage: "playing it", left: 0, result: null, trouble: "" };
+    const begun = { seed, stage: "replaying", left: 0, result: null, trouble: "" };
     this.#store.change({ small: begun });
+    let isCancelled = false;
     const change = (/** @type {Partial<Small>} */ change) => {
       const { small } = this.#store.state;
-      if (small) this.#store.change({ small: { ...small, ...change } });
+      if (small && !isCancelled) this.#store.change({ small: { ...small, ...change } });
     };
-    this.#endSmall = send({ kind: "shrink", run: link, seconds: SHRINK_SECONDS }, (report) => {
+    const finish = (/** @type {{ link: string, test: string | null, isMinimal: boolean }} */ shrunk) =>
+      describeRun(shrunk.link).then(
+        (reproduction) => change({ stage: "", result: { ...shrunk, ...reproduction } }),
+        (error) => change({ stage: "", trouble: messageOf(error) }),
+      );
+    const cancel = send({ kind: "shrink", run: link, seconds: SHRINK_SECONDS }, (report) => {
       if (report.kind === "shrinking") change({ stage: report.stage, left: report.left });
-      else if (report.kind === "shrunk") change({ stage: "", result: report });
+      else if (report.kind === "shrunk") void finish(report);
       else if (report.kind === "refused") change({ stage: "", trouble: report.text });
-      else if (report.kind === "trapped") change({ stage: "", trouble: "The engine failed on the way." });
+      else if (report.kind === "trapped") change({ stage: "", trouble: "The engine crashed while shrinking." });
     });
+    this.#endSmall = () => {
+      isCancelled = true;
+      cancel();
+    };
   }
 
   /** Nobody wants it small any more. */

@@ -54,7 +54,7 @@ export class Oddsmaker {
       else if (report.kind === "jumped") change({ jumps: report.jumps });
       else if (report.kind === "over") change({ isUnderWay: false });
       else if (report.kind === "refused") change({ isUnderWay: false, trouble: report.text });
-      else if (report.kind === "trapped") change({ isUnderWay: false, trouble: "The engine failed in one of the futures." });
+      else if (report.kind === "trapped") change({ isUnderWay: false, trouble: "The engine crashed in a reseeded run." });
     });
   }
 
@@ -62,7 +62,7 @@ export class Oddsmaker {
   stop() {
     this.#end();
     const { odds } = this.#store.state;
-    if (odds?.isUnderWay) this.#store.change({ odds: { ...odds, isUnderWay: false } });
+    if (odds?.isUnderWay) this.#store.change({ odds: { ...odds, isUnderWay: false, trouble: "Stopped. The estimate is incomplete." } });
   }
 
   /** Nobody wants to know any more. */

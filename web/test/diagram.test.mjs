@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isHeartbeat, lanesOf, placeNames, Scale, Unrolled } from "../pure/diagram.js";
-import { wayOf, wayText } from "../pure/request-way.js";
 
 /** @typedef {import("../pure/types.js").EventRow} EventRow */
 
@@ -81,27 +80,11 @@ test("what is marked is never folded away", () => {
   assert.equal(marks[0]?.place, scale.at(400));
 });
 
-test("the way of a write has parts, each with the time that it took", () => {
-  const of = (/** @type {EventRow} */ each, /** @type {number} */ op) => ({ ...each, op });
-  const rows = [
-    row(4, "c0to0.1", null, "Request"),
-    of(row(6, "0to1.1", null), 9),
-    row(90, "c0to0.2", null, "Request"),
-    row(91, "c0to0.2", "dropped", "Request"),
-    row(110, "c0to1.3", null, "Request"),
-    row(112, "c0to1.3", "delivered", "Request"),
-    of(row(112, "1to2.1", null), 9),
-    of(row(130, "1toc0.1", null, "Reply"), 9),
-    of(row(133, "1toc0.1", "delivered", "Reply"), 9),
-  ];
-  const { arrows } = unroll(rows);
-  const reply = (/** @type {number} */ tick, /** @type {number} */ op) => ({ tick, lane: "c0", kind: "reply", op });
-  const marks = [reply(80, 8), reply(133, 9)];
-  assert.equal(wayOf(10, arrows, marks), null);
-  assert.equal(wayOf(8, arrows, marks), null, "its answer was not seen");
-  const way = wayOf(9, arrows, marks) ?? assert.fail();
-  assert.deepEqual([way.asked, way.placed, way.safe, way.answered], [90, 112, 130, 133]);
-  assert.equal(wayText(way), "Write 9: client 0 waited 430 ms: 220 ms until a leader had it (asked 2 times), 180 ms until enough replicas had it, 30 ms for the answer.");
+test("the time axis labels round ticks, and where time resumes after a fold", () => {
+  const scale = new Scale();
+  for (const tick of [9, 11, 13, 16, 18, 20, 20, 502, 505]) scale.reach(tick);
+  assert.deepEqual(scale.labels.map(({ tick }) => tick), [9, 15, 20, 502, 505]);
+  for (const { tick, at } of scale.labels) assert.equal(at, scale.at(tick));
 });
 
 test("clients have the first lanes", () => {

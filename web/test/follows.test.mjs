@@ -29,13 +29,13 @@ test("calm settings need no sentence", () => {
 });
 
 for (const [cause, faults, sentence] of /** @type {[string, Record<string, unknown>, RegExp][]} */ ([
-  ["long delays", { delay_mean_ticks: 200 }, /longer than the heartbeat wait: expect view changes/],
-  ["heavy loss", { loss_per_million: 600_000 }, /miss a living primary/],
+  ["long delays", { delay_mean_ticks: 200 }, /longer than the heartbeat timeout: expect view changes/],
+  ["heavy loss", { loss_per_million: 600_000 }, /time out on a healthy primary/],
   ["partitions that never end", { partition_per_million: 1, partition_mode: "uniform-size" }, /never end/],
-  ["partitions of no kind", { partition_per_million: 1, unpartition_per_million: 1 }, /no.* kind/i],
+  ["partitions of no kind", { partition_per_million: 1, unpartition_per_million: 1 }, /choose a partition mode/],
   ["crashes without restarts", { crash_per_million: 1 }, /stay down, until 2 are left/],
   ["torn writes without crashes", { tear_per_million: 1 }, /only in a crash/],
-  ["lies under the atlas", { lie_per_million: 1 }, /no disk lie by dice/],
+  ["lies under the atlas", { lie_per_million: 1 }, /prevents disks from ignoring fsync/],
   ["slow disks", { slow_per_million: 1 }, /5 to 50 times/],
   ["rot without the atlas", { rot_per_million: 1, atlas: false }, /last copy/],
 ])) {
@@ -47,13 +47,13 @@ for (const [cause, faults, sentence] of /** @type {[string, Record<string, unkno
 }
 
 test("a lone replica has nobody to repair it", () => {
-  assert.match(followsFromFaults(frame({ rot_per_million: 1 }, {}, 1))[0] ?? "", /lone replica/);
+  assert.match(followsFromFaults(frame({ rot_per_million: 1 }, {}, 1))[0] ?? "", /single replica/);
   assert.deepEqual(followsFromFaults(frame({ rot_per_million: 1 })), []);
 });
 
 for (const [cause, knobs, sentence] of /** @type {[string, Record<string, number>, RegExp][]} */ ([
   ["a wait of less than two heartbeats", { heartbeat_wait_ticks: 90 }, /two heartbeats/],
-  ["a short view-change wait", { view_change_wait_ticks: 10 }, /none starts/],
+  ["a short view-change wait", { view_change_wait_ticks: 10 }, /without ever completing/],
   ["a short abdication wait", { abdicate_ticks: 5 }, /before acks/],
   ["a pipeline of one", { pipeline_max: 1 }, /One op at a time/],
 ])) {

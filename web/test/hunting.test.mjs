@@ -2,9 +2,10 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { axisValues } from "../pure/axis.js";
 import { Bands } from "../pure/bands.js";
 import { columnsOf } from "../pure/charts.js";
-import { huntedRun, kindsOf } from "../pure/hunting.js";
+import { huntedRun, kindsOf, sweepText } from "../pure/hunting.js";
 import { answerOf } from "../pure/odds.js";
 
 const cluster = { replicas: 5, clients: 2, mutations: ["M03"] };
@@ -13,17 +14,18 @@ test("a hunt keeps the cluster and its rules, and leaves out what somebody did",
   const link = "v=1&seed=7&replicas=5&clients=2&heartbeat=60&act=9.crash.0&at=20&hash=00";
   assert.equal(huntedRun(link, cluster, "here"), "v=1&replicas=5&clients=2&heartbeat=60&mutations=M03");
   assert.match(huntedRun(link, cluster, "storm"), /^v=1&replicas=5&clients=2&heartbeat=60&faults=heavy&.*&mutations=M03$/);
-  assert.equal(huntedRun(link, cluster, "swarm"), "v=1&faults=swarm-2&mutations=M03");
+  assert.equal(huntedRun(link, cluster, "swarm"), "v=1&faults=swarm-3&mutations=M03");
   assert.equal(huntedRun("v=1&seed=211&story=a9", { ...cluster, mutations: [] }, "here"), "v=1&replicas=5&clients=2");
 });
 
-test("findings are sorted by what broke, with the shortest run first", () => {
+test("failures are named as failures, and later findings move no row", () => {
   const found = (/** @type {number} */ seed, /** @type {[string, string] | null} */ property, tick = 100) => ({ seed, verdict: property ? "violation" : "stuck", property, words: "", tick, link: "" });
   const kinds = kindsOf([found(1, null), found(2, ["I4", "Durability"], 300), found(3, ["I4", "Durability"], 200)]);
   assert.deepEqual(
-    kinds.map(({ name, code, found }) => [name, code, found.map(({ seed }) => seed)]),
-    [["Durability", "I4", [3, 2]], ["Stuck without an excuse", "", [1]]],
+    kinds.map(({ name, found }) => [name, found.map(({ seed }) => seed)]),
+    [["Unexpected stall", [1]], ["Durability violated (I4)", [2, 3]]],
   );
+  assert.deepEqual([sweepText(5, 62), sweepText(0, 1)], ["5 of 62 seeds failed", "1 seed passed"]);
 });
 
 /** @type {Record<number, [number, number]>} */
@@ -37,14 +39,14 @@ const moment = (/** @type {number} */ tick, /** @type {number} */ came) => ({
 });
 
 test("odds say what made the difference, or that nothing did", () => {
-  const jump = { before: 63, after: 64, events: [{ tick: 64, step: 1, text: "the story: cut 0 off from 1" }] };
+  const jump = { before: 63, after: 64, events: [{ tick: 64, step: 1, text: "R0 crashed" }] };
   const told = answerOf({ of: "violation", moments: [moment(0, 0), moment(63, 0), moment(64, 16)], jumps: [jump] });
-  assert.equal(told.text, "Tick 64 made the difference: the story: cut 0 off from 1. Before it something breaks in 0 of 16 futures (0 to 19 %), after it in 16 of 16 futures (81 to 100 %).");
+  assert.equal(told.text, "The probability jumps at tick 64 (R0 crashed): an invariant is violated in 0 of 16 runs (95% CI 0–19%) before, and in 16 of 16 runs (95% CI 81–100%) after.");
   assert.deepEqual(told.at, jump.events[0]);
   const flat = (/** @type {number} */ came) => answerOf({ of: "new-view", moments: [moment(0, came), moment(9, came)], jumps: [] }).text;
-  assert.match(flat(16), /^Bound to come from the start/);
-  assert.match(flat(0), /^Chance alone/);
-  assert.match(flat(8), /in 8 of 16 futures \(28 to 72 %\)/);
+  assert.match(flat(16), /^Almost certain from the start/);
+  assert.match(flat(0), /^Unlikely throughout: a new view starts in 0 of 32/);
+  assert.match(flat(8), /in 8 of 16 runs \(95% CI 28–72%\)/);
 });
 
 test("a fault lasts until it is taken back", () => {
@@ -64,6 +66,13 @@ test("a fault lasts until it is taken back", () => {
     bands.all.map(({ text, from, to }) => [text, from, to]),
     [["cut.01-2", 10, 20], ["clog.0to1.30", 12, 40], ["filter.0to1.Prepare", 16, 25], ["pause.1", 30, Infinity]],
   );
+});
+
+test("an axis covers its data with round values", () => {
+  assert.deepEqual(axisValues(20.15, 5), [0, 5, 10, 15, 20, 25]);
+  assert.deepEqual(axisValues(100, 3), [0, 50, 100]);
+  assert.deepEqual(axisValues(0, 4), [0, 1]);
+  assert.deepEqual(axisValues(7, 0), [0, 10]);
 });
 
 test("seconds are put together where there are more than columns", () => {

@@ -1,13 +1,13 @@
 /** The views of the main column and the panels of the side column. To add one, add a row here and its id in `state/store.js`. */
 
 import { html } from "lit";
+import "../fuzz/workspace.js";
 import "../stage/stage.js";
 import "../tabs/charts.js";
 import "../tabs/checks.js";
 import "../tabs/diagram.js";
 import "../tabs/events.js";
 import "../tabs/faults.js";
-import "../tabs/hunt.js";
 import "../tabs/inspector.js";
 import "../tabs/protocol.js";
 import "../tabs/run.js";
@@ -28,7 +28,7 @@ export const VIEWS = {
   stage: { label: "Cluster", hasTools: true, hasLogs: true, canCompare: true, render: (app) => html`<vsr-stage .app=${app}></vsr-stage>` },
   messages: { label: "Messages", hasLogs: true, canCompare: true, render: (app) => html`<vsr-diagram .app=${app}></vsr-diagram>` },
   charts: { label: "Charts", render: (app) => html`<vsr-charts .app=${app}></vsr-charts>` },
-  fuzz: { label: "Fuzz", render: (app) => html`<div class="document"><vsr-hunt .app=${app}></vsr-hunt></div>` },
+  fuzz: { label: "Fuzz", render: (app) => html`<vsr-fuzz .app=${app}></vsr-fuzz>` },
 };
 
 /** @type {Record<import("../../state/store.js").Tab, Pick<View, "label" | "render">>} */

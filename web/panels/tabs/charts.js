@@ -1,108 +1,85 @@
-/**
- * What the run did, over the timeline's own scale: answers, how long clients waited for them, views, messages by what they are for, and
- * the slowest answers with their reason. Must never keep a place of its own: a press goes there.
- */
+/** The Charts view: throughput, latency, views and message rates over time, and the slowest requests. */
 
 import { css, html, nothing, svg } from "lit";
-import { CLASSES, columnsOf } from "../../pure/charts.js";
-import { Unrolled } from "../../pure/diagram.js";
-import { clockText, countText, durationText } from "../../pure/format.js";
-import { round } from "../../pure/geometry.js";
-import { groupNameOf, isShown } from "../../pure/groups.js";
-import { wayOf, wayText } from "../../pure/request-way.js";
+import { CLASSES, columnsOf, SECOND_TICKS } from "../../pure/charts.js";
+import { durationText } from "../../pure/format.js";
 import { historyOf } from "../../state/branches.js";
-import { markOf } from "../../state/marks.js";
 import { endOf } from "../../state/scale.js";
-import { shared, Panel } from "../panel.js";
+import { Panel, shared } from "../panel.js";
+import "./plot.js";
+import "./slowest.js";
 
-/** @typedef {import("../../pure/types.js").SlowReply} SlowReply */
 /** @typedef {import("../../pure/charts.js").Column} Column */
+/** @typedef {import("./plot.js").ToPixels} ToPixels */
 
-/** Drawn in these units, and stretched to the room that there is. */
-const SIZE = { width: 1000, height: 100 };
-
-/** Strips, one below the other. */
 export class Charts extends Panel {
   /** @override */
   static styles = [
     shared,
     css`
       :host {
+        container-type: size;
         background: var(--stage);
-        min-height: 0;
-        min-width: 0;
       }
       .scroll {
+        display: grid;
+        grid-template-columns: repeat(6, minmax(0, 1fr));
+        grid-auto-rows: max-content;
+        gap: 10px;
         height: 100%;
+        padding: 10px;
         overflow: auto;
-        overscroll-behavior: contain;
-        padding: 10px 20px 16px;
+        outline-offset: -2px;
       }
-      figure {
-        margin: 0 0 8px;
-        position: relative;
+      .scroll > * {
+        grid-column: span 6;
+        margin: 0;
+        padding: 8px 10px 6px;
+        border: 1px solid var(--rule);
+        border-radius: 8px;
+        background: var(--sheet);
       }
       figcaption {
         display: flex;
-        justify-content: space-between;
-        font-size: 13px;
-        color: var(--soft);
-        line-height: 18px;
+        gap: 12px;
+        align-items: baseline;
       }
-      figcaption b {
-        color: var(--ink);
-        font-weight: 600;
+      h3 {
+        margin: 0 auto 0 0;
       }
-      svg {
-        display: block;
-        width: 100%;
-        height: 44px;
-        background: var(--sheet);
-        border: 1px solid var(--rule);
-        border-radius: 5px;
-        cursor: pointer;
+      .key::before {
+        content: "";
+        display: inline-block;
+        width: 10px;
+        height: 10px;
+        margin-right: 4px;
+        background: var(--accent);
       }
-      .low svg {
-        height: 24px;
+      .key.range::before {
+        background: var(--edge);
+        opacity: 0.45;
       }
-      .bar {
-        fill: var(--edge);
+      vsr-plot {
+        height: max(120px, 17cqh);
       }
-      .strong {
-        fill: var(--ink);
+      figure:nth-child(-n + 2) vsr-plot {
+        height: max(110px, min(100cqh - 84px, 190px), 28cqh);
       }
-      .view {
-        fill: none;
-        stroke: var(--ink);
-        stroke-width: 2;
-        vector-effect: non-scaling-stroke;
+      @container (width >= 560px) {
+        .scroll > figure {
+          grid-column: span 3;
+        }
       }
-      .now {
-        stroke: var(--ink);
-        stroke-width: 2;
-        vector-effect: non-scaling-stroke;
-      }
-      ul {
-        list-style: none;
-        margin: 0;
-        padding: 0;
-      }
-      li {
-        padding: 3px 0;
-      }
-      li .soft {
-        font-size: 14px;
-      }
-      @media (max-width: 820px) {
-        .scroll {
-          padding: 8px 12px 12px;
+      @container (width >= 860px) {
+        .scroll > vsr-slowest ~ figure {
+          grid-column: span 2;
         }
       }
     `,
   ];
 
-  /** @type {{ branch: number, series: import("../../pure/types.js").Series }} */
-  #known = { branch: -1, series: { seconds: [], slowest: [] } };
+  /** @type {{ branch: number, tick: number, series: import("../../pure/types.js").Series } | null} */
+  #known = null;
 
   /** @override */
   get restMs() {
@@ -114,126 +91,124 @@ export class Charts extends Panel {
     return [state.shown.tick, state.branch, state.frame?.group];
   }
 
+  /** Keeps the longest series of the branch, so that seeking back does not cut the charts short. @override */
+  willUpdate() {
+    const { branch, shown } = this.state;
+    if (this.#known?.branch === branch && this.#known.tick > shown.tick) return;
+    const series = this.app.now.series();
+    if (series) this.#known = { branch, tick: shown.tick, series };
+    else if (this.app.now.isBusy && this.isConnected) requestAnimationFrame(() => this.requestUpdate());
+  }
+
   /** @override */
   render() {
-    const series = this.#series();
-    if (!series) return nothing;
-    const end = endOf(this.state);
-    const columns = columnsOf(series.seconds, end);
-    const most = (/** @type {(column: Column) => number} */ of) => Math.max(1, ...columns.map(of));
-    const wait = most(({ slowest }) => slowest);
-    const views = this.#views(end);
+    if (!this.#known) return nothing;
+    const { series, tick } = this.#known;
+    const columns = columnsOf(series.seconds, endOf(this.state));
     return html`<div class="scroll" tabindex="0" role="group" aria-label="Charts">
-        ${this.#chart("Answers a second", `at most ${countText(Math.round(most(({ replies }) => replies)))}`, end, this.#bars(columns, end, most(({ replies }) => replies), ({ replies }) => replies, "strong"))}
-        ${this.#chart(
-          html`Time to an answer <span class="soft">dark: half of them, light: the slowest</span>`,
-          `at most ${durationText(wait)}`,
-          end,
-          html`${this.#bars(columns, end, wait, ({ slowest }) => slowest, "bar")}${this.#bars(columns, end, wait, ({ median }) => median, "strong")}`,
-        )}
-        ${this.#chart("View", `up to ${views.most}`, end, svg`<path class="view" d=${views.path}/>`, "low")}
-        ${CLASSES.map(([name, text]) => {
-          const of = (/** @type {Column} */ { messages }) => messages[name] ?? 0;
-          return this.#chart(html`Messages a second: ${text}`, `at most ${countText(Math.round(most(of)))}`, end, this.#bars(columns, end, most(of), of, "bar"), "low");
-        })}
-        ${series.slowest.length === 0 ? nothing : html`<h3>The slowest answers</h3><ul>${series.slowest.map((reply) => this.#slow(reply))}</ul>`}
-      </div>`;
-  }
-
-  /** What is known of a branch, also behind the shown moment once that was farther on. */
-  #series() {
-    const { branch } = this.state;
-    const now = this.app.now.series();
-    if (now && (branch !== this.#known.branch || now.seconds.length >= this.#known.series.seconds.length)) this.#known = { branch, series: now };
-    return branch === this.#known.branch ? this.#known.series : null;
+      ${this.#rate("Throughput", "replies/s", columns, ({ replies }) => replies)} ${this.#latency(columns)}
+      <vsr-slowest .app=${this.app} .replies=${series.slowest}></vsr-slowest>
+      ${this.#views(tick)} ${CLASSES.map(([name, title]) => this.#rate(title, "delivered/s", columns, ({ messages }) => messages[name] ?? 0))}
+    </div>`;
   }
 
   /**
-   * @param {unknown} name
-   * @param {string} most
-   * @param {number} end
-   * @param {unknown} drawn
-   * @param {string} kind
+   * @param {string} title
+   * @param {Pick<import("./plot.js").Chart, "unit" | "max" | "draw" | "read">} data
+   * @param {unknown} [legend]
    */
-  #chart(name, most, end, drawn, kind = "") {
-    const now = round((this.state.shown.tick / end) * SIZE.width);
-    const go = (/** @type {MouseEvent} */ event) => {
-      const box = /** @type {Element} */ (event.currentTarget).getBoundingClientRect();
-      void this.app.time.seek({ tick: Math.round(((event.clientX - box.left) / box.width) * end), step: 0 });
+  #figure(title, data, legend) {
+    /** @type {import("./plot.js").Chart} */
+    const chart = {
+      ...data,
+      summary: `${title} over time (${data.unit}), maximum ${rounded(data.max)}`,
+      end: endOf(this.state),
+      now: this.state.shown.tick,
+      seek: (tick) => this.app.time.seek({ tick, step: 0 }),
     };
-    return html`<figure class=${kind}>
-      <figcaption><b>${name}</b><span class="num">${most}</span></figcaption>
-      <svg viewBox="0 0 ${SIZE.width} ${SIZE.height}" preserveAspectRatio="none" aria-hidden="true" @click=${go}>${drawn}<path class="now" d="M${now} 0V${SIZE.height}"/></svg>
-    </figure>`;
+    return html`<figure aria-label=${title}><figcaption class="small"><h3>${title}</h3>${legend}</figcaption><vsr-plot .chart=${chart}></vsr-plot></figure>`;
   }
 
   /**
+   * @param {string} title
+   * @param {string} unit
    * @param {Column[]} columns
-   * @param {number} end
-   * @param {number} most
-   * @param {(column: Column) => number} of
-   * @param {string} kind
+   * @param {(column: Column) => number} value
    */
-  #bars(columns, end, most, of, kind) {
-    const x = (/** @type {number} */ tick) => round((Math.min(tick, end) / end) * SIZE.width);
-    const bars = columns.filter((column) => of(column) > 0).map((column) => {
-      const height = round(Math.max(2, (of(column) / most) * (SIZE.height - 6)));
-      return `M${x(column.from)} ${SIZE.height}V${SIZE.height - height}H${round(Math.max(x(column.from) + 0.5, x(column.to) - 0.8))}V${SIZE.height}Z`;
+  #rate(title, unit, columns, value) {
+    return this.#figure(title, {
+      unit,
+      max: Math.max(0, ...columns.map(value)),
+      draw: (x, y) => bars("bar", columns, value, x, y),
+      read: reader(columns, (column) => `${rounded(value(column))} ${unit}`),
     });
-    return svg`<path class=${kind} d=${bars.join("")}/>`;
+  }
+
+  /** @param {Column[]} columns */
+  #latency(columns) {
+    const ticks = Math.max(0, ...columns.map(({ slowest }) => slowest));
+    const [unit, perTick] = ticks > 2 * SECOND_TICKS ? ["seconds", 1 / SECOND_TICKS] : ["ms", 1000 / SECOND_TICKS];
+    const isMerged = (columns[0]?.to ?? 0) > SECOND_TICKS;
+    const p50 = isMerged ? "worst 1 s p50" : "p50";
+    return this.#figure(
+      "Latency",
+      {
+        unit,
+        max: ticks * perTick,
+        draw: (x, y) => [bars("range", columns, ({ slowest }) => slowest * perTick, x, y), bars("bar", columns, ({ median }) => median * perTick, x, y)],
+        read: reader(columns, ({ replies, median, slowest }) => (replies === 0 ? "no replies" : `${p50} ${durationText(median)}, max ${durationText(slowest)}`)),
+      },
+      html`<span class="key">${p50}</span><span class="key range">max</span>`,
+    );
   }
 
   /** @param {number} end */
   #views(end) {
-    const { branches, branch, frame, shown } = this.state;
-    const { marks } = historyOf(branches, branch, frame?.group);
-    const begun = marks.filter(({ kind, view, tick }) => kind === "view" && view !== null && tick <= shown.tick);
-    const most = Math.max(0, ...begun.map(({ view }) => view ?? 0));
-    const y = (/** @type {number} */ view) => round(SIZE.height - 12 - (view / Math.max(1, most)) * (SIZE.height - 24));
-    const steps = [];
-    let last = 0;
-    for (const { tick, view } of begun) {
-      if ((view ?? 0) <= last) continue;
-      last = view ?? 0;
-      steps.push(`H${round((tick / end) * SIZE.width)}V${y(last)}`);
+    const { branches, branch, frame } = this.state;
+    const steps = [{ tick: 0, view: 0 }];
+    const viewAt = (/** @type {number} */ tick) => steps.findLast((step) => step.tick <= tick)?.view ?? 0;
+    for (const { kind, tick, view } of historyOf(branches, branch, frame?.group).marks) {
+      if (kind === "view" && view !== null && tick <= end && view > viewAt(tick)) steps.push({ tick, view });
     }
-    return { most, path: `M0 ${y(0)}${steps.join("")}H${round((shown.tick / end) * SIZE.width)}` };
-  }
-
-  /** @param {SlowReply} reply */
-  #slow(reply) {
-    const { tick, client, op, group, waited_ticks } = reply;
-    const go = async () => {
-      this.app.now.showGroup(groupNameOf(this.state.frame?.groups ?? [], group));
-      this.app.store.showScene("messages");
-      await this.app.time.seek({ tick, step: 0 });
-      // The page has moved below the pointer, which lights what it leaves.
-      requestAnimationFrame(() => this.app.store.light(op));
-    };
-    return html`<li>
-      <button class="link" @click=${go}>${durationText(waited_ticks)}: client ${client}, at ${clockText(tick)}</button>
-      <span class="soft">${this.#reasonOf(reply)}</span>
-    </li>`;
-  }
-
-  /**
-   * Read off the log, as far back as that goes.
-   * @param {SlowReply} reply
-   */
-  #reasonOf({ tick, op, group, waited_ticks }) {
-    const { rows, frame } = this.state;
-    const since = tick - waited_ticks - 1;
-    if (op === null) return "A read: the leader answered it alone.";
-    if (!frame || (rows[0]?.tick ?? Infinity) > since) return nothing;
-    const name = groupNameOf(frame.groups, group);
-    const unrolled = new Unrolled((row) => isShown(row, { group: name }), (row) => {
-      const mark = markOf(row);
-      return mark && { ...mark, op: row.op, lane: row.client === null ? null : `c${row.client}` };
+    return this.#figure("Highest view", {
+      unit: "view",
+      max: viewAt(end),
+      draw: (x, y) => svg`<path class="line" d="M${x(0)} ${y(0)}${steps.map(({ tick, view }) => `H${x(tick)}V${y(view)}`).join("")}H${x(end)}"/>`,
+      read: (tick) => (tick > end ? "" : `${durationText(tick)}: view ${viewAt(tick)}`),
     });
-    for (const row of rows) if (row.tick >= since && row.tick <= tick) unrolled.take(row);
-    const way = wayOf(op, unrolled.arrows, unrolled.marks);
-    return way ? wayText(way) : nothing;
   }
+}
+
+/** @param {number} value */
+const rounded = (value) => Number(value.toFixed(2));
+
+/**
+ * @param {Column[]} columns
+ * @param {(column: Column) => string} text
+ * @returns {(tick: number) => string}
+ */
+function reader(columns, text) {
+  return (tick) => {
+    const column = columns.find(({ to }) => tick < to);
+    return column ? `${column.from / SECOND_TICKS}–${column.to / SECOND_TICKS} s: ${text(column)}` : "";
+  };
+}
+
+/**
+ * @param {string} kind
+ * @param {Column[]} columns
+ * @param {(column: Column) => number} value
+ * @param {ToPixels} x
+ * @param {ToPixels} y
+ */
+function bars(kind, columns, value, x, y) {
+  const path = columns
+    .filter((column) => value(column) > 0)
+    .map((column) => {
+      const [left, right] = [x(column.from), x(column.to)];
+      return `M${left} ${y(0)}V${Math.min(y(0) - 2, y(value(column)))}H${right - left > 4 ? right - 1 : right}V${y(0)}Z`;
+    });
+  return svg`<path class=${kind} d=${path.join("")}/>`;
 }
 
 customElements.define("vsr-charts", Charts);

@@ -1,31 +1,22 @@
-/**
- * The properties that hold at every tick, with a plain sentence each. One that is violated stands above them, once: what it
- * means first, then its code, its tick and the engine's own sentence. Must never judge a property itself.
- */
+/** The Invariants panel: violations first, then what each invariant demands and when it is checked. */
 
 import { css, html, nothing } from "lit";
-import { countText, listText } from "../../pure/format.js";
+import { byTopic, matches } from "../../pure/filter.js";
+import { countText } from "../../pure/format.js";
 import { violatedProperties } from "../../pure/words.js";
-import { shared, Panel } from "../panel.js";
+import { shared } from "../panel.js";
+import { CatalogPanel, catalogStyles } from "./catalog-panel.js";
+
+/** Verdicts whose names do not explain themselves. @type {Record<string, string>} */
+const VERDICTS = { excused: "Expected stall", stuck: "Unexpected stall", "story-stuck": "Script did not finish", "engine-fault": "Engine error" };
 
 /** What the oracles say. */
-export class Checks extends Panel {
+export class Checks extends CatalogPanel {
   /** @override */
   static styles = [
     shared,
+    catalogStyles,
     css`
-      :host {
-        padding: 16px 18px 24px;
-      }
-      .lead {
-        color: var(--soft);
-        margin-bottom: 14px;
-      }
-      ul {
-        list-style: none;
-        margin: 0;
-        padding: 0;
-      }
       li {
         display: grid;
         grid-template-columns: 20px 1fr auto;
@@ -39,6 +30,9 @@ export class Checks extends Panel {
         margin-top: 3px;
         color: var(--ok);
       }
+      li .violated {
+        color: var(--bad);
+      }
       .name {
         font-weight: 600;
       }
@@ -47,7 +41,6 @@ export class Checks extends Panel {
       }
       .text {
         grid-column: 2 / 4;
-        color: var(--soft);
         font-size: 14px;
       }
       .verdict {
@@ -58,6 +51,7 @@ export class Checks extends Panel {
       .verdict b {
         display: block;
       }
+      h2::first-letter,
       .verdict b::first-letter {
         text-transform: uppercase;
       }
@@ -115,11 +109,6 @@ export class Checks extends Panel {
     `,
   ];
 
-  /** @override */
-  get restMs() {
-    return 300;
-  }
-
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
     return [state.frame];
@@ -130,23 +119,14 @@ export class Checks extends Panel {
     const { frame } = this.state;
     if (!frame) return nothing;
     const { verdict } = frame;
-    const compared = frame.totals.ops_compared ?? 0;
-    return html`<h2>Checks</h2>
-      <p class="lead">At every tick the cluster is held against these. So far ${countText(compared)} ops were compared between replicas.</p>
-      ${verdict.kind === "running" || frame.violations.length > 0 ? nothing : html`<p class="verdict"><b>${verdict.kind.replace("-", " ")}</b> ${verdict.text}</p>`}
+    const invariants = this.catalog.invariants.flatMap(({ id, kind, meaning, when }) => {
+      const check = frame.checks.find((other) => other.id === id);
+      return check && matches(this.query, id, check.name, kind, meaning, when) ? { ...check, topic: kind, meaning, when } : [];
+    });
+    return html`${this.filterBox("Filter invariants", invariants.length > 0)}
+      ${verdict.kind === "running" || frame.violations.length > 0 ? nothing : html`<p class="verdict"><b>${VERDICTS[verdict.kind] ?? verdict.kind.replace("-", " ")}</b> ${verdict.text}</p>`}
       ${frame.violations.length === 0 ? nothing : this.#violations(frame)}
-      <ul aria-label="Properties">
-        ${frame.checks
-          .filter(({ state }) => state === "holds")
-          .map(
-            (check) => html`<li>
-              <svg viewBox="0 0 16 16" role="img" aria-label="holds"><path d="M2.5 8.5l3.6 3.8L13.5 4" fill="none" stroke="currentColor" stroke-width="2"/></svg>
-              <span><span class="name">${check.name}</span> <span class="id">${check.id}</span></span>
-              <span class="soft small num">${check.compared > 0 ? countText(check.compared) : nothing}</span>
-              <span class="text">${check.text}</span>
-            </li>`,
-          )}
-      </ul>`;
+      ${byTopic(invariants).map(([kind, group]) => html`<section><h2>${kind} invariants</h2><ul>${group.map(invariantRow)}</ul></section>`)}`;
   }
 
   /** @param {import("../../pure/types.js").Frame} frame */
@@ -164,13 +144,32 @@ export class Checks extends Panel {
             <p class="detail">${first.text}</p>
             <p class="row">
               <button @click=${() => time.seek({ tick: first.tick, step: 0 })}>Go to tick ${first.tick}</button>
-              ${first.replicas.length === 0 ? nothing : html`<button class="quiet" @click=${() => store.selectReplicas(first.replicas)}>Select ${listText(first.replicas)}</button>`}
+              ${first.replicas.length === 0 ? nothing : html`<button class="quiet" @click=${() => store.selectReplicas(first.replicas)}>Select ${first.replicas.map((id) => `R${id}`).join(", ")}</button>`}
             </p>
           </li>`;
         })}
       </ul>
-      <p class="on"><button @click=${() => store.play()}>Go on past it</button></p>`;
+      <p class="on row"><button @click=${() => store.play()}>Continue the run</button><button @click=${this.#shrink}>Shrink</button></p>`;
   }
+
+  #shrink() {
+    const { store, hunter } = this.app;
+    store.showScene("fuzz");
+    store.closeDrawer();
+    hunter.shrinkShown();
+  }
+}
+
+/** @param {import("../../pure/types.js").Check & { meaning: string, when: string }} invariant */
+function invariantRow({ id, name, state, compared, meaning, when }) {
+  const icon = state === "holds" ? "M2.5 8.5l3.6 3.8L13.5 4" : "M3 3l10 10M13 3L3 13";
+  return html`<li>
+    <svg class=${state} viewBox="0 0 16 16" role="img" aria-label=${state}><path d=${icon} fill="none" stroke="currentColor" stroke-width="2"/></svg>
+    <span><span class="name">${name}</span> <span class="id">${id}</span></span>
+    <span class="soft small num">${compared > 0 ? `${countText(compared)} ${compared === 1 ? "check" : "checks"}` : nothing}</span>
+    <span class="text">${meaning}</span>
+    <span class="text soft"><i>Checked:</i> ${when}</span>
+  </li>`;
 }
 
 customElements.define("vsr-checks", Checks);

@@ -58,20 +58,20 @@ export class ClockVerbs extends Panel {
     const replica = frame?.replicas[id];
     if (!replica) return nothing;
     return html`<section aria-label="Clock">
-      <h2>Clock</h2>
-      <p class="now num">Replica ${id}: ${clockText(replica)}</p>
+      <h2>Skew a clock</h2>
+      <p class="now num">R${id}: ${clockText(replica)}</p>
       <form @submit=${(/** @type {SubmitEvent} */ event) => this.#submit(event, id)}>
         <p class="field">
-          <label for="offset">ahead by</label>
+          <label for="offset">Offset</label>
           <input id="offset" type="number" min=${-OFFSET_MS_MAX} max=${OFFSET_MS_MAX} step="1" value="500" aria-describedby="offset-hint" />
-          <span class="soft" id="offset-hint">ms; less than 0 is behind</span>
+          <span class="soft" id="offset-hint">ms; negative is behind</span>
         </p>
         <p class="field">
-          <label for="drift">gains</label>
+          <label for="drift">Drift</label>
           <input id="drift" type="number" min=${-DRIFT_PPM_MAX} max=${DRIFT_PPM_MAX} step="1" value="0" aria-describedby="drift-hint" />
-          <span class="soft" id="drift-hint">millionths; less than 0 loses</span>
+          <span class="soft" id="drift-hint">ppm; negative is slow</span>
         </p>
-        <p class="row"><button>Set the clock of ${id}</button></p>
+        <p class="row"><button>Set the clock of R${id}</button></p>
       </form>
     </section>`;
   }
@@ -106,9 +106,9 @@ function skewAct(replica, ms, ppm) {
 export function clockText({ clock }) {
   if (!clock) return "";
   const ms = clock.offset_micros / 1000;
-  const offset = ms === 0 ? "right" : `${Math.abs(ms)} ms ${ms > 0 ? "ahead" : "behind"}`;
+  const offset = ms === 0 ? "no offset" : `${Math.abs(ms)} ms ${ms > 0 ? "ahead" : "behind"}`;
   const drift = clock.drift_ppm;
-  return drift === 0 ? offset : `${offset}, ${drift > 0 ? "gains" : "loses"} ${Math.abs(drift)} millionths`;
+  return drift === 0 ? offset : `${offset}, ${drift > 0 ? "gains" : "loses"} ${Math.abs(drift)} ppm`;
 }
 
 customElements.define("vsr-clock-verbs", ClockVerbs);

@@ -9,20 +9,21 @@ import { repeat } from "lit/directives/repeat.js";
 import { facesInline } from "../../browser/fonts.js";
 import { pngOf, save, svgFile } from "../../browser/picture-files.js";
 import { seenPicture } from "../../browser/seen.js";
-import { durationText } from "../../pure/format.js";
 import { round } from "../../pure/geometry.js";
 import { isHeartbeat, lanesOf, placeNames, Scale, Unrolled } from "../../pure/diagram.js";
 import { isShown } from "../../pure/groups.js";
 import { comparePositions } from "../../pure/link.js";
-import { wayOf, wayText } from "../../pure/request-way.js";
+import { breakdownOf, breakdownText } from "../../pure/latency.js";
 import { packetPath } from "../../pure/shapes.js";
+import { nodeLabel } from "../../pure/sides.js";
 import { classOf, isAnswer, packetText, rowText } from "../../pure/words.js";
 import { markOf } from "../../state/marks.js";
-import { hueOf, shared, Panel } from "../panel.js";
+import { figure, hueOf, shared, Panel } from "../panel.js";
+import { axisStyles, timeAxis } from "./diagram-axis.js";
 
 /** @typedef {import("../../pure/diagram.js").Arrow} Arrow */
 /** @typedef {import("../../pure/types.js").EventRow} EventRow */
-/** @typedef {import("../../pure/request-way.js").Way} Way */
+/** @typedef {import("../../pure/latency.js").Breakdown} Breakdown */
 /** @typedef {NonNullable<ReturnType<typeof markOf>> & { lane: string | null, op: number | null }} Told */
 /** @typedef {Told & { place: number }} Mark */
 /** @typedef {(name: string) => number} Lane where a lane stands across time */
@@ -38,7 +39,9 @@ import { hueOf, shared, Panel } from "../panel.js";
 
 /** Below this width time runs downwards. */
 const NARROW = 520;
-const HEAD = { wide: 74, narrow: 30 };
+const HEAD = { wide: 50, narrow: 30 };
+/** Room for the labels of the time axis. */
+const GUTTER = { wide: 24, narrow: 44 };
 const END = 26;
 /** Between the lanes of two runs. */
 const APART = 20;
@@ -61,6 +64,8 @@ const SIZE = 4.5;
  * @property {(along: number, over: number) => Point} at a place along and across time
  * @property {number} end along time
  * @property {number} across
+ * @property {number} gutter where the time axis runs
+ * @property {boolean} isDown time runs downwards
  * @property {number} from
  * @property {number} to
  * @property {(start: number, end: number) => boolean} isSeen
@@ -71,11 +76,12 @@ export class Diagram extends Panel {
   /** @override */
   static styles = [
     shared,
+    axisStyles,
     css`
       :host {
         position: relative;
         display: grid;
-        grid-template-rows: minmax(0, 1fr) auto;
+        grid-template: minmax(0, 1fr) auto / minmax(0, 1fr);
         min-height: 0;
         min-width: 0;
         background: var(--stage);
@@ -160,14 +166,6 @@ export class Diagram extends Panel {
         stroke-width: 4px;
         stroke-linejoin: round;
       }
-      .fold {
-        fill: url(#folded);
-      }
-      .fold-text,
-      .tick {
-        fill: var(--soft);
-        font-size: 11.5px;
-      }
       .now {
         stroke: var(--ink);
         stroke-width: 2;
@@ -213,7 +211,7 @@ export class Diagram extends Panel {
       .foot {
         display: flex;
         flex-wrap: wrap;
-        gap: 4px 16px;
+        gap: 0 16px;
         align-items: center;
         min-height: 34px;
         padding: 2px 14px;
@@ -221,13 +219,26 @@ export class Diagram extends Panel {
         color: var(--soft);
         font-size: 14px;
       }
+      /* Room for two lines, so that hovering does not resize the diagram. */
       .foot p {
-        flex: 1;
-        min-width: 0;
-        margin: 0;
-        overflow: hidden;
-        text-overflow: ellipsis;
-        white-space: nowrap;
+        flex: 1 1 300px;
+        align-content: center;
+        min-height: 32px;
+        font-size: 13px;
+        line-height: 16px;
+      }
+      @media ${figure} {
+        .scroll {
+          overscroll-behavior: auto;
+        }
+        .save {
+          display: none;
+        }
+        .foot p {
+          flex-basis: 0;
+          max-height: 48px;
+          overflow: auto;
+        }
       }
     `,
   ];
@@ -246,6 +257,8 @@ export class Diagram extends Panel {
   /** Whether the shown moment is kept in sight: until somebody scrolls away from it. */
   #isFollowing = true;
   #words = "";
+  /** The highlighted request was sent before the first loaded event. */
+  #isRequestCut = false;
   #resize = new ResizeObserver(([entry]) => {
     if (!entry || entry.contentRect.width === 0) return;
     this.#size = { width: entry.contentRect.width, height: entry.contentRect.height };
@@ -272,6 +285,10 @@ export class Diagram extends Panel {
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
     return [state.rowsVersion, state.shown, state.frame?.group, state.lit, state.beside];
+  }
+
+  get #gutter() {
+    return this.#isDown ? GUTTER.narrow : GUTTER.wide;
   }
 
   get #isDown() {
@@ -311,8 +328,8 @@ export class Diagram extends Panel {
   #tracks({ apps, runs }, across) {
     const lanes = apps.map(({ store: { state } }) => lanesOf(state.frame?.replica_count ?? 0, state.frame?.client_count ?? 0));
     const count = lanes.reduce((all, { length }) => all + length, 0);
-    const room = (across - END - 8 - APART * (apps.length - 1)) / count;
-    let start = END;
+    const room = (across - this.#gutter - 8 - APART * (apps.length - 1)) / count;
+    let start = this.#gutter;
     return apps.flatMap((app, index) => {
       const [unrolled, names] = [runs[index], lanes[index]];
       if (!unrolled || !names) return [];
@@ -335,10 +352,12 @@ export class Diagram extends Panel {
     const tracks = this.#tracks(known, across);
     const [own] = tracks;
     if (!own) return nothing;
-    const way = lit === null ? null : wayOf(lit, own.unrolled.arrows, own.unrolled.marks);
+    const { rows } = own.unrolled;
+    const reply = lit === null ? undefined : rows.findLast((row) => row.op === lit && row.waited_ticks !== null);
+    const way = reply ? breakdownOf(reply, rows) : null;
+    this.#isRequestCut = reply !== undefined && way === null && (rows[0]?.tick ?? 0) >= reply.tick - (reply.waited_ticks ?? 0);
     const last = Math.max(shown.tick, scale.last);
     const end = scale.at(last);
-    const lastFold = scale.foldUpTo(last);
     const length = head + end + END;
     this.#now = head + scale.at(shown.tick);
     const [width, height] = isDown ? [across, Math.max(length, this.#size.height)] : [Math.max(length, this.#size.width), across];
@@ -346,40 +365,26 @@ export class Diagram extends Panel {
     const from = this.#place - head - SPARE;
     const to = this.#place + (isDown ? this.#size.height : this.#size.width) + SPARE;
     /** @type {View} */
-    const view = { at, end, across, from, to, isSeen: (start, end) => end >= from && start <= to };
+    const view = { at, end, across, gutter: this.#gutter, isDown, from, to, isSeen: (start, end) => end >= from && start <= to };
     const part = beside?.parting?.tick ?? null;
     return html`<div class="scroll" tabindex="0" role="group" aria-label="Messages over time" @scroll=${this.#scrolled}>
         <svg class="all" width=${width} height=${height} @click=${(/** @type {MouseEvent} */ event) => this.#pressed(event, scale, head)}>
-          <defs>
-            <pattern id="folded" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><rect width="1.6" height="6" fill="var(--rule)" /></pattern>
-          </defs>
-          ${[...scale.folds, ...(lastFold ? [lastFold] : [])].filter((fold) => view.isSeen(fold.at - END, fold.at + END)).map((fold) => this.#fold(fold, view))}
-          ${tracks.map((track) => this.#bands(track, scale, view))}
           ${tracks.map((track) => this.#lanes(track, view))}
+          ${timeAxis(scale, last, view)}
+          ${tracks.map((track) => this.#bands(track, scale, view))}
+          ${tracks.map((track) => this.#views(track, view))}
           ${this.#arrows(tracks, way, head, view)}
           ${tracks.map((track) => track.unrolled.marks.filter(({ place }) => view.isSeen(place, place)).map((mark) => this.#mark(mark, at, track.lane)))}
-          ${part === null || part > last ? nothing : svg`${lineOf("part", scale.at(part), [END, across - 6], at)}${textAt("part-text", at(scale.at(part) + 4, isDown ? END : END - 4), "here they part")}`}
-          ${lineOf("now", scale.at(shown.tick), [END, across - 6], at)}
+          ${part === null || part > last ? nothing : svg`${lineOf("part", scale.at(part), [view.gutter, across - 6], at)}${textAt("part-text", at(scale.at(part) + (isDown ? -4 : 4), view.gutter + 13), "runs diverge")}`}
+          ${lineOf("now", scale.at(shown.tick), [view.gutter, across - 6], at)}
         </svg>
       </div>
       ${this.#names(tracks, across, head)}
       <div class="foot">
-        <p role="status">${this.#words || (way ? wayText(way) : "Press an arrow or a place to go there.")}</p>
-        <span>Save as <button class="link" @click=${() => this.#save("png")}>PNG</button> <button class="link" @click=${() => this.#save("svg")}>SVG</button></span>
-        <label class="check"><input type="checkbox" .checked=${this.#hasHeartbeats} @change=${this.#toggleHeartbeats} /><span>heartbeats</span></label>
+        <p role="status">${this.#words || (way ? breakdownText(way) : "Select a message to go to it. One tick is 10 ms.")}</p>
+        <span class="save">Save as <button class="link" @click=${() => this.#save("png")}>PNG</button> <button class="link" @click=${() => this.#save("svg")}>SVG</button></span>
+        <label class="check"><input type="checkbox" .checked=${this.#hasHeartbeats} @change=${this.#toggleHeartbeats} /><span>Heartbeats</span></label>
       </div>`;
-  }
-
-  /**
-   * @param {import("../../pure/diagram.js").Fold} fold
-   * @param {View} view
-   */
-  #fold(fold, { at, across }) {
-    const isDown = this.#isDown;
-    const middle = at(fold.at, isDown ? 2 : END / 2 + 4);
-    const [a, b] = [at(fold.at - 15, END), at(fold.at + 15, across - 6)];
-    return svg`<rect class="fold" x=${a.x} y=${a.y} width=${b.x - a.x} height=${b.y - a.y}/>
-      ${fold.at - END < this.#place ? nothing : svg`<text class="fold-text" x=${middle.x} y=${middle.y} text-anchor=${isDown ? "start" : "middle"}>${durationText(fold.ticks)}</text>`}`;
   }
 
   /**
@@ -395,7 +400,7 @@ export class Diagram extends Panel {
       const [start, stop] = [scale.at(from), Math.min(end + TAIL, to === Infinity ? end + TAIL : scale.at(to))];
       if (!isSeen(start, stop)) return nothing;
       const [a, b] = [at(start, sides[0]), at(stop, sides[1])];
-      const begins = Math.max(start, this.#place - HEAD.wide + 80);
+      const begins = Math.max(start, this.#place + 6);
       const line = Math.max(0, lines.findIndex((taken) => taken < begins));
       const row = lines.length === 0 || (lines[line] ?? 0) < begins ? line : lines.length;
       lines[row] = begins + text.length * 6;
@@ -408,18 +413,25 @@ export class Diagram extends Panel {
    * @param {Track} track
    * @param {View} view
    */
-  #lanes({ unrolled: { marks }, lanes, lane, sides }, { at, end, isSeen }) {
-    const drawn = lanes.flatMap((name) => stretchesOf(name, marks, end).map(({ from, to, isUp }) => lineOf(`lane ${isUp ? "" : "down"}`, from, [lane(name), lane(name)], at, to)));
+  #lanes({ unrolled: { marks }, lanes, lane }, { at, end }) {
+    return lanes.flatMap((name) => stretchesOf(name, marks, end).map(({ from, to, isUp }) => lineOf(`lane ${isUp ? "" : "down"}`, from, [lane(name), lane(name)], at, to)));
+  }
+
+  /**
+   * @param {Track} track
+   * @param {View} view
+   */
+  #views({ unrolled: { marks }, sides }, { at, isSeen }) {
     const views = marks.filter(({ kind, op, place }) => kind === "view" && op !== null && isSeen(place, place));
-    return svg`${drawn}${views.map(({ place, view }) => {
+    return views.map(({ place, view }) => {
       const name = at(place + 5, this.#isDown ? sides[1] - 38 : sides[1] - 3);
       return svg`<g class=${hueOf(view ?? 0)}>${lineOf("view", place, sides, at)}${textAt("view-text", { x: name.x, y: name.y + (this.#isDown ? 11 : 0) }, `view ${view}`)}</g>`;
-    })}`;
+    });
   }
 
   /**
    * @param {Track[]} tracks
-   * @param {Way | null} way
+   * @param {Breakdown | null} way
    * @param {number} head
    * @param {View} view
    */
@@ -451,13 +463,13 @@ export class Diagram extends Panel {
     const [width, height] = isDown ? [across, head - 4] : [head - 10, across];
     const texts = tracks.flatMap(({ lanes, lane }) =>
       lanes.map((name) => {
-        const text = name.startsWith("c") ? (isDown ? name : `client ${name.slice(1)}`) : isDown ? name : `replica ${name}`;
+        const text = nodeLabel(name);
         return isDown
           ? svg`<text class="name" x=${round(lane(name))} y="17" text-anchor="middle">${text}</text>`
           : svg`<text class="name" x="10" y=${round(lane(name) + 4.5)}>${text}</text>`;
       }),
     );
-    return html`<svg class="names" aria-hidden="true" width=${width} height=${height}><rect width=${width} height=${height} />${texts}</svg>`;
+    return html`<svg class="names" aria-hidden="true" width=${width} height=${height}><rect width=${width} height=${height} /><text class="tick" x="10" y="17">tick</text>${texts}</svg>`;
   }
 
   /**
@@ -465,12 +477,12 @@ export class Diagram extends Panel {
    * @param {Point} a
    * @param {Point} b
    * @param {Point | undefined} name where its name stands, if there is room
-   * @param {Way | null} way what is lit
+   * @param {Breakdown | null} way what is lit
    */
   #arrow(arrow, a, b, name, way) {
     const { sent, met, fate, kind } = arrow;
     const { lit } = this.state;
-    const isLit = lit !== null && ((sent.op === lit && sent.tick >= (way?.asked ?? 0)) || way?.requests.has(arrow.packet) === true);
+    const isLit = lit !== null && ((sent.op === lit && sent.tick >= (way?.sent ?? 0)) || way?.requests.has(arrow.packet) === true);
     const form = classOf(kind);
     const classes = [
       "arrow",
@@ -606,7 +618,7 @@ export class Diagram extends Panel {
     // Where few ticks are full of messages, the log is shorter than the room that there is.
     const { isPlaying, beside } = this.state;
     const isShort = this.#isDown ? scroll.scrollHeight <= scroll.clientHeight : scroll.scrollWidth <= scroll.clientWidth;
-    if (isShort && !isPlaying && !beside && this.#kept === null) this.#readBack();
+    if ((isShort || this.#isRequestCut) && !isPlaying && !beside && this.#kept === null) this.#readBack();
   }
 }
 

@@ -12,6 +12,7 @@ import { shared, Panel } from "../panel.js";
 const SLOW_FACTOR = 20;
 /** Most replicas of a cluster. */
 const REPLICAS_MAX = 9;
+const SUPERBLOCK_COPIES = [0, 1, 2, 3];
 const PARTS = ["prepare", "header", "both"];
 
 /** Verbs of the disk of the selected replica, or of the one chosen here. */
@@ -47,7 +48,8 @@ export class DiskVerbs extends Panel {
         border-top: 1px solid var(--rule);
       }
       li button {
-        justify-self: start;
+        padding-inline: 4px;
+        white-space: normal;
       }
       li p {
         color: var(--soft);
@@ -66,6 +68,7 @@ export class DiskVerbs extends Panel {
   /** What was typed; nothing means the replica's last op, and one beside it. @type {{ op: string | null, other: string | null }} */
   #typed = { op: null, other: null };
   #part = "prepare";
+  #copy = "0";
 
   /** @override */
   get restMs() {
@@ -91,39 +94,47 @@ export class DiskVerbs extends Panel {
     const { lies, tears, slow_factor: factor, full, fails_sync: failsSync, fails_read: failsRead } = replica.disk;
     const wrong = frame.replica_count < REPLICAS_MAX ? frame.replica_count + 1 : REPLICAS_MAX - 1;
     return html`<div class="field">
-        <label for="replica">of replica</label>
-        <select id="replica" aria-label="Replica whose disk is meant" @change=${this.#choose}>
-          ${frame.replicas.map((each) => html`<option value=${each.id} ?selected=${each.id === id}>${each.id}</option>`)}
+        <label for="replica">Replica</label>
+        <select id="replica" aria-label="Target replica" @change=${this.#choose}>
+          ${frame.replicas.map((each) => html`<option value=${each.id} ?selected=${each.id === id}>R${each.id}</option>`)}
         </select>
         <span class="soft">${stateOf(replica)}</span>
       </div>
       <div class="field">
-        <label for="op">op</label>
+        <label for="op">Op</label>
         <input id="op" type="number" min="1" .value=${this.#typed.op ?? String(op)} @input=${(/** @type {Event} */ event) => this.#type(event, "op")} />
-        <label for="part">its</label>
+        <label for="part">Part</label>
         <select id="part" aria-label="Part of the op" @change=${this.#choosePart}>
           ${PARTS.map((part) => html`<option value=${part} ?selected=${part === this.#part}>${part === "both" ? "prepare and header" : part}</option>`)}
         </select>
       </div>
-      <ul aria-label="Verbs of the disk of replica ${id}">
-        ${row(`Rot op ${op}`, () => act(`corrupt.${id}.op${op}.${this.#part}`), `Its ${this.#part === "both" ? "prepare and header" : this.#part} no longer match${this.#part === "both" ? "" : "es"} the checksum. ${id} notices when it reads, at its next start.`)}
-        ${row(`Erase op ${op}`, () => act(`punch.${id}.op${op}`), "Gone from both rings, as if it had never been written there.")}
+      <ul aria-label="Disk faults for R${id}">
+        ${row(`Corrupt op ${op}`, () => act(`corrupt.${id}.op${op}.${this.#part}`), `Bit rot: the checksum no longer matches. R${id} detects it on the next read, such as at restart.`)}
+        ${row(`Erase op ${op}`, () => act(`punch.${id}.op${op}`), "Removes its prepare and header from the WAL, like a lost write.")}
         <li>
-          <button @click=${() => act(`misdirect.${id}.op${op}.op${other}`)}>Misplace op ${op}</button>
+          <button @click=${() => act(`misdirect.${id}.op${op}.op${other}`)}>Misdirect op ${op}</button>
           <p>
-            The write of its prepare landed where op
-            <input type="number" min="1" aria-label="Op whose place it took" .value=${this.#typed.other ?? String(other)} @input=${(/** @type {Event} */ event) => this.#type(event, "other")} />
-            belongs. Both are lost there.
+            Its prepare overwrites op
+            <input type="number" min="1" aria-label="Overwritten op" .value=${this.#typed.other ?? String(other)} @input=${(/** @type {Event} */ event) => this.#type(event, "other")} />
+            and this disk loses both.
           </p>
         </li>
-        ${row("Tear next crash", () => act(`tear.${id}`), tears ? "Armed: the next crash tears what is being written." : "The next crash leaves every write under way unreadable.", tears)}
-        ${row(lies ? "Stop lying" : "Lie about writes", () => act(lies ? `lie.${id}.off` : `lie.${id}`), lies ? "It lies now: what it calls durable is lost with a crash." : "Says that writes are durable and keeps them in its cache. A crash loses them.")}
-        ${row(factor > 1 ? "Usual speed" : "Slow down", () => act(factor > 1 ? `slow.${id}.1` : `slow.${id}.${SLOW_FACTOR}`), factor > 1 ? `Every operation takes ${factor} times as long now.` : `Every operation takes ${SLOW_FACTOR} times as long: acknowledgements come late.`)}
-        ${row("Fail next sync", () => act(`fail-sync.${id}`), failsSync ? "Armed: the next sync fails, and is not told twice." : `It says so once. ${id} trusts its cache no more: it stops, and is back a second later with what the disk kept.`, failsSync)}
-        ${row("Fail next read", () => act(`fail-read.${id}`), failsRead ? "Armed: the next read fails once." : `${id} reads at its start, and when others lack something. It asks again: a failed read is no damage.`, failsRead)}
-        ${row(full ? "Make room" : "Fill disk", () => act(full ? `fill.${id}.off` : `fill.${id}`), full ? "No snapshot fits, so there is no checkpoint, and the journal fills up." : "Its journal has its place already and goes on. A new snapshot has none: no checkpoint frees the journal.")}
-        ${replica.up ? nothing : row("Wipe disk", () => act(`wipe.${id}`), "All that it ever wrote is gone. At its next start the others have to rebuild it.")}
-        ${replica.up || wrong <= id ? nothing : row(`Start as one of ${wrong}`, () => act(`boot.${id}.${wrong}`), `As if the cluster had ${wrong} replicas. Its disk says ${frame.replica_count}, so it does not start; without a disk that says so, the others do not listen to it.`)}
+        ${row("Corrupt snapshot", () => act(`corrupt-snapshot.${id}`), `R${id} detects it at restart and fetches another by state transfer.`)}
+        <li>
+          <button @click=${() => act(`corrupt-superblock.${id}.${this.#copy}`)}>Corrupt superblock</button>
+          <p>
+            <select aria-label="Superblock copy" @change=${this.#chooseCopy}>${SUPERBLOCK_COPIES.map((copy) => html`<option value=${copy}>copy ${copy}</option>`)}</select>
+            R${id} needs two matching copies to restart.
+          </p>
+        </li>
+        ${row("Tear writes", () => act(`tear.${id}`), tears ? "Armed: the next crash tears the writes in flight." : "The next crash leaves every write in flight unreadable.", tears)}
+        ${row(lies ? "Restore fsync" : "Ignore fsync", () => act(lies ? `lie.${id}.off` : `lie.${id}`), lies ? "The disk is ignoring fsync: a crash will lose acknowledged writes." : "The disk reports success but keeps writes in its cache. A crash loses them.")}
+        ${row(factor > 1 ? "Restore speed" : "Slow down", () => act(factor > 1 ? `slow.${id}.1` : `slow.${id}.${SLOW_FACTOR}`), factor > 1 ? `Every operation takes ${factor} times as long now.` : `Every operation takes ${SLOW_FACTOR} times as long, which delays acks.`)}
+        ${row("Fail next fsync", () => act(`fail-sync.${id}`), failsSync ? "Armed: the next fsync returns an error." : `R${id} never retries a failed fsync. It crashes, and recovers from disk a second later.`, failsSync)}
+        ${row("Fail next read", () => act(`fail-read.${id}`), failsRead ? "Armed: the next read fails once." : `A transient error at restart or while serving a repair. R${id} retries the read.`, failsRead)}
+        ${row(full ? "Free space" : "Fill disk", () => act(full ? `fill.${id}.off` : `fill.${id}`), full ? "The disk is full: checkpoints fail, and the WAL fills up." : "The WAL is preallocated and keeps working, but no checkpoint can be written to free its slots.")}
+        ${replica.up ? nothing : row("Wipe disk", () => act(`wipe.${id}`), "Erases all data. After a restart, the replica must rebuild from its peers.")}
+        ${replica.up || wrong <= id ? nothing : row("Misconfigure", () => act(`boot.${id}.${wrong}`), `Restarts R${id} with a cluster size of ${wrong}. It refuses to start if its disk says ${frame.replica_count}. With a wiped disk it starts, but its peers ignore it.`)}
       </ul>`;
   }
 
@@ -131,6 +142,11 @@ export class DiskVerbs extends Panel {
   #choose(event) {
     this.#typed = { op: null, other: null };
     this.app.store.selectReplicas([Number(/** @type {HTMLSelectElement} */ (event.target).value)]);
+  }
+
+  /** @param {Event} event */
+  #chooseCopy(event) {
+    this.#copy = /** @type {HTMLSelectElement} */ (event.target).value;
   }
 
   /** @param {Event} event */
@@ -179,16 +195,16 @@ export function stateOf(replica) {
   const { lies, tears, slow_factor: factor, full, fails_sync: failsSync, fails_read: failsRead, starts_again: startsAgain } = replica.disk;
   const damaged = replica.log.filter((entry) => entry.damaged === true).length;
   const words = [
-    lies ? "lies" : "honest",
-    factor > 1 ? `${factor} times as slow` : "",
+    lies ? "ignores fsync" : "",
+    factor > 1 ? `${factor}× slower` : "",
     full ? "full" : "",
-    tears ? "tears at its next crash" : "",
-    failsSync ? "fails its next sync" : "",
-    failsRead ? "fails its next read" : "",
-    damaged > 0 ? `${damaged} damaged ${damaged === 1 ? "op" : "ops"}` : "undamaged",
-    startsAgain === null ? "" : `read anew from tick ${startsAgain} on`,
+    tears ? "next crash tears writes" : "",
+    failsSync ? "next fsync fails" : "",
+    failsRead ? "next read fails" : "",
+    damaged > 0 ? `${damaged} damaged ${damaged === 1 ? "op" : "ops"}` : "",
+    startsAgain === null ? "" : `restarts at tick ${startsAgain}`,
   ];
-  return words.filter((word) => word !== "").join(", ");
+  return words.filter((word) => word !== "").join(", ") || "healthy";
 }
 
 customElements.define("vsr-disk-verbs", DiskVerbs);

@@ -18,6 +18,7 @@ import { hueOf, shared, Panel } from "../panel.js";
 const SLOTS_WHOLE = 64;
 /** Of longer ones, the slots up to the head. */
 const SLOTS_LAST = 32;
+const BLOCK_STATES = { empty: "never written", whole: "intact", damaged: "corrupt", astray: "misdirected" };
 const NOTHING = /** @type {DiskBlock} */ ({ state: "empty", op: null, view: null });
 
 /** Rings and superblock of one replica. */
@@ -202,8 +203,8 @@ export class DiskPanel extends Panel {
     const places = Array.from({ length: count }, (_, index) => (start + index) % slots);
     const told = this.#slot !== null && places.includes(this.#slot) ? this.#slot : null;
     const tabStop = told ?? places[0];
-    return html`<section aria-label="Journal of replica ${replica.id}">
-      <h3><vsr-term word="journal">Journal</vsr-term> <span class="soft small">${isWhole ? `${slots} slots` : `the last ${count} of ${countText(slots)} slots`}: prepares above, headers below</span></h3>
+    return html`<section aria-label="WAL of replica ${replica.id}">
+      <h3><vsr-term word="journal">WAL</vsr-term> <span class="soft small">${isWhole ? `${slots} slots` : `the last ${count} of ${countText(slots)} slots`}: prepares above, headers below</span></h3>
       <ul class="ring num" @pointerover=${this.#point} @pointerleave=${() => this.#tell(null)} @focusin=${this.#point} @focusout=${() => this.#tell(null)} @keydown=${(/** @type {KeyboardEvent} */ event) => this.#keyed(event, places)}>
         ${places.map((place) => {
           const { prepare, header } = written.get(place) ?? { prepare: NOTHING, header: NOTHING };
@@ -219,7 +220,7 @@ export class DiskPanel extends Panel {
           </li>`;
         })}
       </ul>
-      <p class="told" aria-hidden="true">${told === null ? "Point at a slot to read what is in it." : slotText(told, written.get(told)?.prepare ?? NOTHING, written.get(told)?.header ?? NOTHING, log.get(told))}</p>
+      <p class="told" aria-hidden="true">${told === null ? "Select a slot to see its contents." : slotText(told, written.get(told)?.prepare ?? NOTHING, written.get(told)?.header ?? NOTHING, log.get(told))}</p>
     </section>`;
   }
 
@@ -257,15 +258,15 @@ export class DiskPanel extends Panel {
     if (copies.length === 0) return nothing;
     const newest = Math.max(...copies.map(({ sequence }) => sequence ?? 0));
     return html`<section aria-label="Superblock of replica ${replica.id}">
-      <h3><vsr-term word="superblock">Superblock</vsr-term> <span class="soft small">${copies.length} copies, two equal ones are enough</span></h3>
+      <h3><vsr-term word="superblock">Superblock</vsr-term> <span class="soft small">${copies.length} copies, two must match</span></h3>
       <table class="num">
         <thead>
-          <tr><th scope="col">copy</th><th scope="col">write</th><th scope="col">view</th><th scope="col">log_view</th><th scope="col">committed</th><th scope="col">checkpoint</th></tr>
+          <tr><th scope="col">copy</th><th scope="col">sequence</th><th scope="col">view</th><th scope="col">log_view</th><th scope="col">commit</th><th scope="col">checkpoint</th></tr>
         </thead>
         <tbody>
           ${copies.map(
             (copy) => html`<tr>
-              <td>${copy.copy + 1}${copy.state !== "whole" ? html`, <b>${copy.state}</b>` : copy.sequence === newest ? "" : html` <span class="soft">older</span>`}</td>
+              <td>${copy.copy}${copy.state !== "whole" ? html`, <b>${BLOCK_STATES[copy.state]}</b>` : copy.sequence === newest ? "" : html` <span class="soft">older</span>`}</td>
               <td>${copy.sequence ?? "–"}</td>
               <td>${copy.view ?? "–"}</td>
               <td>${copy.log_view ?? "–"}</td>
@@ -293,12 +294,11 @@ function hurt({ state }) {
  */
 export function slotText(place, prepare, header, entry) {
   if (prepare.state === "empty" && header.state === "empty") {
-    return entry ? `Slot ${place}: nothing on disk; in memory ${entryText({ ...entry, damaged: false })}.` : `Slot ${place}: never written.`;
+    return entry ? `Slot ${place}: nothing on disk; in memory: ${entryText({ ...entry, damaged: false })}.` : `Slot ${place}: never written.`;
   }
-  const words = { empty: "never written", whole: "whole", damaged: "damaged", astray: "that of another slot" };
   const of = (/** @type {DiskBlock} */ { op, view }) => (op === null ? "" : ` of op ${op}${view === null ? "" : `, view ${view}`}`);
-  const memory = entry ? ` In memory ${entryText({ ...entry, damaged: false })}.` : "";
-  return `Slot ${place}: prepare${of(prepare)}: ${words[prepare.state]}; header${of(header)}: ${words[header.state]}.${memory}`;
+  const memory = entry ? ` In memory: ${entryText({ ...entry, damaged: false })}.` : "";
+  return `Slot ${place}: prepare${of(prepare)}: ${BLOCK_STATES[prepare.state]}; header${of(header)}: ${BLOCK_STATES[header.state]}.${memory}`;
 }
 
 customElements.define("vsr-disk", DiskPanel);

@@ -5,6 +5,7 @@
 
 import { css, html, nothing } from "lit";
 import { repeat } from "lit/directives/repeat.js";
+import { matches } from "../../pure/filter.js";
 import { groupText, isShown } from "../../pure/groups.js";
 import { comparePositions } from "../../pure/link.js";
 import { rowText } from "../../pure/words.js";
@@ -55,6 +56,9 @@ export class Events extends Panel {
         flex-wrap: wrap;
         gap: 4px;
         width: 100%;
+      }
+      .filters input {
+        width: calc(100% - 10px);
       }
       .chip {
         padding: 0 9px;
@@ -280,7 +284,7 @@ export class Events extends Panel {
     }
     const { frame } = this.state;
     // Another group shown is another log to read.
-    const key = `${frame?.group} ${this.#hasOthers}`;
+    const key = `${frame?.group} ${this.#hasOthers} ${this.#query}`;
     if (key !== this.#filteredFor) {
       this.#filteredFor = key;
       this.#rows = [];
@@ -289,7 +293,8 @@ export class Events extends Panel {
     const classes = new Set(GROUPS.flatMap((group) => (this.#shownGroups.has(group.name) ? group.classes : [])));
     for (let index = this.#filteredUpTo; index < rows.length; index += 1) {
       const row = rows[index];
-      if (!row || !(classes.has(row.class) || isLoss(row))) continue;
+      if (!row || !(classes.has(row.class) || (isLoss(row) && classes.has("fault")))) continue;
+      if (this.#query !== "" && !matches(this.#query, row.replica === null ? "" : `R${row.replica}`, row.client === null ? "" : `C${row.client}`, row.text)) continue;
       if (!this.#hasOthers && !isShown(row, frame)) continue;
       this.#rows.push(row);
       this.#lastIndex = index;
@@ -313,6 +318,7 @@ export class Events extends Panel {
         <h2>Events</h2>
         <button class="quiet small" aria-expanded=${this.#showsFilters} @click=${this.#toggleFilters}>Filter</button>
         <div class="filters" role="group" aria-label="Filter events" ?hidden=${!this.#showsFilters}>
+        <input type="text" aria-label="Search events" placeholder="Search recent events" .value=${this.#query} @input=${this.#search} />
         ${GROUPS.map(
           ({ name }) =>
             html`<button class="chip" aria-pressed=${this.#shownGroups.has(name)} @click=${() => this.#toggle(name)}>${name}</button>`,
@@ -325,7 +331,7 @@ export class Events extends Panel {
         </div>
       </div>
       <div class="scroll" tabindex="0" role="region" aria-label="Event log" @scroll=${this.#scrolled} @wheel=${this.#leave} @touchmove=${this.#leave} @keydown=${this.#keyed}>
-        ${count === 0 ? html`<p class="none">Nothing has happened yet.</p>` : nothing}
+        ${count === 0 ? html`<p class="none">${this.state.rows.length === 0 ? "No events yet." : "No recent event matches the filter."}</p>` : nothing}
         <ol>
           ${repeat(
             this.#rows.slice(first, last),
@@ -350,7 +356,7 @@ export class Events extends Panel {
     return html`<li data-top=${index * ROW} class="${row.class} ${row.big ? "big" : ""} ${loss} ${isNow ? "now" : ""} ${isLit ? "lit" : ""} ${this.state.beside?.parting?.number === row.number ? "parts" : ""}">
       <button tabindex="-1" data-row=${index} @click=${() => this.#follow(row)} title=${rowText(row)} aria-label=${nameOf(row)}>
         <span class="t num">${row.tick}</span>
-        <span class="who num">${row.replica ?? (row.client === null ? nothing : `c${row.client}`)}</span>
+        <span class="who num">${row.replica !== null ? `R${row.replica}` : row.client === null ? nothing : `C${row.client}`}</span>
         <span class="x">${other === "" ? nothing : html`<span class="group">${other}: </span>`}${row.text}</span>
       </button>
     </li>`;
@@ -390,9 +396,17 @@ export class Events extends Panel {
   }
 
   #showsFilters = false;
+  #query = "";
+
+  /** @param {Event} event */
+  #search(event) {
+    this.#query = /** @type {HTMLInputElement} */ (event.target).value;
+    this.requestUpdate();
+  }
 
   #toggleFilters() {
     this.#showsFilters = !this.#showsFilters;
+    this.#query = "";
     this.requestUpdate();
   }
 

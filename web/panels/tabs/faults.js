@@ -1,156 +1,49 @@
-/**
- * Faults: the profile and what follows from the settings in sentences, verbs of one replica's disk and clock, and what
- * strikes by dice, each rate as a slider with its number. Each change is an act. Must never know how a fault is made.
- */
+/** The Faults panel: random fault injection and the workload, and manual faults for one replica's disk and clock. */
 
 import { css, html, nothing } from "lit";
+import { matches } from "../../pure/filter.js";
 import { followsFromFaults } from "../../pure/follows.js";
+import { isProtocolSetting } from "../../pure/settings.js";
+import { shared } from "../panel.js";
+import { CatalogPanel, catalogStyles } from "./catalog-panel.js";
 import "./clock-verbs.js";
 import "./disk-verbs.js";
 import { drawnList } from "./drawn.js";
-import { PLANES } from "../../pure/words.js";
-import { rateRow, rateStyles } from "./rates.js";
-import { shared, Panel } from "../panel.js";
-
-/** @typedef {import("./rates.js").Rate} Rate */
-
-/** @type {{ title: string, text?: string, rates: Rate[] }[]} */
-const GROUPS = [
-  {
-    title: "Packets",
-    rates: [
-      { key: "loss_per_million", set: "loss", label: "lost", unit: "percent", max: 500_000 },
-      { key: "replay_per_million", set: "replay", label: "sent twice", unit: "percent", max: 500_000 },
-      { key: "delay_min_ticks", set: "delay-min", label: "shortest delay", unit: "ticks", min: 1, max: 50 },
-      { key: "delay_mean_ticks", set: "delay-mean", label: "mean delay", unit: "ticks", min: 1, max: 100 },
-      { key: "link_capacity", set: "capacity", label: "packets a link holds", unit: "count", min: 2, max: 128 },
-    ],
-  },
-  {
-    title: "Partitions",
-    rates: [
-      { key: "partition_per_million", set: "partition", label: "begin, a tick", unit: "percent", max: 50_000 },
-      { key: "unpartition_per_million", set: "unpartition", label: "end, a tick", unit: "percent", max: 200_000 },
-      { key: "partition_stability_ticks", set: "partition-stability", label: "last at least", unit: "ticks", max: 500 },
-      { key: "unpartition_stability_ticks", set: "unpartition-stability", label: "pause at least", unit: "ticks", max: 500 },
-    ],
-  },
-  {
-    title: "Clogs",
-    rates: [
-      { key: "clog_per_million", set: "clog", label: "begin, a tick", unit: "percent", max: 50_000 },
-      { key: "clog_mean_ticks", set: "clog-mean", label: "mean length", unit: "ticks", max: 1000 },
-    ],
-  },
-  {
-    title: "Replicas",
-    rates: [
-      { key: "crash_per_million", set: "crash", label: "crash, a tick", unit: "percent", max: 50_000 },
-      { key: "restart_per_million", set: "restart", label: "restart, a tick", unit: "percent", max: 200_000 },
-    ],
-  },
-  {
-    title: "Disks",
-    rates: [
-      { key: "tear_per_million", set: "tear", label: "tear in a crash", unit: "percent", max: 1_000_000 },
-      { key: "rot_per_million", set: "rot", label: "rot, a write", unit: "percent", max: 200_000 },
-      { key: "misdirect_per_million", set: "misdirect", label: "go astray, a write", unit: "percent", max: 200_000 },
-      { key: "lie_per_million", set: "lie", label: "begin to lie, a tick", unit: "percent", max: 20_000 },
-      { key: "slow_per_million", set: "slow", label: "turn slow, a tick", unit: "percent", max: 20_000 },
-      { key: "full_per_million", set: "disk-full", label: "are full for a while, a tick", unit: "percent", max: 20_000 },
-      { key: "sync_fail_per_million", set: "sync-fail", label: "fail a sync, a tick", unit: "percent", max: 20_000 },
-      { key: "read_fail_per_million", set: "read-fail", label: "fail a read, a tick", unit: "percent", max: 200_000 },
-      { key: "wipe_per_million", set: "wipe", label: "are wiped while off, a tick", unit: "percent", max: 20_000 },
-    ],
-  },
-];
-
-/** @type {Rate} */
-const LOAD = { key: "load_per_million", set: "", label: "a client asks, a tick", unit: "percent", max: 300_000 };
-
-/** @type {Rate} */
-const RATIO = { key: "ack_quorum_ratio_per_million", set: "ack-quorum-ratio", label: "new topics on disk", unit: "percent", max: 1_000_000 };
-
-/** Settings that are words, under the sliders of their group. */
-const CHOICES = [
-  {
-    title: "Partitions",
-    set: "partition-mode",
-    key: "partition_mode",
-    label: "who is parted",
-    options: { none: "nobody", "uniform-size": "a part of any size", "uniform-partition": "each by a coin", "isolate-single": "one alone" },
-  },
-  {
-    title: "Partitions",
-    set: "partition-symmetry",
-    key: "partition_symmetry",
-    label: "which way",
-    options: { symmetric: "both ways", asymmetric: "one way" },
-  },
-];
-
-/** Switches, under the sliders of their group. */
-const SWITCHES = [
-  { title: "Replicas", set: "crash-primary", key: "crash_primary", text: "crash the primary too" },
-  {
-    title: "Disks",
-    set: "atlas",
-    key: "atlas",
-    text: "fault atlas: dice damage only what the others can repair, and lie never",
-  },
-];
+import { filterSettings, settingRow, settingStyles } from "./setting-row.js";
 
 const PROFILES = ["none", "light", "heavy", "swarm"];
 
-/** Sliders over the dice. */
-export class Faults extends Panel {
+/** What the filter matches in the sections that are not lists of settings. */
+const KEYWORDS = {
+  profile: `random fault profile ${PROFILES.join(" ")}`,
+  disk: "disk storage WAL corruption bit rot erase misdirected torn tear write ignore fail fsync read slow full fill wipe snapshot superblock",
+  clock: "clock skew offset drift",
+  quiesce: "quiesce settle liveness convergence",
+};
+
+export class Faults extends CatalogPanel {
   /** @override */
   static styles = [
     shared,
-    rateStyles,
+    catalogStyles,
+    settingStyles,
     css`
-      :host {
-        padding: 16px 18px 24px;
-      }
-      section {
-        margin-bottom: 18px;
-      }
       .choice {
-        display: inline-flex;
+        display: flex;
+        margin-bottom: 12px;
+        overflow: hidden;
         border: 1px solid var(--edge);
         border-radius: 8px;
-        overflow: hidden;
-        margin-bottom: 12px;
       }
       .choice button {
+        flex: 1;
         border: 0;
         border-radius: 0;
-        min-width: 70px;
+        outline-offset: -3px;
       }
       .choice button[aria-pressed="true"] {
         background: var(--ink);
         color: var(--on);
-      }
-      .choice button:focus-visible {
-        outline-offset: -3px;
-      }
-      .word {
-        display: grid;
-        grid-template-columns: 128px minmax(0, 1fr);
-        gap: 10px;
-        align-items: center;
-        min-height: 34px;
-      }
-      .word label {
-        color: var(--soft);
-      }
-      label.check {
-        padding: 4px 0;
-      }
-      summary {
-        cursor: pointer;
-        min-height: 26px;
-        font-weight: 600;
       }
       .drawn h3 {
         margin: 12px 0 4px;
@@ -158,17 +51,20 @@ export class Faults extends Panel {
       .drawn dl {
         font-size: 14px;
       }
+      #disk {
+        scroll-margin-top: 56px;
+      }
     `,
   ];
 
-  /** @override */
-  get restMs() {
-    return 200;
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched({ frame, branch }) {
+    return [branch, frame && JSON.stringify([frame.faults, frame.knobs, frame.workload])];
   }
 
-  /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ frame }) {
-    return [frame && JSON.stringify([frame.faults, frame.knobs, frame.workload])];
+  /** A replica's “Disk…” button opens this panel with that replica selected. @override */
+  firstUpdated() {
+    if (this.state.selection.kind === "replicas") requestAnimationFrame(() => this.renderRoot.querySelector("#disk")?.scrollIntoView());
   }
 
   /** @override */
@@ -176,80 +72,30 @@ export class Faults extends Panel {
     const { frame } = this.state;
     if (!frame) return nothing;
     const { hand } = this.app;
-    // Its editions draw the same network, and differ in what else they draw.
+    // All versions of swarm share one button.
     const profile = String(frame.faults.profile).replace(/-\d+$/, "");
-    return html`<section>
-        <h2>Fault profile</h2>
+    const settings = filterSettings(this.catalog.settings, this.query).filter((setting) => !isProtocolSetting(setting));
+    const shows = (/** @type {string} */ keywords) => matches(this.query, keywords);
+    return html`${this.filterBox("Filter faults and workload", settings.length > 0 || Object.values(KEYWORDS).some(shows))}
+      <section aria-label="Random faults" ?hidden=${settings.length === 0 && !shows(KEYWORDS.profile)}>
+        <h2>Random faults and workload</h2>
         <div class="choice" role="group" aria-label="Fault profile">
-          ${PROFILES.map(
-            (name) =>
-              html`<button aria-pressed=${profile === name} @click=${() => hand.act(`profile.${name}`)}>${name}</button>`,
-          )}
+          ${PROFILES.map((name) => html`<button aria-pressed=${profile === name} @click=${() => hand.act(`profile.${name}`)}>${name}</button>`)}
         </div>
         ${followsFromFaults(frame).map((text) => html`<p class="follows">${text}</p>`)}
-        ${profile === "swarm" ? drawnList(frame) : nothing}
+        ${this.topics(settings, (group) => group.map((setting) => settingRow(setting, this)))}
+        ${profile === "swarm" && shows(KEYWORDS.profile) ? drawnList(frame, this.catalog.settings) : nothing}
       </section>
-      <section aria-label="Disk" id="disk">
-        <h2>Disk</h2>
+      <section aria-label="Disk" id="disk" ?hidden=${!shows(KEYWORDS.disk)}>
+        <h2>Inject a disk fault</h2>
         <vsr-disk-verbs .app=${this.app}></vsr-disk-verbs>
       </section>
-      <vsr-clock-verbs .app=${this.app}></vsr-clock-verbs>
-      <h2>By dice</h2>
-      ${GROUPS.map((group) => this.#group(group))}
-      <section aria-label="Requests, by dice">
-        <h3>Requests</h3>
-        ${rateRow(LOAD, frame.workload.load_per_million, (value) => hand.act(`load.${value}`))}
-        ${this.#plane(frame)}
-      </section>
-      <section>
-        <h3>Settle</h3>
-        <p class="soft">Faults stop, a part of the cluster heals, and it must come to agree within a bounded time.</p>
-        <p class="row"><button @click=${() => hand.act("settle")}>Settle</button></p>
+      <vsr-clock-verbs .app=${this.app} ?hidden=${!shows(KEYWORDS.clock)}></vsr-clock-verbs>
+      <section ?hidden=${!shows(KEYWORDS.quiesce)}>
+        <h2>Check liveness</h2>
+        <p class="lead">Stops fault injection and heals at least a quorum of replicas. They must then converge within a time limit.</p>
+        <button @click=${() => hand.act("settle")}>Quiesce</button>
       </section>`;
-  }
-
-  /**
-   * What clients ask for, where there is more than one thing.
-   * @param {import("../../pure/types.js").Frame} frame
-   */
-  #plane({ workload }) {
-    const { plane, ack_quorum_ratio_per_million: ratio } = workload;
-    const { hand } = this.app;
-    return html`<div class="word">
-        <label for="plane">they ask for</label>
-        <select id="plane" @change=${(/** @type {Event} */ event) => hand.act(`set.plane.${/** @type {HTMLSelectElement} */ (event.target).value}`)}>
-          ${Object.entries(PLANES).map(([value, text]) => html`<option value=${value} ?selected=${plane === value}>${text}</option>`)}
-        </select>
-      </div>
-      ${rateRow(RATIO, ratio, (value) => hand.act(`set.ack-quorum-ratio.${value}`))}`;
-  }
-
-  /** @param {{ title: string, text?: string, rates: Rate[] }} group */
-  #group({ title, rates }) {
-    const { frame } = this.state;
-    if (!frame) return nothing;
-    const { hand } = this.app;
-    return html`<section aria-label="${title}, by dice">
-      <h3>${title}</h3>
-      ${rates.map((rate) => rateRow(rate, Number(frame.faults[rate.key]), (value) => hand.act(`set.${rate.set}.${value}`)))}
-      ${CHOICES.filter((choice) => choice.title === title).map(
-        ({ set, key, label, options }) => html`<div class="word">
-          <label for=${set}>${label}</label>
-          <select id=${set} @change=${(/** @type {Event} */ event) => hand.act(`set.${set}.${/** @type {HTMLSelectElement} */ (event.target).value}`)}>
-            ${Object.entries(options).map(([value, text]) => html`<option value=${value} ?selected=${frame.faults[key] === value}>${text}</option>`)}
-          </select>
-        </div>`,
-      )}
-      ${SWITCHES.filter((each) => each.title === title).map(
-        ({ set, key, text }) => html`<label class="check"
-          ><input
-            type="checkbox"
-            .checked=${frame.faults[key] === true}
-            @change=${(/** @type {Event} */ event) => hand.act(`set.${set}.${/** @type {HTMLInputElement} */ (event.target).checked ? "yes" : "no"}`)}
-          /><span>${text}</span></label
-        >`,
-      )}
-    </section>`;
   }
 }
 

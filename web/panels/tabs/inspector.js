@@ -6,7 +6,8 @@
 
 import { css, html, nothing } from "lit";
 import { writeAct } from "../../pure/acts.js";
-import { durationText, listText } from "../../pure/format.js";
+import { durationText } from "../../pure/format.js";
+import { nodeLabel } from "../../pure/sides.js";
 import { classOf, KINDS, packetText, roleInTruth, rowText, timerText } from "../../pure/words.js";
 import { clockText } from "./clock-verbs.js";
 import "./disk.js";
@@ -30,7 +31,10 @@ const FRONTIERS = /** @type {const} */ ([
 ]);
 
 /** @type {Record<string, string>} */
-const LABELS = { commit_min: "committed", head: "head", held: "held", checkpoint: "checkpoint", incarnation: "life no." };
+const LABELS = { commit_min: "executed through op", head: "head op", held: "stored through op", checkpoint: "checkpoint op" };
+
+/** @param {number[]} ids */
+const replicasText = (ids) => ids.map((id) => `R${id}`).join(", ");
 
 /** The right-hand panel on what is selected. */
 export class Inspector extends Panel {
@@ -176,9 +180,9 @@ export class Inspector extends Panel {
         ${FRONTIERS.map(([key, word]) =>
           this.#row(word, LABELS[key] ?? key, replica[key], before?.[key], key === "log_view" ? replica.durable_log_view : null),
         )}
-        <dt>knows committed</dt>
+        <dt>commit number</dt>
         <dd>${replica.commit_max}</dd>
-        <dt>writes under way</dt>
+        <dt>disk writes in flight</dt>
         <dd>${replica.writes_pending}</dd>
         ${replica.disk ? html`<dt>disk</dt><dd>${stateOf(replica)}</dd>` : nothing}
         ${replica.clock ? html`<dt>clock</dt><dd>${clockText(replica)}</dd>` : nothing}
@@ -198,17 +202,17 @@ export class Inspector extends Panel {
   #down(replica) {
     return html`<section class=${hueOf(replica.view)} aria-label="Replica ${replica.id}">
         <h2>Replica ${replica.id} <span class="tag">crashed</span></h2>
-        <p class="lead">It has no memory now. This is what its disk holds, and what it will start from.</p>
+        <p class="lead">Its in-memory state is lost. It will restart from this state on disk.</p>
         <dl class="num">
           <dt><vsr-term word="view">view</vsr-term></dt>
           <dd>${replica.durable_view}</dd>
           <dt><vsr-term word="log_view">log_view</vsr-term></dt>
           <dd>${replica.durable_log_view}</dd>
-          <dt>knows committed</dt>
+          <dt>commit number</dt>
           <dd>${replica.commit_max}</dd>
-          <dt>last op in the journal</dt>
+          <dt>last op in the WAL</dt>
           <dd>${replica.log[replica.log.length - 1]?.op ?? 0}</dd>
-          <dt><vsr-term word="incarnation">life no.</vsr-term></dt>
+          <dt><vsr-term word="incarnation">incarnation</vsr-term></dt>
           <dd>${replica.incarnation}</dd>
         </dl>
       </section>
@@ -237,7 +241,7 @@ export class Inspector extends Panel {
       ${replica.timers.map(
         ({ timer, left, of }) =>
           html`<div class="timer">
-            <div class="num"><span>${timerText(timer)}</span><span>${left} of ${of} ticks</span></div>
+            <div class="num"><span>${timerText(timer)}</span><span>${left} of ${of} ticks left</span></div>
             <progress aria-label=${timerText(timer)} max=${Math.max(1, of)} value=${left}></progress>
           </div>`,
       )}
@@ -253,19 +257,19 @@ export class Inspector extends Panel {
     const rows = [];
     if (replica.leave_votes.length > 0) {
       rows.push(html`<dt>votes to leave view ${replica.view}</dt>
-        <dd>from ${listText(replica.leave_votes)}: ${replica.leave_votes.length} of ${quorums.view_change}</dd>`);
+        <dd>from ${replicasText(replica.leave_votes)}: ${replica.leave_votes.length} of ${quorums.view_change}</dd>`);
     }
     if (replica.log_votes.length > 0 && replica.status === "view-change") {
-      rows.push(html`<dt>logs brought for view ${replica.view}</dt>
-        <dd>by ${listText(replica.log_votes)}: ${replica.log_votes.length} of ${quorums.view_change}</dd>`);
+      rows.push(html`<dt>DoViewChange for view ${replica.view}</dt>
+        <dd>from ${replicasText(replica.log_votes)}: ${replica.log_votes.length} of ${quorums.view_change}</dd>`);
     }
     for (const { op, from } of replica.acks.slice(0, 8)) {
-      rows.push(html`<dt>op ${op} is held by</dt>
-        <dd>${from.length === 0 ? "nobody yet" : listText(from)}: ${from.length} of ${quorums.replication}</dd>`);
+      rows.push(html`<dt>acks for op ${op}</dt>
+        <dd>${from.length === 0 ? "none yet" : replicasText(from)}: ${from.length} of ${quorums.replication}</dd>`);
     }
     if (rows.length === 0) return nothing;
     return html`<section>
-      <h3><vsr-term word="quorum">Quorums</vsr-term> forming</h3>
+      <h3><vsr-term word="quorum">Quorums</vsr-term> in progress</h3>
       <dl class="num">${rows}</dl>
     </section>`;
   }
@@ -278,8 +282,8 @@ export class Inspector extends Panel {
       <dl class="num">
         ${replica.sessions.map(
           ({ client, session, request }) =>
-            html`<dt>client ${client}, session ${session}</dt>
-              <dd>request ${request}</dd>`,
+            html`<dt>C${client}, session ${session}</dt>
+              <dd>request #${request}</dd>`,
         )}
       </dl>
     </section>`;
@@ -295,7 +299,7 @@ export class Inspector extends Panel {
     }
     if (found.length === 0) return nothing;
     return html`<section>
-      <h3>What just happened</h3>
+      <h3>Recent events</h3>
       <div class="feed">
         ${found.map(
           (row) =>
@@ -316,7 +320,7 @@ export class Inspector extends Panel {
     if (!packet) {
       return html`<section>
         <h2>Packet ${key}</h2>
-        <p>${end ? rowText(end) : "It is not under way at this tick."}</p>
+        <p>${end ? rowText(end) : "It is not in flight at this tick."}</p>
       </section>`;
     }
     const view = packet.from.startsWith("c") ? "" : `view ${packet.view}`;
@@ -325,7 +329,7 @@ export class Inspector extends Panel {
         <h2>${packetText(packet.kind, packet.op)} ${view === "" ? nothing : html`<span class="tag">${view}</span>`}</h2>
         <dl class="num">
           <dt>from, to</dt>
-          <dd>${packet.from} → ${packet.to}, no. ${packet.number}</dd>
+          <dd>${nodeLabel(packet.from)} → ${nodeLabel(packet.to)}, packet #${packet.number}</dd>
           <dt>message</dt>
           <dd>${kind}, ${classOf(packet.kind)}</dd>
           ${packet.op >= 0 ? html`<dt><vsr-term word="op">op</vsr-term></dt><dd>${packet.op}</dd>` : nothing}
@@ -333,16 +337,16 @@ export class Inspector extends Panel {
           <dd>${packet.sent}</dd>
           <dt>due at tick</dt>
           <dd>${packet.due}, after ${durationText(packet.due - packet.sent)}</dd>
-          <dt>now</dt>
-          <dd>${packet.isHeld ? "held back" : "under way"}</dd>
+          <dt>status</dt>
+          <dd>${packet.isHeld ? "queued" : "in flight"}</dd>
         </dl>
       </section>
       <div class="pair">
-        <button @click=${() => this.app.hand.act(`drop.${link}.${number}`)}>Drop it</button>
-        <button @click=${() => this.app.hand.act(`dup.${link}.${number}`)}>Send it twice</button>
-        <button @click=${() => this.app.hand.act(`deliver.${link}.${number}`)}>Deliver it now</button>
-        <button @click=${() => this.app.hand.act(`hold.${link}.${kind}`)}>Hold ${kind} on ${link.replace("to", " → ")}</button>
-        <button @click=${() => this.app.store.selectWire(packet.from, packet.to)}>Show its link</button>
+        <button @click=${() => this.app.hand.act(`drop.${link}.${number}`)}>Drop</button>
+        <button @click=${() => this.app.hand.act(`dup.${link}.${number}`)}>Duplicate</button>
+        <button @click=${() => this.app.hand.act(`deliver.${link}.${number}`)}>Deliver now</button>
+        <button @click=${() => this.app.hand.act(`hold.${link}.${kind}`)}>Hold ${kind} on ${nodeLabel(packet.from)} → ${nodeLabel(packet.to)}</button>
+        <button @click=${() => this.app.store.selectWire(packet.from, packet.to)}>Show link</button>
       </div>
       ${start?.cause !== null && start?.cause !== undefined ? this.#cause(start.cause) : nothing}`;
   }
@@ -352,7 +356,7 @@ export class Inspector extends Panel {
     const row = this.state.rows.findLast((other) => other.number === number);
     if (!row) return nothing;
     return html`<section>
-      <h3>What caused it</h3>
+      <h3>Cause</h3>
       <div class="feed">
         <button @click=${() => this.app.time.seek({ tick: row.tick, step: row.step })}>
           <span class="num">${row.tick}</span><span class="x">${rowText(row)}</span>
@@ -377,15 +381,15 @@ export class Inspector extends Panel {
           <dt><vsr-term word="session">session</vsr-term></dt>
           <dd>${client.session}</dd>
           <dt>request</dt>
-          <dd>${client.request}${client.asks === null ? nothing : html`: ${client.asks}`}</dd>
-          <dt>asks replica</dt>
-          <dd>${client.target}</dd>
+          <dd>#${client.request}${client.asks === null ? nothing : html`: ${client.asks}`}</dd>
+          <dt>sends to</dt>
+          <dd>R${client.target}</dd>
           ${
             isWaiting
-              ? html`<dt>waits since tick</dt>
+              ? html`<dt>waiting since tick</dt>
                   <dd>${client.since_tick ?? frame.tick}, ${durationText(frame.tick - (client.since_tick ?? frame.tick))}</dd>
-                  <dt>sent again</dt>
-                  <dd>${client.attempts} times</dd>`
+                  <dt>attempts</dt>
+                  <dd>${client.attempts}</dd>`
               : nothing
           }
           ${client.queued > 0 ? html`<dt>requests queued</dt><dd>${client.queued}</dd>` : nothing}
@@ -397,7 +401,7 @@ export class Inspector extends Panel {
         <button @click=${() => this.app.hand.act(writeAct(this.state.frame ?? frame, id))}>Write a request</button>
         ${frame.replicas.map(
           (replica) =>
-            html`<button class="quiet" @click=${() => this.app.store.selectWire(`c${id}`, String(replica.id))}>link to ${replica.id}</button>`,
+            html`<button class="quiet" @click=${() => this.app.store.selectWire(`c${id}`, String(replica.id))}>Link to R${replica.id}</button>`,
         )}
       </div>`;
   }

@@ -4,7 +4,7 @@
 
 import { css, html, nothing, svg } from "lit";
 import { round } from "../../pure/geometry.js";
-import { answerOf, QUESTIONS, shareOf } from "../../pure/odds.js";
+import { answerOf, samplesText, shareOf, statusOf } from "../../pure/odds.js";
 import { endOf } from "../../state/scale.js";
 import { figure, shared, Panel } from "../panel.js";
 
@@ -89,33 +89,25 @@ export class OddsPanel extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.odds, state.branch, state.odds && endOf(state)];
+    return [state.odds, state.branch, state.scene, state.odds && endOf(state)];
   }
 
   /** @override */
   render() {
-    const { odds, branch } = this.state;
-    if (!odds || odds.branch !== branch) return nothing;
+    const { odds, branch, scene } = this.state;
+    // The Fuzz view has the full chart.
+    if (!odds || scene === "fuzz" || odds.branch !== branch) return nothing;
     const { oddsmaker, time } = this.app;
-    const { moments, jumps, isUnderWay, trouble, of } = odds;
-    const answer = answerOf(odds);
-    const sign = trouble || (isUnderWay ? `${QUESTIONS[of]?.name ?? of}: asking the futures of ${moments.length + 1} moments…` : answer.text);
-    const { at } = answer;
-    return html`<section aria-label="Odds">
-      <p role="status">${sign} ${isUnderWay || !at ? nothing : html`<button class="link" @click=${() => time.seek(at)}>Go there</button>`}
-        ${isUnderWay || moments.length === 0 ? nothing : html`<span class="soft small">In brackets: where the true share lies, 95 times of 100.</span>`}</p>
-      ${isUnderWay ? html`<button class="quiet" @click=${() => oddsmaker.stop()}>Stop</button>` : html`<button class="quiet" aria-label="Close the odds" @click=${() => oddsmaker.close()}>×</button>`}
+    const { moments, jumps, isUnderWay } = odds;
+    const { at } = answerOf(odds);
+    return html`<section aria-label="Failure probability">
+      <p class="small" role="status">${statusOf(odds)} ${at && html`<button class="link" @click=${() => time.seek(at)}>Go to tick ${at.tick}</button>`}</p>
+      ${isUnderWay ? html`<button class="quiet" @click=${() => oddsmaker.stop()}>Stop</button>` : html`<button class="quiet" aria-label="Close the estimate" @click=${() => oddsmaker.close()}>×</button>`}
       <div class="strip ${(jumps[0]?.before ?? 0) > endOf(this.state) / 2 ? "left" : ""}">
-        <svg viewBox="0 0 ${SIZE.width} ${SIZE.height}" preserveAspectRatio="none" role="img" aria-label=${this.#words()}>${this.#strip(moments, jumps)}</svg>
-        <span class="top" aria-hidden="true">in all futures</span><span class="bottom" aria-hidden="true">in none</span>
+        <svg viewBox="0 0 ${SIZE.width} ${SIZE.height}" preserveAspectRatio="none" role="img" aria-label=${samplesText(moments)}>${this.#strip(moments, jumps)}</svg>
+        <span class="top" aria-hidden="true">100%</span><span class="bottom" aria-hidden="true">0%</span>
       </div>
     </section>`;
-  }
-
-  /** What the strip shows, for who does not see it. */
-  #words() {
-    const told = this.state.odds?.moments.map((moment) => `after tick ${moment.tick} in ${moment.came.length} of ${moment.futures} futures`) ?? [];
-    return told.join(", ") || "nothing is known yet";
   }
 
   /**

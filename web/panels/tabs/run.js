@@ -14,6 +14,7 @@ import { hasEndedStory } from "../../state/story-exit.js";
 import { DURABILITIES, PLANES } from "../../pure/words.js";
 import "../layout/term.js";
 import { shared, Panel } from "../panel.js";
+import { sourceLinks } from "../story/sources.js";
 
 /** Fields that start a run. */
 export class RunPanel extends Panel {
@@ -152,6 +153,9 @@ export class RunPanel extends Panel {
         color: var(--ink);
         font: inherit;
       }
+      a {
+        color: inherit;
+      }
       .hash {
         word-break: break-all;
       }
@@ -274,6 +278,7 @@ export class RunPanel extends Panel {
     const { story, caption } = this.state;
     if (!story || story.steps.length === 0) return nothing;
     const { telling = null } = branchOf(this.state) ?? {};
+    const sources = telling?.sources ?? (story.source ? [story.source] : []);
     const isUntold = telling !== null && caption === null;
     const { done } = frame.story;
     const act = branchOf(this.state)?.acts[0];
@@ -281,7 +286,7 @@ export class RunPanel extends Panel {
     return html`<section aria-label="Story">
       <h2>${telling?.title ?? story.title ?? "Script"}</h2>
       ${isUntold ? html`<p><button @click=${() => this.app.audience.resume()}>Show the story</button></p>` : nothing}
-      ${story.source === null ? nothing : html`<p class="soft small">Source: ${story.source}.</p>`}
+      ${sources.length === 0 ? nothing : html`<p class="soft small">Sources: ${sourceLinks(sources)}</p>`}
       <ol class="num">
         ${story.steps.map(
           (step, index) => html`<li class=${index < done ? "done" : ""} aria-current=${index === done ? "step" : nothing}><span>${step}${index < done ? html`<span class="unseen">, done</span>` : nothing}</span></li>`,

@@ -4,6 +4,7 @@
  */
 
 import { css, html, nothing } from "lit";
+import { nodeLabel } from "../../pure/sides.js";
 import { wireOf, wireWords } from "../../pure/wires.js";
 import { CLIENT_KINDS, REPLICA_KINDS } from "../../pure/words.js";
 import "../layout/term.js";
@@ -85,7 +86,7 @@ export class WirePanel extends Panel {
           ? nothing
           : html`<div class="row">
               <button @click=${() => this.app.hand.act(`cut.${a}-${b}`)}>Cut both ways</button>
-              ${isCut ? html`<button @click=${() => this.app.hand.act(`join.${a}-${b}`)}>Join both ways</button>` : nothing}
+              ${isCut ? html`<button @click=${() => this.app.hand.act(`join.${a}-${b}`)}>Reconnect both ways</button>` : nothing}
             </div>`
       }
       ${this.#direction(a, b)} ${this.#direction(b, a)}`;
@@ -100,29 +101,29 @@ export class WirePanel extends Panel {
     const wire = frame ? wireOf(frame, from, to) : undefined;
     if (!wire) return nothing;
     const name = `${from}to${to}`;
-    const way = `${from} to ${to}`;
+    const way = `${nodeLabel(from)} to ${nodeLabel(to)}`;
     const isReplica = !from.startsWith("c") && !to.startsWith("c");
     const kinds = isReplica ? REPLICA_KINDS : from.startsWith("c") ? CLIENT_KINDS.up : CLIENT_KINDS.down;
-    const words = wireWords(wire).replace(`${from} to ${to} `, "");
+    const words = wireWords(wire).replace(`${way} `, "");
     const { hand } = this.app;
-    return html`<section aria-label="From ${from} to ${to}">
-      <h3>${from} → ${to}</h3>
-      <p class="state num">${words === "" ? "open" : words}; ${wire.in_flight} under way</p>
+    return html`<section aria-label="From ${way}">
+      <h3>${nodeLabel(from)} → ${nodeLabel(to)}</h3>
+      <p class="state num">${words === "" ? "healthy" : words}; ${wire.in_flight} in flight</p>
       <div class="row">
         ${
           isReplica
             ? wire.cut
-              ? html`<button @click=${() => hand.act(`join.${from}-${to}`)}>Join ${way}</button>`
+              ? html`<button @click=${() => hand.act(`join.${from}-${to}`)}>Reconnect ${way}</button>`
               : html`<button @click=${() => hand.act(`mute.${from}-${to}`)}>Cut ${way}</button>`
             : nothing
         }
         <button @click=${() => hand.act(`release.${name}`)} ?disabled=${wire.held_kinds.length === 0}>Release held</button>
         <button @click=${() => hand.act(`clog.${name}.1`)} ?disabled=${!wire.clogged}>Unclog</button>
       </div>
-      ${this.#number(`Clog ${way}`, "clog", `ticks; 0 is until healed`, 200, (ticks) => hand.act(`clog.${name}.${ticks}`))}
-      ${this.#number(`Delay ${way}`, "delay", `ticks more; 0 is none`, 20, (ticks) => hand.act(`delay.${name}.${ticks}`))}
+      ${this.#number(`Clog ${way}`, "clog", `ticks (0: until healed)`, 200, (ticks) => hand.act(`clog.${name}.${ticks}`))}
+      ${this.#number(`Delay ${way}`, "delay", `extra ticks`, 20, (ticks) => hand.act(`delay.${name}.${ticks}`))}
       <fieldset>
-        <legend><vsr-term word="filter">Filter</vsr-term> ${way}: loses what is ticked</legend>
+        <legend><vsr-term word="filter">Filter</vsr-term> ${way}: drop these message types</legend>
         <div class="kinds">
           ${kinds.map(
             (kind) =>
@@ -135,7 +136,7 @@ export class WirePanel extends Panel {
       <div class="row">
         <label class="small soft" for="hold-${name}"><vsr-term word="hold">Hold</vsr-term> ${way}</label>
         <select id="hold-${name}" @change=${(/** @type {Event} */ event) => this.#hold(name, event)}>
-          <option value="">a type…</option>
+          <option value="">message type…</option>
           ${kinds.map((kind) => html`<option value=${kind}>${kind}</option>`)}
         </select>
       </div>

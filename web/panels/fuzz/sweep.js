@@ -1,0 +1,158 @@
+/** Fuzzes a range of seeds, and lists the failures by invariant. */
+
+import { css, html, nothing } from "lit";
+import { countText } from "../../pure/format.js";
+import { kindsOf, sweepText, WEATHERS } from "../../pure/hunting.js";
+import { Panel, shared } from "../panel.js";
+import { openRun, toolStyles } from "./tool.js";
+
+/** A failure offers this many of its seeds. */
+const SEEDS_LISTED = 50;
+
+/** The form's values, which survive a switch to another view. @type {Record<string, string>} */
+const fields = { faults: "storm", rule: "", seeds: "500", first: "1", ticks: "4000" };
+
+export class Sweep extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    toolStyles,
+    css`
+      label {
+        flex: 1 1 60px;
+      }
+      label.menu {
+        flex-basis: max(45%, 200px);
+      }
+      form button {
+        width: 68px;
+      }
+      li {
+        display: grid;
+        gap: 4px;
+        margin-bottom: 6px;
+        padding: 8px 12px;
+        border-left: 3px solid var(--bad);
+        background: var(--bad-wash);
+        font-size: 14px;
+      }
+      h3 {
+        margin-right: auto;
+      }
+      li select {
+        width: 170px;
+      }
+    `,
+  ];
+
+  /** The selected seed of each failure. @type {Map<string, number>} */
+  #selected = new Map();
+
+  /** @override */
+  get restMs() {
+    return 200;
+  }
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched({ hunt, frame }) {
+    return [hunt, frame?.mutations.map(({ on }) => on).join()];
+  }
+
+  /** @override */
+  render() {
+    const { hunt, frame } = this.state;
+    if (!frame) return nothing;
+    const disabled = frame.mutations.filter(({ on }) => on).map(({ id }) => id);
+    const rules = frame.mutations.map(({ id, rule }) => [id, `${id}: ${rule}`]);
+    return html`<section aria-label="Fuzz seeds">
+      <div>
+        <h2>Fuzz</h2>
+        <p class="soft">Runs many seeds with random faults and checks every invariant.</p>
+      </div>
+      <form class="row" @input=${remember} @submit=${this.#submit}>
+        ${menu("faults", "Faults", Object.entries(WEATHERS))}
+        ${menu("rule", "Disabled rule", [["", `As in this run: ${disabled.join(", ") || "none"}`], ...rules])}
+        ${number("seeds", "Seeds", 1, 1_000_000)} ${number("first", "First seed", 0, 2 ** 31)} ${number("ticks", "Ticks each", 100, 100_000)}
+        <button class="main" ?formnovalidate=${hunt?.isUnderWay}>${hunt?.isUnderWay ? "Stop" : "Fuzz"}</button>
+      </form>
+      ${hunt ? this.#results(hunt) : html`<p class="empty">With all rules enabled, every seed should pass. Disable one, such as M01, to watch the fuzzer catch a bug.</p>`}
+    </section>`;
+  }
+
+  /** @param {Event} event */
+  #submit(event) {
+    event.preventDefault();
+    const { hunter } = this.app;
+    if (this.state.hunt?.isUnderWay) {
+      hunter.stop();
+      return;
+    }
+    this.#selected.clear();
+    const range = { first: Number(fields.first), seeds: Number(fields.seeds), ticks: Number(fields.ticks) };
+    hunter.start(/** @type {import("../../pure/hunting.js").Weather} */ (fields.faults), range, fields.rule);
+  }
+
+  /** @param {import("../../state/hunter.js").Hunt} hunt */
+  #results({ seeds, played, perSecond, isUnderWay, found, trouble, mutations }) {
+    const speed = played === 0 ? "Starting…" : `${Number(perSecond.toPrecision(2))} seeds/s, ${Math.ceil((seeds - played) / perSecond)} s left.`;
+    return html`<progress max=${seeds} value=${played} aria-label="Seeds run"></progress>
+      <div class="num" role="status" aria-busy=${isUnderWay}>
+        <b class=${found.length > 0 ? "bad" : ""}>${sweepText(found.length, played)}</b>
+        <p class="soft small">
+          ${mutations.length === 0 ? "All rules enabled." : `${mutations.join(", ")} disabled.`}
+          ${isUnderWay ? speed : played < seeds ? "Stopped." : "Finished."} ${trouble}
+        </p>
+      </div>
+      <ul aria-label="Failures" ?hidden=${found.length === 0}>${kindsOf(found).map((kind) => this.#failure(kind))}</ul>`;
+  }
+
+  /** @param {import("../../pure/hunting.js").Kind} kind */
+  #failure({ name, found }) {
+    const finding = found.find(({ seed }) => seed === this.#selected.get(name)) ?? found[0];
+    if (!finding) return nothing;
+    const select = (/** @type {Event} */ event) => {
+      this.#selected.set(name, Number(/** @type {HTMLSelectElement} */ (event.target).value));
+      this.requestUpdate();
+    };
+    return html`<li>
+      <div class="row"><h3 class="bad">${name}</h3><span class="num">${countText(found.length)} ${found.length === 1 ? "seed" : "seeds"}</span></div>
+      <p>${finding.words}</p>
+      <div class="row">
+        <select aria-label="Failing seed" @change=${select}>
+          ${found.slice(0, SEEDS_LISTED).map(({ seed, tick }) => html`<option value=${seed} .selected=${seed === finding.seed}>seed ${seed}, tick ${tick}</option>`)}
+        </select>
+        <button aria-label="Open seed ${finding.seed}" @click=${() => openRun(this.app, finding.link)}>Open</button>
+        ${finding.property && html`<button aria-label="Shrink seed ${finding.seed}" @click=${() => this.app.hunter.shrink(finding)}>Shrink</button>`}
+      </div>
+    </li>`;
+  }
+}
+
+/** @param {Event} event */
+function remember(event) {
+  const { name, value } = /** @type {HTMLInputElement} */ (event.target);
+  fields[name] = value;
+}
+
+/**
+ * @param {string} name
+ * @param {string} label
+ * @param {string[][]} options value and text
+ */
+function menu(name, label, options) {
+  return html`<label class="menu"><span>${label}</span><select name=${name}>
+    ${options.map(([value, text]) => html`<option value=${value} ?selected=${value === fields[name]}>${text}</option>`)}
+  </select></label>`;
+}
+
+/**
+ * @param {string} name
+ * @param {string} label
+ * @param {number} min
+ * @param {number} max
+ */
+function number(name, label, min, max) {
+  return html`<label><span>${label}</span><input name=${name} type="number" required min=${min} max=${max} value=${fields[name]} /></label>`;
+}
+
+customElements.define("vsr-sweep", Sweep);

@@ -1,0 +1,107 @@
+/** The slowest requests of a run, each with a breakdown of its latency. */
+
+import { css, html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
+import { durationText } from "../../pure/format.js";
+import { groupNameOf } from "../../pure/groups.js";
+import { breakdownOf, phasesText } from "../../pure/latency.js";
+import { Panel, shared } from "../panel.js";
+
+/** @typedef {import("../../pure/types.js").SlowReply} SlowReply */
+
+/** Waits this long before loading older events, so that scrubbing stays fast. */
+const LOAD_DELAY_MS = 60;
+
+export class Slowest extends Panel {
+  /** @override */
+  static properties = { ...Panel.properties, replies: { attribute: false } };
+
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      ul {
+        margin: 0;
+        padding: 0;
+        font-size: 14px;
+      }
+      li {
+        display: flex;
+        flex-wrap: wrap;
+        align-items: baseline;
+        padding: 2px 0;
+        border-top: 1px solid var(--rule);
+      }
+      button {
+        min-width: 210px;
+        text-align: left;
+      }
+      li span {
+        flex: 1 1 300px;
+      }
+    `,
+  ];
+
+  /** Breakdowns outlive the events that they were computed from. @type {Map<string, string>} */
+  #known = new Map();
+  #needsEvents = false;
+  #timer = 0;
+
+  constructor() {
+    super();
+    /** @type {SlowReply[]} */
+    this.replies = [];
+  }
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched({ isPlaying, rowsVersion }) {
+    return [isPlaying || rowsVersion];
+  }
+
+  /** @override */
+  render() {
+    this.#needsEvents = false;
+    const rows = this.replies.map((reply) => {
+      const { tick, client, op, waited_ticks: latency } = reply;
+      return html`<li>
+        <button class="link num" @click=${() => this.#show(reply)}><b>${durationText(latency)}</b>: C${client}, ${op === null ? "" : `op ${op}, `}tick ${tick}</button>
+        <span class="soft">${this.#explain(reply)}</span>
+      </li>`;
+    });
+    return html`<h3>Slowest requests</h3>${rows.length === 0 ? html`<p class="soft">No request has completed yet.</p>` : html`<ul>${rows}</ul>`}`;
+  }
+
+  /** @override */
+  updated() {
+    clearTimeout(this.#timer);
+    if (this.#needsEvents) this.#timer = setTimeout(() => this.isConnected && this.app.now.readBack(), LOAD_DELAY_MS);
+  }
+
+  /** @param {SlowReply} reply */
+  #explain({ tick, client, op, waited_ticks: latency }) {
+    if (op === null) return "Answered by the primary without a log entry.";
+    const { rows, branch, shown, isPlaying } = this.state;
+    const key = [branch, tick, client, op].join();
+    if (!this.#known.has(key)) {
+      const event = rows.findLast((row) => row.tick === tick && row.client === client && row.op === op && row.waited_ticks === latency);
+      const breakdown = event && breakdownOf(event, rows);
+      if (breakdown) this.#known.set(key, `${phasesText(breakdown)}.`);
+    }
+    if (this.#known.has(key)) return this.#known.get(key);
+    const isLoaded = tick <= shown.tick && (rows[0]?.tick ?? Infinity) < tick - latency;
+    this.#needsEvents ||= !isLoaded && !isPlaying && tick <= shown.tick;
+    return isLoaded ? nothing : "Select it to see where the time went.";
+  }
+
+  /** @param {SlowReply} reply */
+  async #show({ tick, op, group }) {
+    const { now, store, time } = this.app;
+    now.showGroup(groupNameOf(this.state.frame?.groups ?? [], group));
+    if (!isEmbed) store.showScene("messages");
+    await time.seek({ tick, step: 0 });
+    // The layout has changed under the pointer, and its leave event clears the highlight.
+    requestAnimationFrame(() => store.light(op));
+  }
+}
+
+customElements.define("vsr-slowest", Slowest);

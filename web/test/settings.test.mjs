@@ -1,0 +1,33 @@
+/** The controls of the settings panels against the engine's catalog, and the panels' filter. */
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { engine } from "../e2e/person.mjs";
+import { matches } from "../pure/filter.js";
+import { controlOf, isProtocolSetting, numberOf } from "../pure/settings.js";
+
+const { Playground } = await engine("settings");
+
+test("the engine accepts both ends of every slider and every menu option", () => {
+  /** @type {import("../pure/settings.js").Setting[]} */
+  const settings = new Playground("v=1").catalog().settings;
+  assert.equal(new Set(settings.filter(isProtocolSetting).map(({ topic }) => topic)).size, 2);
+  for (const [index, setting] of settings.entries()) {
+    if (!setting.live) continue;
+    const { unit, min = 0, max, options } = controlOf(setting);
+    for (const value of unit ? [min, max] : options ? Object.keys(options) : [setting.value]) {
+      const run = new Playground("v=1");
+      run.act(`set.${setting.key}.${value}`);
+      run.advance_ticks(1);
+      const changed = run.catalog().settings[index];
+      assert.equal(unit ? numberOf(changed) : changed.value, value, setting.key);
+      run.free();
+    }
+  }
+});
+
+test("a filter ignores case, hyphens and plurals, and matches ids whole", () => {
+  const texts = ["M08", "View change", "A crash loses an ack (I11)"];
+  for (const query of ["", " VIEW-changes ", "crashes", "acks view", "m8", "i11"]) assert.ok(matches(query, ...texts), query);
+  for (const query of ["I1", "nack", "loss", "view fsync"]) assert.ok(!matches(query, ...texts), query);
+});
