@@ -20,7 +20,7 @@ import "./panels/layout/page.js";
 import "./panels/layout/way.js";
 
 /** What a figure in a post may keep to go back in time. */
-const FIGURE_CHECKPOINT_BYTES = 24 * 1024 * 1024;
+const FIGURE_CHECKPOINT_BYTES = 16 * 1024 * 1024;
 if (isEmbed) limitCheckpoints(FIGURE_CHECKPOINT_BYTES);
 
 /** The page's element, and the read-only door by which tests look in. */

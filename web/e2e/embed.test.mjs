@@ -4,8 +4,11 @@
  */
 
 import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
+import { gzipSync } from "node:zlib";
+import { dist } from "../tools/server.mjs";
 import { frameOf, openHost } from "./host-page.mjs";
 
 const STILL_BYTES_MAX = 15 * 1024;
@@ -52,6 +55,18 @@ test("before it is pressed it is a picture of the moment with its words, under 1
   assert.match(tab.url(), /story=a3.*&at=\d+/);
   assert.deepEqual(complaints, []);
   await context.close();
+});
+
+test("the largest poster of a second view is also under 15 KiB", async () => {
+  const size = (/** @type {string} */ file) => gzipSync(readFileSync(`${dist}stills/${file}`)).length;
+  const [largest = ""] = readdirSync(`${dist}stills`).sort((a, b) => size(b) - size(a));
+  const [story, view = ""] = largest.split(".");
+  const { embed, answers, close } = await post(`<vsr-playground story="${story}" show="cluster ${view}" theme="dark"></vsr-playground>`);
+  await embed.getByRole("img", { name: view }).waitFor();
+  const bytes = (await Promise.all(answers.map((answer) => answer.bytes))).reduce((sum, each) => sum + each, 0);
+  assert.ok(bytes < STILL_BYTES_MAX, `${bytes} bytes`);
+  assert.doesNotMatch(await embed.locator("body").innerHTML(), /undefined|NaN/, "minifying broke no lookup");
+  await close();
 });
 
 test("the page drives it, and hears when a step is reached", async () => {
@@ -180,7 +195,7 @@ test("of several, one that goes far does not hold up the others; and one may be 
   assert.equal(await frameOf(page, "#c").getByRole("button", { name: /^Replica 1/ }).count(), 0);
   await until(page, "#a", "status.tick === 200000");
   const { checkpoints } = await frameOf(page, "#a").locator("vsr-app").evaluate((app) => /** @type {any} */ (app).footprint);
-  assert.ok(checkpoints <= 24 * 1024 * 1024, `${checkpoints} bytes to go back in time`);
+  assert.ok(checkpoints <= 16 * 1024 * 1024, `${checkpoints} bytes to go back in time`);
   assert.deepEqual(complaints, []);
   await context.close();
 });

@@ -57,7 +57,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     }
     window.addEventListener("message", this.#receive);
     document.addEventListener("readystatechange", this.#update);
-    this.#timer = window.setInterval(this.#checkVisibility, VISIBILITY_POLL_MS);
+    this.#timer = setInterval(this.#checkVisibility, VISIBILITY_POLL_MS);
     this.#update();
   }
 

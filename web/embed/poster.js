@@ -12,7 +12,7 @@ import { idleStill, readStill } from "../pure/still.js";
 export function drawPoster(box, { views, still, look, note, replicas, clients }) {
   const palette = PALETTES[look];
   const [cluster = "", ...others] = still.split("*");
-  for (const name of /** @type {const} */ (["stage", "ink", "on"])) box.parentElement?.style.setProperty(`--${name}`, palette[name]);
+  /** @type {HTMLElement} */ (box.parentElement).style.cssText = `background:${palette.stage};--ink:${palette.ink};--on:${palette.on}`;
   const panes = (note ? [""] : views).map((className) => Object.assign(document.createElement("div"), { className }));
   box.replaceChildren(...panes);
   for (const pane of panes) {

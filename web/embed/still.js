@@ -4,7 +4,7 @@
  */
 
 import { goOut } from "../browser/out.js";
-import { forwardKeys, LISTENING, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
+import { LISTENING, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
 import { viewsIn } from "../pure/embed-options.js";
 import { APP, written } from "../pure/messages.js";
 import { drawPoster } from "./poster.js";
@@ -13,7 +13,6 @@ import { drawPoster } from "./poster.js";
 const AUTOPLAY_VISIBLE = 0.6;
 
 const { app = "", style = "", stills } = /** @type {HTMLScriptElement} */ (document.currentScript).dataset;
-const root = document.documentElement;
 const query = new URLSearchParams(location.search);
 const views = viewsIn(query.get("show"), query.has("compare"));
 const dark = matchMedia("(prefers-color-scheme: dark)");
@@ -36,7 +35,7 @@ function draw() {
   if (!picture.isConnected) return;
   const look = theme === "dark" || (theme !== "light" && dark.matches) ? "dark" : "light";
   const tick = Number(setting("at"));
-  root.dataset.theme = look;
+  document.documentElement.dataset.theme = look;
   // Without a poster of that moment, an idle cluster would be mistaken for it.
   const note = !still && tick ? `Press Play to open tick ${tick}` : "";
   drawPoster(picture, { views, still, look, note, replicas: Number(setting("replicas") || 3), clients: Number(setting("clients")) });
@@ -60,8 +59,9 @@ async function show() {
   setCaption(title);
   if (still || !story) return;
   try {
-    const known = await (await fetch(`${stills}${story}${String(views) === "cluster" ? "" : ".views"}.json`)).json();
-    if (!Number(setting("at"))) still = known.still;
+    const files = [story, ...views.filter((view) => view !== "cluster").map((view) => `${story}.${view}`)];
+    const [known, ...others] = await Promise.all(files.map(async (file) => (await fetch(`${stills}${file}.json`)).json()));
+    if (!Number(setting("at"))) still = known.still + others.join("");
     setCaption(known.title);
   } catch {
     // The idle cluster stays.
@@ -100,24 +100,23 @@ function receive({ source, data }) {
   } else if (/^(play|seek|step|load|act|restore)$/.test(data.type)) void start();
 }
 
-window.addEventListener("message", receive);
-window.addEventListener(LISTENING, () => {
-  window.removeEventListener("message", receive);
-  for (const data of pending.splice(0)) window.dispatchEvent(new MessageEvent("message", { data, source: window.parent }));
+addEventListener("message", receive);
+addEventListener(LISTENING, () => {
+  removeEventListener("message", receive);
+  for (const data of pending.splice(0)) dispatchEvent(new MessageEvent("message", { data, source: window.parent }));
 });
-window.addEventListener("hashchange", () => {
+addEventListener("hashchange", () => {
   still = "";
   if (!isStarted) void show();
 });
-window.addEventListener("resize", draw);
-window.addEventListener("keydown", forwardKeys);
+addEventListener("resize", draw);
 dark.addEventListener("change", draw);
 play.hidden = false;
 play.addEventListener("click", press);
 picture.addEventListener("click", press);
 leave.addEventListener("click", goOut);
 if (query.get("autoplay") === "1" && !matchMedia("(prefers-reduced-motion: reduce)").matches) {
-  new IntersectionObserver(([entry]) => entry?.isIntersecting && press(), { threshold: AUTOPLAY_VISIBLE }).observe(root);
+  new IntersectionObserver(([entry]) => entry?.isIntersecting && press(), { threshold: AUTOPLAY_VISIBLE }).observe(picture);
 }
 void show();
 report({ type: "ready" });

@@ -14,11 +14,13 @@ import { hueIndex } from "./palette.js";
 const TEXT = 5;
 const AXIS = 6;
 /** Row labels stand left of this. */
-const LEFT = 100;
-const WIDTH = 870;
-const OPS = 8;
-const MESSAGES = 12;
-const BARS = 20;
+const LEFT = 108;
+const WIDTH = 864;
+/** Rounded coordinates compress better. */
+const GRID = 9;
+const OPS = 6;
+const MESSAGES = 8;
+const BARS = 16;
 
 /** @type {Record<string, (moment: Moment) => string[]>} */
 const SKETCHES = { logs, messages, charts };
@@ -43,7 +45,7 @@ export function posterCode(views, moment, cluster, compared) {
  * @param {number[]} corners
  */
 function mark(kind, colour, corners, label = "") {
-  return `${kind}${colour}${corners.map((value) => Math.round(value).toString(36).padStart(2, "0")).join("")}${label.replace(/[_*]/g, " ")}`;
+  return `${kind}${colour}${corners.map((value) => (Math.round(value / GRID) * GRID).toString(36).padStart(2, "0")).join("")}${label.replace(/[_*]/g, " ")}`;
 }
 
 /** @param {number} x @param {number} y @param {string} label */
@@ -61,7 +63,7 @@ function logs({ frame: { replicas } }) {
       .filter(({ op, state }) => op >= first && op < first + OPS && state !== "missing")
       .map(({ op, view, state }) => {
         const x = LEFT + (op - first) * column;
-        return mark(state === "committed" ? "f" : "r", hueIndex(view ?? 0), [x, y - row * 0.4, x + column - 10, y + row * 0.4], `op ${op}`);
+        return mark(state === "committed" ? "f" : "r", hueIndex(view ?? 0), [x, y - row * 0.4, x + column - GRID, y + row * 0.4], `op ${op}`);
       });
     return [text(LEFT / 2, y, `R${id}`), ...cells];
   });

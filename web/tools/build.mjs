@@ -107,5 +107,6 @@ for (const [page, names] of Object.entries(marked)) {
     const own = digest(await readFile(join(folder, name))).digest("hex").slice(0, 12);
     text = text.replaceAll(`"./${name}"`, `"./${name}?${own}"`);
   }
+  if (isRelease && page === "embed.html") text = text.replace(/\s+/g, " ").replaceAll(" />", ">").replaceAll("> <", "><");
   await writeFile(join(folder, page), text);
 }

@@ -5,7 +5,7 @@ import { minify } from "terser";
 
 /** Fields of the drawing's own records. They never cross a script boundary and are never looked up by a string. */
 const PRIVATE_FIELDS =
-  /^(is(Broken|ClockOff|Clogged|Damaged|Draft|Open|Queued)|has(DiskTrouble|More|Quorum)|canCommit|ticksLeft|quorums?|radius|regions|walls|footer|bends|sides|bridge|flow|lanes|packets|cells|nodes|control|angle|hue|ink|soft|faint|edge|within|flag|needs|waiting|queued|wait|marks|labels|half|take|request)$/;
+  /^(is(Broken|ClockOff|Clogged|Damaged|Draft|Open|Queued)|has(DiskTrouble|More|Quorum)|canCommit|ticksLeft|quorums?|radius|regions|walls|footer|bends|sides|bridge|flow|lanes|packets|cells|nodes|control|angle|hue|ink|soft|faint|edge|within|flag|needs|waiting|queued|wait|marks|labels|half|take|request|replicas|clients|views?|stage|sheet|rule|names|look|sign|faults|delay|note|lines|kind|block|scale|part|number|one)$/;
 
 /** @param {string} path */
 export async function minifyInPlace(path) {

@@ -38,10 +38,13 @@ export async function writeStills(folder) {
       const other = new glue.Playground(comparisonOf(link, "", rules)?.other ?? link);
       other.advance_ticks(run.tick());
       const still = clusterCode(run);
-      const views = posterCode([...VIEWS], momentOf(run), still, clusterCode(other));
+      const [moment, compared] = [momentOf(run), clusterCode(other)];
       run.free();
       other.free();
-      await writeFile(join(folder, "stills", `${name}.views.json`), JSON.stringify({ title, still: views }));
+      // One file per view, so that an embed downloads only what it shows.
+      for (const view of VIEWS.filter((each) => each !== "cluster")) {
+        await writeFile(join(folder, "stills", `${name}.${view}.json`), JSON.stringify(posterCode([view], moment, "", compared)));
+      }
       all[name] = still;
       await writeFile(join(folder, "stills", `${name}.json`), JSON.stringify({ title, still }));
     }

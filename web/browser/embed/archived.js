@@ -5,7 +5,8 @@
 
 import { actsOf, actsUpTo, mergeLink, valueIn } from "../../pure/link.js";
 import { readReport, written } from "../../pure/messages.js";
-import { forwardKeys, report } from "./parent.js";
+import { forwardKeys } from "./keys.js";
+import { report } from "./parent.js";
 
 /** @typedef {import("../../pure/messages.js").Command} Command */
 

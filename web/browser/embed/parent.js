@@ -24,12 +24,3 @@ export function runInUrl() {
 export function preferredHeight() {
   return Math.round(Math.min(520, Math.max(420, innerWidth * 0.6)));
 }
-
-/** Passes a key that the embed did not use to the host, so that slide decks keep working. @param {KeyboardEvent} event */
-export function forwardKeys(event) {
-  const { key, code, keyCode, shiftKey, altKey, ctrlKey, metaKey } = event;
-  const target = /** @type {Element} */ (event.composedPath()[0]);
-  if (key === "Tab" || target.closest(key === " " || key === "Enter" ? "input,select,button,a,summary" : "input,select")) return;
-  // Listeners that were added later have not seen the event yet.
-  setTimeout(() => event.defaultPrevented || report({ type: "key", key, code, keyCode, shiftKey, altKey, ctrlKey, metaKey }));
-}
