@@ -36,12 +36,12 @@ export function logPictureOf({ replicas, client_count, data }, { width, height, 
       const x = LABEL + index * column + 3;
       const box = `x="${round(x)}" y="${round(y)}" width="${round(column - 6)}" height="${round(side)}" rx="4"`;
       if (!entry || entry.state === "missing") return `<rect ${box} fill="none" stroke="${rule}" stroke-dasharray="${entry ? "3 3" : "none"}"/>`;
-      const colour = views[hueIndex(entry.view ?? 0)] ?? ink;
+      const colour = entry.view === null ? soft : (views[hueIndex(entry.view)] ?? ink);
       const isDone = entry.state === "committed";
       const line = (/** @type {string} */ text, /** @type {number} */ offset, /** @type {number} */ size) =>
         `<text x="${round(x + column / 2 - 3)}" y="${round(y + side / 2 + offset)}" font-size="${size}" text-anchor="middle" fill="${isDone ? on : colour}">${text}</text>`;
       const request = entry.label ? cellLabel(entry.label, client_count > 1) : "header";
-      const name = line(entry.label?.text === undefined ? request : messageMarkup(request), -1, 12) + line(`view ${entry.view}`, 11, 10);
+      const name = line(entry.label?.text === undefined ? request : messageMarkup(request), -1, 12) + line(entry.view === null ? "snapshot" : `view ${entry.view}`, 11, 10);
       const crack = isDamaged(entry) ? `<path d="${crackPath(x, y, side, side)}" fill="none" stroke="${stage}" stroke-width="5"/><path d="${crackPath(x, y, side, side)}" fill="none" stroke="${ink}" stroke-width="2"/>` : "";
       return `<rect ${box} fill="${isDone ? colour : "none"}" stroke="${colour}" stroke-width="1.6"/>${name}${crack}`;
     });

@@ -85,7 +85,7 @@
  * @property {number[]} log_votes
  * @property {{ op: number, from: number[] }[]} acks
  * @property {LogEntry[]} log
- * @property {LogEntry[]} pinned older entries, at the ops of the latest messages
+ * @property {LogEntry[]} pinned older entries: the latest messages, and recently checkpointed ops
  * @property {{ client: number, session: number, request: number }[]} sessions
  * @property {string} digest
  * @property {{ lies: boolean, tears: boolean, slow_factor: number, full: boolean, fails_sync: boolean, fails_read: boolean, starts_again: number | null, pending: number, unsynced: number }} disk

@@ -47,11 +47,11 @@ pub struct ReadFrame {
 /// The request in a log entry.
 #[derive(Debug, Serialize)]
 pub struct EntryLabel {
-    kind: &'static str,
-    client: ClientId,
-    request: RequestNumber,
+    pub kind: &'static str,
+    pub client: ClientId,
+    pub request: RequestNumber,
     #[serde(skip_serializing_if = "Option::is_none")]
-    text: Option<String>,
+    pub text: Option<String>,
 }
 
 pub(super) fn data_frame(simulator: &Simulator, group: GroupId) -> DataFrame {

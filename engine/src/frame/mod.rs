@@ -2,6 +2,7 @@
 //! change anything, nor know who draws it.
 
 mod catalog;
+mod checkpointed;
 mod clients;
 mod data;
 mod disk;

@@ -3,6 +3,7 @@
 
 use serde::Serialize;
 
+use super::checkpointed::checkpointed_entries;
 use super::data::{EntryLabel, entry_label, pinned_ops};
 use super::disk::{self, Damage, Troubles};
 use crate::ids::{Checksum, GroupId, Incarnation, Op, ReplicaId, RequestNumber, View};
@@ -48,7 +49,7 @@ pub struct ReplicaFrame {
     pub log_votes: Vec<ReplicaId>,
     pub acks: Vec<AckFrame>,
     pub log: Vec<OpFrame>,
-    /// Entries older than `log` at the ops of the latest messages.
+    /// Entries older than `log` that stay on screen: the latest messages, and recently checkpointed ops.
     pub pinned: Vec<OpFrame>,
     pub sessions: Vec<SessionFrame>,
     pub digest: Checksum,
@@ -167,7 +168,10 @@ fn running(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame 
     let log = core.log();
     let lowest = log.floor().next();
     let first = Op(log.head().0.saturating_sub(OPS_SHOWN - 1)).max(lowest);
-    let pinned = pinned_ops(simulator, core.roster().group).into_iter();
+    let older = pinned_ops(simulator, core.roster().group).into_iter();
+    let older = older.filter(|op| (lowest..first).contains(op));
+    let mut pinned = op_frames(simulator, id, group, older);
+    pinned.extend(checkpointed_entries(simulator, id, group));
     ReplicaFrame {
         id,
         up: place.up,
@@ -223,12 +227,7 @@ fn running(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame 
             })
             .collect(),
         log: op_frames(simulator, id, group, (first.0..=log.head().0).map(Op)),
-        pinned: op_frames(
-            simulator,
-            id,
-            group,
-            pinned.filter(|op| (lowest..first).contains(op)),
-        ),
+        pinned,
         sessions: core
             .sessions()
             .iter()

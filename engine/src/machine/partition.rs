@@ -197,6 +197,10 @@ impl Partition {
         Answer::Messages { first, payloads }.encode()
     }
 
+    pub(crate) fn has_pinned(&self, payload: &[u8]) -> bool {
+        self.pinned.iter().any(|pinned| **pinned == *payload)
+    }
+
     fn poll_pinned(&self) -> Rc<[u8]> {
         let mut gathered = Gathered::default();
         for payload in &self.pinned {

@@ -96,14 +96,14 @@ fn text_has_a_row_a_line() {
     check(
         &lines,
         &expect![[r#"
-            #0       1.1       c0  g0   sent request 3 to 0
-            #1       1.1       r0  g0   [0to1.1] sent to 1: RequestStartView from view 1 (due in 102 ticks)
-            #2       1.1       r0  g0   [0to1.2] sent to 1: RequestStartView from view 1 (due in 102 ticks)
-            #3       4.1       r1  g0   [0to1.1] received from 0: RequestStartView from view 1
-            #4       5.1       r0  g0   [0to1.2] did not reach 1 with RequestStartView from view 1: lost by the dice of the link
-            #5       5.1       -   -    by hand: crash 1
-            #6       5.1       r1  -    crashed; no write was under way
-            #7       9.1       r1  -    restarts; this is its life 2
+            #0       1.1       c0  g0   sent request #3 to R0
+            #1       1.1       r0  g0   [0to1.1] sent to R1: RequestStartView from view 1 (due in 102 ticks)
+            #2       1.1       r0  g0   [0to1.2] sent to R1: RequestStartView from view 1 (due in 102 ticks)
+            #3       4.1       r1  g0   [0to1.1] received from R0: RequestStartView from view 1
+            #4       5.1       r0  g0   [0to1.2] could not deliver RequestStartView from view 1 to R1: random packet loss
+            #5       5.1       -   -    you: crash R1
+            #6       5.1       r1  -    crashed with no disk writes in flight
+            #7       9.1       r1  -    restarted as incarnation 2
             #8       9.1       r1  g0   I4 durability: op 3 is gone
         "#]],
     );
@@ -118,9 +118,9 @@ fn json_lines_have_the_operands() {
     check(
         &[&lines[1..4], &lines[8..]].concat(),
         &expect![[r#"
-            {"line":"event","number":1,"tick":1,"step":1,"class":"packet","big":false,"replica":0,"client":null,"text":"sent to 1: RequestStartView from view 1 (due in 102 ticks)","packet":"0to1.1","fate":null,"from":"0","to":"1","kind":"RequestStartView","cause":0,"view":1,"op":null,"group":1,"by":null,"act":null,"refused":null,"up":null,"commit":null,"waited_ticks":null}
-            {"line":"event","number":2,"tick":1,"step":1,"class":"packet","big":false,"replica":0,"client":null,"text":"sent to 1: RequestStartView from view 1 (due in 102 ticks)","packet":"0to1.2","fate":null,"from":"0","to":"1","kind":"RequestStartView","cause":0,"view":1,"op":null,"group":1,"by":null,"act":null,"refused":null,"up":null,"commit":null,"waited_ticks":null}
-            {"line":"event","number":3,"tick":4,"step":1,"class":"packet","big":false,"replica":1,"client":null,"text":"received from 0: RequestStartView from view 1","packet":"0to1.1","fate":"delivered","from":"0","to":"1","kind":"RequestStartView","cause":0,"view":1,"op":null,"group":1,"by":null,"act":null,"refused":null,"up":null,"commit":null,"waited_ticks":null}
+            {"line":"event","number":1,"tick":1,"step":1,"class":"packet","big":false,"replica":0,"client":null,"text":"sent to R1: RequestStartView from view 1 (due in 102 ticks)","packet":"0to1.1","fate":null,"from":"0","to":"1","kind":"RequestStartView","cause":0,"view":1,"op":null,"group":1,"by":null,"act":null,"refused":null,"up":null,"commit":null,"waited_ticks":null}
+            {"line":"event","number":2,"tick":1,"step":1,"class":"packet","big":false,"replica":0,"client":null,"text":"sent to R1: RequestStartView from view 1 (due in 102 ticks)","packet":"0to1.2","fate":null,"from":"0","to":"1","kind":"RequestStartView","cause":0,"view":1,"op":null,"group":1,"by":null,"act":null,"refused":null,"up":null,"commit":null,"waited_ticks":null}
+            {"line":"event","number":3,"tick":4,"step":1,"class":"packet","big":false,"replica":1,"client":null,"text":"received from R0: RequestStartView from view 1","packet":"0to1.1","fate":"delivered","from":"0","to":"1","kind":"RequestStartView","cause":0,"view":1,"op":null,"group":1,"by":null,"act":null,"refused":null,"up":null,"commit":null,"waited_ticks":null}
             {"line":"event","number":8,"tick":9,"step":1,"class":"violation","big":true,"replica":1,"client":null,"text":"I4 durability: op 3 is gone","packet":null,"fate":null,"from":null,"to":null,"kind":null,"cause":null,"view":null,"op":3,"group":1,"by":null,"act":null,"refused":null,"up":null,"commit":null,"waited_ticks":null}
         "#]],
     );
@@ -148,19 +148,19 @@ fn perfetto_has_tracks_slices_and_arrows() {
             {"name":"thread_sort_index","ph":"M","ts":0,"pid":1,"tid":2,"args":{"sort_index":2}}
             {"name":"thread_name","ph":"M","ts":0,"pid":1,"tid":10,"args":{"name":"client c0"}}
             {"name":"thread_sort_index","ph":"M","ts":0,"pid":1,"tid":10,"args":{"sort_index":10}}
-            {"name":"request","cat":"event","ph":"X","ts":10000,"dur":1,"pid":1,"tid":10,"args":{"at":"1.1","group":"g0","number":0,"text":"sent request 3 to 0"}}
-            {"name":"send RequestStartView","cat":"event","ph":"X","ts":10001,"dur":1,"pid":1,"tid":1,"args":{"at":"1.1","group":"g0","number":1,"packet":"0to1.1","text":"sent to 1: RequestStartView from view 1 (due in 102 ticks)"}}
+            {"name":"request","cat":"event","ph":"X","ts":10000,"dur":1,"pid":1,"tid":10,"args":{"at":"1.1","group":"g0","number":0,"text":"sent request #3 to R0"}}
+            {"name":"send RequestStartView","cat":"event","ph":"X","ts":10001,"dur":1,"pid":1,"tid":1,"args":{"at":"1.1","group":"g0","number":1,"packet":"0to1.1","text":"sent to R1: RequestStartView from view 1 (due in 102 ticks)"}}
             {"name":"packet","cat":"packet","ph":"s","ts":10001,"pid":1,"tid":1,"id":1,"args":{}}
-            {"name":"send RequestStartView","cat":"event","ph":"X","ts":10002,"dur":1,"pid":1,"tid":1,"args":{"at":"1.1","group":"g0","number":2,"packet":"0to1.2","text":"sent to 1: RequestStartView from view 1 (due in 102 ticks)"}}
+            {"name":"send RequestStartView","cat":"event","ph":"X","ts":10002,"dur":1,"pid":1,"tid":1,"args":{"at":"1.1","group":"g0","number":2,"packet":"0to1.2","text":"sent to R1: RequestStartView from view 1 (due in 102 ticks)"}}
             {"name":"packet","cat":"packet","ph":"s","ts":10002,"pid":1,"tid":1,"id":2,"args":{}}
-            {"name":"receive RequestStartView","cat":"event","ph":"X","ts":40000,"dur":1,"pid":1,"tid":2,"args":{"at":"4.1","group":"g0","number":3,"packet":"0to1.1","text":"received from 0: RequestStartView from view 1"}}
+            {"name":"receive RequestStartView","cat":"event","ph":"X","ts":40000,"dur":1,"pid":1,"tid":2,"args":{"at":"4.1","group":"g0","number":3,"packet":"0to1.1","text":"received from R0: RequestStartView from view 1"}}
             {"name":"packet","cat":"packet","ph":"f","ts":40000,"pid":1,"tid":2,"id":1,"bp":"e","args":{}}
-            {"name":"lose RequestStartView","cat":"event","ph":"X","ts":50000,"dur":1,"pid":1,"tid":1,"args":{"at":"5.1","group":"g0","number":4,"packet":"0to1.2","text":"did not reach 1 with RequestStartView from view 1: lost by the dice of the link"}}
-            {"name":"crash.1","cat":"event","ph":"X","ts":50001,"dur":1,"pid":1,"tid":0,"args":{"at":"5.1","number":5,"text":"by hand: crash 1"}}
+            {"name":"lose RequestStartView","cat":"event","ph":"X","ts":50000,"dur":1,"pid":1,"tid":1,"args":{"at":"5.1","group":"g0","number":4,"packet":"0to1.2","text":"could not deliver RequestStartView from view 1 to R1: random packet loss"}}
+            {"name":"crash.1","cat":"event","ph":"X","ts":50001,"dur":1,"pid":1,"tid":0,"args":{"at":"5.1","number":5,"text":"you: crash R1"}}
             {"name":"down","cat":"event","ph":"B","ts":50002,"pid":1,"tid":2,"args":{}}
-            {"name":"crash","cat":"event","ph":"X","ts":50002,"dur":1,"pid":1,"tid":2,"args":{"at":"5.1","number":6,"text":"crashed; no write was under way"}}
+            {"name":"crash","cat":"event","ph":"X","ts":50002,"dur":1,"pid":1,"tid":2,"args":{"at":"5.1","number":6,"text":"crashed with no disk writes in flight"}}
             {"name":"down","cat":"event","ph":"E","ts":90000,"pid":1,"tid":2,"args":{}}
-            {"name":"restart","cat":"event","ph":"X","ts":90000,"dur":1,"pid":1,"tid":2,"args":{"at":"9.1","number":7,"text":"restarts; this is its life 2"}}
+            {"name":"restart","cat":"event","ph":"X","ts":90000,"dur":1,"pid":1,"tid":2,"args":{"at":"9.1","number":7,"text":"restarted as incarnation 2"}}
             {"name":"violation of I4","cat":"event","ph":"X","ts":90001,"dur":1,"pid":1,"tid":2,"args":{"at":"9.1","group":"g0","number":8,"text":"I4 durability: op 3 is gone"}}
         "#]],
     );
@@ -176,19 +176,19 @@ fn shiviz_has_vector_clocks() {
     expect![[r#"
         (?<event>.*)\n(?<host>\S*) (?<clock>{.*})
 
-        1.1 g0 sent request 3 to 0
+        1.1 g0 sent request #3 to R0
         c0 {"c0":1}
-        1.1 g0 sent to 1: RequestStartView from view 1 (due in 102 ticks)
+        1.1 g0 sent to R1: RequestStartView from view 1 (due in 102 ticks)
         r0 {"r0":1}
-        1.1 g0 sent to 1: RequestStartView from view 1 (due in 102 ticks)
+        1.1 g0 sent to R1: RequestStartView from view 1 (due in 102 ticks)
         r0 {"r0":2}
-        4.1 g0 received from 0: RequestStartView from view 1
+        4.1 g0 received from R0: RequestStartView from view 1
         r1 {"r0":1,"r1":1}
-        5.1 by hand: crash 1
+        5.1 you: crash R1
         world {"world":1}
-        5.1 crashed; no write was under way
+        5.1 crashed with no disk writes in flight
         r1 {"world":1,"r0":1,"r1":2}
-        9.1 restarts; this is its life 2
+        9.1 restarted as incarnation 2
         r1 {"world":1,"r0":1,"r1":3}
         9.1 g0 I4 durability: op 3 is gone
         r1 {"world":1,"r0":1,"r1":4}

@@ -112,41 +112,41 @@ fn every_refusal_reads_well() {
     check(
         notes(list),
         &expect![[r#"
-            Decision | 1 ignored 0's StartView: its view 0 is below my view 1
-            Decision | 1 ignored 0's StartView: its view 2 is above my view 1, so I ask for that view's log first
-            Decision | 1 ignored 0's StartView: only the primary of its view may say this
-            Decision | 1 ignored 0's StartView: only the primary may act on it, and that is 2
-            Decision | 1 ignored 0's StartView: I take part in my view as usual
-            Decision | 1 ignored 0's StartView: I am in a view change
-            Decision | 1 ignored 0's StartView: I restarted and still ask who leads
-            Decision | 1 ignored 0's StartView: it is not of this cluster or group
-            Decision | 1 ignored 0's StartView: its sender takes this for a cluster of 5, and it is one of 3: two such quorums need not meet
-            Decision | 1 ignored 0's StartView: its op 9 does not follow my head 7
-            Decision | 1 ignored 0's StartView: its op 9 names another parent than the entry I have there
-            Decision | 1 ignored 0's StartView: I know another entry at op 9
-            Decision | 1 ignored 0's StartView: I hold op 9 already
-            Decision | 1 ignored 0's StartView: op 9 does not wait for that ack
-            Decision | 1 ignored 0's StartView: its head 4 is not above my head 6, and I have that view's log
-            Decision | 1 ignored 0's StartView: it answers no question of mine, and I restarted: this is my life 3
-            Decision | 1 ignored 0's StartView: it answers my life 2, and this is my life 3
-            Decision | 1 ignored 0's StartView: I restarted and still ask who leads, so nobody pulls me into a view
-            Decision | 1 ignored 0's StartView: what I would say to it is not on my disk yet
-            Decision | 1 ignored 0's StartView: the log of this view is chosen already
-            Decision | 1 ignored 0's StartView: I hold nothing of what it asks for
-            Decision | 1 ignored a client's Request: it is not of this cluster or group
-            Client | 1 did not take request 3 of client 0: 2 leads
-            Client | 1 did not take request 3 of client 0: the view that 2 leads has not started
-            Client | 1 did not take request 3 of client 0: I restarted and still ask who leads
-            Client | 1 did not take request 3 of client 0: the pipeline is full, 8 prepares wait for a quorum
-            Client | 1 did not take request 3 of client 0: the pipeline is full, 1 prepare waits for a quorum
-            Client | 1 did not take request 3 of client 0: all 32 journal slots are taken, and none is free before a checkpoint
-            Client | 1 did not take request 3 of client 0: it is prepared as op 7 already and waits for a quorum
-            Client | 1 did not take request 3 of client 0: the op that opened its session is not executed here yet
-            Client | 1 did not take request 3 of client 0: a request with a lower number has never been executed
-            Client | 1 refused request 3 of client 0: it has no session here
-            Client | 1 refused request 3 of client 0: a newer session of the same client exists
-            Client | 1 refused request 3 of client 0: it is older than the replies that are kept
-            Client | 1 refused request 3 of client 0: its number was used before, for another body
+            Decision | 1 ignored R0's StartView: view 0 is older than the local view 1
+            Decision | 1 ignored R0's StartView: view 2 is newer than the local view 1, so its log must be fetched first
+            Decision | 1 ignored R0's StartView: the sender is not the primary of that view
+            Decision | 1 ignored R0's StartView: only the primary, R2, handles it
+            Decision | 1 ignored R0's StartView: this replica is in normal status
+            Decision | 1 ignored R0's StartView: this replica is in a view change
+            Decision | 1 ignored R0's StartView: this replica is still recovering
+            Decision | 1 ignored R0's StartView: it belongs to another cluster or group
+            Decision | 1 ignored R0's StartView: the sender's cluster size is 5, not 3, so their quorums might not intersect
+            Decision | 1 ignored R0's StartView: op 9 does not directly follow the head, op 7
+            Decision | 1 ignored R0's StartView: op 9 has the wrong parent checksum
+            Decision | 1 ignored R0's StartView: a different entry is expected at op 9
+            Decision | 1 ignored R0's StartView: op 9 is already in the log
+            Decision | 1 ignored R0's StartView: op 9 is not waiting for that ack
+            Decision | 1 ignored R0's StartView: that view's log is already installed, and op 4 is not past the head, op 6
+            Decision | 1 ignored R0's StartView: it is not a reply to a probe from this incarnation (3)
+            Decision | 1 ignored R0's StartView: it was meant for incarnation 2, and this is incarnation 3
+            Decision | 1 ignored R0's StartView: a recovering replica cannot be pulled into a view change
+            Decision | 1 ignored R0's StartView: the state needed to reply is not durable yet
+            Decision | 1 ignored R0's StartView: this view's log is already chosen
+            Decision | 1 ignored R0's StartView: none of the requested data is available
+            Decision | 1 ignored a client's Request: it belongs to another cluster or group
+            Client | 1 dropped request #3 from C0: the primary is R2
+            Client | 1 dropped request #3 from C0: the next primary, R2, has not started its view
+            Client | 1 dropped request #3 from C0: this replica is still recovering
+            Client | 1 dropped request #3 from C0: the pipeline is full, 8 ops are waiting for a quorum
+            Client | 1 dropped request #3 from C0: the pipeline is full, 1 op is waiting for a quorum
+            Client | 1 dropped request #3 from C0: all 32 WAL slots are in use until the next checkpoint
+            Client | 1 dropped request #3 from C0: it is already prepared as op 7 and waiting for a quorum
+            Client | 1 dropped request #3 from C0: the op that opened its session has not been executed yet
+            Client | 1 dropped request #3 from C0: a request with a lower number has never been executed
+            Client | 1 rejected request #3 from C0: the client has no session
+            Client | 1 rejected request #3 from C0: the client has a newer session
+            Client | 1 rejected request #3 from C0: the request is older than the cached replies
+            Client | 1 rejected request #3 from C0: the request number was already used for a different request
         "#]],
     );
 }
@@ -212,29 +212,29 @@ fn replication_reads_well() {
             Note::SessionEvicted { client, session },
         ]),
         &expect![[r#"
-            Replication | 1 committed op 7: two of three is a quorum
-            Replication | 1 gave client 0's request its place in the log: op 7
+            Replication | 1 committed op 7
+            Replication | 1 prepared C0's request as op 7
             Replication | 1 appended op 7 to its log
-            Repair | 1 has the body of op 7 now, by repair
-            Replication | 1 has the body of op 7 now, by a Prepare
-            Replication | 1 has op 7 on disk, prepare and header
-            Replication | 1 acknowledged op 7 to 0: it is on disk, and the disk knows every op before it
-            Replication | 1 acknowledged op 7 to 0: a checkpoint on its disk contains it
-            Replication | 1 acknowledged op 7 to 0: it is in memory, and this group asks for no more
-            Replication | 1 acknowledged op 7 to 0: its write has begun, and it is not on disk yet
-            Replication | 1 acknowledged op 7 to 0: it is on disk, and an op before it is not
-            Replication | 1 acknowledged op 7 to 0: it is on disk, and the disk does not know yet that it is of this view's log
-            Replication | 1 counted its own ack of op 7: 1 of 2
-            Replication | 1 committed op 7: two of three is a quorum
-            Replication | 1 counted 2's ack of op 7: 2 of 2
-            Replication | 1 committed op 7: replicas 1 and 2 acknowledged it, two of three is a quorum
-            Replication | 1 executed op 7: request 3 of client 0
-            Replication | 1 executed op 7 without effect: request 3 of client 0 came a second time or under a dead session
-            Replication | 1 executed op 7: client 0 registers
-            Replication | 1 executed op 7: the root
-            Client | 1 sent client 0 the reply to request 3 again: it was executed as op 7 and is not executed again
-            Client | 1 opened session 1 of client 0
-            Client | 1 dropped session 1 of client 0: the table is full and it committed longest ago
+            Repair | 1 filled in op 7 through repair
+            Replication | 1 filled in op 7 through a Prepare
+            Replication | 1 wrote op 7 to its WAL and fsynced it
+            Replication | 1 acked op 7 to R0: it is durable, and every earlier op is recorded on disk
+            Replication | 1 acked op 7 to R0: a durable checkpoint covers it
+            Replication | 1 acked op 7 to R0: it is in memory, and this group does not wait for fsync
+            Replication | 1 acked op 7 to R0: the write has started but is not durable yet
+            Replication | 1 acked op 7 to R0: it is durable, but an earlier op is not
+            Replication | 1 acked op 7 to R0: it is durable, but this view's log_view is not
+            Replication | 1 counted its own ack for op 7: 1 of 2
+            Replication | 1 committed op 7
+            Replication | 1 counted R2's ack for op 7: 2 of 2
+            Replication | 1 committed op 7: acked by R1 and R2; two of three is a quorum
+            Replication | 1 executed op 7: request #3 from C0
+            Replication | 1 executed op 7 as a no-op: request #3 from C0 is a duplicate or its session has ended
+            Replication | 1 executed op 7: C0's session registration
+            Replication | 1 executed op 7: the root entry
+            Client | 1 resent C0 the cached reply to request #3, already executed as op 7
+            Client | 1 opened session 1 for C0
+            Client | 1 evicted C0's session 1: the table is full and it was the least recently used
         "#]],
     );
 }
@@ -329,33 +329,33 @@ fn view_changes_read_well() {
             Note::Abdicated { view, op },
         ]),
         &expect![[r#"
-            ViewChange | 1 voted to leave view 0: heard nothing from 0 for 500 ticks
-            ViewChange | 1 voted to leave view 0: it has not started for 500 ticks
-            ViewChange | 1 voted to leave view 0: its primary 0 restarted and asks who leads
-            ViewChange | 1 voted to leave view 0: what it prepared has found no quorum for 1000 ticks
-            ViewChange | 1 voted to leave view 0: nobody answered 5 probes
-            ViewChange | 1 took back its vote to leave view 0: 0 was heard
-            ViewChange | 1 counted 2's vote to leave view 0: 2 of 2
-            ViewChange (big) | 1 left view 0 for view 1: 2 votes to leave, 2 make a quorum
-            ViewChange (big) | 1 left view 0 for view 1: 1 vote to leave; 1 was taken for enough, and a quorum is 2
-            ViewChange (big) | 1 left view 0 for view 1: 2 is there already, says its DoViewChange
-            ViewChange | 1 has 1 of the 2 logs that view 1 needs
-            ViewChange | 1 cannot choose the log of view 1 yet: of op 7 no log brought has a copy, and 1 of the 2 that it takes say they never had it
-            ViewChange | 1 cannot choose the log of view 1: all have answered, op 7 may have been committed, and nobody has a copy
-            ViewChange | 1 merged the logs brought for view 1: head 7, committed up to op 5
-            ViewChange | 1 cannot choose the log of view 1 yet: 1 of those who answered lost nothing at a restart, it takes 2 of them or the answers of all
-            ViewChange | 1 chose the longest log of view 1 since too few lost nothing: head 7, committed up to op 5; what was acknowledged above op 7 is lost
-            ViewChange | 1 has the whole log of a started view up to op 7: its word on what it lacks counts again
-            ViewChange | 1 keeps op 7: 1 copy among the logs brought; its own log has an entry there
-            ViewChange | 1 lets the log end before op 7: 2 replicas say that they never had it on disk, so by their word no quorum had; its own log has none
-            ViewChange | 1 lets the log end before op 7, though a quorum may have had it: 1 copy among the logs brought, 1 replica says that it never had it on disk; its own log has none
-            ViewChange | 1 keeps op 7: 1 copy among the logs brought, 1 replica says that it never had it on disk; its own disk cannot tell
-            ViewChange (big) | 1 started view 1, because 1 = view 1 mod 3: head 7, committed up to op 5
-            ViewChange | 1 leads view 1, because 1 = view 1 mod 3; head 7
-            ViewChange | 1 follows 1 in view 1; head 7
-            ViewChange | 1 adopted 1's log of view 1: its head was 9 and is 7
-            ViewChange | 1 dropped its op 7 of view 0: the new log has another entry there or ends before it
-            ViewChange | 1 stopped its heartbeats in view 1: op 7 does not get committed, so another should lead
+            ViewChange | 1 voted to leave view 0: no heartbeat from R0 for 500 ticks
+            ViewChange | 1 voted to leave view 0: the view change timed out after 500 ticks
+            ViewChange | 1 voted to leave view 0: its primary, R0, restarted and is recovering
+            ViewChange | 1 voted to leave view 0: no op reached a quorum for 1000 ticks
+            ViewChange | 1 voted to leave view 0: no reply to 5 probes
+            ViewChange | 1 withdrew its vote to leave view 0: it heard from R0 again
+            ViewChange | 1 counted R2's vote to leave view 0: 2 of 2
+            ViewChange (big) | 1 began a view change from view 0 to view 1: 2 votes, and the quorum is 2
+            ViewChange (big) | 1 began a view change from view 0 to view 1: 1 vote, with the quorum lowered from 2 to 1
+            ViewChange (big) | 1 began a view change from view 0 to view 1: R2 sent a DoViewChange for that view
+            ViewChange | 1 has 1 of 2 DoViewChange messages for view 1
+            ViewChange | 1 cannot choose the log for view 1 yet: op 7 has no available copy and only 1 of 2 nacks
+            ViewChange | 1 cannot choose the log for view 1: op 7 may have been committed, but every replica replied and none has a copy
+            ViewChange | 1 merged the logs for view 1: head op 7, committed up to op 5
+            ViewChange | 1 cannot choose the log for view 1 yet: it has 1 of 2 logs that lost nothing in a restart, and not every replica has replied
+            ViewChange | 1 chose the longest log for view 1 because too few logs are intact: head op 7, committed up to op 5; any acknowledged op above op 7 is lost
+            ViewChange | 1 has the full log of a started view up to op 7 and can nack again
+            ViewChange | 1 kept op 7 in the new view: 1 copy; its own log has the op
+            ViewChange | 1 ended the new log before op 7: with 2 nacks, it counts as uncommitted; its own log lacks the op
+            ViewChange | 1 ended the new log before op 7, although it may have been committed: 1 copy, 1 nack; its own log lacks the op
+            ViewChange | 1 kept op 7 in the new view: 1 copy, 1 nack; it abstains
+            ViewChange (big) | 1 started view 1 (R1 = view 1 mod 3): head op 7, committed up to op 5
+            ViewChange | 1 became primary of view 1 (R1 = view 1 mod 3): head op 7
+            ViewChange | 1 became a backup of R1 in view 1: head op 7
+            ViewChange | 1 adopted R1's log for view 1: head op 7, previously op 9
+            ViewChange | 1 truncated op 7 from view 0: that entry is not in the new log
+            ViewChange | 1 abdicated in view 1 and stopped sending heartbeats: op 7 is not committing
         "#]],
     );
 }
@@ -419,29 +419,29 @@ fn recovery_and_repair_read_well() {
     check(
         notes(list),
         &expect![[r#"
-            Fault | 1 read its disk for life 2: view 1, the log of view 0, head 7
-            Fault | 1 read its disk for life 2: view 1, the log of view 0, head 7; nothing vouches yet for one entry more
-            Fault | 1 read its disk for life 2: view 1, the log of view 0, head 7; nothing vouches yet for 2 entries more
-            ViewChange | 1 asked who leads; it knows view 1
-            ViewChange | 1 asked who leads; it knows view 1, and 2 probes went unanswered
-            ViewChange | 1 told 0 who leads and sent the log's head 7
-            Repair | 1 proved its log from the head down to op 3: each names its parent
-            Repair | 1 asked 0 for the bodies of ops 3 to 9
-            Repair | 1 sends 0 the bodies it holds of ops 3 to 9: 6
-            Repair | 1 wrote op 7 again: its disk could not give it back
-            Decision | 1 has its superblock on disk: view 1, the log of view 0, head 7, committed up to op 5
-            Violation (big) | 1 found its own rule broken at op 7 and halts: the head follows the commit point
-            Violation (big) | 1 found its own rule broken and halts: the head follows the commit point
-            Timer | 1 tells the others it is there: its heartbeat timer ran out
-            Timer | 1 waits no longer for its primary: the heartbeat wait ran out
-            Timer | 1 waits no longer for the view to start: the view-change wait ran out
-            Timer | 1 sends its vote to leave again
-            Timer | 1 sends its log again to whoever will lead
-            Timer | 1 sends prepares again that lack acks
-            Timer | 1 waits no longer for a commit: the abdication wait ran out
-            Timer | 1 asks again who leads
-            Timer | 1 asks again for bodies that did not come
-            Fault | 1 followed mutation M03: One replica that never journaled it is enough
+            Fault | 1 recovered from disk as incarnation 2: view 1, log_view 0, head op 7
+            Fault | 1 recovered from disk as incarnation 2: view 1, log_view 0, head op 7; 1 more entry is unverified
+            Fault | 1 recovered from disk as incarnation 2: view 1, log_view 0, head op 7; 2 more entries are unverified
+            ViewChange | 1 probed for the current view (last known: view 1)
+            ViewChange | 1 probed for the current view (last known: view 1; 2 probes unanswered)
+            ViewChange | 1 sent R0 the current view: head op 7
+            Repair | 1 verified the hash chain from its head down to op 3
+            Repair | 1 requested repair from R0 for ops 3 to 9
+            Repair | 1 served R0's repair request for ops 3 to 9: 6 found
+            Repair | 1 rewrote op 7: its copy on disk was unreadable
+            Decision | 1 persisted its superblock: view 1, log_view 0, head op 7, committed up to op 5
+            Violation (big) | 1 halted on a failed assertion at op 7: the head follows the commit point
+            Violation (big) | 1 halted on a failed assertion: the head follows the commit point
+            Timer | 1 is due to send a heartbeat
+            Timer | 1 timed out waiting for the primary's heartbeat
+            Timer | 1 timed out waiting for the view to start
+            Timer | 1 is due to resend StartViewChange
+            Timer | 1 is due to resend DoViewChange
+            Timer | 1 is due to resend unacked Prepares
+            Timer | 1 timed out waiting for a commit
+            Timer | 1 timed out waiting for a reply to its probe
+            Timer | 1 timed out waiting for repair
+            Fault | 1 skipped disabled rule M03: One nack is enough to truncate
         "#]],
     );
 }

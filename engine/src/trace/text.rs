@@ -499,7 +499,7 @@ fn committed((replica, group): (ReplicaId, GroupId), op: Op, context: &Context) 
     );
     // Where the ring has let the acks go, the number alone is known.
     if holders.len() < usize::from(quorum) {
-        return format!("committed op {op}: {share}");
+        return format!("committed op {op}");
     }
     match holders.as_slice() {
         [one] => format!("committed op {op}: acked by R{one}; {share}"),

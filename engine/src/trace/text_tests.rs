@@ -183,22 +183,22 @@ fn every_message_reads_well() {
     check(
         kinds,
         &expect![[r#"
-            Packet | client 0 sent to 1: a Request for a session (due in 3 ticks)
-            Packet | client 0 sent to 1: Request 3 (due in 3 ticks)
-            Packet | 1 sent to client 0: the Reply of op 7 (due in 3 ticks)
-            Packet | 1 sent to client 0: an Eviction of request 3: it has no session here (due in 3 ticks)
-            Packet | 1 sent to client 0: an Eviction of its register: it has no session here (due in 3 ticks)
-            Packet | 0 sent to 1: Prepare of op 7 (due in 3 ticks)
-            Packet | 0 sent to 1: PrepareOk of op 7 (due in 3 ticks)
-            Packet | 0 sent to 1: a heartbeat, Commit up to op 6 (due in 3 ticks)
-            Packet | 0 sent to 1: StartViewChange, to leave view 1 (due in 3 ticks)
-            Packet | 0 sent to 1: DoViewChange for view 1, the log of view 0 up to op 7 (due in 3 ticks)
-            Packet | 0 sent to 1: StartView of view 1, head 5 (due in 3 ticks)
-            Packet | 0 sent to 1: RequestStartView from view 1, just restarted (due in 3 ticks)
-            Packet | 0 sent to 1: RequestStartView from view 1 (due in 3 ticks)
-            Packet | 0 sent to 1: RequestPrepares for ops 3 to 9 (due in 3 ticks)
-            Packet | 0 sent to 1: RepairPrepare of op 7 (due in 3 ticks)
-            Packet | 0 sent to 1: RepairDone for op 3 (due in 3 ticks)
+            Packet | client 0 sent to R1: Request for a session (due in 3 ticks)
+            Packet | client 0 sent to R1: Request #3 (due in 3 ticks)
+            Packet | 1 sent to C0: Reply for op 7 (due in 3 ticks)
+            Packet | 1 sent to C0: Eviction for request #3 (the client has no session) (due in 3 ticks)
+            Packet | 1 sent to C0: Eviction for session registration (the client has no session) (due in 3 ticks)
+            Packet | 0 sent to R1: Prepare for op 7 (due in 3 ticks)
+            Packet | 0 sent to R1: PrepareOk for op 7 (due in 3 ticks)
+            Packet | 0 sent to R1: Commit up to op 6 (heartbeat) (due in 3 ticks)
+            Packet | 0 sent to R1: StartViewChange to leave view 1 (due in 3 ticks)
+            Packet | 0 sent to R1: DoViewChange for view 1 (log_view 0, head op 7) (due in 3 ticks)
+            Packet | 0 sent to R1: StartView for view 1 (head op 5) (due in 3 ticks)
+            Packet | 0 sent to R1: RequestStartView from view 1, recovering (due in 3 ticks)
+            Packet | 0 sent to R1: RequestStartView from view 1 (due in 3 ticks)
+            Packet | 0 sent to R1: RequestPrepares for ops 3 to 9 (due in 3 ticks)
+            Packet | 0 sent to R1: RepairPrepare for op 7 (due in 3 ticks)
+            Packet | 0 sent to R1: RepairDone for op 3 (due in 3 ticks)
         "#]],
     );
 }
@@ -240,17 +240,17 @@ fn every_fate_reads_well() {
     check(
         kinds,
         &expect![[r#"
-            Packet | 0 sent to 1: PrepareOk of op 7 (due in 3 ticks)
-            Packet | 1 received from 0: PrepareOk of op 7
-            Packet | 0 did not reach 1 with PrepareOk of op 7: lost by the dice of the link
-            Packet | 0 did not reach 1 with PrepareOk of op 7: the link is cut
-            Packet | 0 did not reach 1 with PrepareOk of op 7: the fault profile has parted them
-            Packet | 0 did not reach 1 with PrepareOk of op 7: a filter stops its type
-            Packet | 0 did not reach 1 with PrepareOk of op 7: pushed out of the full link
-            Packet | 0 did not reach 1 with PrepareOk of op 7: 1 is down
-            Packet | 0 did not reach 1 with PrepareOk of op 7: dropped by hand
-            Packet | 0 did not reach 1 with PrepareOk of op 7: the inbox of 1 is full
-            Packet | client 0 received from 1: Reply
+            Packet | 0 sent to R1: PrepareOk for op 7 (due in 3 ticks)
+            Packet | 1 received from R0: PrepareOk for op 7
+            Packet | 0 could not deliver PrepareOk for op 7 to R1: random packet loss
+            Packet | 0 could not deliver PrepareOk for op 7 to R1: the link is cut
+            Packet | 0 could not deliver PrepareOk for op 7 to R1: random network partition
+            Packet | 0 could not deliver PrepareOk for op 7 to R1: its message type is filtered
+            Packet | 0 could not deliver PrepareOk for op 7 to R1: the link's queue overflowed
+            Packet | 0 could not deliver PrepareOk for op 7 to R1: R1 is down
+            Packet | 0 could not deliver PrepareOk for op 7 to R1: dropped by a drop action
+            Packet | 0 could not deliver PrepareOk for op 7 to R1: R1's inbox is full
+            Packet | client 0 received from R1: Reply
         "#]],
     );
 }
@@ -330,22 +330,22 @@ fn what_is_done_to_the_world_reads_well() {
     check(
         kinds,
         &expect![[r#"
-            Fault | by hand: crash 2
-            Fault (big) | the story: cut 0 and 1 off from 2
-            Fault | the fault profile: clog the link 0 to 2 for 200 ticks
-            Fault (big) | the end phase: heal every link
-            Fault | by hand: crash 2; not done: 2 is down already
-            Fault (big) | 2 crashed; no write was under way
-            Fault (big) | 2 crashed; one write that was not on disk yet is gone
-            Fault (big) | 2 crashed; 2 writes that were not on disk yet are gone, and one place is torn and unreadable
-            Fault (big) | 2 ended its process, and its supervisor starts it again in 100 ticks
-            Fault (big) | 2 ended its process, and its supervisor starts it again in 100 ticks; 2 writes that its disk does not hold are gone
-            Fault (big) | 2 restarts; this is its life 2
-            Client | client 0 asked 1 for a session
-            Client | client 0 sent request 3 to 1
-            Client | client 0 sent request 3 to 1 again, try 3
-            Client | client 0 has the reply to request 3 after 12 ticks: op 7 of view 1 must never be lost now
-            Client | client 0 lost its session; what it still had under way has an unknown outcome
+            Fault | you: crash R2
+            Fault (big) | story: partition R0 and R1 from R2
+            Fault | fault injection: clog the link from R0 to R2 for 200 ticks
+            Fault (big) | quiesce phase: heal the network
+            Fault | you: crash R2; rejected: 2 is down already
+            Fault (big) | 2 crashed with no disk writes in flight
+            Fault (big) | 2 crashed and lost 1 disk write that was not fsynced
+            Fault (big) | 2 crashed and lost 2 disk writes that were not fsynced; 1 write was torn
+            Fault (big) | 2 exited; its supervisor restarts it in 100 ticks
+            Fault (big) | 2 exited; its supervisor restarts it in 100 ticks; 2 writes not yet on disk are lost
+            Fault (big) | 2 restarted as incarnation 2
+            Client | client 0 requested a session from R1
+            Client | client 0 sent request #3 to R1
+            Client | client 0 resent request #3 to R1 (attempt 3)
+            Client | client 0 got the reply to request #3 after 12 ticks: acknowledged as op 7 in view 1
+            Client | client 0 lost its session; the outcome of any request in flight is unknown
         "#]],
     );
 }

@@ -2,7 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { clockText } from "../../pure/format.js";
-import { upright } from "../layout/sizes.js";
+import { short, upright } from "../layout/sizes.js";
 import { figure, Panel, shared } from "../panel.js";
 
 const STATES = {
@@ -64,7 +64,7 @@ export class Writes extends Panel {
       .lost bdi {
         text-decoration: line-through;
       }
-      @media ${upright}, ${figure} {
+      @media ${upright}, ${short}, ${figure} {
         section {
           contain: inline-size;
           width: auto;

@@ -2,6 +2,7 @@
 
 import { html, nothing } from "lit";
 import "../data/send.js";
+import "../data/writes.js";
 import "../layout/overlays.js";
 import "../share/leave.js";
 import "../stage/active-faults.js";
@@ -73,6 +74,7 @@ export class Embed extends Panel {
         ${isFree && hasCluster ? html`<vsr-narration .app=${app}></vsr-narration>` : nothing}
       </div>
       <div class="rows">${views.map((view) => (view.height ? nothing : view.render(app, faults)))}</div>
+      ${hasSend ? html`<vsr-writes .app=${app}></vsr-writes>` : nothing}
       <vsr-card .app=${app}></vsr-card>
       <footer>
         <vsr-transport .app=${app}></vsr-transport>

@@ -127,6 +127,9 @@ export const pageStyles = css`
     .logs {
       flex-direction: column;
     }
+    .logs vsr-matrix {
+      order: 1;
+    }
     .logs vsr-send {
       margin: 6px 10px 0;
     }

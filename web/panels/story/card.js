@@ -241,7 +241,7 @@ export class StoryCardBox extends Panel {
       <div class="content">
         ${head(caption)}
         <div class="words" dir="auto">
-          ${wordsOf(title, text)}
+          ${step === "broke" ? html`<h2>${title}</h2><p>${explain(text, new Set())}</p>` : wordsOf(title, text)}
           ${told.out.map(({ rule, instead }) => html`<p><del>${rule}</del> ${instead}</p> `)}
           ${answersOf(told.answers, told, (answer) => this.app.audience.answer(answer))}
           ${this.#sources(caption)}

@@ -32,7 +32,13 @@ fn a_message_outlives_retention_state_transfer_and_failover() {
     run.advance_ticks(2_400);
     assert!(run.totals().transfers > 0);
     assert_eq!(read_back(&mut run), ["hello", "hello", "🦀"]);
-    assert!(frame(&run).replicas[1].primary);
+    let primary = &frame(&run).replicas[1];
+    assert!(primary.primary);
+    let labels = primary
+        .pinned
+        .iter()
+        .filter_map(|it| it.label.as_ref()?.text.as_deref());
+    assert!(labels.eq(["🦀", "hello", "hello"]));
     assert_eq!(states(&run), [Acknowledged; 3]);
     run.search_histories();
     assert_converges(&mut run);
