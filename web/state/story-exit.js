@@ -10,7 +10,7 @@ const VARIATIONS = /^(mutate|luck|reseed|set|profile|load)\./;
 
 /** @param {string[]} acts with their ticks */
 export function hasEndedStory(acts) {
-  return acts.some((act) => act.endsWith(`.${END_STORY}`));
+  return acts.some((act) => act.split(".")[1] === END_STORY);
 }
 
 /**

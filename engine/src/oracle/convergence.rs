@@ -172,7 +172,7 @@ mod tests {
         type Change = fn(&mut World);
         let cases: [(Change, &str); 8] = [
             (|w| w.members[1].up = false, "R1 is down"),
-            (|w| w.members[1].paused = true, "1 is paused"),
+            (|w| w.members[1].paused = true, "R1 is paused"),
             (
                 |w| w.members[1].status = Status::ViewChange,
                 "R1 is still changing to view 0",

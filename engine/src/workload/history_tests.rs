@@ -211,7 +211,7 @@ fn a_stale_read_is_found_and_told_in_words() {
     let text = findings[0].text.as_deref().unwrap();
     assert!(
         text.starts_with("the 3-operation client history is not linearizable")
-            && text.contains("client 1"),
+            && text.contains("C1"),
         "{text}"
     );
     // Had it been asked before the second send was answered, it would be right.
