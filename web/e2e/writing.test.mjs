@@ -32,7 +32,7 @@ test("in the opening every press writes, and what waits is shown until a client 
   await person.seconds(5);
   await person.button(/^Client 0, .* queued$/).waitFor({ state: "detached" });
   const { link, hash, acts } = await person.place();
-  assert.equal(acts.length, before.length + 14);
+  assert.deepEqual(acts.slice(before.length).filter((act) => !act.endsWith(".end-story")), written);
   assert.equal((await replayer())(link), hash);
   await person.close();
 });

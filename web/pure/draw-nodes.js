@@ -11,11 +11,11 @@ import { at, BOLD, halo, line, pill, tag, text } from "./svg.js";
 
 /**
  * @param {Replica} replica
- * @param {number} id
  * @param {number} r
  * @param {Palette} colours
+ * @param {number} id
  */
-export function drawReplica({ role, view }, id, r, { stage, sheet, ink, soft, rule, on, views }) {
+export function drawReplica({ role, view }, r, { stage, sheet, ink, soft, rule, on, views }, id) {
   const hue = views[hueIndex(view)] ?? ink;
   const [isDown, isPrimary] = [role === "crashed", role === "primary"];
   const face = isDown ? "#fff" : isPrimary ? on : hue;

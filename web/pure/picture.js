@@ -1,5 +1,5 @@
 /**
- * The one drawing of the cluster, as SVG markup. The live stage, posters, thumbnails and exported images all use it.
+ * The cluster as one SVG document, for posters, thumbnails and exported images.
  * Only numbers and fixed words get into the markup, so it is safe to insert whatever `still=` code it came from.
  */
 
@@ -20,34 +20,15 @@ import { classOf, isAnswer, packetText } from "./words.js";
 const FONTS = "'Source Sans 3','Segoe UI','Helvetica Neue',system-ui,sans-serif";
 const NAMES_MAX = 9;
 
-/**
- * Everything but the packets, in small layers so that the live stage can replace only those that changed.
- * @param {Still} still
- * @param {Layout} layout
- * @param {Palette} colours
- * @param {import("./memo.js").Memo} [memo] skips a layer whose inputs are as they were in the last call
- * @returns {string[]} from the bottom up
- */
-export function layersOf(still, layout, colours, memo = (_, draw) => draw()) {
+/** Everything but the packets. `layersOf` yields the same markup in pieces. @param {Still} still @param {Layout} layout @param {Palette} colours */
+function drawCluster(still, layout, colours) {
   const { radius } = layout;
-  const { replicas, clients, lanes } = still;
-  const { lines, marks, labels } = memo([lanes, replicas.map(({ role }) => role), clients.map(({ target }) => target)], () => drawLinks(still, layout, colours));
-  const node = (/** @type {string | number} */ name, /** @type {unknown} */ inputs, /** @type {() => string} */ draw) => memo(inputs, () => at(placeOf(layout, `${name}`), draw()));
-  return [
-    drawRegions(still, layout, colours),
-    lines,
-    memo(0, () => drawWalls(layout)),
-    marks,
-    ...replicas.flatMap((replica, id) => [
-      node(id, [replica.role, replica.cells], () => drawCells(replica, radius, colours)),
-      node(id, [replica.role, replica.view], () => drawReplica(replica, id, radius, colours)),
-      // The ring is redrawn when it has moved by about three pixels.
-      node(id, [Math.ceil(replica.wait * radius * 2), replica.view], () => drawTimer({ ...replica, wait: Math.ceil(replica.wait * radius * 2) / radius / 2 }, radius, colours)),
-      node(id, [replica.hasDiskTrouble, replica.isClockOff, replica.isBroken], () => drawWarnings(replica, radius, colours)),
-    ]),
-    ...clients.map((client, id) => node(`c${id}`, client, () => drawClient(client, id, layout.client, colours))),
-    labels,
-  ];
+  const { lines, marks, labels } = drawLinks(still, layout, colours);
+  const replicas = still.replicas.map((replica, id) =>
+    [drawCells, drawReplica, drawTimer, drawWarnings].map((draw) => at(placeOf(layout, `${id}`), draw(replica, radius, colours, id))).join(""),
+  );
+  const clients = still.clients.map((client, id) => at(placeOf(layout, `c${id}`), drawClient(client, id, layout.client, colours)));
+  return drawRegions(still, layout, colours) + lines + drawWalls(layout) + marks + replicas.join("") + clients.join("") + labels;
 }
 
 /**
@@ -59,7 +40,7 @@ export function layersOf(still, layout, colours, memo = (_, draw) => draw()) {
 export function pictureOf(still, { width, height, look }, overlay) {
   const colours = PALETTES[look];
   const layout = layoutOf({ width, height }, still.replicas.length, still.clients.length, splitOf(still));
-  const content = tag("rect", { width, height, fill: colours.stage }) + layersOf(still, layout, colours).join("") + drawPackets(still, layout, colours);
+  const content = tag("rect", { width, height, fill: colours.stage }) + drawCluster(still, layout, colours) + drawPackets(still, layout, colours);
   return tag("svg", { xmlns: "http://www.w3.org/2000/svg", width, height, viewBox: `0 0 ${width} ${height}`, "font-family": FONTS, direction: "ltr" }, content + (overlay?.(still, layout, colours) ?? ""));
 }
 

@@ -79,6 +79,8 @@ export function skippableTicks(frame) {
   for (const replica of frame.replicas) {
     if (!replica.up || replica.paused) continue;
     for (const { timer, left } of replica.timers) {
+      // During a view change the probe only repeats a question.
+      if (timer === "probe" && replica.status === "view-change") continue;
       if (TIMERS_THAT_DECIDE.has(timer)) least = Math.min(least, left);
     }
   }

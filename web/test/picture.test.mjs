@@ -2,7 +2,12 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { layersOf } from "../pure/layers.js";
+import { layoutOf } from "../pure/layout.js";
+import { MemoTable } from "../pure/memo.js";
+import { PALETTES } from "../pure/palette.js";
 import { pictureOf, pictureText } from "../pure/picture.js";
+import { splitOf } from "../pure/sides.js";
 import { slideOf } from "../pure/slide.js";
 import { codeOf, idleStill, readStill } from "../pure/still.js";
 import { wrapText } from "../pure/wrap.js";
@@ -15,6 +20,19 @@ test("a released poster code opens, and is drawn as a partition", () => {
   assert.ok(still);
   assert.match(pictureText(still), /Replica 0: stale primary.*R0 C0 C1 C2 \| R1 R2/);
   assert.match(pictureOf(still, { width: 600, height: 340, look: "light" }), />no quorum<.*>has quorum</);
+});
+
+test("the live stage's cached layers match the picture as the cluster changes", () => {
+  const still = readStill(RELEASED_CODE);
+  assert.ok(still);
+  const size = { width: 600, height: 340 };
+  const layout = layoutOf(size, 3, 4, splitOf(still));
+  const table = new MemoTable();
+  for (const change of [{ wait: 1 }, { view: 7 }, { hasDiskTrouble: true }, { isBroken: true }, { cells: [] }, { wait: 0 }, { role: "crashed" }]) {
+    still.replicas = still.replicas.map((replica) => ({ ...replica, ...change }));
+    const markup = layersOf(still, layout, PALETTES.light, table.begin(layout)).join("");
+    assert.ok(pictureOf(still, { ...size, look: "light" }).includes(markup), JSON.stringify(change));
+  }
 });
 
 test("a code keeps quorum sizes and the time left on a clog", () => {

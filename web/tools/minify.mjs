@@ -11,7 +11,7 @@ const PRIVATE_FIELDS =
 export async function minifyInPlace(path) {
   const { code = "" } = await minify(await readFile(path, "utf8"), {
     ecma: 2020,
-    compress: { passes: 3, unsafe_arrows: true },
+    compress: { passes: 3, unsafe_arrows: true, pure_getters: true },
     mangle: { properties: { regex: PRIVATE_FIELDS, builtins: true } },
   });
   await writeFile(path, code);

@@ -17,7 +17,7 @@ function entries(colours) {
   const { ink } = colours;
   const replica = (/** @type {Partial<Replica>} */ change) => {
     const shown = { ...BACKUP, ...change };
-    return drawReplica(shown, 0, 14, colours) + drawTimer(shown, 14, colours) + drawWarnings(shown, 14, colours);
+    return drawReplica(shown, 14, colours, 0) + drawTimer(shown, 14, colours) + drawWarnings(shown, 14, colours);
   };
   const packet = (/** @type {import("../../pure/words.js").PacketClass} */ kind, fill = ink) => tag("path", { d: packetPath(kind, 5), fill, stroke: ink, "stroke-width": 1.5 });
   const cells = (/** @type {"known" | "done"} */ state, isDamaged = false) => at({ x: 0, y: -29 }, drawCells({ ...BACKUP, cells: Array(3).fill({ state, hue: 0, isDamaged }) }, 21, colours));

@@ -11,7 +11,7 @@ import { isShown } from "../../pure/groups.js";
 import { layoutOf } from "../../pure/layout.js";
 import { MemoTable } from "../../pure/memo.js";
 import { PALETTES } from "../../pure/palette.js";
-import { layersOf } from "../../pure/picture.js";
+import { layersOf } from "../../pure/layers.js";
 import { splitOf, splitText } from "../../pure/sides.js";
 import { blend, placeCard } from "../../pure/stage-motion.js";
 import { clusterOf } from "../../pure/still.js";
