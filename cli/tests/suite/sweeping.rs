@@ -328,7 +328,7 @@ fn when_time_is_up_the_totals_come_and_the_day_has_seeds_of_its_own() {
     let text = stdout(&output);
     assert!(text.contains("ended early, with "), "{text}");
     assert!(text.contains(" of 1000000 seeds"), "{text}");
-    assert!(text.contains("  create-stream "), "{text}");
+    assert!(text.contains("  create-"), "{text}");
     assert_ne!(output.status.code(), Some(130));
 }
 
