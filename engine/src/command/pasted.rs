@@ -18,7 +18,7 @@ const COMMAND_BYTES_MAX: usize = 64 << 10;
 const PASTED_TICKS_MAX: u32 = 1_000_000;
 
 /// Bounds the work of finding where a command ends, during which the page cannot respond.
-const DELIVERIES_MAX: u64 = 500_000;
+const DELIVERIES_MAX: u64 = 250_000;
 
 /// The run that a pasted text describes.
 #[derive(Clone, Debug, PartialEq, Eq)]
