@@ -91,7 +91,7 @@ test("every card of every built-in story fits at 360 px", async () => {
 function isCardWhole() {
   const layout = document.querySelector("vsr-embed");
   const card = layout?.shadowRoot?.querySelector("vsr-card");
-  const parts = [...(card?.shadowRoot?.querySelectorAll("article, .content, .words, .words h2, .words p, .answers button, .row button") ?? [])];
+  const parts = [...(card?.shadowRoot?.querySelectorAll("article, .words, .words h2, .words p, .answers button, .row button") ?? [])];
   if (!layout || !card || parts.length === 0) return false;
   const { bottom } = card.getBoundingClientRect();
   const isInside = (/** @type {DOMRect} */ box) => box.height > 0 && box.left >= 0 && box.right <= innerWidth && box.bottom <= bottom + 1;

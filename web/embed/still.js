@@ -100,6 +100,9 @@ function receive({ source, data }) {
   } else if (/^(play|seek|step|load|act|restore)$/.test(data.type)) void start();
 }
 
+const sheet = new CSSStyleSheet();
+sheet.replaceSync(POSTER_CSS);
+document.adoptedStyleSheets = [sheet];
 addEventListener("message", receive);
 addEventListener(LISTENING, () => {
   removeEventListener("message", receive);

@@ -33,7 +33,7 @@ const isRelease = flags.length === 0;
 const files = ["index.html", "style.css", "favicon.svg", "preview.png", "_headers", "THIRD-PARTY-NOTICES.txt", "../LICENSE"];
 const embedFiles = ["embed.html", "embed.d.ts", "sample-post.html"];
 /** The pages, and what they load by its mark. */
-const marked = { "index.html": ["style.css", "boot.js", "app.js"], "embed.html": ["embed.css", "embed-still.js", "style.css", "app.js"] };
+const marked = { "index.html": ["style.css", "boot.js", "app.js"], "embed.html": ["embed-still.js", "style.css", "app.js"] };
 const fonts = [
   "source-sans-3/files/source-sans-3-latin-400-normal.woff2",
   "source-sans-3/files/source-sans-3-latin-600-normal.woff2",
@@ -94,10 +94,11 @@ await build({
   logLevel: "warning",
 });
 
-await build({ ...small, entryPoints: ["embed/still.js"], outfile: resolve(folder, "embed-still.js"), format: "iife" });
+// Inlined to save an unpressed embed a request.
+const posterCss = (await build({ ...small, entryPoints: ["embed/embed.css"], write: false })).outputFiles[0]?.text;
+await build({ ...small, define: { POSTER_CSS: JSON.stringify(posterCss) }, entryPoints: ["embed/still.js"], outfile: resolve(folder, "embed-still.js"), format: "iife" });
 await build({ ...small, entryPoints: ["embed/element.js"], outfile: resolve(folder, "embed.js"), format: "iife", define: { LINK_KEYS: JSON.stringify((await linkKeys()).join(" ")) } });
 if (isRelease) for (const script of ["embed-still.js", "embed.js"]) await minifyInPlace(resolve(folder, script));
-await build({ ...small, entryPoints: ["embed/embed.css"], outfile: resolve(folder, "embed.css"), external: ["*.woff2"] });
 await writeStills(folder);
 await writeFirstPaint(folder, `./sim-glue.js?${mark}`);
 
