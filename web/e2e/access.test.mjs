@@ -35,7 +35,7 @@ test("axe finds nothing serious on the wide page", async () => {
   await person.tab("Inspector");
   await person.link(1, 2).focus();
   await person.page.keyboard.press("Enter");
-  await person.page.getByRole("region", { name: "From 1 to 2" }).waitFor();
+  await person.page.getByRole("region", { name: "From R1 to R2" }).waitFor();
   await isClean(person, "a link inspected", PANELS);
   await person.page.keyboard.press("Home");
   await person.at(0);

@@ -130,19 +130,19 @@ test("each act has its button, and its button its act", async () => {
   await page.keyboard.press("Enter");
   assert.equal(await person.acts(person.button("Delay R0–R2")), "207.delay.2to0.20");
   await person.link(0, 2, ": R0 to R2 delayed by 200 ms").waitFor();
-  const there = page.getByRole("region", { name: "From 0 to 2" });
+  const there = page.getByRole("region", { name: "From R0 to R2" });
   assert.equal(await person.acts(there.getByRole("checkbox", { name: "Prepare", exact: true })), "208.filter.0to2.Prepare");
   await person.link(0, 2, ": .*filters Prepare").waitFor();
   assert.equal(await person.acts(there.getByRole("checkbox", { name: "Prepare", exact: true })), "209.filter.0to2.none");
   const before = (await person.place()).acts.length;
-  await there.getByRole("combobox", { name: "Hold 0 to 2" }).selectOption("Commit");
+  await there.getByRole("combobox", { name: "Hold R0 to R2" }).selectOption("Commit");
   await person.link(0, 2, ": .*holds Commit").waitFor();
   assert.equal((await person.place()).acts[before], "210.hold.0to2.Commit");
   await person.seconds(1);
   assert.match(await person.acts(there.getByRole("button", { name: "Release held" })), /\.release\.0to2$/);
-  assert.match(await person.acts(there.getByRole("button", { name: "Delay 0 to 2" })), /\.delay\.0to2\.20$/);
-  await there.getByRole("spinbutton", { name: /^Clog 0 to 2/ }).fill("0");
-  assert.match(await person.acts(there.getByRole("button", { name: "Clog 0 to 2" })), /\.clog\.0to2\.0$/);
+  assert.match(await person.acts(there.getByRole("button", { name: "Delay R0 to R2" })), /\.delay\.0to2\.20$/);
+  await there.getByRole("spinbutton", { name: /^Clog R0 to R2/ }).fill("0");
+  assert.match(await person.acts(there.getByRole("button", { name: "Clog R0 to R2" })), /\.clog\.0to2\.0$/);
   assert.match(await person.acts(person.button("Heal")), /\.heal$/);
   await person.link(0, 2, "$").waitFor();
 

@@ -75,7 +75,7 @@ test("what is done to a log is done to that of the shown group", async () => {
   await page.getByRole("row", { name: /replica 0/ }).getByRole("cell", { name: /^op 1 of view 0/ }).waitFor();
   await person.replica(1, "backup").click();
   await person.button("Disk…").click();
-  assert.match(await person.acts(person.button(/^Rot op \d+$/)), /\.corrupt\.1\.op\d+\.prepare\.g1$/);
+  assert.match(await person.acts(person.button(/^Corrupt op \d+$/)), /\.corrupt\.1\.op\d+\.prepare\.g1$/);
   await page.getByRole("cell", { name: /damaged on disk/ }).waitFor();
   await groupTab(person, "partition 0").click();
   await page.getByRole("cell", { name: /damaged on disk/ }).waitFor({ state: "detached" });
@@ -113,7 +113,7 @@ test("the fields of a run that swarm drew have what it drew", async () => {
   await person.open("v=1&seed=7&faults=swarm&plane=metadata&at=2000");
   await person.tab("Faults");
   const drawn = (/** @type {string} */ name) => page.locator("dt", { hasText: new RegExp(`^${name}$`) }).locator("xpath=following-sibling::dd[1]").innerText();
-  const [partitions, shards] = [await drawn("partitions at the start"), await drawn("shards of a replica")];
+  const [partitions, shards] = [await drawn("Topic partitions"), await drawn("Shards")];
   await person.tab("Run");
   const field = (/** @type {RegExp} */ name) => page.getByRole("spinbutton", { name }).inputValue();
   assert.deepEqual([await field(/^Topic partitions/), await field(/^Shards/)], [partitions, shards]);
@@ -177,7 +177,8 @@ test("clients ask of the plane that is chosen, at the start and on the way", asy
   await person.seconds(3);
   await person.tab("Faults");
   const before = (await person.place()).acts.join("_");
-  await page.getByRole("region", { name: "Requests, by dice" }).getByRole("combobox", { name: "they ask for" }).selectOption("mixed");
+  await page.locator("summary", { hasText: "Workload" }).click();
+  await page.getByRole("combobox", { name: "Request mix" }).selectOption("mixed");
   assert.equal(await person.lastAct(before), "301.set.plane.mixed");
   await person.close();
 });

@@ -1,11 +1,8 @@
-/**
- * Hunting beside a run: seeds in workers or, where there are none, in slices; what broke made small; futures that say whether it was
- * bound to. It must never ask the engine directly.
- */
+/** The Fuzz and Charts views: fuzzing with and without workers, shrinking, failure probability, latency and comparisons. */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { isClean, PANELS } from "./axe.mjs";
+import { isClean } from "./axe.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
 
@@ -19,27 +16,33 @@ after(() => site?.close());
 /** @param {Person} person @param {number} seeds @param {number} [first] */
 async function hunt(person, seeds, first = 1) {
   const { page } = person;
-  const panel = page.getByRole("region", { name: "Hunt" });
-  for (const [name, value] of /** @type {const} */ ([["seeds", seeds], ["from", first]])) {
+  const panel = page.getByRole("region", { name: "Fuzz seeds" });
+  for (const [name, value] of /** @type {const} */ ([["Seeds", seeds], ["First seed", first]])) {
     await panel.getByLabel(name, { exact: true }).fill(String(value));
     await panel.getByLabel(name, { exact: true }).press("Tab");
   }
-  await panel.getByRole("button", { name: "Hunt" }).click();
-  await panel.getByText(`${seeds} of ${seeds} seeds.`).waitFor({ timeout: 120_000 });
+  await panel.getByRole("button", { name: "Fuzz" }).click();
+  await panel.getByText("Finished.").waitFor({ timeout: 120_000 });
   return panel;
 }
 
-test("a rule that is out is found by its seeds, made small, and handed on as a link that verifies and as a test", async () => {
+test("a disabled rule fails seeds, which shrink to steps in words, a URL that verifies and a test", async () => {
   const person = await Person.calm(site, { permissions: ["clipboard-read", "clipboard-write"] });
-  await person.open("v=1&seed=5&mutations=M08&at=100");
+  await person.open("v=1&seed=5&at=100");
   await person.view("Fuzz");
-  const panel = await hunt(person, 30, 100);
-  const finding = panel.getByRole("listitem").filter({ hasText: "a new leader puts the logs of the others together" }).first();
-  await isClean(person, "a hunt that found something", PANELS);
-  await finding.getByRole("button", { name: "Make it small" }).click();
-  await finding.getByText(/^It takes \d+ acts\.$/).waitFor({ timeout: 60_000 });
+  await person.page.getByLabel("Disabled rule").selectOption("M25");
+  const panel = await hunt(person, 10);
+  await panel.getByText(/^\d+ of 10 seeds failed$/).waitFor();
+  await panel.getByRole("listitem").filter({ hasText: "Durability violated (I4)" }).getByRole("button", { name: "Shrink" }).click();
+  const finding = person.page.getByRole("region", { name: "Shrink" });
+  const summary = await finding.getByText(/^Seed \d+ shrank to \d+ steps\.$/).innerText({ timeout: 90_000 });
+  const steps = await finding.getByRole("listitem").allInnerTexts();
+  assert.ok(summary.endsWith(` ${steps.length} steps.`));
+  for (const step of steps) assert.match(step, /^At (tick \d+|the start): \w+ /);
+  await finding.getByText("was acknowledged and then lost").waitFor();
+  await isClean(person, "a shrunk failure", { part: ".scene" });
   const clipboard = () => person.page.evaluate(() => navigator.clipboard.readText());
-  await finding.getByRole("button", { name: "Copy a Rust test" }).click();
+  await finding.getByRole("button", { name: "Copy Rust test" }).click();
   await finding.getByText("Copied.").waitFor();
   assert.match(await clipboard(), /#\[test\]\nfn i\d+_holds_with_seed_\d+\(\)/);
   await finding.getByRole("button", { name: "Copy URL" }).click();
@@ -50,7 +53,7 @@ test("a rule that is out is found by its seeds, made small, and handed on as a l
   const friend = await Person.calm(site);
   await friend.open(link);
   await friend.page.getByText("verified", { exact: true }).waitFor();
-  await friend.page.getByText("Violated:").waitFor();
+  await friend.page.getByRole("button", { name: /violated/ }).first().waitFor();
   await friend.close();
 });
 
@@ -67,7 +70,7 @@ test("where the browser refuses workers it hunts in slices, and the run goes on"
   await person.open("v=1&seed=5&at=100");
   await person.view("Fuzz");
   const panel = await hunt(person, 4);
-  await panel.getByText("Nothing broke.").waitFor();
+  await panel.getByText("4 seeds passed").waitFor();
   await person.button("Play").click();
   await person.page.waitForFunction(() => /** @type {any} */ (document.querySelector("vsr-app")).tick > 102);
   await person.close();
@@ -95,41 +98,50 @@ test("a seed at which the engine itself fails is told of, and the hunt goes on p
   await person.open("v=1&seed=5&at=100");
   await person.view("Fuzz");
   const panel = await hunt(person, 6);
-  await panel.getByText("The engine itself failed.").waitFor();
+  await panel.getByRole("heading", { name: "Engine crashed" }).waitFor();
+  await panel.getByText("1 of 6 seeds failed").waitFor();
   await person.close();
 });
 
-test("the futures of a lost write name the act that doomed it, and lead there", async () => {
+test("a run that loses a write shrinks, and its estimate leads to the decisive action", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   await person.open("v=1&story=a9&mutations=M02&at=1600");
   await person.view("Fuzz");
-  await page.getByRole("button", { name: "Ask", exact: true }).click();
-  const odds = page.getByRole("region", { name: "Odds" });
-  await odds.getByText("Tick 64 made the difference: story: partition R0, R1 and R2 from R3 and R4.").waitFor({ timeout: 60_000 });
-  await isClean(person, "odds", { part: ".time" });
-  await odds.getByRole("button", { name: "Go there" }).click();
+  await person.button("Shrink this run").click();
+  await page.getByRole("list", { name: "Steps" }).getByText("partition R0, R1 and R2 from R3 and R4").waitFor({ timeout: 60_000 });
+  await page.getByRole("button", { name: "Estimate", exact: true }).click();
+  const odds = page.getByRole("region", { name: "Failure probability" });
+  await odds.getByText("The probability jumps at tick 64 (story: partition R0, R1 and R2 from R3 and R4)").waitFor({ timeout: 60_000 });
+  await odds.getByRole("button", { name: "Go to tick 64" }).click();
+  await isClean(person, "an estimate over the timeline", { part: ".time" });
   await person.stands();
   assert.equal((await person.place()).tick, 64);
-  await odds.getByRole("button", { name: "Close the odds" }).click();
-  assert.equal(await person.acts(page.getByRole("button", { name: "Try one yourself" })), "65.luck.1");
+  await odds.getByRole("button", { name: "Close the estimate" }).click();
+  await person.view("Fuzz");
+  assert.equal(await person.acts(page.getByRole("button", { name: "Reseed and play" })), "65.luck.1");
   await person.close();
 });
 
-test("charts stand over the timeline, and the slowest answer leads to its way", async () => {
+test("charts have axes that seek, and the slowest request leads to its messages", async () => {
   const person = await Person.calm(site);
   const { page } = person;
-  await person.open("v=1&seed=7&clients=2&load=0.1&plane=producer&at=900");
+  await person.open("v=1&seed=211&replicas=5&faults=heavy&at=2400");
   await person.view("Charts");
   const charts = page.getByRole("group", { name: "Charts" });
-  await charts.getByText("Answers a second").waitFor();
-  const [above, below] = await Promise.all([charts.locator("svg").first().boundingBox(), person.timeline.boundingBox()]);
-  assert.ok(above && below && Math.abs(above.x - below.x) < 2 && Math.abs(above.width - below.width) < 3, JSON.stringify([above, below]));
+  await charts.getByText("440 ms to reach a quorum, 19.59 s to recover from a lost Reply").waitFor();
+  const latency = charts.getByRole("figure", { name: "Latency" });
+  await latency.getByText("simulated time (s)").waitFor();
+  assert.deepEqual(await latency.locator(".y").allTextContents(), ["0", "5", "10", "15", "20", "25"]);
+  const { link } = await person.place();
+  await latency.locator(".x").getByText("10").click();
+  await person.elsewhere(link);
+  assert.ok(Math.abs((await person.place()).tick - 1000) < 15);
   await isClean(person, "charts", { part: ".scene" });
-  await charts.getByRole("button", { name: /: client \d, at / }).first().click();
+  await charts.getByRole("button", { name: "20.15 s: C0, op 2" }).click();
   // Where the pointer rests, the words of what lies there stand.
   await page.mouse.move(0, 0);
-  await page.getByText(/^Write \d+: client \d waited/).waitFor();
+  await page.getByText(/^C0 waited 20.15 s for op 2: .* lost Reply/).waitFor();
   await person.close();
 });
 
@@ -151,7 +163,7 @@ test("two futures stand beside each other on one scale, with the first differenc
   await page.locator("vsr-events li.parts").waitFor();
   await person.view("Messages");
   const diagram = page.getByRole("group", { name: "Messages over time" });
-  await diagram.getByText("here they part").waitFor();
+  await diagram.getByText("runs diverge").waitFor();
   await isClean(person, "two futures", { part: ".scene" });
   await person.button("Close the comparison").click();
   await told.waitFor({ state: "detached" });

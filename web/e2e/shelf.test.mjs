@@ -57,11 +57,12 @@ test("sections, tags and sources can be browsed by touch", async () => {
   await person.close();
 });
 
-test("a rule leads to what breaks without it, in two presses", async () => {
+test("a rule leads to what breaks without it", async () => {
   const person = new Person(await site.open(), site.url);
   const { page } = person;
   await person.open("");
   await person.tab("Rules");
+  await page.locator("summary", { hasText: "View change" }).click();
   await person.picture("shelf-rules");
   await person.button("Break it without M08").click();
   const card = page.getByRole("article", { name: "Story" });

@@ -75,7 +75,7 @@ export class Sweep extends Panel {
         ${number("seeds", "Seeds", 1, 1_000_000)} ${number("first", "First seed", 0, 2 ** 31)} ${number("ticks", "Ticks each", 100, 100_000)}
         <button class="main" ?formnovalidate=${hunt?.isUnderWay}>${hunt?.isUnderWay ? "Stop" : "Fuzz"}</button>
       </form>
-      ${hunt ? this.#results(hunt) : html`<p class="empty">With all rules enabled, every seed should pass. Disable one, such as M01, to watch the fuzzer catch a bug.</p>`}
+      ${hunt ? this.#results(hunt) : html`<p class="empty">With all rules enabled, every seed should pass. Disable one, such as M25, to watch the fuzzer catch a bug.</p>`}
     </section>`;
   }
 
@@ -101,6 +101,7 @@ export class Sweep extends Panel {
         <p class="soft small">
           ${mutations.length === 0 ? "All rules enabled." : `${mutations.join(", ")} disabled.`}
           ${isUnderWay ? speed : played < seeds ? "Stopped." : "Finished."} ${trouble}
+          ${!isUnderWay && found.length === 0 && mutations.length > 0 ? "Some bugs need a rare schedule. Try more seeds, swarm, or “Break it” in the Rules panel." : nothing}
         </p>
       </div>
       <ul aria-label="Failures" ?hidden=${found.length === 0}>${kindsOf(found).map((kind) => this.#failure(kind))}</ul>`;

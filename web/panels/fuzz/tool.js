@@ -32,6 +32,9 @@ export const toolStyles = css`
     color: var(--soft);
     font-size: 13px;
   }
+  select {
+    text-overflow: ellipsis;
+  }
   progress {
     flex: none;
     width: 100%;

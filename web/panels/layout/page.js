@@ -108,7 +108,7 @@ export class Page extends Panel {
     const isPair = beside !== null && view.canCompare;
     const hasTools = view.hasTools && !isPair;
     const hasCard = caption !== null && !isWide && !this.#short.matches;
-    const hasLogs = view.hasLogs && !isPair;
+    const hasLogs = view.hasLogs && !isPair && (isWide || hasTools);
     const card = hasCard ? html`<vsr-card .app=${app}></vsr-card>` : nothing;
     const send = html`<vsr-send .app=${app}></vsr-send>`;
     return html`<div class="work ${hasCard && hasLogs ? "story" : ""}">

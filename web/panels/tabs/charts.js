@@ -4,13 +4,21 @@ import { css, html, nothing, svg } from "lit";
 import { CLASSES, columnsOf, SECOND_TICKS } from "../../pure/charts.js";
 import { durationText } from "../../pure/format.js";
 import { historyOf } from "../../state/branches.js";
-import { endOf } from "../../state/scale.js";
 import { Panel, shared } from "../panel.js";
 import "./plot.js";
 import "./slowest.js";
 
 /** @typedef {import("../../pure/charts.js").Column} Column */
 /** @typedef {import("./plot.js").ToPixels} ToPixels */
+
+/** The shortest time axis. */
+const MIN_TICKS = 500;
+
+/**
+ * The longest series read on the current branch, so that seeking back or switching views does not cut the charts short.
+ * @type {WeakMap<object, { branch: number, tick: number, series: import("../../pure/types.js").Series }>}
+ */
+const longestSeries = new WeakMap();
 
 export class Charts extends Panel {
   /** @override */
@@ -78,8 +86,9 @@ export class Charts extends Panel {
     `,
   ];
 
-  /** @type {{ branch: number, tick: number, series: import("../../pure/types.js").Series } | null} */
-  #known = null;
+  get #known() {
+    return longestSeries.get(this.app);
+  }
 
   /** @override */
   get restMs() {
@@ -91,12 +100,12 @@ export class Charts extends Panel {
     return [state.shown.tick, state.branch, state.frame?.group];
   }
 
-  /** Keeps the longest series of the branch, so that seeking back does not cut the charts short. @override */
+  /** @override */
   willUpdate() {
     const { branch, shown } = this.state;
     if (this.#known?.branch === branch && this.#known.tick > shown.tick) return;
     const series = this.app.now.series();
-    if (series) this.#known = { branch, tick: shown.tick, series };
+    if (series) longestSeries.set(this.app, { branch, tick: shown.tick, series });
     else if (this.app.now.isBusy && this.isConnected) requestAnimationFrame(() => this.requestUpdate());
   }
 
@@ -104,7 +113,7 @@ export class Charts extends Panel {
   render() {
     if (!this.#known) return nothing;
     const { series, tick } = this.#known;
-    const columns = columnsOf(series.seconds, endOf(this.state));
+    const columns = columnsOf(series.seconds, tick);
     return html`<div class="scroll" tabindex="0" role="group" aria-label="Charts">
       ${this.#rate("Throughput", "replies/s", columns, ({ replies }) => replies)} ${this.#latency(columns)}
       <vsr-slowest .app=${this.app} .replies=${series.slowest}></vsr-slowest>
@@ -122,7 +131,7 @@ export class Charts extends Panel {
     const chart = {
       ...data,
       summary: `${title} over time (${data.unit}), maximum ${rounded(data.max)}`,
-      end: endOf(this.state),
+      end: Math.max(MIN_TICKS, this.#known?.tick ?? 0),
       now: this.state.shown.tick,
       seek: (tick) => this.app.time.seek({ tick, step: 0 }),
     };

@@ -4,7 +4,9 @@ import { css, svg } from "lit";
 import { durationText } from "../../pure/format.js";
 
 /** Half the width of a break. */
-const BREAK = 10;
+const BREAK = { short: 2, long: 10 };
+/** A gap of this many ticks cuts across the lanes and is labelled. Shorter ones only mark the axis. */
+const LONG_GAP_TICKS = 100;
 
 export const axisStyles = css`
   .axis {
@@ -47,11 +49,14 @@ export function timeAxis(scale, last, { at, end, across, gutter, isDown, isSeen 
       <text class="tick" x=${x} y=${isDown ? y + 4 : y} text-anchor=${isDown ? "end" : "middle"}>${tick}</text>`;
   });
   const breaks = [...scale.folds, ...(lastFold ? [lastFold] : [])].filter(visible).map(({ ticks, at: along }) => {
-    const edges = [along - BREAK, along + BREAK];
-    const [a, b, middle] = [at(along - BREAK, gutter - 1), at(along + BREAK, across), at(along + 4, (gutter + across) / 2)];
-    return svg`<rect class="fold" x=${a.x} y=${a.y} width=${b.x - a.x} height=${Math.max(0, b.y - a.y)}/>
-      <path class="fold-edge" d=${edges.map((edge) => line([edge, gutter], [edge, across])).join("")}/>
-      <path class="axis" d=${edges.map((edge) => line([edge + 2, gutter - 5], [edge - 2, gutter + 5])).join("")}/>
+    const isLong = ticks >= LONG_GAP_TICKS;
+    const half = isLong ? BREAK.long : BREAK.short;
+    const edges = [along - half, along + half];
+    const [a, b, middle] = [at(along - half, gutter - 1), at(along + half, isLong ? across : gutter + 1), at(along + 4, (gutter + across) / 2)];
+    const cut = svg`<rect class="fold" x=${a.x} y=${a.y} width=${b.x - a.x} height=${Math.max(0, b.y - a.y)}/>
+      <path class="axis" d=${edges.map((edge) => line([edge + 2, gutter - 4], [edge - 2, gutter + 4])).join("")}/>`;
+    if (!isLong) return cut;
+    return svg`${cut}<path class="fold-edge" d=${edges.map((edge) => line([edge, gutter], [edge, across])).join("")}/>
       <text class="fold-text" transform="translate(${middle.x} ${middle.y}) rotate(${isDown ? 0 : -90})" text-anchor="middle">${durationText(ticks)} skipped</text>`;
   });
   return svg`<path class="axis" d=${line([0, gutter], [end, gutter])}/>${labels}${breaks}`;

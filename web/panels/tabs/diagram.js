@@ -381,7 +381,7 @@ export class Diagram extends Panel {
       </div>
       ${this.#names(tracks, across, head)}
       <div class="foot">
-        <p role="status">${this.#words || (way ? breakdownText(way) : "Select a message to go to it. One tick is 10 ms.")}</p>
+        <p role="status">${this.#words || (way ? breakdownText(way) : "Select a message to go to it. On the axis, // skips idle time and ◆ is a fault.")}</p>
         <span class="save">Save as <button class="link" @click=${() => this.#save("png")}>PNG</button> <button class="link" @click=${() => this.#save("svg")}>SVG</button></span>
         <label class="check"><input type="checkbox" .checked=${this.#hasHeartbeats} @change=${this.#toggleHeartbeats} /><span>Heartbeats</span></label>
       </div>`;
@@ -443,7 +443,7 @@ export class Diagram extends Panel {
     const places = tracks.flatMap(({ lanes, lane }) => lanes.map(lane));
     const names = placeNames(
       (inSight.length > NAMED_MAX ? [] : inSight).map(({ arrow, a, b }) => ({ key: arrow, text: packetText(arrow.kind, arrow.sent.op ?? -1), a, b })),
-      ({ top, bottom, left, right }) => (isDown ? top : left) < this.#place + head || places.some((place) => (isDown ? place > left && place < right : place > top && place < bottom)),
+      ({ top, bottom, left, right }) => (isDown ? top : left) < this.#place + head || (isDown ? right > this.#size.width : places.some((place) => place > top && place < bottom)),
     );
     // What stays in sight keeps its elements.
     return repeat(
@@ -509,6 +509,10 @@ export class Diagram extends Panel {
    * @param {(name: string) => number} lane
    */
   #mark(mark, at, lane) {
+    if (mark.kind === "wire") {
+      const { x, y } = at(mark.place, this.#gutter);
+      return svg`<path class="mark" d="M${x - 5} ${y}l5 -5l5 5l-5 5Z" @pointerenter=${() => this.#say(mark.text)} @pointerleave=${() => this.#say("")}/>`;
+    }
     if (mark.lane === null || mark.kind === "view") return nothing;
     const { x, y } = at(mark.place, lane(mark.lane));
     const text = html`${mark.text}`;

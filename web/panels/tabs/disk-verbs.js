@@ -90,7 +90,9 @@ export class DiskVerbs extends Panel {
     const last = replica.log[replica.log.length - 1]?.op ?? 1;
     const op = opOf(this.#typed.op) ?? last;
     const other = opOf(this.#typed.other) ?? (op > 1 ? op - 1 : op + 1);
-    const act = (/** @type {string} */ text) => this.app.hand.act(inGroup(text, frame));
+    const act = (/** @type {string} */ text) => this.app.hand.act(text);
+    // Damage hits the data of one group. The other faults affect the whole disk.
+    const damage = (/** @type {string} */ text) => act(inGroup(text, frame));
     const { lies, tears, slow_factor: factor, full, fails_sync: failsSync, fails_read: failsRead } = replica.disk;
     const wrong = frame.replica_count < REPLICAS_MAX ? frame.replica_count + 1 : REPLICAS_MAX - 1;
     return html`<div class="field">
@@ -109,19 +111,19 @@ export class DiskVerbs extends Panel {
         </select>
       </div>
       <ul aria-label="Disk faults for R${id}">
-        ${row(`Corrupt op ${op}`, () => act(`corrupt.${id}.op${op}.${this.#part}`), `Bit rot: the checksum no longer matches. R${id} detects it on the next read, such as at restart.`)}
-        ${row(`Erase op ${op}`, () => act(`punch.${id}.op${op}`), "Removes its prepare and header from the WAL, like a lost write.")}
+        ${row(`Corrupt op ${op}`, () => damage(`corrupt.${id}.op${op}.${this.#part}`), `Bit rot: the checksum no longer matches. R${id} detects it on the next read, such as at restart.`)}
+        ${row(`Erase op ${op}`, () => damage(`punch.${id}.op${op}`), "Removes its prepare and header from the WAL, like a lost write.")}
         <li>
-          <button @click=${() => act(`misdirect.${id}.op${op}.op${other}`)}>Misdirect op ${op}</button>
+          <button @click=${() => damage(`misdirect.${id}.op${op}.op${other}`)}>Misdirect op ${op}</button>
           <p>
             Its prepare overwrites op
             <input type="number" min="1" aria-label="Overwritten op" .value=${this.#typed.other ?? String(other)} @input=${(/** @type {Event} */ event) => this.#type(event, "other")} />
             and this disk loses both.
           </p>
         </li>
-        ${row("Corrupt snapshot", () => act(`corrupt-snapshot.${id}`), `R${id} detects it at restart and fetches another by state transfer.`)}
+        ${row("Corrupt snapshot", () => damage(`corrupt-snapshot.${id}`), `R${id} detects it at restart and fetches another by state transfer. Needs a checkpoint.`)}
         <li>
-          <button @click=${() => act(`corrupt-superblock.${id}.${this.#copy}`)}>Corrupt superblock</button>
+          <button @click=${() => damage(`corrupt-superblock.${id}.${this.#copy}`)}>Corrupt superblock</button>
           <p>
             <select aria-label="Superblock copy" @change=${this.#chooseCopy}>${SUPERBLOCK_COPIES.map((copy) => html`<option value=${copy}>copy ${copy}</option>`)}</select>
             R${id} needs two matching copies to restart.

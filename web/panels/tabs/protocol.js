@@ -80,7 +80,7 @@ export class Protocol extends CatalogPanel {
     const invariantText = (/** @type {string} */ id) => `${checks.find((check) => check.id === id)?.name} (${id})`;
     return this.catalog.rules.flatMap((entry) => {
       const mutation = mutations.find(({ id }) => id === entry.id);
-      return mutation ? { ...entry, ...mutation, protects: mutation.oracles.map(invariantText).join(", ") } : [];
+      return mutation ? { ...entry, ...mutation, protects: mutation.oracles.map(invariantText).join("; ") } : [];
     });
   }
 
@@ -89,6 +89,7 @@ export class Protocol extends CatalogPanel {
     const { audience, hand, store } = this.app;
     const toggle = (/** @type {Event} */ event) => hand.act(/** @type {HTMLInputElement} */ (event.target).checked ? `mutate.${id}` : `mutate.${id}.off`);
     const story = this.state.stories.find(({ rules }) => rules.includes(id));
+    const others = story?.rules.filter((other) => other !== id) ?? [];
     const show = async (/** @type {unknown} */ opening) => {
       store.showScene("stage");
       store.closeDrawer();
@@ -98,6 +99,7 @@ export class Protocol extends CatalogPanel {
       <p id="rule-${id}">${rule}</p>
       <p class="soft small">
         <b>If disabled:</b> ${instead} ${protects && html`<b>Protects:</b> ${protects}.`}
+        ${others.length === 0 ? nothing : `“Break it” also disables ${others.join(", ")}.`}
         ${hits === 0 ? nothing : `Skipped ${hits === 1 ? "once" : `${countText(hits)} times`} in this run.`}
       </p>
       <div class="row">
