@@ -55,6 +55,7 @@ export const pageStyles = css`
     display: flex;
     flex-direction: column;
     overflow: hidden auto;
+    scroll-padding-top: 50px;
     background: var(--stage);
   }
   .work > * {
@@ -63,17 +64,22 @@ export const pageStyles = css`
   .toolbar {
     display: flex;
     flex-wrap: wrap;
-    gap: 6px 16px;
-    align-items: start;
+    gap: 6px 12px;
+    align-items: center;
+    position: sticky;
+    top: 0;
+    z-index: 3;
+    background: var(--stage);
     padding: 10px 20px 4px;
   }
   .toolbar > :first-child {
-    flex: 1 1 420px;
+    flex: 1 1 340px;
     min-width: 0;
   }
   .scene {
     flex: 1 0 0;
     position: relative;
+    isolation: isolate;
     display: grid;
     grid-template: minmax(0, 1fr) / minmax(0, 1fr);
     min-height: max(200px, 40dvh);

@@ -209,7 +209,7 @@ export class KeysDialog extends Dialog {
     Dialog.dialogStyles,
     css`
       dl {
-        grid-template-columns: 150px 1fr;
+        grid-template-columns: min(150px, 30%) 1fr;
         gap: 6px 14px;
         margin: 6px 0 14px;
       }
@@ -222,10 +222,8 @@ export class KeysDialog extends Dialog {
       .signs {
         margin-top: 16px;
       }
-      vsr-legend {
-        width: max-content;
-      }
       kbd {
+        white-space: nowrap;
         font: 400 13.5px/1 var(--sans);
         border: 1px solid var(--edge);
         border-bottom-width: 2px;

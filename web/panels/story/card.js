@@ -98,6 +98,7 @@ export class StoryCardBox extends Panel {
         display: grid;
         gap: 6px;
         margin-top: 10px;
+        scroll-margin-bottom: 44px;
       }
       .answers button {
         text-align: left;
@@ -265,7 +266,15 @@ export class StoryCardBox extends Panel {
   /** @override */
   updated() {
     this.style.setProperty("--rest", `${this.state.caption?.told.restMs ?? 0}ms`);
+    const answers = this.state.caption?.told.answers;
+    if (answers === this.#answers) return;
+    this.#answers = answers;
+    // A long quiz overflows a small screen. An embed grows instead, and must not scroll its host.
+    if (!isEmbed) requestAnimationFrame(() => this.renderRoot.querySelector(".answers")?.scrollIntoView({ block: "nearest" }));
   }
+
+  /** The answers last scrolled into view. @type {Told["answers"] | undefined} */
+  #answers;
 
   /**
    * @param {import("../../state/store.js").CaptionStep} step
