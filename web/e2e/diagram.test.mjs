@@ -27,7 +27,6 @@ for (const [where, options] of /** @type {const} */ ([["beside the panels", {}],
     await person.page.mouse.move(0, 0);
     await person.page.getByText("C3 waited 100 ms for op 9: 10 ms until a primary prepared it, 80 ms to reach a quorum, 10 ms to deliver the Reply.").waitFor();
     await diagram.locator(".tick").getByText(/^62\d$/).first().waitFor();
-    await diagram.getByText(/s skipped$/).first().waitFor();
     const crash = diagram.locator("path", { hasText: "crashed" });
     await crash.waitFor({ state: "attached" });
     await isClean(person, "messages over time", { part: ".scene" });

@@ -142,6 +142,7 @@ test("charts have axes that seek, and the slowest request leads to its messages"
   // Where the pointer rests, the words of what lies there stand.
   await page.mouse.move(0, 0);
   await page.getByText(/^C0 waited 20.15 s for op 2: .* lost Reply/).waitFor();
+  await page.getByText("1.15 s skipped").waitFor({ state: "attached" });
   await person.close();
 });
 
@@ -155,7 +156,7 @@ test("two futures stand beside each other on one scale, with the first differenc
   await person.acts(person.button("Crash replica 0"));
   await person.seconds(1);
   await page.getByRole("button", { name: /^Compare with branch \d+/ }).click();
-  const told = page.getByText(/^The runs diverge at tick 501\. crash R0 at 500: You: crash R0\. as opened: /);
+  const told = page.getByText(/^The runs diverge at tick 501\. crash R0 at 500: You: crash R0\. seed 7, as opened: /);
   await told.waitFor();
   // By now the run may be so far on that the log shows only later events.
   await told.getByRole("button", { name: "tick 501" }).click();

@@ -16,7 +16,8 @@ test("the engine accepts both ends of every slider and every menu option", () =>
     if (!setting.live) continue;
     const { unit, min = 0, max, options } = controlOf(setting);
     for (const value of unit ? [min, max] : options ? Object.keys(options) : [setting.value]) {
-      const run = new Playground("v=1");
+      // The minimum latency cannot exceed the mean.
+      const run = new Playground("v=1&delay-mean=50");
       run.act(`set.${setting.key}.${value}`);
       run.advance_ticks(1);
       const changed = run.catalog().settings[index];

@@ -205,7 +205,7 @@ export class DiskPanel extends Panel {
     const tabStop = told ?? places[0];
     return html`<section aria-label="WAL of replica ${replica.id}">
       <h3><vsr-term word="journal">WAL</vsr-term> <span class="soft small">${isWhole ? `${slots} slots` : `the last ${count} of ${countText(slots)} slots`}: prepares above, headers below</span></h3>
-      <ul class="ring num" @pointerover=${this.#point} @pointerleave=${() => this.#tell(null)} @focusin=${this.#point} @focusout=${() => this.#tell(null)} @keydown=${(/** @type {KeyboardEvent} */ event) => this.#keyed(event, places)}>
+      <ul class="ring num" @pointermove=${this.#point} @pointerleave=${this.#leave} @focusin=${this.#point} @focusout=${() => this.#tell(null)} @keydown=${(/** @type {KeyboardEvent} */ event) => this.#keyed(event, places)}>
         ${places.map((place) => {
           const { prepare, header } = written.get(place) ?? { prepare: NOTHING, header: NOTHING };
           const entry = log.get(place);
@@ -228,6 +228,12 @@ export class DiskPanel extends Panel {
   #point(event) {
     const item = /** @type {HTMLElement | null} */ (/** @type {Element} */ (event.target).closest("li"));
     this.#tell(item ? Number(item.dataset.slot) : null);
+  }
+
+  /** Moving the focus can scroll the ring away from a resting pointer, which must not clear the focused slot. */
+  #leave() {
+    const slot = this.shadowRoot?.activeElement?.getAttribute("data-slot");
+    this.#tell(slot ? Number(slot) : null);
   }
 
   /** @param {number | null} slot */
