@@ -255,6 +255,7 @@
  * @property {(replica: number) => Disk} disk
  * @property {() => Story} story
  * @property {() => Series} series
+ * @property {() => Catalog} catalog
  * @property {() => number} story_done
  * @property {(name: string) => void} select_group
  * @property {(from: number, max: number) => RawRow[]} events
