@@ -4,7 +4,7 @@
 use crate::ids::{GROUP_METADATA, Op, ReplicaId};
 use crate::journal::{Block, Sector, Zone};
 use crate::oracle::BrokenAssumption;
-use crate::scenario::{Action, Part, Verb};
+use crate::scenario::{Action, Part, Setting, Verb};
 use crate::shard::GroupHandle;
 use crate::sim::damage::{Held, Member};
 use crate::sim::simulator::Simulator;
@@ -27,7 +27,10 @@ impl Simulator {
     /// Records damage outside the atlas, so that later violations can name it.
     pub(super) fn note_broken_assumption(&self, action: Action) {
         // A failed fsync is only a crash, and an ignored one does no harm until a crash loses the write.
-        let is_harmless = matches!(action.verb, Verb::FailSync(_) | Verb::Lie(..));
+        let is_harmless = matches!(
+            action.verb,
+            Verb::FailSync(_) | Verb::Lie(..) | Verb::Set(..)
+        );
         if !is_harmless && !self.is_within_atlas(action) {
             let oracles = &mut self.world.record.borrow_mut().oracles;
             oracles.assumption_broken(self.tick, BrokenAssumption::Damage(action));
@@ -42,6 +45,7 @@ impl Simulator {
         match action.verb {
             // A replica cannot detect either loss, and nacks ops that it has acked.
             Verb::Lie(_, true) | Verb::Punch(..) => false,
+            Verb::Set(Setting::Atlas, on) => on != 0,
             // An empty disk cannot tell that the cluster size is wrong.
             Verb::Boot(replica, count) => {
                 count == self.run.cluster.replicas

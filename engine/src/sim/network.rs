@@ -552,6 +552,23 @@ impl<P: Payload> Network<P> {
             && !link.profile.held.contains(kind)
     }
 
+    /// The packets in flight that flow control waits for. Those sent under a longer delay than the link has now do
+    /// not count, or they would block repair long after the link was healed.
+    pub(super) fn backlog(&self, from: Process, to: Process) -> usize {
+        /// No exponential draw exceeds this multiple of its mean.
+        const MEANS_MAX: u64 = 23;
+        let link = &self.links[link_index(from, to)];
+        let added = link
+            .user
+            .exact_delay_ticks
+            .unwrap_or(link.user.extra_delay_ticks);
+        let longest = MEANS_MAX * u64::from(self.options.delay_mean_ticks) + u64::from(added);
+        let packets = link.travelling().iter();
+        packets
+            .filter(|it| it.due_tick - it.send_tick <= longest)
+            .count()
+    }
+
     fn view(&self, now: u64, index: usize) -> LinkView {
         let (from, to) = ends(index);
         let link = &self.links[index];

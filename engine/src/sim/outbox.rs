@@ -52,8 +52,7 @@ impl Simulator {
     /// Whether a link has room for another part of an answer. One is always let through.
     fn has_room(&self, from: Process, to: Process) -> bool {
         let capacity = self.network.options().link_capacity;
-        let link = self.network.link(self.tick.0, from, to);
-        link.is_none_or(|link| link.travelling < (capacity / SHARE_OF_ANSWERS).max(1))
+        self.network.backlog(from, to) < (capacity / SHARE_OF_ANSWERS).max(1) as usize
     }
 }
 

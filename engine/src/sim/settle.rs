@@ -213,7 +213,13 @@ impl Simulator {
             .counted
             .stalls_permanent
             .count(stall.cause);
-        self.end_settling(Outcome::Excused(stall.proof));
+        let proof = self
+            .world
+            .record
+            .borrow()
+            .oracles
+            .with_broken_assumptions(stall.proof);
+        self.end_settling(Outcome::Excused(proof));
     }
 
     /// The time is over and the disks do not explain why a group has not converged.
@@ -330,3 +336,6 @@ impl Simulator {
         })
     }
 }
+
+#[cfg(test)]
+mod tests;

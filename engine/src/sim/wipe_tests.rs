@@ -104,7 +104,12 @@ fn a_primary_that_restarted_itself_rebuilds_nobody() {
     for seed in 1..=12 {
         let link = format!("v=1&seed={seed}&replicas=4&load=0.1&do={script}");
         let verdict = ended(&link, 1_000).verdict();
-        excused += u32::from(verdict.kind == VerdictKind::Excused);
+        assert_eq!(verdict.kind, VerdictKind::Converged, "{link}");
+        excused += u32::from(
+            verdict
+                .text
+                .contains("Stalled until every fault was healed"),
+        );
     }
     assert!(excused > 1, "the cores that leave 3 out: {excused}");
 }

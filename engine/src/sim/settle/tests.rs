@@ -1,0 +1,146 @@
+//! Verdicts of whole runs: false alarms, stalls and data loss.
+
+use crate::oracle::Property;
+use crate::run::VerdictKind;
+use crate::testing::{assert_converges, assert_verdict, converged, ended, played, refusals};
+
+#[test]
+fn link_capacity_may_change_during_a_run() {
+    let busy = "v=1&clients=8&load=1&delay-mean=10";
+    converged(&format!("{busy}&capacity=2&act=50.profile.heavy"), 400);
+    let lowered = converged(&format!("{busy}&act=100.set.capacity.2"), 400);
+    assert_eq!(
+        lowered
+            .simulator()
+            .world()
+            .record
+            .borrow()
+            .oracles
+            .link_limit(),
+        2
+    );
+}
+
+#[test]
+fn a_timer_keeps_its_length_when_its_timeout_is_lowered() {
+    converged(
+        "v=1&heartbeat-wait=9000&view-change-wait=60&abdicate=100&act=100.crash.0_200.set.heartbeat-wait.120",
+        4_000,
+    );
+}
+
+#[test]
+fn repair_does_not_wait_for_packets_from_before_a_delay_was_lifted() {
+    for (on, off) in [
+        ("delay.01to2.1000000", "heal"),
+        ("set.delay-mean.9000", "set.delay-mean.3"),
+    ] {
+        converged(
+            &format!("v=1&repair-retry=10&act=1.crash.2_300.restart.2_301.{on}_2000.{off}"),
+            3_500,
+        );
+    }
+}
+
+#[test]
+fn one_disk_may_ignore_fsync_for_several_laps_of_the_wal() {
+    for seed in 1..=4 {
+        converged(
+            &format!("v=1&seed={seed}&clients=3&act=100.lie.1_2500.crash.1_2600.restart.1"),
+            3_000,
+        );
+    }
+}
+
+#[test]
+fn a_violation_names_the_disk_that_ignored_fsync() {
+    let session = played(
+        "v=1&replicas=1&act=100.lie.0_500.crash.0_510.restart.0",
+        2_000,
+    );
+    assert_verdict(&session, VerdictKind::Violation);
+    for violation in session.violations() {
+        assert!(
+            violation
+                .text
+                .ends_with("R0's disk ignored fsync and lost writes at tick 500"),
+            "{violation:?}"
+        );
+    }
+}
+
+#[test]
+fn actions_work_without_a_topic_partition() {
+    let session = converged(
+        "v=1&act=110.delete.c0_300.crash.1_310.filter.0to2.Commit_320.write.c0",
+        400,
+    );
+    assert_eq!(session.totals().crashes, 1);
+    assert_eq!(refusals(&session).len(), 1, "only the write needs g0");
+}
+
+#[test]
+fn a_loss_that_replicated_durability_allows_is_counted() {
+    let script = "0.warm.3_a100.slow.0.1000_a0.slow.1.1000_a0.slow.2.1000_a0.write.c0_when-replied-c0-4.crash.0\
+        _a0.crash.1_a0.crash.2_a0.slow.0.1_a0.slow.1.1_a0.slow.2.1_a10.restart.0_a0.restart.1_a0.restart.2";
+    let session = converged(
+        &format!("v=1&load=0&delay-mean=1&durability=replicated&do={script}"),
+        2_000,
+    );
+    assert_eq!(session.totals().acked_ops_lost, 1);
+    assert!(
+        session
+            .verdict()
+            .text
+            .ends_with("Acknowledged but lost: op 5 in g0")
+    );
+}
+
+#[test]
+fn healing_covers_disks_and_puts_every_replica_in_the_core() {
+    for seed in 1..=5 {
+        let faults = "10.fill.0_10.slow.1.50_10.lie.2_10.pause.3_10.crash.4_10.cut.0-12";
+        let mut session = played(
+            &format!("v=1&seed={seed}&replicas=5&load=1&act={faults}"),
+            100,
+        );
+        session.act("write.c0.queued").unwrap();
+        session.heal();
+        assert_converges(&mut session);
+        assert_eq!(session.simulator().settling().unwrap().core.len(), 5);
+    }
+}
+
+#[test]
+fn a_permanent_stall_says_which_data_is_gone() {
+    let faults = "a0.crash.0_a0.crash.1_a0.crash.2_a0.corrupt.0.op3.both_a0.corrupt.1.op3.both_a0.corrupt.2.op3.both";
+    let session = ended(&format!("v=1&load=0&do=0.warm.4_{faults}"), 500);
+    assert_verdict(&session, VerdictKind::Excused);
+    assert!(
+        session
+            .verdict()
+            .text
+            .contains("Acknowledged but lost: op 3 in g0")
+    );
+    assert_eq!(session.simulator().settling().unwrap().core.len(), 3);
+    assert_eq!(session.totals().stalls_permanent.named().len(), 1);
+}
+
+#[test]
+fn durability_is_audited_while_every_replica_is_down() {
+    let script =
+        "0.warm.1_a0.cut.0-12_a0.slow.0.1000_a0.write.c0_a50.crash.0_a0.crash.1_a0.crash.2";
+    let mut session = played(&format!("v=1&load=0&mutations=M01-M17&do={script}"), 400);
+    assert_eq!(session.violations(), []);
+    session.search_histories();
+    assert_eq!(session.violations()[0].property, Property::Durability);
+}
+
+#[test]
+fn unusable_timeouts_are_reported_and_reset() {
+    let session = converged(
+        "v=1&view-change-wait=100000&vote-resend=7000&vote-expiry=8000&probe=7000&act=200.crash.0_200.crash.1_200.crash.2",
+        300,
+    );
+    assert_eq!(session.totals().stalls_recovered.named(), [("timeouts", 1)]);
+}
