@@ -4,6 +4,7 @@
 //! draws may change between releases.
 
 mod arguments;
+mod fault_mix;
 mod random;
 mod sampler;
 #[cfg(test)]
@@ -75,7 +76,7 @@ impl ActionFuzzer {
         let mut sampler = Sampler::for_actions(run.seed);
         let source = match strategy {
             Strategy::Random => Source::Random(RandomActions::new(ticks, &mut sampler)),
-            Strategy::ViewChange => Source::ViewChange(ViewChangeAttack::new(&mut sampler)),
+            Strategy::ViewChange => Source::ViewChange(ViewChangeAttack::new(run, &mut sampler)),
         };
         Self {
             source,

@@ -4,6 +4,7 @@
 //! Log-selection bugs need several views in a row that compete for one op. Steady load settles that op at once, and
 //! faults at random times rarely hit the few ticks between a vote and the start of a view.
 
+use super::fault_mix::{Fault, FaultMix, Step, VOTES};
 use super::random::shorten_timeouts;
 use super::sampler::Sampler;
 use crate::ids::{CLIENTS_MAX, GROUP_PARTITION_0, Process, REPLICAS_MAX, ReplicaId, View};
@@ -15,6 +16,8 @@ use crate::vsr::quorum::Quorums;
 
 /// Time for the clients to register before the first fault.
 const WARM_UP_TICKS: u64 = 30;
+/// Time for a request to reach the backups.
+const MOMENT_TICKS: u64 = 6;
 
 pub(super) fn configure(run: &mut Run, sampler: &mut Sampler) {
     run.cluster.replicas = sampler.one_of([3, 3, 3, 4, 5, 5]);
@@ -27,96 +30,34 @@ pub(super) fn configure(run: &mut Run, sampler: &mut Sampler) {
     run.workload.retry_ticks = sampler.one_of([50, 150, 400]);
 }
 
-#[derive(Clone, Copy)]
-enum Tactic {
-    /// Partition a minority from the rest.
-    Partition,
-    /// Drop some message types to or from one replica.
-    Drop,
-    /// Hold back acks or votes for several rounds.
-    Hold,
-    Crash,
-    /// Crash a replica and restart it on an empty disk.
-    Wipe,
-    /// Slow a disk for a moment, so that later writes overtake earlier ones.
-    DiskSpike,
-    /// Restart a replica with the wrong cluster size.
-    Misconfigure,
-}
-
-/// The protocol step that ends a round.
-#[derive(Clone, Copy)]
-enum Step {
-    ViewEntered,
-    ViewStarted,
-    Reply,
-}
-
-impl Step {
-    /// A number that changes when the step happens.
-    fn counter(self, simulator: &Simulator) -> u64 {
-        match self {
-            Self::ViewEntered => u64::from(newest_voter(simulator).1.0),
-            Self::ViewStarted => simulator.views_started(GROUP_PARTITION_0),
-            Self::Reply => simulator.replies(GROUP_PARTITION_0),
-        }
-    }
-}
-
 pub(super) struct ViewChangeAttack {
-    /// Each tactic with its chance per round in percent. Most seeds use only a few.
-    tactics: [(Tactic, u32); 7],
+    mix: FaultMix,
+    replicas: u8,
+    /// The replica that most faults hit, so that they compound.
+    target: ReplicaId,
+    /// The chance of writes in a round. The target always gets some while it is the primary.
     write_percent: u32,
-    /// The steps that may end a round in this run.
-    steps: [Step; 3],
-    dropped: [&'static [MessageKind]; 2],
-    held: &'static [MessageKind],
     round: u32,
+    round_began: u64,
     round_ends: u64,
+    /// The step that ends this round early, and its counter when the round began.
     awaited: Option<(Step, u64)>,
-    /// Actions of the current round, each with its tick.
+    /// Actions of this round, each with its tick.
     scheduled: Vec<(u64, Verb)>,
     /// Actions that end faults, each with its round.
     undos: Vec<(u32, Verb)>,
 }
 
 impl ViewChangeAttack {
-    pub(super) fn new(sampler: &mut Sampler) -> Self {
-        use MessageKind::{
-            Commit, DoViewChange, Prepare, PrepareOk, RepairPrepare, StartView, StartViewChange,
-        };
-        use Step::{Reply, ViewEntered, ViewStarted};
-        let tactics = [
-            (Tactic::Partition, [0, 50, 100, 100]),
-            (Tactic::Drop, [0, 0, 40, 90]),
-            (Tactic::Hold, [0, 0, 30, 80]),
-            (Tactic::Crash, [0, 0, 20, 60]),
-            (Tactic::Wipe, [0, 0, 0, 30]),
-            (Tactic::DiskSpike, [0, 0, 0, 50]),
-            (Tactic::Misconfigure, [0, 0, 0, 3]),
-        ];
-        let dropped: [&[MessageKind]; 5] = [
-            &[StartView],
-            &[Commit],
-            &[Prepare, RepairPrepare],
-            &[PrepareOk],
-            &[DoViewChange],
-        ];
+    pub(super) fn new(run: &Run, sampler: &mut Sampler) -> Self {
+        let replicas = run.cluster.replicas;
         Self {
-            tactics: tactics.map(|(tactic, chances)| (tactic, sampler.one_of(chances))),
-            write_percent: sampler.one_of([30, 60, 100]),
-            steps: sampler.one_of([
-                [ViewStarted; 3],
-                [ViewStarted, ViewStarted, Reply],
-                [ViewEntered, ViewStarted, Reply],
-            ]),
-            dropped: [sampler.one_of(dropped), sampler.one_of(dropped)],
-            held: sampler.one_of([
-                &[PrepareOk][..],
-                &[StartViewChange, DoViewChange],
-                &[StartView],
-            ]),
+            mix: FaultMix::draw(sampler),
+            replicas,
+            target: any_replica(replicas, sampler),
+            write_percent: sampler.one_of([10, 50, 50, 100]),
             round: 0,
+            round_began: 0,
             round_ends: WARM_UP_TICKS,
             awaited: None,
             scheduled: Vec::new(),
@@ -126,7 +67,7 @@ impl ViewChangeAttack {
 
     pub(super) fn next(&mut self, simulator: &Simulator, sampler: &mut Sampler) -> Vec<Action> {
         let now = simulator.tick().0;
-        let happened = |(step, before): &mut (Step, u64)| step.counter(simulator) != *before;
+        let happened = |(step, before): &mut (Step, u64)| counter(*step, simulator) != *before;
         if self.awaited.take_if(happened).is_some() {
             self.round_ends = now + sampler.one_of([0, 0, 2, 6, 12]);
         }
@@ -134,122 +75,144 @@ impl ViewChangeAttack {
             self.begin_round(simulator, sampler);
         }
         let due = self.scheduled.extract_if(.., |(tick, _)| *tick <= now);
-        due.map(|(_, verb)| Action::of(verb)).collect()
+        let actions = due.map(|(_, verb)| Action::of(verb));
+        // A single replica has no links to name.
+        actions
+            .filter(|action| Action::from_text(&action.to_string()).is_ok())
+            .collect()
     }
 
     fn begin_round(&mut self, simulator: &Simulator, sampler: &mut Sampler) {
-        let (now, values) = (simulator.tick().0, simulator.values());
+        let now = simulator.tick().0;
         self.round += 1;
-        for (_, verb) in self.undos.extract_if(.., |(round, _)| *round <= self.round) {
-            // Held messages arrive while this round's writes are in flight.
-            let delay = if matches!(verb, Verb::Release(_)) {
-                6
-            } else {
-                0
-            };
-            self.scheduled.push((now + delay, verb));
-        }
-        let primary = newest_voter(simulator).1.primary(values.cluster.replicas);
-        for (tactic, percent) in self.tactics {
+        self.round_began = now;
+        let undos = self.undos.extract_if(.., |(round, _)| *round <= self.round);
+        self.scheduled.extend(undos.map(|(_, verb)| (now, verb)));
+        let (newest, view) = newest_voter(simulator);
+        let primary = view.primary(self.replicas);
+        for (fault, percent) in self.mix.faults.clone() {
             if sampler.percent(percent) {
-                self.apply(tactic, primary, simulator, sampler);
+                self.inject(fault, primary, newest, sampler);
             }
         }
-        if sampler.percent(self.write_percent) {
+        if primary == self.target || sampler.percent(self.write_percent) {
             let idle = simulator
                 .clients()
                 .iter()
                 .filter(|it| it.is_ready(GROUP_PARTITION_0));
             for (client, delay) in idle.zip([0, 4]).take(sampler.one_of([1, 1, 2])) {
-                self.scheduled
-                    .push((now + delay, Verb::Write(client.id(), Some(primary))));
+                self.after(delay, Verb::Write(client.id(), Some(primary)));
             }
         }
-        let step = sampler.one_of(self.steps);
-        self.awaited = Some((step, step.counter(simulator)));
-        let knobs = &values.knobs;
+        self.awaited = sampler
+            .pick(self.mix.steps)
+            .map(|&step| (step, counter(step, simulator)));
+        let knobs = &simulator.values().knobs;
         self.round_ends =
             now + u64::from(knobs.heartbeat_wait_ticks + 2 * knobs.view_change_wait_ticks);
     }
 
-    fn apply(
+    fn inject(
         &mut self,
-        tactic: Tactic,
+        fault: Fault,
         primary: ReplicaId,
-        simulator: &Simulator,
+        newest: ReplicaId,
         sampler: &mut Sampler,
     ) {
-        let (now, count) = (simulator.tick().0, simulator.values().cluster.replicas);
-        let any = |sampler: &mut Sampler| sampler.pick(0..count).map_or(primary, ReplicaId);
-        let other = any(sampler);
-        let mut inject = |fault, undo, rounds| {
-            self.scheduled.push((now, fault));
-            self.undos.push((self.round + rounds, undo));
-        };
-        match tactic {
-            Tactic::Partition | Tactic::Drop | Tactic::Hold if count == 1 => {}
-            Tactic::Partition => {
-                let mut minority = vec![sampler.one_of([primary, primary, primary, other])];
-                minority.extend((Quorums::of(count).view_change + 1..count).map(|_| any(sampler)));
-                let sides = links_from(&minority, count);
-                inject(Verb::Cut(sides), Verb::Join(sides), 1);
-            }
-            Tactic::Drop => {
-                let outgoing = links_from(&[sampler.one_of([primary, other])], count);
-                let links = sampler.one_of([outgoing, reversed(outgoing), all_links(count)]);
-                let kinds = sampler.one_of(self.dropped).iter().copied().collect();
-                let undo = Verb::Filter(links, KindSet::default(), None);
-                inject(
-                    Verb::Filter(links, kinds, None),
-                    undo,
-                    sampler.uniform(1..=2),
+        let (count, target) = (self.replicas, self.target);
+        let other = any_replica(count, sampler);
+        match fault {
+            Fault::IsolatePrimary => self.isolate(primary, sampler),
+            Fault::IsolateAny => self.isolate(other, sampler),
+            Fault::Drop(kinds) => {
+                let links =
+                    sampler.one_of([reversed(links_from(&[other], count)), all_links(count)]);
+                self.after(
+                    0,
+                    Verb::Filter(links, kinds.iter().copied().collect(), None),
                 );
+                self.undo_after(1, Verb::Filter(links, KindSet::default(), None));
             }
-            Tactic::Hold => {
-                let links = sampler.one_of([
-                    links_from(&[other], count),
-                    reversed(links_from(&[primary], count)),
-                ]);
-                let hold = Verb::Hold(links, self.held.iter().copied().collect(), None);
-                inject(
-                    hold,
-                    Verb::Release(links),
-                    sampler.uniform(1..=u32::from(count) + 1),
-                );
+            Fault::CrashPrimary => {
+                self.after(0, Verb::Crash(primary));
+                self.undo_after(sampler.one_of([1, 1, 3]), Verb::Restart(primary));
             }
-            Tactic::Crash => {
-                let victim = sampler.one_of([primary, other]);
-                inject(Verb::Crash(victim), Verb::Restart(victim), 1);
-                let bounced = any(sampler);
-                if sampler.percent(50) {
-                    self.scheduled.extend([
-                        (now, Verb::Crash(bounced)),
-                        (now + 1, Verb::Restart(bounced)),
-                    ]);
-                }
+            Fault::Reboot => {
+                let victim = sampler.one_of([primary, target]);
+                self.after(0, Verb::Crash(victim));
+                self.after(1, Verb::Restart(victim));
             }
-            Tactic::Wipe => {
-                let victim = sampler.one_of([newest_voter(simulator).0, other]);
-                let steps = [
-                    Verb::Crash(victim),
-                    Verb::Wipe(victim),
-                    Verb::Restart(victim),
-                ];
-                self.scheduled.extend((now + 2..).zip(steps));
+            Fault::Wipe => {
+                let victim = sampler.one_of([newest, target, target]);
+                self.after(2, Verb::Crash(victim));
+                self.after(3, Verb::Wipe(victim));
+                self.after(4, Verb::Restart(victim));
             }
-            Tactic::DiskSpike => {
-                self.scheduled.extend([
-                    (now, Verb::Slow(other, 300)),
-                    (now + 4, Verb::Slow(other, 1)),
-                ]);
+            Fault::DiskSpike => {
+                self.after(0, Verb::Slow(target, 300));
+                self.after(4, Verb::Slow(target, 1));
             }
-            Tactic::Misconfigure => {
+            Fault::Misconfigure => {
                 let size = sampler.pick(other.0 + 1..=REPLICAS_MAX).unwrap_or(count);
-                inject(Verb::Crash(other), Verb::Restart(other), 1);
-                self.scheduled.push((now + 1, Verb::Boot(other, size)));
+                self.after(0, Verb::Crash(other));
+                self.after(1, Verb::Boot(other, size));
+                self.undo_after(1, Verb::Restart(other));
             }
+            // Only a primary with writes in flight can be misled by an ack.
+            Fault::LateAcks if primary != target => {}
+            Fault::LateAcks => self.flush(
+                MOMENT_TICKS,
+                reversed(links_from(&[target], count)),
+                &[MessageKind::PrepareOk],
+            ),
+            Fault::LateVotes => self.flush(0, links_from(&[target], count), VOTES),
         }
     }
+
+    fn isolate(&mut self, member: ReplicaId, sampler: &mut Sampler) {
+        let count = self.replicas;
+        let mut minority = vec![member];
+        minority.extend(
+            (Quorums::of(count).view_change + 1..count).map(|_| any_replica(count, sampler)),
+        );
+        let sides = links_from(&minority, count);
+        self.after(
+            0,
+            sampler.one_of([Verb::Cut(sides), Verb::Cut(sides), Verb::Mute(sides)]),
+        );
+        self.undo_after(1, Verb::Join(sides));
+    }
+
+    /// Delivers the held messages, and holds back the next ones.
+    fn flush(&mut self, delay: u64, links: Links, kinds: &[MessageKind]) {
+        self.after(delay, Verb::Release(links));
+        self.after(
+            delay + 1,
+            Verb::Hold(links, kinds.iter().copied().collect(), None),
+        );
+    }
+
+    fn after(&mut self, ticks: u64, verb: Verb) {
+        self.scheduled.push((self.round_began + ticks, verb));
+    }
+
+    fn undo_after(&mut self, rounds: u32, verb: Verb) {
+        self.undos.push((self.round + rounds, verb));
+    }
+}
+
+/// A number that changes when the step happens.
+fn counter(step: Step, simulator: &Simulator) -> u64 {
+    match step {
+        Step::ViewEntered => u64::from(newest_voter(simulator).1.0),
+        Step::ViewStarted => simulator.views_started(GROUP_PARTITION_0),
+        Step::Reply => simulator.replies(GROUP_PARTITION_0),
+        Step::Moment => simulator.tick().0 / MOMENT_TICKS,
+    }
+}
+
+fn any_replica(count: u8, sampler: &mut Sampler) -> ReplicaId {
+    ReplicaId(sampler.pick(0..count).unwrap_or(0))
 }
 
 /// The first replica that is in the highest view, and that view.

@@ -1,0 +1,114 @@
+//! Which faults the `view-change` strategy combines in one run. Each mix aims at one class of consensus bug, because
+//! all faults at once leave the cluster too broken to reach any.
+
+use super::sampler::Sampler;
+use crate::vsr::kind::MessageKind::{
+    self, Commit, DoViewChange, Prepare, PrepareOk, RepairPrepare, StartView, StartViewChange,
+};
+
+#[derive(Clone, Copy)]
+pub(super) enum Fault {
+    /// Partition a minority that includes the primary.
+    IsolatePrimary,
+    /// Partition a random minority.
+    IsolateAny,
+    /// Drop these message types on some links.
+    Drop(&'static [MessageKind]),
+    CrashPrimary,
+    /// Crash the primary or the target, and restart it at once.
+    Reboot,
+    /// Restart the replica in the highest view, or the target, on an empty disk.
+    Wipe,
+    /// Slow the target's disk for a moment, so that later writes overtake earlier ones.
+    DiskSpike,
+    /// Restart a replica with the wrong cluster size.
+    Misconfigure,
+    /// Deliver the acks to the target, which are otherwise held back.
+    LateAcks,
+    /// Deliver the target's votes, which are otherwise held back.
+    LateVotes,
+}
+
+/// What ends a round.
+#[derive(Clone, Copy)]
+pub(super) enum Step {
+    ViewEntered,
+    ViewStarted,
+    Reply,
+    /// A few ticks.
+    Moment,
+}
+
+pub(super) struct FaultMix {
+    /// Each fault with its chance per round in percent.
+    pub(super) faults: Vec<(Fault, u32)>,
+    pub(super) steps: &'static [Step],
+}
+
+const ENTRIES: &[MessageKind] = &[Prepare, RepairPrepare];
+pub(super) const VOTES: &[MessageKind] = &[StartViewChange, DoViewChange];
+
+impl FaultMix {
+    pub(super) fn draw(sampler: &mut Sampler) -> Self {
+        use Fault::{
+            CrashPrimary, DiskSpike, Drop, IsolateAny, IsolatePrimary, LateAcks, LateVotes,
+            Misconfigure, Reboot, Wipe,
+        };
+        use Step::{Moment, Reply, ViewEntered, ViewStarted};
+        let any = [
+            IsolatePrimary,
+            IsolateAny,
+            Drop(&[StartView]),
+            Drop(&[Commit]),
+            Drop(ENTRIES),
+            Drop(&[PrepareOk]),
+            Drop(VOTES),
+            CrashPrimary,
+            Reboot,
+            Wipe,
+            DiskSpike,
+            Misconfigure,
+            LateAcks,
+            LateVotes,
+        ];
+        let any = sampler.subset(any.map(|fault| (fault, 40)), 30);
+        let (faults, steps): (_, &[Step]) = sampler.one_of([
+            (any, &[ViewEntered, ViewStarted, Reply, Moment][..]),
+            // Successive primaries prepare competing entries.
+            (vec![(IsolatePrimary, 85), (Reboot, 10)], &[ViewStarted]),
+            // Acks arrive several views late.
+            (vec![(IsolatePrimary, 100), (LateAcks, 50)], &[ViewStarted]),
+            // A vote outlives the disk of its sender.
+            (
+                vec![
+                    (Drop(&[Commit]), 40),
+                    (Drop(ENTRIES), 50),
+                    (Wipe, 30),
+                    (LateVotes, 25),
+                ],
+                &[ViewEntered, Reply],
+            ),
+            // Only some replicas learn that a view has started.
+            (
+                vec![
+                    (IsolateAny, 50),
+                    (Drop(&[StartView]), 70),
+                    (CrashPrimary, 25),
+                    (Reboot, 30),
+                ],
+                &[ViewStarted, ViewStarted, Reply, Moment],
+            ),
+            // A crash hits writes that completed out of order.
+            (
+                vec![
+                    (DiskSpike, 50),
+                    (Drop(ENTRIES), 50),
+                    (CrashPrimary, 25),
+                    (Reboot, 35),
+                ],
+                &[Reply],
+            ),
+        ]);
+        Self { faults, steps }
+    }
+}
