@@ -156,7 +156,7 @@ test("two futures stand beside each other on one scale, with the first differenc
   await person.acts(person.button("Crash replica 0"));
   await person.seconds(1);
   await page.getByRole("button", { name: /^Compare with branch \d+/ }).click();
-  const told = page.getByText(/^The runs diverge at tick 501\. crash R0 at 500: You: crash R0\. seed 7, as opened: /);
+  const told = page.getByText(/^The runs diverge at tick 501: “You: crash R0” in the first run, .+ in the second/);
   await told.waitFor();
   // By now the run may be so far on that the log shows only later events.
   await told.getByRole("button", { name: "tick 501" }).click();

@@ -78,7 +78,7 @@ const CONTROLS = {
   "heartbeat-wait": ticks("Heartbeat timeout", 2, 2000),
   "view-change-wait": ticks("View change timeout", 1, 2000),
   "vote-resend": ticks("Vote resend", 1, 500),
-  "vote-expiry": ticks("Vote expiry", 1, 2000),
+  "vote-expiry": ticks("Vote expiry", 2, 2000),
   "prepare-resend": ticks("Prepare resend", 1, 500),
   abdicate: ticks("Abdication timeout", 1, 4000),
   probe: ticks("Probe interval", 1, 500),

@@ -16,8 +16,8 @@ test("the engine accepts both ends of every slider and every menu option", () =>
     if (!setting.live) continue;
     const { unit, min = 0, max, options } = controlOf(setting);
     for (const value of unit ? [min, max] : options ? Object.keys(options) : [setting.value]) {
-      // The minimum latency cannot exceed the mean.
-      const run = new Playground("v=1&delay-mean=50");
+      // Some settings bound each other, so start from values that leave every range free.
+      const run = new Playground("v=1&delay-mean=50&heartbeat=1&vote-resend=1&vote-expiry=2000");
       run.act(`set.${setting.key}.${value}`);
       run.advance_ticks(1);
       const changed = run.catalog().settings[index];

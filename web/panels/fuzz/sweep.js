@@ -72,7 +72,7 @@ export class Sweep extends Panel {
       <form class="row" @input=${remember} @submit=${this.#submit}>
         ${menu("faults", "Faults", Object.entries(WEATHERS))}
         ${menu("rule", "Disabled rule", [["", `As in this run: ${disabled.join(", ") || "none"}`], ...rules])}
-        ${number("seeds", "Seeds", 1, 1_000_000)} ${number("first", "First seed", 0, 2 ** 31)} ${number("ticks", "Ticks each", 100, 100_000)}
+        ${number("seeds", "Seeds", 1, 1_000_000)} ${number("first", "First seed", 0, 2 ** 31)} ${number("ticks", "Fault ticks", 100, 100_000)}
         <button class="main" ?formnovalidate=${hunt?.isUnderWay}>${hunt?.isUnderWay ? "Stop" : "Fuzz"}</button>
       </form>
       ${hunt ? this.#results(hunt) : html`<p class="empty">With all rules enabled, every seed should pass. Disable one, such as M25, to watch the fuzzer catch a bug.</p>`}

@@ -149,7 +149,7 @@ export class Pair extends Panel {
     const close = html`<button class="quiet close" aria-label="Close the comparison" @click=${() => this.app.beside.close()}>×</button>`;
     const first =
       parting && frame.tick >= parting.tick
-        ? html`<p class="first">The runs diverge at <button class="link" @click=${() => this.app.time.seek({ tick: parting.tick, step: 0 })}>tick ${parting.tick}</button>. ${here}: ${parting.here || "no event"}. ${there}: ${parting.there || "no event"}.</p>`
+        ? html`<p class="first">The runs diverge at <button class="link" @click=${() => this.app.time.seek({ tick: parting.tick, step: 0 })}>tick ${parting.tick}</button>: ${eventText(parting.here)} in the first run, ${eventText(parting.there)} in the second.</p>`
         : nothing;
     if (scene === "messages") {
       return html`<section class="both" aria-label="${here}, and ${there}">
@@ -188,5 +188,8 @@ function stateOf({ violations }, parted) {
   return html`<span class="state ${isBroken ? "bad" : ""}">${isBroken ? "✕ invariant violated" : "✓ invariants hold"}</span>
     ${parted === null ? nothing : html`<span class="soft small">logs diverge at op ${parted}</span>`}`;
 }
+
+/** @param {string} text */
+const eventText = (text) => (text ? `“${text}”` : "no event");
 
 customElements.define("vsr-pair", Pair);

@@ -381,7 +381,7 @@ export class Diagram extends Panel {
       </div>
       ${this.#names(tracks, across, head)}
       <div class="foot">
-        <p role="status">${this.#words || (way ? breakdownText(way) : "Select a message to go to it. On the axis, // skips idle time and ◆ is a fault.")}</p>
+        <p role="status">${this.#words || (way ? breakdownText(way) : "Select a message to go to it. On the axis, // skips idle time and ◆ starts or ends a fault.")}</p>
         <span class="save">Save as <button class="link" @click=${() => this.#save("png")}>PNG</button> <button class="link" @click=${() => this.#save("svg")}>SVG</button></span>
         <label class="check"><input type="checkbox" .checked=${this.#hasHeartbeats} @change=${this.#toggleHeartbeats} /><span>Heartbeats</span></label>
       </div>`;
@@ -413,8 +413,9 @@ export class Diagram extends Panel {
    * @param {Track} track
    * @param {View} view
    */
-  #lanes({ unrolled: { marks }, lanes, lane }, { at, end }) {
-    return lanes.flatMap((name) => stretchesOf(name, marks, end).map(({ from, to, isUp }) => lineOf(`lane ${isUp ? "" : "down"}`, from, [lane(name), lane(name)], at, to)));
+  #lanes({ unrolled: { marks }, lanes, lane, app }, { at, end }) {
+    const isUpNow = (/** @type {string} */ name) => app.store.state.frame?.replicas[Number(name)]?.up ?? true;
+    return lanes.flatMap((name) => stretchesOf(name, marks, end, isUpNow(name)).map(({ from, to, isUp }) => lineOf(`lane ${isUp ? "" : "down"}`, from, [lane(name), lane(name)], at, to)));
   }
 
   /**
@@ -695,11 +696,12 @@ function laneOf({ replica, client }) {
  * @param {string} lane
  * @param {Mark[]} marks
  * @param {number} end
+ * @param {boolean} isUpNow decides if no crash or restart is among the loaded events
  * @returns {{ from: number, to: number, isUp: boolean }[]} when its process was up, and when not
  */
-function stretchesOf(lane, marks, end) {
+function stretchesOf(lane, marks, end, isUpNow) {
   const turns = marks.filter((mark) => mark.lane === lane && (mark.kind === "crash" || mark.kind === "restart"));
-  const stretches = [{ from: 0, to: end + TAIL, isUp: turns[0]?.kind !== "restart" }];
+  const stretches = [{ from: 0, to: end + TAIL, isUp: turns[0] ? turns[0].kind !== "restart" : isUpNow }];
   for (const { kind, place: from } of turns) {
     const last = stretches[stretches.length - 1];
     if (last) last.to = from;

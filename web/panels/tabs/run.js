@@ -191,7 +191,7 @@ export class RunPanel extends Panel {
     const { hand, opener, time } = this.app;
     const link = branchOf(this.state)?.cluster ?? "";
     const isSwarm = String(frame.faults.profile).startsWith("swarm");
-    const rate = (/** @type {string} */ key) => valueIn(link, key) ?? (isSwarm ? Number(frame.faults[`${key.replace("-", "_")}_per_million`]) / 1_000_000 : 0);
+    const rate = (/** @type {string} */ key) => valueIn(link, key) ?? (isSwarm ? Number(frame.faults[`${key.replace("-", "_")}_per_million`] ?? 0) / 1_000_000 : 0);
     const profile = valueIn(link, "faults") ?? "none";
     const isEdited = Object.keys(this.#edits).length > 0;
     return html`<section>
