@@ -1,11 +1,9 @@
 /** A small script that runs before the first paint: sets the theme, starts the engine download and drives the loading screen. */
 
 import { downloadEngine } from "../sim/download.js";
-import { savedTheme } from "./saved-theme.js";
+import { initialTheme } from "./saved-theme.js";
 
-const theme = new URLSearchParams(location.search).get("theme") ?? savedTheme();
-const isDark = theme === "dark" || (theme !== "light" && matchMedia("(prefers-color-scheme: dark)").matches);
-document.documentElement.dataset.theme = isDark ? "dark" : "light";
+document.documentElement.dataset.theme = initialTheme();
 
 window.earlyEngine = downloadEngine(location.href, (fraction) => document.querySelector("#loading progress")?.setAttribute("value", String(fraction)));
 // The page reports the failure when it takes over this promise.

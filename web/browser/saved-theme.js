@@ -10,3 +10,9 @@ export function savedTheme() {
     return null;
   }
 }
+
+/** @returns {"light" | "dark"} from the URL, else the saved choice, else the system setting */
+export function initialTheme() {
+  const theme = new URLSearchParams(location.search).get("theme") ?? savedTheme();
+  return theme === "dark" || (theme !== "light" && matchMedia("(prefers-color-scheme: dark)").matches) ? "dark" : "light";
+}

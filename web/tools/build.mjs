@@ -18,6 +18,7 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { writeFirstPaint } from "./first-paint.mjs";
 import { linkKeys } from "./link-keys.mjs";
+import { writeManual } from "./manual/build.mjs";
 import { minifyInPlace } from "./minify.mjs";
 import { writeStills } from "./stills.mjs";
 import { bytesOf } from "./wat.mjs";
@@ -100,6 +101,7 @@ await build({ ...small, define: { POSTER_CSS: JSON.stringify(posterCss) }, entry
 await build({ ...small, entryPoints: ["embed/element.js"], outfile: resolve(folder, "embed.js"), format: "iife", define: { LINK_KEYS: JSON.stringify((await linkKeys()).join(" ")) } });
 if (isRelease) for (const script of ["embed-still.js", "embed.js"]) await minifyInPlace(resolve(folder, script));
 await writeStills(folder);
+await writeManual(resolve(folder));
 await writeFirstPaint(folder, `./sim-glue.js?${mark}`);
 
 for (const [page, names] of Object.entries(marked)) {

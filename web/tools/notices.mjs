@@ -30,7 +30,7 @@ export function notices() {
 
 /** @returns {Dependency[]} */
 function npmPackages() {
-  const { metafile } = buildSync({ absWorkingDir: web, entryPoints: ["app.js"], bundle: true, format: "esm", write: false, metafile: true });
+  const { metafile } = buildSync({ absWorkingDir: web, entryPoints: ["app.js", "manual/manual.js"], outdir: "build", bundle: true, format: "esm", write: false, metafile: true });
   const bundled = Object.keys(metafile.inputs).flatMap((path) => /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? []);
   const fonts = readdirSync(join(web, "node_modules/@fontsource")).map((font) => `@fontsource/${font}`);
   return [...new Set([...bundled, ...fonts])].sort().map((name) => {

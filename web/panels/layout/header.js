@@ -52,6 +52,12 @@ export class Header extends Panel {
         width: 28px;
         padding: 0;
       }
+      a {
+        padding: 4px;
+        color: var(--soft);
+        font-size: 14px;
+        text-decoration: none;
+      }
       svg {
         width: 16px;
       }
@@ -96,7 +102,16 @@ export class Header extends Panel {
           display: none;
         }
       }
-      @media (width < 385px) {
+      @media (width < 440px) {
+        h1 {
+          font-size: min(17px, 4vw);
+        }
+        header {
+          column-gap: 2px;
+        }
+        button.icon {
+          width: 24px;
+        }
         hgroup {
           margin: 0;
         }
@@ -143,6 +158,7 @@ export class Header extends Panel {
           </svg>
         </button>
         <button class="quiet icon" aria-label="Help" title="Keyboard shortcuts and legend" @click=${() => store.showDialog("keys")}>?</button>
+        <a href="docs/index.html" target="_blank">Docs</a>
         <button @click=${() => store.showDialog("shelf")}>Stories</button>
         <button class="main" @click=${() => store.showDialog("share")}>Share</button>
       </div>

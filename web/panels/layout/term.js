@@ -3,6 +3,7 @@
  */
 
 import { css, html, LitElement } from "lit";
+import { termUrl } from "../../pure/manual.js";
 import { GLOSSARY } from "../../pure/words.js";
 
 let terms = 0;
@@ -32,6 +33,9 @@ export class Term extends LitElement {
       outline: 2px solid var(--accent);
       outline-offset: 2px;
     }
+    a {
+      color: var(--v0);
+    }
     [popover] {
       position: fixed;
       inset: auto;
@@ -59,16 +63,18 @@ export class Term extends LitElement {
 
   /** @override */
   render() {
-    return html`<button
-        type="button"
-        aria-describedby=${this.#id}
-        @pointerenter=${this.#show}
-        @pointerleave=${this.#hide}
-        @focus=${this.#show}
-        @blur=${this.#hide}
-        @keydown=${(/** @type {KeyboardEvent} */ event) => event.key === "Escape" && this.#hide()}
-      ><slot>${this.word}</slot></button
-      ><span id=${this.#id} role="tooltip" popover="manual">${GLOSSARY[this.word] ?? ""}</span>`;
+    // Safari does not focus a pressed button or link. The tip keeps the focus on the button, so that it stays open for a click.
+    return html`<span
+      @pointerenter=${this.#show}
+      @pointerleave=${(/** @type {PointerEvent} */ event) => (event.pointerType === "mouse" || !this.matches(":focus-within")) && this.#hide()}
+      @focusin=${this.#show}
+      @focusout=${(/** @type {FocusEvent} */ { relatedTarget }) => (relatedTarget instanceof Node && this.renderRoot.contains(relatedTarget)) || this.#hide()}
+      @keydown=${(/** @type {KeyboardEvent} */ event) => event.key === "Escape" && this.#hide()}
+      ><button type="button" aria-describedby=${this.#id} @click=${() => this.renderRoot.querySelector("button")?.focus()}><slot>${this.word}</slot></button
+      ><span popover="manual" @mousedown=${(/** @type {Event} */ event) => event.preventDefault()}
+        ><span id=${this.#id} role="tooltip">${GLOSSARY[this.word] ?? ""}</span> <a href=${termUrl(this.word)} target="_blank">Read more</a></span
+      ></span
+    >`;
   }
 
   get #tip() {
@@ -83,7 +89,7 @@ export class Term extends LitElement {
     const left = Math.max(8, Math.min(box.left, window.innerWidth - size.width - 8));
     const isBelow = box.bottom + size.height + 12 < window.innerHeight;
     tip.style.setProperty("left", `${left}px`);
-    tip.style.setProperty("top", `${isBelow ? box.bottom + 6 : box.top - size.height - 6}px`);
+    tip.style.setProperty("top", `${isBelow ? box.bottom : box.top - size.height}px`);
   }
 
   #hide() {

@@ -1,6 +1,7 @@
 /** The Invariants panel: violations first, then what each invariant demands and when it is checked. */
 
 import { css, html, nothing } from "lit";
+import { invariantUrl } from "../../pure/manual.js";
 import { byTopic, matches } from "../../pure/filter.js";
 import { countText } from "../../pure/format.js";
 import { violatedProperties } from "../../pure/words.js";
@@ -165,7 +166,7 @@ function invariantRow({ id, name, state, compared, meaning, when }) {
   const icon = state === "holds" ? "M2.5 8.5l3.6 3.8L13.5 4" : "M3 3l10 10M13 3L3 13";
   return html`<li>
     <svg class=${state} viewBox="0 0 16 16" role="img" aria-label=${state}><path d=${icon} fill="none" stroke="currentColor" stroke-width="2"/></svg>
-    <span><span class="name">${name}</span> <span class="id">${id}</span></span>
+    <span><span class="name">${name}</span> <a class="id" href=${invariantUrl(id)} target="_blank">${id}</a></span>
     <span class="soft small num">${compared > 0 ? `${countText(compared)} ${compared === 1 ? "check" : "checks"}` : nothing}</span>
     <span class="text">${meaning}</span>
     <span class="text soft"><i>Checked:</i> ${when}</span>

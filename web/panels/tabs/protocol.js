@@ -2,6 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
+import { ruleUrl } from "../../pure/manual.js";
 import { matches } from "../../pure/filter.js";
 import { followsFromKnobs } from "../../pure/follows.js";
 import { countText } from "../../pure/format.js";
@@ -104,6 +105,7 @@ export class Protocol extends CatalogPanel {
       </p>
       <div class="row">
         <label class="check"><input type="checkbox" .checked=${live(on)} aria-describedby="rule-${id}" @change=${toggle} />Disable ${id}</label>
+        <a class="soft small" href=${ruleUrl(id)} target="_blank" aria-label="Docs for ${id}">Docs</a>
         ${
           story &&
           html`<button title=${story.title} aria-label="Story of ${id}: ${story.title}" @click=${() => show(audience.open(story))}>Story</button>

@@ -36,13 +36,14 @@ const ENGINE_ROOMS: [&str; 19] = [
 ];
 
 /// The rooms of the page, in the same way.
-const PAGE_ROOMS: [&str; 7] = [
+const PAGE_ROOMS: [&str; 8] = [
     "web/pure",
     "web/sim",
     "web/state",
     "web/browser",
     "web/panels",
     "web/embed",
+    "web/manual",
     "web/app.js",
 ];
 

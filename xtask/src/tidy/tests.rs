@@ -144,8 +144,7 @@ fn the_pages_rooms_import_downwards() {
 #[test]
 fn a_map_is_the_list_of_its_rooms() {
     let map = |rooms: &str| format!("Inside `web/`, the same rule:\n\n```\n{rooms}```\n");
-    let rooms =
-        "pure/ words\n  of pure\nsim/ wasm\nstate/ store\nbrowser/\npanels/\nembed/\napp.js in\n";
+    let rooms = "pure/ words\n  of pure\nsim/ wasm\nstate/ store\nbrowser/\npanels/\nembed/\nmanual/\napp.js in\n";
     assert_eq!(broken("ARCHITECTURE.md", &map(rooms)), []);
     let swapped = rooms.replace("sim/", "state/");
     assert_eq!(

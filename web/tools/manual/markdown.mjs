@@ -1,0 +1,53 @@
+/** Renders one Markdown file of the manual, with GitHub's heading ids so that links work in the repository too. */
+
+import Slugger from "github-slugger";
+import MarkdownIt from "markdown-it";
+
+/** @typedef {ReturnType<MarkdownIt["parse"]>[number]} Token */
+/** @typedef {{ id: string, level: number, heading: string, text: string }} Section */
+
+/** A paragraph that is only a link to a built-in story becomes a live embed. */
+const EXAMPLE = /^Example: \[[^\]]+\]\(\.\.\/engine\/stories\/([\w-]+)\.md\)\.?$/;
+
+const markdown = new MarkdownIt();
+export const { escapeHtml } = markdown.utils;
+
+/**
+ * @param {string} source
+ * @param {(path: string) => string} resolve maps a relative path in the file to its URL on the site
+ * @returns {{ html: string, sections: Section[] }}
+ */
+export function renderMarkdown(source, resolve) {
+  const tokens = markdown.parse(source, {});
+  const slugger = new Slugger();
+  /** @type {Section[]} */
+  const sections = [];
+  for (const [index, token] of tokens.entries()) {
+    const story = token.type === "inline" && EXAMPLE.exec(token.content)?.[1];
+    if (story) {
+      token.type = "html_inline";
+      token.content = `<vsr-playground story="${story}" show="cluster logs"></vsr-playground>`;
+      continue;
+    }
+    // Wide tables and code scroll sideways, which needs keyboard focus.
+    if (["table_open", "fence", "code_block"].includes(token.type)) token.attrSet("tabindex", "0");
+    for (const child of token.children ?? []) resolveLink(child, resolve);
+    const text = token.children?.map(({ type, content }) => (type === "softbreak" ? " " : content)).join("") ?? token.content;
+    const parent = tokens[index - 1];
+    const section = sections.at(-1);
+    if (parent?.type === "heading_open") {
+      const id = slugger.slug(text);
+      parent.attrSet("id", id);
+      sections.push({ id, level: Number(parent.tag[1]), heading: text, text: "" });
+    } else if (section && text) section.text += `${text} `;
+  }
+  return { html: markdown.renderer.render(tokens, markdown.options, {}), sections };
+}
+
+/** @param {Token} token @param {(path: string) => string} resolve */
+function resolveLink(token, resolve) {
+  for (const name of ["href", "src"]) {
+    const url = token.attrGet(name);
+    if (url && !URL.canParse(url)) token.attrSet(name, url.replace(/^[^#]+/, resolve));
+  }
+}
