@@ -36,9 +36,8 @@ fn a_message_survives_failover_and_every_trace_format() {
 fn a_lost_message_survives_replay_shrinking_and_a_printed_test() {
     let url = format!("v=1&load=0&mutations=M01&act=100.cut.0-12_110.{SEND}&at=1000");
     let replay = fuzz(&format!("replay --link {url}"));
-    assert_eq!(replay.status.code(), Some(1));
+    assert_eq!(replay.status.code(), Some(101));
     assert!(stdout(&replay).contains(SEND));
-    // Losing the session's op would violate I4 too, so the shrinker is asked for the message's reply.
     for command in ["shrink --until replied-c0-1", "test --property I4"] {
         let output = fuzz(&format!("{command} --link {url}"));
         assert!(

@@ -23,7 +23,7 @@ fn the_example_of_the_manual_is_told_and_breaks_without_its_rule() {
     let places = [
         "tags           data loss, view change",
         "Op 3 commits",
-        "The primary crashes",
+        "The primary crashes\n",
         "The committed op survives",
         "without M08",
     ];

@@ -87,7 +87,7 @@ fn differ(op: Op, held: Checksum, replica: ReplicaId, record: &Record, report: &
     report.violated(Property::Agreement, Some(op), concerned, text, |people| {
         let (ours, theirs) = (people.entry(op, held), people.entry(op, carried_out));
         let who = if others.is_empty() {
-            format!("it previously")
+            "it previously".to_string()
         } else {
             others.to_string()
         };
