@@ -85,7 +85,7 @@ export function compare({ pinned, native, node, chromium }) {
 export function judgeStories(stories, wasm) {
   const row = (/** @type {string[]} */ [name = "", verdict = "", broke = "", hash = "", title = ""]) =>
     `${name.padEnd(8)} ${verdict.padEnd(11)} ${broke.padEnd(26)} ${hash.padEnd(16)}  ${title}`;
-  const lines = [row(["story", "as written", "without its rules", "hash", "title"])];
+  const lines = [row(["story", "verdict", "rules disabled", "hash", "title"])];
   let good = 0;
   for (const story of stories) {
     const { name, title, rules, verdict, hash, without } = story;
