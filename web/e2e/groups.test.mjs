@@ -22,7 +22,7 @@ const TWO = `v=1&seed=7&partitions=2&${QUICK}&at=204`;
  * @param {string} name
  */
 function groupTab(person, name) {
-  return person.page.getByRole("tablist", { name: "Shown group" }).getByRole("tab", { name: new RegExp(`^${name}`) });
+  return person.page.getByRole("tablist", { name: "Shown group" }).getByRole("tab", { name: new RegExp(`^(topic )?${name}`) });
 }
 
 test("each group has a tab, and the shown one its log, while the run stays the same", async () => {
@@ -30,7 +30,7 @@ test("each group has a tab, and the shown one its log, while the run stays the s
   const { page } = person;
   await person.open(TWO);
   const names = await page.getByRole("tablist", { name: "Shown group" }).getByRole("tab").allInnerTexts();
-  assert.deepEqual(names.map((name) => name.replace(/\s*view \d+$/, "").trim()), ["metadata", "partition 0", "partition 1"]);
+  assert.deepEqual(names.map((name) => name.replace(/\s*view \d+$/, "").trim()), ["metadata", "topic partition 0", "topic partition 1"]);
   assert.equal(await groupTab(person, "partition 0").getAttribute("aria-selected"), "true");
   const before = await person.place();
   const log = await person.matrix.textContent();

@@ -59,6 +59,6 @@ async function runSeed(site, seed, stories) {
     await page.getByText("verified", { exact: true }).waitFor();
     await person.close();
   } catch (cause) {
-    throw new Error(`seed ${seed} failed at ${page.url()} after:\n${log.join("\n")}`, { cause });
+    throw new Error(`seed ${seed} failed at ${page.url()} after:\n${log.join("\n")}\n${cause}`, { cause });
   }
 }

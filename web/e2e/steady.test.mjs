@@ -222,3 +222,24 @@ test("at 400% zoom the page scrolls vertically to every control", async () => {
   for (const name of ["Play", "Pause", "Details", "Close the panel", "Share"]) await person.button(name).click();
   await person.close();
 });
+
+test("header and toolbar controls are whole and apart at every width", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await person.open("v=1&story=opening&at=24");
+  await page.waitForFunction(() => document.fonts.size > 0);
+  const controls = page.locator("vsr-header, .toolbar").locator("button:visible, a:visible, input:visible, select:visible");
+  for (const height of [390, 900]) {
+    for (const width of [320, 360, 390, 570, 600, 700, 760, 821, 900, 960, 1000, 1040, 1120, 1140, 1260, 1440]) {
+      await page.setViewportSize({ width, height });
+      await page.evaluate(() => new Promise(requestAnimationFrame));
+      const boxes = await controls.evaluateAll((all) => all.map((each) => ({ ...each.getBoundingClientRect().toJSON(), name: each.textContent?.trim() })));
+      assert.ok(boxes.length > 10);
+      for (const [index, box] of boxes.entries()) {
+        assert.ok(box.left >= 0 && box.right <= width, `${width}×${height}: ${box.name} is cut off`);
+        for (const other of boxes.slice(index + 1)) assert.ok(isApart(box, other), `${width}×${height}: ${box.name} overlaps ${other.name}`);
+      }
+    }
+  }
+  await person.close();
+});

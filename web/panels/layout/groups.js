@@ -69,7 +69,7 @@ export class Groups extends Panel {
             title=${titleOf(group)}
             @click=${() => this.app.now.showGroup(group.name)}
           >
-            ${groupText(group.name)} <small class="num">view ${group.view}</small>
+            ${group.name === "meta" ? "" : "topic "}${groupText(group.name)} <small class="num">view ${group.view}</small>
           </button>`,
         )}
       </vsr-strip>

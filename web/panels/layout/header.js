@@ -20,6 +20,7 @@ export class Header extends Panel {
         display: flex;
         gap: 6px;
         align-items: center;
+        flex-wrap: wrap;
         min-height: 58px;
         padding: 0 16px 0 20px;
         border-bottom: 1px solid var(--rule);
@@ -84,7 +85,6 @@ export class Header extends Panel {
       }
       @media (width < 960px), ${short} {
         header {
-          flex-wrap: wrap;
           gap: 6px 3px;
           min-height: 0;
           padding: 6px 10px;

@@ -73,7 +73,7 @@ export const pageStyles = css`
     padding: 10px 20px 4px;
   }
   .toolbar > :first-child {
-    flex: 1 1 340px;
+    flex: auto;
     min-width: 0;
   }
   .scene {
@@ -235,6 +235,9 @@ export const pageStyles = css`
     .views button[aria-selected="true"] {
       background: var(--press);
       font-weight: 600;
+    }
+    .toolbar {
+      container: toolbar / inline-size;
     }
     .work:has(.logs) .scene {
       min-height: calc(100% - 104px);

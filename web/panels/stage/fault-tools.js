@@ -51,7 +51,7 @@ export class FaultTools extends FaultPanel {
         display: block;
         color: var(--soft);
       }
-      @media (max-width: 560px) {
+      @media (max-width: 560px), (820px < width < 1120px) {
         .bar {
           gap: 4px;
         }
@@ -62,7 +62,15 @@ export class FaultTools extends FaultPanel {
           font-size: 14px;
         }
       }
-      @media (max-width: 374px) {
+      @container toolbar (width < 460px) {
+        .bar > button {
+          padding: 0 7px;
+        }
+        .icon {
+          display: none;
+        }
+      }
+      @media (max-width: 374px), (980px < width < 1040px) {
         .icon {
           display: none;
         }
