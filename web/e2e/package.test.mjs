@@ -121,7 +121,10 @@ test("plain HTML: the package has its licences, imports without a DOM, and has D
   await sh(`${TSC} script.ts`, folder);
   await sh("npx vsr-playground copy vsr", folder);
   await assert.rejects(sh("npx vsr-playground copy .", folder), /index.html would be overwritten/);
-  await crashReplicaIn(folder);
+  await crashReplicaIn(folder, async (page) => {
+    await page.evaluate(`document.body.innerHTML = '<vsr-playground site="/vsr" caption="No trailing slash"></vsr-playground>'`);
+    await frameOf(page).getByText("No trailing slash").waitFor();
+  });
 });
 
 test("packing fails without a built site", async () => {
