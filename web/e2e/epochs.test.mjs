@@ -116,7 +116,7 @@ test("a link of today opened inside an earlier build comes back to today's page"
   await person.page.goto(`${site.url}#${await earlierLink()}`);
   const frame = frameOf(person);
   await frame.getByRole("tab", { name: "Run" }).click();
-  await frame.getByRole("textbox", { name: "URL or command line" }).fill(`v=1&seed=99&at=40&epoch=${EPOCH}`);
+  await frame.getByRole("textbox", { name: "Link of a run" }).fill(`v=1&seed=99&at=40&epoch=${EPOCH}`);
   await frame.getByRole("button", { name: "Open", exact: true }).click();
   await frame.getByRole("link", { name: `epoch ${EPOCH}` }).click();
   await person.at(40);

@@ -400,6 +400,7 @@ const PASSED_OVER: &[(&str, &str, &str)] = &[
         "ignored utm_source",
     ),
     ("v=1&seed=5&theme=dark", "v=1&seed=5", "ignored theme"),
+    ("v=1&seed=5&text=eJx-T_V0z", "v=1&seed=5", "ignored text"),
     (
         "§#_gl=1*b2*_ga*Mx..&v=1&seed=5",
         "v=1&seed=5",
