@@ -59,6 +59,7 @@ export class Narration extends Panel {
         background: color-mix(in oklab, var(--bad) 10%, var(--sheet));
         border-color: var(--bad);
       }
+      strong,
       button b {
         color: var(--bad);
       }
@@ -114,7 +115,9 @@ export class Narration extends Panel {
     const why = this.#stalledSince !== null && performance.now() - this.#stalledSince >= STALL_MS ? frame.why?.text : undefined;
     // The primary has a quorum, so only the engine knows what is wrong.
     if (why && tone === "ok") [tone, text] = ["stalled", why.charAt(0).toUpperCase() + why.slice(1)];
-    return html`<p class="line num ${tone}" title=${text}><span class="text">${why ? html`<b>Why is nothing committing?</b> ` : nothing}${text}</span></p>`;
+    const lost = frame.totals.acked_ops_lost ?? 0;
+    const loss = lost > 0 ? html`<strong>${lost} acknowledged ${lost === 1 ? "op" : "ops"} lost.</strong> ` : nothing;
+    return html`<p class="line num ${tone}" title=${text}><span class="text">${loss}${why ? html`<b>Why is nothing committing?</b> ` : nothing}${text}</span></p>`;
   }
 }
 

@@ -125,7 +125,7 @@ export class Checks extends CatalogPanel {
       return check && matches(this.query, id, check.name, kind, meaning, when) ? { ...check, topic: kind, meaning, when } : [];
     });
     return html`${this.filterBox("Filter invariants", invariants.length > 0)}
-      ${verdict.kind === "running" || frame.violations.length > 0 ? nothing : html`<p class="verdict"><b>${VERDICTS[verdict.kind] ?? verdict.kind.replace("-", " ")}</b> ${verdict.text}</p>`}
+      ${(verdict.kind === "running" && !verdict.text) || frame.violations.length > 0 ? nothing : html`<p class="verdict"><b>${VERDICTS[verdict.kind] ?? verdict.kind.replace("-", " ")}</b> ${verdict.text}</p>`}
       ${frame.violations.length === 0 ? nothing : this.#violations(frame)}
       ${byTopic(invariants).map(([kind, group]) => html`<section><h2>${kind} invariants</h2><ul>${group.map(invariantRow)}</ul></section>`)}`;
   }

@@ -1,0 +1,26 @@
+/** The page reports an acknowledged write that `replicated` durability was allowed to lose. */
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { openSite } from "./harness.mjs";
+import { Person } from "./person.mjs";
+
+/** @type {import("./harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+/** Every replica loses power after the reply and before the write reaches a disk. */
+const POWER_LOSS =
+  "v=1&load=0&delay-mean=1&durability=replicated&do=0.warm.3_a100.slow.0.1000_a0.slow.1.1000_a0.slow.2.1000_a0.write.c0" +
+  "_when-replied-c0-4.crash.0_a0.crash.1_a0.crash.2_a0.slow.0.1_a0.slow.1.1_a0.slow.2.1_a10.restart.0_a0.restart.1_a0.restart.2";
+
+test("a lost acknowledged op is shown under the cluster and named in the Invariants tab", async () => {
+  const person = await Person.calm(site);
+  await person.open(`${POWER_LOSS}&at=2000`);
+  assert.match(await person.page.locator("vsr-narration .line").innerText(), /1 acknowledged op lost/);
+  await person.tab("Invariants");
+  await person.page.getByText("Acknowledged but lost: op 5 in g0").waitFor();
+});
