@@ -12,8 +12,12 @@ pub(super) enum Fault {
     IsolatePrimary,
     /// Partition a random minority.
     IsolateAny,
-    /// Drop these message types on some links.
+    /// Drop these message types on all links.
     Drop(&'static [MessageKind]),
+    /// Keep new entries from one backup.
+    Lag,
+    /// Let the target hear of entries, but not of commits or views.
+    Uninformed,
     CrashPrimary,
     /// Crash the primary or the target, and restart it at once.
     Reboot,
@@ -43,16 +47,19 @@ pub(super) struct FaultMix {
     /// Each fault with its chance per round in percent.
     pub(super) faults: Vec<(Fault, u32)>,
     pub(super) steps: &'static [Step],
+    /// The chance of writes in a round. The target always gets some while it is the primary.
+    pub(super) write_percent: u32,
 }
 
-const ENTRIES: &[MessageKind] = &[Prepare, RepairPrepare];
+pub(super) const ENTRIES: &[MessageKind] = &[Prepare, RepairPrepare];
+pub(super) const NEWS: &[MessageKind] = &[Commit, StartViewChange, DoViewChange, StartView];
 pub(super) const VOTES: &[MessageKind] = &[StartViewChange, DoViewChange];
 
 impl FaultMix {
     pub(super) fn draw(sampler: &mut Sampler) -> Self {
         use Fault::{
-            CrashPrimary, DiskSpike, Drop, IsolateAny, IsolatePrimary, LateAcks, LateVotes,
-            Misconfigure, Reboot, Wipe,
+            CrashPrimary, DiskSpike, Drop, IsolateAny, IsolatePrimary, Lag, LateAcks, LateVotes,
+            Misconfigure, Reboot, Uninformed, Wipe,
         };
         use Step::{Moment, Reply, ViewEntered, ViewStarted};
         let any = [
@@ -60,9 +67,10 @@ impl FaultMix {
             IsolateAny,
             Drop(&[StartView]),
             Drop(&[Commit]),
-            Drop(ENTRIES),
+            Lag,
             Drop(&[PrepareOk]),
             Drop(VOTES),
+            Uninformed,
             CrashPrimary,
             Reboot,
             Wipe,
@@ -81,8 +89,8 @@ impl FaultMix {
             // A vote outlives the disk of its sender.
             (
                 vec![
-                    (Drop(&[Commit]), 40),
-                    (Drop(ENTRIES), 50),
+                    (Drop(&[Commit]), 30),
+                    (Lag, 50),
                     (Wipe, 30),
                     (LateVotes, 25),
                 ],
@@ -91,24 +99,25 @@ impl FaultMix {
             // Only some replicas learn that a view has started.
             (
                 vec![
-                    (IsolateAny, 50),
-                    (Drop(&[StartView]), 70),
-                    (CrashPrimary, 25),
-                    (Reboot, 30),
+                    (Drop(&[StartView]), 60),
+                    (Uninformed, 55),
+                    (CrashPrimary, 35),
+                    (Reboot, 35),
                 ],
-                &[ViewStarted, ViewStarted, Reply, Moment],
+                &[ViewStarted, ViewStarted, Reply],
             ),
             // A crash hits writes that completed out of order.
             (
-                vec![
-                    (DiskSpike, 50),
-                    (Drop(ENTRIES), 50),
-                    (CrashPrimary, 25),
-                    (Reboot, 35),
-                ],
+                vec![(DiskSpike, 50), (Lag, 50), (CrashPrimary, 25), (Reboot, 35)],
                 &[Reply],
             ),
         ]);
-        Self { faults, steps }
+        let awaits_replies = steps.iter().any(|step| matches!(step, Reply));
+        let write_percent = sampler.one_of(if awaits_replies { [50, 80] } else { [10, 60] });
+        Self {
+            faults,
+            steps,
+            write_percent,
+        }
     }
 }

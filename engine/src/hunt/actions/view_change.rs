@@ -4,7 +4,7 @@
 //! Log-selection bugs need several views in a row that compete for one op. Steady load settles that op at once, and
 //! faults at random times rarely hit the few ticks between a vote and the start of a view.
 
-use super::fault_mix::{Fault, FaultMix, Step, VOTES};
+use super::fault_mix::{ENTRIES, Fault, FaultMix, NEWS, Step, VOTES};
 use super::random::shorten_timeouts;
 use super::sampler::Sampler;
 use crate::ids::{CLIENTS_MAX, GROUP_PARTITION_0, Process, REPLICAS_MAX, ReplicaId, View};
@@ -35,8 +35,7 @@ pub(super) struct ViewChangeAttack {
     replicas: u8,
     /// The replica that most faults hit, so that they compound.
     target: ReplicaId,
-    /// The chance of writes in a round. The target always gets some while it is the primary.
-    write_percent: u32,
+
     round: u32,
     round_began: u64,
     round_ends: u64,
@@ -55,7 +54,7 @@ impl ViewChangeAttack {
             mix: FaultMix::draw(sampler),
             replicas,
             target: any_replica(replicas, sampler),
-            write_percent: sampler.one_of([10, 50, 50, 100]),
+
             round: 0,
             round_began: 0,
             round_ends: WARM_UP_TICKS,
@@ -95,7 +94,7 @@ impl ViewChangeAttack {
                 self.inject(fault, primary, newest, sampler);
             }
         }
-        if primary == self.target || sampler.percent(self.write_percent) {
+        if primary == self.target || sampler.percent(self.mix.write_percent) {
             let idle = simulator
                 .clients()
                 .iter()
@@ -124,17 +123,17 @@ impl ViewChangeAttack {
         match fault {
             Fault::IsolatePrimary => self.isolate(primary, sampler),
             Fault::IsolateAny => self.isolate(other, sampler),
-            Fault::Drop(kinds) => {
-                let links =
-                    sampler.one_of([reversed(links_from(&[other], count)), all_links(count)]);
-                self.after(
-                    0,
-                    Verb::Filter(links, kinds.iter().copied().collect(), None),
-                );
-                self.undo_after(1, Verb::Filter(links, KindSet::default(), None));
+            Fault::Drop(kinds) => self.filter(all_links(count), kinds, 1),
+            Fault::Lag => {
+                let backups = (0..count)
+                    .map(ReplicaId)
+                    .filter(|it| ![primary, target].contains(it));
+                let backup = sampler.pick(backups).unwrap_or(other);
+                self.filter(links_to(backup, count), ENTRIES, sampler.uniform(1..=2));
             }
+            Fault::Uninformed => self.filter(links_to(target, count), NEWS, 1),
             Fault::CrashPrimary => {
-                self.after(0, Verb::Crash(primary));
+                self.after(sampler.one_of([0, 3]), Verb::Crash(primary));
                 self.undo_after(sampler.one_of([1, 1, 3]), Verb::Restart(primary));
             }
             Fault::Reboot => {
@@ -162,7 +161,7 @@ impl ViewChangeAttack {
             Fault::LateAcks if primary != target => {}
             Fault::LateAcks => self.flush(
                 MOMENT_TICKS,
-                reversed(links_from(&[target], count)),
+                links_to(target, count),
                 &[MessageKind::PrepareOk],
             ),
             Fault::LateVotes => self.flush(0, links_from(&[target], count), VOTES),
@@ -181,6 +180,14 @@ impl ViewChangeAttack {
             sampler.one_of([Verb::Cut(sides), Verb::Cut(sides), Verb::Mute(sides)]),
         );
         self.undo_after(1, Verb::Join(sides));
+    }
+
+    fn filter(&mut self, links: Links, kinds: &[MessageKind], rounds: u32) {
+        self.after(
+            0,
+            Verb::Filter(links, kinds.iter().copied().collect(), None),
+        );
+        self.undo_after(rounds, Verb::Filter(links, KindSet::default(), None));
     }
 
     /// Delivers the held messages, and holds back the next ones.
@@ -243,6 +250,7 @@ fn all_links(count: u8) -> Links {
     Links { from: all, to: all }
 }
 
-fn reversed(Links { from, to }: Links) -> Links {
+fn links_to(receiver: ReplicaId, count: u8) -> Links {
+    let Links { from, to } = links_from(&[receiver], count);
     Links { from: to, to: from }
 }
