@@ -13,9 +13,8 @@ fn a_quiet_cluster_answers_its_client() {
 
 #[test]
 fn a_stall_without_excuse_is_a_verdict_of_its_own() {
-    // Every wait is over before anything comes, on links that let go of what is under way.
-    let link = "v=1&seed=2&replicas=5&partitions=8&capacity=2&heartbeat=1&heartbeat-wait=2\
-                &view-change-wait=1";
+    // All replicas restart together, and with M60 a recovering replica never votes.
+    let link = "v=1&mutations=M60&view-change-wait=50&act=300.crash.0_300.crash.1_300.crash.2";
     let mut session = played(link, 320);
     session.settle();
     assert_verdict(&session, VerdictKind::Stuck);

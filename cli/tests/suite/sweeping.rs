@@ -358,3 +358,34 @@ fn a_resume_file_may_have_byte_order_marks_and_crlf() {
     );
     assert_refused(&sweep(1), "UTF-16");
 }
+
+#[test]
+fn action_sweeps_resume_only_with_the_same_strategy() {
+    let file = Scratch::named("actions");
+    let sweep = format!(
+        "sweep --seeds 1..=4 --ticks 300 --json --resume {}",
+        file.name()
+    );
+    assert_eq!(
+        totals(&fuzz(&format!("{sweep} --actions --replicas 4")))["verdicts"]["converged"],
+        4
+    );
+    assert_eq!(file.text().matches("&replicas=4&").count(), 4);
+    assert_eq!(
+        totals(&fuzz(&format!("{sweep} --actions random --replicas 4")))["resumed"],
+        4
+    );
+    assert_refused(
+        &fuzz(&format!("{sweep} --actions view-change --replicas 4")),
+        "--actions random",
+    );
+}
+
+#[test]
+fn totals_count_lost_ops_and_stalls_by_cause() {
+    let sweep = "sweep --seeds 1..=2 --story a22 --ticks 4000";
+    let totals = &totals(&fuzz(&format!("{sweep} --json")))["totals"];
+    assert_eq!(totals["acked_ops_lost"], 2);
+    assert_eq!(totals["stalls_permanent"]["undecidable-op"], 2);
+    assert!(stdout(&fuzz(sweep)).contains("stalls permanent\n  undecidable-op 2"));
+}

@@ -96,6 +96,9 @@ impl Group {
     pub(super) fn sent(&mut self, replica: ReplicaId, frame: &Frame, report: &mut Report) {
         self.views_rise
             .sent(replica, &frame.message, frame.view, report);
+        if frame.message.kind() == MessageKind::StartViewChange {
+            self.no_needless_view.vote_sent(replica, report.tick);
+        }
         if let Message::DoViewChange(vote) = &frame.message {
             self.honest_stall.voted(replica, frame.view, vote);
         }
@@ -231,6 +234,9 @@ impl Group {
             }
             Note::LeaveVoted { view, cause } => {
                 self.no_needless_view.voted(replica, *view, *cause);
+            }
+            Note::LeaveCounted { from, .. } if *from != replica => {
+                self.no_needless_view.vote_received(*from, report.tick);
             }
             Note::Hosting(HostNote::Overflow { .. }) => self.no_needless_view.disturbed(replica),
             Note::LogAdopted { view, .. } => {

@@ -43,6 +43,8 @@ pub(super) struct NoNeedlessView {
     led: Option<View>,
     /// What each replica gave as its reason when it last voted to leave a view.
     votes: Vec<Option<(View, LeaveCause)>>,
+    /// When each replica last sent a StartViewChange.
+    vote_sent: Vec<Tick>,
     /// To be judged when the tick is over.
     left: Option<Left>,
 }
@@ -58,6 +60,7 @@ impl NoNeedlessView {
             newest: View(0),
             led: Some(View(0)),
             votes: vec![None; count],
+            vote_sent: vec![Tick(0); count],
             left: None,
         }
     }
@@ -73,6 +76,21 @@ impl NoNeedlessView {
     pub(super) fn voted(&mut self, by: ReplicaId, view: View, cause: LeaveCause) {
         if let Some(vote) = self.votes.get_mut(usize::from(by.0)) {
             *vote = Some((view, cause));
+        }
+    }
+
+    pub(super) fn vote_sent(&mut self, by: ReplicaId, now: Tick) {
+        self.vote_sent[usize::from(by.0)] = now;
+    }
+
+    /// A vote that a clog, a hold or a pause delayed may have had a good reason when it was sent.
+    pub(super) fn vote_received(&mut self, from: ReplicaId, now: Tick) {
+        let age = now.0 - self.vote_sent[usize::from(from.0)].0;
+        if self
+            .pace
+            .is_some_and(|pace| age > 20 * u64::from(pace.delay_mean_ticks))
+        {
+            self.disturbed(from);
         }
     }
 

@@ -60,7 +60,10 @@ impl Simulator {
             .any(|&replica| self.superblock_of(replica, group).is_none());
         if is_unheard_of && group != GROUP_METADATA {
             return match self.metadata_stall() {
-                Some(stall) => Ok(expected(stall.cause, &stall.proof)),
+                Some(stall) => Ok(ExpectedStall {
+                    proof: format!("{why}, because {}", stall.proof),
+                    ..stall
+                }),
                 None => Err(why),
             };
         }
