@@ -33,7 +33,14 @@ pub(crate) fn run(arguments: &TraceArgs) -> Result<u8, InputError> {
         let expected = "0 with --format history, because a checker needs every earlier write";
         return Err(InputError::new("--from", from.to_string(), expected));
     }
-    let mut writer = Writer::new(arguments.format);
+    if arguments.tasks && arguments.format != Format::Perfetto {
+        return Err(InputError::new(
+            "--tasks",
+            "used with another format",
+            "--format perfetto",
+        ));
+    }
+    let mut writer = Writer::new(arguments.format, arguments.tasks);
     let mut session = Session::new(run.clone(), Recorder::default())?;
     let is_read = writer.begin(&run, from, to) && write_ticks(&mut session, &mut writer, from, to);
     if is_read {
@@ -51,7 +58,9 @@ fn write_ticks(session: &mut Session, writer: &mut Writer, from: u64, to: u64) -
             return false;
         }
         // The first tick comes with what happened before it.
-        session.advance_ticks(1);
+        if !out::text_is_read(&writer.advance(session, from)) {
+            return false;
+        }
         let record = session.simulator().world().record.borrow();
         let recorder = record.recorder();
         if session.cursor().tick.0 >= from {
@@ -78,19 +87,24 @@ fn write_ticks(session: &mut Session, writer: &mut Writer, from: u64, to: u64) -
 enum Writer {
     Text,
     Jsonl,
-    Perfetto { export: Perfetto, is_first: bool },
+    Perfetto {
+        export: Perfetto,
+        is_first: bool,
+        has_tasks: bool,
+    },
     Shiviz(ShiViz),
     History(History),
 }
 
 impl Writer {
-    fn new(format: Format) -> Self {
+    fn new(format: Format, has_tasks: bool) -> Self {
         match format {
             Format::Text => Self::Text,
             Format::Jsonl => Self::Jsonl,
             Format::Perfetto => Self::Perfetto {
                 export: Perfetto::default(),
                 is_first: true,
+                has_tasks,
             },
             Format::Shiviz => Self::Shiviz(ShiViz::default()),
             Format::History => Self::History(History::default()),
@@ -105,9 +119,16 @@ impl Writer {
                 from,
                 to,
             }),
-            Self::Perfetto { is_first, .. } => {
+            Self::Perfetto {
+                is_first,
+                has_tasks,
+                ..
+            } => {
                 let cluster = run.cluster;
-                let tracks = Perfetto::tracks(cluster.replicas, cluster.clients);
+                let mut tracks = Perfetto::tracks(cluster.replicas, cluster.clients);
+                if *has_tasks {
+                    tracks.extend(Perfetto::shard_tracks(cluster.replicas, run.shards.count));
+                }
                 "{\"displayTimeUnit\":\"ms\",\"traceEvents\":[".to_owned()
                     + &elements(&tracks, is_first)
             }
@@ -115,6 +136,24 @@ impl Writer {
             Self::History(_) => String::new(),
         };
         out::text_is_read(&text)
+    }
+
+    /// Runs one tick, and returns its task slices if they were requested.
+    fn advance(&mut self, session: &mut Session, from: u64) -> String {
+        if let Self::Perfetto {
+            is_first,
+            has_tasks: true,
+            ..
+        } = self
+            && session.cursor().tick.0 + 1 >= from
+        {
+            let slices = session
+                .trace_tick()
+                .map(|tick| Perfetto::task_slices(&tick));
+            return elements(&slices.unwrap_or_default(), is_first);
+        }
+        session.advance_ticks(1);
+        String::new()
     }
 
     /// Replicas that are down when the first tick to print begins.
@@ -135,7 +174,9 @@ impl Writer {
         match self {
             Self::Text => format!("{}\n", row()),
             Self::Jsonl => json_line(&Line::Event(Box::new(row()))),
-            Self::Perfetto { export, is_first } => elements(&export.event(event, &row()), is_first),
+            Self::Perfetto {
+                export, is_first, ..
+            } => elements(&export.event(event, &row()), is_first),
             Self::Shiviz(export) => export.entry(event, &row()).unwrap_or_default(),
             Self::History(history) => history.event(event).unwrap_or_default(),
         }

@@ -31,7 +31,63 @@ pub struct Seeds {
     pub jitter: u64,
 }
 
+/// A child seed that can be replaced during a run. The swarm seed cannot: it is used up before tick 0.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "each names a field of `Seeds`")]
+pub enum Stream {
+    Network,
+    Workload,
+    Executor,
+    EntryShard,
+    Faults,
+    Disk,
+    Clock,
+    Jitter,
+}
+
+impl Stream {
+    /// All streams, in the order they are derived.
+    pub const ALL: [Self; 8] = [
+        Self::Network,
+        Self::Workload,
+        Self::Executor,
+        Self::EntryShard,
+        Self::Faults,
+        Self::Disk,
+        Self::Clock,
+        Self::Jitter,
+    ];
+
+    /// Its name in scripts.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Network => "network",
+            Self::Workload => "workload",
+            Self::Executor => "executor",
+            Self::EntryShard => "entry-shard",
+            Self::Faults => "faults",
+            Self::Disk => "disk",
+            Self::Clock => "clock",
+            Self::Jitter => "jitter",
+        }
+    }
+}
+
 impl Seeds {
+    pub(crate) fn of_mut(&mut self, stream: Stream) -> &mut u64 {
+        match stream {
+            Stream::Network => &mut self.network,
+            Stream::Workload => &mut self.workload,
+            Stream::Executor => &mut self.executor,
+            Stream::EntryShard => &mut self.entry_shard,
+            Stream::Faults => &mut self.faults,
+            Stream::Disk => &mut self.disk,
+            Stream::Clock => &mut self.clock,
+            Stream::Jitter => &mut self.jitter,
+        }
+    }
+
     /// Derives the child seeds of a Run's seed.
     #[must_use]
     pub fn derive(seed: u64) -> Self {

@@ -15,6 +15,7 @@ use crate::sim::executor::Livelock;
 use crate::sim::record::Totals;
 use crate::sim::{Outcome, Settle, Simulator, StopAt};
 use crate::trace::Recorder;
+use crate::trace::schedule::TickSchedule;
 use crate::vsr::message::MessageKind;
 use crate::vsr::mutation::Mutation;
 use crate::workload::Histories;
@@ -125,6 +126,14 @@ impl Session {
             let last = self.simulator.tick().0 + u64::from(ticks) - begun;
             self.advance_to_end_of(Tick(last));
         }
+    }
+
+    /// Like `advance_ticks(1)`, and returns that tick's schedule. Nothing if the engine has failed.
+    pub fn trace_tick(&mut self) -> Option<TickSchedule> {
+        let traced = self.simulator.trace_tick();
+        traced
+            .inspect_err(|&livelock| self.fault = Some(livelock))
+            .ok()
     }
 
     /// Whether it came that far.

@@ -62,6 +62,14 @@ impl Playground {
         self.session.advance_ticks(ticks);
     }
 
+    /// Runs one tick and returns its schedule, poll by poll. Null if the engine has failed.
+    ///
+    /// # Errors
+    /// Only if serialization fails.
+    pub fn trace_tick(&mut self) -> Result<JsValue, JsError> {
+        to_js(&self.session.trace_tick())
+    }
+
     /// Goes on by one event; whether there was one within ten virtual seconds.
     pub fn advance_event(&mut self) -> bool {
         self.session.advance_event(QUIET_TICKS_MAX)

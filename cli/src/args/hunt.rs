@@ -126,6 +126,9 @@ pub(crate) struct TraceArgs {
     /// Output format
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub(crate) format: Format,
+    /// With --format perfetto, add a track per shard with a slice for each task poll
+    #[arg(long)]
+    pub(crate) tasks: bool,
     /// First tick to print
     #[arg(
         long,

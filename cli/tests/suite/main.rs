@@ -7,6 +7,7 @@
 )]
 
 mod cli;
+mod executor;
 mod harness;
 mod history;
 mod hunting;

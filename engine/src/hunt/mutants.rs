@@ -211,6 +211,12 @@ pub const MUTANTS: &[Mutant] = &[
         "unheard",
         &[Property::Durability],
     ),
+    mutant(Mutation::BusyWait, "spin", &[Property::BrokenRule]),
+    mutant(
+        Mutation::BorrowAcrossAwait,
+        "borrow",
+        &[Property::BrokenRule],
+    ),
 ];
 
 /// What came of a schedule without and with its mutation.

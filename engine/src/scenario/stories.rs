@@ -127,6 +127,15 @@ stories! {
     "snapshot"
     "superblock"
     "untold"
+    "tick"
+    "timeouts"
+    "replay"
+    "streams"
+    "hop"
+    "await"
+    "spin"
+    "borrow"
+    "seed211"
     "unheard"
 }
 

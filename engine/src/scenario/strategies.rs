@@ -9,6 +9,7 @@ use super::*;
 use crate::ids::{
     ClientId, Op, PARTITIONS_MAX, Process, ReplicaId, RequestNumber, TICK_MAX, Tick, View,
 };
+use crate::prng::Stream;
 use crate::process_set::ProcessSet;
 use crate::vsr::kind::KindSet;
 use crate::vsr::message::MessageKind;
@@ -216,8 +217,10 @@ fn verb() -> impl Strategy<Value = Verb> {
         (client(), option::of(replica())).prop_map(|(client, to)| Verb::Write(client, to)),
         client().prop_map(Verb::Enqueue),
         client().prop_map(Verb::ReadBack),
-        (client(), "[a-z0-9-]{1,8}|.{1,25}")
-            .prop_map(|(client, text)| Verb::Send(client, super::MessageText::new(&text).unwrap())),
+        (client(), "[a-z0-9-]{1,8}|.{1,25}").prop_map(|(client, text)| Verb::Send(
+            client,
+            super::MessageText::new(&text).expect("1 to 100 bytes")
+        )),
         (client(), option::of(replica())).prop_map(|(client, to)| Verb::Read(client, to)),
         client().prop_map(Verb::Create),
         client().prop_map(Verb::Delete),
@@ -226,6 +229,9 @@ fn verb() -> impl Strategy<Value = Verb> {
         set.prop_map(|(setting, value)| Verb::Set(setting, value)),
         (0..4_usize).prop_map(|place| Verb::Profile(Profile::ALL[place])),
         (1..=u32::MAX).prop_map(Verb::Luck),
+        (1..=u32::MAX, 0..Stream::ALL.len())
+            .prop_map(|(luck, place)| Verb::Reseed(luck, Stream::ALL[place])),
+        (1..=u32::MAX, 1..=u32::MAX).prop_map(|(poll, task)| Verb::Pick(poll, task)),
         Just(Verb::Settle),
         Just(Verb::EndStory),
         (0..Mutation::ALL.len(), any::<bool>())

@@ -21,6 +21,7 @@ use super::values::Cluster;
 use crate::error::InputError;
 use crate::ids::{ClientId, Op, Process, REPLICAS_MAX, ReplicaId};
 use crate::journal::COPIES;
+use crate::prng::Stream;
 use crate::vsr::kind::KindSet;
 use crate::vsr::mutation::Mutation;
 
@@ -367,6 +368,20 @@ verbs! {
         condition: Condition = Condition::parse(condition)?,
         on: bool = off.is_empty()
     ), "{condition}{}", or_off(on);
+
+    /// Reseeds one PRNG stream and leaves the others alone.
+    "luck" ["luck.5.network"] "a positive number and the one stream to reseed"
+    [luck, stream] => Reseed(
+        luck: u32 = number_u32(luck, 1, u32::MAX)?,
+        stream: Stream = parse_stream(stream)?
+    ), ".{luck}.{}", stream.name();
+
+    /// Overrides the seed's choice at one poll of this tick. Polls and ready tasks count from 1.
+    "pick" ["pick.3.2"] "a poll of this tick and a position in its ready set"
+    [poll, task] => Pick(
+        poll: u32 = number_u32(poll, 1, u32::MAX)?,
+        task: u32 = number_u32(task, 1, u32::MAX)?
+    ), ".{poll}.{task}";
 }
 
 /// Other names that are accepted for a verb. Output always uses the verb's own name, which is part of the run hash.
@@ -410,6 +425,14 @@ fn names() -> impl Iterator<Item = &'static str> {
         "expect-" => "expect-CONDITION",
         "never-" => "never-CONDITION",
         name => name,
+    })
+}
+
+fn parse_stream(text: &str) -> Result<Stream, Problem> {
+    let stream = Stream::ALL.into_iter().find(|it| it.name() == text);
+    stream.ok_or_else(|| {
+        let names = Stream::ALL.map(Stream::name).join(", ");
+        Problem::new(shown(text), format!("one of {names}"))
     })
 }
 
@@ -488,6 +511,7 @@ impl Named for u8 {}
 impl Named for u32 {}
 impl Named for Op {}
 impl Named for Part {}
+impl Named for Stream {}
 impl Named for KindSet {}
 impl Named for Skew {}
 impl Named for MessageText {}

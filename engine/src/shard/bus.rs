@@ -5,9 +5,10 @@ use std::future::Future;
 use std::ops::Range;
 use std::pin::Pin;
 
-use crate::ids::GroupId;
+use crate::ids::{GroupId, ShardId};
 use crate::journal::{Block, Sector};
-use crate::vsr::message::Frame;
+use crate::shard::task::TaskKind;
+use crate::vsr::message::{Frame, MessageKind};
 use crate::vsr::note::Note;
 
 /// A task that runs beside the pump.
@@ -60,6 +61,10 @@ pub trait MessageBus: Clone + 'static {
     fn sleep(&self, duration_micros: u64) -> Self::Sleep;
     /// Runs a task beside the pump, until it ends or the replica crashes.
     fn spawn(&self, task: Task);
+    /// Like `spawn`, and tells observers what the task is for.
+    fn spawn_as(&self, _kind: TaskKind, task: Task) {
+        self.spawn(task);
+    }
     /// The time of day as this replica believes, in microseconds since 1970.
     fn realtime_micros(&self) -> u64;
     /// Sends a frame to a replica.
@@ -91,6 +96,10 @@ pub trait MessageBus: Clone + 'static {
     fn note(&self, group: GroupId, note: Note);
     /// Tells that a shard forwarded a frame to another.
     fn hopped(&self);
+    /// Like `hopped`, and tells observers what went where.
+    fn hopped_to(&self, _owner: ShardId, _kind: MessageKind) {
+        self.hopped();
+    }
     /// Tells that something was done to its end.
     fn step(&self, step: Step);
 }

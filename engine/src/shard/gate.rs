@@ -11,6 +11,7 @@ use crate::shard::front::{Account, Front};
 use crate::shard::group::{Group, GroupHandle};
 use crate::shard::host::Host;
 use crate::shard::requests::take_in;
+use crate::shard::task::TaskKind;
 use crate::vsr::io::Input;
 use crate::vsr::login::{Login, LoginJudged};
 use crate::vsr::message::{Frame, Message, Rejection, Request};
@@ -82,10 +83,11 @@ impl<B: MessageBus> Gate<'_, B> {
             return;
         };
         let (bus, host) = (self.bus.clone(), Rc::clone(self.host));
-        self.bus.spawn(Box::pin(async move {
+        let task = Box::pin(async move {
             bus.sleep(CHECK_MICROS).await;
             end_login(&bus, &host, &front, login, (since, before));
-        }));
+        });
+        self.bus.spawn_as(TaskKind::Login, task);
     }
 }
 

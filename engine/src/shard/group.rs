@@ -10,10 +10,11 @@ use std::rc::Rc;
 use crate::ids::{Checksum, ClientId, GroupId, Incarnation, Op, Process, ReplicaId, View};
 use crate::journal::{self, Block, COPIES, Sector, Zone};
 use crate::machine::Machine;
-use crate::shard::bus::MessageBus;
+use crate::shard::bus::{MessageBus, Task};
 use crate::shard::mailbox::{Completion, Mailbox};
 use crate::shard::notes::Notes;
 use crate::shard::storage;
+use crate::shard::task::{TaskKind, borrowing, busy_waiting};
 use crate::vsr::host_note::Newcomer;
 use crate::vsr::io::{Effect, Input, Superblock};
 use crate::vsr::message::{Frame, Message, Prepare};
@@ -347,7 +348,7 @@ impl<B: MessageBus> GroupHandle<B> {
         };
         let (bus, mailbox, group) = (self.bus.clone(), Rc::clone(&self.mailbox), self.id);
         let writing = self.writers.take();
-        self.bus.spawn(Box::pin(async move {
+        let task = Box::pin(async move {
             let checksum = prepare.header.checksum;
             let header = Rc::clone(&prepare.header);
             let prepares = journal::address(group, Zone::Prepares, place);
@@ -362,7 +363,21 @@ impl<B: MessageBus> GroupHandle<B> {
                 op,
                 checksum,
             });
-        }));
+        });
+        self.spawn_append(op, task);
+    }
+
+    fn spawn_append(&self, op: Op, mut task: Task) {
+        let mutations = self.group.borrow().replica.mutations();
+        let mutation = Mutation::BusyWait;
+        if mutations.contains(mutation) {
+            self.bus.note(self.id, Note::Mutated { mutation });
+            task = busy_waiting(task);
+        }
+        if mutations.contains(Mutation::BorrowAcrossAwait) {
+            task = borrowing(self.lease(), task);
+        }
+        self.bus.spawn_as(TaskKind::Append(self.id, op), task);
     }
 
     /// Each snapshot needs room of its own. On a full disk it waits for that, and with it the checkpoint and
@@ -372,7 +387,7 @@ impl<B: MessageBus> GroupHandle<B> {
         let (bus, mailbox, group) = (self.bus.clone(), Rc::clone(&self.mailbox), self.id);
         let hosted = Rc::downgrade(&self.group);
         let writing = self.writers.take();
-        self.bus.spawn(Box::pin(async move {
+        let task = Box::pin(async move {
             let (op, checksum) = (snapshot.op(), snapshot.checksum);
             let address = journal::address(group, Zone::Snapshots, place);
             let newcomer = Newcomer::Snapshot { op };
@@ -388,7 +403,8 @@ impl<B: MessageBus> GroupHandle<B> {
                 op,
                 checksum,
             });
-        }));
+        });
+        self.bus.spawn_as(TaskKind::Snapshot(group), task);
     }
 
     /// Half of the copies are synced before the others are touched: a crash may tear what is being
@@ -411,7 +427,7 @@ impl<B: MessageBus> GroupHandle<B> {
         };
         let (bus, mailbox, group) = (self.bus.clone(), Rc::clone(&self.mailbox), self.id);
         let writing = self.writers.take();
-        self.bus.spawn(Box::pin(async move {
+        let task = Box::pin(async move {
             let sequence = superblock.sequence;
             for half in order.chunks(written_together) {
                 let write = |&copy: &u32| {
@@ -426,7 +442,8 @@ impl<B: MessageBus> GroupHandle<B> {
             }
             drop(writing);
             mailbox.push_completion(Completion::Superblock { group, sequence });
-        }));
+        });
+        self.bus.spawn_as(TaskKind::Superblock(group), task);
     }
 
     /// Reads what was asked for from the journal, sends what is still there, and ends the answer.
@@ -443,7 +460,7 @@ impl<B: MessageBus> GroupHandle<B> {
         };
         let (bus, mailbox, group) = (self.bus.clone(), Rc::clone(&self.mailbox), self.id);
         let lease = self.lease();
-        self.bus.spawn(Box::pin(async move {
+        let task = Box::pin(async move {
             let addresses = entries
                 .iter()
                 .map(|&(op, _)| journal::address(group, Zone::Prepares, journal::slot(op, slots)));
@@ -472,7 +489,8 @@ impl<B: MessageBus> GroupHandle<B> {
             let message = Message::repair_done(from, through, checkpoint, has_first);
             bus.send_to_replica(sender.frame(receiver, view, message));
             drop(lease);
-        }));
+        });
+        self.bus.spawn_as(TaskKind::Repair(group), task);
     }
 }
 

@@ -226,6 +226,14 @@ impl Mailbox {
         }
     }
 
+    /// Whether a push wakes this task.
+    pub(crate) fn wakes(&self, task: &Waker) -> bool {
+        self.waker
+            .borrow()
+            .as_ref()
+            .is_some_and(|it| it.data() == task.data())
+    }
+
     fn wake(&self) {
         if let Some(waker) = &*self.waker.borrow() {
             waker.wake_by_ref();

@@ -24,6 +24,7 @@ pub mod secrets;
 mod shards_tests;
 pub mod start;
 mod storage;
+mod task;
 
 pub use group::{Group, GroupHandle, Lease, Leases};
 pub use host::Host;
@@ -31,3 +32,4 @@ pub use mailbox::{Completion, Mailbox, Room};
 pub use mesh::{METADATA_SHARD, Mesh, Overflow, owner};
 pub use parked::PARKED_FRAMES_MAX;
 pub use pump::Shard;
+pub use task::TaskKind;

@@ -20,6 +20,7 @@ use crate::shard::mailbox::{Completion, Item, Mailbox};
 use crate::shard::mesh::{METADATA_SHARD, Mesh};
 use crate::shard::parked::Parked;
 use crate::shard::requests::take_in;
+use crate::shard::task::TaskKind;
 use crate::vsr::host_note::HostNote;
 use crate::vsr::io::Input;
 use crate::vsr::message::Frame;
@@ -124,8 +125,9 @@ impl<B: MessageBus> Shard<B> {
     /// A packet lands on any shard: what is not its own goes to the owner, and is no step of a person
     /// before that has handled it.
     fn on_frame(&mut self, frame: Frame) {
-        if self.mesh.owner(frame.group) != self.id {
-            self.forward(frame);
+        let owner = self.mesh.owner(frame.group);
+        if owner != self.id {
+            self.forward(frame, owner);
             return;
         }
         match self.group(frame.group) {
@@ -153,7 +155,7 @@ impl<B: MessageBus> Shard<B> {
         }
     }
 
-    fn forward(&self, frame: Frame) {
+    fn forward(&self, frame: Frame, owner: ShardId) {
         let (id, kind, from) = (frame.group, frame.message.kind(), sender(&frame));
         let mutation = Mutation::NoWake;
         if self.boot.rules.borrow().mutations.contains(mutation) {
@@ -161,7 +163,7 @@ impl<B: MessageBus> Shard<B> {
             self.bus.note(id, Note::Mutated { mutation });
         }
         match self.mesh.forward(frame) {
-            Ok(()) => self.bus.hopped(),
+            Ok(()) => self.bus.hopped_to(owner, kind),
             Err(overflow) => {
                 let note = HostNote::Overflow {
                     kind,
@@ -215,9 +217,10 @@ impl<B: MessageBus> Shard<B> {
                 continue;
             }
             let (bus, boot) = (self.bus.clone(), Rc::clone(&self.boot));
-            self.bus.spawn(Box::pin(async move {
+            let task = Box::pin(async move {
                 bring_up(&bus, &boot, id, Some(durability)).await;
-            }));
+            });
+            self.bus.spawn_as(TaskKind::Open(id), task);
         }
         self.catalogue = Some(catalogue);
         self.remove_gone();
@@ -290,16 +293,20 @@ impl<B: MessageBus> Shard<B> {
         }
         for id in gone {
             if self.host.get(id).is_some_and(|group| group.is_held()) {
-                // A task comes back to it: look again soon.
-                self.looked_at = None;
-                continue;
+                let mutation = Mutation::BorrowAcrossAwait;
+                if !self.boot.rules.borrow().mutations.contains(mutation) {
+                    // A task comes back to it: look again soon.
+                    self.looked_at = None;
+                    continue;
+                }
+                self.bus.note(id, Note::Mutated { mutation });
             }
             match self.host.remove(id) {
                 Ok(()) => self.bus.note(id, Note::Hosting(HostNote::Removed)),
                 Err(StillHeld) => self.bus.note(
                     id,
                     Note::RuleBroken {
-                        rule: "a group must not be removed while a task holds it",
+                        rule: "a topic partition must not be removed while a task borrows it",
                         op: Op(0),
                     },
                 ),

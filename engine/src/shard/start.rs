@@ -9,12 +9,13 @@ use crate::shard::boot::{Boot, bring_up};
 use crate::shard::bus::MessageBus;
 use crate::shard::mesh::METADATA_SHARD;
 use crate::shard::pump::Shard;
+use crate::shard::task::TaskKind;
 
 /// Starts a pump a shard.
 pub fn start_pumps<B: MessageBus>(bus: &B, boot: &Rc<Boot<B>>) {
     for id in boot.mesh.shards() {
         let shard = Shard::new(bus.clone(), Rc::clone(boot), id);
-        bus.spawn(Box::pin(shard.pump()));
+        bus.spawn_as(TaskKind::Pump(id), Box::pin(shard.pump()));
     }
 }
 
@@ -30,9 +31,10 @@ pub async fn boot_and_run<B: MessageBus>(bus: B, boot: Rc<Boot<B>>) {
     for shard in boot.mesh.shards().filter(|&shard| shard != METADATA_SHARD) {
         let own = owned(&boot, &found, shard);
         let (bus, boot) = (bus.clone(), Rc::clone(&boot));
-        bus.clone().spawn(Box::pin(
-            async move { bring_up_all(&bus, &boot, own).await },
-        ));
+        bus.clone().spawn_as(
+            TaskKind::Boot(shard),
+            Box::pin(async move { bring_up_all(&bus, &boot, own).await }),
+        );
     }
     let own = owned(&boot, &found, METADATA_SHARD);
     bring_up_all(&bus, &boot, own).await;

@@ -395,6 +395,8 @@ impl Simulator {
             | Verb::Set(..)
             | Verb::Profile(_)
             | Verb::Luck(_)
+            | Verb::Reseed(..)
+            | Verb::Pick(..)
             | Verb::Settle
             | Verb::EndStory
             | Verb::Expect(..)
@@ -468,6 +470,11 @@ impl Simulator {
                 self.end_holds_without_dice();
             }
             Verb::Luck(luck) => self.change_luck(luck),
+            Verb::Reseed(luck, stream) => self.reseed(luck, stream),
+            Verb::Pick(poll, task) => {
+                let poll = self.world.executor.polls() + u64::from(poll);
+                self.choices.override_poll(poll, task.saturating_sub(1));
+            }
             Verb::EndStory => self.cancel_story(),
             Verb::Settle => self.begin_settling(),
             Verb::Mutate(mutation, on) => {

@@ -2,6 +2,8 @@
 //! one at a time, drawn uniformly, so that a seed explores one interleaving and finds it again.
 //! Must never know what its tasks do, nor move time.
 
+mod inspect;
+
 use std::cell::RefCell;
 use std::future::Future;
 use std::pin::Pin;
@@ -12,8 +14,10 @@ use std::task::{Context, Wake, Waker};
 
 use thiserror::Error;
 
+pub(super) use self::inspect::LiveTask;
 use crate::digest::RunHash;
 use crate::prng::{Draw, Purpose};
+use crate::shard::TaskKind;
 
 /// Most polls of a round. A round that needs more waits for something that will never come.
 pub const POLLS_PER_ROUND_MAX: u32 = 100_000;
@@ -72,6 +76,8 @@ pub struct ChoiceSource {
     seed: u64,
     tick: u64,
     choices: u64,
+    /// For this tick: a poll number, and the index in the ready set that replaces the draw.
+    overrides: Vec<(u64, u32)>,
 }
 
 struct Inner {
@@ -112,6 +118,7 @@ struct Slot {
 
 struct Task {
     owner: u16,
+    kind: TaskKind,
     signal: Arc<Signal>,
     /// Out of the slot while it is polled.
     body: Option<Body>,
@@ -143,7 +150,15 @@ impl Executor {
 
     /// Stages a task; it joins the ready ones, in order of arrival, at the next turn.
     pub fn spawn(&self, owner: u16, future: impl Future<Output = ()> + 'static) -> TaskId {
-        let future = Box::pin(future);
+        self.spawn_as(owner, TaskKind::Unnamed, Box::pin(future))
+    }
+
+    pub(super) fn spawn_as(
+        &self,
+        owner: u16,
+        kind: TaskKind,
+        future: Pin<Box<dyn Future<Output = ()>>>,
+    ) -> TaskId {
         let mut state = self.inner.state.borrow_mut();
         state.hash.fold(MARK_SPAWN);
         state.hash.fold(u64::from(owner));
@@ -156,6 +171,7 @@ impl Executor {
         let waker = Waker::from(Arc::clone(&signal));
         state.slots[id.slot as usize].task = Some(Task {
             owner,
+            kind,
             signal,
             body: Some(Body { future, waker }),
         });
@@ -220,7 +236,9 @@ impl Executor {
         if state.polls_of_round >= POLLS_PER_ROUND_MAX {
             return Err(state.livelock());
         }
-        let id = state.ready.remove(choices.pick(ready) as usize);
+        let id = state
+            .ready
+            .remove(choices.pick(ready, state.polls + 1) as usize);
         state.polls_of_round += 1;
         state.polls += 1;
         state.hash.fold(state.polls);
@@ -351,6 +369,7 @@ impl ChoiceSource {
             seed,
             tick: 0,
             choices: 0,
+            overrides: Vec::new(),
         }
     }
 
@@ -363,15 +382,31 @@ impl ChoiceSource {
     pub fn enter_tick(&mut self, tick: u64) {
         self.tick = tick;
         self.choices = 0;
+        self.overrides.clear();
+    }
+
+    /// Makes a poll of this tick run the task at `index` of the ready set, if there is one.
+    pub(super) fn override_poll(&mut self, poll: u64, index: u32) {
+        self.overrides.push((poll, index));
     }
 
     /// One of `ready` tasks. Draws nothing where there is no choice.
-    fn pick(&mut self, ready: u32) -> u32 {
+    fn pick(&mut self, ready: u32, poll: u64) -> u32 {
         if ready == 1 {
             return 0;
         }
-        let key = [self.tick, self.choices];
+        let drawn = self.draw(ready);
         self.choices += 1;
+        let chosen = self
+            .overrides
+            .iter()
+            .rfind(|&&(at, index)| at == poll && index < ready);
+        chosen.map_or(drawn, |&(_, index)| index)
+    }
+
+    #[inline]
+    fn draw(&self, ready: u32) -> u32 {
+        let key = [self.tick, self.choices];
         Draw::keyed(self.seed, Purpose::Schedule, key).below(ready)
     }
 }

@@ -2,19 +2,29 @@
 //! before: packets on their way stay due when they were.
 
 use crate::ids::ReplicaId;
-use crate::prng::Seeds;
+use crate::prng::{Seeds, Stream};
 use crate::shard::boot::jitter;
 use crate::sim::simulator::Simulator;
 
 impl Simulator {
     pub(super) fn change_luck(&mut self, luck: u32) {
-        self.seeds = Seeds::derive(self.run.seed).with_luck(luck);
-        self.network.set_seed(self.seeds.network);
-        self.generator.set_seed(self.seeds.workload);
-        self.choices.set_seed(self.seeds.executor);
-        for replica in self.replica_ids() {
-            self.world.disk(replica).set_seed(self.seeds.disk);
-            self.redraw_jitter(replica);
+        for stream in Stream::ALL {
+            self.reseed(luck, stream);
+        }
+    }
+
+    pub(super) fn reseed(&mut self, luck: u32, stream: Stream) {
+        let seed = *Seeds::derive(self.run.seed).with_luck(luck).of_mut(stream);
+        *self.seeds.of_mut(stream) = seed;
+        let replicas = self.replica_ids();
+        match stream {
+            Stream::Network => self.network.set_seed(seed),
+            Stream::Workload => self.generator.set_seed(seed),
+            Stream::Executor => self.choices.set_seed(seed),
+            Stream::Disk => replicas.for_each(|replica| self.world.disk(replica).set_seed(seed)),
+            Stream::Jitter => replicas.for_each(|replica| self.redraw_jitter(replica)),
+            // These are read from `seeds` at each draw.
+            Stream::EntryShard | Stream::Faults | Stream::Clock => {}
         }
     }
 

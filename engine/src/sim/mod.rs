@@ -42,6 +42,7 @@ pub(crate) mod requests;
 #[cfg(test)]
 mod roster_tests;
 pub mod round_trip;
+mod schedule;
 pub mod sets;
 mod settle;
 mod shelf;

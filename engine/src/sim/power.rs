@@ -5,11 +5,13 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use crate::ids::{GROUP_METADATA, GroupId, Incarnation, ReplicaId, Tick};
+use crate::ids::{GROUP_METADATA, GroupId, Incarnation, Op, ReplicaId, Tick};
 use crate::journal::{self, Block, COPIES, Zone};
 use crate::shard::boot::{Boot, start_group};
+use crate::shard::bus::MessageBus;
 use crate::shard::front::Front;
 use crate::shard::start::{boot_and_run, start_pumps};
+use crate::shard::{METADATA_SHARD, TaskKind};
 use crate::sim::disk::Disk;
 use crate::sim::disk_faults::Outage;
 use crate::sim::shell::secrets_of;
@@ -17,7 +19,8 @@ use crate::sim::simulator::{Place, Simulator, mesh_of};
 use crate::sim::world::SimBus;
 use crate::trace::EventKind;
 use crate::vsr::io::{Durability, Superblock};
-use crate::vsr::mutation::Rules;
+use crate::vsr::mutation::{Mutation, Rules};
+use crate::vsr::note::Note;
 use crate::vsr::{Replica, Roster};
 
 /// How long a supervisor waits before it starts a replica again whose process ended itself: a second,
@@ -139,6 +142,27 @@ impl Simulator {
         }
     }
 
+    /// Turns a spent poll budget into a failed assertion of a replica that is still busy, so that the run can go on.
+    /// Returns false if no spinning task was injected: then the livelock is a bug of the engine.
+    #[cold]
+    pub(super) fn halt_spinning_replica(&mut self) -> bool {
+        let is_injected = self.world.record.borrow().mutation_hits[Mutation::BusyWait.place()] > 0;
+        let owner = self
+            .world
+            .executor
+            .first_ready_owner()
+            .filter(|_| is_injected);
+        let Some(replica) = self.replica_ids().find(|it| Some(u16::from(it.0)) == owner) else {
+            return false;
+        };
+        let rule = "tasks must go idle within the poll budget";
+        self.bus(replica)
+            .note(GROUP_METADATA, Note::RuleBroken { rule, op: Op(0) });
+        self.end_those_done_for();
+        self.world.count_step();
+        true
+    }
+
     /// Supervisors start whom they have waited long enough for, one a call. Whether there was one.
     pub(super) fn supervise(&mut self) -> bool {
         let now = self.tick;
@@ -162,6 +186,7 @@ impl Simulator {
         replica: ReplicaId,
         end: fn(&Disk<Block>) -> Outage<Block>,
     ) -> (u32, u32) {
+        self.world.probe.record(|| self.crash_effect(replica));
         self.world.executor.abort_owner(u16::from(replica.0));
         self.world.executor.pause(u16::from(replica.0), false);
         self.record_memory_lost(replica);
@@ -233,9 +258,8 @@ impl Simulator {
             replica,
             incarnation: next_life,
         });
-        self.world
-            .executor
-            .spawn(u16::from(replica.0), boot_and_run(bus, boot));
+        let task = Box::pin(boot_and_run(bus.clone(), boot));
+        bus.spawn_as(TaskKind::Boot(METADATA_SHARD), task);
     }
 
     /// Whether a replica runs with another roster than the cluster's.

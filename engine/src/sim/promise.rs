@@ -37,6 +37,15 @@ pub fn promise<T>() -> (Resolver<T>, Promise<T>) {
 }
 
 impl<T> Resolver<T> {
+    /// Whether this task awaits the promise.
+    pub(super) fn wakes(&self, task: &Waker) -> bool {
+        self.cell
+            .borrow()
+            .waker
+            .as_ref()
+            .is_some_and(|it| it.data() == task.data())
+    }
+
     /// Gives the value and wakes whoever waits.
     pub fn resolve(self, value: T) {
         let mut cell = self.cell.borrow_mut();

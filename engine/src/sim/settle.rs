@@ -120,7 +120,13 @@ impl Simulator {
             (None, _)
             | (
                 _,
-                Verb::Settle | Verb::EndStory | Verb::Luck(_) | Verb::Expect(..) | Verb::Never(..),
+                Verb::Settle
+                | Verb::EndStory
+                | Verb::Luck(_)
+                | Verb::Reseed(..)
+                | Verb::Pick(..)
+                | Verb::Expect(..)
+                | Verb::Never(..),
             ) => false,
             (
                 Some(settle),

@@ -1,5 +1,5 @@
-//! The simulator: assembles the world and drives it, tick by tick, in the order of the design's
-//! section 5, able to stop after any event. Must never decide anything for a replica.
+//! The simulator: assembles the world and drives it, tick by tick, in the order given in
+//! docs/executor.md, able to stop after any event. Must never decide anything for a replica.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -32,6 +32,7 @@ use crate::sim::story::StoryLane;
 use crate::sim::timer::ReplicaClock;
 use crate::sim::world::{Outgoing, SimBus, World};
 use crate::trace::Recorder;
+use crate::trace::schedule::ScheduleEffect;
 use crate::vsr::message::{Frame, MessageKind};
 use crate::workload::{AuditorOptions, Auditors, Generator, Load};
 
@@ -114,7 +115,7 @@ impl Known {
 
 /// Where inside a tick the simulator stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Phase {
+pub(super) enum Phase {
     /// Between ticks.
     Begin,
     /// Story, acts, nemesis and workload act.
@@ -175,7 +176,7 @@ pub struct Simulator {
     pub(super) fault_mask: Option<FaultMask>,
     pub(super) warming: Option<Warming>,
     pub(super) choices: ChoiceSource,
-    phase: Phase,
+    pub(super) phase: Phase,
     pub(super) client_outbox: Vec<Outgoing>,
     pub(super) client_effects: Vec<LaneEffect>,
     livelock: Option<Livelock>,
@@ -330,7 +331,8 @@ impl Simulator {
     }
 
     /// One phase, or as much of it as comes before a stop.
-    fn run_phase(&mut self, stop: StopAt, steps: u64) -> Result<(), Livelock> {
+    #[inline(always)]
+    pub(super) fn run_phase(&mut self, stop: StopAt, steps: u64) -> Result<(), Livelock> {
         match self.phase {
             Phase::Begin => {
                 self.tick = Tick(self.tick.0 + 1);
@@ -380,10 +382,15 @@ impl Simulator {
         Ok(())
     }
 
+    #[inline]
     fn fire_timers(&mut self) {
         self.world.clock.advance(TICK_MICROS);
         while let Some(fired) = self.world.clock.fire_next() {
             self.world.executor.note_timer(fired.sequence);
+            self.world.probe.record(|| ScheduleEffect::Timer {
+                sequence: fired.sequence,
+                disk: fired.alarm.map(|alarm| alarm.owner),
+            });
             if let Some(alarm) = fired.alarm {
                 let replica = ReplicaId(u8::try_from(alarm.owner).unwrap_or(u8::MAX));
                 self.world.disk(replica).complete(alarm.number);
@@ -397,6 +404,7 @@ impl Simulator {
             match self.world.executor.poll_one(&mut self.choices) {
                 Ok(Turn::Idle) => return Ok(true),
                 Ok(Turn::Polled { .. }) => self.end_those_done_for(),
+                Err(_) if self.halt_spinning_replica() => {}
                 Err(livelock) => {
                     self.livelock = Some(livelock);
                     return Err(livelock);
@@ -410,6 +418,7 @@ impl Simulator {
 
     // The end of a tick.
 
+    #[inline]
     fn end_tick(&mut self) {
         self.world.record.borrow_mut().end_steps();
         for replica in (0..self.run.cluster.replicas).map(ReplicaId) {

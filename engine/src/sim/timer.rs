@@ -206,6 +206,16 @@ impl Clock {
         (next != u64::MAX).then_some(next)
     }
 
+    /// When a timer next wakes this task, in microseconds since the start.
+    pub(super) fn deadline_of(&self, task: &Waker) -> Option<u64> {
+        let timers = self.inner.timers.borrow();
+        let own = timers.heap.iter().filter(|timer| match &timer.what {
+            What::Sleep(cell) => cell.waker.borrow().as_ref().map(Waker::data) == Some(task.data()),
+            What::Alarm(_) => false,
+        });
+        own.map(|timer| timer.deadline_micros).min()
+    }
+
     /// Timers set and neither fired nor swept.
     #[must_use]
     pub fn timers(&self) -> usize {

@@ -12,6 +12,7 @@ use crate::sim::lane::LaneEffect;
 use crate::sim::packet::{Arrival, Packet, Payload, SubmitReport};
 use crate::sim::simulator::{Parcel, Simulator, StopAt};
 use crate::sim::world::Outgoing;
+use crate::trace::schedule::ScheduleEffect;
 use crate::trace::{EventKind, Fate};
 use crate::vsr::message::Frame;
 use crate::workload::Drawn;
@@ -69,6 +70,12 @@ impl Simulator {
         let entry = self.entry_shard(replica, from, packet.draw_key);
         let frame = packet.payload.frame.as_ref().clone();
         if place.mesh.mailbox(entry).push_frame(frame) {
+            self.world.probe.record(|| ScheduleEffect::Arrival {
+                replica,
+                message: packet.payload.kind().name(),
+                entry,
+                owner: place.mesh.owner(packet.payload.group()),
+            });
             Fate::Delivered
         } else {
             Fate::InboxFull

@@ -5,17 +5,20 @@ use std::cell::{Cell, RefCell};
 use std::ops::Range;
 use std::rc::Rc;
 
-use crate::ids::{GroupId, ReplicaId, TICK_MICROS};
+use crate::ids::{GroupId, ReplicaId, ShardId, TICK_MICROS};
 use crate::journal::{Block, Sector};
 use crate::oracle::Replicas;
+use crate::shard::TaskKind;
 use crate::shard::bus::{DiskFull, MessageBus, ReadFailed, Step, SyncFailed, Task};
 use crate::sim::disk::{Disk, DiskOptions};
 use crate::sim::executor::Executor;
 use crate::sim::promise::Promise;
 use crate::sim::record::Record;
+use crate::sim::schedule::{Probe, task_name};
 use crate::sim::timer::{Clock, ReplicaClock, Sleep};
 use crate::trace::EventKind;
-use crate::vsr::message::Frame;
+use crate::trace::schedule::ScheduleEffect;
+use crate::vsr::message::{Frame, MessageKind};
 use crate::vsr::note::Note;
 
 /// A frame on its way to the network, and the event that made its sender send it.
@@ -34,6 +37,7 @@ pub struct World {
     pub executor: Executor,
     /// Everything that is recorded.
     pub record: RefCell<Record>,
+    pub(super) probe: Probe,
     disks: Vec<Disk<Block>>,
     outboxes: Vec<RefCell<Vec<Outgoing>>>,
     steps: Cell<u64>,
@@ -53,6 +57,7 @@ impl World {
             clock,
             executor: Executor::new(),
             record: RefCell::new(record),
+            probe: Probe::default(),
             disks,
             outboxes: (0..replica_count).map(|_| RefCell::default()).collect(),
             steps: Cell::new(0),
@@ -162,7 +167,18 @@ impl MessageBus for SimBus {
     }
 
     fn spawn(&self, task: Task) {
-        self.world.executor.spawn(u16::from(self.replica.0), task);
+        self.spawn_as(TaskKind::Unnamed, task);
+    }
+
+    fn spawn_as(&self, kind: TaskKind, task: Task) {
+        let replica = self.replica;
+        self.world.probe.record(|| ScheduleEffect::Spawn {
+            replica,
+            name: task_name(kind),
+        });
+        self.world
+            .executor
+            .spawn_as(u16::from(replica.0), kind, task);
     }
 
     fn realtime_micros(&self) -> u64 {
@@ -220,6 +236,14 @@ impl MessageBus for SimBus {
 
     fn hopped(&self) {
         self.world.record.borrow_mut().counted.hops += 1;
+    }
+
+    fn hopped_to(&self, owner: ShardId, kind: MessageKind) {
+        self.world.probe.record(|| ScheduleEffect::Hop {
+            message: kind.name(),
+            owner,
+        });
+        self.hopped();
     }
 
     fn step(&self, step: Step) {

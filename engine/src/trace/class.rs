@@ -162,6 +162,8 @@ fn is_big_act(act: &Act) -> bool {
         | Verb::Release(_)
         | Verb::Profile(_)
         | Verb::Luck(_)
+        | Verb::Reseed(..)
+        | Verb::Pick(..)
         | Verb::Settle
         | Verb::EndStory
         | Verb::Corrupt(..)

@@ -13,6 +13,7 @@ mod reasons;
 mod recorder;
 mod rosters;
 mod rule_words;
+pub mod schedule;
 mod script;
 mod series;
 mod shiviz;
@@ -30,6 +31,7 @@ pub use script::{act_in_brief, step as story_step};
 pub use series::{SecondFrame, Series, SlowReply};
 pub use shiviz::{HEADER as SHIVIZ_HEADER, ShiViz};
 pub use text::{Context, Row, describe};
+pub(crate) use words::group as group_label;
 
 #[cfg(all(test, not(target_arch = "wasm32")))]
 #[path = "export_tests.rs"]

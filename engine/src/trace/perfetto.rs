@@ -9,9 +9,10 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use super::event::{Event, EventKind, Fate};
+use super::schedule::TickSchedule;
 use super::text::Row;
 use super::words::group;
-use crate::ids::{ClientId, Process, ReplicaId, TICK_MICROS, Tick};
+use crate::ids::{ClientId, Process, ReplicaId, ShardId, TICK_MICROS, Tick};
 
 /// The one process of the trace; its threads are the tracks.
 const CLUSTER: u32 = 1;
@@ -81,6 +82,44 @@ impl Perfetto {
             ));
         }
         tracks
+    }
+
+    /// The names of the tracks that [`Perfetto::task_slices`] uses.
+    #[must_use]
+    pub fn shard_tracks(replicas: u8, shards: u8) -> Vec<TraceEvent> {
+        let all = (0..replicas).flat_map(|replica| (0..shards).map(move |shard| (replica, shard)));
+        let tracks = all.map(|(replica, shard)| {
+            let tid = shard_track(ReplicaId(replica), ShardId(shard));
+            let name = Value::Text(format!("replica {replica} shard {shard}"));
+            named("thread_name", tid, "name", name)
+        });
+        tracks.collect()
+    }
+
+    /// One slice per poll. Polls take no virtual time, so they are spread over their tick in order.
+    #[must_use]
+    pub fn task_slices(schedule: &TickSchedule) -> Vec<TraceEvent> {
+        let width = TICK_MICROS / schedule.moments.len().max(1) as u64;
+        let slices = (0..).zip(&schedule.moments).filter_map(|(index, moment)| {
+            let poll = moment.poll.as_ref()?;
+            Some(TraceEvent {
+                name: poll.task.name.clone(),
+                cat: Some("task"),
+                ph: "X",
+                ts: schedule.tick.0 * TICK_MICROS + index * width,
+                dur: Some(width),
+                pid: CLUSTER,
+                tid: shard_track(poll.task.replica, poll.task.shard),
+                id: None,
+                bp: None,
+                args: BTreeMap::from([
+                    ("poll", Value::Number(poll.number)),
+                    ("ready", Value::Number(poll.ready.len() as u64)),
+                    ("schedule_hash", Value::Text(moment.hash.to_string())),
+                ]),
+            })
+        });
+        slices.collect()
     }
 
     /// The beginning, in a trace that starts at `tick`, of an outage that began before.
@@ -193,6 +232,11 @@ fn named(name: &str, tid: u32, key: &'static str, value: Value) -> TraceEvent {
         bp: None,
         args: BTreeMap::from([(key, value)]),
     }
+}
+
+/// Above the tracks of all processes.
+fn shard_track(replica: ReplicaId, shard: ShardId) -> u32 {
+    1_000 + 10 * u32::from(replica.0) + u32::from(shard.0)
 }
 
 fn track(process: Process) -> u32 {

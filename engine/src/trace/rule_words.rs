@@ -47,6 +47,8 @@ pub fn rule_in_brief(mutation: Mutation) -> &'static str {
         Mutation::NewerViewIgnored => "request a newer view on seeing it",
         Mutation::FinishLineMoves => "retain a snapshot during state transfer",
         Mutation::TurnTakenBehind => "a lagging primary candidate forfeits",
+        Mutation::BusyWait => "sleep while waiting for the disk",
+        Mutation::BorrowAcrossAwait => "never remove a borrowed partition",
         Mutation::NoWake => "wake the shard on message delivery",
         Mutation::UnboundedPipeline => "bound the prepare pipeline",
         Mutation::FreshLogIsCurrent => "a late group starts in view zero",

@@ -165,6 +165,8 @@ fn done(verb: Verb) -> String {
             format!("enable rule {}", mutation.name())
         }
         Verb::Luck(luck) => format!("reseed the PRNG with {luck}"),
+        Verb::Reseed(luck, stream) => format!("reseed the {} stream with {luck}", stream.name()),
+        Verb::Pick(poll, task) => format!("run ready task {task} at poll {poll}"),
         Verb::EndStory => "cancel the rest of the story".to_string(),
         Verb::Settle => "stop faults and wait for convergence".to_string(),
         Verb::Expect(expected, within) => expectation(expected, within),

@@ -6,7 +6,7 @@ use crate::vsr::io::{Status, Timer};
 use crate::vsr::message::{Frame, Message, Operation, Rejection};
 
 /// `meta`, `g0` for the first partition a cluster is formatted with; later ones by their number.
-pub(super) fn group(id: GroupId) -> String {
+pub(crate) fn group(id: GroupId) -> String {
     match id {
         GROUP_METADATA => "meta".to_string(),
         GroupId(place @ 1..=255) => format!("g{}", place - 1),

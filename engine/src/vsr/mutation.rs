@@ -317,6 +317,14 @@ mutations! {
         "A DoViewChange carries the whole log, executed or not."
         "DoViewChange carries only executed ops."
         ["I4", "I3"];
+    BusyWait 72 "M72"
+        "A task that waits for the disk sleeps until it is woken."
+        "A WAL append busy-waits, and exhausts the executor's poll budget."
+        ["I0"];
+    BorrowAcrossAwait 73 "M73"
+        "A deleted topic partition is removed only when no task borrows it."
+        "A WAL append holds a borrow across its awaits, and removal does not wait for it."
+        ["I0"];
 }
 
 impl Mutation {

@@ -26,7 +26,7 @@ const RULE_TOPICS: &[(&str, &str)] = &[
     ),
     ("Log repair", "M27 M38 M40 M64"),
     ("Checkpoints and state transfer", "M24 M29 M42 M54"),
-    ("Shards and cluster configuration", "M45 M47 M49"),
+    ("Shards and cluster configuration", "M45 M47 M49 M72 M73"),
 ];
 
 /// The same for settings, by URL key.

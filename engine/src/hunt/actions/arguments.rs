@@ -2,6 +2,7 @@
 
 use super::sampler::Sampler;
 use crate::ids::{ClientId, GroupId, Op, Process, REPLICAS_MAX, ReplicaId};
+use crate::prng::Stream;
 use crate::process_set::ProcessSet;
 use crate::scenario::{
     ACTION_TICKS_MAX, Action, ArgumentSource, Condition, DRIFT_PPM_MAX, Links, MessageText,
@@ -71,6 +72,7 @@ arguments! {
     PacketName = |from| from.packet();
     Op = |from| Some(from.op());
     Part = |from| from.sampler.pick(Part::ALL);
+    Stream = |from| from.sampler.pick(Stream::ALL);
     Profile = |from| from.sampler.pick(Profile::ALL);
     Skew = |from| Some(Skew { offset_ms: from.signed(OFFSET_MS_MAX)?, drift_ppm: from.signed(DRIFT_PPM_MAX)? });
     Setting = |from| from.setting();
