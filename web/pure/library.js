@@ -18,6 +18,12 @@ export const PATHS = [
     isNumbered: false,
     ids: ["a3", "a4", "a8", "a16", "a15", "a49", "rolling", "halves", "a51", "a17", "late", "a43", "a20", "a19", "a36"],
   },
+  {
+    title: "How deterministic simulation works",
+    description: "Ticks, tasks and seeds: how one thread runs a whole cluster, and the concurrency bugs that this catches.",
+    isNumbered: true,
+    ids: ["tick", "timeouts", "replay", "streams", "hop", "await", "a54", "spin", "borrow", "seed211"],
+  },
 ];
 
 /** Topics that are not listed here come last. */

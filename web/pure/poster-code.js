@@ -23,7 +23,7 @@ const MESSAGES = 8;
 const BARS = 16;
 
 /** @type {Record<string, (moment: Moment) => string[]>} */
-const SKETCHES = { logs, messages, charts };
+const SKETCHES = { logs, messages, charts, executor };
 
 /**
  * @param {string[]} views
@@ -51,6 +51,15 @@ function mark(kind, colour, corners, label = "") {
 /** @param {number} x @param {number} y @param {string} label */
 function text(x, y, label) {
   return mark("l", TEXT, [x, y, x, y], label);
+}
+
+/** @param {Moment} moment */
+function executor({ frame: { replicas } }) {
+  const row = 900 / replicas.length;
+  return replicas.flatMap(({ id, up, inbox }, index) => {
+    const y = 50 + (index + 0.5) * row;
+    return [text(LEFT / 2, y, `R${id}`), mark("r", TEXT, [LEFT, y - row * 0.3, LEFT + WIDTH, y + row * 0.3], up ? `pump, inbox ${inbox}` : "down")];
+  });
 }
 
 /** @param {Moment} moment */

@@ -1,6 +1,6 @@
 /**
  * The shapes that cross from the engine, as JSDoc types: what `frame()`, `events()` and `verdict()` answer. Types alone:
- * must never hold code. A twin test holds them against the facade.
+ * must never hold code.
  */
 
 /**
@@ -247,6 +247,7 @@
  * @typedef {object} Playground the facade, as wasm-bindgen makes it
  * @property {(ticks: number) => void} advance_ticks
  * @property {() => boolean} advance_event
+ * @property {() => import("./schedule.js").Schedule | null} trace_tick
  * @property {(condition: string, max: number) => boolean} advance_until
  * @property {(act: string) => Acted} act
  * @property {(acts: string) => void} plan

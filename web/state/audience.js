@@ -67,8 +67,10 @@ export class Audience {
    * Another story, from its first card.
    * @param {import("../pure/types.js").Telling} story
    */
-  async open({ link, words }) {
+  async open({ link, words, tags }) {
     this.#revealCard();
+    if (tags.includes("executor")) this.#store.showScene("executor");
+    else if (this.#store.state.scene === "executor") this.#store.showScene("stage");
     await this.#opener.open(link, { isCalm: this.#store.state.isCalm, isGiven: true, words: words || null });
   }
 

@@ -79,6 +79,27 @@ export class Hand {
     });
   }
 
+  /**
+   * Forks the run with one more action, and goes to the end of its tick. Unlike `act`, this keeps later actions.
+   * @param {string} act with its tick; it must be valid in any state
+   * @param {string} words
+   * @param {(act: string) => boolean} isOutdated selects actions to leave out
+   * @returns {Promise<boolean>} whether the fork is now shown
+   */
+  async insert(act, words, isOutdated = () => false) {
+    if (this.#opener.isBusy) return false;
+    this.#store.takeOver();
+    await this.#travel.settled();
+    const parent = branchOf(this.#store.state);
+    if (!parent || this.#store.state.trap) return false;
+    const tick = tickOf(act);
+    const acts = [...parent.acts.filter((other) => !isOutdated(other)), act].sort((a, b) => tickOf(a) - tickOf(b));
+    const fork = { ...forkBranch(parent, this.#store.nextBranch(), { tick: tick - 1, step: 0 }, `${words} in tick ${tick}`), acts };
+    this.#history.add({ branch: fork.id, at: this.#store.state.shown, from: parent.id, words });
+    this.#store.change({ branches: [...this.#store.state.branches, fork], ...this.#history.state });
+    return this.#travel.go(fork.id, { tick, step: 0 });
+  }
+
   /** Back to before the last act; what came of it stays as a branch. */
   async undo() {
     if (this.#opener.isBusy) return;

@@ -4,6 +4,7 @@
  */
 
 import { actsUpTo, valueIn } from "../pure/link.js";
+import { cursorOf } from "../pure/schedule.js";
 import { Alarm } from "./alarm.js";
 import { branchWith } from "./branches.js";
 
@@ -75,7 +76,7 @@ export class Reader {
     this.#player.observe(frame);
     const fresh = this.#recorder.collect(sim, frame, isMoving && isPlaying);
     const marks = this.#recorder.collectMarks(sim, id, frame);
-    this.#store.change({ frame, packets, shown });
+    this.#store.change({ frame, packets, shown, poll: cursorOf({ poll: this.#store.state.poll, shown }) });
     this.#recorder.extend(frame, id);
     if (shown.step === 0) sim.maybeCheckpoint(shown.tick, id);
     this.#recorder.remember(frame, id);
@@ -106,6 +107,7 @@ function freshRun(sim) {
     story: sim.story(),
     selection: { kind: "none" },
     lit: null,
+    poll: null,
   };
 }
 

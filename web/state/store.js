@@ -55,6 +55,7 @@ import { linkOf } from "./branches.js";
  * @property {import("../pure/types.js").EventRow[]} rows events up to the shown place; appended to in place
  * @property {number} rowsVersion rises when `rows` changes
  * @property {Position} shown
+ * @property {import("../pure/schedule.js").PollCursor | null} poll what the Executor view has selected within a tick
  * @property {boolean} hasActed a person did something in this run, so the address may follow
  * @property {boolean} isPlaying
  * @property {number} pace ticks a second
@@ -98,7 +99,7 @@ import { linkOf } from "./branches.js";
  */
 
 /** The views of the main column, as the `view` query parameter names them. */
-export const SCENES = /** @type {const} */ (["stage", "messages", "charts", "fuzz"]);
+export const SCENES = /** @type {const} */ (["stage", "messages", "charts", "executor", "fuzz"]);
 
 /** @returns {State} */
 export function initialState() {
@@ -110,6 +111,7 @@ export function initialState() {
     rows: [],
     rowsVersion: 0,
     shown: { tick: 0, step: 0 },
+    poll: null,
     hasActed: false,
     isPlaying: false,
     pace: 2,

@@ -6,7 +6,7 @@ import { branchOf } from "./store.js";
 export const END_STORY = "end-story";
 
 /** These ask how the same script goes under other conditions, so it has to keep running. */
-const VARIATIONS = /^(mutate|luck|reseed|set|profile|load)\./;
+const VARIATIONS = /^(mutate|luck|pick|reseed|set|profile|load)\./;
 
 /** @param {string[]} acts with their ticks */
 export function hasEndedStory(acts) {

@@ -130,7 +130,8 @@ export class Teller {
     const { isBroken, outlook } = this.#tale;
     const { tick, step } = frame;
     if (tick !== this.#read.tick) this.#read = NOTHING_READ;
-    const isTold = !isBroken && acts.length === 0 && step === 0;
+    // A card stays up while the reader steps through the polls of its tick.
+    const isTold = !isBroken && acts.length === 0 && (step === 0 || (this.isHolding && this.#store.state.scene === "executor"));
     const standing = isTold ? cardsAt(outlook.ticks, tick).standing.filter((card) => this.#holds(card)) : [];
     const card = standing.find((index) => index > this.#read.card);
     if (card === undefined) {

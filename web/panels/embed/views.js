@@ -2,6 +2,7 @@
 
 import { html } from "lit";
 import { keyed } from "lit/directives/keyed.js";
+import "../executor/executor.js";
 import "../layout/pair.js";
 import "../stage/matrix.js";
 import "../stage/stage.js";
@@ -28,6 +29,7 @@ export const EMBED_VIEWS = {
   },
   messages: { label: "Messages", height: () => 260, render: (app) => html`<vsr-diagram .app=${app}></vsr-diagram>` },
   charts: { label: "Charts", height: () => 260, render: (app) => html`<vsr-charts .app=${app}></vsr-charts>` },
+  executor: { label: "Executor", height: () => 460, render: (app) => html`<vsr-executor .app=${app}></vsr-executor>` },
   logs: { label: "Logs", height: null, render: logs },
 };
 

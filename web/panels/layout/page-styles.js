@@ -178,7 +178,12 @@ export const pageStyles = css`
     }
     .views button[role="tab"] {
       flex: auto;
-      padding: 0 6px;
+      padding: 0 2px;
+    }
+    /* All tabs must fit a 320 px screen. */
+    .views button {
+      padding-inline: 4px;
+      font-size: min(1em, 4.1vw);
     }
     /* Cards differ in height. A fixed stage does not jump from one to the next. */
     .story .scene {

@@ -1,0 +1,179 @@
+/** The Executor view: the phases and polls of one tick, every task's state, the seed streams and the executor bugs. */
+
+import { html, nothing } from "lit";
+import { live } from "lit/directives/live.js";
+import { effectText, isSameTask, PHASES, taskLabel, tasksAfter, taskStatus } from "../../pure/schedule.js";
+import { rowText } from "../../pure/words.js";
+import { PollStepper } from "../../state/poll-stepper.js";
+import { Panel, shared } from "../panel.js";
+import { lanes } from "./lanes.js";
+import { executorStyles } from "./styles.js";
+
+/** @typedef {import("../../state/poll-stepper.js").Selected} Selected */
+
+const BUGS = { M45: "Lost wakeup (needs 2 or more shards)", M72: "Task that spins", M73: "Partition borrow held across an await" };
+/** Poll buttons on each side of the selected one. */
+const NEARBY_POLLS = 12;
+
+const count = (/** @type {number} */ number) => number.toLocaleString("en-US");
+
+export class ExecutorView extends Panel {
+  /** @override */
+  static styles = [shared, executorStyles];
+
+  /** @type {PollStepper | null} */
+  #stepper = null;
+  /** @type {Selected | null} */
+  #drawn = null;
+  #isReplayed = false;
+
+  /** @override */
+  get restMs() {
+    return 200;
+  }
+
+  /** @override @param {Readonly<import("../panel.js").State>} state */
+  watched(state) {
+    return [state.frame, state.poll, state.selection];
+  }
+
+  /** @override */
+  connectedCallback() {
+    super.connectedCallback();
+    this.#stepper = new PollStepper(this.app, () => {
+      this.#isReplayed = true;
+      this.requestUpdate();
+    });
+    this.#stepper.refresh();
+  }
+
+  /** @override */
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    this.#stepper?.close();
+    this.#stepper = null;
+  }
+
+  /** @override */
+  updated() {
+    // While playing, a finished replay must not start the next one before the panel has rested.
+    if (!(this.#isReplayed && this.state.isPlaying)) this.#stepper?.refresh();
+    this.#isReplayed = false;
+    const selected = this.#stepper?.selected ?? null;
+    if (selected === this.#drawn) return;
+    this.#drawn = selected;
+    this.#reveal(".phases", '[aria-current="true"]');
+    if (!this.state.isPlaying) this.#reveal(".body", ".failure, .running");
+  }
+
+  /** Unlike `scrollIntoView`, this leaves the page around an embed alone. @param {string} scroller @param {string} target */
+  #reveal(scroller, target) {
+    const box = this.renderRoot.querySelector(scroller);
+    const inner = box?.querySelector(target)?.getBoundingClientRect();
+    if (!box || !inner) return;
+    const outer = box.getBoundingClientRect();
+    box.scrollBy(
+      Math.min(0, inner.left - outer.left - 40) + Math.max(0, inner.right - outer.right + 40),
+      Math.min(0, inner.top - outer.top - 28) + Math.max(0, inner.bottom - outer.bottom + 8),
+    );
+  }
+
+  /** @override */
+  render() {
+    const stepper = this.#stepper;
+    const selected = stepper?.selected;
+    if (!stepper || !selected) return html`<p class="soft">Replaying this tick…</p>`;
+    const { schedule, moment } = selected;
+    const polls = moment.poll ? `poll ${moment.poll.number} of ${count(schedule.polls)}` : `${count(schedule.polls)} ${schedule.polls === 1 ? "poll" : "polls"}`;
+    return html`
+      <div class="row">
+        <button @click=${() => stepper.step(-1)}>Previous poll</button>
+        <button class="main" @click=${() => stepper.step(1)}>Next poll</button>
+        <b class="num" data-testid="poll">Tick ${schedule.tick}, ${polls}</b>
+      </div>
+      <ol class="phases" aria-label="Phases of this tick">${this.#phases(selected)}</ol>
+      <p class="summary" aria-live=${this.state.isPlaying ? "off" : "polite"}>${summary(selected)}</p>
+      <div class="body">
+        ${this.#crashes(selected)}
+        ${lanes(selected, stepper, this.app.store)}
+        <ul class="effects">${consequences(selected).map((text) => html`<li>${text}</li>`)}</ul>
+        <p class="row soft num">
+          <span title="Covers every poll, timer fire and spawn so far">Schedule hash <span class="mono" data-testid="schedule-hash">${moment.hash}</span></span>
+          <span title="A round that needs more polls is a livelock">Poll budget: ${count(moment.budget_used)} of ${count(schedule.budget)} used</span>
+        </p>
+        ${this.#seeds(selected)} ${this.#bugs()}
+      </div>
+    `;
+  }
+
+  /** @param {Selected} selected */
+  #phases({ schedule, moment }) {
+    /** @param {import("../../pure/schedule.js").Moment} target @param {string} text @param {string} name */
+    const button = (target, text, name) =>
+      html`<button aria-current=${target === moment} aria-label=${name} title=${name} @click=${() => this.#stepper?.select(schedule.tick, target)}>${text}</button>`;
+    return Object.entries(PHASES).map(([phase, { label }]) => {
+      const own = schedule.moments.filter((each) => each.phase === phase);
+      if (!phase.endsWith("round")) return html`<li>${own.map((each) => button(each, label, label))}</li>`;
+      const center = Math.max(0, own.indexOf(moment));
+      const polls = own.map((each, index) => {
+        const distance = Math.abs(index - center);
+        if (!each.poll) return button(each, `${count(each.omitted_polls)} more`, `${count(each.omitted_polls)} more polls`);
+        if (distance > NEARBY_POLLS) return distance === NEARBY_POLLS + 1 ? "…" : nothing;
+        return button(each, String(each.poll.number), `Poll ${each.poll.number}: ${taskLabel(each.poll.task, schedule.shards)}`);
+      });
+      return html`<li><span class="soft">${label}${own.length === 0 ? " (none)" : ""}</span>${polls}</li>`;
+    });
+  }
+
+  /** Crashes and violations stay on show for the rest of their tick. @param {Selected} selected */
+  #crashes({ schedule, index, moment }) {
+    const crashes = schedule.moments.slice(0, index + 1).flatMap(({ effects }) => effects.filter(({ kind }) => kind === "crash"));
+    const violation = schedule.rows.findLast((row) => row.class === "violation" && row.number < moment.events.end);
+    return [...(violation ? [rowText(violation)] : []), ...crashes.map(effectText)].map((text) => html`<p class="failure">${text}</p>`);
+  }
+
+  /** @param {Selected} selected */
+  #seeds({ schedule }) {
+    const action = (/** @type {string} */ name) =>
+      name === "swarm"
+        ? html`<span class="soft">Used before the run starts</span>`
+        : html`<button aria-label="Reseed and compare: ${name}" @click=${() => this.#stepper?.reseed(name)}>Reseed and compare</button>`;
+    return html`<details>
+      <summary>Seed streams</summary>
+      <p class="soft">The run's seed yields one child seed per purpose. Reseeding one leaves the others unchanged.</p>
+      <div class="seeds">${schedule.seeds.map(([name, seed]) => html`<span>${name}</span><span class="mono">${seed}</span>${action(name)}`)}</div>
+    </details>`;
+  }
+
+  #bugs() {
+    return html`<details>
+      <summary>Inject an executor bug</summary>
+      ${Object.entries(BUGS).map(([id, label]) => {
+        const isOn = this.state.frame?.mutations.some((rule) => rule.id === id && rule.on) ?? false;
+        const toggle = () => this.app.hand.act(`mutate.${id}${isOn ? ".off" : ""}`);
+        return html`<p><label class="check"><input type="checkbox" .checked=${live(isOn)} @change=${toggle} />${label} <span class="soft">${id}</span></label></p>`;
+      })}
+    </details>`;
+  }
+}
+
+/** @param {Selected} selected */
+function summary({ schedule, index, moment: { poll, phase, omitted_polls } }) {
+  const next = schedule.moments.slice(index + 1).find((each) => each.poll)?.poll;
+  const then = next ? html` <span class="soft">Next: ${taskLabel(next.task, schedule.shards)}.</span>` : nothing;
+  if (omitted_polls > 0) return `Tasks kept waking each other for ${count(omitted_polls)} more polls.`;
+  if (phase === "start") return html`A poll runs one async task until its next await.${then}`;
+  if (!poll) return html`${PHASES[phase].text}${then}`;
+  const after = tasksAfter(schedule, index).find(({ id }) => isSameTask(id, poll.task.id));
+  const chooser = isSameTask(poll.drawn, poll.task.id) ? "the seed" : "you";
+  const reason = poll.ready.length === 1 ? "it is the only ready task" : `${chooser} picked it from ${poll.ready.length} ready tasks`;
+  return html`<b>${taskLabel(poll.task, schedule.shards)}</b> runs: ${reason}. ${after ? `Afterwards it is ${taskStatus(after)}` : "It then ends"}.${then}`;
+}
+
+/** @param {Selected} selected @returns {string[]} what the moment caused, including its lines of the event log */
+function consequences({ schedule, moment: { effects, events } }) {
+  const rows = schedule.rows.filter((row) => row.number >= events.start && row.number < events.end && row.class !== "violation");
+  return [...effects.filter(({ kind }) => kind !== "crash").map(effectText), ...rows.map(rowText)];
+}
+
+customElements.define("vsr-executor", ExecutorView);
