@@ -149,6 +149,6 @@ fn unusable_timeouts_are_reported_and_reset() {
 fn a_vote_that_was_held_back_may_depose_a_healthy_primary() {
     let script =
         "10.hold.1to2.StartViewChange_10.mute.0-1_700.join.0-1_800.mute.0-2_4000.release.1to2";
-    let session = converged(&format!("v=1&load=0&act={script}"), 4_200);
+    let session = ended(&format!("v=1&load=0&act={script}"), 4_200);
     assert!(session.totals().view_changes > 0);
 }
