@@ -2,13 +2,14 @@
 //! people do.
 
 use crate::ids::{GROUP_METADATA, Op, ReplicaId};
-use crate::journal::{Block, Sector, Zone};
+use crate::journal::{self, Block, Sector, Zone};
 use crate::oracle::BrokenAssumption;
 use crate::scenario::{Action, Part, Setting, Verb};
 use crate::shard::GroupHandle;
 use crate::sim::damage::{Held, Member};
 use crate::sim::simulator::Simulator;
 use crate::sim::world::SimBus;
+use crate::vsr::io::Durability;
 use crate::vsr::quorum::Quorums;
 
 impl Simulator {
@@ -81,6 +82,28 @@ impl Simulator {
             self.is_unrebuilt(other, group) || !self.is_slot_sound((other, group), op)
         });
         faulty.count() + 1 < usize::from(replication)
+            && !self.is_last_durable_copy((replica, group), op)
+    }
+
+    /// A `replicated` group can commit an op that is on a single disk, and crashes may take the other copies.
+    fn is_last_durable_copy(&self, (replica, group): Member, op: Op) -> bool {
+        let is_replicated = self
+            .superblock_of(replica, group)
+            .is_some_and(|it| it.durability == Durability::Replicated);
+        let has_copy = |holder| {
+            self.held((holder, group), op, Zone::Prepares) == Held::Whole
+                || self
+                    .superblock_of(holder, group)
+                    .is_some_and(|it| it.checkpoint.op() >= op)
+        };
+        is_replicated && self.replica_ids().filter(|&it| has_copy(it)).eq([replica])
+    }
+
+    /// The ops that were written to a replica's header ring, including corrupt ones.
+    fn written_ops(&self, (replica, group): Member) -> impl Iterator<Item = Op> {
+        let disk = self.world.disk(replica);
+        let slots = disk.scan(journal::zone(group, Zone::Headers)).into_iter();
+        slots.filter_map(move |(address, _)| disk.pristine(address)?.op())
     }
 
     /// Without its header, an old prepare in this place would pass for all that was ever written.
@@ -129,7 +152,11 @@ impl Simulator {
         self.run.cluster.replicas > 2
             && groups.all(|&group| {
                 let ops = self.journaled(replica, group).into_iter();
-                let mut ops = ops.map(|prepare| prepare.header.op);
+                // A wipe also takes away this replica's nack of an op that only others have written.
+                let written = self
+                    .replica_ids()
+                    .flat_map(|it| self.written_ops((it, group)));
+                let mut ops = ops.map(|prepare| prepare.header.op).chain(written);
                 self.replica_ids()
                     .all(|each| !self.is_unrebuilt(each, group))
                     && !self.is_snapshot_needed(replica, group)
@@ -151,5 +178,35 @@ impl Simulator {
             other != replica && view.up && view.can_vote && remembers
         });
         voters.count() >= usize::from(least)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::played;
+
+    fn allows(link: &str, action: &str) -> bool {
+        played(link, 300)
+            .simulator()
+            .is_within_atlas(Action::from_text(action).unwrap())
+    }
+
+    #[test]
+    fn a_wipe_may_not_take_the_nack_that_decides_a_corrupt_op() {
+        let link = "v=1&load=0&do=0.warm.1_a0.cut.0-12_a0.write.c0_a50.crash.2";
+        assert!(allows(link, "wipe.2"));
+        assert!(!allows(
+            &format!("{link}_a0.corrupt.0.op3.prepare"),
+            "wipe.2"
+        ));
+    }
+
+    #[test]
+    fn the_only_durable_copy_of_a_replicated_op_is_protected() {
+        let link = "v=1&load=0&durability=replicated&do=0.warm.1_a20.slow.0.1000_a0.slow.1.1000_a0.write.c0_a50.crash.2";
+        assert!(allows(link, "corrupt.2.op2.prepare"));
+        assert!(!allows(link, "corrupt.2.op3.prepare"));
+        assert!(!allows(link, "wipe.2"));
     }
 }

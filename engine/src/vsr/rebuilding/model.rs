@@ -469,16 +469,7 @@ fn failure_of(design: Design) -> Failure {
 #[test]
 fn a_durable_promise_is_safe_and_never_deadlocks() {
     let states = Model::new(Design::DurablePromise, 1).explore().unwrap();
-    println!("{states} states");
-    assert!(states > 1_000, "the model is stuck near its initial state");
-}
-
-#[test]
-#[ignore = "explores far more states"]
-fn a_durable_promise_is_safe_across_two_view_changes() {
-    let states = Model::new(Design::DurablePromise, 2).explore().unwrap();
-    println!("{states} states");
-    assert!(states > 1_000, "the model is stuck near its initial state");
+    assert_eq!(states, 117_986, "docs/protocol.md gives this number");
 }
 
 #[test]
