@@ -110,8 +110,8 @@ fn other_random_runs_and_their_scripts_have_equal_hashes_at_every_tick() {
 fn a_setting_injects_faults_exactly_where_its_dice_alone_act() {
     for setting in Setting::ALL {
         // Requests give disks writes and reads to spoil, the crash a replica to restart or wipe, and a new
-        // view.
-        let link = "v=1&seed=3&replicas=5&load=1&atlas=no&heartbeat-wait=100&act=100.crash.0";
+        // view. The small WAL forces a snapshot before the crash.
+        let link = "v=1&seed=3&replicas=5&clients=3&pipeline=5&slots=16&load=1&atlas=no&heartbeat-wait=100&act=100.crash.0";
         let quiet = decode(link).unwrap();
         let mut runs = [1_000_000, 100, 1].into_iter().filter_map(|value| {
             setting.check(value).ok()?;

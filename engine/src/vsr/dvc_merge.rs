@@ -237,19 +237,15 @@ impl<'a> Ballot<'a> {
         Ok((corroborated, parent))
     }
 
-    /// A head below the op is a nack, unless damage has made it unknown: then the log that counts
-    /// speaks slot by slot. An older one does not speak of what that log names, which it may have had
-    /// before; what lies above was prepared in a view that it never saw.
+    /// A head below the op is a nack, unless damage has made it unknown: then only a readable slot is,
+    /// because an op acked there would have raised the head. An older log also nacks everything above the
+    /// canonical head, which was prepared in a view that it never saw.
     fn vote_above_head(&self, dvc: &DoViewChange, op: Op) -> Vote {
         if !dvc.uncertain || self.mutations.contains(Mutation::UncertainDenies) {
             return Vote::Nack;
         }
-        if dvc.log_view < self.log_view {
-            return if op > self.head_max {
-                Vote::Nack
-            } else {
-                Vote::Abstain
-            };
+        if dvc.log_view < self.log_view && op > self.head_max {
+            return Vote::Nack;
         }
         if let Some(listed) = entry(dvc, op) {
             return listed.vote;

@@ -376,6 +376,34 @@ fn an_uncertain_sender_of_an_older_log_never_had_what_lies_above_the_canonical_o
 }
 
 #[test]
+fn an_uncertain_sender_of_an_older_log_nacks_only_its_readable_slots() {
+    let log = headers(0, 3);
+    let corrupt = says(holds(1, 2, &log), 3, Vote::Abstain);
+    let without = says(holds(1, 2, &log), 3, Vote::Nack);
+    for (unreadable, expected) in [
+        (2, chosen(2, 2)),
+        (3, MergeOutcome::Undecidable { op: Op(3) }),
+        (4, chosen(2, 2)),
+    ] {
+        let mut older = uncertain(&holds(0, 1, &log[..1]));
+        let above_head = (2..=unreadable).map(|op| DvcEntry {
+            op: Op(op),
+            header: None,
+            vote: if op == unreadable {
+                Vote::Abstain
+            } else {
+                Vote::Nack
+            },
+        });
+        Rc::get_mut(&mut older).unwrap().entries.extend(above_head);
+        assert_eq!(
+            outcome(&[corrupt.clone(), without.clone(), older], 3),
+            expected
+        );
+    }
+}
+
+#[test]
 fn two_canonical_logs_that_disagree_are_a_broken_rule() {
     let shared = chain_after(&root(), 0, 1);
     let one = entry_after(&shared[0].header, 1, "one");
