@@ -99,7 +99,7 @@ export class ExecutorView extends Panel {
         <ul class="effects">${consequences(selected).map((text) => html`<li>${text}</li>`)}</ul>
         <p class="row soft num">
           <span title="Covers every poll, timer fire and spawn so far">Schedule hash <span class="mono" data-testid="schedule-hash">${moment.hash}</span></span>
-          <span title="A round that needs more polls is a livelock">Poll budget: ${count(moment.budget_used)} of ${count(schedule.budget)} used</span>
+          <span title="A round that needs more polls is a livelock">Poll budget: ${count(moment.budget_used)} of ${count(schedule.budget)} used in this round</span>
         </p>
         ${this.#seeds(selected)} ${this.#bugs()}
       </div>
@@ -129,7 +129,7 @@ export class ExecutorView extends Panel {
   #crashes({ schedule, index, moment }) {
     const crashes = schedule.moments.slice(0, index + 1).flatMap(({ effects }) => effects.filter(({ kind }) => kind === "crash"));
     const violation = schedule.rows.findLast((row) => row.class === "violation" && row.number < moment.events.end);
-    return [...(violation ? [rowText(violation)] : []), ...crashes.map(effectText)].map((text) => html`<p class="failure">${text}</p>`);
+    return [...(violation ? [violation.text] : []), ...crashes.map(effectText)].map((text) => html`<p class="failure">${text}</p>`);
   }
 
   /** @param {Selected} selected */

@@ -133,6 +133,7 @@ export const executorStyles = css`
     cursor: pointer;
   }
   .seeds {
+    box-sizing: border-box;
     display: grid;
     grid-template-columns: repeat(3, auto);
     gap: 4px 8px;
