@@ -242,16 +242,16 @@ impl Model {
     }
 
     /// Breadth-first search. Returns the number of reachable states, or the first bad one.
-    fn explore(&self) -> Result<usize, (Failure, State)> {
+    fn explore(&self) -> Result<usize, (Failure, Box<State>)> {
         let mut seen = BTreeSet::from([State::default()]);
         let mut queue = VecDeque::from([State::default()]);
         let mut live = BTreeSet::new();
         while let Some(state) = queue.pop_front() {
             if let Err(failure) = state.check_safety() {
-                return Err((failure, state));
+                return Err((failure, Box::new(state)));
             }
             if live.insert(state.nodes) && !self.can_start_a_view(&state) {
-                return Err((Failure::Deadlock, state));
+                return Err((Failure::Deadlock, Box::new(state)));
             }
             let mut successors = Vec::new();
             for id in 0..REPLICAS {
