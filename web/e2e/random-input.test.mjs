@@ -13,6 +13,7 @@ import { engine, Person } from "./person.mjs";
 import { RandomInput } from "./random-input.mjs";
 
 const STEPS = 150;
+const HANG_MS = 45_000;
 const { values } = parseArgs({ options: { minutes: { type: "string", default: "0" }, seed: { type: "string" } } });
 const [minutes, firstSeed] = [Number(values.minutes), Number(values.seed ?? 1)];
 assert.ok(minutes >= 0 && Number.isInteger(firstSeed), "--minutes and --seed take numbers");
@@ -43,10 +44,16 @@ async function runSeed(site, seed, stories) {
   page.on("pageerror", (error) => person.complaints.push(error.stack ?? ""));
   const input = new RandomInput(page, seed, stories);
   const log = [];
+  // Mouse and keyboard calls have no timeout. Closing the browser fails the one that hangs.
+  const watchdog = setTimeout(() => {
+    log.push("the page stopped responding");
+    void site.browser.close();
+  }, HANG_MS);
   try {
     await person.open("");
     for (let step = 0; step < STEPS; step += 1) {
       log.push(await input.step());
+      watchdog.refresh();
       const alerts = await page.locator("vsr-banners .bad, vsr-notices .bad").allInnerTexts();
       assert.deepEqual([...person.complaints, ...alerts], []);
     }
@@ -60,5 +67,7 @@ async function runSeed(site, seed, stories) {
     await person.close();
   } catch (cause) {
     throw new Error(`seed ${seed} failed at ${page.url()} after:\n${log.join("\n")}\n${cause}`, { cause });
+  } finally {
+    clearTimeout(watchdog);
   }
 }
