@@ -214,6 +214,11 @@ impl<P: Payload> Network<P> {
         let mut drawn = rng.draw().exponential_from(min, options.delay_mean_ticks);
         let mut order = rng.next_u64();
         if options.ordered {
+            // A packet that replaces an evicted one adds no delay. Otherwise overload would push the arrival time out
+            // until every packet is evicted before it is due.
+            if link.travelling().len() >= options.link_capacity as usize {
+                drawn = u64::from(min);
+            }
             // The user's delay is added afterwards, so that healing it unblocks the link immediately.
             link.ordered_until = link.ordered_until.max(now + drawn);
             drawn = link.ordered_until - now;

@@ -454,6 +454,23 @@ fn an_ordered_link_delivers_in_send_order_even_through_a_clog() {
 }
 
 #[test]
+fn an_overloaded_ordered_link_keeps_delivering() {
+    let mut net = ordered_network(3);
+    net.set_options(NetworkOptions {
+        link_capacity: 16,
+        ..*net.options()
+    });
+    let mut delivered = 0;
+    for now in 0..500 {
+        delivered += drain(&mut net, now).len();
+        for _ in 0..16 {
+            net.submit(now, r(0), r(1), note(now), 0);
+        }
+    }
+    assert!(delivered > 500, "{delivered}");
+}
+
+#[test]
 fn removing_a_delay_unblocks_an_ordered_link() {
     let mut net = ordered_network(10_000);
     assert!(net.submit(0, r(0), r(1), note(0), 0).due_tick > 100);
