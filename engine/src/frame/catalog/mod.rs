@@ -161,7 +161,7 @@ fn when_checked(invariant: Property) -> &'static str {
             "When a view starts, and after each tick in which a replica's state changed."
         }
         Property::Durability => {
-            "When a view starts, when a client gets a reply, and at the end of the quiesce phase."
+            "When a view starts, when a client gets a reply, and in every group at the end of a run, even one that stalled."
         }
         Property::Linearizability => {
             "At every reply. The CLI and the fuzzer also search the client history after a run."
