@@ -306,6 +306,13 @@ export class Diagram extends Panel {
       const hasHeartbeats = this.#hasHeartbeats;
       const scale = new Scale();
       const runs = states.map(({ frame }) => new Unrolled((row) => isShown(row, frame) && (hasHeartbeats || !isHeartbeat(row)), tellings(), scale));
+      const [previous] = this.#known.runs;
+      const { rows } = this.state;
+      const last = rows.at(-1)?.number ?? -1;
+      // Earlier rows were loaded. Keep the later ones too, if there is no gap before them.
+      if (this.#known.of === of && !beside && previous && previous.first <= last && previous.arrows.length <= ARROWS_MAX) {
+        takeInOrder(runs, [[...rows, ...previous.rows.filter(({ number }) => number > last)]], Infinity);
+      }
       this.#known = { of, scale, runs };
     }
     const { runs } = this.#known;

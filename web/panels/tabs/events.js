@@ -174,6 +174,7 @@ export class Events extends Panel {
   #isFollowing = true;
   #top = 0;
   #height = 300;
+  #heightAtLastScroll = 0;
   #resize = new ResizeObserver(([entry]) => {
     if (!entry) return;
     const { height } = entry.contentRect;
@@ -233,7 +234,10 @@ export class Events extends Panel {
     this.#isMoved = false;
     const isBack = scroll.scrollTop < this.#top;
     this.#top = scroll.scrollTop;
-    this.#isFollowing = this.#isNew || scroll.scrollTop + scroll.clientHeight >= scroll.scrollHeight - ROW;
+    // A list that shrank to make room for the selection has not been scrolled away from its end.
+    const height = Math.max(scroll.clientHeight, this.#heightAtLastScroll);
+    this.#heightAtLastScroll = scroll.clientHeight;
+    this.#isFollowing = this.#isNew || scroll.scrollTop + height >= scroll.scrollHeight - ROW;
     if (isBack && this.#top < SPARE * ROW && !this.state.isPlaying) this.#readBackSoon(0);
   }
 
