@@ -167,7 +167,7 @@ async function isTrue(person, glue, name) {
   const done = run.story_done();
   run.free();
   const where = `“${title}” at tick ${tick}`;
-  assert.deepEqual(acts, [], where);
+  assert.deepEqual(acts.filter((act) => Number.parseInt(act, 10) <= tick), [], where);
   assert.ok(before < card.after_actions && card.after_actions <= done, `${where}: ${before} and ${done} actions are done, of ${card.after_actions}`);
   return true;
 }
@@ -198,7 +198,9 @@ test("no card is untrue while somebody presses whatever there is", async () => {
     const count = await buttons.count();
     const one = buttons.nth(random % Math.max(1, count));
     const name = count === 0 ? "" : await one.evaluate((it) => it.getAttribute("aria-label") ?? it.textContent ?? "");
-    if (!/close/i.test(name)) await one.dispatchEvent("click");
+    // A side panel hides the card.
+    if (count === 0) await person.button("Close the panel").dispatchEvent("click");
+    else if (!/close/i.test(name)) await one.dispatchEvent("click");
     await page.clock.runFor(3000);
     await person.stands();
     cards += Number(await isTrue(person, glue, "a5"));

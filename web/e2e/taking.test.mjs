@@ -39,7 +39,7 @@ test("the moment is saved as a picture, of the stage or of the logs, for a post 
   const [which, size] = [page.locator("vsr-portrait select").nth(0), page.locator("vsr-portrait select").nth(1)];
   await which.selectOption("logs");
   await size.selectOption("slide");
-  assert.match((await save("SVG")).toString("utf8"), />Replica 2<.*>v1</);
+  assert.match((await save("SVG")).toString("utf8"), />R2<.*>view 1</);
   const pixels = await save("PNG");
   assert.deepEqual([pixels.readUInt32BE(16), pixels.readUInt32BE(20)], [1920, 1080]);
   assert.ok(pixels.length > 20_000, `${pixels.length} bytes`);
@@ -80,6 +80,6 @@ test("a page from before its site was built again never runs with the new engine
   const emptyModule = Buffer.from([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0]);
   await page.route("**/sim-wasm_bg.wasm*", (route) => route.fulfill({ contentType: "application/wasm", body: emptyModule }));
   await page.goto(site.url);
-  await page.getByText("The site was updated since this page was loaded. Reload it.").first().waitFor();
+  await page.getByText("The site was updated since this page was loaded. Reload the page.").first().waitFor();
   await context.close();
 });

@@ -130,7 +130,7 @@ test("a step back stops at every event, also at those that nothing is sent after
 });
 
 test("a row of the log leads to just after its event", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.calm(site, { viewport: { width: 1440, height: 900 } });
   await person.open("v=1&seed=7&load=0&act=1.warm.1_101.write.c0&at=108");
   const row = person.log.getByRole("button", { name: /replica \d appended op 3 to its log$/ }).last();
   const { link } = await person.place();
