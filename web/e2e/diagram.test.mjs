@@ -50,3 +50,19 @@ test("who scrolls away from the moment is left there while time goes on", async 
   assert.equal(await place(), 200);
   await person.close();
 });
+
+test("a diagram with little room follows the timeline without hanging", { timeout: 60_000 }, async () => {
+  const person = await Person.calm(site, { viewport: { width: 390, height: 700 } });
+  await person.open("v=1&seed=7&load=0.2&at=400");
+  await person.view("Messages");
+  await person.tab("Run");
+  const box = await person.page.getByRole("group", { name: "Messages over time" }).boundingBox();
+  assert.ok(box.height < 200, `${box.height} px`);
+  const timeline = await person.page.getByRole("slider", { name: "Timeline" }).boundingBox();
+  for (const share of [0.2, 0.5, 0.1, 0.3]) {
+    const { link } = await person.place();
+    await person.page.mouse.click(timeline.x + share * timeline.width, timeline.y + timeline.height / 2);
+    await person.elsewhere(link);
+  }
+  await person.close();
+});

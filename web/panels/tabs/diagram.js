@@ -603,9 +603,13 @@ export class Diagram extends Panel {
 
   /** @returns {number} how far the shown moment lies outside of what is in sight; below 0 before it */
   #missesNow() {
-    const extent = this.#isDown ? this.#size.height : this.#size.width;
     const now = this.#now - this.#place;
-    return now < 0 ? now : Math.max(0, now - extent + END);
+    return now < 0 ? now : Math.max(0, now - this.#followRange);
+  }
+
+  /** The length of the part of the viewport in which the current tick is kept. */
+  get #followRange() {
+    return Math.max(END, (this.#isDown ? this.#size.height : this.#size.width) - END);
   }
 
   /** @override */
@@ -622,7 +626,8 @@ export class Diagram extends Panel {
     const misses = this.#isFollowing ? this.#missesNow() : 0;
     if (misses !== 0) {
       // A little more than it takes, so that not every tick moves the picture.
-      const by = misses + Math.sign(misses) * SPARE;
+      // Overshooting the whole range would scroll back and forth forever.
+      const by = misses + Math.sign(misses) * Math.min(SPARE, this.#followRange / 2);
       scroll.scrollBy(this.#isDown ? { top: by } : { left: by });
       this.#place = this.#placeOf(scroll);
     }
