@@ -389,3 +389,9 @@ fn totals_count_lost_ops_and_stalls_by_cause() {
     assert_eq!(totals["stalls_permanent"]["undecidable-op"], 2);
     assert!(stdout(&fuzz(sweep)).contains("stalls permanent\n  undecidable-op 2"));
 }
+
+#[test]
+fn state_transfer_from_a_slow_source_does_not_alternate_between_snapshots() {
+    let output = fuzz("--seed 3004964 --faults swarm-3");
+    assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
+}

@@ -43,6 +43,8 @@ struct Pinned {
     target: Rc<StateTarget>,
     parts: Vec<Option<Rc<[u8]>>>,
     have: u32,
+    /// Whether a chunk has arrived since we last considered switching to another snapshot.
+    has_progressed: bool,
 }
 
 /// Parts asked for and not all there.
@@ -66,6 +68,7 @@ impl Pinned {
         let have = parts.iter().flatten().count();
         Self {
             have: u32::try_from(have).unwrap_or(u32::MAX),
+            has_progressed: false,
             target,
             parts,
         }
@@ -305,7 +308,11 @@ impl Replica {
             }
             // Nobody else has what was pinned, or nobody said so.
             None => {
-                if let Some((from, target)) = self.transfer.offer.take() {
+                // Switching discards chunks, so a source that is slow but still delivers keeps its turn.
+                let pinned = self.transfer.pinned.as_mut();
+                let is_only_slow = pinned.is_some_and(|it| std::mem::take(&mut it.has_progressed))
+                    && self.transfer.is_avoided_willing;
+                if let Some((from, target)) = self.transfer.offer.take_if(|_| !is_only_slow) {
                     return self.pin(from, target, ctx);
                 }
                 let avoided = self.transfer.avoided.take();
@@ -420,6 +427,7 @@ impl Replica {
         }
         pinned.parts[place] = Some(bytes);
         pinned.have += 1;
+        pinned.has_progressed = true;
         ctx.note_state(StateNote::TransferChunk {
             op: pinned.target.op(),
             index,
