@@ -87,6 +87,7 @@ export class Diagram extends Panel {
         background: var(--stage);
       }
       .scroll {
+        overflow-anchor: none;
         overflow: auto;
         overscroll-behavior: contain;
         position: relative;
@@ -631,7 +632,8 @@ export class Diagram extends Panel {
       scroll.scrollBy(this.#isDown ? { top: by } : { left: by });
       this.#place = this.#placeOf(scroll);
     }
-    if (this.#place !== before) this.requestUpdate();
+    // Rendering can move the scroll position again, so an immediate update could loop without yielding.
+    if (this.#place !== before) requestAnimationFrame(() => this.requestUpdate());
     // Where few ticks are full of messages, the log is shorter than the room that there is.
     const { isPlaying, beside } = this.state;
     const isShort = this.#isDown ? scroll.scrollHeight <= scroll.clientHeight : scroll.scrollWidth <= scroll.clientWidth;
