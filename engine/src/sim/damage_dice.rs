@@ -274,7 +274,7 @@ fn dice(faults: &DiskFaults) -> [(Purpose, u32); 8] {
     ]
 }
 
-/// What dice want, as the verb that does it. Snapshots and superblocks have their own rates.
+/// The verb that applies a randomly drawn fault. Snapshots and superblocks have their own rates.
 fn verb_of(replica: ReplicaId, disk: &Disk<Block>, whim: Whim) -> Option<Verb> {
     match whim {
         Whim::Rot { address } => match disk.durable(address).block()? {

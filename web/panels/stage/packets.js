@@ -36,7 +36,7 @@ export class PacketPainter {
   #spots = new WeakMap();
   #font = "";
   #wasEmpty = false;
-  /** What is taken in the picture under way; names are added as they are set. @type {import("../../pure/geometry.js").Box[]} */
+  /** Areas occupied in the current frame; labels are added as they are placed. @type {import("../../pure/geometry.js").Box[]} */
   #taken = [];
   /** On which side of its packet each name stands, so that it stays there. @type {Map<string, number>} */
   #sides = new Map();
