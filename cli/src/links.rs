@@ -9,7 +9,7 @@ use engine::scenario::{
 };
 
 use crate::files;
-use crate::out;
+use crate::output::out;
 
 /// What stands for standard input.
 const STANDARD_INPUT: &str = "-";

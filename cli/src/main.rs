@@ -3,33 +3,16 @@
 //! is played by `play`, or by the engine's `hunt` for those who take one apart.
 
 mod args;
-mod bench;
-mod coverage;
+mod commands;
 mod files;
 mod forms;
-mod golden;
-mod history;
-mod ledger;
 mod links;
-mod mutants;
-mod odds;
-mod out;
+mod output;
 mod play;
 mod promises;
-mod replay;
-mod report;
-mod rolling;
 mod seeds;
-mod shrink;
-mod single;
 mod stop;
-mod story;
-mod summary;
-mod sweep;
-mod tally;
 mod target;
-mod test;
-mod trace;
 
 use std::process::ExitCode;
 
@@ -64,18 +47,18 @@ fn explained(mut error: clap::Error) -> clap::Error {
 
 fn dispatch(arguments: Arguments) -> Result<u8, InputError> {
     match arguments.command {
-        None => single::run(&arguments.run),
-        Some(Command::Replay(replay)) => replay::run(&replay),
-        Some(Command::Sweep(sweep)) => sweep::run(&sweep),
-        Some(Command::Shrink(shrink)) => shrink::run(&shrink),
-        Some(Command::Odds(odds)) => odds::run(&odds),
-        Some(Command::Trace(trace)) => trace::run(&trace),
-        Some(Command::Test(test)) => test::run(&test),
-        Some(Command::Story(story)) => story::run(&story),
-        Some(Command::Mutants(table)) => mutants::run(&table),
-        Some(Command::Rolling(table)) => rolling::run(&table),
-        Some(Command::Golden(table)) => golden::run(&table),
-        Some(Command::Bench(bench)) => bench::run(&bench),
+        None => commands::single::run(&arguments.run),
+        Some(Command::Replay(replay)) => commands::replay::run(&replay),
+        Some(Command::Sweep(sweep)) => commands::sweep::run(&sweep),
+        Some(Command::Shrink(shrink)) => commands::shrink::run(&shrink),
+        Some(Command::Odds(odds)) => commands::odds::run(&odds),
+        Some(Command::Trace(trace)) => commands::trace::run(&trace),
+        Some(Command::Test(test)) => commands::test::run(&test),
+        Some(Command::Story(story)) => commands::story::run(&story),
+        Some(Command::Mutants(table)) => commands::mutants::run(&table),
+        Some(Command::Rolling(table)) => commands::rolling::run(&table),
+        Some(Command::Golden(table)) => commands::golden::run(&table),
+        Some(Command::Bench(bench)) => commands::bench::run(&bench),
     }
 }
 
@@ -85,11 +68,11 @@ fn finish(work: impl FnOnce() -> Result<u8, InputError>) -> u8 {
     match play::caught(work) {
         Ok(Ok(code)) => code,
         Ok(Err(error)) => {
-            out::note!("error: {error}");
-            out::BAD_INPUT
+            output::out::note!("error: {error}");
+            output::out::BAD_INPUT
         }
         Err(message) => {
-            out::note!("engine fault: {message}");
+            output::out::note!("engine fault: {message}");
             play::exit_code(VerdictKind::EngineFault)
         }
     }

@@ -13,7 +13,7 @@ use engine::sim::record::Totals;
 use engine::trace::{Recorder, Recording};
 use engine::vsr::message::MessageKind;
 
-use crate::coverage::Coverage;
+use crate::output::coverage::Coverage;
 
 /// What came of a run.
 #[derive(Debug)]

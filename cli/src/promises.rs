@@ -8,8 +8,8 @@ use engine::ids::{ClientId, GROUP_METADATA, GroupId, Op, ReplicaId, RequestNumbe
 use engine::machine::{Answer, Command};
 use engine::run::Session;
 use engine::trace::EventKind;
+use engine::vsr::events::note::Note;
 use engine::vsr::message::Message;
-use engine::vsr::note::Note;
 
 type RequestId = (ClientId, GroupId, Op, RequestNumber);
 

@@ -8,7 +8,8 @@ use engine::run::VerdictKind;
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag;
 
-use crate::{out, play};
+use crate::output::out;
+use crate::play;
 
 /// The exit code of what was interrupted.
 pub(crate) const INTERRUPTED: u8 = 130;

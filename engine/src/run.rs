@@ -11,8 +11,8 @@ use crate::oracle::{Check, Property, Violation};
 use crate::scenario::{
     Action, Awaited, Baseline, Cursor, GroupName, Run, TimedAct, Verb, encode, parse_acts,
 };
-use crate::sim::executor::Livelock;
 use crate::sim::record::Totals;
+use crate::sim::runtime::executor::Livelock;
 use crate::sim::{Outcome, Settle, Simulator, StopAt};
 use crate::trace::Recorder;
 use crate::trace::schedule::TickSchedule;
@@ -552,5 +552,4 @@ fn verdict(kind: VerdictKind, text: String) -> Verdict {
 }
 
 #[cfg(test)]
-#[path = "run_tests.rs"]
 mod tests;

@@ -7,8 +7,8 @@ use crate::scenario::{Run, decode};
 use crate::sim::{Simulator, StopAt};
 use crate::trace::{Event, EventKind, Recorder, Recording};
 use crate::vsr::Replica;
-use crate::vsr::host_note::HostNote;
-use crate::vsr::note::Note;
+use crate::vsr::events::host_note::HostNote;
+use crate::vsr::events::note::Note;
 
 fn recorder() -> Recorder {
     Recorder::new(Recording::Everything, 1 << 20)

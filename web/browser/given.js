@@ -4,7 +4,7 @@
  */
 
 import { hasRun } from "../pure/link.js";
-import { isTitled } from "../pure/telling.js";
+import { isTitled } from "../pure/story/playback.js";
 
 /** The engine looks through no longer text, and says so; a film is not read to its end for that. */
 const BYTES_MAX = 16 * 1024 * 1024;

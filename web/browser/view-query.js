@@ -3,7 +3,7 @@
  * so the CLI and older builds read such URLs too.
  */
 
-import { cursorOf, parseCursor } from "../pure/schedule.js";
+import { cursorOf, parseCursor } from "../pure/analysis/schedule.js";
 import { linkOf } from "../state/branches.js";
 import { branchOf, SCENES } from "../state/store.js";
 

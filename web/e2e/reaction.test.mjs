@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { activeFaults, healActs, partitionActs, partitionPresets } from "../pure/faults.js";
-import { narrate } from "../pure/narration.js";
-import { pictureOf } from "../pure/picture.js";
-import { nodeNames, quorumsBySide, splitOf, splitText } from "../pure/sides.js";
-import { clusterOf, idleStill } from "../pure/still.js";
+import { narrate } from "../pure/stage/narration.js";
+import { pictureOf } from "../pure/share/picture.js";
+import { nodeNames, quorumsBySide, splitOf, splitText } from "../pure/stage/sides.js";
+import { clusterOf, idleStill } from "../pure/share/still.js";
 import { packetsOf } from "../sim/packets.js";
 import { Player } from "../state/player.js";
 import { Store } from "../state/store.js";

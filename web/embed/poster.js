@@ -1,8 +1,8 @@
-/** Draws the poster of an embed, one pane per view. `pure/poster-code.js` writes and describes the code that it reads. */
+/** Draws the poster of an embed, one pane per view. `pure/share/poster-code.js` writes and describes the code that it reads. */
 
-import { PALETTES } from "../pure/palette.js";
-import { pictureOf, pictureText } from "../pure/picture.js";
-import { idleStill, readStill } from "../pure/still.js";
+import { PALETTES } from "../pure/stage/palette.js";
+import { pictureOf, pictureText } from "../pure/share/picture.js";
+import { idleStill, readStill } from "../pure/share/still.js";
 
 /**
  * @param {HTMLElement} box

@@ -6,7 +6,7 @@
 import { css, LitElement, unsafeCSS } from "lit";
 import { isEmbed } from "../browser/host.js";
 import { comparePositions } from "../pure/link.js";
-import { hueIndex } from "../pure/palette.js";
+import { hueIndex } from "../pure/stage/palette.js";
 
 /** @typedef {import("../state/parts.js").App} App */
 /** @typedef {import("../state/store.js").State} State */

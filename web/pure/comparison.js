@@ -1,7 +1,7 @@
 /** Chooses the second run of a side-by-side embed, and labels both runs by how they differ. */
 
 import { actsOf, hasRun, mergeLink, pairsOf, runOf, valueIn } from "./link.js";
-import { splitStory } from "./story-url.js";
+import { splitStory } from "./story/url.js";
 
 /**
  * @param {string} link the first run

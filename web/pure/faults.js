@@ -1,14 +1,14 @@
 /** Lists the faults that are active in a frame, each with the actions that undo it, and turns partitions into actions. */
 
-import { isClient, isWalled, nodeLabel, nodeNames, splitOf, splitText } from "./sides.js";
-import { clusterOf } from "./still.js";
+import { isClient, isWalled, nodeLabel, nodeNames, splitOf, splitText } from "./stage/sides.js";
+import { clusterOf } from "./share/still.js";
 import { isBlocked, staysClogged, wireEnds } from "./wires.js";
 import { isClockOff } from "./words.js";
 
 /**
  * @typedef {import("./types.js").Frame} Frame
  * @typedef {import("./types.js").Wire} Wire
- * @typedef {import("./sides.js").Split} Split
+ * @typedef {import("./stage/sides.js").Split} Split
  * @typedef {"crash" | "restart" | "partition" | "clog" | "heal" | "more"} Control a group of controls that an embed can offer
  * @typedef {object} Fault
  * @property {string} label

@@ -247,7 +247,7 @@
  * @typedef {object} Playground the facade, as wasm-bindgen makes it
  * @property {(ticks: number) => void} advance_ticks
  * @property {() => boolean} advance_event
- * @property {() => import("./schedule.js").Schedule | null} trace_tick
+ * @property {() => import("./analysis/schedule.js").Schedule | null} trace_tick
  * @property {(condition: string, max: number) => boolean} advance_until
  * @property {(act: string) => Acted} act
  * @property {(acts: string) => void} plan

@@ -3,7 +3,7 @@
  * address of a run. Pure: must never know the DOM.
  */
 
-import { nodeLabel } from "./sides.js";
+import { nodeLabel } from "./stage/sides.js";
 
 /** @typedef {import("./types.js").Frame} Frame */
 /** @typedef {import("./types.js").Wire} Wire */

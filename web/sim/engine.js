@@ -338,7 +338,7 @@ export class Sim {
     this.#timed(() => this.#handle.advance_ticks(ticks));
   }
 
-  /** @returns {import("../pure/schedule.js").Schedule | null} runs one tick, and records it poll by poll */
+  /** @returns {import("../pure/analysis/schedule.js").Schedule | null} runs one tick, and records it poll by poll */
   traceTick() {
     return this.#call(() => this.#handle.trace_tick());
   }

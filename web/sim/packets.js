@@ -1,6 +1,6 @@
 /** Packets as the engine hands them over, a row of numbers each, by the names that the page has. Must never call the engine. */
 
-import { nameOf } from "../pure/geometry.js";
+import { nameOf } from "../pure/stage/geometry.js";
 import { groupNameOf } from "../pure/groups.js";
 
 /** Numbers of one packet. */

@@ -18,7 +18,7 @@ export class Errand {
 
   /**
    * @param {string} cluster the link of the run without acts
-   * @param {typeof import("./scout.js").playAhead} ahead
+   * @param {typeof import("./story/lookahead.js").playAhead} ahead
    * @param {() => void} tell that more is known
    */
   constructor(cluster, ahead, tell) {

@@ -1,8 +1,8 @@
 /** Turns input (a URL, pasted text or a story's Markdown) into the link of a run and the story that goes with it. */
 
 import { mergeLink, runOf, valueIn } from "../pure/link.js";
-import { packStory, splitStory, unpackStory } from "../pure/story-url.js";
-import { isTitled } from "../pure/telling.js";
+import { packStory, splitStory, unpackStory } from "../pure/story/url.js";
+import { isTitled } from "../pure/story/playback.js";
 import { EngineTrap } from "../sim/engine.js";
 import { messageOf } from "./errors.js";
 

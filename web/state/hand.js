@@ -9,7 +9,7 @@ import { branchWith, changeBranch, forkBranch } from "./branches.js";
 import { guarded, messageOf } from "./errors.js";
 import { History } from "./history.js";
 import { branchOf } from "./store.js";
-import { END_STORY, leavesStory } from "./story-exit.js";
+import { END_STORY, leavesStory } from "./story/exit.js";
 
 /** @typedef {import("./branches.js").Branch} Branch */
 

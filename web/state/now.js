@@ -3,7 +3,7 @@
  * advance a run.
  */
 
-import { withStory } from "../pure/story-url.js";
+import { withStory } from "../pure/story/url.js";
 import { Engine } from "../sim/engine.js";
 import { guarded } from "./errors.js";
 import { branchOf, linkShown } from "./store.js";

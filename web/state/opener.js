@@ -6,8 +6,8 @@
 import { actsOf, comparePositions, mergeLink, parsePosition, valueIn } from "../pure/link.js";
 import { newRunLink } from "../pure/new-run.js";
 import { Engine, EngineTrap } from "../sim/engine.js";
-import { isOfStory, isWithoutRules } from "../pure/telling.js";
-import { withStory } from "../pure/story-url.js";
+import { isOfStory, isWithoutRules } from "../pure/story/playback.js";
+import { withStory } from "../pure/story/url.js";
 import { branchOf } from "./store.js";
 import { findBranch, rootBranch } from "./branches.js";
 import { findBuild, siteAbove } from "./builds.js";

@@ -3,7 +3,7 @@
  * no replica or client changes; skipping stops before a timer that decides. Pure: must never know the clock.
  */
 
-import { healthOf } from "../pure/health.js";
+import { healthOf } from "../pure/stage/health.js";
 import { isBlocked, wireOf } from "../pure/wires.js";
 
 /** @typedef {import("../pure/types.js").Frame} Frame */

@@ -3,18 +3,18 @@
  * hold state of its own.
  */
 
-import { Audience } from "./audience.js";
+import { Audience } from "./story/navigation.js";
 import { Beside } from "./beside.js";
 import { Hand } from "./hand.js";
-import { Hunter } from "./hunter.js";
+import { Hunter } from "./analysis/fuzzer.js";
 import { Now } from "./now.js";
-import { Oddsmaker } from "./oddsmaker.js";
+import { Oddsmaker } from "./analysis/failure-estimator.js";
 import { Opener } from "./opener.js";
 import { Player } from "./player.js";
 import { Reader } from "./reader.js";
 import { Recorder } from "./recorder.js";
 import { Store } from "./store.js";
-import { Teller } from "./teller.js";
+import { Teller } from "./story/playback.js";
 import { Time } from "./time.js";
 import { Tools } from "./tools.js";
 import { Travel } from "./travel.js";

@@ -1,6 +1,6 @@
 /** Replays a run that is not on screen, to get the poster of one of its moments. */
 
-import { codeOf, stillOf } from "../pure/still.js";
+import { codeOf, stillOf } from "../pure/share/still.js";
 import { Engine } from "../sim/engine.js";
 import { nextSlice } from "./slices.js";
 

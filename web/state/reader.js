@@ -4,7 +4,7 @@
  */
 
 import { actsUpTo, valueIn } from "../pure/link.js";
-import { cursorOf } from "../pure/schedule.js";
+import { cursorOf } from "../pure/analysis/schedule.js";
 import { Alarm } from "./alarm.js";
 import { branchWith } from "./branches.js";
 
@@ -24,7 +24,7 @@ export class Reader {
    * @param {import("./store.js").Store} store
    * @param {import("./player.js").Player} player
    * @param {import("./recorder.js").Recorder} recorder
-   * @param {import("./teller.js").Teller} teller
+   * @param {import("./story/playback.js").Teller} teller
    */
   constructor(store, player, recorder, teller) {
     this.#store = store;

@@ -55,7 +55,7 @@ import { linkOf } from "./branches.js";
  * @property {import("../pure/types.js").EventRow[]} rows events up to the shown place; appended to in place
  * @property {number} rowsVersion rises when `rows` changes
  * @property {Position} shown
- * @property {import("../pure/schedule.js").PollCursor | null} poll what the Executor view has selected within a tick
+ * @property {import("../pure/analysis/schedule.js").PollCursor | null} poll what the Executor view has selected within a tick
  * @property {boolean} hasActed a person did something in this run, so the address may follow
  * @property {boolean} isPlaying
  * @property {number} pace ticks a second
@@ -72,9 +72,9 @@ import { linkOf } from "./branches.js";
  * @property {import("./tools.js").Tool | null} tool the armed fault tool
  * @property {number | null} lit an op pointed at: its cells, packets and events are lit
  * @property {Scene} scene what is shown of the run
- * @property {import("./hunter.js").Hunt | null} hunt
- * @property {import("./hunter.js").Small | null} small a run that broke something, while it is made small
- * @property {import("./oddsmaker.js").Odds | null} odds
+ * @property {import("./analysis/fuzzer.js").Hunt | null} hunt
+ * @property {import("./analysis/fuzzer.js").Small | null} small a run that broke something, while it is made small
+ * @property {import("./analysis/failure-estimator.js").Odds | null} odds
  * @property {Tab} tab
  * @property {boolean} isDrawerOpen
  * @property {"share" | "keys" | "shelf" | null} dialog

@@ -1,12 +1,12 @@
 /** The armed fault tool, and what picking a replica, client or link does while it is armed. */
 
 import { activeFaults, healActs, isValidSplit, partitionActs } from "../pure/faults.js";
-import { isClient, nodeNames, sideOf, splitOf } from "../pure/sides.js";
-import { clusterOf } from "../pure/still.js";
+import { isClient, nodeNames, sideOf, splitOf } from "../pure/stage/sides.js";
+import { clusterOf } from "../pure/share/still.js";
 import { branchOf } from "./store.js";
 
 /**
- * @typedef {import("../pure/sides.js").Split} Split
+ * @typedef {import("../pure/stage/sides.js").Split} Split
  * @typedef {import("../pure/types.js").Replica} Replica
  * @typedef {"crash" | "restart" | "pause" | "slow" | "lie"} ReplicaToolName
  * @typedef {{ kind: "link", name: "clog" | "cut" | "delay", from: string | null, isOneWay: boolean, clogTicks: number }} LinkTool from: the end that was picked first
@@ -125,7 +125,7 @@ export class Tools {
     this.#editDraft(({ sides }) => ({ sides: sides.map((nodes, index) => [...nodes.filter((other) => other !== node), ...(index === side ? [node] : [])].sort()) }));
   }
 
-  /** @param {import("../pure/sides.js").Flow} flow */
+  /** @param {import("../pure/stage/sides.js").Flow} flow */
   setFlow(flow) {
     this.#editDraft(() => ({ flow }));
   }

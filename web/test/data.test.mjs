@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cellLabel, logColumns } from "../pure/data.js";
-import { logPictureOf } from "../pure/log-picture.js";
+import { logPictureOf } from "../pure/share/log-picture.js";
 
 test("pinned ops keep a column, and leave half of the columns to the newest ops", () => {
   assert.deepEqual(logColumns(2, 4, [2]), [1, 2, 3, 4]);

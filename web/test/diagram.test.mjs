@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isHeartbeat, lanesOf, placeNames, Scale, Unrolled } from "../pure/diagram.js";
+import { isHeartbeat, lanesOf, placeNames, Scale, Unrolled } from "../pure/analysis/diagram.js";
 
 /** @typedef {import("../pure/types.js").EventRow} EventRow */
 

@@ -2,16 +2,16 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { arcPath, behindObstacle, curveOf, leftOf, OBSTACLE, packetPoint, placeName, placeOf, pointOn, progressOf, takenBoxes } from "../pure/geometry.js";
-import { layoutOf } from "../pure/layout.js";
-import { isClient, nodeNames, sideOf } from "../pure/sides.js";
-import { distance } from "../pure/stage-motion.js";
+import { arcPath, behindObstacle, curveOf, leftOf, OBSTACLE, packetPoint, placeName, placeOf, pointOn, progressOf, takenBoxes } from "../pure/stage/geometry.js";
+import { layoutOf } from "../pure/stage/layout.js";
+import { isClient, nodeNames, sideOf } from "../pure/stage/sides.js";
+import { distance } from "../pure/stage/stage-motion.js";
 
 const DESKTOP = { width: 900, height: 560 };
 const PHONE = { width: 390, height: 338 };
 const SIZES = [DESKTOP, PHONE, { width: 390, height: 185 }, { width: 888, height: 275 }, { width: 1400, height: 700 }, { width: 264, height: 176 }];
 
-/** @param {number} count @param {number} left @returns {import("../pure/sides.js").Split} */
+/** @param {number} count @param {number} left @returns {import("../pure/stage/sides.js").Split} */
 const splitAt = (count, left) => ({ sides: [nodeNames(left), nodeNames(count).slice(left)], flow: "both" });
 
 test("nodes stay inside the stage and their region, and never overlap", () => {

@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { axisValues } from "../pure/axis.js";
+import { axisValues } from "../pure/analysis/axis.js";
 import { Bands } from "../pure/bands.js";
-import { columnsOf } from "../pure/charts.js";
-import { huntedRun, kindsOf, sweepText } from "../pure/hunting.js";
-import { answerOf } from "../pure/odds.js";
+import { columnsOf } from "../pure/analysis/charts.js";
+import { huntedRun, kindsOf, sweepText } from "../pure/analysis/fuzzing.js";
+import { answerOf } from "../pure/analysis/probability.js";
 
 const cluster = { replicas: 5, clients: 2, mutations: ["M03"] };
 

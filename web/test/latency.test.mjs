@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { engine } from "../e2e/person.mjs";
-import { breakdownOf, breakdownText, phasesOf } from "../pure/latency.js";
+import { breakdownOf, breakdownText, phasesOf } from "../pure/analysis/latency.js";
 
 /** @typedef {import("../pure/types.js").EventRow} EventRow */
 

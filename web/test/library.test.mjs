@@ -3,11 +3,11 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { PATHS, sectionsOf } from "../pure/library.js";
-import { parseSources } from "../pure/sources.js";
-import { StorySearch } from "../pure/story-search.js";
-import { SYNONYMS } from "../pure/story-synonyms.js";
-import { storyAfter } from "../pure/telling.js";
+import { PATHS, sectionsOf } from "../pure/story/library.js";
+import { parseSources } from "../pure/story/sources.js";
+import { StorySearch } from "../pure/story/search.js";
+import { SYNONYMS } from "../pure/story/synonyms.js";
+import { storyAfter } from "../pure/story/playback.js";
 import { dist } from "../tools/server.mjs";
 
 // Older Node versions do not load a .js file in dist/ as a module.

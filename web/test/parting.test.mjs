@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { partingOp } from "../pure/parting.js";
+import { partingOp } from "../pure/analysis/divergence.js";
 
 /**
  * @param {string[]} checksums from op 1 on

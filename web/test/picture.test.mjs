@@ -2,15 +2,15 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { layersOf } from "../pure/layers.js";
-import { layoutOf } from "../pure/layout.js";
+import { layersOf } from "../pure/stage/layers.js";
+import { layoutOf } from "../pure/stage/layout.js";
 import { MemoTable } from "../pure/memo.js";
-import { PALETTES } from "../pure/palette.js";
-import { pictureOf, pictureText } from "../pure/picture.js";
-import { splitOf } from "../pure/sides.js";
-import { slideOf } from "../pure/slide.js";
-import { codeOf, idleStill, readStill } from "../pure/still.js";
-import { wrapText } from "../pure/wrap.js";
+import { PALETTES } from "../pure/stage/palette.js";
+import { pictureOf, pictureText } from "../pure/share/picture.js";
+import { splitOf } from "../pure/stage/sides.js";
+import { slideOf } from "../pure/share/slide.js";
+import { codeOf, idleStill, readStill } from "../pure/share/still.js";
+import { wrapText } from "../pure/share/wrap.js";
 
 /** Story a1, as written before codes carried quorums. */
 const RELEASED_CODE = "1NCCBgCgCPjAEIAfGAIREQREERBCQQQKCRCLRiNSCTSiVTKaUKiVKqRYgABBS8";

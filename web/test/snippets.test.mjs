@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { codeFor, FILE_KINDS } from "../pure/snippets.js";
+import { codeFor, FILE_KINDS } from "../pure/share/snippets.js";
 
 const FIGURE = { address: "https://example.org/embed.html?theme=dark&still=1AB#v=1&seed=7", caption: 'It says "<b>{no}</b>"\nand goes on', height: 420 };
-const KINDS = /** @type {import("../pure/snippets.js").FileKind[]} */ (Object.keys(FILE_KINDS).filter((kind) => kind !== "element"));
+const KINDS = /** @type {import("../pure/share/snippets.js").FileKind[]} */ (Object.keys(FILE_KINDS).filter((kind) => kind !== "element"));
 
 test("each kind of file gets the address, the height and the caption, and nothing of the caption is code", () => {
   for (const kind of KINDS) {

@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rootBranch } from "../state/branches.js";
 import { Store } from "../state/store.js";
-import { Teller } from "../state/teller.js";
-import { piecesOf } from "../pure/prose.js";
-import { cardsAt, isOfStory, isTitled, paceBetween, readingMs, storyAfter } from "../pure/telling.js";
+import { Teller } from "../state/story/playback.js";
+import { piecesOf } from "../pure/story/prose.js";
+import { cardsAt, isOfStory, isTitled, paceBetween, readingMs, storyAfter } from "../pure/story/playback.js";
 
 const RUN = "v=1&do=2.crash.0";
 

@@ -2,8 +2,8 @@
 
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { pictureOf } from "../pure/picture.js";
-import { readStill } from "../pure/still.js";
+import { pictureOf } from "../pure/share/picture.js";
+import { readStill } from "../pure/share/still.js";
 
 const SIZE = { width: 520, height: 340 };
 

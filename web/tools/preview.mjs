@@ -5,9 +5,9 @@
 
 import { readFile, writeFile } from "node:fs/promises";
 import { openSite } from "../e2e/harness.mjs";
-import { pictureOf } from "../pure/picture.js";
-import { slideOf } from "../pure/slide.js";
-import { readStill } from "../pure/still.js";
+import { pictureOf } from "../pure/share/picture.js";
+import { slideOf } from "../pure/share/slide.js";
+import { readStill } from "../pure/share/still.js";
 import { dist } from "./server.mjs";
 
 const STORY = "a1";

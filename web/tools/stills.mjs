@@ -10,8 +10,8 @@ import { pathToFileURL } from "node:url";
 import { comparisonOf } from "../pure/comparison.js";
 import { VIEWS } from "../pure/embed-options.js";
 import { groupNameOf } from "../pure/groups.js";
-import { posterCode } from "../pure/poster-code.js";
-import { codeOf, stillOf } from "../pure/still.js";
+import { posterCode } from "../pure/share/poster-code.js";
+import { codeOf, stillOf } from "../pure/share/still.js";
 import { packetsOf } from "../sim/packets.js";
 
 /** A story is shown where its second card stands: its first one only sets the scene. */

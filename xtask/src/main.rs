@@ -6,11 +6,8 @@
 mod against;
 mod arguments;
 mod bench;
-mod bindgen;
 mod cache;
 mod cargo;
-mod chromium;
-mod conda;
 mod counts;
 mod dist;
 mod epochs;
@@ -19,7 +16,6 @@ mod files;
 mod golden;
 mod mutants;
 mod node_tests;
-mod npm;
 mod process;
 mod program;
 mod project;
@@ -32,7 +28,6 @@ mod table;
 mod tally;
 mod test;
 mod tidy;
-mod tool;
 mod trunk;
 mod watch;
 

@@ -1,12 +1,13 @@
 //! Trunk support: the build hook that `Trunk.toml` calls, and a Trunk binary for the test of it.
 
 use crate::arguments::Arguments;
+use crate::epochs;
 use crate::failure::Failure;
 use crate::project::Project;
+use crate::setup::conda;
+use crate::setup::tool::Tool;
 use crate::setup::{self, Needs};
 use crate::site::{self, Profile};
-use crate::tool::Tool;
-use crate::{conda, epochs};
 use std::env;
 use std::path::PathBuf;
 

@@ -6,7 +6,7 @@ use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches};
 use engine::command::{Flag, RunFlags};
 use engine::scenario::Run;
 
-use crate::out;
+use crate::output::out;
 
 /// The flags that configure a run, apart from its seed.
 pub(crate) struct ShapeArgs(RunFlags);

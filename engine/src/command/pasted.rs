@@ -6,8 +6,8 @@ use crate::error::InputError;
 use crate::hunt::{Storm, Storming};
 use crate::ids::Tick;
 use crate::scenario::{
-    Action, Cursor, EPOCH, FoundLink, Plane, Run, TimedAct, Verb, decode, encode, find_link, meant,
-    seed_from_text, shown,
+    Action, Cursor, EPOCH, FoundLink, Plane, Run, TimedAct, Verb, decode, encode, find_link,
+    seed_from_text, shown, suggest,
 };
 use crate::trace::{Recorder, Recording};
 
@@ -147,7 +147,7 @@ fn parse_flags(words: &[&str]) -> Result<(RunFlags, Option<u64>), InputError> {
             (_, Some(_), Some(text)) => return Err(InputError::new(name, shown(text), "no value")),
             (_, None, _) => {
                 let names = Flag::ALL.iter().map(|flag| flag.name()).chain(["--seed"]);
-                let expected = meant::expected(name, names, "a flag such as --seed or --faults");
+                let expected = suggest::expected(name, names, "a flag such as --seed or --faults");
                 return Err(InputError::new(shown(name), "unknown flag", expected));
             }
         }

@@ -7,7 +7,7 @@ use crate::error::InputError;
 use crate::hunt::Storm;
 use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
 use crate::scenario::{
-    BUILT_IN, BuiltIn, MILLION, Profile, Run, Setting, meant, mutations_from_text, shown,
+    BUILT_IN, BuiltIn, MILLION, Profile, Run, Setting, mutations_from_text, shown, suggest,
     whole_number, write_mutations,
 };
 use crate::vsr::mutation::Mutations;
@@ -280,7 +280,7 @@ fn parse_profile(name: &str) -> Result<Profile, InputError> {
 fn parse_set(pair: &str) -> Result<Override<'_>, InputError> {
     let (name, text) = pair.split_once('=').unwrap_or((pair, ""));
     let Some(setting) = Setting::from_name(name).filter(|_| pair.contains('=')) else {
-        let similar = meant::expected(name, Setting::ALL.map(Setting::name), "");
+        let similar = suggest::expected(name, Setting::ALL.map(Setting::name), "");
         let expected = if similar.is_empty() {
             "NAME=VALUE, such as heartbeat-wait=200; --verbose lists the names".to_owned()
         } else {

@@ -5,7 +5,7 @@ use serde::Serialize;
 use crate::ids::{GroupId, Op, ReplicaId, RequestNumber, Tick, View};
 use crate::sim::Simulator;
 use crate::sim::client::Client;
-use crate::sim::lane::{Lane, LaneState};
+use crate::sim::client::connection::{Lane, LaneState};
 
 /// One client in the group shown.
 #[derive(Debug, Serialize)]

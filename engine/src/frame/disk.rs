@@ -315,5 +315,4 @@ fn place_of(simulator: &Simulator, replica: ReplicaId, group: GroupId, place: u3
 }
 
 #[cfg(test)]
-#[path = "disk_tests.rs"]
 mod tests;

@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-use crate::sim::link::FOR_EVER;
 use crate::sim::network::LinkView;
+use crate::sim::network::link::FOR_EVER;
 
 /// One directed link.
 #[derive(Debug, Serialize)]

@@ -2,7 +2,7 @@
 
 use crate::ids::Process;
 use crate::run::Session;
-use crate::sim::packet::Place;
+use crate::sim::network::packet::Place;
 
 /// Numbers of one packet in [`packets`].
 pub const PACKET_STRIDE: usize = 11;

@@ -7,7 +7,7 @@ use serde::Serialize;
 use crate::ids::{GroupId, ReplicaId, View};
 use crate::shard::Group;
 use crate::sim::Simulator;
-use crate::sim::lane::Lane;
+use crate::sim::client::connection::Lane;
 use crate::vsr::io::{Status, Timer};
 use crate::vsr::quorum::Quorums;
 
@@ -224,5 +224,4 @@ fn why_nobody_leads(
 }
 
 #[cfg(test)]
-#[path = "why_tests.rs"]
 mod tests;

@@ -31,8 +31,6 @@ pub use shrink::{Hunt, NotFound, Progress, Shrunk, shrink};
 pub use storm::{Storm, Storming};
 
 #[cfg(test)]
-#[path = "rewrite_tests.rs"]
 mod rewrite_tests;
 #[cfg(test)]
-#[path = "shrink_tests.rs"]
 mod shrink_tests;

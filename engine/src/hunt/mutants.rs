@@ -349,5 +349,4 @@ fn storm(run: Run) -> Option<Violation> {
 }
 
 #[cfg(test)]
-#[path = "mutants_tests.rs"]
 mod tests;

@@ -316,5 +316,4 @@ fn events_between(run: &Run, before: Tick, after: Tick) -> Result<Vec<Row>, Inpu
 }
 
 #[cfg(test)]
-#[path = "odds_tests.rs"]
 mod tests;

@@ -12,7 +12,7 @@ pub use superblock::{COPIES, Unopenable, open_superblock, write_order};
 use crate::ids::{GroupId, Op};
 use crate::vsr::io::Superblock;
 use crate::vsr::message::{Header, Prepare};
-use crate::vsr::snapshot::Snapshot;
+use crate::vsr::sync::snapshot::Snapshot;
 
 /// The content of one block. Bodies are shared with memory, never copied.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -270,5 +270,4 @@ impl Rings {
 }
 
 #[cfg(test)]
-#[path = "recovery_tests.rs"]
 mod tests;

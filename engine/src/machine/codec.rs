@@ -538,5 +538,4 @@ fn messages(count: u32) -> String {
 }
 
 #[cfg(test)]
-#[path = "codec_tests.rs"]
 mod tests;

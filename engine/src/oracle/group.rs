@@ -1,35 +1,35 @@
 //! The oracles of one group, and which of them each event concerns. Must never know what an oracle
 //! does with it.
 
-use super::agreement::{self, Agreement};
-use super::availability::Availability;
-use super::bounded_queues::BoundedQueues;
-use super::broken_rule;
 use super::canon::Canon;
-use super::commits_rise::CommitsRise;
-use super::convergence;
-use super::durability::Durability;
-use super::equal_state;
-use super::exactly_once::ExactlyOnce;
 use super::faults::Faults;
-use super::hash_chain;
-use super::honest_acks::HonestAcks;
-use super::honest_stall::HonestStall;
-use super::no_gaps::NoGaps;
-use super::no_lost_wakeup::NoLostWakeup;
-use super::no_needless_view::NoNeedlessView;
-use super::one_log_per_view::OneLogPerView;
+use super::liveness::active_faults::Lookout;
+use super::liveness::availability::Availability;
+use super::liveness::convergence;
+use super::liveness::no_lost_wakeup::NoLostWakeup;
+use super::liveness::no_needless_view::NoNeedlessView;
+use super::liveness::repair_progress::RepairProgress;
 use super::property::Property;
-use super::repair_progress::RepairProgress;
-use super::sane_storage::SaneStorage;
+use super::safety::agreement::{self, Agreement};
+use super::safety::assertions;
+use super::safety::bounded_queues::BoundedQueues;
+use super::safety::commit_monotonicity::CommitsRise;
+use super::safety::durability::Durability;
+use super::safety::durable_acks::HonestAcks;
+use super::safety::equal_state;
+use super::safety::exactly_once::ExactlyOnce;
+use super::safety::hash_chain;
+use super::safety::no_gaps::NoGaps;
+use super::safety::one_log_per_view::OneLogPerView;
+use super::safety::storage_consistency::SaneStorage;
+use super::safety::undecidable_ops::HonestStall;
+use super::safety::view_monotonicity::ViewsRise;
 use super::view::{ClusterView, MemberView, Roster};
-use super::views_rise::ViewsRise;
 use super::violation::{Replicas, Report};
-use super::weather::Lookout;
 use crate::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, View};
-use crate::vsr::host_note::HostNote;
+use crate::vsr::events::host_note::HostNote;
+use crate::vsr::events::note::{Ignored, MergeOutcome, Note, StateNote};
 use crate::vsr::message::{Frame, Message, MessageKind, Prepare, Reply};
-use crate::vsr::note::{Ignored, MergeOutcome, Note, StateNote};
 
 /// Logs chosen at risk that are remembered until their views start.
 const AT_RISK_KEPT: usize = 8;
@@ -146,7 +146,7 @@ impl Group {
     /// A replica noted something.
     pub(super) fn noted(&mut self, replica: ReplicaId, note: &Note, report: &mut Report) {
         match note {
-            Note::RuleBroken { rule, op } => broken_rule::broken(replica, rule, *op, report),
+            Note::RuleBroken { rule, op } => assertions::broken(replica, rule, *op, report),
             Note::Executed {
                 prepare,
                 effect,

@@ -9,52 +9,29 @@
 //! A violation is told twice: with every number for who knows the protocol, and in words for who does not
 //! (`people` knows whose request an entry is, `causes` which rules that are out made a difference).
 
-mod agreement;
-mod assumptions;
-mod audited;
-mod availability;
-mod bounded_queues;
-mod broken_rule;
 mod canon;
-mod causes;
-mod commits_rise;
-mod convergence;
-mod durability;
-mod equal_state;
-mod exactly_once;
+mod explain;
 mod faults;
 mod group;
-mod hash_chain;
-mod honest_acks;
-mod honest_stall;
-mod linearizability;
+mod liveness;
 mod loss;
-mod no_gaps;
-mod no_lost_wakeup;
-mod no_needless_view;
-mod one_log_per_view;
 mod patrol;
-mod people;
 mod property;
-mod repair_progress;
-mod sane_storage;
-mod stall;
+mod safety;
 #[cfg(test)]
 mod testing;
 mod view;
-mod views_rise;
 mod violation;
-mod weather;
 
-pub use assumptions::BrokenAssumption;
-pub use convergence::{Unconverged, converged};
-pub use linearizability::{Operation, Searched, Sequential, search};
+pub use explain::assumptions::BrokenAssumption;
+pub use liveness::active_faults::{Pace, Weather};
+pub use liveness::convergence::{Unconverged, converged};
+pub use liveness::stall::{DiskFacts, Slot, SlotFact, Stall, lost_body, undecidable};
 pub use loss::Loss;
 pub use property::{PROPERTIES, Property};
-pub use stall::{DiskFacts, Slot, SlotFact, Stall, lost_body, undecidable};
+pub use safety::linearizability::{Operation, Searched, Sequential, search};
 pub use view::{Bounds, ClusterView, FullestLink, Logs, MemberView, Roster, Timers};
 pub use violation::{Book, Replicas, Violation};
-pub use weather::{Pace, Weather};
 
 use std::rc::Rc;
 
@@ -63,17 +40,17 @@ use serde::Serialize;
 use crate::ids::{Checksum, GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId, Tick};
 use crate::scenario::Verb;
 use crate::trace::{Event, EventKind};
+use crate::vsr::events::note::Note;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutations;
-use crate::vsr::note::Note;
 use crate::vsr::timeout::Timer;
 
-use audited::Latest;
-use causes::Causes;
+use explain::audit_findings::Latest;
+use explain::causes::Causes;
+use explain::request_owners::People;
 use group::Group;
-use people::People;
+use liveness::active_faults::{self, Lookout};
 use violation::Report;
-use weather::Lookout;
 
 /// One line of the checks panel.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -245,9 +222,9 @@ impl Oracles {
 
     fn look_every(&self) -> u64 {
         if self.is_calm {
-            weather::LOOK_EVERY_CALM
+            active_faults::LOOK_EVERY_CALM
         } else {
-            weather::LOOK_EVERY
+            active_faults::LOOK_EVERY
         }
     }
 
@@ -256,7 +233,7 @@ impl Oracles {
     pub fn end_of_tick(&mut self, view: &ClusterView) {
         self.looks += 1;
         let walked = self.looks % view.moved.len().max(1);
-        let is_round = view.tick.0.is_multiple_of(weather::LOOK_EVERY);
+        let is_round = view.tick.0.is_multiple_of(active_faults::LOOK_EVERY);
         let lookout = Lookout::new(view.weather, self.roster.replica_count);
         for (place, (members, moved)) in view.groups().enumerate() {
             let has_news = !moved.is_empty() || is_round;
@@ -277,7 +254,7 @@ impl Oracles {
         if let Some(fullest) = &view.fullest_link {
             let bounds = self.roster.bounds;
             let (_, mut report) = self.at(view.tick, GROUP_PARTITION_0);
-            bounded_queues::links(fullest, &bounds, &mut report);
+            safety::bounded_queues::links(fullest, &bounds, &mut report);
         }
     }
 
@@ -399,7 +376,7 @@ impl Oracles {
         let place = self.place_of(violation.group);
         let people = place.map_or(&nobody, |place| &self.people[place]);
         let (property, latest) = (violation.property, self.latest.as_ref());
-        let words = audited::words(&violation, latest, executed, people);
+        let words = explain::audit_findings::words(&violation, latest, executed, people);
         violation.text = self.causes.with_assumptions(violation.text);
         self.book
             .report(violation, || self.causes.sentence(property, &words));
@@ -566,5 +543,4 @@ fn is_routine(event: &EventKind) -> bool {
 }
 
 #[cfg(test)]
-#[path = "tests.rs"]
 mod tests;

@@ -3,19 +3,19 @@
 use std::rc::Rc;
 
 use super::Oracles;
+use super::liveness::active_faults::Fair;
 use super::property::Property;
 use super::view::{Bounds, ClusterView, FullestLink, Logs, MemberView, Roster, Timers};
 use super::violation::{Replicas, Violation};
-use super::weather::Fair;
 use crate::digest::checksum_bytes;
 use crate::ids::{
     Checksum, ClientId, GROUP_PARTITION_0, GroupId, Incarnation, Op, Process, ReplicaId,
     RequestNumber, Tick, View,
 };
 use crate::trace::{Event, EventKind};
+use crate::vsr::events::note::Note;
 use crate::vsr::io::{Status, Timer};
 use crate::vsr::message::{Frame, Header, Message, Operation, Prepare, Reply};
-use crate::vsr::note::Note;
 use crate::vsr::quorum::Quorums;
 
 pub(super) const GROUP: GroupId = GROUP_PARTITION_0;

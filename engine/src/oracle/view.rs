@@ -3,8 +3,8 @@
 
 use serde::Serialize;
 
+use super::liveness::active_faults::Weather;
 use super::violation::Replicas;
-use super::weather::Weather;
 use crate::ids::{Checksum, GroupId, Incarnation, Op, Process, ReplicaId, Tick, View};
 use crate::vsr::io::{Status, Timer};
 use crate::vsr::quorum::Quorums;

@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use serde::{Serialize, Serializer};
 
-use super::causes::Causes;
-use super::people::People;
+use super::explain::causes::Causes;
+use super::explain::request_owners::People;
 use super::property::{PROPERTIES, Property};
 use crate::ids::{GroupId, Op, ReplicaId, TICK_MICROS, Tick};
 use crate::process_set::members;

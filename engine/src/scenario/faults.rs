@@ -4,10 +4,10 @@
 
 use serde::Serialize;
 
-use super::meant;
 use super::network::NetworkOptions;
 use super::problem::{Problem, shown};
-use super::skew::Skew;
+use super::script::skew::Skew;
+use super::suggest;
 use crate::ids::ReplicaId;
 use crate::prng::{Purpose, Rng};
 
@@ -69,7 +69,7 @@ impl Profile {
             .ok_or_else(|| {
                 let names = Self::ALL.into_iter().map(Self::name);
                 let expected =
-                    meant::expected(text, names, "none, light, heavy, swarm, swarm-2 or swarm-3");
+                    suggest::expected(text, names, "none, light, heavy, swarm, swarm-2 or swarm-3");
                 Problem::new(shown(text), expected)
             })
     }

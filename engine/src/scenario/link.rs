@@ -8,13 +8,13 @@ use std::fmt::Write as _;
 
 use super::epoch::EPOCH;
 use super::faults::Profile;
-use super::meant;
 use super::mutations::{parse_mutations, write_mutations};
 use super::problem::{Problem, number, number_u32, shown};
 use super::run::{Cursor, Run, Story};
 use super::script::{parse_acts, parse_story, write_acts, write_story};
 use super::setting::Setting;
 use super::stories::{self, BuiltIn};
+use super::suggest;
 use crate::error::InputError;
 use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX, TICK_MAX, Tick};
 
@@ -174,7 +174,7 @@ impl<'a> Pairs<'a> {
                 return Err(InputError::new("URL", shown(part), expected));
             };
             let Some(known) = keys().find(|&known| known == key) else {
-                let expected = meant::expected(key, keys(), SOME_KEYS);
+                let expected = suggest::expected(key, keys(), SOME_KEYS);
                 return Err(InputError::new(shown(key), "unknown URL key", expected));
             };
             if pairs.iter().any(|&(other, _)| other == key) {
@@ -306,8 +306,6 @@ fn parse_hash(text: &str) -> Result<u64, Problem> {
 }
 
 #[cfg(test)]
-#[path = "link_page_tests.rs"]
 mod page_tests;
 #[cfg(test)]
-#[path = "link_tests.rs"]
 mod tests;

@@ -3,61 +3,53 @@
 //! one.
 
 mod as_number;
-mod awaited;
 mod bounds;
-mod condition;
 mod epoch;
 mod faults;
 mod golden;
-mod group_name;
 mod link;
-pub(crate) mod meant;
-mod message_text;
 mod mutations;
 pub mod network;
 mod pasted;
-mod places;
 mod plane;
 mod problem;
 mod rate;
 mod run;
 mod script;
 mod setting;
-mod skew;
 mod stories;
 #[cfg(all(test, not(target_arch = "wasm32")))]
 mod strategies;
+pub(crate) mod suggest;
 mod swarm;
 mod telling;
-mod trigger;
 mod values;
-mod verb;
 
-pub use awaited::{Awaited, Baseline};
-pub use condition::{
-    Claim, ClientFacts, Condition, Observed, ReplicaCondition, ReplicaFacts, ReplicaWhat, Since,
-};
 pub use epoch::{EPOCH, commit_of_epoch};
 pub use faults::{ClockFaults, DiskFaults, Faults, Profile};
 pub use golden::{GOLDEN, GoldenRun};
-pub use group_name::GroupName;
 pub use link::{LINK_BYTES_MAX, decode, encode, seed_from_text};
-pub use message_text::{MESSAGE_BYTES_MAX, MessageText};
 pub use mutations::{mutations_from_text, write_mutations};
 pub use pasted::{FoundLink, TEXT_BYTES_MAX, find_link, text_from_bytes};
-pub(crate) use places::kinds_text;
-pub use places::{Links, PacketName, Part};
 pub use plane::Plane;
 pub(crate) use problem::shown;
 pub use problem::whole_number;
 pub use rate::{MILLION, millionths_to_text};
 pub use run::{Cursor, Run, Story};
+pub use script::awaited::{Awaited, Baseline};
+pub use script::condition::{
+    Claim, ClientFacts, Condition, Observed, ReplicaCondition, ReplicaFacts, ReplicaWhat, Since,
+};
+pub use script::group_name::GroupName;
+pub use script::message_text::{MESSAGE_BYTES_MAX, MessageText};
+pub use script::skew::{DRIFT_PPM_MAX, OFFSET_MS_MAX, Skew};
+pub(crate) use script::targets::kinds_text;
+pub use script::targets::{Links, PacketName, Part};
+pub use script::trigger::Trigger;
+pub(crate) use script::verb::{ACTION_TICKS_MAX, ArgumentSource};
+pub use script::verb::{Action, Verb};
 pub use script::{StoryAction, TimedAct, parse_acts, parse_story, write_acts, write_story};
 pub use setting::Setting;
-pub use skew::{DRIFT_PPM_MAX, OFFSET_MS_MAX, Skew};
 pub use stories::{BUILT_IN, BuiltIn};
 pub use telling::{Answer, CARD_WORDS_MAX, Card, Invite, STORY_BYTES_MAX, StoryProblem, Telling};
-pub use trigger::Trigger;
 pub use values::{Cluster, Shards, Values, Workload};
-pub(crate) use verb::{ACTION_TICKS_MAX, ArgumentSource};
-pub use verb::{Action, Verb};

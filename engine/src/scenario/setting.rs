@@ -7,11 +7,11 @@ use serde::Serialize;
 use super::as_number::{
     AsNumber, DURABILITIES, NO_YES, PARTITION_MODES, PARTITION_SYMMETRIES, PLANES, SURVIVORS,
 };
-use super::meant;
 use super::network::PartitionMode;
 use super::problem::{Problem, number_u32, shown};
 use super::rate::{MILLION, Rate, millionths_to_text, parse_millionths, parse_rate};
-use super::skew::{DRIFT_PPM_MAX, OFFSET_MS_MAX};
+use super::script::skew::{DRIFT_PPM_MAX, OFFSET_MS_MAX};
+use super::suggest;
 use super::values::Values;
 use crate::error::InputError;
 use crate::ids::SHARDS_MAX;
@@ -364,7 +364,7 @@ fn parse_word(words: &[&'static str], text: &str) -> Result<u32, Problem> {
             let all = format!("one of {}", words.join(", "));
             Problem::new(
                 shown(text),
-                meant::expected(text, words.iter().copied(), all),
+                suggest::expected(text, words.iter().copied(), all),
             )
         })
 }

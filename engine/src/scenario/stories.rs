@@ -6,8 +6,8 @@
 //! after `warm.1` is its number 2. A client whose request must not wander when it retries is cut
 //! from all other replicas. No load runs beside a schedule, since one more write can hide a bug.
 
-use super::meant;
 use super::problem::{Problem, shown};
+use super::suggest;
 use super::telling::text::StoryText;
 
 /// A story that comes with the build.
@@ -37,7 +37,7 @@ pub(super) fn parse_name(name: &str) -> Result<&'static BuiltIn, Problem> {
     find(name).ok_or_else(|| {
         let names = || BUILT_IN.iter().map(|story| story.name);
         let all = format!("one of {}", names().collect::<Vec<_>>().join(", "));
-        Problem::new(shown(name), meant::expected(name, names(), all))
+        Problem::new(shown(name), suggest::expected(name, names(), all))
     })
 }
 

@@ -4,7 +4,7 @@ use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
 
-use super::places::OP_KINDS;
+use super::script::targets::OP_KINDS;
 use super::*;
 use crate::ids::{
     ClientId, Op, PARTITIONS_MAX, Process, ReplicaId, RequestNumber, TICK_MAX, Tick, View,

@@ -442,5 +442,4 @@ fn make_room((longer, longer_was): (&mut u32, u32), (shorter, shorter_was): (&mu
 }
 
 #[cfg(test)]
-#[path = "swarm_tests.rs"]
 mod tests;

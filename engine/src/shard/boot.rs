@@ -18,12 +18,12 @@ use crate::shard::group::{Group, GroupHandle};
 use crate::shard::host::Host;
 use crate::shard::mesh::Mesh;
 use crate::shard::storage;
-use crate::vsr::host_note::{HostNote, Newcomer};
+use crate::vsr::events::host_note::{HostNote, Newcomer};
+use crate::vsr::events::note::Note;
 use crate::vsr::io::{Checkpoint, Durability, Superblock};
 use crate::vsr::message::{Header, Prepare};
 use crate::vsr::mutation::{Mutation, Rules};
-use crate::vsr::note::Note;
-use crate::vsr::snapshot::Snapshot;
+use crate::vsr::sync::snapshot::Snapshot;
 use crate::vsr::{Context, DamagedSlot, Recovered, Replica, Roster};
 
 /// What a replica boots with.

@@ -8,8 +8,8 @@ use std::pin::Pin;
 use crate::ids::{GroupId, ShardId};
 use crate::journal::{Block, Sector};
 use crate::shard::task::TaskKind;
+use crate::vsr::events::note::Note;
 use crate::vsr::message::{Frame, MessageKind};
-use crate::vsr::note::Note;
 
 /// A task that runs beside the pump.
 pub type Task = Pin<Box<dyn Future<Output = ()>>>;

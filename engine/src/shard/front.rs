@@ -202,5 +202,4 @@ fn with_body(request: &Request, body: Rc<[u8]>) -> Rc<Request> {
 }
 
 #[cfg(test)]
-#[path = "front_tests.rs"]
 mod tests;

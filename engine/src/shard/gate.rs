@@ -12,10 +12,10 @@ use crate::shard::group::{Group, GroupHandle};
 use crate::shard::host::Host;
 use crate::shard::requests::take_in;
 use crate::shard::task::TaskKind;
+use crate::vsr::events::note::Note;
 use crate::vsr::io::Input;
 use crate::vsr::login::{Login, LoginJudged};
 use crate::vsr::message::{Frame, Message, Rejection, Request};
-use crate::vsr::note::Note;
 
 /// Virtual time that it takes to check a secret, whether there is anything to check it by or not: how
 /// long an answer takes must not tell who is there.

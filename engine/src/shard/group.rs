@@ -15,12 +15,12 @@ use crate::shard::mailbox::{Completion, Mailbox};
 use crate::shard::notes::Notes;
 use crate::shard::storage;
 use crate::shard::task::{TaskKind, borrowing, busy_waiting};
-use crate::vsr::host_note::Newcomer;
+use crate::vsr::events::host_note::Newcomer;
+use crate::vsr::events::note::Note;
 use crate::vsr::io::{Effect, Input, Superblock};
 use crate::vsr::message::{Frame, Message, Prepare};
 use crate::vsr::mutation::Mutation;
-use crate::vsr::note::Note;
-use crate::vsr::snapshot::Snapshot;
+use crate::vsr::sync::snapshot::Snapshot;
 use crate::vsr::{Context, Replica};
 
 /// The state of a group. Borrowed for the length of one input, never across an await.

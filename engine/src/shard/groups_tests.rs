@@ -8,8 +8,8 @@ use crate::sim::Outcome;
 use crate::testing::{ask, assert_converges, converged, hashes, picked, played, refusals, session};
 use crate::trace::{EventKind, Fate};
 use crate::vsr::Replica;
-use crate::vsr::host_note::HostNote;
-use crate::vsr::note::Note;
+use crate::vsr::events::host_note::HostNote;
+use crate::vsr::events::note::Note;
 
 fn view_of(session: &Session, replica: u8, group: GroupId) -> View {
     ask(session, ReplicaId(replica), group, Replica::view)

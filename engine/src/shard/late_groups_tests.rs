@@ -5,7 +5,7 @@ use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId};
 use crate::run::{Session, VerdictKind};
 use crate::testing::{ask, assert_converges, converged, ended, hosting, played, session};
 use crate::vsr::Replica;
-use crate::vsr::host_note::HostNote;
+use crate::vsr::events::host_note::HostNote;
 
 #[test]
 fn partitions_come_and_go_and_the_cluster_converges() {

@@ -6,9 +6,9 @@ use crate::machine::metadata::{Catalogue, Command};
 use crate::run::Session;
 use crate::testing::{assert_converges, hashes, notes, played};
 use crate::trace::EventKind;
+use crate::vsr::events::note::Note;
 use crate::vsr::login::LoginRefusal;
 use crate::vsr::message::{Message, Operation, Rejection};
-use crate::vsr::note::Note;
 
 /// A partition's messages.
 type Messages = (GroupId, Vec<Vec<u8>>);

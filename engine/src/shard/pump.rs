@@ -21,11 +21,11 @@ use crate::shard::mesh::{METADATA_SHARD, Mesh};
 use crate::shard::parked::Parked;
 use crate::shard::requests::take_in;
 use crate::shard::task::TaskKind;
-use crate::vsr::host_note::HostNote;
+use crate::vsr::events::host_note::HostNote;
+use crate::vsr::events::note::Note;
 use crate::vsr::io::Input;
 use crate::vsr::message::Frame;
 use crate::vsr::mutation::Mutation;
-use crate::vsr::note::Note;
 
 /// A shard of a replica: its mailbox and the groups it owns.
 pub struct Shard<B: MessageBus> {

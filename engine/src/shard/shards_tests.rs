@@ -8,7 +8,7 @@ use crate::run::Session;
 use crate::shard::owner;
 use crate::testing::{ask, assert_converges, hashes, hosting, played, session};
 use crate::vsr::Replica;
-use crate::vsr::host_note::HostNote;
+use crate::vsr::events::host_note::HostNote;
 
 /// Where every replica stands in every group.
 fn state(session: &Session) -> Vec<(GroupId, Op, Checksum)> {

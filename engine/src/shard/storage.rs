@@ -10,8 +10,8 @@ use std::ops::Range;
 use crate::ids::{GroupId, TICK_MICROS};
 use crate::journal::{Block, Sector};
 use crate::shard::bus::{MessageBus, ReadFailed};
-use crate::vsr::host_note::{HostNote, Newcomer};
-use crate::vsr::note::Note;
+use crate::vsr::events::host_note::{HostNote, Newcomer};
+use crate::vsr::events::note::Note;
 
 /// How long it waits before it reads again, and before it looks for room again.
 const READ_AGAIN_MICROS: u64 = TICK_MICROS;
@@ -71,5 +71,4 @@ pub(super) async fn make_room<B: MessageBus>(
 }
 
 #[cfg(test)]
-#[path = "storage_tests.rs"]
 mod tests;

@@ -1,66 +1,30 @@
 //! What replaces the world: time, tasks, network, disks and the dice that break them, and the
 //! simulator that assembles them around the replicas. Must never reach into the protocol's rules.
 
-mod acts;
-#[cfg(test)]
-mod aimed_dice_tests;
-mod checkpoint_corruption;
+mod compat;
+pub mod faults;
+pub mod runtime;
+
 pub mod client;
-mod damage;
-mod damage_atlas;
-mod damage_dice;
-mod deleted;
+mod deleted_groups;
 pub mod disk;
-mod disk_discard;
-mod disk_facts;
-mod disk_failures;
-pub mod disk_faults;
-pub mod executor;
-mod final_checks;
-mod hands;
-mod healing;
-mod hold_dice;
-pub mod lane;
-pub mod link;
-mod logins;
-mod luck;
-pub mod nemesis;
 pub mod network;
-pub mod network_verbs;
 mod observe;
-mod outbox;
-pub mod packet;
-pub mod partition;
-mod power;
-pub mod promise;
-mod quiet;
+mod quiesce;
 pub mod record;
-mod refusal;
-#[cfg(test)]
-mod repair_tests;
 pub(crate) mod requests;
-#[cfg(test)]
-mod roster_tests;
-pub mod round_trip;
 mod schedule;
-pub mod sets;
-mod settle;
-mod shelf;
-mod shell;
+mod script;
 pub mod simulator;
-mod stall_cause;
-mod stalls;
-mod story;
-mod timeouts;
-pub mod timer;
-mod traffic;
-mod weather;
 #[cfg(test)]
-mod wipe_tests;
+mod tests;
 pub mod world;
 
-pub use acts::Warming;
 pub(crate) use observe::running_member;
-pub use settle::{Outcome, Settle};
+pub use quiesce::stall_cause::{StallCause, StallCounts};
+pub use quiesce::{Outcome, Settle};
+pub use script::actions::Warming;
 pub use simulator::{Place, Simulator, StopAt};
-pub use stall_cause::{StallCause, StallCounts};
+
+#[doc(hidden)]
+pub use compat::*;

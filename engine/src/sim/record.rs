@@ -12,11 +12,11 @@ use crate::oracle::{Oracles, Property, Replicas, Searched, Violation};
 use crate::scenario::Verb;
 use crate::sim::StallCounts;
 use crate::trace::{Act, Actor, EventKind, Fate, Recorder};
-use crate::vsr::host_note::HostNote;
+use crate::vsr::events::host_note::HostNote;
+use crate::vsr::events::note::{Note, StateNote};
 use crate::vsr::login::LoginRefusal;
 use crate::vsr::message::{MessageKind, Rejection};
 use crate::vsr::mutation::Mutation;
-use crate::vsr::note::{Note, StateNote};
 use crate::workload::{AuditProperty, Auditors, Histories};
 
 /// Room for the text of an act. Few take more, and dice act a great deal.

@@ -11,15 +11,15 @@ use crate::oracle::Replicas;
 use crate::shard::TaskKind;
 use crate::shard::bus::{DiskFull, MessageBus, ReadFailed, Step, SyncFailed, Task};
 use crate::sim::disk::{Disk, DiskOptions};
-use crate::sim::executor::Executor;
-use crate::sim::promise::Promise;
 use crate::sim::record::Record;
+use crate::sim::runtime::executor::Executor;
+use crate::sim::runtime::oneshot::Promise;
+use crate::sim::runtime::timer::{Clock, ReplicaClock, Sleep};
 use crate::sim::schedule::{Probe, task_name};
-use crate::sim::timer::{Clock, ReplicaClock, Sleep};
 use crate::trace::EventKind;
 use crate::trace::schedule::ScheduleEffect;
+use crate::vsr::events::note::Note;
 use crate::vsr::message::{Frame, MessageKind};
-use crate::vsr::note::Note;
 
 /// A frame on its way to the network, and the event that made its sender send it.
 pub struct Outgoing {

@@ -5,8 +5,8 @@ use serde::Serialize;
 
 use super::event::{Act, Actor, EventKind};
 use crate::scenario::Verb;
-use crate::vsr::host_note::HostNote;
-use crate::vsr::note::{Note, StateNote};
+use crate::vsr::events::host_note::HostNote;
+use crate::vsr::events::note::{Note, StateNote};
 
 /// The class of a row, for filters and colours.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

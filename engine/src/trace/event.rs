@@ -8,8 +8,8 @@ use crate::ids::{
     Checksum, ClientId, GroupId, Incarnation, Op, Process, ReplicaId, RequestNumber, Tick, View,
 };
 use crate::scenario::Action;
+use crate::vsr::events::note::Note;
 use crate::vsr::message::{Frame, MessageKind, Reply};
-use crate::vsr::note::Note;
 
 /// One event of a run.
 #[derive(Clone, Debug)]

@@ -4,13 +4,13 @@
 use std::rc::Rc;
 
 use crate::ids::Op;
-use crate::vsr::dvc_merge::{self, Conflict, Merge};
 use crate::vsr::entry::Header;
+use crate::vsr::events::note::Note;
 use crate::vsr::message::DoViewChange;
 use crate::vsr::mutation::{Mutation, Mutations};
-use crate::vsr::note::Note;
 use crate::vsr::quorum::Quorums;
 use crate::vsr::replica::{Context, Replica};
+use crate::vsr::view_change::dvc_merge::{self, Conflict, Merge};
 
 impl Replica {
     /// Whether a rule is off, at a place where that makes a difference.

@@ -5,11 +5,11 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, ClientId, Op, ReplicaId, View};
 use crate::vsr::entry::Prepare;
+use crate::vsr::events::note::Note;
 use crate::vsr::message::{Frame, Message};
-use crate::vsr::note::Note;
-use crate::vsr::snapshot::Snapshot;
 pub use crate::vsr::status::Status;
 pub use crate::vsr::superblock::{Checkpoint, Durability, SNAPSHOT_PLACES, Superblock};
+use crate::vsr::sync::snapshot::Snapshot;
 pub use crate::vsr::timeout::Timer;
 
 /// One thing that happens to a replica's group. Handlers run to completion on it.

@@ -541,5 +541,4 @@ impl Slot {
 }
 
 #[cfg(test)]
-#[path = "log_tests.rs"]
 mod tests;

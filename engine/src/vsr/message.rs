@@ -13,7 +13,7 @@ use crate::ids::{
 pub use crate::vsr::entry::{Header, Operation, Prepare};
 pub use crate::vsr::kind::MessageKind;
 use crate::vsr::login::{Login, LoginRefusal, answer_word};
-use crate::vsr::snapshot::StateTarget;
+use crate::vsr::sync::snapshot::StateTarget;
 
 /// The oldest life of each replica that counts, by its place; zero where its disk was never wiped.
 pub type Lives = [Incarnation; REPLICAS_MAX as usize];

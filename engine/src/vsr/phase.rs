@@ -5,10 +5,10 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, ReplicaId};
-use crate::vsr::acks::AcksOwed;
-use crate::vsr::lagging_primary::PrimaryLag;
 use crate::vsr::message::DoViewChange;
+use crate::vsr::normal::acks::AcksOwed;
 use crate::vsr::replica_set::ReplicaSet;
+use crate::vsr::view_change::lagging_primary::PrimaryLag;
 
 /// What belongs to one view and status alone.
 #[derive(Default)]

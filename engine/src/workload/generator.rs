@@ -5,9 +5,9 @@
 use std::rc::Rc;
 
 use super::action::Action;
-use super::aim::{self, Aim, Known};
-use super::aim_logins::{self, DrawnLogin};
-use super::auditors::Auditors;
+use super::audit::auditors::Auditors;
+use super::ops::logins::{self, DrawnLogin};
+use super::ops::{self, Aim, Known};
 use super::outcome::Outcome;
 use crate::ids::{CLIENTS_MAX, ClientId, GROUP_METADATA, GroupId, StreamId, Tick};
 use crate::machine::metadata::{Command, PARTITIONS_AT_ONCE_MAX};
@@ -137,17 +137,17 @@ impl Generator {
         let (n, mut rng) = self.step(client, Origin::Load);
         let action = self.load.plane.draw(&mut rng);
         let group = draw_group(action, free, known, &mut rng)?;
-        let wanted = aim::draw_outcome(action, &mut rng);
+        let wanted = ops::draw_outcome(action, &mut rng);
         let aimed = if action == Action::SendMessages {
-            let body = aim::send(client, (Origin::Load.mark(), n), self.load.batch, &mut rng);
+            let body = ops::send(client, (Origin::Load.mark(), n), self.load.batch, &mut rng);
             Some((wanted, body))
         } else if action.is_of_partition() {
             let of_group = known.known(group);
-            let aimed = aim::first_that_can(action, wanted, |outcome| {
-                aim::aim_at_partition(action, outcome, of_group, &mut rng)
+            let aimed = ops::first_that_can(action, wanted, |outcome| {
+                ops::aim_at_partition(action, outcome, of_group, &mut rng)
             });
             aimed.map(|(outcome, body)| {
-                let note = aim::as_note(&body, outcome);
+                let note = ops::as_note(&body, outcome);
                 let note = note.filter(|_| !self.is_logged(client, n));
                 (outcome, note.unwrap_or(body))
             })
@@ -156,10 +156,10 @@ impl Generator {
                 known: known.metadata_model()?,
                 accounts: known.accounts(),
                 client,
-                fresh: aim::fresh_name(client, Origin::Load.mark(), n),
+                fresh: ops::fresh_name(client, Origin::Load.mark(), n),
                 ack_quorum_ratio_per_million: self.load.ack_quorum_ratio_per_million,
             };
-            aim::first_that_can(action, wanted, |outcome| {
+            ops::first_that_can(action, wanted, |outcome| {
                 aim.body(action, outcome, &mut rng)
             })
         };
@@ -196,19 +196,19 @@ impl Generator {
         } else {
             Rng::strike(self.seed, Purpose::Login, key, LOGIN_PER_MILLION)
         }?;
-        aim_logins::draw(accounts, known.metadata_model()?.now_micros, &mut rng)
+        logins::draw(accounts, known.metadata_model()?.now_micros, &mut rng)
     }
 
     /// The body of a write that a person or a story asks for, to a partition.
     pub fn next_send(&mut self, client: ClientId) -> Rc<[u8]> {
         let (n, mut rng) = self.step(client, Origin::Asked);
-        aim::send(client, (Origin::Asked.mark(), n), self.load.batch, &mut rng)
+        ops::send(client, (Origin::Asked.mark(), n), self.load.batch, &mut rng)
     }
 
     /// The body of a read that a person or a story asks for, to a partition.
     pub fn next_poll(&mut self, client: ClientId, known: Known) -> Rc<[u8]> {
         let (_, mut rng) = self.step(client, Origin::Asked);
-        aim::poll(known, &mut rng)
+        ops::poll(known, &mut rng)
     }
 
     /// The body that makes a topic, in the stream that every cluster begins with, as a person or a
@@ -267,9 +267,8 @@ fn draw_group(
     }
     let is_fit = |group: &GroupId| *group != GROUP_METADATA && known.is_alive(*group);
     let fitting: Vec<GroupId> = free.iter().copied().filter(is_fit).collect();
-    aim::pick(&fitting, rng)
+    ops::pick(&fitting, rng)
 }
 
 #[cfg(test)]
-#[path = "generator_tests.rs"]
 mod tests;

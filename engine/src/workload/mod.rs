@@ -2,32 +2,23 @@
 //! inside: the generator sees only what an onlooker knows of the groups, the auditors only committed
 //! entries and accepted answers, histories only what clients sent and were told.
 
-mod accounts;
 mod action;
-mod aim;
-mod aim_logins;
-mod auditor;
-mod auditors;
-mod contents;
+mod audit;
 mod generator;
-mod history;
-mod model_metadata;
-mod model_partition;
-mod model_sessions;
+mod model;
+mod ops;
 mod outcome;
-mod reference;
-mod sequential;
 #[cfg(test)]
 mod testing;
-mod weights;
 #[cfg(test)]
-mod whole_run_tests;
+mod tests;
+mod weights;
 
 pub use action::Action;
-pub use aim::Known;
-pub use aim_logins::DrawnLogin;
-pub use auditor::{AuditFinding, AuditProperty, Auditor};
-pub use auditors::{AuditorOptions, Auditors};
+pub use audit::auditor::{AuditFinding, AuditProperty, Auditor};
+pub use audit::auditors::{AuditorOptions, Auditors};
+pub use audit::history::{HISTORY_MAX, Histories, HistoryFinding};
 pub use generator::{Drawn, Generator, Load};
-pub use history::{HISTORY_MAX, Histories, HistoryFinding};
+pub use ops::Known;
+pub use ops::logins::DrawnLogin;
 pub use outcome::{Coverage, Outcome};

@@ -9,9 +9,9 @@ use crate::digest::checksum_bytes;
 use crate::ids::{Checksum, ClientId, GROUP_METADATA, GroupId, Op, ReplicaId, RequestNumber, View};
 use crate::machine::{Genesis, Machine};
 use crate::trace::EventKind;
+use crate::vsr::events::note::Note;
 use crate::vsr::io::StateMachine;
 use crate::vsr::message::{Header, Operation, Prepare, Reply};
-use crate::vsr::note::Note;
 
 pub(super) struct Honest {
     pub(super) auditors: Auditors,

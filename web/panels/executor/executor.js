@@ -2,14 +2,14 @@
 
 import { html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
-import { effectText, isSameTask, PHASES, taskLabel, tasksAfter, taskStatus } from "../../pure/schedule.js";
+import { effectText, isSameTask, PHASES, taskLabel, tasksAfter, taskStatus } from "../../pure/analysis/schedule.js";
 import { rowText } from "../../pure/words.js";
-import { PollStepper } from "../../state/poll-stepper.js";
+import { PollStepper } from "../../state/analysis/poll-stepper.js";
 import { Panel, shared } from "../panel.js";
 import { lanes } from "./lanes.js";
 import { executorStyles } from "./styles.js";
 
-/** @typedef {import("../../state/poll-stepper.js").Selected} Selected */
+/** @typedef {import("../../state/analysis/poll-stepper.js").Selected} Selected */
 
 const BUGS = { M45: "Lost wakeup (needs 2 or more shards)", M72: "Task that spins", M73: "Partition borrow held across an await" };
 /** Poll buttons on each side of the selected one. */
@@ -108,7 +108,7 @@ export class ExecutorView extends Panel {
 
   /** @param {Selected} selected */
   #phases({ schedule, moment }) {
-    /** @param {import("../../pure/schedule.js").Moment} target @param {string} text @param {string} name */
+    /** @param {import("../../pure/analysis/schedule.js").Moment} target @param {string} text @param {string} name */
     const button = (target, text, name) =>
       html`<button aria-current=${target === moment} aria-label=${name} title=${name} @click=${() => this.#stepper?.select(schedule.tick, target)}>${text}</button>`;
     return Object.entries(PHASES).map(([phase, { label }]) => {

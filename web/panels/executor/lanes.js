@@ -1,10 +1,10 @@
 /** One lane per shard, with its inbox depth and the state of each task. */
 
 import { html, nothing } from "lit";
-import { isSameTask, taskLabel, tasksAfter, taskStatus } from "../../pure/schedule.js";
+import { isSameTask, taskLabel, tasksAfter, taskStatus } from "../../pure/analysis/schedule.js";
 
-/** @typedef {import("../../state/poll-stepper.js").Selected} Selected */
-/** @typedef {import("../../state/poll-stepper.js").PollStepper} PollStepper */
+/** @typedef {import("../../state/analysis/poll-stepper.js").Selected} Selected */
+/** @typedef {import("../../state/analysis/poll-stepper.js").PollStepper} PollStepper */
 
 /**
  * @param {Selected} selected
@@ -36,7 +36,7 @@ export function lanes(selected, stepper, store) {
 }
 
 /**
- * @param {import("../../pure/schedule.js").Task} task
+ * @param {import("../../pure/analysis/schedule.js").Task} task
  * @param {Selected} selected
  * @param {PollStepper} stepper
  */

@@ -1,12 +1,12 @@
 /** Estimates the probability of an outcome over the course of the current run, by reseeding it at many ticks. */
 
 import { css, html, svg } from "lit";
-import { answerOf, countsOf, QUESTIONS, samplesText, shareOf, statusOf } from "../../pure/odds.js";
+import { answerOf, countsOf, QUESTIONS, samplesText, shareOf, statusOf } from "../../pure/analysis/probability.js";
 import { Panel, shared } from "../panel.js";
 import "../tabs/plot.js";
 import { toolStyles } from "./tool.js";
 
-/** @typedef {import("../../state/oddsmaker.js").Odds} Odds */
+/** @typedef {import("../../state/analysis/failure-estimator.js").Odds} Odds */
 /** @typedef {import("../../pure/types.js").Moment} Moment */
 
 export class Probability extends Panel {

@@ -5,7 +5,7 @@ import { copyText } from "../../browser/clipboard.js";
 import { Panel, shared } from "../panel.js";
 import { openRun, toolStyles } from "./tool.js";
 
-/** @typedef {import("../../state/hunter.js").Small} Small */
+/** @typedef {import("../../state/analysis/fuzzer.js").Small} Small */
 
 export class Shrink extends Panel {
   /** @override */

@@ -2,7 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { countText } from "../../pure/format.js";
-import { kindsOf, sweepText, WEATHERS } from "../../pure/hunting.js";
+import { kindsOf, sweepText, WEATHERS } from "../../pure/analysis/fuzzing.js";
 import { Panel, shared } from "../panel.js";
 import { openRun, toolStyles } from "./tool.js";
 
@@ -89,10 +89,10 @@ export class Sweep extends Panel {
     }
     this.#selected.clear();
     const range = { first: Number(fields.first), seeds: Number(fields.seeds), ticks: Number(fields.ticks) };
-    hunter.start(/** @type {import("../../pure/hunting.js").Weather} */ (fields.faults), range, fields.rule);
+    hunter.start(/** @type {import("../../pure/analysis/fuzzing.js").Weather} */ (fields.faults), range, fields.rule);
   }
 
-  /** @param {import("../../state/hunter.js").Hunt} hunt */
+  /** @param {import("../../state/analysis/fuzzer.js").Hunt} hunt */
   #results({ seeds, played, perSecond, isUnderWay, found, trouble, mutations }) {
     const speed = played === 0 ? "Starting…" : `${Number(perSecond.toPrecision(2))} seeds/s, ${Math.ceil((seeds - played) / perSecond)} s left.`;
     return html`<progress max=${seeds} value=${played} aria-label="Seeds run"></progress>
@@ -107,7 +107,7 @@ export class Sweep extends Panel {
       <ul aria-label="Failures" ?hidden=${found.length === 0}>${kindsOf(found).map((kind) => this.#failure(kind))}</ul>`;
   }
 
-  /** @param {import("../../pure/hunting.js").Kind} kind */
+  /** @param {import("../../pure/analysis/fuzzing.js").Kind} kind */
   #failure({ name, found }) {
     const finding = found.find(({ seed }) => seed === this.#selected.get(name)) ?? found[0];
     if (!finding) return nothing;

@@ -5,7 +5,7 @@
 
 import { css, html, nothing } from "lit";
 import { copyText } from "../../browser/clipboard.js";
-import { isTitled } from "../../pure/telling.js";
+import { isTitled } from "../../pure/story/playback.js";
 import { shared, Panel } from "../panel.js";
 
 /** Passing messages, and what is said to people who do not see the stage. */

@@ -4,7 +4,7 @@
  */
 
 import { css, html, nothing } from "lit";
-import { partingOp } from "../../pure/parting.js";
+import { partingOp } from "../../pure/analysis/divergence.js";
 import { figure, shared, Panel } from "../panel.js";
 import "../tabs/diagram.js";
 import "../stage/matrix.js";

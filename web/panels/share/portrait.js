@@ -4,14 +4,14 @@ import { css, html, nothing } from "lit";
 import { filmKind, filmOf } from "../../browser/film.js";
 import { facesInline } from "../../browser/fonts.js";
 import { pngOf, save, svgFile } from "../../browser/picture-files.js";
-import { logPictureOf } from "../../pure/log-picture.js";
-import { drawPacketNames, pictureOf } from "../../pure/picture.js";
-import { SLIDE_SIZES, slideOf } from "../../pure/slide.js";
-import { stillOf } from "../../pure/still.js";
+import { logPictureOf } from "../../pure/share/log-picture.js";
+import { drawPacketNames, pictureOf } from "../../pure/share/picture.js";
+import { SLIDE_SIZES, slideOf } from "../../pure/share/slide.js";
+import { stillOf } from "../../pure/share/still.js";
 import { shared, Panel } from "../panel.js";
 import { taking } from "./taking.js";
 
-/** @typedef {import("../../pure/slide.js").SlideSize} SlideSize */
+/** @typedef {import("../../pure/share/slide.js").SlideSize} SlideSize */
 
 const FILM_SECONDS = 5;
 const SUBJECTS = { stage: "Cluster", logs: "Logs" };
@@ -31,7 +31,7 @@ export class Portrait extends Panel {
 
   /** @type {keyof typeof SUBJECTS} */
   #subject = "stage";
-  /** @type {import("../../pure/palette.js").Look} */
+  /** @type {import("../../pure/stage/palette.js").Look} */
   #look = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
   /** @type {SlideSize} */
   #size = "post";
@@ -91,7 +91,7 @@ export class Portrait extends Panel {
     return html`<div class="fields">
         ${choice("Content", SUBJECTS, this.#subject, (value) => (this.#subject = /** @type {keyof typeof SUBJECTS} */ (value)))}
         ${choice("Size", sizes, this.#size, (value) => (this.#size = /** @type {SlideSize} */ (value)))}
-        ${choice("Theme", { light: "light", dark: "dark" }, this.#look, (value) => (this.#look = /** @type {import("../../pure/palette.js").Look} */ (value)))}
+        ${choice("Theme", { light: "light", dark: "dark" }, this.#look, (value) => (this.#look = /** @type {import("../../pure/stage/palette.js").Look} */ (value)))}
         ${
           this.state.caption
             ? html`<label class="check"><input type="checkbox" .checked=${this.#hasWords} @change=${() => this.#set(() => (this.#hasWords = !this.#hasWords))} /><span>Include the story text</span></label>`

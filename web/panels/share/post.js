@@ -6,9 +6,9 @@ import { live } from "lit/directives/live.js";
 import { copyText } from "../../browser/clipboard.js";
 import { comparisonOf } from "../../pure/comparison.js";
 import { CONTROLS, controlsIn, isFreeRun, VIEWS, viewsIn } from "../../pure/embed-options.js";
-import { posterCode } from "../../pure/poster-code.js";
-import { codeFor, FILE_KINDS } from "../../pure/snippets.js";
-import { codeOf, stillOf } from "../../pure/still.js";
+import { posterCode } from "../../pure/share/poster-code.js";
+import { codeFor, FILE_KINDS } from "../../pure/share/snippets.js";
+import { codeOf, stillOf } from "../../pure/share/still.js";
 import { linkOf } from "../../state/branches.js";
 import { messageOf } from "../../state/errors.js";
 import { stillAt } from "../../state/preview-still.js";
@@ -17,7 +17,7 @@ import { EMBED_VIEWS } from "../embed/views.js";
 import { Panel, shared } from "../panel.js";
 import { taking } from "./taking.js";
 
-/** @typedef {import("../../pure/snippets.js").FileKind} FileKind */
+/** @typedef {import("../../pure/share/snippets.js").FileKind} FileKind */
 
 const HEIGHT = { min: 240, usual: 420, combined: 560, max: 900 };
 const CAPTION_MAX = 200;

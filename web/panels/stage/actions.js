@@ -3,7 +3,7 @@
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { restOf, sidesAct, writeAct } from "../../pure/acts.js";
-import { nodeLabel, nodeNames } from "../../pure/sides.js";
+import { nodeLabel, nodeNames } from "../../pure/stage/sides.js";
 import { staysClogged, wireOf } from "../../pure/wires.js";
 import { packetText } from "../../pure/words.js";
 import { CLOG_TICKS, DELAY_TICKS } from "../../state/tools.js";

@@ -2,7 +2,7 @@
 
 import { css, html, unsafeCSS } from "lit";
 import { allows } from "../../pure/faults.js";
-import { FAULT } from "../../pure/palette.js";
+import { FAULT } from "../../pure/stage/palette.js";
 import { Panel } from "../panel.js";
 
 /** @typedef {import("../../pure/faults.js").Control} Control */

@@ -1,12 +1,12 @@
 /** Turns pointer and keyboard input on the stage into picks, drags between sides, and the drag-to-partition gesture. */
 
-import { visibleLinks } from "../../pure/draw-network.js";
-import { leftOf } from "../../pure/geometry.js";
-import { isClient, nodeNames } from "../../pure/sides.js";
-import { distance, linkNear, nodeNear } from "../../pure/stage-motion.js";
-import { clusterOf } from "../../pure/still.js";
+import { visibleLinks } from "../../pure/stage/draw-network.js";
+import { leftOf } from "../../pure/stage/geometry.js";
+import { isClient, nodeNames } from "../../pure/stage/sides.js";
+import { distance, linkNear, nodeNear } from "../../pure/stage/stage-motion.js";
+import { clusterOf } from "../../pure/share/still.js";
 
-/** @typedef {import("../../pure/geometry.js").Point} Point */
+/** @typedef {import("../../pure/stage/geometry.js").Point} Point */
 /** @typedef {{ from: Point, to: Point, node: string | undefined, packet: string | undefined, isDrag: boolean }} Press */
 
 /** A press that moves less than this is a tap. */

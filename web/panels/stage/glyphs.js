@@ -1,7 +1,7 @@
 /** The marks for a damaged log entry and a violation, as Lit templates. */
 
 import { svg } from "lit";
-import { alarmPaths, crackPath } from "../../pure/shapes.js";
+import { alarmPaths, crackPath } from "../../pure/stage/shapes.js";
 
 /**
  * A crack through a cell, from its upper to its lower edge: what is damaged.

@@ -1,18 +1,18 @@
 /** Explains the marks on the stage. Replicas, walls and packets are drawn by the stage's own functions. */
 
 import { css, html, LitElement } from "lit";
-import { drawObstacle, drawWall } from "../../pure/draw-network.js";
-import { drawCells, drawReplica, drawTimer, drawWarnings } from "../../pure/draw-nodes.js";
-import { PALETTES } from "../../pure/palette.js";
-import { packetPath } from "../../pure/shapes.js";
-import { at, tag } from "../../pure/svg.js";
+import { drawObstacle, drawWall } from "../../pure/stage/draw-network.js";
+import { drawCells, drawReplica, drawTimer, drawWarnings } from "../../pure/stage/draw-nodes.js";
+import { PALETTES } from "../../pure/stage/palette.js";
+import { packetPath } from "../../pure/stage/shapes.js";
+import { at, tag } from "../../pure/stage/svg.js";
 
-/** @typedef {import("../../pure/still.js").StillReplica} Replica */
+/** @typedef {import("../../pure/share/still.js").StillReplica} Replica */
 
 /** @type {Replica} */
 const BACKUP = { role: "backup", view: 0, wait: 0, cells: [], hasDiskTrouble: false, isClockOff: false, isBroken: false };
 
-/** @param {import("../../pure/palette.js").Palette} colours @returns {[string, string][]} each label with its markup */
+/** @param {import("../../pure/stage/palette.js").Palette} colours @returns {[string, string][]} each label with its markup */
 function entries(colours) {
   const { ink } = colours;
   const replica = (/** @type {Partial<Replica>} */ change) => {

@@ -2,7 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { comparePositions } from "../../pure/link.js";
-import { narrate } from "../../pure/narration.js";
+import { narrate } from "../../pure/stage/narration.js";
 import { violatedProperties } from "../../pure/words.js";
 import { historyOf } from "../../state/branches.js";
 import { Panel, shared } from "../panel.js";

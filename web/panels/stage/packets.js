@@ -3,15 +3,15 @@
  * where they were lost. It also says which packet is near a point. Must never change the state.
  */
 
-import { hasPacketNames, OBSTACLE, packetPoint, packetSize, placeName, placeOf, takenBoxes } from "../../pure/geometry.js";
+import { hasPacketNames, OBSTACLE, packetPoint, packetSize, placeName, placeOf, takenBoxes } from "../../pure/stage/geometry.js";
 import { isShown } from "../../pure/groups.js";
-import { hueIndex } from "../../pure/palette.js";
-import { packetPath } from "../../pure/shapes.js";
-import { onTheirWay } from "../../pure/underway.js";
+import { hueIndex } from "../../pure/stage/palette.js";
+import { packetPath } from "../../pure/stage/shapes.js";
+import { onTheirWay } from "../../pure/stage/in-flight.js";
 import { classOf, isAboutOp, isAnswer, packetText } from "../../pure/words.js";
 
 /** @typedef {import("../../pure/types.js").Packet} Packet */
-/** @typedef {import("../../pure/geometry.js").Point} Point */
+/** @typedef {import("../../pure/stage/geometry.js").Point} Point */
 /** @typedef {{ packet: Packet, x: number, y: number, isQueued: boolean, isOther: boolean }} Placed isQueued: behind another one; isOther: of another group */
 
 const BURST_MS = 900;
@@ -36,7 +36,7 @@ export class PacketPainter {
   #spots = new WeakMap();
   #font = "";
   #wasEmpty = false;
-  /** Areas occupied in the current frame; labels are added as they are placed. @type {import("../../pure/geometry.js").Box[]} */
+  /** Areas occupied in the current frame; labels are added as they are placed. @type {import("../../pure/stage/geometry.js").Box[]} */
   #taken = [];
   /** On which side of its packet each name stands, so that it stays there. @type {Map<string, number>} */
   #sides = new Map();
@@ -88,7 +88,7 @@ export class PacketPainter {
 
   /**
    * @param {object} scene
-   * @param {import("../../pure/layout.js").Layout} scene.layout
+   * @param {import("../../pure/stage/layout.js").Layout} scene.layout
    * @param {Packet[]} scene.packets
    * @param {import("../../pure/types.js").Wire[]} scene.links
    * @param {{ row: import("../../pure/types.js").EventRow, at: number }[]} scene.bursts
@@ -140,7 +140,7 @@ export class PacketPainter {
   }
 
   /**
-   * @param {import("../../pure/layout.js").Layout} layout
+   * @param {import("../../pure/stage/layout.js").Layout} layout
    * @param {{ row: import("../../pure/types.js").EventRow }} burst
    */
   #locate(layout, burst) {
@@ -199,7 +199,7 @@ export class PacketPainter {
   /**
    * Sets a name beside a mark, unless it would cover a replica, a client or another name.
    * @param {CanvasRenderingContext2D} context
-   * @param {import("../../pure/layout.js").Layout} layout
+   * @param {import("../../pure/stage/layout.js").Layout} layout
    * @param {string} text
    * @param {Point & { reach: number }} mark
    * @param {number} before the side where it was
@@ -225,7 +225,7 @@ export class PacketPainter {
 
   /**
    * @param {CanvasRenderingContext2D} context
-   * @param {import("../../pure/layout.js").Layout} layout
+   * @param {import("../../pure/stage/layout.js").Layout} layout
    * @param {{ row: import("../../pure/types.js").EventRow, at: number }} burst
    * @param {number} time
    * @param {boolean} isNamed
@@ -257,7 +257,7 @@ export class PacketPainter {
 }
 
 /**
- * @param {import("../../pure/layout.js").Layout} layout
+ * @param {import("../../pure/stage/layout.js").Layout} layout
  * @param {Packet[]} packets
  * @param {import("../../pure/types.js").Wire[]} links
  * @param {number} now

@@ -5,7 +5,7 @@
 
 import { css, html, nothing } from "lit";
 import { groupText, isShown } from "../../pure/groups.js";
-import { nodeLabel } from "../../pure/sides.js";
+import { nodeLabel } from "../../pure/stage/sides.js";
 import { wireWords } from "../../pure/wires.js";
 import { isAboutOp, packetText, roleInTruth } from "../../pure/words.js";
 import { hueOf, shared, Panel } from "../panel.js";

@@ -6,15 +6,15 @@
 import { html, nothing, svg } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { primaryOf } from "../../pure/faults.js";
-import { curveOf, placeOf, pointOn } from "../../pure/geometry.js";
+import { curveOf, placeOf, pointOn } from "../../pure/stage/geometry.js";
 import { isShown } from "../../pure/groups.js";
-import { layoutOf } from "../../pure/layout.js";
+import { layoutOf } from "../../pure/stage/layout.js";
 import { MemoTable } from "../../pure/memo.js";
-import { PALETTES } from "../../pure/palette.js";
-import { layersOf } from "../../pure/layers.js";
-import { splitOf, splitText } from "../../pure/sides.js";
-import { blend, placeCard } from "../../pure/stage-motion.js";
-import { clusterOf } from "../../pure/still.js";
+import { PALETTES } from "../../pure/stage/palette.js";
+import { layersOf } from "../../pure/stage/layers.js";
+import { splitOf, splitText } from "../../pure/stage/sides.js";
+import { blend, placeCard } from "../../pure/stage/stage-motion.js";
+import { clusterOf } from "../../pure/share/still.js";
 import { shared } from "../panel.js";
 import "./actions.js";
 import { controlStyles, FaultPanel, placePopover, popoverStyles } from "./controls.js";
@@ -25,7 +25,7 @@ import { stageStyles } from "./stage-styles.js";
 import { linkTargets, litCells, nodeTargets, selectedNodes } from "./targets.js";
 import "./tool-prompt.js";
 
-/** @typedef {import("../../pure/layout.js").Layout} Layout */
+/** @typedef {import("../../pure/stage/layout.js").Layout} Layout */
 
 const TRANSITION_MS = 380;
 /** From this many ticks a second, random partitions come and go too fast to move replicas for each. */
@@ -51,7 +51,7 @@ export class Stage extends FaultPanel {
   #resize = new ResizeObserver(() => this.#measure());
   #reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
   #animation = 0;
-  /** @type {import("../../pure/palette.js").Look} */
+  /** @type {import("../../pure/stage/palette.js").Look} */
   #look = "light";
   #cardKey = "";
   /** @type {string | undefined} */
@@ -104,7 +104,7 @@ export class Stage extends FaultPanel {
     return /** @type {HTMLElement} */ (this.renderRoot.querySelector(selector));
   }
 
-  /** @param {import("../../pure/geometry.js").Point} point @param {number} reach */
+  /** @param {import("../../pure/stage/geometry.js").Point} point @param {number} reach */
   packetNear(point, reach) {
     return this.#painter?.near(point, reach);
   }

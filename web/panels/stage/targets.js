@@ -3,16 +3,16 @@
 import { nothing, svg } from "lit";
 import { guard } from "lit/directives/guard.js";
 import { repeat } from "lit/directives/repeat.js";
-import { visibleLinks } from "../../pure/draw-network.js";
-import { curveOf, curvePath, placeOf, pointOn, round } from "../../pure/geometry.js";
-import { DETAIL } from "../../pure/layout.js";
-import { isClient, nodeLabel, nodeNames, quorumsBySide, sideOf } from "../../pure/sides.js";
-import { CELLS, clusterOf } from "../../pure/still.js";
+import { visibleLinks } from "../../pure/stage/draw-network.js";
+import { curveOf, curvePath, placeOf, pointOn, round } from "../../pure/stage/geometry.js";
+import { DETAIL } from "../../pure/stage/layout.js";
+import { isClient, nodeLabel, nodeNames, quorumsBySide, sideOf } from "../../pure/stage/sides.js";
+import { CELLS, clusterOf } from "../../pure/share/still.js";
 import { wireOf, wireWords } from "../../pure/wires.js";
 import { diskTroubles, isClockOff, roleInTruth } from "../../pure/words.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
-/** @typedef {import("../../pure/layout.js").Layout} Layout */
+/** @typedef {import("../../pure/stage/layout.js").Layout} Layout */
 /** @typedef {import("../panel.js").App} App */
 
 /** @param {App} app @param {Frame} frame @param {Layout} layout */

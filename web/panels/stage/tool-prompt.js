@@ -2,7 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { isValidSplit, partitionPresets } from "../../pure/faults.js";
-import { nodeLabel, nodeNames } from "../../pure/sides.js";
+import { nodeLabel, nodeNames } from "../../pure/stage/sides.js";
 import "../layout/strip.js";
 import { Panel, shared } from "../panel.js";
 import { controlStyles, icon } from "./controls.js";
@@ -134,7 +134,7 @@ export class ToolPrompt extends Panel {
     </div>`;
   }
 
-  /** @param {import("../../pure/sides.js").Split} draft @param {unknown} cancel */
+  /** @param {import("../../pure/stage/sides.js").Split} draft @param {unknown} cancel */
   #builder(draft, cancel) {
     const { tools } = this.app;
     // Evaluated again on a press, because the primary may have changed.

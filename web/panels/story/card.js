@@ -6,8 +6,8 @@
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { isEmbed } from "../../browser/host.js";
-import { piecesOf } from "../../pure/prose.js";
-import { storyAfter } from "../../pure/telling.js";
+import { piecesOf } from "../../pure/story/prose.js";
+import { storyAfter } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import { short, upright } from "../layout/sizes.js";
 import { explain } from "../layout/term.js";

@@ -1,10 +1,10 @@
 /** The story library: a dialog that lists the built-in stories by section, or ranked by a search. */
 
 import { css, html, nothing } from "lit";
-import { pictureOf } from "../../pure/picture.js";
-import { readStill } from "../../pure/still.js";
-import { sectionsOf } from "../../pure/library.js";
-import { StorySearch } from "../../pure/story-search.js";
+import { pictureOf } from "../../pure/share/picture.js";
+import { readStill } from "../../pure/share/still.js";
+import { sectionsOf } from "../../pure/story/library.js";
+import { StorySearch } from "../../pure/story/search.js";
 import { Dialog } from "../share/dialogs.js";
 import { shared } from "../panel.js";
 import { sourceLinks } from "./sources.js";

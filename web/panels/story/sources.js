@@ -1,7 +1,7 @@
 /** A story's sources as links, for the library and the story card. */
 
 import { html } from "lit";
-import { parseSources } from "../../pure/sources.js";
+import { parseSources } from "../../pure/story/sources.js";
 
 /**
  * Links open in a new tab, so that the reader keeps the run.

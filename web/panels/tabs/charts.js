@@ -1,14 +1,14 @@
 /** The Charts view: throughput, latency, views and message rates over time, and the slowest requests. */
 
 import { css, html, nothing, svg } from "lit";
-import { CLASSES, columnsOf, SECOND_TICKS } from "../../pure/charts.js";
+import { CLASSES, columnsOf, SECOND_TICKS } from "../../pure/analysis/charts.js";
 import { durationText } from "../../pure/format.js";
 import { historyOf } from "../../state/branches.js";
 import { Panel, shared } from "../panel.js";
 import "./plot.js";
 import "./slowest.js";
 
-/** @typedef {import("../../pure/charts.js").Column} Column */
+/** @typedef {import("../../pure/analysis/charts.js").Column} Column */
 /** @typedef {import("./plot.js").ToPixels} ToPixels */
 
 /** The shortest time axis. */

@@ -33,7 +33,7 @@ export const axisStyles = css`
 `;
 
 /**
- * @param {import("../../pure/diagram.js").Scale} scale
+ * @param {import("../../pure/analysis/diagram.js").Scale} scale
  * @param {number} last the last tick
  * @param {import("./diagram.js").View} view
  */

@@ -9,21 +9,21 @@ import { repeat } from "lit/directives/repeat.js";
 import { facesInline } from "../../browser/fonts.js";
 import { pngOf, save, svgFile } from "../../browser/picture-files.js";
 import { seenPicture } from "../../browser/seen.js";
-import { round } from "../../pure/geometry.js";
-import { isHeartbeat, lanesOf, placeNames, Scale, Unrolled } from "../../pure/diagram.js";
+import { round } from "../../pure/stage/geometry.js";
+import { isHeartbeat, lanesOf, placeNames, Scale, Unrolled } from "../../pure/analysis/diagram.js";
 import { isShown } from "../../pure/groups.js";
 import { comparePositions } from "../../pure/link.js";
-import { breakdownOf, breakdownText } from "../../pure/latency.js";
-import { packetPath } from "../../pure/shapes.js";
-import { nodeLabel } from "../../pure/sides.js";
+import { breakdownOf, breakdownText } from "../../pure/analysis/latency.js";
+import { packetPath } from "../../pure/stage/shapes.js";
+import { nodeLabel } from "../../pure/stage/sides.js";
 import { classOf, isAnswer, packetText, rowText } from "../../pure/words.js";
 import { markOf } from "../../state/marks.js";
 import { figure, hueOf, shared, Panel } from "../panel.js";
 import { axisStyles, timeAxis } from "./diagram-axis.js";
 
-/** @typedef {import("../../pure/diagram.js").Arrow} Arrow */
+/** @typedef {import("../../pure/analysis/diagram.js").Arrow} Arrow */
 /** @typedef {import("../../pure/types.js").EventRow} EventRow */
-/** @typedef {import("../../pure/latency.js").Breakdown} Breakdown */
+/** @typedef {import("../../pure/analysis/latency.js").Breakdown} Breakdown */
 /** @typedef {NonNullable<ReturnType<typeof markOf>> & { lane: string | null, op: number | null }} Told */
 /** @typedef {Told & { place: number }} Mark */
 /** @typedef {(name: string) => number} Lane where a lane stands across time */
@@ -57,7 +57,7 @@ const NAMED_MAX = 250;
 const LOST = 0.62;
 const SIZE = 4.5;
 
-/** @typedef {import("../../pure/diagram.js").Point} Point */
+/** @typedef {import("../../pure/analysis/diagram.js").Point} Point */
 
 /**
  * @typedef {object} View what is in sight

@@ -7,7 +7,7 @@
 import { css, html, nothing } from "lit";
 import { writeAct } from "../../pure/acts.js";
 import { durationText } from "../../pure/format.js";
-import { nodeLabel } from "../../pure/sides.js";
+import { nodeLabel } from "../../pure/stage/sides.js";
 import { classOf, KINDS, packetText, roleInTruth, rowText, timerText } from "../../pure/words.js";
 import { clockText } from "./clock-verbs.js";
 import "./disk.js";

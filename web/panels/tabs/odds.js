@@ -3,8 +3,8 @@
  */
 
 import { css, html, nothing, svg } from "lit";
-import { round } from "../../pure/geometry.js";
-import { answerOf, samplesText, shareOf, statusOf } from "../../pure/odds.js";
+import { round } from "../../pure/stage/geometry.js";
+import { answerOf, samplesText, shareOf, statusOf } from "../../pure/analysis/probability.js";
 import { endOf } from "../../state/scale.js";
 import { figure, shared, Panel } from "../panel.js";
 

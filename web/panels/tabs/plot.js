@@ -1,9 +1,9 @@
 /** A chart over simulated time, drawn at its actual size with labelled axes. Hovering reads a value, and clicking seeks. */
 
 import { css, html, LitElement, nothing, svg } from "lit";
-import { axisValues } from "../../pure/axis.js";
-import { SECOND_TICKS } from "../../pure/charts.js";
-import { round } from "../../pure/geometry.js";
+import { axisValues } from "../../pure/analysis/axis.js";
+import { SECOND_TICKS } from "../../pure/analysis/charts.js";
+import { round } from "../../pure/stage/geometry.js";
 
 /** @typedef {(value: number) => number} ToPixels */
 

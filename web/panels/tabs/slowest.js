@@ -4,7 +4,7 @@ import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { durationText } from "../../pure/format.js";
 import { groupNameOf } from "../../pure/groups.js";
-import { breakdownOf, phasesText } from "../../pure/latency.js";
+import { breakdownOf, phasesText } from "../../pure/analysis/latency.js";
 import { Panel, shared } from "../panel.js";
 
 /** @typedef {import("../../pure/types.js").SlowReply} SlowReply */

@@ -4,7 +4,7 @@
  */
 
 import { css, html, nothing } from "lit";
-import { nodeLabel } from "../../pure/sides.js";
+import { nodeLabel } from "../../pure/stage/sides.js";
 import { wireOf, wireWords } from "../../pure/wires.js";
 import { CLIENT_KINDS, REPLICA_KINDS } from "../../pure/words.js";
 import "../layout/term.js";

@@ -6,7 +6,7 @@
 import { css, html, nothing, svg } from "lit";
 import { guard } from "lit/directives/guard.js";
 import { clockText } from "../../pure/format.js";
-import { round } from "../../pure/geometry.js";
+import { round } from "../../pure/stage/geometry.js";
 import { comparePositions, positionText } from "../../pure/link.js";
 import { historyOf } from "../../state/branches.js";
 import { endOf, RAILS_MAX, railsOf } from "../../state/scale.js";

@@ -193,7 +193,7 @@ fn engine_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
     };
     // Tests may play whole runs, but for those of the protocol core: it is tested without a world.
     let is_test = below == "testing.rs"
-        || ((below.ends_with("_tests.rs") || below.ends_with("/tests.rs"))
+        || ((below.ends_with("_tests.rs") || below.contains("/tests"))
             && !below.starts_with("vsr/"));
     if is_test || below == "lib.rs" {
         return Vec::new();

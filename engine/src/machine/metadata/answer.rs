@@ -363,5 +363,4 @@ impl Writer {
 }
 
 #[cfg(test)]
-#[path = "answer_tests.rs"]
 mod tests;

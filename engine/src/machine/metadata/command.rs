@@ -470,5 +470,4 @@ impl Writer {
 }
 
 #[cfg(test)]
-#[path = "command_tests.rs"]
 mod tests;

@@ -25,13 +25,13 @@ pub use streams::{
 pub use users::{StoredPassword, TOKENS_MAX, Token, USERS_MAX, User};
 pub use words::{describe, describe_answer};
 
-use self::streams::Stream;
 use crate::digest::{checksum_bytes, mix};
 use crate::ids::{
     Checksum, ClientId, ConsumerGroupId, GroupId, Op, PARTITIONS_MAX, StreamId, TopicId, UserId,
 };
 use crate::vsr::io::{Durability, Malformed, StateMachine};
 use crate::vsr::message::{Operation, Prepare};
+use streams::Stream;
 
 /// The state of the metadata group.
 #[derive(Clone, Debug)]

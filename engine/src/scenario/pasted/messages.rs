@@ -2,7 +2,7 @@
 //! its first non-ASCII letter.
 
 use super::coding::without_percent;
-use crate::scenario::message_text::to_hex;
+use crate::scenario::script::message_text::to_hex;
 
 /// Rewrites the text of each `send` action as hex if repair could change it.
 pub(super) fn with_hex_messages(text: &str) -> String {

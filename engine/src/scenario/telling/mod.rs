@@ -122,5 +122,4 @@ fn read_settings(text: &str) -> Result<Run, Problem> {
 }
 
 #[cfg(test)]
-#[path = "tests.rs"]
 mod tests;

@@ -8,9 +8,9 @@ use crate::error::InputError;
 use crate::scenario::mutations::parse_mutation;
 use crate::scenario::pasted::coding::as_typed;
 use crate::scenario::problem::Problem;
+use crate::scenario::script::trigger::Trigger;
+use crate::scenario::script::verb::{Action, Verb};
 use crate::scenario::script::{StoryAction, parse_story_action};
-use crate::scenario::trigger::Trigger;
-use crate::scenario::verb::{Action, Verb};
 use crate::vsr::mutation::Mutation;
 
 /// The longest text of a story.

@@ -9,8 +9,8 @@ use serde::Serialize;
 use crate::digest::checksum_bytes;
 use crate::ids::{ClientId, GroupId, Op, Tick, View};
 use crate::trace::{Actor, EventKind};
+use crate::vsr::events::note::Note;
 use crate::vsr::message::{Header, Reply};
-use crate::vsr::note::Note;
 
 const REQUESTS_KEPT: usize = 128;
 const VIEWS_KEPT: usize = 64;

@@ -7,13 +7,13 @@ mod tests;
 
 use std::cell::{Cell, RefCell};
 
-use self::tasks::key;
-pub(super) use self::tasks::task_name;
 use crate::ids::Checksum;
 use crate::prng::Stream;
-use crate::sim::executor::{Livelock, POLLS_PER_ROUND_MAX, Turn};
+use crate::sim::runtime::executor::{Livelock, POLLS_PER_ROUND_MAX, Turn};
 use crate::sim::simulator::{Phase, Place, Simulator, StopAt};
 use crate::trace::schedule::{Moment, ScheduleEffect, TaskPoll, TaskView, TickPhase, TickSchedule};
+use tasks::key;
+pub(super) use tasks::task_name;
 
 /// A spinning task is polled 100,000 times. Beyond this many, the rest of a round becomes one moment.
 const ROUND_POLLS_TRACED_MAX: usize = 2_000;

@@ -5,7 +5,7 @@ use crate::journal::{self, Block};
 use crate::shard::{METADATA_SHARD, TaskKind, owner};
 use crate::sim::Simulator;
 use crate::sim::disk::Operation;
-use crate::sim::executor::{LiveTask, TaskId};
+use crate::sim::runtime::executor::{LiveTask, TaskId};
 use crate::trace::group_label;
 use crate::trace::schedule::{ScheduleEffect, TaskKey, TaskView};
 

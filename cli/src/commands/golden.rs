@@ -1,0 +1,77 @@
+//! The golden table: each Run twice in this process, its hash printed.
+
+use engine::error::InputError;
+use engine::run::VerdictKind;
+use engine::scenario::{GOLDEN, GoldenRun, decode};
+use serde_json::json;
+
+use crate::args::JsonArgs;
+use crate::output::out;
+use crate::output::report::hex;
+use crate::play::{self, exit_code};
+
+/// Runs the table, prints it, gives the exit code: that of a violation where a Run did not repeat
+/// itself, as nothing that is proved of such a build holds.
+pub(crate) fn run(arguments: &JsonArgs) -> Result<u8, InputError> {
+    let mut repeats = true;
+    for golden in GOLDEN {
+        let links = golden.links();
+        let (first, second) = (play_all(&links, golden)?, play_all(&links, golden)?);
+        let equal = first == second;
+        repeats &= equal;
+        if arguments.json {
+            let (key, value) = match &links[..] {
+                [link] => ("link", json!(link)),
+                links => ("links", json!(links)),
+            };
+            out::line(json!({
+                "name": golden.name,
+                key: value,
+                "ticks": golden.ticks,
+                "hash": hex(first.0),
+            }));
+        } else {
+            out::line(format_args!(
+                "{:<18} {:>6} ticks  {}",
+                golden.name,
+                golden.ticks,
+                hex(first.0)
+            ));
+        }
+        if !equal {
+            out::note!(
+                "{} is not deterministic: it gave hashes {} and {}",
+                golden.name,
+                hex(first.0),
+                hex(second.0)
+            );
+        }
+    }
+    Ok(if repeats {
+        0
+    } else {
+        exit_code(VerdictKind::Violation)
+    })
+}
+
+/// The run hash and the schedule hash, folded over all Runs of one name.
+fn play_all(links: &[String], golden: &GoldenRun) -> Result<(u64, u64), InputError> {
+    let mut hashes = (Vec::new(), Vec::new());
+    for link in links {
+        let outcome = play::play_bare(decode(link)?, golden.ticks)?;
+        hashes.0.push(outcome.hash);
+        hashes.1.push(outcome.schedule_hash);
+    }
+    Ok((fold(&hashes.0), fold(&hashes.1)))
+}
+
+/// FNV-1a over the bytes of several hashes, as `web/tools/table.mjs` folds them, too; one alone is itself.
+fn fold(hashes: &[u64]) -> u64 {
+    if let [hash] = hashes {
+        return *hash;
+    }
+    let bytes = hashes.iter().flat_map(|hash| hash.to_be_bytes());
+    bytes.fold(0xCBF2_9CE4_8422_2325, |folded, byte| {
+        (folded ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01B3)
+    })
+}

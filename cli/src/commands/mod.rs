@@ -1,0 +1,14 @@
+//! One module per subcommand.
+
+pub(crate) mod bench;
+pub(crate) mod golden;
+pub(crate) mod mutants;
+pub(crate) mod odds;
+pub(crate) mod replay;
+pub(crate) mod rolling;
+pub(crate) mod shrink;
+pub(crate) mod single;
+pub(crate) mod story;
+pub(crate) mod sweep;
+pub(crate) mod test;
+pub(crate) mod trace;

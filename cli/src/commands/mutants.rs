@@ -1,0 +1,158 @@
+//! The table of mutations: each with the schedule that shows it, off and on, and how many random runs
+//! it takes without one. Must never know what a mutation does.
+
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+use engine::error::InputError;
+use engine::hunt::{MUTANTS, Mutant, Trial};
+use engine::oracle::Violation;
+use engine::scenario::{whole_number, write_mutations};
+use serde_json::json;
+
+use crate::args::hunt::MutantsArgs;
+use crate::args::values;
+use crate::output::out;
+use crate::output::report::verdict_name;
+
+/// Random runs with each mutation at most.
+const SEEDS_MAX: u64 = 1_000_000;
+
+/// A row failed.
+const FAILED: u8 = 1;
+
+/// What random runs had to say of a mutation.
+struct Swept {
+    /// Runs allowed.
+    cap: u64,
+    /// Runs begun: fewer, where one showed it or time was up.
+    tried: u64,
+    /// The first seed that showed it, and how.
+    found: Option<(u64, Violation)>,
+}
+
+/// Plays the table, prints it, gives the exit code.
+pub(crate) fn run(arguments: &MutantsArgs) -> Result<u8, InputError> {
+    let cap =
+        Some(whole_number("--sweep", &arguments.sweep, 0..=SEEDS_MAX)?).filter(|&cap| cap > 0);
+    let end = Instant::now() + values::seconds(&arguments.seconds)?;
+    if !arguments.json {
+        let seeds = cap.map_or(String::new(), |cap| format!("seeds, {cap} at most"));
+        out::line(format_args!(
+            "{:<9} {:<6} {:<11} {:>5}  {:<34} {seeds}",
+            "mutation", "story", "without", "hits", "with"
+        ));
+    }
+    let rows = u32::try_from(MUTANTS.len()).unwrap_or(u32::MAX);
+    let mut failed = 0;
+    for (place, mutant) in (0..).zip(MUTANTS) {
+        let trial = mutant.try_schedule();
+        failed += u32::from(!trial.passed);
+        // What one leaves of its share, those after it have.
+        let left = end.saturating_duration_since(Instant::now());
+        let share = left / (rows - place);
+        let swept = cap.map(|cap| sweep(mutant, cap, share));
+        if arguments.json {
+            print_json(mutant, &trial, swept.as_ref());
+        } else {
+            print(mutant, &trial, swept.as_ref());
+        }
+    }
+    if !arguments.json {
+        out::line(format_args!("mutants: {rows} rows, {failed} failed"));
+    }
+    Ok(if failed == 0 { 0 } else { FAILED })
+}
+
+/// Tries seeds in their order on all cores, until one shows it, there are no more, or the time is up.
+fn sweep(mutant: &Mutant, cap: u64, share: Duration) -> Swept {
+    let end = Instant::now() + share;
+    let next = AtomicU64::new(1);
+    let found: Mutex<Option<(u64, Violation)>> = Mutex::new(None);
+    rayon::broadcast(|_| {
+        let is_found = || found.lock().is_ok_and(|found| found.is_some());
+        while !is_found() && Instant::now() < end {
+            let seed = next.fetch_add(1, Ordering::Relaxed);
+            if seed > cap {
+                return;
+            }
+            if let Some(violation) = mutant.try_seed(seed)
+                && let Ok(mut found) = found.lock()
+                && found.as_ref().is_none_or(|(first, _)| seed < *first)
+            {
+                *found = Some((seed, violation));
+            }
+        }
+    });
+    Swept {
+        cap,
+        tried: cap.min(next.into_inner() - 1),
+        found: found.into_inner().unwrap_or_default(),
+    }
+}
+
+fn print(mutant: &Mutant, trial: &Trial, swept: Option<&Swept>) {
+    let fired: Vec<String> = trial
+        .fired
+        .iter()
+        .map(|found| format!("{} at {}", found.property.id(), found.tick))
+        .collect();
+    let fired = if fired.is_empty() {
+        "nothing".to_owned()
+    } else {
+        fired.join(", ")
+    };
+    let seeds = match swept {
+        None => String::new(),
+        Some(Swept {
+            tried, found: None, ..
+        }) => format!("— of {tried}"),
+        Some(Swept {
+            found: Some((seed, violation)),
+            ..
+        }) => format!("{seed}, {}", violation.property.id()),
+    };
+    let failed = if trial.passed { "" } else { "  FAILED" };
+    out::line(format_args!(
+        "{:<9} {:<6} {:<11} {:>5}  {fired:<34} {seeds}{failed}",
+        write_mutations(mutant.mutations()),
+        mutant.story,
+        verdict_name(trial.clean.kind),
+        trial.hits,
+    ));
+    for mutation in mutant.mutations().iter() {
+        let (rule, instead) = (mutation.rule(), mutation.instead());
+        out::line(format_args!(
+            "          {} {rule} When disabled: {instead}",
+            mutation.name()
+        ));
+    }
+}
+
+fn print_json(mutant: &Mutant, trial: &Trial, swept: Option<&Swept>) {
+    let fired: Vec<_> = trial
+        .fired
+        .iter()
+        .map(|found| json!({"property": found.property.id(), "tick": found.tick, "text": found.text}))
+        .collect();
+    let found = swept.and_then(|swept| swept.found.as_ref());
+    out::line(json!({
+        "mutation": mutant.mutation.name(),
+        "mutations": write_mutations(mutant.mutations()),
+        "rule": mutant.mutation.rule(),
+        "instead": mutant.mutation.instead(),
+        "story": mutant.story,
+        "without": verdict_name(trial.clean.kind),
+        "explanation": trial.clean.text,
+        "fired": fired,
+        "hits": trial.hits,
+        "passed": trial.passed,
+        "sweep": swept.map(|swept| json!({
+            "cap": swept.cap,
+            "tried": swept.tried,
+            "seeds": found.map(|(seed, _)| seed),
+            "property": found.map(|(_, violation)| violation.property.id()),
+        })),
+    }));
+}

@@ -1,0 +1,160 @@
+//! Whether what a run came to was bound to come, moment by moment. Must never know how a future is made.
+
+use engine::error::InputError;
+use engine::hunt::{Inquiry, Jump, Limit, Moment, Question, Reaches, jumps, play_unless};
+use engine::ids::Tick;
+use engine::scenario::{Run, whole_number};
+use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
+use serde_json::json;
+
+use crate::args::hunt::OddsArgs;
+use crate::args::values;
+use crate::output::out;
+use crate::output::summary::counted;
+use crate::stop::Stop;
+use crate::target::Target;
+
+/// Most futures of a moment: their interval is then two hundredths wide.
+const FUTURES_MAX: u32 = 10_000;
+
+/// Longest a future is played before all is mended.
+const WITHIN_MAX: u32 = 1_000_000;
+
+/// Plays futures, prints their shares.
+pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
+    let within_ticks = arguments.within.as_deref();
+    let within_ticks = within_ticks
+        .map(|text| whole_number("--within", text, 1..=WITHIN_MAX))
+        .transpose()?;
+    let futures = whole_number("--futures", &arguments.futures, 1..=FUTURES_MAX)?;
+    let limit = values::seconds(&arguments.seconds)?;
+    let target = Target::read(&arguments.link)?;
+    let stop = Stop::on_signals().after(Some(limit));
+    let of = &arguments.of;
+    let question = Question::read(of, &target.run, within_ticks)
+        .map_err(|error| InputError::new("--of", error.found, error.expected))?;
+    let asked = Asked {
+        run: &target.run,
+        question,
+        futures,
+        stop,
+    };
+    let within_ticks = question.within_ticks();
+    if !arguments.json {
+        out::line(format_args!(
+            "probability of {of} within {within_ticks} ticks, {} per row\n\n{:>10}  {:>9}  95% confidence interval",
+            counted(futures.into(), "reseeded run", "reseeded runs"),
+            "after tick",
+            "runs"
+        ));
+    }
+    let (known, is_complete) = asked.ask_all(target.limit, |moment| {
+        if !arguments.json {
+            out::line(row(moment));
+        }
+    })?;
+    let jumps = jumps(&target.run, &known)?;
+    if arguments.json {
+        out::line(json!({ "of": of, "moments": known, "jumps": jumps, "whole": is_complete }));
+    } else if is_complete || !jumps.is_empty() {
+        out::text(&told(&jumps, &known));
+    }
+    if !is_complete {
+        let measured = counted(known.len() as u64, "tick", "ticks");
+        let text = format!(
+            "{} after measuring {measured}; for a full result, raise --seconds or lower --runs",
+            asked.stop.reason()
+        );
+        if arguments.json {
+            out::note!("{text}");
+        } else {
+            out::line(format_args!("\n{text}"));
+        }
+    }
+    Ok(asked.stop.exit_code(is_complete || !jumps.is_empty()))
+}
+
+struct Asked<'a> {
+    run: &'a Run,
+    question: Question,
+    futures: u32,
+    stop: Stop,
+}
+
+impl Asked<'_> {
+    /// Measures ticks up to the one where the original run has the outcome, until every jump is located
+    /// or it is time to stop. Also returns whether the search finished.
+    fn ask_all(
+        &self,
+        limit: Limit,
+        say: impl Fn(&Moment),
+    ) -> Result<(Vec<Moment>, bool), InputError> {
+        let goal = Reaches(*self.question.awaited());
+        let Some(probe) = play_unless(self.run, None, &goal, limit, &|| self.stop.is_due())? else {
+            return Ok((Vec::new(), false));
+        };
+        let (Limit::At(last) | Limit::Settled(last)) = limit;
+        let mut inquiry = Inquiry::up_to(probe.found.map_or(last, |found| found.tick));
+        while let Some(tick) = inquiry.next_moment() {
+            let Some(moment) = self.ask(tick)? else {
+                return Ok((inquiry.known().to_vec(), false));
+            };
+            say(&moment);
+            inquiry.learn(moment);
+        }
+        Ok((inquiry.known().to_vec(), true))
+    }
+
+    fn ask(&self, tick: Tick) -> Result<Option<Moment>, InputError> {
+        let stop = || self.stop.is_due();
+        let samples = (1..=self.futures).into_par_iter().map(|seed| {
+            if stop() {
+                return Ok(None);
+            }
+            self.question.sample(self.run, tick, seed, &stop)
+        });
+        let samples: Option<Vec<bool>> = samples.collect::<Result<_, InputError>>()?;
+        Ok(samples.map(|samples| Moment {
+            tick,
+            futures: self.futures,
+            came: (1..)
+                .zip(samples)
+                .filter_map(|(seed, met)| met.then_some(seed))
+                .collect(),
+        }))
+    }
+}
+
+fn row(moment: &Moment) -> String {
+    let [low, high] = moment.interval().map(|share| share * 100.0);
+    let share = format!("{}/{}", moment.came.len(), moment.futures);
+    format!(
+        "{:>10}  {share:>9}  {low:.0} % to {high:.0} %",
+        moment.tick.0
+    )
+}
+
+/// Where the share jumps, in words.
+fn told(jumps: &[Jump], known: &[Moment]) -> String {
+    if jumps.is_empty() {
+        return "\nthe probability does not change significantly at any tick\n".into();
+    }
+    let share = |tick: Tick| {
+        let moment = known.iter().find(|moment| moment.tick == tick);
+        moment.map_or(0.0, Moment::share) * 100.0
+    };
+    let mut text = String::new();
+    for jump in jumps {
+        let (from, to) = (share(jump.before), share(jump.after));
+        let ticks = if jump.after.0 - jump.before.0 == 1 {
+            format!("at tick {}", jump.after)
+        } else {
+            format!("between ticks {} and {}", jump.before, jump.after)
+        };
+        text += &format!("\n{ticks} the probability went from {from:.0} % to {to:.0} %:\n");
+        for event in &jump.events {
+            text += &format!("  {:>6}  {}\n", event.tick.0, event.sentence());
+        }
+    }
+    text
+}

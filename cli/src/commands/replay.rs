@@ -1,0 +1,68 @@
+//! A link, played again.
+
+use engine::command::replay_phases;
+use engine::error::InputError;
+use engine::run::VerdictKind;
+use engine::scenario::EPOCH;
+
+use crate::args::{ReplayArgs, values};
+use crate::links;
+use crate::output::out;
+use crate::output::report;
+use crate::output::summary;
+use crate::play::{self, exit_code};
+
+/// Plays it, prints it, compares its hash, gives the exit code.
+pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
+    let run = links::read(arguments.link.link.text())?;
+    let ticks = values::ticks(&arguments.link.ticks)?;
+    let storm = replay_phases(&run, ticks);
+    let summarize = summary::is_wanted(arguments.json, arguments.verbose);
+    if summarize {
+        out::line(summary::header(
+            &run,
+            summary::url_defaults(&run),
+            storm.ticks,
+        ));
+    } else if !arguments.json {
+        out::text(&report::header(&run, storm.ticks));
+        out::text("\n");
+    }
+    let played = play::caught(|| match run.at {
+        Some(at) => play::play_to(run.clone(), at),
+        None => play::play(run.clone(), storm),
+    });
+    let outcome = match played {
+        Ok(outcome) => outcome?,
+        Err(message) => {
+            out::note!("{}", report::fault(&run, storm, &message).trim_end());
+            return Ok(exit_code(VerdictKind::EngineFault));
+        }
+    };
+    let repeats = run.expected_hash.map(|expected| expected == outcome.hash);
+    if arguments.json {
+        let mut value = report::outcome_json(&run, storm.ticks, &outcome);
+        value["verified"] = repeats.into();
+        out::line(value);
+    } else if summarize {
+        out::text(&summary::outcome(&outcome));
+        if let Some(expected) = run.expected_hash {
+            out::text(&summary::hash_check(expected, outcome.hash));
+        }
+    } else {
+        out::text(&report::outcome(&outcome));
+        match (repeats, run.expected_hash) {
+            (Some(true), _) => out::line("hash              verified"),
+            (Some(false), Some(expected)) => out::line(format_args!(
+                "hash              differs: the link says {}, this run has {}",
+                report::hex(expected),
+                report::hex(outcome.hash)
+            )),
+            _ => {}
+        }
+    }
+    if repeats == Some(false) && run.epoch == EPOCH {
+        return Ok(exit_code(VerdictKind::EngineFault));
+    }
+    Ok(exit_code(outcome.verdict))
+}

@@ -1,0 +1,175 @@
+//! A failing run made small: the shortest script that fails in the same way.
+
+use std::time::{Duration, Instant};
+
+use engine::error::InputError;
+use engine::hunt::{EngineFails, Goal, Hunt, NotFound, Progress, Reaches, Shown, Shrunk, shrink};
+use engine::scenario::{Awaited, Cluster, LINK_BYTES_MAX, encode};
+use serde_json::json;
+
+use crate::args::hunt::ShrinkArgs;
+use crate::args::values;
+use crate::output::out;
+use crate::output::summary::counted;
+use crate::stop::Stop;
+use crate::target::{Target, nothing_shown};
+
+/// Shrinks it, prints the script.
+pub(crate) fn run(arguments: &ShrinkArgs) -> Result<u8, InputError> {
+    let limit = values::seconds(&arguments.seconds)?;
+    let target = Target::read(&arguments.link)?;
+    let stop = Stop::on_signals().after(Some(limit));
+    let began = Instant::now();
+    let Some(goal) = goal(arguments, &target, &stop)? else {
+        return Ok(stopped_early(&stop, arguments.json));
+    };
+    let mut ticker = Ticker::new(began);
+    let hunt = Hunt {
+        run: &target.run,
+        goal: &*goal,
+        limit: target.limit,
+        is_over: &|| stop.is_due(),
+    };
+    let shrunk = shrink(&hunt, &mut |progress| ticker.say(progress));
+    let shrunk = match shrunk {
+        Ok(shrunk) => shrunk,
+        Err(NotFound::Stopped) => return Ok(stopped_early(&stop, arguments.json)),
+        Err(NotFound::Refused(error)) => return Err(error),
+        Err(NotFound::Never) => return Err(nothing_shown(&goal.name())),
+        Err(NotFound::NotAsScript) => {
+            return Err(InputError::new(
+                "--link",
+                "scripted actions and random faults affect the same network links",
+                "a run whose random faults can be converted to a script",
+            ));
+        }
+    };
+    print(&shrunk, &goal.name(), began.elapsed(), arguments.json);
+    Ok(stop.exit_code(true))
+}
+
+fn stopped_early(stop: &Stop, as_json: bool) -> u8 {
+    let reason = stop.reason();
+    out::note!("{reason} before the run reached anything to shrink; --seconds sets the limit");
+    if as_json {
+        out::line(json!({ "minimal": false, "link": null }));
+    }
+    stop.exit_code(false)
+}
+
+/// What the shrunk run must preserve. `None` if it was time to stop before the run failed.
+fn goal(
+    arguments: &ShrinkArgs,
+    target: &Target,
+    stop: &Stop,
+) -> Result<Option<Box<dyn Goal>>, InputError> {
+    if let Some(text) = &arguments.until {
+        return Ok(Some(Box::new(Reaches(condition(
+            text,
+            target.run.cluster,
+        )?))));
+    }
+    match target.property(arguments.goal.property.as_deref(), &|| stop.is_due())? {
+        Some(Shown::Broken(property)) => Ok(Some(Box::new(Reaches::violation_of(property)))),
+        Some(Shown::EngineFault) => Ok(Some(Box::new(EngineFails))),
+        Some(Shown::Nothing) => Err(nothing_shown("a violation")),
+        None => Ok(None),
+    }
+}
+
+fn condition(text: &str, cluster: Cluster) -> Result<Awaited, InputError> {
+    check_replica(text, cluster)?;
+    let named = |error: InputError| InputError::new("--until", error.found, error.expected);
+    Awaited::for_cluster(text, cluster).map_err(named)
+}
+
+/// Refuses a condition on a replica that the cluster lacks, where all else of it is right.
+fn check_replica(text: &str, cluster: Cluster) -> Result<(), InputError> {
+    let Some((replica, rest)) = text.strip_prefix('r').and_then(|text| text.split_once('-')) else {
+        return Ok(());
+    };
+    let is_number = !replica.is_empty() && replica.bytes().all(|byte| byte.is_ascii_digit());
+    let is_there = replica
+        .parse()
+        .is_ok_and(|replica: u8| replica < cluster.replicas);
+    if !is_number || is_there || Awaited::from_text(&format!("r0-{rest}")).is_err() {
+        return Ok(());
+    }
+    let expected = format!("a replica of this run, r0 to r{}", cluster.replicas - 1);
+    Err(InputError::new("--until", text, expected))
+}
+
+fn print(shrunk: &Shrunk, goal: &str, took: Duration, as_json: bool) {
+    let link = encode(&shrunk.run);
+    let tick = shrunk.run.at.map_or(0, |at| at.tick.0);
+    let seconds = took.as_secs_f64();
+    let acts: Vec<String> = shrunk.run.acts.iter().map(ToString::to_string).collect();
+    if as_json {
+        out::line(json!({
+            "goal": goal,
+            "faults": shrunk.faults,
+            "acts": acts,
+            "tick": tick,
+            "runs": shrunk.runs,
+            "exact": shrunk.is_exact,
+            "minimal": shrunk.is_minimal,
+            "seconds": seconds,
+            "link": link,
+        }));
+    } else {
+        out::line(format_args!("goal           {goal}, met at tick {tick}"));
+        out::line(format_args!(
+            "shrunk         {} to {}, {} in {seconds:.1} s",
+            counted(shrunk.faults as u64, "random fault", "random faults"),
+            counted(acts.len() as u64, "action", "actions"),
+            counted(shrunk.runs, "run", "runs")
+        ));
+        for act in acts {
+            out::line(format_args!("  {act}"));
+        }
+        out::line(format_args!("link           {link}"));
+    }
+    if !shrunk.is_minimal {
+        out::note!("stopped early: the script may not be minimal yet");
+    }
+    if link.len() > LINK_BYTES_MAX {
+        out::note!(
+            "this share link exceeds the limit of {LINK_BYTES_MAX} bytes: shrink the original run \
+             with more --seconds"
+        );
+    }
+}
+
+/// Tells a person how it goes: each stage, and each of its seconds.
+struct Ticker {
+    began: Instant,
+    stage: &'static str,
+    said: Instant,
+}
+
+impl Ticker {
+    fn new(began: Instant) -> Self {
+        Self {
+            began,
+            stage: "",
+            said: began,
+        }
+    }
+
+    fn say(&mut self, progress: Progress) {
+        let is_due = self.said.elapsed() >= Duration::from_secs(1);
+        if progress.stage == self.stage && !is_due {
+            return;
+        }
+        self.stage = progress.stage;
+        self.said = Instant::now();
+        out::note!(
+            "{:>6.1} s  {}: {} left, goal met at tick {}, {}",
+            self.began.elapsed().as_secs_f64(),
+            progress.stage,
+            progress.left,
+            progress.tick,
+            counted(progress.runs, "run", "runs")
+        );
+    }
+}

@@ -1,0 +1,46 @@
+//! One run from flags.
+
+use engine::error::InputError;
+use engine::run::VerdictKind;
+
+use crate::args::SingleArgs;
+use crate::output::out;
+use crate::output::report;
+use crate::output::summary;
+use crate::play::{self, exit_code};
+
+/// Runs it, prints it, gives the exit code.
+pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
+    let run = arguments.to_run()?;
+    let storm = arguments.shape.storm(&run)?;
+    let ticks = storm.ticks;
+    arguments.shape.print_warnings(&run);
+    if arguments.json && arguments.seed.is_none() {
+        out::note!("seed {}, derived from the clock", run.seed);
+    }
+    let summarize = summary::is_wanted(arguments.json, arguments.verbose);
+    if summarize {
+        let defaults = arguments.shape.defaults(run.seed)?;
+        out::line(summary::header(&run, defaults, ticks));
+    } else if !arguments.json {
+        out::text(&report::header(&run, ticks));
+        out::text("\n");
+    }
+    match play::caught(|| play::play(run.clone(), storm)) {
+        Ok(outcome) => {
+            let outcome = outcome?;
+            if arguments.json {
+                out::line(report::outcome_json(&run, ticks, &outcome));
+            } else if summarize {
+                out::text(&summary::outcome(&outcome));
+            } else {
+                out::text(&report::outcome(&outcome));
+            }
+            Ok(exit_code(outcome.verdict))
+        }
+        Err(message) => {
+            out::note!("{}", report::fault(&run, storm, &message).trim_end());
+            Ok(exit_code(VerdictKind::EngineFault))
+        }
+    }
+}

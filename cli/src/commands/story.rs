@@ -1,0 +1,356 @@
+//! Stories, built in or in files: has them played in both forms, and says to their author, by lines, what was
+//! not as written; or prints a row each. Must never know how a story is read.
+
+use std::fs::File;
+use std::io::Read as _;
+use std::thread::sleep;
+use std::time::{Duration, SystemTime};
+
+use engine::error::InputError;
+use engine::run::VerdictKind;
+use engine::scenario::{BUILT_IN, Card, STORY_BYTES_MAX, StoryProblem, Telling, text_from_bytes};
+use serde_json::{Value, json};
+
+use crate::args::hunt::StoryArgs;
+use crate::files;
+use crate::forms::{AsWritten, End, WithoutRules};
+use crate::output::out;
+use crate::output::report::{hex, verdict_name};
+use crate::play::exit_code;
+
+/// The exit code where a rule is out and nothing breaks.
+const NOT_SHOWN: u8 = 1;
+const LOOK_AGAIN: Duration = Duration::from_millis(250);
+
+/// Plays each story that is named, or all that are built in; with `--watch` one file whenever it changes.
+/// Gives the highest exit code.
+pub(crate) fn run(arguments: &StoryArgs) -> Result<u8, InputError> {
+    let names = &arguments.names;
+    if arguments.watch {
+        let [name] = &names[..] else {
+            let found = format!("{} names", names.len());
+            return Err(InputError::new("--watch", found, "one file"));
+        };
+        return watch(name);
+    }
+    let built_in = || BUILT_IN.iter().map(|story| story.name);
+    let all: Vec<&str> = if names.is_empty() {
+        built_in().collect()
+    } else {
+        names.iter().map(String::as_str).collect()
+    };
+    let is_table = names.is_empty() && !arguments.json;
+    if is_table {
+        out::line(format_args!(
+            "{:<8} {:<12} {:<20} {:<16}  title",
+            "story", "verdict", "rules disabled", "hash"
+        ));
+    }
+    let mut worst = 0;
+    for (place, name) in all.into_iter().enumerate() {
+        let story = open(name)?;
+        let code = if arguments.json || is_table {
+            let row = Row::of(name, &story)?;
+            out::line(if is_table {
+                row.text()
+            } else {
+                row.json().to_string()
+            });
+            row.code
+        } else {
+            if place > 0 {
+                out::line("");
+            }
+            tell(name, &story)?
+        };
+        worst = worst.max(code);
+    }
+    Ok(worst)
+}
+
+fn watch(name: &str) -> Result<u8, InputError> {
+    let mut seen = None;
+    loop {
+        let now = changed(name);
+        if now.is_some() && now != seen {
+            // While an editor writes it, a file may be half there: the next look finds it whole.
+            if let Err(error) = read(name).and_then(|story| tell(name, &story)) {
+                out::note!("error: {error}");
+            }
+            out::line("\nwaiting for a change; press Ctrl-C to stop\n");
+        } else if seen.is_none() {
+            // Says what is wrong with a name that is none.
+            read(name)?;
+        }
+        seen = now.or(seen);
+        sleep(LOOK_AGAIN);
+    }
+}
+
+fn changed(name: &str) -> Option<(SystemTime, u64)> {
+    let found = std::fs::metadata(name).ok()?;
+    Some((found.modified().ok()?, found.len()))
+}
+
+/// A file, or else a story that is built in.
+fn open(name: &str) -> Result<Telling, InputError> {
+    let built_in = BUILT_IN.iter().find(|story| story.name == name);
+    match built_in {
+        Some(story) if !std::path::Path::new(name).is_file() => Ok(story.telling()),
+        _ => read(name),
+    }
+}
+
+fn read(name: &str) -> Result<Telling, InputError> {
+    let wrong = |found: String| {
+        let names: Vec<&str> = BUILT_IN.iter().map(|story| story.name).collect();
+        let expected = format!("a story file, or one of {}", names.join(", "));
+        InputError::new(name, found, expected)
+    };
+    if files::size(name).map_err(&wrong)?.is_none() {
+        return Err(wrong("no such file".to_owned()));
+    }
+    let mut bytes = Vec::new();
+    // UTF-16 takes two bytes a letter.
+    let limit = u64::try_from(2 * STORY_BYTES_MAX).unwrap_or(u64::MAX) + 4;
+    let file = File::open(name).map_err(|error| wrong(error.to_string()))?;
+    let read = file.take(limit).read_to_end(&mut bytes);
+    read.map_err(|error| wrong(error.to_string()))?;
+    Telling::read(&text_from_bytes(&bytes)).map_err(|error| {
+        InputError::new(
+            format!("{name}: {}", error.what),
+            error.found,
+            error.expected,
+        )
+    })
+}
+
+// Told to its author.
+
+fn tell(name: &str, story: &Telling) -> Result<u8, InputError> {
+    out::line(format_args!("{}\n{}\n", story.title, story.hook));
+    print_metadata(story);
+    for problem in &story.problems {
+        complain(name, problem);
+    }
+    if !story.problems.is_empty() {
+        out::line("running the story despite these errors\n");
+    }
+    // What is left of a story with wrong lines still shows its author the others.
+    if story.run.validate().is_err() {
+        return Ok(out::BAD_INPUT);
+    }
+    let played = AsWritten::play(story)?;
+    say_cards(story, &played);
+    let End { verdict, link, .. } = &played.end;
+    out::line(format_args!(
+        "\nplayed         {}",
+        kind_in_words(verdict.kind)
+    ));
+    if !verdict.text.is_empty() {
+        out::line(format_args!("               {}", verdict.text));
+    }
+    out::line(format_args!("link           {link}"));
+    let unseen = unseen_cards(story, &played);
+    for problem in &unseen {
+        complain(name, problem);
+    }
+    if !story.problems.is_empty() || !unseen.is_empty() {
+        return Ok(out::BAD_INPUT);
+    }
+    if !played.is_good() {
+        return Ok(exit_code(verdict.kind));
+    }
+    let without = WithoutRules::play(story)?;
+    if let Some(without) = &without {
+        let broke = match &without.broke {
+            Some(broke) => format!(
+                "{} at tick {}: {} violated: {}",
+                broke.property.id(),
+                broke.tick,
+                broke.property.name(),
+                broke.text
+            ),
+            None => "no violation".to_owned(),
+        };
+        out::line(format_args!("without {:<6} {broke}", rules(story)));
+    }
+    Ok(code_of(without.as_ref()))
+}
+
+fn print_metadata(story: &Telling) {
+    let tags = story.tags.join(", ");
+    let mut fields = vec![
+        ("topic", story.shelf.as_str()),
+        ("level", story.level.unwrap_or_default()),
+        ("tags", &tags),
+    ];
+    fields.extend(story.sources.iter().map(|text| ("source", text.as_str())));
+    fields.retain(|(_, value)| !value.is_empty());
+    for (label, value) in &fields {
+        out::line(format_args!("{label:<14} {value}"));
+    }
+    if !fields.is_empty() {
+        out::line("");
+    }
+}
+
+fn complain(name: &str, problem: &StoryProblem) {
+    let StoryProblem {
+        line,
+        found,
+        expected,
+    } = problem;
+    out::line(format_args!("{name}:{line}: {found}; expected {expected}"));
+}
+
+fn say_cards(story: &Telling, played: &AsWritten) {
+    for (card, tick) in story.cards.iter().zip(&played.cards) {
+        out::line(format_args!("tick {:>7}   {}", tick.0, card.title));
+        say_words(card);
+    }
+    for card in &story.cards[played.cards.len()..] {
+        out::line(format_args!(
+            "       never   {} (line {})",
+            card.title, card.line
+        ));
+    }
+}
+
+fn say_words(card: &Card) {
+    for text in card.text.lines() {
+        out::line(format_args!("               {text}"));
+    }
+    for answer in &card.answers {
+        let mark = if answer.is_right { 'x' } else { ' ' };
+        out::line(format_args!("               [{mark}] {}", answer.text));
+    }
+    for invite in &card.invites {
+        out::line(format_args!(
+            "               [{}]({})",
+            invite.text, invite.act
+        ));
+    }
+}
+
+/// Cards that came in the tick of the one before, though something happened in between.
+fn unseen_cards(story: &Telling, played: &AsWritten) -> Vec<StoryProblem> {
+    let come: Vec<_> = story.cards.iter().zip(&played.cards).collect();
+    let pairs = come.windows(2).filter_map(|pair| {
+        let [(before, earlier), (card, tick)] = pair else {
+            return None;
+        };
+        let is_unseen = earlier == tick && before.after_actions < card.after_actions;
+        is_unseen.then(|| StoryProblem {
+            line: card.line,
+            found: format!("this card appears in the same tick as {:?}", before.title),
+            expected: "a delay before its first action, such as a1".to_owned(),
+        })
+    });
+    pairs.collect()
+}
+
+fn kind_in_words(kind: VerdictKind) -> &'static str {
+    match kind {
+        VerdictKind::Running | VerdictKind::Converged => "as written; all replicas converged",
+        VerdictKind::Excused => "as written; the cluster stalled, as expected",
+        VerdictKind::Vacuous => "vacuous: too little activity to check the invariants",
+        VerdictKind::Stuck => "liveness failure: the cluster stalled unexpectedly",
+        VerdictKind::StoryStuck => "not as written: a trigger or expectation was not met",
+        VerdictKind::Violation => "an invariant was violated",
+        VerdictKind::EngineFault => "internal simulator error",
+    }
+}
+
+fn rules(story: &Telling) -> String {
+    let names: Vec<&str> = story.rules.iter().map(|rule| rule.name()).collect();
+    names.join(" ")
+}
+
+fn code_of(without: Option<&WithoutRules>) -> u8 {
+    match without {
+        Some(without) if without.broke.is_none() => NOT_SHOWN,
+        _ => 0,
+    }
+}
+
+// A row each.
+
+/// A story in a row.
+struct Row<'a> {
+    name: &'a str,
+    story: &'a Telling,
+    played: AsWritten,
+    without: Option<WithoutRules>,
+    code: u8,
+}
+
+impl<'a> Row<'a> {
+    fn of(name: &'a str, story: &'a Telling) -> Result<Self, InputError> {
+        if let Some(problem) = story.problems.first() {
+            let what = format!("{name}:{}", problem.line);
+            return Err(InputError::new(what, &problem.found, &problem.expected));
+        }
+        let played = AsWritten::play(story)?;
+        let without = WithoutRules::play(story)?;
+        let code = if !unseen_cards(story, &played).is_empty() {
+            out::BAD_INPUT
+        } else if played.is_good() {
+            code_of(without.as_ref())
+        } else {
+            exit_code(played.end.verdict.kind)
+        };
+        Ok(Self {
+            name,
+            story,
+            played,
+            without,
+            code,
+        })
+    }
+
+    fn text(&self) -> String {
+        let broke = match &self.without {
+            None => "no rules listed".to_owned(),
+            Some(WithoutRules { broke: None, .. }) => "no violation".to_owned(),
+            Some(WithoutRules {
+                broke: Some(broke), ..
+            }) => format!("{} at {}", broke.property.id(), broke.tick),
+        };
+        let End { verdict, hash, .. } = &self.played.end;
+        let failed = if self.code == 0 { "" } else { "  FAILED" };
+        format!(
+            "{:<8} {:<12} {broke:<20} {}  {}{failed}",
+            self.name,
+            verdict_name(verdict.kind),
+            hex(*hash),
+            self.story.title
+        )
+    }
+
+    fn json(&self) -> Value {
+        let mut row = end_json(&self.played.end);
+        row["name"] = json!(self.name);
+        row["title"] = json!(self.story.title);
+        row["rules"] = json!(rules(self.story));
+        row["passed"] = json!(self.code == 0);
+        row["without"] = self.without.as_ref().map_or(Value::Null, |without| {
+            let mut form = end_json(&without.end);
+            form["broke"] = without.broke.as_ref().map_or(Value::Null, |broke| {
+                json!({"property": broke.property.id(), "tick": broke.tick, "text": broke.text})
+            });
+            form
+        });
+        row
+    }
+}
+
+fn end_json(end: &End) -> Value {
+    json!({
+        "verdict": verdict_name(end.verdict.kind),
+        "explanation": end.verdict.text,
+        "ticks": end.tick,
+        "hash": hex(end.hash),
+        "link": end.link,
+    })
+}

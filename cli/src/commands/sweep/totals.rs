@@ -1,0 +1,247 @@
+//! What came of the seeds of a sweep so far: counted, and of each way to fail the shortest link. Must never
+//! play a seed.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use engine::oracle::Property;
+use engine::run::VerdictKind;
+use engine::sim::record::Totals;
+use serde_json::json;
+
+use crate::commands::sweep::resume_file::Row;
+use crate::output::coverage::Coverage;
+use crate::output::out;
+use crate::output::report::{self, verdict_name};
+use crate::output::summary::{self, counted, row};
+use crate::play;
+use crate::seeds::Seeds;
+
+/// A sweep proves little if more of its runs than this were vacuous.
+const VACUOUS_PERCENT_MAX: u64 = 1;
+
+/// The counts.
+#[derive(Default)]
+pub(crate) struct Tally {
+    pub(crate) seeds: u64,
+    verdicts: BTreeMap<VerdictKind, u64>,
+    totals: Totals,
+    /// How often each property was put to the test, in the order of their list.
+    checks: Vec<u64>,
+    coverage: Coverage,
+    findings: BTreeMap<Kind, Finding>,
+}
+
+/// How a seed did not converge: its verdict, and the property where it broke one.
+pub(crate) type Kind = (VerdictKind, String);
+
+/// All seeds of one kind.
+struct Finding {
+    seeds: u64,
+    /// The one with the shortest link.
+    shortest: Row,
+}
+
+/// How a sweep ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum End {
+    /// With every seed played.
+    Whole,
+    /// Before: time was up, or something failed.
+    Early,
+    /// By a signal.
+    Interrupted,
+}
+
+/// What else is known when it is over.
+pub(crate) struct Played<'a> {
+    pub(crate) seeds: &'a Seeds,
+    /// Seeds that were done before.
+    pub(crate) resumed: u64,
+    pub(crate) took: Duration,
+    pub(crate) end: End,
+    /// Seeds that were begun and not finished.
+    pub(crate) unfinished: &'a [u64],
+}
+
+impl Tally {
+    /// Takes a finished seed in; whether it is the first of its kind that did not converge.
+    pub(crate) fn count(&mut self, row: &Row) -> bool {
+        self.seeds += 1;
+        *self.verdicts.entry(row.verdict).or_default() += 1;
+        self.totals = report::sum([&self.totals, &row.totals].into_iter());
+        self.checks
+            .resize(self.checks.len().max(row.checks.len()), 0);
+        for (sum, count) in self.checks.iter_mut().zip(&row.checks) {
+            *sum += count;
+        }
+        self.coverage.add(&row.coverage);
+        row.verdict != VerdictKind::Converged && self.find(row)
+    }
+
+    fn find(&mut self, row: &Row) -> bool {
+        let finding = self.findings.entry(kind(row)).or_insert_with(|| Finding {
+            seeds: 0,
+            shortest: row.clone(),
+        });
+        finding.seeds += 1;
+        let key = |row: &Row| (row.link.len(), row.seed);
+        if key(row) < key(&finding.shortest) {
+            finding.shortest = row.clone();
+        }
+        finding.seeds == 1
+    }
+
+    pub(crate) fn print(&self, played: &Played<'_>) {
+        for (kind, finding) in &self.findings {
+            let (name, shortest) = (kind_name(kind), &finding.shortest);
+            out::line(format_args!(
+                "{name}: {} of {} seeds, the shortest link is that of seed {}: {}",
+                finding.seeds, self.seeds, shortest.seed, shortest.link
+            ));
+        }
+        let seconds = played.took.as_secs_f64();
+        let now = u32::try_from(self.seeds - played.resumed).unwrap_or(u32::MAX);
+        let rate = f64::from(now) / seconds.max(1e-9);
+        let before = match played.resumed {
+            0 => String::new(),
+            resumed => format!(" and {resumed} before"),
+        };
+        out::line(format_args!(
+            "{now} seeds in {seconds:.1} s, {rate:.1} a second{before}"
+        ));
+        let (done, all) = (self.seeds, played.seeds.count());
+        match played.end {
+            End::Whole => {}
+            End::Early => out::line(format_args!("ended early, with {done} of {all} seeds")),
+            End::Interrupted => out::line(format_args!("interrupted, with {done} of {all} seeds")),
+        }
+        if !played.unfinished.is_empty() {
+            let seeds: Vec<String> = played.unfinished.iter().map(u64::to_string).collect();
+            out::line(format_args!("begun and not finished: {}", seeds.join(", ")));
+        }
+        for (verdict, count) in self.named_verdicts() {
+            out::line(format_args!("{verdict:<14} {count}"));
+        }
+        out::text("\n");
+        out::text(&report::totals(&self.totals));
+        out::text(&report::list("compared", &self.named_checks()));
+        out::text(&self.coverage.text());
+    }
+
+    /// The short form of [`Tally::print`], for a terminal.
+    pub(crate) fn summary(&self, played: &Played<'_>) -> String {
+        let (done, all) = (self.seeds, played.seeds.count());
+        let mut progress = format!("{done} of {all} in {:.1} s", played.took.as_secs_f64());
+        if played.resumed > 0 {
+            progress += &format!(", {} from the resume file", played.resumed);
+        }
+        progress += match played.end {
+            End::Whole => "",
+            End::Early => " (ended early)",
+            End::Interrupted => " (interrupted)",
+        };
+        let unfinished: Vec<_> = played
+            .unfinished
+            .iter()
+            .map(|seed| format!("seed {seed}"))
+            .collect();
+        let verdicts: Vec<_> = self
+            .named_verdicts()
+            .iter()
+            .map(|(name, count)| format!("{count} {name}"))
+            .collect();
+        let mut text = row("seeds", &progress)
+            + &row("unfinished", &unfinished.join(", "))
+            + &summary::counts(&self.totals)
+            + &row("verdicts", &verdicts.join(", "));
+        for ((verdict, id), finding) in &self.findings {
+            let share = format!("in {} of {}", finding.seeds, counted(done, "seed", "seeds"));
+            let shortest = &finding.shortest;
+            let detail = match Property::CHECKED.iter().find(|known| known.id() == id) {
+                Some(invariant) => format!("{} ({id}) {share}", invariant.name()),
+                None => format!("{share}; seed {}: {}", shortest.seed, shortest.explanation),
+            };
+            if *verdict != VerdictKind::Running {
+                text += &row(verdict_name(*verdict), &detail);
+                text += &summary::replay(&shortest.link);
+            }
+        }
+        text
+    }
+
+    pub(crate) fn print_json(&self, played: &Played<'_>) {
+        let findings = self.findings.iter().map(|((verdict, property), finding)| {
+            json!({
+                "verdict": verdict_name(*verdict),
+                "property": Some(property).filter(|property| !property.is_empty()),
+                "seeds": finding.seeds,
+                "seed": finding.shortest.seed.to_string(),
+                "explanation": finding.shortest.explanation,
+                "link": finding.shortest.link,
+            })
+        });
+        let unfinished = played.unfinished.iter().map(u64::to_string);
+        out::line(json!({
+            "seeds": self.seeds,
+            "resumed": played.resumed,
+            "complete": played.end == End::Whole,
+            "interrupted": played.end == End::Interrupted,
+            "unfinished": unfinished.collect::<Vec<_>>(),
+            "verdicts": self.named_verdicts(),
+            "findings": findings.collect::<Vec<_>>(),
+            "totals": report::totals_json(&self.totals),
+            "checks": report::counts_json(&self.named_checks()),
+            "coverage": self.coverage,
+            "seconds": played.took.as_secs_f64(),
+        }));
+    }
+
+    fn named_verdicts(&self) -> BTreeMap<&'static str, u64> {
+        let named = |(&verdict, &count): (&VerdictKind, &u64)| (verdict_name(verdict), count);
+        self.verdicts.iter().map(named).collect()
+    }
+
+    fn named_checks(&self) -> Vec<(&'static str, u64)> {
+        let ids = Property::CHECKED.iter().map(|property| property.id());
+        ids.zip(self.checks.iter().copied()).collect()
+    }
+
+    /// That of the worst verdict.
+    pub(crate) fn exit_code(&self, end: End) -> u8 {
+        let of = |verdict: VerdictKind| self.verdicts.get(&verdict).copied().unwrap_or(0);
+        let worst = [
+            VerdictKind::Violation,
+            VerdictKind::EngineFault,
+            VerdictKind::Stuck,
+            VerdictKind::StoryStuck,
+        ];
+        if let Some(verdict) = worst.into_iter().find(|&verdict| of(verdict) > 0) {
+            return play::exit_code(verdict);
+        }
+        let shows_nothing = self.seeds == 0 && end == End::Early;
+        if shows_nothing || of(VerdictKind::Vacuous) * 100 > self.seeds * VACUOUS_PERCENT_MAX {
+            return play::exit_code(VerdictKind::Vacuous);
+        }
+        0
+    }
+}
+
+/// A violation's explanation begins with the property.
+fn kind(row: &Row) -> Kind {
+    let property = match row.verdict {
+        VerdictKind::Violation => row.explanation.split(':').next().unwrap_or_default(),
+        _ => "",
+    };
+    (row.verdict, property.to_owned())
+}
+
+fn kind_name((verdict, property): &Kind) -> String {
+    match property.as_str() {
+        "" => verdict_name(*verdict).to_owned(),
+        property => format!("{} of {property}", verdict_name(*verdict)),
+    }
+}
+
+#[cfg(test)]
+mod tests;

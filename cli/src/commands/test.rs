@@ -1,0 +1,56 @@
+//! Prints a Rust test that asserts that a run does not break the property that it broke. Must never know what is in
+//! it.
+
+use engine::error::InputError;
+use engine::hunt::{Limit, Reaches, Shown, test_name, test_source};
+use engine::ids::Tick;
+use engine::oracle::Property;
+
+use crate::args::hunt::TestArgs;
+use crate::output::out;
+use crate::target::{Target, nothing_shown};
+
+/// Prints the test.
+pub(crate) fn run(arguments: &TestArgs) -> Result<u8, InputError> {
+    let target = Target::read(&arguments.link)?;
+    let shown = target.property(arguments.goal.property.as_deref(), &|| false)?;
+    let property = match shown.unwrap_or(Shown::Nothing) {
+        Shown::Broken(property) => property,
+        Shown::EngineFault => {
+            let expected = "a run that violates an invariant";
+            let found = "the run ends in an engine fault";
+            return Err(InputError::new("--link", found, expected));
+        }
+        Shown::Nothing => {
+            return Err(nothing_shown(
+                "a violation (use --invariant to choose one to assert)",
+            ));
+        }
+    };
+    let name = match &arguments.name {
+        Some(name) => check_name(name)?.to_owned(),
+        None => test_name(&target.run, property),
+    };
+    let ticks = length(&target, property)?;
+    out::text(&test_source(&target.run, property, &name, ticks));
+    Ok(0)
+}
+
+fn check_name(name: &str) -> Result<&str, InputError> {
+    let letters = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'_';
+    let is_name = name.bytes().all(letters) && name.starts_with(|c: char| c.is_ascii_lowercase());
+    is_name.then_some(name).ok_or_else(|| {
+        let expected = "a function name of lowercase letters, digits and _, starting with a letter";
+        InputError::new("--name", name, expected)
+    })
+}
+
+/// How long to play: to where the property breaks, else as far as the link goes.
+fn length(target: &Target, property: Property) -> Result<u64, InputError> {
+    let goal = Reaches::violation_of(property);
+    let probe = engine::hunt::play(&target.run, None, &goal, target.limit)?;
+    let end = match target.limit {
+        Limit::At(Tick(tick)) | Limit::Settled(Tick(tick)) => tick,
+    };
+    Ok(probe.found.map_or(end, |found| found.tick.0))
+}

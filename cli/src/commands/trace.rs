@@ -1,0 +1,213 @@
+//! The events of a run, in words or in the forms of other tools, printed tick by tick as the run goes
+//! on. Must never keep more than a tick of them.
+
+use engine::error::InputError;
+use engine::ids::{ReplicaId, Tick};
+use engine::run::Session;
+use engine::scenario::{Run, encode};
+use engine::trace::{Event, Line, Perfetto, Recorder, Row, SHIVIZ_HEADER, ShiViz};
+use serde::Serialize;
+
+use crate::args::hunt::{Format, TraceArgs};
+use crate::args::values::{tick, ticks};
+use crate::links;
+use crate::output::history::History;
+use crate::output::out;
+
+/// Plays the link and prints its events.
+pub(crate) fn run(arguments: &TraceArgs) -> Result<u8, InputError> {
+    let run = links::read(arguments.link.text())?;
+    let from = tick("--from", &arguments.from)?;
+    let to = match &arguments.to {
+        Some(text) => tick("--to", text)?,
+        None => match run.at {
+            Some(at) => at.tick.0,
+            None => u64::from(ticks(&arguments.ticks)?),
+        },
+    };
+    if from > to {
+        let expected = format!("at most {to}, the last tick of the trace");
+        return Err(InputError::new("--from", from.to_string(), expected));
+    }
+    if from > 0 && arguments.format == Format::History {
+        let expected = "0 with --format history, because a checker needs every earlier write";
+        return Err(InputError::new("--from", from.to_string(), expected));
+    }
+    if arguments.tasks && arguments.format != Format::Perfetto {
+        return Err(InputError::new(
+            "--tasks",
+            "used with another format",
+            "--format perfetto",
+        ));
+    }
+    let mut writer = Writer::new(arguments.format, arguments.tasks);
+    let mut session = Session::new(run.clone(), Recorder::default())?;
+    let is_read = writer.begin(&run, from, to) && write_ticks(&mut session, &mut writer, from, to);
+    if is_read {
+        writer.end(session.cursor().tick, session.hash());
+    }
+    Ok(0)
+}
+
+/// Whether somebody reads on.
+fn write_ticks(session: &mut Session, writer: &mut Writer, from: u64, to: u64) -> bool {
+    let mut next = 0;
+    while session.cursor().tick.0 < to && !session.has_failed() {
+        if session.cursor().tick.0 + 1 == from && !out::text_is_read(&writer.outages(session, from))
+        {
+            return false;
+        }
+        // The first tick comes with what happened before it.
+        if !out::text_is_read(&writer.advance(session, from)) {
+            return false;
+        }
+        let record = session.simulator().world().record.borrow();
+        let recorder = record.recorder();
+        if session.cursor().tick.0 >= from {
+            let replicas = session.run().cluster.replicas;
+            let first = recorder
+                .events()
+                .partition_point(|event| event.number < next);
+            let events = recorder.events().range(first..);
+            let text: String = events
+                .filter(|event| event.tick.0 >= from)
+                .map(|event| {
+                    writer.event(event, || recorder.rows(event.number, 1, replicas).remove(0))
+                })
+                .collect();
+            if !out::text_is_read(&text) {
+                return false;
+            }
+        }
+        next = recorder.next_number();
+    }
+    true
+}
+
+enum Writer {
+    Text,
+    Jsonl,
+    Perfetto {
+        export: Perfetto,
+        is_first: bool,
+        has_tasks: bool,
+    },
+    Shiviz(ShiViz),
+    History(History),
+}
+
+impl Writer {
+    fn new(format: Format, has_tasks: bool) -> Self {
+        match format {
+            Format::Text => Self::Text,
+            Format::Jsonl => Self::Jsonl,
+            Format::Perfetto => Self::Perfetto {
+                export: Perfetto::default(),
+                is_first: true,
+                has_tasks,
+            },
+            Format::Shiviz => Self::Shiviz(ShiViz::default()),
+            Format::History => Self::History(History::default()),
+        }
+    }
+
+    fn begin(&mut self, run: &Run, from: u64, to: u64) -> bool {
+        let text = match self {
+            Self::Text => format!("# {}\n", encode(run)),
+            Self::Jsonl => json_line(&Line::Run {
+                link: encode(run),
+                from,
+                to,
+            }),
+            Self::Perfetto {
+                is_first,
+                has_tasks,
+                ..
+            } => {
+                let cluster = run.cluster;
+                let mut tracks = Perfetto::tracks(cluster.replicas, cluster.clients);
+                if *has_tasks {
+                    tracks.extend(Perfetto::shard_tracks(cluster.replicas, run.shards.count));
+                }
+                "{\"displayTimeUnit\":\"ms\",\"traceEvents\":[".to_owned()
+                    + &elements(&tracks, is_first)
+            }
+            Self::Shiviz(_) => SHIVIZ_HEADER.to_owned(),
+            Self::History(_) => String::new(),
+        };
+        out::text_is_read(&text)
+    }
+
+    /// Runs one tick, and returns its task slices if they were requested.
+    fn advance(&mut self, session: &mut Session, from: u64) -> String {
+        if let Self::Perfetto {
+            is_first,
+            has_tasks: true,
+            ..
+        } = self
+            && session.cursor().tick.0 + 1 >= from
+        {
+            let slices = session
+                .trace_tick()
+                .map(|tick| Perfetto::task_slices(&tick));
+            return elements(&slices.unwrap_or_default(), is_first);
+        }
+        session.advance_ticks(1);
+        String::new()
+    }
+
+    /// Replicas that are down when the first tick to print begins.
+    fn outages(&mut self, session: &Session, from: u64) -> String {
+        let Self::Perfetto { is_first, .. } = self else {
+            return String::new();
+        };
+        let places = (0..).map(ReplicaId).zip(session.simulator().places());
+        let down = places.filter(|(_, place)| !place.up);
+        let begun: Vec<_> = down
+            .map(|(replica, _)| Perfetto::down_already(replica, Tick(from)))
+            .collect();
+        elements(&begun, is_first)
+    }
+
+    /// `row` describes the event in words, which is costly and which a history does not need.
+    fn event(&mut self, event: &Event, row: impl FnOnce() -> Row) -> String {
+        match self {
+            Self::Text => format!("{}\n", row()),
+            Self::Jsonl => json_line(&Line::Event(Box::new(row()))),
+            Self::Perfetto {
+                export, is_first, ..
+            } => elements(&export.event(event, &row()), is_first),
+            Self::Shiviz(export) => export.entry(event, &row()).unwrap_or_default(),
+            Self::History(history) => history.event(event).unwrap_or_default(),
+        }
+    }
+
+    fn end(self, tick: Tick, hash: u64) {
+        let hash = crate::output::report::hex(hash);
+        match self {
+            Self::Text => out::line(format_args!("# tick {tick}, run hash {hash}")),
+            Self::Jsonl => out::text(&json_line(&Line::End { tick: tick.0, hash })),
+            Self::Perfetto { .. } => out::text("\n]}\n"),
+            Self::Shiviz(_) => {}
+            Self::History(history) => history.finish(tick),
+        }
+    }
+}
+
+fn elements<T: Serialize>(elements: &[T], is_first: &mut bool) -> String {
+    let mut text = String::new();
+    for element in elements {
+        text += if std::mem::take(is_first) {
+            "\n"
+        } else {
+            ",\n"
+        };
+        text += json_line(element).trim_end();
+    }
+    text
+}
+
+fn json_line<T: Serialize>(value: &T) -> String {
+    let text = serde_json::to_string(value);
+    text.expect("plain data with text keys is always JSON") + "\n"
+}

@@ -1,0 +1,64 @@
+//! Injected faults that break the protocol's assumptions. Later violations name them, so that nobody mistakes
+//! their consequences for a protocol bug. They never suppress a violation.
+
+use std::fmt;
+
+use crate::ids::{ReplicaId, Tick};
+use crate::scenario::Action;
+
+/// Further faults are only counted.
+const NAMED_MAX: usize = 3;
+
+/// A fault outside the fault atlas.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum BrokenAssumption {
+    /// A crash lost writes that this replica's disk had reported as durable.
+    IgnoredFsync(ReplicaId),
+    /// An action destroyed more than the cluster can detect or repair.
+    Damage(Action),
+}
+
+#[derive(Debug, Default)]
+pub(in crate::oracle) struct BrokenAssumptions {
+    /// Oldest first.
+    named: Vec<(Tick, BrokenAssumption)>,
+    unnamed: u64,
+}
+
+impl BrokenAssumptions {
+    /// Keeps every lying disk, the first damage and the most recent damage.
+    pub(in crate::oracle) fn record(&mut self, tick: Tick, fault: BrokenAssumption) {
+        if self.named.iter().any(|&(_, known)| known == fault) {
+            return;
+        }
+        self.named.push((tick, fault));
+        let is_damage = |&index: &usize| matches!(self.named[index].1, BrokenAssumption::Damage(_));
+        let damage: Vec<usize> = (0..self.named.len()).filter(is_damage).collect();
+        if damage.len() > NAMED_MAX {
+            self.named.remove(damage[1]);
+            self.unnamed += 1;
+        }
+    }
+
+    /// A sentence without its full stop, or nothing while all assumptions hold.
+    pub(in crate::oracle) fn sentence(&self) -> Option<String> {
+        let named = self
+            .named
+            .iter()
+            .map(|(tick, fault)| format!("{fault} at tick {tick}"));
+        let more = (self.unnamed > 0).then(|| format!("and {} more", self.unnamed));
+        let faults: Vec<String> = named.chain(more).collect();
+        (!faults.is_empty()).then(|| format!("Outside the fault model: {}", faults.join("; ")))
+    }
+}
+
+impl fmt::Display for BrokenAssumption {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::IgnoredFsync(replica) => {
+                write!(f, "R{replica}'s disk ignored fsync and lost writes")
+            }
+            Self::Damage(action) => action.fmt(f),
+        }
+    }
+}

@@ -1,0 +1,106 @@
+//! What the auditor of clients' answers found, in words. It says what is wrong with every number; what it
+//! was looking at is remembered here, so that people are told whose request it is. Must never audit.
+
+use std::rc::Rc;
+
+use super::request_owners::{self, People};
+use crate::ids::{ClientId, Op};
+use crate::oracle::property::Property;
+use crate::oracle::violation::Violation;
+use crate::trace::EventKind;
+use crate::vsr::events::note::Note;
+use crate::vsr::message::{Prepare, Reply};
+
+/// The last event, where it is one that the auditor judges.
+#[derive(Debug)]
+pub(in crate::oracle) enum Latest {
+    /// A client accepted an answer.
+    Answered { client: ClientId, reply: Rc<Reply> },
+    /// An entry was executed, with an effect or without.
+    Executed { prepare: Rc<Prepare>, effect: bool },
+}
+
+impl Latest {
+    pub(in crate::oracle) fn of(event: &EventKind) -> Option<Self> {
+        match event {
+            EventKind::Replied { client, reply, .. } => Some(Self::Answered {
+                client: *client,
+                reply: Rc::clone(reply),
+            }),
+            EventKind::Noted {
+                note: Note::Executed {
+                    prepare, effect, ..
+                },
+                ..
+            } => Some(Self::Executed {
+                prepare: Rc::clone(prepare),
+                effect: *effect,
+            }),
+            _ => None,
+        }
+    }
+
+    fn op(&self) -> Op {
+        match self {
+            Self::Answered { reply, .. } => reply.op,
+            Self::Executed { prepare, .. } => prepare.header.op,
+        }
+    }
+}
+
+/// What a finding means to people: no more than is known for certain. `executed` is the last op that anybody
+/// executed.
+pub(in crate::oracle) fn words(
+    violation: &Violation,
+    latest: Option<&Latest>,
+    executed: Op,
+    people: &People,
+) -> String {
+    let latest = latest.filter(|latest| violation.op == Some(latest.op()));
+    match (violation.property, latest) {
+        (Property::Durability, Some(Latest::Answered { reply, .. })) if reply.op > executed => {
+            let promise = people.promise(reply.op, reply.checksum);
+            format!("{promise} before any replica had executed it")
+        }
+        (Property::Durability, _) => {
+            "a replica is missing messages that were acknowledged to clients".to_string()
+        }
+        (Property::ExactlyOnce, Some(Latest::Executed { prepare, effect })) => {
+            let request = request_owners::entry(prepare);
+            if *effect {
+                format!(
+                    "{request} took effect although it was a duplicate or its session had ended"
+                )
+            } else {
+                format!("{request} was skipped although it was new and its session was open")
+            }
+        }
+        (Property::Linearizability, Some(Latest::Answered { client, reply })) => {
+            let what = match reply.request.0 {
+                0 => "to its session registration".to_string(),
+                number => format!("to request #{number}"),
+            };
+            format!("C{client} got a reply {what} that contradicts the committed history")
+        }
+        (Property::Linearizability, Some(Latest::Executed { prepare, .. })) => format!(
+            "a request that C{} never sent was executed",
+            prepare.header.client
+        ),
+        (Property::Linearizability, None) if violation.op.is_none() => {
+            "the client history is not linearizable: no order of the requests explains the replies"
+                .to_string()
+        }
+        (Property::NoGaps, Some(Latest::Executed { prepare, .. })) => format!(
+            "{} was executed, but an earlier op was skipped",
+            request_owners::entry(prepare)
+        ),
+        (Property::EqualState, _) => "a replica's state does not match its log".to_string(),
+        (property, _) => plain(property),
+    }
+}
+
+/// All that is left to say where nothing else is known.
+fn plain(property: Property) -> String {
+    let meaning = property.meaning().trim_end_matches('.');
+    format!("this invariant was violated: {meaning}")
+}

@@ -1,0 +1,86 @@
+//! Tracks the disabled rules, so that the description of a violation can name all of them.
+
+use super::assumptions::BrokenAssumptions;
+use crate::oracle::property::Property;
+use crate::trace::rule_in_brief;
+use crate::vsr::mutation::{Mutation, Mutations};
+
+/// Further rules are named by their code only.
+const SPELLED_OUT_MAX: usize = 3;
+
+#[derive(Debug, Default)]
+pub(in crate::oracle) struct Causes {
+    disabled: Mutations,
+    /// The rules whose absence has changed a decision.
+    triggered: Mutations,
+    pub(in crate::oracle) assumptions: BrokenAssumptions,
+}
+
+impl Causes {
+    /// A disabled rule changed a decision.
+    pub(in crate::oracle) fn followed(&mut self, mutation: Mutation) {
+        self.triggered = self.triggered.with(mutation, true);
+    }
+
+    pub(in crate::oracle) fn set_disabled(&mut self, mutation: Mutation, disabled: bool) {
+        self.disabled = self.disabled.with(mutation, disabled);
+    }
+
+    /// Turns a clause about a violation into a sentence, followed by the disabled rules.
+    pub(in crate::oracle) fn sentence(&self, property: Property, words: &str) -> String {
+        let mut letters = words.chars();
+        let first = letters.next().into_iter().flat_map(char::to_uppercase);
+        let begun: String = first.chain(letters).collect();
+        format!("{}.{}", self.with_assumptions(begun), self.rules(property))
+    }
+
+    /// Appends the faults that broke the protocol's assumptions, if there were any.
+    pub(in crate::oracle) fn with_assumptions(&self, text: String) -> String {
+        match self.assumptions.sentence() {
+            Some(faults) => format!("{text}. {faults}"),
+            None => text,
+        }
+    }
+
+    /// Lists every disabled rule, the likely causes first.
+    fn rules(&self, property: Property) -> String {
+        let mut rules: Vec<Mutation> = self.disabled.iter().collect();
+        rules.sort_by_key(|&rule| {
+            let protects = rule.oracles().contains(&property.id());
+            (!self.triggered.contains(rule), !protects)
+        });
+        let names = rules.iter().enumerate().map(|(index, &rule)| {
+            if index < SPELLED_OUT_MAX {
+                format!("“{}”", rule_in_brief(rule))
+            } else {
+                rule.name().to_owned()
+            }
+        });
+        match &names.collect::<Vec<_>>()[..] {
+            [] => String::new(),
+            [one] => format!(" Disabled rule: {one}."),
+            all => format!(" Disabled rules: {}.", all.join(", ")),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_every_disabled_rule_with_triggered_ones_first() {
+        let mut causes = Causes::default();
+        assert_eq!(causes.sentence(Property::I4, "lost"), "Lost.");
+        for code in ["M01", "M03", "M17", "M25", "M26"] {
+            causes.set_disabled(Mutation::from_name(code).unwrap(), true);
+        }
+        causes.set_disabled(Mutation::NackByOne, false);
+        causes.followed(Mutation::AckBeforeSync);
+        assert_eq!(
+            causes.sentence(Property::I4, "lost"),
+            "Lost. Disabled rules: “fsync before ack”, “commit only with a quorum”, \
+             “reply only after commit”, M26."
+        );
+    }
+}

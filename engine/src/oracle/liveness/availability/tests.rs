@@ -1,0 +1,266 @@
+//! Clients that wait too long, views that are too many, and whatever excuses either.
+
+use super::*;
+use crate::ids::{Checksum, Incarnation, Op, RequestNumber};
+use crate::oracle::liveness::active_faults::LOOK_EVERY_CALM;
+use crate::oracle::testing::{GROUP, World, chain};
+use crate::trace::EventKind;
+use crate::vsr::events::note::{EnterCause, Note};
+use crate::vsr::timeout::Timer;
+
+fn ask(world: &mut World) {
+    world.event(EventKind::Requested {
+        group: GROUP,
+        client: ClientId(0),
+        to: ReplicaId(0),
+        session: Op(1),
+        request: RequestNumber(1),
+        attempts: 0,
+        body_checksum: Checksum(0),
+    });
+}
+
+fn wait(world: &mut World, ticks: u64) {
+    for _ in 0..ticks {
+        world.tick();
+    }
+}
+
+fn enter(world: &mut World, view: u32) {
+    world.note(
+        1,
+        Note::ViewEntered {
+            from: View(view - 1),
+            view: View(view),
+            cause: EnterCause::Votes { have: 2, need: 2 },
+        },
+    );
+}
+
+/// One way that is blocked.
+fn block(world: &mut World, from: u8, to: u8) {
+    let way = [from, to].map(|replica| Process::Replica(ReplicaId(replica)));
+    world.weather.blocked.push((way[0], way[1]));
+}
+
+const LONG: u64 = 20_000;
+
+#[test]
+fn looks_are_seldom_until_somebody_waits_or_acts() {
+    let mut world = World::new(3);
+    world.tick();
+    let mut ticks = 0;
+    let mut next_look = |world: &mut World, event: Option<EventKind>| {
+        wait(world, LOOK_EVERY);
+        ticks += LOOK_EVERY;
+        if let Some(event) = event {
+            world.event(event);
+        }
+        world.oracles.next_look(Tick(ticks)).0 - ticks
+    };
+    assert_eq!(next_look(&mut world, None), LOOK_EVERY_CALM - LOOK_EVERY);
+    let (replica, incarnation) = (ReplicaId(1), Incarnation(2));
+    let restart = EventKind::Restarted {
+        replica,
+        incarnation,
+    };
+    assert_eq!(next_look(&mut world, Some(restart)), LOOK_EVERY);
+    let heartbeat = EventKind::Noted {
+        replica,
+        group: GROUP,
+        note: Note::TimerFired {
+            timer: Timer::Heartbeat,
+        },
+    };
+    assert!(next_look(&mut world, Some(heartbeat)) > LOOK_EVERY);
+    ask(&mut world);
+    for _ in 0..10 {
+        assert_eq!(next_look(&mut world, None), LOOK_EVERY);
+    }
+    world.reply(&chain(2)[1], 0);
+    assert!(next_look(&mut world, None) > LOOK_EVERY);
+}
+
+#[test]
+fn a_client_that_nobody_answers_is_found_once() {
+    let mut world = World::new(3);
+    ask(&mut world);
+    wait(&mut world, LONG);
+    assert_eq!(world.found(Property::Availability), 1);
+    let text = &world.kept()[0].text;
+    assert!(text.contains("healthy quorum (R0, R1 and R2)"), "{text}");
+    assert!(world.compared(Property::Availability) > 100);
+}
+
+#[test]
+fn replies_in_time_hold_and_nobody_waiting_is_nothing_wrong() {
+    let mut world = World::new(3);
+    wait(&mut world, LONG);
+    for header in &chain(4) {
+        ask(&mut world);
+        wait(&mut world, 5_000);
+        world.reply(header, 0);
+    }
+    assert_eq!(world.found(Property::Availability), 0);
+}
+
+#[test]
+fn outsiders_that_half_hear_are_no_excuse() {
+    // Story a31: 2 hears nothing and says what it likes.
+    let mut world = World::new(3);
+    block(&mut world, 0, 2);
+    block(&mut world, 1, 2);
+    ask(&mut world);
+    wait(&mut world, LONG);
+    assert!(world.kept()[0].text.contains("healthy quorum (R0 and R1)"));
+}
+
+#[test]
+fn whatever_excuses_a_cluster_excuses_it() {
+    type Change = fn(&mut World);
+    let excuses: [(&str, Change); 7] = [
+        ("no quorum runs", |world| {
+            world.members[1].up = false;
+            world.members[2].up = false;
+        }),
+        ("no quorum is hale", |world| {
+            world.weather.sick = vec![ReplicaId(0), ReplicaId(2)];
+        }),
+        ("no two meet", |world| {
+            for (from, to) in [(0, 1), (1, 2), (2, 0)] {
+                block(world, from, to);
+            }
+        }),
+        ("the client does not reach all that run", |world| {
+            let (client, replica) = (Process::Client(ClientId(0)), Process::Replica(ReplicaId(2)));
+            world.weather.blocked = vec![(client, replica)];
+        }),
+        ("packets are as slow as waits", |world| {
+            world.weather.pace.delay_mean_ticks = 26;
+        }),
+        ("a proof", |world| {
+            world.weather.stall = Some("op 2 may have been committed".to_owned());
+        }),
+        ("a wait that has grown", |world| {
+            world.members[1].view_change_wait = 8_000;
+        }),
+    ];
+    for (name, excuse) in excuses {
+        let mut world = World::new(3);
+        excuse(&mut world);
+        ask(&mut world);
+        wait(&mut world, LONG);
+        assert_eq!(world.found(Property::Availability), 0, "{name}");
+    }
+}
+
+#[test]
+fn trouble_now_and_then_starts_the_wait_anew() {
+    let mut world = World::new(3);
+    ask(&mut world);
+    for _ in 0..10 {
+        wait(&mut world, 5_000);
+        world.weather.sick = vec![ReplicaId(0), ReplicaId(1)];
+        wait(&mut world, 20);
+        world.weather.sick.clear();
+    }
+    assert_eq!(world.found(Property::Availability), 0);
+}
+
+#[test]
+fn a_core_is_kept_while_it_holds_and_is_the_largest_there_is() {
+    let world = World::new(5);
+    let find = |availability: &Availability, world: &World| {
+        let lookout = Lookout::new(&world.weather, world.roster.replica_count);
+        let core = availability.find_core(&world.members, lookout.sky());
+        core.iter().map(|replica| replica.0).collect::<Vec<_>>()
+    };
+    let mut availability = Availability::new(&world.roster);
+    assert_eq!(find(&availability, &world), [0, 1, 2, 3, 4]);
+    // 0 reaches 1 to 3, who do not all reach 4.
+    let mut parted = World::new(5);
+    block(&mut parted, 0, 4);
+    block(&mut parted, 4, 1);
+    assert_eq!(find(&availability, &parted), [0, 1, 2, 3]);
+    availability.core = [2, 3, 4].map(ReplicaId).into_iter().collect();
+    assert_eq!(find(&availability, &parted), [2, 3, 4]);
+}
+
+#[test]
+fn too_many_views_in_a_calm_cluster_are_found() {
+    let mut world = World::new(3);
+    wait(&mut world, 100);
+    for view in 1..=7 {
+        enter(&mut world, view);
+        wait(&mut world, 500);
+    }
+    assert_eq!(world.found(Property::Availability), 1);
+    let text = &world.kept()[0].text;
+    assert!(
+        text.starts_with("7 views started within 3000 ticks, up to view 7"),
+        "{text}"
+    );
+}
+
+#[test]
+fn views_of_a_core_that_cannot_decide_are_excused() {
+    let mut world = World::new(3);
+    world.weather.stall = Some("op 2 may have been committed".to_owned());
+    wait(&mut world, 100);
+    for view in 1..=20 {
+        enter(&mut world, view);
+        wait(&mut world, 500);
+    }
+    assert_eq!(world.found(Property::Availability), 0);
+}
+
+#[test]
+fn views_are_not_counted_where_waits_leave_them_no_time_to_start() {
+    let slow: [fn(&mut Pace); 3] = [
+        |pace| pace.repair_retry_ticks = 3_000,
+        |pace| pace.probe_attempts_max = 200,
+        |pace| pace.heartbeat_ticks = 499,
+    ];
+    for slow in slow {
+        let mut world = World::new(3);
+        slow(&mut world.weather.pace);
+        wait(&mut world, 100);
+        for view in 1..=20 {
+            enter(&mut world, view);
+            wait(&mut world, 500);
+        }
+        assert_eq!(world.found(Property::Availability), 0);
+    }
+}
+
+#[test]
+fn views_are_not_counted_where_packets_are_lost_nor_from_before_it_was_calm() {
+    let mut world = World::new(3);
+    world.weather.pace.lossy = true;
+    wait(&mut world, 100);
+    for view in 1..=20 {
+        enter(&mut world, view);
+        wait(&mut world, 500);
+    }
+    assert_eq!(world.found(Property::Availability), 0);
+    let mut world = World::new(3);
+    block(&mut world, 0, 1);
+    block(&mut world, 1, 2);
+    block(&mut world, 2, 0);
+    wait(&mut world, 100);
+    for view in 1..=6 {
+        enter(&mut world, view);
+    }
+    world.weather.blocked.clear();
+    wait(&mut world, 100);
+    enter(&mut world, 7);
+    assert_eq!(world.found(Property::Availability), 0);
+    // Few views in a long time are fine.
+    let mut world = World::new(3);
+    wait(&mut world, 100);
+    for view in 1..=20 {
+        enter(&mut world, view);
+        wait(&mut world, 1_000);
+    }
+    assert_eq!(world.found(Property::Availability), 0);
+}

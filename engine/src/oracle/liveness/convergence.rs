@@ -1,0 +1,211 @@
+//! I12, convergence: once a core of replicas is healed and left alone, all of it is normal in one view
+//! with one log that is executed to its head (TigerBeetle, *Simulation Testing For Liveness*). Asked by
+//! whoever runs the settle phase, which also holds the time limit. Exception: a core that lacks voters or
+//! a needed prepare stalls honestly, which I17 proves. Must never know what was done to the cluster
+//! before.
+
+use crate::ids::{GroupId, ReplicaId};
+use crate::oracle::view::{ClusterView, MemberView, Roster};
+use crate::vsr::io::Status;
+
+/// What still keeps a core from having converged.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Unconverged {
+    /// One sentence in plain words.
+    pub text: String,
+}
+
+/// Whether the core of a group has converged, or the first thing that says it has not.
+///
+/// # Errors
+/// The first replica, in order, that is not where it should be, and how.
+pub fn converged(
+    view: &ClusterView,
+    group: GroupId,
+    core: &[ReplicaId],
+    roster: &Roster,
+) -> Result<(), Unconverged> {
+    let members: Vec<&MemberView> = core
+        .iter()
+        .filter_map(|&replica| view.member(replica, group))
+        .collect();
+    let fault = members
+        .iter()
+        .find_map(|member| alone(member))
+        .or_else(|| together(&members))
+        .or_else(|| unled(view, group, &members, roster));
+    match fault {
+        Some(text) => Err(Unconverged { text }),
+        None => Ok(()),
+    }
+}
+
+/// Why a core has not come together, in words: who is left behind, or not at work yet.
+pub(in crate::oracle) fn apart(members: &[&MemberView]) -> String {
+    let newest = members.iter().map(|member| member.view).max();
+    let behind = members.iter().find(|member| Some(member.view) < newest);
+    let idle = members
+        .iter()
+        .find(|member| member.status != Status::Normal);
+    let why = match (behind, idle) {
+        (Some(behind), _) => format!("R{} is stuck in view {}", behind.replica, behind.view),
+        (None, Some(idle)) => {
+            let waits = match idle.status {
+                Status::Normal | Status::ViewChange => "waiting for a primary",
+                Status::Recovering | Status::RecoveringHead => "recovering",
+                Status::Rebuilding => "waiting to be rebuilt",
+            };
+            format!("R{} is still {waits}", idle.replica)
+        }
+        (None, None) => "they agree on the primary but make no progress".to_string(),
+    };
+    format!("the replicas did not converge after faults stopped: {why}")
+}
+
+/// What is wrong with one replica by itself.
+fn alone(member: &MemberView) -> Option<String> {
+    let replica = member.replica;
+    if !member.up {
+        return Some(format!("R{replica} is down"));
+    }
+    if member.paused {
+        return Some(format!("R{replica} is paused"));
+    }
+    match member.status {
+        Status::Normal => {}
+        Status::ViewChange => {
+            return Some(format!(
+                "R{replica} is still changing to view {}",
+                member.view
+            ));
+        }
+        Status::Recovering | Status::RecoveringHead => {
+            return Some(format!("R{replica} is still recovering"));
+        }
+        Status::Rebuilding => {
+            return Some(format!("R{replica} is still rebuilding its wiped disk"));
+        }
+    }
+    if member.holes {
+        return Some(format!(
+            "R{replica} is missing entries up to its head, op {}",
+            member.head
+        ));
+    }
+    (member.commit_min != member.head).then(|| {
+        format!(
+            "R{replica} has executed up to op {}, but its log ends at op {}",
+            member.commit_min, member.head
+        )
+    })
+}
+
+/// In what two replicas differ.
+fn together(members: &[&MemberView]) -> Option<String> {
+    let first = members.first()?;
+    for member in members {
+        let (one, other) = (first.replica, member.replica);
+        if member.view != first.view {
+            return Some(format!(
+                "R{one} is in view {}, R{other} in view {}",
+                first.view, member.view
+            ));
+        }
+        if member.head != first.head {
+            return Some(format!(
+                "R{one}'s log ends at op {}, R{other}'s at op {}",
+                first.head, member.head
+            ));
+        }
+        if member.digest != first.digest {
+            return Some(format!(
+                "R{one} and R{other} have different states after op {}",
+                first.head
+            ));
+        }
+    }
+    None
+}
+
+/// Whether nobody leads the view they agree on. The primary may lie outside the core, as long as it
+/// runs and leads.
+fn unled(
+    view: &ClusterView,
+    group: GroupId,
+    members: &[&MemberView],
+    roster: &Roster,
+) -> Option<String> {
+    let first = members.first()?;
+    let primary = first.view.primary(roster.replica_count);
+    let leads = view.member(primary, group).is_some_and(|member| {
+        member.up && !member.paused && member.status == Status::Normal && member.view == first.view
+    });
+    (!leads).then(|| {
+        format!(
+            "the primary of view {} is R{primary}, which has not started it",
+            first.view
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ids::{Op, View};
+    use crate::oracle::testing::{GROUP, World};
+
+    fn judge(world: &World, core: &[u8]) -> Result<(), String> {
+        let core: Vec<ReplicaId> = core.iter().copied().map(ReplicaId).collect();
+        converged(&world.view(), GROUP, &core, &world.roster).map_err(|fault| fault.text)
+    }
+
+    #[test]
+    fn a_core_that_agrees_has_converged_whatever_the_rest_does() {
+        let mut world = World::new(3);
+        world.execute_everywhere(3);
+        world.members[2].up = false;
+        assert_eq!(judge(&world, &[0, 1]), Ok(()));
+    }
+
+    #[test]
+    fn whatever_still_differs_is_named() {
+        type Change = fn(&mut World);
+        let cases: [(Change, &str); 8] = [
+            (|w| w.members[1].up = false, "R1 is down"),
+            (|w| w.members[1].paused = true, "R1 is paused"),
+            (
+                |w| w.members[1].status = Status::ViewChange,
+                "R1 is still changing to view 0",
+            ),
+            (
+                |w| w.members[0].holes = true,
+                "R0 is missing entries up to its head, op 3",
+            ),
+            (
+                |w| w.members[1].commit_min = Op(2),
+                "R1 has executed up to op 2, but its log ends at op 3",
+            ),
+            (
+                |w| w.members[1].view = View(1),
+                "R0 is in view 0, R1 in view 1",
+            ),
+            (
+                |w| w.members[1].digest = crate::ids::Checksum(9),
+                "R0 and R1 have different states after op 3",
+            ),
+            (
+                |w| {
+                    w.members[0].view = View(2);
+                    w.members[1].view = View(2);
+                },
+                "the primary of view 2 is R2, which has not started it",
+            ),
+        ];
+        for (change, text) in cases {
+            let mut world = World::new(3);
+            world.execute_everywhere(3);
+            change(&mut world);
+            assert_eq!(judge(&world, &[0, 1]), Err(text.to_string()));
+        }
+    }
+}

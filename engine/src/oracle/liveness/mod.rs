@@ -1,0 +1,9 @@
+//! Checkers of liveness invariants, and the active faults that they allow for.
+
+pub(super) mod active_faults;
+pub(super) mod availability;
+pub(super) mod convergence;
+pub(super) mod no_lost_wakeup;
+pub(super) mod no_needless_view;
+pub(super) mod repair_progress;
+pub(super) mod stall;

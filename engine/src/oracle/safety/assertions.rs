@@ -1,0 +1,56 @@
+//! I0, broken rule: no internal rule of vsr, journal, machine or shard was found broken. A replica that
+//! finds one halts as crashed and the run goes on. No exceptions. Must never know the rules.
+
+use crate::ids::{Op, ReplicaId};
+use crate::oracle::property::Property;
+use crate::oracle::violation::{Replicas, Report};
+
+/// Writes down a rule that a replica found broken in itself. Every event that is not one counts as
+/// nothing: what was put to the test are the replica's own assertions.
+pub(in crate::oracle) fn broken(replica: ReplicaId, rule: &str, op: Op, report: &mut Report) {
+    let op = (op != Op(0)).then_some(op);
+    let place = op.map_or(String::new(), |op| format!(" at op {op}"));
+    report.violated(
+        Property::BrokenRule,
+        op,
+        Replicas::one(replica),
+        format!("assertion failed on R{replica}{place}: {rule}"),
+        |people| {
+            let with = op.map_or(String::new(), |op| format!(" at {}", people.entry_at(op)));
+            format!("R{replica} halted on a failed assertion{with}")
+        },
+    );
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::oracle::testing::World;
+    use crate::vsr::events::note::Note;
+
+    #[test]
+    fn a_broken_rule_is_a_violation_of_its_replica() {
+        let mut world = World::new(3);
+        world.note(
+            1,
+            Note::RuleBroken {
+                rule: "the pipeline ends at the head",
+                op: Op(7),
+            },
+        );
+        let found = &world.kept()[0];
+        assert_eq!(found.property, Property::BrokenRule);
+        assert_eq!(found.replicas, Replicas::one(ReplicaId(1)));
+        assert_eq!(
+            found.text,
+            "assertion failed on R1 at op 7: the pipeline ends at the head"
+        );
+    }
+
+    #[test]
+    fn a_run_that_breaks_no_rule_holds() {
+        let mut world = World::new(3);
+        world.execute_everywhere(3);
+        assert_eq!(world.found(Property::BrokenRule), 0);
+    }
+}

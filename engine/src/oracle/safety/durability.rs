@@ -1,0 +1,512 @@
+//! I4, durability: once a client has the reply for an op that was committed in view v, the log of every
+//! started view above v holds that op (Viewstamped Replication Revisited, section 4.2). Checked for the
+//! ops above a new log's commit point when a view starts, for the views already started when a reply
+//! arrives, and for all ops when the cluster is at rest. Must never know why a log was chosen.
+//!
+//! Exceptions. A view below v may start late: nobody acts in it. Below the new log's commit point a wrong
+//! entry is I1's business. An op is not demanded while disks that lied about it leave fewer than a
+//! replication quorum of honest holders, since a liar denies in good faith what it acknowledged; where a
+//! log may end before such an op, it takes all after it along. Nor is one that a group which acknowledges
+//! from memory says it may have lost with the memory of a quorum.
+//!
+//! Unreadable copies and wiped disks excuse no loss, however many: whoever cannot read abstains, and who
+//! was wiped neither votes nor acknowledges before others have given back what was committed. Both may
+//! stall a group for ever, and must never make it forget.
+
+use std::collections::VecDeque;
+use std::fmt;
+use std::rc::Rc;
+
+use crate::ids::{Checksum, ClientId, Op, ReplicaId, View};
+use crate::oracle::faults::Faults;
+use crate::oracle::loss::Loss;
+use crate::oracle::property::Property;
+use crate::oracle::view::{ClusterView, MemberView};
+use crate::oracle::violation::{Replicas, Report};
+use crate::vsr::io::Status;
+use crate::vsr::message::{Header, Reply};
+
+/// Started views that are remembered for replies that arrive after them.
+const STARTED_KEPT: usize = 32;
+/// See the same bound on the canon: a wild op number reserves no memory.
+const GAP_MAX: u64 = 1 << 17;
+/// Marks an op that no client has a reply for.
+const NOT_REPLIED: View = View(u32::MAX);
+
+/// What is known of one op.
+#[derive(Clone, Copy, Debug)]
+struct Copies {
+    checksum: Checksum,
+    /// The view it was replied from.
+    view: View,
+    /// Whose disk holds it, as they say, or held it before it was wiped.
+    holders: Replicas,
+    /// Those whose disk was wiped while it held it, until they have it again.
+    wiped: Replicas,
+    /// Those whose disk lied about it, until they have it again.
+    liars: Replicas,
+    /// Whether there ever was one.
+    was_lied_about: bool,
+    /// A view started without it, which lies excused: it is gone.
+    is_gone: bool,
+}
+
+impl Default for Copies {
+    fn default() -> Self {
+        Self {
+            checksum: Checksum(0),
+            view: NOT_REPLIED,
+            holders: Replicas::NONE,
+            wiped: Replicas::NONE,
+            liars: Replicas::NONE,
+            was_lied_about: false,
+            is_gone: false,
+        }
+    }
+}
+
+impl Copies {
+    fn is_replied(&self) -> bool {
+        self.view != NOT_REPLIED
+    }
+
+    /// Only lies excuse: an op that too few replicas ever held is a broken rule of the protocol, and
+    /// just what this property is for.
+    fn must_survive(&self, replication: u8) -> bool {
+        let honest = self.holders.without(self.liars).count();
+        !self.is_gone && (self.liars.is_empty() || honest >= replication)
+    }
+}
+
+#[derive(Debug)]
+struct Started {
+    view: View,
+    by: ReplicaId,
+    head: Op,
+    suffix: Rc<[Rc<Header>]>,
+}
+
+impl Started {
+    /// What is wrong with its log at an op, where something is.
+    fn fault(&self, op: Op, checksum: Checksum) -> Option<Fault> {
+        if op > self.head {
+            return Some(Fault::EndsAt(self.head));
+        }
+        let first = self.suffix.first()?.op;
+        let place = usize::try_from(op.0.checked_sub(first.0)?).ok()?;
+        let header = self.suffix.get(place)?;
+        (header.checksum != checksum).then_some(Fault::Other {
+            view: header.view,
+            checksum: header.checksum,
+        })
+    }
+}
+
+/// What a log has where an op should stand.
+#[derive(Clone, Copy, Debug)]
+enum Fault {
+    /// Nothing: it ends before.
+    EndsAt(Op),
+    /// Another entry.
+    Other { view: View, checksum: Checksum },
+}
+
+impl fmt::Display for Fault {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::EndsAt(head) => write!(f, "its log ends at op {head}"),
+            Self::Other { view, .. } => {
+                write!(
+                    f,
+                    "its log has a different entry there, prepared in view {view}"
+                )
+            }
+        }
+    }
+}
+
+/// The ops that clients rely on.
+#[derive(Debug)]
+pub(in crate::oracle) struct Durability {
+    replication: u8,
+    base: Op,
+    copies: VecDeque<Copies>,
+    /// The largest op that a client has a reply for.
+    replied_max: Op,
+    started: VecDeque<Started>,
+    /// Acknowledged ops that a view was allowed to drop.
+    dropped: Loss,
+    /// Acknowledged ops whose copies were all destroyed, as of the last audit.
+    destroyed: Loss,
+    /// Acknowledged ops below `base`.
+    folded_replies: u64,
+    /// The last view that started with a log that may lack what was acknowledged, and that log's
+    /// head: a reply from before may still be under way.
+    cut: Option<(View, Op)>,
+}
+
+impl Durability {
+    pub(in crate::oracle) fn new(replication: u8) -> Self {
+        Self {
+            replication,
+            base: Op(1),
+            copies: VecDeque::new(),
+            replied_max: Op(0),
+            started: VecDeque::new(),
+            dropped: Loss::default(),
+            destroyed: Loss::default(),
+            folded_replies: 0,
+            cut: None,
+        }
+    }
+
+    /// Whether what a client was told was lost without anybody's fault.
+    pub(in crate::oracle) fn has_excused(&self) -> bool {
+        self.dropped.count > 0
+    }
+
+    pub(in crate::oracle) fn loss(&self) -> Loss {
+        self.dropped.and(self.destroyed)
+    }
+
+    fn get(&self, op: Op) -> Option<&Copies> {
+        let place = op.0.checked_sub(self.base.0)?;
+        self.copies.get(usize::try_from(place).ok()?)
+    }
+
+    fn entry(&mut self, op: Op) -> Option<&mut Copies> {
+        let place = op.0.checked_sub(self.base.0)?;
+        if place > self.copies.len() as u64 + GAP_MAX {
+            return None;
+        }
+        let place = usize::try_from(place).ok()?;
+        if place >= self.copies.len() {
+            self.copies.resize(place + 1, Copies::default());
+        }
+        self.copies.get_mut(place)
+    }
+
+    /// A replica says that its disk holds an entry.
+    pub(in crate::oracle) fn held(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
+        let Some(copies) = self.entry(op) else {
+            return;
+        };
+        if copies.checksum != checksum {
+            if copies.is_replied() && !copies.is_gone {
+                return;
+            }
+            *copies = Copies {
+                checksum,
+                ..Copies::default()
+            };
+        }
+        copies.holders = copies.holders.with(replica);
+        copies.liars = copies.liars.without(Replicas::one(replica));
+        copies.wiped = copies.wiped.without(Replicas::one(replica));
+    }
+
+    /// A replica's disk was wiped: others have what it held, or nobody has.
+    pub(in crate::oracle) fn wiped(&mut self, replica: ReplicaId) {
+        let held = self.copies.iter_mut();
+        for copies in held.filter(|copies| copies.holders.contains(replica)) {
+            copies.wiped = copies.wiped.with(replica);
+        }
+    }
+
+    /// Whether a disk that held an op was wiped, and does not hold it again.
+    pub(in crate::oracle) fn was_wiped(&self, op: Op) -> bool {
+        self.get(op).is_some_and(|copies| !copies.wiped.is_empty())
+    }
+
+    /// A replica's disk had called an op durable and did not keep it.
+    pub(in crate::oracle) fn lied(&mut self, replica: ReplicaId, op: Op) {
+        if let Some(copies) = self.entry(op) {
+            copies.liars = copies.liars.with(replica);
+            copies.was_lied_about = true;
+        }
+    }
+
+    /// A view starts with a log that ends at `head` and may lack what was acknowledged from the memory
+    /// of a quorum, which it says; the group's durability allows that. Whether no later view has
+    /// started: an older one is nobody's.
+    pub(in crate::oracle) fn cut_above(&mut self, view: View, head: Op) -> bool {
+        if self.started.iter().any(|started| started.view > view) {
+            return false;
+        }
+        let kept = usize::try_from((head.0 + 1).saturating_sub(self.base.0)).unwrap_or(usize::MAX);
+        self.let_go_above(head);
+        self.copies.truncate(kept);
+        self.replied_max = self.replied_max.min(head);
+        self.cut = Some((view, head));
+        true
+    }
+
+    /// The identity of an op that a client has the reply for.
+    pub(in crate::oracle) fn replied_at(&self, op: Op) -> Option<Checksum> {
+        let copies = self.get(op).filter(|copies| copies.is_replied());
+        copies.map(|copies| copies.checksum)
+    }
+
+    /// Whether an op must survive.
+    fn is_armed(&self, op: Op) -> bool {
+        self.get(op)
+            .is_none_or(|copies| copies.must_survive(self.replication))
+    }
+
+    /// Whether a log may end at `head`, though later ops were committed: lies lost the next one, and
+    /// nothing stands without what came before it.
+    pub(in crate::oracle) fn may_end_at(&self, head: Op) -> bool {
+        !self.is_armed(head.next())
+    }
+
+    /// A client accepted a reply.
+    pub(in crate::oracle) fn replied(
+        &mut self,
+        client: ClientId,
+        reply: &Reply,
+        view: View,
+        report: &mut Report,
+    ) {
+        let (op, checksum) = (reply.op, reply.checksum);
+        if self.cut.is_some_and(|(cut, head)| view < cut && op > head) {
+            self.dropped.add(op);
+            return;
+        }
+        let Some(copies) = self.entry(op) else {
+            return;
+        };
+        if copies.checksum != checksum {
+            if copies.is_replied() && !copies.is_gone {
+                let text = format!(
+                    "C{client} got a reply for entry {checksum} at op {op}, where entry {} was already \
+                     acknowledged",
+                    copies.checksum
+                );
+                let before = copies.checksum;
+                report.violated(
+                    Property::Durability,
+                    Some(op),
+                    Replicas::NONE,
+                    text,
+                    |people| {
+                        let other = people.entry(op, before);
+                        format!(
+                            "{}, but so was {other}, at the same log position",
+                            people.promise(op, checksum)
+                        )
+                    },
+                );
+                return;
+            }
+            *copies = Copies {
+                checksum,
+                ..Copies::default()
+            };
+        }
+        copies.view = copies.view.min(view);
+        let is_gone = copies.is_gone;
+        self.replied_max = self.replied_max.max(op);
+        if is_gone {
+            self.dropped.add(op);
+            return;
+        }
+        for started in self.started.iter().filter(|started| started.view > view) {
+            report.compared(Property::Durability);
+            if let Some(fault) = started.fault(op, checksum) {
+                lose((op, checksum), view, started, fault, report);
+            }
+        }
+    }
+
+    /// A view started.
+    pub(in crate::oracle) fn started(
+        &mut self,
+        view: View,
+        by: ReplicaId,
+        head: Op,
+        commit_max: Op,
+        suffix: &Rc<[Rc<Header>]>,
+        report: &mut Report,
+    ) {
+        let started = Started {
+            view,
+            by,
+            head,
+            suffix: Rc::clone(suffix),
+        };
+        let is_late = self.started.iter().any(|other| other.view > view);
+        if !is_late && self.may_end_at(head) {
+            self.let_go_above(head);
+        }
+        let floor = commit_max.max(self.base).max(Op(1));
+        for op in (floor.0..=self.replied_max.0).map(Op) {
+            let Some(copies) = self.get(op).copied() else {
+                continue;
+            };
+            // Votes for a late view may be older than the repair of what lies had lost.
+            let is_excused = is_late && copies.was_lied_about || !self.is_armed(op);
+            if copies.view >= view || is_excused {
+                continue;
+            }
+            report.compared(Property::Durability);
+            if let Some(fault) = started.fault(op, copies.checksum) {
+                // The first op lost takes all after it along; one sentence says enough.
+                lose((op, copies.checksum), copies.view, &started, fault, report);
+                break;
+            }
+        }
+        self.started.push_back(started);
+        if self.started.len() > STARTED_KEPT {
+            self.started.pop_front();
+        }
+    }
+
+    /// A view goes on without the ops above `head`, which lying disks or lost memory allow.
+    fn let_go_above(&mut self, head: Op) {
+        self.destroyed = Loss::default();
+        let ops = (self.base.0..).map(Op).zip(&mut self.copies);
+        for (op, copies) in ops.filter(|(op, _)| *op > head) {
+            if !std::mem::replace(&mut copies.is_gone, true) && copies.is_replied() {
+                self.dropped.add(op);
+            }
+        }
+    }
+
+    /// Every acknowledged op is in a snapshot or has a copy, unless injected faults hit each replica that held it.
+    pub(in crate::oracle) fn audit(
+        &mut self,
+        (snapshot, checkpoint): (Op, Op),
+        has_copy: &dyn Fn(Op, Checksum) -> bool,
+        faults: &Faults,
+        report: &mut Report,
+    ) {
+        let folded = self.base.previous();
+        let uncovered = folded.0.saturating_sub(snapshot.0).min(self.folded_replies);
+        self.destroyed = Loss::between(snapshot.next(), folded, uncovered);
+        for (op, copies) in (self.base.0..).map(Op).zip(&self.copies) {
+            if op <= snapshot || !copies.is_replied() || copies.is_gone {
+                continue;
+            }
+            report.compared(Property::Durability);
+            if has_copy(op, copies.checksum) {
+                continue;
+            }
+            let holders = copies
+                .holders
+                .without(copies.wiped.and(copies.liars))
+                .iter();
+            let intact: Replicas = holders.filter(|&it| !faults.contains(it, op)).collect();
+            let is_in_corrupt_snapshot = op <= checkpoint;
+            if is_in_corrupt_snapshot || intact.is_empty() && !copies.holders.is_empty() {
+                self.destroyed.add(op);
+                continue;
+            }
+            // One lost op takes the later ones along, and a view change may have reported it already.
+            if report.book.found(Property::Durability) == 0 {
+                let text = format!(
+                    "op {op} was acknowledged in view {}, but no replica has it",
+                    copies.view
+                );
+                report.violated(Property::Durability, Some(op), intact, text, |people| {
+                    format!(
+                        "{}, but no replica has it",
+                        people.promise(op, copies.checksum)
+                    )
+                });
+            }
+        }
+    }
+
+    /// The cluster is at rest: the log of its highest view holds every op that a client relies on.
+    pub(in crate::oracle) fn at_rest(
+        &self,
+        members: &[MemberView],
+        view: &ClusterView,
+        replica_count: u8,
+        report: &mut Report,
+    ) {
+        let leader = members
+            .iter()
+            .filter(|member| member.up && member.status == Status::Normal)
+            .filter(|member| member.view.primary(replica_count) == member.replica)
+            .max_by_key(|member| member.view);
+        let Some(leader) = leader else {
+            return;
+        };
+        let floor = self.base.max(leader.checkpoint.next());
+        for op in (floor.0..=self.replied_max.0).map(Op) {
+            let Some(copies) = self.get(op) else {
+                continue;
+            };
+            if copies.view > leader.view || !self.is_armed(op) {
+                continue;
+            }
+            report.compared(Property::Durability);
+            let held = view.logs.checksum_at(leader.replica, leader.group, op);
+            if held != Some(copies.checksum) {
+                let what = held.map_or("nothing".to_string(), |other| format!("{other}"));
+                report.violated(
+                    Property::Durability,
+                    Some(op),
+                    Replicas::one(leader.replica),
+                    format!(
+                        "op {op} was acknowledged in view {}, but R{}, the primary of view {}, has {what} \
+                         there",
+                        copies.view, leader.replica, leader.view
+                    ),
+                    |people| {
+                        let promise = people.promise(op, copies.checksum);
+                        let instead = match held {
+                            Some(other) => format!("has {} instead", people.entry(op, other)),
+                            None => "does not have it".to_string(),
+                        };
+                        format!("{promise}, but the current primary, R{}, {instead}", leader.replica)
+                    },
+                );
+                return;
+            }
+        }
+    }
+
+    /// Forgets the ops below `op`: every disk has them in a checkpoint.
+    pub(in crate::oracle) fn fold_below(&mut self, op: Op) {
+        while self.base < op
+            && let Some(copies) = self.copies.pop_front()
+        {
+            self.folded_replies += u64::from(copies.is_replied());
+            self.base = self.base.next();
+        }
+    }
+}
+
+fn lose(
+    (op, checksum): (Op, Checksum),
+    replied_in: View,
+    started: &Started,
+    fault: Fault,
+    report: &mut Report,
+) {
+    let Started { by, view, .. } = *started;
+    report.violated(
+        Property::Durability,
+        Some(op),
+        Replicas::one(by),
+        format!(
+            "op {op} was acknowledged in view {replied_in}, but R{by} started view {view} without it: \
+             {fault}"
+        ),
+        |people| {
+            let how = match fault {
+                Fault::EndsAt(_) => "without it".to_string(),
+                Fault::Other { checksum, .. } => {
+                    format!("with {} instead", people.entry(op, checksum))
+                }
+            };
+            let promise = people.promise(op, checksum);
+            format!("{promise} and then lost: R{by} started view {view} {how}")
+        },
+    );
+}
+
+#[cfg(test)]
+mod tests;

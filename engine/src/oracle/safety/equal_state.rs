@@ -1,0 +1,85 @@
+//! I9, digest equality: replicas that executed the same op have the same digest of state machine,
+//! sessions and replies (TigerBeetle's storage checker does the same for bytes). Compared at every
+//! execution with the first one. Exception: where the entries themselves differ, the digests must, and
+//! that is I1's business. Must never know what a digest covers.
+
+use crate::ids::{Checksum, Op, ReplicaId};
+use crate::oracle::canon::Record;
+use crate::oracle::property::Property;
+use crate::oracle::violation::{Replicas, Report};
+
+/// Compares the state after an execution with the first one at that op; says whether they agree.
+pub(in crate::oracle) fn executed(
+    record: &Record,
+    op: Op,
+    digest: Checksum,
+    replica: ReplicaId,
+    report: &mut Report,
+) -> bool {
+    report.compared(Property::EqualState);
+    if record.digest == digest {
+        return true;
+    }
+    let others = record.executed_by.without(Replicas::one(replica));
+    let whose = if others.is_empty() {
+        "its previous incarnation".to_string()
+    } else {
+        others.to_string()
+    };
+    report.violated(
+        Property::EqualState,
+        Some(op),
+        others.with(replica),
+        format!(
+            "after op {op}, R{replica} has state {digest} but {whose} had {}",
+            record.digest
+        ),
+        |people| {
+            let entry = people.entry(op, record.checksum);
+            if others.is_empty() {
+                return format!(
+                    "R{replica} replayed {entry} after a restart and reached a different state"
+                );
+            }
+            let all = others.with(replica);
+            format!("{all} executed the same log up to {entry} but have different states")
+        },
+    );
+    false
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::oracle::testing::{World, chain, fork};
+
+    #[test]
+    fn equal_digests_hold() {
+        let mut world = World::new(3);
+        world.execute_everywhere(3);
+        assert_eq!(world.found(Property::EqualState), 0);
+        assert_eq!(world.compared(Property::EqualState), 6);
+    }
+
+    #[test]
+    fn another_state_after_the_same_entry_is_a_violation() {
+        let mut world = World::new(3);
+        world.execute(0, &chain(1)[0], 7);
+        world.execute(2, &chain(1)[0], 8);
+        assert_eq!(world.found(Property::EqualState), 1);
+        assert_eq!(world.found(Property::Agreement), 0);
+        assert_eq!(
+            world.kept()[0].replicas,
+            [0, 2].map(ReplicaId).into_iter().collect()
+        );
+    }
+
+    #[test]
+    fn another_state_after_another_entry_is_agreements_business() {
+        let mut world = World::new(3);
+        world.execute(0, &chain(1)[0], 7);
+        world.execute(1, &fork(&chain(1)[0]), 8);
+        assert_eq!(world.found(Property::EqualState), 0);
+        assert_eq!(world.found(Property::Agreement), 1);
+    }
+}

@@ -1,0 +1,149 @@
+//! I8, one primary and one log per view: the normal primary of view v is v mod n, and v starts with one
+//! head, by its primary alone, even after restarts (Viewstamped Replication Revisited, section 4.2). No
+//! exceptions. View 0 starts by formatting and is not announced. Must never know how the log was chosen.
+
+use std::collections::VecDeque;
+
+use crate::oracle::property::Property;
+use crate::oracle::violation::{Replicas, Report};
+use std::rc::Rc;
+
+use crate::ids::{Checksum, Op, ReplicaId, View};
+use crate::vsr::message::Header;
+
+/// Started views that are remembered.
+const VIEWS_KEPT: usize = 64;
+
+#[derive(Debug)]
+struct Start {
+    view: View,
+    by: ReplicaId,
+    head: Op,
+    /// Identity of the head; unknown where the suffix came without headers.
+    checksum: Option<Checksum>,
+}
+
+/// With which head each view started.
+#[derive(Debug)]
+pub(in crate::oracle) struct OneLogPerView {
+    replica_count: u8,
+    starts: VecDeque<Start>,
+}
+
+impl OneLogPerView {
+    pub(in crate::oracle) fn new(replica_count: u8) -> Self {
+        Self {
+            replica_count,
+            starts: VecDeque::new(),
+        }
+    }
+
+    /// A replica leads a view from now on.
+    pub(in crate::oracle) fn leads(&self, replica: ReplicaId, view: View, report: &mut Report) {
+        report.compared(Property::OneLogPerView);
+        let primary = view.primary(self.replica_count);
+        if replica != primary {
+            let text = format!(
+                "R{replica} acts as primary of view {view}, which belongs to R{primary} ({view} mod {})",
+                self.replica_count
+            );
+            let one = Replicas::one(replica);
+            report.violated(Property::OneLogPerView, None, one, text, |_| {
+                format!("R{replica} acts as primary of view {view}, which belongs to R{primary}")
+            });
+        }
+    }
+
+    /// A replica announced a view's log.
+    pub(in crate::oracle) fn started(
+        &mut self,
+        replica: ReplicaId,
+        view: View,
+        head: Op,
+        suffix: &[Rc<Header>],
+        report: &mut Report,
+    ) {
+        self.leads(replica, view, report);
+        let checksum = suffix.last().map(|header| header.checksum);
+        let Some(before) = self.starts.iter().find(|start| start.view == view) else {
+            self.starts.push_back(Start {
+                view,
+                by: replica,
+                head,
+                checksum,
+            });
+            if self.starts.len() > VIEWS_KEPT {
+                self.starts.pop_front();
+            }
+            return;
+        };
+        let same_entry = match (before.checksum, checksum) {
+            (Some(one), Some(other)) => one == other,
+            (None, _) | (_, None) => true,
+        };
+        if before.head != head || !same_entry {
+            let text = format!(
+                "R{replica} started view {view} with its head at op {head}, but R{} had started it with \
+                 {} head at op {}",
+                before.by,
+                if before.head == head { "another" } else { "a" },
+                before.head
+            );
+            let both = Replicas::one(replica).with(before.by);
+            let first = before.by;
+            report.violated(Property::OneLogPerView, Some(head), both, text, |_| {
+                if first == replica {
+                    format!("R{replica} started view {view} twice, with different logs")
+                } else {
+                    format!("{both} both started view {view}, with different logs")
+                }
+            });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::oracle::testing::{World, chain, fork};
+    use crate::vsr::events::note::Note;
+
+    #[test]
+    fn the_ring_decides_who_leads() {
+        let mut world = World::new(3);
+        let lead = |view, primary| Note::BecameNormal {
+            view: View(view),
+            head: Op(0),
+            primary,
+        };
+        world.note(1, lead(4, true));
+        world.note(2, lead(4, false));
+        assert_eq!(world.found(Property::OneLogPerView), 0);
+        world.note(2, lead(4, true));
+        assert_eq!(
+            world.kept()[0].text,
+            "R2 acts as primary of view 4, which belongs to R1 (4 mod 3)"
+        );
+    }
+
+    #[test]
+    fn a_view_that_starts_twice_alike_holds() {
+        let mut world = World::new(3);
+        world.start_view(1, &chain(3), 1);
+        world.start_view(1, &chain(3), 2);
+        assert_eq!(world.found(Property::OneLogPerView), 0);
+        assert_eq!(world.compared(Property::OneLogPerView), 2);
+    }
+
+    #[test]
+    fn a_view_that_starts_with_two_heads_is_a_violation() {
+        let mut world = World::new(3);
+        let mut headers = chain(3);
+        world.start_view(1, &headers, 1);
+        headers[2] = fork(&headers[2]);
+        world.start_view(1, &headers, 1);
+        world.start_view(1, &chain(2), 1);
+        assert_eq!(world.found(Property::OneLogPerView), 2);
+        assert!(world.kept()[0].text.contains("another head at op 3"));
+    }
+}

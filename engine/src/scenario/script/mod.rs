@@ -1,0 +1,145 @@
+//! Scripts as text both ways: actions with their triggers, joined by `_`. Two lanes: the story, in
+//! order, and the person's acts, by tick. Must never know links.
+
+pub(super) mod awaited;
+pub(super) mod condition;
+pub(super) mod group_name;
+pub(super) mod message_text;
+pub(super) mod skew;
+pub(super) mod targets;
+pub(super) mod trigger;
+pub(super) mod verb;
+
+use std::fmt;
+
+use super::problem::{Problem, number, shown};
+use super::values::Cluster;
+use crate::error::InputError;
+use crate::ids::{TICK_MAX, Tick};
+use group_name::GroupName;
+use trigger::Trigger;
+use verb::Action;
+
+/// An action of a story: it waits for the one before, then for its trigger.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct StoryAction {
+    /// When.
+    pub trigger: Trigger,
+    /// What.
+    pub action: Action,
+}
+
+/// An act of a person: at a tick, whatever else is going on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TimedAct {
+    /// When; from 1, since the first tick is 1.
+    pub tick: Tick,
+    /// What.
+    pub action: Action,
+}
+
+impl StoryAction {
+    pub(crate) fn check(&self, cluster: Cluster) -> Result<(), Problem> {
+        self.trigger.check(cluster)?;
+        self.action.check(cluster)
+    }
+}
+
+impl fmt::Display for StoryAction {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{}", self.trigger, self.action)
+    }
+}
+
+impl fmt::Display for TimedAct {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{}", self.tick, self.action)
+    }
+}
+
+/// Reads a story. `what` is the key or file to name in the error.
+///
+/// # Errors
+/// The first action that cannot be read.
+pub fn parse_story(what: &str, text: &str) -> Result<Vec<StoryAction>, InputError> {
+    parse_each(what, text, parse_story_action)
+}
+
+/// Reads one action of a story.
+pub(super) fn parse_story_action(text: &str) -> Result<StoryAction, Problem> {
+    let (trigger, action) = split_trigger(text)?;
+    Ok(StoryAction {
+        trigger: Trigger::parse(trigger)?,
+        action: Action::parse(action)?,
+    })
+}
+
+/// Reads acts and puts them in order of their ticks; those of one tick keep theirs.
+///
+/// # Errors
+/// The first act that cannot be read.
+pub fn parse_acts(what: &str, text: &str) -> Result<Vec<TimedAct>, InputError> {
+    let mut acts = parse_each(what, text, |part| {
+        let (trigger, action) = split_trigger(part)?;
+        let tick = number(trigger, 1, TICK_MAX)
+            .map_err(|_| Problem::new(shown(trigger), format!("a tick from 1 to {TICK_MAX}")))?;
+        Ok(TimedAct {
+            tick: Tick(tick),
+            action: Action::parse(action)?,
+        })
+    })?;
+    acts.sort_by_key(|act| act.tick);
+    Ok(acts)
+}
+
+/// Writes a story.
+#[must_use]
+pub fn write_story(actions: &[StoryAction]) -> String {
+    joined(actions)
+}
+
+/// Writes acts.
+#[must_use]
+pub fn write_acts(acts: &[TimedAct]) -> String {
+    joined(acts)
+}
+
+fn joined<T: fmt::Display>(parts: &[T]) -> String {
+    let parts: Vec<String> = parts.iter().map(T::to_string).collect();
+    parts.join("_")
+}
+
+/// A trigger's condition may name a group, which no verb is called: `when-primary.meta.crash.0`.
+fn split_trigger(part: &str) -> Result<(&str, &str), Problem> {
+    let expected = "TRIGGER.VERB, such as 120.crash.2";
+    let none = || Problem::new(shown(part), expected);
+    let (trigger, action) = part.split_once('.').ok_or_else(none)?;
+    let (word, rest) = action.split_once('.').unwrap_or((action, ""));
+    if trigger.starts_with("when-") && GroupName::parse(word).is_some() {
+        let both = trigger.len() + 1 + word.len();
+        return if rest.is_empty() {
+            Err(none())
+        } else {
+            Ok((&part[..both], rest))
+        };
+    }
+    Ok((trigger, action))
+}
+
+fn parse_each<T>(
+    what: &str,
+    text: &str,
+    parse: impl Fn(&str) -> Result<T, Problem>,
+) -> Result<Vec<T>, InputError> {
+    text.split('_')
+        .enumerate()
+        .map(|(place, part)| {
+            parse(part).map_err(|problem| {
+                problem.at(format!("{what}, action {} ({})", place + 1, shown(part)))
+            })
+        })
+        .collect()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,162 @@
+//! The words of scripts: each reads back as it was written and is on the page that explains them, and what
+//! is wrong is told with what was expected.
+
+use super::*;
+use crate::scenario::script::verb::{ALIASES, USAGES};
+use crate::scenario::{Action, Awaited};
+
+const PAGE: &str = include_str!("../../../../docs/scripts.md");
+
+/// What stands in back quotes in the first cells of the table below a heading.
+fn examples(heading: &str) -> Vec<&'static str> {
+    let (_, section) = PAGE.split_once(heading).expect("the page has the heading");
+    let section = section.split("\n## ").next().unwrap_or_default();
+    let cells = section.lines().filter(|line| line.starts_with("| `"));
+    let cells = cells.filter_map(|line| line.split('|').nth(1));
+    cells
+        .flat_map(|cell| cell.split('`').skip(1).step_by(2))
+        .collect()
+}
+
+#[test]
+fn the_page_shows_every_verb_as_it_is_written() {
+    let shown = examples("## Verbs");
+    for action in &shown {
+        Action::from_text(action).unwrap_or_else(|error| panic!("{error}"));
+        parse_acts("act", &format!("9.{action}")).unwrap_or_else(|error| panic!("{error}"));
+    }
+    for usage in USAGES {
+        let is_shown = |action: &&str| action.starts_with(usage.name);
+        assert!(
+            shown.iter().any(is_shown),
+            "{} is not on the page",
+            usage.name
+        );
+    }
+}
+
+#[test]
+fn every_example_of_a_verb_reads_back_as_it_is_written() {
+    for usage in USAGES {
+        for example in usage.examples {
+            let action = Action::from_text(example).unwrap();
+            assert_eq!(action.to_string(), *example);
+            assert!(example.starts_with(usage.name));
+        }
+    }
+}
+
+#[test]
+fn the_page_shows_every_trigger_and_condition() {
+    for story in examples("## Triggers") {
+        assert_eq!(again(story), story);
+    }
+    let shown = examples("## Conditions");
+    for condition in &shown {
+        Awaited::from_text(condition).unwrap_or_else(|error| panic!("{error}"));
+    }
+    // The message that refuses a condition names them all.
+    let told = Awaited::from_text("?").unwrap_err().expected;
+    let (of_cluster, of_replica) = told
+        .split_once("; or, for one replica, r1- followed by ")
+        .unwrap();
+    let of_replica = of_replica.split(" (append").next().unwrap();
+    let of_replica = of_replica.split(", ").flat_map(|part| part.split(" or "));
+    let of_replica = of_replica.map(|what| format!("r1-{what}"));
+    let of_cluster = of_cluster.trim_start_matches("a condition: ").split(", ");
+    let known = of_cluster
+        .filter(|word| !word.is_empty())
+        .map(str::to_owned);
+    for known in known.chain(of_replica) {
+        let word = known.trim_end_matches(|letter: char| letter.is_ascii_digit() || letter == '-');
+        let is_shown = |shown: &&str| shown.starts_with(word);
+        assert!(shown.iter().any(is_shown), "{known} is not on the page");
+    }
+}
+
+#[test]
+fn aliases_parse_as_the_verbs_that_the_docs_pair_them_with() {
+    let pairs = examples("## Aliases");
+    assert_eq!(pairs.len(), 2 * ALIASES.len());
+    for pair in pairs.chunks(2) {
+        assert_eq!(Action::from_text(pair[0]).unwrap().to_string(), pair[1]);
+    }
+}
+
+/// A story as it is written again.
+fn again(script: &str) -> String {
+    write_story(&parse_story("do", script).unwrap())
+}
+
+#[test]
+fn new_words_read_back_as_they_are_written() {
+    for script in [
+        "when-not-r1-primary-v1.expect-not-same-log.100",
+        "when-session-c0.expect-not-session-c1",
+        "when-session-c0-2.expect-r0-session-c0",
+        "when-executed-c0-2-02.expect-r1-disk-5",
+        "a0.never-new-view_a0.never-not-primary.meta_a9.never-new-view.off",
+        "a0.delay.012to012.3.exact_a0.delay.0to1.0",
+        "a0.hold.0to1.Prepare.op5_a0.filter.0to1.Prepare-Reply.op6.g1_a0.filter.0to1.none.op6",
+        "a0.set.jitter.no_a0.write.c0.meta_a0.read.c0.meta",
+    ] {
+        assert_eq!(again(script), script);
+    }
+}
+
+#[test]
+fn an_op_is_read_with_and_without_its_letters_and_written_as_ever() {
+    let script = "a0.corrupt.1.5.both_a0.misdirect.1.5.op6_when-r1-head-op5.expect-commit-op5";
+    assert_eq!(
+        again(script),
+        "a0.corrupt.1.op5.both_a0.misdirect.1.op5.op6_when-r1-head-5.expect-commit-5"
+    );
+}
+
+#[test]
+fn what_is_wrong_is_told_with_what_was_expected() {
+    for (verb, found, expected) in [
+        (
+            "hold.0to1.Commit.op5",
+            "Commit",
+            "a single op: Prepare-PrepareOk-Reply-RepairPrepare",
+        ),
+        ("hold.0to1.Prepare.opx", "opx", "an op number of at least 1"),
+        ("hold.0to1.none.op5", "none", "message types to hold"),
+        ("delay.0to1.0.exact", "0", "1 to 10000000"),
+        (
+            "delay.0to1.3.about",
+            "delay.0to1.3.about",
+            "delay.0to2.3.exact",
+        ),
+        ("never-new-view.9", "9", "optionally followed by off"),
+        ("never-nothing", "nothing", "a condition"),
+        ("expect-not-not-primary", "not-primary", "a condition"),
+        (
+            "expect-executed-c0-2-9",
+            "executed-c0-2-9",
+            "executed-c0-2-02",
+        ),
+        ("expect-session-c0-1", "session-c0-1", "session-c0-2"),
+    ] {
+        let error = Action::from_text(verb).unwrap_err().to_string();
+        assert!(
+            error.contains(found) && error.contains(expected),
+            "{verb}: {error}"
+        );
+    }
+    let cluster = Cluster {
+        replicas: 3,
+        clients: 1,
+        partitions: 1,
+    };
+    for condition in [
+        "executed-c0-2-03",
+        "session-c1",
+        "not-r3-up",
+        "r0-session-c1",
+    ] {
+        let condition = Awaited::from_text(condition).unwrap();
+        assert!(condition.check(cluster).is_err(), "{condition}");
+    }
+}

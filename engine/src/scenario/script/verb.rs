@@ -1,0 +1,671 @@
+//! The verbs: all that can be done to a cluster, by a story, a click, a command line, as text both
+//! ways. Must never know how it is done.
+
+use std::fmt;
+
+use super::condition::Condition;
+use super::group_name::GroupName;
+use super::message_text::MessageText;
+use super::skew::Skew;
+use super::targets::{
+    Links, OP_KINDS, PacketName, Part, check_process, kinds_text, parse_client, parse_kinds,
+    parse_op, parse_replica, parse_sides,
+};
+use crate::error::InputError;
+use crate::ids::{ClientId, Op, Process, REPLICAS_MAX, ReplicaId};
+use crate::journal::COPIES;
+use crate::prng::Stream;
+use crate::scenario::faults::Profile;
+use crate::scenario::mutations::parse_mutation;
+use crate::scenario::problem::{Problem, number_u32, shown};
+use crate::scenario::rate::parse_rate;
+use crate::scenario::setting::Setting;
+use crate::scenario::suggest;
+use crate::scenario::values::Cluster;
+use crate::vsr::kind::KindSet;
+use crate::vsr::mutation::Mutation;
+
+/// How a verb is written, for whoever wrote it wrong.
+pub(in crate::scenario) struct Usage {
+    /// `crash`; what ends in a hyphen goes on with a condition.
+    pub(in crate::scenario) name: &'static str,
+    pub(in crate::scenario) examples: &'static [&'static str],
+    /// What stands behind the name.
+    arguments: &'static str,
+}
+
+/// A row: what it does; its name, `group` if it can be about one group alone, examples, and what stands
+/// behind the name; then those words, the verb that they make, and how its values are written behind the name.
+macro_rules! verbs {
+    ($(
+        $(#[$does:meta])+
+        $name:literal $($group:ident)? [$($example:literal),+] $arguments:literal
+        $words:pat $(if $fits:expr)? => $verb:ident $(($($value:ident: $type:ty = $read:expr),+))?
+        $(, $text:literal $(, $part:expr)*)?;
+    )+) => {
+        /// One thing to do.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub enum Verb {
+            $($(#[$does])+ $verb $(($($type),+))?,)+
+        }
+
+        pub(in crate::scenario) const USAGES: &[Usage] = &[
+            $(Usage { name: $name, examples: &[$($example),+], arguments: $arguments },)+
+        ];
+
+        impl Verb {
+            fn read(name: &str, words: &[&str]) -> Result<Self, Problem> {
+                match (name, words) {
+                    $(($name, $words) $(if $fits)? => {
+                        $($(let $value: $type = $read;)+)?
+                        Ok(Self::$verb $(($($value),+))?)
+                    })+
+                    _ => Err(wrong_verb(name, words)),
+                }
+            }
+
+            /// Builds the verb in one row of the table from a source of arguments. They may be out of range.
+            pub(crate) fn generate<S>(row: usize, source: &mut S) -> Option<Self>
+            where
+                $($($(S: ArgumentSource<$type>,)+)?)+
+            {
+                let rows: &[fn(&mut S) -> Option<Self>] = &[
+                    $(|_source| Some(Self::$verb $(($(ArgumentSource::<$type>::argument(_source)?),+))?),)+
+                ];
+                rows.get(row)?(source)
+            }
+
+            /// The name of each row of the table.
+            pub(crate) fn row_names() -> impl Iterator<Item = &'static str> {
+                [$($name),+].into_iter()
+            }
+
+            pub(crate) fn check(&self, cluster: Cluster) -> Result<(), Problem> {
+                match *self {
+                    $(Self::$verb $(($($value),+))? => {
+                        $($($value.check_in(cluster)?;)+)?
+                        Ok(())
+                    })+
+                }
+            }
+
+            /// Whether it can be about one group alone.
+            pub(crate) fn takes_group(&self) -> bool {
+                match self {
+                    $(Self::$verb { .. } => is_given!($($group)?),)+
+                }
+            }
+        }
+
+        impl fmt::Display for Verb {
+            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                match *self {
+                    $(Self::$verb $(($($value),+))? => {
+                        f.write_str($name)?;
+                        $(write!(f, $text $(, $part)*)?;)?
+                        Ok(())
+                    })+
+                }
+            }
+        }
+    };
+}
+
+/// Supplies verb arguments of one type to the action fuzzer (`hunt/actions/arguments.rs`).
+pub(crate) trait ArgumentSource<T> {
+    fn argument(&mut self) -> Option<T>;
+}
+
+macro_rules! is_given {
+    () => {
+        false
+    };
+    (group) => {
+        true
+    };
+}
+
+verbs! {
+    /// Power off; what is not durable is lost.
+    "crash" ["crash.2"] "one replica"
+    [at] => Crash(at: ReplicaId = parse_replica(at)?), ".{at}";
+
+    /// It boots from its disk.
+    "restart" ["restart.2"] "one replica"
+    [at] => Restart(at: ReplicaId = parse_replica(at)?), ".{at}";
+
+    /// A crashed replica is started as one of so many, whatever the cluster is.
+    "boot" ["boot.2.5"] "a replica and the cluster size to start it with"
+    [at, count] => Boot(at: ReplicaId = parse_replica(at)?, count: u8 = parse_count(at, count)?), ".{at}.{count}";
+
+    /// It stands still, keeps its memory, and what arrives waits.
+    "pause" ["pause.1"] "one replica"
+    [at] => Pause(at: ReplicaId = parse_replica(at)?), ".{at}";
+
+    /// It goes on.
+    "resume" ["resume.1"] "one replica"
+    [at] => Resume(at: ReplicaId = parse_replica(at)?), ".{at}";
+
+    /// Nothing passes between the sides, both ways.
+    "cut" ["cut.01-2"] "two sides"
+    [sides] => Cut(sides: Links = parse_sides(sides)?), ".{}-{}", sides.from, sides.to;
+
+    /// Nothing from the first side reaches the second; the other way stays.
+    "mute" ["mute.2-01"] "two sides"
+    [sides] => Mute(sides: Links = parse_sides(sides)?), ".{}-{}", sides.from, sides.to;
+
+    /// Takes back cuts and mutes between the sides, both ways.
+    "join" ["join.01-2"] "two sides"
+    [sides] => Join(sides: Links = parse_sides(sides)?), ".{}-{}", sides.from, sides.to;
+
+    /// What is due on these links waits so many ticks, or until healed if zero.
+    "clog" ["clog.0to2.200"] "links and ticks"
+    [links, ticks] => Clog(links: Links = Links::parse(links)?, ticks: u32 = parse_ticks(ticks)?), ".{links}.{ticks}";
+
+    /// So many ticks on top of every delay; zero takes it back.
+    "delay" ["delay.0to2.30"] "links and ticks"
+    [links, ticks] => Delay(links: Links = Links::parse(links)?, ticks: u32 = parse_ticks(ticks)?), ".{links}.{ticks}";
+
+    /// Every packet takes just so many ticks, whatever is drawn.
+    "delay" ["delay.0to2.3.exact"] "links, ticks and exact, for a fixed latency"
+    [links, ticks, "exact"] => DelayExactly(
+        links: Links = Links::parse(links)?,
+        ticks: u32 = number_u32(ticks, 1, ACTION_TICKS_MAX)?
+    ), ".{links}.{ticks}.exact";
+
+    /// These kinds and no others are stopped there; `none` lifts it. Of one op alone: beside what else is
+    /// stopped.
+    "filter" group ["filter.0to1.Prepare-Commit", "filter.0to1.Prepare.op5"]
+    "links, message types and an optional op"
+    [links, types, op @ ..] if op.len() <= 1 => Filter(
+        links: Links = Links::parse(links)?,
+        kinds: KindSet = parse_kinds(types)?,
+        op: Option<Op> = parse_op_of(types, kinds, op)?
+    ), ".{links}.{}{}", kinds_text(kinds), of_op(op);
+
+    /// These kinds are parked there until released. `hold.0to1.Prepare.op5`: of one op alone.
+    "hold" group ["hold.1to0.DoViewChange", "hold.0to1.Prepare.op5"]
+    "links, message types and an optional op"
+    [links, types, op @ ..] if op.len() <= 1 => Hold(
+        links: Links = Links::parse(links)?,
+        kinds: KindSet = parse_kinds_to_hold(links, types)?,
+        op: Option<Op> = parse_op_of(types, kinds, op)?
+    ), ".{links}.{}{}", kinds_text(kinds), of_op(op);
+
+    /// Parked packets of these links go on, and nothing is parked any more.
+    "release" ["release.1to0"] "links"
+    [links] => Release(links: Links = Links::parse(links)?), ".{links}";
+
+    /// One packet in flight is lost.
+    "drop" ["drop.0to1.57"] "a link and a packet number"
+    [link, number] => Drop(packet: PacketName = PacketName::parse(link, number)?), ".{packet}";
+
+    /// One packet in flight will arrive twice.
+    "dup" ["dup.0to1.57"] "a link and a packet number"
+    [link, number] => Dup(packet: PacketName = PacketName::parse(link, number)?), ".{packet}";
+
+    /// One packet in flight arrives now.
+    "deliver" ["deliver.0to1.57"] "a link and a packet number"
+    [link, number] => Deliver(packet: PacketName = PacketName::parse(link, number)?), ".{packet}";
+
+    /// Lifts all that the user set on links, and the standing partition and clogs.
+    "heal" ["heal"] "no arguments"
+    [] => Heal;
+
+    /// What a replica has on its disk of an op, prepare, header or both, rots.
+    "corrupt" group ["corrupt.1.op5.prepare"] "a replica, an op, and prepare, header or both"
+    [at, op, part] => Corrupt(
+        at: ReplicaId = parse_replica(at)?,
+        op: Op = parse_op(op)?,
+        part: Part = Part::parse(part)?
+    ), ".{at}.op{op}.{part}";
+
+    /// Corrupts the snapshot that a replica's superblock references.
+    "corrupt-snapshot" group ["corrupt-snapshot.1"] "one replica"
+    [at] => CorruptSnapshot(at: ReplicaId = parse_replica(at)?), ".{at}";
+
+    /// Corrupts one of the four copies of a replica's superblock.
+    "corrupt-superblock" group ["corrupt-superblock.1.0"] "a replica, and a superblock copy from 0 to 3"
+    [at, copy] => CorruptSuperblock(at: ReplicaId = parse_replica(at)?, copy: u8 = parse_copy(copy)?), ".{at}.{copy}";
+
+    /// An op is gone from both rings of a disk, as if it had never been written.
+    "punch" group ["punch.1.op5"] "a replica and an op"
+    [at, op] => Punch(at: ReplicaId = parse_replica(at)?, op: Op = parse_op(op)?), ".{at}.op{op}";
+
+    /// A disk has put the prepare of one op where that of another belongs; in its own place stands what stood
+    /// there before.
+    "misdirect" group ["misdirect.1.op5.op6"] "a replica, an op, and the op whose slot it overwrites"
+    [at, op, to] => Misdirect(
+        at: ReplicaId = parse_replica(at)?,
+        op: Op = parse_op(op)?,
+        to: Op = parse_other_op(op, to)?
+    ), ".{at}.op{op}.op{to}";
+
+    /// The next crash of a replica tears every write that is not on its disk by then.
+    "tear" ["tear.1"] "one replica"
+    [at] => Tear(at: ReplicaId = parse_replica(at)?), ".{at}";
+
+    /// The whole disk of a crashed replica is erased, all groups.
+    "wipe" ["wipe.2"] "one replica"
+    [at] => Wipe(at: ReplicaId = parse_replica(at)?), ".{at}";
+
+    /// A disk reports writes durable and loses them with a crash.
+    "lie" ["lie.1", "lie.1.off"] "a replica, optionally followed by off"
+    [at, off @ ..] if is_off(off) => Lie(at: ReplicaId = parse_replica(at)?, on: bool = off.is_empty()), ".{at}{}", or_off(on);
+
+    /// A disk takes so many times as long from now on; one takes it back.
+    "slow" ["slow.1.20"] "a replica and a slowdown factor"
+    [at, factor] => Slow(
+        at: ReplicaId = parse_replica(at)?,
+        factor: u32 = number_u32(factor, 1, SLOW_FACTOR_MAX)?
+    ), ".{at}.{factor}";
+
+    /// The next sync of a disk fails; what it was to make durable is gone, and the disk says so once.
+    "fail-sync" ["fail-sync.1"] "one replica"
+    [at] => FailSync(at: ReplicaId = parse_replica(at)?), ".{at}";
+
+    /// The next read of a disk fails.
+    "fail-read" ["fail-read.1"] "one replica"
+    [at] => FailRead(at: ReplicaId = parse_replica(at)?), ".{at}";
+
+    /// A disk has no room for anything new.
+    "fill" ["fill.1", "fill.1.off"] "a replica, optionally followed by off"
+    [at, off @ ..] if is_off(off) => Fill(at: ReplicaId = parse_replica(at)?, on: bool = off.is_empty()), ".{at}{}", or_off(on);
+
+    /// `skew.1.m500`: from now on 1's clock is half a second behind; `skew.1.500.d20`: ahead, and gaining 20
+    /// millionths. It survives crashes; timers do not know it.
+    "skew" ["skew.1.m500", "skew.1.500.d20"]
+    "a replica, an offset in milliseconds (prefix m if negative) and an optional drift in ppm"
+    [at, skew @ ..] if !skew.is_empty() => Skew(at: ReplicaId = parse_replica(at)?, skew: Skew = Skew::parse(skew)?), ".{at}.{skew}";
+
+    /// A client writes, at once or behind whatever it waits for and has queued.
+    "write" group ["write.c0.queued"] "a client and queued, to wait until it is idle"
+    [client, "queued"] => Enqueue(client: ClientId = parse_client(client)?), ".c{client}.queued";
+
+    /// An idle client writes, to the replica it prefers or to this one.
+    "write" group ["write.c0", "write.c0.to1"] "a client and an optional replica"
+    [client, to @ ..] if to.len() <= 1 => Write(
+        client: ClientId = parse_client(client)?,
+        to: Option<ReplicaId> = parse_target(to)?
+    ), ".c{client}{}", to_replica(to);
+
+    /// A client queues a write of this text, as a pinned message.
+    "send" group ["send.c0.hello", "send.c0.hex.486921"] "a client and a message"
+    [client, text @ ..] if !text.is_empty() => Send(
+        client: ClientId = parse_client(client)?,
+        text: MessageText = MessageText::parse(text)?
+    ), ".c{client}.{text}";
+
+    /// A client queues a read of the messages that `send` wrote.
+    "read-back" group ["read-back.c0"] "one client"
+    [client] => ReadBack(client: ClientId = parse_client(client)?), ".c{client}";
+
+    /// An idle client reads.
+    "read" group ["read.c0", "read.c0.to1"] "a client and an optional replica"
+    [client, to @ ..] if to.len() <= 1 => Read(
+        client: ClientId = parse_client(client)?,
+        to: Option<ReplicaId> = parse_target(to)?
+    ), ".c{client}{}", to_replica(to);
+
+    /// An idle client asks the metadata group for one more partition of the first topic.
+    "create" ["create.c0"] "one client"
+    [client] => Create(client: ClientId = parse_client(client)?), ".c{client}";
+
+    /// An idle client asks for the last partition of the first topic to go.
+    "delete" ["delete.c0"] "one client"
+    [client] => Delete(client: ClientId = parse_client(client)?), ".c{client}";
+
+    /// Every client registers and makes so many writes; done when all are answered and every running replica
+    /// has executed them. Its next write is then its request number k + 1.
+    "warm" group ["warm.3"] "a number of writes"
+    [writes] => Warm(writes: u32 = number_u32(writes, 1, 1_000)?), ".{writes}";
+
+    /// Chance per million and tick that an idle client asks; zero stops.
+    "load" ["load.20000"] "a rate in ppm"
+    [rate] => Load(rate: u32 = parse_rate(rate)?), ".{rate}";
+
+    /// Changes one setting.
+    "set" ["set.heartbeat-wait.100"] "a setting and its value"
+    [setting, value] => Set(
+        setting: Setting = parse_setting(setting)?,
+        value: u32 = setting.parse_for_action(value)?
+    ), ".{}.{}", setting.name(), setting.text_for_action(value);
+
+    /// The network values of a profile.
+    "profile" ["profile.heavy"] "none, light, heavy, swarm, swarm-2 or swarm-3"
+    [profile] => Profile(profile: Profile = Profile::parse(profile)?), ".{}", profile.name();
+
+    /// A rule of the protocol is off at every replica, or in force again.
+    "mutate" ["mutate.M03", "mutate.M03.off"] "a mutation, optionally followed by off"
+    [mutation, off @ ..] if is_off(off) => Mutate(
+        mutation: Mutation = parse_mutation(mutation)?,
+        on: bool = off.is_empty()
+    ), ".{}{}", mutation.name(), or_off(on);
+
+    /// All that is drawn from now on is drawn anew. Each number is another luck.
+    "luck" ["luck.5"] "a positive number to reseed with"
+    [luck] => Luck(luck: u32 = number_u32(luck, 1, u32::MAX)?), ".{luck}";
+
+    /// The end phase; faults freeze, a core heals and must converge.
+    "settle" ["settle"] "no arguments"
+    [] => Settle;
+
+    /// Cancels the rest of the story's script, including actions due in the same tick.
+    "end-story" ["end-story"] "no arguments"
+    [] => EndStory;
+
+    /// The condition must come to hold within so many ticks, by default within five view-change waits.
+    "expect-" group ["expect-same-log", "expect-no-primary.0"]
+    "a condition and an optional timeout in ticks"
+    [condition, ticks @ ..] if ticks.len() <= 1 => Expect(
+        condition: Condition = Condition::parse(condition)?,
+        ticks: Option<u32> = ticks.first().map(|ticks| parse_ticks(ticks)).transpose()?
+    ), "{condition}{}", within(ticks);
+
+    /// From now on the condition must not come to hold, until that ends.
+    "never-" group ["never-new-view", "never-new-view.off"] "a condition, optionally followed by off"
+    [condition, off @ ..] if is_off(off) => Never(
+        condition: Condition = Condition::parse(condition)?,
+        on: bool = off.is_empty()
+    ), "{condition}{}", or_off(on);
+
+    /// Reseeds one PRNG stream and leaves the others alone.
+    "luck" ["luck.5.network"] "a positive number and the one stream to reseed"
+    [luck, stream] => Reseed(
+        luck: u32 = number_u32(luck, 1, u32::MAX)?,
+        stream: Stream = parse_stream(stream)?
+    ), ".{luck}.{}", stream.name();
+
+    /// Overrides the seed's choice at one poll of this tick. Polls and ready tasks count from 1.
+    "pick" ["pick.3.2"] "a poll of this tick and a position in its ready set"
+    [poll, task] => Pick(
+        poll: u32 = number_u32(poll, 1, u32::MAX)?,
+        task: u32 = number_u32(task, 1, u32::MAX)?
+    ), ".{poll}.{task}";
+}
+
+/// Other names that are accepted for a verb. Output always uses the verb's own name, which is part of the run hash.
+pub(in crate::scenario) const ALIASES: [(&str, &str); 10] = [
+    ("reseed", "luck"),
+    ("quiesce", "settle"),
+    ("partition", "cut"),
+    ("one-way", "mute"),
+    ("reconnect", "join"),
+    ("duplicate", "dup"),
+    ("erase", "punch"),
+    ("ignore-fsync", "lie"),
+    ("fail-fsync", "fail-sync"),
+    ("disable-rule", "mutate"),
+];
+
+/// Longest wait, clog or delay that an action can name.
+pub(crate) const ACTION_TICKS_MAX: u32 = 10_000_000;
+
+/// Slowest disk.
+const SLOW_FACTOR_MAX: u32 = 1_000;
+
+impl Verb {
+    fn parse(words: &[&str]) -> Result<Self, Problem> {
+        let Some((&name, words)) = words.split_first() else {
+            let names = names().collect::<Vec<_>>().join(", ");
+            return Err(Problem::new("nothing", format!("a verb: {names}")));
+        };
+        for before in ["expect-", "never-"] {
+            if let Some(condition) = name.strip_prefix(before) {
+                return Self::read(before, &[&[condition][..], words].concat());
+            }
+        }
+        let alias = ALIASES.iter().find(|(alias, _)| *alias == name);
+        Self::read(alias.map_or(name, |(_, verb)| verb), words)
+    }
+}
+
+fn names() -> impl Iterator<Item = &'static str> {
+    USAGES.iter().map(|usage| match usage.name {
+        "expect-" => "expect-CONDITION",
+        "never-" => "never-CONDITION",
+        name => name,
+    })
+}
+
+fn parse_stream(text: &str) -> Result<Stream, Problem> {
+    let stream = Stream::ALL.into_iter().find(|it| it.name() == text);
+    stream.ok_or_else(|| {
+        let names = Stream::ALL.map(Stream::name).join(", ");
+        Problem::new(shown(text), format!("one of {names}"))
+    })
+}
+
+fn parse_copy(text: &str) -> Result<u8, Problem> {
+    let copy = text
+        .parse()
+        .ok()
+        .filter(|&copy: &u8| u32::from(copy) < COPIES);
+    copy.ok_or_else(|| Problem::new(shown(text), "a superblock copy from 0 to 3"))
+}
+
+fn wrong_verb(name: &str, words: &[&str]) -> Problem {
+    let usages = USAGES.iter().filter(|usage| usage.name == name);
+    let usages =
+        usages.map(|usage| format!("{}: {}", usage.arguments, usage.examples.join(" or ")));
+    let usages: Vec<String> = usages.collect();
+    if usages.is_empty() {
+        let some = "a verb, such as crash.2, cut.01-2, heal or write.c0";
+        let known = names().chain(ALIASES.map(|(alias, _)| alias));
+        return Problem::new(shown(name), suggest::expected(name, known, some));
+    }
+    let found = match words {
+        [] => format!("{name} without arguments"),
+        _ if name.ends_with('-') => shown(&format!("{name}{}", words.join("."))),
+        _ => shown(&format!("{name}.{}", words.join("."))),
+    };
+    Problem::new(found, usages.join("; "))
+}
+
+/// What a verb names must exist in the cluster; a plain value does everywhere.
+trait Named {
+    fn check_in(&self, _cluster: Cluster) -> Result<(), Problem> {
+        Ok(())
+    }
+}
+
+impl Named for ReplicaId {
+    fn check_in(&self, cluster: Cluster) -> Result<(), Problem> {
+        check_process(Process::Replica(*self), cluster)
+    }
+}
+
+impl Named for ClientId {
+    fn check_in(&self, cluster: Cluster) -> Result<(), Problem> {
+        check_process(Process::Client(*self), cluster)
+    }
+}
+
+impl Named for Links {
+    fn check_in(&self, cluster: Cluster) -> Result<(), Problem> {
+        self.check(cluster)
+    }
+}
+
+impl Named for PacketName {
+    fn check_in(&self, cluster: Cluster) -> Result<(), Problem> {
+        self.check(cluster)
+    }
+}
+
+impl Named for Condition {
+    fn check_in(&self, cluster: Cluster) -> Result<(), Problem> {
+        self.check(cluster)
+    }
+}
+
+impl<T: Named> Named for Option<T> {
+    fn check_in(&self, cluster: Cluster) -> Result<(), Problem> {
+        self.as_ref()
+            .map_or(Ok(()), |named| named.check_in(cluster))
+    }
+}
+
+impl Named for bool {}
+impl Named for u8 {}
+impl Named for u32 {}
+impl Named for Op {}
+impl Named for Part {}
+impl Named for Stream {}
+impl Named for KindSet {}
+impl Named for Skew {}
+impl Named for MessageText {}
+impl Named for Setting {}
+impl Named for Profile {}
+impl Named for Mutation {}
+
+fn is_off(words: &[&str]) -> bool {
+    matches!(words, [] | ["off"])
+}
+
+fn or_off(on: bool) -> &'static str {
+    if on { "" } else { ".off" }
+}
+
+fn within(ticks: Option<u32>) -> String {
+    ticks.map_or(String::new(), |ticks| format!(".{ticks}"))
+}
+
+fn of_op(op: Option<Op>) -> String {
+    op.map_or(String::new(), |op| format!(".op{op}"))
+}
+
+fn to_replica(to: Option<ReplicaId>) -> String {
+    to.map_or(String::new(), |to| format!(".to{to}"))
+}
+
+fn parse_ticks(text: &str) -> Result<u32, Problem> {
+    number_u32(text, 0, ACTION_TICKS_MAX)
+}
+
+fn parse_kinds_to_hold(links: Links, types: &str) -> Result<KindSet, Problem> {
+    let kinds = parse_kinds(types)?;
+    if kinds.is_empty() {
+        let expected = format!("message types to hold (use release.{links} to release them)");
+        return Err(Problem::new(shown(types), expected));
+    }
+    Ok(kinds)
+}
+
+/// Of one op alone only those can be meant that are about one.
+fn parse_op_of(types: &str, kinds: KindSet, op: &[&str]) -> Result<Option<Op>, Problem> {
+    let &[op] = op else { return Ok(None) };
+    let op = parse_op(op)?;
+    let about_one = KindSet::from_iter(OP_KINDS);
+    if kinds.without(about_one).is_empty() {
+        return Ok(Some(op));
+    }
+    let expected = format!("message types that refer to a single op: {about_one}");
+    Err(Problem::new(shown(types), expected))
+}
+
+fn parse_other_op(op: Op, text: &str) -> Result<Op, Problem> {
+    let other = parse_op(text)?;
+    if other == op {
+        let expected = "a different op, whose slot is overwritten";
+        return Err(Problem::new(shown(text), expected));
+    }
+    Ok(other)
+}
+
+/// Who is one of so many has a place among them.
+fn parse_count(replica: ReplicaId, count: &str) -> Result<u8, Problem> {
+    let count = number_u32(count, u32::from(replica.0) + 1, u32::from(REPLICAS_MAX))?;
+    Ok(u8::try_from(count).unwrap_or(REPLICAS_MAX))
+}
+
+fn parse_target(words: &[&str]) -> Result<Option<ReplicaId>, Problem> {
+    let &[target] = words else { return Ok(None) };
+    let replica = target
+        .strip_prefix("to")
+        .ok_or_else(|| Problem::new(shown(target), "a target replica, such as to1"))?;
+    parse_replica(replica).map(Some)
+}
+
+fn parse_setting(name: &str) -> Result<Setting, Problem> {
+    let setting = Setting::from_name(name).ok_or_else(|| {
+        let all = Setting::ALL.into_iter();
+        let changing = all.filter(|setting| setting.changes_while_running());
+        let some = "a setting, such as crash, loss or heartbeat";
+        let expected = suggest::expected(name, changing.map(Setting::name), some);
+        Problem::new(shown(name), expected)
+    })?;
+    if !setting.changes_while_running() {
+        let expected = "a setting that can change during a run, such as loss or heartbeat";
+        return Err(Problem::new(setting.name(), expected));
+    }
+    Ok(setting)
+}
+
+/// A verb, and the group it is about where that matters: `write.c0`, `write.c0.g0`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Action {
+    /// What to do.
+    pub verb: Verb,
+    /// In which group; where not given, the first partition, or all groups of a link.
+    pub group: Option<GroupName>,
+}
+
+impl Action {
+    /// A verb that names no group.
+    #[must_use]
+    pub fn of(verb: Verb) -> Self {
+        Self { verb, group: None }
+    }
+
+    /// Reads an action without its trigger, as a click or `Session::act` gives it.
+    ///
+    /// # Errors
+    /// If it is no verb, or its arguments are none of the verb's.
+    pub fn from_text(text: &str) -> Result<Self, InputError> {
+        Self::parse(text).map_err(|problem| problem.at(format!("action {}", shown(text))))
+    }
+
+    /// Checks that this cluster has what the action names.
+    ///
+    /// # Errors
+    /// If it names a replica or client that does not exist. Groups come and go.
+    pub fn validate(&self, cluster: Cluster) -> Result<(), InputError> {
+        self.check(cluster)
+            .map_err(|problem| problem.at(format!("action {self}")))
+    }
+
+    pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
+        let mut words: Vec<&str> = text.split('.').collect();
+        let group = match words[..] {
+            // The message may look like a group name.
+            ["send", _, _] => None,
+            _ => words.last().and_then(|word| GroupName::parse(word)),
+        };
+        if group.is_some() {
+            words.pop();
+        }
+        let verb = Verb::parse(&words)?;
+        match group {
+            Some(group) if !verb.takes_group() => Err(Problem::new(
+                format!("group {group}"),
+                format!("{verb} without a group"),
+            )),
+            _ => Ok(Self { verb, group }),
+        }
+    }
+
+    pub(crate) fn check(&self, cluster: Cluster) -> Result<(), Problem> {
+        self.verb.check(cluster)
+    }
+}
+
+impl fmt::Display for Action {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.verb.fmt(f)?;
+        match self.group {
+            Some(group) => write!(f, ".{group}"),
+            None => Ok(()),
+        }
+    }
+}

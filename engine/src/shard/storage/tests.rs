@@ -1,0 +1,232 @@
+//! Whole runs in which operations of disks fail: what a replica does about it, and that nothing is lost.
+
+use std::future::Future;
+use std::task::{Context, Waker};
+
+use super::sync;
+use crate::ids::{GROUP_PARTITION_0, ReplicaId, Tick};
+use crate::run::Session;
+use crate::testing::{
+    ask, assert_converges, converged, count_notes, hashes, picked, played, session,
+};
+use crate::trace::EventKind;
+use crate::vsr::Replica;
+use crate::vsr::events::host_note::{HostNote, Newcomer};
+use crate::vsr::events::note::{Note, StateNote};
+
+const ONE: ReplicaId = ReplicaId(1);
+
+/// When something happened for the first time from a tick on.
+fn first(session: &Session, since: Tick, is_it: impl Fn(&EventKind) -> bool) -> Option<Tick> {
+    let ticks = picked(session, |event| {
+        (event.tick >= since && is_it(&event.kind)).then_some(event.tick)
+    });
+    ticks.first().copied()
+}
+
+// A sync that fails.
+
+#[test]
+fn a_replica_whose_sync_failed_stops_and_is_back_after_a_second_with_what_its_disk_holds() {
+    let session = converged("v=1&load=0.5&act=300.fail-sync.1", 1_000);
+    let failed = |kind: &EventKind| {
+        matches!(
+            kind,
+            EventKind::Noted {
+                replica: ONE,
+                note: Note::Hosting(HostNote::SyncFailed),
+                ..
+            }
+        )
+    };
+    let failed = first(&session, Tick(300), failed).expect("there is always something to sync");
+    let stopped = first(&session, Tick(0), |kind| {
+        matches!(kind, EventKind::Stopped { replica: ONE, .. })
+    });
+    let restarted = first(&session, Tick(0), |kind| {
+        matches!(kind, EventKind::Restarted { replica: ONE, .. })
+    });
+    assert_eq!(stopped, Some(failed));
+    assert_eq!(restarted, Some(Tick(failed.0 + 100)));
+    let totals = session.totals();
+    assert_eq!((totals.failed_syncs, totals.crashes), (1, 0));
+}
+
+#[test]
+fn what_is_acknowledged_after_a_failed_sync_outlives_a_power_cut() {
+    // A cache that is trusted again shows what it was worth at the power cut.
+    let mut failed = 0;
+    for seed in 1..=8 {
+        let script = "300.fail-sync.1_330.crash.1_340.restart.1";
+        let link = format!("v=1&seed={seed}&clients=4&load=1&delay-mean=1&act={script}");
+        failed += converged(&link, 400).totals().failed_syncs;
+    }
+    assert_eq!(failed, 8);
+}
+
+#[test]
+fn a_sync_that_succeeds_after_a_failed_one_proves_nothing_whoever_hears_first() {
+    let session = session("v=1&load=0");
+    let simulator = session.simulator();
+    let (bus, world) = (simulator.bus(ONE), simulator.world());
+    world.disk(ONE).set_sync_failing(true);
+    let mut syncs = [(); 2].map(|()| Box::pin(sync(&bus, GROUP_PARTITION_0)));
+    let mut context = Context::from_waker(Waker::noop());
+    let mut are_pending = || {
+        let mut polls = syncs
+            .iter_mut()
+            .map(|sync| sync.as_mut().poll(&mut context));
+        polls.all(|poll| poll.is_pending())
+    };
+    assert!(are_pending(), "they have begun");
+    world.clock.advance(10_000_000);
+    while let Some(fired) = world.clock.fire_next() {
+        if let Some(alarm) = fired.alarm {
+            world.disk(ONE).complete(alarm.number);
+        }
+    }
+    assert!(are_pending());
+    assert_eq!(session.totals().failed_syncs, 1);
+}
+
+#[test]
+fn a_story_can_wait_for_the_supervisor() {
+    let script = "0.warm.1_a0.fail-sync.1_a0.write.c0_when-r1-down.write.c1\
+                  _when-r1-normal.write.c2_a0.expect-same-log";
+    let session = played(&format!("v=1&clients=3&load=0&do={script}"), 600);
+    assert_eq!(session.simulator().story_stuck(), None);
+    assert_eq!(session.simulator().story_done(), 6);
+    assert_eq!(session.totals().replies, 3 + 3);
+}
+
+#[test]
+fn a_boot_whose_sync_fails_is_begun_anew() {
+    let script = "300.crash.1_310.fail-sync.1_320.restart.1";
+    let session = converged(&format!("v=1&load=0.5&act={script}"), 1_000);
+    let totals = session.totals();
+    assert_eq!((totals.failed_syncs, totals.restarts), (1, 2));
+}
+
+#[test]
+fn the_end_phase_starts_those_that_wait_for_their_supervisors() {
+    for seed in 1..=10 {
+        let script = "300.fail-sync.0_300.fail-sync.1_300.fail-sync.2_310.settle";
+        converged(&format!("v=1&seed={seed}&load=1&act={script}"), 320);
+    }
+}
+
+#[test]
+fn stopping_after_each_event_moves_no_end_of_a_process() {
+    let link = "v=1&partitions=3&clients=4&load=1&act=200.fail-sync.0_400.fail-sync.1";
+    let whole = played(link, 800);
+    let mut stepped = session(link);
+    while stepped.cursor().tick < Tick(800) {
+        stepped.advance_event(10);
+    }
+    stepped.advance_to(whole.cursor());
+    assert_eq!(whole.totals().failed_syncs, 2);
+    assert_eq!(hashes(&stepped), hashes(&whole));
+}
+
+// A read that fails.
+
+#[test]
+fn a_boot_reads_again_what_it_could_not_read() {
+    // The snapshot is read last. Taken for damage, it would have to come from others.
+    let mut failed = 0;
+    for wait in 0..12 {
+        let script = format!("2000.crash.1_2010.restart.1_{}.fail-read.1", 2010 + wait);
+        let link = format!("v=1&pipeline=4&slots=16&load=1&act={script}");
+        let session = converged(&link, 3_000);
+        failed += session.totals().failed_reads;
+        assert_eq!(session.totals().transfers, 0, "{wait}");
+        assert_eq!(count_notes(&session, is_unreadable), 0, "{wait}");
+    }
+    assert!(failed >= 8, "{failed}");
+}
+
+fn is_unreadable(_: ReplicaId, note: &Note) -> bool {
+    matches!(note, Note::State(StateNote::StateUnreadable { .. }))
+}
+
+#[test]
+fn who_serves_repair_reads_again_and_the_asker_need_not() {
+    let script = "100.crash.1_400.crash.2_400.fail-read.0_410.restart.1";
+    let session = converged(&format!("v=1&load=0.3&delay-mean=1&act={script}"), 1_500);
+    let is_asking =
+        |replica, note: &Note| replica == ONE && matches!(note, Note::RepairRequested { .. });
+    assert_eq!(session.totals().failed_reads, 1);
+    assert_eq!(count_notes(&session, is_asking), 1);
+}
+
+// A disk that is full.
+
+fn checkpoint(session: &Session, replica: ReplicaId) -> u64 {
+    ask(session, replica, GROUP_PARTITION_0, Replica::checkpoint).0
+}
+
+#[test]
+fn a_full_disk_takes_no_checkpoint_and_all_of_them_once_there_is_room() {
+    let mut session = played(
+        "v=1&load=1&delay-mean=1&act=200.fill.1_4000.fill.1.off",
+        200,
+    );
+    let before = checkpoint(&session, ONE);
+    session.advance_ticks(3_799);
+    assert_eq!(checkpoint(&session, ONE), before);
+    assert!(
+        checkpoint(&session, ReplicaId(2)) > before + 100,
+        "others go on"
+    );
+    let is_waiting = |replica, note: &Note| {
+        let newcomer = match note {
+            Note::Hosting(HostNote::NoRoom { newcomer }) => newcomer,
+            _ => return false,
+        };
+        replica == ONE && matches!(newcomer, Newcomer::Snapshot { .. })
+    };
+    assert_eq!(
+        count_notes(&session, is_waiting),
+        1,
+        "it waits, and does not try and try"
+    );
+    session.advance_ticks(1_000);
+    let behind = checkpoint(&session, ReplicaId(2)) - checkpoint(&session, ONE);
+    assert!(behind <= 32, "{behind}");
+    assert_converges(&mut session);
+}
+
+#[test]
+fn a_primary_without_room_gives_way_to_one_that_has_some() {
+    let mut session = played("v=1&load=1&delay-mean=1&act=200.fill.0", 4_000);
+    assert!(ask(&session, ONE, GROUP_PARTITION_0, Replica::is_primary));
+    let replies = session.totals().replies;
+    session.advance_ticks(500);
+    assert!(session.totals().replies > replies + 20);
+    assert_eq!(session.violations(), []);
+}
+
+#[test]
+fn a_cluster_without_room_stands_still_and_goes_on_once_there_is_some() {
+    let fill = "200.fill.0_200.fill.1_200.fill.2";
+    let room = "6000.fill.0.off_6000.fill.1.off_6000.fill.2.off";
+    let link = format!("v=1&load=1&delay-mean=1&act={fill}_{room}");
+    let mut session = played(&link, 3_000);
+    let replies = session.totals().replies;
+    session.advance_ticks(2_900);
+    assert_eq!(session.totals().replies, replies);
+    session.advance_ticks(3_000);
+    assert!(session.totals().replies > replies + 100);
+    assert_converges(&mut session);
+}
+
+#[test]
+fn a_wiped_disk_without_room_is_rebuilt_once_there_is_some() {
+    let script = "300.crash.1_301.wipe.1_302.fill.1_303.restart.1";
+    let link = format!("v=1&load=0.5&partitions=2&act={script}_2000.fill.1.off");
+    let mut session = played(&link, 1_999);
+    assert_eq!(session.totals().rebuilds, 0);
+    session.advance_ticks(1_500);
+    assert_eq!(session.totals().rebuilds, 3);
+    assert_converges(&mut session);
+}

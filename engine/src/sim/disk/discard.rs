@@ -1,0 +1,67 @@
+//! Blocks that a disk is told to free. They cannot be read from then on; until a sync makes that
+//! durable a crash brings them back, all of one call or none, as a file system does with a deleted file.
+//! Must never know what a block holds.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use crate::sim::disk::sparse::Shelf;
+use crate::sim::disk::{Disk, State, Stored, Volatile};
+
+/// What one call freed.
+pub(in crate::sim) struct Discarded<B> {
+    /// Its place among the writes that are done.
+    pub(in crate::sim) completed: u64,
+    durable: Shelf<Stored<B>>,
+    damaged: BTreeSet<u64>,
+    volatile: Vec<Volatile<B>>,
+}
+
+impl<B: Clone> Disk<B> {
+    /// Frees the blocks in a range. It takes no time and no number of an operation, so that it moves no
+    /// other operation's luck.
+    pub fn discard(&self, range: Range<u64>) {
+        let state = &mut *self.state.borrow_mut();
+        state.writes_completed += 1;
+        let durable = state.durable.take_range(range.clone());
+        let damaged = state.damaged.extract_if(range.clone(), |_| true);
+        let volatile = state
+            .volatile
+            .extract_if(.., |entry| range.contains(&entry.address));
+        state.discarded.push(Discarded {
+            completed: state.writes_completed,
+            durable,
+            damaged: damaged.collect(),
+            volatile: volatile.collect(),
+        });
+    }
+
+    /// Whether anything stands in a range, or would after a crash.
+    #[must_use]
+    pub fn holds_any(&self, range: &Range<u64>) -> bool {
+        let state = self.state.borrow();
+        let is_here =
+            |durable: &Shelf<Stored<B>>, damaged: &BTreeSet<u64>, volatile: &[Volatile<B>]| {
+                durable.range(range.clone()).next().is_some()
+                    || damaged.range(range.clone()).next().is_some()
+                    || volatile.iter().any(|entry| range.contains(&entry.address))
+            };
+        let mut freed = state.discarded.iter();
+        is_here(&state.durable, &state.damaged, &state.volatile)
+            || freed.any(|freed| is_here(&freed.durable, &freed.damaged, &freed.volatile))
+    }
+}
+
+impl<B> State<B> {
+    /// Power is lost before these were gone for good.
+    pub(in crate::sim) fn bring_back_discarded(&mut self) {
+        for freed in std::mem::take(&mut self.discarded) {
+            self.durable.extend(freed.durable);
+            self.damaged.extend(freed.damaged);
+            self.volatile.extend(freed.volatile);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,137 @@
+//! Values by address, ascending, where most addresses stand side by side: a page of them costs less than a place in a
+//! tree for each. Must never know what is kept.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+/// Addresses of a page.
+const PAGE: u64 = 64;
+
+/// Values by address.
+pub(in crate::sim) struct Shelf<T> {
+    /// By number, none without a value.
+    pages: BTreeMap<u64, Vec<Option<T>>>,
+}
+
+impl<T> Default for Shelf<T> {
+    fn default() -> Self {
+        let pages = BTreeMap::new();
+        Self { pages }
+    }
+}
+
+impl<T> Shelf<T> {
+    /// What stands at an address.
+    pub(in crate::sim) fn get(&self, address: u64) -> Option<&T> {
+        self.pages.get(&(address / PAGE))?[within(address)].as_ref()
+    }
+
+    /// The place of an address, to be filled where it is empty.
+    pub(in crate::sim) fn place(&mut self, address: u64) -> &mut Option<T> {
+        let page = self.pages.entry(address / PAGE);
+        let page = page.or_insert_with(|| (0..PAGE).map(|_| None).collect());
+        &mut page[within(address)]
+    }
+
+    /// Takes away what stands at an address.
+    pub(in crate::sim) fn remove(&mut self, address: u64) -> Option<T> {
+        let number = address / PAGE;
+        let page = self.pages.get_mut(&number)?;
+        let value = page[within(address)].take();
+        if page.iter().all(Option::is_none) {
+            self.pages.remove(&number);
+        }
+        value
+    }
+
+    /// What stands in a range of addresses.
+    pub(in crate::sim) fn range(&self, range: Range<u64>) -> impl Iterator<Item = (u64, &T)> {
+        let pages = self
+            .pages
+            .range(range.start / PAGE..range.end.div_ceil(PAGE));
+        let places = pages.flat_map(|(&number, page)| (number * PAGE..).zip(page));
+        places
+            .filter(move |(address, _)| range.contains(address))
+            .filter_map(|(address, value)| Some((address, value.as_ref()?)))
+    }
+
+    /// Takes away what stands in a range of addresses.
+    pub(in crate::sim) fn take_range(&mut self, range: Range<u64>) -> Self {
+        let addresses: Vec<u64> = self.range(range).map(|(address, _)| address).collect();
+        let mut taken = Self::default();
+        for address in addresses {
+            *taken.place(address) = self.remove(address);
+        }
+        taken
+    }
+
+    /// Puts in all that another has.
+    pub(in crate::sim) fn extend(&mut self, other: Self) {
+        for (number, page) in other.pages {
+            for (address, value) in (number * PAGE..).zip(page) {
+                if value.is_some() {
+                    *self.place(address) = value;
+                }
+            }
+        }
+    }
+}
+
+fn within(address: u64) -> usize {
+    (address % PAGE) as usize
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::prng::{Purpose, Rng};
+
+    /// Addresses on both sides of the borders of pages, and far away.
+    fn drawn(rng: &mut Rng) -> u64 {
+        let near = u64::from(rng.below(200));
+        if rng.chance(100_000) {
+            near << 40
+        } else {
+            near
+        }
+    }
+
+    #[test]
+    fn it_holds_what_a_map_holds() {
+        let mut rng = Rng::keyed(1, Purpose::Disk, [0, 0]);
+        let (mut shelf, mut map) = (Shelf::default(), BTreeMap::new());
+        for value in 0..20_000_u32 {
+            let address = drawn(&mut rng);
+            match rng.below(20) {
+                0 => {
+                    let range = address..address + 90;
+                    let taken = shelf.take_range(range.clone());
+                    let expected: Vec<_> = map.extract_if(range.clone(), |_, _| true).collect();
+                    let found = taken.range(0..u64::MAX);
+                    let found: Vec<_> = found.map(|(address, &value)| (address, value)).collect();
+                    assert_eq!(found, expected);
+                    assert!(shelf.range(range).next().is_none());
+                    if value % 2 == 0 {
+                        shelf.extend(taken);
+                        map.extend(expected);
+                    }
+                }
+                1..8 => assert_eq!(shelf.remove(address), map.remove(&address)),
+                _ => assert_eq!(
+                    shelf.place(address).replace(value),
+                    map.insert(address, value)
+                ),
+            }
+            assert_eq!(shelf.get(address), map.get(&address));
+        }
+        assert!(
+            shelf
+                .range(0..u64::MAX)
+                .eq(map.iter().map(|(&address, value)| (address, value)))
+        );
+        for address in map.into_keys() {
+            shelf.remove(address);
+        }
+        assert!(shelf.pages.is_empty(), "nothing is left of it");
+    }
+}

@@ -1,0 +1,127 @@
+//! Recovery from corrupt snapshots and superblocks, inside and outside the fault atlas.
+
+use super::*;
+use crate::ids::GROUP_PARTITION_0;
+use crate::run::{Session, VerdictKind};
+use crate::scenario::Action;
+use crate::testing::{assert_verdict, converged, count_notes, ended, played, refusals};
+use crate::vsr::events::note::Note;
+use crate::vsr::events::state_note::StateNote;
+
+const R1: Member = (ReplicaId(1), GROUP_PARTITION_0);
+const TICKS: u32 = 1_500;
+
+/// Runs the actions once every replica has checkpointed op 32 and its WAL has wrapped.
+fn link(actions: &str) -> String {
+    let actions = actions.replace(' ', "_a20.");
+    format!("v=1&load=0&delay-mean=1&do=0.warm.40_a20.{actions}")
+}
+
+fn unreadable_snapshots(session: &Session) -> usize {
+    count_notes(session, |_, note| {
+        matches!(note, Note::State(StateNote::StateUnreadable { .. }))
+    })
+}
+
+#[test]
+fn a_corrupt_snapshot_is_replaced_by_state_transfer() {
+    // In the second run, the replica without a snapshot is next in line as primary.
+    for actions in [
+        "corrupt-snapshot.1 crash.1 restart.1",
+        "crash.0 crash.1 corrupt-snapshot.1 restart.1 restart.0",
+    ] {
+        let session = converged(&link(actions), 2 * TICKS);
+        assert_eq!(unreadable_snapshots(&session), 1);
+        assert!(!session.simulator().is_snapshot_corrupt(R1));
+    }
+}
+
+#[test]
+fn losing_every_snapshot_stalls_the_group_and_the_verdict_says_so() {
+    let actions =
+        "crash.0 crash.1 crash.2 corrupt-snapshot.0 corrupt-snapshot.1 corrupt-snapshot.2";
+    let session = ended(&link(actions), TICKS);
+    assert_verdict(&session, VerdictKind::Excused);
+    let text = session.verdict().text;
+    assert!(text.contains("snapshot of op 32"), "{text}");
+}
+
+#[test]
+fn boot_repairs_any_two_corrupt_superblock_copies() {
+    for (a, b) in [(0, 1), (0, 2), (0, 3), (1, 2), (1, 3), (2, 3)] {
+        let actions =
+            format!("crash.1 corrupt-superblock.1.{a} corrupt-superblock.1.{b} restart.1");
+        let session = converged(&link(&actions), TICKS);
+        assert_eq!(
+            session
+                .simulator()
+                .world()
+                .record
+                .borrow()
+                .counted
+                .disk_faults,
+            2
+        );
+        assert!((0..COPIES).all(|copy| {
+            session
+                .simulator()
+                .superblock_copy(R1, copy)
+                .block()
+                .is_some()
+        }));
+    }
+}
+
+#[test]
+fn a_replica_with_one_superblock_copy_refuses_to_start_until_it_is_wiped() {
+    let actions =
+        "crash.1 corrupt-superblock.1.0 corrupt-superblock.1.1 corrupt-superblock.1.2 restart.1";
+    let session = played(&link(actions), TICKS);
+    assert!(!session.simulator().places[1].up);
+    let text = format!("{:?}", session.violations());
+    assert!(text.contains("corrupt-superblock.1.2"), "{text}");
+    let session = played(&link(&format!("{actions} heal wipe.1 restart.1")), TICKS);
+    assert_eq!(session.simulator().stored_snapshot(R1).unwrap().op, Op(32));
+}
+
+#[test]
+fn the_atlas_keeps_a_snapshot_and_two_superblock_copies() {
+    let session = played(
+        &link("crash.1 crash.2 corrupt-snapshot.1 corrupt-superblock.1.0 corrupt-superblock.1.1"),
+        TICKS,
+    );
+    for (action, expected) in [
+        ("corrupt-snapshot.2", false),
+        ("wipe.2", false),
+        ("wipe.1", true),
+        ("corrupt-superblock.0.0", false),
+        ("corrupt-superblock.1.2", false),
+        ("corrupt-superblock.2.2", true),
+    ] {
+        let is_within = session
+            .simulator()
+            .is_within_atlas(Action::from_text(action).unwrap());
+        assert_eq!(is_within, expected, "{action}");
+    }
+}
+
+#[test]
+fn corrupting_a_missing_or_corrupt_block_is_skipped_with_a_reason() {
+    let session = played(
+        "v=1&act=1.corrupt-snapshot.1_2.corrupt-superblock.1.3_3.corrupt-superblock.1.3",
+        5,
+    );
+    assert_eq!(
+        refusals(&session),
+        [
+            "R1 has no snapshot yet",
+            "copy 3 of R1's superblock is already corrupt"
+        ]
+    );
+}
+
+#[test]
+fn a_cluster_survives_random_corruption_within_the_atlas() {
+    let link = "v=1&load=0.3&crash=0.01&restart=0.05&crash-primary=yes&tear=1&snapshot-rot=0.05&superblock-rot=0.05";
+    assert!(unreadable_snapshots(&converged(link, 4_000)) > 0);
+}

@@ -1,0 +1,6 @@
+//! Tests that run the whole simulator.
+
+mod configuration;
+mod repair;
+mod targeted_faults;
+mod wipe;

@@ -1,0 +1,73 @@
+//! Whole runs under the dice that wait for a moment worth their while: crashes while a view is new, and
+//! messages that come a view late.
+
+use crate::ids::{Process, ReplicaId, Tick};
+use crate::scenario::Verb;
+use crate::sim::simulator::Simulator;
+use crate::testing::{converged, go, notes, picked, simulator};
+use crate::trace::{Actor, EventKind};
+use crate::vsr::events::note::Note;
+
+#[test]
+fn dice_crash_replicas_while_a_view_is_new_and_at_no_other_time() {
+    let link = "v=1&seed=5&load=0.2&min-survivors=0&crash-primary=yes&restart=0.02&crash-stability=0\
+                &restart-stability=0&view-change-crash=0.1&act=400.crash.0_600.restart.0";
+    let session = converged(link, 20_000);
+    let views = notes(&session).into_iter().filter_map(|it| {
+        use Note::{LogAdopted, ViewEntered, ViewStarted};
+        let is_new = matches!(
+            it.note,
+            ViewEntered { .. } | ViewStarted { .. } | LogAdopted { .. }
+        );
+        is_new.then_some(it.tick)
+    });
+    let views: Vec<Tick> = views.collect();
+    let crashes = picked(&session, |event| match &event.kind {
+        EventKind::Acted(act) if act.by == Actor::Nemesis => match act.action.verb {
+            Verb::Crash(_) => Some(event.tick),
+            _ => None,
+        },
+        _ => None,
+    });
+    assert!(crashes.len() > 10, "{crashes:?}");
+    for crash in crashes {
+        let is_fresh = |view: &Tick| *view <= crash && crash.0 - view.0 <= 20;
+        assert!(views.iter().any(is_fresh), "{crash}");
+    }
+}
+
+#[test]
+fn what_links_hold_back_comes_late_and_a_cluster_lives_with_it() {
+    let session = converged("v=1&seed=5&load=0.2&hold=0.02", 20_000);
+    let (mut held, mut released) = (0, 0);
+    picked(&session, |event| match &event.kind {
+        EventKind::Acted(act) if act.by == Actor::Nemesis => {
+            held += u32::from(matches!(act.action.verb, Verb::Hold(..)));
+            released += u32::from(matches!(act.action.verb, Verb::Release(_)));
+            None::<()>
+        }
+        _ => None,
+    });
+    assert!(held > 100 && released > 50, "{held} {released}");
+    let totals = session.totals();
+    assert!(
+        totals.view_changes > 1 && totals.replies > 100,
+        "{totals:?}"
+    );
+}
+
+#[test]
+fn who_turns_the_dice_off_has_links_let_go_but_for_what_people_hold() {
+    let link = "v=1&seed=5&load=0.2&hold=0.1&act=900.hold.0to1.Commit_1000.set.hold.0";
+    let mut simulator = simulator(link);
+    let holding = |simulator: &Simulator| {
+        let links = simulator.network.links(simulator.tick.0);
+        let holding = links.filter(|link| !link.held_kinds.is_empty());
+        holding.map(|link| (link.from, link.to)).collect::<Vec<_>>()
+    };
+    go(&mut simulator, 999);
+    assert!(holding(&simulator).len() > 1);
+    go(&mut simulator, 1);
+    let [zero, one] = [0, 1].map(|replica| Process::Replica(ReplicaId(replica)));
+    assert_eq!(holding(&simulator), [(zero, one)]);
+}

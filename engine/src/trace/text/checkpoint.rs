@@ -1,0 +1,90 @@
+//! Words for checkpoints, and for states on their way from one replica to another. Must never know
+//! events.
+
+use super::labels::{count, parts};
+use crate::vsr::events::note::{StateNote, TransferCause, TransferEnd};
+
+/// What a replica noted of states, as the rest of a sentence that begins with it.
+pub(in crate::trace) fn note(note: &StateNote) -> String {
+    match note {
+        StateNote::SnapshotTaken { op, bytes, .. } => {
+            format!("took a snapshot at op {op}: {}", count(*bytes, "byte"))
+        }
+        StateNote::SnapshotWritten { op, .. } => {
+            format!("wrote the snapshot at op {op}; the superblock update is next")
+        }
+        StateNote::Checkpointed { op, limit } => {
+            format!("completed the checkpoint at op {op}: the WAL now has room up to op {limit}")
+        }
+        StateNote::AckWithheld { op, until } => format!(
+            "withheld its ack for op {op} until the checkpoint at op {until} is durable, so that a commit \
+             implies a quorum has that checkpoint"
+        ),
+        StateNote::StateUnreadable { checkpoint } => format!(
+            "cannot read its snapshot at op {checkpoint}: it has the later log but needs state transfer"
+        ),
+        StateNote::TransferStarted { wanted, cause } => format!(
+            "started state transfer for op {wanted} or later: {}",
+            transfer_cause(*cause)
+        ),
+        StateNote::TransferPinned {
+            op,
+            from,
+            chunks,
+            kept: 0,
+        } => format!(
+            "is fetching the snapshot at op {op} from R{from}: {}",
+            count(u64::from(*chunks), "chunk")
+        ),
+        StateNote::TransferPinned {
+            op,
+            from,
+            chunks,
+            kept,
+        } => format!(
+            "is fetching the snapshot at op {op} from R{from}: {}, {kept} already received",
+            count(u64::from(*chunks), "chunk")
+        ),
+        StateNote::TransferChunk {
+            op,
+            index,
+            have,
+            of,
+        } => format!("received chunk {index} of the snapshot at op {op}: {have} of {of}"),
+        StateNote::TransferServed {
+            to, op, count: 0, ..
+        } => format!("offered R{to} its snapshot at op {op} and retained it for the transfer"),
+        StateNote::TransferServed {
+            to,
+            op,
+            first,
+            count,
+        } => format!(
+            "sent R{to} {} of the snapshot at op {op}",
+            parts(*first, *count)
+        ),
+        StateNote::TransferAbandoned { op, because } => {
+            let because = match because {
+                TransferEnd::TargetGone => "no replica has it any more",
+                TransferEnd::OtherContent => "the chunks do not match the offered snapshot",
+                TransferEnd::Unneeded => "it caught up without the snapshot",
+            };
+            format!("abandoned the transfer of the snapshot at op {op}: {because}")
+        }
+        StateNote::TransferFinished { op, executed } => {
+            format!("finished state transfer and advanced from op {executed} to op {op}")
+        }
+    }
+}
+
+fn transfer_cause(cause: TransferCause) -> String {
+    match cause {
+        TransferCause::Evicted { by, op } => {
+            format!("op {op} is missing locally and no longer in R{by}'s WAL")
+        }
+        TransferCause::LogAhead { head, .. } => {
+            format!("the head, op {head}, is too far ahead for WAL repair")
+        }
+        TransferCause::Unreadable => "its own snapshot is unreadable".to_string(),
+    }
+}

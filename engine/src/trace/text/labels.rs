@@ -1,0 +1,200 @@
+//! The small words that rows share: processes, ranges, messages. Must never know events.
+
+use super::login;
+use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, RequestNumber};
+use crate::vsr::io::{Status, Timer};
+use crate::vsr::message::{Frame, Message, Operation, Rejection};
+
+/// `meta`, `g0` for the first partition a cluster is formatted with; later ones by their number.
+pub(crate) fn group(id: GroupId) -> String {
+    match id {
+        GROUP_METADATA => "meta".to_string(),
+        GroupId(place @ 1..=255) => format!("g{}", place - 1),
+        later => format!("#{later}"),
+    }
+}
+
+/// `2`, `client 0`.
+pub(in crate::trace) fn process(process: Process) -> String {
+    match process {
+        Process::Replica(replica) => format!("R{replica}"),
+        Process::Client(client) => format!("C{client}"),
+    }
+}
+
+/// `one tick`, `3 ticks`.
+pub(in crate::trace) fn ticks(ticks: u64) -> String {
+    match ticks {
+        1 => "1 tick".to_string(),
+        many => format!("{many} ticks"),
+    }
+}
+
+/// Small numbers as words, for sentences.
+pub(in crate::trace) fn numeral(number: u8) -> String {
+    const WORDS: [&str; 10] = [
+        "none", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine",
+    ];
+    let word = WORDS.get(usize::from(number));
+    word.map_or(number.to_string(), ToString::to_string)
+}
+
+/// `1 vote`, `2 votes`.
+pub(in crate::trace) fn count(number: u64, thing: &str) -> String {
+    let plural = if number == 1 { "" } else { "s" };
+    format!("{number} {thing}{plural}")
+}
+
+/// `0`, `0 and 2`, `0, 1 and 2`.
+pub(in crate::trace) fn list(replicas: &[ReplicaId]) -> String {
+    let names: Vec<String> = replicas.iter().map(|id| format!("R{id}")).collect();
+    joined(&names)
+}
+
+pub(in crate::trace) fn joined(names: &[String]) -> String {
+    match names {
+        [] => String::new(),
+        [one] => one.clone(),
+        [most @ .., last] => format!("{} and {last}", most.join(", ")),
+    }
+}
+
+/// `op 3`, `ops 3 to 9`.
+pub(in crate::trace) fn ops(from: Op, through: Op) -> String {
+    if from == through {
+        format!("op {from}")
+    } else {
+        format!("ops {from} to {through}")
+    }
+}
+
+/// A request by its number; a register has none.
+pub(in crate::trace) fn request(request: RequestNumber) -> String {
+    match request {
+        RequestNumber(0) => "session registration".to_string(),
+        number => format!("request #{number}"),
+    }
+}
+
+/// How a replica is, in its own words.
+pub(in crate::trace) fn status(status: Status) -> &'static str {
+    match status {
+        Status::Normal => "this replica is in normal status",
+        Status::ViewChange => "this replica is in a view change",
+        Status::Recovering => "this replica is still recovering",
+        Status::RecoveringHead => "this replica is still recovering, with an unreadable log head",
+        Status::Rebuilding => "this replica is still rebuilding its wiped disk",
+    }
+}
+
+/// What a replica does when a timer runs out.
+pub(in crate::trace) fn timer(timer: Timer) -> &'static str {
+    match timer {
+        Timer::Heartbeat => "is due to send a heartbeat",
+        Timer::HeartbeatWait => "timed out waiting for the primary's heartbeat",
+        Timer::ViewChangeWait => "timed out waiting for the view to start",
+        Timer::StartViewChangeResend => "is due to resend StartViewChange",
+        Timer::DoViewChangeResend => "is due to resend DoViewChange",
+        Timer::PrepareResend => "is due to resend unacked Prepares",
+        Timer::Abdicate => "timed out waiting for a commit",
+        Timer::Probe => "timed out waiting for a reply to its probe",
+        Timer::RepairRetry => "timed out waiting for repair",
+        Timer::StateRetry => "timed out waiting for state transfer",
+    }
+}
+
+/// Why a client is turned down, as the rest of *request 3 …*.
+pub(in crate::trace) fn rejection(rejection: Rejection) -> &'static str {
+    match rejection {
+        Rejection::NoSession => "the client has no session",
+        Rejection::SessionTooOld => "the client has a newer session",
+        Rejection::RequestTooOld => "the request is older than the cached replies",
+        Rejection::NumberReused => "the request number was already used for a different request",
+        Rejection::NotLoggedIn => "the client must log in to this replica first",
+        Rejection::SessionOfAnother => "the session belongs to another user",
+    }
+}
+
+/// A message, with the numbers that tell it from its like.
+pub(in crate::trace) fn message(frame: &Frame) -> String {
+    let view = frame.view;
+    match &frame.message {
+        Message::Request(request) => match request.operation {
+            Operation::Register => "Request for a session".to_string(),
+            Operation::Root | Operation::Machine => format!("Request #{}", request.request),
+        },
+        Message::Prepare { prepare, .. } => format!("Prepare for op {}", prepare.header.op),
+        Message::PrepareOk { op, .. } => format!("PrepareOk for op {op}"),
+        Message::Reply(reply) => format!("Reply for op {}", reply.op),
+        Message::Eviction {
+            request, rejection, ..
+        } => format!(
+            "Eviction for {} ({})",
+            self::request(*request),
+            self::rejection(*rejection)
+        ),
+        Message::Commit { commit_max } => format!("Commit up to op {commit_max} (heartbeat)"),
+        Message::StartViewChange => format!("StartViewChange to leave view {view}"),
+        Message::DoViewChange(vote) => format!(
+            "DoViewChange for view {view} (log_view {}, head op {})",
+            vote.log_view, vote.head
+        ),
+        Message::StartView(start) => {
+            format!("StartView for view {view} (head op {})", start.head())
+        }
+        Message::RequestStartView { recovering, anyone } => {
+            let who = if *recovering { ", recovering" } else { "" };
+            let whom = if *anyone {
+                ", any replica may reply"
+            } else {
+                ""
+            };
+            format!("RequestStartView from view {view}{who}{whom}")
+        }
+        Message::RequestPrepares { from, to } => {
+            format!("RequestPrepares for {}", ops(*from, *to))
+        }
+        Message::RepairPrepare { prepare } => format!("RepairPrepare for op {}", prepare.header.op),
+        Message::RepairDone {
+            from,
+            through,
+            evicted: None,
+        } => format!("RepairDone for {}", ops(*from, *through)),
+        Message::RepairDone {
+            from,
+            evicted: Some(checkpoint),
+            ..
+        } => format!("RepairDone (op {from} is only in the checkpoint at op {checkpoint})"),
+        Message::RequestStateTransfer { wanted, .. } => {
+            format!("RequestStateTransfer for a checkpoint at op {wanted} or later")
+        }
+        Message::StateTransferTarget(target) => format!(
+            "StateTransferTarget for the checkpoint at op {} ({})",
+            target.op(),
+            count(u64::from(target.len()), "chunk")
+        ),
+        Message::RequestRebuild => "RequestRebuild after a disk wipe".to_string(),
+        Message::RebuildAnswer { answers, leads, .. } => {
+            let who = if *leads { ", as its primary" } else { "" };
+            format!("RebuildAnswer for incarnation {answers} from view {view}{who}")
+        }
+        Message::Login(login) => format!("Login #{} {}", login.number, login::shown(login)),
+        Message::LoginReply { login, answer } => {
+            format!("LoginReply for login #{login} ({})", login::answer(*answer))
+        }
+        Message::RequestStateChunk {
+            first, count: many, ..
+        } => format!("RequestStateChunk for {}", parts(*first, *many)),
+        Message::StateChunk { index, bytes, .. } => {
+            format!("StateChunk {index} ({} B)", bytes.len())
+        }
+    }
+}
+
+/// Parts of a state, by number.
+pub(in crate::trace) fn parts(first: u32, many: u32) -> String {
+    match many {
+        0 | 1 => format!("chunk {first}"),
+        many => format!("chunks {first} to {}", first + many - 1),
+    }
+}

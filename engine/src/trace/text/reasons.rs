@@ -1,0 +1,503 @@
+//! Words for what replicas note of themselves, and for their reasons. Must never know events.
+
+use super::checkpoint;
+use super::host;
+use super::labels::{self, count, ops};
+use super::login;
+use crate::ids::{Incarnation, Op, ReplicaId, View};
+use crate::vsr::events::note::{
+    Backing, EnterCause, Ignored, LeaveCause, MergeOutcome, Note, RequestDropped,
+};
+use crate::vsr::io::Status;
+use crate::vsr::message::{Operation, Prepare, Vote};
+use crate::vsr::quorum::Quorums;
+
+/// What a replica noted, as the rest of a sentence that begins with it. One arm a note: a table.
+pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String {
+    match note {
+        Note::MessageIgnored { kind, from, reason } => {
+            let whose = from.map_or("a client's".to_string(), |from| format!("R{from}'s"));
+            format!("ignored {whose} {}: {}", kind.name(), ignored(reason))
+        }
+        Note::RequestDropped {
+            client,
+            request,
+            reason,
+        } => format!(
+            "dropped {} from C{client}: {}",
+            labels::request(*request),
+            dropped(reason)
+        ),
+        Note::RequestRejected {
+            client,
+            request,
+            rejection,
+        } => format!(
+            "rejected {} from C{client}: {}",
+            labels::request(*request),
+            labels::rejection(*rejection)
+        ),
+        Note::ReplyRepeated {
+            client,
+            request,
+            op,
+        } => format!(
+            "resent C{client} the cached reply to {}, already executed as op {op}",
+            labels::request(*request)
+        ),
+        Note::Prepared { op, client, .. } => {
+            format!("prepared C{client}'s request as op {op}")
+        }
+        Note::Appended { op, .. } => format!("appended op {op} to its log"),
+        Note::Filled { op, repair, .. } => {
+            let by = if *repair { "repair" } else { "a Prepare" };
+            format!("filled in op {op} through {by}")
+        }
+        Note::Journaled { op, .. } => format!("wrote op {op} to its WAL and fsynced it"),
+        Note::Acked {
+            op, to, backing, ..
+        } => format!("acked op {op} to R{to}: {}", backed_by(*backing)),
+        Note::AckCounted {
+            op,
+            from,
+            have,
+            need,
+        } => {
+            let whose = if *from == replica {
+                "its own".to_string()
+            } else {
+                format!("R{from}'s")
+            };
+            format!("counted {whose} ack for op {op}: {have} of {need}")
+        }
+        Note::Executed {
+            prepare, effect, ..
+        } => executed(prepare, *effect),
+        Note::CommitAdvanced { commit_max } => format!("committed op {commit_max}"),
+        Note::SessionOpened { client, session } => {
+            format!("opened session {session} for C{client}")
+        }
+        Note::SessionEvicted { client, session } => {
+            format!(
+                "evicted C{client}'s session {session}: the table is full and it was the least recently used"
+            )
+        }
+        Note::LeaveVoted { view, cause } => format!(
+            "voted to leave view {view}: {}",
+            leave_cause(*view, *cause, replica_count)
+        ),
+        Note::VoteWithdrawn { view } => format!(
+            "withdrew its vote to leave view {view}: it heard from R{} again",
+            view.primary(replica_count)
+        ),
+        Note::LeaveCounted {
+            view,
+            from,
+            have,
+            need,
+        } => format!("counted R{from}'s vote to leave view {view}: {have} of {need}"),
+        Note::ViewEntered { from, view, cause } => {
+            let cause = enter_cause(*cause, replica_count);
+            format!("began a view change from view {from} to view {view}: {cause}")
+        }
+        Note::Merged { view, outcome } => merged(*view, *outcome),
+        Note::OpDecided {
+            op,
+            kept,
+            copies,
+            nacks,
+            own,
+        } => {
+            let is_proof = *nacks >= Quorums::of(replica_count).nack;
+            decided(*op, (*kept, is_proof), (*copies, *nacks), *own)
+        }
+        Note::ViewStarted {
+            view,
+            head,
+            commit_max,
+            ..
+        } => format!(
+            "started view {view} ({}): head op {head}, committed up to op {commit_max}",
+            ring(*view, replica_count)
+        ),
+        Note::BecameNormal {
+            view,
+            head,
+            primary: true,
+        } => format!(
+            "became primary of view {view} ({}): head op {head}",
+            ring(*view, replica_count)
+        ),
+        Note::BecameNormal {
+            view,
+            head,
+            primary: false,
+        } => format!(
+            "became a backup of R{} in view {view}: head op {head}",
+            view.primary(replica_count)
+        ),
+        Note::LogAdopted {
+            view,
+            head_before,
+            head,
+        } => format!(
+            "adopted R{}'s log for view {view}: head op {head}, previously op {head_before}",
+            view.primary(replica_count)
+        ),
+        Note::EntryDropped { op, view, .. } => {
+            format!("truncated op {op} from view {view}: that entry is not in the new log")
+        }
+        Note::Abdicated { view, op } => format!(
+            "abdicated in view {view} and stopped sending heartbeats: op {op} is not committing"
+        ),
+        Note::Proven { from } => {
+            format!("verified the hash chain from its head down to op {from}")
+        }
+        Note::Probed { view, attempts } => match attempts {
+            0 => format!("probed for the current view (last known: view {view})"),
+            unanswered => format!(
+                "probed for the current view (last known: view {view}; {} unanswered)",
+                count(u64::from(*unanswered), "probe")
+            ),
+        },
+        Note::ProbeAnswered { to, head } => {
+            format!("sent R{to} the current view: head op {head}")
+        }
+        Note::RepairRequested { to, from, through } => {
+            format!("requested repair from R{to} for {}", ops(*from, *through))
+        }
+        Note::WrittenAgain { op } => {
+            format!("rewrote op {op}: its copy on disk was unreadable")
+        }
+        Note::RepairServed {
+            to,
+            from,
+            through,
+            held,
+        } => format!(
+            "served R{to}'s repair request for {}: {held} found",
+            ops(*from, *through)
+        ),
+        Note::SuperblockDurable {
+            view,
+            log_view,
+            commit_max,
+            head,
+        } => format!(
+            "persisted its superblock: view {view}, log_view {log_view}, head op {head}, committed up to \
+             op {commit_max}"
+        ),
+        Note::Booted {
+            incarnation,
+            view,
+            log_view,
+            head,
+            unproven,
+        } => {
+            let found = match unproven {
+                0 => String::new(),
+                1 => "; 1 more entry is unverified".to_string(),
+                more => format!("; {more} more entries are unverified"),
+            };
+            format!(
+                "recovered from disk as incarnation {incarnation}: view {view}, log_view {log_view}, head \
+                 op {head}{found}"
+            )
+        }
+        Note::RebuildBegan { incarnation } => format!(
+            "started with a wiped disk as incarnation {incarnation}: it cannot vote or ack until it is \
+             rebuilt"
+        ),
+        Note::LifeRecorded { of, incarnation } => format!(
+            "recorded incarnation {incarnation} of R{of}, whose disk was wiped: its earlier votes are \
+             invalid"
+        ),
+        Note::VoteVoid { of, voted, counts } => format!(
+            "discarded the DoViewChange from R{of}'s incarnation {voted}: its disk was wiped before \
+             incarnation {counts}"
+        ),
+        Note::RebuildAimed { view, head } => {
+            format!("must rebuild up to op {head}, the head of view {view}")
+        }
+        Note::Rebuilt { view, head } => {
+            format!("finished rebuilding view {view} up to op {head} and can vote and ack again")
+        }
+        Note::State(note) => checkpoint::note(note),
+        Note::Forfeited {
+            view,
+            ours,
+            theirs,
+            by,
+        } => format!(
+            "forfeited view {view}: R{by} has a checkpoint at op {theirs}, and its own log ends at op {ours}"
+        ),
+        Note::TrustRegained { head } => {
+            format!("has the full log of a started view up to op {head} and can nack again")
+        }
+        Note::TimerFired { timer } => labels::timer(*timer).to_string(),
+        Note::RuleBroken { rule, op } => match op.0 {
+            0 => format!("halted on a failed assertion: {rule}"),
+            op => format!("halted on a failed assertion at op {op}: {rule}"),
+        },
+        Note::Hosting(note) => host::told(*note),
+        Note::LoginJudged(judged) => login::told(judged),
+        Note::Mutated { mutation } => format!(
+            "skipped disabled rule {}: {}",
+            mutation.name(),
+            mutation.instead().trim_end_matches('.')
+        ),
+    }
+}
+
+/// What an ack stands on, as it was: not what the rules ask for.
+fn backed_by(backing: Backing) -> &'static str {
+    match backing {
+        Backing::Disk => "it is durable, and every earlier op is recorded on disk",
+        Backing::Checkpoint => "a durable checkpoint covers it",
+        Backing::Memory => "it is in memory, and this group does not wait for fsync",
+        Backing::Writing => "the write has started but is not durable yet",
+        Backing::Gap => "it is durable, but an earlier op is not",
+        Backing::OtherLog => "it is durable, but this view's log_view is not",
+    }
+}
+
+fn ignored(reason: &Ignored) -> String {
+    match reason {
+        Ignored::OlderView { view, ours } => {
+            format!("view {view} is older than the local view {ours}")
+        }
+        Ignored::NewerView { view, ours } => {
+            format!(
+                "view {view} is newer than the local view {ours}, so its log must be fetched first"
+            )
+        }
+        Ignored::NotFromPrimary => "the sender is not the primary of that view".to_string(),
+        Ignored::NotPrimary { primary } => {
+            format!("only the primary, R{primary}, handles it")
+        }
+        Ignored::WrongStatus { status } => labels::status(*status).to_string(),
+        Ignored::Foreign => "it belongs to another cluster or group".to_string(),
+        Ignored::OtherRoster { theirs, ours } => format!(
+            "the sender's cluster size is {theirs}, not {ours}, so their quorums might not intersect"
+        ),
+        Ignored::Gap { op, head } => {
+            format!("op {op} does not directly follow the head, op {head}")
+        }
+        Ignored::BrokenChain { op } => {
+            format!("op {op} has the wrong parent checksum")
+        }
+        Ignored::OtherIdentity { op } => format!("a different entry is expected at op {op}"),
+        Ignored::Duplicate { op } => format!("op {op} is already in the log"),
+        Ignored::StaleAck { op } => format!("op {op} is not waiting for that ack"),
+        Ignored::NothingNew { head, ours } => {
+            format!(
+                "that view's log is already installed, and op {head} is not past the head, op {ours}"
+            )
+        }
+        Ignored::OtherIncarnation {
+            answers: Incarnation(0),
+            ours,
+        } => format!("it is not a reply to a probe from this incarnation ({ours})"),
+        Ignored::OtherIncarnation { answers, ours } => {
+            format!("it was meant for incarnation {answers}, and this is incarnation {ours}")
+        }
+        Ignored::RecoveringNotPulled => {
+            "a recovering replica cannot be pulled into a view change".to_string()
+        }
+        Ignored::NotDurableYet => "the state needed to reply is not durable yet".to_string(),
+        Ignored::AlreadyChosen => "this view's log is already chosen".to_string(),
+        Ignored::NothingToServe => "none of the requested data is available".to_string(),
+        Ignored::JournalFull { slots } => {
+            format!("all {slots} WAL slots are in use until the next checkpoint")
+        }
+        Ignored::Contained { op, checkpoint } => {
+            format!("op {op} is already covered by the checkpoint at op {checkpoint}")
+        }
+        Ignored::StateUnasked => "that snapshot was not requested or is already here".to_string(),
+        Ignored::OtherPart { index } => {
+            format!("chunk {index} does not match the offered snapshot")
+        }
+        Ignored::TargetGone => "that snapshot is no longer available".to_string(),
+        Ignored::NoWitness => "this replica cannot vouch for the group's current state".to_string(),
+        Ignored::RebuildUnasked => "it matches no pending rebuild request".to_string(),
+        Ignored::RebuildUnsure { have, need } => format!(
+            "rebuilding has {have} of {need} replies, which must include the latest view's primary"
+        ),
+    }
+}
+
+fn dropped(reason: &RequestDropped) -> String {
+    match reason {
+        RequestDropped::NotPrimary { primary, status } => match status {
+            Status::Normal => format!("the primary is R{primary}"),
+            Status::ViewChange => format!("the next primary, R{primary}, has not started its view"),
+            Status::Recovering | Status::RecoveringHead | Status::Rebuilding => {
+                labels::status(*status).to_string()
+            }
+        },
+        RequestDropped::PipelineFull { waiting } => {
+            format!("the pipeline is full, {} for a quorum", waits(*waiting))
+        }
+        RequestDropped::JournalFull { slots } => {
+            format!("all {slots} WAL slots are in use until the next checkpoint")
+        }
+        RequestDropped::InFlight { op } => {
+            format!("it is already prepared as op {op} and waiting for a quorum")
+        }
+        RequestDropped::SessionAhead => {
+            "the op that opened its session has not been executed yet".to_string()
+        }
+        RequestDropped::NumberMissing => {
+            "a request with a lower number has never been executed".to_string()
+        }
+        RequestDropped::PipelineHalved { waiting, peer } => format!(
+            "{} for a quorum, and the pipeline is halved during state transfer to R{peer}",
+            waits(*waiting)
+        ),
+    }
+}
+
+fn waits(waiting: u32) -> String {
+    let verb = if waiting == 1 { "is" } else { "are" };
+    format!("{} {verb} waiting", count(u64::from(waiting), "op"))
+}
+
+fn executed(prepare: &Prepare, effect: bool) -> String {
+    let header = &prepare.header;
+    let what = match header.operation {
+        Operation::Root => "the root entry".to_string(),
+        Operation::Register => format!("C{}'s session registration", header.client),
+        Operation::Machine => format!("request #{} from C{}", header.request, header.client),
+    };
+    if effect {
+        format!("executed op {}: {what}", header.op)
+    } else {
+        format!(
+            "executed op {} as a no-op: {what} is a duplicate or its session has ended",
+            header.op
+        )
+    }
+}
+
+fn ring(view: View, replica_count: u8) -> String {
+    format!(
+        "R{} = view {view} mod {replica_count}",
+        view.primary(replica_count)
+    )
+}
+
+fn leave_cause(view: View, cause: LeaveCause, replica_count: u8) -> String {
+    let primary = view.primary(replica_count);
+    match cause {
+        LeaveCause::PrimarySilent { ticks } => {
+            format!(
+                "no heartbeat from R{primary} for {}",
+                labels::ticks(u64::from(ticks))
+            )
+        }
+        LeaveCause::ViewChangeTooLong { ticks } => {
+            format!(
+                "the view change timed out after {}",
+                labels::ticks(u64::from(ticks))
+            )
+        }
+        LeaveCause::PrimaryRestarted => {
+            format!("its primary, R{primary}, restarted and is recovering")
+        }
+        LeaveCause::PrimaryBehind { committed } => {
+            format!("the primary is behind op {committed}, which is already committed")
+        }
+        LeaveCause::NothingCommits { ticks } => format!(
+            "no op reached a quorum for {}",
+            labels::ticks(u64::from(ticks))
+        ),
+        LeaveCause::ProbesUnanswered { attempts } => {
+            format!("no reply to {}", count(u64::from(attempts), "probe"))
+        }
+    }
+}
+
+fn enter_cause(cause: EnterCause, replica_count: u8) -> String {
+    match cause {
+        EnterCause::Votes { have, need } => {
+            let votes = count(u64::from(have), "vote");
+            let quorum = Quorums::of(replica_count).view_change;
+            if have >= quorum {
+                format!("{votes}, and the quorum is {quorum}")
+            } else {
+                format!("{votes}, with the quorum lowered from {quorum} to {need}")
+            }
+        }
+        EnterCause::Pulled { by, kind } => {
+            format!("R{by} sent a {} for that view", kind.name())
+        }
+        EnterCause::Forfeit => "it forfeited because it is a checkpoint behind".to_string(),
+    }
+}
+
+fn merged(view: View, outcome: MergeOutcome) -> String {
+    match outcome {
+        MergeOutcome::AwaitingVotes { have, need } => {
+            format!("has {have} of {need} DoViewChange messages for view {view}")
+        }
+        MergeOutcome::AwaitingCopy { op, nacks, need } => format!(
+            "cannot choose the log for view {view} yet: op {op} has no available copy and only {nacks} of \
+             {need} nacks"
+        ),
+        MergeOutcome::AwaitingRest { op, nacks, need } => format!(
+            "is waiting for more logs for view {view} after earlier views failed: op {op} is missing \
+             locally and has {nacks} of {need} nacks"
+        ),
+        MergeOutcome::Undecidable { op } => format!(
+            "cannot choose the log for view {view}: op {op} may have been committed, but every replica \
+             replied and none has a copy"
+        ),
+        MergeOutcome::Chosen { head, commit_max } => {
+            format!(
+                "merged the logs for view {view}: head op {head}, committed up to op {commit_max}"
+            )
+        }
+        MergeOutcome::AwaitingTrust { trusted, need } => format!(
+            "cannot choose the log for view {view} yet: it has {trusted} of {need} logs that lost nothing \
+             in a restart, and not every replica has replied"
+        ),
+        MergeOutcome::ChosenAtRisk { head, commit_max } => format!(
+            "chose the longest log for view {view} because too few logs are intact: head op {head}, \
+             committed up to op {commit_max}; any acknowledged op above op {head} is lost"
+        ),
+    }
+}
+
+/// What became of an op in a merge. That replicas say they never journaled it is all that a merge
+/// knows; whether so many of them are proof depends on the quorum.
+fn decided(op: Op, (kept, is_proof): (bool, bool), (copies, nacks): (u8, u8), own: Vote) -> String {
+    let copies = match copies {
+        0 => "no copies".to_string(),
+        1 => "1 copy".to_string(),
+        many => format!("{many} copies"),
+    };
+    let never = match nacks {
+        1 => "1 nack".to_string(),
+        many => format!("{many} nacks"),
+    };
+    let own = match own {
+        Vote::Present => "its own log has the op",
+        Vote::Nack => "its own log lacks the op",
+        Vote::Abstain => "it abstains",
+    };
+    match (kept, is_proof) {
+        (true, _) if nacks == 0 => format!("kept op {op} in the new view: {copies}; {own}"),
+        (true, _) => format!("kept op {op} in the new view: {copies}, {never}; {own}"),
+        (false, true) => {
+            format!(
+                "ended the new log before op {op}: with {never}, it counts as uncommitted; {own}"
+            )
+        }
+        (false, false) => format!(
+            "ended the new log before op {op}, although it may have been committed: {copies}, {never}; {own}"
+        ),
+    }
+}
+
+#[cfg(all(test, not(target_arch = "wasm32")))]
+mod tests;

@@ -1,0 +1,457 @@
+//! Scripts in words: what is done to the world, what a story waits for and expects. Must never know where a
+//! story stands.
+
+use super::labels::{self, joined, list, numeral, ticks};
+use crate::ids::{Op, Process, ReplicaId};
+use crate::machine::codec::quoted;
+use crate::process_set::ProcessSet;
+use crate::scenario::{
+    Action, Awaited, Claim, Condition, GroupName, Links, PacketName, Part, ReplicaCondition,
+    ReplicaWhat, Skew, StoryAction, Trigger, Verb, kinds_text, millionths_to_text,
+};
+use crate::vsr::kind::KindSet;
+
+/// One action of a story, with what it waits for: `Once 1 leads view 1: c3 writes, to 1`.
+#[must_use]
+pub fn step(action: &StoryAction) -> String {
+    let what = act(action.action);
+    match action.trigger {
+        Trigger::At(tick) if tick.0 == 0 => format!("At the start: {what}"),
+        Trigger::At(tick) => format!("At tick {tick}: {what}"),
+        Trigger::After(0) => format!("Then: {what}"),
+        Trigger::After(wait) => format!("{} later: {what}", ticks(u64::from(wait))),
+        Trigger::When(awaited) => format!("When {}: {what}", self::awaited(awaited)),
+    }
+}
+
+/// An action in words, with what a mutation does.
+pub(in crate::trace) fn act(action: Action) -> String {
+    let what = act_in_brief(action);
+    match action.verb {
+        Verb::Mutate(mutation, true) => {
+            format!("{what}: {}", mutation.instead().trim_end_matches('.'))
+        }
+        _ => what,
+    }
+}
+
+/// An action in few words, with its group where it names one: `crash 2`.
+#[must_use]
+pub fn act_in_brief(Action { verb, group }: Action) -> String {
+    in_group(done(verb), group)
+}
+
+fn done(verb: Verb) -> String {
+    match verb {
+        Verb::Crash(replica) => format!("crash R{replica}"),
+        Verb::Restart(replica) => format!("restart R{replica}"),
+        Verb::Boot(replica, count) => {
+            format!("start R{replica} configured for a cluster of {count}")
+        }
+        Verb::Pause(replica) => format!("pause R{replica}"),
+        Verb::Resume(replica) => format!("resume R{replica}"),
+        Verb::Cut(Links { from, to }) => format!("partition {} from {}", side(from), side(to)),
+        Verb::Mute(Links { from, to }) => {
+            format!(
+                "block messages from {} to {} (one-way partition)",
+                side(from),
+                side(to)
+            )
+        }
+        Verb::Join(Links { from, to }) => format!("reconnect {} with {}", side(from), side(to)),
+        Verb::Clog(links, 0) => format!("clog the link from {} until healed", between(links)),
+        Verb::Clog(links, wait) => {
+            format!(
+                "clog the link from {} for {}",
+                between(links),
+                ticks(u64::from(wait))
+            )
+        }
+        Verb::Delay(links, wait) => {
+            format!(
+                "delay the link from {} by {}",
+                between(links),
+                ticks(u64::from(wait))
+            )
+        }
+        Verb::DelayExactly(links, wait) => {
+            format!(
+                "fix the latency from {} at {}",
+                between(links),
+                ticks(u64::from(wait))
+            )
+        }
+        Verb::Filter(links, kinds, op) if kinds.is_empty() => {
+            let what = op.map_or("all messages".to_string(), |op| {
+                format!("all messages for op {op}")
+            });
+            format!("allow {what} from {}", between(links))
+        }
+        Verb::Filter(links, kinds, op) => {
+            format!("drop {} from {}", packets(kinds, op), between(links))
+        }
+        Verb::Hold(links, kinds, op) => {
+            format!("hold {} from {}", packets(kinds, op), between(links))
+        }
+        Verb::Release(links) => format!("release held messages from {}", between(links)),
+        Verb::Drop(PacketName { from, to, number }) => {
+            let (from, to) = (labels::process(from), labels::process(to));
+            format!("drop packet #{number} from {from} to {to}")
+        }
+        Verb::Dup(PacketName { from, to, number }) => {
+            let (from, to) = (labels::process(from), labels::process(to));
+            format!("duplicate packet #{number} from {from} to {to}")
+        }
+        Verb::Deliver(PacketName { from, to, number }) => {
+            let (from, to) = (labels::process(from), labels::process(to));
+            format!("deliver packet #{number} from {from} to {to} now")
+        }
+        Verb::Heal => "heal the network".to_string(),
+        Verb::Corrupt(replica, op, part) => {
+            let what = match part {
+                Part::Both => "the prepare and header".to_string(),
+                Part::Prepare | Part::Header => format!("the {part}"),
+            };
+            format!("corrupt {what} of op {op} on R{replica}'s disk")
+        }
+        Verb::CorruptSnapshot(replica) => format!("corrupt R{replica}'s snapshot"),
+        Verb::CorruptSuperblock(replica, copy) => {
+            format!("corrupt copy {copy} of R{replica}'s superblock")
+        }
+        Verb::Punch(replica, op) => format!("erase op {op} from R{replica}'s disk"),
+        Verb::Misdirect(replica, op, to) => {
+            format!("misdirect R{replica}'s write of op {op} to the slot of op {to}")
+        }
+        Verb::Tear(replica) => format!("tear in-flight writes at R{replica}'s next crash"),
+        Verb::Wipe(replica) => format!("wipe R{replica}'s disk"),
+        Verb::Lie(replica, true) => {
+            format!("make R{replica}'s disk ignore fsync")
+        }
+        Verb::Lie(replica, false) => format!("make R{replica}'s disk honour fsync again"),
+        Verb::FailSync(replica) => {
+            format!("fail R{replica}'s next fsync")
+        }
+        Verb::FailRead(replica) => format!("fail R{replica}'s next disk read"),
+        Verb::Fill(replica, true) => format!("fill R{replica}'s disk"),
+        Verb::Fill(replica, false) => format!("free space on R{replica}'s disk"),
+        Verb::Slow(replica, 1) => format!("restore R{replica}'s disk speed"),
+        Verb::Slow(replica, factor) => {
+            format!("slow R{replica}'s disk by a factor of {factor}")
+        }
+        Verb::Skew(replica, skew) => format!("set R{replica}'s clock {}", skewed(skew)),
+        Verb::Write(client, None) => format!("C{client} writes"),
+        Verb::Write(client, Some(to)) => format!("C{client} writes to R{to}"),
+        Verb::Enqueue(client) => format!("C{client} queues a write"),
+        Verb::Send(client, text) => format!("C{client} sends {}", quoted(text.as_str())),
+        Verb::ReadBack(client) => format!("C{client} reads the messages back"),
+        Verb::Read(client, None) => format!("C{client} reads"),
+        Verb::Read(client, Some(to)) => format!("C{client} reads from R{to}"),
+        Verb::Create(client) => format!("C{client} creates a topic partition"),
+        Verb::Delete(client) => format!("C{client} deletes the last topic partition"),
+        Verb::Warm(1) => "every client registers and writes once".to_string(),
+        Verb::Warm(writes) => format!("every client registers and writes {writes} times"),
+        Verb::Load(0) => "stop the background load".to_string(),
+        Verb::Load(rate) => {
+            let chance = millionths_to_text(rate);
+            format!("set the load to {chance} requests per idle client per tick")
+        }
+        Verb::Set(setting, value) => {
+            let value = setting.text_for_action(value);
+            format!("set {} to {value}", setting.name())
+        }
+        Verb::Profile(profile) => format!("switch to fault profile {}", profile.name()),
+        Verb::Mutate(mutation, true) => format!("disable rule {}", mutation.name()),
+        Verb::Mutate(mutation, false) => {
+            format!("enable rule {}", mutation.name())
+        }
+        Verb::Luck(luck) => format!("reseed the PRNG with {luck}"),
+        Verb::Reseed(luck, stream) => format!("reseed the {} stream with {luck}", stream.name()),
+        Verb::Pick(poll, task) => format!("run ready task {task} at poll {poll}"),
+        Verb::EndStory => "cancel the rest of the story".to_string(),
+        Verb::Settle => "stop faults and wait for convergence".to_string(),
+        Verb::Expect(expected, within) => expectation(expected, within),
+        Verb::Never(forbidden, true) => {
+            format!("from now on, fail if {}", condition(forbidden))
+        }
+        Verb::Never(forbidden, false) => {
+            format!("no longer fail if {}", condition(forbidden))
+        }
+    }
+}
+
+/// `0 and 1`, `c0`.
+fn side(set: ProcessSet) -> String {
+    let names: Vec<String> = set.iter().map(labels::process).collect();
+    joined(&names)
+}
+
+/// `0 to 1 and 2`.
+fn between(Links { from, to }: Links) -> String {
+    format!("{} to {}", side(from), side(to))
+}
+
+/// `Prepare and Commit`, `Prepare of op 5`.
+fn packets(kinds: KindSet, op: Option<Op>) -> String {
+    let kinds = kinds_text(kinds).replace('-', " and ") + " messages";
+    match op {
+        None => kinds,
+        Some(op) => format!("{kinds} for op {op}"),
+    }
+}
+
+/// `500 ms behind, and gains 20 millionths`.
+fn skewed(skew: Skew) -> String {
+    let offset_ms = skew.offset_ms.unsigned_abs();
+    let is = match skew.offset_ms {
+        0 => "to the correct time".to_string(),
+        1.. => format!("{offset_ms} ms ahead"),
+        _ => format!("{offset_ms} ms behind"),
+    };
+    let drift_ppm = skew.drift_ppm.unsigned_abs();
+    match skew.drift_ppm {
+        0 => is,
+        1.. => format!("{is}, gaining {drift_ppm} ppm"),
+        _ => format!("{is}, losing {drift_ppm} ppm"),
+    }
+}
+
+fn expectation(expected: Condition, within: Option<u32>) -> String {
+    let expected = condition(expected);
+    match within {
+        None => format!("expect that {expected}"),
+        Some(0) => format!("assert that {expected}"),
+        Some(wait) => {
+            format!("expect within {} that {expected}", ticks(u64::from(wait)))
+        }
+    }
+}
+
+fn awaited(awaited: Awaited) -> String {
+    let what = condition(awaited.condition);
+    in_group(what, awaited.group)
+}
+
+fn in_group(what: String, group: Option<GroupName>) -> String {
+    match group {
+        None => what,
+        Some(GroupName::Metadata) => format!("{what} (metadata group)"),
+        Some(GroupName::Partition(place)) => format!("{what} (topic partition {place})"),
+    }
+}
+
+/// A condition, as a sentence that may be true.
+fn condition(condition: Condition) -> String {
+    let claim = claim(condition.claim);
+    if condition.is_denied {
+        format!("it is not true that {claim}")
+    } else {
+        claim
+    }
+}
+
+fn claim(claim: Claim) -> String {
+    match claim {
+        Claim::Primary => "there is a primary".to_string(),
+        Claim::NoPrimary => "there is no primary".to_string(),
+        Claim::View(view) => format!("all replicas are in view {view}"),
+        Claim::NewView => "a new view starts".to_string(),
+        Claim::Reply => "a client gets a reply".to_string(),
+        Claim::Replies(replies) => format!("the reply count reaches {replies}"),
+        Claim::Replied(client, request) => {
+            format!("C{client} has the reply to {}", labels::request(request))
+        }
+        Claim::Executed(client, request, replicas) => {
+            let who = if replicas.is_empty() {
+                "all replicas".to_string()
+            } else {
+                members(replicas)
+            };
+            format!("{who} executed C{client}'s {}", labels::request(request))
+        }
+        Claim::Session(client, 0 | 1) => format!("C{client} has a session"),
+        Claim::Session(client, count) => format!("C{client} has opened {count} sessions"),
+        Claim::Acks(acks) => format!("a primary has counted {}", others(acks)),
+        Claim::Commit => "an op commits".to_string(),
+        Claim::CommitAt(op) => format!("op {op} is committed"),
+        Claim::SameLog(replicas) if replicas.is_empty() => {
+            "all replicas have the same, fully executed log".to_string()
+        }
+        Claim::SameLog(replicas) => {
+            format!("{} have the same, fully executed log", members(replicas))
+        }
+        Claim::Violation(None) => "an invariant is violated".to_string(),
+        Claim::Violation(Some(property)) => format!("I{property} is violated"),
+        Claim::Replica(replica, asked) => about(replica, asked),
+    }
+}
+
+fn about(replica: ReplicaId, ReplicaCondition { what, in_view }: ReplicaCondition) -> String {
+    let (is, place) = match what {
+        ReplicaWhat::Up => ("is up".to_string(), "in"),
+        ReplicaWhat::Down => ("is down".to_string(), "in"),
+        ReplicaWhat::Primary => ("is primary".to_string(), ""),
+        ReplicaWhat::Normal => ("has normal status".to_string(), "in"),
+        ReplicaWhat::ViewChange => ("is in a view change".to_string(), "to"),
+        ReplicaWhat::Recovering => ("is recovering".to_string(), "in"),
+        ReplicaWhat::Voted(view) => (format!("has sent DoViewChange for view {view}"), "in"),
+        ReplicaWhat::View(view) => (format!("has reached view {view}"), "in"),
+        ReplicaWhat::Head(op) => (format!("has a log up to op {op}"), "in"),
+        ReplicaWhat::Disk(op) => (format!("has op {op} on disk"), "in"),
+        ReplicaWhat::Session(client) => (format!("has a session for C{client}"), "in"),
+        ReplicaWhat::Commit(op) => (format!("has executed op {op}"), "in"),
+        ReplicaWhat::Acks(acks) => (format!("has counted {}", others(acks)), "in"),
+        ReplicaWhat::Executed(client, request) => {
+            let request = labels::request(request);
+            (format!("has executed C{client}'s {request}"), "in")
+        }
+    };
+    match (in_view, place) {
+        (None, _) => format!("R{replica} {is}"),
+        (Some(view), "") => format!("R{replica} {is} of view {view}"),
+        (Some(view), place) => format!("R{replica} {is} {place} view {view}"),
+    }
+}
+
+/// `the ack of one other`, `the acks of 2 others`.
+fn others(acks: u8) -> String {
+    match acks {
+        1 => "an ack from one backup".to_string(),
+        acks => format!("acks from {} backups", numeral(acks)),
+    }
+}
+
+fn members(set: ProcessSet) -> String {
+    let replicas: Vec<ReplicaId> = set
+        .iter()
+        .filter_map(|process| match process {
+            Process::Replica(replica) => Some(replica),
+            Process::Client(_) => None,
+        })
+        .collect();
+    list(&replicas)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::{BUILT_IN, parse_story};
+
+    #[test]
+    fn a_story_reads_as_a_person_would_tell_it() {
+        let script = "0.warm.1_a0.cut.0-12_a0.cut.c0c1c2-12_a0.write.c0.to0\
+            _when-r1-primary-v1.write.c3.to1_a10.crash.1_a1.heal\
+            _when-replied-c3-2.expect-r1-executed-c3-2_a1500.expect-view-0.0\
+            _120.set.heartbeat-wait.100_when-r2-acks-1.write.c0.meta\
+            _a0.expect-same-log-02.300_a0.corrupt.1.op5.prepare.g1";
+        let told: Vec<String> = parse_story("do", script)
+            .unwrap()
+            .iter()
+            .map(step)
+            .collect();
+        assert_eq!(
+            told,
+            [
+                "At the start: every client registers and writes once",
+                "Then: partition R0 from R1 and R2",
+                "Then: partition C0, C1 and C2 from R1 and R2",
+                "Then: C0 writes to R0",
+                "When R1 is primary of view 1: C3 writes to R1",
+                "10 ticks later: crash R1",
+                "1 tick later: heal the network",
+                "When C3 has the reply to request #2: expect that R1 has executed C3's request #2",
+                "1500 ticks later: assert that all replicas are in view 0",
+                "At tick 120: set heartbeat-wait to 100",
+                "When R2 has counted an ack from one backup: C0 writes (metadata group)",
+                "Then: expect within 300 ticks that R0 and R2 have the same, fully executed log",
+                "Then: corrupt the prepare of op 5 on R1's disk (topic partition 1)",
+            ]
+        );
+    }
+
+    #[test]
+    fn acts_read_as_people_say_them() {
+        for (text, words) in [
+            ("cut.01-2", "partition R0 and R1 from R2"),
+            ("cut.c0c1-12", "partition C0 and C1 from R1 and R2"),
+            (
+                "mute.2-01",
+                "block messages from R2 to R0 and R1 (one-way partition)",
+            ),
+            ("clog.0to2.200", "clog the link from R0 to R2 for 200 ticks"),
+            ("clog.0to2.1", "clog the link from R0 to R2 for 1 tick"),
+            (
+                "filter.0to1.Prepare-Commit",
+                "drop Prepare and Commit messages from R0 to R1",
+            ),
+            (
+                "filter.0to34.Prepare",
+                "drop Prepare messages from R0 to R3 and R4",
+            ),
+            (
+                "filter.0to1.Commit.meta",
+                "drop Commit messages from R0 to R1 (metadata group)",
+            ),
+            (
+                "filter.0to1.none.op6",
+                "allow all messages for op 6 from R0 to R1",
+            ),
+            ("filter.0to1.all", "drop all messages from R0 to R1"),
+            (
+                "hold.0to1.Prepare.op5",
+                "hold Prepare messages for op 5 from R0 to R1",
+            ),
+            ("drop.0toc1.57", "drop packet #57 from R0 to C1"),
+            ("write.c0", "C0 writes"),
+            ("write.c0.g2", "C0 writes (topic partition 2)"),
+            ("write.c0.queued", "C0 queues a write"),
+            (
+                "corrupt.1.op5.prepare",
+                "corrupt the prepare of op 5 on R1's disk",
+            ),
+            (
+                "corrupt.1.op5.both",
+                "corrupt the prepare and header of op 5 on R1's disk",
+            ),
+            ("punch.1.op5", "erase op 5 from R1's disk"),
+            (
+                "misdirect.1.op5.op6",
+                "misdirect R1's write of op 5 to the slot of op 6",
+            ),
+            ("lie.1.off", "make R1's disk honour fsync again"),
+            ("slow.1.20", "slow R1's disk by a factor of 20"),
+            ("fail-sync.1", "fail R1's next fsync"),
+            ("fail-read.1", "fail R1's next disk read"),
+            ("fill.1", "fill R1's disk"),
+            ("fill.1.off", "free space on R1's disk"),
+            (
+                "mutate.M03",
+                "disable rule M03: One nack is enough to truncate",
+            ),
+            ("mutate.M03.off", "enable rule M03"),
+            ("skew.1.m500", "set R1's clock 500 ms behind"),
+            (
+                "skew.1.0.d20",
+                "set R1's clock to the correct time, gaining 20 ppm",
+            ),
+            ("skew.1.5.dm20", "set R1's clock 5 ms ahead, losing 20 ppm"),
+            ("skew.1.0", "set R1's clock to the correct time"),
+        ] {
+            assert_eq!(act(Action::from_text(text).unwrap()), words, "{text}");
+        }
+    }
+
+    #[test]
+    fn no_built_in_story_shows_its_grammar() {
+        for story in BUILT_IN {
+            for action in story.run().story.actions() {
+                let told = step(action);
+                let raw = action.action.to_string();
+                assert!(
+                    !raw.contains('.') || !told.contains(&raw),
+                    "{}: {told}",
+                    story.name
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,666 @@
+//! Normal operation (protocol section 3): a request becomes an op, a quorum holds it, it commits and
+//! is executed. Must never decide who leads.
+
+pub(super) mod acks;
+pub(super) mod commit;
+
+use std::rc::Rc;
+
+use crate::ids::{Checksum, Op, ReplicaId};
+use crate::vsr::entry::{Header, Prepare};
+use crate::vsr::events::note::Note;
+use crate::vsr::events::reason::{Ignored, LeaveCause, RequestDropped};
+use crate::vsr::io::Effect;
+use crate::vsr::kind::MessageKind;
+use crate::vsr::knobs::RESEND_DOUBLINGS_MAX;
+use crate::vsr::log::{SlotState, Unfilled};
+use crate::vsr::message::{Message, Rejection, Reply, Request};
+use crate::vsr::mutation::Mutation;
+use crate::vsr::replica::{Context, Replica, Sender};
+use crate::vsr::replica_set::ReplicaSet;
+use crate::vsr::sessions::Verdict;
+use crate::vsr::status::Status;
+use crate::vsr::timeout::Timer;
+
+impl Replica {
+    // At the primary.
+
+    pub(super) fn on_request(&mut self, request: &Rc<Request>, ctx: &mut Context<'_>) {
+        if !self.takes_requests() && !self.takes_them_early(ctx) {
+            let reason = RequestDropped::NotPrimary {
+                primary: self.primary(),
+                status: self.status,
+            };
+            return Self::drop_request(request, reason, ctx);
+        }
+        match self.judge(request, ctx) {
+            Verdict::New if self.misses_a_number(request, ctx) => {
+                Self::drop_request(request, RequestDropped::NumberMissing, ctx);
+            }
+            Verdict::New if self.answers_alone(request, ctx) => {}
+            Verdict::New => match self.reason_to_wait(request) {
+                None => self.prepare(request, ctx),
+                Some(RequestDropped::PipelineFull { .. })
+                    if self.log.head() < self.journal_limit()
+                        && self.skips(Mutation::UnboundedPipeline, ctx) =>
+                {
+                    self.prepare(request, ctx);
+                }
+                Some(reason) => {
+                    if matches!(reason, RequestDropped::JournalFull { .. }) {
+                        self.timers
+                            .ensure(Timer::Abdicate, self.knobs.abdicate_ticks);
+                    }
+                    Self::drop_request(request, reason, ctx);
+                }
+            },
+            Verdict::Ahead => Self::drop_request(request, RequestDropped::SessionAhead, ctx),
+            Verdict::Duplicate(reply) => self.repeat_reply(reply, ctx),
+            Verdict::Rejected(rejection) => self.reject(request, rejection, ctx),
+        }
+    }
+
+    /// Whether it leads, and clients may ask it.
+    #[must_use]
+    pub fn takes_requests(&self) -> bool {
+        self.status == Status::Normal && self.is_primary() && self.is_durable()
+    }
+
+    /// The same while its view is starting, where a rule that is off allows it.
+    fn takes_them_early(&self, ctx: &mut Context<'_>) -> bool {
+        let is_starting = self.status == Status::ViewChange && self.phase.is_announced;
+        is_starting && self.is_durable() && self.skips(Mutation::TakenEarly, ctx)
+    }
+
+    /// Whether a request has to wait for the numbers that its client left out, which the rules do not ask
+    /// for.
+    fn misses_a_number(&self, request: &Request, ctx: &mut Context<'_>) -> bool {
+        self.sessions.has_gap_before(request) && self.skips(Mutation::GapsRefused, ctx)
+    }
+
+    /// Answers what changes nothing from the state as it is here, where a rule that is off allows it. The
+    /// answer names the last op that it knows of.
+    fn answers_alone(&self, request: &Request, ctx: &mut Context<'_>) -> bool {
+        let is_off = self.mutations.contains(Mutation::ReadAlone);
+        let result = is_off.then(|| ctx.machine.read(&request.body)).flatten();
+        let (Some(result), Some(checksum)) = (result, self.log.identity(self.commit_min)) else {
+            return false;
+        };
+        self.skips(Mutation::ReadAlone, ctx);
+        let reply = Reply {
+            client: request.client,
+            session: request.session,
+            request: request.request,
+            op: self.commit_min,
+            checksum,
+            result,
+        };
+        ctx.effects.push(Effect::SendClient {
+            to: request.client,
+            view: self.view,
+            message: Message::Reply(Rc::new(reply)),
+        });
+        true
+    }
+
+    fn judge(&self, request: &Request, ctx: &mut Context<'_>) -> Verdict {
+        use Rejection::{NumberReused, RequestTooOld};
+        match self.sessions.judge(request, self.commit_min) {
+            Verdict::Duplicate(_) | Verdict::Rejected(RequestTooOld | NumberReused)
+                if self.skips(Mutation::ExecuteAgain, ctx) =>
+            {
+                Verdict::New
+            }
+            // Where acks leave before writes land, the op that opened a session may be lost with all
+            // that followed. Committing the request tells, and has it rejected; a primary that merely
+            // missed that op cannot commit.
+            Verdict::Ahead if self.acks_from_memory() && request.session > self.log.head() => {
+                Verdict::New
+            }
+            verdict => verdict,
+        }
+    }
+
+    fn drop_request(request: &Request, reason: RequestDropped, ctx: &mut Context<'_>) {
+        ctx.note(Note::RequestDropped {
+            client: request.client,
+            request: request.request,
+            reason,
+        });
+    }
+
+    fn repeat_reply(&mut self, reply: Rc<Reply>, ctx: &mut Context<'_>) {
+        ctx.note(Note::ReplyRepeated {
+            client: reply.client,
+            request: reply.request,
+            op: reply.op,
+        });
+        ctx.effects.push(Effect::SendClient {
+            to: reply.client,
+            view: self.view,
+            message: Message::Reply(reply),
+        });
+    }
+
+    fn reject(&mut self, request: &Request, rejection: Rejection, ctx: &mut Context<'_>) {
+        ctx.note(Note::RequestRejected {
+            client: request.client,
+            request: request.request,
+            rejection,
+        });
+        ctx.effects.push(Effect::SendClient {
+            to: request.client,
+            view: self.view,
+            message: Message::Eviction {
+                session: request.session,
+                request: request.request,
+                rejection,
+            },
+        });
+    }
+
+    fn reason_to_wait(&self, request: &Request) -> Option<RequestDropped> {
+        // What is known committed but not executed yet may hold this very request.
+        let pending = (self.commit_min.0 + 1..=self.log.head().0).map(Op);
+        let same = |header: &Rc<Header>| {
+            header.client == request.client
+                && header.session == request.session
+                && header.request == request.request
+        };
+        if let Some(op) = pending
+            .clone()
+            .find(|&op| self.log.header(op).is_some_and(same))
+        {
+            return Some(RequestDropped::InFlight { op });
+        }
+        let waiting = u32::try_from(pending.count()).unwrap_or(u32::MAX);
+        if waiting >= self.knobs.pipeline_max {
+            return Some(RequestDropped::PipelineFull { waiting });
+        }
+        if waiting >= self.knobs.pipeline_max.div_ceil(2)
+            && let Some(peer) = self.peer_in_transfer()
+        {
+            return Some(RequestDropped::PipelineHalved { waiting, peer });
+        }
+        if self.log.head() >= self.journal_limit() {
+            return Some(RequestDropped::JournalFull {
+                slots: self.knobs.journal_slots,
+            });
+        }
+        None
+    }
+
+    fn prepare(&mut self, request: &Rc<Request>, ctx: &mut Context<'_>) {
+        let head = self.log.head();
+        let Some(parent) = self.log.header(head).map(Rc::clone) else {
+            return self.break_rule(
+                "a primary in normal status must have its head entry",
+                head,
+                ctx,
+            );
+        };
+        let after_parent = parent.timestamp_micros + 1;
+        let is_behind = ctx.now_micros < after_parent;
+        let timestamp_micros = if is_behind && !self.skips(Mutation::ClockAlone, ctx) {
+            after_parent
+        } else {
+            ctx.now_micros
+        };
+        let header = Header {
+            group: self.roster.group,
+            op: head.next(),
+            parent: parent.checksum,
+            view: self.view,
+            commit: self.commit_max,
+            timestamp_micros,
+            client: request.client,
+            session: request.session,
+            request: request.request,
+            operation: request.operation,
+            body_checksum: request.body_checksum,
+            checksum: Checksum(0),
+        }
+        .sealed();
+        let prepare = Rc::new(Prepare {
+            header: Rc::new(header),
+            body: Rc::clone(&request.body),
+        });
+        ctx.note(Note::Prepared {
+            op: prepare.header.op,
+            checksum: prepare.header.checksum,
+            client: request.client,
+        });
+        self.phase.acks.push_back(ReplicaSet::default());
+        if !self.append_and_write(&prepare, ctx) {
+            return;
+        }
+        self.broadcast(
+            &Message::Prepare {
+                prepare,
+                commit_max: self.commit_max,
+            },
+            ctx,
+        );
+        self.arm_resend();
+        self.timers
+            .ensure(Timer::Abdicate, self.knobs.abdicate_ticks);
+        if self.mutations.contains(Mutation::ReplyAtPrepare) {
+            self.advance_commit(ctx);
+        }
+    }
+
+    pub(super) fn on_prepare_ok(
+        &mut self,
+        sender: Sender,
+        op: Op,
+        checksum: Checksum,
+        ctx: &mut Context<'_>,
+    ) {
+        let kind = MessageKind::PrepareOk;
+        let from = Some(sender.replica);
+        let counts_anything = self.mutations.contains(Mutation::StaleAckCounts);
+        if sender.view < self.view && !counts_anything {
+            let reason = Ignored::OlderView {
+                view: sender.view,
+                ours: self.view,
+            };
+            return self.ignore(kind, from, reason, ctx);
+        }
+        if sender.view > self.view {
+            return self.ask_newer(kind, sender, ctx);
+        }
+        if !self.is_primary() || self.log_view != self.view {
+            let primary = self.primary();
+            return self.ignore(kind, from, Ignored::NotPrimary { primary }, ctx);
+        }
+        let is_waiting = op > self.commit_max && op <= self.log.head();
+        let names_it = sender.view == self.view && self.log.identity(op) == Some(checksum);
+        if !is_waiting || (!names_it && !self.skips(Mutation::StaleAckCounts, ctx)) {
+            return self.ignore(kind, from, Ignored::StaleAck { op }, ctx);
+        }
+        self.count_ack(op, sender.replica, ctx);
+        self.advance_commit(ctx);
+    }
+
+    pub(super) fn count_ack(&mut self, op: Op, from: ReplicaId, ctx: &mut Context<'_>) {
+        let place = usize::try_from(op.0 - self.commit_max.0 - 1).unwrap_or(usize::MAX);
+        let Some(&known) = self.phase.acks.get(place) else {
+            return;
+        };
+        let from = if known.contains(from) && self.skips(Mutation::AcksAreCounted, ctx) {
+            let mut others = (0..self.roster.replica_count).map(ReplicaId);
+            others.find(|&other| !known.contains(other)).unwrap_or(from)
+        } else {
+            from
+        };
+        let holders = &mut self.phase.acks[place];
+        if holders.insert(from) {
+            ctx.note(Note::AckCounted {
+                op,
+                from,
+                have: holders.len(),
+                need: self.quorums_in_force().replication,
+            });
+        }
+    }
+
+    /// Whether an op that so many hold is committed.
+    fn is_held_by_enough(&self, holders: u8, ctx: &mut Context<'_>) -> bool {
+        holders >= self.quorums.replication
+            || (holders > 0 && self.skips(Mutation::CommitAlone, ctx))
+            || self.skips(Mutation::ReplyAtPrepare, ctx)
+    }
+
+    /// Commits while the next op, and so every earlier one, is held by a replication quorum.
+    pub(super) fn advance_commit(&mut self, ctx: &mut Context<'_>) {
+        let before = self.commit_max;
+        while let Some(holders) = self.phase.acks.front().copied()
+            && self.is_held_by_enough(holders.len(), ctx)
+        {
+            self.phase.acks.pop_front();
+            self.commit_max = self.commit_max.next();
+        }
+        if self.commit_max == before {
+            return;
+        }
+        ctx.note(Note::CommitAdvanced {
+            commit_max: self.commit_max,
+        });
+        if self.phase.has_abdicated {
+            self.phase.has_abdicated = false;
+            self.withdraw_vote(ctx);
+        }
+        self.phase.resend_attempts = 0;
+        if self.phase.acks.is_empty() {
+            self.timers.stop(Timer::PrepareResend);
+            self.timers.stop(Timer::Abdicate);
+        } else {
+            self.timers
+                .start(Timer::Abdicate, self.knobs.abdicate_ticks);
+            // It stopped if this primary had abdicated.
+            self.arm_resend();
+        }
+        self.execute(ctx);
+        self.finish_view_start(ctx);
+    }
+
+    pub(super) fn arm_resend(&mut self) {
+        if !self.timers.is_running(Timer::PrepareResend) {
+            let doublings = self.phase.resend_attempts.min(RESEND_DOUBLINGS_MAX);
+            let wait = self.knobs.prepare_resend_ticks << doublings;
+            let jitter = self.draw_jitter(wait);
+            self.timers.start(Timer::PrepareResend, wait + jitter);
+        }
+    }
+
+    pub(super) fn on_prepare_resend_due(&mut self, ctx: &mut Context<'_>) {
+        if self.status != Status::Normal || !self.is_primary() || self.phase.acks.is_empty() {
+            return;
+        }
+        if self.phase.has_abdicated {
+            return;
+        }
+        ctx.note(Note::TimerFired {
+            timer: Timer::PrepareResend,
+        });
+        self.phase.resend_attempts += 1;
+        self.arm_resend();
+        if self.skips(Mutation::SentOnce, ctx) {
+            return;
+        }
+        self.send_unacked(ctx);
+    }
+
+    /// Sends every prepare that lacks a quorum to those that have not acked it.
+    pub(super) fn send_unacked(&mut self, ctx: &mut Context<'_>) {
+        let first = self.commit_max.0 + 1;
+        let unacked: Vec<(Op, ReplicaSet)> =
+            (first..).map(Op).zip(self.phase.acks.clone()).collect();
+        for (op, holders) in unacked {
+            if holders.len() >= self.quorums.replication {
+                continue;
+            }
+            let Some(prepare) = self.log.prepare(op).map(Rc::clone) else {
+                continue;
+            };
+            for to in (0..self.roster.replica_count).map(ReplicaId) {
+                if to != self.roster.replica && !holders.contains(to) {
+                    let message = Message::Prepare {
+                        prepare: Rc::clone(&prepare),
+                        commit_max: self.commit_max,
+                    };
+                    self.send(to, message, ctx);
+                }
+            }
+        }
+    }
+
+    pub(super) fn on_heartbeat_due(&mut self, ctx: &mut Context<'_>) {
+        if self.status != Status::Normal || !self.is_primary() {
+            return;
+        }
+        self.timers
+            .start(Timer::Heartbeat, self.knobs.heartbeat_ticks);
+        if self.phase.has_abdicated || !self.is_durable() {
+            return;
+        }
+        ctx.note(Note::TimerFired {
+            timer: Timer::Heartbeat,
+        });
+        self.broadcast(
+            &Message::Commit {
+                commit_max: self.commit_max,
+            },
+            ctx,
+        );
+    }
+
+    /// Nothing commits: a primary that hears no acks keeps everyone loyal to no use, and so does one that
+    /// takes no requests, since its disk has no room for the checkpoint that would free slots.
+    pub(super) fn on_abdicate_due(&mut self, ctx: &mut Context<'_>) {
+        let is_idle = self.phase.acks.is_empty() && self.log.head() < self.journal_limit();
+        let gives_up = self.status == Status::Normal && self.is_primary() && !is_idle;
+        if gives_up && !self.skips(Mutation::NeverAbdicates, ctx) {
+            self.phase.has_abdicated = true;
+            ctx.note(Note::Abdicated {
+                view: self.view,
+                op: self.commit_max.next(),
+            });
+            // Its own vote may be the one that a view-change quorum lacks (n = 3 with one dead).
+            let ticks = self.knobs.abdicate_ticks;
+            self.vote_to_leave(LeaveCause::NothingCommits { ticks }, ctx);
+        }
+    }
+
+    /// Whether it leads and has stopped its heartbeats, since nothing commits.
+    #[must_use]
+    pub fn has_abdicated(&self) -> bool {
+        self.phase.has_abdicated
+    }
+
+    /// Holders of each op above `commit_max`, where it leads.
+    pub fn acks(&self) -> impl Iterator<Item = (Op, ReplicaSet)> + '_ {
+        let first = self.commit_max.0 + 1;
+        (first..).map(Op).zip(self.phase.acks.iter().copied())
+    }
+
+    // At a backup.
+
+    pub(super) fn on_prepare(
+        &mut self,
+        sender: Sender,
+        prepare: &Rc<Prepare>,
+        commit_max: Op,
+        ctx: &mut Context<'_>,
+    ) {
+        if !self.hears_primary(MessageKind::Prepare, sender, commit_max, ctx) {
+            return;
+        }
+        let op = prepare.header.op;
+        let head = self.log.head();
+        if op == head.next() {
+            let is_child = self.log.identity(head) == Some(prepare.header.parent);
+            if is_child || self.skips(Mutation::ParentUnchecked, ctx) {
+                self.append(sender, prepare, ctx);
+            } else {
+                let reason = Ignored::BrokenChain { op };
+                self.ignore(MessageKind::Prepare, Some(sender.replica), reason, ctx);
+            }
+        } else if op > head {
+            let reason = Ignored::Gap { op, head };
+            self.ignore(MessageKind::Prepare, Some(sender.replica), reason, ctx);
+            self.note_behind(op);
+        } else {
+            self.fill_or_ack_again(sender, prepare, ctx);
+        }
+        self.learn_commit(commit_max, ctx);
+    }
+
+    fn append(&mut self, sender: Sender, prepare: &Rc<Prepare>, ctx: &mut Context<'_>) {
+        if prepare.header.op > self.journal_limit() {
+            let slots = self.knobs.journal_slots;
+            let reason = Ignored::JournalFull { slots };
+            return self.ignore(MessageKind::Prepare, Some(sender.replica), reason, ctx);
+        }
+        ctx.note(Note::Appended {
+            op: prepare.header.op,
+            checksum: prepare.header.checksum,
+        });
+        self.append_and_write(prepare, ctx);
+    }
+
+    /// Puts the next entry into the log and journals it; whether it is the next one.
+    fn append_and_write(&mut self, prepare: &Rc<Prepare>, ctx: &mut Context<'_>) -> bool {
+        let is_next = self.log.append(Rc::clone(prepare));
+        if is_next {
+            self.phase.acks_owed.add(&prepare.header);
+            self.write_prepare(prepare, ctx);
+        } else {
+            self.break_rule("appends must be contiguous", prepare.header.op, ctx);
+        }
+        is_next
+    }
+
+    pub(super) fn write_prepare(&mut self, prepare: &Rc<Prepare>, ctx: &mut Context<'_>) {
+        ctx.effects.push(Effect::WritePrepare(Rc::clone(prepare)));
+        let has_slot =
+            prepare.header.op.0 <= self.checkpoint().0 + u64::from(self.knobs.journal_slots);
+        if !has_slot {
+            self.skips(Mutation::SlotsFreeAtCommit, ctx);
+        }
+        if self.status == Status::Normal && self.skips(Mutation::AckBeforeSync, ctx) {
+            self.send_ack(prepare.header.op, prepare.header.checksum, ctx);
+        }
+    }
+
+    fn fill_or_ack_again(&mut self, sender: Sender, prepare: &Rc<Prepare>, ctx: &mut Context<'_>) {
+        let op = prepare.header.op;
+        let checksum = prepare.header.checksum;
+        let is_known = self.log.identity(op) == Some(checksum);
+        // Only an identity known already may be filled in from a prepare: what is below the proof
+        // is repair's business.
+        let reason = match self.log.state(op) {
+            SlotState::Contained => Ignored::Contained {
+                op,
+                checkpoint: self.log.floor(),
+            },
+            _ if !is_known => Ignored::OtherIdentity { op },
+            SlotState::Held { .. } => Ignored::Duplicate { op },
+            SlotState::Known | SlotState::Missing => match self.take_body(prepare, false, ctx) {
+                Ok(()) => return,
+                Err(reason) => reason,
+            },
+        };
+        self.ignore(MessageKind::Prepare, Some(sender.replica), reason, ctx);
+        // A checkpoint contains what was committed, which is what this view's log has there.
+        if (is_known || op <= self.checkpoint()) && self.may_ack(op) {
+            self.send_ack(op, checksum, ctx);
+        }
+    }
+
+    /// Gives a hole its body and journals it, or says why not.
+    pub(super) fn take_body(
+        &mut self,
+        prepare: &Rc<Prepare>,
+        repair: bool,
+        ctx: &mut Context<'_>,
+    ) -> Result<(), Ignored> {
+        let op = prepare.header.op;
+        if op > self.journal_limit() {
+            let slots = self.knobs.journal_slots;
+            return Err(Ignored::JournalFull { slots });
+        }
+        if self.log.prepare(op).is_none() && self.skips(Mutation::OldNewsBelowHead, ctx) {
+            return Err(Ignored::Duplicate { op });
+        }
+        let mut filled = self.log.fill(prepare);
+        if filled == Err(Unfilled::OtherIdentity)
+            && self.log.prepare(op).is_none()
+            && self.skips(Mutation::AnyBodyFills, ctx)
+        {
+            filled = self.log.fill_with_any(prepare);
+        }
+        filled.map_err(|unfilled| match unfilled {
+            Unfilled::Duplicate => Ignored::Duplicate { op },
+            Unfilled::OtherIdentity => Ignored::OtherIdentity { op },
+            Unfilled::AboveHead => Ignored::Gap {
+                op,
+                head: self.log.head(),
+            },
+            Unfilled::BelowFloor => Ignored::Contained {
+                op,
+                checkpoint: self.log.floor(),
+            },
+        })?;
+        ctx.note(Note::Filled {
+            op,
+            checksum: prepare.header.checksum,
+            repair,
+        });
+        self.write_prepare(prepare, ctx);
+        self.prove(ctx);
+        self.execute(ctx);
+        self.finish_view_start(ctx);
+        Ok(())
+    }
+
+    pub(super) fn on_heartbeat(&mut self, sender: Sender, commit_max: Op, ctx: &mut Context<'_>) {
+        self.abdicate_if_behind(sender, commit_max, ctx);
+        if self.hears_primary(MessageKind::Commit, sender, commit_max, ctx) {
+            self.learn_commit(commit_max, ctx);
+            self.pass_heartbeat_on(ctx);
+        } else if sender.view < self.view {
+            self.left_behind = Some(sender.replica);
+        }
+    }
+
+    /// A heartbeat of the new primary may not reach a former one, and while no client asks that for anything,
+    /// nothing else tells it. What it hears from us makes it ask for the view.
+    fn pass_heartbeat_on(&mut self, ctx: &mut Context<'_>) {
+        let Some(to) = self.left_behind.take() else {
+            return;
+        };
+        if self.is_durable() && !self.skips(Mutation::HeartbeatNotPassedOn, ctx) {
+            let commit_max = self.commit_max;
+            self.send(to, Message::Commit { commit_max }, ctx);
+        }
+    }
+
+    /// Whether a message comes from the primary of our view and we follow it. Hearing the primary
+    /// withdraws a vote to leave, unless the primary has lost its log.
+    fn hears_primary(
+        &mut self,
+        kind: MessageKind,
+        sender: Sender,
+        commit_max: Op,
+        ctx: &mut Context<'_>,
+    ) -> bool {
+        let from = Some(sender.replica);
+        if sender.view < self.view {
+            let may_append =
+                kind == MessageKind::Prepare && self.status == Status::Normal && !self.is_primary();
+            if may_append && self.skips(Mutation::OldPrimaryHeard, ctx) {
+                return true;
+            }
+            let reason = Ignored::OlderView {
+                view: sender.view,
+                ours: self.view,
+            };
+            self.ignore(kind, from, reason, ctx);
+            return false;
+        }
+        if sender.view > self.view {
+            self.ask_newer(kind, sender, ctx);
+            return false;
+        }
+        if sender.replica != self.primary() {
+            self.ignore(kind, from, Ignored::NotFromPrimary, ctx);
+            return false;
+        }
+        if self.status != Status::Normal {
+            let reason = Ignored::WrongStatus {
+                status: self.status,
+            };
+            self.ignore(kind, from, reason, ctx);
+            return false;
+        }
+        self.phase.primary_life = sender.incarnation;
+        self.timers
+            .start(Timer::HeartbeatWait, self.knobs.heartbeat_wait_ticks);
+        self.watch_primary_commit(commit_max, ctx);
+        // Our vote may have completed a quorum.
+        self.status == Status::Normal
+    }
+
+    pub(super) fn learn_commit(&mut self, commit_max: Op, ctx: &mut Context<'_>) {
+        self.commit_max = self.commit_max.max(commit_max);
+        // The entry may have come after the news that it is committed.
+        self.execute(ctx);
+        if commit_max > self.log.head() {
+            self.note_behind(commit_max);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

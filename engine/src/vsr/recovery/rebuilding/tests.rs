@@ -1,0 +1,346 @@
+//! Wiped disks: who is asked, when a replica votes and acks again, what becomes of former votes.
+
+use std::rc::Rc;
+
+use crate::ids::{GROUP_PARTITION_0, Incarnation, Op, Process, ReplicaId, View};
+use crate::vsr::events::note::Note;
+use crate::vsr::events::reason::Ignored;
+use crate::vsr::io::Input;
+use crate::vsr::kind::MessageKind;
+use crate::vsr::message::{Frame, Lives, Message};
+use crate::vsr::quorum::Quorums;
+use crate::vsr::status::Status;
+use crate::vsr::testing::{Cluster, SMALL};
+
+fn wiped(cluster: &mut Cluster, r: u8) {
+    cluster.crash(r);
+    cluster.wipe(r);
+    cluster.restart(r);
+}
+
+fn acks_of(cluster: &Cluster, r: u8) -> usize {
+    let is_ack = |message: &Message| matches!(message, Message::PrepareOk { .. });
+    let sent = cluster.sent.iter();
+    sent.filter(|(from, _, _, message)| *from == r && is_ack(message))
+        .count()
+}
+
+fn is_normal(cluster: &Cluster, r: u8) -> bool {
+    cluster.at(r).status() == Status::Normal
+}
+
+#[test]
+fn a_wiped_backup_is_rebuilt_while_writes_go_on_and_acks_again() {
+    let mut cluster = Cluster::new(3);
+    cluster.warm(5);
+    wiped(&mut cluster, 2);
+    let acks = acks_of(&cluster, 2);
+    assert_eq!(cluster.at(2).status(), Status::Rebuilding);
+    cluster.write(0, 0);
+    assert!(cluster.run_until(1_000, |cluster| is_normal(cluster, 2)));
+    assert!(cluster.at(2).rebuilt() >= Some(Op(6)));
+    cluster.settle();
+    assert!(!cluster.disk_superblock(2).rebuilding);
+    cluster.write(0, 0);
+    cluster.run(200);
+    assert!(acks_of(&cluster, 2) > acks);
+    assert_eq!(cluster.at(2).commit_min(), Op(8));
+    cluster.assert_one_log();
+}
+
+#[test]
+fn nothing_is_acked_or_voted_before_the_aim_is_reached() {
+    let mut cluster = Cluster::new(3);
+    cluster.warm(5);
+    cluster.crash(2);
+    cluster.wipe(2);
+    for from in [0, 1] {
+        cluster.block(from, 2, MessageKind::RepairPrepare);
+    }
+    cluster.restart(2);
+    let acks = acks_of(&cluster, 2);
+    cluster.run(300);
+    cluster.crash(0);
+    cluster.run(3_000);
+    assert_eq!(cluster.at(2).status(), Status::Rebuilding);
+    assert!(!cluster.at(2).can_vote());
+    assert_eq!(acks_of(&cluster, 2), acks);
+    let voted = |(from, _, _, message): &(u8, u8, View, Message)| {
+        *from == 2 && matches!(message, Message::DoViewChange(_) | Message::StartViewChange)
+    };
+    assert!(!cluster.sent.iter().any(voted));
+    assert_eq!(cluster.at(1).view(), View(0), "one vote is no quorum");
+}
+
+#[test]
+fn one_answer_is_not_enough_and_the_primary_must_be_among_them() {
+    let mut cluster = Cluster::new(3);
+    cluster.warm(2);
+    cluster.crash(2);
+    cluster.wipe(2);
+    cluster.cut(1, 2);
+    cluster.restart(2);
+    cluster.run(400);
+    assert_eq!(cluster.at(2).status(), Status::Rebuilding);
+    assert!(cluster.notes.iter().any(|(r, note)| *r == 2
+        && matches!(
+            note,
+            Note::MessageIgnored {
+                reason: Ignored::RebuildUnsure { have: 1, need: 2 },
+                ..
+            }
+        )));
+    cluster.heal();
+    assert!(cluster.run_until(1_000, |cluster| is_normal(cluster, 2)));
+}
+
+#[test]
+fn a_life_is_on_disk_before_it_is_answered() {
+    let mut cluster = Cluster::new(3);
+    cluster.warm(1);
+    cluster.slow_disk(0);
+    wiped(&mut cluster, 2);
+    cluster.run(50);
+    let answered = |cluster: &Cluster| {
+        cluster.sent.iter().any(|(from, _, _, message)| {
+            *from == 0 && matches!(message, Message::RebuildAnswer { .. })
+        })
+    };
+    assert!(!answered(&cluster));
+    cluster.fast_disk(0);
+    cluster.run(200);
+    assert!(answered(&cluster));
+    assert_eq!(cluster.disk_superblock(0).lives[2], Incarnation(2));
+}
+
+#[test]
+fn a_vote_of_the_former_life_is_void() {
+    let mut cluster = Cluster::new(3);
+    cluster.warm(1);
+    // 2 votes for view 1 to nobody but 1, who gets it late.
+    cluster.hold(2, 1);
+    cluster.mute(2, 0);
+    cluster.crash(0);
+    cluster.run(700);
+    cluster.restart(0);
+    let has_voted = cluster.sent.iter().any(|(from, to, _, message)| {
+        (*from, *to) == (2, 1) && matches!(message, Message::DoViewChange(_))
+    });
+    wiped(&mut cluster, 2);
+    cluster.run(300);
+    cluster.heal();
+    cluster.run(4_000);
+    cluster.assert_one_log();
+    assert!(has_voted);
+    assert!(cluster.notes.iter().any(|(_, note)| matches!(
+        note,
+        Note::VoteVoid {
+            of: ReplicaId(2),
+            ..
+        }
+    )));
+}
+
+#[test]
+fn a_wiped_primary_of_three_is_replaced_and_rebuilt() {
+    let mut cluster = Cluster::new(3);
+    cluster.warm(3);
+    wiped(&mut cluster, 0);
+    let all = |cluster: &Cluster| (0..3).all(|r| is_normal(cluster, r));
+    assert!(cluster.run_until(5_000, all));
+    assert!(cluster.at(0).view() > View(0));
+    assert!(cluster.at(0).rebuilt() >= Some(Op(4)));
+    cluster.assert_one_log();
+}
+
+#[test]
+fn two_wiped_of_three_a_wiped_primary_of_two_and_one_alone_stall() {
+    for (count, who) in [(3, &[1_u8, 2][..]), (2, &[0]), (1, &[0])] {
+        let mut cluster = Cluster::new(count);
+        cluster.warm(2);
+        for &r in who {
+            wiped(&mut cluster, r);
+        }
+        cluster.run(5_000);
+        for &r in who {
+            assert_eq!(cluster.at(r).status(), Status::Rebuilding, "{count}");
+        }
+    }
+}
+
+#[test]
+fn a_rebuilding_that_is_cut_short_begins_again_and_a_second_wipe_takes_a_newer_life() {
+    let mut cluster = Cluster::new(3);
+    cluster.warm(4);
+    cluster.crash(2);
+    cluster.wipe(2);
+    cluster.block(0, 2, MessageKind::RepairPrepare);
+    cluster.block(1, 2, MessageKind::RepairPrepare);
+    cluster.restart(2);
+    cluster.run(300);
+    cluster.crash(2);
+    cluster.restart(2);
+    cluster.run(10);
+    assert_eq!(cluster.at(2).status(), Status::Rebuilding);
+    wiped(&mut cluster, 2);
+    cluster.heal();
+    assert!(cluster.run_until(2_000, |cluster| is_normal(cluster, 2)));
+    assert_eq!(cluster.disk_superblock(0).lives[2], Incarnation(4));
+}
+
+#[test]
+fn what_has_left_the_rings_comes_with_a_state() {
+    let mut cluster = Cluster::with_knobs(3, SMALL);
+    cluster.warm(3 * u64::from(SMALL.journal_slots));
+    wiped(&mut cluster, 2);
+    assert!(cluster.run_until(5_000, |cluster| is_normal(cluster, 2)));
+    assert!(cluster.at(2).checkpoint() > Op(0));
+    cluster.assert_one_log();
+}
+
+/// The last replica has left view 0 alone, its log is on its way to 1, and it is down with its disk
+/// wiped.
+fn with_a_late_vote(count: u8) -> (Cluster, Frame) {
+    let mut cluster = Cluster::new(count);
+    cluster.warm(1);
+    let last = count - 1;
+    cluster.hold(last, 1);
+    for r in (0..last).filter(|&r| r != 1) {
+        cluster.mute(last, r);
+    }
+    for r in 1..count {
+        cluster.block(0, r, MessageKind::Commit);
+        for to in (0..last).filter(|&to| to != r && r != last) {
+            cluster.block(r, to, MessageKind::StartViewChange);
+        }
+    }
+    let has_voted = |cluster: &Cluster| {
+        cluster.sent.iter().any(|(from, to, _, message)| {
+            (*from, *to) == (last, 1) && matches!(message, Message::DoViewChange(_))
+        })
+    };
+    assert!(cluster.run_until(700, has_voted));
+    let vote = cluster.take(last, 1, MessageKind::DoViewChange);
+    cluster.crash(last);
+    cluster.wipe(last);
+    cluster.mute(last, 1);
+    cluster.heal();
+    (cluster, vote)
+}
+
+/// Rebuilds a wiped replica by these alone.
+fn rebuilt_by(cluster: &mut Cluster, r: u8, answering: &[u8]) {
+    for other in (0..cluster.count()).filter(|other| *other != r && !answering.contains(other)) {
+        cluster.cut(r, other);
+    }
+    cluster.restart(r);
+    assert!(cluster.run_until(1_000, |cluster| is_normal(cluster, r)));
+    assert_eq!(cluster.at(r).view(), View(0));
+    cluster.heal();
+}
+
+/// The last is rebuilt by as few as may be, 1 among them; then 1 by as few others of those as may be.
+/// The op that a client is told of is held by the first alone.
+#[test]
+fn a_former_vote_is_void_to_one_that_recorded_the_life_and_was_wiped_itself() {
+    for count in [3, 5, 7, 9] {
+        let (mut cluster, vote) = with_a_late_vote(count);
+        let last = count - 1;
+        let need = usize::from(count - Quorums::of(count).view_change + 1);
+        let first = [&[0, 1][..], &[last - 1]].concat();
+        rebuilt_by(&mut cluster, last, &first[..need]);
+        cluster.crash(1);
+        cluster.wipe(1);
+        let others: Vec<u8> = (0..count).filter(|&r| r != 1).take(need).collect();
+        rebuilt_by(&mut cluster, 1, &others);
+        let holders = [&[0, last][..], &[last - 1]].concat();
+        let holders = &holders[..need];
+        for r in 0..count {
+            for holder in holders.iter().filter(|_| !holders.contains(&r)) {
+                cluster.cut(r, *holder);
+            }
+        }
+        let asked = cluster.write(0, 0);
+        cluster.settle();
+        assert_eq!(cluster.replies(&asked), 1, "{count}");
+        cluster.input(1, Input::Frame(vote));
+        cluster.run(300);
+        cluster.heal();
+        cluster.run(4_000);
+        cluster.assert_one_log();
+        for r in 0..count {
+            assert!(cluster.at(r).commit_min() >= Op(3), "{r} of {count}");
+        }
+        let is_void = |(r, note): &(u8, Note)| {
+            *r == 1 && matches!(note, Note::VoteVoid { of, .. } if *of == ReplicaId(last))
+        };
+        assert!(cluster.notes.iter().any(is_void), "{count}");
+    }
+}
+
+#[test]
+fn a_new_primary_takes_over_the_lives_that_it_was_brought() {
+    let mut cluster = Cluster::new(5);
+    cluster.warm(1);
+    cluster.crash(4);
+    cluster.wipe(4);
+    rebuilt_by(&mut cluster, 4, &[0, 1, 3]);
+    assert_eq!(cluster.disk_superblock(2).lives[4], Incarnation(0));
+    cluster.crash(0);
+    cluster.crash(1);
+    assert!(cluster.run_until(3_000, |cluster| is_normal(cluster, 2)
+        && cluster.at(2).is_primary()));
+    assert_eq!(cluster.disk_superblock(2).lives[4], Incarnation(2));
+}
+
+#[test]
+fn an_answer_does_not_count_once_its_author_was_wiped_too() {
+    let mut cluster = Cluster::new(5);
+    cluster.warm(1);
+    cluster.crash(4);
+    cluster.wipe(4);
+    cluster.isolate(4);
+    cluster.restart(4);
+    cluster.run(10);
+    let answer = |leads, lives: Lives| Message::RebuildAnswer {
+        answers: Incarnation(2),
+        leads,
+        lives: lives.into(),
+    };
+    let mut lives = Lives::default();
+    cluster.inject(1, 4, 0, answer(false, lives));
+    cluster.inject(2, 4, 0, answer(false, lives));
+    lives[1] = Incarnation(2);
+    cluster.inject(0, 4, 0, answer(true, lives));
+    let start = cluster.at(0).start_view(Incarnation(2));
+    cluster.inject(0, 4, 0, Message::StartView(Rc::new(start)));
+    let unsure = Ignored::RebuildUnsure { have: 2, need: 3 };
+    assert_eq!(cluster.ignored(4), [unsure]);
+}
+
+#[test]
+fn a_late_question_of_a_wiped_replica_topples_nobody_once_it_leads() {
+    let mut cluster = Cluster::new(3);
+    cluster.warm(2);
+    wiped(&mut cluster, 1);
+    assert!(cluster.run_until(1_000, |cluster| is_normal(cluster, 1)));
+    cluster.crash(0);
+    assert!(cluster.run_until(2_000, |cluster| cluster.leader() == Some(1)));
+    cluster.restart(0);
+    cluster.run(300);
+    for r in [0, 2] {
+        let frame = Frame {
+            group: GROUP_PARTITION_0,
+            from: Process::Replica(ReplicaId(1)),
+            to: Process::Replica(ReplicaId(r)),
+            replica_count: 3,
+            view: View(0),
+            incarnation: cluster.at(1).incarnation(),
+            message: Message::RequestRebuild,
+        };
+        cluster.input(r, Input::Frame(frame));
+    }
+    cluster.run(100);
+    assert_eq!(cluster.leader(), Some(1));
+    assert_eq!(cluster.at(2).view(), View(1));
+}

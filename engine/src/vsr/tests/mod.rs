@@ -1,0 +1,5 @@
+//! Tests that span several phases of the protocol.
+
+mod random_faults;
+mod reasons;
+mod replicated;

@@ -1,0 +1,109 @@
+//! Replacing a primary that has lost its log (protocol section 4).
+//!
+//! A disk that ignores fsync can lose a whole group. Its replica then creates the group again and leads
+//! view 0 with an empty log, and its heartbeats would prevent a view change forever.
+
+use crate::ids::Op;
+use crate::vsr::events::reason::LeaveCause;
+use crate::vsr::message::Message;
+use crate::vsr::replica::{Context, Replica, Sender};
+use crate::vsr::status::Status;
+
+/// The primary has reported a commit number below an op that it committed itself.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::vsr) struct PrimaryLag {
+    since_tick: u64,
+    /// What this backup had executed at that tick.
+    executed: Op,
+}
+
+impl Replica {
+    /// Tracks the commit number in a message from our primary, and votes to leave the view if it stays
+    /// behind ours. One such message proves nothing, because it may have been delayed.
+    pub(in crate::vsr) fn watch_primary_commit(&mut self, commit_max: Op, ctx: &mut Context<'_>) {
+        let now = self.timers.now();
+        self.phase
+            .primary_lag
+            .take_if(|lag| commit_max >= lag.executed);
+        if commit_max < self.commit_min && self.has_executed_of(self.view) {
+            self.phase.primary_lag.get_or_insert(PrimaryLag {
+                since_tick: now,
+                executed: self.commit_min,
+            });
+        }
+        let timeout = u64::from(self.knobs.heartbeat_wait_ticks);
+        if self
+            .phase
+            .primary_lag
+            .is_none_or(|lag| now < lag.since_tick + timeout)
+        {
+            return self.withdraw_vote(ctx);
+        }
+        let committed = self.commit_min;
+        // The primary's own vote may be needed for a quorum.
+        if self.is_durable() {
+            self.send(
+                self.primary(),
+                Message::Commit {
+                    commit_max: committed,
+                },
+                ctx,
+            );
+        }
+        self.vote_to_leave(LeaveCause::PrimaryBehind { committed }, ctx);
+    }
+
+    /// A primary's log contains every op committed in its view, so a backup that reports a later one proves
+    /// that the log was lost.
+    pub(in crate::vsr) fn abdicate_if_behind(
+        &mut self,
+        sender: Sender,
+        committed: Op,
+        ctx: &mut Context<'_>,
+    ) {
+        let leads = sender.view == self.view && self.is_primary() && self.status == Status::Normal;
+        if leads && committed > self.log.head() {
+            self.phase.has_abdicated = true;
+            self.vote_to_leave(LeaveCause::PrimaryBehind { committed }, ctx);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{converged, count_notes};
+    use crate::vsr::events::note::Note;
+    use crate::vsr::kind::MessageKind;
+    use crate::vsr::testing::Cluster;
+
+    #[test]
+    fn a_primary_that_lost_its_whole_group_is_replaced() {
+        let link = "v=1&act=100.lie.0_200.create.c0_1000.crash.0_1100.restart.0";
+        // With R2 down, the view change needs the vote of R0 itself.
+        for link in [link.to_owned(), format!("{link}_1400.crash.2")] {
+            let session = converged(&link, 3_000);
+            let votes = count_notes(&session, |_, note| {
+                matches!(
+                    note,
+                    Note::LeaveVoted {
+                        cause: LeaveCause::PrimaryBehind { .. },
+                        ..
+                    }
+                )
+            });
+            assert!(votes >= 2, "{link}");
+        }
+    }
+
+    #[test]
+    fn delayed_heartbeats_among_current_ones_cause_no_vote() {
+        let mut cluster = Cluster::new(3);
+        cluster.warm(3);
+        for _ in 0..20 {
+            cluster.run(60);
+            cluster.inject(0, 1, 0, Message::Commit { commit_max: Op(0) });
+        }
+        assert_eq!(cluster.count_sent(1, MessageKind::StartViewChange), 0);
+    }
+}

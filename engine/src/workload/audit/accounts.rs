@@ -1,0 +1,277 @@
+//! Who may log in with what, after each op of the metadata log: every login that a replica judged is
+//! judged again by it. People know their secrets by heart, so here, and only here, each hash is known by
+//! its secret. Must never hash anything, nor look into a replica.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::rc::Rc;
+
+use crate::ids::{Op, Tick, UserId};
+use crate::machine::metadata::Command;
+use crate::vsr::login::{LoginJudged, LoginRefusal, Proof};
+use crate::workload::model::metadata::{MetadataModel, TokenRow, UserRow};
+
+/// States that are kept: a replica that lags further behind is not looked at.
+const STATES_MAX: usize = 256;
+/// Secrets beyond which those that no state needs are let go.
+const SECRETS_MAX: usize = 1_024;
+/// Metadata ops after which a request that brought a secret is taken for lost.
+const LOST_AFTER_OPS: u64 = 512;
+/// How long a change is awaited once it was asked for.
+const CHANGE_TICKS: u64 = 20;
+
+/// The users and tokens of the metadata log, state by state.
+#[derive(Debug)]
+pub(in crate::workload) struct Accounts {
+    /// Secrets by their hashes.
+    secrets: BTreeMap<Rc<[u8]>, Secret>,
+    /// Ascending; never empty.
+    states: VecDeque<State>,
+    /// What somebody last asked to change, and when.
+    changing: Option<(Tick, Proof)>,
+    judged_again: u64,
+}
+
+#[derive(Debug)]
+struct Secret {
+    secret: Rc<[u8]>,
+    learnt_at: Op,
+}
+
+/// What there is from an op on.
+#[derive(Debug)]
+struct State {
+    from: Op,
+    users: Vec<UserRow>,
+    tokens: Vec<TokenRow>,
+}
+
+impl Accounts {
+    /// Those that the metadata log begins with.
+    pub(in crate::workload) fn new(model: &MetadataModel, root_password: &Rc<[u8]>) -> Self {
+        let mut accounts = Self {
+            secrets: BTreeMap::new(),
+            states: VecDeque::from([State::of(model, Op(0))]),
+            changing: None,
+            judged_again: 0,
+        };
+        for root in &model.users {
+            accounts.learn(&Rc::from(root.hash.as_slice()), root_password, Op(0));
+        }
+        accounts
+    }
+
+    /// Somebody thought of a secret, after so many ops.
+    pub(in crate::workload) fn learn(&mut self, hash: &Rc<[u8]>, secret: &Rc<[u8]>, learnt_at: Op) {
+        if self.secrets.len() >= SECRETS_MAX {
+            self.forget(learnt_at);
+        }
+        let secret = Rc::clone(secret);
+        self.secrets
+            .insert(Rc::clone(hash), Secret { secret, learnt_at });
+    }
+
+    fn forget(&mut self, now: Op) {
+        let states = &self.states;
+        let is_kept = |hash: &[u8]| states.iter().any(|state| state.holds(hash));
+        self.secrets
+            .retain(|hash, secret| secret.learnt_at.0 + LOST_AFTER_OPS > now.0 || is_kept(hash));
+    }
+
+    /// A client asks for something, perhaps for an end to what somebody may log in by.
+    pub(in crate::workload) fn asked(&mut self, now: Tick, body: &[u8]) {
+        let newest = self.newest();
+        let proof = match Command::decode(body) {
+            Ok(
+                Command::ChangePassword { user, .. }
+                | Command::UpdateUser { user, .. }
+                | Command::DeleteUser { user },
+            ) => {
+                let row = newest.users.iter().find(|row| row.id == user);
+                row.and_then(|row| self.by_password(row))
+            }
+            Ok(Command::DeleteToken { user, name }) => {
+                let mut rows = newest.tokens.iter();
+                let row = rows.find(|row| row.of == user && row.name == name);
+                row.and_then(|row| self.by_token(row))
+            }
+            _ => None,
+        };
+        if let Some(proof) = proof {
+            self.changing = Some((now, proof));
+        }
+    }
+
+    /// What lets somebody in and may be gone at any moment, as somebody asked for that a little ago.
+    pub(in crate::workload) fn changing(&self, now: Tick) -> Option<&Proof> {
+        let (since, proof) = self.changing.as_ref()?;
+        (now.0 <= since.0 + CHANGE_TICKS).then_some(proof)
+    }
+
+    /// The metadata log was executed up to an op.
+    pub(in crate::workload) fn follow(&mut self, executed: Op, model: &MetadataModel) {
+        let newest = self.newest();
+        if newest.users == model.users && newest.tokens == model.tokens {
+            return;
+        }
+        if self.states.len() == STATES_MAX {
+            self.states.pop_front();
+        }
+        self.states.push_back(State::of(model, executed));
+        self.changing = None;
+    }
+
+    /// What is wrong with the answer to a login, in words, or nothing.
+    pub(in crate::workload) fn difference(&mut self, judged: &LoginJudged) -> Option<String> {
+        let right = self.right_answer(judged)?;
+        self.judged_again += 1;
+        if right == judged.answer {
+            return None;
+        }
+        Some(format!(
+            "login #{} of C{} got {:?} after op {}; expected {right:?}",
+            judged.login.number, judged.login.client, judged.answer, judged.at
+        ))
+    }
+
+    /// Nothing, where that is not known any more.
+    fn right_answer(&self, judged: &LoginJudged) -> Option<Result<UserId, LoginRefusal>> {
+        let (before, now) = (self.state_at(judged.since)?, self.state_at(judged.at)?);
+        Some(match &judged.login.proof {
+            Proof::Password { name, password } => {
+                let (before, now) = (before.user(name), now.user(name));
+                let is_same = before.map(UserRow::login) == now.map(UserRow::login);
+                match now {
+                    _ if !is_same => Err(LoginRefusal::Changed),
+                    None => Err(LoginRefusal::UnknownUser),
+                    Some(row) if self.secret_of(&row.hash)? == password => Ok(row.id),
+                    Some(_) => Err(LoginRefusal::WrongPassword),
+                }
+            }
+            Proof::Token { token } => {
+                let is_it = |row: &&TokenRow| {
+                    self.secret_of(&row.hash)
+                        .is_some_and(|secret| secret == token)
+                };
+                let before = before.tokens.iter().find(is_it);
+                let now = now.tokens.iter().find(is_it);
+                let is_same = before.map(TokenRow::login) == now.map(TokenRow::login);
+                match now {
+                    _ if !is_same => Err(LoginRefusal::Changed),
+                    None => Err(LoginRefusal::UnknownToken),
+                    Some(row) if row.is_good(judged.now_micros) => Ok(row.of),
+                    Some(_) => Err(LoginRefusal::ExpiredToken),
+                }
+            }
+        })
+    }
+
+    fn state_at(&self, op: Op) -> Option<&State> {
+        let later = self.states.partition_point(|state| state.from <= op);
+        self.states.get(later.checked_sub(1)?)
+    }
+
+    fn newest(&self) -> &State {
+        self.states.back().expect("one state is always kept")
+    }
+
+    /// The secret of a hash, where somebody knows it.
+    pub(in crate::workload) fn secret_of(&self, hash: &[u8]) -> Option<&Rc<[u8]>> {
+        self.secrets.get(hash).map(|known| &known.secret)
+    }
+
+    /// Logins that were judged again.
+    pub(in crate::workload) fn judged_again(&self) -> u64 {
+        self.judged_again
+    }
+
+    /// What should let somebody in now.
+    pub(in crate::workload) fn good(&self, now_micros: u64) -> Vec<Proof> {
+        let state = self.newest();
+        let users = state.users.iter().filter_map(|row| self.by_password(row));
+        let tokens = state.tokens.iter().filter(|row| row.is_good(now_micros));
+        let tokens = tokens.filter_map(|row| self.by_token(row));
+        users.chain(tokens).collect()
+    }
+
+    /// What let somebody in until the user was deleted or renamed.
+    pub(in crate::workload) fn of_gone_users(&self) -> Vec<Proof> {
+        let (newest, states) = (self.newest(), self.states.iter());
+        let users = states.flat_map(|state| &state.users);
+        let gone = users.filter(|row| newest.user(&row.name).is_none());
+        gone.filter_map(|row| self.by_password(row)).collect()
+    }
+
+    /// What let somebody in until the token was deleted.
+    pub(in crate::workload) fn of_gone_tokens(&self) -> Vec<Proof> {
+        let (newest, states) = (self.newest(), self.states.iter());
+        let tokens = states.flat_map(|state| &state.tokens);
+        let is_there = |row: &TokenRow| newest.tokens.iter().any(|other| other.hash == row.hash);
+        let gone = tokens.filter(|row| !is_there(row));
+        gone.filter_map(|row| self.by_token(row)).collect()
+    }
+
+    /// What let somebody in until its time had passed.
+    pub(in crate::workload) fn of_expired_tokens(&self, now_micros: u64) -> Vec<Proof> {
+        let tokens = self.newest().tokens.iter();
+        let expired = tokens.filter(|row| !row.is_good(now_micros));
+        expired.filter_map(|row| self.by_token(row)).collect()
+    }
+
+    /// The names that there are now.
+    pub(in crate::workload) fn names(&self) -> Vec<Rc<str>> {
+        let users = self.newest().users.iter();
+        users.map(|row| Rc::from(row.name.as_str())).collect()
+    }
+
+    fn by_password(&self, row: &UserRow) -> Option<Proof> {
+        Some(Proof::Password {
+            name: Rc::from(row.name.as_str()),
+            password: Rc::clone(self.secret_of(&row.hash)?),
+        })
+    }
+
+    fn by_token(&self, row: &TokenRow) -> Option<Proof> {
+        let token = Rc::clone(self.secret_of(&row.hash)?);
+        Some(Proof::Token { token })
+    }
+}
+
+impl State {
+    fn of(model: &MetadataModel, from: Op) -> Self {
+        Self {
+            from,
+            users: model.users.clone(),
+            tokens: model.tokens.clone(),
+        }
+    }
+
+    fn user(&self, name: &str) -> Option<&UserRow> {
+        self.users.iter().find(|row| row.name == name)
+    }
+
+    fn holds(&self, hash: &[u8]) -> bool {
+        let is_of_user = self.users.iter().any(|row| row.hash == hash);
+        is_of_user || self.tokens.iter().any(|row| row.hash == hash)
+    }
+}
+
+impl UserRow {
+    /// What a login by password goes by.
+    fn login(&self) -> (UserId, &[u8]) {
+        (self.id, &self.hash)
+    }
+}
+
+impl TokenRow {
+    /// What a login by token goes by.
+    fn login(&self) -> (UserId, Option<u64>) {
+        (self.of, self.expiry_micros)
+    }
+
+    fn is_good(&self, now_micros: u64) -> bool {
+        self.expiry_micros.is_none_or(|expiry| now_micros < expiry)
+    }
+}
+
+#[cfg(test)]
+mod tests;

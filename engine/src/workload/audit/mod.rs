@@ -1,0 +1,7 @@
+//! Checks client replies and final replica state against the reference models.
+
+pub(super) mod accounts;
+pub(super) mod auditor;
+pub(super) mod auditors;
+pub(super) mod contents;
+pub(super) mod history;

@@ -1,0 +1,7 @@
+//! Reference models of the state machines. They share no code with `machine`.
+
+pub(super) mod metadata;
+pub(super) mod partition;
+pub(super) mod reference;
+pub(super) mod sequential;
+pub(super) mod sessions;

@@ -1,0 +1,225 @@
+//! The reference that a partition's answers are held against, written again in the plainest way. Must
+//! never share code with the partition beyond the form of bodies and results.
+
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+use crate::digest::checksum_bytes;
+use crate::ids::Checksum;
+use crate::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
+use crate::workload::ops::{CONSUMERS, Known};
+
+/// The messages at the end of a partition, by their checksums, and the consumers' offsets.
+#[derive(Debug)]
+pub(in crate::workload) struct PartitionModel {
+    /// Messages that may still be read.
+    retention: u64,
+    /// Those, and as many before them: a replica that lags may still hold older ones.
+    messages: VecDeque<(u64, Checksum)>,
+    next_offset: u64,
+    offsets: Vec<(u8, u64)>,
+    pinned: Vec<Checksum>,
+}
+
+/// The right answer to one command.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(in crate::workload) enum Expected {
+    Refused(Refusal),
+    Sent {
+        first: u64,
+        count: u32,
+    },
+    Stored,
+    Deleted,
+    /// By their checksums: when the answer comes, they may be gone from the partition.
+    Messages {
+        first: u64,
+        checksums: Rc<[Checksum]>,
+    },
+    Offset(Option<u64>),
+}
+
+impl PartitionModel {
+    pub(in crate::workload) fn new(retention: u32) -> Self {
+        Self {
+            retention: u64::from(retention),
+            messages: VecDeque::new(),
+            next_offset: 0,
+            offsets: Vec::new(),
+            pinned: Vec::new(),
+        }
+    }
+
+    /// Executes one body.
+    pub(in crate::workload) fn apply(&mut self, body: &[u8]) -> Expected {
+        let Ok(command) = Command::decode(body) else {
+            return Expected::Refused(Refusal::Undecodable);
+        };
+        match command {
+            Command::SendMessages { payloads } => {
+                let first = self.next_offset;
+                payloads.iter().for_each(|payload| self.add(payload));
+                self.pinned.extend(payloads.pinned().map(checksum_bytes));
+                Expected::Sent {
+                    first,
+                    count: payloads.count(),
+                }
+            }
+            Command::StoreOffset { consumer, offset } => {
+                let next = self.next_offset;
+                if offset >= next {
+                    return Expected::Refused(Refusal::OutOfRange { next });
+                }
+                self.offsets.retain(|(of, _)| *of != consumer);
+                self.offsets.push((consumer, offset));
+                Expected::Stored
+            }
+            Command::DeleteOffset { consumer } => {
+                let Some(place) = self.offsets.iter().position(|(of, _)| *of == consumer) else {
+                    return Expected::Refused(Refusal::UnknownConsumer);
+                };
+                self.offsets.remove(place);
+                Expected::Deleted
+            }
+            Command::Poll { from, count } => {
+                let first = from.max(self.oldest_readable());
+                let read = (0..u64::from(count)).map_while(|n| self.message(first.checked_add(n)?));
+                Expected::Messages {
+                    first,
+                    checksums: read.collect(),
+                }
+            }
+            Command::PollPinned => Expected::Messages {
+                first: 0,
+                checksums: self.pinned[self.pinned.len().saturating_sub(PINNED_MAX)..].into(),
+            },
+            Command::GetOffset { consumer } => Expected::Offset(self.offset(consumer)),
+            Command::NoteOffset { .. } | Command::GetNotedOffset { .. } => {
+                Expected::Refused(Refusal::Undecodable)
+            }
+        }
+    }
+
+    fn add(&mut self, payload: &[u8]) {
+        let message = (self.next_offset, checksum_bytes(payload));
+        self.messages.push_back(message);
+        self.next_offset += 1;
+        if self.messages.len() as u64 > 2 * self.retention {
+            self.messages.pop_front();
+        }
+    }
+
+    pub(in crate::workload) fn next_offset(&self) -> u64 {
+        self.next_offset
+    }
+
+    /// The offset of the oldest message that a partition of so many still gives out.
+    pub(in crate::workload) fn oldest_readable_of(&self, next_offset: u64) -> u64 {
+        next_offset - next_offset.min(self.retention)
+    }
+
+    fn oldest_readable(&self) -> u64 {
+        self.oldest_readable_of(self.next_offset)
+    }
+
+    pub(in crate::workload) fn keeps_nothing(&self) -> bool {
+        self.retention == 0
+    }
+
+    /// Whether what stood at an offset is forgotten here.
+    pub(in crate::workload) fn has_forgotten(&self, offset: u64) -> bool {
+        let known = self
+            .messages
+            .front()
+            .map_or(self.next_offset, |(at, _)| *at);
+        offset < known
+    }
+
+    /// Checksum of the message at an offset.
+    pub(in crate::workload) fn message(&self, offset: u64) -> Option<Checksum> {
+        let (known, _) = self.messages.front()?;
+        let place = usize::try_from(offset.checked_sub(*known)?).ok()?;
+        self.messages.get(place).map(|(_, checksum)| *checksum)
+    }
+
+    /// What an onlooker knows.
+    pub(in crate::workload) fn known(&self) -> Known {
+        let with_offset = (0..CONSUMERS).filter(|&consumer| self.offset(consumer).is_some());
+        Known {
+            first_offset: self.oldest_readable(),
+            next_offset: self.next_offset,
+            consumers: with_offset.fold(0, |bits, consumer| bits | 1 << consumer),
+        }
+    }
+
+    pub(in crate::workload) fn offset(&self, consumer: u8) -> Option<u64> {
+        let stored = self.offsets.iter().find(|(of, _)| *of == consumer);
+        stored.map(|(_, offset)| *offset)
+    }
+}
+
+impl Expected {
+    /// What is wrong with an answer, in words, or nothing.
+    pub(in crate::workload) fn difference(&self, result: &[u8]) -> Option<String> {
+        let Ok(answer) = Answer::decode(result) else {
+            return Some(format!("malformed {}-byte reply", result.len()));
+        };
+        let given = match answer {
+            Answer::Refused(refusal) => Self::Refused(refusal),
+            Answer::Sent { first, count } => Self::Sent { first, count },
+            Answer::Stored => Self::Stored,
+            Answer::Deleted => Self::Deleted,
+            Answer::Messages { first, payloads } => {
+                if let Some(wrong) = self.wrong_message(first, payloads) {
+                    return Some(wrong);
+                }
+                Self::Messages {
+                    first,
+                    checksums: payloads.iter().map(checksum_bytes).collect(),
+                }
+            }
+            Answer::Offset(offset) => Self::Offset(offset),
+            Answer::Noted { .. } => {
+                return Some("an in-memory offset, which is not in the log".to_owned());
+            }
+        };
+        (given != *self).then(|| format!("{}; expected {}", given.words(), self.words()))
+    }
+
+    fn wrong_message(&self, given_first: u64, payloads: Payloads<'_>) -> Option<String> {
+        let Self::Messages { first, checksums } = self else {
+            return None;
+        };
+        if given_first != *first {
+            return None;
+        }
+        let given = payloads.iter().zip(checksums.iter());
+        for ((payload, checksum), offset) in given.zip(*first..) {
+            if *checksum != checksum_bytes(payload) {
+                let text = String::from_utf8_lossy(payload);
+                return Some(format!(
+                    "a message that was not written at offset {offset}: {text:?}"
+                ));
+            }
+        }
+        None
+    }
+
+    fn words(&self) -> String {
+        match self {
+            Self::Refused(Refusal::Undecodable) => "a malformed-command error".to_owned(),
+            Self::Refused(Refusal::OutOfRange { next }) => {
+                format!("an out-of-range error (next offset {next})")
+            }
+            Self::Refused(Refusal::UnknownConsumer) => "an unknown-consumer error".to_owned(),
+            Self::Sent { first, count } => format!("{count} sent at offset {first}"),
+            Self::Stored => "stored".to_owned(),
+            Self::Deleted => "deleted".to_owned(),
+            Self::Messages { first, checksums } => {
+                format!("{} read at offset {first}", checksums.len())
+            }
+            Self::Offset(Some(offset)) => format!("offset {offset}"),
+            Self::Offset(None) => "no offset".to_owned(),
+        }
+    }
+}

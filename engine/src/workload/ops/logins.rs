@@ -1,0 +1,54 @@
+//! Logins that clients make of their own accord: mostly with something that should be refused, outcome
+//! first, and now and then by another account that is there. What others ask meanwhile may still make
+//! them come out otherwise. Must never draw from a stream that requests are drawn from.
+
+use std::rc::Rc;
+
+use super::pick;
+use crate::prng::Rng;
+use crate::vsr::login::{LoginRefusal, Proof};
+use crate::workload::audit::accounts::Accounts;
+
+/// Share of logins that are aimed at a refusal, in percent.
+const REFUSED_PERCENT: u32 = 70;
+/// Refusals that can be aimed at whenever one likes.
+const REFUSALS: [LoginRefusal; 4] = [
+    LoginRefusal::UnknownUser,
+    LoginRefusal::WrongPassword,
+    LoginRefusal::UnknownToken,
+    LoginRefusal::ExpiredToken,
+];
+
+/// A drawn login.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum DrawnLogin {
+    /// The client goes by this account from now on.
+    Switch(Proof),
+    /// It tries this out, and stays who it is.
+    TryOut(Proof),
+}
+
+/// Draws one. Where nothing can come to the drawn refusal, a wrong password does.
+pub(in crate::workload) fn draw(
+    accounts: &Accounts,
+    now_micros: u64,
+    rng: &mut Rng,
+) -> Option<DrawnLogin> {
+    if rng.below(100) >= REFUSED_PERCENT {
+        return pick(&accounts.good(now_micros), rng).map(DrawnLogin::Switch);
+    }
+    let proof = match pick(&REFUSALS, rng)? {
+        LoginRefusal::UnknownUser => pick(&accounts.of_gone_users(), rng),
+        LoginRefusal::UnknownToken => pick(&accounts.of_gone_tokens(), rng),
+        LoginRefusal::ExpiredToken => pick(&accounts.of_expired_tokens(now_micros), rng),
+        LoginRefusal::WrongPassword | LoginRefusal::Changed => None,
+    };
+    let proof = match proof {
+        Some(proof) => proof,
+        None => Proof::Password {
+            name: pick(&accounts.names(), rng)?,
+            password: Rc::from(rng.next_u64().to_le_bytes()),
+        },
+    };
+    Some(DrawnLogin::TryOut(proof))
+}

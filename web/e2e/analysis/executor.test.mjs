@@ -1,0 +1,140 @@
+/** The Executor view: stepping by polls, picking a task, crashes, seed streams and injected bugs. */
+
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { resolve } from "node:path";
+import { after, test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { isClean } from "../axe.mjs";
+import { pictures } from "../harness.mjs";
+import { openHost } from "../host-page.mjs";
+import { Person } from "../person.mjs";
+
+const host = await openHost();
+after(() => host.close());
+
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+const CLI = process.env.WORKLOAD_FUZZ ?? resolve(ROOT, process.env.CARGO_TARGET_DIR ?? "target", "release/workload-fuzz");
+const PHONE = { hasTouch: true, viewport: { width: 320, height: 740 } };
+
+/** @param {string} url */
+function replayNatively(url) {
+  const { error, status, stdout } = spawnSync(CLI, ["replay", url, "--json"], { encoding: "utf8" });
+  assert.ifError(error);
+  return { status, stdout, report: JSON.parse(stdout) };
+}
+
+/** @param {string} link */
+async function open(link, query = "", options = {}) {
+  const person = await Person.calm(host.site, options);
+  await person.open(link, `?view=executor${query}`);
+  return person;
+}
+
+/** @param {Person} person @param {string} text */
+const see = (person, text) => person.page.locator("vsr-executor").getByText(text).first().waitFor();
+
+test("stepping by polls changes no hash, and the view shows the CLI's schedule hash", async () => {
+  const link = "v=1&story=hop&at=62";
+  const person = await open(link);
+  await see(person, "Tick 62, 7 polls");
+  await person.button("Previous poll").click({ clickCount: 10 });
+  await see(person, "Tick 61, poll 1 of 3");
+  await see(person, "forwarded Request to its owner, shard 2");
+  await person.button("Previous poll").click();
+  await person.button("Next poll").click({ clickCount: 4 });
+  await see(person, "Tick 62, poll 1 of 7");
+  await person.button("Drain outboxes").click();
+  await see(person, "Tick 62, 7 polls");
+  const { report } = replayNatively(link);
+  assert.equal((await person.place()).hash, report.hash);
+  assert.equal(await person.page.getByTestId("schedule-hash").innerText(), report.schedule_hash);
+  await person.close();
+});
+
+test("picking another task fires the borrow check, and the shared URL fails the same way in the CLI", async () => {
+  const failure = "must not be removed while a task borrows it";
+  const person = await open("v=1&story=borrow&mutations=M73&at=64", "&poll=65.2");
+  await see(person, "the seed picked it from 2 ready tasks");
+  await person.button("Run instead: R0 pump").click();
+  await see(person, failure);
+  await isClean(person, "the Executor view");
+  await person.page.screenshot({ path: `${pictures}executor-borrow.png` });
+  const { hash } = await person.place();
+  await person.button("Share").click();
+  const url = await person.page.getByRole("dialog").getByRole("textbox").first().inputValue();
+  assert.match(url, /poll=65\.2.*act=65\.pick\.2\.2/);
+  const { status, stdout, report } = replayNatively(url);
+  assert.notEqual(status, 0);
+  assert.ok(stdout.includes(failure), stdout);
+  assert.equal(report.hash, hash);
+
+  await person.page.goto("about:blank");
+  await person.page.goto(url);
+  await see(person, "you picked it from 2 ready tasks");
+  await see(person, failure);
+  await person.button("Run instead: R0 append g2 op 3").click();
+  await see(person, "the seed picked it");
+  assert.equal(await person.page.locator("vsr-executor").getByText(failure).count(), 0);
+  await person.close();
+});
+
+test("a crash lists what it dropped, and one stream is reseeded beside the original", async () => {
+  const person = await open("v=1&story=await&at=64");
+  await see(person, "append g0 op 3 (waiting for fsync). Unsynced writes: g0 op 3 prepare.");
+  await person.page.getByText("Seed streams").click();
+  await person.page.screenshot({ path: `${pictures}executor-crash.png` });
+  await person.button("Reseed and compare: network").click();
+  await person.page.locator("vsr-pair").waitFor();
+  assert.match((await person.place()).link, /act=64\.luck\.1\.network/);
+  await person.close();
+});
+
+test("a spinning task is reported as a failure, and the run goes on", async () => {
+  const person = await open("v=1&load=0&delay-mean=1&at=1");
+  await person.page.getByText("Inject an executor bug").click();
+  await person.page.getByRole("checkbox", { name: "Task that spins" }).click();
+  await see(person, "tasks must go idle within the poll budget");
+  await see(person, "100,000 of 100,000 used");
+  await person.button("Next poll").click();
+  await see(person, "poll 1 of");
+  await person.close();
+});
+
+test("the story path opens in the Executor view, which follows the cards", async () => {
+  const person = await Person.calm(host.site);
+  await person.open("v=1&at=1");
+  await person.button("Stories").click();
+  await person.page.getByText("One tick, poll by poll").click();
+  await see(person, "A poll runs one async task");
+  await person.page.locator("vsr-card button.main").click();
+  await see(person, "Tick 60,");
+  await person.page.locator("vsr-card button.main").click();
+  await see(person, "Tick 61, 2 polls");
+  await person.button("Previous poll").click({ clickCount: 2 });
+  await see(person, "Tick 61, poll 1 of 2");
+  await person.page.screenshot({ path: `${pictures}executor-story.png` });
+  assert.ok(await person.page.locator("vsr-card").getByText("A packet wakes a pump").isVisible());
+  await person.page.locator("vsr-card button.main").click();
+  await person.page.locator("vsr-card").getByText("Two tasks are ready at once").waitFor();
+  await see(person, "Tick 62, 5 polls");
+  await person.close();
+});
+
+test("the running task and the waits are shown with 1 and 4 shards, on a desktop, a phone and in an embed", async () => {
+  for (const [shards, story] of Object.entries({ 1: "tick", 4: "hop" })) {
+    for (const [name, options] of Object.entries({ desktop: {}, phone: PHONE })) {
+      const person = await open(`v=1&story=${story}&at=61`, "&poll=62.2", options);
+      await see(person, "running");
+      await see(person, "waiting for fsync");
+      await person.page.screenshot({ path: `${pictures}executor-${name}-${shards}.png` });
+      await person.close();
+    }
+    const { page, embed, close } = await host.post(`<vsr-playground id="v" story="${story}" show="executor"></vsr-playground>`, { reducedMotion: "reduce" });
+    await page.evaluate("v.seek(62)");
+    await embed.getByRole("button", { name: "Poll 2: R2" }).click();
+    await embed.getByText("the seed picked it from 2 ready tasks").waitFor();
+    await page.locator("#v").screenshot({ path: `${pictures}executor-embed-${shards}.png` });
+    await close();
+  }
+});

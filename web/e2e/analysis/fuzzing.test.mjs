@@ -1,0 +1,172 @@
+/** The Fuzz and Charts views: fuzzing with and without workers, shrinking, failure probability, latency and comparisons. */
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { isClean } from "../axe.mjs";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+/** @type {import("../harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+/** @param {Person} person @param {number} seeds @param {number} [first] */
+async function hunt(person, seeds, first = 1) {
+  const { page } = person;
+  const panel = page.getByRole("region", { name: "Fuzz seeds" });
+  for (const [name, value] of /** @type {const} */ ([["Seeds", seeds], ["First seed", first]])) {
+    await panel.getByLabel(name, { exact: true }).fill(String(value));
+    await panel.getByLabel(name, { exact: true }).press("Tab");
+  }
+  await panel.getByRole("button", { name: "Fuzz" }).click();
+  await panel.getByText("Finished.").waitFor({ timeout: 120_000 });
+  return panel;
+}
+
+test("a disabled rule fails seeds, which shrink to steps in words, a URL that verifies and a test", async () => {
+  const person = await Person.calm(site, { permissions: ["clipboard-read", "clipboard-write"] });
+  await person.open("v=1&seed=5&at=100");
+  await person.view("Fuzz");
+  await person.page.getByLabel("Disabled rule").selectOption("M25");
+  const panel = await hunt(person, 10);
+  await panel.getByText(/^\d+ of 10 seeds failed$/).waitFor();
+  await panel.getByRole("listitem").filter({ hasText: "Durability violated (I4)" }).getByRole("button", { name: "Shrink" }).click();
+  const finding = person.page.getByRole("region", { name: "Shrink" });
+  const summary = await finding.getByText(/^Seed \d+ shrank to \d+ steps\.$/).innerText({ timeout: 90_000 });
+  const steps = await finding.getByRole("listitem").allInnerTexts();
+  assert.ok(summary.endsWith(` ${steps.length} steps.`));
+  for (const step of steps) assert.match(step, /^At (tick \d+|the start): \w+ /);
+  await finding.getByText("was acknowledged and then lost").waitFor();
+  await isClean(person, "a shrunk failure", { part: ".scene" });
+  const clipboard = () => person.page.evaluate(() => navigator.clipboard.readText());
+  await finding.getByRole("button", { name: "Copy Rust test" }).click();
+  await finding.getByText("Copied.").waitFor();
+  assert.match(await clipboard(), /#\[test\]\nfn i\d+_holds_with_seed_\d+\(\)/);
+  await finding.getByRole("button", { name: "Copy URL" }).click();
+  await person.page.waitForFunction(async () => (await navigator.clipboard.readText()).includes("#v=1"));
+  const link = new URL(await clipboard()).hash.slice(1);
+  await person.close();
+
+  const friend = await Person.calm(site);
+  await friend.open(link);
+  await friend.page.getByText("verified", { exact: true }).waitFor();
+  await friend.page.getByRole("button", { name: /violated/ }).first().waitFor();
+  await friend.close();
+});
+
+test("where the browser refuses workers it hunts in slices, and the run goes on", async () => {
+  const person = await Person.calm(site);
+  await person.page.addInitScript(() => {
+    // @ts-expect-error: as a frame without an origin has it
+    window.Worker = class {
+      constructor() {
+        throw new DOMException("refused", "SecurityError");
+      }
+    };
+  });
+  await person.open("v=1&seed=5&at=100");
+  await person.view("Fuzz");
+  const panel = await hunt(person, 4);
+  await panel.getByText("4 seeds passed").waitFor();
+  await person.button("Play").click();
+  await person.page.waitForFunction(() => /** @type {any} */ (document.querySelector("vsr-app")).tick > 102);
+  await person.close();
+});
+
+test("a seed at which the engine itself fails is told of, and the hunt goes on past it", async () => {
+  const person = await Person.calm(site);
+  await person.page.addInitScript(() => {
+    Object.defineProperty(navigator, "hardwareConcurrency", { value: 2 });
+    const failing = 3;
+    window.Worker = class extends Worker {
+      /** @override @param {any} order */
+      postMessage(order) {
+        if (order?.kind !== "sweep" || order.first > failing || order.last < failing) return super.postMessage(order);
+        const fail = () => this.dispatchEvent(new ErrorEvent("error", { cancelable: true }));
+        if (!order.isSingle || order.first === failing) return void setTimeout(fail);
+        // It plays as far as the seed before.
+        const worker = /** @type {any} */ (this);
+        const hear = worker.onmessage;
+        worker.onmessage = (/** @type {MessageEvent} */ event) => (event.data.kind === "over" ? fail() : hear(event));
+        super.postMessage({ ...order, last: failing - 1 });
+      }
+    };
+  });
+  await person.open("v=1&seed=5&at=100");
+  await person.view("Fuzz");
+  const panel = await hunt(person, 6);
+  await panel.getByRole("heading", { name: "Engine crashed" }).waitFor();
+  await panel.getByText("1 of 6 seeds failed").waitFor();
+  await person.close();
+});
+
+test("a run that loses a write shrinks, and its estimate leads to the decisive action", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await person.open("v=1&story=a9&mutations=M02&at=1600");
+  await person.view("Fuzz");
+  await person.button("Shrink this run").click();
+  await page.getByRole("list", { name: "Steps" }).getByText("partition R0, R1 and R2 from R3 and R4").waitFor({ timeout: 60_000 });
+  await page.getByRole("button", { name: "Estimate", exact: true }).click();
+  const odds = page.getByRole("region", { name: "Failure probability" });
+  await odds.getByText("The probability jumps at tick 64 (story: partition R0, R1 and R2 from R3 and R4)").waitFor({ timeout: 60_000 });
+  await odds.getByRole("button", { name: "Go to tick 64" }).click();
+  await isClean(person, "an estimate over the timeline", { part: ".time" });
+  await person.stands();
+  assert.equal((await person.place()).tick, 64);
+  await odds.getByRole("button", { name: "Close the estimate" }).click();
+  await person.view("Fuzz");
+  assert.equal(await person.acts(page.getByRole("button", { name: "Reseed and play" })), "65.luck.1");
+  await person.close();
+});
+
+test("charts have axes that seek, and the slowest request leads to its messages", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await person.open("v=1&seed=211&replicas=5&faults=heavy&at=2400");
+  await person.view("Charts");
+  const charts = page.getByRole("group", { name: "Charts" });
+  await charts.getByText("440 ms to reach a quorum, 19.59 s to recover from a lost Reply").waitFor();
+  const latency = charts.getByRole("figure", { name: "Latency" });
+  await latency.getByText("simulated time (s)").waitFor();
+  assert.deepEqual(await latency.locator(".y").allTextContents(), ["0", "5", "10", "15", "20", "25"]);
+  const { link } = await person.place();
+  await latency.locator(".x").getByText("10").click();
+  await person.elsewhere(link);
+  assert.ok(Math.abs((await person.place()).tick - 1000) < 15);
+  await isClean(person, "charts", { part: ".scene" });
+  await charts.getByRole("button", { name: "20.15 s: C0, op 2" }).click();
+  // Where the pointer rests, the words of what lies there stand.
+  await page.mouse.move(0, 0);
+  await page.getByText(/^C0 waited 20.15 s for op 2: .* lost Reply/).waitFor();
+  await page.getByText("1.15 s skipped").waitFor({ state: "attached" });
+  await person.close();
+});
+
+test("two futures stand beside each other on one scale, with the first difference in words and in the log", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await person.open("v=1&seed=7&clients=2&load=0.1&at=600");
+  await page.keyboard.press("Shift+ArrowLeft");
+  await person.at(500);
+  await page.keyboard.press("1");
+  await person.acts(person.button("Crash replica 0"));
+  await person.seconds(1);
+  await page.getByRole("button", { name: /^Compare with branch \d+/ }).click();
+  const told = page.getByText(/^The runs diverge at tick 501: “You: crash R0” in the first run, .+ in the second/);
+  await told.waitFor();
+  // By now the run may be so far on that the log shows only later events.
+  await told.getByRole("button", { name: "tick 501" }).click();
+  await person.stands();
+  await page.locator("vsr-events li.parts").waitFor();
+  await person.view("Messages");
+  const diagram = page.getByRole("group", { name: "Messages over time" });
+  await diagram.getByText("runs diverge").waitFor();
+  await isClean(person, "two futures", { part: ".scene" });
+  await person.button("Close the comparison").click();
+  await told.waitFor({ state: "detached" });
+  await person.close();
+});

@@ -1,0 +1,126 @@
+/**
+ * Rules taken out, and what comes of it: several at once, each an act; a violation in the one red on stage, matrix and
+ * timeline, with its sentence and its tick; and a run that goes on past it. It must never ask the engine directly.
+ */
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { openSite } from "../harness.mjs";
+import { Person, QUICK } from "../person.mjs";
+
+/** @type {import("../harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+/** The next primary knows least: without the merge of logs it starts without a committed op. */
+const LOSES = "v=1&story=a3&mutations=M08";
+
+/** @param {Person} person */
+function rules(person) {
+  return person.page.getByRole("region", { name: "Rules" });
+}
+
+test("rules are taken out one by one, several at once, and each says what it is for", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await person.open(`v=1&seed=7&${QUICK}&at=204`);
+  await person.tab("Rules");
+  const boxes = rules(person).getByRole("checkbox");
+  await rules(person).waitFor();
+  for (const topic of await rules(person).locator("summary").all()) await topic.click();
+  const texts = await rules(person).getByRole("listitem").allInnerTexts();
+  assert.ok(texts.length >= 60);
+  for (const text of texts) assert.match(text, /\w+ .*\.\s+If disabled: .+Disable M\d\d/s);
+  assert.equal(await person.acts(rules(person).getByRole("checkbox", { name: /M03$/ })), "205.mutate.M03");
+  assert.equal(await person.acts(rules(person).getByRole("checkbox", { name: /M09$/ })), "206.mutate.M09");
+  await page.getByText("Rules disabled: M03, M09").waitFor();
+  assert.equal(await person.acts(rules(person).getByRole("checkbox", { name: /M03$/ })), "207.mutate.M03.off");
+  await page.getByText("Rule disabled: M09").waitFor();
+  await page.getByRole("searchbox").fill("disabled");
+  assert.equal(await boxes.count(), 1);
+  await page.getByRole("searchbox").fill("no such rule");
+  await page.getByText("Nothing matches this filter.").waitFor();
+  await person.close();
+});
+
+test("a violation stops the run, stands in red wherever it belongs, and the run goes on past it", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await person.open(`${LOSES}&at=560`);
+  assert.equal(await page.locator("vsr-timeline .bad").count(), 0);
+  await person.replica(1, ".*involved in a violation").waitFor({ state: "detached" });
+  const pace = page.getByRole("slider", { name: "Speed" });
+  await pace.fill("6");
+  await person.button("Play").click();
+  await person.replica(1, ".*involved in a violation").waitFor();
+  await person.button("Play").waitFor();
+  const said = await page.getByTestId("live").getByText(/^Op 3 \(C0's write, request #2\) was acknowledged and then lost: .* Paused at tick \d+\.$/).innerText();
+  const tick = Number(/tick (\d+)/.exec(said)?.[1]);
+  await page.locator("vsr-timeline .bad").waitFor();
+  assert.equal(await page.locator("vsr-timeline .bad").count(), 1);
+  await page.locator("vsr-matrix td.bad").first().waitFor();
+  await person.tab("Invariants");
+  const panel = page.getByRole("tabpanel");
+  await panel.getByText("R1 started view 1 with its head at op 2, but view 0 committed op 3").first().waitFor();
+  const row = person.log.getByRole("button", { name: new RegExp(`^${tick}.* I3 monotonic commits: R1 started view 1`) });
+  await person.tab("Events");
+  await person.button("Filter").click();
+  await page.getByRole("textbox", { name: "Search events" }).fill("monotonic");
+  await row.waitFor();
+  assert.equal(await person.log.getByRole("listitem").filter({ hasNotText: "monotonic" }).count(), 0);
+  await person.tab("Invariants");
+  await panel.getByRole("listitem").filter({ hasText: "Convergence I12" }).getByText("Checked: During the quiesce phase only.").waitFor();
+  await person.timeline.press("Home");
+  await person.at(0);
+  await page.keyboard.press("End");
+  await panel.getByRole("button", { name: `Go to tick ${tick}` }).first().click();
+  await person.at(tick);
+  await panel.getByRole("button", { name: "Continue the run" }).first().click();
+  await page.waitForFunction(() => /** @type {any} */ (document.querySelector("vsr-app")).tick > 700);
+  await person.button("Pause").click();
+  await person.close();
+});
+
+test("Break it names the lost write by its op, and every rule that it disables", async () => {
+  const person = new Person(await site.open(), site.url);
+  const { page } = person;
+  await person.open("v=1&seed=7&at=10");
+  await person.tab("Rules");
+  await page.getByRole("searchbox").fill("m1");
+  await rules(person).getByText("“Break it” also disables M25.").waitFor();
+  await person.button("Break it without M01").click();
+  const text = await page.getByRole("article", { name: "Story" }).getByText(/^Op 3 .* lost/).innerText({ timeout: 60_000 });
+  for (const rule of ["commit only with a quorum", "reply only after commit"]) assert.ok(text.includes(rule), text);
+  await page.locator("vsr-matrix td.bad").first().waitFor();
+  await person.button("Rules disabled: M01, M25").waitFor();
+  await person.close();
+});
+
+test("the same schedule with the rule in force violates nothing", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&story=a3&at=900");
+  assert.equal(await person.page.locator("vsr-timeline .bad").count(), 0);
+  assert.equal(await person.page.getByRole("button", { name: /involved in a violation/ }).count(), 0);
+  await person.close();
+});
+
+test("a clock is set by hand, ahead and behind, and says how far it is off", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await person.open(`v=1&seed=7&${QUICK}&at=204`);
+  await person.replica(2, "backup").click();
+  await person.button("Disk…").click();
+  const clock = page.getByRole("region", { name: "Clock" });
+  assert.equal(await person.acts(clock.getByRole("button", { name: "Set the clock of R2" })), "205.skew.2.500");
+  await clock.getByText("R2: 500 ms ahead").waitFor();
+  await clock.getByRole("spinbutton", { name: "Offset" }).fill("-500");
+  await clock.getByRole("spinbutton", { name: "Drift" }).fill("20");
+  assert.equal(await person.acts(clock.getByRole("button", { name: "Set the clock of R2" })), "206.skew.2.m500.d20");
+  await clock.getByText(/R2: \d+(\.\d+)? ms behind, gains 20 ppm/).waitFor();
+  await person.tab("Inspector");
+  await page.getByRole("region", { name: "Replica 2", exact: true }).getByText(/ms behind, gains 20 ppm/).waitFor();
+  await person.close();
+});

@@ -1,0 +1,103 @@
+/** `<vsr-playground>` behaves as HTML authors expect of a built-in element. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, test } from "node:test";
+import { frameOf, openHost, pressPlay, replica, STORY } from "../host-page.mjs";
+
+const host = await openHost();
+after(() => host.close());
+
+test("it follows its attributes before and after Play, and keeps its place when moved", async () => {
+  const { page, embed, answers, close } = await host.post('<vsr-playground id="v" story="a1"></vsr-playground><div id="elsewhere"></div>');
+  await embed.getByRole("img").waitFor();
+  await page.evaluate('v.story = "a3"');
+  await embed.getByText("The new primary lacks a committed op").waitFor();
+  await page.evaluate("v.story = null; v.replicas = 5");
+  await embed.getByRole("img", { name: /(Replica |R)4/ }).waitFor();
+  assert.ok(!answers.some(({ address }) => /app\.js|wasm/.test(address)), "a change does not start it");
+
+  await pressPlay(embed);
+  await replica(embed, 4).waitFor();
+  await page.evaluate('v.setAttribute("seed", "9"); v.load = 0; v.seek(200); v.act("crash.0"); v.act("crash.1")');
+  await page.waitForFunction("/seed=9&replicas=5.*load=0&act=201.crash.0_202.crash.1&at=202/.test(v.state)");
+  await page.evaluate('v.caption = "שלום"; v.controls = "reset"; v.className = "wide"');
+  assert.equal(await embed.getByText("שלום").evaluate((caption) => getComputedStyle(caption).direction), "rtl");
+  await replica(embed, 1, "crashed").waitFor();
+
+  await page.evaluate("elsewhere.append(v)");
+  await replica(embed, 1, "crashed").waitFor();
+  await page.waitForFunction("v.status.tick === 202");
+  await page.evaluate('v.load("v=1&replicas=99")');
+  await embed.getByRole("alert").waitFor();
+  await replica(embed, 1, "crashed").waitFor();
+  await embed.getByRole("button", { name: "Reset" }).click();
+  await page.waitForFunction('v.status.tick === 0 && v.state.includes("seed=9") && !v.state.includes("act=")');
+  await close();
+});
+
+test("sizes, global and foreign attributes, an empty caption and a self-closed tag work as in HTML", async () => {
+  const { page, embed, close } = await host.post(`
+    <vsr-playground id="v" site="${host.site.url.slice(0, -1)}" seed="7" width="600" caption="" v-cloak _ngcontent-a1 translate="no" autoplay="false">Fallback</vsr-playground>
+    <vsr-playground id="styled" seed="7" style="height: 300px"></vsr-playground>
+    <vsr-playground id="gone" seed="7" hidden></vsr-playground>
+    <div><vsr-playground seed="8" /><p>Text after the tag</p></div>`);
+  assert.deepEqual(await page.evaluate("[v.offsetWidth, styled.offsetHeight, gone.offsetHeight, v.autoplay, v.innerText]"), [600, 300, 0, false, ""]);
+  assert.equal((await page.locator("#styled iframe").boundingBox())?.height, 300);
+  await page.getByText("Text after the tag").waitFor();
+  assert.equal(await embed.locator("#caption").textContent(), "");
+  await page.evaluate("v.autoplay = true");
+  await replica(embed, 0).waitFor();
+  assert.equal(await embed.getByRole("alert").count(), 0);
+  await close();
+});
+
+test("a wrapped story takes overrides, follows edits, and keeps its cards in the playground", async () => {
+  const { page, context, embed, close } = await host.post(`<vsr-playground id="v" at="64" seed="5"><pre>${STORY}</pre></vsr-playground>`, { reducedMotion: "reduce" });
+  await embed.getByText("Press Play to open tick 64").waitFor();
+  assert.equal(await embed.getByRole("img").count(), 0, "no cluster is passed off as that moment");
+  await page.evaluate("v.play(); v.pause()");
+  await page.waitForFunction("v.status?.steps === 2 && /seed=5&.*at=64&epoch=/.test(v.state)");
+  await page.evaluate('v.firstChild.textContent = v.textContent.replace("Committed", "Acknowledged"); v.step(2)');
+  await page.waitForFunction('v.status.title === "Acknowledged"');
+  const [tab] = await Promise.all([context.waitForEvent("page"), embed.getByRole("link", { name: "Open in the playground" }).click()]);
+  await tab.getByRole("heading", { name: "Acknowledged" }).waitFor();
+  await tab.goto(tab.url().slice(0, -20));
+  await tab.getByText("damaged or cut off").first().waitFor();
+  await close();
+});
+
+test("a story that MDX rendered to HTML plays", async () => {
+  const rendered = '<h1 id="mine">Mine</h1><p>Settings: <code>load=0&amp;retry=100</code></p><h2>Crash<a href="#crash">\u200b</a></h2><p>0.warm.1\na10.crash.0</p><p>R0 is down.</p>';
+  const { page, embed, close } = await host.post(`<vsr-playground id="v"><pre>${rendered}</pre></vsr-playground>`);
+  await page.evaluate("v.step(1)");
+  await replica(embed, 0, "crashed").waitFor();
+  await page.waitForFunction('v.status.title === "Crash" && v.state.includes("retry=100")');
+  await close();
+});
+
+test("an embed that was never scrolled to has its poster and caption in print", async () => {
+  const { page, embed, close } = await host.post('<div style="height: 20000px"></div><vsr-playground story="a3" caption="Printed"></vsr-playground>');
+  await page.emulateMedia({ media: "print" });
+  assert.equal(await embed.locator("#caption").textContent(), "Printed");
+  assert.match((await embed.locator("#picture svg").textContent()) ?? "", /primary/);
+  await close();
+});
+
+test("it plays in a cross-origin isolated page and in a sandbox, given the headers in `_headers`", async () => {
+  const lines = await readFile(new URL("../../_headers", import.meta.url), "utf8");
+  const siteHeaders = Object.fromEntries([...lines.matchAll(/^ +([\w-]+): (.*)$/gm)].map(([, name, value]) => [name, value]));
+  const { page, close } = await host.post(`<vsr-playground seed="7"></vsr-playground><p><iframe sandbox="allow-scripts" width="700" height="380" src="${host.site.url}embed.html#v=1&seed=7"></iframe></p>`);
+  await page.route("**", async (route) => {
+    const response = await route.fetch();
+    const added = response.url().startsWith(host.site.url) ? siteHeaders : { "Cross-Origin-Embedder-Policy": "require-corp" };
+    await route.fulfill({ response, headers: { ...response.headers(), ...added } });
+  });
+  await page.reload();
+  for (const embed of [frameOf(page), frameOf(page, "p")]) {
+    await pressPlay(embed);
+    await replica(embed, 0).waitFor();
+  }
+  await page.unrouteAll({ behavior: "wait" });
+  await close();
+});

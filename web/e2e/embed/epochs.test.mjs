@@ -1,0 +1,59 @@
+/** Embeds made by earlier releases keep playing, in the real archived builds under `dist/v/`. */
+
+import assert from "node:assert/strict";
+import { existsSync, readFileSync } from "node:fs";
+import { after, test } from "node:test";
+import { dist } from "../../tools/server.mjs";
+import { openHost, pressPlay, replica } from "../host-page.mjs";
+
+const host = await openHost();
+after(() => host.close());
+
+const needs = (/** @type {number} */ epoch) => ({ skip: !existsSync(`${dist}v/${epoch}/index.html`) && `the build of epoch ${epoch} is not in dist/v/${epoch}` });
+
+/** Copied from the Share dialog of that commit. @type {{ name: string, html: string }[]} */
+const snippets = JSON.parse(readFileSync(new URL("../data/embeds-ec2b105.json", import.meta.url), "utf8"));
+
+for (const { name, html } of snippets) {
+  test(`a snippet from ec2b105 plays: ${name}`, needs(2), async () => {
+    const { page, embed, close } = await host.post(html);
+    const send = (/** @type {object} */ command) => page.evaluate((fields) => frames[0]?.postMessage({ app: "vsr-playground", version: 1, ...fields }, "*"), command);
+    await page.evaluate('addEventListener("message", ({ data }) => (window["last_" + data.type] = data))');
+    const pin = /at=(\d+)&amp;epoch=2&amp;hash=(\w+)/.exec(html);
+    await embed.getByRole("img", { name: pin ? /crashed/ : /primary/ }).waitFor();
+    await pressPlay(embed);
+    if (pin) {
+      await page.waitForFunction(`window.last_status?.status.tick > ${pin[1]}`);
+      await send({ type: "seek", tick: Number(pin[1]) });
+      await page.waitForFunction(`window.last_state?.link.endsWith("epoch=2&hash=${pin[2]}")`);
+      await replica(embed.frameLocator("iframe"), 0, "crashed").click();
+    } else {
+      await page.waitForFunction('window.last_status?.status.title === "A write"');
+    }
+    await close();
+  });
+}
+
+test("an embed of epoch 2 obeys the element, and can move on to a current run", needs(2), async () => {
+  const { page, embed, close } = await host.post('<vsr-playground id="v" link="v=1&seed=7&epoch=2"></vsr-playground>');
+  await page.evaluate('v.seek(300); v.act("crash.0")');
+  await page.waitForFunction('v.state.includes("act=301.crash.0&at=301&epoch=2")');
+  await replica(embed.frameLocator('iframe[src*="/v/2/"]'), 0, "crashed").waitFor();
+  await page.evaluate("v.reset()");
+  await page.waitForFunction('v.status.tick === 0 && !v.state.includes("act=")');
+  await page.evaluate('v.load("v=1&replicas=5")');
+  await replica(embed, 4).waitFor();
+  assert.equal(await embed.locator("iframe").count(), 0);
+  await close();
+});
+
+test("an embed of epoch 1 plays on the current engine and links to the exact replay", needs(1), async () => {
+  const { page, context, embed, close } = await host.post('<vsr-playground id="v" link="v=1&seed=7&epoch=1"></vsr-playground>');
+  await pressPlay(embed);
+  await page.waitForFunction("v.status?.tick > 0");
+  await page.evaluate("v.seek(300)");
+  await page.waitForFunction("v.status.tick === 300");
+  const [tab] = await Promise.all([context.waitForEvent("page"), embed.getByRole("link", { name: "Open the exact replay" }).click()]);
+  await replica(tab.frameLocator('iframe[src*="/v/1/"]'), 0).waitFor();
+  await close();
+});

@@ -1,0 +1,100 @@
+/** What readers see and do inside an embed: controls, views, and story cards on a phone. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, test } from "node:test";
+import { dist } from "../../tools/server.mjs";
+import { openEmbedTab, openHost, pressPlay, replica } from "../host-page.mjs";
+
+const host = await openHost();
+after(() => host.close());
+
+const PHONE = { hasTouch: true, viewport: { width: 376, height: 900 }, reducedMotion: /** @type {const} */ ("reduce") };
+const ANY_CONTROL = /^(Crash|Restart|Partition|Clog|Heal|Send|Reset)\b/;
+
+test("a reader uses every control by touch, and the author can limit them", async () => {
+  const { page, embed, close } = await host.post('<vsr-playground id="v" seed="7"></vsr-playground>', PHONE);
+  await page.evaluate("v.seek(200)");
+  const button = (/** @type {string} */ name) => embed.getByRole("button", { name, exact: true });
+  /** @type {[RegExp, ...(string | number)[]][]} */
+  const steps = [
+    [/crash\.1/, "Crash", 1],
+    [/restart\.1/, "Restart", 1],
+    [/clog\.0to2/, "Clog", 0, 2],
+    [/cut\.0-12/, "Partition", 0, "Apply partition"],
+    [/cut.*heal/, "Heal"],
+    [/heal.*\.c0/, "Send"],
+    [/^v=1&seed=7&(at=0&)?epoch/, "Reset"],
+  ];
+  for (const [link, ...taps] of steps) {
+    if (taps[0] === "Send") await embed.getByRole("textbox").fill("hello");
+    for (const target of taps) await (typeof target === "number" ? replica(embed, target) : button(target)).tap();
+    await page.evaluate("v.pause()");
+    await page.waitForFunction(`${link}.test(v.state)`);
+  }
+
+  await page.evaluate('v.controls = "Crash"');
+  await button("Reset").waitFor({ state: "detached" });
+  assert.deepEqual(await embed.getByRole("button", { name: ANY_CONTROL }).allInnerTexts(), ["Crash"]);
+  await page.evaluate("v.controls = false");
+  await button("Crash").waitFor({ state: "detached" });
+  await replica(embed, 0).tap();
+  assert.equal(await embed.getByRole("button", { name: ANY_CONTROL }).count(), 0);
+  await close();
+});
+
+test("the views chosen in Share appear in the poster and in the running embed", async () => {
+  const author = await host.site.open({ reducedMotion: "reduce" });
+  await author.page.goto(`${host.site.url}#v=1&seed=7&act=300.crash.0&at=400`);
+  const code = await openEmbedTab(author.page);
+  for (const name of ["Logs", "Messages", "Charts", "Two runs side by side"]) await author.page.getByRole("checkbox", { name }).check();
+  await author.page.getByLabel("Format").selectOption("element");
+  await author.page.locator('iframe[src*="*compare."]').waitFor();
+  const { page, embed, close } = await host.post(await code());
+  await author.close();
+
+  for (const [name, text] of Object.entries({ logs: "op ", messages: "Prepare", charts: "Replies per second" })) await embed.getByRole("img", { name }).filter({ hasText: text }).waitFor();
+  assert.match((await embed.locator(".cluster > svg").getAttribute("aria-label")) ?? "", /crashed/);
+  assert.doesNotMatch((await embed.locator(".compare > svg").getAttribute("aria-label")) ?? "", /crashed/);
+  await pressPlay(embed);
+  await embed.getByRole("heading", { name: "No actions" }).waitFor();
+  const count = () => Promise.all(["stage", "matrix", "diagram", "charts"].map((tag) => embed.locator(`vsr-${tag}:visible`).count()));
+  assert.deepEqual(await count(), [2, 2, 1, 1]);
+  await page.evaluate('document.querySelector("vsr-playground").show = "logs"');
+  await embed.locator("vsr-pair").waitFor({ state: "detached" });
+  assert.deepEqual(await count(), [0, 1, 0, 0]);
+  await close();
+});
+
+test("every card of every built-in story fits at 360 px", async () => {
+  const stories = Object.keys(JSON.parse(await readFile(`${dist}stills.json`, "utf8")));
+  const { page, close } = await host.post('<vsr-playground id="v" seed="7"></vsr-playground>', PHONE);
+  const frame = page.frames()[1] ?? assert.fail("no frame");
+  assert.equal(await page.evaluate("v.offsetWidth"), 360);
+  let cards = 0;
+  for (const story of stories) {
+    await page.evaluate(`v.load("v=1&story=${story}&at=0")`);
+    await page.waitForFunction(`v.state.includes("story=${story}&")`);
+    // Backwards, because stepping to the next card plays there in real time.
+    for (let step = Number(await page.evaluate("v.status.steps")); step >= 0; step -= 1) {
+      await page.evaluate(`v.step(${step})`);
+      await page.waitForFunction(`v.status.step === ${step} && v.status.title !== ""`).catch(() => assert.fail(`card ${step} of ${story} never shows`));
+      await frame.waitForFunction(isCardWhole).catch(() => assert.fail(`card ${step} of ${story} is clipped`));
+      cards += 1;
+    }
+  }
+  assert.ok(cards > 200, `${cards} cards`);
+  await close();
+});
+
+/** Runs in the frame. */
+function isCardWhole() {
+  const layout = document.querySelector("vsr-embed");
+  const card = layout?.shadowRoot?.querySelector("vsr-card");
+  const parts = [...(card?.shadowRoot?.querySelectorAll("article, .words, .words h2, .words p, .answers button, .row button") ?? [])];
+  if (!layout || !card || parts.length === 0) return false;
+  const { bottom } = card.getBoundingClientRect();
+  const isInside = (/** @type {DOMRect} */ box) => box.height > 0 && box.left >= 0 && box.right <= innerWidth && box.bottom <= bottom + 1;
+  const overflows = (/** @type {Element} */ part) => part.scrollHeight > part.clientHeight + 1 || part.scrollWidth > part.clientWidth + 1;
+  return parts.every((part) => isInside(part.getBoundingClientRect())) && ![layout, ...parts].some(overflows);
+}

@@ -1,0 +1,213 @@
+/**
+ * The npm package and the recipes, run with the commands and files that the documentation gives.
+ *
+ * `VSR_ALL_RECIPES=1` adds Astro, and Hugo and mdBook, which must be on PATH. `VSR_BUILD_FROM_GIT=1` makes the install from git
+ * compile the site instead of reusing `dist/`.
+ */
+
+import assert from "node:assert/strict";
+import { exec } from "node:child_process";
+import { existsSync } from "node:fs";
+import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { after, before, test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { build } from "esbuild";
+import { codeFor } from "../../pure/share/snippets.js";
+import { NOTICES, notices } from "../../tools/notices.mjs";
+import { dist } from "../../tools/server.mjs";
+import { openSite } from "../harness.mjs";
+import { frameOf, pressPlay, replica, STORY } from "../host-page.mjs";
+
+/** @typedef {import("playwright-core").Page} Page */
+
+const repositoryUrl = new URL("../../../", import.meta.url);
+const repository = fileURLToPath(repositoryUrl);
+const hosting = await readFile(join(repository, "docs/hosting.md"), "utf8");
+const embedding = await readFile(join(repository, "docs/embedding.md"), "utf8");
+const [PACK = "", INSTALL = "", INSTALL_FROM_GIT = ""] = [...hosting.matchAll(/```sh\n(.*npm .*)\n/g)].map(([, command]) => command);
+const TSC = `"${join(repository, "web/node_modules/.bin/tsc")}" --strict --noEmit --module esnext --moduleResolution bundler`;
+const FENCED_STORY = `<vsr-playground site="/vsr/" at="64">\n\n\`\`\`markdown\n${STORY}\n\`\`\`\n\n</vsr-playground>\n`;
+const scratch = await mkdtemp(join(tmpdir(), "vsr-package-"));
+
+/** @param {string} command @param {string} cwd */
+async function sh(command, cwd, env = {}) {
+  const quiet = { npm_config_audit: "false", npm_config_update_notifier: "false", npm_config_prefer_offline: "true", ASTRO_TELEMETRY_DISABLED: "1" };
+  const { stdout } = await promisify(exec)(command, { cwd, env: { ...process.env, ...quiet, ...env }, maxBuffer: 1 << 26 }).catch((error) => {
+    throw new Error(`${error.message}\n${error.stdout}`);
+  });
+  return stdout;
+}
+
+before(async () => {
+  const tarball = (await sh(PACK, repository)).trim().split("\n").at(-1) ?? "";
+  await cp(join(repository, "web", tarball), join(scratch, tarball));
+  await rm(join(repository, "web", tarball));
+});
+after(() => rm(scratch, { recursive: true }));
+
+/** @param {Record<string, string>} files */
+async function newProject(files, dependencies = {}) {
+  const folder = await mkdtemp(join(scratch, "project-"));
+  for (const [path, text] of Object.entries({ "package.json": JSON.stringify({ private: true, type: "module", dependencies }), ...files })) {
+    await mkdir(dirname(join(folder, path)), { recursive: true });
+    await writeFile(join(folder, path), text);
+  }
+  return folder;
+}
+
+/**
+ * @param {string} name the recipe's heading
+ * @param {Record<string, string>} files what the project has besides the recipe's files
+ * @returns {Promise<string>} the project's folder
+ */
+async function followRecipe(name, files = {}, dependencies = {}) {
+  const section = embedding.split(/^#{2,3} /m).find((each) => each.startsWith(`${name}\n`)) ?? assert.fail(`no recipe for ${name}`);
+  const documented = [...section.matchAll(/^`(\S+)`:\n\n```\w+\n(.*?)```/gms)].map(([, path, text]) => [path, text]);
+  const folder = await newProject({ ...files, ...Object.fromEntries(documented) }, dependencies);
+  await sh(INSTALL.replace("path/to", ".."), folder);
+  await sh(/```sh\n(.*)/.exec(section)?.[1] ?? "", folder);
+  return folder;
+}
+
+/**
+ * Plays the embed on a site's front page and crashes the primary.
+ * @param {string} root
+ * @param {(page: Page, url: string) => Promise<unknown>} more
+ */
+async function crashReplicaIn(root, more = async () => {}) {
+  await writeFile(join(root, "favicon.ico"), "");
+  const site = await openSite({ root });
+  try {
+    const { page, close } = await site.open();
+    await page.goto(site.url);
+    const embed = frameOf(page);
+    await pressPlay(embed);
+    await embed.getByRole("button", { name: "Crash", exact: true }).click();
+    await replica(embed, 0).click();
+    await replica(embed, 0, "crashed").waitFor();
+    await page.evaluate('void (window.v = document.querySelector("vsr-playground"))');
+    await more(page, site.url);
+    await close();
+  } finally {
+    await site.close();
+  }
+}
+
+/** @param {Page} page */
+async function assertLoadIsSettingAndMethod(page) {
+  await page.evaluate("v.pause()");
+  await page.waitForFunction('v.state.includes("&load=0&")');
+  await page.evaluate('v.load("v=1&replicas=5")');
+  await replica(frameOf(page), 4).waitFor();
+}
+
+/** @param {Page} page @param {string} url */
+async function assertStoryPlays(page, url) {
+  await page.goto(url);
+  await frameOf(page).getByText("Slow backup").waitFor();
+  await page.evaluate('window.v = document.querySelector("vsr-playground"); v.step(2)');
+  await page.waitForFunction('v.status?.title === "Committed" && /load=0.*do=0.warm.1_a0.write.c0_when/.test(v.state)');
+  await frameOf(page).getByRole("button", { name: "Two of three" }).waitFor();
+}
+
+test("plain HTML: the package has its licences, imports without a DOM, and has DOM types", async () => {
+  const script = /```js\n(.*?)```/s.exec(embedding)?.[1]?.replace('playground");', 'playground")!;');
+  const folder = await followRecipe("Plain HTML", { "script.ts": `import "vsr-playground";\n${script}` });
+  for (const file of ["LICENSE", "README.md", "THIRD-PARTY-NOTICES.txt"]) assert.ok(existsSync(join(folder, "node_modules/vsr-playground", file)), file);
+  await sh(`node -e "import('vsr-playground')"`, folder);
+  await sh(`${TSC} script.ts`, folder);
+  await sh("npx vsr-playground copy vsr", folder);
+  await assert.rejects(sh("npx vsr-playground copy .", folder), /index.html would be overwritten/);
+  await crashReplicaIn(folder, async (page) => {
+    await page.evaluate(`document.body.innerHTML = '<vsr-playground site="/vsr" caption="No trailing slash"></vsr-playground>'`);
+    await frameOf(page).getByText("No trailing slash").waitFor();
+  });
+});
+
+test("packing fails without a built site", async () => {
+  await assert.rejects(sh(PACK, repository, { VSR_SITE: join(scratch, "empty") }), /Run `cargo xtask dist` first/);
+});
+
+test("the third-party notices match the dependencies", async () => {
+  assert.ok((await readFile(NOTICES, "utf8")) === notices(), "run `node web/tools/notices.mjs`");
+});
+
+test("the package installs from a git URL", { skip: !existsSync(join(repository, ".git")) && "this is not a git checkout" }, async () => {
+  const folder = await newProject({ "index.html": '<!doctype html><script src="vsr/embed.js"></script><vsr-playground seed="7"></vsr-playground>' });
+  await sh(INSTALL_FROM_GIT.replace("REPOSITORY_URL", repositoryUrl.href), folder, process.env.VSR_BUILD_FROM_GIT ? {} : { VSR_SITE: dist });
+  await sh("npx vsr-playground copy vsr", folder);
+  await crashReplicaIn(folder);
+});
+
+test("VitePress renders on the server, and plays a fenced story", async () => {
+  const story = `<script setup>\nimport "vsr-playground";\n</script>\n\n${FENCED_STORY}`;
+  const folder = await followRecipe("VitePress", { "story.md": story }, { vitepress: "1.6.4" });
+  await sh("npx vitepress build", folder);
+  await crashReplicaIn(join(folder, ".vitepress/dist"), async (page, url) => {
+    await assertLoadIsSettingAndMethod(page);
+    await assertStoryPlays(page, `${url}story.html`);
+  });
+});
+
+test("React compiles under strict TypeScript and passes its props", async () => {
+  const files = {
+    "public/index.html": '<!doctype html><main></main><script type="module" src="main.js"></script>',
+    "src/main.jsx": 'import { createRoot } from "react-dom/client"; import { Cluster } from "./Cluster"; createRoot(document.querySelector("main")).render(<Cluster />);',
+  };
+  const folder = await followRecipe("React", files, { react: "19.3.1", "react-dom": "19.3.1", "@types/react": "19.3.4" });
+  await sh(`${TSC} --jsx react-jsx src/Cluster.tsx`, folder);
+  await build({ absWorkingDir: folder, entryPoints: ["src/main.jsx"], outdir: "public", bundle: true, jsx: "automatic" });
+  await crashReplicaIn(join(folder, "public"), assertLoadIsSettingAndMethod);
+});
+
+test("reveal.js keeps its layout and its keys, and a hidden slide pauses", async () => {
+  await crashReplicaIn(await followRecipe("reveal.js", {}, { "reveal.js": "6.0.2" }), async (page) => {
+    assert.equal(await page.evaluate("v.offsetHeight"), 520, "the height that it has before it loads");
+    await page.keyboard.press("ArrowRight");
+    await page.waitForFunction('Reveal.getIndices().h === 1 && getComputedStyle(v.parentElement).opacity === "0"');
+    await page.waitForTimeout(1000);
+    const tick = await page.evaluate("v.status.tick");
+    await page.waitForTimeout(1000);
+    assert.equal(await page.evaluate("v.status.tick"), tick);
+    await page.keyboard.press("PageUp");
+    await page.waitForFunction(`v.status.tick > ${tick}`);
+  });
+});
+
+if (process.env.VSR_ALL_RECIPES) {
+  test("Astro plays embeds, and stories in MDX", async () => {
+    const script = '<script src="/vsr/embed.js"></script>\n\n';
+    const files = {
+      "astro.config.mjs": 'import mdx from "@astrojs/mdx"; export default { integrations: [mdx()] };',
+      "src/pages/fenced.mdx": script + FENCED_STORY,
+      "src/pages/pre.mdx": `${script}<vsr-playground>\n\n<pre>\n${STORY}\n</pre>\n\n</vsr-playground>\n`,
+    };
+    const folder = await followRecipe("Astro", files, { astro: "5", "@astrojs/mdx": "4" });
+    await sh("npx astro build", folder);
+    await crashReplicaIn(join(folder, "dist"), async (page, url) => {
+      for (const path of ["fenced/", "pre/"]) await assertStoryPlays(page, url + path);
+    });
+  });
+
+  test("mdBook plays embeds and a fenced story", async () => {
+    const folder = await followRecipe("mdBook", { "book.toml": "", "src/SUMMARY.md": "- [One](chapter.md)\n- [Two](story.md)\n", "src/story.md": FENCED_STORY });
+    await sh("mdbook build", folder);
+    await crashReplicaIn(join(folder, "book"), (page, url) => assertStoryPlays(page, `${url}story.html`));
+  });
+
+  test("Hugo plays embeds, and keeps a caption from Share as typed", async () => {
+    const caption = 'A "quote", &amp; `code` >}} and C:\\';
+    const [shortcode = "", call] = codeFor("hugo", { address: `/vsr/embed.html?${new URLSearchParams({ caption })}#v=1&seed=7`, caption, height: 420 }).split("\n\n");
+    const layout = "<!doctype html>{{ .Content }}";
+    const files = { "hugo.toml": "", "layouts/index.html": layout, "layouts/_default/single.html": layout, "layouts/shortcodes/vsr.html": shortcode, "content/shared.md": `---\n---\n${call}` };
+    const folder = await followRecipe("Hugo", files);
+    await sh("hugo", folder);
+    await crashReplicaIn(join(folder, "public"), async (page, url) => {
+      await page.goto(`${url}shared/`);
+      await page.getByTitle(caption, { exact: true }).contentFrame().getByText(caption).waitFor();
+    });
+  });
+}

@@ -1,0 +1,108 @@
+/**
+ * One tab in which many links are opened: each of them opens, steps back lead to the run before, and the memory of runs
+ * that were left comes back. It must never open a page anew between two links.
+ */
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { openSite } from "../harness.mjs";
+import { Person, QUICK } from "../person.mjs";
+
+/** @type {import("../harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+/** @param {Person} person */
+const fragment = (person) => person.page.evaluate(() => location.hash.slice(1));
+
+/**
+ * Puts a link into the address, as a press on a link does, and waits until its run is there.
+ * @param {Person} person
+ * @param {string} link
+ */
+async function goTo(person, link) {
+  await person.page.evaluate((hash) => {
+    location.hash = hash;
+  }, link);
+  const seed = /seed=(\d+)/.exec(link)?.[1] ?? "";
+  await person.page.waitForFunction((wanted) => {
+    const app = /** @type {any} */ (document.querySelector("vsr-app"));
+    return app.link.includes(`seed=${wanted}&`) && !app.isSeeking;
+  }, seed);
+}
+
+test("every link that is put into the address opens, also when the page is about to write there", async () => {
+  const person = new Person(await site.open(), site.url);
+  await person.open(`v=1&seed=1&${QUICK}`);
+  await person.write();
+  for (let seed = 2; seed <= 13; seed += 1) {
+    // The address is changed and the tab is busy until the page's next writing is due: that comes first then.
+    await person.page.evaluate((hash) => {
+      location.hash = hash;
+      const end = performance.now() + 600;
+      while (performance.now() < end);
+    }, `v=1&seed=${seed}&${QUICK}`);
+    await person.page.waitForFunction((wanted) => {
+      const app = /** @type {any} */ (document.querySelector("vsr-app"));
+      return app.link.includes(`seed=${wanted}&`) && !app.isSeeking;
+    }, seed);
+    assert.match(await fragment(person), new RegExp(`seed=${seed}&`));
+    await person.write();
+  }
+  await person.close();
+});
+
+test("the address carries a run once something was done in it, and steps back lead to the one before", async () => {
+  const person = await Person.calm(site);
+  const links = [`v=1&seed=3&${QUICK}&at=50`, `v=1&seed=4&${QUICK}&at=60`];
+  await person.open(links[0] ?? "");
+  await goTo(person, links[1] ?? "");
+  assert.equal(await fragment(person), links[1]);
+  await person.write();
+  await person.page.waitForFunction(() => /\.write\.c0&at=61&epoch=\d+&hash=/.test(location.hash));
+  const acted = await fragment(person);
+  await person.page.goBack();
+  await person.at(50);
+  assert.equal(await fragment(person), links[0]);
+  await person.page.goForward();
+  await person.at(61);
+  await person.page.getByText("verified", { exact: true }).waitFor();
+  assert.equal(await fragment(person), acted);
+
+  await person.tab("Run");
+  await person.page.getByRole("textbox", { name: "URL or command line" }).fill(`${site.url}#v=1&seed=5&${QUICK}&at=70`);
+  await person.button("Open").click();
+  await person.at(70);
+  assert.equal(await fragment(person), `v=1&seed=5&${QUICK}&at=70`, "a link opened by hand can be copied, too");
+  await person.page.goBack();
+  await person.at(61);
+  await person.close();
+});
+
+test("the memory of runs that were left comes back", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&seed=1&at=300");
+  const devtools = await person.page.context().newCDPSession(person.page);
+  /** Every memory of the engine that anything still holds. What packs images has one as well, small and for all runs. */
+  const held = async () => {
+    const { result: prototype } = await devtools.send("Runtime.evaluate", { expression: "WebAssembly.Memory.prototype" });
+    // Asking for objects collects what nobody holds first.
+    const { objects } = await devtools.send("Runtime.queryObjects", { prototypeObjectId: prototype.objectId ?? "" });
+    const { result } = await devtools.send("Runtime.callFunctionOn", {
+      objectId: objects.objectId ?? "",
+      functionDeclaration: "function () { return this.map((memory) => memory.buffer.byteLength); }",
+      returnByValue: true,
+    });
+    await devtools.send("Runtime.releaseObject", { objectId: objects.objectId ?? "" });
+    return /** @type {number[]} */ (result.value).filter((bytes) => bytes > 2 ** 20);
+  };
+  const before = await held();
+  assert.equal(before.length, 1);
+  for (let seed = 2; seed <= 41; seed += 1) await goTo(person, `v=1&seed=${seed}&at=300`);
+  const after = await held();
+  assert.equal(after.length, 1, `${after.length} memories, ${Math.round(after.reduce((sum, bytes) => sum + bytes, 0) / 2 ** 20)} MiB`);
+  await person.close();
+});

@@ -1,0 +1,85 @@
+/**
+ * What people take along from a run beside its link: pictures of it, and code for a post where the clipboard is refused; and a page
+ * that is older than its site. It must never judge how a picture looks.
+ */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, before, test } from "node:test";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+/** @type {import("../harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+/** @param {string} way */
+async function share(way) {
+  const person = await Person.calm(site);
+  await person.open("v=1&story=a1&at=640");
+  await person.button("Share").click();
+  await person.page.getByRole("tab", { name: way }).click();
+  return { person, page: person.page };
+}
+
+test("the moment is saved as a picture, of the stage or of the logs, for a post or a slide", async () => {
+  const { person, page } = await share("Image");
+  const save = async (/** @type {string} */ kind) => {
+    const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: `Save as ${kind}` }).click()]);
+    assert.equal(download.suggestedFilename(), `vsr-211-640.${kind.toLowerCase()}`);
+    return readFile(await download.path());
+  };
+  const drawing = (await save("SVG")).toString("utf8");
+  assert.match(drawing, /^<svg .*width="1200" height="675"/);
+  assert.match(drawing, />stale primary</);
+  assert.match(drawing, />Divergent logs: the latest view beats the longest log</);
+  const [which, size] = [page.locator("vsr-portrait select").nth(0), page.locator("vsr-portrait select").nth(1)];
+  await which.selectOption("logs");
+  await size.selectOption("slide");
+  assert.match((await save("SVG")).toString("utf8"), />R2<.*>view 1</);
+  const pixels = await save("PNG");
+  assert.deepEqual([pixels.readUInt32BE(16), pixels.readUInt32BE(20)], [1920, 1080]);
+  assert.ok(pixels.length > 20_000, `${pixels.length} bytes`);
+  await person.close();
+});
+
+test("what follows is recorded as a film, and then the moment is seen again", async () => {
+  const { person, page } = await share("Image");
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: /^Record/ }).click()]);
+  assert.equal(download.suggestedFilename(), "vsr-211-640.webm");
+  const film = await readFile(await download.path());
+  assert.equal(film.readUInt32BE(0), 0x1a45dfa3, "it begins as WebM does");
+  assert.ok(film.length > 20_000, `${film.length} bytes`);
+  await person.stands();
+  assert.equal((await person.place()).tick, 640);
+  await person.close();
+});
+
+test("where the clipboard is refused, the code for a post is selected instead", async () => {
+  const { person, page } = await share("Embed");
+  await page.evaluate(() => {
+    Object.defineProperty(navigator, "clipboard", { value: { writeText: () => Promise.reject(new DOMException("refused", "NotAllowedError")) } });
+    document.execCommand = () => false;
+  });
+  await page.getByRole("button", { name: "Copy code" }).click();
+  await page.getByText("Clipboard access was denied. The code is selected").waitFor();
+  const selected = await page.getByLabel("Code", { exact: true }).evaluate((field) => {
+    const { value, selectionStart, selectionEnd } = /** @type {HTMLTextAreaElement} */ (field);
+    return value.slice(selectionStart, selectionEnd);
+  });
+  assert.match(selected, /^<iframe /);
+  await person.close();
+});
+
+test("a page from before its site was built again never runs with the new engine", async () => {
+  const context = await site.browser.newContext();
+  const page = await context.newPage();
+  const emptyModule = Buffer.from([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0]);
+  await page.route("**/sim-wasm_bg.wasm*", (route) => route.fulfill({ contentType: "application/wasm", body: emptyModule }));
+  await page.goto(site.url);
+  await page.getByText("The site was updated since this page was loaded. Reload the page.").first().waitFor();
+  await context.close();
+});

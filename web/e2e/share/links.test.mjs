@@ -1,0 +1,230 @@
+/**
+ * Links: shared, opened elsewhere and verified; and every kind of broken one, with a message of its own beside a cluster
+ * that works. It must never repeat the engine's own tests of the grammar: here a person reads the words on the page.
+ */
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { openSite } from "../harness.mjs";
+import { Person, QUICK, replayer } from "../person.mjs";
+
+/** @type {import("../harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+/** @param {Person} person */
+const alert = (person) => person.page.getByRole("alert");
+
+/** @returns {Promise<string>} a fragment that a person made by clicks and copied from the share dialog */
+async function copied() {
+  const person = await Person.calm(site, { permissions: ["clipboard-read", "clipboard-write"] });
+  await person.open(`v=1&seed=7&${QUICK}&at=204`);
+  await person.replica(0, "primary").click();
+  await person.acts(person.button("Crash replica 0"));
+  await person.playUntil(person.replica(1, "primary, view 1"));
+  await person.button("Share").click();
+  const dialog = person.page.getByRole("dialog", { name: "Share this run" });
+  await dialog.getByRole("button", { name: "Copy URL" }).click();
+  await dialog.getByText("Copied.").waitFor();
+  const address = await person.page.evaluate(() => navigator.clipboard.readText());
+  assert.equal(address, await dialog.getByRole("textbox", { name: "URL" }).inputValue());
+  assert.ok(address.startsWith(`${site.url}#v=1&`), address);
+  assert.match(address, /[A-Za-z0-9]$/);
+  assert.match(await dialog.innerText(), new RegExp(`${address.length} characters`));
+  await dialog.getByRole("button", { name: "Close" }).click();
+  await person.close();
+  return address.slice(site.url.length + 1);
+}
+
+test("a copied link replays elsewhere and is verified; a changed one differs", async () => {
+  const link = await copied();
+  const replay = await replayer();
+  assert.equal(/hash=([0-9a-f]{16})/.exec(link)?.[1], replay(link));
+
+  const friend = await Person.calm(site);
+  await friend.open(link);
+  await friend.page.getByText("verified", { exact: true }).waitFor();
+  await friend.replica(0, "crashed").waitFor();
+  await friend.replica(1, "primary, view 1").waitFor();
+  assert.equal(await alert(friend).count(), 0);
+  assert.equal((await friend.place()).link, link);
+
+  const other = link.replace(/hash=(.)/, (_, digit) => `hash=${digit === "0" ? "1" : "0"}`);
+  await friend.open(other);
+  await alert(friend).getByText("The replay differs.").waitFor();
+  assert.equal(await friend.page.getByText("verified", { exact: true }).count(), 0);
+  await friend.close();
+});
+
+test("a link to a place inside a tick is verified there", async () => {
+  const person = await Person.calm(site);
+  await person.open(`v=1&seed=7&${QUICK}&at=204`);
+  for (let step = 0; step < 3; step += 1) {
+    const { link } = await person.place();
+    await person.button("Step one event").click();
+    await person.elsewhere(link);
+  }
+  const { link } = await person.place();
+  assert.match(link, /at=\d+\.\d+/);
+  await person.open(link);
+  await person.page.getByText("verified", { exact: true }).waitFor();
+  assert.equal((await person.place()).link, link);
+  await person.close();
+});
+
+/** What is wrong with each, and what its message must say. @type {[string, string, RegExp][]} */
+const BROKEN = [
+  ["a pair without a value", "v=1&seed", /URL: seed; expected key=value/],
+  ["an unknown key", "v=1&colour=red", /colour: unknown URL key; expected v, seed/],
+  ["a key given twice", "v=1&seed=1&seed=2", /seed: given twice, as 1 and as 2; expected one value/],
+  ["a seed over 2^64", "v=1&seed=18446744073709551616", /seed: 18446744073709551616; expected .*2\^64/],
+  ["a seed that is no number", "v=1&seed=lucky", /seed: lucky; expected a whole number/],
+  ["no replica", "v=1&replicas=0", /replicas: 0; expected .*1 to 9/],
+  ["ten replicas", "v=1&replicas=10", /replicas: 10; expected .*1 to 9/],
+  ["a probability over 1", "v=1&crash=1.5", /crash: 1\.5; expected a probability from 0 to 1/],
+  ["an act on a replica that does not exist", "v=1&act=9.crash.7", /act, action 9\.crash\.7: replica 7; expected .*0 to 2/],
+  ["an act cut off", "v=1&act=20.crash.1_31.cra", /act, action 2 \(31\.cra\): cra; expected a verb/],
+  ["a link cut off", "v=1&act=20.crash.", /act, action 1 \(20\.crash\): crash without arguments; expected one replica/],
+  ["a bad hash", "v=1&at=5&hash=12345", /hash: 12345; expected 16 hex digits/],
+  ["more than 16 KiB", `v=1&act=${"9.heal_".repeat(2500)}9.heal`, /URL: \d+ bytes; expected at most 16384/],
+  ["another form", "v=2&seed=1", /v: 2; expected v=1/],
+  ["no form", "seed=1", /v: missing; expected v=1/],
+  ["a mistyped key", "v=1&sede=5", /sede: unknown URL key; expected seed/],
+  ["no link at all", "hello", /hello/],
+];
+
+test("each broken link has its own message, beside a default cluster that works", async () => {
+  const person = await Person.calm(site);
+  /** @type {Set<string>} */
+  const messages = new Set();
+  for (const [what, link, words] of BROKEN) {
+    await person.open(link);
+    const banner = alert(person).filter({ hasText: "This run cannot be opened." });
+    await banner.waitFor();
+    const text = (await banner.innerText()).replace(/\s+/g, " ");
+    assert.match(text, words, what);
+    messages.add(text.replace(link, ""));
+    await person.replica(0, "primary, view 0").waitFor();
+    await person.replica(2, "backup, view 0").waitFor();
+    const act = await person.write();
+    assert.match(act, /\.write\.c0(\.queued)?$/, what);
+    await banner.getByRole("button", { name: "Close" }).click();
+    await banner.waitFor({ state: "detached" });
+  }
+  assert.equal(messages.size, BROKEN.length);
+  await person.close();
+});
+
+test("a link pasted into the run panel is opened, and a broken one refused in words", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1");
+  await person.tab("Run");
+  const field = person.page.getByRole("textbox", { name: "URL or command line" });
+  await field.fill("https://example.org/playground/#v=1&seed=99&at=40");
+  await person.button("Open").click();
+  await person.at(40);
+  assert.match((await person.place()).link, /seed=99&/);
+  await field.fill("v=1&seed=x");
+  await person.button("Open").click();
+  await alert(person).filter({ hasText: "seed: x; expected" }).waitFor();
+  await person.close();
+});
+
+test("a link opens as people paste, save and drop it, and what was left out is told", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1%26SEED%3D7%26at%3D50&fbclid=IwAR0x");
+  await person.page.getByText("ignored fbclid").waitFor();
+  assert.match((await person.place()).link, /seed=7&at=50/);
+
+  await person.tab("Run");
+  await person.page.getByRole("textbox", { name: "URL or command line" }).fill(`see <${site.url}#v=1&amp;seed=8&amp;at=60>, it is odd.`);
+  await person.button("Open").click();
+  await person.at(60);
+
+  /** As a shell of Windows saves it. */
+  const file = (/** @type {string} */ link) => Buffer.from(`\ufeff${site.url}#${link}\r\n`, "utf16le");
+  const input = person.page.getByLabel("Run or story file");
+  await input.setInputFiles({ name: "run.txt", mimeType: "text/plain", buffer: file("v=1&seed=9&at=70") });
+  await person.at(70);
+
+  const dropped = await person.page.evaluateHandle((bytes) => {
+    const data = new DataTransfer();
+    data.items.add(new File([new Uint8Array(bytes)], "run.txt", { type: "text/plain" }));
+    return data;
+  }, [...file("v=1&seed=10&at=80")]);
+  await person.page.locator("vsr-stage").dispatchEvent("drop", { dataTransfer: dropped });
+  await person.at(80);
+  const links = [];
+  for (const tick of [80, 70, 60, 50]) {
+    await person.at(tick);
+    links.push(/seed=(\d+)/.exec((await person.place()).link)?.[1]);
+    if (tick > 50) await person.page.goBack();
+  }
+  assert.deepEqual(links, ["10", "9", "8", "7"], "steps back lead through all of them");
+  await person.close();
+});
+
+/** @param {Person} person @param {string} name */
+const field = (person, name) => person.page.getByLabel(name, { exact: true });
+
+test("what is edited for another run starts nothing before Start, and then one run", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&seed=5&at=40");
+  await person.tab("Run");
+  const before = await person.place();
+  for (const [name, value] of /** @type {const} */ ([["Seed", "77"], ["Replicas, 1 to 9", "5"], ["Clients, 1 to 8", "3"]])) {
+    await field(person, name).fill(value);
+    await field(person, name).press("Tab");
+  }
+  await field(person, "Fault profile").selectOption("light");
+  await field(person, "Clients log in").check();
+  await person.seconds(1);
+  assert.equal(await field(person, "Seed").inputValue(), "77", "an edit outlives what goes on meanwhile");
+  assert.match((await person.place()).link, /^v=1&seed=5&at=140&/);
+  await person.button("Start").click();
+  await person.button("Pause").click();
+  assert.match((await person.place()).link, /^v=1&seed=77&replicas=5&clients=3&.*faults=light/);
+  const branches = person.page.getByRole("button", { name: /^seed 5, as opened|^seed 77/ });
+  assert.equal(await branches.count(), 2, "the run before, and this one");
+  await person.page.goBack();
+  await person.at(before.tick + 100);
+
+  await field(person, "Seed").fill("6");
+  await person.button("Discard changes").click();
+  assert.equal(await field(person, "Seed").inputValue(), "5");
+  await person.button("Random seed").click();
+  const thrown = await field(person, "Seed").inputValue();
+  assert.notEqual(thrown, "5");
+  await field(person, "Seed").press("Enter");
+  await person.button("Pause").click();
+  assert.ok((await person.place()).link.includes(`seed=${thrown}&`));
+  await person.close();
+});
+
+test("a bad number in the run panel is refused in words, and the run goes on as it was", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&seed=5&at=40");
+  await person.tab("Run");
+  for (const [name, value, words] of /** @type {const} */ ([
+    ["Seed", "18446744073709551616", /seed: .*2\^64/],
+    ["Seed", "seven", /seed: seven/],
+    ["Replicas, 1 to 9", "10", /replicas: 10; expected .*1 to 9/],
+    ["Clients, 1 to 8", "0", /clients: 0; expected .*1 to 8/],
+    ["Crash rate, per replica and tick", "1.5", /crash: 1\.5; expected a probability/],
+  ])) {
+    await field(person, name).fill(value);
+    await field(person, name).press("Enter");
+    await alert(person).filter({ hasText: words }).waitFor();
+    await person.button("Discard changes").click();
+    await alert(person).waitFor({ state: "detached" });
+  }
+  assert.match((await person.place()).link, /seed=5&/);
+  await field(person, "Seed").fill("18446744073709551615");
+  await person.button("Start").click();
+  await alert(person).waitFor({ state: "detached" });
+  assert.match((await person.place()).link, /seed=18446744073709551615&/);
+  await person.close();
+});

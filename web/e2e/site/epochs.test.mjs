@@ -1,0 +1,188 @@
+/**
+ * Links of other epochs: an earlier one is shown by its own build, in a frame; where that is not there, and for a newer
+ * one, the page says so. It must never take today's engine for an earlier one: the build comes from `dist/v/`.
+ */
+
+import assert from "node:assert/strict";
+import { copyFile, mkdir, readFile, rm, symlink } from "node:fs/promises";
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { after, before, test } from "node:test";
+import { epochsOnDemand } from "../../tools/epochs.mjs";
+import { dist } from "../../tools/server.mjs";
+import { openSite } from "../harness.mjs";
+import { Person, QUICK } from "../person.mjs";
+
+const EPOCH = (await readFile(new URL("../../../engine/epochs.txt", import.meta.url), "utf8")).trim().split("\n").length + 1;
+const EARLIER = join(dist, "v/1");
+const needsEarlier = { skip: existsSync(join(EARLIER, "index.html")) ? false : "the build of epoch 1 is not in dist/v/1" };
+
+/** @type {import("../harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+/**
+ * The same page without any earlier build beside it, and a server that is to make one.
+ * @param {string} name
+ * @param {(place: string) => Promise<void>} make puts the build there, or rejects with the reason
+ */
+async function siteThatMakes(name, make) {
+  const root = fileURLToPath(new URL(`../../build/${name}/`, import.meta.url));
+  await rm(root, { recursive: true, force: true });
+  await mkdir(join(root, "v"), { recursive: true });
+  for (const file of readdirSync(dist)) if (file !== "v") await symlink(join(dist, file), join(root, file));
+  return openSite({ root, bring: epochsOnDemand(root, (epoch) => make(join(root, "v", epoch))) });
+}
+
+/** @returns {Promise<string>} a link as the build of epoch 1 writes it */
+async function earlierLink() {
+  const folder = fileURLToPath(new URL("../../build/", import.meta.url));
+  await mkdir(folder, { recursive: true });
+  await copyFile(join(EARLIER, "sim-wasm.js"), join(folder, "sim-wasm-1.js"));
+  const glue = await import(new URL("../../build/sim-wasm-1.js", import.meta.url).href);
+  glue.initSync({ module: await readFile(join(EARLIER, "sim-wasm_bg.wasm")) });
+  const run = new glue.Playground(`v=1&seed=7&${QUICK}&act=101.crash.0`);
+  run.advance_ticks(220);
+  return run.link();
+}
+
+const PLAIN = `v=1&seed=7&${QUICK}&act=101.crash.0&at=220`;
+
+/** @param {Person} person */
+const frameOf = (person) => person.page.frameLocator("iframe");
+/** @param {Person} person */
+const fragment = (person) => person.page.evaluate(() => location.hash.slice(1));
+
+/**
+ * Waits until the address says something.
+ * @param {Person} person
+ * @param {RegExp} pattern
+ */
+async function addressSays(person, pattern) {
+  await person.page.waitForFunction((source) => new RegExp(source).test(location.hash), pattern.source);
+}
+
+test("a link of an earlier epoch is verified by its own build, which the address follows", needsEarlier, async () => {
+  const link = await earlierLink();
+  assert.match(link, /epoch=1/);
+  const person = await Person.calm(site);
+  await person.page.goto(`${site.url}#${link}`);
+  const frame = frameOf(person);
+  await frame.getByText("verified", { exact: true }).waitFor();
+  await frame.getByRole("button", { name: /^Replica 0, crashed/ }).waitFor();
+  await person.page.getByText(/Made with an earlier build/).waitFor();
+  assert.equal(await person.page.getByRole("button", { name: "Share" }).count(), 0, "today's page keeps out of the way");
+
+  await frame.getByRole("button", { name: /^Replica 0, crashed/ }).click();
+  await frame.getByRole("button", { name: "Restart replica 0", exact: true }).click();
+  await addressSays(person, /221\.restart\.0.*epoch=1/);
+  const copied = await fragment(person);
+  const friend = await Person.calm(site);
+  await friend.page.goto(`${site.url}#${copied}`);
+  await frameOf(friend).getByText("verified", { exact: true }).waitFor();
+  await friend.close();
+
+  await person.page.getByRole("link", { name: "Open in the current build" }).click();
+  await person.stands();
+  assert.equal(await person.page.locator("iframe").count(), 0);
+  assert.match((await person.place()).link, new RegExp(`restart\\.0&at=221&epoch=${EPOCH}`));
+  await person.page.goBack();
+  await frame.getByText("verified", { exact: true }).waitFor();
+  assert.equal(await fragment(person), copied);
+  await person.page.goForward();
+  await person.stands();
+  assert.match((await person.place()).link, new RegExp(`restart\\.0&at=221&epoch=${EPOCH}`));
+  await person.close();
+});
+
+test("the line above an earlier build takes its theme", needsEarlier, async () => {
+  const person = await Person.calm(site);
+  await person.page.goto(`${site.url}#${await earlierLink()}`);
+  const frame = frameOf(person);
+  await frame.getByRole("button", { name: "Theme: system" }).click();
+  await frame.getByRole("button", { name: "Theme: light" }).click();
+  await person.page.waitForFunction(() => document.documentElement.dataset.theme === "dark");
+  await frame.getByRole("button", { name: "Theme: dark" }).click();
+  await person.page.waitForFunction(() => document.documentElement.dataset.theme === "light");
+  await person.close();
+});
+
+test("a link of today opened inside an earlier build comes back to today's page", needsEarlier, async () => {
+  const person = await Person.calm(site);
+  await person.page.goto(`${site.url}#${await earlierLink()}`);
+  const frame = frameOf(person);
+  await frame.getByRole("tab", { name: "Run" }).click();
+  await frame.getByRole("textbox", { name: "Link of a run" }).fill(`v=1&seed=99&at=40&epoch=${EPOCH}`);
+  await frame.getByRole("button", { name: "Open", exact: true }).click();
+  await frame.getByRole("link", { name: `epoch ${EPOCH}` }).click();
+  await person.at(40);
+  assert.equal(await person.page.locator("iframe").count(), 0);
+  assert.match((await person.place()).link, /seed=99&/);
+  // The earlier build points below itself, where nothing is.
+  assert.match(person.complaints.splice(0).join("\n"), /404/);
+  await person.close();
+});
+
+test("where the earlier build cannot be had, today's plays the run, and says so with the reason", async () => {
+  const bare = await siteThatMakes("bare", async () => {
+    throw new Error("the page of epoch 1 is built from a commit that this shallow clone lacks");
+  });
+  const person = await Person.calm(bare);
+  await person.open(`${PLAIN}&epoch=1`);
+  const banner = person.page.getByRole("alert").filter({ hasText: "made with an earlier build, which this site does not host" });
+  await banner.getByText("The page of epoch 1 is built from a commit that this shallow clone lacks.").waitFor();
+  await person.replica(0, "crashed").waitFor();
+  assert.match((await person.place()).link, new RegExp(`at=220&epoch=${EPOCH}`));
+  await banner.getByRole("button", { name: "Close" }).click();
+  await banner.waitFor({ state: "detached" });
+  assert.equal(await person.page.getByRole("alert").count(), 0);
+  assert.match(person.complaints.splice(0).join("\n"), /^console error: .*404[^\n]*$/);
+  await person.close();
+  await bare.close();
+});
+
+test("while the site is still making the earlier build it says so, and the run opens when it is there", needsEarlier, async () => {
+  /** @type {() => void} */
+  let finish = () => {};
+  const slow = await siteThatMakes("slow", async (place) => {
+    await new Promise((resolve) => (finish = () => resolve(undefined)));
+    await symlink(EARLIER, place);
+  });
+  const person = await Person.calm(slow);
+  await person.page.goto(`${slow.url}#${await earlierLink()}`);
+  await person.page.getByText("The page of epoch 1 is being built, which takes a few minutes the first time.").waitFor();
+  assert.equal(await person.page.getByRole("link", { name: "Open in the current build" }).count(), 1);
+  finish();
+  await frameOf(person).getByText("verified", { exact: true }).waitFor();
+  assert.match(person.complaints.splice(0).join("\n"), /503/);
+  await person.close();
+  await slow.close();
+});
+
+test("a link of a newer epoch says so, and offers to reload", async () => {
+  const person = await Person.calm(site);
+  await person.open(`${PLAIN}&epoch=77&hash=0123456789abcdef`);
+  const banner = person.page.getByRole("alert").filter({ hasText: "made with a newer build" });
+  await banner.waitFor();
+  await person.replica(0, "crashed").waitFor();
+  assert.equal(await person.page.getByRole("alert").count(), 1, "that the hash is another goes without saying");
+  const [response] = await Promise.all([person.page.waitForResponse(site.url), banner.getByRole("button", { name: "Reload" }).click()]);
+  assert.equal(response.status(), 200);
+  await banner.waitFor();
+  await person.close();
+});
+
+test("a link without an epoch, or of today's, is played here and nothing is said", async () => {
+  const person = await Person.calm(site);
+  for (const link of [PLAIN, `${PLAIN}&epoch=${EPOCH}`]) {
+    await person.open(link);
+    await person.replica(0, "crashed").waitFor();
+    assert.equal(await person.page.getByRole("alert").count(), 0);
+    assert.equal(await person.page.locator("iframe").count(), 0);
+  }
+  await person.close();
+});

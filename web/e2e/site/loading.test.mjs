@@ -1,0 +1,57 @@
+/** What a visitor sees before the engine runs, and when it cannot be loaded. */
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+/** @type {import("../harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+test("title, image and progress show, and the engine downloads once, before the bundle arrives", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  let downloads = 0;
+  page.on("request", (request) => (downloads += Number(request.url().includes(".wasm"))));
+  /** @type {Promise<import("playwright-core").Route>} */
+  const bundle = new Promise((resolve) => void page.route("**/app.js*", resolve));
+  await page.goto(site.url, { waitUntil: "commit" });
+  await page.getByRole("heading", { name: "VSR Playground" }).waitFor();
+  await page.getByRole("img", { name: /cluster/ }).evaluate((image) => /** @type {HTMLImageElement} */ (image).decode());
+  await page.locator('progress[value="1"]').waitFor();
+  await (await bundle).continue();
+  await person.stands();
+  assert.equal(await page.locator("#loading").count(), 0);
+  assert.equal(downloads, 1);
+  await person.close();
+});
+
+test("a failed download is reported", async () => {
+  for (const file of ["**/app.js*", "**/*.wasm*"]) {
+    const { page } = await site.open();
+    await page.route(file, (route) => route.abort());
+    await page.goto(site.url);
+    assert.match(await page.getByRole("alert").innerText(), /Check your connection/);
+    await page.close();
+  }
+});
+
+test("without JavaScript the page asks for it", async () => {
+  const { page } = await site.open({ javaScriptEnabled: false });
+  await page.goto(site.url);
+  assert.ok(await page.locator("noscript p").isVisible());
+  assert.ok(await page.locator("progress").isHidden());
+  await page.close();
+});
+
+test("the engine loads without Web Crypto, as over plain HTTP", async () => {
+  const person = await Person.calm(site);
+  await person.page.addInitScript(() => Object.defineProperty(crypto, "subtle", { value: undefined }));
+  await person.open("v=1&at=10");
+  assert.equal((await person.place()).tick, 10);
+  await person.close();
+});

@@ -1,0 +1,95 @@
+/** The manual, hosted under a sub-path: links, search, embeds, and the page's links into it. */
+
+import assert from "node:assert/strict";
+import { mkdtemp, readdir, rm, symlink } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { termUrl } from "../../pure/manual.js";
+import { GLOSSARY } from "../../pure/words.js";
+import { dist } from "../../tools/server.mjs";
+import { isClean } from "../axe.mjs";
+import { openSite } from "../harness.mjs";
+
+let site, root, base;
+before(async () => {
+  root = await mkdtemp(join(tmpdir(), "vsr-manual-"));
+  await symlink(dist, join(root, "vsr"));
+  site = await openSite({ root });
+  base = `${site.url}vsr/`;
+});
+after(async () => {
+  await site?.close();
+  await rm(root, { recursive: true });
+});
+
+async function deadLinks(urls) {
+  const dead = [];
+  for (const url of new Set(urls)) {
+    const response = await fetch(url);
+    const text = await response.text();
+    const id = decodeURIComponent(new URL(url).hash.slice(1));
+    if (!response.ok || (id && !text.includes(` id="${id}"`))) dead.push(url);
+  }
+  return dead;
+}
+
+test("every docs page is in the manual, and no link is dead", async () => {
+  const sources = (await readdir(join(dist, "../docs"))).filter((name) => name.endsWith(".md"));
+  const pages = ["index.md", "architecture.md", "changelog.md", ...sources].map((name) => `${base}docs/${name.replace(/md$/, "html")}`);
+  const urls = [...pages, ...Object.keys(GLOSSARY).map((term) => base + termUrl(term))];
+  for (const page of pages) {
+    const html = await (await fetch(page)).text();
+    urls.push(...[...html.matchAll(/ (?:href|src)="([^"]+)"/g)].map(([, url]) => new URL(url, page).href));
+  }
+  assert.ok(urls.length > 500);
+  assert.deepEqual(await deadLinks(urls.filter((url) => url.startsWith(site.url))), []);
+});
+
+test("navigation and search work by touch", async () => {
+  const { page, close } = await site.open({ viewport: { width: 390, height: 844 }, hasTouch: true });
+  await page.goto(`${base}docs/`);
+  await isClean({ page }, "the manual");
+  await page.getByText("Contents", { exact: true }).first().tap();
+  await page.getByRole("navigation").getByRole("link", { name: "Glossary" }).tap();
+  await page.waitForURL(/glossary/);
+  await page.getByRole("searchbox").fill("<b>zzzz");
+  await page.getByText("No results for “<b>zzzz”").waitFor();
+  await page.getByRole("searchbox").fill("Crash-recovry");
+  await page.getByRole("region", { name: "Search results" }).getByRole("link").first().tap();
+  await page.waitForURL(/protocol\.html#6-crash-recovery/);
+  await close();
+});
+
+test("each protocol phase has an embed that plays", async () => {
+  const { page, close } = await site.open();
+  await page.goto(`${base}docs/protocol.html`);
+  const embeds = await page.locator("vsr-playground").all();
+  assert.equal(embeds.length, 8);
+  for (const embed of embeds) {
+    await embed.scrollIntoViewIfNeeded();
+    await embed.frameLocator("iframe").getByRole("button", { name: /^Play/ }).click();
+    await page.waitForFunction((element) => element.status?.tick > 0, await embed.elementHandle());
+    await embed.evaluate((element) => element.pause());
+  }
+  await close();
+});
+
+test("the header, glossary terms, invariants and rules link to the manual", async () => {
+  const { page, close } = await site.open({ reducedMotion: "reduce" });
+  await page.goto(`${base}#v=1&story=opening&at=24`);
+  const follow = async (link, url) => {
+    const [tab] = await Promise.all([page.context().waitForEvent("page"), link.click()]);
+    await tab.waitForURL(url);
+    await tab.close();
+  };
+  await follow(page.getByRole("link", { name: "Docs", exact: true }), `${base}docs/index.html`);
+  await page.locator("vsr-card vsr-term button").first().hover();
+  await follow(page.getByRole("link", { name: "Read more" }), /protocol\.html#/);
+  await page.getByRole("button", { name: "Invariants hold" }).click();
+  await follow(page.getByRole("link", { name: "I4", exact: true }), `${base}docs/invariants.html#i4`);
+  await page.getByRole("tab", { name: /^Rules/ }).click();
+  await page.getByLabel("Filter rules and timeouts").fill("M03");
+  await follow(page.getByRole("link", { name: "Docs for M03" }), `${base}docs/rules.html#m03`);
+  await close();
+});

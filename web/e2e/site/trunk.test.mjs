@@ -1,0 +1,63 @@
+/** Trunk builds and serves the same site as `cargo xtask`. */
+
+import assert from "node:assert/strict";
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { test } from "node:test";
+import { promisify } from "node:util";
+import { dist, serve } from "../../tools/server.mjs";
+import { openSite } from "../harness.mjs";
+
+const trunk = process.env.VSR_TRUNK ?? "trunk";
+const root = join(dist, "..");
+const golden = JSON.parse(await readFile(join(root, "golden.json"), "utf8")).find(({ name }) => name === "three-heavy");
+
+/** Other tests read dist/ meanwhile, so Trunk gets an output folder of its own. */
+async function outputFolder(t) {
+  const folder = await mkdtemp(join(tmpdir(), "vsr-trunk-"));
+  t.after(() => rm(folder, { recursive: true, force: true }));
+  // Trunk rejects NO_COLOR=1, the usual value.
+  return { folder, env: { ...process.env, NO_COLOR: "true", TRUNK_BUILD_DIST: folder } };
+}
+
+async function verifyGoldenUrl(page, url) {
+  await page.goto(`${url}#${golden.link}&at=${golden.ticks}&hash=${golden.hash}`);
+  await page.waitForFunction((hash) => document.querySelector("vsr-app").runHash === hash, golden.hash);
+  await page.getByText(/\bverified\b/i).first().waitFor();
+}
+
+test("`trunk build --release` builds the whole site, and a golden URL verifies on it", async (t) => {
+  const { folder, env } = await outputFolder(t);
+  await promisify(execFile)(trunk, ["build", "--release"], { cwd: root, env });
+  const list = async (site) => (await readdir(site, { recursive: true })).sort();
+  assert.deepEqual(await list(folder), await list(dist));
+  // The pages name their scripts and the engine by content hash.
+  for (const file of ["index.html", "embed.html", "embed.js"]) {
+    assert.equal(await readFile(join(folder, file), "utf8"), await readFile(join(dist, file), "utf8"), file);
+  }
+  const site = await openSite({ root: folder });
+  t.after(site.close);
+  const { page, close } = await site.open();
+  await verifyGoldenUrl(page, site.url);
+  await close();
+});
+
+test("`trunk serve` serves a site on which a golden URL verifies", async (t) => {
+  const { env } = await outputFolder(t);
+  const free = await serve();
+  await free.close();
+  const server = spawn(trunk, ["serve"], { cwd: root, env: { ...env, TRUNK_SERVE_PORT: free.port }, stdio: ["ignore", "pipe", "inherit"] });
+  const exited = once(server, "exit");
+  t.after(() => server.kill() && exited);
+  for await (const line of createInterface(server.stdout)) if (line.includes(free.url)) break;
+  server.stdout.resume();
+  const site = await openSite();
+  t.after(site.close);
+  await verifyGoldenUrl(await site.browser.newPage(), free.url);
+  assert.equal((await fetch(`${free.url}embed.js`)).status, 200);
+  assert.equal((await fetch(`${free.url}v/999/`)).status, 404);
+});

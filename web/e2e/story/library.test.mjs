@@ -1,0 +1,86 @@
+/** The shelf: a story found by hand and by keyboard, told, and broken. It must never wait for real seconds. */
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+/** @type {import("../harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+for (const [form, viewport, colorScheme] of /** @type {const} */ ([
+  ["wide", { width: 1440, height: 900 }, "light"],
+  ["phone", { width: 390, height: 844 }, "dark"],
+])) {
+  test(`a story is one press away, found and told on a ${form} page`, async () => {
+    const person = await Person.calm(site, { viewport, colorScheme });
+    const { page } = person;
+    await person.open("");
+    await person.button("Stories").click();
+    const shelf = page.getByRole("dialog", { name: "Stories" });
+    assert.ok((await shelf.getByRole("listitem").count()) >= 50);
+    await person.picture(`shelf-${form}`);
+    // The search has the focus: somebody types, and goes on by keyboard alone.
+    await page.keyboard.type("unclean leader election");
+    await page.keyboard.press("Tab");
+    await page.keyboard.press("Enter");
+    const card = page.getByRole("article", { name: "Story" });
+    await card.getByRole("button", { name: "Next" }).waitFor();
+    assert.match(await page.evaluate(() => location.hash), /story=a3/);
+    assert.equal(await card.getByRole("link", { name: "Apache Iggy #3824" }).getAttribute("href"), "https://github.com/apache/iggy/pull/3824");
+    await person.picture(`shelf-${form}-told`);
+    await person.close();
+  });
+}
+
+test("sections, tags and sources can be browsed by touch", async () => {
+  const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
+  await person.open("");
+  await person.button("Stories").tap();
+  const library = person.page.getByRole("dialog", { name: "Stories" });
+  await library.getByRole("button", { name: "Real bugs" }).tap();
+  assert.deepEqual((await library.getByRole("heading", { level: 3 }).allInnerTexts()).slice(0, 2), ["Start here", "Real bugs"]);
+  const heading = await library.getByRole("heading", { name: "Real bugs" }).boundingBox();
+  assert.ok(heading && heading.y > 0 && heading.y < 200, "the section is scrolled into view");
+  await library.getByRole("button", { name: "Search for torn write" }).first().tap();
+  await library.getByText("best match first").waitFor();
+  const best = library.getByRole("listitem").first();
+  assert.match(await best.innerText(), /Torn write or corruption/);
+  assert.match((await best.getByRole("link").getAttribute("href")) ?? "", /^https:\/\/www\.usenix\.org\//);
+  await person.picture("shelf-search");
+  await library.getByRole("button", { name: "Show all stories" }).tap();
+  await library.getByRole("heading", { name: "Start here" }).waitFor();
+  await person.close();
+});
+
+test("a rule leads to what breaks without it", async () => {
+  const person = new Person(await site.open(), site.url);
+  const { page } = person;
+  await person.open("");
+  await person.tab("Rules");
+  await page.locator("summary", { hasText: "View change" }).click();
+  await person.picture("shelf-rules");
+  await person.button("Break it without M08").click();
+  const card = page.getByRole("article", { name: "Story" });
+  await card.getByText("An invariant is violated.").waitFor({ timeout: 60_000 });
+  await card.getByText(/Op 3 .*request #2.* was acknowledged and then lost/).waitFor();
+  await person.picture("shelf-broken");
+  await person.close();
+});
+
+test("a search without results says so", async () => {
+  const person = await Person.calm(site);
+  await person.open("");
+  await person.button("Stories").click();
+  await person.page.keyboard.type("blockchain");
+  await person.page.getByText("No stories match.").waitFor();
+  // The first press empties the search, as everywhere.
+  await person.page.keyboard.press("Escape");
+  await person.page.keyboard.press("Escape");
+  await person.page.getByRole("dialog").waitFor({ state: "hidden" });
+  await person.close();
+});

@@ -1,0 +1,205 @@
+/**
+ * Stories that are told: by themselves, by hand, with a question, with an act in the middle, and as an author first writes them.
+ * It must never wait for real seconds: the page's clock is driven.
+ */
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+/** @type {import("../harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+const STORY = `\
+# The next primary knows least
+
+The primary dies right after its promise, and next in line is the one replica that never heard of it.
+
+Settings: \`clients=1&load=0&retry=100&delay-mean=1\`
+
+Rules: M08
+
+## Two of three hold the write
+
+    0.warm.1
+    filter.0to1.Prepare write.c0.to0
+    when-replied-c0-2.expect-r0-executed-c0-2
+
+Nothing with this write reaches replica 1. Replica 2 has it, so the client is told that it is *safe*.
+
+## Replica 0 dies
+
+    crash.0 filter.0to1.none
+
+Who can lead now?
+
+- [ ] Replica 2, which has the write
+- [x] Replica 1, whose turn it is
+
+## The promise holds
+
+    when-r1-primary-v1.expect-executed-c0-2
+
+Replica 1 asked 2 for its log, and fetched what it lacked before it began.
+`;
+
+/**
+ * Drops a text on the page as a file.
+ * @param {Person} person
+ * @param {string} text
+ * @param {string} name
+ */
+async function drop(person, text, name = "story.md") {
+  const data = await person.page.evaluateHandle(
+    ([content, as]) => {
+      const transfer = new DataTransfer();
+      transfer.items.add(new File([content ?? ""], as ?? "", { type: "text/markdown" }));
+      return transfer;
+    },
+    [text, name],
+  );
+  await person.page.dispatchEvent("vsr-app", "drop", { dataTransfer: data });
+}
+
+/** @param {Person} person */
+const cardOf = (person) => person.page.getByRole("article", { name: "Story" });
+
+/**
+ * Lets the page's own time pass until a card is there.
+ * @param {Person} person
+ * @param {string} title
+ * @param {number} ms at most
+ */
+async function passUntil(person, title, ms) {
+  const heading = cardOf(person).getByRole("heading", { name: title });
+  for (let passed = 0; passed < ms; passed += 250) {
+    if (await heading.isVisible()) return passed;
+    await person.page.clock.runFor(250);
+  }
+  throw new Error(`after ${ms} ms the story is not at “${title}”: ${await cardOf(person).innerText()}`);
+}
+
+test("a story that is dropped is told from its first card to its end without a touch", async () => {
+  const person = new Person(await site.open(), site.url);
+  await person.page.clock.install();
+  await person.open("v=1&load=0");
+  await person.page.clock.pauseAt(Date.now() + 60_000);
+  await drop(person, STORY);
+  await cardOf(person).getByRole("heading", { name: "The next primary knows least" }).waitFor();
+  assert.equal((await person.place()).tick, 0, "the title is read first");
+  await passUntil(person, "Two of three hold the write", 30_000);
+  const { tick } = await person.place();
+  await person.page.clock.runFor(2000);
+  assert.equal((await person.place()).tick, tick, "time holds at a card");
+  await passUntil(person, "Replica 0 dies", 30_000);
+  const thought = await passUntil(person, "The promise holds", 60_000);
+  assert.ok(thought > 10_000, "a question waits for an answer");
+  const end = await person.place();
+  await person.replica(1, "primary, view 1").waitFor();
+  await person.page.clock.runFor(20_000);
+  assert.equal((await person.place()).tick, end.tick, "a story ends");
+  await cardOf(person).getByRole("button", { name: "Replay" }).waitFor();
+  await person.close();
+});
+
+test("by hand a story goes on at once, and one card back shows the stage as it stood then", async () => {
+  const person = await Person.hasty(site);
+  await person.open("v=1&load=0");
+  await drop(person, STORY);
+  const card = cardOf(person);
+  const heading = (/** @type {string} */ name) => card.getByRole("heading", { name }).waitFor();
+  await heading("The next primary knows least");
+  await card.getByRole("button", { name: "Next" }).click();
+  await heading("Two of three hold the write");
+  const first = await person.place();
+  await person.page.locator("body").press("Space");
+  await heading("Replica 0 dies");
+  await person.replica(0, "crashed").waitFor();
+  await card.getByRole("button", { name: "Back" }).click();
+  await heading("Two of three hold the write");
+  assert.equal((await person.place()).hash, first.hash);
+  await person.replica(0, "primary, view 0").waitFor();
+  await card.getByRole("button", { name: "Next" }).click();
+  await heading("Replica 0 dies");
+  await card.getByRole("button", { name: "Replica 2, which has the write" }).click();
+  await card.getByText("Not quite.", { exact: true }).waitFor();
+  await card.getByRole("button", { name: "Next" }).click();
+  await card.getByRole("button", { name: "Skip ahead" }).click();
+  await heading("The promise holds");
+
+  await card.getByRole("button", { name: "Break it" }).click();
+  await heading("An invariant is violated.");
+  assert.match((await person.place()).link, /mutations=M08/);
+  await person.page.getByText(/^Violated: /).waitFor();
+  await card.getByRole("button", { name: "Restore the rule" }).click();
+  await heading("The next primary knows least");
+  assert.doesNotMatch((await person.place()).link, /mutations/);
+  await person.close();
+});
+
+test("who acts in the middle of a story has a run of their own, and a way back to the card", async () => {
+  const person = await Person.hasty(site);
+  await person.open("v=1&load=0");
+  await drop(person, STORY);
+  const card = cardOf(person);
+  await card.getByRole("button", { name: "Next" }).click();
+  await card.getByRole("heading", { name: "Two of three hold the write" }).waitFor();
+  const { hash } = await person.place();
+  await person.replica(2).click();
+  await person.acts(person.button("Crash replica 2"));
+  await card.getByRole("heading", { name: "You left the story." }).waitFor();
+  await person.seconds(1);
+  await card.getByRole("button", { name: "Back to the story" }).click();
+  await card.getByRole("heading", { name: "Two of three hold the write" }).waitFor();
+  assert.equal((await person.place()).hash, hash);
+  await card.getByRole("button", { name: "Next" }).click();
+  await card.getByRole("heading", { name: "Replica 0 dies" }).waitFor();
+  await person.replica(2, "backup, view 0").waitFor();
+  await person.close();
+});
+
+test("a story with a wrong line says which, tells the rest, and runs nothing of its author's", async () => {
+  const person = await Person.hasty(site);
+  await person.open("v=1&load=0");
+  const text = STORY.replace("crash.0 filter", "crassh.0 crash.0 filter").replace("*safe*", "<img src=x onerror=alert(1)>");
+  await drop(person, text);
+  const notice = person.page.getByRole("alert");
+  await notice.getByText("Line 19").waitFor();
+  assert.match(await notice.innerText(), /crassh/);
+  const card = cardOf(person);
+  await card.getByRole("button", { name: "Next" }).click();
+  await card.getByRole("paragraph").filter({ hasText: "<img src=x onerror=alert(1)>" }).waitFor();
+  await card.getByRole("button", { name: "Next" }).click();
+  await person.replica(0, "crashed").waitFor();
+  await notice.getByRole("button", { name: "Close" }).click();
+  await notice.waitFor({ state: "detached" });
+
+  await person.page.reload();
+  await person.stands();
+  await card.getByRole("heading", { name: "The next primary knows least" }).waitFor();
+  await drop(person, "# A title alone");
+  await notice.getByText("This story cannot be opened.").waitFor();
+  await person.close();
+});
+
+test("a story is opened by pasting its text", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&load=0");
+  const { link } = await person.place();
+  const paste = (/** @type {string} */ text) =>
+    person.page.evaluate((content) => {
+      const clipboardData = new DataTransfer();
+      clipboardData.setData("text/plain", content);
+      document.body.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, composed: true }));
+    }, text);
+  await paste("a shopping list");
+  assert.equal((await person.place()).link, link);
+  await paste(STORY);
+  await cardOf(person).getByRole("heading", { name: "The next primary knows least" }).waitFor();
+  await person.close();
+});

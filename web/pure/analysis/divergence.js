@@ -1,0 +1,35 @@
+/**
+ * Where the logs of two runs part, read off their frames. Pure: must never know the store or the simulator.
+ */
+
+/** @typedef {import("../types.js").Frame} Frame */
+/** @typedef {import("../types.js").LogEntry} LogEntry */
+
+/**
+ * @param {Frame} one
+ * @param {Frame} other
+ * @returns {number | null} the first op that is committed in one of them, and is not there or another one's in the other
+ */
+export function partingOp(one, other) {
+  const [here, there] = [entriesOf(one), entriesOf(other)];
+  const differs = (/** @type {Map<number, LogEntry>} */ log, /** @type {Map<number, LogEntry>} */ beside) =>
+    [...log.values()].filter(({ op, state, checksum }) => state === "committed" && beside.get(op)?.checksum !== checksum).map(({ op }) => op);
+  // A log is seen from where its window begins: what lies before that in one of them says nothing.
+  const first = Math.max(firstOf(here), firstOf(there));
+  const ops = [...differs(here, there), ...differs(there, here)].filter((op) => op >= first);
+  return ops.length === 0 ? null : Math.min(...ops);
+}
+
+/**
+ * @param {Frame} frame
+ * @returns {Map<number, LogEntry>} the newest log that somebody follows, by op
+ */
+function entriesOf({ replicas }) {
+  const [newest] = replicas.filter(({ up }) => up).toSorted((a, b) => b.log_view - a.log_view || b.commit_min - a.commit_min || b.head - a.head);
+  return new Map(newest?.log.map((entry) => [entry.op, entry]));
+}
+
+/** @param {Map<number, LogEntry>} log */
+function firstOf(log) {
+  return log.size === 0 ? 0 : Math.min(...log.keys());
+}

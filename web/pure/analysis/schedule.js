@@ -1,0 +1,101 @@
+/** Reads the schedule of one tick. The types mirror `engine/src/trace/schedule.rs`. */
+
+/**
+ * @typedef {[slot: number, generation: number]} TaskKey
+ * @typedef {{ id: TaskKey, replica: number, shard: number, name: string, waits_for: string | null }} Task
+ * @typedef {{ number: number, task: Task, ready: TaskKey[], drawn: TaskKey }} Poll
+ * @typedef {{ kind: "timer", sequence: number, disk: number | null }
+ *   | { kind: "spawn", replica: number, name: string }
+ *   | { kind: "arrival", replica: number, message: string, entry: number, owner: number }
+ *   | { kind: "hop", message: string, owner: number }
+ *   | { kind: "crash", replica: number, dropped: Task[], unsynced: string[] }} Effect
+ * @typedef {{ phase: keyof typeof PHASES | "start", poll: Poll | null, omitted_polls: number, effects: Effect[],
+ *   events: { start: number, end: number }, step: number, budget_used: number, hash: string, changed: Task[], ended: TaskKey[],
+ *   inboxes: number[][] }} Moment one poll or one phase, and the state after it
+ * @typedef {{ tick: number, shards: number, budget: number, polls_before: number, polls: number, seeds: [string, string][],
+ *   moments: Moment[] }} Schedule
+ * @typedef {{ tick: number, name: string, at: import("../link.js").Position }} PollCursor a moment, selected while the timeline is at `at`
+ */
+
+export const PHASES = {
+  faults: { label: "Inject faults", text: "Actions and random faults apply, and clients submit requests." },
+  time: { label: "Advance time", text: "Virtual time advances by 10 ms. Timers and disk completions wake their tasks." },
+  "first-round": { label: "Run tasks", text: "" },
+  deliver: { label: "Deliver packets", text: "Packets that are due enter an inbox and wake its pump." },
+  "second-round": { label: "Run tasks", text: "" },
+  drain: { label: "Drain outboxes", text: "No task is ready. Outboxes drain into the network, which advances to the next tick." },
+};
+
+/** @param {TaskKey} a @param {TaskKey} b */
+export const isSameTask = (a, b) => a[0] === b[0] && a[1] === b[1];
+
+/** @param {Moment} moment @returns {string} its name in URLs */
+export const momentName = (moment) => String(moment.poll?.number ?? moment.phase);
+
+/** @param {Task} task @param {number} shards */
+export const taskLabel = (task, shards) => `R${task.replica} ${shards > 1 ? `shard ${task.shard} ` : ""}${task.name}`;
+
+/** @param {Task} task */
+export const taskStatus = (task) => (task.waits_for === null ? "ready" : `waiting for ${task.waits_for}`);
+
+/**
+ * @param {Schedule} schedule
+ * @param {number} index of a moment
+ * @returns {Task[]} the tasks alive after it
+ */
+export function tasksAfter({ moments }, index) {
+  /** @type {Map<string, Task>} */
+  const tasks = new Map();
+  for (const { changed, ended } of moments.slice(0, index + 1)) {
+    for (const id of ended) tasks.delete(id.join());
+    for (const task of changed) tasks.set(task.id.join(), task);
+  }
+  return [...tasks.values()];
+}
+
+/**
+ * The timeline counts events, and many polls have none.
+ * @param {number} tick
+ * @param {Moment} moment
+ * @returns {import("../link.js").Position} the last timeline position that the moment has reached
+ */
+export function positionOf(tick, { phase, step }) {
+  if (phase === "drain") return { tick, step: 0 };
+  return { tick: step === 0 ? tick - 1 : tick, step };
+}
+
+/**
+ * @param {{ poll: PollCursor | null, shown: import("../link.js").Position }} state
+ * @returns {PollCursor | null} nothing once the timeline has moved elsewhere
+ */
+export function cursorOf({ poll, shown }) {
+  return poll?.at.tick === shown.tick && poll.at.step === shown.step ? poll : null;
+}
+
+/**
+ * @param {string | null} text `65.3` or `65.deliver`
+ * @param {import("../link.js").Position} at
+ * @returns {PollCursor | null} nothing unless it names a moment next to `at`
+ */
+export function parseCursor(text, at) {
+  const [, tick, name] = /^([1-9]\d*)\.([\w-]+)$/.exec(text ?? "") ?? [];
+  return name && [at.tick, at.tick + 1].includes(Number(tick)) ? { tick: Number(tick), name, at } : null;
+}
+
+/** @param {Effect} effect */
+export function effectText(effect) {
+  switch (effect.kind) {
+    case "timer":
+      return effect.disk === null ? `Timer #${effect.sequence} fired` : `R${effect.disk}'s disk completed an operation`;
+    case "spawn":
+      return `R${effect.replica} spawned “${effect.name}”`;
+    case "arrival":
+      return `${effect.message} landed on R${effect.replica} shard ${effect.entry}${effect.entry === effect.owner ? "" : `; its owner is shard ${effect.owner}`}`;
+    case "hop":
+      return `Router hop: forwarded ${effect.message} to its owner, shard ${effect.owner}`;
+    case "crash": {
+      const dropped = effect.dropped.map((task) => `${task.name} (${taskStatus(task)})`);
+      return `R${effect.replica} went down. Dropped tasks: ${dropped.join(", ") || "none"}. Unsynced writes: ${effect.unsynced.join(", ") || "none"}.`;
+    }
+  }
+}

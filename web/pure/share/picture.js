@@ -1,0 +1,78 @@
+/**
+ * The cluster as one SVG document, for posters, thumbnails and exported images.
+ * Only numbers and fixed words get into the markup, so it is safe to insert whatever `still=` code it came from.
+ */
+
+import { drawLinks, drawRegions, drawWalls } from "../stage/draw-network.js";
+import { drawCells, drawClient, drawReplica, drawTimer, drawWarnings } from "../stage/draw-nodes.js";
+import { hasPacketNames, packetPoint, packetSize, placeName, placeOf, takenBoxes } from "../stage/geometry.js";
+import { layoutOf } from "../stage/layout.js";
+import { PALETTES } from "../stage/palette.js";
+import { packetPath } from "../stage/shapes.js";
+import { splitOf, splitText } from "../stage/sides.js";
+import { at, halo, tag, text } from "../stage/svg.js";
+import { classOf, isAnswer, packetText } from "../words.js";
+
+/** @typedef {import("../stage/layout.js").Layout} Layout */
+/** @typedef {import("../stage/palette.js").Palette} Palette */
+/** @typedef {import("./still.js").Still} Still */
+
+const FONTS = "'Source Sans 3','Segoe UI','Helvetica Neue',system-ui,sans-serif";
+const NAMES_MAX = 9;
+
+/** Everything but the packets. `layersOf` yields the same markup in pieces. @param {Still} still @param {Layout} layout @param {Palette} colours */
+function drawCluster(still, layout, colours) {
+  const { radius } = layout;
+  const { lines, marks, labels } = drawLinks(still, layout, colours);
+  const replicas = still.replicas.map((replica, id) =>
+    [drawCells, drawReplica, drawTimer, drawWarnings].map((draw) => at(placeOf(layout, `${id}`), draw(replica, radius, colours, id))).join(""),
+  );
+  const clients = still.clients.map((client, id) => at(placeOf(layout, `c${id}`), drawClient(client, id, layout.client, colours)));
+  return drawRegions(still, layout, colours) + lines + drawWalls(layout) + marks + replicas.join("") + clients.join("") + labels;
+}
+
+/**
+ * @param {Still} still
+ * @param {{ width: number, height: number, look: import("../stage/palette.js").Look }} form
+ * @param {typeof drawPacketNames} [overlay] passed in so that the poster, which has a size budget, can do without it
+ * @returns {string} a complete SVG document
+ */
+export function pictureOf(still, { width, height, look }, overlay) {
+  const colours = PALETTES[look];
+  const layout = layoutOf({ width, height }, still.replicas.length, still.clients.length, splitOf(still));
+  const content = tag("rect", { width, height, fill: colours.stage }) + drawCluster(still, layout, colours) + drawPackets(still, layout, colours);
+  return tag("svg", { xmlns: "http://www.w3.org/2000/svg", width, height, viewBox: `0 0 ${width} ${height}`, "font-family": FONTS, direction: "ltr" }, content + (overlay?.(still, layout, colours) ?? ""));
+}
+
+/** @param {Still} still @returns {string} alternative text */
+export function pictureText(still) {
+  const split = splitOf(still);
+  return still.replicas.map(({ role, view }, id) => `Replica ${id}: ${role}, view ${view}.`).join(" ") + (split ? ` Network partition: ${splitText(split)}.` : "");
+}
+
+/** @param {Still} still @param {Layout} layout @param {Palette} colours */
+function drawPackets({ packets }, layout, { stage, ink, views }) {
+  const marks = packets.map(({ from, to, kind, hue, part }) => {
+    const shape = classOf(kind);
+    const colour = from.startsWith("c") ? ink : (views[hue] ?? ink);
+    const isHollow = shape === "client" || shape === "repair" || isAnswer(kind);
+    const paint = isHollow ? { fill: stage, stroke: colour, "stroke-width": 1.8 } : { fill: colour, "fill-opacity": shape === "heartbeat" && 0.5 };
+    return at(packetPoint(layout, from, to, part), tag("path", { d: packetPath(shape, packetSize(layout)), ...paint }));
+  });
+  return marks.join("");
+}
+
+/** @param {Still} still @param {Layout} layout @param {Palette} colours */
+export function drawPacketNames({ packets }, layout, { stage, ink }) {
+  if (!hasPacketNames(layout)) return "";
+  const taken = takenBoxes(layout);
+  const named = packets.filter(({ kind, isQueued }) => classOf(kind) !== "heartbeat" && !isQueued).slice(0, NAMES_MAX);
+  const names = named.map(({ from, to, kind, op, part }) => {
+    const name = packetText(kind, op);
+    const box = placeName(layout, taken, { ...packetPoint(layout, from, to, part), reach: packetSize(layout) + 4 }, { width: name.length * 6, height: 15 })?.box;
+    if (!box) return "";
+    taken.push(box);
+    return at({ x: (box.left + box.right) / 2, y: box.top }, text(7, name, 12, ink, halo(stage)));
+  });
+  return names.join("");
+}

@@ -1,0 +1,59 @@
+/**
+ * A drawing with a title above it and words below it, as one SVG text that needs nothing else. What people wrote stays text in it.
+ * Pure: must never know what is drawn.
+ */
+
+import { PALETTES } from "../stage/palette.js";
+import { isRightToLeft, wrapText } from "./wrap.js";
+
+/** The drawing's own units; both sizes are made of them. */
+const WIDTH = 960;
+const HEIGHT = 540;
+const MARGIN = 32;
+const TITLE = { size: 26, line: 38, linesMax: 2 };
+const TEXT = { size: 18, line: 25, linesMax: 10 };
+/** How much wider the title's font is than the text's. */
+const BOLD_SERIF = 1.1;
+
+/** How many pixels each unit takes. */
+export const SLIDE_SIZES = { post: { name: "a post, 1200 × 675", scale: 1.25 }, slide: { name: "a slide, 1920 × 1080", scale: 2 } };
+
+/** @typedef {keyof typeof SLIDE_SIZES} SlideSize */
+
+/**
+ * @param {object} slide
+ * @param {string} slide.title
+ * @param {string} slide.text
+ * @param {import("../stage/palette.js").Look} slide.look
+ * @param {SlideSize} slide.size
+ * @param {string} slide.faces `@font-face` rules that bring the type along
+ * @param {(form: { width: number, height: number, look: import("../stage/palette.js").Look }) => string} slide.draw makes an SVG text of that size
+ * @returns {{ svg: string, width: number, height: number }}
+ */
+export function slideOf({ title, text, look, size, faces, draw }) {
+  const { stage, ink, soft } = PALETTES[look];
+  const { scale } = SLIDE_SIZES[size];
+  const titles = wrapText(title, (WIDTH - 2 * MARGIN) / (TITLE.size * BOLD_SERIF), TITLE.linesMax);
+  const lines = wrapText(text, (WIDTH - 2 * MARGIN) / TEXT.size, TEXT.linesMax);
+  const top = titles.length === 0 ? MARGIN / 2 : MARGIN + titles.length * TITLE.line;
+  const bottom = lines.length === 0 ? MARGIN / 2 : MARGIN + lines.length * TEXT.line;
+  const form = { width: WIDTH - 2 * MARGIN, height: HEIGHT - top - bottom, look };
+  /** @param {string} words @param {boolean} isRtl @param {number} y @param {string} style */
+  const write = (words, isRtl, y, style) => `<text x="${isRtl ? WIDTH - MARGIN : MARGIN}" y="${y}" direction="${isRtl ? "rtl" : "ltr"}" ${style}>${asText(words)}</text>`;
+  const parts = [
+    faces === "" ? "" : `<style>${faces}</style>`,
+    `<rect width="${WIDTH}" height="${HEIGHT}" fill="${stage}"/>`,
+    ...titles.map((line, index) => write(line, isRightToLeft(title), MARGIN + index * TITLE.line + TITLE.size * 0.8, `font-family="'Source Serif 4',Georgia,serif" font-weight="600" font-size="${TITLE.size}" fill="${ink}"`)),
+    `<g transform="translate(${MARGIN} ${top})">${draw(form)}</g>`,
+    ...lines.map((line, index) => write(line, isRightToLeft(text), HEIGHT - bottom + TEXT.line * (index + 1) - 4, `font-size="${TEXT.size}" fill="${soft}"`)),
+  ];
+  const [width, height] = [WIDTH * scale, HEIGHT * scale];
+  const type = "'Source Sans 3','Segoe UI','Helvetica Neue',system-ui,sans-serif";
+  return { svg: `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${WIDTH} ${HEIGHT}" font-family="${type}">${parts.join("")}</svg>`, width, height };
+}
+
+/** @param {string} text */
+function asText(text) {
+  // XML allows neither control characters nor lone surrogates.
+  return text.replace(/[\p{Cc}\p{Cs}\ufffe\uffff]/gu, "").replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+}

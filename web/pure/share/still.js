@@ -1,0 +1,412 @@
+/**
+ * A moment of the stage as a short code, which a post carries to show a picture before anything runs: what each replica is and
+ * holds, who asks, what lies on the links, what is under way. Letters of a code never change their meaning: posts keep them
+ * for years. Pure: must never know how a picture is drawn.
+ */
+
+import { isShown } from "../groups.js";
+import { hueIndex } from "../stage/palette.js";
+import { onTheirWay } from "../stage/in-flight.js";
+import { staysClogged } from "../wires.js";
+import { classOf, decidingTimer, diskTroubles, isAboutOp, isClockOff, isDamaged, roleInTruth } from "../words.js";
+
+/** @typedef {{ state: "" | "known" | "done", hue: number, isDamaged: boolean }} StillCell an op at the end of the log; hue: of its view */
+
+/**
+ * @typedef {object} StillReplica
+ * @property {string} role
+ * @property {number} view
+ * @property {number} wait how much is left of the time that decides next, 0 to 1
+ * @property {StillCell[]} cells
+ * @property {boolean} hasDiskTrouble
+ * @property {boolean} isClockOff
+ * @property {boolean} isBroken concerned in a violation
+ */
+
+/** @typedef {{ state: "idle" | "registers" | "asks", request: number, target: number, queued: number }} StillClient */
+
+/**
+ * @typedef {object} StillLane one direction of a link on which something lies
+ * @property {string} from
+ * @property {string} to
+ * @property {"" | "cut" | "partitioned"} block
+ * @property {boolean} isClogged
+ * @property {number} waiting
+ * @property {number} ticksLeft of the clog; 0 if it lasts until healed
+ * @property {"" | "filter" | "hold"} sign
+ * @property {number} delay ticks more than usual
+ */
+
+/** @typedef {{ from: string, to: string, kind: number, hue: number, op: number, part: number, isQueued: boolean }} StillPacket part: of its way, 0 to 1; op: -1 for none */
+
+/** @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number] }} Still quorums: replication and view change */
+
+/** Ops shown as cells below a replica. */
+export const CELLS = 8;
+
+/** By their place in the list, which is what a code has: new ones go to its end. */
+const ROLES = ["backup", "primary", "stale primary", "view change", "recovering", "rebuilding", "starting", "paused", "crashed"];
+const CELL_STATES = /** @type {const} */ (["", "known", "done"]);
+const CLIENT_STATES = /** @type {const} */ (["idle", "registers", "asks"]);
+const BLOCKS = /** @type {const} */ (["", "cut", "partitioned"]);
+const SIGNS = /** @type {const} */ (["", "filter", "hold"]);
+
+const FORM = "1";
+const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+/** An address has room for so many; packets that say least are left out beyond it. */
+const LENGTH_MAX = 200;
+/** Longer than any that was ever made. */
+const READ_MAX = 1000;
+
+/**
+ * @param {import("../types.js").Frame} frame
+ * @param {import("../types.js").Packet[]} packets
+ * @param {number} now virtual time in ticks, with a fraction
+ * @returns {Still}
+ */
+export function stillOf(frame, packets, now) {
+  const newest = Math.max(CELLS, ...frame.replicas.map(({ head }) => head));
+  const seen = packets.length === 0 ? [] : onTheirWay(packets, frame.links, now).filter(({ packet }) => isShown(packet, frame));
+  return {
+    replicas: frame.replicas.map((replica) => {
+      const timer = replica.up && !replica.paused ? decidingTimer(replica) : null;
+      return {
+        role: roleInTruth(replica, frame.replicas),
+        view: replica.view,
+        wait: timer ? timer.left / Math.max(1, timer.of) : 0,
+        cells: Array.from({ length: CELLS }, (_, index) => cellOf(replica, newest - CELLS + 1 + index)),
+        hasDiskTrouble: diskTroubles(replica).length > 0,
+        isClockOff: isClockOff(replica),
+        isBroken: frame.violations.some(({ replicas }) => replicas.includes(replica.id)),
+      };
+    }),
+    clients: frame.clients.map(({ state, request, target, queued }) => ({
+      state: state === "waiting" ? "asks" : state === "registering" ? "registers" : "idle",
+      request,
+      target,
+      queued,
+    })),
+    quorums: [frame.quorums.replication, frame.quorums.view_change],
+    lanes: frame.links.map((wire) => laneWith(wire, frame.tick)).filter(({ block, isClogged, sign, delay }) => block !== "" || isClogged || sign !== "" || delay > 0),
+    packets: seen.map(({ packet, part, isQueued }) => ({
+      from: packet.from,
+      to: packet.to,
+      kind: packet.kind,
+      hue: hueIndex(packet.view),
+      op: isAboutOp(packet.kind) ? packet.op : -1,
+      part,
+      isQueued,
+    })),
+  };
+}
+
+/** @type {WeakMap<import("../types.js").Frame, Still>} */
+const clusters = /* @__PURE__ */ new WeakMap();
+
+/** The still of a frame without its packets, cached because several panels need it. @param {import("../types.js").Frame} frame */
+export function clusterOf(frame) {
+  const still = clusters.get(frame) ?? stillOf(frame, [], frame.tick);
+  clusters.set(frame, still);
+  return still;
+}
+
+/** The engine's `Quorums::of`, for codes that carry no quorums. @param {number} count @returns {[number, number]} */
+function standardQuorums(count) {
+  const replication = Math.min(3, Math.ceil(count / 2));
+  return count === 2 ? [2, 2] : [replication, count - replication + 1];
+}
+
+/**
+ * @param {number} replicas
+ * @param {number} clients
+ * @returns {Still} a cluster before anything has happened
+ */
+export function idleStill(replicas, clients) {
+  const cells = Array.from({ length: CELLS }, () => ({ state: /** @type {const} */ (""), hue: 0, isDamaged: false }));
+  const within = (/** @type {number} */ count, /** @type {number} */ max) => Array.from({ length: Math.min(max, Math.max(1, Math.trunc(count) || 1)) });
+  return {
+    replicas: within(replicas, 9).map((_, id) => ({ role: id === 0 ? "primary" : "backup", view: 0, wait: 1, cells, hasDiskTrouble: false, isClockOff: false, isBroken: false })),
+    clients: within(clients, 8).map(() => ({ state: "idle", request: 0, target: 0, queued: 0 })),
+    quorums: standardQuorums(replicas),
+    lanes: [],
+    packets: [],
+  };
+}
+
+/**
+ * @param {import("../types.js").Replica} replica
+ * @param {number} op
+ * @returns {StillCell}
+ */
+function cellOf({ head, log, view }, op) {
+  const entry = op <= head ? log.find((each) => each.op === op) : undefined;
+  const state = !entry || entry.state === "missing" ? "" : entry.state === "committed" ? "done" : "known";
+  return { state, hue: hueIndex(entry?.view ?? view), isDamaged: entry !== undefined && isDamaged(entry) };
+}
+
+/**
+ * @param {import("../types.js").Wire} wire
+ * @param {number} tick
+ * @returns {StillLane}
+ */
+function laneWith(wire, tick) {
+  const { from, to, cut, partitioned, waiting, filtered, held_kinds: held, extra_delay_ticks: delay } = wire;
+  const clogged = staysClogged(wire, tick);
+  const ticksLeft = clogged ? (wire.clogged_until ?? tick) - tick : 0;
+  const block = cut ? "cut" : partitioned ? "partitioned" : "";
+  return { from, to, block, isClogged: clogged, ticksLeft, waiting: clogged ? waiting : 0, sign: filtered.length > 0 ? "filter" : held.length > 0 ? "hold" : "", delay };
+}
+
+/**
+ * @param {Still} still
+ * @returns {string} letters that an address takes as they are
+ */
+export function codeOf(still) {
+  // Heartbeats say least.
+  const packets = [...still.packets].sort((a, b) => Number(isQuiet(a)) - Number(isQuiet(b)));
+  for (;;) {
+    const code = write({ ...still, packets });
+    if (code.length <= LENGTH_MAX || packets.length === 0) return code;
+    packets.pop();
+  }
+}
+
+/** @param {StillPacket} packet */
+function isQuiet({ kind, isQueued }) {
+  return isQueued || classOf(kind) === "heartbeat";
+}
+
+/**
+ * @param {Still} still
+ * @returns {string}
+ */
+function write({ replicas, clients, lanes, packets, quorums }) {
+  const bits = new Writer();
+  const ends = bitsFor(replicas.length + clients.length);
+  const end = (/** @type {string} */ name) => bits.put(name.startsWith("c") ? replicas.length + Number(name.slice(1)) : Number(name), ends);
+  bits.put(replicas.length, 4);
+  bits.put(clients.length, 4);
+  for (const { role, view, wait, cells, hasDiskTrouble, isClockOff, isBroken } of replicas) {
+    bits.put(Math.max(0, ROLES.indexOf(role)), 4);
+    bits.number(view);
+    bits.put(Math.ceil(wait * 15), 4);
+    bits.flag(hasDiskTrouble);
+    bits.flag(isClockOff);
+    bits.flag(isBroken);
+    let before = 0;
+    for (const { state, hue, isDamaged } of cells) {
+      const cell = (CELL_STATES.indexOf(state) << 4) | (hue << 1) | Number(isDamaged);
+      bits.flag(cell !== before);
+      if (cell !== before) bits.put(cell, 6);
+      before = cell;
+    }
+  }
+  for (const { state, request, target, queued } of clients) {
+    bits.put(CLIENT_STATES.indexOf(state), 2);
+    bits.put(target, 4);
+    bits.number(request);
+    bits.number(queued);
+  }
+  bits.number(lanes.length);
+  for (const { from, to, block, isClogged, waiting, sign, delay } of lanes) {
+    end(from);
+    end(to);
+    bits.put(BLOCKS.indexOf(block), 2);
+    const hasMore = isClogged || sign !== "" || delay > 0;
+    bits.flag(hasMore);
+    if (!hasMore) continue;
+    bits.flag(isClogged);
+    bits.number(waiting);
+    bits.put(SIGNS.indexOf(sign), 2);
+    bits.number(delay);
+  }
+  bits.number(packets.length);
+  for (const { from, to, kind, hue, op, part, isQueued } of packets) {
+    end(from);
+    end(to);
+    bits.put(kind, 5);
+    bits.put(hue, 3);
+    bits.put(Math.round(part * 31), 5);
+    bits.flag(isQueued);
+    if (isAboutOp(kind)) bits.number(op + 1);
+  }
+  // An optional tail: older codes end here, and older readers ignore it.
+  bits.flag(true);
+  for (const quorum of quorums) bits.put(quorum, 4);
+  for (const { isClogged, ticksLeft } of lanes) if (isClogged) bits.number(ticksLeft);
+  return FORM + bits.text();
+}
+
+/**
+ * @param {string} code
+ * @returns {Still | null} nothing where it is none, or was cut off
+ */
+export function readStill(code) {
+  if (!code.startsWith(FORM) || code.length > READ_MAX) return null;
+  const bits = new Reader(code.slice(1));
+  try {
+    const replicaCount = bits.within(1, 9, 4);
+    const clientCount = bits.within(0, 8, 4);
+    const ends = bitsFor(replicaCount + clientCount);
+    const end = () => {
+      const index = bits.within(0, replicaCount + clientCount - 1, ends);
+      return index < replicaCount ? String(index) : `c${index - replicaCount}`;
+    };
+    /** @type {Still} */
+    const still = {
+      quorums: standardQuorums(replicaCount),
+      replicas: repeat(replicaCount, () => {
+        const [role, view, wait] = [bits.one(ROLES, 4), bits.number(), bits.take(4) / 15];
+        const [hasDiskTrouble, isClockOff, isBroken] = [bits.flag(), bits.flag(), bits.flag()];
+        let cell = 0;
+        const cells = repeat(CELLS, () => {
+          if (bits.flag()) cell = bits.take(6);
+          return { state: CELL_STATES[cell >> 4] ?? "", hue: hueIndex((cell >> 1) & 7), isDamaged: (cell & 1) === 1 };
+        });
+        return { role, view, wait, cells, hasDiskTrouble, isClockOff, isBroken };
+      }),
+      clients: repeat(clientCount, () => ({ state: bits.one(CLIENT_STATES, 2), target: bits.take(4), request: bits.number(), queued: bits.number() })),
+      lanes: repeat(bits.number(), () => {
+        const [from, to, block, hasMore] = [end(), end(), bits.one(BLOCKS, 2), bits.flag()];
+        /** @type {Pick<StillLane, "isClogged" | "waiting" | "sign" | "delay">} */
+        const more = hasMore ? { isClogged: bits.flag(), waiting: bits.number(), sign: bits.one(SIGNS, 2), delay: bits.number() } : { isClogged: false, waiting: 0, sign: "", delay: 0 };
+        return { from, to, block, ticksLeft: 0, ...more };
+      }),
+      packets: repeat(bits.number(), () => {
+        const [from, to, kind, hue, part, isQueued] = [end(), end(), bits.take(5), hueIndex(bits.take(3)), bits.take(5) / 31, bits.flag()];
+        return { from, to, kind, hue, part, isQueued, op: isAboutOp(kind) ? bits.number() - 1 : -1 };
+      }),
+    };
+    if (bits.hasMore() && bits.flag()) {
+      still.quorums = [bits.take(4), bits.take(4)];
+      for (const lane of still.lanes) if (lane.isClogged) lane.ticksLeft = bits.number();
+    }
+    return still;
+  } catch (error) {
+    if (error instanceof RangeError) return null;
+    throw error;
+  }
+}
+
+/**
+ * @template T
+ * @param {number} count
+ * @param {() => T} make
+ * @returns {T[]} made one after the other
+ */
+function repeat(count, make) {
+  const made = [];
+  while (made.length < count) made.push(make());
+  return made;
+}
+
+/** @param {number} count */
+function bitsFor(count) {
+  return Math.ceil(Math.log2(Math.max(2, count)));
+}
+
+/** Six bits a letter. */
+class Writer {
+  #text = "";
+  #letter = 0;
+  #filled = 0;
+
+  /**
+   * @param {number} value
+   * @param {number} width in bits
+   */
+  put(value, width) {
+    for (let bit = width - 1; bit >= 0; bit -= 1) {
+      this.#letter = (this.#letter << 1) | ((value >> bit) & 1);
+      this.#filled += 1;
+      if (this.#filled < 6) continue;
+      this.#text += LETTERS[this.#letter];
+      this.#letter = 0;
+      this.#filled = 0;
+    }
+  }
+
+  /** @param {boolean} value */
+  flag(value) {
+    this.put(Number(value), 1);
+  }
+
+  /** Small numbers are short: three bits at a time, the lowest first. @param {number} value */
+  number(value) {
+    this.put((value >= 8 ? 8 : 0) | (value % 8), 4);
+    if (value >= 8) this.number(Math.floor(value / 8));
+  }
+
+  /** @returns {string} */
+  text() {
+    return this.#filled === 0 ? this.#text : this.#text + LETTERS[this.#letter << (6 - this.#filled)];
+  }
+}
+
+/** Throws a `RangeError` on what no writer wrote. */
+class Reader {
+  #text;
+  #at = 0;
+
+  /** @param {string} text */
+  constructor(text) {
+    this.#text = text;
+  }
+
+  /**
+   * @param {number} width
+   * @returns {number}
+   */
+  take(width) {
+    let value = 0;
+    for (let bit = 0; bit < width; bit += 1) {
+      const letter = LETTERS.indexOf(this.#text.charAt(Math.floor(this.#at / 6)) || " ");
+      if (letter < 0) throw new RangeError("no such letter");
+      value = (value << 1) | ((letter >> (5 - (this.#at % 6))) & 1);
+      this.#at += 1;
+    }
+    return value;
+  }
+
+  hasMore() {
+    return this.#at < this.#text.length * 6;
+  }
+
+  /** @returns {boolean} */
+  flag() {
+    return this.take(1) === 1;
+  }
+
+  /**
+   * @param {number} least
+   * @param {number} most
+   * @param {number} width
+   * @returns {number}
+   */
+  within(least, most, width) {
+    const value = this.take(width);
+    if (value < least || value > most) throw new RangeError("out of bounds");
+    return value;
+  }
+
+  /**
+   * @template T
+   * @param {readonly T[]} words
+   * @param {number} width
+   * @returns {T}
+   */
+  one(words, width) {
+    return /** @type {T} */ (words[this.within(0, words.length - 1, width)]);
+  }
+
+  /** @returns {number} */
+  number() {
+    let value = 0;
+    for (let scale = 1; scale < 2 ** 48; scale *= 8) {
+      const part = this.take(4);
+      value += (part & 7) * scale;
+      if (part < 8) return value;
+    }
+    throw new RangeError("too large a number");
+  }
+}

@@ -1,0 +1,88 @@
+/** Draws replicas and clients as SVG markup, each centred on the origin. */
+
+import { arcPath } from "./geometry.js";
+import { captionHeight, DETAIL } from "./layout.js";
+import { FAULT, hueIndex } from "./palette.js";
+import { alarmPaths, badgePath, clockHands, crackPath, crossPath, diskPaths } from "./shapes.js";
+import { at, BOLD, halo, line, pill, tag, text } from "./svg.js";
+
+/** @typedef {import("./palette.js").Palette} Palette */
+/** @typedef {import("../share/still.js").StillReplica} Replica */
+
+/**
+ * @param {Replica} replica
+ * @param {number} r
+ * @param {Palette} colours
+ * @param {number} id
+ */
+export function drawReplica({ role, view }, r, { stage, sheet, ink, soft, rule, on, views }, id) {
+  const hue = views[hueIndex(view)] ?? ink;
+  const [isDown, isPrimary] = [role === "crashed", role === "primary"];
+  const face = isDown ? "#fff" : isPrimary ? on : hue;
+  const hasView = r >= DETAIL.view && !isDown;
+  const badge = isDown || r < 12 ? null : badgePath(role, r * 0.2);
+  const size = Math.max(11, r * 0.27);
+  const below = r + captionHeight(r) - 8;
+  const parts = [
+    isDown
+      ? tag("circle", { r: r * 0.95, fill: FAULT.ink, stroke: FAULT.fill, "stroke-width": r * 0.1 }) + at({ x: 0, y: -r * 0.3 }, line(crossPath(r * 0.27), FAULT.fill, r * 0.16))
+      : tag("circle", { r: r * 0.96, fill: sheet, stroke: rule, "stroke-width": r * 0.07 }) +
+        tag("circle", { r: r * 0.82, fill: hue, "fill-opacity": isPrimary ? 1 : 0.12, stroke: hue, "stroke-width": role === "backup" ? 1 : 2, "stroke-dasharray": !isPrimary && role !== "backup" && "5 4" }),
+    badge && at({ x: 0, y: -r * 0.48 }, badge.isOpen ? line(badge.d, face, 2) : tag("path", { d: badge.d, fill: face })),
+    text(r * (isDown ? 0.44 : badge && !hasView ? 0.15 : 0), `R${id}`, Math.max(Math.min(isDown ? 10 : 12, r), r * (isDown ? 0.44 : 0.54)), face, BOLD),
+    hasView && text(r * 0.44, `view ${view}`, Math.max(10, r * 0.26), face),
+    r >= DETAIL.role &&
+      (isDown || role === "paused" ? pill(below + 2, role, size, FAULT.fill, FAULT.ink) : text(below, role, size, role === "backup" ? soft : hue, { ...halo(stage), ...(role !== "backup" && BOLD) })),
+  ];
+  return parts.filter(Boolean).join("");
+}
+
+/** Badges for disk faults, clock skew and violations. @param {Replica} replica @param {number} r @param {Palette} colours */
+export function drawWarnings({ hasDiskTrouble, isClockOff, isBroken }, r, { stage, bad, on }) {
+  const s = Math.max(4, r * 0.17);
+  const corner = (/** @type {number} */ side, /** @type {string} */ d) =>
+    at({ x: side * r * 0.8, y: r * 0.66 }, tag("circle", { r: s * 1.6, fill: FAULT.fill }) + line(d, FAULT.ink, 1.4));
+  const [triangle, mark] = alarmPaths(s * 1.6);
+  const parts = [
+    isBroken && tag("circle", { r: r + 3, fill: "none", stroke: bad, "stroke-width": 3 }),
+    hasDiskTrouble && corner(1, diskPaths(s).join("")),
+    isClockOff && corner(-1, arcPath({ x: 0, y: 0 }, s, 1) + clockHands(s)),
+    isBroken && at({ x: r * 0.8, y: -r * 0.7 }, tag("path", { d: triangle, fill: bad, ...halo(stage) }) + line(mark, on, 2)),
+  ];
+  return parts.filter(Boolean).join("");
+}
+
+/** The time left on the replica's next timeout. @param {Replica} replica @param {number} r @param {Palette} colours */
+export function drawTimer({ wait, view }, r, { views, ink }) {
+  return wait > 0 ? line(arcPath({ x: 0, y: 0 }, r * 0.96, wait), views[hueIndex(view)] ?? ink, r * 0.08) : "";
+}
+
+/** The tail of the replica's log. @param {Replica} replica @param {number} r @param {Palette} colours */
+export function drawCells({ cells, role }, r, { stage, ink, rule, faint, views }) {
+  if (r < DETAIL.cells) return "";
+  const width = (r * 1.7) / cells.length;
+  const drawn = cells.map(({ state, hue, isDamaged }, index) => {
+    const x = (index - cells.length / 2) * width + 1;
+    const colour = role === "crashed" ? faint : (views[hue] ?? ink);
+    const cell = tag("rect", { x, y: r + 5, width: width - 2, height: 5, rx: 1, fill: state === "done" ? colour : stage, stroke: state ? colour : rule });
+    const crack = isDamaged && crackPath(x, r + 3, width - 2, 9);
+    return crack ? cell + line(crack, stage, 3.6) + line(crack, ink, 1.4) : cell;
+  });
+  return drawn.join("");
+}
+
+/**
+ * @param {import("../share/still.js").StillClient} client
+ * @param {number} id
+ * @param {import("./geometry.js").Point} half of its box
+ * @param {Palette} colours
+ */
+export function drawClient({ state, request, queued }, id, { x, y }, { sheet, edge, ink, soft, on }) {
+  const [isIdle, isLarge] = [state === "idle", y > 15];
+  return (
+    tag("rect", { x: -x, y: -y, width: 2 * x, height: 2 * y, rx: y * 0.45, fill: sheet, stroke: isIdle ? edge : ink, "stroke-width": isIdle ? 1.2 : 1.8 }) +
+    text(isLarge ? -7 : 0, `C${id}`, Math.min(14, y + 1), ink, BOLD) +
+    (isLarge ? text(8, isIdle ? "client" : state === "asks" ? `request #${request}` : "registering", 11, soft) : "") +
+    (queued > 0 ? at({ x, y: 4 - y }, pill(0, `+${queued}`, 11, ink, on)) : "")
+  );
+}

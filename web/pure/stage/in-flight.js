@@ -1,0 +1,37 @@
+/**
+ * Packets on their way: how far along its link each has come, and where those stand that may not pass. Pure: must never know
+ * where the ends of a link are.
+ */
+
+import { behindObstacle, OBSTACLE, progressOf } from "./geometry.js";
+import { KINDS } from "../words.js";
+
+/** @typedef {import("../types.js").Packet} Packet */
+/** @typedef {{ packet: Packet, part: number, isQueued: boolean }} OnWay part: of its link, 0 to 1; isQueued: behind another one */
+
+/** Of a long queue the rest stand where this one does. */
+const QUEUE_MAX = 8;
+
+/**
+ * @param {Packet[]} packets
+ * @param {import("../types.js").Wire[]} links
+ * @param {number} now virtual time in ticks, with a fraction
+ * @returns {OnWay[]}
+ */
+export function onTheirWay(packets, links, now) {
+  /** @type {Map<string, number>} */
+  const queues = new Map();
+  const byLane = new Map(links.map((link) => [`${link.from}to${link.to}`, link]));
+  return packets.map((packet) => {
+    const lane = `${packet.from}to${packet.to}`;
+    const link = byLane.get(lane);
+    const isStopped = packet.isHeld || link?.clogged === true;
+    const place = queues.get(lane) ?? 0;
+    if (isStopped) queues.set(lane, place + 1);
+    const progress = progressOf(packet.sent, packet.due, now);
+    // What a wall or a filter will take is taken when due; until then it stands before it.
+    const isLost = link !== undefined && (link.cut || link.partitioned || link.filtered.includes(KINDS[packet.kind] ?? ""));
+    const reach = isLost ? Math.min(progress, OBSTACLE - 0.03) : progress;
+    return { packet, part: behindObstacle(reach, isStopped, Math.min(place, QUEUE_MAX)), isQueued: isStopped && place > 0 };
+  });
+}

@@ -1,0 +1,96 @@
+/**
+ * The signs of the stage as SVG paths: badges of roles, packets, cracks, disks, clocks. Whatever draws a stage takes them from
+ * here, so that a sign looks the same in the page, the legend and a picture. Pure: must never know a colour.
+ */
+
+import { round } from "./geometry.js";
+
+/**
+ * @param {string} role as `roleInTruth` says
+ * @param {number} s its size
+ * @returns {{ d: string, isOpen: boolean } | null} around 0 0; isOpen: a line, not a face
+ */
+export function badgePath(role, s) {
+  const at = (/** @type {number} */ x, /** @type {number} */ y) => `${round(s * x)} ${round(s * y)}`;
+  switch (role) {
+    case "primary":
+    case "stale primary":
+      return { d: `M${at(-1, 0.55)}L${at(-0.86, -0.5)}L${at(-0.4, 0.05)}L${at(0, -0.8)}L${at(0.4, 0.05)}L${at(0.86, -0.5)}L${at(1, 0.55)}Z`, isOpen: false };
+    case "view change":
+      return { d: `M${at(0, -0.8)}L${at(0.8, 0.6)}L${at(-0.8, 0.6)}Z`, isOpen: false };
+    case "starting":
+    case "recovering":
+    case "rebuilding":
+      return { d: `M${at(0.66, -0.2)}A${at(0.7, 0.7)} 0 1 0 ${at(0.5, 0.5)}M${at(0.8, -0.85)}L${at(0.68, -0.15)}L${at(0.02, -0.36)}`, isOpen: true };
+    case "paused":
+      return { d: `M${at(-0.36, -0.6)}L${at(-0.36, 0.6)}M${at(0.36, -0.6)}L${at(0.36, 0.6)}`, isOpen: true };
+    default:
+      return null;
+  }
+}
+
+/**
+ * A crack through a cell, from its upper to its lower edge.
+ * @param {number} x of the cell's left edge
+ * @param {number} y of its upper edge
+ * @param {number} width
+ * @param {number} height
+ * @returns {string}
+ */
+export function crackPath(x, y, width, height) {
+  const at = (/** @type {number} */ across, /** @type {number} */ down) => `${round(x + width * across)} ${round(y + height * down)}`;
+  return `M${at(0.88, -0.06)}L${at(0.64, 0.44)}L${at(0.84, 0.56)}L${at(0.62, 1.06)}`;
+}
+
+/**
+ * @param {number} s
+ * @returns {[string, string]} a disk around 0 0: its body, and the edge of its lid
+ */
+export function diskPaths(s) {
+  const [w, top, low] = [round(s), round(s * 0.55), round(s * 0.4)];
+  return [`M${-w} ${-top}A${w} ${low} 0 0 1 ${w} ${-top}V${top}A${w} ${low} 0 0 1 ${-w} ${top}Z`, `M${-w} ${-top}A${w} ${low} 0 0 0 ${w} ${-top}`];
+}
+
+/**
+ * @param {number} s
+ * @returns {string} the hands of a clock around 0 0
+ */
+export function clockHands(s) {
+  return `M0 ${round(-s * 0.6)}V0L${round(s * 0.5)} ${round(s * 0.3)}`;
+}
+
+/**
+ * @param {number} s
+ * @returns {[string, string]} a warning around 0 0: its triangle, and the mark in it
+ */
+export function alarmPaths(s) {
+  const w = round(s);
+  return [`M0 ${-w}L${w} ${round(s * 0.8)}H${-w}Z`, `M0 ${round(-s * 0.35)}V${round(s * 0.2)}M0 ${round(s * 0.45)}V${round(s * 0.5)}`];
+}
+
+/**
+ * @param {import("../words.js").PacketClass} kind
+ * @param {number} s
+ * @returns {string} a packet around 0 0
+ */
+export function packetPath(kind, s) {
+  const at = (/** @type {number} */ x, /** @type {number} */ y) => `${round(s * x)} ${round(s * y)}`;
+  switch (kind) {
+    case "client":
+      return `M${at(-0.9, -0.9)}L${at(0.9, -0.9)}L${at(0.9, 0.9)}L${at(-0.9, 0.9)}Z`;
+    case "view-change":
+      return `M${at(0, -1.25)}L${at(1.2, 0.85)}L${at(-1.2, 0.85)}Z`;
+    case "repair":
+      return `M${at(0, -1.3)}L${at(1.3, 0)}L${at(0, 1.3)}L${at(-1.3, 0)}Z`;
+    default: {
+      const r = kind === "heartbeat" ? 0.55 : 1;
+      return `M${at(-r, 0)}A${at(r, r)} 0 1 0 ${at(r, 0)}A${at(r, r)} 0 1 0 ${at(-r, 0)}Z`;
+    }
+  }
+}
+
+/** @param {number} size @returns {string} an X around 0 0 */
+export function crossPath(size) {
+  const s = round(size);
+  return `M${-s} ${-s}L${s} ${s}M${s} ${-s}L${-s} ${s}`;
+}

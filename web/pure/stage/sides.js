@@ -1,0 +1,130 @@
+/**
+ * Recognises a network partition in a set of cut links, and works out which sides have a quorum.
+ * Nodes have their script names: `0` is a replica and `c0` a client.
+ */
+
+/**
+ * @typedef {"both" | "right" | "left"} Flow `both`: blocked both ways; otherwise the direction in which packets still pass
+ * @typedef {(from: string, to: string) => boolean} IsCut
+ * @typedef {object} Split
+ * @property {string[][]} sides from left to right; a client on no side is not affected
+ * @property {Flow} flow
+ * @property {string} [bridge] a replica that still reaches both sides
+ * @property {boolean} [isDraft] still being built, so a side may be empty
+ * @typedef {Pick<import("../share/still.js").Still, "replicas" | "clients" | "lanes" | "quorums">} Cluster
+ */
+
+/** @param {string} node */
+export const isClient = (node) => node.startsWith("c");
+
+/** @param {string} node @returns {string} `R0` or `C0` */
+export const nodeLabel = (node) => (isClient(node) ? node.toUpperCase() : `R${node}`);
+
+/** @param {number} count @param {string} [prefix] `c` for clients */
+export const nodeNames = (count, prefix = "") => Array.from({ length: count }, (_, id) => prefix + id);
+
+/** @param {Split | null} split @param {string} node @returns {number} -1 if it is on no side */
+export const sideOf = (split, node) => split?.sides.findIndex((side) => side.includes(node)) ?? -1;
+
+/**
+ * @param {Split | null} split
+ * @param {string} from
+ * @param {string} to
+ * @returns {boolean} whether a wall blocks this direction
+ */
+export function isWalled(split, from, to) {
+  const [a, b] = [sideOf(split, from), sideOf(split, to)];
+  return a >= 0 && b >= 0 && a !== b && split?.flow !== (a < b ? "right" : "left");
+}
+
+/** @param {Pick<Cluster, "lanes">} cluster @returns {IsCut} */
+export function cutsOf({ lanes }) {
+  const cuts = new Set(lanes.map(({ from, to, block }) => block && `${from}-${to}`));
+  return (from, to) => cuts.has(`${from}-${to}`);
+}
+
+/**
+ * @param {string[]} nodes
+ * @param {(a: string, b: string) => boolean} isLinked
+ * @returns {string[][]} connected components, smallest first
+ */
+function componentsOf(nodes, isLinked) {
+  /** @type {string[][]} */
+  let groups = [];
+  for (const node of nodes) {
+    const linked = groups.filter((group) => group.some((other) => isLinked(node, other)));
+    groups = [...groups.filter((group) => !linked.includes(group)), [...linked.flat(), node].sort()];
+  }
+  return groups.sort((a, b) => a.length - b.length || Number(a[0]) - Number(b[0]));
+}
+
+/** @param {string[]} nodes @param {IsCut} isCut @returns {Split | null} */
+function splitAmong(nodes, isCut) {
+  const islands = componentsOf(nodes, (a, b) => !isCut(a, b) || !isCut(b, a));
+  if (islands.length > 1) return { sides: islands, flow: "both" };
+  const sides = componentsOf(nodes, (a, b) => !isCut(a, b) && !isCut(b, a));
+  const [left, right, third] = sides;
+  if (!left || !right || third) return null;
+  if (left.every((a) => right.every((b) => isCut(a, b)))) return { sides, flow: "left" };
+  return left.every((a) => right.every((b) => isCut(b, a))) ? { sides, flow: "right" } : null;
+}
+
+/**
+ * @param {Cluster} cluster
+ * @returns {Split | null} null if no wall describes the cuts
+ */
+export function splitOf(cluster) {
+  if (!cluster.lanes.some(({ block }) => block)) return null;
+  const isCut = cutsOf(cluster);
+  const all = nodeNames(cluster.replicas.length);
+  const running = all.filter((_, id) => cluster.replicas[id]?.role !== "crashed");
+  const cutCount = (/** @type {string} */ node, /** @type {string[]} */ others) => others.filter((other) => isCut(node, other) || isCut(other, node)).length;
+  // An open link to a crashed replica connects nothing.
+  let split = splitAmong(all, isCut) ?? splitAmong(running, isCut);
+  // With three replicas a bridge is one cut link, and is clearer drawn as that.
+  const bridge = all.length > 3 && all.find((node) => cutCount(node, all) === 0);
+  if (!split && bridge) {
+    const rest = splitAmong(all.filter((node) => node !== bridge), isCut);
+    if (rest?.sides.length === 2) split = { ...rest, bridge };
+  }
+  if (!split) return null;
+  for (const node of all) {
+    if (node === split.bridge || sideOf(split, node) >= 0) continue;
+    split.sides.reduce((best, side) => (cutCount(node, side) / side.length < cutCount(node, best) / best.length ? side : best)).push(node);
+  }
+  for (const client of nodeNames(cluster.clients.length, "c")) {
+    const home = split.sides.find(
+      ([peer = ""]) => all.every((node) => (!isWalled(split, peer, node) || isCut(client, node)) && (!isWalled(split, node, peer) || isCut(node, client))),
+    );
+    if (home && all.some((node) => !isCut(client, node) || !isCut(node, client))) home.push(client);
+  }
+  return split;
+}
+
+/**
+ * Quorums are flexible: a side that has the primary needs a replication quorum, any other a view change quorum.
+ * @param {Cluster} cluster
+ * @param {Split} split
+ * @returns {{ hasQuorum: boolean, title: string, detail: string }[]} by side
+ */
+export function quorumsBySide({ replicas, quorums: [toCommit, toElect] }, { sides, bridge }) {
+  const counts = sides.map((side) => {
+    const voters = replicas.filter(({ role }, id) => [...side, bridge].includes(String(id)) && !["crashed", "paused", "rebuilding"].includes(role));
+    const primary = voters.find(({ role }) => role === "primary");
+    const canCommit = primary !== undefined && voters.filter(({ view }) => view <= primary.view).length >= toCommit;
+    return { up: voters.length, canCommit, needs: primary && voters.length < toCommit ? `${toCommit} to commit` : `${toElect} to elect` };
+  });
+  return counts.map(({ up, canCommit, needs }) => {
+    if (canCommit) return { hasQuorum: true, title: "has quorum", detail: "can commit" };
+    // The bridge still hears the primary, so it will not vote with this side.
+    const votes = bridge && counts.some((side) => side.canCommit) ? up - 1 : up;
+    if (votes >= toElect) return { hasQuorum: true, title: "has quorum", detail: "can elect a primary" };
+    return { hasQuorum: false, title: "no quorum", detail: `has ${Math.max(0, votes)}, needs ${needs}` };
+  });
+}
+
+/** @param {Split} split @returns {string} `R0 R1 | R2`, with an arrow where packets still pass one way */
+export function splitText({ sides, flow, bridge }) {
+  const text = sides.map((side) => side.map(nodeLabel).join(" ")).join({ both: " | ", right: " → ", left: " ← " }[flow]);
+  return bridge ? `${text}, bridge R${bridge}` : text;
+}

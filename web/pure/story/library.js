@@ -1,0 +1,52 @@
+/** The sections of the story library: ordered paths first, then the remaining stories by topic. */
+
+/** @typedef {import("../types.js").Telling} Telling */
+/** @typedef {{ title: string, description: string, isNumbered: boolean }} Heading */
+/** @typedef {Heading & { stories: Telling[] }} Section */
+
+/** @type {(Heading & { ids: string[] })[]} A story may be on several paths. */
+export const PATHS = [
+  {
+    title: "Start here",
+    description: "The core of Viewstamped Replication, in order. No prior knowledge of the protocol is needed.",
+    isNumbered: true,
+    ids: ["opening", "m01", "a9", "a5", "a1", "a42", "a45", "a25"],
+  },
+  {
+    title: "Real bugs",
+    description: "Scenarios modelled on bug reports and fixes in Apache Iggy and TigerBeetle.",
+    isNumbered: false,
+    ids: ["a3", "a4", "a8", "a16", "a15", "a49", "rolling", "halves", "a51", "a17", "late", "a43", "a20", "a19", "a36"],
+  },
+  {
+    title: "How deterministic simulation works",
+    description: "Ticks, tasks and seeds: how one thread runs a whole cluster, and the concurrency bugs that this catches.",
+    isNumbered: true,
+    ids: ["tick", "timeouts", "replay", "streams", "hop", "await", "a54", "spin", "borrow", "seed211"],
+  },
+];
+
+/** Topics that are not listed here come last. */
+const TOPICS = ["Replication and quorums", "View changes", "Network faults", "Crash recovery", "Storage faults", "Repair and state transfer", "Clients and sessions"];
+const LEVELS = ["beginner", "intermediate", "advanced"];
+
+/**
+ * @param {Telling} a
+ * @param {Telling} b
+ * @returns {number} sort order, easiest first
+ */
+export function byLevel(a, b) {
+  return LEVELS.indexOf(a.level ?? "") - LEVELS.indexOf(b.level ?? "");
+}
+
+/**
+ * @param {Telling[]} stories
+ * @returns {Section[]} the non-empty sections, in display order
+ */
+export function sectionsOf(stories) {
+  const paths = PATHS.map(({ ids, ...heading }) => ({ ...heading, stories: ids.flatMap((id) => stories.find(({ name }) => name === id) ?? []) }));
+  const rest = stories.filter((story) => !paths.some((path) => path.stories.includes(story))).sort(byLevel);
+  const titles = new Set([...TOPICS, ...rest.map(({ shelf }) => shelf)]);
+  const topics = [...titles].map((title) => ({ title, description: "", isNumbered: false, stories: rest.filter(({ shelf }) => shelf === title) }));
+  return [...paths, ...topics].filter((section) => section.stories.length > 0);
+}

@@ -1,0 +1,95 @@
+/**
+ * How a story is told: what stands at a tick, how long it takes to read, how fast time runs to what comes next. Pure: must
+ * never know the store or the simulator.
+ */
+
+import { sectionsOf } from "./library.js";
+import { mergeLink, runOf, valueIn } from "../link.js";
+
+/** @typedef {import("../types.js").Telling} Telling */
+/** @typedef {import("../types.js").StoryCard} StoryCard */
+
+const WORDS_PER_SECOND = 3;
+/** Even a word alone is looked at for so long. */
+const READ_MS_MIN = 2000;
+/** A question waits for longer than it takes to read. */
+const THINK_MS = 10_000;
+/** Seconds in which the way to a card gathers speed, and loses it again. */
+const EASE_SECONDS = 1.2;
+
+/**
+ * @param {Telling} telling
+ * @returns {StoryCard[]} its cards, behind a cover with the title
+ */
+export function cardsOf({ title, hook, cards }) {
+  return [{ title, text: hook, answers: [], after_actions: 0 }, ...cards];
+}
+
+/**
+ * @param {StoryCard} card
+ * @returns {number} milliseconds after which somebody has read it
+ */
+export function readingMs({ title, text, answers }) {
+  const words = [title, text, ...answers.map((answer) => answer.text)].join(" ").split(/\s+/).filter(Boolean).length;
+  const ms = (words / WORDS_PER_SECOND) * 1000;
+  return answers.length > 0 ? ms + THINK_MS : Math.max(READ_MS_MIN, ms);
+}
+
+/**
+ * @param {number[]} ticks at which the cards come, as far as known
+ * @param {number} tick
+ * @returns {{ standing: number[], before: number }} the cards of this very tick, and the last one that came until now
+ */
+export function cardsAt(ticks, tick) {
+  const standing = ticks.flatMap((at, index) => (at === tick ? [index] : []));
+  return { standing, before: ticks.findLastIndex((at) => at <= tick) };
+}
+
+/**
+ * A card tells what has come about just before it, so time is slow there, and where the one before was left.
+ * @param {number} pace ticks a second at both ends
+ * @param {number} gone ticks since the last card
+ * @param {number} left ticks until the next one
+ * @returns {number} ticks a second
+ */
+export function paceBetween(pace, gone, left) {
+  return pace + Math.max(0, Math.min(gone, left)) / EASE_SECONDS;
+}
+
+/**
+ * @param {Telling[]} stories the built-in ones
+ * @param {string | null} name of the one that was told; nothing where it is none of them
+ * @returns {Telling | undefined} the next story in library order, wrapping around
+ */
+export function storyAfter(stories, name) {
+  const order = [...new Set(sectionsOf(stories).flatMap((section) => section.stories))];
+  const place = order.findIndex((story) => name !== null && story.name === name);
+  return order[(place + 1) % order.length];
+}
+
+/**
+ * @param {string} text
+ * @returns {boolean} it has a title, as stories do and links do not
+ */
+export function isTitled(text) {
+  return /^\uFEFF?\s*#\s/.test(text);
+}
+
+/**
+ * @param {Telling} telling
+ * @param {string} link
+ * @returns {boolean} whether the run of a link is the story's, whatever was done in it and whichever rules are out
+ */
+export function isOfStory(telling, link) {
+  const bare = (/** @type {string} */ each) => runOf(mergeLink(each, { act: null, mutations: null }));
+  return bare(telling.link) === bare(link);
+}
+
+/**
+ * @param {Telling} telling
+ * @param {string} link of its run
+ * @returns {boolean} whether other rules are out than the story is told with
+ */
+export function isWithoutRules(telling, link) {
+  return valueIn(link, "mutations") !== valueIn(telling.link, "mutations");
+}

@@ -1,0 +1,34 @@
+/** When a user's action cancels the rest of a story's script. */
+
+import { actsUpTo } from "../../pure/link.js";
+import { branchOf } from "../store.js";
+
+export const END_STORY = "end-story";
+
+/** These ask how the same script goes under other conditions, so it has to keep running. */
+const VARIATIONS = /^(mutate|luck|pick|reseed|set|profile|load)\./;
+
+/** @param {string[]} acts with their ticks */
+export function hasEndedStory(acts) {
+  return acts.some((act) => act.split(".")[1] === END_STORY);
+}
+
+/**
+ * @param {Readonly<import("../store.js").State>} state
+ * @returns {boolean} whether a story has scripted actions left at the shown tick
+ */
+export function isStoryRunning(state) {
+  const branch = branchOf(state);
+  const { frame } = state;
+  if (!branch?.telling || !frame) return false;
+  return frame.story.done < frame.story.steps && !hasEndedStory(actsUpTo(branch.acts, frame.tick));
+}
+
+/**
+ * @param {Readonly<import("../store.js").State>} state
+ * @param {string[]} acts about to be applied
+ * @returns {boolean} whether `end-story` must be added to them
+ */
+export function leavesStory(state, acts) {
+  return isStoryRunning(state) && !acts.includes(END_STORY) && !acts.every((act) => VARIATIONS.test(act));
+}

@@ -1,0 +1,188 @@
+/**
+ * What a person does with a story that is told: goes on, one card back, answers, lets it break, comes back to it, and at its
+ * end writes something of their own. Must never choose what a card says.
+ */
+
+import { writeAct } from "../../pure/acts.js";
+import { mergeLink, tickOf, valueIn } from "../../pure/link.js";
+import { storyAfter } from "../../pure/story/playback.js";
+import { forkBranch } from "../branches.js";
+import { endingAct } from "./lookahead.js";
+import { branchOf } from "../store.js";
+import { END_STORY, isStoryRunning } from "./exit.js";
+
+const LOOK_MS = 50;
+const FOUND_MS_MAX = 10_000;
+
+/** One for the page. */
+export class Audience {
+  #store;
+  #opener;
+  #travel;
+  #hand;
+  #teller;
+
+  /**
+   * @param {import("../store.js").Store} store
+   * @param {import("../opener.js").Opener} opener
+   * @param {import("../travel.js").Travel} travel
+   * @param {import("../hand.js").Hand} hand
+   * @param {import("./playback.js").Teller} teller
+   */
+  constructor(store, opener, travel, hand, teller) {
+    this.#store = store;
+    this.#opener = opener;
+    this.#travel = travel;
+    this.#hand = hand;
+    this.#teller = teller;
+  }
+
+  /** What stands was read: time goes on; where it does already, straight to the next card. */
+  async goOn() {
+    if (this.#teller.isHolding) this.#teller.goOn();
+    else if (!this.#store.state.isPlaying) this.#store.play();
+    else await this.skip();
+  }
+
+  /** Straight to what comes next. */
+  async skip() {
+    await this.#goTo(this.#teller.last + 1);
+  }
+
+  /** @param {number} card by its number; 0 is the cover */
+  async showCard(card) {
+    // When each comes is found out by playing ahead, which may take longer than opening the run.
+    for (let left = FOUND_MS_MAX; this.#teller.tickOf(card) === null && left > 0; left -= LOOK_MS) {
+      await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+    }
+    await this.#goTo(card);
+  }
+
+  /** The card before, with the stage as it stood then. */
+  async back() {
+    await this.#goTo(this.#teller.isHolding ? this.#teller.last - 1 : this.#teller.last);
+  }
+
+  /**
+   * Another story, from its first card.
+   * @param {import("../../pure/types.js").Telling} story
+   */
+  async open({ link, words, tags }) {
+    this.#revealCard();
+    if (tags.includes("executor")) this.#store.showScene("executor");
+    else if (this.#store.state.scene === "executor") this.#store.showScene("stage");
+    await this.#opener.open(link, { isCalm: this.#store.state.isCalm, isGiven: true, words: words || null });
+  }
+
+  /** The one that stands behind this on the shelf. */
+  async next() {
+    const story = storyAfter(this.#store.state.stories, branchOf(this.#store.state)?.telling?.name ?? null);
+    if (story) await this.open(story);
+  }
+
+  /** From the start. */
+  async again() {
+    await this.#goTo(0);
+    if (!this.#store.state.isCalm) this.#store.play();
+  }
+
+  /** A request of their own, and time to see what becomes of it. */
+  async write() {
+    const { frame } = this.#store.state;
+    if (!frame) return;
+    await this.#hand.act(writeAct(frame));
+    this.#store.play();
+  }
+
+  /** @param {number} answer by its place; -1 to be shown */
+  answer(answer) {
+    this.#teller.answer(answer);
+  }
+
+  /** Somebody presses something: time waits for them. */
+  touch() {
+    this.#teller.touch();
+  }
+
+  /** Closes the story: cancels the rest of its script and lets the cluster run on. */
+  async dismiss() {
+    const wasHolding = this.#teller.isHolding;
+    this.hide();
+    await this.#travel.settled();
+    if (isStoryRunning(this.#store.state)) await this.#hand.act(END_STORY);
+    if (wasHolding && !this.#store.state.isCalm) this.#store.play();
+  }
+
+  /** Hides the cards without changing the run. */
+  hide() {
+    this.#teller.dismiss();
+  }
+
+  /** They are wanted again. */
+  resume() {
+    this.#revealCard();
+    this.#teller.resume();
+  }
+
+  /** From what a person did in the run, back to the card at which they left the story. */
+  async comeBack() {
+    const [first] = branchOf(this.#store.state)?.acts ?? [];
+    if (first !== undefined) await this.#goTo(this.#teller.lastAt(tickOf(first) - 1));
+  }
+
+  /** The same run without the rules that the story is about, until something breaks. */
+  async breakIt() {
+    const { telling } = branchOf(this.#store.state) ?? {};
+    if (telling) await this.breakStory(telling);
+  }
+
+  /** @param {import("../../pure/types.js").Telling} story is played without its rules */
+  async breakStory({ link, rules, words }) {
+    const out = valueIn(link, "mutations")?.split("-") ?? [];
+    const mutations = [...new Set([...out, ...rules])].join("-");
+    this.#revealCard();
+    const without = mergeLink(link, { mutations });
+    await this.#opener.open(mergeLink(without, { act: await endingAct(without) }), { isCalm: false, isGiven: true, words: words || null });
+  }
+
+  /** The story again, with its rules. */
+  async mend() {
+    const { telling } = branchOf(this.#store.state) ?? {};
+    if (telling) await this.open(telling);
+  }
+
+  /** An open panel hides the card, and the Fuzz view hides the run. */
+  #revealCard() {
+    this.#store.closeDrawer();
+    if (this.#store.state.scene === "fuzz") this.#store.showScene("stage");
+  }
+
+  /** @param {number} card */
+  async #goTo(card) {
+    const tick = this.#teller.tickOf(card);
+    const run = branchOf(this.#store.state)?.run;
+    // Who presses on may have opened another story by the time this one is there.
+    const isLeft = () => this.#opener.isBusy || branchOf(this.#store.state)?.run !== run;
+    if (tick === null || isLeft()) return;
+    this.#store.change({ isPlaying: false, isSkipping: false });
+    await this.#travel.settled();
+    if (isLeft()) return;
+    const { isBroken } = this.#teller;
+    await this.#travel.go(isBroken ? this.#store.state.branch : this.#untouched(), { tick, step: 0 });
+    if (!isBroken && !isLeft()) this.#teller.stand(card);
+  }
+
+  /** @returns {number} a branch of the run in which nobody does anything */
+  #untouched() {
+    const { branches } = this.#store.state;
+    const branch = branchOf(this.#store.state);
+    if (!branch) throw new Error("no branch is shown");
+    if (branch.acts.length === 0) return branch.id;
+    const other = branches.find(({ run, acts }) => run === branch.run && acts.length === 0);
+    if (other) return other.id;
+    const at = { tick: Math.max(0, tickOf(branch.acts[0] ?? "0") - 1), step: 0 };
+    const fork = forkBranch(branch, this.#store.nextBranch(), at, branch.telling?.title ?? "the story");
+    this.#store.change({ branches: [...branches, fork] });
+    return fork.id;
+  }
+}

@@ -1,0 +1,342 @@
+/**
+ * Tells a run by the cards of its story: which one stands at a place, how long time holds for it, how fast it runs to the
+ * next. What stands is read off the place, so that it is the same whichever way one came there. Must never advance the run
+ * that is shown.
+ */
+
+import { mergeLink, tickOf } from "../../pure/link.js";
+import { cardsAt, cardsOf, isWithoutRules, paceBetween, readingMs } from "../../pure/story/playback.js";
+import { violatedProperties } from "../../pure/words.js";
+import { writerOf } from "../../pure/written.js";
+import { Errand } from "../errand.js";
+import { Outlook, playAhead } from "./lookahead.js";
+import { hasEndedStory } from "./exit.js";
+
+/** @typedef {import("../../pure/types.js").Frame} Frame */
+/** @typedef {import("../../pure/types.js").StoryCard} StoryCard */
+/** @typedef {import("../store.js").Caption} Caption */
+/** @typedef {{ telling: import("../../pure/types.js").Telling, isBroken: boolean, given: string[], cards: StoryCard[], outlook: Outlook, errand: Errand }} Tale
+ *   isBroken: the run is the story's, but for the rules that are out; given: the acts that belong to such a run */
+
+/** Long enough to see which answer was right. */
+const ANSWERED_MS = 2500;
+const NOTHING_READ = { card: -1, tick: -1 };
+const YOURS = "Crash a replica, partition the network or clog a link, and watch the cluster react.";
+const LEFT = { title: "You left the story.", text: "The rest of its script is cancelled. Faults that it already injected stay until you undo them." };
+const CHANGED = { title: "You changed the run.", text: "The story’s script continues, but its outcome may differ." };
+
+/** One for the page; it says nothing in runs without a story that has words. */
+export class Teller {
+  #store;
+  #ahead;
+  /** @type {Tale | null} */
+  #tale = null;
+  #isDismissed = false;
+  /** What a person did in this run, until now. @type {string[]} */
+  #acts = [];
+  /** The card for which time holds; of several in one tick the others wait. @type {number | null} */
+  #card = null;
+  /** The card that was read last, and where. */
+  #read = NOTHING_READ;
+  /** What was answered; -1 where somebody wanted to be shown. @type {number | null} */
+  #chosen = null;
+  /** Milliseconds until time goes on by itself; nothing where it waits for a press. @type {number | null} */
+  #restMs = null;
+  /** @type {{ frame: Frame, acts: string[] } | null} */
+  #seen = null;
+
+  /**
+   * @param {import("../store.js").Store} store
+   * @param {typeof playAhead} ahead
+   */
+  constructor(store, ahead = playAhead) {
+    this.#store = store;
+    this.#ahead = ahead;
+  }
+
+  /** @returns {boolean} whether time holds for a card */
+  get isHolding() {
+    return this.#card !== null;
+  }
+
+  /** @returns {boolean} whether the run lacks rules of its story: then what comes next is what breaks */
+  get isBroken() {
+    return this.#tale?.isBroken ?? false;
+  }
+
+  /** @returns {number} the card that stands, or came last; -1 before all */
+  get last() {
+    return this.#card ?? this.lastAt(this.#store.state.shown.tick);
+  }
+
+  /**
+   * @param {number} tick
+   * @returns {number} the last card that came until then; -1 before all
+   */
+  lastAt(tick) {
+    return cardsAt(this.#tale?.outlook.ticks ?? [], tick).before;
+  }
+
+  /**
+   * @param {number} card
+   * @returns {number | null} the tick at which it comes, where that is known
+   */
+  tickOf(card) {
+    return this.#tale?.outlook.ticks[card] ?? null;
+  }
+
+  /**
+   * Another run begins.
+   * @param {import("../branches.js").Branch} branch
+   */
+  begin({ telling, cluster, acts }) {
+    this.#tale?.outlook.end();
+    this.#tale = null;
+    this.#isDismissed = false;
+    this.#card = null;
+    this.#read = NOTHING_READ;
+    this.#seen = null;
+    if (!telling) return;
+    const tell = () => this.#lookAgain();
+    const outlook = new Outlook(this.#ahead, tell);
+    const isBroken = isWithoutRules(telling, cluster);
+    const cards = cardsOf(telling);
+    const given = isBroken ? acts : [];
+    this.#tale = { telling, isBroken, given, cards, outlook, errand: new Errand(cluster, this.#ahead, tell) };
+    void (isBroken ? outlook.findBreak(mergeLink(cluster, { act: given.join("_") || null })) : outlook.findCards(cluster, cards.map((card) => card.after_actions)));
+  }
+
+  /** The story is not wanted, until it is resumed. */
+  dismiss() {
+    this.#isDismissed = true;
+    this.#card = null;
+    if (this.#tale) this.#store.change({ caption: null });
+  }
+
+  /** The story is wanted again. */
+  resume() {
+    this.#isDismissed = false;
+    this.#lookAgain();
+  }
+
+  /**
+   * @param {Frame} frame
+   * @param {string[]} acts of the person, until now
+   */
+  watch(frame, acts) {
+    this.#seen = { frame, acts };
+    this.#acts = acts.filter((act) => !this.#tale?.given.includes(act));
+    if (!this.#tale || this.#isDismissed) return;
+    const { isBroken, outlook } = this.#tale;
+    const { tick, step } = frame;
+    if (tick !== this.#read.tick) this.#read = NOTHING_READ;
+    // A card stays up while the reader steps through the polls of its tick.
+    const isTold = !isBroken && acts.length === 0 && (step === 0 || (this.isHolding && this.#store.state.scene === "executor"));
+    const standing = isTold ? cardsAt(outlook.ticks, tick).standing.filter((card) => this.#holds(card)) : [];
+    const card = standing.find((index) => index > this.#read.card);
+    if (card === undefined) {
+      this.#card = null;
+      this.#show(this.#passing(this.#tale, frame));
+    } else if (this.#card === null || !standing.includes(this.#card)) {
+      this.stand(card);
+    }
+  }
+
+  /**
+   * A card stands, and time holds for it: until it was read, where time came here by itself.
+   * @param {number} card
+   */
+  stand(card) {
+    const content = this.#tale?.cards[card];
+    if (!content || this.#isDismissed || !this.#holds(card)) return;
+    const { isCalm, isPlaying } = this.#store.state;
+    this.#card = card;
+    this.#chosen = null;
+    this.#restMs = isCalm || !isPlaying || this.#isLast(card) ? null : readingMs(content);
+    this.#store.change({ isPlaying: false, isSkipping: false });
+    this.#show(this.#standing(card, content));
+  }
+
+  /** What stands was read: the next card of this tick comes, or time goes on. A question shows its answer first. */
+  goOn() {
+    const card = this.#card;
+    if (card === null) return;
+    if (this.#chosen === null && (this.#tale?.cards[card]?.answers.length ?? 0) > 0) {
+      this.answer(-1);
+      return;
+    }
+    const { tick } = this.#store.state.shown;
+    this.#read = { card, tick };
+    this.#store.play();
+    if (this.tickOf(card + 1) === tick) {
+      this.stand(card + 1);
+      return;
+    }
+    this.#card = null;
+    this.#lookAgain();
+  }
+
+  /** @param {number} answer by its place; -1 to be shown */
+  answer(answer) {
+    const card = this.#card;
+    const content = card === null ? undefined : this.#tale?.cards[card];
+    if (card === null || !content || this.#chosen !== null) return;
+    this.#chosen = answer;
+    this.#restMs = this.#isLast(card) || this.#store.state.isCalm ? null : ANSWERED_MS;
+    this.#show(this.#standing(card, content));
+    const right = content.answers.filter((answer) => answer.is_right).map(({ text }) => text);
+    this.#store.say(`${verdictOf(content, answer)} ${right.join(", ")}`);
+  }
+
+  /** Somebody is about something: time waits for a press. */
+  touch() {
+    if (this.#restMs === null) return;
+    this.#restMs = null;
+    const { caption } = this.#store.state;
+    if (caption) this.#store.change({ caption: { ...caption, told: { ...caption.told, restMs: null } } });
+  }
+
+  /** @param {number} ms that passed while nobody touched anything */
+  pass(ms) {
+    if (this.#card === null || this.#store.state.dialog !== null) return;
+    // Somebody let time run while a card stood: that is read first.
+    if (this.#store.state.isPlaying) this.stand(this.#card);
+    if (this.#restMs === null) return;
+    this.#restMs -= ms;
+    if (this.#restMs <= 0) this.goOn();
+  }
+
+  /**
+   * @param {import("../store.js").State} state
+   * @returns {number | null} ticks a second, or nothing where the person's own pace holds
+   */
+  pace({ pace, shown, skipsQuiet }) {
+    const left = this.ticksLeft(shown.tick);
+    if (!this.#tale || !skipsQuiet || left === Number.POSITIVE_INFINITY) return null;
+    const { cards, outlook } = this.#tale;
+    const speed = paceBetween(pace, shown.tick - (this.tickOf(this.lastAt(shown.tick)) ?? 0), left);
+    const [cover] = cards;
+    if (!cover || shown.tick > outlook.quietUntil) return speed;
+    return Math.min(speed, Math.max(pace, (outlook.quietUntil * 1000) / readingMs(cover)));
+  }
+
+  /**
+   * @param {number} tick
+   * @returns {number} ticks that may pass before time holds, as far as known
+   */
+  ticksLeft(tick) {
+    if (!this.#tale || this.#isDismissed || this.#acts.length > 0) return Number.POSITIVE_INFINITY;
+    const { ticks, known } = this.#tale.outlook;
+    return (ticks.find((at) => at > tick) ?? Math.max(tick, known)) - tick;
+  }
+
+  /**
+   * Under a cover time runs, until the story does something.
+   * @param {number} card
+   */
+  #holds(card) {
+    const { known = 0, quietUntil = 0 } = this.#tale?.outlook ?? {};
+    return card > 0 || (known > 0 && quietUntil === 0);
+  }
+
+  /** @param {number} card */
+  #isLast(card) {
+    return card === (this.#tale?.cards.length ?? 0) - 1;
+  }
+
+  /** What is known of the run is more than before. */
+  #lookAgain() {
+    if (this.#seen) this.watch(this.#seen.frame, this.#seen.acts);
+  }
+
+  /**
+   * @param {number} card
+   * @param {StoryCard} content
+   * @returns {Caption}
+   */
+  #standing(card, content) {
+    const isOpen = this.#chosen === null && content.answers.length > 0;
+    const verdict = this.#chosen === null ? "" : verdictOf(content, this.#chosen);
+    const told = { ...this.#told(card), answers: content.answers, chosen: this.#chosen, verdict, restMs: this.#restMs };
+    return { step: this.#isLast(card) && !isOpen ? "end" : "card", title: content.title, text: content.text, told };
+  }
+
+  /**
+   * What is said where time does not hold: nothing that could be over by now.
+   * @param {Tale} tale
+   * @param {Frame} frame
+   * @returns {Caption}
+   */
+  #passing({ isBroken, cards, outlook, errand }, frame) {
+    const [first] = this.#acts;
+    const before = this.lastAt(first === undefined ? frame.tick : tickOf(first) - 1);
+    const told = this.#told(before);
+    if (isBroken) {
+      const out = frame.mutations.filter(({ on }) => on);
+      const isOver = frame.violations.length > 0;
+      const isVain = outlook.known === Number.POSITIVE_INFINITY && outlook.ticks.length === 0;
+      const title = isOver ? "An invariant is violated." : isVain ? "No invariant is violated in this run." : `${out.length === 1 ? "One rule" : `${out.length} rules`} disabled`;
+      const isSought = outlook.ticks.length === 0 && outlook.known !== Number.POSITIVE_INFINITY;
+      const isKnown = outlook.ticks.some((tick) => tick > frame.tick);
+      const ahead = isOver || first !== undefined ? "nothing" : isSought ? "sought" : isKnown ? "known" : "nothing";
+      // What it did to people names the rule as well.
+      const [worst] = violatedProperties(frame.violations);
+      return { step: isOver ? "broke" : "without", title, text: worst?.first.words ?? "", told: { ...told, out: worst ? [] : out, ahead } };
+    }
+    const isOver = this.#isLast(before);
+    if (first !== undefined) {
+      const write = errand.words(frame, this.#acts, this.#store.state.rows);
+      const words = write ?? (isOver ? { title: "Try it yourself.", text: YOURS } : hasEndedStory(this.#acts) ? LEFT : CHANGED);
+      return { step: isOver ? "over" : "aside", ...words, told: { ...told, hasWritten: this.#acts.some((act) => writerOf(act) !== null) } };
+    }
+    if (isOver) return { step: "over", title: "Try it yourself.", text: YOURS, told };
+    if (outlook.stuck !== "" && before === outlook.ticks.length - 1) {
+      return { step: "stuck", title: `“${cards[before + 1]?.title}” is never reached.`, text: outlook.stuck, told };
+    }
+    const [cover] = cards;
+    const isCovered = cover !== undefined && frame.tick <= outlook.quietUntil && !this.#holds(0);
+    return { step: "way", title: isCovered ? cover.title : "", text: isCovered ? cover.text : "", told };
+  }
+
+  /**
+   * @param {number} card
+   * @returns {import("../store.js").Told}
+   */
+  #told(card) {
+    const { telling, cards } = this.#tale ?? {};
+    return {
+      story: telling?.title ?? "",
+      number: Math.max(0, card),
+      count: (cards?.length ?? 1) - 1,
+      hasRules: (telling?.rules.length ?? 0) > 0,
+      hasWritten: false,
+      ahead: "nothing",
+      answers: [],
+      chosen: null,
+      verdict: "",
+      restMs: null,
+      out: [],
+    };
+  }
+
+  /** @param {Caption} caption */
+  #show(caption) {
+    const before = this.#store.state.caption;
+    const isSaid = before?.title === caption.title && before.text === caption.text;
+    const isAlike = (/** @type {"number" | "hasWritten" | "ahead"} */ key) => before?.told[key] === caption.told[key];
+    const isSame = isSaid && before.step === caption.step && isAlike("number") && isAlike("hasWritten") && isAlike("ahead");
+    if (isSame && caption.step !== "card" && caption.step !== "end") return;
+    this.#store.change({ caption });
+    if (!isSaid && caption.title !== "") this.#store.say(`${caption.title}${/[.?!]$/.test(caption.title) ? "" : "."} ${caption.text}`.trim());
+  }
+}
+
+/**
+ * @param {StoryCard} card
+ * @param {number} answer
+ * @returns {string} whether it was right, in a word
+ */
+function verdictOf({ answers }, answer) {
+  if (answer < 0) return "";
+  return answers[answer]?.is_right ? "Correct." : "Not quite.";
+}

@@ -1,0 +1,193 @@
+//! Brings what a command needs onto a machine that has only rustup and Node, and nothing that is there already.
+//!
+//! The long parts run beside each other. This module must never build the project itself, and never touch what is
+//! outside the repo, cargo's and rustup's own folders, the user's cache folder and (for a browser, through apt) the
+//! system's packages.
+
+pub(crate) mod bindgen;
+pub(crate) mod chromium;
+pub(crate) mod conda;
+pub(crate) mod npm;
+pub(crate) mod tool;
+
+use crate::failure::Failure;
+
+use crate::process::{self, answer, seconds};
+use crate::project::{Project, WASM_TARGET};
+use crate::trunk;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::thread::{self, ScopedJoinHandle};
+use std::time::{Duration, Instant};
+
+/// What a command needs beside a toolchain.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Needs {
+    /// wasm-bindgen and the wasm target: to build the page.
+    pub(crate) page_tools: bool,
+    /// The npm packages: to bundle the page and to run its tests.
+    pub(crate) npm: bool,
+    /// A Chromium.
+    pub(crate) browser: bool,
+    /// Trunk: to test `Trunk.toml`.
+    pub(crate) trunk: bool,
+}
+
+impl Needs {
+    pub(crate) const PAGE: Self = Self {
+        page_tools: true,
+        npm: true,
+        browser: false,
+        trunk: false,
+    };
+    pub(crate) const PAGE_AND_BROWSER: Self = Self {
+        page_tools: true,
+        npm: true,
+        browser: true,
+        trunk: false,
+    };
+
+    pub(crate) fn and(self, other: Self) -> Self {
+        Self {
+            page_tools: self.page_tools || other.page_tools,
+            npm: self.npm || other.npm,
+            browser: self.browser || other.browser,
+            trunk: self.trunk || other.trunk,
+        }
+    }
+}
+
+/// What set-up found or made.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Ready {
+    wasm_bindgen: Option<PathBuf>,
+    chromium: Option<PathBuf>,
+    trunk: Option<PathBuf>,
+    took: Duration,
+}
+
+impl Ready {
+    pub(crate) fn took(&self) -> Duration {
+        self.took
+    }
+
+    /// wasm-bindgen's command line in the version of the page's crate.
+    pub(crate) fn wasm_bindgen(&self, project: &Project) -> Command {
+        let found = self.wasm_bindgen.as_deref();
+        let mut command = Command::new(found.unwrap_or(Path::new(bindgen::PROGRAM)));
+        command.current_dir(project.root());
+        command
+    }
+
+    /// Node, which finds the browser that set-up found.
+    pub(crate) fn node(&self, project: &Project) -> Command {
+        let mut command = Command::new("node");
+        command.current_dir(project.root());
+        if let Some(chromium) = &self.chromium {
+            command.env(chromium::VARIABLE, chromium);
+        }
+        if let Some(trunk) = &self.trunk {
+            command.env(trunk::VARIABLE, trunk);
+        }
+        command
+    }
+}
+
+/// Brings all of `needs`, the parts beside each other, and says how long it took.
+pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<Ready, Failure> {
+    let started = Instant::now();
+    if needs.npm {
+        require_node()?;
+    }
+    let mut ready = Ready::default();
+    let mut failures = Vec::new();
+    thread::scope(|scope| {
+        let page = needs.page_tools;
+        let target = page.then(|| scope.spawn(|| bring_wasm_target(project)));
+        let wasm_bindgen = page.then(|| scope.spawn(|| bindgen::bring(project)));
+        let packages = needs.npm.then(|| scope.spawn(|| npm::bring(project)));
+        let browser = needs
+            .browser
+            .then(|| scope.spawn(|| chromium::bring(project)));
+        let trunk = needs
+            .trunk
+            .then(|| scope.spawn(|| trunk::find_or_install(project)));
+        ready.trunk = joined(trunk, &mut failures);
+        joined(target, &mut failures);
+        ready.wasm_bindgen = joined(wasm_bindgen, &mut failures);
+        joined(packages, &mut failures);
+        ready.chromium = joined(browser, &mut failures);
+    });
+    if !failures.is_empty() {
+        let texts: Vec<String> = failures.iter().map(ToString::to_string).collect();
+        return Err(Failure::work(texts.join("\n")));
+    }
+    ready.took = started.elapsed();
+    eprintln!("set-up took {}", seconds(ready.took));
+    Ok(ready)
+}
+
+/// What a job brought, if it was asked for and did.
+fn joined<T>(
+    job: Option<ScopedJoinHandle<'_, Result<T, Failure>>>,
+    failures: &mut Vec<Failure>,
+) -> Option<T> {
+    let outcome = job?.join();
+    outcome
+        .unwrap_or_else(|_| Err(Failure::work("a set-up step panicked")))
+        .map_err(|failure| failures.push(failure))
+        .ok()
+}
+
+fn bring_wasm_target(project: &Project) -> Result<(), Failure> {
+    let libdir = ["--print", "target-libdir", "--target", WASM_TARGET];
+    let found = answer(
+        Command::new("rustc")
+            .args(libdir)
+            .current_dir(project.root()),
+    );
+    if found.is_some_and(|dir| Path::new(&dir).is_dir()) {
+        return Ok(());
+    }
+    let mut command = Command::new("rustup");
+    command
+        .args(["target", "add", WASM_TARGET])
+        .current_dir(project.root());
+    let log = project.scratch().join("rustup.log");
+    process::run_logged("adding the wasm target", &mut command, &log).map(|_| ())
+}
+
+/// The first release whose test runner knows a time limit.
+const NODE_NEEDED: (u32, u32) = (20, 11);
+
+fn require_node() -> Result<(), Failure> {
+    let (major, minor) = NODE_NEEDED;
+    let found = answer(Command::new("node").arg("--version"));
+    match found.as_deref().map(|said| (said, node_version(said))) {
+        Some((_, Some(version))) if version >= NODE_NEEDED => Ok(()),
+        Some((said, _)) => Err(Failure::work(format!(
+            "Node {major}.{minor} or later is needed, this is {said}"
+        ))),
+        None => Err(Failure::work(format!(
+            "Node {major}.{minor} or later is needed, and no `node` is on PATH"
+        ))),
+    }
+}
+
+fn node_version(said: &str) -> Option<(u32, u32)> {
+    let mut parts = said.strip_prefix('v')?.split('.');
+    Some((parts.next()?.parse().ok()?, parts.next()?.parse().ok()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{NODE_NEEDED, node_version};
+
+    #[test]
+    fn the_version_of_node_is_read_and_compared() {
+        assert_eq!(node_version("v20.20.2"), Some((20, 20)));
+        assert!(node_version("v22.3.0") > Some(NODE_NEEDED));
+        assert!(node_version("v20.9.0") < Some(NODE_NEEDED));
+        assert_eq!(node_version("twenty"), None);
+    }
+}
