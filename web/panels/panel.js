@@ -241,6 +241,10 @@ export const shared = css`
     font: 400 13px/20px var(--sans);
     white-space: nowrap;
   }
+  .lazy {
+    padding: 16px;
+    color: var(--soft);
+  }
   .unseen {
     position: absolute;
     inline-size: 1px;

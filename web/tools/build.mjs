@@ -16,6 +16,7 @@ import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { bundleApp } from "./bundle.mjs";
 import { writeFirstPaint } from "./first-paint.mjs";
 import { linkKeys } from "./link-keys.mjs";
 import { writeManual } from "./manual/build.mjs";
@@ -34,7 +35,7 @@ const isRelease = flags.length === 0;
 const files = ["index.html", "style.css", "favicon.svg", "preview.png", "_headers", "THIRD-PARTY-NOTICES.txt", "../LICENSE"];
 const embedFiles = ["embed.html", "embed.d.ts", "sample-post.html"];
 /** The pages, and what they load by its mark. */
-const marked = { "index.html": ["style.css", "boot.js", "app.js"], "embed.html": ["embed-still.js", "style.css", "app.js"] };
+const marked = { "index.html": ["style.css", "boot.js"], "embed.html": ["embed-still.js", "style.css"] };
 const fonts = [
   "source-sans-3/files/source-sans-3-latin-400-normal.woff2",
   "source-sans-3/files/source-sans-3-latin-600-normal.woff2",
@@ -60,24 +61,13 @@ const worker = digest(await readFile(join(folder, "sim-worker.js"))).digest("hex
 const ENGINE = JSON.stringify({ mark, integrity, worker, file: `./sim-wasm_bg.wasm?${mark}`, bytes: engine.length });
 
 await build({ ...small, entryPoints: ["browser/boot.js"], outfile: resolve(folder, "boot.js"), format: "iife", define: { ENGINE } });
-await build({
-  absWorkingDir: web,
-  entryPoints: ["app.js"],
-  outfile: resolve(folder, "app.js"),
-  bundle: true,
-  format: "esm",
-  target: "es2022",
+const app = await bundleApp(folder, {
+  isRelease,
   define: {
     ENGINE,
     SUMS: await codeOf("sim/sums.wat"),
     PACKS: await codeOf("sim/packs.wat"),
   },
-  minify: isRelease,
-  sourcemap: isRelease ? false : "inline",
-  // Lit's production build is the default condition; its development build warns on the console.
-  conditions: isRelease ? [] : ["development"],
-  legalComments: "none",
-  logLevel: "warning",
 });
 
 await build({
@@ -105,7 +95,7 @@ await writeManual(resolve(folder));
 await writeFirstPaint(folder, `./sim-glue.js?${mark}`);
 
 for (const [page, names] of Object.entries(marked)) {
-  let text = await readFile(join(folder, page), "utf8");
+  let text = (await readFile(join(folder, page), "utf8")).replaceAll('"./app.js"', `"${app}"`);
   for (const name of names) {
     const own = digest(await readFile(join(folder, name))).digest("hex").slice(0, 12);
     text = text.replaceAll(`"./${name}"`, `"./${name}?${own}"`);

@@ -1,7 +1,7 @@
 /** The views of the main column and the panels of the side column. To add one, add a row here and its id in `state/store.js`. */
 
 import { html } from "lit";
-import "../executor/executor.js";
+import { lazy } from "../lazy.js";
 import "../fuzz/workspace.js";
 import "../stage/stage.js";
 import "../tabs/charts.js";
@@ -12,6 +12,8 @@ import "../tabs/faults.js";
 import "../tabs/inspector.js";
 import "../tabs/protocol.js";
 import "../tabs/run.js";
+
+const executor = lazy("the Executor view", () => import("../executor/executor.js"));
 
 /** @typedef {import("../panel.js").App} App */
 
@@ -29,7 +31,7 @@ export const VIEWS = {
   stage: { label: "Cluster", hasTools: true, hasLogs: true, canCompare: true, render: (app) => html`<vsr-stage .app=${app}></vsr-stage>` },
   messages: { label: "Messages", hasLogs: true, canCompare: true, render: (app) => html`<vsr-diagram .app=${app}></vsr-diagram>` },
   charts: { label: "Charts", render: (app) => html`<vsr-charts .app=${app}></vsr-charts>` },
-  executor: { label: "Executor", render: (app) => html`<vsr-executor .app=${app}></vsr-executor>` },
+  executor: { label: "Executor", render: (app) => executor(html`<vsr-executor .app=${app}></vsr-executor>`) },
   fuzz: { label: "Fuzz", render: (app) => html`<vsr-fuzz .app=${app}></vsr-fuzz>` },
 };
 

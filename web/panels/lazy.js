@@ -1,0 +1,59 @@
+/** Views whose code is downloaded when they are first rendered. */
+
+import { html } from "lit";
+import { AsyncDirective, directive } from "lit/async-directive.js";
+import { onDemand } from "../pure/on-demand.js";
+
+/**
+ * Call it once, at module level: `const charts = lazy("the charts", () => import("./charts.js"))`. In a template,
+ * `charts(content)` shows a loading state, then the content or an error with a Retry button.
+ * @param {string} name
+ * @param {() => Promise<unknown>} load imports the module that defines the content's elements
+ * @returns {(content: unknown) => unknown}
+ */
+export function lazy(name, load) {
+  let isLoaded = false;
+  const loading = html`<p class="lazy" aria-busy="true">Loading ${name}…</p>`;
+
+  return directive(
+    class extends AsyncDirective {
+      /** @type {unknown} */
+      #content;
+      /** @type {unknown} */
+      #placeholder;
+
+      /** @param {unknown} content */
+      render(content) {
+        this.#content = content;
+        if (isLoaded) return content;
+        if (!this.#placeholder) void this.#load();
+        return this.#placeholder;
+      }
+
+      async #load() {
+        this.#placeholder = loading;
+        try {
+          await onDemand(name, load);
+          isLoaded = true;
+        } catch (error) {
+          this.#placeholder = html`<p class="lazy" role="alert">${/** @type {Error} */ (error).message} <button @click=${this.#retry}>Retry</button></p>`;
+        }
+        this.#show();
+      }
+
+      #retry = () => {
+        void this.#load();
+        this.#show();
+      };
+
+      #show() {
+        if (this.isConnected) this.setValue(isLoaded ? this.#content : this.#placeholder);
+      }
+
+      /** @override */
+      reconnected() {
+        this.#show();
+      }
+    },
+  );
+}
