@@ -1,4 +1,4 @@
-//! The command line: commands, their flags and help. Must never run anything.
+//! Command-line parsing: subcommands, flags and help text.
 
 pub(crate) mod hunt;
 pub(crate) mod shape;

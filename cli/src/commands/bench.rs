@@ -1,4 +1,4 @@
-//! The speed of a few standard Runs.
+//! `bench`: measures simulation speed on a few standard runs.
 
 use engine::error::InputError;
 use engine::scenario::decode;

@@ -1,4 +1,4 @@
-//! The golden table: each Run twice in this process, its hash printed.
+//! `golden`: executes each golden run twice in one process and prints its hash.
 
 use engine::error::InputError;
 use engine::run::VerdictKind;

@@ -1,5 +1,5 @@
-//! The table of mutations: each with the schedule that shows it, off and on, and how many random runs
-//! it takes without one. Must never know what a mutation does.
+//! `mutants`: runs each mutation's schedule with the rule enabled and disabled, and counts how many random
+//! runs it takes to catch the mutation without that schedule.
 
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};

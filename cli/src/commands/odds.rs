@@ -1,4 +1,4 @@
-//! Whether what a run came to was bound to come, moment by moment. Must never know how a future is made.
+//! `odds`: reseeds a run at many ticks to find when its failure became inevitable.
 
 use engine::error::InputError;
 use engine::hunt::{Inquiry, Jump, Limit, Moment, Question, Reaches, jumps, play_unless};

@@ -1,4 +1,4 @@
-//! A link, played again.
+//! `replay`: replays the run in a share URL.
 
 use engine::command::replay_phases;
 use engine::error::InputError;

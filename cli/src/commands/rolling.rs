@@ -1,5 +1,5 @@
-//! The rolling kill: producers write while one replica after the other dies and comes back; then somebody reads every
-//! message from the first on. A row for each load and each set of rules that are out. Must never know how repair works.
+//! The rolling restart test: producers write while each replica in turn crashes and restarts, then a consumer
+//! reads every message back. Prints one row per load and set of disabled rules.
 
 use engine::error::InputError;
 use engine::ids::Tick;

@@ -1,4 +1,4 @@
-//! A failing run made small: the shortest script that fails in the same way.
+//! `shrink`: reduces a failing run to a short script with the same failure.
 
 use std::time::{Duration, Instant};
 

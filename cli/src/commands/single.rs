@@ -1,4 +1,4 @@
-//! One run from flags.
+//! The default command: executes one run described by flags.
 
 use engine::error::InputError;
 use engine::run::VerdictKind;

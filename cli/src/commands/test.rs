@@ -1,5 +1,4 @@
-//! Prints a Rust test that asserts that a run does not break the property that it broke. Must never know what is in
-//! it.
+//! `test`: prints a Rust regression test for the invariant that a run violates.
 
 use engine::error::InputError;
 use engine::hunt::{Limit, Reaches, Shown, test_name, test_source};

@@ -1,5 +1,5 @@
-//! The events of a run, in words or in the forms of other tools, printed tick by tick as the run goes
-//! on. Must never keep more than a tick of them.
+//! `trace`: prints a run's events as text or in an export format. Output is streamed, so only one tick of
+//! events is in memory.
 
 use engine::error::InputError;
 use engine::ids::{ReplicaId, Tick};

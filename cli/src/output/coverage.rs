@@ -1,5 +1,4 @@
-//! How often each action of the workload came to each outcome, under the names that people and
-//! programs read. Must never know how actions are drawn.
+//! Workload coverage: how often each action had each outcome, as text and JSON.
 
 use std::collections::BTreeMap;
 

@@ -1,6 +1,5 @@
-//! Standard output and standard error. A reader that left, `| head` for instance, is no reason to stop
-//! or to panic: the exit code still says how the run ended. Where results cannot be written, on a full
-//! disk for instance, nothing may look as if they had been.
+//! Writes to stdout and stderr. A closed pipe, as with `| head`, is ignored so that the exit code still
+//! reports the verdict. Any other failure to write results, such as a full disk, is an error.
 
 use std::io::{ErrorKind, Write as _};
 

@@ -1,4 +1,4 @@
-//! What came of a run, in words and as JSON. Must never decide anything but wording.
+//! The full report of a run, as text and JSON.
 
 use engine::frame::ViolationFrame;
 use engine::hunt::Storm;

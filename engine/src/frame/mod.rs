@@ -1,5 +1,4 @@
-//! What a page may see of a run at one moment, as plain serialisable data, and why nothing commits. Must never
-//! change anything, nor know who draws it.
+//! Read-only, serialisable snapshots of a run for display, and the diagnosis of why nothing is committing.
 
 mod catalog;
 mod checkpointed;

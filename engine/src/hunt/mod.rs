@@ -1,9 +1,10 @@
-//! Hunting: what a random run did wrong, written down as the shortest script that does it too. `goal`
-//! says what is looked for, `probe` plays a Run until it is found, `rewrite` turns dice into acts,
-//! `shrink` makes the script small with the moves of `moves` and `weaken`; `mutants` says which
-//! schedule shows which mutation, `shown` what a run shows first. `storm` plays a run as sweeps do; `odds`
-//! asks whether what came was bound to.
-//! Must never know how a property is checked, nor who watches.
+//! Fuzzing and shrinking: finds failing runs and reduces them to short scripts.
+//!
+//! `storm` executes a run as a sweep does, and `actions` fuzzes script actions. To shrink a failure, `goal`
+//! identifies it, `probe` tests whether a candidate reproduces it, `rewrite` turns random faults into
+//! explicit actions, and `shrink` applies the reductions in `moves` and `weaken`. `mutants` pairs each
+//! mutation with a schedule that exposes it, `shown` finds a run's first failure, and `odds` estimates
+//! failure probability over time.
 
 mod actions;
 mod as_test;

@@ -1,5 +1,4 @@
-//! The journal of one group: where its blocks stand on disk, in which order they are written, and
-//! what boot makes of them. Pure layout and decisions: must never perform a read or a write.
+//! The WAL and superblock of one group: disk layout, write ordering and recovery decisions. Performs no I/O.
 
 mod recovery;
 mod superblock;

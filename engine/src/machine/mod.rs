@@ -1,7 +1,8 @@
-//! The replicated state machines: what a group's log means. The metadata group knows which partitions
-//! there are, a partition keeps messages and consumer offsets. Must never know a view, a quorum, a
-//! session or which replica it runs on: equal entries in equal order give equal answers and digests
-//! everywhere.
+//! The replicated state machines. The metadata group tracks topic partitions, and each partition stores
+//! messages and consumer offsets.
+//!
+//! The same entries in the same order must give the same replies and digests on every replica, so nothing
+//! here depends on views, quorums, sessions or the replica's id.
 
 use std::rc::Rc;
 

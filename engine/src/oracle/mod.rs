@@ -1,13 +1,11 @@
-//! The oracles: what must hold in every run, one property a file. They see every event in order and,
-//! once a tick, a read-only view; the state they keep survives every crash. Each works in amortised
-//! constant time. They must never know the simulator, the shard or the journal, change nothing, and
-//! go on past a violation.
+//! Invariant checkers, one per file. [`Property::CHECKED`] lists the invariants.
 //!
-//! Where a property speaks of one group it is kept once a group (`group`). What was executed is
-//! kept once for all that compare it (`canon`). The closed list is [`Property::CHECKED`].
+//! Checkers see every event in order, and a read-only view of the cluster once per tick. They run in
+//! amortised constant time, keep their state across crashes and continue after a violation. They must not
+//! depend on the simulator, shard or journal.
 //!
-//! A violation is told twice: with every number for who knows the protocol, and in words for who does not
-//! (`people` knows whose request an entry is, `causes` which rules that are out made a difference).
+//! `group` holds the checkers of one consensus group, and `canon` the executed log that they share. Each
+//! violation has a precise description and a plain one, for which `explain` supplies the context.
 
 mod canon;
 mod explain;

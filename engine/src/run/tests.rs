@@ -1,4 +1,4 @@
-//! Whole runs: determinism, stopping, acting, verdicts.
+//! End-to-end tests of determinism, stop conditions, actions and verdicts.
 
 use super::*;
 use crate::testing::{

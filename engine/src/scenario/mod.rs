@@ -1,6 +1,5 @@
-//! What a run is, as data and as text: the Run, its faults, the script of verbs, the link that
-//! carries all of it, and the built-in stories. Must never know a simulator: a link decodes without
-//! one.
+//! A run as data: settings, fault profile, scripted actions, URL encoding and the built-in stories. Nothing
+//! here needs a simulator.
 
 mod as_number;
 mod bounds;

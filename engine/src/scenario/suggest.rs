@@ -1,4 +1,4 @@
-//! Which known word somebody meant who mistyped it. Must never know what the words stand for.
+//! "Did you mean" suggestions for mistyped names.
 
 /// How many candidates a message names at most.
 const NAMED_MAX: usize = 3;

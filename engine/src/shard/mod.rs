@@ -1,5 +1,5 @@
-//! What runs the protocol on a shard: a message pump beside short-lived tasks. It performs
-//! effects and decides nothing. Must never know the world behind the bus.
+//! Runs the protocol on a replica's shards, each with a message pump and short-lived tasks. It performs the
+//! effects that `vsr` returns, makes no protocol decisions, and does all I/O through the `MessageBus` trait.
 
 pub mod boot;
 pub mod bus;

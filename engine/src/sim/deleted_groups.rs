@@ -1,11 +1,9 @@
-//! Lets go of deleted groups: what oracles, auditors, histories and tallies keep of them, and what is
-//! known of each replica there, so that memory does not grow with the partitions that ever were. Must
-//! never touch a replica or its disk.
+//! Frees the checker, auditor, history and counter state of deleted groups, so that memory does not grow with
+//! every topic partition ever created. Replicas and disks are not modified.
 //!
-//! A group is let go once it is hosted nowhere and no disk holds anything of it, nor would after a crash:
-//! nobody is left who could break a promise made in it. Until then a replica that lags or is down keeps
-//! it, and so there are never more than the disks hold. Packets may still be on their way; what they lead
-//! to begins anew and goes the same way.
+//! A group is freed once no replica hosts it and no disk holds its data, even after a crash, because nothing
+//! can then violate its invariants. A lagging or crashed replica keeps it alive. State recreated by late
+//! packets is freed the same way.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,5 @@
-//! What replaces the world: time, tasks, network, disks and the dice that break them, and the
-//! simulator that assembles them around the replicas. Must never reach into the protocol's rules.
+//! The deterministic simulator: virtual time, tasks, network, disks, clients and fault injection around the
+//! replicas. It contains no protocol logic.
 
 mod compat;
 pub mod faults;

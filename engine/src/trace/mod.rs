@@ -1,7 +1,6 @@
-//! What happened, as a closed set of events: the one stream that oracles check, the page shows and
-//! exports write. `event` has the facts, `recorder` keeps them, `class`, `text`, `words`, `script` and
-//! `reasons` say them in words, and `rule_words` the rules that can be taken out; `jsonl`, `perfetto` and `shiviz`
-//! put them into the forms of other tools. Must never know who reads it.
+//! The event stream that checkers, the page and exports all read. `event` defines the events, `recorder`
+//! stores them, `class` categorises them, `text` describes them, and `export` writes JSON Lines, Perfetto and
+//! ShiViz.
 
 mod class;
 mod event;

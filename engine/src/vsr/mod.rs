@@ -1,6 +1,8 @@
-//! The protocol: Viewstamped Replication Revisited with durable views, flexible quorums, nacks and a
-//! hash-chained log. A pure, synchronous core: (state, input) -> effects. Must never know a network,
-//! a disk, a clock or a task; it imports leaves alone.
+//! The protocol core: Viewstamped Replication Revisited with durable views, flexible quorums, nacks and a
+//! hash-chained log.
+//!
+//! A [`Replica`] is a synchronous state machine that takes an [`Input`] and emits [`Effect`]s. It performs no
+//! I/O, reads no clock and spawns no task.
 
 mod compat;
 

@@ -1,6 +1,6 @@
-//! What clients ask for, and whether the answers they get are right. Must never know a replica's
-//! inside: the generator sees only what an onlooker knows of the groups, the auditors only committed
-//! entries and accepted answers, histories only what clients sent and were told.
+//! Generates client requests and checks the replies. Nothing here reads a replica's internals: the generator
+//! sees externally visible state, auditors see committed entries and accepted replies, and histories see only
+//! requests and replies.
 
 mod action;
 mod audit;

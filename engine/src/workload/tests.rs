@@ -1,5 +1,5 @@
-//! Whole runs under each preset, and with more clients than sessions: both planes are asked, nothing is
-//! wrong, and it is seen that it was not for want of asking.
+//! Runs each workload preset, and more clients than sessions. Checks that both planes get enough requests and
+//! that no invariant fails.
 
 use super::{Action, Coverage, Outcome};
 use crate::run::{Session, VerdictKind};

@@ -1,4 +1,4 @@
-/** Messages over time, by mouse and by finger. It must never look at a pixel. */
+/** The message diagram, by mouse and touch. */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -1,7 +1,4 @@
-/**
- * Disks, as a person damages and sees them: each verb its act, the cracked cell wherever an op is drawn, the rates with
- * what follows from them, and swarm with every value it drew. It must never ask the engine directly.
- */
+/** Disk fault controls, the display of damaged ops, fault rates and swarm settings. */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -1,7 +1,4 @@
-/**
- * Rules taken out, and what comes of it: several at once, each an act; a violation in the one red on stage, matrix and
- * timeline, with its sentence and its tick; and a run that goes on past it. It must never ask the engine directly.
- */
+/** Disabling rules, the display of a violation in each view, and continuing past it. */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

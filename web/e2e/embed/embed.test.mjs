@@ -1,7 +1,4 @@
-/**
- * Figures in somebody's page, which is of another origin than they are: before they are pressed and after, driven by the page, boxed in,
- * several at once. It must never wait for real seconds where it can wait for something to be seen.
- */
+/** Embeds in a cross-origin page: before and after Play, scripted by the host, sandboxed, and several at once. */
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";

@@ -1,7 +1,4 @@
-/**
- * One tab in which many links are opened: each of them opens, steps back lead to the run before, and the memory of runs
- * that were left comes back. It must never open a page anew between two links.
- */
+/** Opening many URLs in one tab without a reload: browser history works, and the memory of closed runs is freed. */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

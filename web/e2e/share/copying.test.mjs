@@ -1,7 +1,4 @@
-/**
- * Copying over plain http, where browsers have no interface to the clipboard: what was copied can be pasted. It must never
- * read the clipboard by an interface that such a page lacks.
- */
+/** Copying over plain HTTP, where the Clipboard API is unavailable. The tests verify by pasting. */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

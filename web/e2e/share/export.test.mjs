@@ -1,7 +1,4 @@
-/**
- * What people take along from a run beside its link: pictures of it, and code for a post where the clipboard is refused; and a page
- * that is older than its site. It must never judge how a picture looks.
- */
+/** Exporting images and embed code, a denied clipboard, and a page that is older than the deployed site. */
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";

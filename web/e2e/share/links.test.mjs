@@ -1,7 +1,4 @@
-/**
- * Links: shared, opened elsewhere and verified; and every kind of broken one, with a message of its own beside a cluster
- * that works. It must never repeat the engine's own tests of the grammar: here a person reads the words on the page.
- */
+/** Share URLs open and verify elsewhere. Each kind of invalid URL shows its own error beside a working cluster. */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

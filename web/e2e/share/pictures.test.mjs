@@ -1,7 +1,4 @@
-/**
- * Pictures for a person's eye, wide and narrow, light and dark: the opening, a run in trouble, the past with a branch,
- * after a crash, each panel, damaged disks, a violation. It must never judge them.
- */
+/** Screenshots of the main states and panels for visual review: wide and narrow, light and dark. */
 
 import { after, before, test } from "node:test";
 import { openSite } from "../harness.mjs";

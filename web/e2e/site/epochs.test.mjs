@@ -1,7 +1,4 @@
-/**
- * Links of other epochs: an earlier one is shown by its own build, in a frame; where that is not there, and for a newer
- * one, the page says so. It must never take today's engine for an earlier one: the build comes from `dist/v/`.
- */
+/** A URL from an earlier epoch opens in its archived build under `dist/v/`. A missing build or a newer epoch shows a notice. */
 
 import assert from "node:assert/strict";
 import { copyFile, mkdir, readFile, rm, symlink } from "node:fs/promises";

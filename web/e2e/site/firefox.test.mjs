@@ -1,7 +1,6 @@
 /**
- * The same in Firefox, where there is one on PATH or in VSR_FIREFOX: every hash of the golden table, a link that opens to *verified*,
- * and a figure in a post. A page does the work and asks the server for an address that holds what it found, so it takes no driver. It
- * must never be the only test of anything.
+ * Golden hashes, URL verification and an embed in Firefox, if it is on PATH or in VSR_FIREFOX. The page reports its results in
+ * a request to the server, so no driver is needed. Firefox is optional, so nothing may be tested only here.
  */
 
 import assert from "node:assert/strict";

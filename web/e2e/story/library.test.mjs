@@ -1,4 +1,4 @@
-/** The shelf: a story found by hand and by keyboard, told, and broken. It must never wait for real seconds. */
+/** The story library: finding a story by pointer and keyboard, playing it, and "Break it". */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -1,7 +1,4 @@
-/**
- * The opening: requests flow at once, the primary dies, a question comes before its answer, and the end hands over with a write
- * of the visitor's own. It must never wait for real seconds: the page's clock is driven.
- */
+/** The opening story, on a virtual clock: requests flow, the primary crashes, a quiz appears, and the visitor sends a write. */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -1,7 +1,4 @@
-/**
- * Stories that are told: by themselves, by hand, with a question, with an act in the middle, and as an author first writes them.
- * It must never wait for real seconds: the page's clock is driven.
- */
+/** Story playback, on a virtual clock: autoplay, manual steps, quizzes, user actions and draft stories. */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -1,4 +1,4 @@
-/** What a run did, second by second, as columns over the timeline's scale. Pure: must never draw. */
+/** Per-second statistics of a run, as columns aligned with the timeline. */
 
 import { classOf } from "../words.js";
 

@@ -1,6 +1,6 @@
 /**
- * Messages over time, laid out from the rows of the event log: a lane a process, a message an arrow with its fate, on a scale on which
- * quiet stretches fold. Places along time and across the lanes are in pixels. Pure: must never know which way time runs on a screen.
+ * Lays out the message diagram from the event log: a lane per process and an arrow per message, with idle periods collapsed.
+ * Coordinates are pixels along and across the time axis, whatever its orientation on screen.
  */
 
 import { Bands } from "../bands.js";

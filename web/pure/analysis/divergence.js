@@ -1,6 +1,4 @@
-/**
- * Where the logs of two runs part, read off their frames. Pure: must never know the store or the simulator.
- */
+/** Finds where the logs of two runs diverge, from their frames. */
 
 /** @typedef {import("../types.js").Frame} Frame */
 /** @typedef {import("../types.js").LogEntry} LogEntry */

@@ -1,4 +1,4 @@
-/** Which runs a hunt plays, and what it found, sorted. Pure: must never know who plays them. */
+/** Chooses the runs to fuzz and sorts the failures found. */
 
 import { countText } from "../format.js";
 import { clusterOf, mergeLink, valueIn } from "../link.js";

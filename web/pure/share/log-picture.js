@@ -1,4 +1,4 @@
-/** Draws the ends of all logs as an SVG text, op below op, for posts and slides. Pure: must never know the page. */
+/** Draws the tails of all logs as SVG, aligned by op, for posts and slides. */
 
 import { cellLabel, logColumns } from "../data.js";
 import { round } from "../stage/geometry.js";

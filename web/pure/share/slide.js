@@ -1,7 +1,4 @@
-/**
- * A drawing with a title above it and words below it, as one SVG text that needs nothing else. What people wrote stays text in it.
- * Pure: must never know what is drawn.
- */
+/** A self-contained SVG slide: title, drawing and caption. User text is escaped. */
 
 import { PALETTES } from "../stage/palette.js";
 import { isRightToLeft, wrapText } from "./wrap.js";

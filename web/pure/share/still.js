@@ -1,7 +1,6 @@
 /**
- * A moment of the stage as a short code, which a post carries to show a picture before anything runs: what each replica is and
- * holds, who asks, what lies on the links, what is under way. Letters of a code never change their meaning: posts keep them
- * for years. Pure: must never know how a picture is drawn.
+ * Encodes the cluster drawing as a short code for an embed's poster: replicas, clients, link faults and packets in flight.
+ * Posts store these codes, so the meaning of a character must never change.
  */
 
 import { isShown } from "../groups.js";

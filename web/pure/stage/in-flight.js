@@ -1,7 +1,4 @@
-/**
- * Packets on their way: how far along its link each has come, and where those stand that may not pass. Pure: must never know
- * where the ends of a link are.
- */
+/** The progress of each packet along its link, including where blocked packets queue. */
 
 import { behindObstacle, OBSTACLE, progressOf } from "./geometry.js";
 import { KINDS } from "../words.js";

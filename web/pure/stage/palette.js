@@ -1,7 +1,4 @@
-/**
- * The colours of the stage, for pictures that leave the page and its style sheet behind: the same values as in `style.css`, which
- * a test holds together. Pure: must never know what is coloured.
- */
+/** Stage colours for exported images, which have no style sheet. A test keeps them equal to `style.css`. */
 
 /** @typedef {"light" | "dark"} Look */
 /** @typedef {{ stage: string, sheet: string, ink: string, soft: string, faint: string, edge: string, rule: string, on: string, bad: string, quorum: string, views: string[] }} Palette */

@@ -1,7 +1,4 @@
-/**
- * The signs of the stage as SVG paths: badges of roles, packets, cracks, disks, clocks. Whatever draws a stage takes them from
- * here, so that a sign looks the same in the page, the legend and a picture. Pure: must never know a colour.
- */
+/** SVG paths of the icons for roles, packets, damage, disks and clocks, shared by the stage, the legend and exported images. */
 
 import { round } from "./geometry.js";
 

@@ -1,7 +1,4 @@
-/**
- * How a story is told: what stands at a tick, how long it takes to read, how fast time runs to what comes next. Pure: must
- * never know the store or the simulator.
- */
+/** Story timing: the card shown at a tick, its reading time, and the playback speed until the next one. */
 
 import { sectionsOf } from "./library.js";
 import { mergeLink, runOf, valueIn } from "../link.js";

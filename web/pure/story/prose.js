@@ -1,7 +1,4 @@
-/**
- * Words as authors write them in Markdown: emphasis and code, no more. It gives pieces of text, never markup, so that nothing
- * of an author's can run. Pure: must never know the page.
- */
+/** Parses inline Markdown (emphasis and code). Stories are untrusted, so it returns text spans and never markup. */
 
 /** @typedef {{ kind: "text" | "em" | "strong" | "code", text: string }} Piece */
 

@@ -1,7 +1,4 @@
-/**
- * Asks futures of the shown run whether what it came to was bound to come: from many moments it is played on with other luck, while
- * nobody does anything more. Must never touch the shown run.
- */
+/** Estimates failure probability over time by reseeding copies of the shown run at many ticks, with no further actions. */
 
 import { send } from "../../sim/errands.js";
 import { linkOf } from "../branches.js";

@@ -1,7 +1,4 @@
-/**
- * Hunts beside the shown run: plays many seeds until something breaks, and makes what broke small. What was found stays until the
- * next hunt. Must never touch the shown run.
- */
+/** Fuzzes seeds and shrinks failures in the background, without changing the shown run. Results stay until fuzzing starts again. */
 
 import { huntedRun } from "../../pure/analysis/fuzzing.js";
 import { send } from "../../sim/errands.js";

@@ -1,7 +1,4 @@
-/**
- * Plays a run ahead of whoever watches it, in an engine of its own, to know when something comes. Must never touch the run
- * that is shown.
- */
+/** Runs ahead of playback in a second engine instance to find the ticks of upcoming events. */
 
 import { Engine, EngineTrap } from "../../sim/engine.js";
 import { nextSlice } from "../slices.js";

@@ -1,7 +1,4 @@
-/**
- * What a person does with a story that is told: goes on, one card back, answers, lets it break, comes back to it, and at its
- * end writes something of their own. Must never choose what a card says.
- */
+/** The reader's actions in a story: next, back, quiz answers, "Break it", resuming, and the final write. */
 
 import { writeAct } from "../../pure/acts.js";
 import { mergeLink, tickOf, valueIn } from "../../pure/link.js";

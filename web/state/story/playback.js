@@ -1,7 +1,6 @@
 /**
- * Tells a run by the cards of its story: which one stands at a place, how long time holds for it, how fast it runs to the
- * next. What stands is read off the place, so that it is the same whichever way one came there. Must never advance the run
- * that is shown.
+ * Chooses the current story card, its pause and the playback speed until the next. The card depends only on the position in the
+ * run, so seeking and playing agree. This module never advances the run.
  */
 
 import { mergeLink, tickOf } from "../../pure/link.js";

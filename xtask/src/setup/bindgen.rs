@@ -1,7 +1,5 @@
-//! wasm-bindgen's command line, which turns the page's crate into a module that a browser loads: from PATH where its
-//! version is that of the crate, else from the user's cache folder, where it is built once.
-//!
-//! It must never install into cargo's own folder: the user's tools stay as they are.
+//! Finds the wasm-bindgen CLI: on PATH if its version matches the crate, otherwise built once into the cache
+//! folder. It never installs into cargo's own folder, so the user's tools stay unchanged.
 
 use crate::failure::Failure;
 use crate::project::Project;

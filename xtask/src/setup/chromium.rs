@@ -1,6 +1,4 @@
-//! The Chromium that the browser tests drive: one that is there, else Debian's through apt.
-//!
-//! It must never download a browser in any other way.
+//! Finds Chromium for the browser tests, or installs Debian's with apt. No other download source is used.
 
 use crate::failure::Failure;
 use crate::process::{answer, run_logged};

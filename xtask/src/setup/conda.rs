@@ -1,7 +1,5 @@
-//! Programs that conda-forge has ready, for whoever has one of its installers: they come in seconds, where building
-//! takes minutes.
-//!
-//! It must never be needed: who asks has another way.
+//! Installs prebuilt tools from conda-forge if a conda client is available, which saves minutes of compiling.
+//! Every caller needs a fallback.
 
 use crate::cache;
 use crate::failure::Failure;

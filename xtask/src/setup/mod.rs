@@ -1,8 +1,7 @@
-//! Brings what a command needs onto a machine that has only rustup and Node, and nothing that is there already.
+//! Installs missing prerequisites, in parallel, on a machine with only rustup and Node.
 //!
-//! The long parts run beside each other. This module must never build the project itself, and never touch what is
-//! outside the repo, cargo's and rustup's own folders, the user's cache folder and (for a browser, through apt) the
-//! system's packages.
+//! It writes only to the repository, the cargo and rustup folders, the user's cache folder and, for a
+//! browser, the system's apt packages.
 
 pub(crate) mod bindgen;
 pub(crate) mod chromium;

@@ -1,6 +1,4 @@
-//! The npm packages of `web/`, exactly as its lock file has them.
-//!
-//! It must never change the lock file.
+//! Installs the npm packages of `web/` from the lock file, without changing it.
 
 use crate::failure::Failure;
 use crate::process::{answer, run_logged};

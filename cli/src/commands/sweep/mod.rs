@@ -1,5 +1,5 @@
-//! Many seeds on all cores, with totals by verdict. One seed's failure, even a panic of the engine,
-//! never costs the results of the others, nor does an interruption.
+//! `sweep`: runs many seeds in parallel and totals their verdicts. Finished results survive an interrupt or
+//! an engine panic in another seed.
 
 pub(crate) mod resume_file;
 pub(crate) mod totals;

@@ -1,7 +1,8 @@
-//! The file of a sweep that can be taken up again: a line that says which sweep it is, then one JSON
-//! line for each finished seed, written as it finishes. Files of shards may be put one behind the
-//! other. A file of a build that plays runs otherwise is read and left as it is. Must never know how a
-//! seed is played, and never change a file that is not its own.
+//! The file that lets a sweep resume: a header line that identifies the sweep, then one JSON line per seed,
+//! appended as it finishes. Files from several shards may be concatenated.
+//!
+//! A file from an incompatible build is only read. A file that belongs to anything else must never be
+//! modified.
 
 use std::collections::BTreeSet;
 use std::fs::{File, OpenOptions, TryLockError};

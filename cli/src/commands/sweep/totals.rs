@@ -1,5 +1,4 @@
-//! What came of the seeds of a sweep so far: counted, and of each way to fail the shortest link. Must never
-//! play a seed.
+//! Running totals of a sweep, with the shortest URL for each kind of failure.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Claims about what a page sees of disks: damage is shown where it is, and nowhere else.
+//! The disk view shows damage in exactly the affected slots.
 
 use super::*;
 use crate::frame::frame;

@@ -1,5 +1,5 @@
-//! Whole runs, and what is said of them: the line speaks of stalls and not of writes under way, and the
-//! log gives no reason that did not hold, whichever rule is off.
+//! The diagnosis reports stalls but not requests in flight, and the event log gives only true reasons under
+//! every mutation.
 
 use crate::hunt::MUTANTS;
 use crate::run::Session;

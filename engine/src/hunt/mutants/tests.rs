@@ -1,4 +1,4 @@
-//! Each mutation is caught by its schedule, and the protocol as it is is not.
+//! Each schedule fails with its mutation and passes without it.
 
 use super::*;
 use crate::scenario::parse_acts;

@@ -1,4 +1,4 @@
-//! Futures of runs whose end is known: what dooms a write, what nobody can change, and how sure a few of them make one.
+//! Failure probability and its confidence interval, on runs with known outcomes.
 
 use super::*;
 use crate::scenario::decode;

@@ -1,5 +1,5 @@
-//! The recovery table: every combination of what two blocks can look like has one case and one
-//! decision, and none of them loses what may have been acked.
+//! The WAL recovery table covers every pair of header and prepare states exactly once, and never discards an
+//! op that may have been acked.
 
 use super::*;
 use crate::ids::{Checksum, GROUP_PARTITION_0};

@@ -1,4 +1,4 @@
-//! Commands and answers as bytes: both ways, and whatever comes.
+//! Encoding of commands and replies: round trips and arbitrary input.
 
 use super::*;
 use crate::prng::{Purpose, Rng};

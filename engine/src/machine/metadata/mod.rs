@@ -1,6 +1,6 @@
-//! The metadata group: which streams, topics, partitions, users, access tokens and consumer groups
-//! there are. What it makes and deletes among the partitions is told to its host, who hosts a group
-//! for each. Must never know a partition's contents, nor anything but the entries executed so far.
+//! The metadata state machine: streams, topics, topic partitions, users, access tokens and consumer groups.
+//! It reports created and deleted partitions to its host, which runs a consensus group for each. Its state
+//! depends only on the entries executed so far.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;

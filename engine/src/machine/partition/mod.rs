@@ -1,6 +1,5 @@
-//! A partition: a log of messages with offsets, and how far each consumer has read. Messages stay in
-//! the bodies that brought them, which every replica and its journal share; only the last of them are
-//! kept. Must never know how an entry came to be committed, nor answer from anything but the entries
+//! The topic partition state machine: a message log and consumer offsets. Only the newest messages are
+//! retained, and they share memory with the request bodies in the WAL. Replies depend only on the entries
 //! executed so far.
 
 use std::collections::{BTreeMap, VecDeque};

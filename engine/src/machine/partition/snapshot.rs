@@ -1,6 +1,5 @@
-//! The whole state of a partition as bytes. Which send brought which message leaves no trace in them,
-//! so that a replica that executed the log and one that restored a snapshot write the same. Must never
-//! hold a byte that two replicas could write differently.
+//! Snapshot encoding of a topic partition. It omits batch boundaries, because a replica that executed the log
+//! and one that restored a snapshot must write identical bytes.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;

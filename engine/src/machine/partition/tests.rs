@@ -1,4 +1,4 @@
-//! The partition: what each command answers and leaves behind.
+//! The reply and state change of each topic partition command.
 
 use super::*;
 use crate::digest::checksum_bytes;

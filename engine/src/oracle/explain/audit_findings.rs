@@ -1,5 +1,5 @@
-//! What the auditor of clients' answers found, in words. It says what is wrong with every number; what it
-//! was looking at is remembered here, so that people are told whose request it is. Must never audit.
+//! Describes the auditor's findings. Remembers what was being audited, so that a description can name the
+//! client and request.
 
 use std::rc::Rc;
 

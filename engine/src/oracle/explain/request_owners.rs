@@ -1,5 +1,4 @@
-//! What a violation is told to people with: whose request each entry of a log is. One of these a group. Must never
-//! judge: the oracles do.
+//! Maps a group's log entries to their clients and requests, for descriptions of violations.
 
 use std::collections::VecDeque;
 use std::rc::Rc;

@@ -1,6 +1,5 @@
-//! What the world does to replicas and links now, for the oracles that demand progress: they must know
-//! when it is fair to. Plain answers that the simulator gives. Must never know the simulator, nor
-//! change anything.
+//! A read-only interface to the faults active on replicas and links. Liveness checkers use it to decide when
+//! progress can be required.
 
 use std::cell::OnceCell;
 

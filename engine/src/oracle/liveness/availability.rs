@@ -1,21 +1,21 @@
-//! I16, availability: while a core of at least vc replicas is free of faults and a client waits that
-//! reaches every replica that runs, some client gets a reply within so many ticks; and while there is
-//! such a core at all, views are few (TigerBeetle, *Simulation Testing For Liveness*). The weather is
-//! looked at now and then. Must never know who leads.
+//! I16, availability: while a healthy core is at least a view-change quorum, view changes are few. If a
+//! waiting client also reaches every running replica, some client gets a reply within a deadline
+//! (TigerBeetle, *Simulation Testing For Liveness*). Active faults are sampled periodically.
 //!
-//! A core: replicas that run, are not paused, have a quick and honest disk, may vote or soon will, and
-//! reach each other both ways, all the time. Whoever is outside may do as it likes: that is the point of
-//! stories a31 and a33 to a35.
+//! Core replicas are running and not paused, have healthy disks, can vote or soon will, and stay connected in
+//! both directions. Other replicas may suffer any fault (stories a31 and a33 to a35). The deadline allows
+//! twice the current view-change timeout, including backoff, for each replica, since any candidate primary
+//! may be down.
 //!
-//! Exceptions. Delays near the waits of the protocol make no promise. Where dice lose packets, or small
-//! links push them out, replies take longer and views are not counted; nor are they where somebody set
-//! the waits of repair and of probes far beyond that of a view change. A wiped replica that is being
-//! rebuilt is no part of a core. A core whose disks cannot decide on a log stalls honestly: the proof of
-//! I17 is asked for before a verdict. Replicas that lost what they acknowledged from memory need the
-//! answers of all, so that they are no core without the rest. One client of many may be unlucky for long
-//! where pipelines are short, so any client's reply counts. The time allowed holds twice the wait of a
-//! view change as it is, back-off included, for every replica's turn, since each may be the one that is
-//! gone.
+//! Exceptions:
+//!
+//! - Nothing is required when network delays approach the protocol's timeouts.
+//! - With random packet loss or link overflow, the deadline is longer and views are not counted. Nor are they
+//!   counted when repair and probe timeouts far exceed the view-change timeout.
+//! - A wiped replica is outside the core until it is rebuilt.
+//! - A core whose disks cannot decide on a log is expected to stall. I17's proof is tried before reporting.
+//! - Replicas that lost ops acked from memory need to hear from all replicas, so they form no core alone.
+//! - A short pipeline can starve one client, so a reply to any client counts.
 
 use std::collections::VecDeque;
 

@@ -1,8 +1,8 @@
-//! I12, convergence: once a core of replicas is healed and left alone, all of it is normal in one view
-//! with one log that is executed to its head (TigerBeetle, *Simulation Testing For Liveness*). Asked by
-//! whoever runs the settle phase, which also holds the time limit. Exception: a core that lacks voters or
-//! a needed prepare stalls honestly, which I17 proves. Must never know what was done to the cluster
-//! before.
+//! I12, convergence: once a core is healed and faults stop, its replicas become normal in one view with the
+//! same, fully executed log (TigerBeetle, *Simulation Testing For Liveness*). The quiesce phase calls this
+//! checker and sets the deadline.
+//!
+//! Exception: a core that lacks voters or a required prepare is expected to stall, which I17 proves.
 
 use crate::ids::{GroupId, ReplicaId};
 use crate::oracle::view::{ClusterView, MemberView, Roster};

@@ -1,14 +1,16 @@
-//! I14, no lost wakeup: when a tick is over, every shard's inbox and every channel between the shards of
-//! a running replica is empty, every state that waits owns a running timer that ends the wait, and a
-//! normal replica has executed whatever it holds and knows committed (protocol sections 1 and 3 to 7).
-//! Must never know what a timer does.
+//! I14, no lost wakeup: at the end of a tick, a running replica's inboxes and inter-shard channels are empty,
+//! and every waiting state has a running timer. A normal replica has executed every op that it holds and
+//! knows is committed (protocol sections 1 and 3 to 7).
 //!
-//! Exceptions. A paused replica takes nothing in. A cluster of one waits for nobody. A primary that
-//! abdicated has stopped its heartbeats and resends on purpose. A primary waits for its own disk without
-//! resending, and so does a replica that has just booted, whose new incarnation must be durable before it
-//! asks. A replica that voted to leave its view has done waiting and sends its vote again instead. Where
-//! bodies are missing, entries above them are not proven and may wait; so does everything while a state
-//! is fetched. What has no slot before the next checkpoint waits for it.
+//! Exceptions:
+//!
+//! - A paused replica receives nothing, and a single-replica cluster has no peer to wait for.
+//! - A primary that abdicated has deliberately stopped heartbeats and resends.
+//! - A primary needs no timer to wait for its own disk. Nor does a restarted replica that is making its new
+//!   incarnation durable.
+//! - A replica that voted to leave its view resends the vote instead.
+//! - Entries above a missing body are unverified and may wait, as may everything during state transfer.
+//! - An op with no free WAL slot waits for the next checkpoint.
 
 use crate::ids::View;
 use crate::oracle::property::Property;

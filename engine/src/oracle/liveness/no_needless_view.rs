@@ -1,17 +1,17 @@
-//! I19, no needless view: a view begins only for a cause. A primary that runs, whose disk is in order, and
-//! that has been hearing a replication quorum and heard by it all the time, is not left: those outside are
-//! too few to leave it by their votes, so that somebody among those who worked together had no reason to
-//! (Viewstamped Replication Revisited, section 4.2: replicas start a view change when the primary seems
-//! faulty). Must never know why anybody voted, but for the sentence that it prints.
+//! I19, no needless view change: a running primary with a healthy disk is not replaced while it stays
+//! connected to a replication quorum in both directions. The remaining replicas are too few to vote it out,
+//! so a connected one must have voted without cause (Viewstamped Replication Revisited, section 4.2). A
+//! voter's stated reason is used only in the report.
 //!
-//! Exceptions. A cause may lie some time back: a prepare is sent again after a growing wait, a primary whose
-//! ops find no quorum stops its heartbeats, the others wait for those, and votes stand for a while; so the
-//! weather must have been fair for as long as all that takes. A replica that restarted, that has a state to
-//! fetch, or that is being rebuilt cannot acknowledge what comes, and is nobody to work with. A view that
-//! never began has no primary to be left; such views are counted by I16. Where dice or small links lose
-//! packets, any row of them may be lost, and where they take as long as waits, waits run out. Somebody who
-//! changes the waits may end one at once. Those whose disks lack a committed body stop at it: the proof of
-//! I17 is asked for before a verdict.
+//! Exceptions:
+//!
+//! - A cause may be old. The cluster must have been healthy for long enough to cover Prepare backoff,
+//!   abdication, the heartbeat timeout and the lifetime of votes.
+//! - A replica that restarted, needs state transfer or is rebuilding cannot ack, so it is not part of the
+//!   quorum.
+//! - A view that never started has no primary to replace. I16 counts those views.
+//! - Random packet loss, link overflow, long delays and a changed timeout setting can all fire a timeout.
+//! - Replicas whose disks lack a committed body stall there. I17's proof is tried before reporting.
 
 use super::active_faults::{LOOK_EVERY, Lookout, Pace, Sky};
 use crate::ids::{ReplicaId, Tick, View};

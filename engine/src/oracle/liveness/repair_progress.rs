@@ -1,21 +1,18 @@
-//! I13, repair progress, in two halves (protocol section 7; the livelock of apache/iggy#4433). First: a
-//! body that was asked for and came is not asked for again and again. It is judged whenever bodies are
-//! asked for. Second: while a replica lacks the body of a committed op and a peer that it reaches has it,
-//! some body comes within so many ticks. Must never know how a peer is chosen.
+//! I13, repair progress (protocol section 7; the livelock of apache/iggy#4433).
 //!
-//! Exceptions to the first. A replica that dropped the entry, installed another log or began another life
-//! may ask anew. Some repetition is no fault: answers of several peers cross.
+//! First, a replica does not keep requesting a body that it has received. This is checked on every repair
+//! request. A few repeats are allowed because responses from several peers cross, and the count resets when
+//! the replica drops the entry, installs another log or restarts.
 //!
-//! Exceptions to the second. Nothing is fetched outside the view's log, nor by who restarted and still
-//! asks who leads. A peer helps only if it is normal, holds the entry in memory and on its disk (a
-//! damaged slot is not served), and both are free of faults and both ways between them are free, all the
-//! time: pauses, slow and lying disks, cuts, clogs, filters, holds and delays by hand start the wait
-//! anew. Where dice lose packets, or packets are slow, the wait is longer, or not judged at all. Bodies
-//! of a state transfer count as bodies.
+//! Second, while a replica lacks a committed body that a reachable peer has, some body arrives within a
+//! deadline. State transfer counts as progress. This applies only within the view's log, and not while a
+//! restarted replica looks for the primary. The peer must be normal and hold the entry in memory and intact
+//! on disk. Any fault on either replica or the links between them restarts the deadline. Random packet loss
+//! and long delays extend or suspend it.
 //!
-//! A state under way counts as well: who began to fetch one and has to begin again, since a newer one took
-//! its place, must have one whole after a few. The same excuses hold, and a server that crashed takes along
-//! what it kept for others, so that a crash or a restart of anybody starts the count anew.
+//! Third, a state transfer that is superseded by newer checkpoints completes within a few attempts. The same
+//! exceptions apply. Any crash or restart resets the count, because a crashed source loses the snapshots that
+//! it had pinned.
 
 use super::active_faults::{LOOK_EVERY, Pace};
 use crate::ids::{Op, Process, ReplicaId, Tick};

@@ -1,13 +1,11 @@
-//! I17, honest stall, second half: whether the replicas that can still reach each other could decide
-//! on a log at all, from what their disks hold. A settle phase that stalls is excused only by such a
-//! proof, and the proof is printed. Must never know the protocol's merge: it counts who may have
-//! acknowledged an op, which is what a nack quorum stands for, and never counts nacks.
+//! The liveness half of I17: whether the connected replicas could choose a log from what their disks hold. A
+//! stall during quiesce is expected only with a proof that they cannot, and the proof is printed. To stay
+//! independent of the protocol's merge, this counts possible acks instead of nacks.
 //!
-//! An op may have been committed if a replication quorum may have acknowledged it. Whoever holds its
-//! body may have; so may whoever cannot read the slot, and whoever cannot be asked. Whoever can read
-//! the slot and never wrote that body has not (protocol sections 2 and 5). So an op that fewer than a
-//! quorum may have acknowledged can be let go; one that more may have must be kept; and if nobody
-//! here holds its body, nothing can be done but wait.
+//! A replica may have acked an op if it holds the body, cannot read the slot, or is unreachable. It has not
+//! if it can read the slot and never wrote that body (protocol sections 2 and 5). An op that a replication
+//! quorum may have acked may be committed and must be kept. If no connected replica holds its body, the
+//! cluster can only wait.
 
 use serde::Serialize;
 

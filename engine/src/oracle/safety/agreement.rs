@@ -1,9 +1,10 @@
-//! I1, agreement: at every op that two replicas executed stands the same entry (Viewstamped Replication
-//! Revisited, section 4). Executions are compared as they happen, so a replica that boots and executes
-//! anew is walked again. Against entries that change after they were executed, every move of a commit
-//! point is compared with the log itself, and one more op a tick in rotation. Exception: what a disk
-//! still holds below a state that was loaded, or handed over, was not executed in this life, and may be a
-//! leftover that a view dropped. Must never know who is right.
+//! I1, agreement: replicas that execute the same op execute the same entry (Viewstamped Replication
+//! Revisited, section 4). Every execution is compared, including replay after a restart. To catch entries
+//! that change after execution, the log is also checked whenever a commit point moves, and at one more op per
+//! tick in rotation.
+//!
+//! Exception: entries below a loaded or transferred snapshot were not executed in this incarnation, and may
+//! be leftovers that a view change discarded.
 
 use crate::ids::{Checksum, Op, ReplicaId};
 use crate::oracle::canon::{Canon, Record};

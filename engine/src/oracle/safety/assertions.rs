@@ -1,5 +1,5 @@
-//! I0, broken rule: no internal rule of vsr, journal, machine or shard was found broken. A replica that
-//! finds one halts as crashed and the run goes on. No exceptions. Must never know the rules.
+//! I0, assertions: no internal assertion fails in `vsr`, `journal`, `machine` or `shard`. A replica that
+//! fails one halts as if crashed, and the run continues. There are no exceptions.
 
 use crate::ids::{Op, ReplicaId};
 use crate::oracle::property::Property;

@@ -1,6 +1,7 @@
-//! I15, bounded queues: links, inboxes, channels between shards, pipelines and session tables stay within
-//! their configured maxima. Exception: packets that a person holds lie outside their link's capacity.
-//! Must never know what is queued.
+//! I15, bounded queues: links, inboxes, inter-shard channels, pipelines and session tables stay within their
+//! configured limits.
+//!
+//! Exception: packets held by the user do not count towards a link's capacity.
 
 use crate::ids::{Process, ReplicaId};
 use crate::oracle::property::Property;

@@ -1,12 +1,13 @@
-//! I3, commit monotonicity: within one life a replica never takes back what it executed, and no view
-//! starts with a head below the last op committed in a lower view. Must never know entries, only their
-//! numbers.
+//! I3, commit monotonicity: a replica's executed op never decreases within an incarnation, and no view starts
+//! with a head below the last op committed in an earlier view.
 //!
-//! Exceptions. A restart may lower what a replica executed: the state machine is in memory. The cluster's
-//! largest known commit may fall: the only replica that knew of the last commit can crash, so that alone
-//! is no violation. An older view may start late with a short log: nobody acts in it any more. An op
-//! whose copies were lost to lying disks is not demanded, nor is what came after it (see I4), nor what
-//! was lost with the memory of a quorum, where the group acknowledges from memory.
+//! Exceptions:
+//!
+//! - A restart may lower the executed op, because the state machine is in memory.
+//! - The cluster's highest known commit may fall when the only replica that knew it crashes.
+//! - An old view may start late with a short log, since it can no longer make progress.
+//! - An op lost to disks that ignore fsync is not required, nor are later ops (see I4). Neither are ops acked
+//!   from memory that a quorum has lost.
 
 use std::collections::VecDeque;
 

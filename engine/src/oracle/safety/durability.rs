@@ -1,17 +1,18 @@
-//! I4, durability: once a client has the reply for an op that was committed in view v, the log of every
-//! started view above v holds that op (Viewstamped Replication Revisited, section 4.2). Checked for the
-//! ops above a new log's commit point when a view starts, for the views already started when a reply
-//! arrives, and for all ops when the cluster is at rest. Must never know why a log was chosen.
+//! I4, durability: once a client has the reply for an op committed in view v, every started view above v has
+//! that op in its log (Viewstamped Replication Revisited, section 4.2). Checked for the ops above the commit
+//! point when a view starts, against started views when a reply arrives, and for all ops once the cluster is
+//! quiescent.
 //!
-//! Exceptions. A view below v may start late: nobody acts in it. Below the new log's commit point a wrong
-//! entry is I1's business. An op is not demanded while disks that lied about it leave fewer than a
-//! replication quorum of honest holders, since a liar denies in good faith what it acknowledged; where a
-//! log may end before such an op, it takes all after it along. Nor is one that a group which acknowledges
-//! from memory says it may have lost with the memory of a quorum.
+//! Exceptions:
 //!
-//! Unreadable copies and wiped disks excuse no loss, however many: whoever cannot read abstains, and who
-//! was wiped neither votes nor acknowledges before others have given back what was committed. Both may
-//! stall a group for ever, and must never make it forget.
+//! - A view below v may start late, since it can no longer make progress.
+//! - A wrong entry below the new log's commit point is reported by I1.
+//! - An op is not required if ignored fsyncs leave it on fewer disks than a replication quorum, because those
+//!   replicas nack what they acked. If the log may end before it, later ops are not required either.
+//! - A group that acks from memory may lose the ops that it reports as possibly lost with a quorum's memory.
+//!
+//! Unreadable copies and wiped disks are no exception. A replica that cannot read an op abstains, and a wiped
+//! one neither votes nor acks until it is rebuilt. Both may stall a group forever, but must never lose data.
 
 use std::collections::VecDeque;
 use std::fmt;

@@ -1,12 +1,12 @@
-//! I11, ack honesty: after a PrepareOk of an op and identity, that entry is on the replica's disk until a
-//! later view replaces it (protocol section 2). Checked when the replica boots, for what it acknowledged
-//! above its last commits. Must never know how the disk is laid out.
+//! I11, durable acks: after a replica sends PrepareOk, that entry stays on its disk until a later view
+//! replaces it (protocol section 2). Checked at restart, for the ops acked above the replica's last commit.
 //!
-//! Exceptions. An entry that the replica dropped, or whose place it gave to another, is promised no more,
-//! even if that newer view is not durable yet (TigerBeetle needed both relaxations: pull requests 2654
-//! and 3411); what boot itself cuts is no such drop. Up to the durable checkpoint slots may be used
-//! again. What the simulator did to the disk is no fault of the replica; a wipe takes all that it
-//! acknowledged along.
+//! Exceptions:
+//!
+//! - The replica dropped or replaced the entry, even if the newer view is not yet durable (TigerBeetle needed
+//!   both relaxations: pull requests 2654 and 3411). Truncation during recovery does not qualify.
+//! - Slots up to the durable checkpoint may be reused.
+//! - The entry was lost to an injected disk fault or a wipe.
 
 use std::collections::VecDeque;
 

@@ -1,7 +1,8 @@
-//! I9, digest equality: replicas that executed the same op have the same digest of state machine,
-//! sessions and replies (TigerBeetle's storage checker does the same for bytes). Compared at every
-//! execution with the first one. Exception: where the entries themselves differ, the digests must, and
-//! that is I1's business. Must never know what a digest covers.
+//! I9, digest equality: replicas that executed the same op have the same digest of state machine, sessions
+//! and replies (TigerBeetle's storage checker does the same for bytes). Each execution is compared with the
+//! first.
+//!
+//! Exception: if the entries themselves differ, I1 reports it.
 
 use crate::ids::{Checksum, Op, ReplicaId};
 use crate::oracle::canon::Record;

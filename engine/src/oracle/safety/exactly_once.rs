@@ -1,10 +1,12 @@
-//! I5, exactly once: a request (client, session epoch, number) takes effect at most once in the log, and
-//! an op that commits under a dead session takes none (protocol section 8). Numbers rise within a
-//! session, so a watermark decides. Registers are excluded: each opens a session of its own. Checked once
-//! an op, when it is first executed. Exception: where a group lost ops with the memory of a quorum, their
-//! requests may take effect again, and a session that they had ended may go on; so each client's next
-//! request is believed, and those after it judged by that. Must never know the session table; it follows
-//! the log alone, and takes from the replicas only whom a full table evicted.
+//! I5, exactly once: a request (client, session epoch, number) takes effect at most once, and not at all if
+//! it commits under an expired session (protocol section 8). Request numbers increase within a session, so a
+//! watermark is enough. Register requests are excluded, since each opens a new session.
+//!
+//! Each op is checked at its first execution. The checker derives sessions from the log, and trusts replicas
+//! only about evictions.
+//!
+//! Exception: when a quorum loses ops acked from memory, their requests may take effect again and sessions
+//! that they ended may continue. Each client's next request then sets a new watermark.
 
 use crate::ids::{ClientId, Op, ReplicaId, RequestNumber};
 use crate::oracle::property::Property;

@@ -1,8 +1,9 @@
-//! I2, hash chain: the parent of every executed entry is the entry executed before it, an entry's
-//! identity is the checksum of its header, and its timestamp is above its parent's, however wrong the
-//! clock of its primary was (protocol sections 1 and 3; TigerBeetle's state checker; story a44). Checked
-//! once an op, when it is first executed. No exceptions: where an op was jumped over by a state transfer
-//! nobody executed it, and there is nothing to compare. Must never know the log.
+//! I2, hash chain: an executed entry's parent is the previously executed entry, its identity is its header
+//! checksum, and its timestamp exceeds its parent's despite clock skew (protocol sections 1 and 3;
+//! TigerBeetle's state checker; story a44).
+//!
+//! Each op is checked at its first execution. There are no exceptions: an op skipped by state transfer is not
+//! executed, so there is nothing to compare.
 
 use crate::ids::ReplicaId;
 use crate::oracle::canon::Canon;

@@ -1,16 +1,15 @@
-//! I6 by search: whether the answers that clients accepted fit some order of all operations that
-//! respects real time and a sequential model. It trusts no op number and no replica, only what clients
-//! sent and were told. The way is Wing and Gong's, as Lowe and Porcupine do it: take next whichever
-//! operation began before every other that is left has ended, and whose answer the model gives; go
-//! back where none does; never look twice at the same operations done in the same state. Stateright's
-//! tester was not taken: it remembers nothing it has seen, knows one unanswered call a thread, and
-//! brings a web server along. Where the log is said to have an operation decides what is tried first, and
-//! nothing else.
+//! I6, the linearizability checker: searches for an order of client operations that respects real time and a
+//! sequential model. It trusts only requests and replies. Log positions merely decide which order is tried
+//! first.
 //!
-//! An operation without an answer, its session lost or the run over, may have taken effect at any time
-//! after it began, or never; where it is known from when on it no longer can, not after that. (Without it a
-//! few dozen lost sessions are more than any search can try.) The search gives up after so many steps and
-//! says so. Must never know who recorded a history, nor what an operation does: that is the model's.
+//! The algorithm is Wing and Gong's with memoisation, as in Lowe's checker and Porcupine: pick an operation
+//! that began before every remaining one ended and whose reply matches the model, and backtrack if there is
+//! none. Stateright's tester does not fit: it has no memoisation, allows one pending call per thread, and
+//! depends on a web server.
+//!
+//! An operation without a reply may take effect at any time after it began, or never. A known upper bound on
+//! that time is used, because a few dozen lost sessions would otherwise make the search intractable. The
+//! search reports when it reaches its step limit.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;

@@ -1,13 +1,14 @@
-//! I10, contiguity: in one life a replica executes every op once and in order, from the checkpoint its
-//! state machine was loaded from, and what it executed stays in its log (protocol section 1: held,
-//! proven, committed). Order is checked at every execution, presence for one op a tick in rotation and
-//! where a commit point moved. Must never know entries.
+//! I10, contiguity: within an incarnation, a replica executes each op once and in order, and executed ops
+//! stay in its log (protocol section 1). Order is checked at every execution. Presence is checked when a
+//! commit point moves, and for one op per tick in rotation.
 //!
-//! Exceptions. A state machine that was loaded from a checkpoint goes on after it. Up to its durable
-//! checkpoint a replica need not keep bodies: their slots may be used again. A replica whose view's log
-//! begins further ahead than its rings reach waits for a state and minds its old entries no more, so that
-//! having them on disk, or on the way there, is enough. What the simulator did to its disk is no fault of
-//! a replica.
+//! Exceptions:
+//!
+//! - A state machine loaded from a checkpoint resumes after it.
+//! - Slots up to the durable checkpoint may be reused.
+//! - A replica whose view's log starts beyond its WAL waits for state transfer. Its old entries need only be
+//!   on disk or being written.
+//! - Injected disk faults do not count against the replica.
 
 use crate::ids::{Op, ReplicaId};
 use crate::oracle::faults::Faults;

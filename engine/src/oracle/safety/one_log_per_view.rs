@@ -1,6 +1,6 @@
-//! I8, one primary and one log per view: the normal primary of view v is v mod n, and v starts with one
-//! head, by its primary alone, even after restarts (Viewstamped Replication Revisited, section 4.2). No
-//! exceptions. View 0 starts by formatting and is not announced. Must never know how the log was chosen.
+//! I8, one primary and one log per view: the primary of view v is replica v mod n. Only it starts v, and with
+//! only one head, even across restarts (Viewstamped Replication Revisited, section 4.2). There are no
+//! exceptions. View 0 starts at formatting and is not announced.
 
 use std::collections::VecDeque;
 

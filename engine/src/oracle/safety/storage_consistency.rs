@@ -1,12 +1,14 @@
-//! I18, storage sanity: in an idle journal, what a replica holds in memory is what its disk would give
-//! back (TigerBeetle's storage checker). One op of one replica a tick, round and round, and all of them
-//! once the cluster has come to rest. Must never know how a disk is laid out.
+//! I18, storage consistency: when the WAL is idle, every entry in a replica's memory can be read back from
+//! its disk (TigerBeetle's storage checker). Checks one op of one replica per tick in rotation, and all ops
+//! once the cluster is quiescent.
 //!
-//! Exceptions. A replica with writes under way, or one that does not run, is not idle. Up to the
-//! checkpoint slots may be used again. What the simulator did to the disk, rot, torn and misdirected
-//! writes, lies that a crash uncovered, is no fault of the replica, until it journaled the op again. The
-//! other way round more may stand on the disk than memory knows: what a newer log dropped stays there
-//! until its slot is used again.
+//! Exceptions:
+//!
+//! - The replica is not running, or has writes in flight.
+//! - Slots up to the checkpoint may be reused.
+//! - An op damaged by corruption, a torn or misdirected write or an ignored fsync is exempt until it is
+//!   rewritten.
+//! - The disk may hold more than memory does: a truncated entry remains until its slot is reused.
 
 use crate::ids::Op;
 use crate::oracle::faults::Faults;

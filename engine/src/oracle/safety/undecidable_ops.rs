@@ -1,11 +1,12 @@
-//! I17, honest stall, first half: an op that cannot be decided is never cut off (protocol section 5;
-//! story a21). The votes for a view are overheard as they are sent; when the view starts and its log ends
-//! before an op that somebody's log had, there must be a set of those votes that shows that the op was
-//! never acknowledged by a quorum. All sets are tried. The second half, that nobody stalls who could
-//! decide, is `stall.rs`. Must never know how the primary merged.
+//! The safety half of I17: a view change never truncates an undecidable op (protocol section 5; story a21).
+//! The checker records DoViewChange messages as they are sent. If the new log ends before an op that a sender
+//! had, some subset of the messages must prove that no quorum acked it. Every subset is tried, independently
+//! of the primary's merge. `liveness/stall.rs` has the other half.
 //!
-//! Exceptions. An op of which a copy was among the votes is not undecidable: losing that is I3's and I4's
-//! business. Votes of a primary that spoke to nobody are not overheard; such views are not judged.
+//! Exceptions:
+//!
+//! - An op whose body a sender held is decidable. I3 and I4 report its loss.
+//! - A view is skipped if its primary's own DoViewChange was never sent, and so was not observed.
 
 use std::collections::VecDeque;
 use std::rc::Rc;

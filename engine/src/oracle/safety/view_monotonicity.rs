@@ -1,14 +1,16 @@
-//! I7, view monotonicity including promises: no Prepare, PrepareOk, DoViewChange, StartView or
-//! heartbeat of a replica carries a view below one that it has promised by such a message, not even
-//! after a restart; and neither its view in a life nor what its superblock holds ever falls (protocol
-//! section 2; Michael et al., appendix B.1, where a vote outlives its author's memory). Must never
-//! know what a view is for.
+//! I7, view monotonicity: the view in a replica's Prepare, PrepareOk, DoViewChange, StartView and heartbeat
+//! messages never decreases, even across restarts. Neither does the view in its superblock, or in its memory
+//! within an incarnation (protocol section 2; Michael et al., appendix B.1, where a replica forgets its
+//! vote).
 //!
-//! Exceptions. StartViewChange, RequestStartView, repair and replies promise nothing, so their views
-//! are not looked at. A disk that lied about a superblock, or was wiped, takes its replica's promises with it.
-//! But who was wiped promises nothing at all until others have rebuilt it: the votes of its former life are
-//! void only because of that. It may send an untrusted DoViewChange marked `rebuilding`, which is no vote,
-//! and is then held to that view like any other replica (protocol section 9).
+//! Exceptions:
+//!
+//! - StartViewChange, RequestStartView, repair messages and replies do not bind the sender to a view.
+//! - A wipe, or an ignored fsync of the superblock, resets the bound.
+//!
+//! A wiped replica must send no binding message until it is rebuilt, since only that makes it safe to void
+//! its old votes. It may send an untrusted DoViewChange marked `rebuilding`, which is no vote, and is then
+//! held to that view like any other replica (protocol section 9).
 
 use crate::ids::{Incarnation, ReplicaId, View};
 use crate::oracle::property::Property;

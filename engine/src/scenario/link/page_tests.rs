@@ -1,5 +1,4 @@
-//! `docs/links.md` against the engine: every key that there is, each with an example
-//! that means something.
+//! Checks that `docs/links.md` lists every URL key with a working example.
 
 use super::*;
 

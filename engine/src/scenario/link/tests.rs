@@ -1,4 +1,4 @@
-//! The link, both ways: what must survive, and what must be refused with which words.
+//! URL encoding: round trips, invalid input and error messages.
 
 use super::super::{BUILT_IN, Verb};
 use super::*;

@@ -1,7 +1,6 @@
-//! Links as people paste and save them: inside a sentence, a mail, a page, a command or the JSON of a
-//! run, broken over lines, with capitals, with keys that others have hung on. The reader finds the one
-//! link in the text and puts it right; the strict decoder reads it. Must never guess: where two runs
-//! could be meant, it asks.
+//! Extracts a share URL from pasted text: prose, email, HTML, a command or a run's JSON. Repairs line
+//! wrapping, changed case and foreign query keys before strict decoding. Input that could mean two runs is an
+//! error.
 
 mod belonging;
 pub(super) mod coding;

@@ -1,5 +1,4 @@
-//! A condition with the group it is asked of, and what stood when the waiting began. Must never know
-//! the simulator behind it.
+//! A condition bound to a group, with the baseline recorded when the wait began.
 
 use std::fmt;
 

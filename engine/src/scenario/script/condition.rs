@@ -1,6 +1,5 @@
-//! Conditions: what a story waits for, what it expects, and what a person runs until. Data and text
-//! both ways, evaluated in one group over [`Observed`], the little of a cluster that conditions
-//! need to see. Must never know the simulator behind it.
+//! Conditions for story triggers, expectations and "run until": parsing, formatting, and evaluation against
+//! one group through [`Observed`].
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! How scripts name groups. Must never know which groups there are.
+//! Names of consensus groups in scripts.
 
 use std::fmt;
 

@@ -1,5 +1,5 @@
-//! Scripts as text both ways: actions with their triggers, joined by `_`. Two lanes: the story, in
-//! order, and the person's acts, by tick. Must never know links.
+//! Parses and formats scripts: actions with their triggers, joined by `_`. A run has two scripts: the story,
+//! which runs in sequence, and the user's actions, which run at fixed ticks.
 
 pub(super) mod awaited;
 pub(super) mod condition;

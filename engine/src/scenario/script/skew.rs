@@ -1,5 +1,5 @@
-//! How wrong a clock is, as text both ways: `500`, `m500`, `500.d20`, `m500.dm20`. The script's
-//! alphabet has a minus, but it separates names there: `m` stands for it. Must never know a clock.
+//! Parses and formats clock skew: `500`, `m500`, `500.d20`, `m500.dm20`. `m` means minus, because `-`
+//! separates names in scripts.
 
 use std::fmt;
 

@@ -1,6 +1,5 @@
-//! Where an action takes place, as text both ways: sets of processes (`01`, `0c0`), sets of links
-//! (`0to12`), kinds of message (`Prepare-Commit`), one packet (`0to1.57`). Must never know what is
-//! done there.
+//! Parses and formats the targets of actions: processes (`01`, `0c0`), links (`0to12`), message types
+//! (`Prepare-Commit`) and single packets (`0to1.57`).
 
 use std::fmt;
 

@@ -1,5 +1,4 @@
-//! The words of scripts: each reads back as it was written and is on the page that explains them, and what
-//! is wrong is told with what was expected.
+//! Script syntax: round trips, documentation coverage and error messages.
 
 use super::*;
 use crate::scenario::script::verb::{ALIASES, USAGES};

@@ -1,4 +1,4 @@
-//! When an action of a story is due. Must never know what the action is.
+//! Triggers, which decide when a story's action runs.
 
 use std::fmt;
 

@@ -1,5 +1,4 @@
-//! The verbs: all that can be done to a cluster, by a story, a click, a command line, as text both
-//! ways. Must never know how it is done.
+//! Every action that can be applied to a cluster, with its script syntax. `sim/script/` executes them.
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! What swarm draws: valid, spread out, short in links, and second to what is given.
+//! Swarm configurations are valid, varied, compact in URLs, and overridden by explicit settings.
 
 use super::*;
 use crate::scenario::{Run, Setting, decode, encode};

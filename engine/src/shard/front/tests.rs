@@ -1,4 +1,4 @@
-//! Who is let in, who is put out, and which requests pass; without a world around it.
+//! Unit tests of login, logout and request authorisation.
 
 use super::*;
 use crate::ids::{GROUP_PARTITION_0, Op, RequestNumber};

@@ -1,4 +1,4 @@
-//! Whole runs in which operations of disks fail: what a replica does about it, and that nothing is lost.
+//! Replicas handle disk I/O errors without losing data.
 
 use std::future::Future;
 use std::task::{Context, Waker};

@@ -1,7 +1,6 @@
-//! A client's dealings with one group: opens a session, has one request under way, sends it again to
-//! the next replica when no answer comes, and opens a new session when its own is gone. A small pure
-//! state machine that hands its sends and events to the caller. Must never know the simulator, the
-//! network, other groups, or what a request's body says.
+//! A client's connection to one group. It registers a session, keeps one request in flight, retries at the
+//! next replica after a timeout, and registers again after eviction. It is a pure state machine that returns
+//! messages and events to its caller.
 
 use std::fmt;
 use std::rc::Rc;

@@ -1,6 +1,5 @@
-//! A client's logins: as whom it wants to be known, and at which replicas it is. It logs in where it is
-//! turned away, as the account it goes by now, and falls back to the one it was given where that is
-//! refused. Must never know a session, or what a replica knows of it.
+//! A client's current account and the replicas where it is logged in. It logs in when a replica rejects it,
+//! and falls back to its initial account if that fails.
 
 use std::rc::Rc;
 

@@ -1,7 +1,6 @@
-//! A simulated client: one lane a group, each with a session, request numbers and one request under way
-//! of its own. A lane is opened when it is first used. Where replicas have a front, it logs in at each
-//! that turns it away, and sends the same request again. What it is handed while it waits for an answer
-//! can queue. Must never know the simulator, the network, or what a request's body says.
+//! A simulated client. It opens one connection per group on first use, each with its own session, request
+//! numbers and one request in flight. Further requests can queue. If a replica requires a login, the client
+//! logs in and resends the request.
 
 pub mod connection;
 pub(super) mod logins;

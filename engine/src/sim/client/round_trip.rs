@@ -1,5 +1,4 @@
-//! How long an answer takes on average, late ones counting more than early ones, as TCP smooths the time
-//! of a round trip (RFC 6298). Must never know what was asked.
+//! Smoothed round-trip time: an exponentially weighted moving average, as in TCP (RFC 6298).
 
 /// The average of one client in one group.
 #[derive(Clone, Copy, Debug, Default)]

@@ -1,6 +1,5 @@
-//! The request shell in the simulated world: the account that clients are given, the logins they make of
-//! their own accord, and what is known of their secrets. Where the run has no shell nothing here does
-//! anything. Must never judge a login.
+//! The client side of the request shell: the initial account, random logins and known credentials. Inactive
+//! unless the run enables the shell.
 
 use std::rc::Rc;
 

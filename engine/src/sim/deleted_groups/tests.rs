@@ -1,5 +1,5 @@
-//! Whole runs in which partitions come and go for long: what is kept of them is bounded, and no crash
-//! makes a replica serve again what it had freed.
+//! Memory stays bounded as topic partitions are created and deleted, and a crash never revives a freed
+//! partition.
 
 use std::collections::BTreeSet;
 

@@ -1,6 +1,5 @@
-//! Blocks that a disk is told to free. They cannot be read from then on; until a sync makes that
-//! durable a crash brings them back, all of one call or none, as a file system does with a deleted file.
-//! Must never know what a block holds.
+//! Discarding blocks. They become unreadable at once, but a crash before the next fsync can restore them.
+//! Each discard is atomic, like deleting a file.
 
 use std::collections::BTreeSet;
 use std::ops::Range;

@@ -1,6 +1,5 @@
-//! What a replica's disk holds, read from the disk itself: for oracles, for proofs that a stall is honest, and
-//! for people. Its memory counts in those proofs alone, for what it can write again. Must never change a
-//! disk, nor judge what it finds.
+//! Read-only inspection of a replica's disk, for checkers, stall proofs and display. Only stall proofs also
+//! count entries in memory, which the replica could rewrite.
 
 use std::rc::Rc;
 

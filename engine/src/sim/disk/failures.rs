@@ -1,5 +1,5 @@
-//! Operations of a disk that fail: a sync, a read, a claim of room. And what a process leaves behind that
-//! ends while the power stays on. Must never know what a block holds, nor who asks.
+//! I/O errors (failed fsync, failed read, full disk), and the disk's state after a process exits without
+//! power loss.
 
 use std::ops::Range;
 

@@ -1,6 +1,5 @@
-//! What goes wrong with a disk: rot, torn and misdirected writes, lying syncs, slowness. What dice ask
-//! for is only noted here, and done by whoever weighs it against the rest of the cluster. Must never
-//! know what a block holds.
+//! Disk faults: corruption, torn and misdirected writes, ignored fsyncs and slow I/O. Random faults are only
+//! proposed here. The simulator applies them if the fault atlas allows.
 
 use crate::prng::{Draw, Purpose, Rng};
 use crate::sim::disk::sparse::Shelf;

@@ -1,7 +1,5 @@
-//! One replica's disk: blocks by address, operations that take drawn time, and a cache that a crash
-//! empties. What goes wrong with blocks is in `disk_faults`, operations that fail are in
-//! `disk_failures`. Must never know what a block holds, nor whose turn it is: the clock's alarms complete
-//! it.
+//! A simulated disk: addressed blocks, operations with random latency that timers complete, and a write cache
+//! that a crash discards. `faults` adds data damage, and `failures` adds I/O errors.
 
 pub(super) mod discard;
 pub(super) mod facts;

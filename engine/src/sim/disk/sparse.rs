@@ -1,5 +1,5 @@
-//! Values by address, ascending, where most addresses stand side by side: a page of them costs less than a place in a
-//! tree for each. Must never know what is kept.
+//! A paged sparse array, ordered by address. Most addresses are adjacent, so pages cost less than a tree
+//! entry per value.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

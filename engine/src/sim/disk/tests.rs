@@ -1,4 +1,4 @@
-//! Claims about a disk: what survives a crash, and when it is done.
+//! Disk latency, and durability across crashes.
 
 use std::future::Future;
 use std::pin::Pin;

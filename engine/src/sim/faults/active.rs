@@ -1,5 +1,4 @@
-//! The weather as oracles ask for it: what stands on links and what disks suffer now. Must never change
-//! anything.
+//! Reports the active network and disk faults to the liveness checkers.
 
 use crate::ids::{GroupId, Process, ReplicaId};
 use crate::oracle::{DiskFacts, Pace, Weather, undecidable};

@@ -1,5 +1,5 @@
-//! The fault atlas: which of the faults that dice want a cluster must recover from. Must never judge what
-//! people do.
+//! The fault atlas: limits random disk faults to those that the cluster must survive. It does not restrict a
+//! user's actions.
 
 use crate::ids::{GROUP_METADATA, Op, ReplicaId};
 use crate::journal::{self, Block, Sector, Zone};

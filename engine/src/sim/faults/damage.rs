@@ -1,6 +1,5 @@
-//! Damage to disks, as people ask for it and dice want it; `damage_dice` says when those do, and
-//! `damage_atlas` what they may. Must never touch the memory of a running replica: it notices when it
-//! reads.
+//! Applies disk damage, whether scripted or random. `random_damage` draws the random faults and `atlas`
+//! limits them. A running replica's memory is never modified: it finds the damage when it reads.
 
 use crate::ids::{GroupId, Op, ReplicaId};
 use crate::journal::{self, Block, Sector, Window, Zone};

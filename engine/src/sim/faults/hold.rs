@@ -1,6 +1,5 @@
-//! The dice that have links between replicas hold back messages of some types, until they let them go. Plain loss
-//! takes any packet; what protocols forget to expect is that one type does not come, again and again, and then
-//! comes late. Must never touch the links of clients.
+//! Randomly holds and releases messages of selected types on links between replicas. Unlike uniform packet
+//! loss, this makes one message type go missing repeatedly and then arrive late. Client links are unaffected.
 
 use crate::ids::{Process, ReplicaId};
 use crate::prng::{Purpose, Rng};

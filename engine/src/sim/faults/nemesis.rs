@@ -1,6 +1,5 @@
-//! Dice that crash and restart replicas: one for each replica; one for the whole cluster, which then picks a
-//! victim; and one that takes any half of it. Decides and does nothing itself. Must never know more of a replica
-//! than what it is shown, nor take the cluster below the survivors it is told to leave.
+//! Decides random crashes and restarts: per replica, for one victim in the cluster, or for any half of it. It
+//! always leaves the configured minimum of replicas running. The caller applies its decisions.
 
 use serde::Serialize;
 

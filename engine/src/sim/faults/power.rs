@@ -1,6 +1,5 @@
-//! Power and processes: formatting and starting replicas at tick 0, crashing them, booting them from
-//! their disks; and the supervisor of each, which starts it again where its process ended itself. Must
-//! never touch what a power switch or the end of a process could not.
+//! The replica process lifecycle: formatting at tick 0, crashes, restarts from disk, and the supervisor that
+//! restarts a process after it exits. It changes only what a real power loss or process exit could.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;

@@ -1,5 +1,4 @@
-//! What disks do wrong on their own: the dice of the fault profile, in the words that a person would use
-//! for the same. Must never do anything to a disk itself.
+//! Draws random disk faults from the fault profile, expressed as script actions. `damage` applies them.
 
 use crate::ids::{GroupId, Op, ReplicaId, Tick};
 use crate::journal::{self, Block, COPIES, Zone};

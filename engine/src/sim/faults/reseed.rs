@@ -1,5 +1,5 @@
-//! Another luck from a tick on: whatever is still to be drawn is drawn anew. Must never touch what was drawn
-//! before: packets on their way stay due when they were.
+//! Reseeds the PRNG streams from a tick onwards. Earlier draws are unaffected, so packets in flight keep
+//! their delivery times.
 
 use crate::ids::ReplicaId;
 use crate::prng::{Seeds, Stream};

@@ -1,5 +1,4 @@
-//! One directed link: what is on it, and three layers of trouble that never reset each other.
-//! Must never draw, nor know another link.
+//! One directed link: its packets in flight, and three independent layers of faults.
 
 use crate::sim::network::packet::{Packet, Payload};
 use crate::sim::network::sets::GroupKinds;

@@ -1,9 +1,8 @@
-//! The packet network: directed links between all processes, each with its own dice. Every draw is
-//! keyed by link and packet or by tick and link, so what happens on one link moves no other's luck.
-//! Must never know what packets say, nor whether their targets are up.
+//! The simulated packet network, with a directed link between each pair of processes. Random draws are keyed
+//! by link and packet, or by tick and link, so traffic on one link never changes the draws of another.
 //!
-//! A tick of the caller: acts (`network_verbs`), [`Network::next_due`] until it has nothing more,
-//! [`Network::submit`] of what was sent, [`Network::tick_faults`].
+//! Each tick, the caller applies actions (`verbs`), drains [`Network::next_due`], passes outgoing packets to
+//! [`Network::submit`], and calls [`Network::tick_faults`].
 
 pub mod link;
 pub(super) mod outbox;

@@ -1,9 +1,8 @@
-//! What leaves a replica at the end of a tick. A connection takes the parts of a long answer only as fast as
-//! it carries them, as every stream does; the rest waits in the sender's outbox, which a crash empties. Whoever
-//! asks again for what still waits there gets it once: else those who ask sooner than a full link answers
-//! would fill it with copies, and nobody got anything new.
-//! Everything else goes at once, and pushes out something else where its link is full. Must never know
-//! what an answer says.
+//! A replica's outgoing messages, flushed at the end of each tick.
+//!
+//! Multi-part responses get backpressure: parts that do not fit on the link wait here, and are lost in a
+//! crash. Waiting parts are deduplicated, or retries would fill a slow link with copies. Other messages are
+//! sent at once, and evict a packet if the link is full.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,4 @@
-//! A packet on a link, and the reports about it. Must never know what a payload says beyond its
-//! type, its group and its checksum.
+//! A packet in flight, and reports of its fate. The network sees only a payload's type, group and checksum.
 
 use crate::ids::{GroupId, Op, Process};
 use crate::trace::Fate;

@@ -1,5 +1,5 @@
-//! Partitions of the fault profile: which replicas part, and which way. Must never know packets, nor
-//! what the user cut.
+//! Random network partitions: which replicas are separated, and in which direction. Independent of the links
+//! that a user cuts.
 
 use crate::ids::{Process, ReplicaId};
 use crate::prng::Rng;

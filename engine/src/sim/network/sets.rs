@@ -1,5 +1,4 @@
-//! Sets that links are ruled by: message types by group and op, and links by index. Must never know what
-//! they are used for.
+//! Sets used by link faults: message types filtered by group and op, and links by index.
 
 use crate::ids::{GroupId, Op};
 use crate::vsr::kind::{KindSet, MessageKind};

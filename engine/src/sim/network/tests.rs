@@ -1,4 +1,4 @@
-//! Claims about the network: its dice, its order, its bounds, and that luck stays where it is.
+//! Network faults, delivery order, capacity limits and independence of random draws.
 
 use std::collections::BTreeSet;
 

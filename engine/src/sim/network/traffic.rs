@@ -1,5 +1,5 @@
-//! Frames on their way: from outboxes into the network, from the network into inboxes and clients,
-//! each recorded with its fate. Must never look into a frame but for its type.
+//! Moves messages from outboxes into the network, and from there to inboxes and clients, recording the fate
+//! of each.
 
 use std::rc::Rc;
 

@@ -1,6 +1,5 @@
-//! What a person may do to the network. Each verb changes the user's own layer or a single packet,
-//! draws nothing but the delay of a copy, and says why where it cannot be done now. Must never
-//! touch what the fault profile does, except to heal it.
+//! Network actions. Each changes the user's fault layer or one packet, or returns why it cannot. Only healing
+//! affects random faults, and the only random draw is the delay of a duplicate.
 
 use thiserror::Error;
 

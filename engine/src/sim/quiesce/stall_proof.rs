@@ -1,5 +1,5 @@
-//! The proof that a core which does not converge could not: what it needs is lost, or out of reach. Must never
-//! excuse what the protocol did.
+//! Proves that a stalled core could not have converged, because the data that it needs is lost or
+//! unreachable. A stall caused by the protocol must never get a proof.
 
 use crate::ids::{GROUP_METADATA, GroupId, Process, ReplicaId};
 use crate::oracle::{DiskFacts, Replicas, Stall, Unconverged, Weather, lost_body, undecidable};

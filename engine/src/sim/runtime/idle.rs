@@ -1,5 +1,4 @@
-//! Ticks in which nothing is due are passed in one step. Must never pass one in which anything could happen, nor
-//! leave a trace of having passed any.
+//! Skips idle ticks in one step. The result must be identical to running them one by one.
 
 use crate::ids::{TICK_MICROS, Tick};
 use crate::sim::deleted_groups;

@@ -1,5 +1,4 @@
-//! A value that comes later, once: what a task awaits while the simulated world works. Must never
-//! know who works.
+//! A oneshot channel, which tasks use to await simulated I/O.
 
 use std::cell::RefCell;
 use std::future::Future;

@@ -1,5 +1,5 @@
-//! Virtual time: one clock of the world, timers in it, and each replica's own idea of the time of
-//! day. Time moves only when told. Must never know what waits for it, nor read a real clock.
+//! Virtual time: the global clock, its timers, and each replica's skewed wall clock. Only the simulator
+//! advances it.
 
 use std::cell::{Cell, RefCell};
 use std::cmp::Ordering;

@@ -1,5 +1,5 @@
-//! When anybody may act again: story, people, supervisors and clients. Most ticks belong to packets and
-//! disks alone, and who has nothing to do in them is not asked. Must never act itself.
+//! The next wake-up of the story, user actions, supervisors and clients. Most ticks have only network and
+//! disk work, and skip polling these.
 
 use crate::ids::{ClientId, Tick};
 use crate::process_set::members;

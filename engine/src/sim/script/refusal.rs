@@ -1,4 +1,4 @@
-//! Whether an action would be refused, asked before it becomes part of a run. Must never leave a trace.
+//! Checks, without side effects, whether an action would be rejected before it is added to a run.
 
 use crate::scenario::{Action, GroupName, Verb};
 use crate::sim::simulator::Simulator;

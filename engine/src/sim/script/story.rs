@@ -1,6 +1,5 @@
-//! The story lane: actions in order, each waiting for the one before and then for its trigger.
-//! Expectations are conditions that must come to hold in time; what is forbidden must not come to hold at
-//! the end of any tick. Must never wait for a person.
+//! Runs a story's actions in sequence, each after the previous one and its own trigger. An expected condition
+//! must become true before its deadline, and a forbidden one must be false at the end of every tick.
 
 use crate::ids::Tick;
 use crate::scenario::{Action, Awaited, Baseline, StoryAction, Trigger, Verb};

@@ -1,5 +1,5 @@
-//! Whole runs in which a replica is started with another roster than its disk's: it does not start,
-//! or where its disk was wiped, nobody listens to it.
+//! A replica given the wrong cluster configuration refuses to start. If its disk was wiped, its peers ignore
+//! it.
 
 use crate::ids::{GROUP_METADATA, ReplicaId};
 use crate::run::Session;

@@ -1,5 +1,5 @@
-//! A replica that missed much fetches it with as few requests as its chunk allows, each body once, and
-//! a larger chunk is never slower, however little a link holds.
+//! A lagging replica fetches each body once, in as few requests as the chunk size allows. A larger chunk is
+//! never slower, even on a link with little capacity.
 
 use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId};
 use crate::run::Session;

@@ -1,5 +1,4 @@
-//! Whole runs under the dice that wait for a moment worth their while: crashes while a view is new, and
-//! messages that come a view late.
+//! Random faults aimed at view changes: crashes early in a view, and messages delayed into the next one.
 
 use crate::ids::{Process, ReplicaId, Tick};
 use crate::scenario::Verb;

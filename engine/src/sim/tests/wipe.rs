@@ -1,5 +1,4 @@
-//! Whole runs in which disks are wiped: replicas come back rebuilt in every group, or the cluster
-//! stalls and proves that it had to.
+//! After a disk wipe, the replica rebuilds every group, or the cluster stalls with a proof that it had to.
 
 use crate::ids::{GROUP_METADATA, ReplicaId};
 use crate::oracle::Property;

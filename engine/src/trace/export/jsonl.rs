@@ -1,5 +1,5 @@
-//! The trace as JSON Lines: a line that says which run it is, then one for each event, its words and
-//! its operands. Who writes it down serialises these. Must never know files.
+//! JSON Lines export: a header that identifies the run, then one record per event with its text and fields.
+//! The caller serialises the records.
 
 use serde::Serialize;
 

@@ -1,8 +1,7 @@
-//! The trace in the JSON form that Chrome's tracing and Perfetto open: a track for each process and
-//! one for the world, a slice for each event, an arrow for each packet that arrived, a long slice
-//! while a replica is down. Must never know files.
+//! Export for Perfetto and Chrome tracing: a track per process and one for the simulator, a slice per event,
+//! a flow arrow per delivered packet, and a long slice while a replica is down.
 //!
-//! A tick is 10 ms there as everywhere. Events of one tick stand a microsecond apart, in their order.
+//! A tick is 10 ms. Events within a tick are placed one microsecond apart, in order.
 
 use std::collections::BTreeMap;
 

@@ -1,6 +1,5 @@
-//! The trace as a log that ShiViz opens: two lines for each event, its words, then its host and vector
-//! clock. Hosts are the processes and the world, which acts on them. A packet that did not arrive has
-//! no second event, since no process saw it end. Must never know files.
+//! ShiViz export: two lines per event, its text and then its host and vector clock. The hosts are the
+//! processes and the simulator. A lost packet has no receive event.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,4 @@
-//! The exports of a short run, and what must hold of those of a real one. Blessed by
-//! `UPDATE_EXPECT=1`.
+//! Export snapshots of a short run, and consistency checks on a full one. Update with `UPDATE_EXPECT=1`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

@@ -1,5 +1,4 @@
-//! Words for checkpoints, and for states on their way from one replica to another. Must never know
-//! events.
+//! Event text for checkpoints and state transfer.
 
 use super::labels::{count, parts};
 use crate::vsr::events::note::{StateNote, TransferCause, TransferEnd};

@@ -1,4 +1,4 @@
-//! What the host of a replica's groups says, in words. Must never know how a group is hosted.
+//! Event text for the host of a replica's groups.
 
 use crate::ids::ReplicaId;
 use crate::vsr::Roster;

@@ -1,4 +1,4 @@
-//! The small words that rows share: processes, ranges, messages. Must never know events.
+//! Shared labels for processes, op ranges and messages.
 
 use super::login;
 use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, RequestNumber};

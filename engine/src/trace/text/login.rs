@@ -1,4 +1,4 @@
-//! Words for logins: what a client showed, and whether it was let in. Must never tell a secret.
+//! Event text for login attempts and their results. It must never include a secret.
 
 use crate::ids::UserId;
 use crate::vsr::login::{Login, LoginJudged, LoginRefusal, Proof};

@@ -1,7 +1,5 @@
-//! Words for events: one row of the event log each, with the numbers and the reason. What a row says
-//! is said by the process that the row names, so the text begins with what that process did. All words
-//! are made here and in its two neighbours, `words` and `reasons`; the page only shows them. Must
-//! never decide anything.
+//! Formats each event as a row of the event log, with its numbers and reason. The row names its process
+//! separately, so the text starts with what that process did. The page displays this text unchanged.
 
 pub(super) mod checkpoint;
 pub(super) mod host;

@@ -1,4 +1,4 @@
-//! Words for what replicas note of themselves, and for their reasons. Must never know events.
+//! Event text for a replica's decisions and their reasons.
 
 use super::checkpoint;
 use super::host;

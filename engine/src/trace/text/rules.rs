@@ -1,5 +1,4 @@
-//! Each rule that can be taken out, in a clause that needs no word of the protocol: for sentences that are told to
-//! people who never heard of it. Must never say more than the rule does.
+//! A short clause for each rule that can be disabled, for readers who do not know the protocol.
 
 use crate::vsr::mutation::Mutation;
 

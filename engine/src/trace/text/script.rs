@@ -1,5 +1,4 @@
-//! Scripts in words: what is done to the world, what a story waits for and expects. Must never know where a
-//! story stands.
+//! Descriptions of script actions, triggers and expectations.
 
 use super::labels::{self, joined, list, numeral, ticks};
 use crate::ids::{Op, Process, ReplicaId};

@@ -1,5 +1,4 @@
-//! One example of every message, fate, act and client event, and how it reads. Blessed by
-//! `UPDATE_EXPECT=1`.
+//! Text snapshots of every message, packet fate, action and client event. Update with `UPDATE_EXPECT=1`.
 
 use std::rc::Rc;
 

@@ -1,5 +1,5 @@
-//! What the host of a replica's groups says of one of them. It goes to the readers of all other notes,
-//! and so in their form. Must never know how a group is hosted.
+//! Events that a replica's host emits about one of its groups. They share the stream and format of protocol
+//! events.
 
 use crate::ids::{Op, ReplicaId, ShardId};
 use crate::vsr::kind::MessageKind;

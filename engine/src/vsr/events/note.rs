@@ -1,5 +1,4 @@
-//! Everything a replica tells about what it decided, refused and did, with the operands of the
-//! decision. Pure data: must never know the words for it.
+//! Protocol events: each decision of a replica, with its inputs. `trace/text/` formats them.
 
 use std::rc::Rc;
 

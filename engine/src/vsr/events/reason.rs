@@ -1,5 +1,4 @@
-//! Why a replica ignores, drops, decides or does something: the typed reasons that notes carry. Pure
-//! data: must never know the words for it.
+//! The typed reasons that protocol events carry, such as why a message was ignored.
 
 use serde::Serialize;
 

@@ -1,5 +1,4 @@
-//! What a replica tells about its checkpoints, and about states on their way to it and from it, with
-//! the operands of each decision. Pure data: must never know the words for it.
+//! Checkpoint and state transfer events.
 
 use crate::ids::{Checksum, Op, ReplicaId};
 use crate::vsr::events::reason::{TransferCause, TransferEnd};

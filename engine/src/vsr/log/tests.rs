@@ -1,4 +1,4 @@
-//! What a log keeps, drops and proves (protocol sections 1, 5 and 7).
+//! Log retention, truncation and hash chain verification (protocol sections 1, 5 and 7).
 
 use std::rc::Rc;
 

@@ -1,9 +1,9 @@
-//! Acknowledging, at any replica (protocol sections 2 and 3). An ack is owed for every op of the view's
-//! log that its primary may not know committed; the primary owes its own. When it may be given hangs on
-//! much: the entry's own write and those below it, the superblock, the checkpoint, the state, whether
-//! this replica speaks in its view at all. All of that moves by inputs alone. So there is one place that
-//! acknowledges, and it comes after every input: whatever moved, what is owed and allowed by then is
-//! given, once. Must never decide what commits.
+//! Sending acks (protocol sections 2 and 3). Every replica, including the primary, acks each op in the view's
+//! log that the primary may not know is committed.
+//!
+//! An ack can wait on the entry's write and earlier ones, the superblock, a checkpoint, state transfer or the
+//! replica's status. These change only on an input, so one function runs after every input and sends each ack
+//! that has become ready, once.
 
 use std::collections::VecDeque;
 use std::rc::Rc;

@@ -1,5 +1,4 @@
-//! Execution, at any replica (protocol section 3): what may be executed once it is known committed. Must
-//! never decide what commits.
+//! Executes committed ops, on primaries and backups (protocol section 3).
 
 use std::rc::Rc;
 

@@ -1,5 +1,5 @@
-//! Normal operation (protocol section 3): a request becomes an op, a quorum holds it, it commits and
-//! is executed. Must never decide who leads.
+//! Normal operation (protocol section 3): the primary assigns an op to a request, replicates it to a quorum,
+//! and commits it.
 
 pub(super) mod acks;
 pub(super) mod commit;

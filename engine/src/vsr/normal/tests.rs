@@ -1,4 +1,4 @@
-//! Normal operation, driven by hand (protocol section 3).
+//! Tests of normal operation (protocol section 3).
 
 use std::rc::Rc;
 

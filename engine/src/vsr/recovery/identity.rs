@@ -1,5 +1,5 @@
-//! Whose disk a replica boots from, and whose frames it takes (protocol section 6): replica, count and
-//! group. Two rosters in one cluster mean quorums that do not meet. Must never guess which is right.
+//! Checks the replica id, replica count and group of a disk or an incoming message (protocol section 6). A
+//! mismatch is always rejected, because quorums of different cluster configurations need not intersect.
 
 use crate::ids::Process;
 use crate::vsr::events::reason::Ignored;

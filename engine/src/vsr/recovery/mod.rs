@@ -1,5 +1,5 @@
-//! Formatting, booting from disk, and asking who leads (protocol section 6). Must never execute or
-//! drop what nothing vouches for.
+//! Formatting, recovery from disk, and finding the current primary (protocol section 6). Recovery must never
+//! execute or discard an entry whose status is unverified.
 
 pub(super) mod identity;
 pub(super) mod rebuilding;

@@ -1,4 +1,4 @@
-//! Booting and asking who leads, driven by hand (protocol section 6).
+//! Tests of recovery and finding the primary (protocol section 6).
 
 use std::rc::Rc;
 

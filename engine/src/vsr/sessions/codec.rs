@@ -1,6 +1,6 @@
-//! The session table as bytes and back, replies included: it is part of every snapshot, so that a
-//! replica that was handed a state answers a repeated request as all others do (protocol section 8).
-//! Must never write anything that differs between replicas that executed the same ops.
+//! Encodes the session table, including cached replies. It is part of every snapshot, so duplicate requests
+//! get the same reply after state transfer (protocol section 8). Replicas that executed the same ops must
+//! produce identical bytes.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;

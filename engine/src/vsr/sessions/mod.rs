@@ -1,5 +1,5 @@
-//! Client sessions of one group, kept from the log alone, so that every replica answers alike
-//! (protocol section 8). Must never know a request that is not committed.
+//! The client session table of one group (protocol section 8). It is derived only from committed ops, so it
+//! is the same on every replica.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;

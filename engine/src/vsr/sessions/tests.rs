@@ -1,4 +1,4 @@
-//! What the session table says and does (protocol section 8).
+//! Tests of the session table (protocol section 8).
 
 use std::rc::Rc;
 

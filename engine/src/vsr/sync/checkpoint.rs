@@ -1,6 +1,5 @@
-//! Checkpoints (protocol section 7): a snapshot of the state at fixed ops, then a superblock that
-//! names it, then the slots of what it contains are free. Must never know how a snapshot is written,
-//! nor free a slot before the superblock is durable.
+//! Checkpoints (protocol section 7). At fixed ops a replica writes a snapshot, then a superblock that refers
+//! to it. The WAL slots that it covers must not be reused until that superblock is durable.
 
 use std::rc::Rc;
 

@@ -1,6 +1,6 @@
-//! Fetching bodies (protocol section 7): one planner whose cursor is the lowest op not held, executed
-//! or not. Requests never wait for proof or commit. What was served is not asked for again while it may
-//! still come; the planner goes on after it meanwhile. Must never judge whether an op is committed.
+//! Log repair (protocol section 7): fetches missing bodies, starting at the lowest missing op, executed or
+//! not. Requests do not wait for hash chain verification or commit. While a served body may still be in
+//! flight, repair moves on to later ops instead of requesting it again.
 
 use std::rc::Rc;
 

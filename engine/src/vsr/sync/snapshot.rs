@@ -1,6 +1,5 @@
-//! A snapshot: the whole state of a group after one op, as bytes that are equal on every replica that
-//! executed the same ops, and how it is cut into parts for its way to another replica (protocol
-//! section 7). Must never know where it is kept or who asks for it.
+//! A snapshot of a group's state after one op, and its division into parts for state transfer (protocol
+//! section 7). Replicas that executed the same ops produce identical bytes.
 
 use std::ops::Range;
 use std::rc::Rc;

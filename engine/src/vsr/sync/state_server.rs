@@ -1,6 +1,5 @@
-//! Handing over a state (protocol section 7): whoever has a checkpoint offers it, and keeps what it
-//! offered for as long as the asker goes on asking, so that the finish line stands. Must never offer
-//! a state that is not durable here.
+//! The sending side of state transfer (protocol section 7). A replica offers only a durable checkpoint, and
+//! pins it while the receiver keeps requesting parts, so that newer checkpoints do not restart the transfer.
 
 use std::rc::Rc;
 

@@ -1,7 +1,8 @@
-//! Fetching a state (protocol section 7): where the bodies that are missing have left the rings of
-//! others, or a view's log lies beyond our own ring, the state of a checkpoint is pulled in parts.
-//! The target is pinned; if it leaves, the newest is next, and parts equal to those that came are
-//! kept. Must never drop an entry before the state that replaces it is durable.
+//! The receiving side of state transfer (protocol section 7). A replica fetches a snapshot in parts when
+//! peers no longer have the bodies that it needs, or the view's log starts beyond its own WAL.
+//!
+//! If the pinned snapshot becomes unavailable, the replica switches to the newest and keeps the parts that
+//! match. It must not drop an entry until the snapshot that replaces it is durable.
 
 use std::rc::Rc;
 

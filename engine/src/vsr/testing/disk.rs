@@ -1,5 +1,4 @@
-//! The disks of a cluster driven by hand: writes that wait, rings, places for snapshots, power. Must
-//! never know what is written.
+//! The test cluster's disks: pending writes, WAL slots, snapshots and power loss.
 
 use std::rc::Rc;
 

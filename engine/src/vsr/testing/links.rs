@@ -1,4 +1,4 @@
-//! The links of a cluster driven by hand: what is cut, lost, kept back or delivered.
+//! The test cluster's network: cutting links, and dropping, holding or delivering messages.
 
 use super::Cluster;
 use crate::ids::{GROUP_PARTITION_0, Incarnation, Process, ReplicaId, View};

@@ -1,6 +1,5 @@
-//! A cluster driven by hand for the tests of this folder: frames wait on their links and disk writes
-//! wait at their replica until a test lets them go. Must never decide anything by itself, except
-//! that it watches, on every send, that the disk already holds what the message speaks for.
+//! A manually stepped cluster for protocol tests. Messages and disk writes stay pending until the test
+//! releases them. On every send, it asserts that the state which the message relies on is already durable.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
@@ -22,8 +21,8 @@ use crate::vsr::sync::snapshot::Snapshot;
 use crate::vsr::{Context, Recovered, Replica, Roster};
 
 mod disk;
+mod inspect;
 mod links;
-mod said;
 
 use disk::Write;
 

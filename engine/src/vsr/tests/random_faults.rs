@@ -1,6 +1,5 @@
-//! Clusters driven by dice through cuts, losses, crashes and slow disks, over a ring of a few slots,
-//! so that checkpoints, transfers and forfeits happen all the time; then all heals and must come to
-//! one log. Must never know which rule is at work.
+//! Random partitions, packet loss, crashes and slow disks, after which the healed cluster must converge. A
+//! tiny WAL makes checkpoints, state transfers and forfeits frequent.
 
 use std::collections::BTreeMap;
 

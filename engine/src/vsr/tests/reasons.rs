@@ -1,5 +1,5 @@
-//! Every reason that the core can give is given somewhere. The names below match exhaustively, so
-//! that a new reason does not compile until a test shows what produces it.
+//! Every reason that the core can report is produced by a test. The matches are exhaustive, so a new reason
+//! does not compile until it is listed here.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;

@@ -1,5 +1,5 @@
-//! Groups that acknowledge from memory (protocol section 9), driven by hand, and their merge held
-//! against every small history: what a quorum acknowledged is never dropped without saying so.
+//! Groups that ack from memory (protocol section 9). Their log merge is checked on every small history: an op
+//! acked by a quorum is never dropped silently.
 
 use std::rc::Rc;
 

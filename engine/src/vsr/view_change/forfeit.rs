@@ -1,7 +1,7 @@
-//! Passing one's turn (protocol section 4): a next primary that knows itself a checkpoint behind
-//! leaves the view to the next one, since it could lead nobody before it was handed a state. It is
-//! the only one that raises a number alone. Must never pass for good: after a round of views in
-//! which nobody led it takes its turn, and fetches the state as the primary that it is.
+//! Forfeiting a view (protocol section 4). A candidate primary that is a checkpoint behind would need state
+//! transfer first, so it yields to the next candidate. This is the only case where a replica advances the
+//! view alone. After a full round of views without a primary, it accepts the role and fetches the snapshot as
+//! primary.
 
 use crate::ids::{Op, ReplicaId};
 use crate::vsr::events::note::Note;

@@ -1,5 +1,5 @@
-//! Leaving a view by votes, bringing logs to the next primary and starting a view (protocol sections 4
-//! and 5). Must never choose a log itself; that is `dvc_merge`.
+//! View change (protocol sections 4 and 5): StartViewChange votes, DoViewChange messages and starting the new
+//! view. `dvc_merge` chooses the log.
 
 pub mod dvc_merge;
 pub(super) mod forfeit;

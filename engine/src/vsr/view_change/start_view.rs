@@ -1,15 +1,16 @@
-//! Adopting the log of a view that has started, and passing it on (protocol sections 5 and 6). Whoever has
-//! adopted a view tells others what it has of its log, so that nobody stays behind whom its primary
-//! does not reach. Must never choose a log, nor take back what was acknowledged.
+//! Adopting and relaying a StartView (protocol sections 5 and 6). A backup that has adopted a view shares its
+//! log, so that replicas which the primary cannot reach still catch up. Adoption must never retract an ack.
 //!
-//! Why it is safe. One view has one primary, which gives each op of its log to one entry for good. So what
-//! any follower has of that log is what its primary had at some earlier moment, and no worse than a
-//! letter of the primary that was long under way. Such a letter may end below what its reader has
-//! acknowledged in that very view. A follower that never stopped takes none that ends below its own head, and
-//! one that restarted goes on with its own log where that reaches further. But that one may have
-//! acknowledged even more: in a slot that cannot be read, or from a memory that is gone. Then it follows the
-//! view all the same, and denies nothing of that log to a view change before it has its primary's word: a
-//! letter that answers this very life, or a newer view.
+//! # Why this is safe
+//!
+//! A view has one primary, which assigns each op once. A backup's log is therefore an earlier state of the
+//! primary's, and relaying it is equivalent to a delayed StartView from the primary. Such a message may end
+//! below what its receiver has acked in the same view. A backup that never crashed rejects one that ends
+//! below its head, and a restarted backup keeps its own log if that is longer.
+//!
+//! A restarted backup may have acked even more, in a slot that is now unreadable or from memory that it lost.
+//! It still follows the view, but nacks no op of that log until the primary responds to its current
+//! incarnation or a newer view starts.
 
 use std::rc::Rc;
 

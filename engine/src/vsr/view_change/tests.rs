@@ -1,4 +1,4 @@
-//! Leaving a view and starting the next, driven by hand (protocol sections 2, 4 and 5).
+//! Tests of view change (protocol sections 2, 4 and 5).
 
 use std::rc::Rc;
 

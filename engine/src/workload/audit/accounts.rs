@@ -1,6 +1,5 @@
-//! Who may log in with what, after each op of the metadata log: every login that a replica judged is
-//! judged again by it. People know their secrets by heart, so here, and only here, each hash is known by
-//! its secret. Must never hash anything, nor look into a replica.
+//! Audits each login against the credentials that were valid at that op of the metadata log. It maps hashes
+//! to their known secrets, so it is independent of the replicas' hashing and state.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;

@@ -1,7 +1,6 @@
-//! Checks every answer that a client accepts against a reference that executes the committed entries
-//! on its own: exactly once (I5), in an order that respects real time (I6), nothing acknowledged is
-//! lost (I4). Keeps records only of requests under way; the rest is folded into the reference. Must
-//! never look into a replica: it knows entries, answers and what clients asked.
+//! Checks every accepted reply against a reference model that executes the committed entries: exactly once
+//! (I5), real-time order (I6) and durability (I4). It keeps records only for requests in flight, and never
+//! reads a replica's state.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;

@@ -1,6 +1,5 @@
-//! The auditors of all groups. One begins with the first event of its group, and goes on for a while
-//! when the group is deleted: replicas that lag still execute, clients still get answers. Must never
-//! look into a replica.
+//! One auditor per group, created at the group's first event. It outlives the group's deletion for a while,
+//! because lagging replicas still execute ops and clients still get replies.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;

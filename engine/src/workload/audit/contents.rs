@@ -1,5 +1,5 @@
-//! What replicas hold at the end of a run, against the reference of their group. Takes work by the size
-//! of the state. Must never look into a replica: it is told what one holds.
+//! Compares each replica's final state with its group's reference model. The cost grows with the size of the
+//! state.
 
 use super::auditor::{AuditFinding, AuditProperty, Auditor};
 use crate::digest::checksum_bytes;

@@ -1,12 +1,10 @@
-//! What clients sent and were told, group by group, for a search for linearizability at the end of a
-//! run. Keeps the first operations of a group up to a limit, so that its memory does not grow with
-//! ticks. Must never know an op's number, nor what a replica did.
+//! Records each group's client history for the linearizability checker at the end of a run.
 //!
-//! An outcome that a client never learned stays unknown. But once it has another session, nothing that it
-//! asked in an older one can take effect any more (protocol section 8).
+//! A request without a reply has an unknown outcome, but cannot take effect once its client has a newer
+//! session (protocol section 8).
 //!
-//! Where the limit is reached the history ends: what has no answer by then counts as unknown, since
-//! later operations, which are not kept, may have come before it.
+//! To bound memory, a history ends at a fixed number of operations. Requests still pending then count as
+//! unknown, since unrecorded operations may have been ordered before them.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;

@@ -1,4 +1,5 @@
-//! The generator: keyed luck, aims that come true, and every outcome of every action provoked.
+//! The generator uses keyed draws, gets the outcomes that it targets, and covers every outcome of every
+//! action.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,5 +1,5 @@
-//! The reference that a partition's answers are held against, written again in the plainest way. Must
-//! never share code with the partition beyond the form of bodies and results.
+//! The reference model of a topic partition. It must share nothing with the real state machine except wire
+//! formats.
 
 use std::collections::VecDeque;
 use std::rc::Rc;

@@ -1,5 +1,4 @@
-//! What a group's answers are held against, whichever plane it is of: the reference that executes its
-//! entries, and the right answer to each. Must never know a session, nor which replica answered.
+//! A common interface to the metadata and partition models: executes an entry and returns the expected reply.
 
 use super::metadata::MetadataModel;
 use super::partition::{self, PartitionModel};

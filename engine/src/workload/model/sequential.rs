@@ -1,6 +1,5 @@
-//! A partition as one client alone would see it, with every step to be taken back: the model of the
-//! search for linearizability. Written apart from the auditor's reference, so that neither covers the
-//! other's mistakes. Must never know a replica's state, nor an op.
+//! The sequential model of a topic partition, with undo, for the linearizability checker. It is separate from
+//! the auditor's model so that one bug cannot affect both.
 
 use std::collections::BTreeMap;
 

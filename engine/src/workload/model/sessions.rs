@@ -1,5 +1,5 @@
-//! Who has a session and how far its requests have come, written again in the plainest way (protocol
-//! section 8). Must never share code with the protocol's session table.
+//! The reference model of client sessions (protocol section 8). It must share no code with the protocol's
+//! session table.
 
 use crate::ids::{ClientId, Op, RequestNumber};
 

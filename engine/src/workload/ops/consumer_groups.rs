@@ -1,4 +1,4 @@
-//! Bodies for consumer groups. Must never delete what others made.
+//! Generates consumer group requests. Deletes only what the workload created.
 
 use std::rc::Rc;
 

@@ -1,6 +1,5 @@
-//! Logins that clients make of their own accord: mostly with something that should be refused, outcome
-//! first, and now and then by another account that is there. What others ask meanwhile may still make
-//! them come out otherwise. Must never draw from a stream that requests are drawn from.
+//! Generates login attempts for a chosen outcome: mostly invalid credentials, and sometimes another valid
+//! account. Concurrent requests may change the outcome. It must not draw from the PRNG streams of requests.
 
 use std::rc::Rc;
 

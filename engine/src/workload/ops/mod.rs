@@ -1,6 +1,5 @@
-//! Bodies that should come to a wanted outcome, from what is known of the group they go to. What others
-//! ask meanwhile may still make them come out otherwise. Must never draw from a stream of its own, nor
-//! delete or rename what the workload did not make.
+//! Builds a request that targets a chosen outcome, from the group's known state. Concurrent requests may
+//! change the outcome. It uses only the caller's PRNG, and deletes or renames only what the workload created.
 
 pub(super) mod logins;
 

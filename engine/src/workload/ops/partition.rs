@@ -1,5 +1,5 @@
-//! Bodies for a partition. Every message names the client and request that brought it, so that no two
-//! are alike. Must never know streams or users.
+//! Generates topic partition requests. Each message includes its client and request number, which makes it
+//! unique.
 
 use std::rc::Rc;
 

@@ -1,4 +1,5 @@
-//! Bodies for streams, topics and partitions. Must never rename or delete what others made.
+//! Generates requests that manage streams, topics and topic partitions. Renames or deletes only what the
+//! workload created.
 
 use std::rc::Rc;
 

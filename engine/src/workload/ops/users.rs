@@ -1,5 +1,5 @@
-//! Bodies for users and their tokens. Hashes are drawn, or the secrets that a front hashes. Must never rename or
-//! delete a user, nor change a password, that others made.
+//! Generates user and access token requests, with random hashes or with secrets for the request shell to
+//! hash. Renames, deletes or changes the password of only the users that the workload created.
 
 use std::rc::Rc;
 

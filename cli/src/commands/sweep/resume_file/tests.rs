@@ -1,4 +1,4 @@
-//! Files of sweeps that were torn, joined, or are somebody else's.
+//! Truncated, concatenated and foreign resume files.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Findings, counted by kind.
+//! Counting failures by kind.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Answers as bytes: both ways, and whatever comes.
+//! Encoding of metadata replies: round trips and arbitrary input.
 
 use std::collections::BTreeSet;
 

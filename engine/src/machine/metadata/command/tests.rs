@@ -1,4 +1,4 @@
-//! Commands as bytes: both ways, and whatever comes.
+//! Encoding of metadata commands: round trips and arbitrary input.
 
 use std::collections::BTreeSet;
 

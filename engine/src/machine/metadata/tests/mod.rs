@@ -1,4 +1,4 @@
-//! The metadata group: what commands leave behind, what is read back, and who hosts what.
+//! Metadata commands, queries and partition hosting.
 
 use super::testing::{Bench, consumer_group, entry, password, topic};
 use super::*;

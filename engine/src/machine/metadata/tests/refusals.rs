@@ -1,4 +1,4 @@
-//! Every refusal of every command, in the order in which they are looked for.
+//! Every error of every metadata command, in order of precedence.
 
 use std::collections::BTreeSet;
 

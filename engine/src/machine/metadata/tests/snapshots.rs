@@ -1,4 +1,4 @@
-//! Snapshots of the metadata group: whole, canonical, and nothing else is taken for one.
+//! Metadata snapshots are complete and canonical, and invalid ones are rejected.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Clients that wait too long, views that are too many, and whatever excuses either.
+//! Late replies, excessive view changes, and the exceptions to I16.
 
 use super::*;
 use crate::ids::{Checksum, Incarnation, Op, RequestNumber};

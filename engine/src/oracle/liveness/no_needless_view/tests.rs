@@ -1,4 +1,4 @@
-//! Primaries that are left, and whatever is a cause for it.
+//! View changes with and without a valid cause.
 
 use super::*;
 use crate::ids::Process;

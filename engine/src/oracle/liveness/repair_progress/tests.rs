@@ -1,4 +1,4 @@
-//! Replicas that ask for what they have, that never ask, and those with an excuse.
+//! Redundant repair requests, missing ones, and the exceptions to I13.
 
 use super::*;
 use crate::oracle::testing::{World, chain, fork};

@@ -1,5 +1,5 @@
-//! The search against one that tries every order, on hundreds of small histories of a register and of
-//! a counter; and what it does with much that is unknown.
+//! Compares the checker with brute force on small register and counter histories, and tests histories with
+//! many unknown outcomes.
 
 use super::*;
 use crate::prng::{Purpose, Rng};

@@ -1,4 +1,4 @@
-//! Tests of the first half of I17 on synthetic votes.
+//! Tests of the safety half of I17 on synthetic DoViewChange messages.
 
 use super::*;
 use crate::oracle::testing::{World, chain, fork};

@@ -1,4 +1,4 @@
-//! Conditions over a cluster made by hand.
+//! Evaluates conditions against a synthetic cluster.
 
 use super::*;
 use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0};

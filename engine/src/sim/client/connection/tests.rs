@@ -1,4 +1,4 @@
-//! A lane: sessions, retries, what it accepts.
+//! Client sessions, retries and reply validation.
 
 use super::*;
 use crate::ids::{Checksum, GROUP_PARTITION_0, Incarnation};

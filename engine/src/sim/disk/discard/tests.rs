@@ -1,4 +1,4 @@
-//! Claims about freed blocks: gone at once, gone for good with a sync, back after a crash before it.
+//! Discarded blocks before and after an fsync or a crash.
 
 use crate::journal::Sector;
 use crate::sim::disk::tests::{Bench, bench};

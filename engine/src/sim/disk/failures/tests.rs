@@ -1,4 +1,4 @@
-//! Claims about operations that fail, and about what the end of a process leaves.
+//! I/O errors, and the disk's state after a process exit.
 
 use std::future::Future;
 use std::pin::Pin;

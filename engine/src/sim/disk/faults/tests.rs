@@ -1,4 +1,4 @@
-//! Claims about what goes wrong with a disk, and about what never does while nobody asks for it.
+//! Each disk fault has its intended effect, and occurs only when injected.
 
 use super::*;
 use crate::journal::Sector::{Block as Whole, Damaged, Empty};

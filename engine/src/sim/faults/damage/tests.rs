@@ -1,4 +1,4 @@
-//! Claims about damage in a running cluster: what it touches, what refuses it, how far dice may go.
+//! Disk damage in a running cluster: effects, rejected actions and fault atlas limits.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! What waits for a full link.
+//! Backpressure on a full link.
 
 use std::rc::Rc;
 

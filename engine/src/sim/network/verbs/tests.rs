@@ -1,4 +1,4 @@
-//! Claims about what a person may do to the network, and that a random run can be written down.
+//! Network actions, and replaying random network faults as a script.
 
 use super::*;
 use crate::scenario::network::{NetworkOptions, PartitionMode};

@@ -1,4 +1,4 @@
-//! What excuses a core that stalls.
+//! Which stalls are expected.
 
 use super::*;
 use crate::ids::{GROUP_PARTITION_0, Op};

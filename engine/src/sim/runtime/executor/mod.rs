@@ -1,6 +1,5 @@
-//! A deterministic executor of `!Send` futures on one thread: of the tasks that are ready it polls
-//! one at a time, drawn uniformly, so that a seed explores one interleaving and finds it again.
-//! Must never know what its tasks do, nor move time.
+//! A deterministic single-threaded executor for `!Send` futures. It polls one ready task at a time, chosen
+//! uniformly by the PRNG, so each seed gives one reproducible interleaving. It never advances time.
 
 mod inspect;
 

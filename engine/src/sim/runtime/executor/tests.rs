@@ -1,4 +1,4 @@
-//! Claims about the executor: fair, repeatable, and nothing lost or run twice.
+//! The executor is fair and reproducible, and neither loses nor repeats a task.
 
 use std::cell::RefCell;
 use std::future::poll_fn;

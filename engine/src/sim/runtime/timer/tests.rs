@@ -1,4 +1,4 @@
-//! Claims about virtual time.
+//! Tests of virtual time.
 
 use super::*;
 

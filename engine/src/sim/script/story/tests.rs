@@ -1,4 +1,4 @@
-//! Whole runs of stories: what their waits are measured from, and what makes them fail.
+//! Story timing and failure conditions.
 
 use crate::run::{Session, Verdict, VerdictKind};
 use crate::scenario::BUILT_IN;

@@ -1,4 +1,4 @@
-//! One example of every note and reason, and how it reads. Blessed by `UPDATE_EXPECT=1`.
+//! Text snapshots of every note and reason. Update with `UPDATE_EXPECT=1`.
 
 use std::rc::Rc;
 

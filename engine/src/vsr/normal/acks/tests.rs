@@ -1,4 +1,4 @@
-//! Acks that had to wait, and what lets them go.
+//! Deferred acks, and the inputs that release them.
 
 use std::rc::Rc;
 

@@ -1,27 +1,27 @@
-//! Rebuilding after a wiped disk (protocol section 6): such a replica has forgotten what it acked and
-//! what it promised, so it does neither before others have given it back. Must never vote, ack, or
-//! take one replica's word for where the group stands.
-//! In a `replicated` group it does report its log to a view change, without counting towards the quorum.
-//! The safety argument for that is in protocol section 9, and `rebuilding/model.rs` checks it.
+//! Rebuilding after a disk wipe (protocol section 6). The replica has forgotten its acks and votes, so it
+//! must not ack or vote until peers have restored its log, and must not trust a single peer's view. In a
+//! `replicated` group it does report its log to a view change, without counting towards the quorum. Protocol
+//! section 9 has the safety argument for that, and `model.rs` checks it.
 //!
-//! Why it is safe. It asks n − vc + 1 others that vote, and any view-change quorum, less the wiped
-//! replica itself, has vc − 1 others: together n of n − 1, so one is in both. Either that one promised
-//! the view before it answered, and reports it, so that the log of that view or a newer one is the
-//! aim; or it answered before, and its DoViewChange carries the new life, which voids the vote of the
-//! former one. PrepareOks of a former life need no such rule: what they name was in the log of their
-//! primary before the disk was wiped, so the aim holds it, or the aim's view is newer and was begun by
-//! a quorum that had to keep it; and nobody votes without it meanwhile.
+//! # Why this is safe
 //!
-//! What a replica recorded of others' lives goes with its own disk, so it must learn that anew before
-//! it votes. (Else n = 3 loses an op: 2 votes for view 1, is wiped and rebuilt; 1, who recorded that, is
-//! wiped and rebuilt; 0 and 2 commit; the late vote and 1 start view 1 without the op.) The sets of
-//! those who answered two wiped replicas need not meet where n > 5, but a primary is in each, and every
-//! primary knows all lives: the one that led when a life was recorded did so itself, and a later one
-//! takes over what the logs brought to it carry, one of which is by a replica that answered. An answer
-//! counts no more once its author was wiped in its turn.
+//! With n replicas and a view-change quorum of vc, the replica queries n − vc + 1 voting peers. Any
+//! view-change quorum includes vc − 1 of its peers. That makes n out of n − 1 peers, so one is in both sets.
+//! If that peer joined the view before responding, it reports the view, and the rebuild targets that view's
+//! log or a newer one. Otherwise its DoViewChange carries the new incarnation, which voids the old
+//! incarnation's vote. Old PrepareOks need no such rule: their ops were in the primary's log before the wipe,
+//! so the target log has them, or is from a newer view whose quorum had to keep them. The replica does not
+//! vote without them meanwhile.
 //!
-//! Lives are numbered by the machine, which counts how often it was switched on and keeps that number
-//! apart from the disk: every disk's own count is at most as high, so a new life is above all former.
+//! A wipe also erases the recorded incarnations of peers, so the replica must relearn them before it votes.
+//! Otherwise three replicas can lose an op: R2 votes for view 1, and is wiped and rebuilt; R1, which recorded
+//! that, is wiped and rebuilt; R0 and R2 commit; R1 starts view 1 with the delayed vote, without the op. For
+//! n > 5 the responders of two wiped replicas need not intersect, but each set includes a primary, and every
+//! primary knows all incarnations. It either recorded them itself, or inherited them from a DoViewChange
+//! quorum that includes a responder. A response stops counting if its sender is wiped too.
+//!
+//! Incarnation numbers come from a boot counter kept outside the disk. No disk's count exceeds it, so a new
+//! incarnation is higher than all earlier ones.
 
 use std::rc::Rc;
 

@@ -1,4 +1,5 @@
-//! Wiped disks: who is asked, when a replica votes and acks again, what becomes of former votes.
+//! Rebuilding after a wipe: which peers are queried, when votes and acks resume, and how old votes are
+//! voided.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! The session table as bytes and back.
+//! Tests of the session table's encoding.
 
 use std::rc::Rc;
 

@@ -1,5 +1,5 @@
-//! Checkpoints, driven by hand (protocol section 7). The small ring has six slots, a pipeline of two,
-//! and so a checkpoint every other op.
+//! Tests of checkpoints (protocol section 7). A WAL of six slots and a pipeline of two give a checkpoint
+//! every second op.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Fetching bodies, driven by hand (protocol section 7).
+//! Tests of log repair (protocol section 7).
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Handing over a state, and passing one's turn, driven by hand (protocol sections 4 and 7).
+//! Tests of state transfer and of forfeiting a view (protocol sections 4 and 7).
 
 use std::rc::Rc;
 

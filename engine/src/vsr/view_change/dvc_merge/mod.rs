@@ -1,5 +1,5 @@
-//! Choosing the log of a new view (protocol section 5, steps 1 to 3): a pure function of the
-//! DoViewChanges collected and the rules in force. Must never know whose replica it runs on.
+//! Chooses the log of a new view (protocol section 5, steps 1 to 3), as a pure function of the DoViewChange
+//! messages and the enabled rules.
 
 use std::rc::Rc;
 

@@ -1,5 +1,5 @@
-//! The merge against a brute-force model. The model knows the logs of all views, which the merge has
-//! to infer, and decides one op at a time by asking each sender what it can swear to.
+//! Compares the merge with a brute-force model. The model knows every view's log, which the merge must infer,
+//! and decides each op from the evidence that each sender has.
 
 use std::rc::Rc;
 

@@ -1,5 +1,5 @@
-//! Table cases of the merge, each tied to the rule of protocol section 5 that it guards. Every vote
-//! set that is small enough is held against a brute-force model in `dvc_merge_model.rs`.
+//! Table tests of the merge, one per rule of protocol section 5. `model.rs` checks all small inputs against a
+//! brute-force model.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Adopting a StartView, driven by hand (protocol section 5).
+//! Tests of adopting a StartView (protocol section 5).
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Logins judged again: by the users and tokens that there were where and when they were judged first.
+//! Logins are audited against the users and tokens that the replica had at the time.
 
 use super::*;
 use crate::ids::{ClientId, GROUP_METADATA};

@@ -1,4 +1,4 @@
-//! The auditor: every wrong answer is found, right ones are not.
+//! The auditor reports wrong replies and accepts correct ones.
 
 use std::rc::Rc;
 

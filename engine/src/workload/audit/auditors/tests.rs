@@ -1,4 +1,4 @@
-//! The auditors of all groups: both planes compared, groups that come late and go, bounded memory.
+//! Auditing metadata and partition groups, including late and deleted ones, in bounded memory.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Histories made by hand with a wrong answer planted, and histories of real runs.
+//! Synthetic histories with a wrong reply, and histories of real runs.
 
 use super::*;
 use crate::ids::GROUP_PARTITION_0;

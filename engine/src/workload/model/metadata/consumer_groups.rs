@@ -1,4 +1,4 @@
-//! Consumer groups in the reference. Must never share code with the metadata group.
+//! Consumer groups in the reference model.
 
 use super::{ConsumerGroupRow, MetadataModel, need};
 use crate::ids::{ClientId, ConsumerGroupId};

@@ -1,7 +1,6 @@
-//! The reference that the metadata group's answers are held against, written again in the plainest
-//! way: flat tables of rows, every question a search through all of them. The generator aims by the
-//! same tables. Must never share code with the metadata group beyond the form of bodies and results,
-//! and its limits.
+//! The reference model of the metadata group: flat tables and linear searches. The generator picks its
+//! targets from the same tables. It must share nothing with the real state machine except wire formats and
+//! limits.
 
 mod consumer_groups;
 mod streams;

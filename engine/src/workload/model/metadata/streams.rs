@@ -1,4 +1,4 @@
-//! Streams, topics and partitions in the reference. Must never share code with the metadata group.
+//! Streams, topics and topic partitions in the reference model.
 
 use super::{MetadataModel, PartitionRow, StreamRow, TopicRow, need};
 use crate::ids::{GroupId, Op, StreamId, TopicId};

@@ -1,5 +1,5 @@
-//! The reference against the metadata group, on drawn commands: written apart, they must agree on
-//! every answer and on everything that is there.
+//! Differential test: the model and the metadata state machine agree on replies and state for random
+//! commands.
 
 use super::*;
 use crate::machine::metadata::testing::{Bench, entry};

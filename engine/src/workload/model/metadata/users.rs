@@ -1,4 +1,4 @@
-//! Users and their tokens in the reference. Must never share code with the metadata group.
+//! Users and access tokens in the reference model.
 
 use super::{MetadataModel, ROOT, TokenRow, UserRow, need};
 use crate::ids::UserId;

@@ -1,4 +1,4 @@
-//! What a cluster driven by hand did so far, as tests ask for it. Must never change anything.
+//! Read-only queries over the test cluster's history.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
