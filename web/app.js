@@ -57,6 +57,8 @@ class App extends HTMLElement {
       if (phase === "loading" && !earlier) return;
       document.querySelector("#loading")?.remove();
       uncover();
+      // Any earlier, the fonts would take bandwidth from the engine.
+      requestAnimationFrame(() => setTimeout(loadFonts));
     });
     const followCalm = () => store.setCalm(calm.matches);
     followCalm();
@@ -70,7 +72,6 @@ class App extends HTMLElement {
       ...(isEmbed ? [] : [listenToKeys(app), followAddress(app, open)]),
       animate(this.#parts),
     ];
-    requestAnimationFrame(() => setTimeout(loadFonts));
   }
 
   disconnectedCallback() {

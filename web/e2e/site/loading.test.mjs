@@ -55,3 +55,21 @@ test("the engine loads without Web Crypto, as over plain HTTP", async () => {
   assert.equal((await person.place()).tick, 10);
   await person.close();
 });
+
+test("a view or dialog that fails to download says so, and loads on a retry", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await person.open("v=1&at=10");
+  await page.route("**/app-*.js*", (route) => route.abort());
+  await person.view("Charts");
+  await page.getByRole("alert").getByText("Could not load the charts.").waitFor();
+  await person.button("Share").click();
+  await page.getByRole("status").getByText("Could not load the Share dialog.").waitFor();
+  await page.unroute("**/app-*.js*");
+  await person.button("Retry").click();
+  await page.locator("vsr-charts:defined").waitFor();
+  await person.button("Share").click();
+  await person.button("Copy URL").waitFor();
+  assert.equal((await person.place()).tick, 10);
+  await page.close();
+});

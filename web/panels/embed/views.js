@@ -2,12 +2,10 @@
 
 import { html } from "lit";
 import { keyed } from "lit/directives/keyed.js";
-import "../executor/executor.js";
 import "../layout/pair.js";
+import { charts, diagram, executor } from "../layout/secondary.js";
 import "../stage/matrix.js";
 import "../stage/stage.js";
-import "../tabs/charts.js";
-import "../tabs/diagram.js";
 
 /**
  * @typedef {object} EmbedView
@@ -27,9 +25,9 @@ export const EMBED_VIEWS = {
     height: (replicas, width) => (clusterHeight(replicas) + 50) * (width > 560 ? 1 : 2),
     render: (app, controls) => html`<vsr-pair .app=${app} .controls=${controls}></vsr-pair>`,
   },
-  messages: { label: "Messages", height: () => 260, render: (app) => html`<vsr-diagram .app=${app}></vsr-diagram>` },
-  charts: { label: "Charts", height: () => 260, render: (app) => html`<vsr-charts .app=${app}></vsr-charts>` },
-  executor: { label: "Executor", height: () => 460, render: (app) => html`<vsr-executor .app=${app}></vsr-executor>` },
+  messages: { label: "Messages", height: () => 260, render: (app) => diagram(html`<vsr-diagram .app=${app}></vsr-diagram>`) },
+  charts: { label: "Charts", height: () => 260, render: (app) => charts(html`<vsr-charts .app=${app}></vsr-charts>`) },
+  executor: { label: "Executor", height: () => 460, render: (app) => executor(html`<vsr-executor .app=${app}></vsr-executor>`) },
   logs: { label: "Logs", height: null, render: logs },
 };
 

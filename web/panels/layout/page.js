@@ -2,7 +2,6 @@
 
 import { html, nothing } from "lit";
 import { Panel, shared } from "../panel.js";
-import "../share/dialogs.js";
 import "../data/send.js";
 import "../data/writes.js";
 import "../stage/active-faults.js";
@@ -10,10 +9,10 @@ import "../stage/fault-tools.js";
 import "../stage/matrix.js";
 import "../stage/narration.js";
 import "../story/card.js";
-import "../story/shelf.js";
 import "../tabs/odds.js";
 import "../timeline/timeline.js";
 import "../timeline/transport.js";
+import "./dialog-host.js";
 import "./groups.js";
 import "./header.js";
 import "./overlays.js";
@@ -70,9 +69,7 @@ export class Page extends Panel {
         </section>
         <vsr-notices .app=${app}></vsr-notices>
       </main>
-      <vsr-keys-dialog .app=${app}></vsr-keys-dialog>
-      <vsr-share-dialog .app=${app}></vsr-share-dialog>
-      <vsr-shelf-dialog .app=${app}></vsr-shelf-dialog>
+      <vsr-dialog-host .app=${app}></vsr-dialog-host>
     `;
   }
 

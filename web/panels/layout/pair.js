@@ -6,9 +6,9 @@
 import { css, html, nothing } from "lit";
 import { partingOp } from "../../pure/analysis/divergence.js";
 import { figure, shared, Panel } from "../panel.js";
-import "../tabs/diagram.js";
 import "../stage/matrix.js";
 import "../stage/stage.js";
+import { diagram } from "./secondary.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
 
@@ -155,7 +155,7 @@ export class Pair extends Panel {
       return html`<section class="both" aria-label="${here}, and ${there}">
         <div class="head"><h2>${here}</h2>${stateOf(frame, parted)}<span class="soft">above</span><h2>${there}</h2>${stateOf(other, parted)}<span class="soft">below</span>${close}</div>
         ${first}
-        <vsr-diagram .app=${this.app}></vsr-diagram>
+        ${diagram(html`<vsr-diagram .app=${this.app}></vsr-diagram>`)}
       </section>`;
     }
     // What is done in the second would be done to a run that only follows.

@@ -1,19 +1,9 @@
 /** The views of the main column and the panels of the side column. To add one, add a row here and its id in `state/store.js`. */
 
 import { html } from "lit";
-import { lazy } from "../lazy.js";
-import "../fuzz/workspace.js";
 import "../stage/stage.js";
-import "../tabs/charts.js";
-import "../tabs/checks.js";
-import "../tabs/diagram.js";
 import "../tabs/events.js";
-import "../tabs/faults.js";
-import "../tabs/inspector.js";
-import "../tabs/protocol.js";
-import "../tabs/run.js";
-
-const executor = lazy("the Executor view", () => import("../executor/executor.js"));
+import { charts, diagram, executor, fuzz, sidePanel } from "./secondary.js";
 
 /** @typedef {import("../panel.js").App} App */
 
@@ -29,18 +19,18 @@ const executor = lazy("the Executor view", () => import("../executor/executor.js
 /** @type {Record<import("../../state/store.js").Scene, View>} */
 export const VIEWS = {
   stage: { label: "Cluster", hasTools: true, hasLogs: true, canCompare: true, render: (app) => html`<vsr-stage .app=${app}></vsr-stage>` },
-  messages: { label: "Messages", hasLogs: true, canCompare: true, render: (app) => html`<vsr-diagram .app=${app}></vsr-diagram>` },
-  charts: { label: "Charts", render: (app) => html`<vsr-charts .app=${app}></vsr-charts>` },
+  messages: { label: "Messages", hasLogs: true, canCompare: true, render: (app) => diagram(html`<vsr-diagram .app=${app}></vsr-diagram>`) },
+  charts: { label: "Charts", render: (app) => charts(html`<vsr-charts .app=${app}></vsr-charts>`) },
   executor: { label: "Executor", render: (app) => executor(html`<vsr-executor .app=${app}></vsr-executor>`) },
-  fuzz: { label: "Fuzz", render: (app) => html`<vsr-fuzz .app=${app}></vsr-fuzz>` },
+  fuzz: { label: "Fuzz", render: (app) => fuzz(html`<vsr-fuzz .app=${app}></vsr-fuzz>`) },
 };
 
 /** @type {Record<import("../../state/store.js").Tab, Pick<View, "label" | "render">>} */
 export const PANELS = {
   events: { label: "Events", render: (app) => html`<vsr-events .app=${app}></vsr-events>` },
-  run: { label: "Run", render: (app) => html`<vsr-run .app=${app}></vsr-run>` },
-  faults: { label: "Faults", render: (app) => html`<vsr-faults .app=${app}></vsr-faults>` },
-  protocol: { label: "Rules", render: (app) => html`<vsr-protocol .app=${app}></vsr-protocol>` },
-  checks: { label: "Invariants", render: (app) => html`<vsr-checks .app=${app}></vsr-checks>` },
-  inspector: { label: "Inspector", render: (app) => html`<vsr-inspector .app=${app}></vsr-inspector>` },
+  run: { label: "Run", render: (app) => sidePanel(html`<vsr-run .app=${app}></vsr-run>`) },
+  faults: { label: "Faults", render: (app) => sidePanel(html`<vsr-faults .app=${app}></vsr-faults>`) },
+  protocol: { label: "Rules", render: (app) => sidePanel(html`<vsr-protocol .app=${app}></vsr-protocol>`) },
+  checks: { label: "Invariants", render: (app) => sidePanel(html`<vsr-checks .app=${app}></vsr-checks>`) },
+  inspector: { label: "Inspector", render: (app) => sidePanel(html`<vsr-inspector .app=${app}></vsr-inspector>`) },
 };

@@ -1,0 +1,76 @@
+/** Downloads each dialog when it is first opened. It then stays in the DOM, so that closing it restores the focus. */
+
+import { css, html, nothing } from "lit";
+import { onDemand } from "../../pure/on-demand.js";
+import { Panel, shared } from "../panel.js";
+
+/** @typedef {{ name: string, load: () => Promise<unknown>, render: (app: import("../panel.js").App) => unknown }} LazyDialog */
+
+/** @type {Record<string, LazyDialog>} */
+const DIALOGS = {
+  keys: { name: "the keyboard shortcuts", load: () => import("../share/dialogs.js"), render: (app) => html`<vsr-keys-dialog .app=${app}></vsr-keys-dialog>` },
+  share: { name: "the Share dialog", load: () => import("../share/dialogs.js"), render: (app) => html`<vsr-share-dialog .app=${app}></vsr-share-dialog>` },
+  shelf: { name: "the story library", load: () => import("../story/shelf.js"), render: (app) => html`<vsr-shelf-dialog .app=${app}></vsr-shelf-dialog>` },
+};
+
+export class DialogHost extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      .lazy {
+        position: fixed;
+        z-index: 10;
+        top: 50%;
+        left: 50%;
+        translate: -50% -50%;
+        border-radius: 12px;
+        background: var(--sheet);
+        box-shadow: var(--shadow);
+      }
+    `,
+  ];
+
+  /** @type {Set<LazyDialog>} */
+  #loaded = new Set();
+
+  /** The dialog that should be open but has not arrived. */
+  get #pending() {
+    const dialog = DIALOGS[this.state.dialog ?? ""];
+    return dialog && !this.#loaded.has(dialog) ? dialog : null;
+  }
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched(state) {
+    return [state.dialog];
+  }
+
+  /** @override */
+  render() {
+    const pending = this.#pending;
+    return html`${Object.values(DIALOGS).map((dialog) => (this.#loaded.has(dialog) ? dialog.render(this.app) : nothing))}
+    ${pending ? html`<p class="lazy" aria-busy="true">Loading ${pending.name}…</p>` : nothing}`;
+  }
+
+  /** @override */
+  async updated() {
+    const dialog = this.#pending;
+    if (!dialog) return;
+    const { store } = this.app;
+    const cancel = (/** @type {KeyboardEvent} */ { key }) => key === "Escape" && store.showDialog(null);
+    window.addEventListener("keydown", cancel);
+    try {
+      await onDemand(dialog.name, dialog.load);
+      this.#loaded.add(dialog);
+      this.requestUpdate();
+    } catch (error) {
+      if (this.#pending !== dialog) return;
+      store.showDialog(null);
+      store.notify(/** @type {Error} */ (error).message, "warn");
+    } finally {
+      window.removeEventListener("keydown", cancel);
+    }
+  }
+}
+
+customElements.define("vsr-dialog-host", DialogHost);

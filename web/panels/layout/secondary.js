@@ -1,0 +1,9 @@
+/** The views that a first visit does not show. Each is downloaded on first use, in the page and in an embed. */
+
+import { lazy } from "../lazy.js";
+
+export const charts = lazy("the charts", () => import("../tabs/charts.js"));
+export const diagram = lazy("the message diagram", () => import("../tabs/diagram.js"));
+export const executor = lazy("the Executor view", () => import("../executor/executor.js"));
+export const fuzz = lazy("the Fuzz view", () => import("../fuzz/workspace.js"));
+export const sidePanel = lazy("the panel", () => import("./side-panels.js"));
