@@ -90,6 +90,8 @@ pub struct StoryView {
     pub name: Option<&'static str>,
     pub done: usize,
     pub steps: usize,
+    /// Why the script failed. The verdict omits this once an invariant is violated.
+    pub stuck: Option<String>,
 }
 
 /// Where the end phase stands.
@@ -153,6 +155,7 @@ pub fn frame(session: &Session) -> Frame {
             name: values.story.name(),
             done: simulator.story_done(),
             steps: values.story.actions().len(),
+            stuck: simulator.story_stuck().map(str::to_owned),
         },
         settle: simulator.settling().map(settle_view),
         verdict: session.verdict(),
