@@ -45,6 +45,8 @@ impl NoGaps {
     /// A new life begins.
     pub(in crate::oracle) fn booted(&mut self, replica: ReplicaId) {
         *self.last(replica) = None;
+        // A jump can only be judged by the checkpoint of the incarnation that made it.
+        self.jumps.retain(|jump| jump.replica != replica);
     }
 
     /// A replica executed an op.
