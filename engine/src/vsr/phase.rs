@@ -29,6 +29,8 @@ pub(super) struct Phase {
 
     // Asking who leads.
     pub(super) probe_attempts: u32,
+    /// Probes since the last message from any peer.
+    pub(super) silent_probes: u32,
     pub(super) behind_of: Op,
 
     // Acknowledging, and leading.

@@ -200,6 +200,7 @@ impl Replica {
             }
             Some(Process::Replica(from)) => from,
         };
+        self.end_backoff(ctx);
         let sender = Sender {
             replica: from,
             view: frame.view,

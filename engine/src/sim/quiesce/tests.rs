@@ -152,3 +152,31 @@ fn a_vote_that_was_held_back_may_depose_a_healthy_primary() {
     let session = ended(&format!("v=1&load=0&act={script}"), 4_200);
     assert!(session.totals().view_changes > 0);
 }
+
+#[test]
+fn clients_that_retry_in_lockstep_have_time_to_pass_a_short_pipeline() {
+    converged(
+        "v=1&clients=8&pipeline=1&load=1&delay-mean=1&retry=3000&view-change-wait=60",
+        100,
+    );
+}
+
+#[test]
+fn a_short_retry_timeout_does_not_make_state_transfer_alternate() {
+    converged(
+        "v=1&seed=2109703&clients=6&retry=50&heartbeat=13&heartbeat-wait=125&vote-resend=13&prepare-resend=7\
+         &abdicate=250&probe=25&act=37.create.c5_297.profile.heavy_297.set.partition.0_516.fill.2\
+         _517.set.repair-retry.1_576.create.c3_629.crash.0_1245.crash.2_1246.corrupt-snapshot.2",
+        1_366,
+    );
+}
+
+#[test]
+fn an_execution_is_not_judged_by_the_checkpoint_of_a_later_incarnation() {
+    converged("v=1&seed=4004100&faults=swarm-3", 10_000);
+}
+
+#[test]
+fn retries_of_deleted_groups_do_not_starve_metadata_repair() {
+    converged("v=1&seed=4000622&faults=swarm-3", 10_000);
+}

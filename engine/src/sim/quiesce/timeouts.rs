@@ -38,7 +38,11 @@ impl Simulator {
         let slowest = knobs
             .timer_ticks_max()
             .max(u64::from(self.run.workload.retry_ticks));
-        views.max(slowest * TURNS_PER_REPLICA * (replicas + 1))
+        // Clients that retry in lockstep reach the primary together, and it admits one full pipeline per round.
+        let rounds = u64::from(self.run.cluster.clients).div_ceil(u64::from(knobs.pipeline_max));
+        let queueing =
+            rounds.saturating_sub(1) * replicas * u64::from(self.run.workload.retry_ticks);
+        views.max(slowest * TURNS_PER_REPLICA * (replicas + 1) + queueing)
     }
 
     /// Why these timeouts do not guarantee convergence even on a healed network.

@@ -1,6 +1,7 @@
 //! Formatting, recovery from disk, and finding the current primary (protocol section 6). Recovery must never
 //! execute or discard an entry whose status is unverified.
 
+mod backoff;
 pub(super) mod identity;
 pub(super) mod rebuilding;
 
@@ -259,7 +260,7 @@ impl Replica {
             view: self.view,
             attempts: self.phase.probe_attempts,
         });
-        self.timers.start(Timer::Probe, self.knobs.probe_ticks);
+        self.schedule_next_probe();
         let anyone = self.phase.probe_attempts > 0;
         let recovering = true;
         self.broadcast(&Message::RequestStartView { recovering, anyone }, ctx);
@@ -278,7 +279,7 @@ impl Replica {
             view: self.view,
             attempts: self.phase.probe_attempts,
         });
-        self.timers.start(Timer::Probe, self.knobs.probe_ticks);
+        self.schedule_next_probe();
         let is_behind = self.phase.behind_of > self.log.head() && self.phase.probe_attempts > 0;
         let anyone = self.phase.has_voted || self.status == Status::Normal && is_behind;
         let message = Message::RequestStartView {

@@ -20,6 +20,10 @@ use crate::vsr::status::Status;
 use crate::vsr::sync::snapshot::{Snapshot, StateTarget};
 use crate::vsr::timeout::Timer;
 
+/// Each switch back to an abandoned snapshot multiplies the timeout for offers, up to `REVERSALS_MAX` times.
+const OFFER_BACKOFF: u32 = 4;
+const REVERSALS_MAX: u32 = 2;
+
 /// What is fetched, from whom, and what else was offered.
 #[derive(Debug, Default)]
 pub(in crate::vsr) struct Transfer {
@@ -36,6 +40,10 @@ pub(in crate::vsr) struct Transfer {
     asked: Option<Asked>,
     /// When all were last told that we need a state.
     told: u64,
+    /// The snapshot that we last switched away from.
+    abandoned: Option<Checksum>,
+    /// How often we switched back to it, which shows that offers take longer than the retry timeout.
+    reversals: u32,
 }
 
 /// The state that is being fetched.
@@ -263,14 +271,15 @@ impl Replica {
         }
     }
 
-    fn start_retry(&mut self) {
+    fn start_retry(&mut self, backoff: u32) {
         let wait = self.knobs.repair_retry_ticks;
         let jitter = self.draw_jitter(wait);
-        self.timers.start(Timer::StateRetry, wait + jitter);
+        self.timers
+            .start(Timer::StateRetry, wait * backoff + jitter);
     }
 
     fn ask_for_state(&mut self, wanted: Op, ctx: &mut Context<'_>) {
-        self.start_retry();
+        self.start_retry(OFFER_BACKOFF.pow(self.transfer.reversals.min(REVERSALS_MAX)));
         self.transfer.told = self.timers.now();
         let pinned = self.transfer.pinned.as_ref();
         let pinned = pinned.filter(|pinned| pinned.target.op() >= wanted);
@@ -295,7 +304,7 @@ impl Replica {
             at: self.timers.now(),
             has_gained: false,
         });
-        self.start_retry();
+        self.start_retry(1);
         self.send(to, message, ctx);
     }
 
@@ -383,6 +392,8 @@ impl Replica {
         self.pause_transfer();
         let before = self.transfer.pinned.take();
         if let Some(before) = &before {
+            let abandoned = self.transfer.abandoned.replace(before.target.checksum);
+            self.transfer.reversals += u32::from(abandoned == Some(target.checksum));
             ctx.note_state(StateNote::TransferAbandoned {
                 op: before.target.op(),
                 because: TransferEnd::TargetGone,

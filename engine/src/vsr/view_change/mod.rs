@@ -90,8 +90,8 @@ impl Replica {
         self.phase
             .leave
             .record(self.roster.replica, self.timers.now());
-        self.timers
-            .start(Timer::StartViewChangeResend, self.knobs.vote_resend_ticks);
+        let ticks = self.retry_interval(self.knobs.vote_resend_ticks);
+        self.timers.start(Timer::StartViewChangeResend, ticks);
         if self.durable.view == self.view {
             self.broadcast(&Message::StartViewChange, ctx);
         }

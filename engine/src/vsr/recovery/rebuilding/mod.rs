@@ -146,7 +146,7 @@ impl Replica {
             attempts: self.phase.probe_attempts,
         });
         self.phase.probe_attempts = self.phase.probe_attempts.saturating_add(1);
-        self.timers.start(Timer::Probe, self.knobs.probe_ticks);
+        self.schedule_next_probe();
         self.broadcast(&Message::RequestRebuild, ctx);
     }
 
