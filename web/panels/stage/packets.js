@@ -35,7 +35,8 @@ export class PacketPainter {
   /** Where losses burst: where the packet was last seen. @type {WeakMap<object, Point>} */
   #spots = new WeakMap();
   #font = "";
-  #wasEmpty = false;
+  /** The inputs of the last paint, or null if the canvas must be repainted. @type {unknown[] | null} */
+  #painted = null;
   /** Areas occupied in the current frame; labels are added as they are placed. @type {import("../../pure/stage/geometry.js").Box[]} */
   #taken = [];
   /** On which side of its packet each name stands, so that it stays there. @type {Map<string, number>} */
@@ -47,6 +48,7 @@ export class PacketPainter {
   constructor(canvas) {
     this.#canvas = canvas;
     this.#context = canvas.getContext("2d");
+    canvas.addEventListener("contextrestored", () => this.resize(canvas.clientWidth, canvas.clientHeight));
   }
 
   /** Takes the theme's colours anew. */
@@ -56,6 +58,7 @@ export class PacketPainter {
     this.#ink = style.getPropertyValue("--ink").trim();
     this.#halo = style.getPropertyValue("--stage").trim();
     this.#font = `12px ${style.fontFamily}`;
+    this.#painted = null;
   }
 
   /**
@@ -67,6 +70,7 @@ export class PacketPainter {
     this.#canvas.width = Math.round(width * ratio);
     this.#canvas.height = Math.round(height * ratio);
     this.#context?.setTransform(ratio, 0, 0, ratio, 0, 0);
+    this.#painted = null;
   }
 
   /**
@@ -102,10 +106,11 @@ export class PacketPainter {
   paint({ layout, packets, links, bursts, now, time, pace, selected, group, lit }) {
     const context = this.#context;
     if (!context) return;
-    // Clearing an empty canvas would still make the browser composite it again.
+    // Any drawing makes the browser composite the canvas again, which would keep a paused page busy.
     const isEmpty = packets.length === 0 && bursts.length === 0;
-    if (isEmpty && this.#wasEmpty) return;
-    this.#wasEmpty = isEmpty;
+    const inputs = isEmpty ? [] : [layout, links, now, pace, selected, group, lit, document.fonts.size, bursts.length > 0 && time, ...packets];
+    if (this.#painted?.length === inputs.length && this.#painted.every((value, index) => value === inputs[index])) return;
+    this.#painted = inputs;
     context.clearRect(0, 0, layout.width, layout.height);
     const shown = { group };
     const seen = bursts.filter(({ row }) => isShown(row, shown));
