@@ -4,8 +4,11 @@
 
 import { AxeBuilder } from "@axe-core/playwright";
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 
 /** @typedef {import("./person.mjs").Person} Person */
+
+const SOURCE = await readFile(new URL(import.meta.resolve("axe-core/axe.min.js")), "utf8");
 
 /**
  * @param {Person} person
@@ -14,8 +17,11 @@ import assert from "node:assert/strict";
  *   not the whole; rules: all, if none are named
  */
 export async function isClean(person, state, { part, rules } = {}) {
+  await person.loaded();
+  // AxeBuilder would evaluate its 1.3 MB of source twice for every analysis. Once per document is enough.
+  if (!(await person.page.evaluate(() => "axe" in window))) await person.page.evaluate(SOURCE);
   // No page here has another's frame in it: a second page, in which to gather what is found in frames, only costs time.
-  const axe = new AxeBuilder({ page: person.page }).setLegacyMode().options({ resultTypes: ["violations"] });
+  const axe = new AxeBuilder({ page: person.page, axeSource: "undefined" }).setLegacyMode().options({ resultTypes: ["violations"] });
   if (part !== undefined) axe.include({ fromShadowDom: ["vsr-page", part] });
   if (rules !== undefined) axe.withRules(rules);
   const { violations, passes } = await axe.analyze();

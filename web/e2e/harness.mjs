@@ -7,7 +7,6 @@
 
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { mkdir } from "node:fs/promises";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { chromium } from "playwright-core";
@@ -26,6 +25,13 @@ const quietFlags = [
   "--disable-sync",
 ];
 
+// Most pages in a test live for a second, which is too short for V8's optimising wasm compiler to pay off. With this
+// budget it compiles only very hot functions. Benchmarks and the golden table keep the default.
+const testFlags = process.argv[1]?.endsWith(".test.mjs") ? ["--js-flags=--wasm-tiering-budget=500000000"] : [];
+
+/** No test compares screenshots, so they are taken only on request. */
+export const takesScreenshots = Boolean(process.env.VSR_SCREENSHOTS);
+
 /**
  * @typedef {object} Site
  * @property {string} url the page's address
@@ -39,7 +45,7 @@ const quietFlags = [
  * @typedef {object} WatchedPage
  * @property {import("playwright-core").Page} page
  * @property {string[]} complaints what went wrong in it so far: console errors, exceptions, requests to other hosts
- * @property {(name: string) => Promise<string>} picture takes one and returns its path
+ * @property {(name: string) => Promise<void>} picture saves a screenshot if `VSR_SCREENSHOTS` is set, and otherwise only lets the page render
  * @property {() => Promise<void>} close closes it, and throws if there are complaints
  */
 
@@ -55,7 +61,7 @@ export async function openSite(options) {
   const server = await serve(options);
   // Chromium refuses to start its sandbox as root.
   const chromiumSandbox = process.getuid?.() !== 0;
-  const browser = await chromium.launch({ executablePath: findChromium(), args: quietFlags, chromiumSandbox });
+  const browser = await chromium.launch({ executablePath: findChromium(), args: [...quietFlags, ...testFlags], chromiumSandbox });
   return {
     url: server.url,
     browser,
@@ -96,10 +102,8 @@ async function openPage(browser, url, options) {
     page,
     complaints,
     picture: async (name) => {
-      await mkdir(pictures, { recursive: true });
-      const path = join(pictures, `${name}.png`);
-      await page.screenshot({ path, fullPage: true });
-      return path;
+      if (takesScreenshots) await page.screenshot({ path: join(pictures, `${name}.png`), fullPage: true });
+      else await page.evaluate(() => new Promise(requestAnimationFrame));
     },
     close: async () => {
       await context.close();

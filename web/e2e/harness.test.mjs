@@ -4,6 +4,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { serve } from "../tools/server.mjs";
 import { openSite } from "./harness.mjs";
 
 /** @type {import("./harness.mjs").Site} */
@@ -33,15 +34,10 @@ test("an exception fails the page", async () => {
   await assert.rejects(close, /exception: it threw/);
 });
 
-test("a request to another host fails the page and goes nowhere", async () => {
+test("a request to another host fails the page and goes nowhere", async (t) => {
+  const other = await serve();
+  t.after(other.close);
   const { page, close } = await site.open();
-  await page.goto(site.url);
-  const answered = await page.evaluate(() =>
-    fetch("http://127.0.0.2:9/").then(
-      () => true,
-      () => false,
-    ),
-  );
-  assert.equal(answered, false);
-  await assert.rejects(close, /another host|Content Security Policy/);
+  await assert.rejects(page.goto(other.url), /ERR_FAILED/);
+  await assert.rejects(close, /request to another host/);
 });

@@ -50,9 +50,10 @@ export class Person {
   /**
    * The same, for whom the page's time passes five times as fast: who waits for what plays at a pace of its own is there sooner.
    * @param {import("./harness.mjs").Site} site
+   * @param {import("playwright-core").BrowserContextOptions} [options]
    */
-  static async hasty(site) {
-    const person = await Person.calm(site);
+  static async hasty(site, options = {}) {
+    const person = await Person.calm(site, options);
     await person.page.addInitScript(() => {
       const speed = 5;
       const now = performance.now.bind(performance);
@@ -65,14 +66,42 @@ export class Person {
   }
 
   /**
+   * A visit on a virtual clock, which advances only through `page.clock.runFor`. Animation frames are 100 ms apart, the
+   * longest interval at which the player still keeps its pace.
+   * @param {import("./harness.mjs").Site} site
+   * @param {import("playwright-core").BrowserContextOptions} [options]
+   */
+  static async clocked(site, options = {}) {
+    const person = new Person(await site.open(options), site.url);
+    await person.page.clock.install();
+    await person.page.clock.pauseAt(Date.now() + 60_000);
+    await person.page.addInitScript(() => {
+      const frameMs = 100;
+      window.requestAnimationFrame = (draw) => window.setTimeout(() => draw(performance.now()), frameMs - (Math.floor(performance.now()) % frameMs));
+      window.cancelAnimationFrame = (handle) => window.clearTimeout(handle);
+    });
+    return person;
+  }
+
+  /**
    * Opens a link and waits until the page stands where the link says.
    * @param {string} fragment without `#`
    * @param {string} query
    */
   async open(fragment, query = "") {
-    await this.page.goto("about:blank");
+    if (this.page.url() !== "about:blank") await this.page.goto("about:blank");
     await this.page.goto(`${this.url}${query}${fragment === "" ? "" : `#${fragment}`}`);
     await this.stands();
+  }
+
+  /** Waits until no view or panel is still downloading its code. */
+  async loaded() {
+    await this.page.waitForFunction(() => {
+      /** @type {(root: ParentNode) => boolean} */
+      const isLoading = (root) =>
+        root.querySelector(".lazy[aria-busy=true]") !== null || [...root.querySelectorAll("*")].some(({ shadowRoot }) => shadowRoot && isLoading(shadowRoot));
+      return !isLoading(document);
+    });
   }
 
   /** Waits until a run is open and no replay is under way. */
@@ -81,6 +110,7 @@ export class Person {
       const app = /** @type {any} */ (document.querySelector("vsr-app"));
       return Boolean(app?.runHash) && !app.isSeeking;
     });
+    await this.loaded();
   }
 
   /** @returns {Promise<Place>} */
@@ -145,11 +175,13 @@ export class Person {
     const tabs = this.page.getByRole("tablist", { name: "Panels" });
     if (!(await tabs.isVisible())) await this.page.getByRole("button", { name: /^(Settings|Details)$/, expanded: false }).first().click();
     await tabs.getByRole("tab", { name, exact: true }).click();
+    await this.loaded();
   }
 
   /** Switches the main view. @param {string} name Cluster, Messages, Charts or Fuzz */
   async view(name) {
     await this.page.getByRole("tablist", { name: "Views" }).getByRole("tab", { name, exact: true }).click();
+    await this.loaded();
   }
 
   /** Has client C0 write. @returns {Promise<string>} the act, with its tick */

@@ -38,18 +38,15 @@ function isApart(a, b) {
 }
 
 test("on a phone the stage stands still while the opening goes on", async () => {
-  const person = new Person(await site.open({ viewport: PHONE }), site.url);
+  const person = await Person.clocked(site, { viewport: PHONE });
   const { page } = person;
-  await page.clock.install();
   await person.open("");
-  await page.clock.pauseAt(Date.now() + 60_000);
-  await page.reload();
-  await person.stands();
   const stage = page.locator("vsr-stage");
   const card = page.getByRole("article", { name: "Story" });
   await card.waitFor();
   // The page is set anew once, when its type has come.
-  for (let tries = 0; tries < 100 && (await page.evaluate(() => document.fonts.size)) === 0; tries += 1) await page.clock.runFor(20);
+  await page.clock.runFor(200);
+  await page.waitForFunction(() => document.fonts.size > 0);
   const before = await boxOf(stage);
   const titles = new Set();
   for (let ms = 0; ms < 60_000; ms += 1000) {
@@ -159,11 +156,9 @@ test("of two branches the longer is whole, and so is its name", async () => {
 });
 
 test("with four clients and heavy faults the line above the stage speaks of stalls, and does not flash", async () => {
-  const person = new Person(await site.open(), site.url);
+  const person = await Person.clocked(site);
   const { page } = person;
-  await page.clock.install();
   await person.open("v=1&seed=8&clients=4&faults=heavy&load=0.2");
-  await page.clock.pauseAt(Date.now() + 60_000);
   await page.getByRole("slider", { name: "Speed" }).fill("6");
   const line = page.getByText("Why is nothing committing?");
   let begun = 0;

@@ -82,7 +82,7 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
 });
 
 test("Break it names the lost write by its op, and every rule that it disables", async () => {
-  const person = new Person(await site.open(), site.url);
+  const person = await Person.hasty(site, { reducedMotion: "no-preference" });
   const { page } = person;
   await person.open("v=1&seed=7&at=10");
   await person.tab("Rules");

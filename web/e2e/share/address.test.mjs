@@ -32,7 +32,7 @@ async function goTo(person, link) {
 }
 
 test("every link that is put into the address opens, also when the page is about to write there", async () => {
-  const person = new Person(await site.open(), site.url);
+  const person = await Person.hasty(site, { reducedMotion: "no-preference" });
   await person.open(`v=1&seed=1&${QUICK}`);
   await person.write();
   for (let seed = 2; seed <= 13; seed += 1) {

@@ -1,7 +1,10 @@
-/** Screenshots of the main states and panels for visual review: wide and narrow, light and dark. */
+/**
+ * A tour of the page's states, which fails on any console error. With `VSR_SCREENSHOTS=1` it saves a screenshot of each state
+ * in `web/e2e/pictures/`, for every combination of layout and theme.
+ */
 
 import { after, before, test } from "node:test";
-import { openSite } from "../harness.mjs";
+import { openSite, takesScreenshots } from "../harness.mjs";
 import { Person, QUICK } from "../person.mjs";
 
 /** @type {import("../harness.mjs").Site} */
@@ -24,10 +27,12 @@ for (const [form, viewport] of /** @type {const} */ ([
   ["narrow", { width: 390, height: 844 }],
 ])) {
   for (const colorScheme of /** @type {const} */ (["light", "dark"])) {
-    test(`pictures of the ${form} ${colorScheme} page`, async () => {
+    // Two tours visit every state in both layouts and both themes.
+    if (!takesScreenshots && (form === "wide") !== (colorScheme === "light")) continue;
+    test(`tour of the ${form} ${colorScheme} page`, async () => {
       const person = await Person.calm(site, { viewport, colorScheme });
       const { page } = person;
-      const picture = (/** @type {string} */ name) => person.picture(`${form}-${colorScheme}-${name}`);
+      const picture = (/** @type {string} */ name) => person.loaded().then(() => person.picture(`${form}-${colorScheme}-${name}`));
       await person.open("");
       await page.evaluate(() => document.fonts.ready);
       await picture("1-opening");

@@ -58,7 +58,7 @@ test("sections, tags and sources can be browsed by touch", async () => {
 });
 
 test("a rule leads to what breaks without it", async () => {
-  const person = new Person(await site.open(), site.url);
+  const person = await Person.hasty(site, { reducedMotion: "no-preference" });
   const { page } = person;
   await person.open("");
   await person.tab("Rules");

@@ -33,12 +33,8 @@ async function isKnown(person) {
  * @param {string} [link]
  */
 async function timed(link = "") {
-  const person = new Person(await site.open(), site.url);
-  await person.page.clock.install();
+  const person = await Person.clocked(site);
   await person.open(link);
-  await person.page.clock.pauseAt(Date.now() + 60_000);
-  await person.page.reload();
-  await person.stands();
   return person;
 }
 

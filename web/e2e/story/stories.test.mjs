@@ -82,10 +82,8 @@ async function passUntil(person, title, ms) {
 }
 
 test("a story that is dropped is told from its first card to its end without a touch", async () => {
-  const person = new Person(await site.open(), site.url);
-  await person.page.clock.install();
+  const person = await Person.clocked(site);
   await person.open("v=1&load=0");
-  await person.page.clock.pauseAt(Date.now() + 60_000);
   await drop(person, STORY);
   await cardOf(person).getByRole("heading", { name: "The next primary knows least" }).waitFor();
   assert.equal((await person.place()).tick, 0, "the title is read first");
