@@ -1,8 +1,8 @@
 //! The facade between a page and the engine: one handle, few coarse calls, no logic. It only passes
-//! on. Must never know the document, and holds no JavaScript value between calls. `errand` is for instances beside
+//! on. Must never know the document, and holds no JavaScript value between calls. `worker` is for instances beside
 //! it, which are never taken back in time.
 
-mod errand;
+mod worker;
 
 use engine::command::{read_pasted, replay_command};
 use engine::frame::{disk, frame, packets};

@@ -1,0 +1,93 @@
+//! The failure probability job: reseeds a run at many ticks and counts how often a condition is met.
+
+use engine::hunt::{Inquiry, Moment, Question, future_of, jumps};
+use engine::ids::Tick;
+use engine::scenario::{Run, decode};
+use wasm_bindgen::JsError;
+
+use super::Job;
+use super::protocol::{Jump, JumpEvent, Order, Report, Sample, tick_number};
+
+pub(super) struct Estimate {
+    run: Run,
+    question: Question,
+    inquiry: Inquiry,
+    futures: u32,
+    /// The tick being sampled, and the next reseed number.
+    pending: Option<(Moment, u32)>,
+}
+
+impl Estimate {
+    pub(super) fn new(order: &Order) -> Result<Self, JsError> {
+        let run = decode(&order.text("run")?)?;
+        Ok(Self {
+            question: Question::read(&order.text("of")?, &run, None)?,
+            run,
+            inquiry: Inquiry::up_to(Tick(order.integer("end")?.into())),
+            futures: order.integer("futures")?.max(1),
+            pending: None,
+        })
+    }
+}
+
+impl Job for Estimate {
+    fn step(&mut self, emit: &mut dyn FnMut(&Report)) -> Result<bool, JsError> {
+        let (mut moment, reseed) = match self.pending.take() {
+            Some(pending) => pending,
+            None => {
+                let Some(tick) = self.inquiry.next_moment() else {
+                    let jumps = jumps(&self.run, self.inquiry.known())?;
+                    emit(&Report::Jumped {
+                        jumps: jumps.iter().map(jump_report).collect(),
+                    });
+                    return Ok(true);
+                };
+                let futures = 0;
+                (
+                    Moment {
+                        tick,
+                        futures,
+                        came: Vec::new(),
+                    },
+                    1,
+                )
+            }
+        };
+        let mut future = future_of(&self.run, moment.tick, reseed)?;
+        if self.question.is_met(&mut future) {
+            moment.came.push(reseed);
+        }
+        moment.futures += 1;
+        if moment.futures < self.futures {
+            self.pending = Some((moment, reseed + 1));
+            return Ok(false);
+        }
+        self.inquiry.learn(moment);
+        emit(&Report::Asked {
+            moments: self.inquiry.known().iter().map(sample).collect(),
+        });
+        Ok(false)
+    }
+}
+
+fn sample(moment: &Moment) -> Sample {
+    Sample {
+        tick: tick_number(moment.tick),
+        futures: moment.futures,
+        came: moment.came.clone(),
+        interval: moment.interval(),
+    }
+}
+
+fn jump_report(jump: &engine::hunt::Jump) -> Jump {
+    let events = jump.events.iter().map(|row| JumpEvent {
+        tick: tick_number(row.tick),
+        step: row.step,
+        text: row.sentence(),
+    });
+    Jump {
+        before: tick_number(jump.before),
+        after: tick_number(jump.after),
+        events: events.collect(),
+    }
+}

@@ -1,0 +1,128 @@
+//! Runs long jobs in time slices: in a web worker, or on the main thread where workers are blocked.
+//!
+//! An instance that runs a job is never rewound, so it may hold references to JavaScript values.
+
+mod estimate;
+mod protocol;
+mod shrink;
+mod sweep;
+
+use wasm_bindgen::prelude::*;
+use web_sys::{DedicatedWorkerGlobalScope, MessageEvent, WorkerGlobalScope};
+
+use protocol::{Order, Report};
+
+/// The interval between a worker's progress reports.
+const SLICE_MS: f64 = 100.0;
+
+trait Job {
+    /// Does one unit of work, and returns whether the job is finished.
+    fn step(&mut self, emit: &mut dyn FnMut(&Report)) -> Result<bool, JsError>;
+    /// Reports batched results at the end of a slice.
+    fn flush(&mut self, _emit: &mut dyn FnMut(&Report)) {}
+}
+
+/// A job in progress.
+#[wasm_bindgen(js_name = Errand)]
+pub struct Runner {
+    job: Box<dyn Job>,
+}
+
+#[wasm_bindgen(js_class = Errand)]
+impl Runner {
+    /// Starts a job.
+    ///
+    /// # Errors
+    /// If the order or its run is invalid.
+    #[wasm_bindgen(constructor)]
+    pub fn new(order: JsValue) -> Result<Runner, JsError> {
+        let order = Order(order);
+        let job: Box<dyn Job> = match order.text("kind")?.as_str() {
+            "sweep" => Box::new(sweep::Sweep::new(&order)?),
+            "shrink" => Box::new(shrink::Shrink::new(&order)?),
+            "odds" => Box::new(estimate::Estimate::new(&order)?),
+            _ => return Err(JsError::new("`kind` must be sweep, shrink or odds")),
+        };
+        Ok(Self { job })
+    }
+
+    /// Runs one slice, passing each report to `listener`. Returns whether the job is finished.
+    ///
+    /// # Errors
+    /// If the engine rejects the run.
+    pub fn go_on(
+        &mut self,
+        milliseconds: f64,
+        listener: &js_sys::Function,
+    ) -> Result<bool, JsError> {
+        let mut emit = |report: &Report| {
+            if let Ok(report) = serde_wasm_bindgen::to_value(report) {
+                let _ = listener.call1(&JsValue::NULL, &report);
+            }
+        };
+        self.run_for(milliseconds, &mut emit)
+    }
+}
+
+impl Runner {
+    fn run_for(
+        &mut self,
+        milliseconds: f64,
+        emit: &mut dyn FnMut(&Report),
+    ) -> Result<bool, JsError> {
+        let end = now() + milliseconds;
+        loop {
+            let is_over = self.job.step(emit)?;
+            if is_over || now() >= end {
+                self.job.flush(emit);
+                if is_over {
+                    emit(&Report::Over);
+                }
+                return Ok(is_over);
+            }
+        }
+    }
+}
+
+/// Runs each order that the page posts to this worker. The page cancels a job by terminating the worker.
+///
+/// # Errors
+/// If called outside a worker.
+#[wasm_bindgen]
+pub fn serve() -> Result<(), JsError> {
+    console_error_panic_hook::set_once();
+    let scope = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>();
+    let scope = scope.map_err(|_| JsError::new("this function must be called in a worker"))?;
+    let page = scope.clone();
+    let listener = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
+        let mut emit = |report: &Report| {
+            if let Ok(report) = serde_wasm_bindgen::to_value(report) {
+                let _ = page.post_message(&report);
+            }
+        };
+        let done = Runner::new(event.data()).and_then(|mut runner| {
+            while !runner.run_for(SLICE_MS, &mut emit)? {}
+            Ok(())
+        });
+        if let Err(error) = done {
+            let error: JsValue = error.into();
+            let text = error.unchecked_ref::<js_sys::Error>().message().into();
+            emit(&Report::Refused { text });
+        }
+    });
+    scope.set_onmessage(Some(listener.as_ref().unchecked_ref()));
+    listener.forget();
+    Ok(())
+}
+
+/// `performance.now()` of the worker or window.
+fn now() -> f64 {
+    let global = js_sys::global();
+    let clock = match global.dyn_ref::<WorkerGlobalScope>() {
+        Some(scope) => scope.performance(),
+        None => global
+            .dyn_ref::<web_sys::Window>()
+            .and_then(web_sys::Window::performance),
+    };
+    clock.map_or(0.0, |clock| clock.now())
+}

@@ -1,0 +1,107 @@
+//! The fuzzing job: runs a range of seeds and reports those that fail.
+
+use engine::frame::{ViolationFrame, violations};
+use engine::hunt::{Storm, Storming};
+use engine::run::Session;
+use engine::scenario::{Run, decode, encode};
+use engine::trace::{Recorder, Recording};
+use wasm_bindgen::JsError;
+
+use super::Job;
+use super::protocol::{Finding, Order, Report, tick_number};
+
+pub(super) struct Sweep {
+    /// The run without its seed.
+    run: String,
+    next: u32,
+    last: u32,
+    /// The stride between seeds. Other workers run the rest.
+    step: u32,
+    storm: Storm,
+    /// Whether to report after every seed instead of in batches.
+    is_single: bool,
+    running: Option<Storming>,
+    /// Seeds finished since the last report.
+    seeds: u32,
+    found: Vec<Finding>,
+}
+
+impl Sweep {
+    pub(super) fn new(order: &Order) -> Result<Self, JsError> {
+        Ok(Self {
+            run: order.text("run")?,
+            next: order.integer("first")?,
+            last: order.integer("last")?,
+            step: order.integer("step")?.max(1),
+            storm: Storm {
+                ticks: order.integer("ticks")?.max(1),
+                settle: true,
+                ..Storm::default()
+            },
+            is_single: order.flag("isSingle")?,
+            running: None,
+            seeds: 0,
+            found: Vec::new(),
+        })
+    }
+}
+
+impl Job for Sweep {
+    fn step(&mut self, emit: &mut dyn FnMut(&Report)) -> Result<bool, JsError> {
+        if self.next > self.last {
+            return Ok(true);
+        }
+        if self.running.is_none() {
+            let run = decode(&format!("{}&seed={}", self.run, self.next))?;
+            let recorder = Recorder::new(Recording::Nothing, 0);
+            self.running = Some(Storming::begin(run, self.storm, recorder)?);
+        }
+        let Some(played) = self.running.take_if(|run| run.go_on()) else {
+            return Ok(false);
+        };
+        self.found.extend(finding(self.next, played.session()));
+        self.seeds += 1;
+        let next = self.next.checked_add(self.step);
+        self.next = next.unwrap_or(u32::MAX);
+        if self.is_single || !self.found.is_empty() {
+            self.flush(emit);
+        }
+        Ok(next.is_none_or(|next| next > self.last))
+    }
+
+    fn flush(&mut self, emit: &mut dyn FnMut(&Report)) {
+        if self.seeds == 0 {
+            return;
+        }
+        emit(&Report::Played {
+            seeds: std::mem::take(&mut self.seeds),
+            found: std::mem::take(&mut self.found),
+            next: self.next,
+        });
+    }
+}
+
+fn finding(seed: u32, session: &Session) -> Option<Finding> {
+    let verdict = session.verdict();
+    if !verdict.kind.is_failure() {
+        return None;
+    }
+    let broken = violations(session);
+    // Among violations in the same tick, prefer one that a client would notice.
+    let order = |found: &&ViolationFrame| (found.violation.tick, !found.felt);
+    let first = broken.iter().min_by_key(order);
+    let property = first.map(|found: &ViolationFrame| found.violation.property);
+    let tick = first.map_or(session.cursor().tick, |found| found.violation.tick);
+    let run = Run {
+        at: Some(engine::scenario::Cursor { tick, step: 0 }),
+        ..session.run().clone()
+    };
+    Some(Finding {
+        seed,
+        verdict: verdict.kind,
+        property: property.map(|property| [property.id(), property.name()]),
+        words: first.map_or(verdict.text, |found| found.words.clone()),
+        tick: tick_number(tick),
+        link: encode(&run),
+    })
+}
