@@ -3,6 +3,7 @@
 //! Everything here is a pure function of a [`scenario`] Run and the tick. It must never know a
 //! browser, a wall clock, a file, a thread or the operating system's randomness.
 
+mod collections;
 pub mod digest;
 pub mod error;
 pub mod frame;

@@ -2,10 +2,9 @@
 //! its superblock, and which ops of a log it could not give back. Must never change anything, nor be
 //! asked by a replica.
 
-use std::collections::BTreeSet;
-
 use serde::Serialize;
 
+use crate::collections::VecSet;
 use crate::ids::{Checksum, GroupId, Incarnation, Op, ReplicaId, Tick, View};
 use crate::journal::{self, Block, COPIES, Sector, Zone};
 use crate::run::Session;
@@ -204,7 +203,7 @@ pub fn damages(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> Vec
         let scanned = disk.scan(journal::zone(group, ring)).into_iter();
         scanned.filter_map(|(address, _)| disk.pristine(address)?.op())
     });
-    let ops: BTreeSet<Op> = written.collect();
+    let ops: VecSet<Op> = written.collect();
     let slots = simulator.values().knobs.journal_slots;
     ops.into_iter()
         .filter_map(|op| {
@@ -228,7 +227,7 @@ fn is_prepare_whole(simulator: &Simulator, replica: ReplicaId, group: GroupId, o
     found.and_then(|block| block.op()) == Some(op)
 }
 
-fn places(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> BTreeSet<u32> {
+fn places(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> VecSet<u32> {
     let disk = simulator.world().disk(replica);
     let zones = RINGS.map(|ring| disk.scan(journal::zone(group, ring)));
     let found = zones.iter().flatten();

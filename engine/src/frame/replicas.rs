@@ -6,6 +6,7 @@ use serde::Serialize;
 use super::checkpointed::checkpointed_entries;
 use super::data::{EntryLabel, entry_label, pinned_ops};
 use super::disk::{self, Damage, Troubles};
+use crate::collections::sort_by_key;
 use crate::ids::{Checksum, GroupId, Incarnation, Op, ReplicaId, RequestNumber, View};
 use crate::shard::Group;
 use crate::sim::{Place as ReplicaPlace, Simulator, running_member};
@@ -353,7 +354,7 @@ fn disk_frames(
         damaged: false,
     });
     let mut frames: Vec<OpFrame> = whole.chain(damages.iter().map(damaged_frame)).collect();
-    frames.sort_by_key(|frame| frame.op);
+    sort_by_key(&mut frames, |frame| frame.op);
     let head = frames.last().map_or(0, |frame| frame.op.0);
     let newest = frames.split_off(frames.partition_point(|frame| frame.op.0 + OPS_SHOWN <= head));
     let pinned = pinned_ops(simulator, group);

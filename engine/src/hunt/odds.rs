@@ -5,6 +5,7 @@
 use serde::Serialize;
 
 use super::probe::{POLL_TICKS, should_stop};
+use crate::collections::{sort_by, sort_by_key};
 use crate::error::InputError;
 use crate::ids::Tick;
 use crate::run::Session;
@@ -182,7 +183,9 @@ fn steps(known: &[Moment]) -> Vec<[usize; 2]> {
         first.map(|first| [first, last])
     };
     let mut found: Vec<[usize; 2]> = (1..known.len()).filter_map(narrowest).collect();
-    found.sort_by_key(|&[first, last]| known[last].tick.0 - known[first].tick.0);
+    sort_by_key(&mut found, |&[first, last]| {
+        known[last].tick.0 - known[first].tick.0
+    });
     let mut apart: Vec<[usize; 2]> = Vec::new();
     for step in found {
         if apart
@@ -279,7 +282,7 @@ pub struct Jump {
 pub fn jumps(run: &Run, known: &[Moment]) -> Result<Vec<Jump>, InputError> {
     let mut steps = steps(known);
     let height = |&[first, last]: &[usize; 2]| (known[last].share() - known[first].share()).abs();
-    steps.sort_by(|a, b| height(b).total_cmp(&height(a)));
+    sort_by(&mut steps, |a, b| height(b).total_cmp(&height(a)));
     let jump = |[first, last]: [usize; 2]| {
         let (before, after) = (known[first].tick, known[last].tick);
         Ok(Jump {
@@ -309,7 +312,7 @@ fn events_between(run: &Run, before: Tick, after: Tick) -> Result<Vec<Row>, Inpu
         .partition(|row| row.big || row.by.is_some());
     others.retain(|row| !matches!(row.class, Class::Timer | Class::Packet));
     // What somebody did is the cause of what it came to.
-    big.sort_by_key(|row| row.by.is_none());
+    sort_by_key(&mut big, |row| row.by.is_none());
     big.extend(others);
     big.truncate(EVENTS_TOLD);
     Ok(big)

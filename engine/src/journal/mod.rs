@@ -5,6 +5,7 @@ mod superblock;
 
 use std::rc::Rc;
 
+pub(crate) use recovery::recover_slots;
 pub use recovery::{Case, Decision, Rings, Unreadable, Window, case, decide, recover_rings};
 pub use superblock::{COPIES, Unopenable, open_superblock, write_order};
 

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use crate::collections::{VecMap, sort_by, sort_by_key};
 use crate::ids::Op;
 use crate::journal::{Sector, slot};
 use crate::vsr::message::{Header, Prepare};
@@ -202,22 +203,32 @@ pub fn recover_rings(
     prepares: &BTreeMap<u32, Sector<Rc<Prepare>>>,
     window: Window,
 ) -> Rings {
+    let headers = headers.clone().into_iter().collect();
+    recover_slots(&headers, &prepares.clone().into_iter().collect(), window)
+}
+
+/// [`recover_rings`] for the engine's own map type.
+pub(crate) fn recover_slots(
+    headers: &VecMap<u32, Sector<Rc<Header>>>,
+    prepares: &VecMap<u32, Sector<Rc<Prepare>>>,
+    window: Window,
+) -> Rings {
     let mut rings = Rings::default();
     let op_max = highest(prepares, window);
     let mut places: Vec<u32> = headers.keys().chain(prepares.keys()).copied().collect();
-    places.sort_unstable();
+    sort_by(&mut places, Ord::cmp);
     places.dedup();
     for place in places {
         let header = headers.get(&place).unwrap_or(&Sector::Empty);
         let prepare = prepares.get(&place).unwrap_or(&Sector::Empty);
         rings.take(header, prepare, place, window, op_max);
     }
-    rings.prepares.sort_by_key(|prepare| prepare.header.op);
-    rings.unreadable.sort_by_key(|slot| slot.op);
+    sort_by_key(&mut rings.prepares, |prepare| prepare.header.op);
+    sort_by_key(&mut rings.unreadable, |slot| slot.op);
     rings
 }
 
-fn highest(prepares: &BTreeMap<u32, Sector<Rc<Prepare>>>, window: Window) -> Op {
+fn highest(prepares: &VecMap<u32, Sector<Rc<Prepare>>>, window: Window) -> Op {
     let ops = prepares.iter().filter_map(|(&place, prepare)| {
         match look_at_prepare(prepare, place, window.slots) {
             Look::Real(op) => Some(op),

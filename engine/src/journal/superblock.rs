@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use crate::collections::sort_by_key;
 use crate::journal::Sector;
 use crate::vsr::io::Superblock;
 
@@ -57,7 +58,7 @@ pub fn write_order(
     };
     let mut order: [u32; COPIES as usize] =
         std::array::from_fn(|place| u32::try_from(place).unwrap_or(u32::MAX));
-    order.sort_by_key(|&copy| holds(copy));
+    sort_by_key(&mut order, |&copy| holds(copy));
     order
 }
 

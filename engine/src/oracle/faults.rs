@@ -4,9 +4,8 @@
 //! A fault is over once the replica journaled the op again and its disk holds it at the end of the
 //! tick: damage may hit between a write and the note of it.
 
-use std::collections::BTreeMap;
-
 use super::view::{Logs, MemberView};
+use crate::collections::VecMap;
 use crate::ids::{Op, ReplicaId};
 
 /// Faults of one replica that are remembered, the highest ops: many more than acknowledged ops are.
@@ -15,7 +14,7 @@ const FAULTS_KEPT: usize = 1_024;
 /// Faults by replica and op, each with whether the op was journaled since.
 #[derive(Debug, Default)]
 pub(super) struct Faults {
-    by_replica: Vec<BTreeMap<Op, bool>>,
+    by_replica: Vec<VecMap<Op, bool>>,
     journaled: u32,
     /// Faults that are over.
     mended: u64,
@@ -26,7 +25,7 @@ impl Faults {
     pub(super) fn hit(&mut self, replica: ReplicaId, op: Op) {
         let place = usize::from(replica.0);
         if self.by_replica.len() <= place {
-            self.by_replica.resize_with(place + 1, BTreeMap::new);
+            self.by_replica.resize_with(place + 1, VecMap::new);
         }
         let faults = &mut self.by_replica[place];
         faults.insert(op, false);

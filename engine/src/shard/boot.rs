@@ -2,9 +2,9 @@
 //! or formatted, or rebuilt; then host it. Must never decide what a block is worth.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use crate::collections::VecMap;
 use crate::ids::{GROUP_METADATA, GroupId, Incarnation, Op, View};
 use crate::journal::{
     self, Block, COPIES, Rings, Sector, Unopenable, Unreadable, Window, Zone, open_superblock,
@@ -293,11 +293,11 @@ async fn read_disk<B: MessageBus>(
     let order = write_order(&by_place, &superblock);
     let prepares = read_zone(bus, group, Zone::Prepares).await;
     let headers = read_zone(bus, group, Zone::Headers).await;
-    let prepares: BTreeMap<u32, Sector<Rc<Prepare>>> = prepares
+    let prepares: VecMap<u32, Sector<Rc<Prepare>>> = prepares
         .into_iter()
         .map(|(place, sector)| (place, sector.and_then(Block::prepare)))
         .collect();
-    let headers: BTreeMap<u32, Sector<Rc<Header>>> = headers
+    let headers: VecMap<u32, Sector<Rc<Header>>> = headers
         .into_iter()
         .map(|(place, sector)| (place, sector.and_then(Block::header)))
         .collect();
@@ -305,7 +305,7 @@ async fn read_disk<B: MessageBus>(
         checkpoint: superblock.checkpoint.op(),
         slots: journal_slots,
     };
-    let rings = journal::recover_rings(&headers, &prepares, window);
+    let rings = journal::recover_slots(&headers, &prepares, window);
     heal_headers(bus, group, journal_slots, &rings.to_heal).await;
     let unreadable = unreadable(bus, boot, group, &rings);
     let damaged = unreadable.map(|slot| DamagedSlot {

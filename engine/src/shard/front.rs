@@ -8,9 +8,9 @@
 //! expired.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use crate::collections::VecMap;
 use crate::digest::checksum_bytes;
 use crate::ids::{ClientId, UserId};
 use crate::machine::Metadata;
@@ -24,7 +24,7 @@ use crate::vsr::sessions::Sessions;
 #[derive(Debug)]
 pub struct Front {
     secrets: Secrets,
-    known: RefCell<BTreeMap<ClientId, Known>>,
+    known: RefCell<VecMap<ClientId, Known>>,
 }
 
 /// A client that is let in.

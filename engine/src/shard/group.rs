@@ -4,9 +4,9 @@
 //! knows the new log's view.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use crate::collections::VecMap;
 use crate::ids::{Checksum, ClientId, GroupId, Incarnation, Op, Process, ReplicaId, View};
 use crate::journal::{self, Block, COPIES, Sector, Zone};
 use crate::machine::Machine;
@@ -42,7 +42,7 @@ pub struct Group {
 #[derive(Default)]
 struct Writes {
     /// By slot.
-    slots: BTreeMap<u32, SlotWrite>,
+    slots: VecMap<u32, SlotWrite>,
     /// Snapshots under way.
     snapshots: u32,
     /// Superblocks under way.

@@ -13,9 +13,10 @@
 //! must find what it promised; from then on it can execute neither.
 
 use std::cell::{Cell, RefCell};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use crate::collections::{VecMap, VecSet};
 use crate::ids::{GROUP_METADATA, GroupId, Op};
 use crate::shard::bus::MessageBus;
 use crate::shard::group::{GroupHandle, Leases};
@@ -26,9 +27,9 @@ pub struct Host<B: MessageBus> {
     /// Ascending. They are few, and asked for all the time.
     groups: RefCell<Vec<Rc<GroupHandle<B>>>>,
     /// Groups whose disks are being read or formatted.
-    coming: RefCell<BTreeSet<GroupId>>,
+    coming: RefCell<VecSet<GroupId>>,
     /// Groups that have something on disk, hosted or not.
-    stored: RefCell<BTreeMap<GroupId, Stored>>,
+    stored: RefCell<VecMap<GroupId, Stored>>,
     changes: Cell<u64>,
     catalogue: RefCell<Option<Rc<Catalogue>>>,
 }
@@ -91,7 +92,9 @@ impl<B: MessageBus> Host<B> {
     /// Says which groups a boot found on disk, whether or not they can be opened.
     pub fn found(&self, groups: &[GroupId]) {
         let mut stored = self.stored.borrow_mut();
-        stored.extend(groups.iter().map(|&id| (id, Stored::default())));
+        for &id in groups {
+            stored.insert(id, Stored::default());
+        }
     }
 
     /// Says that a task brings a group up; false where it is hosted, another task is at it, or it was

@@ -2,9 +2,9 @@
 //! which takes one way there and back, and is lost with its memory. Must never ask others, nor let a
 //! request that says so into the log.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use crate::collections::VecMap;
 use crate::ids::{ClientId, Op, RequestNumber};
 use crate::machine::codec::{Answer, Command};
 use crate::vsr::message::Request;
@@ -12,9 +12,9 @@ use crate::vsr::message::Request;
 /// The notes of one group in one life of a replica.
 #[derive(Debug, Default)]
 pub struct Notes {
-    offsets: BTreeMap<u8, u64>,
+    offsets: VecMap<u8, u64>,
     /// The last request of each client that was answered from here.
-    last: BTreeMap<ClientId, (Op, RequestNumber)>,
+    last: VecMap<ClientId, (Op, RequestNumber)>,
 }
 
 impl Notes {

@@ -2,8 +2,7 @@
 //! what does not fit is dropped, as a network might have dropped it. Must never know what is in a
 //! frame.
 
-use std::collections::BTreeMap;
-
+use crate::collections::VecMap;
 use crate::ids::GroupId;
 use crate::vsr::message::Frame;
 
@@ -13,7 +12,7 @@ pub const PARKED_FRAMES_MAX: usize = 128;
 /// The frames that wait, by group, in the order they came.
 #[derive(Debug, Default)]
 pub struct Parked {
-    frames: BTreeMap<GroupId, Vec<Frame>>,
+    frames: VecMap<GroupId, Vec<Frame>>,
 }
 
 impl Parked {

@@ -261,11 +261,9 @@ impl<B: MessageBus> Shard<B> {
         if let Some(front) = &self.boot.front {
             front.follow(machine);
         }
-        let alive = machine
-            .groups()
-            .iter()
-            .map(|it| (it.group, it.durability))
-            .collect();
+        // `collect` would compile a sort for this type.
+        let mut alive = std::collections::BTreeMap::new();
+        alive.extend(machine.groups().iter().map(|it| (it.group, it.durability)));
         self.host.publish(Catalogue { op, alive });
         self.mesh.push_news();
     }

@@ -5,8 +5,7 @@
 //! can then violate its invariants. A lagging or crashed replica keeps it alive. State recreated by late
 //! packets is freed the same way.
 
-use std::collections::BTreeSet;
-
+use crate::collections::VecSet;
 use crate::ids::GroupId;
 use crate::journal;
 use crate::sim::simulator::Simulator;
@@ -23,7 +22,7 @@ impl Simulator {
         let places = self.places.iter().flat_map(|place| place.known.keys());
         let known = record.groups().chain(places.copied());
         let gone = known.filter(|id| self.groups.binary_search(id).is_err());
-        let gone: BTreeSet<GroupId> = gone.collect();
+        let gone: VecSet<GroupId> = gone.collect();
         drop(record);
         for group in gone {
             if self.is_left(group) {

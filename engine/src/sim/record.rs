@@ -2,10 +2,10 @@
 //! counts, shown to oracles and auditor, and kept for whoever reads on. Must never change what
 //! happens.
 
-use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use super::requests::RequestTracker;
+use crate::collections::VecMap;
 use crate::digest::{RunHash, checksum_bytes};
 use crate::ids::{CLIENTS_MAX, ClientId, GROUP_METADATA, GroupId, Op, ReplicaId, Tick};
 use crate::oracle::{Oracles, Property, Replicas, Searched, Violation};
@@ -132,7 +132,7 @@ pub struct Record {
     pub oracles: Oracles,
     /// The auditors of what clients were told.
     pub auditors: Auditors,
-    tallies: BTreeMap<GroupId, Tally>,
+    tallies: VecMap<GroupId, Tally>,
     /// What clients sent and were told, where somebody wants it searched.
     pub histories: Option<Histories>,
     /// Counters, but for what oracles count.
@@ -168,7 +168,7 @@ impl Record {
             recorder,
             oracles,
             auditors,
-            tallies: BTreeMap::new(),
+            tallies: VecMap::new(),
             histories: None,
             counted: Totals::default(),
             delivered: [0; MessageKind::ALL.len()],

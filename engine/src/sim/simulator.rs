@@ -2,9 +2,9 @@
 //! docs/executor.md, able to stop after any event. Must never decide anything for a replica.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use crate::collections::VecMap;
 use crate::ids::{
     ClientId, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Incarnation, Op, ReplicaId, TICK_MICROS,
     Tick, View, formatted_groups,
@@ -78,7 +78,7 @@ pub struct Place {
     /// Its life.
     pub incarnation: Incarnation,
     /// What is known of it in each group, whatever becomes of its memory.
-    pub(super) known: BTreeMap<GroupId, Known>,
+    pub(super) known: VecMap<GroupId, Known>,
     pub(super) troubles: DiskTroubles,
     pub(super) mesh: Rc<Mesh>,
     /// What it has in this life, where it runs.
@@ -616,7 +616,7 @@ impl Place {
             since: Tick(0),
             starts_again: None,
             incarnation: Incarnation(0),
-            known: BTreeMap::new(),
+            known: VecMap::new(),
             troubles: DiskTroubles::default(),
             mesh: mesh_of(run),
             boot: None,

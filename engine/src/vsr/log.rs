@@ -2,9 +2,10 @@
 //! synced, and how far down from the head the parents are proven to link (protocol section 1). Must
 //! never know views, votes or peers.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::rc::Rc;
 
+use crate::collections::{VecMap, VecSet};
 use crate::ids::{Checksum, GroupId, Op};
 use crate::vsr::entry::{Header, Prepare};
 
@@ -66,13 +67,13 @@ pub struct Log {
     proven_from: Op,
     held_through: Op,
     /// Ops whose slot on disk could not be read at boot and has not been written since.
-    damaged: BTreeSet<Op>,
+    damaged: VecSet<Op>,
     /// Ops whose entry stands in the prepare ring beside the header of another one. Neither is written
     /// over before a view's log has named the right one.
-    disputed: BTreeSet<Op>,
+    disputed: VecSet<Op>,
     /// Entries at or below the floor whose slots may not have been used again, in the rings or on
     /// their way there: others may still ask for them.
-    ring: BTreeMap<Op, Checksum>,
+    ring: VecMap<Op, Checksum>,
 }
 
 impl Log {
@@ -92,9 +93,9 @@ impl Log {
             slots: VecDeque::new(),
             proven_from: floor.next(),
             held_through: floor,
-            damaged: BTreeSet::new(),
-            disputed: BTreeSet::new(),
-            ring: BTreeMap::new(),
+            damaged: VecSet::new(),
+            disputed: VecSet::new(),
+            ring: VecMap::new(),
         }
     }
 
@@ -400,7 +401,7 @@ impl Log {
         self.held_through = floor;
         self.advance_held();
         let oldest = self.head().next().0.saturating_sub(u64::from(slots));
-        self.ring = self.ring.split_off(&Op(oldest));
+        self.ring.drain(..Op(oldest));
     }
 
     /// Lets the log begin above an op of which nothing is known, since what a view announced lies

@@ -13,12 +13,13 @@ const WORLD: [&str; 7] = ["env", "fs", "io", "net", "process", "thread", "time"]
 const PRINTS: [&str; 5] = ["println!", "eprintln!", "print!", "eprint!", "dbg!"];
 
 /// The rooms of the engine, from the one that knows least: ARCHITECTURE.md draws them in this order.
-const ENGINE_ROOMS: [&str; 19] = [
+const ENGINE_ROOMS: [&str; 20] = [
     "engine/src/error.rs",
     "engine/src/ids.rs",
     "engine/src/digest.rs",
     "engine/src/prng.rs",
     "engine/src/process_set.rs",
+    "engine/src/collections",
     "engine/src/vsr",
     "engine/src/journal",
     "engine/src/machine",

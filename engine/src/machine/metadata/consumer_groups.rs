@@ -1,13 +1,13 @@
 //! Consumer groups: clients that share the partitions of a topic. Shares follow from the members and
 //! the number of partitions alone, so that nothing about them is kept. Must never know a stream.
 
-use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use super::Metadata;
 use super::answer::{Answer, ConsumerGroupView, Refusal};
 use super::command::{ConsumerGroupPath, TopicPath};
 use super::streams::{CONSUMER_GROUPS_OF_TOPIC_MAX, Topic};
+use crate::collections::VecSet;
 use crate::ids::{ClientId, ConsumerGroupId};
 
 /// Most members of one consumer group.
@@ -19,7 +19,7 @@ pub(super) struct ConsumerGroup {
     pub(super) name: Rc<str>,
     /// How often the members' shares have changed.
     pub(super) generation: u32,
-    pub(super) members: BTreeSet<ClientId>,
+    pub(super) members: VecSet<ClientId>,
 }
 
 impl ConsumerGroup {
@@ -68,7 +68,7 @@ impl Metadata {
         let group = ConsumerGroup {
             name: Rc::from(name),
             generation: 0,
-            members: BTreeSet::new(),
+            members: VecSet::new(),
         };
         groups.insert(id, group);
         self.last.consumer_group = id;

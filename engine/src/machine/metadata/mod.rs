@@ -2,7 +2,6 @@
 //! It reports created and deleted partitions to its host, which runs a consensus group for each. Its state
 //! depends only on the entries executed so far.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 pub mod answer;
@@ -25,6 +24,7 @@ pub use streams::{
 pub use users::{StoredPassword, TOKENS_MAX, Token, USERS_MAX, User};
 pub use words::{describe, describe_answer};
 
+use crate::collections::{VecMap, sort_by_key};
 use crate::digest::{checksum_bytes, mix};
 use crate::ids::{
     Checksum, ClientId, ConsumerGroupId, GroupId, Op, PARTITIONS_MAX, StreamId, TopicId, UserId,
@@ -36,8 +36,8 @@ use streams::Stream;
 /// The state of the metadata group.
 #[derive(Clone, Debug)]
 pub struct Metadata {
-    streams: BTreeMap<StreamId, Stream>,
-    users: BTreeMap<UserId, User>,
+    streams: VecMap<StreamId, Stream>,
+    users: VecMap<UserId, User>,
     last: LastIds,
     digest: u64,
     /// Not part of the state: what the host has not taken yet.
@@ -175,8 +175,8 @@ impl Metadata {
         let stream = Stream::genesis(genesis.durability, groups.collect());
         let root = User::root(genesis.root_password.clone());
         Self {
-            streams: BTreeMap::from([(StreamId(1), stream)]),
-            users: BTreeMap::from([(ROOT, root)]),
+            streams: VecMap::from([(StreamId(1), stream)]),
+            users: VecMap::from([(ROOT, root)]),
             last: LastIds {
                 stream: StreamId(1),
                 topic: TopicId(1),
@@ -265,7 +265,7 @@ impl Metadata {
         let mut groups: Vec<_> = of_streams
             .flat_map(|(&stream, of)| of.groups(stream))
             .collect();
-        groups.sort_unstable_by_key(|group| group.group);
+        sort_by_key(&mut groups, |group| group.group);
         groups
     }
 

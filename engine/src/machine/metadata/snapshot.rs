@@ -2,7 +2,6 @@
 //! commands keep, since a state that breaks one could not have been written. Must never hold a byte
 //! that two replicas could write differently.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use super::consumer_groups::{ConsumerGroup, MEMBERS_MAX};
@@ -12,6 +11,7 @@ use super::streams::{
 };
 use super::users::{StoredPassword, TOKENS_MAX, Token, USERS_MAX, User};
 use super::{LastIds, Metadata, Password, ROOT};
+use crate::collections::{VecMap, VecSet};
 use crate::digest::checksum_bytes;
 use crate::ids::{Checksum, ClientId, ConsumerGroupId, GroupId, StreamId, TopicId, UserId};
 use crate::machine::wire::{Reader, Writer, within};
@@ -77,23 +77,24 @@ impl Metadata {
     /// as they are read.
     fn keeps_its_rules(&self) -> bool {
         let streams = || self.streams.values();
-        let topics = || streams().flat_map(|stream| &stream.topics);
-        let groups = || topics().flat_map(|(_, topic)| &topic.consumer_groups);
+        let topics = || streams().flat_map(|stream| stream.topics.iter());
+        let groups = || topics().flat_map(|(_, topic)| topic.consumer_groups.iter());
         let partitions = || topics().flat_map(|(_, topic)| &topic.partitions);
         let tokens = || self.users.values().flat_map(|user| user.tokens.values());
         let are_ids_given = self.streams.keys().all(|id| *id <= self.last.stream)
             && topics().all(|(id, _)| *id <= self.last.topic)
             && self.users.keys().all(|id| *id <= self.last.user)
             && groups().all(|(id, _)| *id <= self.last.consumer_group);
-        let are_ids_unique = are_unique(topics().map(|(id, _)| id))
-            && are_unique(groups().map(|(id, _)| id))
-            && are_unique(partitions())
-            && are_unique(tokens().map(|token| &token.hash));
-        let are_names_unique = are_unique(streams().map(|stream| &stream.name))
-            && are_unique(self.users.values().map(|user| &user.name))
-            && streams().all(|stream| are_unique(stream.topics.values().map(|topic| &topic.name)))
+        let are_ids_unique = are_unique(&mut topics().map(|(id, _)| id))
+            && are_unique(&mut groups().map(|(id, _)| id))
+            && are_unique(&mut partitions())
+            && are_unique(&mut tokens().map(|token| &token.hash));
+        let are_names_unique = are_unique(&mut streams().map(|stream| &stream.name))
+            && are_unique(&mut self.users.values().map(|user| &user.name))
+            && streams()
+                .all(|stream| are_unique(&mut stream.topics.values().map(|topic| &topic.name)))
             && topics().all(|(_, topic)| {
-                are_unique(topic.consumer_groups.values().map(|group| &group.name))
+                are_unique(&mut topic.consumer_groups.values().map(|group| &group.name))
             });
         let is_root_there = self
             .users
@@ -108,10 +109,11 @@ impl Metadata {
     }
 }
 
-fn are_unique<T: Ord>(items: impl Iterator<Item = T>) -> bool {
-    let mut seen = BTreeSet::new();
-    let mut items = items;
-    items.all(|item| seen.insert(item))
+/// Takes a trait object, because each nested iterator type would add kilobytes of wasm.
+#[inline(never)]
+fn are_unique<T: Ord>(mut items: &mut dyn Iterator<Item = T>) -> bool {
+    let mut seen = VecSet::new();
+    (&mut items).all(|item| seen.insert(item))
 }
 
 impl Writer {
@@ -163,7 +165,7 @@ impl Reader<'_> {
         &mut self,
         most: usize,
         read: impl FnMut(&mut Self) -> Result<(K, V), Malformed>,
-    ) -> Result<BTreeMap<K, V>, Malformed> {
+    ) -> Result<VecMap<K, V>, Malformed> {
         let entries = self.list(read)?;
         let does_rise = entries.is_sorted_by(|(one, _), (next, _)| one < next);
         if does_rise && entries.len() <= most {
@@ -216,7 +218,7 @@ impl Reader<'_> {
         let group = ConsumerGroup {
             name,
             generation,
-            members: members.into_keys().collect(),
+            members: members.keys().copied().collect(),
         };
         Ok((id, group))
     }

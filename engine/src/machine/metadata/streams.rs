@@ -1,13 +1,13 @@
 //! Streams, topics and partitions: making, renaming, deleting, reading them. A partition is known here
 //! by its group alone. Must never know users, nor who shares a topic's partitions.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use super::answer::{Answer, Refusal, StreamView, TopicView};
 use super::command::TopicPath;
 use super::consumer_groups::ConsumerGroup;
 use super::{Entry, GroupChange, Metadata, PartitionGroup};
+use crate::collections::VecMap;
 use crate::ids::{ConsumerGroupId, GroupId, Op, StreamId, TopicId};
 use crate::vsr::io::Durability;
 
@@ -26,7 +26,7 @@ pub const CONSUMER_GROUPS_OF_TOPIC_MAX: usize = 4;
 #[derive(Clone, Debug)]
 pub(super) struct Stream {
     pub(super) name: Rc<str>,
-    pub(super) topics: BTreeMap<TopicId, Topic>,
+    pub(super) topics: VecMap<TopicId, Topic>,
 }
 
 /// A topic.
@@ -36,7 +36,7 @@ pub(super) struct Topic {
     pub(super) durability: Durability,
     /// In order of their numbers.
     pub(super) partitions: Vec<GroupId>,
-    pub(super) consumer_groups: BTreeMap<ConsumerGroupId, ConsumerGroup>,
+    pub(super) consumer_groups: VecMap<ConsumerGroupId, ConsumerGroup>,
 }
 
 impl Stream {
@@ -46,11 +46,11 @@ impl Stream {
             name: Rc::from("topic-1"),
             durability,
             partitions,
-            consumer_groups: BTreeMap::new(),
+            consumer_groups: VecMap::new(),
         };
         Self {
             name: Rc::from("stream-1"),
-            topics: BTreeMap::from([(TopicId(1), topic)]),
+            topics: VecMap::from([(TopicId(1), topic)]),
         }
     }
 
@@ -123,15 +123,17 @@ impl Metadata {
         self.last.stream.0 += 1;
         let stream = Stream {
             name: Rc::from(name),
-            topics: BTreeMap::new(),
+            topics: VecMap::new(),
         };
         self.streams.insert(self.last.stream, stream);
         Ok(Answer::StreamCreated(self.last.stream))
     }
 
     pub(super) fn update_stream(&mut self, id: StreamId, name: &str) -> Result<Answer, Refusal> {
-        let mut others = self.streams.iter().filter(|(other, _)| **other != id);
-        let is_taken = others.any(|(_, stream)| *stream.name == *name);
+        let is_taken = self
+            .streams
+            .iter()
+            .any(|(other, stream)| *other != id && *stream.name == *name);
         let stream = self.stream_mut(id)?;
         if is_taken {
             return Err(Refusal::NameTaken);
@@ -175,7 +177,7 @@ impl Metadata {
             name: Rc::from(name),
             durability,
             partitions: made.clone(),
-            consumer_groups: BTreeMap::new(),
+            consumer_groups: VecMap::new(),
         };
         self.changes
             .extend(new.groups(path).map(GroupChange::Created));
@@ -189,8 +191,10 @@ impl Metadata {
     pub(super) fn update_topic(&mut self, of: TopicPath, name: &str) -> Result<Answer, Refusal> {
         self.topic_mut(of)?;
         let topics = &mut self.stream_mut(of.stream)?.topics;
-        let mut others = topics.iter().filter(|(other, _)| **other != of.topic);
-        if others.any(|(_, topic)| *topic.name == *name) {
+        if topics
+            .iter()
+            .any(|(other, topic)| *other != of.topic && *topic.name == *name)
+        {
             return Err(Refusal::NameTaken);
         }
         self.topic_mut(of)?.name = Rc::from(name);

@@ -1,12 +1,12 @@
 //! Users and their access tokens. Hashes are compared here and never computed: who logs in, and what
 //! time it is, is the business of the shell in front. Must never know a password, nor streams.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use super::answer::{Answer, Refusal, UserView};
 use super::command::Password;
 use super::{Entry, Metadata, ROOT};
+use crate::collections::VecMap;
 use crate::ids::UserId;
 
 /// Most users.
@@ -20,7 +20,7 @@ pub struct User {
     pub(super) name: Rc<str>,
     pub(super) password: StoredPassword,
     pub(super) permissions: u8,
-    pub(super) tokens: BTreeMap<Rc<str>, Token>,
+    pub(super) tokens: VecMap<Rc<str>, Token>,
 }
 
 /// What is kept of a password.
@@ -72,7 +72,7 @@ impl User {
             name: Rc::from("root"),
             password,
             permissions: u8::MAX,
-            tokens: BTreeMap::new(),
+            tokens: VecMap::new(),
         }
     }
 
@@ -148,7 +148,7 @@ impl Metadata {
             name: Rc::from(name),
             password: password.into(),
             permissions,
-            tokens: BTreeMap::new(),
+            tokens: VecMap::new(),
         };
         self.users.insert(self.last.user, user);
         Ok(Answer::UserCreated(self.last.user))

@@ -2,10 +2,11 @@
 //! retained, and they share memory with the request bodies in the WAL. Replies depend only on the entries
 //! executed so far.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 use super::codec::{Answer, Command, Gathered, PINNED_MAX, Payloads, Refusal};
+use crate::collections::VecMap;
 use crate::digest::{checksum_bytes, mix};
 use crate::ids::Checksum;
 use crate::vsr::io::{Malformed, StateMachine};
@@ -29,7 +30,7 @@ pub struct Partition {
     /// The latest pinned messages, which retention does not remove.
     pinned: VecDeque<Rc<[u8]>>,
     next_offset: u64,
-    consumers: BTreeMap<u8, u64>,
+    consumers: VecMap<u8, u64>,
     digest: u64,
 }
 
@@ -100,7 +101,7 @@ impl Partition {
             batches: VecDeque::new(),
             pinned: VecDeque::new(),
             next_offset: 0,
-            consumers: BTreeMap::new(),
+            consumers: VecMap::new(),
             digest: 0,
         }
     }

@@ -1,10 +1,11 @@
 //! Snapshot encoding of a topic partition. It omits batch boundaries, because a replica that executed the log
 //! and one that restored a snapshot must write identical bytes.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 use super::{Batch, Partition};
+use crate::collections::VecMap;
 use crate::machine::codec::{BATCH_MAX, Command, PAYLOAD_BYTES_MAX, PINNED_MAX, Payloads};
 use crate::machine::wire::{Reader, Writer, within};
 use crate::vsr::io::Malformed;
@@ -29,7 +30,7 @@ pub(super) fn write(partition: &Partition) -> Rc<[u8]> {
         out.push(length);
         out.extend_from_slice(payload);
     }
-    for (consumer, offset) in &partition.consumers {
+    for (consumer, offset) in partition.consumers.iter() {
         out.push(*consumer);
         out.extend_from_slice(&offset.to_le_bytes());
     }
@@ -77,8 +78,8 @@ fn batches(reader: &mut Reader<'_>, first: u64, next: u64) -> Result<VecDeque<Ba
     Ok(batches)
 }
 
-fn consumers(mut reader: Reader<'_>, next_offset: u64) -> Result<BTreeMap<u8, u64>, Malformed> {
-    let mut consumers = BTreeMap::new();
+fn consumers(mut reader: Reader<'_>, next_offset: u64) -> Result<VecMap<u8, u64>, Malformed> {
+    let mut consumers = VecMap::new();
     while !reader.is_empty() {
         let consumer = reader.u8()?;
         let offset = reader.u64()?;

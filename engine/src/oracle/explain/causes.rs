@@ -1,6 +1,7 @@
 //! Tracks the disabled rules, so that the description of a violation can name all of them.
 
 use super::assumptions::BrokenAssumptions;
+use crate::collections::sort_by_key;
 use crate::oracle::property::Property;
 use crate::trace::rule_in_brief;
 use crate::vsr::mutation::{Mutation, Mutations};
@@ -45,7 +46,7 @@ impl Causes {
     /// Lists every disabled rule, the likely causes first.
     fn rules(&self, property: Property) -> String {
         let mut rules: Vec<Mutation> = self.disabled.iter().collect();
-        rules.sort_by_key(|&rule| {
+        sort_by_key(&mut rules, |&rule| {
             let protects = rule.oracles().contains(&property.id());
             (!self.triggered.contains(rule), !protects)
         });

@@ -14,6 +14,7 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
+use crate::collections::{sort_by, sort_by_key};
 use crate::digest::mix;
 use crate::ids::{ClientId, Op};
 
@@ -185,7 +186,7 @@ impl Left {
             let end = operation.end();
             times.extend(end.map(|at| (at, true, place)));
         }
-        times.sort_unstable();
+        sort_by(&mut times, Ord::cmp);
         let head = times.len();
         let mut left = Self {
             moments: Vec::with_capacity(head + 1),
@@ -240,7 +241,7 @@ impl Left {
     fn candidates(&self, history: &[Operation]) -> Vec<Choice> {
         let begun = self.walk().take_while(|moment| !moment.ends);
         let mut places: Vec<usize> = begun.map(|moment| moment.place).collect();
-        places.sort_by_key(|&place| {
+        sort_by_key(&mut places, |&place| {
             let operation = &history[place];
             let answered = operation.answered.as_ref();
             std::cmp::Reverse(answered.map_or((Op(u64::MAX), 0), |(at, _)| (operation.said, *at)))

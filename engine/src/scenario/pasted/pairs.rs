@@ -2,6 +2,7 @@
 //! know the text around it.
 
 use super::keys::{is_passed_over, own_key};
+use crate::collections::sort_by;
 use crate::error::InputError;
 use crate::scenario::problem::shown;
 use crate::scenario::script::{parse_acts, parse_story};
@@ -51,7 +52,7 @@ pub(super) fn mended(text: &str) -> Result<Mended, InputError> {
             }
         }
     }
-    left_out.sort();
+    sort_by(&mut left_out, Ord::cmp);
     left_out.dedup();
     Ok(Mended {
         link: parts.join("&"),

@@ -14,6 +14,7 @@ use std::fmt;
 
 use super::problem::{Problem, number, shown};
 use super::values::Cluster;
+use crate::collections::sort_by_key;
 use crate::error::InputError;
 use crate::ids::{TICK_MAX, Tick};
 use group_name::GroupName;
@@ -88,7 +89,7 @@ pub fn parse_acts(what: &str, text: &str) -> Result<Vec<TimedAct>, InputError> {
             action: Action::parse(action)?,
         })
     })?;
-    acts.sort_by_key(|act| act.tick);
+    sort_by_key(&mut acts, |act| act.tick);
     Ok(acts)
 }
 

@@ -7,9 +7,10 @@ pub(super) mod logins;
 pub mod round_trip;
 pub(super) mod shell;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::rc::Rc;
 
+use crate::collections::VecMap;
 use crate::ids::{ClientId, GroupId, Process, ReplicaId, Tick};
 use crate::sim::client::connection::{First, Lane, LaneEffect, NotSubmitted};
 use crate::sim::client::logins::Logins;
@@ -25,11 +26,11 @@ pub struct Client {
     /// By group, ascending: few, and looked at in every tick.
     lanes: Vec<(GroupId, Lane)>,
     /// Requests that leave one by one as soon as their lane is free; no group without any.
-    queues: BTreeMap<GroupId, VecDeque<Rc<[u8]>>>,
+    queues: VecMap<GroupId, VecDeque<Rc<[u8]>>>,
     /// Nothing where replicas take anybody's requests.
     logins: Option<Logins>,
     /// The account that opened each lane's session, by its place among all that the client went by.
-    opened_as: BTreeMap<GroupId, u32>,
+    opened_as: VecMap<GroupId, u32>,
 }
 
 impl Client {
@@ -41,9 +42,9 @@ impl Client {
             replica_count,
             request_timeout_ticks,
             lanes: Vec::new(),
-            queues: BTreeMap::new(),
+            queues: VecMap::new(),
             logins: None,
-            opened_as: BTreeMap::new(),
+            opened_as: VecMap::new(),
         }
     }
 

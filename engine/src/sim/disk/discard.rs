@@ -1,9 +1,9 @@
 //! Discarding blocks. They become unreadable at once, but a crash before the next fsync can restore them.
 //! Each discard is atomic, like deleting a file.
 
-use std::collections::BTreeSet;
 use std::ops::Range;
 
+use crate::collections::VecSet;
 use crate::sim::disk::sparse::Shelf;
 use crate::sim::disk::{Disk, State, Stored, Volatile};
 
@@ -12,7 +12,7 @@ pub(in crate::sim) struct Discarded<B> {
     /// Its place among the writes that are done.
     pub(in crate::sim) completed: u64,
     durable: Shelf<Stored<B>>,
-    damaged: BTreeSet<u64>,
+    damaged: VecSet<u64>,
     volatile: Vec<Volatile<B>>,
 }
 
@@ -23,7 +23,7 @@ impl<B: Clone> Disk<B> {
         let state = &mut *self.state.borrow_mut();
         state.writes_completed += 1;
         let durable = state.durable.take_range(range.clone());
-        let damaged = state.damaged.extract_if(range.clone(), |_| true);
+        let damaged = state.damaged.drain(range.clone());
         let volatile = state
             .volatile
             .extract_if(.., |entry| range.contains(&entry.address));
@@ -40,7 +40,7 @@ impl<B: Clone> Disk<B> {
     pub fn holds_any(&self, range: &Range<u64>) -> bool {
         let state = self.state.borrow();
         let is_here =
-            |durable: &Shelf<Stored<B>>, damaged: &BTreeSet<u64>, volatile: &[Volatile<B>]| {
+            |durable: &Shelf<Stored<B>>, damaged: &VecSet<u64>, volatile: &[Volatile<B>]| {
                 durable.range(range.clone()).next().is_some()
                     || damaged.range(range.clone()).next().is_some()
                     || volatile.iter().any(|entry| range.contains(&entry.address))

@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use crate::collections::sort_by_key;
 use crate::ids::{Checksum, GroupId, Op, ReplicaId};
 use crate::journal::{self, Block, Sector, Zone, open_superblock};
 use crate::oracle::{DiskFacts, Slot, SlotFact};
@@ -133,7 +134,7 @@ impl Simulator {
             })
             .map(|(_, prepare)| prepare)
             .collect();
-        prepares.sort_by_key(|prepare| prepare.header.op);
+        sort_by_key(&mut prepares, |prepare| prepare.header.op);
         prepares
     }
 

@@ -1,6 +1,7 @@
 //! Disk faults: corruption, torn and misdirected writes, ignored fsyncs and slow I/O. Random faults are only
 //! proposed here. The simulator applies them if the fault atlas allows.
 
+use crate::collections::sort_by;
 use crate::prng::{Draw, Purpose, Rng};
 use crate::sim::disk::sparse::Shelf;
 use crate::sim::disk::{Block, Disk, Operation, Standing, State, Stored, count};
@@ -221,9 +222,9 @@ impl<B: Clone> Disk<B> {
         }
         exposed.retain(|&(write, _)| state.is_torn(write));
         let mut torn: Vec<u64> = exposed.into_iter().map(|(_, address)| address).collect();
-        torn.sort_unstable();
+        sort_by(&mut torn, Ord::cmp);
         torn.dedup();
-        state.damaged.extend(&torn);
+        state.damaged.extend(torn.iter().copied());
         state.troubles.tears = false;
         state.failures.begin_anew();
         Outage {

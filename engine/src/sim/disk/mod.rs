@@ -9,12 +9,12 @@ pub(super) mod sparse;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::collections::BTreeSet;
 use std::ops::Range;
 use std::rc::Rc;
 
 use serde::Serialize;
 
+use crate::collections::{VecSet, sort_by};
 use crate::journal::Sector;
 use crate::prng::{Draw, Purpose};
 use crate::shard::bus::{ReadFailed, SyncFailed};
@@ -95,7 +95,7 @@ pub(super) struct State<B> {
     pub(super) durable: Shelf<Stored<B>>,
     /// Addresses that cannot be read: an overlay, so that what was written is still known and costs
     /// nothing. Writing there again mends it.
-    pub(super) damaged: BTreeSet<u64>,
+    pub(super) damaged: VecSet<u64>,
     /// What was freed and would be back after a crash.
     pub(super) discarded: Vec<Discarded<B>>,
     pub(super) troubles: Troubles,
@@ -167,7 +167,7 @@ impl<B: Clone> Disk<B> {
                 in_flight: Vec::new(),
                 volatile: Vec::new(),
                 durable: Shelf::default(),
-                damaged: BTreeSet::new(),
+                damaged: VecSet::new(),
                 discarded: Vec::new(),
                 troubles: Troubles::default(),
                 failures: Failures::default(),
@@ -313,7 +313,7 @@ impl<B: Clone> Disk<B> {
         let mut places: Vec<u64> = blocks.map(|(address, _)| address).collect();
         let torn = state.damaged.range(range);
         places.extend(torn.filter(|&&address| state.durable.get(address).is_none()));
-        places.sort_unstable();
+        sort_by(&mut places, Ord::cmp);
         places
     }
 

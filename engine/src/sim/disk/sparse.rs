@@ -1,8 +1,9 @@
 //! A paged sparse array, ordered by address. Most addresses are adjacent, so pages cost less than a tree
 //! entry per value.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
+
+use crate::collections::VecMap;
 
 /// Addresses of a page.
 const PAGE: u64 = 64;
@@ -10,12 +11,12 @@ const PAGE: u64 = 64;
 /// Values by address.
 pub(in crate::sim) struct Shelf<T> {
     /// By number, none without a value.
-    pages: BTreeMap<u64, Vec<Option<T>>>,
+    pages: VecMap<u64, Vec<Option<T>>>,
 }
 
 impl<T> Default for Shelf<T> {
     fn default() -> Self {
-        let pages = BTreeMap::new();
+        let pages = VecMap::new();
         Self { pages }
     }
 }
@@ -83,6 +84,8 @@ fn within(address: u64) -> usize {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeMap;
+
     use super::*;
     use crate::prng::{Purpose, Rng};
 

@@ -4,8 +4,7 @@
 //! crash. Waiting parts are deduplicated, or retries would fill a slow link with copies. Other messages are
 //! sent at once, and evict a packet if the link is full.
 
-use std::collections::BTreeMap;
-
+use crate::collections::VecMap;
 use crate::ids::{GroupId, Process, ReplicaId};
 use crate::process_set::ProcessSet;
 use crate::sim::simulator::Simulator;
@@ -21,7 +20,7 @@ impl Simulator {
             return;
         }
         let mut waiting = Vec::new();
-        let mut places = BTreeMap::new();
+        let mut places = VecMap::new();
         let mut busy = ProcessSet::default();
         for outgoing in outbox.drain(..) {
             let frame = &outgoing.frame;

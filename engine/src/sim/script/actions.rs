@@ -1,9 +1,10 @@
 //! What can be done to the world: every verb of the script, and why it cannot be done now. Must never
 //! do anything to a replica that power, a disk, a wire or a client could not.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::rc::Rc;
 
+use crate::collections::VecMap;
 use crate::ids::{ClientId, GROUP_METADATA, GroupId, Process, ReplicaId, Tick};
 use crate::machine::codec;
 use crate::machine::metadata::{Command, TopicPath};
@@ -38,7 +39,7 @@ enum Injection {
 }
 
 /// The faults that the dice may inject, by tick.
-pub type FaultMask = BTreeMap<Tick, Vec<Action>>;
+pub type FaultMask = VecMap<Tick, Vec<Action>>;
 
 /// Writes that warm a cluster up: so many of each client, then all replicas execute them.
 #[derive(Clone, Debug)]

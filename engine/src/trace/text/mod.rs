@@ -16,6 +16,7 @@ use serde::Serialize;
 
 use super::class::{Class, class_of, is_big};
 use super::event::{Act, Actor, Event, EventKind, Fate, Skipped};
+use crate::collections::sort_by;
 
 use crate::ids::{ClientId, GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::vsr::events::note::Note;
@@ -166,7 +167,7 @@ impl<'a> Context<'a> {
                 same.then_some(*from)
             })
             .collect();
-        holders.sort_unstable();
+        sort_by(&mut holders, Ord::cmp);
         holders.dedup();
         holders
     }

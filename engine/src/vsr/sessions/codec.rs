@@ -2,10 +2,11 @@
 //! get the same reply after state transfer (protocol section 8). Replicas that executed the same ops must
 //! produce identical bytes.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 use super::{REPLIES_KEPT, Session, Sessions};
+use crate::collections::VecMap;
 use crate::ids::{Checksum, ClientId, Op, RequestNumber};
 use crate::vsr::io::Malformed;
 use crate::vsr::message::Reply;
@@ -16,7 +17,7 @@ impl Sessions {
     pub fn encode(&self) -> Rc<[u8]> {
         let mut out = Vec::new();
         put(&mut out, self.digest);
-        for (client, session) in &self.sessions {
+        for (client, session) in self.sessions.iter() {
             put(&mut out, u64::from(client.0));
             put(&mut out, session.epoch.0);
             put(&mut out, session.watermark.0);
@@ -47,7 +48,7 @@ impl Sessions {
     pub fn decode(&self, bytes: &[u8]) -> Result<Self, Malformed> {
         let mut input = Input(bytes);
         let digest = input.word()?;
-        let mut sessions = BTreeMap::new();
+        let mut sessions = VecMap::new();
         while !input.0.is_empty() {
             let (client, session) = input.session()?;
             let ascends = sessions

@@ -1,9 +1,10 @@
 //! The client session table of one group (protocol section 8). It is derived only from committed ops, so it
 //! is the same on every replica.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::rc::Rc;
 
+use crate::collections::VecMap;
 use crate::digest::{checksum_bytes, mix};
 use crate::ids::{Checksum, ClientId, Op, RequestNumber};
 use crate::vsr::entry::{Header, Operation, Prepare};
@@ -52,7 +53,7 @@ pub struct Executed {
 /// The table.
 #[derive(Debug)]
 pub struct Sessions {
-    sessions: BTreeMap<ClientId, Session>,
+    sessions: VecMap<ClientId, Session>,
     sessions_max: u32,
     digest: u64,
 }
@@ -62,7 +63,7 @@ impl Sessions {
     #[must_use]
     pub fn new(sessions_max: u32) -> Self {
         Self {
-            sessions: BTreeMap::new(),
+            sessions: VecMap::new(),
             sessions_max,
             digest: 0,
         }

@@ -1,9 +1,10 @@
 //! Audits each login against the credentials that were valid at that op of the metadata log. It maps hashes
 //! to their known secrets, so it is independent of the replicas' hashing and state.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::rc::Rc;
 
+use crate::collections::VecMap;
 use crate::ids::{Op, Tick, UserId};
 use crate::machine::metadata::Command;
 use crate::vsr::login::{LoginJudged, LoginRefusal, Proof};
@@ -22,7 +23,7 @@ const CHANGE_TICKS: u64 = 20;
 #[derive(Debug)]
 pub(in crate::workload) struct Accounts {
     /// Secrets by their hashes.
-    secrets: BTreeMap<Rc<[u8]>, Secret>,
+    secrets: VecMap<Rc<[u8]>, Secret>,
     /// Ascending; never empty.
     states: VecDeque<State>,
     /// What somebody last asked to change, and when.
@@ -48,7 +49,7 @@ impl Accounts {
     /// Those that the metadata log begins with.
     pub(in crate::workload) fn new(model: &MetadataModel, root_password: &Rc<[u8]>) -> Self {
         let mut accounts = Self {
-            secrets: BTreeMap::new(),
+            secrets: VecMap::new(),
             states: VecDeque::from([State::of(model, Op(0))]),
             changing: None,
             judged_again: 0,

@@ -2,11 +2,11 @@
 //! (I5), real-time order (I6) and durability (I4). It keeps records only for requests in flight, and never
 //! reads a replica's state.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use serde::Serialize;
 
+use crate::collections::VecMap;
 use crate::digest::checksum_bytes;
 use crate::ids::{Checksum, ClientId, Op, RequestNumber};
 use crate::machine::Genesis;
@@ -76,9 +76,9 @@ pub struct Auditor {
     /// Messages from offset 0 on that some client was told of.
     pub(in crate::workload) acknowledged_messages: u64,
     /// Which replicas held what, where they were compared.
-    pub(in crate::workload) holders: BTreeMap<u64, Replicas>,
-    under_way: BTreeMap<(ClientId, Op, RequestNumber), UnderWay>,
-    registers: BTreeMap<ClientId, Registers>,
+    pub(in crate::workload) holders: VecMap<u64, Replicas>,
+    under_way: VecMap<(ClientId, Op, RequestNumber), UnderWay>,
+    registers: VecMap<ClientId, Registers>,
     findings: Vec<AuditFinding>,
     answers_compared: u64,
     coverage: Coverage,
@@ -136,9 +136,9 @@ impl Auditor {
             reads_alone: false,
             acknowledged: Op(0),
             acknowledged_messages: 0,
-            holders: BTreeMap::new(),
-            under_way: BTreeMap::new(),
-            registers: BTreeMap::new(),
+            holders: VecMap::new(),
+            under_way: VecMap::new(),
+            registers: VecMap::new(),
             findings: Vec::new(),
             answers_compared: 0,
             coverage: Coverage::default(),
@@ -481,7 +481,7 @@ impl Auditor {
     /// A client gave up on its session: what it had sent may or may not be executed.
     pub fn on_session_lost(&mut self, client: ClientId) {
         let mut settled = Vec::new();
-        for (key, sent) in &mut self.under_way {
+        for (key, sent) in self.under_way.iter_mut() {
             if key.0 == client {
                 sent.abandoned = true;
                 if sent.executed.is_some() {

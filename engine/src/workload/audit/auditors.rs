@@ -1,11 +1,12 @@
 //! One auditor per group, created at the group's first event. It outlives the group's deletion for a while,
 //! because lagging replicas still execute ops and clients still get replies.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 use super::accounts::Accounts;
 use super::auditor::{AuditFinding, AuditProperty, Auditor};
+use crate::collections::{VecMap, sort_by};
 use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, Tick};
 use crate::machine::metadata::Command;
 use crate::machine::{Genesis, Machine};
@@ -38,7 +39,7 @@ pub struct AuditorOptions {
 #[derive(Debug)]
 pub struct Auditors {
     options: AuditorOptions,
-    groups: BTreeMap<GroupId, Auditor>,
+    groups: VecMap<GroupId, Auditor>,
     /// Groups that are deleted and still audited, the last one at the end.
     deleted: VecDeque<GroupId>,
     findings: Vec<(GroupId, AuditFinding)>,
@@ -57,7 +58,7 @@ impl Auditors {
         let metadata = Auditor::of_metadata(options.sessions_max, &options.genesis);
         Self {
             options,
-            groups: BTreeMap::from([(GROUP_METADATA, metadata)]),
+            groups: VecMap::from([(GROUP_METADATA, metadata)]),
             deleted: VecDeque::new(),
             findings: Vec::new(),
             accounts: None,
@@ -297,7 +298,7 @@ impl Auditors {
     pub fn groups_alive(&self) -> Vec<GroupId> {
         let rows = self.metadata_model().map(|model| &model.partitions);
         let mut groups: Vec<GroupId> = rows.into_iter().flatten().map(|row| row.group).collect();
-        groups.sort_unstable();
+        sort_by(&mut groups, Ord::cmp);
         groups
     }
 

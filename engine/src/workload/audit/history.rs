@@ -6,9 +6,9 @@
 //! To bound memory, a history ends at a fixed number of operations. Requests still pending then count as
 //! unknown, since unrecorded operations may have been ordered before them.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use crate::collections::VecMap;
 use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, RequestNumber};
 use crate::machine;
 use crate::oracle::{Operation, Searched, search};
@@ -26,7 +26,7 @@ const STEPS_MAX: u64 = 2_000_000;
 pub struct Histories {
     /// What a partition keeps.
     retention: u32,
-    groups: BTreeMap<GroupId, History>,
+    groups: VecMap<GroupId, History>,
 }
 
 /// The history of one group.
@@ -34,7 +34,7 @@ pub struct Histories {
 struct History {
     operations: Vec<Kept>,
     /// Those without an answer so far, by client, session and number.
-    open: BTreeMap<(ClientId, Op, RequestNumber), usize>,
+    open: VecMap<(ClientId, Op, RequestNumber), usize>,
     /// No more is kept.
     is_over: bool,
 }
@@ -70,7 +70,7 @@ impl Histories {
     pub fn new(retention: u32) -> Self {
         Self {
             retention,
-            groups: BTreeMap::new(),
+            groups: VecMap::new(),
         }
     }
 
@@ -214,7 +214,7 @@ impl History {
             return;
         }
         let older = (client, Op(0), RequestNumber(0))..(client, session, RequestNumber(0));
-        for (_, place) in self.open.extract_if(older, |_, _| true) {
+        for (_, place) in self.open.drain(older) {
             self.operations[place].void_from = Some(number);
         }
     }

@@ -1,8 +1,7 @@
 //! The sequential model of a topic partition, with undo, for the linearizability checker. It is separate from
 //! the auditor's model so that one bug cannot affect both.
 
-use std::collections::BTreeMap;
-
+use crate::collections::VecMap;
 use crate::digest::{checksum_bytes, mix};
 use crate::ids::Checksum;
 use crate::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
@@ -18,7 +17,7 @@ pub(in crate::workload) struct PartitionModel {
     digests: Vec<u64>,
     /// Indices of the pinned messages.
     pinned: Vec<usize>,
-    offsets: BTreeMap<u8, u64>,
+    offsets: VecMap<u8, u64>,
 }
 
 /// How to take a step back.
@@ -36,7 +35,7 @@ impl PartitionModel {
             messages: Vec::new(),
             digests: Vec::new(),
             pinned: Vec::new(),
-            offsets: BTreeMap::new(),
+            offsets: VecMap::new(),
         }
     }
 

@@ -1,6 +1,7 @@
 //! Consumer groups in the reference model.
 
 use super::{ConsumerGroupRow, MetadataModel, need};
+use crate::collections::sort_by;
 use crate::ids::{ClientId, ConsumerGroupId};
 use crate::machine::metadata::{
     Answer, CONSUMER_GROUPS_OF_TOPIC_MAX, ConsumerGroupPath, MEMBERS_MAX, Refusal, TopicPath,
@@ -79,7 +80,7 @@ impl MetadataModel {
     pub(in crate::workload) fn members_of(&self, group: ConsumerGroupId) -> Vec<ClientId> {
         let rows = self.members.iter().filter(|(of, _)| *of == group);
         let mut members: Vec<ClientId> = rows.map(|(_, client)| *client).collect();
-        members.sort();
+        sort_by(&mut members, Ord::cmp);
         members
     }
 

@@ -6,6 +6,7 @@ mod consumer_groups;
 mod streams;
 mod users;
 
+use crate::collections::sort_by;
 use crate::ids::{ClientId, ConsumerGroupId, GroupId, StreamId, TopicId, UserId};
 use crate::machine::Genesis;
 use crate::machine::metadata::{
@@ -275,7 +276,7 @@ impl MetadataModel {
         let mut tokens: Vec<_> = rows
             .map(|row| (row.name.clone(), row.expiry_micros))
             .collect();
-        tokens.sort();
+        sort_by(&mut tokens, Ord::cmp);
         UserView {
             user,
             name: row.map(|row| row.name.clone()).unwrap_or_default(),

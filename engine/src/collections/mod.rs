@@ -1,0 +1,50 @@
+//! Ordered collections and sorting that compile to little code.
+//!
+//! The standard B-tree and sorts add 5 to 15 kB of wasm for each type they are used with. The engine's maps are small or
+//! grow at the end, so sorted vectors serve them as well. Use `BTreeMap` for a large map with random insertions.
+
+mod map;
+mod set;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use map::VecMap;
+pub(crate) use set::VecSet;
+
+/// A stable sort whose algorithm is compiled once for all item types.
+pub(crate) fn sort_by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
+    sort_by(items, |a, b| key(a).cmp(&key(b)));
+}
+
+/// As [`sort_by_key`], with a comparison.
+pub(crate) fn sort_by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> std::cmp::Ordering) {
+    for (a, b) in swaps_to_sort(items.len(), &|a, b| compare(&items[a], &items[b])) {
+        items.swap(a, b);
+    }
+}
+
+#[inline(never)]
+fn swaps_to_sort(
+    len: usize,
+    compare: &dyn Fn(usize, usize) -> std::cmp::Ordering,
+) -> Vec<(usize, usize)> {
+    let mut swaps = Vec::new();
+    if (1..len).all(|index| compare(index - 1, index).is_le()) {
+        return swaps;
+    }
+    let mut sources: Vec<usize> = (0..len).collect();
+    sources.sort_by(|&a, &b| compare(a, b));
+    // Follow each cycle of the permutation, marking its indices as done.
+    for start in 0..len {
+        let mut index = start;
+        loop {
+            let source = std::mem::replace(&mut sources[index], index);
+            if source == start {
+                break;
+            }
+            swaps.push((index, source));
+            index = source;
+        }
+    }
+    swaps
+}
