@@ -51,6 +51,17 @@ struct Writes {
     waiting: Vec<Rc<Prepare>>,
 }
 
+impl Writes {
+    /// Drops the queued write to a slot. If it were left, it could be issued after a newer one and overwrite it.
+    fn cancel_queued(&mut self, slot: u32, slot_count: u32) {
+        self.waiting
+            .retain(|queued| journal::slot(queued.header.op, slot_count) != slot);
+        if let Some(write) = self.slots.get_mut(&slot) {
+            write.next = None;
+        }
+    }
+}
+
 /// A write into a slot.
 struct SlotWrite {
     /// What is under way.
@@ -331,11 +342,13 @@ impl<B: MessageBus> GroupHandle<B> {
         let op = prepare.header.op;
         let place = {
             let group = &mut *self.group.borrow_mut();
+            let slots = group.replica.knobs().journal_slots;
+            let place = journal::slot(op, slots);
+            group.writes.cancel_queued(place, slots);
             if group.writes.superblocks > 0 {
                 group.writes.waiting.push(prepare);
                 return;
             }
-            let place = journal::slot(op, group.replica.knobs().journal_slots);
             if let Some(write) = group.writes.slots.get_mut(&place) {
                 write.next = Some(prepare);
                 return;

@@ -230,3 +230,13 @@ fn a_wiped_disk_without_room_is_rebuilt_once_there_is_some() {
     assert_eq!(session.totals().rebuilds, 3);
     assert_converges(&mut session);
 }
+
+#[test]
+fn a_write_that_waited_for_a_superblock_does_not_overwrite_a_newer_op() {
+    converged("v=1&seed=5002589&faults=swarm-3", 7_900);
+}
+
+#[test]
+fn a_quorum_recovers_from_tearing_the_overwrite_of_a_truncated_entry() {
+    converged("v=1&seed=5005159&faults=swarm-3", 1_300);
+}

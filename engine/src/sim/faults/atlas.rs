@@ -79,30 +79,10 @@ impl Simulator {
         let replication = Quorums::of(self.run.cluster.replicas).replication;
         let others = self.replica_ids().filter(|&other| other != replica);
         let faulty = others.filter(|&other| {
-            self.is_unrebuilt(other, group)
-                || !self.is_slot_sound((other, group), op)
-                || self.has_conflicting_entry((other, group), op, replica)
+            self.is_unrebuilt(other, group) || !self.is_slot_sound((other, group), op)
         });
         faulty.count() + 1 < usize::from(replication)
             && !self.is_last_durable_copy((replica, group), op)
-    }
-
-    /// Whether a replica has a different entry at `op` than `peer`. A torn overwrite of it would leave the
-    /// old header without its prepare, which recovery cannot tell from corruption.
-    fn has_conflicting_entry(&self, (replica, group): Member, op: Op, peer: ReplicaId) -> bool {
-        let checksum = |holder, zone| {
-            let block = self
-                .world
-                .disk(holder)
-                .pristine(self.address(group, op, zone))?;
-            block
-                .entry()
-                .filter(|entry| entry.op == op)
-                .map(|entry| entry.checksum)
-        };
-        checksum(replica, Zone::Headers)
-            .zip(checksum(peer, Zone::Prepares))
-            .is_some_and(|(ours, theirs)| ours != theirs)
     }
 
     /// A `replicated` group can commit an op that is on a single disk, and crashes may take the other copies.
@@ -220,14 +200,6 @@ mod tests {
             &format!("{link}_a0.corrupt.0.op3.prepare"),
             "wipe.2"
         ));
-    }
-
-    #[test]
-    fn a_conflicting_entry_counts_as_a_fault_until_it_is_overwritten() {
-        let link = "v=1&load=0&clients=2&heartbeat=10&heartbeat-wait=50&retry=1000&do=0.warm.1_a0.cut.0-12_a0.write.c0.to0_when-r1-primary.write.c1.to1";
-        assert!(allows(link, "corrupt.1.op4.prepare"));
-        assert!(!allows(link, "corrupt.1.op5.prepare"));
-        assert!(allows(&format!("{link}_a20.heal"), "corrupt.1.op5.prepare"));
     }
 
     #[test]

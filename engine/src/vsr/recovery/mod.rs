@@ -176,6 +176,9 @@ impl Replica {
             }
         }
         for slot in damaged {
+            if self.held_only_a_truncated_entry(slot) {
+                continue;
+            }
             self.log.mark_damaged(slot.op);
             if let Some(header) = &slot.header
                 && header.op > suffix_head
@@ -197,6 +200,18 @@ impl Replica {
         // What contradicts the chain is a hole from now on; boot has nobody to tell yet.
         self.log.prove(self.commit_min);
         is_cut
+    }
+
+    /// Whether an unreadable slot has the header of an entry that the durable log excludes. An ack follows the header
+    /// write, so no replacement was acked. Without this, tearing the same overwrite on a quorum stalls it forever.
+    fn held_only_a_truncated_entry(&self, slot: &DamagedSlot) -> bool {
+        let is_truncated = slot.header.as_ref().is_some_and(|header| {
+            let mut suffix = self.durable.suffix.iter();
+            header.op > self.durable.head() && header.view < self.log_view
+                || suffix.any(|it| it.op == header.op && it.checksum != header.checksum)
+        });
+        // A readable replacement stays marked, so that its header is written before it is acked.
+        is_truncated && self.log.prepare(slot.op).is_none()
     }
 
     /// Whether the log reaches an op without a slot between that is readable and empty.
