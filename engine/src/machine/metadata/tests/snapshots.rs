@@ -1,6 +1,6 @@
 //! Metadata snapshots are complete and canonical, and invalid ones are rejected.
 
-use crate::collections::VecMap;
+use std::collections::BTreeMap;
 
 use super::*;
 
@@ -173,7 +173,7 @@ mod drawn {
         #[test]
         fn changes_add_up_to_the_groups(asked in vec(asked(), 0..120)) {
             let mut bench = Bench::default();
-            let mut hosted: VecMap<GroupId, PartitionGroup> = BTreeMap::new();
+            let mut hosted: BTreeMap<GroupId, PartitionGroup> = BTreeMap::new();
             hosted.extend(bench.metadata.groups().into_iter().map(|group| (group.group, group)));
             for (client, body) in asked {
                 bench.run(client, body);
