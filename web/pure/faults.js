@@ -3,7 +3,7 @@
 import { isClient, isWalled, nodeLabel, nodeNames, splitOf, splitText } from "./stage/sides.js";
 import { clusterOf } from "./share/still.js";
 import { isBlocked, staysClogged, wireEnds } from "./wires.js";
-import { isClockOff } from "./words.js";
+import { isClockOff } from "./replica-state.js";
 
 /**
  * @typedef {import("./types.js").Frame} Frame

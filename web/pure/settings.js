@@ -1,7 +1,7 @@
 /** How the engine's settings are presented: a label and a control for each. The engine supplies topics, descriptions and values. */
 
 import { durationText, percentText } from "./format.js";
-import { PLANES } from "./words.js";
+import { PLANES } from "./labels.js";
 
 /** @typedef {import("./types.js").Catalog["settings"][number]} Setting */
 

@@ -3,7 +3,7 @@
  * means to whoever does not see the stage. Must never judge a property itself.
  */
 
-import { violatedProperties } from "../pure/words.js";
+import { violatedProperties } from "../pure/violations.js";
 
 /** One for the page. */
 export class Alarm {

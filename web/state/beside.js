@@ -5,7 +5,7 @@
 
 import { mergeLink, positionText, runOf, valueIn } from "../pure/link.js";
 import { Engine, EngineTrap } from "../sim/engine.js";
-import { rowText } from "../pure/words.js";
+import { rowText } from "../pure/labels.js";
 import { linkOf } from "./branches.js";
 import { messageOf } from "./errors.js";
 import { nextSlice } from "./slices.js";

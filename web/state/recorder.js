@@ -4,7 +4,7 @@
  */
 
 import { comparePositions } from "../pure/link.js";
-import { rowText } from "../pure/words.js";
+import { rowText } from "../pure/labels.js";
 import { branchWith, changeBranch, historyOf, lineageOf } from "./branches.js";
 import { markOf, spansAfter } from "./marks.js";
 

@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { CLIENT_KINDS, classOf, KINDS, REPLICA_KINDS, violatedProperties } from "../pure/words.js";
+import { CLIENT_KINDS, classOf, KINDS, REPLICA_KINDS } from "../pure/message-kinds.js";
+import { violatedProperties } from "../pure/violations.js";
 
 test("message kinds are those of the engine, in its order", async () => {
   const source = await readFile(new URL("../../engine/src/vsr/kind.rs", import.meta.url), "utf8");

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { termUrl } from "../../pure/manual.js";
-import { GLOSSARY } from "../../pure/words.js";
+import { GLOSSARY } from "../../pure/glossary.js";
 import { dist } from "../../tools/server.mjs";
 import { isClean } from "../axe.mjs";
 import { openSite } from "../harness.mjs";

@@ -3,7 +3,7 @@
 import { html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { effectText, isSameTask, PHASES, taskLabel, tasksAfter, taskStatus } from "../../pure/analysis/schedule.js";
-import { rowText } from "../../pure/words.js";
+import { rowText } from "../../pure/labels.js";
 import { PollStepper } from "../../state/analysis/poll-stepper.js";
 import { Panel, shared } from "../panel.js";
 import { lanes } from "./lanes.js";

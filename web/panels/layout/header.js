@@ -1,7 +1,7 @@
 /** The page header: title, run controls, invariant status and the page-wide buttons. */
 
 import { css, html, nothing, svg } from "lit";
-import { violatedProperties } from "../../pure/words.js";
+import { violatedProperties } from "../../pure/violations.js";
 import { Panel, shared } from "../panel.js";
 import "./run-controls.js";
 import { short, upright } from "./sizes.js";

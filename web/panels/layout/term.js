@@ -4,7 +4,7 @@
 
 import { css, html, LitElement } from "lit";
 import { termUrl } from "../../pure/manual.js";
-import { GLOSSARY } from "../../pure/words.js";
+import { GLOSSARY } from "../../pure/glossary.js";
 
 let terms = 0;
 

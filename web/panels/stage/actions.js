@@ -5,7 +5,7 @@ import { isEmbed } from "../../browser/host.js";
 import { restOf, sidesAct, writeAct } from "../../pure/acts.js";
 import { nodeLabel, nodeNames } from "../../pure/stage/sides.js";
 import { staysClogged, wireOf } from "../../pure/wires.js";
-import { packetText } from "../../pure/words.js";
+import { packetText } from "../../pure/message-kinds.js";
 import { CLOG_TICKS, DELAY_TICKS } from "../../state/tools.js";
 import { shared } from "../panel.js";
 import { controlStyles, FaultPanel, icon } from "./controls.js";

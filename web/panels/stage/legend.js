@@ -19,7 +19,7 @@ function entries(colours) {
     const shown = { ...BACKUP, ...change };
     return drawReplica(shown, 14, colours, 0) + drawTimer(shown, 14, colours) + drawWarnings(shown, 14, colours);
   };
-  const packet = (/** @type {import("../../pure/words.js").PacketClass} */ kind, fill = ink) => tag("path", { d: packetPath(kind, 5), fill, stroke: ink, "stroke-width": 1.5 });
+  const packet = (/** @type {import("../../pure/message-kinds.js").PacketClass} */ kind, fill = ink) => tag("path", { d: packetPath(kind, 5), fill, stroke: ink, "stroke-width": 1.5 });
   const cells = (/** @type {"known" | "done"} */ state, isDamaged = false) => at({ x: 0, y: -29 }, drawCells({ ...BACKUP, cells: Array(3).fill({ state, hue: 0, isDamaged }) }, 21, colours));
   const obstacle = (/** @type {Parameters<typeof drawObstacle>[0]} */ kind, hasArrow = true) => at({ x: hasArrow ? 9 : 0, y: 0 }, drawObstacle(kind, hasArrow, 0, ink), "scale(.8)");
   return [

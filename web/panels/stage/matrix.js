@@ -5,7 +5,10 @@
 
 import { css, html, nothing } from "lit";
 import { cellLabel, fullLabel, logColumns } from "../../pure/data.js";
-import { brokenOps, entryText, isAboutOp, isDamaged } from "../../pure/words.js";
+import { entryText } from "../../pure/labels.js";
+import { isAboutOp } from "../../pure/message-kinds.js";
+import { isDamaged } from "../../pure/replica-state.js";
+import { brokenOps } from "../../pure/violations.js";
 import { alarmSign, crack } from "./glyphs.js";
 import { hueOf, shared, Panel } from "../panel.js";
 

@@ -3,7 +3,7 @@
 import { css, html, nothing } from "lit";
 import { comparePositions } from "../../pure/link.js";
 import { narrate } from "../../pure/stage/narration.js";
-import { violatedProperties } from "../../pure/words.js";
+import { violatedProperties } from "../../pure/violations.js";
 import { historyOf } from "../../state/branches.js";
 import { Panel, shared } from "../panel.js";
 

@@ -8,7 +8,7 @@ import { isShown } from "../../pure/groups.js";
 import { hueIndex } from "../../pure/stage/palette.js";
 import { packetPath } from "../../pure/stage/shapes.js";
 import { onTheirWay } from "../../pure/stage/in-flight.js";
-import { classOf, isAboutOp, isAnswer, packetText } from "../../pure/words.js";
+import { classOf, isAboutOp, isAnswer, packetText } from "../../pure/message-kinds.js";
 
 /** @typedef {import("../../pure/types.js").Packet} Packet */
 /** @typedef {import("../../pure/stage/geometry.js").Point} Point */
@@ -190,7 +190,7 @@ export class PacketPainter {
   }
 
   /**
-   * @param {import("../../pure/words.js").PacketClass} kind
+   * @param {import("../../pure/message-kinds.js").PacketClass} kind
    * @param {number} size
    * @returns {Path2D}
    */

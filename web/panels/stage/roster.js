@@ -7,7 +7,8 @@ import { css, html, nothing } from "lit";
 import { groupText, isShown } from "../../pure/groups.js";
 import { nodeLabel } from "../../pure/stage/sides.js";
 import { wireWords } from "../../pure/wires.js";
-import { isAboutOp, packetText, roleInTruth } from "../../pure/words.js";
+import { isAboutOp, packetText } from "../../pure/message-kinds.js";
+import { roleInTruth } from "../../pure/replica-state.js";
 import { hueOf, shared, Panel } from "../panel.js";
 
 /** @typedef {import("../../pure/types.js").Packet} Packet */

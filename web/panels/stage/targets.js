@@ -9,7 +9,7 @@ import { DETAIL } from "../../pure/stage/layout.js";
 import { isClient, nodeLabel, nodeNames, quorumsBySide, sideOf } from "../../pure/stage/sides.js";
 import { CELLS, clusterOf } from "../../pure/share/still.js";
 import { wireOf, wireWords } from "../../pure/wires.js";
-import { diskTroubles, isClockOff, roleInTruth } from "../../pure/words.js";
+import { diskTroubles, isClockOff, roleInTruth } from "../../pure/replica-state.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
 /** @typedef {import("../../pure/stage/layout.js").Layout} Layout */

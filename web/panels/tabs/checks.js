@@ -4,7 +4,7 @@ import { css, html, nothing } from "lit";
 import { invariantUrl } from "../../pure/manual.js";
 import { byTopic, matches } from "../../pure/filter.js";
 import { countText } from "../../pure/format.js";
-import { violatedProperties } from "../../pure/words.js";
+import { violatedProperties } from "../../pure/violations.js";
 import { shared } from "../panel.js";
 import { CatalogPanel, catalogStyles } from "./catalog-panel.js";
 

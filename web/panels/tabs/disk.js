@@ -5,7 +5,8 @@
 
 import { css, html, nothing } from "lit";
 import { countText } from "../../pure/format.js";
-import { entryText, isDamaged } from "../../pure/words.js";
+import { entryText } from "../../pure/labels.js";
+import { isDamaged } from "../../pure/replica-state.js";
 import { crack } from "../stage/glyphs.js";
 import "../layout/term.js";
 import { hueOf, shared, Panel } from "../panel.js";

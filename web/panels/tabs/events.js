@@ -8,7 +8,7 @@ import { repeat } from "lit/directives/repeat.js";
 import { matches } from "../../pure/filter.js";
 import { groupText, isShown } from "../../pure/groups.js";
 import { comparePositions } from "../../pure/link.js";
-import { rowText } from "../../pure/words.js";
+import { rowText } from "../../pure/labels.js";
 import { shared, Panel } from "../panel.js";
 
 /** @typedef {import("../../pure/types.js").EventRow} EventRow */

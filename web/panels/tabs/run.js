@@ -11,7 +11,7 @@ import { positionText, tickOf, valueIn } from "../../pure/link.js";
 import { newRunLink, profilesWith, randomSeed } from "../../pure/new-run.js";
 import { branchOf } from "../../state/store.js";
 import { hasEndedStory } from "../../state/story/exit.js";
-import { DURABILITIES, PLANES } from "../../pure/words.js";
+import { DURABILITIES, PLANES } from "../../pure/labels.js";
 import "../layout/term.js";
 import { shared, Panel } from "../panel.js";
 import { sourceLinks } from "../story/sources.js";

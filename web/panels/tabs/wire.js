@@ -6,7 +6,7 @@
 import { css, html, nothing } from "lit";
 import { nodeLabel } from "../../pure/stage/sides.js";
 import { wireOf, wireWords } from "../../pure/wires.js";
-import { CLIENT_KINDS, REPLICA_KINDS } from "../../pure/words.js";
+import { CLIENT_KINDS, REPLICA_KINDS } from "../../pure/message-kinds.js";
 import "../layout/term.js";
 import { shared, Panel } from "../panel.js";
 

@@ -1,6 +1,6 @@
 /** Per-second statistics of a run, as columns aligned with the timeline. */
 
-import { classOf } from "../words.js";
+import { classOf } from "../message-kinds.js";
 
 /** @typedef {import("../types.js").Second} Second */
 

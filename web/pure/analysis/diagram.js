@@ -4,7 +4,7 @@
  */
 
 import { Bands } from "../bands.js";
-import { classOf, KINDS } from "../words.js";
+import { classOf, KINDS } from "../message-kinds.js";
 
 /** @typedef {import("../types.js").EventRow} EventRow */
 

@@ -4,7 +4,7 @@ import { cellLabel, logColumns } from "../data.js";
 import { round } from "../stage/geometry.js";
 import { hueIndex, PALETTES } from "../stage/palette.js";
 import { crackPath } from "../stage/shapes.js";
-import { isDamaged, roleInTruth } from "../words.js";
+import { isDamaged, roleInTruth } from "../replica-state.js";
 
 const COLUMN_MIN = 84;
 const LABEL = 150;

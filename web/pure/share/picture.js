@@ -11,7 +11,7 @@ import { PALETTES } from "../stage/palette.js";
 import { packetPath } from "../stage/shapes.js";
 import { splitOf, splitText } from "../stage/sides.js";
 import { at, halo, tag, text } from "../stage/svg.js";
-import { classOf, isAnswer, packetText } from "../words.js";
+import { classOf, isAnswer, packetText } from "../message-kinds.js";
 
 /** @typedef {import("../stage/layout.js").Layout} Layout */
 /** @typedef {import("../stage/palette.js").Palette} Palette */

@@ -7,7 +7,8 @@ import { isShown } from "../groups.js";
 import { hueIndex } from "../stage/palette.js";
 import { onTheirWay } from "../stage/in-flight.js";
 import { staysClogged } from "../wires.js";
-import { classOf, decidingTimer, diskTroubles, isAboutOp, isClockOff, isDamaged, roleInTruth } from "../words.js";
+import { classOf, isAboutOp } from "../message-kinds.js";
+import { decidingTimer, diskTroubles, isClockOff, isDamaged, roleInTruth } from "../replica-state.js";
 
 /** @typedef {{ state: "" | "known" | "done", hue: number, isDamaged: boolean }} StillCell an op at the end of the log; hue: of its view */
 

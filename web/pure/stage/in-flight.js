@@ -1,7 +1,7 @@
 /** The progress of each packet along its link, including where blocked packets queue. */
 
 import { behindObstacle, OBSTACLE, progressOf } from "./geometry.js";
-import { KINDS } from "../words.js";
+import { KINDS } from "../message-kinds.js";
 
 /** @typedef {import("../types.js").Packet} Packet */
 /** @typedef {{ packet: Packet, part: number, isQueued: boolean }} OnWay part: of its link, 0 to 1; isQueued: behind another one */

@@ -66,7 +66,7 @@ export function alarmPaths(s) {
 }
 
 /**
- * @param {import("../words.js").PacketClass} kind
+ * @param {import("../message-kinds.js").PacketClass} kind
  * @param {number} s
  * @returns {string} a packet around 0 0
  */

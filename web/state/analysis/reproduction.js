@@ -1,7 +1,7 @@
 /** Describes a shrunk run in the engine's words: its setup, its steps and the violation that they lead to. */
 
 import { actsOf, clusterOf, mergeLink, pairsOf, valueIn } from "../../pure/link.js";
-import { violatedProperties } from "../../pure/words.js";
+import { violatedProperties } from "../../pure/violations.js";
 import { Engine } from "../../sim/engine.js";
 
 /**

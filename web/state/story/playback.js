@@ -5,7 +5,7 @@
 
 import { mergeLink, tickOf } from "../../pure/link.js";
 import { cardsAt, cardsOf, isWithoutRules, paceBetween, readingMs } from "../../pure/story/playback.js";
-import { violatedProperties } from "../../pure/words.js";
+import { violatedProperties } from "../../pure/violations.js";
 import { writerOf } from "../../pure/written.js";
 import { Errand } from "../errand.js";
 import { Outlook, playAhead } from "./lookahead.js";

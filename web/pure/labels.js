@@ -1,0 +1,67 @@
+/** Labels for log entries, timers, settings and event rows. */
+
+import { isDamaged } from "./replica-state.js";
+
+/** @type {Record<string, string>} */
+const STATES = {
+  committed: "committed",
+  prepared: "prepared",
+  writing: "being written",
+  header: "header only",
+  missing: "missing",
+  unproven: "stored, not yet verified",
+};
+
+/**
+ * @param {import("./types.js").LogEntry} entry
+ * @returns {string} `op 5 of view 1, committed, damaged on disk`
+ */
+export function entryText(entry) {
+  const view = entry.view === null ? "" : ` of view ${entry.view}`;
+  const state = STATES[entry.state] ?? entry.state;
+  return `op ${entry.op}${view}, ${state}${isDamaged(entry) ? ", damaged on disk" : ""}`;
+}
+
+/**
+ * What an acknowledged message outlives, by the durability of its topic.
+ * @type {Record<string, string>}
+ */
+export const DURABILITIES = {
+  persisted: "An acknowledged message is on the disks of a quorum: it survives a power loss on all replicas.",
+  replicated: "An acknowledged message is in the memory of a quorum: it is lost if a quorum crashes at once, and the next view reports the loss.",
+};
+
+/** What clients ask for, by the engine's names. @type {Record<string, string>} */
+export const PLANES = { partition: "messages", metadata: "metadata", mixed: "messages and metadata", uniform: "all operations, uniformly", lifecycle: "messages, with topic creation and deletion", consumer: "mostly reads", producer: "writes only" };
+
+/** @type {Record<string, string>} */
+const TIMERS = {
+  heartbeat: "next heartbeat",
+  "heartbeat-wait": "heartbeat timeout",
+  "view-change-wait": "view change timeout",
+  "start-view-change-resend": "resend StartViewChange",
+  "do-view-change-resend": "resend DoViewChange",
+  "prepare-resend": "resend Prepares",
+  abdicate: "abdication timeout",
+  probe: "resend RequestStartView",
+  "repair-retry": "retry repair",
+};
+
+/**
+ * @param {string} timer
+ * @returns {string}
+ */
+export function timerText(timer) {
+  return TIMERS[timer] ?? timer;
+}
+
+/**
+ * A row of the log says what its process did; apart from the log it needs to say who.
+ * @param {import("./types.js").EventRow} row
+ * @returns {string}
+ */
+export function rowText(row) {
+  if (row.replica !== null) return `Replica ${row.replica} ${row.text}`;
+  if (row.client !== null) return `Client ${row.client} ${row.text}`;
+  return row.text.charAt(0).toUpperCase() + row.text.slice(1);
+}

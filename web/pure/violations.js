@@ -1,0 +1,32 @@
+/** Groups invariant violations by invariant, and finds the ops that they affect. */
+
+import { groupNameOf, isShown } from "./groups.js";
+
+/**
+ * @param {import("./types.js").Frame} frame
+ * @param {number} replica
+ * @returns {Set<number>} ops at which a property is violated that this replica is concerned in
+ */
+export function brokenOps({ violations, group, groups }, replica) {
+  const isHere = (/** @type {import("./types.js").Violation} */ violation) =>
+    violation.op !== null && violation.replicas.includes(replica) && isShown({ group: groupNameOf(groups, violation.group) }, { group });
+  return new Set(violations.filter(isHere).map(({ op }) => op ?? 0));
+}
+
+/**
+ * One bug often breaks a property again and again: what is told is the first time, and how often. Of several that broke in
+ * the same tick, what a client would notice comes first.
+ * @template {{ property: string, tick: number, felt: boolean }} V
+ * @param {V[]} violations in the order in which they were found
+ * @returns {{ property: string, first: V, count: number }[]} one for each property
+ */
+export function violatedProperties(violations) {
+  /** @type {Map<string, { property: string, first: V, count: number }>} */
+  const found = new Map();
+  for (const violation of violations) {
+    const known = found.get(violation.property);
+    if (known) known.count += 1;
+    else found.set(violation.property, { property: violation.property, first: violation, count: 1 });
+  }
+  return [...found.values()].sort((a, b) => a.first.tick - b.first.tick || Number(b.first.felt) - Number(a.first.felt));
+}
