@@ -23,7 +23,7 @@ pub mod world;
 pub(crate) use observe::running_member;
 pub use quiesce::stall_cause::{StallCause, StallCounts};
 pub use quiesce::{Outcome, Settle};
-pub use script::actions::Warming;
+pub use script::clients::Warming;
 pub use simulator::{Place, Simulator, StopAt};
 
 #[doc(hidden)]

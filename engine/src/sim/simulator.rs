@@ -19,6 +19,7 @@ use crate::sim::client::Client;
 use crate::sim::client::connection::LaneEffect;
 use crate::sim::client::shell::{ROOT_PASSWORD, secrets_of, with_account};
 use crate::sim::disk::DiskOptions;
+use crate::sim::faults::injection::{Agenda, FaultMask};
 use crate::sim::faults::random_damage::DiskTroubles;
 use crate::sim::network::Network;
 use crate::sim::network::packet::Payload;
@@ -28,7 +29,7 @@ use crate::sim::record::Record;
 use crate::sim::runtime::executor::{ChoiceSource, Livelock, Turn};
 use crate::sim::runtime::timer::ReplicaClock;
 use crate::sim::runtime::wakeups::Hands;
-use crate::sim::script::actions::{Agenda, FaultMask, Warming};
+use crate::sim::script::clients::Warming;
 use crate::sim::script::story::StoryLane;
 use crate::sim::world::{Outgoing, SimBus, World};
 use crate::trace::Recorder;
@@ -305,6 +306,10 @@ impl Simulator {
         let needs_group = action.group.is_some() || action.verb.takes_group() && !covers_all;
         self.group_or_first(action.group)
             .or((!needs_group).then_some(GROUP_METADATA))
+    }
+
+    pub(super) fn replica_ids(&self) -> impl Iterator<Item = ReplicaId> + use<> {
+        (0..self.run.cluster.replicas).map(ReplicaId)
     }
 
     // Driving.

@@ -6,6 +6,7 @@ pub(super) mod checkpoint_corruption;
 pub(super) mod damage;
 pub(super) mod healing;
 pub(super) mod hold;
+pub(super) mod injection;
 pub mod nemesis;
 pub(super) mod power;
 pub(super) mod random_damage;

@@ -1,6 +1,7 @@
-//! Checks, without side effects, whether an action would be rejected before it is added to a run.
+//! Validates an action against the cluster's current state, without side effects.
 
-use crate::scenario::{Action, GroupName, Verb};
+use crate::ids::{ClientId, GROUP_METADATA, GroupId, ReplicaId};
+use crate::scenario::{Action, Awaited, GroupName, Setting, Verb};
 use crate::sim::simulator::Simulator;
 
 impl Simulator {
@@ -38,6 +39,73 @@ impl Simulator {
         };
         self.network = network;
         tried.err().map(|refusal| refusal.to_string())
+    }
+
+    /// Why an action cannot be done now, where the network has no say.
+    pub(in crate::sim) fn refusal(&self, action: Action, group: GroupId) -> Option<String> {
+        let verb = action.verb;
+        let place = |replica: ReplicaId| &self.places[usize::from(replica.0)];
+        match verb {
+            Verb::Crash(r) if !place(r).up => Some(format!("R{r} is already down")),
+            Verb::Restart(r) | Verb::Boot(r, _) if place(r).up => {
+                Some(format!("R{r} is already running"))
+            }
+            Verb::Pause(r) if !place(r).up => Some(format!("R{r} is down")),
+            Verb::Pause(r) if place(r).paused => Some(format!("R{r} is already paused")),
+            Verb::Resume(r) if !place(r).paused => Some(format!("R{r} is not paused")),
+            Verb::Write(client, _) | Verb::Read(client, _) => self.refusal_to_ask(client, group),
+            Verb::Send(..) | Verb::ReadBack(_) if group == GROUP_METADATA => {
+                Some("the metadata group stores no messages; choose a topic partition".into())
+            }
+            Verb::Create(client) | Verb::Delete(client) => {
+                self.refusal_to_ask(client, GROUP_METADATA)
+            }
+            Verb::Mutate(mutation, on) if self.run.mutations.contains(mutation) == on => {
+                let state = if on { "on" } else { "off" };
+                Some(format!("mutation {} is already {state}", mutation.name()))
+            }
+            Verb::Set(setting, value) => self.contradiction(setting, value),
+            Verb::Settle if self.settle.is_some() => {
+                Some("the quiesce phase has already started".into())
+            }
+            Verb::Expect(condition, _) => {
+                let awaited = Awaited {
+                    condition,
+                    group: action.group,
+                };
+                let holds = awaited.holds(self, self.story.baseline());
+                (!holds).then(|| format!("{awaited} is not true"))
+            }
+            Verb::Never(condition, on) => {
+                let forbidden = Awaited {
+                    condition,
+                    group: action.group,
+                };
+                self.refusal_to_forbid(forbidden, on)
+            }
+            _ => self.refusal_to_damage(verb, group),
+        }
+    }
+
+    /// What a setting would contradict. A run that began with both would have been refused.
+    fn contradiction(&self, setting: Setting, value: u32) -> Option<String> {
+        let mut run = self.run.clone();
+        setting.write(value, &mut run);
+        let error = run.validate_values().err()?;
+        Some(format!("{} must be {}", error.what, error.expected))
+    }
+
+    fn refusal_to_ask(&self, client: ClientId, group: GroupId) -> Option<String> {
+        let asker = self.clients.get(usize::from(client.0))?.lane(group)?;
+        if asker.is_ready() {
+            return None;
+        }
+        Some(if asker.session().0 == 0 {
+            format!("C{client} has no session yet")
+        } else {
+            let request = asker.request();
+            format!("C{client} is still waiting for the reply to request #{request}")
+        })
     }
 }
 

@@ -1,0 +1,45 @@
+//! Folds actions, executed ops and replies into the run hash. Changing what is folded needs a new epoch.
+
+use std::fmt::Write as _;
+
+use super::Record;
+use crate::digest::checksum_bytes;
+use crate::trace::{Act, EventKind};
+use crate::vsr::events::note::Note;
+
+/// Room for the text of an act. Few take more, and dice act a great deal.
+const ACT_BYTES: usize = 64;
+
+impl Record {
+    /// The run hash.
+    #[must_use]
+    pub fn hash(&self) -> u64 {
+        self.hash.value()
+    }
+
+    /// Folds a word into the run hash.
+    pub fn fold(&mut self, word: u64) {
+        self.hash.fold(word);
+    }
+
+    pub(super) fn fold_event(&mut self, kind: &EventKind) {
+        match kind {
+            EventKind::Acted(act) => self.fold_act(act),
+            EventKind::Skipped(skipped) => self.fold_act(&skipped.act),
+            EventKind::Replied { reply, .. } => self.fold(reply.checksum.0),
+            EventKind::Noted {
+                replica,
+                note: Note::Executed { prepare, .. },
+                ..
+            } => self.fold(prepare.header.checksum.0 ^ u64::from(replica.0)),
+            _ => {}
+        }
+    }
+
+    /// The run hash takes acts as links spell them.
+    fn fold_act(&mut self, act: &Act) {
+        let mut text = String::with_capacity(ACT_BYTES);
+        write!(text, "{}", act.action).expect("a string takes any text");
+        self.hash.fold(checksum_bytes(text.as_bytes()).0);
+    }
+}

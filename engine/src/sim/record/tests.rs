@@ -1,0 +1,94 @@
+//! Violations become events, without affecting causes or the run hash.
+
+use super::*;
+use crate::ids::{GROUP_PARTITION_0, Op};
+use crate::machine::Genesis;
+use crate::oracle::{Bounds, Property, Replicas, Roster, Violation};
+use crate::trace::Class;
+use crate::vsr::events::note::Note;
+use crate::vsr::quorum::Quorums;
+use crate::workload::AuditorOptions;
+
+fn record() -> Record {
+    let roster = Roster {
+        replica_count: 3,
+        quorums: Quorums::of(3),
+        bounds: Bounds {
+            link: 64,
+            inbox: 64,
+            channel: 64,
+            pipeline: 8,
+            sessions: 8,
+        },
+    };
+    let auditors = Auditors::new(AuditorOptions {
+        sessions_max: 8,
+        retention: 128,
+        genesis: Genesis::default(),
+    });
+    Record::new(Recorder::default(), Oracles::new(roster), auditors)
+}
+
+fn broken() -> EventKind {
+    EventKind::Noted {
+        replica: ReplicaId(1),
+        group: GROUP_PARTITION_0,
+        note: Note::RuleBroken {
+            rule: "commits are contiguous",
+            op: Op(7),
+        },
+    }
+}
+
+#[test]
+fn a_violation_is_an_event_right_behind_the_one_that_showed_it() {
+    let mut record = record();
+    record.enter_tick(Tick(9));
+    record.push(broken());
+    record.push(EventKind::SessionLost {
+        group: GROUP_PARTITION_0,
+        client: crate::ids::ClientId(0),
+    });
+    let rows = record.recorder().rows(0, 10, 3);
+    let read: Vec<(Class, u64)> = rows.iter().map(|row| (row.class, row.number)).collect();
+    assert_eq!(
+        read,
+        [
+            (Class::Violation, 0),
+            (Class::Violation, 1),
+            (Class::Client, 2)
+        ]
+    );
+    assert!(
+        rows[1].text.starts_with("I0 assertions: "),
+        "{}",
+        rows[1].text
+    );
+    assert!(rows[1].big && rows[1].tick == Tick(9));
+    assert_eq!(record.recorder().marks(0, 10, 3).len(), 2);
+}
+
+#[test]
+fn a_violation_is_no_cause_and_in_no_hash() {
+    let mut record = record();
+    let number = record.push(broken());
+    assert_eq!(record.last_number(), number);
+    assert_eq!(record.hash(), RunHash::default().value());
+}
+
+#[test]
+fn what_is_found_outside_events_is_told_when_the_tick_is_over() {
+    let mut record = record();
+    record.oracles.report(Violation {
+        property: Property::Convergence,
+        tick: Tick(0),
+        group: GROUP_PARTITION_0,
+        op: None,
+        replicas: Replicas::NONE,
+        text: "it did not converge".to_owned(),
+    });
+    assert_eq!(record.recorder().next_number(), 0);
+    record.tell_violations();
+    record.tell_violations();
+    assert_eq!(record.recorder().next_number(), 1);
+}
