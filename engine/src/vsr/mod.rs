@@ -31,10 +31,12 @@ pub mod sync;
 mod tests;
 pub mod timeout;
 pub mod view_change;
+pub(crate) mod wire;
 
 #[cfg(test)]
 mod testing;
 
+pub use io::{Effect, Input, StateMachine};
 pub use recovery::{DamagedSlot, Recovered};
 pub use replica::{Context, Replica};
 pub use roster::Roster;

@@ -10,35 +10,35 @@ use crate::collections::VecMap;
 use crate::ids::{Checksum, ClientId, Op, RequestNumber};
 use crate::vsr::io::Malformed;
 use crate::vsr::message::Reply;
+use crate::vsr::wire::{Reader, Writer};
 
 impl Sessions {
     /// The table as bytes.
     #[must_use]
     pub fn encode(&self) -> Rc<[u8]> {
-        let mut out = Vec::new();
-        put(&mut out, self.digest);
+        let mut out = Writer::default().u64(self.digest);
         for (client, session) in self.sessions.iter() {
-            put(&mut out, u64::from(client.0));
-            put(&mut out, session.epoch.0);
-            put(&mut out, session.watermark.0);
-            put(&mut out, session.commit_last.0);
+            out = out
+                .u64(u64::from(client.0))
+                .u64(session.epoch.0)
+                .u64(session.watermark.0)
+                .u64(session.commit_last.0);
             let opened_by = &session.opened_by;
             // Two lengths in a word: sessions that nobody is named for cost nothing more.
-            put(
-                &mut out,
-                (opened_by.len() as u64) << 32 | session.replies.len() as u64,
-            );
-            out.extend_from_slice(opened_by);
+            out = out
+                .u64((opened_by.len() as u64) << 32 | session.replies.len() as u64)
+                .raw(opened_by);
             for (body, reply) in &session.replies {
-                put(&mut out, body.0);
-                put(&mut out, reply.request.0);
-                put(&mut out, reply.op.0);
-                put(&mut out, reply.checksum.0);
-                put(&mut out, reply.result.len() as u64);
-                out.extend_from_slice(&reply.result);
+                out = out
+                    .u64(body.0)
+                    .u64(reply.request.0)
+                    .u64(reply.op.0)
+                    .u64(reply.checksum.0)
+                    .u64(reply.result.len() as u64)
+                    .raw(&reply.result);
             }
         }
-        out.into()
+        out.finish()
     }
 
     /// The table that was written; of how many clients it may be stays as it is here.
@@ -46,11 +46,11 @@ impl Sessions {
     /// # Errors
     /// If the bytes are not exactly what [`Sessions::encode`] writes.
     pub fn decode(&self, bytes: &[u8]) -> Result<Self, Malformed> {
-        let mut input = Input(bytes);
-        let digest = input.word()?;
+        let mut input = Reader::new(bytes);
+        let digest = input.u64()?;
         let mut sessions = VecMap::new();
-        while !input.0.is_empty() {
-            let (client, session) = input.session()?;
+        while !input.is_empty() {
+            let (client, session) = read_session(&mut input)?;
             let ascends = sessions
                 .last_key_value()
                 .is_none_or(|(&last, _)| last < client);
@@ -67,60 +67,39 @@ impl Sessions {
     }
 }
 
-fn put(out: &mut Vec<u8>, word: u64) {
-    out.extend_from_slice(&word.to_le_bytes());
+fn read_session(input: &mut Reader<'_>) -> Result<(ClientId, Session), Malformed> {
+    let client = ClientId(u8::try_from(input.u64()?).map_err(|_| Malformed)?);
+    let mut session = Session {
+        epoch: Op(input.u64()?),
+        opened_by: Rc::from([]),
+        watermark: RequestNumber(input.u64()?),
+        commit_last: Op(input.u64()?),
+        replies: VecDeque::new(),
+    };
+    let lengths = input.u64()?;
+    let replies = lengths & u64::from(u32::MAX);
+    if replies > REPLIES_KEPT as u64 {
+        return Err(Malformed);
+    }
+    session.opened_by = read_bytes(input, lengths >> 32)?;
+    for _ in 0..replies {
+        let body = Checksum(input.u64()?);
+        let reply = Reply {
+            client,
+            session: session.epoch,
+            request: RequestNumber(input.u64()?),
+            op: Op(input.u64()?),
+            checksum: Checksum(input.u64()?),
+            result: input.u64().and_then(|length| read_bytes(input, length))?,
+        };
+        session.replies.push_back((body, Rc::new(reply)));
+    }
+    Ok((client, session))
 }
 
-struct Input<'a>(&'a [u8]);
-
-impl Input<'_> {
-    fn word(&mut self) -> Result<u64, Malformed> {
-        let (word, rest) = self.0.split_first_chunk::<8>().ok_or(Malformed)?;
-        self.0 = rest;
-        Ok(u64::from_le_bytes(*word))
-    }
-
-    fn bytes(&mut self) -> Result<Rc<[u8]>, Malformed> {
-        let length = self.word()?;
-        self.take(length)
-    }
-
-    fn take(&mut self, length: u64) -> Result<Rc<[u8]>, Malformed> {
-        let length = usize::try_from(length).map_err(|_| Malformed)?;
-        let (bytes, rest) = self.0.split_at_checked(length).ok_or(Malformed)?;
-        self.0 = rest;
-        Ok(Rc::from(bytes))
-    }
-
-    fn session(&mut self) -> Result<(ClientId, Session), Malformed> {
-        let client = ClientId(u8::try_from(self.word()?).map_err(|_| Malformed)?);
-        let mut session = Session {
-            epoch: Op(self.word()?),
-            opened_by: Rc::from([]),
-            watermark: RequestNumber(self.word()?),
-            commit_last: Op(self.word()?),
-            replies: VecDeque::new(),
-        };
-        let lengths = self.word()?;
-        let replies = lengths & u64::from(u32::MAX);
-        if replies > REPLIES_KEPT as u64 {
-            return Err(Malformed);
-        }
-        session.opened_by = self.take(lengths >> 32)?;
-        for _ in 0..replies {
-            let body = Checksum(self.word()?);
-            let reply = Reply {
-                client,
-                session: session.epoch,
-                request: RequestNumber(self.word()?),
-                op: Op(self.word()?),
-                checksum: Checksum(self.word()?),
-                result: self.bytes()?,
-            };
-            session.replies.push_back((body, Rc::new(reply)));
-        }
-        Ok((client, session))
-    }
+fn read_bytes(input: &mut Reader<'_>, length: u64) -> Result<Rc<[u8]>, Malformed> {
+    let length = usize::try_from(length).map_err(|_| Malformed)?;
+    input.bytes(length).map(Rc::from)
 }
 
 #[cfg(test)]
