@@ -43,10 +43,10 @@ impl AsWritten {
         let mut session = Session::new(story.run.clone(), Recorder::default())?;
         let mut cards = Vec::new();
         while cards.len() < story.cards.len() && session.cursor().tick < Tick(TICKS_MAX) {
-            if session.simulator().story_stuck().is_some() || session.has_failed() {
+            if session.story_stuck().is_some() || session.has_failed() {
                 break;
             }
-            let done = session.simulator().story_done();
+            let done = session.story_done();
             let left = story.cards[cards.len()..].iter();
             let come = left.take_while(|card| card.after_actions <= done).count();
             cards.extend(std::iter::repeat_n(session.cursor().tick, come));

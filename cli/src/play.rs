@@ -3,13 +3,13 @@
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::time::{Duration, Instant};
 
+use engine::Totals;
 use engine::digest::mix;
 use engine::error::InputError;
 use engine::frame::{ViolationFrame, violations};
 use engine::hunt::{Storm, Storming, Strategy};
 use engine::run::{MutationState, Session, VerdictKind};
 use engine::scenario::{Cursor, Run, decode};
-use engine::sim::record::Totals;
 use engine::trace::{Recorder, Recording};
 use engine::vsr::message::MessageKind;
 
@@ -165,10 +165,7 @@ fn outcome(session: &Session, began: Instant) -> Outcome {
             .iter()
             .map(|check| (check.id, check.compared))
             .collect(),
-        coverage: {
-            let record = session.simulator().world().record.borrow();
-            Coverage::of(&record.auditors.coverage())
-        },
+        coverage: Coverage::of(&session.coverage()),
         mutations,
         verdict: verdict.kind,
         explanation: verdict.text,

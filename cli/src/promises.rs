@@ -45,10 +45,7 @@ pub(crate) struct Found {
 impl Promises {
     /// Looks at what happened since the last call; the session must record everything, and keep a tick of it.
     pub(crate) fn watch(&mut self, session: &Session) {
-        let record = session.simulator().world().record.borrow();
-        let recorder = record.recorder();
-        let seen = usize::try_from(self.next.saturating_sub(recorder.first_kept()));
-        for event in recorder.events().iter().skip(seen.unwrap_or(usize::MAX)) {
+        for event in session.events_since(self.next) {
             self.next = event.number + 1;
             match &event.kind {
                 EventKind::Sent { frame, .. } => {
@@ -127,31 +124,15 @@ impl Promises {
 
 /// Ops between what a replica has executed and the end of its log.
 fn window(session: &Session, replica: ReplicaId, group: GroupId) -> u64 {
-    let group = session.simulator().group(replica, group);
-    group.map_or(0, |group| {
-        let replica = &group.borrow().replica;
-        replica
-            .log()
-            .head()
-            .0
-            .saturating_sub(replica.commit_min().0)
-    })
+    let state = session.replica_in(group, replica);
+    state.map_or(0, |state| state.head.0.saturating_sub(state.commit_min.0))
 }
 
 fn messages(session: &Session, group: GroupId) -> BTreeSet<Vec<u8>> {
-    let count = session.run().cluster.replicas;
-    let groups =
-        (0..count).filter_map(|replica| session.simulator().group(ReplicaId(replica), group));
-    let fullest = groups.max_by_key(|group| group.borrow().replica.commit_min());
-    let Some(fullest) = fullest else {
-        return BTreeSet::new();
-    };
-    let fullest = fullest.borrow();
-    let partition = fullest.machine.partition();
-    let messages = partition
-        .into_iter()
-        .flat_map(|partition| partition.messages());
-    messages.map(|(_, payload)| payload.to_vec()).collect()
+    let replicas = session.replicas_in(group);
+    let fullest = replicas.max_by_key(|replica| replica.commit_min);
+    let messages = fullest.map(|replica| session.stored_messages(group, replica.id));
+    messages.into_iter().flatten().collect()
 }
 
 fn payloads(body: &[u8]) -> impl Iterator<Item = &[u8]> {

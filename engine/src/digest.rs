@@ -1,4 +1,4 @@
-//! Checksums and running hashes. Must never know what is hashed.
+//! Checksums and running hashes.
 
 use crate::ids::Checksum;
 

@@ -1,17 +1,16 @@
-//! What people get wrong: one small error for every text or number that comes from outside.
-//! Bugs of ours are assertions, broken properties are violations; neither belongs here.
+//! The error for invalid input. Bugs are assertions or invariant violations instead.
 
 use thiserror::Error;
 
-/// Input from a person that cannot be used. Reads as one clear sentence.
+/// Invalid input: where it was, what was found and what was expected.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("{what}: {found}; expected {expected}")]
 pub struct InputError {
-    /// The key, flag or position that was wrong, in the person's own words.
+    /// The key, flag or position, as the user wrote it.
     pub what: String,
-    /// What stood there.
+    /// The invalid value.
     pub found: String,
-    /// What would have been right.
+    /// The valid values.
     pub expected: String,
 }
 

@@ -1,5 +1,5 @@
-//! Names of things: replicas, clients, groups, views, ops. Sized integers, so that native and wasm
-//! builds agree. Must never know what the things do.
+//! Ids of replicas, clients, groups, views, ops and ticks. They are fixed-width, so native and wasm builds
+//! agree.
 
 use std::fmt;
 
@@ -23,11 +23,11 @@ macro_rules! id {
 }
 
 id!(
-    /// A replica's place on the ring, 0 to n − 1.
+    /// A replica's index, from 0.
     ReplicaId(u8)
 );
 id!(
-    /// A client, 0 to 7.
+    /// A client's index, from 0.
     ClientId(u8)
 );
 id!(
@@ -35,17 +35,18 @@ id!(
     ShardId(u8)
 );
 id!(
-    /// A replicated log. The id is the metadata op that made the group, eight bits up, and the place
-    /// among the groups that this op made; it is never used again. Formatting a cluster counts as
-    /// op 0.
+    /// A consensus group, with its own log, views and primary.
+    ///
+    /// The low eight bits number the groups created by one metadata op, and the rest is that op. Formatting
+    /// counts as op 0. Ids are never reused.
     GroupId(u64)
 );
 id!(
-    /// A view of one group; its primary is `view mod n`.
+    /// A view number, like a term in Raft. The primary is the view modulo the replica count.
     View(u32)
 );
 id!(
-    /// A position in a group's log. Real ops count from 1; 0 is the root before the first.
+    /// A position in a group's log, from 1. Op 0 is the root of the hash chain.
     Op(u64)
 );
 id!(
@@ -99,7 +100,7 @@ impl Serialize for Checksum {
     }
 }
 
-/// The group that knows which others there are.
+/// The metadata group, which tracks the other groups.
 pub const GROUP_METADATA: GroupId = GroupId(0);
 /// The first partition that a cluster is formatted with.
 pub const GROUP_PARTITION_0: GroupId = GroupId(1);
@@ -127,7 +128,7 @@ impl Op {
         Self(self.0 + 1)
     }
 
-    /// The position before; the root has none and answers itself.
+    /// The previous position, saturating at 0.
     #[must_use]
     pub fn previous(self) -> Self {
         Self(self.0.saturating_sub(1))
@@ -157,6 +158,18 @@ pub enum Process {
     Replica(ReplicaId),
     /// A client.
     Client(ClientId),
+}
+
+impl From<ReplicaId> for Process {
+    fn from(replica: ReplicaId) -> Self {
+        Self::Replica(replica)
+    }
+}
+
+impl From<ClientId> for Process {
+    fn from(client: ClientId) -> Self {
+        Self::Client(client)
+    }
 }
 
 /// Most replicas in a cluster.

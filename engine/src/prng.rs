@@ -1,6 +1,7 @@
-//! Randomness: child seeds drawn from the Run's seed, and under each a small stream per consumer,
-//! named by purpose and key, so that what a click or a disabled feature does not touch keeps its
-//! luck. Must never draw a `usize` or use a standard float function: both differ between targets.
+//! The PRNG, with an independent stream per purpose and key.
+//!
+//! All streams derive from the run's seed, and an action or a disabled feature never shifts another
+//! consumer's draws. Never draw a `usize` or use `std`'s float functions: both differ between targets.
 
 use rand_xoshiro::rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::{SplitMix64, Xoshiro256PlusPlus};

@@ -1,4 +1,4 @@
-//! Sets of replicas and clients. Must never know what they are used for.
+//! Sets of replicas and clients.
 
 use std::fmt;
 

@@ -135,7 +135,7 @@ impl Playground {
     /// # Errors
     /// Only if serialization fails.
     pub fn catalog(&self) -> Result<JsValue, JsError> {
-        to_js(&engine::frame::catalog(self.session.simulator().values()))
+        to_js(&engine::frame::catalog(self.session.current_settings()))
     }
 
     /// A replica's disk in full: rings and copies of the superblock. Null if there is no such replica.
@@ -161,9 +161,7 @@ impl Playground {
     /// # Errors
     /// None that a person can cause.
     pub fn events(&self, from: f64, max: u32) -> Result<JsValue, JsError> {
-        let record = self.session.simulator().world().record.borrow();
-        let replicas = self.session.run().cluster.replicas;
-        to_js(&record.recorder().rows(number(from), max as usize, replicas))
+        to_js(&self.session.event_log(number(from), max as usize))
     }
 
     /// Rows that a timeline paints, from a number on, at most so many.
@@ -171,13 +169,7 @@ impl Playground {
     /// # Errors
     /// None that a person can cause.
     pub fn marks(&self, from: f64, max: u32) -> Result<JsValue, JsError> {
-        let record = self.session.simulator().world().record.borrow();
-        let replicas = self.session.run().cluster.replicas;
-        to_js(
-            &record
-                .recorder()
-                .marks(number(from), max as usize, replicas),
-        )
+        to_js(&self.session.timeline(number(from), max as usize))
     }
 
     /// What the run did, second by second, and the answers that took longest: `{seconds, slowest}`.
@@ -185,11 +177,9 @@ impl Playground {
     /// # Errors
     /// None that a person can cause.
     pub fn series(&self) -> Result<JsValue, JsError> {
-        let record = self.session.simulator().world().record.borrow();
-        let series = record.recorder().series();
         to_js(&Told {
-            seconds: series.seconds(),
-            slowest: series.slowest(),
+            seconds: self.session.stats_per_second(),
+            slowest: &self.session.slowest_replies(),
         })
     }
 
@@ -249,7 +239,7 @@ impl Playground {
     /// How many actions of the story are done.
     #[must_use]
     pub fn story_done(&self) -> usize {
-        self.session.simulator().story_done()
+        self.session.story_done()
     }
 
     /// The acts of the run as text, every one so far and planned.

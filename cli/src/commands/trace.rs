@@ -61,25 +61,17 @@ fn write_ticks(session: &mut Session, writer: &mut Writer, from: u64, to: u64) -
         if !out::text_is_read(&writer.advance(session, from)) {
             return false;
         }
-        let record = session.simulator().world().record.borrow();
-        let recorder = record.recorder();
         if session.cursor().tick.0 >= from {
-            let replicas = session.run().cluster.replicas;
-            let first = recorder
-                .events()
-                .partition_point(|event| event.number < next);
-            let events = recorder.events().range(first..);
-            let text: String = events
+            let text: String = session
+                .events_since(next)
                 .filter(|event| event.tick.0 >= from)
-                .map(|event| {
-                    writer.event(event, || recorder.rows(event.number, 1, replicas).remove(0))
-                })
+                .map(|event| writer.event(&event, || session.event_log(event.number, 1).remove(0)))
                 .collect();
             if !out::text_is_read(&text) {
                 return false;
             }
         }
-        next = recorder.next_number();
+        next = session.event_count();
     }
     true
 }
@@ -161,10 +153,10 @@ impl Writer {
         let Self::Perfetto { is_first, .. } = self else {
             return String::new();
         };
-        let places = (0..).map(ReplicaId).zip(session.simulator().places());
-        let down = places.filter(|(_, place)| !place.up);
-        let begun: Vec<_> = down
-            .map(|(replica, _)| Perfetto::down_already(replica, Tick(from)))
+        let replicas = (0..session.run().cluster.replicas).map(ReplicaId);
+        let begun: Vec<_> = replicas
+            .filter(|&replica| !session.is_up(replica))
+            .map(|replica| Perfetto::down_already(replica, Tick(from)))
             .collect();
         elements(&begun, is_first)
     }

@@ -1,13 +1,13 @@
 //! The full report of a run, as text and JSON.
 
+use engine::StallCounts;
+use engine::Totals;
 use engine::frame::ViolationFrame;
 use engine::hunt::Storm;
 use engine::ids::Tick;
 use engine::oracle::Violation;
 use engine::run::{MutationState, VerdictKind};
 use engine::scenario::{Action, Run, Setting, TimedAct, Verb, encode};
-use engine::sim::StallCounts;
-use engine::sim::record::Totals;
 use engine::vsr::login::LoginRefusal;
 use serde_json::{Map, Value, json};
 

@@ -3,12 +3,12 @@
 
 use std::io::IsTerminal as _;
 
+use engine::StallCounts;
+use engine::Totals;
 use engine::command::replay_command;
 use engine::frame::ViolationFrame;
 use engine::run::VerdictKind;
 use engine::scenario::{BUILT_IN, BuiltIn, Run, Setting};
-use engine::sim::StallCounts;
-use engine::sim::record::Totals;
 
 use crate::output::report::{hex, verdict_name};
 use crate::play::Outcome;

@@ -2,6 +2,8 @@
 //! its superblock, and which ops of a log it could not give back. Must never change anything, nor be
 //! asked by a replica.
 
+#![expect(missing_docs, reason = "fields are named as on the page")]
+
 use serde::Serialize;
 
 use crate::collections::VecSet;
@@ -38,10 +40,6 @@ pub struct Troubles {
 
 /// A disk in full.
 #[derive(Debug, Serialize)]
-#[expect(
-    missing_docs,
-    reason = "each name is the field's meaning, as on the page"
-)]
 pub struct DiskView {
     pub replica: ReplicaId,
     /// How many slots a ring has.

@@ -4,7 +4,7 @@ mod catalog;
 mod checkpointed;
 mod clients;
 mod data;
-mod disk;
+pub(crate) mod disk;
 mod groups;
 mod links;
 mod packets;
@@ -19,7 +19,10 @@ pub use disk::{DiskView, disk};
 pub use groups::{GroupFrame, Plane};
 pub use links::LinkFrame;
 pub use packets::{PACKET_STRIDE, packets};
-pub use replicas::ReplicaFrame;
+pub use replicas::{
+    AckFrame, ClockFrame, OpFrame, OpState, ReplicaFrame, ReplicaStatus, SessionFrame, TimerFrame,
+    TransferFrame,
+};
 pub use settings::{FaultsView, WorkloadView};
 pub use violations::{ViolationFrame, violations};
 pub use why::{Why, why_nothing_commits};

@@ -1,6 +1,8 @@
 //! Replicas as a page sees them: what each says of itself, or its disk where it is down. Must never change
 //! anything.
 
+#![expect(missing_docs, reason = "fields are named as on the page")]
+
 use serde::Serialize;
 
 use super::checkpointed::checkpointed_entries;
@@ -18,10 +20,6 @@ const OPS_SHOWN: u64 = 64;
 
 /// One replica.
 #[derive(Debug, Serialize)]
-#[expect(
-    missing_docs,
-    reason = "each name is the field's meaning, as on the page"
-)]
 pub struct ReplicaFrame {
     pub id: ReplicaId,
     pub up: bool,

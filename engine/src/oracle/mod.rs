@@ -1,4 +1,4 @@
-//! Invariant checkers, one per file. [`Property::CHECKED`] lists the invariants.
+//! Invariant checkers, one per file. [`Invariant::CHECKED`] lists the invariants.
 //!
 //! Checkers see every event in order, and a read-only view of the cluster once per tick. They run in
 //! amortised constant time, keep their state across crashes and continue after a violation. They must not
@@ -26,7 +26,9 @@ pub use liveness::active_faults::{Pace, Weather};
 pub use liveness::convergence::{Unconverged, converged};
 pub use liveness::stall::{DiskFacts, Slot, SlotFact, Stall, lost_body, undecidable};
 pub use loss::Loss;
-pub use property::{PROPERTIES, Property};
+#[doc(hidden)]
+pub use property::Property;
+pub use property::{Invariant, PROPERTIES};
 pub use safety::linearizability::{Operation, Searched, Sequential, search};
 pub use view::{Bounds, ClusterView, FullestLink, Logs, MemberView, Roster, Timers};
 pub use violation::{Book, Replicas, Violation};

@@ -1,4 +1,4 @@
-//! The properties that every run is held to: one row each. Must never know how a property is checked.
+//! The table of invariants: code, name and definition.
 
 use serde::{Serialize, Serializer};
 
@@ -6,21 +6,22 @@ use serde::{Serialize, Serializer};
 /// one plain sentence.
 macro_rules! properties {
     ($($code:ident $property:ident $name:literal $meaning:literal;)+) => {
-        /// The properties. Closed: readers match it whole.
+        /// The safety and liveness invariants that every run is checked against.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-        pub enum Property {
+        #[doc(alias = "Property")]
+        pub enum Invariant {
             $(#[doc = $meaning] $property,)+
         }
 
-        /// How many properties there are.
-        pub const PROPERTIES: usize = Property::CHECKED.len();
+        /// The number of invariants.
+        pub const PROPERTIES: usize = Invariant::CHECKED.len();
 
-        impl Property {
-            /// All of them, in the order of their codes.
+        impl Invariant {
+            /// Every invariant, in order of code.
             pub const CHECKED: [Self; [$(stringify!($code)),+].len()] = [$(Self::$property),+];
 
             $(
-                /// The property of this code, as tests name it that `workload-fuzz test` prints.
+                /// The invariant with this code.
                 pub const $code: Self = Self::$property;
             )+
 
@@ -36,7 +37,7 @@ macro_rules! properties {
                 match self { $(Self::$property => $name,)+ }
             }
 
-            /// What it demands, in one plain sentence.
+            /// What it requires, in one sentence.
             #[must_use]
             pub fn meaning(self) -> &'static str {
                 match self { $(Self::$property => $meaning,)+ }
@@ -90,14 +91,17 @@ properties! {
         "A healthy primary that is connected to a healthy quorum is not deposed.";
 }
 
-impl Serialize for Property {
+// The released name.
+pub use Invariant as Property;
+
+impl Serialize for Invariant {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(self.id())
     }
 }
 
-impl Property {
-    /// Whether a client notices when it is broken: its write is gone, was done twice, or it read what is over.
+impl Invariant {
+    /// Whether a client can observe a violation: a lost write, a duplicate write or a stale read.
     #[must_use]
     pub fn is_felt(self) -> bool {
         matches!(
@@ -113,7 +117,7 @@ mod tests {
 
     #[test]
     fn every_property_has_its_place_for_a_code() {
-        for (place, property) in Property::CHECKED.into_iter().enumerate() {
+        for (place, property) in Invariant::CHECKED.into_iter().enumerate() {
             assert_eq!(property as usize, place);
             assert_eq!(property.id(), format!("I{place}"));
             assert!(property.meaning().ends_with('.'));

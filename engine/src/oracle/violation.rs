@@ -7,7 +7,7 @@ use serde::{Serialize, Serializer};
 
 use super::explain::causes::Causes;
 use super::explain::request_owners::People;
-use super::property::{PROPERTIES, Property};
+use super::property::{Invariant, PROPERTIES};
 use crate::ids::{GroupId, Op, ReplicaId, TICK_MICROS, Tick};
 use crate::process_set::members;
 use crate::trace::Violated;
@@ -104,25 +104,38 @@ impl std::fmt::Display for Replicas {
     }
 }
 
-/// A property that did not hold, and where.
+/// A violation of an invariant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Violation {
-    /// Which property.
-    pub property: Property,
-    /// When it was seen.
+    /// The invariant.
+    pub property: Invariant,
+    /// When it was detected.
     pub tick: Tick,
-    /// In which group.
+    /// The consensus group.
     pub group: GroupId,
-    /// The op it is about, where it is about one.
+    /// The affected op, if there is one.
     pub op: Option<Op>,
-    /// The replicas concerned.
+    /// The replicas involved.
     pub replicas: Replicas,
-    /// One sentence in plain words.
+    /// A description.
     pub text: String,
 }
 
+impl std::fmt::Display for Violation {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let (name, id) = (self.property.name(), self.property.id());
+        write!(
+            f,
+            "{name} ({id}) violated at tick {}: {}",
+            self.tick, self.text
+        )
+    }
+}
+
+impl std::error::Error for Violation {}
+
 impl Violation {
-    /// What the event log says of it.
+    /// The payload of its event.
     #[must_use]
     pub fn told(&self) -> Violated {
         let alone = self.replicas.count() == 1;
@@ -176,18 +189,18 @@ impl Book {
 
     /// How often a property was found broken.
     #[must_use]
-    pub fn found(&self, property: Property) -> u64 {
+    pub fn found(&self, property: Invariant) -> u64 {
         self.found[property as usize]
     }
 
     /// Writes down that a property was put to the test so often.
-    pub fn count(&mut self, property: Property, times: u64) {
+    pub fn count(&mut self, property: Invariant, times: u64) {
         self.compared[property as usize] += times;
     }
 
     /// How often a property was put to the test: a zero makes a green run vacuous.
     #[must_use]
-    pub fn compared(&self, property: Property) -> u64 {
+    pub fn compared(&self, property: Invariant) -> u64 {
         self.compared[property as usize]
     }
 }
@@ -203,7 +216,7 @@ pub(super) struct Report<'a> {
 }
 
 impl Report<'_> {
-    pub(super) fn compared(&mut self, property: Property) {
+    pub(super) fn compared(&mut self, property: Invariant) {
         self.book.count(property, 1);
     }
 
@@ -211,7 +224,7 @@ impl Report<'_> {
     /// do not. What made the difference, and the full stop, come after the words by themselves.
     pub(super) fn violated(
         &mut self,
-        property: Property,
+        property: Invariant,
         op: Option<Op>,
         replicas: Replicas,
         text: String,
@@ -262,7 +275,7 @@ mod tests {
         for op in 0..40 {
             book.report(
                 Violation {
-                    property: Property::EqualState,
+                    property: Invariant::EqualState,
                     tick: Tick(op),
                     group: GroupId(1),
                     op: Some(Op(op)),
@@ -273,7 +286,7 @@ mod tests {
             );
         }
         assert_eq!(book.kept().len(), 16);
-        assert_eq!(book.found(Property::EqualState), 40);
+        assert_eq!(book.found(Invariant::EqualState), 40);
         assert_eq!(book.kept()[15].op, Some(Op(15)));
         assert_eq!(book.words().len(), 16);
         assert_eq!(&*book.words()[15], "15");
@@ -296,7 +309,7 @@ mod tests {
     #[test]
     fn an_event_names_the_replica_where_it_is_one_alone() {
         let mut violation = Violation {
-            property: Property::Durability,
+            property: Invariant::Durability,
             tick: Tick(731),
             group: GroupId(1),
             op: Some(Op(7)),

@@ -1,6 +1,8 @@
 //! End-to-end tests of determinism, stop conditions, actions and verdicts.
 
 use super::*;
+use crate::ids::{GROUP_PARTITION_0, Tick};
+use crate::oracle::Property;
 use crate::testing::{
     assert_converges, assert_verdict, converged, ended, hashes, played, refusals, session,
 };

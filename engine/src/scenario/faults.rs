@@ -11,7 +11,7 @@ use super::suggest;
 use crate::ids::ReplicaId;
 use crate::prng::{Purpose, Rng};
 
-/// A named set of network faults. Crashes are chosen apart from it.
+/// A preset of random faults. Only the swarm profiles include crashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Profile {
@@ -21,10 +21,10 @@ pub enum Profile {
     Light,
     /// Loss, long delays, partitions of any size, clogs.
     Heavy,
-    /// Everything drawn from the seed: cluster, network, crashes, load, knobs. What it draws is frozen,
-    /// since links name it.
+    /// Draws the cluster size, faults, load and timeouts from the seed. The draws are frozen, because URLs
+    /// depend on them.
     Swarm,
-    /// The same, and what runs learned since: disks that fail, few sessions.
+    /// Like `swarm`, and also draws disk I/O errors and small session tables.
     #[serde(rename = "swarm-2")]
     Swarm2,
     /// Like `swarm-2`, and also draws ordered links and corrupt snapshots and superblocks.

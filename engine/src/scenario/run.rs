@@ -60,10 +60,10 @@ impl Story {
     }
 }
 
-/// A run as data.
+/// Everything that determines a simulation: seed, settings and actions. A share URL encodes one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
-    /// The epoch of the build that made it; another one may play it differently.
+    /// The engine version that created it. Another epoch may execute it differently.
     pub epoch: u32,
     /// All randomness comes from here.
     pub seed: u64,
@@ -71,9 +71,9 @@ pub struct Run {
     pub values: Values,
     /// The prepared script.
     pub story: Story,
-    /// What the person did, by tick; of one tick in the order it was done.
+    /// The user's actions, ordered by tick.
     pub acts: Vec<TimedAct>,
-    /// Where to go on opening.
+    /// The position to seek to when it is opened.
     pub at: Option<Cursor>,
     /// The run hash at `at`, as its author saw it.
     pub expected_hash: Option<u64>,
@@ -110,8 +110,8 @@ impl DerefMut for Run {
 }
 
 impl Run {
-    /// Takes on a profile: its network values, or with `swarm` everything that the seed draws, so
-    /// the seed and the story must be set before, and single values after.
+    /// Applies a fault profile. A swarm profile draws every setting from the seed, so set the seed and story
+    /// before this, and individual settings after.
     pub fn set_profile(&mut self, profile: Profile) {
         if profile.is_drawn() {
             let (cluster, plane) = (self.cluster, self.workload.plane);
@@ -127,8 +127,8 @@ impl Run {
         }
     }
 
-    /// With `swarm`, brings drawn values in line with those given in place of others: to be called
-    /// once all are given.
+    /// Adjusts the settings that a swarm profile drew so that they do not conflict with explicit ones. Call
+    /// it last.
     pub fn reconcile(&mut self) {
         if self.faults.profile.is_drawn() {
             let mut drawn = self.clone();
@@ -137,17 +137,16 @@ impl Run {
         }
     }
 
-    /// Adds an act behind those of the same tick.
+    /// Adds an action after any others at the same tick.
     pub fn add_act(&mut self, act: TimedAct) {
         let place = self.acts.partition_point(|other| other.tick <= act.tick);
         self.acts.insert(place, act);
     }
 
-    /// Checks what no single value shows: sizes, values that contradict each other, actions on
-    /// processes that this cluster does not have.
+    /// Checks sizes, settings, and the replicas and clients that actions name.
     ///
     /// # Errors
-    /// The first thing that is wrong, named by its key or action.
+    /// The first problem, with its key or action.
     pub fn validate(&self) -> Result<(), InputError> {
         self.validate_sizes()?;
         self.validate_values()?;

@@ -50,7 +50,7 @@ macro_rules! settings {
         $setting:ident $key:literal $($field:ident).+: $form:ident $(($($bound:expr),+))? $([$($mark:ident),+])?
         $meaning:literal;
     )+) => {
-        /// A value of a run. The order is that of links.
+        /// A fault rate, timeout or limit. Probabilities are in ppm.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
         #[serde(rename_all = "kebab-case")]
         pub enum Setting {
@@ -270,7 +270,7 @@ impl Setting {
         !self.marks().contains(&Mark::AtStart)
     }
 
-    /// Whether its dice inject faults that a script has acts for.
+    /// Whether it injects random faults that can also be written as actions.
     #[must_use]
     pub fn injects_faults(self) -> bool {
         self.marks().contains(&Mark::Injects)
@@ -305,11 +305,11 @@ impl Setting {
         }
     }
 
-    /// Reads what somebody gave as `what`, a flag or a field. Of a probability finer than a link can hold
-    /// it takes the nearest; [`Self::rounded`] says so.
+    /// Parses a value in URL syntax. `what` names the input in errors. Probabilities are rounded to whole
+    /// ppm; see [`Self::rounded`].
     ///
     /// # Errors
-    /// If the text is no value of this setting.
+    /// If the text is not a valid value for this setting.
     pub fn value_from_text(self, what: &str, text: &str) -> Result<u32, InputError> {
         let value = match self.form() {
             Form::Rate => Rate::parse(text).map(|rate| rate.per_million),
@@ -318,7 +318,7 @@ impl Setting {
         value.map_err(|problem| problem.at(what))
     }
 
-    /// What a probability was taken as that is finer than a link can hold; nothing for all others.
+    /// The rounded value, if the text is a probability finer than 1 ppm.
     #[must_use]
     pub fn rounded(self, text: &str) -> Option<String> {
         let rate = Rate::parse(text).ok()?;

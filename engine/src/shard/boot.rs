@@ -26,6 +26,10 @@ use crate::vsr::mutation::{Mutation, Rules};
 use crate::vsr::sync::snapshot::Snapshot;
 use crate::vsr::{Context, DamagedSlot, Recovered, Replica, Roster};
 
+// A path of an earlier release.
+#[doc(hidden)]
+pub use super::start::{boot_and_run, start_pumps};
+
 /// What a replica boots with.
 pub struct Boot<B: MessageBus> {
     /// Whose part it is in the metadata group; in the others it is the same but for the group.

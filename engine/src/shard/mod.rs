@@ -3,6 +3,7 @@
 
 pub mod boot;
 pub mod bus;
+mod compat;
 pub mod front;
 mod gate;
 mod group;

@@ -18,8 +18,7 @@ pub struct Event {
     pub number: u64,
     /// The tick it happened in.
     pub tick: Tick,
-    /// The number of the step inside the tick it belongs to, the n of `at=1234.n`; zero for what
-    /// belongs to the tick as a whole, as packets sent at its end do.
+    /// The step within the tick, the n of `at=1234.n`. Zero for events at the end of the tick, such as sends.
     pub step: u32,
     /// What happened.
     pub kind: EventKind,
@@ -83,7 +82,7 @@ pub struct Skipped {
 }
 
 impl EventKind {
-    /// The group it belongs to; nothing where it is about all of them.
+    /// The event's consensus group, or `None` if it affects all groups.
     #[must_use]
     pub fn group(&self) -> Option<GroupId> {
         match self {
@@ -103,10 +102,10 @@ impl EventKind {
     }
 }
 
-/// What happened. Closed: readers match it whole. Many thousands are kept, so what is large and rare stands apart.
+/// The kinds of [`Event`], with their details.
 #[derive(Clone, Debug)]
 pub enum EventKind {
-    /// A frame entered a link.
+    /// A packet entered a network link.
     Sent {
         /// The frame.
         frame: Rc<Frame>,
@@ -116,10 +115,10 @@ pub enum EventKind {
         due: Tick,
         /// The event that caused it.
         cause: u64,
-        /// Whether the network made it out of another packet: its sender said nothing anew.
+        /// Whether it is a duplicate made by the network.
         copy: bool,
     },
-    /// A packet ended.
+    /// A packet was delivered or dropped.
     Ended {
         /// Sender.
         from: Process,
@@ -134,48 +133,48 @@ pub enum EventKind {
         /// What became of it.
         fate: Fate,
     },
-    /// A replica's note, with its reason.
+    /// A replica took a protocol step, such as executing an op or starting a view.
     Noted {
-        /// Whose.
+        /// The replica.
         replica: ReplicaId,
         /// In which group.
         group: GroupId,
-        /// What.
+        /// The step, with its reason.
         note: Note,
     },
-    /// Something was done to the world.
+    /// An action or a random fault was applied.
     Acted(Box<Act>),
-    /// Something could not be done.
+    /// An action was impossible when it came due.
     Skipped(Box<Skipped>),
-    /// A replica went down; everything not durable is lost.
+    /// A replica lost power, and with it everything that was not durable.
     Crashed {
-        /// Which.
+        /// The replica.
         replica: ReplicaId,
-        /// Writes that were under way or not synced, and are gone.
+        /// Writes lost because they were in flight or not fsynced.
         writes_lost: u32,
-        /// Places on its disk where such a write left something unreadable.
+        /// Blocks left unreadable by torn writes.
         writes_torn: u32,
     },
-    /// A replica ended its process, with the power on: its memory is gone, and what it had written the
-    /// disk keeps, but for what a failed sync made it forget.
+    /// A replica's process exited without power loss. Its disk keeps completed writes, except those that a
+    /// failed fsync dropped.
     Stopped {
-        /// Which.
+        /// The replica.
         replica: ReplicaId,
-        /// Writes that were under way or forgotten, and are gone.
+        /// Writes that were in flight or dropped.
         writes_lost: u32,
         /// How long its supervisor waits before it starts it again.
         wait_ticks: u64,
     },
     /// A replica begins to boot.
     Restarted {
-        /// Which.
+        /// The replica.
         replica: ReplicaId,
-        /// Its new life.
+        /// Its new incarnation.
         incarnation: Incarnation,
     },
     /// A client sent a request (again).
     Requested {
-        /// Who.
+        /// The client.
         client: ClientId,
         /// In which group.
         group: GroupId,
@@ -183,7 +182,7 @@ pub enum EventKind {
         to: ReplicaId,
         /// Session epoch; zero for a register.
         session: Op,
-        /// Number.
+        /// The request number.
         request: RequestNumber,
         /// Sends before this one.
         attempts: u32,
@@ -192,7 +191,7 @@ pub enum EventKind {
     },
     /// A client accepted a reply: from here on the op must never be lost.
     Replied {
-        /// Who.
+        /// The client.
         client: ClientId,
         /// Of which group.
         group: GroupId,
@@ -205,13 +204,12 @@ pub enum EventKind {
     },
     /// A client's session is gone.
     SessionLost {
-        /// Whose.
+        /// The client.
         client: ClientId,
         /// In which group.
         group: GroupId,
     },
-    /// A property did not hold. It stands right behind the event that showed it, and is no part of
-    /// what happened: no hash folds it.
+    /// An invariant was violated. This follows the event that revealed it, and is not part of the run hash.
     Violated(Box<Violated>),
 }
 

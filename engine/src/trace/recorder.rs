@@ -10,16 +10,16 @@ use super::series::Series;
 use super::text::{Context, Row, describe};
 use crate::ids::Tick;
 
-/// What is kept for reading; events are numbered all the same.
+/// Which events a simulation retains. It does not affect event numbers or invariant checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Recording {
     /// Every event.
     Everything,
-    /// All but packets: what was decided and done.
+    /// Everything except packets.
     NotesOnly,
-    /// No event: for sweeps.
+    /// No events. This is the fastest.
     Nothing,
-    /// What was done to the world, and nothing else: for hunts.
+    /// Only actions and injected faults.
     ActsOnly,
 }
 

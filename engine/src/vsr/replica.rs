@@ -30,9 +30,10 @@ use crate::vsr::sync::state_server::StateServer;
 use crate::vsr::sync::state_transfer::Transfer;
 use crate::vsr::timeout::{Timer, Timers};
 
-/// What a handler may use besides the state: time, the state machine, and where effects go.
+/// What a replica needs from its caller to handle an input: the time, the state machine and a buffer for
+/// effects.
 pub struct Context<'a> {
-    /// Ticks since the world began: what timers count. It goes on while a replica is paused.
+    /// Monotonic time in ticks, which drives timeouts. It keeps advancing while a replica is paused.
     pub now_ticks: u64,
     /// Virtual time at this replica, in microseconds.
     pub now_micros: u64,
@@ -52,7 +53,7 @@ impl Context<'_> {
     }
 }
 
-/// One replica's part in one group.
+/// The protocol state of one replica in one consensus group.
 pub struct Replica {
     pub(super) roster: Roster,
     pub(super) quorums: Quorums,

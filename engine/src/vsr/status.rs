@@ -2,18 +2,18 @@
 
 use serde::Serialize;
 
-/// The status of a replica in a group (protocol section 1).
+/// A replica's protocol status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Status {
-    /// Takes part in its view.
+    /// Processing requests as the primary or a backup.
     Normal,
-    /// Between views, with a vote given.
+    /// Electing the primary of a new view.
     ViewChange,
-    /// Restarted; asks who leads.
+    /// Restarted, and looking for the current primary.
     Recovering,
-    /// Restarted, and damage has made the head unknown; asks who leads.
+    /// Recovering, and disk damage has made the head of its log uncertain.
     RecoveringHead,
-    /// Its disk was wiped: it neither votes nor acks until others have given it their log.
+    /// Its disk was wiped. It neither votes nor acks until it has copied the log from its peers.
     Rebuilding,
 }

@@ -22,3 +22,7 @@ pub use generator::{Drawn, Generator, Load};
 pub use ops::Known;
 pub use ops::logins::DrawnLogin;
 pub use outcome::{Coverage, Outcome};
+
+// A path of an earlier release.
+#[doc(hidden)]
+pub use crate::scenario::Plane;

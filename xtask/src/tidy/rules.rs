@@ -30,7 +30,7 @@ const ENGINE_ROOMS: [&str; 20] = [
     "engine/src/workload",
     "engine/src/sim",
     "engine/src/gates.rs",
-    "engine/src/run.rs",
+    "engine/src/run",
     "engine/src/frame",
     "engine/src/hunt",
     "engine/src/command",

@@ -8,11 +8,11 @@ use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use engine::Totals;
 use engine::error::InputError;
 use engine::hunt::Storm;
 use engine::run::VerdictKind;
 use engine::scenario::{EPOCH, Run};
-use engine::sim::record::Totals;
 use indicatif::{ProgressBar, ProgressStyle};
 use rayon::iter::{ParallelBridge as _, ParallelIterator as _};
 use serde_json::json;

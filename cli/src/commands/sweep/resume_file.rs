@@ -8,10 +8,10 @@ use std::collections::BTreeSet;
 use std::fs::{File, OpenOptions, TryLockError};
 use std::io::{BufRead, BufReader, Read as _, Seek as _, SeekFrom, Write as _};
 
+use engine::Totals;
 use engine::error::InputError;
 use engine::run::{Gates, VerdictKind};
 use engine::scenario::commit_of_epoch;
-use engine::sim::record::Totals;
 use serde::{Deserialize, Serialize};
 
 use crate::files;

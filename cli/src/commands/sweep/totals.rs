@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use engine::Totals;
 use engine::oracle::Property;
 use engine::run::VerdictKind;
-use engine::sim::record::Totals;
 use serde_json::json;
 
 use crate::commands::sweep::resume_file::Row;

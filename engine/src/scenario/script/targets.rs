@@ -3,6 +3,7 @@
 
 use std::fmt;
 
+use crate::error::InputError;
 use crate::ids::{CLIENTS_MAX, ClientId, Op, Process, REPLICAS_MAX, ReplicaId};
 use crate::process_set::ProcessSet;
 use crate::scenario::problem::{Problem, number, shown};
@@ -154,7 +155,7 @@ impl fmt::Display for Part {
     }
 }
 
-/// Directed links: from each of one set to each of another. `0to12`, `c0to1`.
+/// A set of directed network links, from each sender to each receiver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Links {
     /// The senders.
@@ -164,7 +165,21 @@ pub struct Links {
 }
 
 impl Links {
-    /// The links, each once. Nobody has a link to itself, and clients have none between them.
+    /// The links from each of `from` to each of `to`. Use [`Process`] to mix replicas and clients on one side.
+    ///
+    /// # Errors
+    /// If an id is too high for any cluster.
+    pub fn new(
+        from: impl IntoIterator<Item: Into<Process>>,
+        to: impl IntoIterator<Item: Into<Process>>,
+    ) -> Result<Self, InputError> {
+        Ok(Self {
+            from: checked_set(from)?,
+            to: checked_set(to)?,
+        })
+    }
+
+    /// Each link once. There are no links from a process to itself or between clients.
     pub fn iter(self) -> impl Iterator<Item = (Process, Process)> {
         self.from.iter().flat_map(move |from| {
             self.to
@@ -191,6 +206,22 @@ impl Links {
         check_processes(self.from, cluster)?;
         check_processes(self.to, cluster)
     }
+}
+
+fn checked_set(
+    processes: impl IntoIterator<Item: Into<Process>>,
+) -> Result<ProcessSet, InputError> {
+    let largest = Cluster {
+        replicas: REPLICAS_MAX,
+        clients: CLIENTS_MAX,
+        partitions: 1,
+    };
+    let mut set = ProcessSet::default();
+    for process in processes.into_iter().map(Into::into) {
+        check_process(process, largest).map_err(|problem| problem.at("links"))?;
+        set.insert(process);
+    }
+    Ok(set)
 }
 
 fn is_link(from: Process, to: Process) -> bool {

@@ -42,7 +42,7 @@ macro_rules! verbs {
         $words:pat $(if $fits:expr)? => $verb:ident $(($($value:ident: $type:ty = $read:expr),+))?
         $(, $text:literal $(, $part:expr)*)?;
     )+) => {
-        /// One thing to do.
+        /// A fault to inject, a client request, or another change to a running cluster.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Verb {
             $($(#[$does])+ $verb $(($($type),+))?,)+
@@ -125,55 +125,55 @@ macro_rules! is_given {
 }
 
 verbs! {
-    /// Power off; what is not durable is lost.
+    /// Cuts a replica's power. Everything that is not durable is lost.
     "crash" ["crash.2"] "one replica"
     [at] => Crash(at: ReplicaId = parse_replica(at)?), ".{at}";
 
-    /// It boots from its disk.
+    /// Restarts a crashed replica from its disk.
     "restart" ["restart.2"] "one replica"
     [at] => Restart(at: ReplicaId = parse_replica(at)?), ".{at}";
 
-    /// A crashed replica is started as one of so many, whatever the cluster is.
+    /// Restarts a crashed replica with the given cluster size, which may be wrong.
     "boot" ["boot.2.5"] "a replica and the cluster size to start it with"
     [at, count] => Boot(at: ReplicaId = parse_replica(at)?, count: u8 = parse_count(at, count)?), ".{at}.{count}";
 
-    /// It stands still, keeps its memory, and what arrives waits.
+    /// Freezes a replica. It keeps its memory, and incoming messages queue.
     "pause" ["pause.1"] "one replica"
     [at] => Pause(at: ReplicaId = parse_replica(at)?), ".{at}";
 
-    /// It goes on.
+    /// Resumes a paused replica.
     "resume" ["resume.1"] "one replica"
     [at] => Resume(at: ReplicaId = parse_replica(at)?), ".{at}";
 
-    /// Nothing passes between the sides, both ways.
+    /// Creates a network partition: drops packets between two sides, in both directions.
     "cut" ["cut.01-2"] "two sides"
     [sides] => Cut(sides: Links = parse_sides(sides)?), ".{}-{}", sides.from, sides.to;
 
-    /// Nothing from the first side reaches the second; the other way stays.
+    /// Creates a one-way partition: drops packets from the first side to the second.
     "mute" ["mute.2-01"] "two sides"
     [sides] => Mute(sides: Links = parse_sides(sides)?), ".{}-{}", sides.from, sides.to;
 
-    /// Takes back cuts and mutes between the sides, both ways.
+    /// Removes partitions between two sides, in both directions.
     "join" ["join.01-2"] "two sides"
     [sides] => Join(sides: Links = parse_sides(sides)?), ".{}-{}", sides.from, sides.to;
 
-    /// What is due on these links waits so many ticks, or until healed if zero.
+    /// Queues the packets on these links for the given ticks, or until healed if zero.
     "clog" ["clog.0to2.200"] "links and ticks"
     [links, ticks] => Clog(links: Links = Links::parse(links)?, ticks: u32 = parse_ticks(ticks)?), ".{links}.{ticks}";
 
-    /// So many ticks on top of every delay; zero takes it back.
+    /// Adds the given ticks of latency to these links. Zero removes it.
     "delay" ["delay.0to2.30"] "links and ticks"
     [links, ticks] => Delay(links: Links = Links::parse(links)?, ticks: u32 = parse_ticks(ticks)?), ".{links}.{ticks}";
 
-    /// Every packet takes just so many ticks, whatever is drawn.
+    /// Gives these links a fixed latency, in ticks.
     "delay" ["delay.0to2.3.exact"] "links, ticks and exact, for a fixed latency"
     [links, ticks, "exact"] => DelayExactly(
         links: Links = Links::parse(links)?,
         ticks: u32 = number_u32(ticks, 1, ACTION_TICKS_MAX)?
     ), ".{links}.{ticks}.exact";
 
-    /// These kinds and no others are stopped there; `none` lifts it. Of one op alone: beside what else is
-    /// stopped.
+    /// Sets the message types that these links drop. An empty set clears the filter. With an op, adds a
+    /// filter for that op only.
     "filter" group ["filter.0to1.Prepare-Commit", "filter.0to1.Prepare.op5"]
     "links, message types and an optional op"
     [links, types, op @ ..] if op.len() <= 1 => Filter(
@@ -182,7 +182,7 @@ verbs! {
         op: Option<Op> = parse_op_of(types, kinds, op)?
     ), ".{links}.{}{}", kinds_text(kinds), of_op(op);
 
-    /// These kinds are parked there until released. `hold.0to1.Prepare.op5`: of one op alone.
+    /// Queues these message types until released, optionally for one op only.
     "hold" group ["hold.1to0.DoViewChange", "hold.0to1.Prepare.op5"]
     "links, message types and an optional op"
     [links, types, op @ ..] if op.len() <= 1 => Hold(
@@ -191,27 +191,27 @@ verbs! {
         op: Option<Op> = parse_op_of(types, kinds, op)?
     ), ".{links}.{}{}", kinds_text(kinds), of_op(op);
 
-    /// Parked packets of these links go on, and nothing is parked any more.
+    /// Releases held packets and stops holding.
     "release" ["release.1to0"] "links"
     [links] => Release(links: Links = Links::parse(links)?), ".{links}";
 
-    /// One packet in flight is lost.
+    /// Drops one packet in flight.
     "drop" ["drop.0to1.57"] "a link and a packet number"
     [link, number] => Drop(packet: PacketName = PacketName::parse(link, number)?), ".{packet}";
 
-    /// One packet in flight will arrive twice.
+    /// Duplicates one packet in flight.
     "dup" ["dup.0to1.57"] "a link and a packet number"
     [link, number] => Dup(packet: PacketName = PacketName::parse(link, number)?), ".{packet}";
 
-    /// One packet in flight arrives now.
+    /// Delivers one packet in flight now.
     "deliver" ["deliver.0to1.57"] "a link and a packet number"
     [link, number] => Deliver(packet: PacketName = PacketName::parse(link, number)?), ".{packet}";
 
-    /// Lifts all that the user set on links, and the standing partition and clogs.
+    /// Clears the user's network faults, and any current random partition and clogs.
     "heal" ["heal"] "no arguments"
     [] => Heal;
 
-    /// What a replica has on its disk of an op, prepare, header or both, rots.
+    /// Corrupts an op's prepare, header or both in a replica's WAL.
     "corrupt" group ["corrupt.1.op5.prepare"] "a replica, an op, and prepare, header or both"
     [at, op, part] => Corrupt(
         at: ReplicaId = parse_replica(at)?,
@@ -227,12 +227,11 @@ verbs! {
     "corrupt-superblock" group ["corrupt-superblock.1.0"] "a replica, and a superblock copy from 0 to 3"
     [at, copy] => CorruptSuperblock(at: ReplicaId = parse_replica(at)?, copy: u8 = parse_copy(copy)?), ".{at}.{copy}";
 
-    /// An op is gone from both rings of a disk, as if it had never been written.
+    /// Erases an op from a replica's WAL, as if it had never been written.
     "punch" group ["punch.1.op5"] "a replica and an op"
     [at, op] => Punch(at: ReplicaId = parse_replica(at)?, op: Op = parse_op(op)?), ".{at}.op{op}";
 
-    /// A disk has put the prepare of one op where that of another belongs; in its own place stands what stood
-    /// there before.
+    /// A misdirected write: the first op's prepare overwrites the second's, and its own slot reverts.
     "misdirect" group ["misdirect.1.op5.op6"] "a replica, an op, and the op whose slot it overwrites"
     [at, op, to] => Misdirect(
         at: ReplicaId = parse_replica(at)?,
@@ -240,48 +239,47 @@ verbs! {
         to: Op = parse_other_op(op, to)?
     ), ".{at}.op{op}.op{to}";
 
-    /// The next crash of a replica tears every write that is not on its disk by then.
+    /// Makes a replica's next crash tear every write that is not durable.
     "tear" ["tear.1"] "one replica"
     [at] => Tear(at: ReplicaId = parse_replica(at)?), ".{at}";
 
-    /// The whole disk of a crashed replica is erased, all groups.
+    /// Erases the whole disk of a crashed replica.
     "wipe" ["wipe.2"] "one replica"
     [at] => Wipe(at: ReplicaId = parse_replica(at)?), ".{at}";
 
-    /// A disk reports writes durable and loses them with a crash.
+    /// Sets whether a disk ignores fsync.
     "lie" ["lie.1", "lie.1.off"] "a replica, optionally followed by off"
     [at, off @ ..] if is_off(off) => Lie(at: ReplicaId = parse_replica(at)?, on: bool = off.is_empty()), ".{at}{}", or_off(on);
 
-    /// A disk takes so many times as long from now on; one takes it back.
+    /// Multiplies a disk's latency. A factor of 1 restores it.
     "slow" ["slow.1.20"] "a replica and a slowdown factor"
     [at, factor] => Slow(
         at: ReplicaId = parse_replica(at)?,
         factor: u32 = number_u32(factor, 1, SLOW_FACTOR_MAX)?
     ), ".{at}.{factor}";
 
-    /// The next sync of a disk fails; what it was to make durable is gone, and the disk says so once.
+    /// Makes a disk's next fsync fail and drop the writes that it covered.
     "fail-sync" ["fail-sync.1"] "one replica"
     [at] => FailSync(at: ReplicaId = parse_replica(at)?), ".{at}";
 
-    /// The next read of a disk fails.
+    /// Makes a disk's next read fail.
     "fail-read" ["fail-read.1"] "one replica"
     [at] => FailRead(at: ReplicaId = parse_replica(at)?), ".{at}";
 
-    /// A disk has no room for anything new.
+    /// Sets whether a disk is full.
     "fill" ["fill.1", "fill.1.off"] "a replica, optionally followed by off"
     [at, off @ ..] if is_off(off) => Fill(at: ReplicaId = parse_replica(at)?, on: bool = off.is_empty()), ".{at}{}", or_off(on);
 
-    /// `skew.1.m500`: from now on 1's clock is half a second behind; `skew.1.500.d20`: ahead, and gaining 20
-    /// millionths. It survives crashes; timers do not know it.
+    /// Sets the offset and drift of a replica's wall clock. They survive crashes and do not affect timers.
     "skew" ["skew.1.m500", "skew.1.500.d20"]
     "a replica, an offset in milliseconds (prefix m if negative) and an optional drift in ppm"
     [at, skew @ ..] if !skew.is_empty() => Skew(at: ReplicaId = parse_replica(at)?, skew: Skew = Skew::parse(skew)?), ".{at}.{skew}";
 
-    /// A client writes, at once or behind whatever it waits for and has queued.
+    /// A client queues a write behind its pending requests.
     "write" group ["write.c0.queued"] "a client and queued, to wait until it is idle"
     [client, "queued"] => Enqueue(client: ClientId = parse_client(client)?), ".c{client}.queued";
 
-    /// An idle client writes, to the replica it prefers or to this one.
+    /// An idle client sends a write, optionally to a specific replica.
     "write" group ["write.c0", "write.c0.to1"] "a client and an optional replica"
     [client, to @ ..] if to.len() <= 1 => Write(
         client: ClientId = parse_client(client)?,
@@ -299,27 +297,27 @@ verbs! {
     "read-back" group ["read-back.c0"] "one client"
     [client] => ReadBack(client: ClientId = parse_client(client)?), ".c{client}";
 
-    /// An idle client reads.
+    /// An idle client sends a read, optionally to a specific replica.
     "read" group ["read.c0", "read.c0.to1"] "a client and an optional replica"
     [client, to @ ..] if to.len() <= 1 => Read(
         client: ClientId = parse_client(client)?,
         to: Option<ReplicaId> = parse_target(to)?
     ), ".c{client}{}", to_replica(to);
 
-    /// An idle client asks the metadata group for one more partition of the first topic.
+    /// An idle client adds a partition to the first topic.
     "create" ["create.c0"] "one client"
     [client] => Create(client: ClientId = parse_client(client)?), ".c{client}";
 
-    /// An idle client asks for the last partition of the first topic to go.
+    /// An idle client deletes the last partition of the first topic.
     "delete" ["delete.c0"] "one client"
     [client] => Delete(client: ClientId = parse_client(client)?), ".c{client}";
 
-    /// Every client registers and makes so many writes; done when all are answered and every running replica
-    /// has executed them. Its next write is then its request number k + 1.
+    /// Every client registers and sends this many writes. Completes when all have replies and every running
+    /// replica has executed them.
     "warm" group ["warm.3"] "a number of writes"
     [writes] => Warm(writes: u32 = number_u32(writes, 1, 1_000)?), ".{writes}";
 
-    /// Chance per million and tick that an idle client asks; zero stops.
+    /// Sets the probability per tick, in ppm, that an idle client sends a request.
     "load" ["load.20000"] "a rate in ppm"
     [rate] => Load(rate: u32 = parse_rate(rate)?), ".{rate}";
 
@@ -330,22 +328,22 @@ verbs! {
         value: u32 = setting.parse_for_action(value)?
     ), ".{}.{}", setting.name(), setting.text_for_action(value);
 
-    /// The network values of a profile.
+    /// Switches to a profile's network faults.
     "profile" ["profile.heavy"] "none, light, heavy, swarm, swarm-2 or swarm-3"
     [profile] => Profile(profile: Profile = Profile::parse(profile)?), ".{}", profile.name();
 
-    /// A rule of the protocol is off at every replica, or in force again.
+    /// Disables a protocol rule on every replica (`true`) or restores it (`false`).
     "mutate" ["mutate.M03", "mutate.M03.off"] "a mutation, optionally followed by off"
     [mutation, off @ ..] if is_off(off) => Mutate(
         mutation: Mutation = parse_mutation(mutation)?,
         on: bool = off.is_empty()
     ), ".{}{}", mutation.name(), or_off(on);
 
-    /// All that is drawn from now on is drawn anew. Each number is another luck.
+    /// Reseeds all future random draws with a positive number.
     "luck" ["luck.5"] "a positive number to reseed with"
     [luck] => Luck(luck: u32 = number_u32(luck, 1, u32::MAX)?), ".{luck}";
 
-    /// The end phase; faults freeze, a core heals and must converge.
+    /// Starts the quiesce phase: fault injection stops, and a core of replicas is healed and must converge.
     "settle" ["settle"] "no arguments"
     [] => Settle;
 
@@ -353,7 +351,7 @@ verbs! {
     "end-story" ["end-story"] "no arguments"
     [] => EndStory;
 
-    /// The condition must come to hold within so many ticks, by default within five view-change waits.
+    /// In a story, requires a condition within the given ticks. The default is five view-change timeouts.
     "expect-" group ["expect-same-log", "expect-no-primary.0"]
     "a condition and an optional timeout in ticks"
     [condition, ticks @ ..] if ticks.len() <= 1 => Expect(
@@ -361,7 +359,7 @@ verbs! {
         ticks: Option<u32> = ticks.first().map(|ticks| parse_ticks(ticks)).transpose()?
     ), "{condition}{}", within(ticks);
 
-    /// From now on the condition must not come to hold, until that ends.
+    /// Forbids a condition from now on (`true`) or allows it again (`false`).
     "never-" group ["never-new-view", "never-new-view.off"] "a condition, optionally followed by off"
     [condition, off @ ..] if is_off(off) => Never(
         condition: Condition = Condition::parse(condition)?,
@@ -601,12 +599,12 @@ fn parse_setting(name: &str) -> Result<Setting, Problem> {
     Ok(setting)
 }
 
-/// A verb, and the group it is about where that matters: `write.c0`, `write.c0.g0`.
+/// A [`Verb`], optionally aimed at one consensus group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Action {
     /// What to do.
     pub verb: Verb,
-    /// In which group; where not given, the first partition, or all groups of a link.
+    /// The target group. `None` means the first topic partition, or every group for a network fault.
     pub group: Option<GroupName>,
 }
 
@@ -617,10 +615,10 @@ impl Action {
         Self { verb, group: None }
     }
 
-    /// Reads an action without its trigger, as a click or `Session::act` gives it.
+    /// Parses an action in script syntax, such as `crash.0`.
     ///
     /// # Errors
-    /// If it is no verb, or its arguments are none of the verb's.
+    /// If the verb is unknown or its arguments are invalid.
     pub fn from_text(text: &str) -> Result<Self, InputError> {
         Self::parse(text).map_err(|problem| problem.at(format!("action {}", shown(text))))
     }
@@ -656,6 +654,12 @@ impl Action {
 
     pub(crate) fn check(&self, cluster: Cluster) -> Result<(), Problem> {
         self.verb.check(cluster)
+    }
+}
+
+impl From<Verb> for Action {
+    fn from(verb: Verb) -> Self {
+        Self::of(verb)
     }
 }
 

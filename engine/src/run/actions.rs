@@ -1,0 +1,110 @@
+//! Adds actions to a running simulation. Each is also stored in its `Run`, so that the share URL replays it.
+
+use thiserror::Error;
+
+use super::Simulation;
+use crate::error::InputError;
+use crate::ids::Tick;
+use crate::scenario::{Action, Cluster, TimedAct, Verb, parse_acts};
+
+/// Why an action was not applied.
+#[derive(Clone, Debug, PartialEq, Eq, Error)]
+pub enum ActionError {
+    /// An argument is out of range, or names a replica or client that the cluster does not have.
+    #[error(transparent)]
+    Input(#[from] InputError),
+    /// The action is impossible in the current state, such as crashing a replica that is down.
+    #[error("Action rejected: {0}.")]
+    Refused(String),
+}
+
+/// # Applying actions
+impl Simulation {
+    /// Schedules a [`Verb`] or an [`Action`] for the next tick.
+    ///
+    /// It is validated against the current state, so call [`tick`](Self::tick) between actions that depend on
+    /// each other, such as crashing a replica and wiping its disk.
+    ///
+    /// # Errors
+    /// If an argument is invalid for this cluster, or the action is impossible now. The run is then unchanged.
+    pub fn apply(&mut self, action: impl Into<Action>) -> Result<TimedAct, ActionError> {
+        let action = validated(action.into(), self.run.cluster)?;
+        match self.simulator.refusal_next(action) {
+            Some(because) => Err(ActionError::Refused(because)),
+            None => Ok(self.add(action)),
+        }
+    }
+
+    /// Heals every link, disk and replica in the next tick, with actions that the URL records.
+    pub fn heal(&mut self) {
+        for verb in self.simulator.healing_verbs() {
+            self.add(Action::of(verb));
+        }
+    }
+
+    /// Like [`apply`](Self::apply), for an action in script syntax.
+    ///
+    /// # Errors
+    /// If the text is not a valid action for this cluster, or the action is impossible now.
+    pub fn press(&mut self, act: &str) -> Result<TimedAct, ActionError> {
+        self.apply(Action::from_text(act)?)
+    }
+
+    /// Schedules an action in script syntax, such as `crash.0`, for the next tick. If it is impossible then,
+    /// it is skipped.
+    ///
+    /// # Errors
+    /// If the text is not a valid action for this cluster.
+    pub fn act(&mut self, act: &str) -> Result<TimedAct, InputError> {
+        let action = Action::from_text(act)?;
+        action.validate(self.run.cluster)?;
+        Ok(self.add(action))
+    }
+
+    /// Replaces the actions after the current tick with those in a script, such as
+    /// `100.crash.0_400.restart.0`.
+    ///
+    /// # Errors
+    /// If the text is not a valid script for this cluster.
+    pub fn plan(&mut self, acts: &str) -> Result<(), InputError> {
+        let now = self.simulator.tick();
+        let planned = if acts.is_empty() {
+            Vec::new()
+        } else {
+            parse_acts("act", acts)?
+        };
+        for act in &planned {
+            act.action.validate(self.run.cluster)?;
+        }
+        self.run.acts.retain(|act| act.tick <= now);
+        for act in planned.into_iter().filter(|act| act.tick > now) {
+            self.run.add_act(act);
+        }
+        self.simulator.replace_acts(&self.run.acts);
+        Ok(())
+    }
+
+    /// Cancels all future actions, including the story's, and reseeds the run in the next tick.
+    pub fn leave_alone(&mut self, luck: u32) {
+        let now = self.simulator.tick();
+        self.run.acts.retain(|act| act.tick <= now);
+        self.simulator.replace_acts(&self.run.acts);
+        self.run.story = self.simulator.cut_story().clone();
+        self.add(Action::of(Verb::Luck(luck)));
+    }
+
+    pub(crate) fn add(&mut self, action: Action) -> TimedAct {
+        let tick = Tick(self.simulator.tick().0 + 1);
+        let act = TimedAct { tick, action };
+        self.run.add_act(act);
+        self.simulator.add_act(act);
+        act
+    }
+}
+
+/// The script parser owns the range of every argument. A round trip through it applies those limits to a typed
+/// action, and guarantees that the share URL can express it.
+pub(super) fn validated(action: Action, cluster: Cluster) -> Result<Action, InputError> {
+    action.validate(cluster)?;
+    Action::from_text(&action.to_string())
+}

@@ -1,0 +1,53 @@
+//! Reads the recorded events of a simulation, as typed values, text or statistics.
+
+use super::Simulation;
+use crate::trace::{Event, Row, SecondFrame, SlowReply};
+
+/// # Reading events
+impl Simulation {
+    /// The retained events, oldest first. [`Builder::recording`](super::Builder::recording) sets which are retained.
+    pub fn events(&self) -> impl DoubleEndedIterator<Item = Event> {
+        self.events_since(0)
+    }
+
+    /// The retained events numbered `first` or higher. Pass an earlier [`event_count`](Self::event_count) to get
+    /// only the new ones.
+    pub fn events_since(&self, first: u64) -> impl DoubleEndedIterator<Item = Event> {
+        let record = self.record();
+        let events = record.recorder().events();
+        let start = events.partition_point(|event| event.number < first);
+        (start..events.len()).map(|index| self.record().recorder().events()[index].clone())
+    }
+
+    /// The number of events so far, retained or not. It is also the next event's number.
+    #[must_use]
+    pub fn event_count(&self) -> u64 {
+        self.record().recorder().next_number()
+    }
+
+    /// Up to `max` retained events numbered `first` or higher, as printable rows of the event log.
+    #[must_use]
+    pub fn event_log(&self, first: u64, max: usize) -> Vec<Row> {
+        let replicas = self.run.cluster.replicas;
+        self.record().recorder().rows(first, max, replicas)
+    }
+
+    /// Like [`event_log`](Self::event_log), with only replies and major events such as crashes and view changes.
+    #[must_use]
+    pub fn timeline(&self, first: u64, max: usize) -> Vec<Row> {
+        let replicas = self.run.cluster.replicas;
+        self.record().recorder().marks(first, max, replicas)
+    }
+
+    /// Statistics for each simulated second, derived from the recorded events.
+    #[must_use]
+    pub fn stats_per_second(&self) -> Vec<SecondFrame> {
+        self.record().recorder().series().seconds()
+    }
+
+    /// The recorded replies with the highest latency.
+    #[must_use]
+    pub fn slowest_replies(&self) -> Vec<SlowReply> {
+        self.record().recorder().series().slowest().to_vec()
+    }
+}

@@ -1,0 +1,120 @@
+//! [`Simulation`], the entry point for the CLI, the page and library users.
+
+// Rustdoc lists the methods in the order of these modules.
+mod builder;
+
+mod time;
+
+mod actions;
+mod events;
+mod state;
+#[cfg(test)]
+mod tests;
+mod verdict;
+
+use std::cell::Ref;
+
+pub use crate::gates::Gates;
+pub use actions::ActionError;
+pub use builder::Builder;
+pub use state::{MutationState, ReplicaState};
+pub use verdict::{Verdict, VerdictKind};
+
+// The released names.
+#[doc(hidden)]
+pub use self::{ActionError as NotDone, Simulation as Session};
+
+use crate::ids::GroupId;
+use crate::scenario::{Run, TimedAct, encode};
+use crate::sim::Simulator;
+use crate::sim::record::Record;
+use crate::sim::runtime::executor::Livelock;
+use crate::workload::Histories;
+
+/// A running cluster with its clients, network, disks and invariant checkers.
+///
+/// Create one with [`Simulation::builder`]. Time passes only when you advance it, in ticks of 10 simulated
+/// milliseconds. Reading its state never changes the outcome. See the [crate documentation](crate) for
+/// examples.
+#[doc(alias = "Session")]
+pub struct Simulation {
+    run: Run,
+    simulator: Simulator,
+    gates: Gates,
+    fault: Option<Livelock>,
+    /// The selected group. It affects only queries.
+    shown: GroupId,
+}
+
+/// # Replay and fuzzing
+impl Simulation {
+    /// The share URL's fragment, without the `#`. It replays this run up to now, in the page or with
+    /// `workload-fuzz replay`.
+    #[must_use]
+    pub fn link(&self) -> String {
+        let run = Run {
+            at: Some(self.cursor()),
+            expected_hash: Some(self.hash()),
+            epoch: crate::scenario::EPOCH,
+            ..self.run.clone()
+        };
+        encode(&run)
+    }
+
+    /// The run as data: its seed, initial settings and every action.
+    #[must_use]
+    pub fn run(&self) -> &Run {
+        &self.run
+    }
+
+    /// A fingerprint of the run so far. It is the same on every platform.
+    #[must_use]
+    pub fn hash(&self) -> u64 {
+        self.record().hash()
+    }
+
+    /// A fingerprint of the order in which the executor polled tasks.
+    #[must_use]
+    pub fn schedule_hash(&self) -> u64 {
+        self.simulator.world().executor.schedule_hash()
+    }
+
+    /// Suppresses all random faults except `kept`, without changing any other random draw. Used for
+    /// shrinking.
+    pub fn mask_faults(&mut self, kept: &[TimedAct]) {
+        self.simulator.mask_faults(kept);
+    }
+
+    /// Sets the minimum activity below which the verdict is
+    /// [`VerdictKind::Vacuous`].
+    pub fn set_gates(&mut self, gates: Gates) {
+        self.gates = gates;
+    }
+
+    /// Starts recording client histories for the linearizability checker. Call it at tick 0.
+    /// [`Builder::build`] does so.
+    pub fn keep_histories(&mut self) {
+        let mut record = self.simulator.world().record.borrow_mut();
+        record.histories = Some(Histories::new(self.run.workload.retention));
+    }
+
+    /// Checks the recorded histories for linearizability, and stops recording them. Also audits the
+    /// durability of acknowledged ops, unless the quiesce phase just did.
+    pub fn search_histories(&mut self) {
+        if !self.is_settled() {
+            self.simulator.audit_durability();
+        }
+        let mut record = self.simulator.world().record.borrow_mut();
+        record.search_histories();
+    }
+
+    /// The simulator's internals. Prefer the other methods.
+    #[must_use]
+    pub fn simulator(&self) -> &Simulator {
+        &self.simulator
+    }
+
+    fn record(&self) -> Ref<'_, Record> {
+        self.simulator.world().record.borrow()
+    }
+}

@@ -1,0 +1,173 @@
+//! Advances a simulation by ticks, by steps or until a condition holds.
+
+use super::Simulation;
+use crate::ids::Tick;
+use crate::scenario::{Action, Awaited, Baseline, Cursor, Verb};
+use crate::sim::StopAt;
+use crate::trace::schedule::TickSchedule;
+
+/// # Advancing time
+impl Simulation {
+    /// The current tick.
+    #[must_use]
+    pub fn now(&self) -> Tick {
+        self.simulator.tick()
+    }
+
+    /// Advances by one tick.
+    pub fn tick(&mut self) {
+        self.advance_ticks(1);
+    }
+
+    /// Advances by whole ticks. A partly executed tick counts as the first.
+    pub fn advance_ticks(&mut self, ticks: u32) {
+        if ticks > 0 {
+            let begun = u64::from(!self.simulator.is_between_ticks());
+            let last = self.simulator.tick().0 + u64::from(ticks) - begun;
+            self.advance_to_end_of(Tick(last));
+        }
+    }
+
+    /// Advances until `condition` is true, for at most `ticks_max` ticks. Returns whether it became true.
+    ///
+    /// The condition is checked at once and after every tick.
+    #[must_use = "false means that the condition was never met"]
+    pub fn run_until(&mut self, ticks_max: u32, mut condition: impl FnMut(&Self) -> bool) -> bool {
+        for _ in 0..ticks_max {
+            if condition(self) {
+                return true;
+            }
+            if self.advance(StopAt::Tick).is_none() {
+                return false;
+            }
+        }
+        condition(self)
+    }
+
+    /// Like [`run_until`](Self::run_until) for a script condition, but first checked after one tick.
+    pub fn advance_until(&mut self, awaited: &Awaited, ticks_max: u32) -> bool {
+        let baseline = Baseline::of(&self.simulator);
+        for _ in 0..ticks_max {
+            if self.advance(StopAt::Tick).is_none() {
+                return false;
+            }
+            if awaited.holds(&self.simulator, &baseline) {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Advances by one step: a delivery, a disk completion, a timer that has an effect, or an action. Returns
+    /// false if there was none within `quiet_ticks_max` ticks.
+    pub fn advance_event(&mut self, quiet_ticks_max: u32) -> bool {
+        let mut quiet_ticks = 0;
+        loop {
+            match self.advance(StopAt::Event) {
+                None => return false,
+                Some(false) => return true,
+                Some(true) => {
+                    quiet_ticks += 1;
+                    if quiet_ticks >= quiet_ticks_max {
+                        return false;
+                    }
+                }
+            }
+        }
+    }
+
+    /// The current position: the tick, and the step within it.
+    #[must_use]
+    pub fn cursor(&self) -> Cursor {
+        let is_whole = self.simulator.is_between_ticks();
+        Cursor {
+            tick: self.simulator.tick(),
+            step: if is_whole { 0 } else { self.simulator.step() },
+        }
+    }
+
+    /// Advances to a position in the run. It cannot go backwards.
+    pub fn advance_to(&mut self, cursor: Cursor) {
+        let before = Tick(cursor.tick.0.saturating_sub(1));
+        let whole = if cursor.step == 0 {
+            cursor.tick
+        } else {
+            before
+        };
+        if !self.advance_to_end_of(whole) {
+            return;
+        }
+        for _ in 0..cursor.step {
+            if self.advance(StopAt::Event) != Some(false) {
+                return;
+            }
+        }
+    }
+
+    /// Like `advance_ticks(1)`, and returns that tick's schedule. Nothing if the engine has failed.
+    pub fn trace_tick(&mut self) -> Option<TickSchedule> {
+        let traced = self.simulator.trace_tick();
+        traced
+            .inspect_err(|&livelock| self.fault = Some(livelock))
+            .ok()
+    }
+
+    /// Runs the quiesce phase: fault injection stops, and a core of replicas is healed and must converge. If
+    /// a scheduled action disturbs the core, the phase starts again.
+    pub fn quiesce(&mut self) {
+        while !self.settle_for(u32::MAX) {}
+    }
+
+    /// The released name of [`quiesce`](Self::quiesce).
+    #[doc(hidden)]
+    pub fn settle(&mut self) {
+        self.quiesce();
+    }
+
+    /// Starts or continues the quiesce phase for at most `ticks` ticks. Returns whether it has finished.
+    pub fn settle_for(&mut self, ticks: u32) -> bool {
+        for _ in 0..ticks {
+            if self.is_settled() {
+                return true;
+            }
+            if self.simulator.settling().is_none() {
+                self.add(Action::of(Verb::Settle));
+            }
+            if self.advance(StopAt::Tick).is_none() {
+                return true;
+            }
+        }
+        self.is_settled()
+    }
+
+    pub(super) fn is_settled(&self) -> bool {
+        let settling = self.simulator.settling();
+        let next = Tick(self.simulator.tick().0 + 1);
+        settling.is_some_and(|settle| settle.outcome.is_some())
+            && !self.run.acts.iter().any(|act| act.tick == next)
+    }
+
+    /// Returns false if the simulator failed first.
+    fn advance_to_end_of(&mut self, last: Tick) -> bool {
+        loop {
+            self.simulator.pass_quiet_ticks(last);
+            if self.simulator.tick() >= last && self.simulator.is_between_ticks() {
+                return true;
+            }
+            if self.advance(StopAt::Tick).is_none() {
+                return false;
+            }
+        }
+    }
+
+    /// Whether a tick ended, or nothing where the engine has failed.
+    fn advance(&mut self, stop: StopAt) -> Option<bool> {
+        match self.simulator.advance(stop) {
+            Ok(ended) => Some(ended),
+            Err(livelock) => {
+                self.fault = Some(livelock);
+                None
+            }
+        }
+    }
+}

@@ -1,0 +1,186 @@
+//! Reports invariant violations and decides the verdict of a run.
+
+use serde::{Deserialize, Serialize};
+
+use super::Simulation;
+use crate::ids::GROUP_METADATA;
+use crate::oracle::{Check, Invariant, Replicas, Violation};
+use crate::sim::{Outcome, Settle};
+
+/// The outcome of a run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Verdict {
+    /// The category.
+    pub kind: VerdictKind,
+    /// The explanation.
+    pub text: String,
+}
+
+/// The categories of [`Verdict`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum VerdictKind {
+    /// No failure so far. The quiesce phase has not finished.
+    Running,
+    /// The cluster converged, and every invariant held.
+    Converged,
+    /// An invariant was violated.
+    Violation,
+    /// A liveness failure: the healed replicas should have converged and did not.
+    Stuck,
+    /// An expected stall: the replicas provably cannot converge. The text gives the reason.
+    Excused,
+    /// Too few ops committed for the checks to mean anything.
+    Vacuous,
+    /// A story's trigger or expectation was not met.
+    StoryStuck,
+    /// The simulator itself failed.
+    EngineFault,
+}
+
+impl VerdictKind {
+    /// Whether the run failed. Expected stalls and vacuous runs are not failures.
+    #[must_use]
+    pub fn is_failure(self) -> bool {
+        match self {
+            Self::Running | Self::Converged | Self::Excused | Self::Vacuous => false,
+            Self::Violation | Self::Stuck | Self::StoryStuck | Self::EngineFault => true,
+        }
+    }
+}
+
+/// # Checking invariants
+impl Simulation {
+    /// Succeeds if no invariant has been violated so far.
+    ///
+    /// The checkers run continuously. Convergence and the linearizability search also need
+    /// [`finish`](Self::finish).
+    ///
+    /// # Errors
+    /// The first violation. A livelock in the simulator counts as a failed assertion (I0).
+    pub fn check_invariants(&self) -> Result<(), Violation> {
+        if let Some(first) = self.record().oracles.violations().first() {
+            return Err(first.clone());
+        }
+        match self.fault {
+            None => Ok(()),
+            Some(livelock) => Err(Violation {
+                property: Invariant::BrokenRule,
+                tick: self.now(),
+                group: GROUP_METADATA,
+                op: None,
+                replicas: Replicas::NONE,
+                text: livelock.to_string(),
+            }),
+        }
+    }
+
+    /// Ends the run with the [quiesce phase](Self::quiesce) and the final checks, and returns the verdict.
+    ///
+    /// A simulation made with [`new`](Self::new) gets the linearizability search only after
+    /// [`keep_histories`](Self::keep_histories).
+    #[must_use = "the verdict may be a failure"]
+    pub fn finish(&mut self) -> Verdict {
+        self.quiesce();
+        self.search_histories();
+        self.verdict()
+    }
+
+    /// The violations found so far.
+    #[must_use]
+    pub fn violations(&self) -> Vec<Violation> {
+        let record = self.record();
+        record.oracles.violations().to_vec()
+    }
+
+    /// The status of each invariant, with how often it was checked.
+    #[must_use]
+    pub fn checks(&self) -> Vec<Check> {
+        self.record().oracles.checks()
+    }
+
+    /// Whether the simulator itself has failed with a livelock. Time then no longer advances.
+    #[must_use]
+    pub fn has_failed(&self) -> bool {
+        self.fault.is_some()
+    }
+
+    /// The verdict so far. [`finish`](Self::finish) gives the final one.
+    #[must_use]
+    pub fn verdict(&self) -> Verdict {
+        if let Some(livelock) = self.fault {
+            return verdict(VerdictKind::EngineFault, livelock.to_string());
+        }
+        // That a core did not converge is a property, too, and a verdict of its own.
+        let violations = self.violations();
+        let of_safety = violations
+            .iter()
+            .find(|it| it.property != Invariant::Convergence);
+        if let Some(violation) = of_safety {
+            let text = format!("{}: {}", violation.property.id(), violation.text);
+            return verdict(VerdictKind::Violation, text);
+        }
+        if let Some(stuck) = self.simulator.story_stuck() {
+            return verdict(VerdictKind::StoryStuck, stuck.to_string());
+        }
+        let settle = self.simulator.settling();
+        let Verdict { kind, text } = match settle.and_then(|settle| settle.outcome.as_ref()) {
+            None => self.judge_unsettled(),
+            Some(Outcome::Stuck(text)) => verdict(VerdictKind::Stuck, text.clone()),
+            Some(Outcome::Excused(text)) => verdict(VerdictKind::Excused, text.clone()),
+            Some(Outcome::Converged) => self.judge_vacuity(),
+        };
+        let notes = [
+            Some(text),
+            settle.and_then(Settle::stall_report),
+            self.simulator.loss_report(),
+        ];
+        let notes: Vec<String> = notes
+            .into_iter()
+            .flatten()
+            .filter(|it| !it.is_empty())
+            .collect();
+        verdict(kind, notes.join(". "))
+    }
+
+    /// A run that is not settled is held to nothing but what was asked for.
+    fn judge_unsettled(&self) -> Verdict {
+        match self.vacuity(false) {
+            Some(text) => verdict(VerdictKind::Vacuous, text),
+            None => verdict(VerdictKind::Running, String::new()),
+        }
+    }
+
+    fn vacuity(&self, is_settled: bool) -> Option<String> {
+        let record = self.record();
+        self.gates.lacking(&self.run, &record, is_settled)
+    }
+
+    /// A story that the end phase cut short shows nothing of what it is for.
+    fn judge_vacuity(&self) -> Verdict {
+        let (done, actions) = (self.simulator.story_done(), self.run.story.actions());
+        if let Some(next) = actions.get(done)
+            && !self.simulator.is_story_cancelled()
+        {
+            let text = format!(
+                "the quiesce phase started before action {} of {} ({next})",
+                done + 1,
+                actions.len()
+            );
+            return verdict(VerdictKind::StoryStuck, text);
+        }
+        if let Some(text) = self.vacuity(true) {
+            return verdict(VerdictKind::Vacuous, text);
+        }
+        let totals = self.totals();
+        let text = format!(
+            "ops committed: {}, compared across replicas: {}, replies: {}",
+            totals.commits, totals.ops_compared, totals.replies
+        );
+        verdict(VerdictKind::Converged, text)
+    }
+}
+
+fn verdict(kind: VerdictKind, text: String) -> Verdict {
+    Verdict { kind, text }
+}
