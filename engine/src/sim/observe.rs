@@ -55,45 +55,47 @@ impl Simulator {
     /// group's: its inboxes and channels count with the metadata group.
     fn refresh(&self, member: &mut MemberView) -> bool {
         let place = &self.places[usize::from(member.replica.0)];
-        let take_news = |group: &GroupHandle<SimBus>| {
+        let id = member.group;
+        // Views are large, so this updates in place and copies one only if it differs.
+        let update = |group: &GroupHandle<SimBus>| {
             let mut group = group.group().borrow_mut();
-            let has_changed = group.take_changed() || !member.up;
-            has_changed.then(|| running_member(member.replica, &group))
-        };
-        let news = place.host.look_at(member.group, take_news);
-        let is_as_before = (member.up, member.paused) == (place.up, place.paused);
-        if matches!(news, Some(None)) && is_as_before && member.group != GROUP_METADATA {
-            return false;
-        }
-        let mut now = match news {
-            Some(news) => MemberView {
-                up: place.up,
-                paused: place.paused,
-                ..news.unwrap_or(*member)
-            },
-            None => {
-                let known = place.known.get(&member.group).copied().unwrap_or_default();
-                MemberView {
-                    incarnation: known.incarnation,
-                    durable_view: known.view,
-                    durable_log_view: known.log_view,
-                    checkpoint: known.checkpoint,
-                    ..MemberView::down(member.replica, member.group)
-                }
+            if !group.take_changed() && member.up {
+                return assign(&mut member.up, &place.up)
+                    | assign(&mut member.paused, &place.paused);
             }
+            let mut now = running_member(member.replica, &group);
+            (now.up, now.paused) = (place.up, place.paused);
+            if now.up {
+                (now.inbox, now.inbox_high) = (member.inbox, member.inbox_high);
+                (now.between, now.between_high) = (member.between, member.between_high);
+            }
+            assign(member, &now)
         };
-        if now.up && now.group == GROUP_METADATA {
+        let Some(mut has_changed) = place.host.look_at(id, update) else {
+            let known = place.known.get(&id).copied().unwrap_or_default();
+            let now = MemberView {
+                incarnation: known.incarnation,
+                durable_view: known.view,
+                durable_log_view: known.log_view,
+                checkpoint: known.checkpoint,
+                ..MemberView::down(member.replica, id)
+            };
+            return assign(member, &now);
+        };
+        if member.up && id == GROUP_METADATA {
             let fill = place.mesh.take_fill();
-            now.inbox = count(fill.inbox);
-            now.between = count(fill.between);
-            now.inbox_high = over(fill.inbox_high, INBOX_FRAMES_MAX);
-            now.between_high = over(
-                fill.between_high,
-                self.run.shards.channel_frames_max as usize,
-            );
+            let channel_max = self.run.shards.channel_frames_max as usize;
+            has_changed |= assign(&mut member.inbox, &count(fill.inbox))
+                | assign(&mut member.between, &count(fill.between))
+                | assign(
+                    &mut member.inbox_high,
+                    &over(fill.inbox_high, INBOX_FRAMES_MAX),
+                )
+                | assign(
+                    &mut member.between_high,
+                    &over(fill.between_high, channel_max),
+                );
         }
-        let has_changed = *member != now;
-        *member = now;
         has_changed
     }
 
@@ -160,6 +162,16 @@ pub(crate) fn running_member(replica: ReplicaId, group: &Group) -> MemberView {
 /// How many there were, if that is more than fits.
 fn over(high: usize, max: usize) -> u32 {
     if high > max { count(high) } else { 0 }
+}
+
+/// Returns whether the value changed.
+#[inline]
+fn assign<T: Copy + PartialEq>(target: &mut T, value: &T) -> bool {
+    let differs = target != value;
+    if differs {
+        *target = *value;
+    }
+    differs
 }
 
 fn count(number: usize) -> u32 {

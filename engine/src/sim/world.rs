@@ -84,7 +84,12 @@ impl World {
 
     /// Frames a replica wants sent, in order; they leave its outbox.
     pub fn take_outgoing(&self, replica: ReplicaId) -> Vec<Outgoing> {
-        std::mem::take(&mut *self.outboxes[usize::from(replica.0)].borrow_mut())
+        let mut outbox = self.outboxes[usize::from(replica.0)].borrow_mut();
+        // An empty outbox keeps its buffer.
+        if outbox.is_empty() {
+            return Vec::new();
+        }
+        std::mem::take(&mut *outbox)
     }
 
     /// Whether a replica wants anything sent.

@@ -281,9 +281,10 @@ impl<P: Payload> Link<P> {
     }
 }
 
+#[inline]
 fn is_in<P: Payload>(kinds: &GroupKinds, packet: &Packet<P>) -> bool {
     let payload = &packet.payload;
-    kinds.contains(payload.kind(), payload.group(), payload.op())
+    !kinds.is_empty() && kinds.contains(payload.kind(), payload.group(), payload.op())
 }
 
 /// The first by drawn order among those that may go: its order and its place.

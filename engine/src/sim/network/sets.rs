@@ -98,13 +98,15 @@ impl LinkSet {
 
     /// Its members, ascending.
     pub(crate) fn iter(&self) -> impl Iterator<Item = usize> {
-        let words = (0..).zip(self.0);
-        words.flat_map(|(word, mut bits)| {
-            std::iter::from_fn(move || {
-                let place = (bits != 0).then(|| bits.trailing_zeros() as usize)?;
-                bits &= bits - 1;
-                Some(word * 64 + place)
-            })
+        let (mut word, mut bits) = (0, self.0[0]);
+        std::iter::from_fn(move || {
+            while bits == 0 {
+                word += 1;
+                bits = *self.0.get(word)?;
+            }
+            let place = bits.trailing_zeros() as usize;
+            bits &= bits - 1;
+            Some(word * 64 + place)
         })
     }
 

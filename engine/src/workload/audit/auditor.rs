@@ -147,6 +147,7 @@ impl Auditor {
 
     /// Whether an event tells an auditor anything.
     #[must_use]
+    #[inline]
     pub fn is_told_by(event: &EventKind) -> bool {
         match event {
             EventKind::Requested { attempts, .. } => *attempts == 0,

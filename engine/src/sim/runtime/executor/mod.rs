@@ -235,9 +235,12 @@ impl Executor {
         if state.polls_of_round >= POLLS_PER_ROUND_MAX {
             return Err(state.livelock());
         }
-        let id = state
-            .ready
-            .remove(choices.pick(ready, state.polls + 1) as usize);
+        let index = choices.pick(ready, state.polls + 1) as usize;
+        // The list is short, and `remove` would call out of wasm to move the rest.
+        for next in index + 1..state.ready.len() {
+            state.ready.swap(next - 1, next);
+        }
+        let id = state.ready.pop().expect("a task is ready");
         state.polls_of_round += 1;
         state.polls += 1;
         state.hash.fold(state.polls);
@@ -451,6 +454,7 @@ impl State {
         }
     }
 
+    #[inline]
     fn admit_one(&mut self, id: TaskId) {
         match owner_of(&self.slots, id) {
             Some(owner) if self.paused.contains(&owner) => self.parked.push(id),
