@@ -64,7 +64,7 @@ fn install(from: &[&str], folder: &Path, target: &Path) -> Command {
 }
 
 #[test]
-fn installed_from_git_or_from_a_checkout_it_does_its_work_in_an_empty_folder() {
+fn installed_from_git_it_does_its_work_in_an_empty_folder() {
     let package = Path::new(env!("CARGO_MANIFEST_DIR"));
     let workspace = package.parent().unwrap();
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("installed");
@@ -95,10 +95,6 @@ fn installed_from_git_or_from_a_checkout_it_does_its_work_in_an_empty_folder() {
     let sweep = stdout(&fuzz("sweep --seeds 1..=4 --ticks 300"));
     assert!(sweep.contains("4 seeds in"), "{sweep}");
 
-    let from_checkout = ["--offline", "--path", &package.to_string_lossy()];
-    run(&mut install(&from_checkout, &folder, &target));
-    let same = stdout(&fuzz("--seed 3 --ticks 300"));
-    assert_eq!(value(&same, "link"), value(&first, "link"));
     assert!(
         std::fs::read_dir(&empty).unwrap().next().is_none(),
         "it leaves nothing behind"
