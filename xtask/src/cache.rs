@@ -38,7 +38,7 @@ pub(crate) fn folder<E: From<Failure>>(
     Ok(place)
 }
 
-fn root() -> Result<PathBuf, Failure> {
+pub(crate) fn root() -> Result<PathBuf, Failure> {
     let set = |name: &str| {
         env::var_os(name)
             .filter(|value| !value.is_empty())

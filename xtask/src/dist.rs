@@ -47,7 +47,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
         fs::write(&index, with_address(&html, &address))
             .map_err(|error| files::unusable("write", &index, &error))?;
     }
-    epochs::publish_all(project, &project.dist())?;
+    epochs::publish_all(project, &project.dist(), epochs::Build::Release)?;
     println!("the site is in {}", project.dist().display());
     Ok(())
 }

@@ -26,6 +26,21 @@ struct Epoch {
     commit: String,
 }
 
+/// How an epoch's engine is compiled. Both builds give the same hashes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Build {
+    /// As it was released.
+    Release,
+    /// With little optimisation, for tests. A cached release build is used instead if there is one.
+    Quick,
+}
+
+const QUICK_PROFILE: [(&str, &str); 3] = [
+    ("CARGO_INCREMENTAL", "0"),
+    ("CARGO_PROFILE_WASM_LTO", "off"),
+    ("CARGO_PROFILE_WASM_OPT_LEVEL", "1"),
+];
+
 /// Why there is no build of an epoch.
 #[derive(Debug)]
 enum Missing {
@@ -51,9 +66,9 @@ fn released(project: &Project) -> Result<Vec<Epoch>, Failure> {
 
 /// Puts the builds of all earlier epochs under `dist/v/`, and prints a sentence for each that this copy of the source
 /// cannot make.
-pub(crate) fn publish_all(project: &Project, dist: &Path) -> Result<(), Failure> {
+pub(crate) fn publish_all(project: &Project, dist: &Path, kind: Build) -> Result<(), Failure> {
     for epoch in released(project)? {
-        match publish(project, &epoch, dist) {
+        match publish(project, &epoch, dist, kind) {
             Ok(()) => {}
             Err(Missing::History(sentence)) => eprintln!("skipped: {sentence}"),
             Err(Missing::Broken(failure)) => return Err(failure),
@@ -70,19 +85,22 @@ pub(crate) fn publish_one(project: &Project, number: u32) -> Result<(), Failure>
             "there is no page of epoch {number}: engine/epochs.txt names no commit for it"
         )));
     };
-    publish(project, epoch, &project.dist()).map_err(|missing| match missing {
+    publish(project, epoch, &project.dist(), Build::Release).map_err(|missing| match missing {
         Missing::History(sentence) => Failure::work(sentence),
         Missing::Broken(failure) => failure,
     })
 }
 
 /// Copies the site so that it is there whole or not at all.
-fn publish(project: &Project, epoch: &Epoch, dist: &Path) -> Result<(), Missing> {
-    let name = format!("{}-{}", epoch.number, epoch.commit);
+fn publish(project: &Project, epoch: &Epoch, dist: &Path, kind: Build) -> Result<(), Missing> {
+    let mut name = format!("{}-{}", epoch.number, epoch.commit);
     let is_site = |folder: &Path| folder.join("index.html").is_file();
+    if kind == Build::Quick && !is_site(&cache::root()?.join("epochs").join(&name)) {
+        name += "-quick";
+    }
     let site = cache::folder("epochs", &name, is_site, |source| {
         require_history(project, epoch)?;
-        Ok::<_, Missing>(build(project, epoch, source)?)
+        Ok::<_, Missing>(build(project, epoch, source, kind)?)
     })?;
     let folder = dist.join(EPOCHS);
     files::make(&folder)?;
@@ -94,12 +112,19 @@ fn publish(project: &Project, epoch: &Epoch, dist: &Path) -> Result<(), Missing>
 }
 
 /// Builds the site of `epoch` in the folder `source`, by the commands of that time, and returns where it is.
-fn build(project: &Project, epoch: &Epoch, source: &Path) -> Result<PathBuf, Failure> {
+fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result<PathBuf, Failure> {
     let number = epoch.number;
     program::export(project, &epoch.commit, source)?;
     eprintln!("epoch {number} is not cached: building it once into your cache folder");
     let mut command = cargo::elsewhere(source);
     command.args(["xtask", "dist"]);
+    // The dev profile builds only its xtask.
+    command.env("CARGO_PROFILE_DEV_OPT_LEVEL", "0");
+    if kind == Build::Quick {
+        command.envs(QUICK_PROFILE);
+        // Epochs share their dependencies. Their own crates are rebuilt, since exported files have new timestamps.
+        command.env("CARGO_TARGET_DIR", project.scratch().join("epochs"));
+    }
     // Its own file names its toolchain.
     command.env_remove("RUSTUP_TOOLCHAIN");
     // Epoch 1 builds with Trunk, which must not inherit the settings of a Trunk that called this.

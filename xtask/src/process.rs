@@ -72,6 +72,18 @@ pub(crate) fn run_reading(
     }
 }
 
+/// Runs `command` with both output streams in the file `log`. Returns the output, and whether the command succeeded.
+pub(crate) fn run_captured(
+    what: &str,
+    command: &mut Command,
+    log: &Path,
+) -> Result<(String, Result<(), Failure>), Failure> {
+    let file = create(log)?;
+    command.stderr(duplicate(&file, log)?).stdout(file);
+    let status = run(what, command.stdin(Stdio::null()));
+    Ok((tail(log, usize::MAX), status))
+}
+
 /// Runs a long `command` with its output in the file `log`, says now and then how far it is, and on failure shows the
 /// end of the log.
 pub(crate) fn run_logged(

@@ -44,6 +44,19 @@ impl Tally {
         }
     }
 
+    /// Parses the end of `output`, where a tally was displayed.
+    pub(crate) fn of_summary(output: &str) -> Option<Self> {
+        let mut lines = output.lines().rev();
+        let counts = lines.next()?.replace(',', ";");
+        let flaky = lines.next().and_then(|line| line.split_once(" flaky ("));
+        Some(Self {
+            passed: count_before(&counts, " passed")?,
+            failed: count_before(&counts, " failed")?,
+            skipped: count_before(&counts, " skipped")?,
+            flaky: flaky.map_or(Some(0), |(count, _)| count.parse().ok())?,
+        })
+    }
+
     /// Reads a line of `cargo test`: `test result: ok. 3 passed; 0 failed; ...`.
     pub(crate) fn of_cargo_line(line: &str) -> Option<Self> {
         let counts = line
@@ -166,5 +179,18 @@ mod tests {
         assert_eq!(Tally::of_node_line("# fail 2"), Some(Tally::new(0, 2)));
         assert_eq!(Tally::of_node_line("# duration_ms 7.5"), None);
         assert_eq!(Tally::of_node_line("# Subtest: pass 7"), None);
+    }
+
+    #[test]
+    fn a_displayed_tally_is_parsed_back() {
+        for flaky in [0, 4] {
+            let tally = Tally {
+                skipped: 3,
+                flaky,
+                ..Tally::new(1, 2)
+            };
+            assert_eq!(Tally::of_summary(&format!("output\n{tally}")), Some(tally));
+        }
+        assert_eq!(Tally::of_summary("Killed"), None);
     }
 }

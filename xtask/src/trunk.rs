@@ -37,7 +37,10 @@ pub(crate) fn hook(project: &Project, arguments: Arguments) -> Result<(), Failur
         return site::build_into(project, &ready, Profile::Debug, &stage);
     }
     site::build_into(project, &ready, Profile::Release, &stage)?;
-    epochs::publish_all(project, &stage)
+    // The test of this hook reuses the builds that `cargo xtask test` made.
+    let kind =
+        env::var_os("VSR_QUICK_EPOCHS").map_or(epochs::Build::Release, |_| epochs::Build::Quick);
+    epochs::publish_all(project, &stage, kind)
 }
 
 /// The folder of conda-forge's Trunk, if a conda installer is available. It saves minutes of compiling.

@@ -21,7 +21,7 @@ async function outputFolder(t) {
   const folder = await mkdtemp(join(tmpdir(), "vsr-trunk-"));
   t.after(() => rm(folder, { recursive: true, force: true }));
   // Trunk rejects NO_COLOR=1, the usual value.
-  return { folder, env: { ...process.env, NO_COLOR: "true", TRUNK_BUILD_DIST: folder } };
+  return { folder, env: { ...process.env, NO_COLOR: "true", TRUNK_BUILD_DIST: folder, VSR_QUICK_EPOCHS: "1" } };
 }
 
 async function verifyGoldenUrl(page, url) {

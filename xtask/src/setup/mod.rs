@@ -20,7 +20,7 @@ use std::thread::{self, ScopedJoinHandle};
 use std::time::{Duration, Instant};
 
 /// What a command needs beside a toolchain.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Needs {
     /// wasm-bindgen and the wasm target: to build the page.
     pub(crate) page_tools: bool,
@@ -62,14 +62,9 @@ pub(crate) struct Ready {
     wasm_bindgen: Option<PathBuf>,
     chromium: Option<PathBuf>,
     trunk: Option<PathBuf>,
-    took: Duration,
 }
 
 impl Ready {
-    pub(crate) fn took(&self) -> Duration {
-        self.took
-    }
-
     /// wasm-bindgen's command line in the version of the page's crate.
     pub(crate) fn wasm_bindgen(&self, project: &Project) -> Command {
         let found = self.wasm_bindgen.as_deref();
@@ -121,8 +116,9 @@ pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<Ready, Failure>
         let texts: Vec<String> = failures.iter().map(ToString::to_string).collect();
         return Err(Failure::work(texts.join("\n")));
     }
-    ready.took = started.elapsed();
-    eprintln!("set-up took {}", seconds(ready.took));
+    if started.elapsed() > Duration::from_secs(2) {
+        eprintln!("set-up took {}", seconds(started.elapsed()));
+    }
     Ok(ready)
 }
 

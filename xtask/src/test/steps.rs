@@ -1,14 +1,14 @@
-//! The steps of `test`, in order: what each needs, and how it runs and counts.
-//!
-//! A step must never depend on what another left behind, except for the page, which the step `build` makes.
+//! The steps of `test`: what each needs, how it runs and how its results are counted.
 
+use super::node_tests::{self, judge};
+use super::schedule::cores;
 use crate::cargo;
 use crate::counts;
 use crate::epochs;
 use crate::failure::Failure;
+use crate::files;
 use crate::golden;
-use crate::node_tests::{self, judge};
-use crate::process::{run, run_reading};
+use crate::process::{answer, run, run_reading};
 use crate::program;
 use crate::project::Project;
 use crate::setup::{Needs, Ready};
@@ -17,7 +17,6 @@ use crate::stories;
 use crate::tally::Tally;
 use crate::tidy;
 use std::process::Command;
-use std::thread;
 
 /// What a step did: its counts, and what went wrong if it could not be counted.
 pub(crate) type Outcome = Result<Tally, Failure>;
@@ -28,9 +27,28 @@ pub(crate) struct Step {
     /// Under which word its counts are shown.
     pub(crate) kind: &'static str,
     pub(crate) needs: Needs,
-    /// Whether it is lost when the page was not built.
-    pub(crate) needs_page: bool,
+    /// The steps whose output it uses.
+    inputs: &'static [&'static str],
+    /// Whether it waits for all earlier steps, so that it has the machine to itself.
+    pub(crate) runs_alone: bool,
     pub(crate) run: fn(&Project, &Ready) -> Outcome,
+}
+
+impl Step {
+    pub(crate) fn depends_on(&self, other: &Self) -> bool {
+        self.inputs.contains(&other.name) || (other.name == SETUP.name && self.needs != NOTHING)
+    }
+
+    const fn after(self, inputs: &'static [&'static str]) -> Self {
+        Self { inputs, ..self }
+    }
+
+    const fn alone(self) -> Self {
+        Self {
+            runs_alone: true,
+            ..self
+        }
+    }
 }
 
 const NOTHING: Needs = Needs {
@@ -52,22 +70,32 @@ const BROWSER_AND_TRUNK: Needs = Needs {
     ..BROWSER
 };
 
-pub(crate) const BUILD: &str = "build";
+/// Installs the tools of all chosen steps at once, which is all that it does.
+pub(crate) const SETUP: Step = step("set-up", "checks", NOTHING, |_, _| Ok(Tally::default()));
 
-/// In the order in which a mistake is cheapest to learn of.
-pub(crate) const STEPS: [Step; 12] = [
+/// The steps that the name `build` selects.
+pub(crate) const BUILD: &[&str] = &["site", "cli", "epochs"];
+
+/// In order of priority: quick checks for early feedback, then the long builds, then short steps that fill the gaps.
+/// `lints`, `docs` and `native` take the same cargo lock, so they are kept apart.
+pub(crate) const STEPS: [Step; 15] = [
     step("format", "checks", NOTHING, format),
-    step("lints", "checks", NOTHING, lints),
     step("tidy", "checks", NOTHING, tidy_rules),
+    step("lints", "checks", NOTHING, lints),
     step("types", "checks", NPM, types),
     step("weblint", "checks", NPM, web_lints),
+    step("cli", "checks", NOTHING, install_cli),
+    step("docs", "checks", NOTHING, docs),
+    step("site", "checks", Needs::PAGE, build_site),
     step("native", "native tests", NOTHING, native),
-    step(BUILD, "checks", Needs::PAGE, build),
-    step("script", "JavaScript tests", NPM, script),
-    on_page(step("stories", "stories", NPM, story_table)),
-    on_page(step("golden", "golden runs", BROWSER, golden_table)),
-    step("counts", "checks", NOTHING, count_instructions),
-    on_page(step("browser", "browser tests", BROWSER_AND_TRUNK, browser)),
+    step("epochs", "checks", Needs::PAGE, build_epochs),
+    step("script", "JavaScript tests", NPM, script).after(BUILD),
+    step("golden", "golden runs", BROWSER, golden_table).after(&["site", "cli"]),
+    step("stories", "stories", NPM, story_table).after(&["site", "cli"]),
+    step("counts", "checks", NOTHING, count_instructions).after(&["cli"]),
+    step("browser", "browser tests", BROWSER_AND_TRUNK, browser)
+        .after(BUILD)
+        .alone(),
 ];
 
 const fn step(
@@ -80,15 +108,9 @@ const fn step(
         name,
         kind,
         needs,
-        needs_page: false,
+        inputs: &[],
+        runs_alone: false,
         run,
-    }
-}
-
-const fn on_page(step: Step) -> Step {
-    Step {
-        needs_page: true,
-        ..step
     }
 }
 
@@ -111,6 +133,13 @@ fn lints(project: &Project, _: &Ready) -> Outcome {
         "warnings",
     ];
     run("clippy", cargo::here(project).args(arguments))?;
+    Ok(Tally::ONE_PASSED)
+}
+
+fn docs(project: &Project, _: &Ready) -> Outcome {
+    let mut command = cargo::here(project);
+    command.args(["doc", "--quiet", "--no-deps", "--package", "engine"]);
+    run("cargo doc", command.env("RUSTDOCFLAGS", "-D warnings"))?;
     Ok(Tally::ONE_PASSED)
 }
 
@@ -161,25 +190,54 @@ fn native(project: &Project, _: &Ready) -> Outcome {
     judge(outcome, tally)
 }
 
-/// Each module and program ends in one long link on one core, so that two are made at a time.
-fn build(project: &Project, ready: &Ready) -> Outcome {
-    thread::scope(|scope| {
-        let epochs = scope.spawn(|| epochs::publish_all(project, &project.dist()));
-        site::build(project, ready, Profile::Release)?;
-        // The steps after this one play it as well.
-        program::here(project)?;
-        let outcome = epochs.join();
-        outcome.unwrap_or_else(|_| Err(Failure::work("building earlier epochs panicked")))
-    })?;
+fn build_site(project: &Project, ready: &Ready) -> Outcome {
+    site::build(project, ready, Profile::Release)?;
+    Ok(Tally::ONE_PASSED)
+}
+
+fn build_epochs(project: &Project, _: &Ready) -> Outcome {
+    epochs::publish_all(project, &project.dist(), epochs::Build::Quick)?;
+    Ok(Tally::ONE_PASSED)
+}
+
+/// Builds the release CLI for later steps, and checks `cargo install --path cli`, which reuses that build.
+fn install_cli(project: &Project, _: &Ready) -> Outcome {
+    let built = program::here(project)?;
+    let root = project.scratch().join("installed");
+    files::remove(&root)?;
+    let mut command = cargo::here(project);
+    command.args([
+        "install",
+        "--quiet",
+        "--locked",
+        "--offline",
+        "--path",
+        "cli",
+    ]);
+    run("cargo install", command.arg("--root").arg(&root))?;
+    let [expected, found] = [built, root.join("bin/workload-fuzz")].map(|program| {
+        let arguments = ["--seed", "3", "--ticks", "300"];
+        let output = answer(Command::new(program).args(arguments).current_dir(&root))?;
+        output
+            .lines()
+            .find(|line| line.starts_with("link"))
+            .map(str::to_owned)
+    });
+    if found.is_none() || found != expected {
+        return Err(Failure::work(format!(
+            "the installed workload-fuzz printed {found:?}, expected {expected:?}"
+        )));
+    }
     Ok(Tally::ONE_PASSED)
 }
 
 fn script(project: &Project, ready: &Ready) -> Outcome {
-    node_tests::run_below(project, ready, "web/test")
+    node_tests::run_below(project, ready, "web/test", cores())
 }
 
 fn browser(project: &Project, ready: &Ready) -> Outcome {
-    node_tests::run_below(project, ready, "web/e2e")
+    // A browser test spends part of its time waiting for frames and timers.
+    node_tests::run_below(project, ready, "web/e2e", (cores() + 1).min(8))
 }
 
 fn story_table(project: &Project, ready: &Ready) -> Outcome {
@@ -209,9 +267,14 @@ mod tests {
     use super::STEPS;
 
     #[test]
-    fn what_needs_the_page_comes_after_it_is_built() {
-        let built = STEPS.iter().position(|step| step.name == super::BUILD);
-        let first_on_page = STEPS.iter().position(|step| step.needs_page);
-        assert!(built < first_on_page);
+    fn every_input_is_an_earlier_step() {
+        for (index, step) in STEPS.iter().enumerate() {
+            for input in step.inputs {
+                assert!(
+                    STEPS[..index].iter().any(|earlier| earlier.name == *input),
+                    "{input}"
+                );
+            }
+        }
     }
 }

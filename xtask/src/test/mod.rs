@@ -1,0 +1,165 @@
+//! `test`: runs every check and test, several steps at a time, and ends with a report even if some fail.
+
+mod node_tests;
+mod report;
+mod schedule;
+mod steps;
+
+use crate::arguments::Arguments;
+use crate::failure::Failure;
+use crate::process::{run_captured, seconds};
+use crate::project::Project;
+use crate::setup::{self, Needs};
+use crate::tally::Tally;
+use report::Entry;
+use std::env;
+use std::process::Command;
+use std::sync::OnceLock;
+use std::time::Instant;
+use steps::{BUILD, Outcome, SETUP, STEPS, Step};
+
+pub(crate) const HELP: &str = "\
+cargo xtask test [STEP...]
+
+Installs missing tools (as root, also Chromium through apt), and runs these steps:
+
+  format   cargo fmt --check              native   cargo test
+  tidy     layering and conventions       epochs   build the sites of earlier epochs
+  lints    clippy, warnings denied        script   JavaScript tests in Node
+  docs     cargo doc, warnings denied     stories  each with its rules enabled and disabled
+  types    tsc over the JSDoc types       golden   golden hashes on every platform
+  weblint  Biome's recommended rules      counts   instruction counts against the recorded ones
+  site     build the site into dist/      browser  the page in Chromium
+  cli      build and install the CLI into target/
+
+Name steps to run only those; `build` means site, cli and epochs. script, stories, golden and browser
+test what was last built, so add build after a change.
+
+Steps run in parallel, and each prints its output when it ends. A failure stops only the steps that
+need its result. The last line is `N passed, N failed, N skipped`. A JavaScript test that passes only
+when retried alone is reported as flaky, and not counted as passed.";
+
+/// Runs one step on behalf of a parent process, which captures its output.
+const CHILD_FLAG: &str = "--child";
+
+pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
+    let is_child = arguments.flag(CHILD_FLAG);
+    let names = arguments.plain_words();
+    let steps = chosen(&names, &arguments)?;
+    arguments.finish()?;
+    if is_child {
+        println!("{}", counted(run_here(steps[0], project)));
+        return Ok(());
+    }
+    let started = Instant::now();
+    let entries = run_all(&steps, project, started);
+    report::print(&entries, started.elapsed())
+}
+
+fn chosen(names: &[String], arguments: &Arguments) -> Result<Vec<&'static Step>, Failure> {
+    let means = |name: &str, step: &Step| {
+        name == step.name || (name == "build" && BUILD.contains(&step.name))
+    };
+    for name in names {
+        if !STEPS.iter().any(|step| means(name, step)) {
+            return Err(arguments.refusal(&format!("unknown step `{name}`")));
+        }
+    }
+    let is_chosen = |step: &&Step| names.is_empty() || names.iter().any(|name| means(name, step));
+    Ok(STEPS.iter().filter(is_chosen).collect())
+}
+
+fn run_all(steps: &[&'static Step], project: &Project, started: Instant) -> Vec<Entry> {
+    let needs = steps
+        .iter()
+        .fold(Needs::default(), |needs, step| needs.and(step.needs));
+    let jobs: Vec<(&Step, OnceLock<Tally>)> = [&SETUP]
+        .iter()
+        .chain(steps)
+        .map(|&step| (step, OnceLock::new()))
+        .collect();
+    let run_step = |step: &Step| {
+        let has_failed =
+            |tally: &OnceLock<Tally>| tally.get().is_some_and(|tally| tally.failed > 0);
+        let broken = jobs
+            .iter()
+            .find(|(other, tally)| step.depends_on(other) && has_failed(tally));
+        if let Some((other, _)) = broken {
+            Err(Failure::work(format!(
+                "{} did not run, because {} failed",
+                step.name, other.name
+            )))
+        } else if step.name == SETUP.name {
+            setup::prepare(project, needs).map(|_| Tally::default())
+        } else if step.runs_alone || steps.len() == 1 {
+            println!("\n== {}", step.name);
+            run_here(step, project)
+        } else {
+            run_in_child(step, project)
+        }
+    };
+    // A release build ends in a long single-threaded link, which leaves room for other steps.
+    schedule::run(
+        &jobs,
+        schedule::cores().min(4),
+        |(step, _), (other, _)| step.runs_alone || step.depends_on(other),
+        |(step, result)| {
+            let start = started.elapsed();
+            let tally = *result.get_or_init(|| counted(run_step(step)));
+            let took = started.elapsed() - start;
+            Entry {
+                step,
+                tally,
+                start,
+                took,
+            }
+        },
+    )
+}
+
+fn run_here(step: &Step, project: &Project) -> Outcome {
+    (step.run)(project, &setup::prepare(project, step.needs)?)
+}
+
+/// A process of its own keeps the step's output in one piece.
+fn run_in_child(step: &Step, project: &Project) -> Outcome {
+    let name = step.name;
+    let log = project.scratch().join(format!("test-{name}.log"));
+    println!("-- {name} started, logging to {}", log.display());
+    let started = Instant::now();
+    let program = env::current_exe()
+        .map_err(|error| Failure::work(format!("cannot start {name}: {error}")))?;
+    let (output, status) = run_captured(
+        name,
+        Command::new(program).args(["test", CHILD_FLAG, name]),
+        &log,
+    )?;
+    println!("\n== {name} ({})\n{output}", seconds(started.elapsed()));
+    status?;
+    Tally::of_summary(&output).ok_or_else(|| Failure::work(format!("{name} reported no result")))
+}
+
+/// Prints a failure, and counts it as one failed test.
+fn counted(outcome: Outcome) -> Tally {
+    outcome.unwrap_or_else(|failure| {
+        println!("{failure}");
+        Tally::ONE_FAILED
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn steps_run_in_their_own_order_and_unknown_ones_are_refused() {
+        let arguments = Arguments::new("test", Vec::new());
+        let names = ["browser", "build", "format"].map(str::to_owned);
+        let steps = chosen(&names, &arguments).expect("all are steps");
+        assert_eq!(
+            steps.iter().map(|step| step.name).collect::<Vec<_>>(),
+            ["format", "cli", "site", "epochs", "browser"]
+        );
+        assert!(chosen(&["brwoser".to_owned()], &arguments).is_err());
+    }
+}

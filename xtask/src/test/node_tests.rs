@@ -1,0 +1,134 @@
+//! Runs JavaScript test files in parallel, slowest first, which Node's own runner cannot do. A file that fails is
+//! retried alone, to tell a flaky test from a broken one.
+
+use super::schedule;
+use crate::failure::Failure;
+use crate::files;
+use crate::process::{run_captured, seconds};
+use crate::project::Project;
+use crate::setup::Ready;
+use crate::tally::Tally;
+use std::cmp::Reverse;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::time::Instant;
+
+/// A page that hangs must end in a report. Node 20 gives this time to a file as a whole, and it must do for the slowest
+/// machine.
+const TIMEOUT_MS: u32 = 1_200_000;
+
+/// Files that take much longer than their size suggests.
+const SLOW: [&str; 8] = [
+    "access.test.mjs",
+    "access-states.test.mjs",
+    "embed/layout.test.mjs",
+    "embed/package.test.mjs",
+    "random-input.test.mjs",
+    "share/pictures.test.mjs",
+    "site/trunk.test.mjs",
+    "tools.test.mjs",
+];
+
+/// Runs every `*.test.mjs` below `folder`.
+pub(crate) fn run_below(
+    project: &Project,
+    ready: &Ready,
+    folder: &str,
+    workers: usize,
+) -> Result<Tally, Failure> {
+    let mut files = test_files(&project.root().join(folder))?;
+    if files.is_empty() {
+        return Err(Failure::work(format!("no test is in {folder}")));
+    }
+    files.sort_by_cached_key(|file| {
+        let is_slow = SLOW.iter().any(|name| file.ends_with(name));
+        Reverse((is_slow, fs::metadata(file).map_or(0, |found| found.len())))
+    });
+    let run = |file: &PathBuf| super::counted(run_file(project, ready, file));
+    let tallies = schedule::run(&files, workers, |_, _| false, run);
+    let mut total = Tally::default();
+    for (file, mut tally) in files.iter().zip(tallies) {
+        if tally.failed > 0 {
+            println!("\nretrying {} alone", file.display());
+            tally = tally.with_failures_of(run(file));
+        }
+        total += tally;
+    }
+    judge(Ok(()), total)
+}
+
+fn run_file(project: &Project, ready: &Ready, file: &Path) -> Result<Tally, Failure> {
+    let name = file.strip_prefix(project.root()).unwrap_or(file);
+    let [log, tap] = ["log", "tap"].map(|kind| project.scratch().join(name).with_extension(kind));
+    files::remove(&tap)?;
+    let mut command = ready.node(project);
+    // The spec report is printed, and the TAP report is counted.
+    command.args([
+        "--test",
+        "--test-reporter=spec",
+        "--test-reporter-destination=stdout",
+        "--test-reporter=tap",
+    ]);
+    command.arg(format!("--test-reporter-destination={}", tap.display()));
+    command.arg(format!("--test-timeout={TIMEOUT_MS}"));
+    let started = Instant::now();
+    let (output, status) = run_captured("node --test", command.arg(file), &log)?;
+    // After a pass, only Node's own totals follow.
+    let results = output.rsplit_once("ℹ tests ").filter(|_| status.is_ok());
+    let shown = results.map_or(output.as_str(), |(results, _)| results);
+    println!(
+        "{} ({})\n{shown}",
+        name.display(),
+        seconds(started.elapsed())
+    );
+    let mut tally = Tally::default();
+    for line in fs::read_to_string(&tap).unwrap_or_default().lines() {
+        tally += Tally::of_node_line(line).unwrap_or_default();
+    }
+    // One file may skip all its tests.
+    status.map_or_else(|failure| judge(Err(failure), tally), |()| Ok(tally))
+}
+
+/// A run that failed must show in its counts, and a run that counted nothing has tested nothing.
+pub(crate) fn judge(outcome: Result<(), Failure>, tally: Tally) -> Result<Tally, Failure> {
+    match outcome {
+        Err(failure) if tally.failed == 0 => Err(failure),
+        Ok(()) if tally.passed + tally.failed + tally.flaky == 0 => {
+            Err(Failure::work("no test ran"))
+        }
+        Ok(()) | Err(_) => Ok(tally),
+    }
+}
+
+fn test_files(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
+    let unreadable =
+        |error: std::io::Error| Failure::work(format!("cannot read {}: {error}", folder.display()));
+    if !folder.is_dir() {
+        return Ok(Vec::new());
+    }
+    let mut files = Vec::new();
+    for entry in fs::read_dir(folder).map_err(unreadable)? {
+        let path = entry.map_err(unreadable)?.path();
+        if path.is_dir() {
+            files.extend(test_files(&path)?);
+        } else if path.to_string_lossy().ends_with(".test.mjs") {
+            files.push(path);
+        }
+    }
+    files.sort();
+    Ok(files)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failed_run_without_a_failed_test_is_a_failure() {
+        let crashed = judge(Err(Failure::work("it crashed")), Tally::ONE_PASSED);
+        assert_eq!(crashed, Err(Failure::work("it crashed")));
+        let failed = judge(Err(Failure::work("a test failed")), Tally::ONE_FAILED);
+        assert_eq!(failed, Ok(Tally::ONE_FAILED));
+        assert!(judge(Ok(()), Tally::default()).is_err());
+    }
+}
