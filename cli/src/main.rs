@@ -12,6 +12,7 @@ mod play;
 mod promises;
 mod seeds;
 mod stop;
+mod story_input;
 mod target;
 
 use std::process::ExitCode;

@@ -172,9 +172,9 @@ pub(crate) struct TestArgs {
 /// `story`.
 #[derive(Args)]
 pub(crate) struct StoryArgs {
-    /// Built-in story ids such as a3, or story files (see docs/stories.md) [default: all built-in stories,
-    /// one row each]
-    #[arg(value_name = "NAME|FILE")]
+    /// Built-in story ids such as a3, story files (see docs/stories.md), share links of stories, or - for
+    /// standard input [default: all built-in stories, one row each]
+    #[arg(value_name = "NAME|FILE|URL")]
     pub(crate) names: Vec<String>,
     /// Rerun the file whenever it is saved
     #[arg(long, conflicts_with = "json")]

@@ -1,22 +1,20 @@
 //! Stories, built in or in files: has them played in both forms, and says to their author, by lines, what was
 //! not as written; or prints a row each. Must never know how a story is read.
 
-use std::fs::File;
-use std::io::Read as _;
 use std::thread::sleep;
 use std::time::{Duration, SystemTime};
 
 use engine::error::InputError;
 use engine::run::VerdictKind;
-use engine::scenario::{BUILT_IN, Card, STORY_BYTES_MAX, StoryProblem, Telling, text_from_bytes};
+use engine::scenario::{BUILT_IN, Card, StoryProblem, Telling};
 use serde_json::{Value, json};
 
 use crate::args::hunt::StoryArgs;
-use crate::files;
 use crate::forms::{AsWritten, End, WithoutRules};
 use crate::output::out;
 use crate::output::report::{hex, verdict_name};
 use crate::play::exit_code;
+use crate::story_input::{label, open, read_file};
 
 /// The exit code where a rule is out and nothing breaks.
 const NOT_SHOWN: u8 = 1;
@@ -49,6 +47,7 @@ pub(crate) fn run(arguments: &StoryArgs) -> Result<u8, InputError> {
     let mut worst = 0;
     for (place, name) in all.into_iter().enumerate() {
         let story = open(name)?;
+        let name = label(name);
         let code = if arguments.json || is_table {
             let row = Row::of(name, &story)?;
             out::line(if is_table {
@@ -74,13 +73,13 @@ fn watch(name: &str) -> Result<u8, InputError> {
         let now = changed(name);
         if now.is_some() && now != seen {
             // While an editor writes it, a file may be half there: the next look finds it whole.
-            if let Err(error) = read(name).and_then(|story| tell(name, &story)) {
+            if let Err(error) = read_file(name).and_then(|story| tell(name, &story)) {
                 out::note!("error: {error}");
             }
             out::line("\nwaiting for a change; press Ctrl-C to stop\n");
         } else if seen.is_none() {
             // Says what is wrong with a name that is none.
-            read(name)?;
+            read_file(name)?;
         }
         seen = now.or(seen);
         sleep(LOOK_AGAIN);
@@ -92,43 +91,15 @@ fn changed(name: &str) -> Option<(SystemTime, u64)> {
     Some((found.modified().ok()?, found.len()))
 }
 
-/// A file, or else a story that is built in.
-fn open(name: &str) -> Result<Telling, InputError> {
-    let built_in = BUILT_IN.iter().find(|story| story.name == name);
-    match built_in {
-        Some(story) if !std::path::Path::new(name).is_file() => Ok(story.telling()),
-        _ => read(name),
-    }
-}
-
-fn read(name: &str) -> Result<Telling, InputError> {
-    let wrong = |found: String| {
-        let names: Vec<&str> = BUILT_IN.iter().map(|story| story.name).collect();
-        let expected = format!("a story file, or one of {}", names.join(", "));
-        InputError::new(name, found, expected)
-    };
-    if files::size(name).map_err(&wrong)?.is_none() {
-        return Err(wrong("no such file".to_owned()));
-    }
-    let mut bytes = Vec::new();
-    // UTF-16 takes two bytes a letter.
-    let limit = u64::try_from(2 * STORY_BYTES_MAX).unwrap_or(u64::MAX) + 4;
-    let file = File::open(name).map_err(|error| wrong(error.to_string()))?;
-    let read = file.take(limit).read_to_end(&mut bytes);
-    read.map_err(|error| wrong(error.to_string()))?;
-    Telling::read(&text_from_bytes(&bytes)).map_err(|error| {
-        InputError::new(
-            format!("{name}: {}", error.what),
-            error.found,
-            error.expected,
-        )
-    })
-}
-
 // Told to its author.
 
 fn tell(name: &str, story: &Telling) -> Result<u8, InputError> {
-    out::line(format_args!("{}\n{}\n", story.title, story.hook));
+    let summary: Vec<_> = story
+        .hook
+        .lines()
+        .map(|text| with_urls(story, 0, text))
+        .collect();
+    out::line(format_args!("{}\n{}\n", story.title, summary.join("\n")));
     print_metadata(story);
     for problem in &story.problems {
         complain(name, problem);
@@ -205,9 +176,9 @@ fn complain(name: &str, problem: &StoryProblem) {
 }
 
 fn say_cards(story: &Telling, played: &AsWritten) {
-    for (card, tick) in story.cards.iter().zip(&played.cards) {
+    for (number, (card, tick)) in (1..).zip(story.cards.iter().zip(&played.cards)) {
         out::line(format_args!("tick {:>7}   {}", tick.0, card.title));
-        say_words(card);
+        say_words(story, number, card);
     }
     for card in &story.cards[played.cards.len()..] {
         out::line(format_args!(
@@ -217,8 +188,23 @@ fn say_cards(story: &Telling, played: &AsWritten) {
     }
 }
 
-fn say_words(card: &Card) {
+/// A paragraph of a card, with its links as `[label](url)`.
+fn with_urls(story: &Telling, card: usize, text: &str) -> String {
+    let Some(spans) = story.spans(card, text) else {
+        return text.to_owned();
+    };
+    spans
+        .iter()
+        .map(|span| match &span.url {
+            Some(url) if *url != span.text => format!("[{}]({url})", span.text),
+            _ => span.text.clone(),
+        })
+        .collect()
+}
+
+fn say_words(story: &Telling, number: usize, card: &Card) {
     for text in card.text.lines() {
+        let text = with_urls(story, number, text);
         out::line(format_args!("               {text}"));
     }
     for answer in &card.answers {

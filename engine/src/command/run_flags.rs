@@ -7,8 +7,8 @@ use crate::error::InputError;
 use crate::hunt::Storm;
 use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
 use crate::scenario::{
-    BUILT_IN, BuiltIn, MILLION, Profile, Run, Setting, mutations_from_text, shown, suggest,
-    whole_number, write_mutations,
+    MILLION, Profile, Run, Setting, StoryScript, mutations_from_text, shown, suggest, whole_number,
+    write_mutations,
 };
 use crate::vsr::mutation::Mutations;
 
@@ -256,15 +256,16 @@ fn replaced_by(flag: Flag) -> &'static [Setting] {
 }
 
 pub(super) fn story_run(name: &str) -> Result<Run, InputError> {
-    let story = BUILT_IN.iter().find(|story| story.name == name);
-    story.map(BuiltIn::run).ok_or_else(|| {
-        let names: Vec<_> = BUILT_IN.iter().map(|story| story.name).collect();
-        InputError::new(
-            "--story",
-            shown(name),
-            format!("one of {}", names.join(", ")),
-        )
-    })
+    StoryScript::find(name)
+        .map(StoryScript::run)
+        .ok_or_else(|| {
+            let names: Vec<_> = StoryScript::all().map(|story| story.name).collect();
+            InputError::new(
+                "--story",
+                shown(name),
+                format!("one of {}", names.join(", ")),
+            )
+        })
 }
 
 /// As a flag, `swarm` is the newest version. In a URL it is always the first.

@@ -4,7 +4,7 @@
 use crate::ids::Tick;
 use crate::oracle::{Property, Violation};
 use crate::run::{Session, Verdict, VerdictKind};
-use crate::scenario::{BUILT_IN, BuiltIn, Profile, Run};
+use crate::scenario::{Profile, Run, StoryScript};
 use crate::trace::{Recorder, Recording};
 use crate::vsr::mutation::{Mutation, Mutations};
 
@@ -245,8 +245,7 @@ impl Mutant {
     /// If the table names no built-in story, which a test rules out.
     #[must_use]
     pub fn schedule(&self, mutations: Mutations) -> Run {
-        let story = BUILT_IN.iter().find(|story| story.name == self.story);
-        let run = story.map(BuiltIn::run);
+        let run = StoryScript::find(self.story).map(StoryScript::run);
         let mut run = run.expect("a story of the table is built in");
         run.mutations = mutations;
         run

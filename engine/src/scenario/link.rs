@@ -13,7 +13,7 @@ use super::problem::{Problem, number, number_u32, shown};
 use super::run::{Cursor, Run, Story};
 use super::script::{parse_acts, parse_story, write_acts, write_story};
 use super::setting::Setting;
-use super::stories::{self, BuiltIn};
+use super::story_scripts::StoryScript;
 use super::suggest;
 use crate::error::InputError;
 use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX, TICK_MAX, Tick};
@@ -57,19 +57,12 @@ pub fn decode(text: &str) -> Result<Run, InputError> {
     Ok(run)
 }
 
-impl BuiltIn {
-    /// The Run of the story. Its settings have keys and values, on top of the default Run.
-    ///
-    /// # Panics
-    /// If they are wrong, which a test rules out.
-    #[must_use]
-    pub fn run(&self) -> Run {
-        let parts = self.parts();
-        let settings = parts.settings.1.trim_matches('`');
-        let settings = Pairs::split(settings).and_then(|pairs| read_run(&pairs));
-        let mut run = settings.expect("the settings of a built-in story are right");
-        let actions = parts.actions.into_iter().map(|(_, action)| action);
-        run.story = Story::built_in(self.name, actions.collect());
+impl StoryScript {
+    pub(crate) fn run(self) -> Run {
+        let settings = Pairs::split(self.settings).and_then(|pairs| read_run(&pairs));
+        let mut run = settings.expect("the generated settings are valid");
+        let actions = parse_story("story", self.actions).expect("the generated script is valid");
+        run.story = Story::built_in(self.name, actions);
         run
     }
 }
@@ -128,8 +121,8 @@ fn base_of(run: &Run) -> (Run, Profile) {
     let mut base = run
         .story
         .name()
-        .and_then(stories::find)
-        .map_or_else(Run::default, BuiltIn::run);
+        .and_then(StoryScript::find)
+        .map_or_else(Run::default, StoryScript::run);
     let story_profile = base.faults.profile;
     base.seed = run.seed;
     base.story = run.story.clone();
@@ -212,7 +205,7 @@ fn check_form(pairs: &Pairs<'_>) -> Result<(), InputError> {
 }
 
 fn read_run(pairs: &Pairs<'_>) -> Result<Run, InputError> {
-    let mut run = match pairs.read("story", stories::parse_name)? {
+    let mut run = match pairs.read("story", StoryScript::parse_name)? {
         Some(story) => story.run(),
         None => Run::default(),
     };

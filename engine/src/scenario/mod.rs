@@ -17,6 +17,7 @@ mod run;
 mod script;
 mod setting;
 mod stories;
+mod story_scripts;
 #[cfg(all(test, not(target_arch = "wasm32")))]
 mod strategies;
 pub(crate) mod suggest;
@@ -50,5 +51,9 @@ pub use script::verb::{Action, Verb};
 pub use script::{StoryAction, TimedAct, parse_acts, parse_story, write_acts, write_story};
 pub use setting::Setting;
 pub use stories::{BUILT_IN, BuiltIn};
-pub use telling::{Answer, CARD_WORDS_MAX, Card, Invite, STORY_BYTES_MAX, StoryProblem, Telling};
+pub(crate) use story_scripts::StoryScript;
+pub use telling::{
+    Answer, CARD_WORDS_MAX, Card, Field, Formatted, Invite, STORY_BYTES_MAX, STORY_FIELDS, Span,
+    StoryProblem, Telling,
+};
 pub use values::{Cluster, Shards, Values, Workload};

@@ -6,10 +6,6 @@
 //! after `warm.1` is its number 2. A client whose request must not wander when it retries is cut
 //! from all other replicas. No load runs beside a schedule, since one more write can hide a bug.
 
-use super::problem::{Problem, shown};
-use super::suggest;
-use super::telling::text::StoryText;
-
 /// A story that comes with the build.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BuiltIn {
@@ -17,28 +13,6 @@ pub struct BuiltIn {
     pub name: &'static str,
     /// What its author wrote.
     pub text: &'static str,
-}
-
-impl BuiltIn {
-    /// Its text, taken apart.
-    ///
-    /// # Panics
-    /// If the text is no story, which a test rules out.
-    pub(super) fn parts(&self) -> StoryText {
-        StoryText::read(self.text).expect("a built-in story can be read")
-    }
-}
-
-pub(super) fn find(name: &str) -> Option<&'static BuiltIn> {
-    BUILT_IN.iter().find(|story| story.name == name)
-}
-
-pub(super) fn parse_name(name: &str) -> Result<&'static BuiltIn, Problem> {
-    find(name).ok_or_else(|| {
-        let names = || BUILT_IN.iter().map(|story| story.name);
-        let all = format!("one of {}", names().collect::<Vec<_>>().join(", "));
-        Problem::new(shown(name), suggest::expected(name, names(), all))
-    })
 }
 
 macro_rules! stories {
@@ -142,7 +116,25 @@ stories! {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{decode, encode};
+    use crate::scenario::{Run, Story, decode, encode, write_story};
+
+    /// After adding a story, run with `UPDATE_EXPECT=1`. The lines of released stories must not change.
+    #[test]
+    #[cfg(not(target_arch = "wasm32"))]
+    fn the_script_table_matches_the_markdown() {
+        let row = |story: &BuiltIn| {
+            let run = story.run();
+            let script = write_story(run.story.actions());
+            let link = encode(&Run {
+                story: Story::default(),
+                ..run
+            });
+            let (settings, _) = link.split_once("&epoch=").unwrap();
+            [story.name, settings, &script].join(" ") + "\n"
+        };
+        let table: String = BUILT_IN.iter().map(row).collect();
+        expect_test::expect_file!["../../stories/scripts.txt"].assert_eq(&table);
+    }
 
     #[test]
     fn every_story_makes_a_valid_run_that_ends_with_an_expectation() {

@@ -128,6 +128,11 @@ fn read(place: &Place) -> Result<FoundLink, InputError> {
         .map_or_else(|| read_text(place.sure()), Ok)
 }
 
+/// Reads text that consists only of `key=value` pairs joined by `&`.
+pub(super) fn read_pairs(text: &str) -> Result<FoundLink, InputError> {
+    read_text(&coding::undone(text))
+}
+
 fn read_text(text: &str) -> Result<FoundLink, InputError> {
     if text.len() > BYTES_MAX {
         // Whatever is in it, it is refused for its length.

@@ -1,127 +1,190 @@
-//! The Markdown that stories are written in: headings, paragraphs, code, lists, each with its line. What people's
-//! editors make of a text is put right. Must never know what a story is.
+//! Flattens the events of pulldown-cmark into a list of blocks. Quotes and list nesting are
+//! discarded, so no input can cause deep recursion.
 
-/// A piece of a text that stands alone.
-#[derive(Clone, Debug, PartialEq, Eq)]
+use std::mem::take;
+use std::ops::Range;
+
+use pulldown_cmark::{CodeBlockKind, Event, LinkType, Options, Parser, Tag, TagEnd};
+
+use super::inline::{InlineBuf, Mark};
+use super::problems::LineIndex;
+
 pub(super) struct Block {
-    /// The line on which it begins, from 1.
     pub(super) line: u32,
-    pub(super) kind: BlockKind,
+    pub(super) kind: Kind,
+    pub(super) content: InlineBuf,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum BlockKind {
-    /// `#` is level 1.
-    Heading { level: usize, text: String },
-    /// Its lines, joined.
-    Paragraph(String),
-    /// An item of a list; `- [x]` and `- [ ]` are boxes, ticked or not.
-    Item { tick: Option<bool>, text: String },
-    /// A line of code.
-    Code(String),
+pub(super) enum Kind {
+    /// `underline` is the length of a setext heading's underline.
+    Heading {
+        level: usize,
+        underline: Option<usize>,
+    },
+    Paragraph,
+    /// The first paragraph of a list item. A checkbox is part of its text.
+    Item {
+        number: Option<u64>,
+    },
+    Code,
+    Footnote,
+    Rule,
+    /// Rows of cells, starting with the header.
+    Table(Vec<Vec<InlineBuf>>),
 }
 
-/// The blocks of a text, in order. Comments of HTML and lines between pieces are passed over.
-pub(super) fn blocks(text: &str) -> Vec<Block> {
-    let mut reader = Reader::default();
-    let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
-    for (line, text) in (1..).zip(text.split(['\n', '\r'])) {
-        reader.read(line, text);
+pub(super) fn blocks(source: &str) -> Vec<Block> {
+    let options = Options::ENABLE_TABLES
+        | Options::ENABLE_FOOTNOTES
+        | Options::ENABLE_STRIKETHROUGH
+        | Options::ENABLE_WIKILINKS;
+    let mut flattener = Flattener {
+        source,
+        lines: LineIndex::new(source),
+        blocks: Vec::new(),
+        kind: None,
+        content: InlineBuf::default(),
+        mark: Mark::default(),
+        lists: Vec::new(),
+        rows: Vec::new(),
+    };
+    for (event, range) in Parser::new_ext(source, options).into_offset_iter() {
+        flattener.event(event, range);
     }
-    reader.blocks
+    flattener.blocks
 }
 
-#[derive(Default)]
-struct Reader {
+struct Flattener<'a> {
+    source: &'a str,
+    lines: LineIndex,
     blocks: Vec<Block>,
-    /// The marks that end the code that is read.
-    fence: Option<String>,
-    is_comment: bool,
-    /// Whether the next line of words goes on with the last block.
-    is_open: bool,
+    /// The kind of the open block, if it is not a paragraph.
+    kind: Option<Kind>,
+    content: InlineBuf,
+    mark: Mark,
+    /// The next item number of each open list.
+    lists: Vec<Option<u64>>,
+    rows: Vec<Vec<InlineBuf>>,
 }
 
-impl Reader {
-    fn read(&mut self, line: u32, text: &str) {
-        let words = text.trim();
-        if let Some(fence) = &self.fence {
-            if words.starts_with(fence.as_str()) {
-                self.fence = None;
-            } else {
-                self.code(line, words);
+impl Flattener<'_> {
+    fn event(&mut self, event: Event<'_>, range: Range<usize>) {
+        let source_line = &self.source[self.lines.line_start(range.start)..];
+        self.mark.line = self.lines.line(range.start);
+        self.mark.is_indented = source_line.starts_with("    ") || source_line.starts_with('\t');
+        match event {
+            Event::Start(tag) => self.start(tag, range),
+            Event::End(tag) => self.end(tag),
+            Event::Text(text) | Event::Html(text) | Event::InlineHtml(text) => {
+                for line in text.split_inclusive('\n') {
+                    self.content.push(line, &self.mark);
+                    self.mark.line += 1;
+                }
             }
-            return;
-        }
-        if self.is_comment || words.starts_with("<!--") {
-            self.is_comment = !words.contains("-->");
-            self.is_open = false;
-            return;
-        }
-        let is_indented = text.starts_with("    ") || text.starts_with('\t');
-        if words.is_empty() || is_rule(words) {
-            self.is_open = false;
-        } else if is_indented && !self.is_open {
-            self.code(line, words);
-        } else if let Some(fence) = ["```", "~~~"].iter().find(|mark| words.starts_with(**mark)) {
-            self.fence = Some((*fence).to_owned());
-            self.is_open = false;
-        } else if let Some((level, text)) = heading(words) {
-            let text = text.to_owned();
-            self.push(line, BlockKind::Heading { level, text }, false);
-        } else if let Some((tick, text)) = item(words) {
-            let text = text.to_owned();
-            self.push(line, BlockKind::Item { tick, text }, true);
-        } else {
-            self.words(line, words);
-        }
-    }
-
-    /// Words go on with the paragraph or item above them, or begin a paragraph.
-    fn words(&mut self, line: u32, words: &str) {
-        let above = self.blocks.last_mut().filter(|_| self.is_open);
-        match above.map(|block| &mut block.kind) {
-            Some(BlockKind::Paragraph(text) | BlockKind::Item { text, .. }) => {
-                text.push(' ');
-                text.push_str(words);
+            Event::Code(text) => {
+                self.mark.style.code += 1;
+                self.content.push(&text, &self.mark);
+                self.mark.style.code -= 1;
             }
-            _ => self.push(line, BlockKind::Paragraph(words.to_owned()), true),
+            Event::SoftBreak | Event::HardBreak => {
+                let separator = if self.mark.link.is_some() { " " } else { "\n" };
+                self.content.push(separator, &self.mark);
+            }
+            Event::Rule => {
+                self.flush();
+                self.push(Kind::Rule);
+            }
+            _ => {}
         }
     }
 
-    fn code(&mut self, line: u32, words: &str) {
-        if !words.is_empty() {
-            self.push(line, BlockKind::Code(words.to_owned()), false);
+    fn start(&mut self, tag: Tag<'_>, range: Range<usize>) {
+        match tag {
+            Tag::Emphasis => self.mark.style.em += 1,
+            Tag::Strong => self.mark.style.strong += 1,
+            Tag::Strikethrough => self.mark.style.del += 1,
+            Tag::Link {
+                link_type: LinkType::WikiLink { .. } | LinkType::Email,
+                ..
+            }
+            | Tag::Image { .. }
+            | Tag::TableCell => {}
+            Tag::Link { dest_url, .. } => {
+                self.mark.link = Some(dest_url.replace(char::is_control, "").into())
+            }
+            Tag::Heading { level, .. } => {
+                let last_line = self.source[range].trim_end().rsplit_once('\n');
+                let underline = last_line.map(|(_, line)| line.trim().len());
+                self.open(Kind::Heading {
+                    level: level as usize,
+                    underline,
+                });
+            }
+            Tag::CodeBlock(kind) => {
+                self.open(Kind::Code);
+                // Chat programs allow code on the line of the opening fence.
+                if let CodeBlockKind::Fenced(info) = kind
+                    && super::actions::is_script(&info)
+                {
+                    self.content.push(&format!("{info}\n"), &self.mark);
+                }
+            }
+            Tag::List(first) => self.lists.push(first),
+            Tag::Item => {
+                let number = self.lists.pop().flatten();
+                self.lists.push(number.map(|number| number + 1));
+                self.open(Kind::Item { number });
+            }
+            Tag::FootnoteDefinition(_) => self.open(Kind::Footnote),
+            Tag::TableHead | Tag::TableRow => self.rows.push(Vec::new()),
+            Tag::Paragraph if self.content.view().text.is_empty() => {}
+            _ => self.flush(),
         }
     }
 
-    fn push(&mut self, line: u32, kind: BlockKind, is_open: bool) {
-        self.blocks.push(Block { line, kind });
-        self.is_open = is_open;
+    fn end(&mut self, tag: TagEnd) {
+        match tag {
+            TagEnd::Emphasis => self.mark.style.em -= 1,
+            TagEnd::Strong => self.mark.style.strong -= 1,
+            TagEnd::Strikethrough => self.mark.style.del -= 1,
+            TagEnd::Link => self.mark.link = None,
+            TagEnd::Image => {}
+            TagEnd::List(_) => {
+                self.lists.pop();
+            }
+            TagEnd::TableCell => {
+                if let Some(row) = self.rows.last_mut() {
+                    row.push(take(&mut self.content));
+                }
+            }
+            TagEnd::Table => {
+                let rows = take(&mut self.rows);
+                self.push(Kind::Table(rows));
+            }
+            _ => self.flush(),
+        }
     }
-}
 
-/// `---`: a line between pieces.
-fn is_rule(words: &str) -> bool {
-    ['-', '*', '_']
-        .iter()
-        .any(|&mark| words.len() >= 3 && words.chars().all(|other| other == mark))
-}
+    fn open(&mut self, kind: Kind) {
+        self.flush();
+        self.kind = Some(kind);
+    }
 
-fn heading(words: &str) -> Option<(usize, &str)> {
-    let text = words.trim_start_matches('#');
-    let level = words.len() - text.len();
-    (level > 0 && text.starts_with(char::is_whitespace)).then(|| (level, text.trim()))
-}
+    fn flush(&mut self) {
+        let kind = self.kind.take().unwrap_or(Kind::Paragraph);
+        if matches!(kind, Kind::Heading { .. }) || !self.content.view().text.is_empty() {
+            self.push(kind);
+        }
+        self.content = InlineBuf::default();
+    }
 
-fn item(words: &str) -> Option<(Option<bool>, &str)> {
-    let text = words.strip_prefix(['-', '*', '+', '•'])?;
-    let text = text.strip_prefix(char::is_whitespace)?.trim_start();
-    let boxed = |mark: &str| text.strip_prefix(mark).map(str::trim_start);
-    let ticked = boxed("[x]").or_else(|| boxed("[X]"));
-    let empty = boxed("[ ]").or_else(|| boxed("[]"));
-    Some(match (ticked, empty) {
-        (Some(text), _) => (Some(true), text),
-        (_, Some(text)) => (Some(false), text),
-        _ => (None, text),
-    })
+    fn push(&mut self, kind: Kind) {
+        let content = take(&mut self.content);
+        let line = content.view().marks.first().unwrap_or(&self.mark).line;
+        self.blocks.push(Block {
+            line,
+            kind,
+            content,
+        });
+    }
 }

@@ -1,25 +1,44 @@
-//! A story as its author writes it: Markdown that reads well where nothing runs it. A card is a heading, the
-//! actions that lead to it, as code, and its words; it is shown once its actions are done. What is wrong is told
-//! with its line, and the rest of the story can still be seen. Must never play anything.
+//! Reads a story from Markdown. The format is described in docs/stories.md.
+//!
+//! `front_matter` and `dialects` reduce the file to standard Markdown, `markdown` parses that, `outline`
+//! finds the title and cards, and `reader` collects their content. Errors are reported by line, and
+//! the rest of the story still runs.
+//!
+//! The page loads this code on demand, so nothing that `sim-wasm` links may call it.
 
+mod actions;
+mod card;
+mod dialects;
+mod fields;
+mod front_matter;
+mod inline;
 mod markdown;
-pub(super) mod text;
+mod outline;
+mod problems;
+mod reader;
+mod values;
 
-use super::pasted::find_link;
-use super::problem::Problem;
+use super::mutations::parse_mutation;
 use super::run::{Run, Story};
 use super::stories::BuiltIn;
 use crate::error::InputError;
 use crate::vsr::mutation::Mutation;
-use text::StoryText;
-pub use text::{Answer, CARD_WORDS_MAX, Card, Invite, STORY_BYTES_MAX, StoryProblem};
+pub use card::{Answer, CARD_WORDS_MAX, Card, Formatted, Invite, Span};
+pub use fields::{Field, STORY_FIELDS};
+use fields::{Name, RawField, Scope};
+pub use problems::StoryProblem;
+use problems::{LineIndex, Problems};
+use reader::Reader;
 
-/// A story with the words that tell it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// The size limit of a story, as UTF-8.
+pub const STORY_BYTES_MAX: usize = 64 << 10;
+
+/// A parsed story.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Telling {
     /// Its title.
     pub title: String,
-    /// The line that makes curious.
+    /// Its summary, one paragraph per line.
     pub hook: String,
     /// The library section, from `Topic:` or `Shelf:`. Empty if there is none.
     pub shelf: String,
@@ -27,99 +46,261 @@ pub struct Telling {
     pub tags: Vec<String>,
     /// `beginner`, `intermediate` or `advanced`.
     pub level: Option<&'static str>,
-    /// The run, with the actions of all cards as its story.
+    /// The run, with the actions of all cards as its script.
     pub run: Run,
+    /// The source line of each action of the script.
+    pub action_lines: Vec<u32>,
     /// The cards, in order.
     pub cards: Vec<Card>,
-    /// The rules that it is about.
+    /// Emphasis, code and links in the title, summary and cards.
+    pub formatted: Vec<Formatted>,
+    /// The rules that it demonstrates.
     pub rules: Vec<Mutation>,
-    /// Where it comes from.
+    /// Its references. Links have the form `[label](url)`.
     pub sources: Vec<String>,
-    /// What could not be read, or will not be seen, by lines.
+    /// Empty unless the header has `Goal:` and either `Tools:` or `Budget:`.
+    pub challenge_fields: Vec<Field>,
+    /// Errors, in line order.
     pub problems: Vec<StoryProblem>,
 }
 
 impl Telling {
-    /// Reads the text of a story.
+    /// Parses a story.
     ///
     /// # Errors
-    /// If it is none: too long, or without a title and cards.
+    /// If the text is too long, or lacks a title or cards. Other errors are in [`Self::problems`].
     pub fn read(text: &str) -> Result<Self, InputError> {
-        let mut story = StoryText::read(text)?;
-        let (line, settings) = std::mem::take(&mut story.settings);
-        let mut run = match read_settings(&settings) {
-            Ok(run) => run,
-            Err(problem) => {
-                story.wrong(line, problem);
-                Run::default()
-            }
+        if text.len() > STORY_BYTES_MAX {
+            // Callers stop reading an oversized file early, so `text.len()` is not its size.
+            let kib = STORY_BYTES_MAX >> 10;
+            return Err(InputError::new(
+                "story",
+                format!("more than {kib} KiB"),
+                format!("at most {kib} KiB of Markdown"),
+            ));
+        }
+        let text = dialects::clean_lines(text);
+        let mut problems = Problems::default();
+        if let Some(offset) = text.find(char::REPLACEMENT_CHARACTER) {
+            problems.add(
+                LineIndex::new(&text).line(offset),
+                "text in an unknown encoding",
+                "a plain text file saved as UTF-8",
+            );
+        }
+        let (mut front, body) = front_matter::split(&text, &mut problems);
+        let mut blocks = markdown::blocks(&dialects::normalize(&body, &mut problems));
+        let heading = outline::resolve(&mut blocks, &front.title);
+
+        let mut reader = Reader::read(
+            &blocks,
+            Scope::ChallengeHeader,
+            front.fields.clone(),
+            problems.clone(),
+        );
+        let has = |name| {
+            reader
+                .fields
+                .iter()
+                .any(|field| field.name == Name::Challenge(name))
         };
-        for (line, action) in story.actions.clone() {
-            if let Err(problem) = action.check(run.cluster) {
-                story.wrong(line, problem);
-            }
+        let is_challenge = has("goal") && (has("tools") || has("budget"));
+        if !is_challenge {
+            // In an ordinary story, "Goal:" and "Hint:" start sentences.
+            front
+                .fields
+                .retain(|field| !matches!(field.name, Name::Challenge(_)));
+            reader = Reader::read(&blocks, Scope::Header, front.fields, problems.clone());
         }
-        for (line, action) in std::mem::take(&mut story.invited) {
-            if let Err(problem) = action.check(run.cluster) {
-                story.wrong(line, problem);
-            }
+        let title = heading.map_or(front.title, |heading| {
+            reader.format(0, heading.content.view())
+        });
+        if title.is_empty() || (reader.cards.is_empty() && !is_challenge) {
+            return Err(not_a_story(&title, &problems));
         }
-        run.story = Story::own(story.actions.iter().map(|&(_, action)| action).collect());
-        if story.problems.is_empty()
-            && let Err(error) = run.validate()
-        {
-            story.wrong(line, Problem::new(error.found, error.expected));
+        if reader.summary.is_empty() {
+            reader.summary = front.description;
         }
-        Ok(Self::of(story, run))
+        Ok(Self::assemble(title, reader))
     }
 
-    fn of(mut story: StoryText, run: Run) -> Self {
+    /// The formatting of a heading, paragraph or answer of a card, if it has any. Cards count from 1.
+    #[must_use]
+    pub fn spans(&self, card: usize, text: &str) -> Option<&[Span]> {
+        let of_card = self
+            .formatted
+            .iter()
+            .filter(|formatted| formatted.card == card);
+        of_card.map(|formatted| &formatted.spans[..]).find(|spans| {
+            spans
+                .iter()
+                .flat_map(|span| span.text.bytes())
+                .eq(text.bytes())
+        })
+    }
+
+    fn assemble(title: String, reader: Reader) -> Self {
+        let Reader {
+            fields,
+            mut problems,
+            ..
+        } = reader;
+        let mut story = Self {
+            title,
+            hook: reader.summary,
+            cards: reader.cards,
+            formatted: reader.formatted,
+            ..Self::default()
+        };
+        let mut settings_line = None;
+        for field in &fields {
+            story.apply(field, &mut settings_line, &mut problems);
+        }
+        for (name, example) in [
+            (Name::Settings, "Settings: key=value"),
+            (Name::Rules, "Rules: M08"),
+        ] {
+            if let Some(&(line, _)) = reader
+                .near_misses
+                .iter()
+                .find(|(_, missed)| *missed == name)
+                && !fields.iter().any(|field| field.name == name)
+            {
+                problems.add(
+                    line,
+                    "a missing or misspelled field name",
+                    format!("a line such as {example:?}"),
+                );
+            }
+        }
+        for (line, action) in &reader.actions {
+            problems.check(*line, action.check(story.run.cluster));
+        }
+        for (line, action) in reader.buttons {
+            problems.check(line, action.check(story.run.cluster));
+        }
+        let (lines, actions) = reader.actions.into_iter().unzip();
+        story.action_lines = lines;
+        story.run.story = Story::own(actions);
+        if problems.0.is_empty()
+            && let Err(error) = story.run.validate()
+        {
+            problems.add(settings_line.unwrap_or(1), error.found, error.expected);
+        }
+        story.problems = problems.0;
         story.problems.sort_by_key(|problem| problem.line);
-        Self {
-            title: story.title,
-            hook: story.hook,
-            shelf: story.shelf,
-            tags: story.tags,
-            level: story.level,
-            run,
-            cards: story.cards,
-            rules: story.rules,
-            sources: story.sources,
-            problems: story.problems,
+        story
+    }
+
+    fn apply(
+        &mut self,
+        field: &RawField,
+        settings_line: &mut Option<u32>,
+        problems: &mut Problems,
+    ) {
+        let line = field.line;
+        let joined = field.values.join(", ");
+        match field.name {
+            Name::Topic if !self.shelf.is_empty() => {}
+            Name::Topic | Name::Shelf => self.shelf = joined,
+            Name::Level => self.level = self.level.or(values::level(&joined)),
+            Name::Tags => {
+                let list = joined.replace(" #", ",");
+                let list = if joined.starts_with('#') {
+                    &list[1..]
+                } else {
+                    &joined
+                };
+                let tags = list.split([',', ';', '，', '、']).map(str::trim);
+                self.tags
+                    .extend(tags.filter(|tag| !tag.is_empty()).map(str::to_owned));
+            }
+            Name::Source => self.sources.extend_from_slice(&field.values),
+            Name::Rules => {
+                for name in field
+                    .values
+                    .iter()
+                    .flat_map(|value| values::rule_names(value))
+                {
+                    let rule = problems.check(line, parse_mutation(&name));
+                    self.rules
+                        .extend(rule.filter(|rule| !self.rules.contains(rule)));
+                }
+            }
+            Name::Settings => {
+                let Some(run) = problems.check(line, values::settings(&joined)) else {
+                    return;
+                };
+                if let Some(first) = settings_line.replace(line)
+                    && run != self.run
+                {
+                    problems.add(
+                        line,
+                        format!("settings that differ from those on line {first}"),
+                        "all settings in one field",
+                    );
+                }
+                self.run = run;
+            }
+            Name::Challenge(name) => {
+                let values = if name == "hint" {
+                    field.values.clone()
+                } else {
+                    vec![joined]
+                };
+                let fields = values.into_iter().map(|value| Field {
+                    line,
+                    name: name.to_owned(),
+                    value,
+                });
+                self.challenge_fields.extend(fields);
+            }
         }
     }
+}
+
+/// A wrong encoding or broken front matter is the likely cause of a missing title.
+fn not_a_story(title: &str, problems: &Problems) -> InputError {
+    if let Some(StoryProblem {
+        line,
+        found,
+        expected,
+    }) = problems.0.first()
+    {
+        return InputError::new(format!("story, line {line}"), found, expected);
+    }
+    let found = if title.is_empty() {
+        "no title"
+    } else {
+        "no cards"
+    };
+    InputError::new(
+        "story",
+        found,
+        "a \"# Title\" line, then a \"## Heading\" for each card",
+    )
 }
 
 impl BuiltIn {
-    /// The story with its words; its Run is the one that links name.
+    /// Parses the story. Its run refers to it by name.
+    ///
+    /// # Panics
+    /// If the text is not a story, which a test rules out.
     #[must_use]
     pub fn telling(&self) -> Telling {
-        Telling::of(self.parts(), self.run())
+        let mut story = Telling::read(self.text).expect("a built-in story parses");
+        story.run.story = Story::built_in(self.name, story.run.story.actions().to_vec());
+        story
+    }
+
+    /// The story's run.
+    #[must_use]
+    pub fn run(&self) -> Run {
+        self.telling().run
     }
 }
 
-/// The link that says what cluster it is, with or without its `v=1`.
-fn read_settings(text: &str) -> Result<Run, Problem> {
-    if text.is_empty() {
-        return Ok(Run::default());
-    }
-    let link = if text.contains("v=") {
-        text.to_owned()
-    } else {
-        format!("v=1&{}", text.trim_matches(['`', ' ']))
-    };
-    let run = find_link(&link)
-        .map_err(|error| Problem::new(error.found, error.expected))?
-        .run;
-    if run.story.actions().is_empty() && run.acts.is_empty() {
-        Ok(run)
-    } else {
-        Err(Problem::new(
-            "settings that include a script",
-            "settings only (put the actions in cards)",
-        ))
-    }
-}
-
+#[cfg(test)]
+mod spelling_tests;
 #[cfg(test)]
 mod tests;

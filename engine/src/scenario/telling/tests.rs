@@ -138,7 +138,7 @@ fn a_card_invites_to_an_act_and_a_link_to_a_page_is_words() {
     assert_eq!(invites("[Write](write.c7)").2, 1, "there are two clients");
     assert_eq!(invites("[Write](wriite.c0)").2, 1);
     let page = "[the paper](https://example.org/a.pdf)";
-    assert_eq!(invites(page), (Vec::new(), page.to_owned(), 0));
+    assert_eq!(invites(page), (Vec::new(), "the paper".to_owned(), 0));
 }
 
 #[test]

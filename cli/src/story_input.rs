@@ -1,0 +1,203 @@
+//! Loads a story from a built-in id, a file, standard input or a share link, with bounded memory.
+
+use std::fs::File;
+use std::io::Read;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use engine::error::InputError;
+use engine::scenario::{BUILT_IN, BuiltIn, STORY_BYTES_MAX, Telling, find_link, text_from_bytes};
+use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_zlib_with_limit};
+
+use crate::files;
+use crate::output::out;
+
+/// Enough for the largest story, or a share link that carries it, in UTF-16.
+const INPUT_BYTES_MAX: u64 = 8 * STORY_BYTES_MAX as u64;
+/// Bytes 0x80 to 0x9F. The others equal their code points.
+const WINDOWS_1252: &str = "€\u{fffd}‚ƒ„…†‡ˆ‰Š‹Œ\u{fffd}Ž\u{fffd}\u{fffd}‘’“”•–—˜™š›œ\u{fffd}žŸ";
+
+/// What to call the input in messages.
+pub(crate) fn label(name: &str) -> &str {
+    match name {
+        "-" => "stdin",
+        _ if is_url(name) && !is_file(name) => "URL",
+        _ => name,
+    }
+}
+
+/// A file takes precedence over a built-in story with the same name.
+pub(crate) fn open(name: &str) -> Result<Telling, InputError> {
+    match name {
+        "-" => read(label(name), std::io::stdin().lock()),
+        _ if is_file(name) => read_file(name),
+        _ if is_url(name) => from_url(name),
+        _ => built_in(name).map_or_else(|| read_file(name), Ok),
+    }
+}
+
+pub(crate) fn read_file(name: &str) -> Result<Telling, InputError> {
+    let wrong = |found: String| {
+        let names: Vec<&str> = BUILT_IN.iter().map(|story| story.name).collect();
+        InputError::new(
+            name,
+            found,
+            format!("a story file, or one of {}", names.join(", ")),
+        )
+    };
+    if files::size(name).map_err(&wrong)?.is_none() {
+        return Err(wrong("no such file".to_owned()));
+    }
+    read(
+        name,
+        File::open(name).map_err(|error| wrong(error.to_string()))?,
+    )
+}
+
+fn read(name: &str, source: impl Read) -> Result<Telling, InputError> {
+    let mut bytes = Vec::new();
+    let read = source.take(INPUT_BYTES_MAX).read_to_end(&mut bytes);
+    read.map_err(|error| InputError::new(name, error.to_string(), "readable text"))?;
+    let legacy = windows_1252(&bytes)
+        .inspect(|_| out::note!("{name} is not UTF-8; reading it as Windows-1252"));
+    let text = legacy.unwrap_or_else(|| text_from_bytes(&bytes));
+    let is_complete = (bytes.len() as u64) < INPUT_BYTES_MAX;
+    let story = if is_complete && is_url(&text) {
+        from_url(&text)
+    } else {
+        Telling::read(&text)
+    };
+    story.map_err(|error| InputError {
+        what: format!("{name}: {}", error.what),
+        ..error
+    })
+}
+
+fn built_in(name: &str) -> Option<Telling> {
+    BUILT_IN
+        .iter()
+        .find(|story| story.name == name)
+        .map(BuiltIn::telling)
+}
+
+fn is_file(name: &str) -> bool {
+    std::path::Path::new(name).is_file()
+}
+
+fn is_url(text: &str) -> bool {
+    text.contains("v=1") && !text.trim().contains('\n')
+}
+
+/// Word and older versions of Notepad save this by default. Other legacy encodings have long runs of
+/// high bytes, and are left for the parser to report. The page's `decodeText` applies the same test.
+fn windows_1252(bytes: &[u8]) -> Option<String> {
+    let has_utf8 = bytes.utf8_chunks().any(|chunk| !chunk.valid().is_ascii());
+    let has_long_run = bytes.split(u8::is_ascii).any(|run| run.len() > 3);
+    if bytes.is_ascii() || bytes.contains(&0) || has_utf8 || has_long_run {
+        return None;
+    }
+    let special = |byte: u8| WINDOWS_1252.chars().nth(byte.checked_sub(0x80)?.into());
+    Some(
+        bytes
+            .iter()
+            .map(|&byte| special(byte).unwrap_or(byte.into()))
+            .collect(),
+    )
+}
+
+/// As on the page, the link's seed and settings override the story's.
+fn from_url(url: &str) -> Result<Telling, InputError> {
+    let url = url.replace("&amp;", "&");
+    let (link, rest) = url.split_once("&text=").unwrap_or((&url, ""));
+    let end = rest.find(|c: char| !c.is_ascii_alphanumeric() && !"-_".contains(c));
+    let (packed, tail) = rest.split_at(end.unwrap_or(rest.len()));
+    let run = find_link(&format!("{link}{tail}"))?.run;
+    let mut story = if packed.is_empty() {
+        let expected =
+            "a quoted share link with story= or text=; use `replay --link` for other runs";
+        run.story
+            .name()
+            .and_then(built_in)
+            .ok_or_else(|| InputError::new("URL", "no story", expected))?
+    } else {
+        Telling::read(&unpack(packed)?)?
+    };
+    if run.story == story.run.story && story.challenge_fields.is_empty() {
+        let mutations = story.run.mutations;
+        story.run.seed = run.seed;
+        story.run.values = run.values;
+        story.run.mutations = mutations;
+    }
+    Ok(story)
+}
+
+/// The inverse of the page's `packStory`: zlib, then base64url, then a final `z`.
+fn unpack(packed: &str) -> Result<String, InputError> {
+    let damaged = || {
+        InputError::new(
+            "URL",
+            "story text that is damaged or cut off",
+            "the whole share link",
+        )
+    };
+    let base64 = packed.strip_suffix('z').ok_or_else(damaged)?;
+    let bytes = URL_SAFE_NO_PAD.decode(base64).map_err(|_| damaged())?;
+    let text = match decompress_to_vec_zlib_with_limit(&bytes, STORY_BYTES_MAX + 1) {
+        Ok(text) => text,
+        // The parser refuses this for its length.
+        Err(error) if error.status == TINFLStatus::HasMoreOutput => error.output,
+        Err(_) => return Err(damaged()),
+    };
+    Ok(String::from_utf8_lossy(&text).into_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn url(text: &str) -> String {
+        let bytes = miniz_oxide::deflate::compress_to_vec_zlib(text.as_bytes(), 1);
+        format!(
+            "https://example.org/#v=1&seed=7&do=a1.crash.0&text={}z",
+            URL_SAFE_NO_PAD.encode(bytes)
+        )
+    }
+
+    #[test]
+    fn a_share_link_gives_its_story_and_seed() {
+        let url = url("# Title\n\n## Café\n\n    crash.0\n");
+        let story = open(&url).unwrap();
+        assert_eq!((story.cards[0].title.as_str(), story.run.seed), ("Café", 7));
+        assert_eq!(read("file", format!("{url}\n").as_bytes()).unwrap(), story);
+        assert!(
+            open(&url[..url.len() - 9])
+                .unwrap_err()
+                .found
+                .contains("cut off")
+        );
+        assert_eq!(open("v=1&story=a3"), open("a3"));
+        assert_eq!(open("v=1&seed=1").unwrap_err().found, "no story");
+    }
+
+    #[test]
+    fn endless_and_highly_compressed_input_is_refused() {
+        for result in [
+            read("stdin", std::io::repeat(b'#')),
+            read("stdin", std::io::repeat(0)),
+            open(&url(&"#".repeat(1 << 20))),
+        ] {
+            assert_eq!(result.unwrap_err().found, "more than 64 KiB");
+        }
+    }
+
+    #[test]
+    fn windows_1252_is_decoded_and_other_legacy_encodings_are_reported() {
+        let story = read("file", &b"# \x93Caf\xe9\x94 \x96 \x80\n## Card"[..]).unwrap();
+        assert_eq!(
+            (story.title.as_str(), story.problems.len()),
+            ("“Café” – €", 0)
+        );
+        let cyrillic = read("file", &b"# Title\n## \xcf\xf0\xe8\xe2\xe5\xf2"[..]).unwrap();
+        assert_eq!(cyrillic.problems[0].line, 2);
+    }
+}

@@ -1,0 +1,79 @@
+//! The cards of a story, and the limit on their length.
+
+use serde::Serialize;
+
+/// The longest narration of a card. Readers are watching the cluster at the same time.
+pub const CARD_WORDS_MAX: usize = 30;
+
+/// One step of a story. Its strings are plain text; see [`Formatted`] for emphasis and links.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Card {
+    /// The line of its heading, from 1.
+    pub line: u32,
+    /// Its heading.
+    pub title: String,
+    /// Its narration, one paragraph per line.
+    pub text: String,
+    /// The choices of its quiz.
+    pub answers: Vec<Answer>,
+    /// The actions that it offers to the reader.
+    pub invites: Vec<Invite>,
+    /// How many of the story's actions have run when it appears.
+    pub after_actions: usize,
+}
+
+/// One choice of a quiz.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Answer {
+    /// Its label.
+    pub text: String,
+    /// Whether it is right.
+    pub is_right: bool,
+}
+
+/// A button that performs an action.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Invite {
+    /// Its label.
+    pub text: String,
+    /// The script action, without a trigger.
+    pub act: String,
+}
+
+/// A heading, paragraph or answer that has emphasis, code or links.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Formatted {
+    /// The card's number, from 1. Zero is the title and summary.
+    pub card: usize,
+    /// Concatenated, these give the plain text.
+    pub spans: Vec<Span>,
+}
+
+/// A stretch of text in one style.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Span {
+    /// Plain text, never markup.
+    pub text: String,
+    /// Any of `em`, `strong`, `del` and `code`.
+    pub styles: Vec<&'static str>,
+    /// An HTTP or HTTPS URL. Links with other schemes are dropped.
+    pub url: Option<String>,
+}
+
+/// Scripts without spaces are counted by character, at roughly equal reading time. The page's
+/// `countWords` uses the same weights.
+pub(super) fn count_words(text: &str) -> usize {
+    const WORD: usize = 6;
+    let weight = |character| match character {
+        // Han
+        '\u{3400}'..='\u{9fff}' | '\u{20000}'..='\u{3ffff}' => 3,
+        // Kana
+        '\u{3040}'..='\u{30ff}' => 2,
+        // Thai, Lao, Tibetan, Myanmar, Khmer
+        '\u{e00}'..='\u{109f}' | '\u{1780}'..='\u{17ff}' => 1,
+        _ => 0,
+    };
+    let words = text.split_whitespace();
+    let weights = words.map(|word| word.chars().map(weight).sum::<usize>().max(WORD));
+    weights.sum::<usize>().div_ceil(WORD)
+}

@@ -1,0 +1,274 @@
+//! Finds `Name: value` fields in a paragraph. Formatters rewrap adjacent lines, so a field can start
+//! in the middle of a line and continue on the next.
+
+use serde::Serialize;
+
+use super::inline::{Inline, is_web_url};
+use super::values::{is_rule_list, level, starts_with_rule, starts_with_setting};
+
+/// The fields of a story, as documented.
+pub const STORY_FIELDS: [&str; 6] = ["Topic", "Level", "Tags", "Settings", "Rules", "Source"];
+
+const CHALLENGE_FIELDS: [&str; 7] = [
+    "goal",
+    "tools",
+    "budget",
+    "hint",
+    "hold",
+    "time limit",
+    "explanation",
+];
+const NAME_CHARS_MAX: usize = 14;
+/// Only this much of a value is examined to tell a field from prose, which keeps the scan linear.
+const LOOKAHEAD_BYTES: usize = 160;
+/// A shorter line was ended by its author, not by wrapping.
+const WRAPPED_BYTES_MIN: usize = 50;
+
+/// A field of a challenge, with its value still unparsed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Field {
+    /// Its line, from 1.
+    pub line: u32,
+    /// In lowercase.
+    pub name: String,
+    /// Plain text.
+    pub value: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Name {
+    Topic,
+    Shelf,
+    Level,
+    Tags,
+    Settings,
+    Rules,
+    Source,
+    Challenge(&'static str),
+}
+
+impl Name {
+    pub(super) fn parse(text: &str) -> Option<Self> {
+        let text = text
+            .trim_matches(|c: char| c.is_whitespace() || "*_:：".contains(c))
+            .to_lowercase();
+        Some(match text.as_str() {
+            "topic" => Self::Topic,
+            "shelf" => Self::Shelf,
+            "level" => Self::Level,
+            "tags" => Self::Tags,
+            "settings" => Self::Settings,
+            "rule" | "rules" => Self::Rules,
+            "source" | "sources" => Self::Source,
+            "hints" => Self::Challenge("hint"),
+            other => Self::Challenge(CHALLENGE_FIELDS.into_iter().find(|&name| name == other)?),
+        })
+    }
+
+    /// The text of a value. Link targets are kept where they carry its meaning.
+    pub(super) fn value(self, value: Inline<'_>) -> String {
+        value.with_links(|url| match self {
+            Self::Settings => url.contains("v="),
+            Self::Source => is_web_url(url) || url.starts_with("docs/"),
+            _ => false,
+        })
+    }
+
+    /// Whether `value` starts like a value of this field, and not like prose.
+    pub(super) fn fits(self, value: Inline<'_>) -> bool {
+        let value = value.slice(0..value.text.floor_char_boundary(LOOKAHEAD_BYTES));
+        match self {
+            Self::Settings => starts_with_setting(&self.value(value)),
+            Self::Rules => starts_with_rule(value.text),
+            Self::Level => value
+                .text
+                .split_whitespace()
+                .next()
+                .and_then(level)
+                .is_some(),
+            Self::Source => value.runs().any(|run| run.link().is_some_and(is_web_url)),
+            _ => false,
+        }
+    }
+
+    /// Whether `next` continues a value whose last line is `previous`.
+    fn continues(self, previous: &str, next: &str) -> bool {
+        let first_word = next.split_whitespace().next().unwrap_or_default();
+        let ends_with_url = previous.rsplit(' ').next().is_some_and(is_web_url);
+        let is_new_sentence = next.starts_with(|c: char| c.is_alphabetic() && !c.is_lowercase());
+        previous.ends_with([',', '&'])
+            || match self {
+                Self::Settings => {
+                    !is_new_sentence || first_word.contains('=') || starts_with_setting(next)
+                }
+                Self::Rules => !is_new_sentence || is_rule_list(next),
+                Self::Level => false,
+                Self::Challenge("hint" | "explanation") => true,
+                _ => !is_new_sentence || (previous.len() >= WRAPPED_BYTES_MIN && !ends_with_url),
+            }
+    }
+}
+
+/// A field with one value, or one for each item of its list.
+#[derive(Clone)]
+pub(super) struct RawField {
+    pub(super) line: u32,
+    pub(super) name: Name,
+    pub(super) values: Vec<String>,
+}
+
+/// Where a paragraph is, which decides what counts as a field in it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Scope {
+    Header,
+    ChallengeHeader,
+    Card,
+    /// A card that also holds the story's fields, at the end of the file.
+    Footer,
+}
+
+impl Scope {
+    pub(super) fn allows(self, name: Name, value: Inline<'_>) -> bool {
+        match (self, name) {
+            (_, Name::Challenge(_)) => self == Self::ChallengeHeader,
+            (Self::Card | Self::Footer, Name::Settings) => {
+                name.fits(value) || value.style().code > 0
+            }
+            (Self::Card | Self::Footer, Name::Rules) => name.fits(value),
+            (Self::Card, _) => name == Name::Shelf,
+            (_, Name::Level) => name.fits(value),
+            _ => true,
+        }
+    }
+}
+
+pub(super) enum Part<'a> {
+    Prose(Inline<'a>),
+    Field {
+        line: u32,
+        name: Name,
+        value: Inline<'a>,
+    },
+}
+
+/// The field name at the start of `text`, and what follows its colon (two in Obsidian's Dataview).
+pub(super) fn label(text: Inline<'_>) -> Option<(Name, Inline<'_>)> {
+    let (colon, _) = text
+        .text
+        .char_indices()
+        .take(NAME_CHARS_MAX)
+        .find(|(_, c)| ":：".contains(*c))?;
+    let name = Name::parse(&text.text[..colon]).filter(|_| text.style().del == 0)?;
+    let value =
+        text.text[colon..].trim_start_matches(|c: char| c.is_whitespace() || ":：*_".contains(c));
+    Some((name, text.tail(value)))
+}
+
+pub(super) fn split(paragraph: Inline<'_>, scope: Scope) -> Vec<Part<'_>> {
+    let text = paragraph.text;
+    let labels = find_labels(paragraph, scope);
+    let start_of = |index: usize| labels.get(index).map_or(text.len(), |label| label.start);
+    let mut parts = vec![Part::Prose(paragraph.slice(0..start_of(0)).trim())];
+    for (index, &Label { start, name, value }) in labels.iter().enumerate() {
+        let end = start_of(index + 1);
+        let rest = paragraph.slice(value.min(end)..end);
+        let mut previous = None;
+        let lines = rest.text.split_inclusive('\n').take_while(|line| {
+            previous
+                .replace(line.trim())
+                .is_none_or(|previous| name.continues(previous, line.trim()))
+        });
+        let length = lines.map(str::len).sum();
+        let value = rest.slice(
+            0..rest.text[..length]
+                .trim_end_matches([' ', '\n', '|', '·'])
+                .len(),
+        );
+        if name == Name::Level && level(value.text).is_none() {
+            parts.push(Part::Prose(paragraph.slice(start..end).trim()));
+        } else {
+            parts.push(Part::Field {
+                line: paragraph.marks[start].line,
+                name,
+                value,
+            });
+            parts.push(Part::Prose(rest.tail(&rest.text[length..]).trim()));
+        }
+    }
+    parts.retain(|part| !matches!(part, Part::Prose(prose) if prose.text.is_empty()));
+    parts
+}
+
+/// The offsets of a field and of its value.
+struct Label {
+    start: usize,
+    name: Name,
+    value: usize,
+}
+
+fn find_labels(paragraph: Inline<'_>, scope: Scope) -> Vec<Label> {
+    let text = paragraph.text;
+    let mut labels: Vec<Label> = Vec::new();
+    // The start of the line, until its first word. A bullet or an emoji may precede a field.
+    let mut line_start = Some(0);
+    for (at, character) in text.char_indices() {
+        if character == '\n' {
+            line_start = Some(at + 1);
+        }
+        if !character.is_alphanumeric() || text[..at].ends_with(char::is_alphanumeric) {
+            continue;
+        }
+        let line_start = line_start.take();
+        let rest = paragraph.tail(&text[at..]);
+        let Some((name, value)) = label(rest).filter(|&(name, value)| scope.allows(name, value))
+        else {
+            continue;
+        };
+        let previous = labels.last().map(|label| label.name);
+        let in_sentences = matches!(
+            previous,
+            None | Some(Name::Source | Name::Challenge("hint" | "explanation"))
+        );
+        let follows_sentence = text[..at].trim_end().ends_with(['.', '!', '?', '。']);
+        let is_field = match line_start {
+            Some(0) => true,
+            Some(_) => {
+                character.is_uppercase()
+                    || previous.is_some()
+                    || (follows_sentence && name.fits(value))
+            }
+            None if rest.style().code > 0 || rest.link().is_some() => false,
+            None if previous.is_some() => {
+                character.is_uppercase() && (!in_sentences || follows_sentence || name.fits(value))
+            }
+            None => character.is_uppercase() && scope != Scope::Card && name.fits(value),
+        };
+        if is_field {
+            labels.push(Label {
+                start: line_start.unwrap_or(at),
+                name,
+                value: text.len() - value.text.len(),
+            });
+        }
+    }
+    labels
+}
+
+/// The field that a line of prose was probably meant to be, as in `Setings: load=0` or `Rules - M08`.
+pub(super) fn near_miss(line: &str) -> Option<Name> {
+    let is_pairs = |text: &str| {
+        starts_with_setting(text) && text.split_whitespace().all(|word| word.contains('='))
+    };
+    let (label, value) = line
+        .split_once([':', '：'])
+        .or_else(|| line.split_once(' '))
+        .unwrap_or_default();
+    let value = value.trim_start_matches(|c: char| !c.is_alphanumeric());
+    let label = label.to_lowercase();
+    let names = |stems: &[&str]| stems.iter().any(|stem| label.contains(stem));
+    if is_pairs(line) || is_pairs(value) || (names(&["setting"]) && starts_with_setting(value)) {
+        Some(Name::Settings)
+    } else {
+        (names(&["ru", "mutation"]) && is_rule_list(value)).then_some(Name::Rules)
+    }
+}

@@ -1,0 +1,54 @@
+//! The story parser for the page and the site build. It is separate from `sim-wasm`, so that only
+//! visitors who open a custom story download it. Every export returns JSON text.
+
+use engine::scenario::{Card, Field, Formatted, StoryProblem, Telling, encode};
+use serde::Serialize;
+use wasm_bindgen::prelude::*;
+
+/// Parses a story's Markdown.
+///
+/// # Errors
+/// If the text is too long, or lacks a title or cards.
+#[wasm_bindgen]
+pub fn read_story(text: &str) -> Result<String, JsError> {
+    Ok(serde_json::to_string(&Story::of(&Telling::read(text)?))?)
+}
+
+/// `Telling` in `web/pure/types.js`.
+#[derive(Serialize)]
+struct Story<'a> {
+    title: &'a str,
+    hook: &'a str,
+    shelf: &'a str,
+    tags: &'a [String],
+    level: Option<&'static str>,
+    link: String,
+    action_lines: &'a [u32],
+    rules: Vec<&'static str>,
+    sources: &'a [String],
+    #[serde(skip_serializing_if = "<[Field]>::is_empty")]
+    challenge_fields: &'a [Field],
+    problems: &'a [StoryProblem],
+    cards: &'a [Card],
+    formatted: &'a [Formatted],
+}
+
+impl<'a> Story<'a> {
+    fn of(story: &'a Telling) -> Self {
+        Self {
+            title: &story.title,
+            hook: &story.hook,
+            shelf: &story.shelf,
+            tags: &story.tags,
+            level: story.level,
+            link: encode(&story.run),
+            action_lines: &story.action_lines,
+            rules: story.rules.iter().map(|rule| rule.name()).collect(),
+            sources: &story.sources,
+            challenge_fields: &story.challenge_fields,
+            problems: &story.problems,
+            cards: &story.cards,
+            formatted: &story.formatted,
+        }
+    }
+}
