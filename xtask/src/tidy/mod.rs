@@ -5,6 +5,7 @@
 
 mod citations;
 mod imports;
+mod layout;
 mod rules;
 #[cfg(test)]
 mod tests;
@@ -61,7 +62,7 @@ pub(crate) fn check(project: &Project) -> Result<usize, Failure> {
     let protocol = fs::read_to_string(project.root().join(citations::PAGE))
         .map_err(|error| Failure::work(format!("cannot read {}: {error}", citations::PAGE)))?;
     let sections = citations::sections(&protocol);
-    let mut findings = Vec::new();
+    let mut findings = layout::check_folder_sizes(&paths);
     for path in &paths {
         let bytes = match fs::read(project.root().join(path)) {
             Ok(bytes) => bytes,
@@ -73,6 +74,7 @@ pub(crate) fn check(project: &Project) -> Result<usize, Failure> {
         if let Ok(text) = String::from_utf8(bytes) {
             let source = Source { path, text: &text };
             findings.extend(rules::check_text(&source));
+            findings.extend(layout::check(&source));
             if path.ends_with(".rs") && !path.starts_with("xtask/") {
                 findings.extend(citations::check(&source, &sections));
             }

@@ -56,7 +56,7 @@ pub(super) struct Source<'a> {
 }
 
 impl Source<'_> {
-    fn is_rust(&self) -> bool {
+    pub(super) fn is_rust(&self) -> bool {
         self.path.ends_with(".rs")
     }
 
@@ -70,7 +70,7 @@ impl Source<'_> {
     }
 
     /// The text without its comments.
-    fn code(&self) -> String {
+    pub(super) fn code(&self) -> String {
         without_comments(
             self.text,
             if self.is_rust() {
@@ -81,7 +81,7 @@ impl Source<'_> {
         )
     }
 
-    fn finding(
+    pub(super) fn finding(
         &self,
         line: usize,
         rule: &'static str,
@@ -196,7 +196,7 @@ fn engine_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
     let is_test = below == "testing.rs"
         || ((below.ends_with("_tests.rs") || below.contains("/tests"))
             && !below.starts_with("vsr/"));
-    if is_test || below == "lib.rs" {
+    if is_test || below == "lib.rs" || below == "compat.rs" {
         return Vec::new();
     }
     let reason = "a layer may import only from the layers listed before it in ARCHITECTURE.md";
@@ -216,7 +216,9 @@ fn engine_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
     for root in ["crate::", &climb] {
         for Reference { line, path } in rust_paths(&code, root) {
             let name = path[root.len()..].split("::").next().unwrap_or_default();
-            if rank(&format!("{ROOT}{name}")).is_some_and(|other| other > own) {
+            // A re-export at the crate root would hide which layer a type comes from.
+            let is_reexport = root == "crate::" && name.starts_with(char::is_uppercase);
+            if is_reexport || rank(&format!("{ROOT}{name}")).is_some_and(|other| other > own) {
                 findings.push(source.finding(line, "engine rooms", format!("uses {path}"), reason));
             }
         }

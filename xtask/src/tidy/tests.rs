@@ -263,3 +263,12 @@ fn comments_are_blanked_and_strings_are_kept() {
         "`//${a}`     "
     );
 }
+
+#[test]
+fn a_layer_cannot_import_upwards_through_the_crate_root() {
+    let text = core("use crate::Simulation;");
+    assert_eq!(
+        broken("engine/src/vsr/log.rs", &text),
+        [("engine rooms", 2)]
+    );
+}
