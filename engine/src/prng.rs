@@ -273,6 +273,7 @@ impl Throw {
 
     /// Whether one of them strikes, with a probability of `per_million` millionths.
     #[must_use]
+    #[inline]
     pub fn strikes(self, key: u64, per_million: u32) -> bool {
         per_million > 0 && Draw(first_draw(mix(self.0, key))).chance(per_million)
     }
@@ -345,11 +346,13 @@ impl Rng {
 
 const MILLION: u32 = 1_000_000;
 
+#[inline]
 fn named(child_seed: u64, purpose: Purpose, key: [u64; 2]) -> u64 {
     mix(mix(mix(child_seed, purpose as u64), key[0]), key[1])
 }
 
 /// The first draw of a stream: two of its four words make it.
+#[inline]
 fn first_draw(seed: u64) -> u64 {
     let word = |place: u64| {
         let before = seed.wrapping_add(place.wrapping_mul(SPLIT_MIX_STEP));

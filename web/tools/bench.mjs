@@ -65,9 +65,9 @@ if (isJson) {
   for (const { run, medianMs, p95Ms, worstMs } of seeks) {
     console.log(`${run.padEnd(28)} ${medianMs.toFixed(0).padStart(12)} ${p95Ms.toFixed(0).padStart(10)} ${worstMs.toFixed(0).padStart(10)}`);
   }
-  console.log(`\n${"from a cold cache".padEnd(28)} ${"content ms".padStart(12)} ${"shown ms".padStart(12)} ${"moving ms".padStart(10)} ${"gzip".padStart(10)}`);
-  for (const { visit, contentMs, shownMs, movingMs, gzipBytes } of visits) {
-    console.log(`${visit.padEnd(28)} ${contentMs.toFixed(0).padStart(12)} ${shownMs.toFixed(0).padStart(12)} ${movingMs.toFixed(0).padStart(10)} ${grouped(gzipBytes).padStart(10)}`);
+  console.log(`\n${"from a cold cache".padEnd(28)} ${"content ms".padStart(12)} ${"shown ms".padStart(12)} ${"moving ms".padStart(10)} ${"gzip".padStart(10)} ${"before fonts".padStart(13)}`);
+  for (const { visit, contentMs, shownMs, movingMs, gzipBytes, fontBytes } of visits) {
+    console.log(`${visit.padEnd(28)} ${contentMs.toFixed(0).padStart(12)} ${shownMs.toFixed(0).padStart(12)} ${movingMs.toFixed(0).padStart(10)} ${grouped(gzipBytes).padStart(10)} ${grouped(gzipBytes - fontBytes).padStart(13)}`);
   }
   console.log(`\n${"transfer".padEnd(24)} ${"bytes".padStart(12)} ${"gzip".padStart(12)}`);
   for (const entry of sizes) {

@@ -2,7 +2,7 @@
 
 import { gzipSync, constants } from "node:zlib";
 
-/** @typedef {{ visit: string, contentMs: number, shownMs: number, movingMs: number, gzipBytes: number }} Visit */
+/** @typedef {{ visit: string, contentMs: number, shownMs: number, movingMs: number, gzipBytes: number, fontBytes: number }} Visit */
 
 /** Throughput is in bytes per second. The server does not compress, so a real host is faster. */
 const SLOW = { offline: false, latency: 150, downloadThroughput: 200_000, uploadThroughput: 93_750 };
@@ -26,13 +26,11 @@ async function measure(site, name, visits, network) {
   const content = [];
   const shown = [];
   const moving = [];
-  let gzipBytes = 0;
+  let download = { gzipBytes: 0, fontBytes: 0 };
   for (let visit = 0; visit < visits; visit += 1) {
     // A context of its own has nothing stored.
     const { page, close } = await site.open({ viewport: { width: 1440, height: 900 } });
-    /** @type {import("playwright-core").Response[]} */
-    const loaded = [];
-    page.on("response", (response) => loaded.push(response));
+    const weigh = watchDownloads(page);
     page.setDefaultTimeout(120_000);
     if (network) {
       const devtools = await page.context().newCDPSession(page);
@@ -46,12 +44,32 @@ async function measure(site, name, visits, network) {
     content.push(await page.evaluate(() => performance.getEntriesByName("first-contentful-paint")[0]?.startTime ?? Number.NaN));
     shown.push(shownMs);
     moving.push(movingMs);
-    const bodies = await Promise.all(loaded.map(async (response) => (await fetch(response.url())).arrayBuffer()));
-    gzipBytes = bodies.reduce((sum, body) => sum + gzipSync(body, { level: constants.Z_BEST_COMPRESSION }).length, 0);
+    download = await weigh();
     await close();
   }
   const median = (/** @type {number[]} */ all) => all.sort((one, other) => one - other)[Math.floor(all.length / 2)] ?? 0;
-  return { visit: name, contentMs: median(content), shownMs: median(shown), movingMs: median(moving), gzipBytes };
+  return { visit: name, contentMs: median(content), shownMs: median(shown), movingMs: median(moving), ...download };
+}
+
+/**
+ * Records every request from now on, finished or not.
+ * @param {import("playwright-core").Page} page
+ * @returns {() => Promise<{ gzipBytes: number, fontBytes: number }>} their gzipped size so far, and the fonts' part of it. Fonts are
+ *   requested once the cluster is on screen, and nothing waits for them.
+ */
+export function watchDownloads(page) {
+  /** @type {string[]} */
+  const urls = [];
+  page.on("request", (request) => urls.push(request.url()));
+  return async () => {
+    const total = { gzipBytes: 0, fontBytes: 0 };
+    for (const url of urls.filter((url) => url.startsWith("http"))) {
+      const { length } = gzipSync(await (await fetch(url)).arrayBuffer(), { level: constants.Z_BEST_COMPRESSION });
+      total.gzipBytes += length;
+      if (url.endsWith(".woff2")) total.fontBytes += length;
+    }
+    return total;
+  };
 }
 
 /** Runs in the page: notes when the cluster was painted first, and when a packet had moved. */

@@ -495,6 +495,7 @@ impl Oracles {
     }
 
     /// The place of a group, which is made when it is first heard of. Mostly it is that of the last time.
+    #[inline]
     fn place(&mut self, id: GroupId) -> usize {
         let last = self.groups.get(self.last);
         if last.is_none_or(|group| group.id != id) {
@@ -503,6 +504,7 @@ impl Oracles {
         self.last
     }
 
+    #[inline(never)]
     fn place_or_new(&mut self, id: GroupId) -> usize {
         self.place_of(id).unwrap_or_else(|place| {
             self.groups.insert(place, Group::new(id, &self.roster));

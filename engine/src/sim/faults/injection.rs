@@ -78,14 +78,17 @@ impl Simulator {
         if network.is_empty() && disks.is_empty() && power.is_empty() && clocks.is_empty() {
             return VecDeque::new();
         }
-        let power = power.into_iter().map(|decision| match decision {
-            Decision::Crash(replica) => Verb::Crash(replica),
-            Decision::Restart(replica) => Verb::Restart(replica),
-        });
-        let verbs = power.chain(clocks).map(Action::of);
-        let actions = disks.into_iter().chain(verbs).map(Injection::Action);
-        let network = network.into_iter().map(Injection::Network);
-        let mut injections: VecDeque<Injection> = network.chain(actions).collect();
+        // A chain of iterators would copy each large item once per link.
+        let mut injections: VecDeque<_> = network.into_iter().map(Injection::Network).collect();
+        let mut push = |action| injections.push_back(Injection::Action(action));
+        disks.into_iter().for_each(&mut push);
+        for decision in power {
+            push(Action::of(match decision {
+                Decision::Crash(replica) => Verb::Crash(replica),
+                Decision::Restart(replica) => Verb::Restart(replica),
+            }));
+        }
+        clocks.into_iter().map(Action::of).for_each(push);
         if let Some(mask) = &self.fault_mask {
             let kept = mask.get(&self.tick).map_or(&[][..], Vec::as_slice);
             injections.retain(|injection| injection.action().is_some_and(|it| kept.contains(&it)));
