@@ -25,12 +25,17 @@ const quietFlags = [
   "--disable-sync",
 ];
 
-// Most pages in a test live for a second, which is too short for V8's optimising wasm compiler to pay off. With this
-// budget it compiles only very hot functions. Benchmarks and the golden table keep the default.
-const testFlags = process.argv[1]?.endsWith(".test.mjs") ? ["--js-flags=--wasm-tiering-budget=500000000"] : [];
-
 /** No test compares screenshots, so they are taken only on request. */
 export const takesScreenshots = Boolean(process.env.VSR_SCREENSHOTS);
+
+/** Benchmarks and the golden table use this harness too, but keep Chromium's defaults. */
+const isTest = process.argv[1]?.endsWith(".test.mjs");
+const testFlags = [
+  // Most pages live for a second, which is too short for the optimising wasm compiler to pay off.
+  "--js-flags=--wasm-tiering-budget=500000000",
+  // Without memory for tiles, Chromium skips most rasterisation. Layout and hit testing are unaffected.
+  ...(takesScreenshots ? [] : ["--force-gpu-mem-available-mb=1"]),
+];
 
 /**
  * @typedef {object} Site
@@ -61,7 +66,7 @@ export async function openSite(options) {
   const server = await serve(options);
   // Chromium refuses to start its sandbox as root.
   const chromiumSandbox = process.getuid?.() !== 0;
-  const browser = await chromium.launch({ executablePath: findChromium(), args: [...quietFlags, ...testFlags], chromiumSandbox });
+  const browser = await chromium.launch({ executablePath: findChromium(), args: [...quietFlags, ...(isTest ? testFlags : [])], chromiumSandbox });
   return {
     url: server.url,
     browser,

@@ -4,8 +4,8 @@
  * change a run in a way that a person cannot.
  */
 
-import { copyFile, mkdir, readFile } from "node:fs/promises";
-import { fileURLToPath } from "node:url";
+import { readFile } from "node:fs/promises";
+import { glueUrl } from "../tools/glue.mjs";
 import { dist } from "../tools/server.mjs";
 
 /** Timers short enough that a view change is a matter of half a virtual second. */
@@ -250,18 +250,13 @@ export class Person {
   }
 }
 
-const buildDir = fileURLToPath(new URL("../build/", import.meta.url));
-
 /**
  * The same engine in Node, where no page has touched it.
  * @param {string} name of the instance
  * @returns {Promise<any>} what wasm-bindgen made, with its memory
  */
 export async function engine(name) {
-  // Below web/ the file is a module to every Node; in dist/ it would be one to a recent Node only.
-  await mkdir(buildDir, { recursive: true });
-  await copyFile(`${dist}sim-wasm.js`, `${buildDir}sim-wasm.js`);
-  const glue = await import(new URL(`../build/sim-wasm.js?n=${name}`, import.meta.url).href);
+  const glue = await import(`${glueUrl(dist)}?${name}`);
   const { memory } = glue.initSync({ module: await readFile(`${dist}sim-wasm_bg.wasm`) });
   return { ...glue, memory };
 }

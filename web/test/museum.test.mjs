@@ -4,14 +4,14 @@
  */
 
 import assert from "node:assert/strict";
-import { copyFile, mkdir, readFile, readdir } from "node:fs/promises";
+import { readFile, readdir } from "node:fs/promises";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { glueUrl } from "../tools/glue.mjs";
 import { dist } from "../tools/server.mjs";
 
 const museum = fileURLToPath(new URL("../../engine/tests/links/", import.meta.url));
-const buildDir = fileURLToPath(new URL("../build/", import.meta.url));
 
 /** @returns {Promise<Map<string, [string, string][]>>} by epoch: names of pieces with their links */
 async function pieces() {
@@ -31,10 +31,7 @@ async function pieces() {
  * @returns {Promise<any>} what wasm-bindgen made for the build of that epoch
  */
 async function engineOf(epoch) {
-  // Below web/ the file is a module to every Node; in dist/ it would be one to a recent Node only.
-  await mkdir(buildDir, { recursive: true });
-  await copyFile(`${dist}v/${epoch}/sim-wasm.js`, `${buildDir}sim-wasm-${epoch}.js`);
-  const glue = await import(new URL(`../build/sim-wasm-${epoch}.js`, import.meta.url).href);
+  const glue = await import(glueUrl(`${dist}v/${epoch}`));
   glue.initSync({ module: await readFile(`${dist}v/${epoch}/sim-wasm_bg.wasm`) });
   return glue;
 }

@@ -11,9 +11,9 @@
  */
 
 /**
- * Runs `link` for `ticks` ticks in a wasm instance of its own.
+ * Runs `link` for `ticks` ticks.
  * @param {object} run
- * @param {string} run.glue the address of the wasm-bindgen module, not used before: each address is one instance
+ * @param {string} run.glue the address of the wasm-bindgen module: each address is one instance
  * @param {WebAssembly.Module} [run.wasm] the wasm module, where the glue cannot fetch them itself
  * @param {string} run.link the Run
  * @param {number} run.ticks how far to go
@@ -27,5 +27,7 @@ export async function advance({ glue, wasm, link, ticks }) {
   const started = performance.now();
   playground.advance_ticks(ticks);
   const seconds = (performance.now() - started) / 1000;
-  return { hash: playground.hash(), verdict: playground.verdict().kind, seconds };
+  const result = { hash: playground.hash(), verdict: playground.verdict().kind, seconds };
+  playground.free();
+  return result;
 }

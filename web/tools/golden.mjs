@@ -12,9 +12,6 @@ import { advance } from "./facade.mjs";
 import { nodeRunner } from "./node.mjs";
 import { compare, fold, readLines } from "./table.mjs";
 
-/** Instances of the engine that one page holds without running out of address space. */
-const INSTANCES_MAX = 50;
-
 const tablePath = fileURLToPath(new URL("../../golden.json", import.meta.url));
 
 /** @typedef {import("./table.mjs").GoldenRun} GoldenRun */
@@ -66,16 +63,15 @@ async function hashes(runs, play) {
  * @returns {Promise<import("./node.mjs").Runner>}
  */
 async function chromiumRunner(site) {
-  const { page } = await site.open();
+  const { page } = await site.open({ reducedMotion: "reduce" });
   await page.goto(site.url);
-  let instances = 0;
-  return async (link, ticks) => {
-    instances += 1;
-    // A page keeps every module it ever loaded, and its instance with it.
-    if (instances % INSTANCES_MAX === 0) await page.reload();
-    const glue = new URL(`sim-wasm.js?n=golden-${instances}`, site.url).href;
-    return page.evaluate(advance, { glue, link, ticks });
-  };
+  const glue = new URL("sim-wasm.js", site.url).href;
+  return (link, ticks) =>
+    page.evaluate(advance, { glue, link, ticks }).catch(async (error) => {
+      // An instance is unusable after a trap.
+      await page.reload();
+      throw error;
+    });
 }
 
 /** @returns {string} */

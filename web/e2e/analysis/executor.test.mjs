@@ -6,7 +6,7 @@ import { resolve } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { isClean } from "../axe.mjs";
-import { pictures } from "../harness.mjs";
+import { pictures, takesScreenshots } from "../harness.mjs";
 import { openHost } from "../host-page.mjs";
 import { Person } from "../person.mjs";
 
@@ -59,7 +59,7 @@ test("picking another task fires the borrow check, and the shared URL fails the 
   await person.button("Run instead: R0 pump").click();
   await see(person, failure);
   await isClean(person, "the Executor view");
-  await person.page.screenshot({ path: `${pictures}executor-borrow.png` });
+  await person.picture("executor-borrow");
   const { hash } = await person.place();
   await person.button("Share").click();
   const url = await person.page.getByRole("dialog").getByRole("textbox").first().inputValue();
@@ -83,7 +83,7 @@ test("a crash lists what it dropped, and one stream is reseeded beside the origi
   const person = await open("v=1&story=await&at=64");
   await see(person, "append g0 op 3 (waiting for fsync). Unsynced writes: g0 op 3 prepare.");
   await person.page.getByText("Seed streams").click();
-  await person.page.screenshot({ path: `${pictures}executor-crash.png` });
+  await person.picture("executor-crash");
   await person.button("Reseed and compare: network").click();
   await person.page.locator("vsr-pair").waitFor();
   assert.match((await person.place()).link, /act=64\.luck\.1\.network/);
@@ -113,7 +113,7 @@ test("the story path opens in the Executor view, which follows the cards", async
   await see(person, "Tick 61, 2 polls");
   await person.button("Previous poll").click({ clickCount: 2 });
   await see(person, "Tick 61, poll 1 of 2");
-  await person.page.screenshot({ path: `${pictures}executor-story.png` });
+  await person.picture("executor-story");
   assert.ok(await person.page.locator("vsr-card").getByText("A packet wakes a pump").isVisible());
   await person.page.locator("vsr-card button.main").click();
   await person.page.locator("vsr-card").getByText("Two tasks are ready at once").waitFor();
@@ -127,14 +127,14 @@ test("the running task and the waits are shown with 1 and 4 shards, on a desktop
       const person = await open(`v=1&story=${story}&at=61`, "&poll=62.2", options);
       await see(person, "running");
       await see(person, "waiting for fsync");
-      await person.page.screenshot({ path: `${pictures}executor-${name}-${shards}.png` });
+      await person.picture(`executor-${name}-${shards}`);
       await person.close();
     }
     const { page, embed, close } = await host.post(`<vsr-playground id="v" story="${story}" show="executor"></vsr-playground>`, { reducedMotion: "reduce" });
     await page.evaluate("v.seek(62)");
     await embed.getByRole("button", { name: "Poll 2: R2" }).click();
     await embed.getByText("the seed picked it from 2 ready tasks").waitFor();
-    await page.locator("#v").screenshot({ path: `${pictures}executor-embed-${shards}.png` });
+    if (takesScreenshots) await page.locator("#v").screenshot({ path: `${pictures}executor-embed-${shards}.png` });
     await close();
   }
 });

@@ -71,21 +71,39 @@ test("every card of every built-in story fits at 360 px", async () => {
   const { page, close } = await host.post('<vsr-playground id="v" seed="7"></vsr-playground>', PHONE);
   const frame = page.frames()[1] ?? assert.fail("no frame");
   assert.equal(await page.evaluate("v.offsetWidth"), 360);
+  // The embed reports its state only after a pause, which adds up over all stories.
+  await frame.evaluate(() => {
+    const timeout = window.setTimeout.bind(window);
+    Object.assign(window, { setTimeout: (/** @type {() => void} */ then, ms = 0) => timeout(then, Math.min(ms, 50)) });
+  });
   let cards = 0;
   for (const story of stories) {
     await page.evaluate(`v.load("v=1&story=${story}&at=0")`);
     await page.waitForFunction(`v.state.includes("story=${story}&")`);
     // Backwards, because stepping to the next card plays there in real time.
     for (let step = Number(await page.evaluate("v.status.steps")); step >= 0; step -= 1) {
-      await page.evaluate(`v.step(${step})`);
-      await page.waitForFunction(`v.status.step === ${step} && v.status.title !== ""`).catch(() => assert.fail(`card ${step} of ${story} never shows`));
-      await frame.waitForFunction(isCardWhole).catch(() => assert.fail(`card ${step} of ${story} is clipped`));
+      await page.evaluate(showCard, step).catch(() => assert.fail(`card ${step} of ${story} never shows`));
+      if (!(await frame.evaluate(isCardWhole))) await frame.waitForFunction(isCardWhole).catch(() => assert.fail(`card ${step} of ${story} is clipped`));
       cards += 1;
     }
   }
   assert.ok(cards > 200, `${cards} cards`);
   await close();
 });
+
+/** Runs in the host page. @param {number} step */
+function showCard(step) {
+  const embed = /** @type {any} */ (document.querySelector("#v"));
+  return new Promise((resolve, reject) => {
+    const check = () => {
+      if (embed.status.step === step && embed.status.title !== "") resolve(undefined);
+      else embed.addEventListener("status", check, { once: true });
+    };
+    setTimeout(reject, 30_000);
+    embed.step(step);
+    check();
+  });
+}
 
 /** Runs in the frame. */
 function isCardWhole() {

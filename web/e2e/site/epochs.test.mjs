@@ -1,12 +1,13 @@
 /** A URL from an earlier epoch opens in its archived build under `dist/v/`. A missing build or a newer epoch shows a notice. */
 
 import assert from "node:assert/strict";
-import { copyFile, mkdir, readFile, rm, symlink } from "node:fs/promises";
+import { mkdir, readFile, rm, symlink } from "node:fs/promises";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { after, before, test } from "node:test";
 import { epochsOnDemand } from "../../tools/epochs.mjs";
+import { glueUrl } from "../../tools/glue.mjs";
 import { dist } from "../../tools/server.mjs";
 import { openSite } from "../harness.mjs";
 import { Person, QUICK } from "../person.mjs";
@@ -37,10 +38,7 @@ async function siteThatMakes(name, make) {
 
 /** @returns {Promise<string>} a link as the build of epoch 1 writes it */
 async function earlierLink() {
-  const folder = fileURLToPath(new URL("../../build/", import.meta.url));
-  await mkdir(folder, { recursive: true });
-  await copyFile(join(EARLIER, "sim-wasm.js"), join(folder, "sim-wasm-1.js"));
-  const glue = await import(new URL("../../build/sim-wasm-1.js", import.meta.url).href);
+  const glue = await import(glueUrl(EARLIER));
   glue.initSync({ module: await readFile(join(EARLIER, "sim-wasm_bg.wasm")) });
   const run = new glue.Playground(`v=1&seed=7&${QUICK}&act=101.crash.0`);
   run.advance_ticks(220);
