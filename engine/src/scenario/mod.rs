@@ -3,6 +3,7 @@
 
 mod as_number;
 mod bounds;
+mod compat;
 mod epoch;
 mod faults;
 mod golden;
@@ -57,3 +58,6 @@ pub use telling::{
     StoryProblem, Telling,
 };
 pub use values::{Cluster, Shards, Values, Workload};
+
+#[doc(hidden)]
+pub use compat::*;

@@ -3,4 +3,5 @@
 
 mod printed_at_ad4e525;
 mod printed_at_ec2b105;
+mod released_paths;
 mod simulation;
