@@ -98,33 +98,17 @@ fn mistakes(word: &str, known: &str) -> Option<usize> {
     if digits(word) != digits(known) {
         return None;
     }
-    let (word, known): (Vec<char>, Vec<char>) = (word.chars().collect(), known.chars().collect());
-    let allowed = match word.len().max(known.len()) {
+    let (length, known_length) = (word.chars().count(), known.chars().count());
+    let allowed = match length.max(known_length) {
         0..=2 => 0,
         3..=5 => 1,
         6..=8 => 2,
         _ => 3,
     };
-    if word.len().abs_diff(known.len()) > allowed {
+    if length.abs_diff(known_length) > allowed {
         return None;
     }
-    let mut before: Vec<usize> = Vec::new();
-    let mut row: Vec<usize> = (0..=known.len()).collect();
-    for (down, letter) in word.iter().enumerate() {
-        let mut next = vec![down + 1];
-        for (along, other) in known.iter().enumerate() {
-            let exchanged = row[along] + usize::from(letter != other);
-            let mut least = exchanged.min(row[along + 1] + 1).min(next[along] + 1);
-            let swapped =
-                down > 0 && along > 0 && word[down - 1] == *other && known[along - 1] == *letter;
-            if swapped {
-                least = least.min(before[along - 1] + 1);
-            }
-            next.push(least);
-        }
-        before = std::mem::replace(&mut row, next);
-    }
-    row.last().copied().filter(|&distance| distance <= allowed)
+    Some(strsim::osa_distance(word, known)).filter(|&distance| distance <= allowed)
 }
 
 #[cfg(test)]
