@@ -1,7 +1,7 @@
 //! The story parser for the page and the site build. It is separate from `sim-wasm`, so that only
 //! visitors who open a custom story download it. Every export returns JSON text.
 
-use engine::scenario::{Card, Field, Formatted, StoryProblem, Telling, encode};
+use engine::scenario::{Card, Field, Formatted, StoryProblem, Telling, decode, encode};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 
@@ -12,6 +12,25 @@ use wasm_bindgen::prelude::*;
 #[wasm_bindgen]
 pub fn read_story(text: &str) -> Result<String, JsError> {
     Ok(serde_json::to_string(&Story::of(&Telling::read(text)?))?)
+}
+
+/// The terms that the editor completes.
+///
+/// # Errors
+/// Only if serialization fails.
+#[wasm_bindgen]
+pub fn vocabulary() -> Result<String, JsError> {
+    Ok(serde_json::to_string(&engine::frame::vocabulary())?)
+}
+
+/// The `Settings:` field for a story made from this run.
+///
+/// # Errors
+/// If the link is invalid.
+#[wasm_bindgen]
+pub fn story_settings(link: &str) -> Result<String, JsError> {
+    let settings = engine::frame::story_settings(decode(link)?);
+    Ok(serde_json::to_string(&settings)?)
 }
 
 /// `Telling` in `web/pure/types.js`.

@@ -1,5 +1,6 @@
 //! Read-only, serialisable snapshots of a run for display, and the diagnosis of why nothing is committing.
 
+mod authoring;
 mod catalog;
 mod checkpointed;
 mod clients;
@@ -13,6 +14,7 @@ mod settings;
 mod violations;
 mod why;
 
+pub use authoring::{Vocabulary, story_settings, vocabulary};
 pub use catalog::{Catalog, catalog};
 pub use clients::ClientFrame;
 pub use disk::{DiskView, disk};

@@ -402,6 +402,23 @@ pub(crate) const ACTION_TICKS_MAX: u32 = 10_000_000;
 const SLOW_FACTOR_MAX: u32 = 1_000;
 
 impl Verb {
+    /// The examples of all verbs but assertions, under each of their names.
+    pub(crate) fn examples() -> Vec<String> {
+        let mut examples = Vec::new();
+        for usage in USAGES.iter().filter(|usage| !usage.name.ends_with('-')) {
+            let aliases = ALIASES.iter().filter(|(_, verb)| *verb == usage.name);
+            for name in aliases.map(|(alias, _)| *alias).chain([usage.name]) {
+                examples.extend(
+                    usage
+                        .examples
+                        .iter()
+                        .map(|it| it.replacen(usage.name, name, 1)),
+                );
+            }
+        }
+        examples
+    }
+
     fn parse(words: &[&str]) -> Result<Self, Problem> {
         let Some((&name, words)) = words.split_first() else {
             let names = names().collect::<Vec<_>>().join(", ");

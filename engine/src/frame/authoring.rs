@@ -1,0 +1,244 @@
+//! What the story editor needs from the engine: terms to complete, and the `Settings:` of a run.
+
+use serde::Serialize;
+
+use crate::scenario::{Action, Profile, Run, Setting, Story, Verb, encode};
+use crate::trace::act_in_brief;
+use crate::vsr::kind::MessageKind;
+use crate::vsr::mutation::Mutation;
+
+/// One example of each form of condition.
+const CONDITIONS: &str = "primary no-primary view-1 new-view reply replies-5 replied-c0-2 executed-c0-2 \
+    executed-c0-2-02 session-c0 session-c0-2 acks-1 commit commit-5 same-log same-log-02 violation violation-I4 \
+    r1-up r1-down r1-primary r1-primary-v1 r1-normal r1-view-change r1-recovering r1-voted-v1 r1-view-1 r1-head-5 \
+    r1-disk-5 r1-commit-5 r1-acks-1 r1-executed-c0-2 r1-session-c0";
+
+const GOALS: [(&str, &str); 3] = [
+    ("two-primaries", "two replicas are primary at once"),
+    ("lost-write", "an acknowledged write is lost"),
+    ("no-commits", "no op commits"),
+];
+
+const FIELDS: [(&str, &str); 13] = [
+    ("Settings", "the cluster, as URL keys"),
+    ("Rules", "the rules that Break it disables"),
+    ("Source", "a reference or URL"),
+    ("Topic", "the library section"),
+    ("Level", "the difficulty"),
+    ("Tags", "search terms"),
+    ("Goal", "challenge: the conditions to reach"),
+    (
+        "Hold",
+        "challenge: how long the goal must hold, such as 5 s",
+    ),
+    ("Tools", "challenge: the allowed tools"),
+    ("Budget", "challenge: 2 actions, or 3 links"),
+    ("Time limit", "challenge: 30 s, or 3000 ticks"),
+    ("Hint", "challenge: a hint; repeat for more"),
+    ("Explanation", "challenge: shown once it is solved"),
+];
+
+/// Everything that the editor completes.
+#[derive(Debug, Serialize)]
+pub struct Vocabulary {
+    verbs: Vec<Term>,
+    conditions: Vec<Term>,
+    goals: Vec<Term>,
+    tools: Vec<Term>,
+    rules: Vec<Term>,
+    messages: Vec<Term>,
+    fields: Vec<Term>,
+    levels: Vec<Term>,
+    settings: Vec<SettingTerm>,
+}
+
+#[derive(Debug, Serialize)]
+struct Term {
+    label: String,
+    detail: String,
+}
+
+#[derive(Debug, Serialize)]
+struct SettingTerm {
+    label: &'static str,
+    detail: &'static str,
+    /// Its choices, or the default of a number.
+    values: Vec<String>,
+    /// Whether `set` can change it.
+    live: bool,
+}
+
+fn term(label: &str, detail: &str) -> Term {
+    Term {
+        label: label.to_owned(),
+        detail: detail.to_owned(),
+    }
+}
+
+fn describe(action: &str) -> String {
+    Action::from_text(action)
+        .map(act_in_brief)
+        .unwrap_or_default()
+}
+
+/// The terms of the story format and the script language, with descriptions.
+#[must_use]
+pub fn vocabulary() -> Vocabulary {
+    let condition = |label| {
+        term(
+            label,
+            describe(&format!("expect-{label}")).trim_start_matches("expect that "),
+        )
+    };
+    let examples = Verb::examples();
+    let mut tools: Vec<&str> = examples
+        .iter()
+        .filter_map(|it| it.split('.').next())
+        .collect();
+    tools.dedup();
+    let mut verbs = vec![
+        term("expect-", "assert that a condition becomes true"),
+        term("never-", "assert that a condition stays false"),
+    ];
+    verbs.extend(examples.iter().map(|it| term(it, &describe(it))));
+    Vocabulary {
+        verbs,
+        conditions: CONDITIONS.split(' ').map(condition).collect(),
+        goals: GOALS.map(|(label, detail)| term(label, detail)).into(),
+        tools: tools.iter().map(|name| term(name, "")).collect(),
+        rules: Mutation::ALL
+            .iter()
+            .map(|rule| term(rule.name(), rule.rule()))
+            .collect(),
+        messages: MessageKind::ALL
+            .iter()
+            .map(|kind| term(kind.name(), ""))
+            .collect(),
+        fields: FIELDS.map(|(label, detail)| term(label, detail)).into(),
+        levels: ["beginner", "intermediate", "advanced"]
+            .map(|level| term(level, ""))
+            .into(),
+        settings: settings(),
+    }
+}
+
+fn settings() -> Vec<SettingTerm> {
+    let run = Run::default();
+    let key = |label, detail, values| SettingTerm {
+        label,
+        detail,
+        values,
+        live: false,
+    };
+    let mut settings = vec![
+        key("seed", "the source of all randomness", vec![]),
+        key("replicas", "number of replicas", vec![]),
+        key("clients", "number of clients", vec![]),
+        key("partitions", "number of topic partitions", vec![]),
+        key(
+            "faults",
+            "random fault profile",
+            Profile::ALL.map(|it| it.name().to_owned()).into(),
+        ),
+        key("mutations", "disabled rules", vec![]),
+    ];
+    for setting in Setting::ALL {
+        let default = setting.text_for_link(setting.read(&run));
+        let values = if default.starts_with(|first: char| first.is_ascii_digit()) {
+            vec![default]
+        } else {
+            setting
+                .range()
+                .map(|value| setting.text_for_link(value))
+                .collect()
+        };
+        settings.push(SettingTerm {
+            live: setting.changes_while_running(),
+            ..key(setting.name(), setting.meaning(), values)
+        });
+    }
+    settings
+}
+
+/// The `Settings:` field that gives a story this run's cluster, including what a built-in story sets.
+#[must_use]
+pub fn story_settings(run: Run) -> String {
+    let link = encode(&Run {
+        story: Story::own(Vec::new()),
+        acts: Vec::new(),
+        at: None,
+        expected_hash: None,
+        ..run
+    });
+    let pairs = link
+        .split('&')
+        .filter(|pair| !pair.starts_with("v=") && !pair.starts_with("epoch="));
+    pairs.collect::<Vec<_>>().join("&")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::{STORY_FIELDS, Telling, decode};
+
+    #[test]
+    fn every_story_field_is_offered() {
+        for field in STORY_FIELDS {
+            assert!(FIELDS.iter().any(|(name, _)| *name == field), "{field}");
+        }
+    }
+
+    #[test]
+    fn every_verb_and_condition_parses() {
+        let Vocabulary {
+            verbs, conditions, ..
+        } = vocabulary();
+        for Term { label, detail } in verbs.iter().chain(&conditions) {
+            assert!(!detail.is_empty(), "{label}");
+        }
+    }
+
+    #[test]
+    fn every_condition_that_the_parser_lists_is_offered() {
+        let expected = Action::from_text("expect-zzzzzz").unwrap_err().expected;
+        let listed: Vec<&str> = expected
+            .split([',', ';'])
+            .map(str::trim)
+            .filter(|it| !it.contains(' ') && *it != "or")
+            .collect();
+        assert!(listed.len() > 25, "{expected}");
+        for name in listed {
+            assert!(
+                CONDITIONS
+                    .split(' ')
+                    .any(|it| it.trim_start_matches("r1-") == name),
+                "{name}"
+            );
+        }
+    }
+
+    #[test]
+    fn settings_reproduce_the_cluster() {
+        for seed in 0..8 {
+            for keys in [
+                "faults=swarm",
+                "faults=swarm-3&do=5.heal",
+                "story=a3&faults=heavy&mutations=M01",
+            ] {
+                let run = decode(&format!("v=1&seed={seed}&{keys}")).unwrap();
+                let text = format!(
+                    "# T\n\nSettings: `{}`\n\n## C\n\n    heal\n",
+                    story_settings(run.clone())
+                );
+                let copy = decode(&encode(&Telling::read(&text).unwrap().run)).unwrap();
+                assert_eq!(
+                    Run {
+                        story: run.story.clone(),
+                        ..copy
+                    },
+                    run
+                );
+            }
+        }
+    }
+}
