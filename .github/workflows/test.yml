@@ -23,7 +23,8 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: ~/.cache/vsr-playground
-          key: vsr-playground-${{ hashFiles('Cargo.lock', 'engine/epochs.txt') }}
+          # Separate from the cache in pages.yml, which holds release builds of the earlier epochs.
+          key: vsr-playground-test-${{ hashFiles('Cargo.lock', 'engine/epochs.txt') }}
       - run: bash .ci/run
         env:
           # Ubuntu's AppArmor policy allows the sandbox of the packaged Chrome only.

@@ -101,7 +101,7 @@ fn run_all(steps: &[&'static Step], project: &Project, started: Instant) -> Vec<
     // A release build ends in a long single-threaded link, which leaves room for other steps.
     schedule::run(
         &jobs,
-        schedule::cores().min(4),
+        (schedule::cores() + 1).min(4),
         |(step, _), (other, _)| step.runs_alone || step.depends_on(other),
         |(step, result)| {
             let start = started.elapsed();

@@ -51,6 +51,8 @@ impl Step {
     }
 }
 
+const PROFILE: &str = "--profile=ci";
+
 const NOTHING: Needs = Needs {
     page_tools: false,
     npm: false,
@@ -125,6 +127,7 @@ fn format(project: &Project, _: &Ready) -> Outcome {
 fn lints(project: &Project, _: &Ready) -> Outcome {
     let arguments = [
         "clippy",
+        PROFILE,
         "--quiet",
         "--workspace",
         "--all-targets",
@@ -138,7 +141,14 @@ fn lints(project: &Project, _: &Ready) -> Outcome {
 
 fn docs(project: &Project, _: &Ready) -> Outcome {
     let mut command = cargo::here(project);
-    command.args(["doc", "--quiet", "--no-deps", "--package", "engine"]);
+    command.args([
+        "doc",
+        PROFILE,
+        "--quiet",
+        "--no-deps",
+        "--package",
+        "engine",
+    ]);
     run("cargo doc", command.env("RUSTDOCFLAGS", "-D warnings"))?;
     Ok(Tally::ONE_PASSED)
 }
@@ -182,7 +192,7 @@ fn web_lints(project: &Project, _: &Ready) -> Outcome {
 
 fn native(project: &Project, _: &Ready) -> Outcome {
     let mut command = cargo::here(project);
-    command.args(["test", "--quiet", "--workspace", "--no-fail-fast"]);
+    command.args(["test", PROFILE, "--quiet", "--workspace", "--no-fail-fast"]);
     let mut tally = Tally::default();
     let outcome = run_reading("cargo test", &mut command, |line| {
         tally += Tally::of_cargo_line(line).unwrap_or_default();
