@@ -7,9 +7,7 @@ mod worker;
 use engine::command::{read_pasted, replay_command};
 use engine::frame::{disk, frame, packets};
 use engine::run::Session;
-use engine::scenario::{
-    Awaited, BUILT_IN, BuiltIn, Card, Run, StoryProblem, Telling, decode, encode,
-};
+use engine::scenario::{Awaited, Run, decode, encode};
 use engine::trace::{Recorder, Recording, SecondFrame, SlowReply, act_in_brief, story_step};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
@@ -219,19 +217,13 @@ impl Playground {
         self.session.cursor().step
     }
 
-    /// The story of the run, in words: `{title, source, steps}`; no steps where there is none.
+    /// The run's script in words: `{steps}`.
     ///
     /// # Errors
     /// None that a person can cause.
     pub fn story(&self) -> Result<JsValue, JsError> {
         let story = &self.session.run().story;
-        let known = BUILT_IN
-            .iter()
-            .find(|known| Some(known.name) == story.name());
-        let told = known.map(BuiltIn::telling);
         to_js(&StoryTold {
-            title: told.as_ref().map(|told| told.title.clone()),
-            source: told.map(|told| told.sources.join("; ")),
             steps: story.actions().iter().map(story_step).collect(),
         })
     }
@@ -300,8 +292,6 @@ struct Acted {
 
 #[derive(Serialize)]
 struct StoryTold {
-    title: Option<String>,
-    source: Option<String>,
     steps: Vec<String>,
 }
 
@@ -323,63 +313,6 @@ struct Asked {
     story: Option<&'static str>,
     acts: String,
     start: String,
-}
-
-/// Reads a story as its author wrote it: `{title, hook, shelf, tags, level, link, rules, sources, problems, cards}`, whose
-/// `link` is the text for [`Playground`].
-///
-/// # Errors
-/// The engine's sentence, where the text is no story.
-#[wasm_bindgen]
-pub fn read_story(text: &str) -> Result<JsValue, JsError> {
-    to_js(&Story::of(None, &Telling::read(text)?))
-}
-
-/// The built-in stories, as [`read_story`] has them, with their names.
-///
-/// # Errors
-/// None that a person can cause.
-#[wasm_bindgen]
-pub fn built_in_stories() -> Result<JsValue, JsError> {
-    let tellings: Vec<Telling> = BUILT_IN.iter().map(BuiltIn::telling).collect();
-    let named = BUILT_IN.iter().zip(&tellings);
-    let stories: Vec<_> = named
-        .map(|(known, told)| Story::of(Some(known.name), told))
-        .collect();
-    to_js(&stories)
-}
-
-#[derive(Serialize)]
-struct Story<'a> {
-    name: Option<&'static str>,
-    title: &'a str,
-    hook: &'a str,
-    shelf: &'a str,
-    tags: &'a [String],
-    level: Option<&'static str>,
-    link: String,
-    rules: Vec<&'static str>,
-    sources: &'a [String],
-    problems: &'a [StoryProblem],
-    cards: &'a [Card],
-}
-
-impl<'a> Story<'a> {
-    fn of(name: Option<&'static str>, told: &'a Telling) -> Self {
-        Self {
-            name,
-            title: &told.title,
-            hook: &told.hook,
-            shelf: &told.shelf,
-            tags: &told.tags,
-            level: told.level,
-            link: encode(&told.run),
-            rules: told.rules.iter().map(|rule| rule.name()).collect(),
-            sources: &told.sources,
-            problems: &told.problems,
-            cards: &told.cards,
-        }
-    }
 }
 
 /// The shell command that replays a share link.

@@ -5,6 +5,7 @@
 
 import { hasRun } from "../pure/link.js";
 import { isTitled } from "../pure/story/playback.js";
+import { decodeText } from "../pure/text-encoding.js";
 
 /** The engine looks through no longer text, and says so; a film is not read to its end for that. */
 const BYTES_MAX = 16 * 1024 * 1024;
@@ -13,10 +14,12 @@ const OWN_DRAG = "application/x-vsr-playground";
 
 /**
  * @param {Blob} file
- * @returns {Promise<string>} as the engine reads it, which knows how shells and editors save a text
+ * @returns {Promise<string>}
  */
-export function textOfFile(file) {
-  return file.slice(0, BYTES_MAX + 1).text();
+export async function textOfFile(file) {
+  // Decoded as UTF-16, a truncated file would shrink below the limit.
+  if (file.size > BYTES_MAX) return file.slice(0, BYTES_MAX + 1).text();
+  return decodeText(new Uint8Array(await file.arrayBuffer()));
 }
 
 /**

@@ -8,8 +8,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseArgs } from "node:util";
+import { dist } from "../tools/server.mjs";
+import { builtInStories } from "../tools/story-files.mjs";
 import { openSite } from "./harness.mjs";
-import { engine, Person } from "./person.mjs";
+import { Person } from "./person.mjs";
 import { RandomInput } from "./random-input.mjs";
 
 const STEPS = 150;
@@ -21,7 +23,7 @@ assert.ok(minutes >= 0 && Number.isInteger(firstSeed), "--minutes and --seed tak
 test("random input breaks nothing, and the final URL verifies", async (context) => {
   const site = await openSite();
   context.after(() => site.close());
-  const stories = (await engine("stories")).built_in_stories().map((/** @type {{ link: string }} */ { link }) => link);
+  const stories = (await builtInStories(dist)).map((/** @type {{ link: string }} */ { link }) => link);
   const deadline = Date.now() + minutes * 60_000;
   const lastSeed = values.seed === undefined ? 2 : firstSeed;
   let seed = firstSeed;

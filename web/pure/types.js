@@ -98,11 +98,13 @@
 /** @typedef {{ slot: number, prepare: DiskBlock, header: DiskBlock }} DiskSlot */
 /** @typedef {{ copy: number, state: DiskBlock["state"], sequence: number | null, view: number | null, log_view: number | null, commit_max: number | null, checkpoint: number | null }} SuperblockCopy */
 /** @typedef {{ replica: number, slots: number, rings: DiskSlot[], superblocks: SuperblockCopy[] }} Disk */
-/** @typedef {{ title: string | null, source: string | null, steps: string[] }} Story in words */
+/** @typedef {{ steps: string[] }} Story in words */
 
 /** @typedef {{ text: string, is_right: boolean }} StoryAnswer */
-/** @typedef {{ title: string, text: string, answers: StoryAnswer[], after_actions: number }} StoryCard after_actions: how many actions of the story are done when it comes */
+/** @typedef {{ title: string, text: string, answers: StoryAnswer[], invites?: { text: string, act: string }[], after_actions: number }} StoryCard after_actions: how many actions of the story are done when it comes */
 /** @typedef {{ line: number, found: string, expected: string }} StoryProblem */
+/** @typedef {{ text: string, styles: ("em" | "strong" | "del" | "code")[], url: string | null }} Span */
+/** @typedef {Pick<Telling, "name" | "title" | "shelf" | "level" | "rules" | "link" | "tags"> & Partial<Telling>} StoryEntry a story whose cards may not be loaded yet */
 
 /**
  * @typedef {object} Telling a story as its author wrote it
@@ -117,6 +119,9 @@
  * @property {string[]} sources
  * @property {StoryProblem[]} problems
  * @property {StoryCard[]} cards
+ * @property {{ card: number, spans: Span[] }[]} [formatted] the texts that have emphasis, code or links; card 0 is the cover
+ * @property {number[]} [action_lines] the source line of each action
+ * @property {{ line: number, name: string, value: string }[]} [challenge_fields]
  * @property {string} words the text that it was read from
  * @property {string} [packed] that text, compressed for a URL
  */

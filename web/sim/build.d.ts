@@ -8,3 +8,6 @@ interface Window {
 declare const SUMS: string;
 /** The bytes of `packs.wat`, in base64. */
 declare const PACKS: string;
+
+/** From `tools/story-files.mjs`: the content hash of all story files, the parser's checksum, and what a first visit needs. */
+declare const STORIES: { mark: string; integrity: string; opening: import("../pure/types.js").Telling; index: import("../pure/types.js").StoryEntry[] };

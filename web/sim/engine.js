@@ -22,8 +22,6 @@ import { sumsOf } from "./sums.js";
  * @property {(how: { module_or_path: WebAssembly.Module }) => Promise<{ memory: WebAssembly.Memory }>} default
  * @property {new (link: string) => Playground} Playground
  * @property {(text: string) => import("../pure/types.js").FoundLink} read_link
- * @property {(text: string) => Omit<import("../pure/types.js").Telling, "words">} read_story
- * @property {() => Omit<import("../pure/types.js").Telling, "words">[]} built_in_stories
  * @property {(link: string) => string} command_line
  * @property {() => string} default_link
  * @property {new (order: import("../pure/types.js").Order) => { go_on: (ms: number, heard: (report: import("../pure/types.js").Report) => void) => boolean }} Errand
@@ -154,20 +152,6 @@ export class Engine {
    */
   commandLine(link) {
     return guard(() => this.#glue.command_line(link));
-  }
-
-  /**
-   * Reads a story that is written out. Throws the engine's message where the text is none.
-   * @param {string} words
-   * @returns {import("../pure/types.js").Telling}
-   */
-  readStory(words) {
-    return { ...guard(() => this.#glue.read_story(words)), words };
-  }
-
-  /** @returns {import("../pure/types.js").Telling[]} the built-in stories, which links name: they need no words beside */
-  get stories() {
-    return this.#glue.built_in_stories().map((story) => ({ ...story, words: "" }));
   }
 
   /**

@@ -1,11 +1,126 @@
-/** Parses custom stories. */
+/**
+ * Loads stories on demand. The bundle holds only an index and the opening story. Other built-in stories are JSON files, and
+ * custom stories need the parser, which is a second wasm module.
+ */
 
-import { Engine } from "./engine.js";
+import { STORY_BYTES_MAX } from "../pure/story/url.js";
+
+/** @typedef {import("../pure/types.js").Telling} Telling */
+
+const PARSER = "story-wasm_bg.wasm";
+const TIMEOUT_MS = 60_000;
+
+/** A download failed. The next call tries again. */
+export class StoryLoadError extends Error {}
+
+/** Downloads that are pending or have succeeded. @type {Map<string, Promise<any>>} */
+const downloads = new Map();
+/** Built-in stories whose cards have arrived. @type {Map<string | null, Telling>} */
+const loaded = new Map([[STORIES.opening.name, STORIES.opening]]);
+let parserAttempts = 0;
+
+export const OPENING = STORIES.opening;
+
+/** @returns {import("../pure/types.js").StoryEntry[]} every built-in story, in full where it has been loaded */
+export function storyIndex() {
+  return STORIES.index.map((entry) => loaded.get(entry.name) ?? entry);
+}
+
+/**
+ * @param {string | null} name
+ * @returns {Promise<Telling | null>} null if no built-in story has that name
+ */
+export async function builtInStory(name) {
+  if (!loaded.has(name) && STORIES.index.some((entry) => entry.name === name)) {
+    loaded.set(name, await download("the story", `stories/${name}.json`, (response) => response.json()));
+  }
+  return loaded.get(name) ?? null;
+}
+
+/** @returns {Promise<Telling[]>} every built-in story */
+export async function storyLibrary() {
+  /** @type {Telling[]} */
+  const stories = await download("the story library", "stories.json", (response) => response.json());
+  for (const story of stories) if (!loaded.has(story.name)) loaded.set(story.name, story);
+  return stories;
+}
+
+/**
+ * @param {string} name of a built-in story
+ * @returns {Promise<string>}
+ */
+export function builtInMarkdown(name) {
+  return download("the story's Markdown", `stories/${name}.txt`, (response) => response.text());
+}
 
 /**
  * @param {string} markdown
- * @returns {Promise<import("../pure/types.js").Telling>} rejects with a message for the user if the text is not a story
+ * @returns {Promise<Telling>} rejects with a message for the user if the text is not a story
  */
 export async function parseStory(markdown) {
-  return (await Engine.make()).readStory(markdown);
+  // One character over the limit is enough to be refused, and wasm memory never shrinks.
+  return { ...(await callParser("read_story", markdown.slice(0, STORY_BYTES_MAX + 1))), name: null, words: markdown };
+}
+
+/**
+ * @param {string} name an export of the `story-wasm` crate
+ * @param {string[]} args
+ * @returns {Promise<any>} its parsed JSON result
+ */
+export async function callParser(name, ...args) {
+  const glue = await loadParser();
+  try {
+    return JSON.parse(glue[name](...args));
+  } catch (cause) {
+    if (!(cause instanceof WebAssembly.RuntimeError || cause instanceof RangeError)) throw cause;
+    // An instance must not be called again after a trap.
+    downloads.delete(PARSER);
+    throw new Error("The story parser crashed on this text. This is a bug in the playground.", { cause });
+  }
+}
+
+/**
+ * Starts what a URL will need while the engine is still downloading. Errors are reported when it is opened.
+ * @param {string} link
+ */
+export function prefetchStory(link) {
+  const pending = link.includes("&text=") ? loadParser() : builtInStory(/\bstory=(\w+)/.exec(link)?.[1] ?? null);
+  pending.catch(() => {});
+}
+
+function loadParser() {
+  const instantiate = async (/** @type {Response} */ response) => {
+    // Browsers keep a failed import, and the glue keeps its instance, so each attempt needs its own URL.
+    const url = `${urlOf("story-wasm.js")}-${parserAttempts++}`;
+    const glue = await import(url);
+    await glue.default({ module_or_path: await response.arrayBuffer() });
+    return glue;
+  };
+  return download("the story parser", PARSER, instantiate, STORIES.integrity);
+}
+
+/** @param {string} file */
+function urlOf(file) {
+  return new URL(`./${file}?${STORIES.mark}`, import.meta.url).href;
+}
+
+/**
+ * @template T
+ * @param {string} name for the error message
+ * @param {string} file
+ * @param {(response: Response) => Promise<T>} read
+ * @param {string} integrity
+ * @returns {Promise<T>}
+ */
+function download(name, file, read, integrity = "") {
+  const pending =
+    downloads.get(file) ??
+    fetch(urlOf(file), { integrity, signal: AbortSignal.timeout(TIMEOUT_MS) })
+      .then((response) => (response.ok ? read(response) : Promise.reject(new Error(`HTTP ${response.status}`))))
+      .catch((cause) => {
+        downloads.delete(file);
+        throw new StoryLoadError(`Could not load ${name}. Check your connection and try again, or reload the page.`, { cause });
+      });
+  downloads.set(file, pending);
+  return pending;
 }

@@ -1,14 +1,15 @@
 /** Turns input (a URL, pasted text or a story's Markdown) into the link of a run and the story that goes with it. */
 
-import { mergeLink, runOf, valueIn } from "../pure/link.js";
-import { packStory, splitStory, unpackStory } from "../pure/story/url.js";
+import { hasRun, mergeLink, runOf, valueIn } from "../pure/link.js";
+import { packStory, STORY_BYTES_MAX, splitStory, unpackStory } from "../pure/story/url.js";
 import { isTitled } from "../pure/story/playback.js";
 import { EngineTrap } from "../sim/engine.js";
+import { OPENING, parseStory, StoryLoadError } from "../sim/stories.js";
 import { messageOf } from "./errors.js";
 
 /** @typedef {import("../sim/engine.js").Engine} Engine */
 /** @typedef {import("../pure/types.js").Telling} Telling */
-/** @typedef {{ link: string, notes: string[], story: Telling | null }} Found story: the one that came with the input */
+/** @typedef {{ link: string, notes: string[], story: Telling | null, packed?: string | null }} Found story: the one that came with the input; packed: the `text` key of a URL */
 
 /**
  * Throws the engine's message if the input describes no run. Unreadable story text in a URL is only a warning, because the
@@ -16,20 +17,18 @@ import { messageOf } from "./errors.js";
  * @param {Engine} engine
  * @param {string} text
  * @param {{ isGiven: boolean, words: string | null, changes: Record<string, string | null> }} how changes: link keys to override
- * @param {Telling[]} stories the built-in ones
  * @returns {Promise<Found & { warning: string | null }>}
  */
-export async function findRun(engine, text, { isGiven, words, changes }, stories) {
-  const { rest, packed } = isTitled(text) ? { rest: text, packed: null } : splitStory(text);
-  const found = readInput(engine, rest, isGiven, words, stories);
+export async function findRun(engine, text, { isGiven, words, changes }) {
+  const { packed = null, ...found } = await readInput(engine, text, isGiven, words);
   let { link, story } = found;
   let warning = null;
   if (Object.keys(changes).length > 0) link = engine.read(mergeLink(link, { hash: null, ...changes })).link;
   try {
-    if (packed !== null) story ??= engine.readStory(await unpackStory(packed));
+    if (packed !== null) story ??= await parseStory(await unpackStory(packed));
     if (story?.words) story = { ...story, packed: await packStory(story.words) };
   } catch (error) {
-    if (error instanceof EngineTrap) throw error;
+    if (error instanceof StoryLoadError) throw error;
     warning = `The story's cards could not be loaded. ${messageOf(error)}`;
   }
   return { ...found, link, story, warning };
@@ -51,51 +50,50 @@ export function fitStory(story, link) {
  * @param {string} text
  * @param {boolean} isGiven
  * @param {string | null} words
- * @param {Telling[]} stories the built-in ones, which links name
- * @returns {Found}
+ * @returns {Promise<Found>}
  */
-function readInput(engine, text, isGiven, words, stories) {
-  const [opening] = stories;
-  if (text === "" && opening) return { link: opening.link, notes: [], story: opening };
-  if (isGiven && words === null) return findGiven(engine, text);
-  const { link, notes } = readRun(engine, text);
-  return { link, notes, story: words === null ? null : engine.readStory(words) };
+async function readInput(engine, text, isGiven, words) {
+  if (text === "") return { link: OPENING.link, notes: [], story: OPENING };
+  if (isGiven && words === null && isTitled(text)) return readMarkdown(engine, text);
+  return { ...readRun(engine, text), story: words === null ? null : await parseStory(words) };
 }
 
 /**
- * A text that a person gives may be a story, whose own links do not lead to it: links come second. One in which nothing is
- * done is rather a letter with headings.
+ * A story takes precedence over the URLs in it. Markdown without actions is more likely a bug report that quotes a URL.
  * @param {Engine} engine
  * @param {string} text
- * @returns {Found}
+ * @returns {Promise<Found>}
  */
-function findGiven(engine, text) {
+async function readMarkdown(engine, text) {
   /** @type {Telling | null} */
   let story = null;
   /** @type {unknown} */
-  let wrong = null;
+  let storyError = null;
   try {
-    story = engine.readStory(text);
-    if (story.cards.some((card) => card.after_actions > 0)) return { link: story.link, notes: [], story };
+    story = await parseStory(text);
+    if (story.challenge_fields || story.cards.some((card) => card.after_actions > 0)) return { link: story.link, notes: [], story };
   } catch (error) {
-    if (error instanceof EngineTrap) throw error;
-    wrong = error;
+    // The URL in a broken story's settings is not the run that its author meant.
+    const hasSettings = /^\W{0,4}settings\W{0,4}:/im.test(text.slice(0, STORY_BYTES_MAX));
+    if (error instanceof StoryLoadError || hasSettings || !/v(?:=|%3D|&#)|workload-fuzz/i.test(text)) throw error;
+    storyError = error;
   }
   try {
-    const { link, notes } = readRun(engine, text);
-    return { link, notes, story: null };
+    return readRun(engine, text);
   } catch (error) {
+    if (error instanceof EngineTrap) throw error;
     if (story) return { link: story.link, notes: [], story };
-    throw isTitled(text) ? wrong : error;
+    throw hasRun(text) ? error : storyError;
   }
 }
 
 /**
  * @param {Engine} engine
  * @param {string} text a URL or a command line
- * @returns {{ link: string, notes: string[] }} notes: the keys and flags that were ignored
+ * @returns {Found} notes: the keys and flags that were ignored
  */
 function readRun(engine, text) {
-  const { link, notes, passed_over: ignored } = engine.read(text);
-  return { link, notes: ignored === null ? notes : [`${ignored} in the URL`, ...notes] };
+  const { rest, packed } = splitStory(text);
+  const { link, notes, passed_over: ignored } = engine.read(rest);
+  return { link, notes: ignored === null ? notes : [`${ignored} in the URL`, ...notes], story: null, packed };
 }

@@ -6,6 +6,7 @@
 import { actsOf, comparePositions, mergeLink, parsePosition, valueIn } from "../pure/link.js";
 import { newRunLink } from "../pure/new-run.js";
 import { Engine, EngineTrap } from "../sim/engine.js";
+import { builtInStory, prefetchStory, StoryLoadError, storyIndex } from "../sim/stories.js";
 import { isOfStory, isWithoutRules } from "../pure/story/playback.js";
 import { withStory } from "../pure/story/url.js";
 import { branchOf } from "./store.js";
@@ -53,20 +54,23 @@ export class Opener {
    */
   async open(text, { isCalm, isGiven = false, reusesBranch = false, words = null, changes = {} }) {
     let isRejected = false;
+    prefetchStory(text);
     const isShown = await this.#take(text, async (isLast) => {
       const engine = await Engine.make();
       if (!isLast()) return;
       try {
-        if (this.#store.state.stories.length === 0) this.#store.change({ stories: engine.stories });
-        const { stories } = this.#store.state;
-        const { link, notes, story, warning } = await findRun(engine, text, { isGiven, words, changes }, stories);
+        if (this.#store.state.stories.length === 0) this.#store.change({ stories: storyIndex() });
+        const { link, notes, story, warning } = await findRun(engine, text, { isGiven, words, changes });
+        const builtIn = await builtInStory(valueIn(link, "story"));
         if (!isLast()) return;
+        if (builtIn) this.#store.change({ stories: storyIndex() });
         if (isGiven) this.#store.change({ given: { link: withStory(link, story?.packed) } });
         const epoch = await this.#openElsewhere(link, story, engine.epoch, isLast);
         if (epoch === "elsewhere") return;
         const sim = engine.start(link);
         const run = sim.link();
-        const telling = (story ? [fitStory(story, run)] : stories).find((each) => isOfStory(each, run)) ?? null;
+        const candidate = story ? fitStory(story, run) : builtIn;
+        const telling = candidate && isOfStory(candidate, run) ? candidate : null;
         const name = telling === null ? `seed ${valueIn(run, "seed")}, as opened` : isWithoutRules(telling, run) ? `without ${valueIn(run, "mutations")}` : telling.title;
         // A story goes on by itself, once its first card was read.
         const isStill = isCalm && (telling === null || this.#store.state.isCalm);
@@ -77,14 +81,15 @@ export class Opener {
         for (const note of notes) this.#store.notify(`Note: ${note}.`);
       } catch (error) {
         if (error instanceof EngineTrap || !isLast()) throw error;
+        const retry = error instanceof StoryLoadError ? () => this.open(text, { isCalm, isGiven: true, words, changes }) : null;
         isRejected = this.#travel.sim !== null && !this.#store.state.trap;
         if (isRejected) {
-          this.#store.change({ broken: { link: text, text: messageOf(error), isRunKept: true } });
+          this.#store.change({ broken: { link: text, text: messageOf(error), isRunKept: true, retry } });
           return;
         }
         const cluster = newRunLink(engine.defaultLink, { faults: "none" }, false);
         await this.#begin(engine.start(cluster), cluster, { isCalm, name: "default cluster" });
-        if (isLast()) this.#store.change({ broken: { link: text, text: messageOf(error) } });
+        if (isLast()) this.#store.change({ broken: { link: text, text: messageOf(error), retry } });
       }
     });
     if (isRejected) return false;

@@ -78,13 +78,13 @@ import { linkOf } from "./branches.js";
  * @property {Tab} tab
  * @property {boolean} isDrawerOpen
  * @property {"share" | "keys" | "shelf" | null} dialog
- * @property {import("../pure/types.js").Telling[]} stories the built-in ones, in the order of the shelf
+ * @property {import("../pure/types.js").StoryEntry[]} stories the built-in ones, in the order of the shelf
  * @property {Theme} theme
  * @property {boolean} hasKeys
  * @property {boolean} isCalm nothing moves until asked: a person wants little motion
  * @property {Notice[]} notices
  * @property {{ is: "verified" | "differs", at: string } | null} proof
- * @property {{ link: string, text: string, isRunKept?: boolean } | null} broken
+ * @property {{ link: string, text: string, isRunKept?: boolean, retry?: (() => unknown) | null } | null} broken
  * @property {{ link: string, tick: number, text: string } | null} trap
  * @property {{ theirs: number, ours: number, text: string } | null} epoch of a run that is played here though another
  *   build made it; text: what the site says of that build

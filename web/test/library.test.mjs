@@ -9,13 +9,14 @@ import { StorySearch } from "../pure/story/search.js";
 import { SYNONYMS } from "../pure/story/synonyms.js";
 import { storyAfter } from "../pure/story/playback.js";
 import { dist } from "../tools/server.mjs";
+import { builtInStories } from "../tools/story-files.mjs";
 
 // Older Node versions do not load a .js file in dist/ as a module.
 const glue = await import(`data:text/javascript;base64,${await readFile(`${dist}sim-wasm.js`, "base64")}`);
 glue.initSync({ module: await readFile(`${dist}sim-wasm_bg.wasm`) });
 
 /** @type {import("../pure/types.js").Telling[]} */
-const stories = glue.built_in_stories();
+const stories = await builtInStories(dist);
 /** @type {import("../pure/types.js").Frame} */
 const frame = new glue.Playground(glue.default_link()).frame();
 const search = new StorySearch(stories, frame);

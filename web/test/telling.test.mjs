@@ -5,7 +5,6 @@ import { test } from "node:test";
 import { rootBranch } from "../state/branches.js";
 import { Store } from "../state/store.js";
 import { Teller } from "../state/story/playback.js";
-import { piecesOf } from "../pure/story/prose.js";
 import { cardsAt, isOfStory, isTitled, paceBetween, readingMs, storyAfter } from "../pure/story/playback.js";
 
 const RUN = "v=1&do=2.crash.0";
@@ -203,14 +202,6 @@ test("words are read at three a second, and time is slow beside a card", () => {
   assert.equal(paceBetween(2, 0, 500), 2);
   assert.ok(paceBetween(2, 250, 250) > 100);
   assert.deepEqual(cardsAt([0, 0, 5], 0), { standing: [0, 1], before: 1 });
-});
-
-test("words of an author are pieces of text, with emphasis and code", () => {
-  const pieces = piecesOf("A *new* **view** of `r_1` and <b>snake_case_names</b>, [here](javascript:x).");
-  assert.deepEqual(pieces.map(({ kind, text }) => `${kind}: ${text}`), [
-    "text: A ", "em: new", "text:  ", "strong: view", "text:  of ", "code: r_1", "text:  and <b>snake_case_names</b>, ", "text: here", "text: .",
-  ]);
-  assert.deepEqual(piecesOf(""), []);
 });
 
 test("a link belongs to a story whatever was done in its run", () => {

@@ -22,6 +22,7 @@ import { linkKeys } from "./link-keys.mjs";
 import { writeManual } from "./manual/build.mjs";
 import { minifyInPlace } from "./minify.mjs";
 import { writeStills } from "./stills.mjs";
+import { writeStoryFiles } from "./story-files.mjs";
 import { bytesOf } from "./wat.mjs";
 
 const [folder, ...flags] = process.argv.slice(2);
@@ -65,6 +66,7 @@ const app = await bundleApp(folder, {
   isRelease,
   define: {
     ENGINE,
+    STORIES: await writeStoryFiles(folder),
     SUMS: await codeOf("sim/sums.wat"),
     PACKS: await codeOf("sim/packs.wat"),
   },

@@ -42,7 +42,7 @@ function npmPackages() {
 /** @returns {Dependency[]} */
 function crates() {
   const cargo = (/** @type {string} */ line) => execFileSync("cargo", line.split(" "), { cwd: web, encoding: "utf8", maxBuffer: 1 << 26 });
-  const linked = cargo("tree --locked --package sim-wasm --target wasm32-unknown-unknown --edges normal,no-proc-macro --prefix none").split(/\r?\n/);
+  const linked = cargo("tree --locked --package sim-wasm --package story-wasm --target wasm32-unknown-unknown --edges normal,no-proc-macro --prefix none").split(/\r?\n/);
   /** @type {{ packages: { name: string, version: string, license: string, manifest_path: string }[] }} */
   const { packages } = JSON.parse(cargo("metadata --locked --format-version 1 --filter-platform wasm32-unknown-unknown"));
   // The workspace's own crates are listed with a path, so they do not match.
@@ -51,7 +51,7 @@ function crates() {
 
 /** Where there is a choice of licences, MIT is used. @param {Dependency} dependency */
 function licenceOf({ name, license, folder }) {
-  const all = readdirSync(folder).filter((file) => /^(licen[sc]e|copying|notice)/i.test(file)).sort();
+  const all = readdirSync(folder).filter((file) => /^(\w+-)?(licen[sc]e|copying|notice)/i.test(file)).sort();
   const files = all.some((file) => /mit/i.test(file)) && !license.includes("AND") ? all.filter((file) => /mit|notice/i.test(file)) : all;
   if (files.length === 0) throw new Error(`${name} has no licence file in ${folder}`);
   return files.map((file) => readFileSync(join(folder, file), "utf8").replace(/[ \t\r]+$/gm, "").trim()).join("\n\n");

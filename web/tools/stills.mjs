@@ -13,6 +13,7 @@ import { groupNameOf } from "../pure/groups.js";
 import { posterCode } from "../pure/share/poster-code.js";
 import { codeOf, stillOf } from "../pure/share/still.js";
 import { packetsOf } from "../sim/packets.js";
+import { builtInStories } from "./story-files.mjs";
 
 /** A story is shown where its second card stands: its first one only sets the scene. */
 const CARD = 1;
@@ -31,7 +32,7 @@ export async function writeStills(folder) {
     await mkdir(join(folder, "stills"), { recursive: true });
     /** @type {Record<string, string>} */
     const all = {};
-    for (const { name, title, link, cards, rules } of glue.built_in_stories()) {
+    for (const { name, title, link, cards, rules } of await builtInStories(folder)) {
       const run = new glue.Playground(link);
       const after = (cards[CARD] ?? cards[0])?.after_actions ?? 0;
       for (let tick = 0; tick < TICKS_MAX && run.story_done() < after; tick += 1) run.advance_ticks(1);

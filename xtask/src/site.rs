@@ -19,6 +19,9 @@ pub(crate) const EPOCHS: &str = "v";
 /// The folder in `dist/` where a page is made, so that one that fails leaves the last good one as it was.
 const STAGE: &str = ".stage";
 
+/// The crates that become wasm modules. They are built together, so the engine compiles once.
+const MODULES: [&str; 2] = ["sim-wasm", "story-wasm"];
+
 /// How the page is compiled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Profile {
@@ -46,15 +49,18 @@ pub(crate) fn build_into(
     stage: &Path,
 ) -> Result<(), Failure> {
     eprintln!("building the page ...");
-    let module = compile(project, profile)?;
-    let mut bindgen = ready.wasm_bindgen(project);
-    bindgen.args(["--target=web", "--no-typescript", "--out-name=sim-wasm"]);
-    if profile == Profile::Release {
-        // Names of functions are a twentieth of what a visitor would load.
-        bindgen.arg("--remove-name-section");
+    let built = compile(project, profile)?;
+    for name in MODULES {
+        let module = built.join(name.replace('-', "_")).with_extension("wasm");
+        let mut bindgen = ready.wasm_bindgen(project);
+        bindgen.args(["--target=web", "--no-typescript", "--out-name", name]);
+        if profile == Profile::Release {
+            // Names of functions are a twentieth of what a visitor would load.
+            bindgen.arg("--remove-name-section");
+        }
+        bindgen.arg("--out-dir").arg(stage).arg(module);
+        process::run("making the wasm module", &mut bindgen)?;
     }
-    bindgen.arg("--out-dir").arg(stage).arg(module);
-    process::run("making the wasm module", &mut bindgen)?;
     let mut bundle = ready.node(project);
     bundle.arg("web/tools/build.mjs").arg(stage);
     if profile == Profile::Debug {
@@ -76,19 +82,19 @@ fn put_in_place(dist: &Path, stage: &Path) -> Result<(), Failure> {
     files::remove(stage)
 }
 
-/// Compiles the crate `sim-wasm` and returns the path of what came out.
+/// Compiles the wasm modules and returns their folder.
 fn compile(project: &Project, profile: Profile) -> Result<PathBuf, Failure> {
     let (name, folder) = match profile {
         Profile::Release => ("wasm", "wasm"),
         Profile::Debug => ("dev", "debug"),
     };
     let mut command = cargo::here(project);
-    command.args(["build", "--locked", "--package", "sim-wasm"]);
+    command.args(["build", "--locked"]);
+    command.args(MODULES.map(|name| format!("--package={name}")));
     command.args(["--target", WASM_TARGET, "--profile", name]);
     command.arg("--target-dir").arg(project.target());
     process::run("compiling the engine", &mut command)?;
-    let built = project.target().join(WASM_TARGET).join(folder);
-    Ok(built.join("sim_wasm.wasm"))
+    Ok(project.target().join(WASM_TARGET).join(folder))
 }
 
 /// A running server, which ends with this value.

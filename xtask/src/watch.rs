@@ -7,7 +7,7 @@ use std::thread;
 use std::time::{Duration, SystemTime};
 
 const POLL: Duration = Duration::from_millis(500);
-const WATCHED: [&str; 4] = ["docs", "engine", "sim-wasm", "web"];
+const WATCHED: [&str; 5] = ["docs", "engine", "sim-wasm", "story-wasm", "web"];
 /// What the page is not made of, wherever it lies.
 const UNWATCHED: [&str; 5] = ["build", "e2e", "node_modules", "test", "tests"];
 

@@ -2,6 +2,8 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { dist } from "../../tools/server.mjs";
+import { builtInStories } from "../../tools/story-files.mjs";
 import { openSite } from "../harness.mjs";
 import { engine, Person } from "../person.mjs";
 
@@ -148,7 +150,8 @@ test("after a reload, and for a friend, the page is the one that was left", asyn
  * @returns {Promise<boolean>} whether a card stood
  */
 async function isTrue(person, glue, name) {
-  const told = glue.built_in_stories().find((/** @type {any} */ story) => story.name === name);
+  const told = (await builtInStories(dist)).find((story) => story.name === name);
+  assert.ok(told);
   const [title] = await cardOf(person).getByRole("heading").allInnerTexts();
   const card = told.cards.find((/** @type {any} */ each) => each.title === title);
   if (!card) return false;

@@ -126,7 +126,8 @@ export class Banners extends Panel {
       ${
         broken
           ? html`<div class="banner" role="alert">
-              <p><b>This ${isTitled(broken.link) ? "story" : "run"} cannot be opened.</b> ${broken.text}${/[.!?]$/.test(broken.text) ? "" : "."} ${broken.isRunKept ? "The current run is unchanged." : "Showing the default cluster instead."}<code>${broken.link.slice(0, 400)}</code></p>
+              <p><b>This ${broken.retry || isTitled(broken.link) ? "story" : "run"} cannot be opened.</b> ${broken.text}${/[.!?]$/.test(broken.text) ? "" : "."} ${broken.isRunKept ? "The current run is unchanged." : "Showing the default cluster instead."}<code>${broken.link.slice(0, 400)}</code></p>
+              ${broken.retry ? html`<button class="main" @click=${broken.retry}>Retry</button>` : nothing}
               <button @click=${() => store.dismissBroken()}>Close</button>
             </div>`
           : nothing

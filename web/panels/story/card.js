@@ -6,15 +6,16 @@
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { isEmbed } from "../../browser/host.js";
-import { piecesOf } from "../../pure/story/prose.js";
 import { storyAfter } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import { short, upright } from "../layout/sizes.js";
 import { explain } from "../layout/term.js";
 import { figure, shared, Panel } from "../panel.js";
+import { proseOf } from "./prose.js";
 import { sourceLinks } from "./sources.js";
 
 /** @typedef {import("../../state/store.js").Told} Told */
+/** @typedef {{ spans: import("../../pure/types.js").Span[] }[]} Formatted */
 /** @typedef {{ label: string, work: () => unknown, isMain?: boolean, isOff?: boolean, more?: string | undefined }} Press more: what is said where there is room */
 
 /** Said where time stands on the way to a card, as a link may leave it. */
@@ -121,7 +122,7 @@ export class StoryCardBox extends Panel {
         color: var(--soft);
         font-size: 12.5px;
       }
-      .sources a {
+      .words a {
         color: inherit;
       }
       .answers .wrong {
@@ -238,19 +239,34 @@ export class StoryCardBox extends Panel {
     if (!caption) return nothing;
     const { told, title, step } = caption;
     const text = step === "way" && title === "" ? (this.state.isPlaying ? "Running to the next step…" : BETWEEN) : caption.text;
+    const formatted = branchOf(this.state)?.telling?.formatted?.filter(({ card }) => card === told.number) ?? [];
     return html`<article aria-label="Story">
       <div class="content">
         ${head(caption)}
         <div class="words" dir="auto">
-          ${step === "broke" ? html`<h2>${title}</h2><p>${explain(text, new Set())}</p>` : wordsOf(title, text)}
+          ${step === "broke" ? html`<h2>${title}</h2><p>${explain(text, new Set())}</p>` : wordsOf(title, text, formatted)}
           ${told.out.map(({ rule, instead }) => html`<p><del>${rule}</del> ${instead}</p> `)}
-          ${answersOf(told.answers, told, (answer) => this.app.audience.answer(answer))}
+          ${answersOf(told.answers, formatted, told, (answer) => this.app.audience.answer(answer))}
+          ${this.#offers(caption)}
           ${this.#sources(caption)}
         </div>
         ${row(this.#presses(caption.step, told), told)}
       </div>
       <button class="quiet close" aria-label="Close the story" @click=${() => this.app.audience.dismiss()}>×</button>
     </article>`;
+  }
+
+  /**
+   * The card's action links. The last card of a built-in story ends with "Write something" instead.
+   * @param {import("../../state/store.js").Caption} caption
+   */
+  #offers({ step, told }) {
+    const story = branchOf(this.state)?.telling;
+    const offers = story?.cards[told.number - 1]?.invites ?? [];
+    if (offers.length === 0 || !(step === "card" || (["end", "over"].includes(step) && !story?.name))) return nothing;
+    return html`<div class="answers" role="group" aria-label="Suggested actions">
+      ${offers.map(({ text, act }) => html`<button @click=${() => this.app.audience.perform(act)}>${text}</button>`)}
+    </div>`;
   }
 
   /**
@@ -319,37 +335,26 @@ function head({ title, told: { story, number, count } }) {
 /**
  * @param {string} title
  * @param {string} text its paragraphs, a line each
+ * @param {Formatted} formatted
  */
-function wordsOf(title, text) {
+function wordsOf(title, text, formatted) {
   const seen = new Set();
-  return html`${title === "" ? nothing : html`<h2>${proseOf(title, null)}</h2>`}
-    ${text.split("\n").map((line) => (line === "" ? nothing : html`<p>${proseOf(line, seen)}</p> `))}`;
-}
-
-/**
- * @param {string} text
- * @param {Set<string> | null} seen protocol words that were explained before; nothing where none is to be
- */
-function proseOf(text, seen) {
-  return piecesOf(text).map(({ kind, text: piece }) => {
-    if (kind === "code") return html`<code>${piece}</code>`;
-    if (kind === "em") return html`<em>${piece}</em>`;
-    if (kind === "strong") return html`<strong>${piece}</strong>`;
-    return seen === null ? piece : explain(piece, seen);
-  });
+  return html`${title === "" ? nothing : html`<h2>${proseOf(title, formatted, null)}</h2>`}
+    ${text.split("\n").map((line) => (line === "" ? nothing : html`<p>${proseOf(line, formatted, seen)}</p> `))}`;
 }
 
 /**
  * @param {import("../../pure/types.js").StoryAnswer[]} answers
+ * @param {Formatted} formatted
  * @param {Told | null} told
  * @param {(answer: number) => void} take
  */
-function answersOf(answers, told = null, take = () => {}) {
+function answersOf(answers, formatted, told = null, take = () => {}) {
   if (answers.length === 0) return nothing;
   const chosen = told?.chosen ?? null;
   const markOf = (/** @type {number} */ index) => (answers[index]?.is_right ? "right" : index === chosen ? "wrong" : "");
   return html`<div class="answers" role="group" aria-label="Answers">
-    ${answers.map(({ text }, index) => html`<button class=${chosen === null ? "" : markOf(index)} aria-disabled=${chosen !== null} @click=${() => take(index)}>${proseOf(text, null)}</button>`)}
+    ${answers.map(({ text }, index) => html`<button class=${chosen === null ? "" : markOf(index)} aria-disabled=${chosen !== null} @click=${() => take(index)}>${proseOf(text, formatted, null)}</button>`)}
   </div>`;
 }
 

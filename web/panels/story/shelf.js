@@ -141,6 +141,10 @@ export class ShelfDialog extends Dialog {
   ];
 
   #query = "";
+  /** @type {Telling[]} */
+  #stories = [];
+  /** @type {"idle" | "pending" | "done" | Error} */
+  #download = "idle";
   /** @type {StorySearch | null} built on the first search */
   #search = null;
   /** @type {Record<string, string> | null} codes of the stories' pictures, once the shelf was opened */
@@ -155,16 +159,18 @@ export class ShelfDialog extends Dialog {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.dialog === this.dialogName, state.stories, state.frame === null];
+    return [state.dialog === this.dialogName, state.frame === null];
   }
 
   /** @override */
   render() {
     if (this.state.dialog !== this.dialogName) {
       this.#query = "";
+      if (this.#download instanceof Error) this.#download = "idle";
       return this.frame("Stories", nothing);
     }
     if (!this.#stills) void this.#loadStills();
+    if (this.#download === "idle") void this.#loadStories();
     const found = this.#find();
     return this.frame(
       "Stories",
@@ -182,10 +188,10 @@ export class ShelfDialog extends Dialog {
   }
 
   #find() {
-    if (this.#query.trim() === "") return null;
-    const { stories, frame } = this.state;
+    if (this.#query.trim() === "" || this.#download !== "done") return null;
+    const { frame } = this.state;
     // Rule and invariant names come with the first frame. An index without them is not kept.
-    const search = this.#search ?? new StorySearch(stories, frame ?? { mutations: [], checks: [] });
+    const search = this.#search ?? new StorySearch(this.#stories, frame ?? { mutations: [], checks: [] });
     if (frame) this.#search = search;
     return search.find(this.#query);
   }
@@ -206,7 +212,9 @@ export class ShelfDialog extends Dialog {
   }
 
   #sections() {
-    const sections = sectionsOf(this.state.stories);
+    if (this.#download instanceof Error) return html`<p class="lazy" role="alert">${this.#download.message} <button @click=${this.#retry}>Retry</button></p>`;
+    if (this.#download !== "done") return html`<p class="lazy" aria-busy="true">Loading the story library…</p>`;
+    const sections = sectionsOf(this.#stories);
     return html`<nav aria-label="Library sections">${sections.map(({ title }, index) => html`<button @click=${() => this.#jumpTo(index)}>${title}</button>`)}</nav>
       ${sections.map(
         ({ title, description, stories, isNumbered }) =>
@@ -242,6 +250,23 @@ export class ShelfDialog extends Dialog {
       )}
     </ol>`;
   }
+
+  async #loadStories() {
+    this.#download = "pending";
+    try {
+      this.#stories = await this.app.audience.library();
+      this.#download = "done";
+    } catch (error) {
+      this.#download = /** @type {Error} */ (error);
+    }
+    this.requestUpdate();
+  }
+
+  #retry = () => {
+    this.#download = "idle";
+    this.#stills = null;
+    this.#replaceQuery(this.#query);
+  };
 
   async #loadStills() {
     this.#stills = {};

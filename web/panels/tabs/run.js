@@ -278,13 +278,14 @@ export class RunPanel extends Panel {
     const { story, caption } = this.state;
     if (!story || story.steps.length === 0) return nothing;
     const { telling = null } = branchOf(this.state) ?? {};
-    const sources = telling?.sources ?? (story.source ? [story.source] : []);
+    const id = valueIn(branchOf(this.state)?.cluster ?? "", "story");
+    const { title = "Script", sources = [] } = telling ?? this.state.stories.find(({ name }) => name === id) ?? {};
     const isUntold = telling !== null && caption === null;
     const { done } = frame.story;
     const act = branchOf(this.state)?.acts[0];
     const isLed = act !== undefined && tickOf(act) <= frame.tick && done < story.steps.length;
     return html`<section aria-label="Story">
-      <h2>${telling?.title ?? story.title ?? "Script"}</h2>
+      <h2>${title}</h2>
       ${isUntold ? html`<p><button @click=${() => this.app.audience.resume()}>Show the story</button></p>` : nothing}
       ${sources.length === 0 ? nothing : html`<p class="soft small">Sources: ${sourceLinks(sources)}</p>`}
       <ol class="num">

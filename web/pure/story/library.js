@@ -1,8 +1,7 @@
 /** The sections of the story library: ordered paths first, then the remaining stories by topic. */
 
-/** @typedef {import("../types.js").Telling} Telling */
+/** @typedef {import("../types.js").StoryEntry} StoryEntry */
 /** @typedef {{ title: string, description: string, isNumbered: boolean }} Heading */
-/** @typedef {Heading & { stories: Telling[] }} Section */
 
 /** @type {(Heading & { ids: string[] })[]} A story may be on several paths. */
 export const PATHS = [
@@ -31,8 +30,8 @@ const TOPICS = ["Replication and quorums", "View changes", "Network faults", "Cr
 const LEVELS = ["beginner", "intermediate", "advanced"];
 
 /**
- * @param {Telling} a
- * @param {Telling} b
+ * @param {StoryEntry} a
+ * @param {StoryEntry} b
  * @returns {number} sort order, easiest first
  */
 export function byLevel(a, b) {
@@ -40,8 +39,9 @@ export function byLevel(a, b) {
 }
 
 /**
- * @param {Telling[]} stories
- * @returns {Section[]} the non-empty sections, in display order
+ * @template {StoryEntry} Story
+ * @param {Story[]} stories
+ * @returns {(Heading & { stories: Story[] })[]} the non-empty sections, in display order
  */
 export function sectionsOf(stories) {
   const paths = PATHS.map(({ ids, ...heading }) => ({ ...heading, stories: ids.flatMap((id) => stories.find(({ name }) => name === id) ?? []) }));

@@ -2,9 +2,11 @@
 
 import { sectionsOf } from "./library.js";
 import { mergeLink, runOf, valueIn } from "../link.js";
+import { STORY_BYTES_MAX } from "./url.js";
 
 /** @typedef {import("../types.js").Telling} Telling */
 /** @typedef {import("../types.js").StoryCard} StoryCard */
+/** @typedef {import("../types.js").StoryEntry} StoryEntry */
 
 const WORDS_PER_SECOND = 3;
 /** Even a word alone is looked at for so long. */
@@ -27,9 +29,21 @@ export function cardsOf({ title, hook, cards }) {
  * @returns {number} milliseconds after which somebody has read it
  */
 export function readingMs({ title, text, answers }) {
-  const words = [title, text, ...answers.map((answer) => answer.text)].join(" ").split(/\s+/).filter(Boolean).length;
+  const words = countWords([title, text, ...answers.map((answer) => answer.text)].join(" "));
   const ms = (words / WORDS_PER_SECOND) * 1000;
   return answers.length > 0 ? ms + THINK_MS : Math.max(READ_MS_MIN, ms);
+}
+
+/**
+ * Scripts without spaces (Han, kana, Thai and its neighbours) count by character, with the story parser's weights.
+ * @param {string} text
+ */
+export function countWords(text) {
+  const weigh = (/** @type {string} */ word) => {
+    const count = (/** @type {RegExp} */ script) => word.match(script)?.length ?? 0;
+    return count(/[\u3400-\u9fff\u{20000}-\u{3ffff}]/gu) / 2 + count(/[\u3040-\u30ff]/g) / 3 + count(/[\u0e00-\u109f\u1780-\u17ff]/g) / 6;
+  };
+  return Math.ceil(text.split(/\s+/).filter(Boolean).reduce((sum, word) => sum + Math.max(1, weigh(word)), 0));
 }
 
 /**
@@ -54,9 +68,9 @@ export function paceBetween(pace, gone, left) {
 }
 
 /**
- * @param {Telling[]} stories the built-in ones
+ * @param {StoryEntry[]} stories the built-in ones
  * @param {string | null} name of the one that was told; nothing where it is none of them
- * @returns {Telling | undefined} the next story in library order, wrapping around
+ * @returns {StoryEntry | undefined} the next story in library order, wrapping around
  */
 export function storyAfter(stories, name) {
   const order = [...new Set(sectionsOf(stories).flatMap((section) => section.stories))];
@@ -66,10 +80,10 @@ export function storyAfter(stories, name) {
 
 /**
  * @param {string} text
- * @returns {boolean} it has a title, as stories do and links do not
+ * @returns {boolean} whether it has a Markdown heading or front matter, and so is worth loading the parser for
  */
 export function isTitled(text) {
-  return /^\uFEFF?\s*#\s/.test(text);
+  return /^[\uFEFF \t>]*(?:#\s|##|<h[12]|(?:=+|-{3,}|\+{3})[ \t]*$)/m.test(text.slice(0, STORY_BYTES_MAX));
 }
 
 /**

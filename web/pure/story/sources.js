@@ -1,4 +1,6 @@
-/** Splits a story's `Source:` line into labels and URLs. Stories are untrusted text, so only HTTP(S) URLs become links. */
+/** Splits a story's `Source:` line into labels and URLs. Stories are untrusted text, so only HTTP(S) URLs and pages of the manual become links. */
+
+import { citationUrl } from "../manual.js";
 
 /** @typedef {{ label: string, url: string | null }} Source */
 
@@ -11,6 +13,9 @@ const URL_PATTERN = /(https?:\/\/(?:[^\s<>()[\]`"]|\([^\s<>()]*\))+)/i;
  */
 export function parseSources(line) {
   const parts = line.split(URL_PATTERN);
+  const [, title = line, citation = line] = /^\[([^\]]+)\]\((.+)\)$/.exec(line) ?? [];
+  const manual = parts.length === 1 && citationUrl(citation);
+  if (manual) return [{ label: title, url: manual }];
   /** @type {Source[]} */
   const sources = [];
   for (let index = 0; index < parts.length; index += 2) {

@@ -3,6 +3,7 @@
 import { writeAct } from "../../pure/acts.js";
 import { mergeLink, tickOf, valueIn } from "../../pure/link.js";
 import { storyAfter } from "../../pure/story/playback.js";
+import { storyLibrary } from "../../sim/stories.js";
 import { forkBranch } from "../branches.js";
 import { endingAct } from "./lookahead.js";
 import { branchOf } from "../store.js";
@@ -62,7 +63,7 @@ export class Audience {
 
   /**
    * Another story, from its first card.
-   * @param {import("../../pure/types.js").Telling} story
+   * @param {import("../../pure/types.js").StoryEntry} story
    */
   async open({ link, words, tags }) {
     this.#revealCard();
@@ -77,6 +78,11 @@ export class Audience {
     if (story) await this.open(story);
   }
 
+  /** Downloads every built-in story. Rejects with a message for the user. */
+  library() {
+    return storyLibrary();
+  }
+
   /** From the start. */
   async again() {
     await this.#goTo(0);
@@ -86,8 +92,12 @@ export class Audience {
   /** A request of their own, and time to see what becomes of it. */
   async write() {
     const { frame } = this.#store.state;
-    if (!frame) return;
-    await this.#hand.act(writeAct(frame));
+    if (frame) await this.perform(writeAct(frame));
+  }
+
+  /** @param {string} action one that a card offers */
+  async perform(action) {
+    await this.#hand.act(action);
     this.#store.play();
   }
 
@@ -133,7 +143,7 @@ export class Audience {
     if (telling) await this.breakStory(telling);
   }
 
-  /** @param {import("../../pure/types.js").Telling} story is played without its rules */
+  /** @param {import("../../pure/types.js").StoryEntry} story is played without its rules */
   async breakStory({ link, rules, words }) {
     const out = valueIn(link, "mutations")?.split("-") ?? [];
     const mutations = [...new Set([...out, ...rules])].join("-");

@@ -1,0 +1,80 @@
+/** Stories, the library and the parser load on demand, and a failed or slow download loses nothing. */
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+const STORY = `---
+title: \x93Caf\xe9\x94
+settings: load=0
+source: docs/protocol.md, section 4
+---
+See ***this*** [paper](http://example.org/a), [not this](javascript:alert(1)) <script>alert(1)</script>
+
+## R0 is down
+\`0.crash.0\`
+[Bring R0 back](restart.0)
+`;
+
+test("story downloads are lazy, can be retried, and never replace a later choice", async (context) => {
+  const site = await openSite();
+  context.after(() => site.close());
+  const person = await Person.calm(site);
+  const { page } = person;
+  const card = page.getByRole("article", { name: "Story" });
+  const heading = (/** @type {string} */ name) => card.getByRole("heading", { name }).waitFor();
+  const navigate = (/** @type {string} */ link) => page.evaluate((hash) => location.assign(`#${hash}`), link);
+  /** @type {string[]} */
+  const requests = [];
+  page.on("request", (request) => requests.push(request.url()));
+  let isCaptivePortal = true;
+  await page.route(/\/(stories\.json|stories\/a5|story-wasm\.js)/, (route) => (isCaptivePortal ? route.fulfill({ contentType: "text/javascript", body: "<html>" }) : route.continue()));
+  const retry = async (/** @type {string} */ message, /** @type {() => Promise<void>} */ succeeds) => {
+    const alert = page.getByRole("alert").filter({ hasText: message });
+    await alert.waitFor();
+    await person.picture(`retry-${message.length}`);
+    isCaptivePortal = false;
+    await alert.getByRole("button", { name: "Retry" }).click();
+    await succeeds();
+    await alert.waitFor({ state: "detached" });
+    isCaptivePortal = true;
+  };
+
+  await person.open("");
+  await heading("Failover");
+  assert.deepEqual(requests.filter((url) => /\/stor(ies|y-wasm)/.test(url)), []);
+
+  /** @type {Promise<import("playwright-core").Route>} */
+  const slow = new Promise((resolve) => void page.route("**/stories/a1.json*", resolve));
+  await navigate("v=1&story=a1");
+  await slow;
+  await navigate("v=1&story=a5");
+  await retry("Could not load the story.", () => heading("Split brain"));
+  await (await slow).continue();
+
+  await page.getByRole("button", { name: "Stories" }).click();
+  await retry("Could not load the story library.", () => page.getByRole("heading", { name: "Start here" }).waitFor());
+  await page.keyboard.press("Escape");
+  assert.match((await person.place()).link, /story=a5/);
+  assert.deepEqual(requests.filter((url) => url.includes("story-wasm")), []);
+
+  const dataTransfer = await page.evaluateHandle((bytes) => {
+    const transfer = new DataTransfer();
+    transfer.items.add(new File([new Uint8Array(bytes)], "windows-1252.md"));
+    return transfer;
+  }, [...Buffer.from(STORY, "latin1")]);
+  await page.dispatchEvent("vsr-app", "drop", { dataTransfer });
+  await retry("Could not load the story parser.", () => heading("“Café”"));
+  const links = await card.getByRole("link").evaluateAll((all) => all.map((link) => link.getAttribute("href")));
+  assert.deepEqual(links, ["http://example.org/a", "docs/protocol.html#4-starting-a-view-change"]);
+  assert.equal(await card.locator("strong em").innerText(), "this");
+  assert.match(await card.innerText(), /not this <script>alert\(1\)<\/script>/);
+  await person.picture("story-formatting");
+  await card.getByRole("button", { name: "Next" }).click();
+  await heading("R0 is down");
+  await person.picture("story-button");
+  await person.acts(card.getByRole("button", { name: "Bring R0 back" }));
+  assert.match((await person.place()).link, /act=\d+\.restart\.0/);
+  await person.close();
+});

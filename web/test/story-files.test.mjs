@@ -1,0 +1,49 @@
+/** The built site's story files, and the page's handling of story text. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { test } from "node:test";
+import { isTitled, readingMs } from "../pure/story/playback.js";
+import { parseSources } from "../pure/story/sources.js";
+import { decodeText } from "../pure/text-encoding.js";
+import { dist } from "../tools/server.mjs";
+import { builtInStories, storyParser } from "../tools/story-files.mjs";
+
+const stories = await builtInStories(dist);
+
+test("the engine module contains neither the parser nor story text", async () => {
+  const [engine, parser] = [await readFile(`${dist}sim-wasm_bg.wasm`), await readFile(`${dist}story-wasm_bg.wasm`)];
+  assert.deepEqual([engine.includes("invalid front matter"), parser.includes("invalid front matter")], [false, true]);
+  assert.ok(!engine.includes(`# ${stories[0]?.title}`));
+});
+
+test("sources in docs/ link to existing sections of the manual", async () => {
+  const sources = new Set(stories.flatMap((story) => story.sources).filter((source) => source.startsWith("docs/")));
+  assert.ok(sources.size > 0);
+  for (const source of sources) {
+    const [page, anchor] = parseSources(source)[0]?.url?.split("#") ?? [];
+    const html = await readFile(`${dist}${page}`, "utf8");
+    if (source.includes("section")) assert.ok(html.includes(`id="${anchor}"`), source);
+  }
+  assert.deepEqual(parseSources("[Rules](docs/rules.md#m08)"), [{ label: "Rules", url: "docs/rules.html#m08" }]);
+  assert.equal(parseSources("TigerBeetle, docs/internals/vsr.md")[0]?.url, null);
+});
+
+test("every form of title that the parser accepts is recognised when pasted", async () => {
+  const { read } = await storyParser(dist);
+  for (const text of ["T\n=\n\nCard\n--\n", "---\ntitle: T\n---\n# Card", "+++\ntitle = 'T'\n+++\n# Card", "<!-- c -->\n# T\n## Card", "#T\r##Card", "> # T\n> ## Card"]) {
+    assert.deepEqual([read(text).title, isTitled(text)], ["T", true], text);
+  }
+});
+
+test("files are decoded from UTF-8, UTF-16 and Windows-1252", () => {
+  const text = "# Café";
+  const utf16 = () => [Buffer.from(text, "utf16le"), Buffer.from(`\ufeff${text}`, "utf16le")];
+  for (const bytes of [Buffer.from(text), Buffer.from(text, "latin1"), ...utf16(), ...utf16().map((each) => each.swap16())]) assert.equal(decodeText(bytes), text);
+  assert.match(decodeText(Buffer.from("cff0e8e2e5f2", "hex")), /\ufffd/);
+});
+
+test("two Chinese characters take as long to read as a word", () => {
+  const time = (/** @type {string} */ text) => readingMs({ title: "", text, answers: [], after_actions: 0 });
+  assert.equal(time("副本".repeat(30)), time("word ".repeat(30)));
+});
