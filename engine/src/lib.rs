@@ -112,6 +112,7 @@ pub mod command;
 mod gates;
 pub mod hunt;
 pub mod journal;
+pub mod judge;
 pub mod machine;
 pub mod oracle;
 pub mod run;

@@ -2,6 +2,7 @@
 //! on. Must never know the document, and holds no JavaScript value between calls. `worker` is for instances beside
 //! it, which are never taken back in time.
 
+mod judge;
 mod worker;
 
 use engine::command::{read_pasted, replay_command};

@@ -1,5 +1,6 @@
 //! Command-line parsing: subcommands, flags and help text.
 
+pub(crate) mod challenge;
 pub(crate) mod hunt;
 pub(crate) mod shape;
 pub(crate) mod values;
@@ -21,7 +22,7 @@ use shape::ShapeArgs;
 const EXIT_CODES: &str = "\
 Exit codes:
   0    converged: the healed replicas agree and no invariant was violated
-  1    mutants and story only: a disabled rule caused no violation
+  1    mutants and story: a disabled rule caused no violation; challenge: not solved
   2    bad input: an invalid flag, URL or file
   3    vacuous: too little happened to test anything, or time ran out before any result
   4    stuck: a liveness failure; the healed replicas should have converged
@@ -99,6 +100,9 @@ pub(crate) enum Command {
     Test(TestArgs),
     /// Run stories (scripted scenarios), both as written and with their rules disabled
     Story(StoryArgs),
+    /// Verify solution URLs against a challenge, check a challenge file, or list the built-in challenges
+    #[command(visible_aliases = ["verify"], alias = "challenges")]
+    Challenge(challenge::ChallengeArgs),
     /// Mutation testing: disable each protocol rule and check that an invariant catches it
     #[command(visible_aliases = ["mutations"])]
     Mutants(MutantsArgs),

@@ -1,6 +1,7 @@
 //! One module per subcommand.
 
 pub(crate) mod bench;
+pub(crate) mod challenge;
 pub(crate) mod golden;
 pub(crate) mod mutants;
 pub(crate) mod odds;

@@ -9,6 +9,7 @@ use engine::run::VerdictKind;
 use engine::scenario::{BUILT_IN, Card, StoryProblem, Telling};
 use serde_json::{Value, json};
 
+use super::challenge;
 use crate::args::hunt::StoryArgs;
 use crate::forms::{AsWritten, End, WithoutRules};
 use crate::output::out;
@@ -103,6 +104,10 @@ fn tell(name: &str, story: &Telling) -> Result<u8, InputError> {
     print_metadata(story);
     for problem in &story.problems {
         complain(name, problem);
+    }
+    if !story.challenge_fields.is_empty() {
+        challenge::print_terms(&challenge::checked(name, story)?);
+        return Ok(0);
     }
     if !story.problems.is_empty() {
         out::line("running the story despite these errors\n");
@@ -279,7 +284,9 @@ impl<'a> Row<'a> {
         }
         let played = AsWritten::play(story)?;
         let without = WithoutRules::play(story)?;
-        let code = if !unseen_cards(story, &played).is_empty() {
+        let code = if !story.challenge_fields.is_empty() {
+            challenge::checked(name, story).map(|_| 0)?
+        } else if !unseen_cards(story, &played).is_empty() {
             out::BAD_INPUT
         } else if played.is_good() {
             code_of(without.as_ref())

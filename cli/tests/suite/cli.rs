@@ -380,7 +380,7 @@ fn help_teaches_with_examples_and_says_how_runs_end() {
     for part in [
         "Examples:",
         "Exit codes:",
-        "1    mutants and story only",
+        "1    mutants and story: ",
         "101",
         "130  interrupted",
         "--crash-primary",

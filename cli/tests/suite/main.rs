@@ -6,6 +6,7 @@
     reason = "a test says more by failing where it stands"
 )]
 
+mod challenges;
 mod cli;
 mod executor;
 mod harness;

@@ -3,6 +3,7 @@
 
 mod as_number;
 mod bounds;
+pub mod challenge;
 mod compat;
 mod epoch;
 mod faults;

@@ -20,5 +20,6 @@ pub use recorder::{EVENTS_KEPT_DEFAULT, Recorder, Recording};
 pub use series::{SecondFrame, Series, SlowReply};
 pub(crate) use text::labels::group as group_label;
 pub use text::rules::rule_in_brief;
+pub(crate) use text::script::awaited as condition_text;
 pub use text::script::{act_in_brief, step as story_step};
 pub use text::{Context, Row, describe};

@@ -13,7 +13,7 @@ const WORLD: [&str; 7] = ["env", "fs", "io", "net", "process", "thread", "time"]
 const PRINTS: [&str; 5] = ["println!", "eprintln!", "print!", "eprint!", "dbg!"];
 
 /// The rooms of the engine, from the one that knows least: ARCHITECTURE.md draws them in this order.
-const ENGINE_ROOMS: [&str; 20] = [
+const ENGINE_ROOMS: [&str; 21] = [
     "engine/src/error.rs",
     "engine/src/ids.rs",
     "engine/src/digest.rs",
@@ -32,6 +32,7 @@ const ENGINE_ROOMS: [&str; 20] = [
     "engine/src/gates.rs",
     "engine/src/run",
     "engine/src/frame",
+    "engine/src/judge",
     "engine/src/hunt",
     "engine/src/command",
 ];

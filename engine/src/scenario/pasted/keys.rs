@@ -65,8 +65,17 @@ const FOLLOWING: [&str; 58] = [
 ];
 
 /// Keys of the page's query: how a run is shown. People write them behind the `#`, too.
-/// `text` carries the cards of a custom story.
-const SHOWING: [&str; 7] = ["autoplay", "embed", "panel", "sel", "text", "theme", "ui"];
+/// `text` carries the cards of a custom story, and `challenge` names a built-in challenge.
+const SHOWING: [&str; 8] = [
+    "autoplay",
+    "challenge",
+    "embed",
+    "panel",
+    "sel",
+    "text",
+    "theme",
+    "ui",
+];
 
 /// The key of ours that a person wrote, in small letters or not.
 pub(super) fn own_key(text: &str) -> Option<&'static str> {

@@ -18,6 +18,7 @@ mod problems;
 mod reader;
 mod values;
 
+use super::challenge::Challenge;
 use super::mutations::parse_mutation;
 use super::run::{Run, Story};
 use super::stories::BuiltIn;
@@ -98,13 +99,11 @@ impl Telling {
             front.fields.clone(),
             problems.clone(),
         );
-        let has = |name| {
-            reader
-                .fields
-                .iter()
-                .any(|field| field.name == Name::Challenge(name))
-        };
-        let is_challenge = has("goal") && (has("tools") || has("budget"));
+        let terms = reader.fields.iter().filter_map(|field| match field.name {
+            Name::Challenge(name) => Some((name, field.values.join(", "))),
+            _ => None,
+        });
+        let is_challenge = Challenge::is_stated(&terms.collect::<Vec<_>>());
         if !is_challenge {
             // In an ordinary story, "Goal:" and "Hint:" start sentences.
             front
@@ -137,6 +136,18 @@ impl Telling {
                 .flat_map(|span| span.text.bytes())
                 .eq(text.bytes())
         })
+    }
+
+    /// The challenge that the story states.
+    ///
+    /// # Errors
+    /// If it states none, or one of its fields is invalid.
+    pub fn challenge(&self) -> Result<Challenge, InputError> {
+        let fields = self.challenge_fields.iter();
+        Challenge::from_fields(
+            fields.map(|field| (&*field.name, &*field.value)),
+            self.run.cluster,
+        )
     }
 
     fn assemble(title: String, reader: Reader) -> Self {
@@ -172,6 +183,10 @@ impl Telling {
                     format!("a line such as {example:?}"),
                 );
             }
+        }
+        let mut challenge = Challenge::default();
+        for Field { line, name, value } in &story.challenge_fields {
+            problems.check(*line, challenge.set(name, value, story.run.cluster));
         }
         for (line, action) in &reader.actions {
             problems.check(*line, action.check(story.run.cluster));

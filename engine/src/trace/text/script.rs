@@ -225,7 +225,7 @@ fn expectation(expected: Condition, within: Option<u32>) -> String {
     }
 }
 
-fn awaited(awaited: Awaited) -> String {
+pub(crate) fn awaited(awaited: Awaited) -> String {
     let what = condition(awaited.condition);
     in_group(what, awaited.group)
 }

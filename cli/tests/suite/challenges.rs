@@ -1,0 +1,118 @@
+//! `challenge`, as a teacher uses it.
+
+use std::fs::File;
+
+use serde_json::Value;
+
+use crate::harness::{Scratch, assert_refused, command, fuzz, stdout};
+
+const SOLUTION: &str = "https://example.org/#v=1&replicas=5&load=0&act=100.cut.01-234";
+
+fn documented(language: &str) -> &'static str {
+    let manual = include_str!("../../../docs/challenges.md");
+    let (_, rest) = manual.split_once(&format!("```{language}\n")).unwrap();
+    rest.split_once("```").unwrap().0
+}
+
+#[test]
+fn the_documented_class_is_graded_as_shown() {
+    let file = Scratch::holding("homework.md", documented("markdown"));
+    let class = Scratch::holding("class.csv", documented("csv"));
+    let output = fuzz(&format!("challenge {} {}", file.name(), class.name()));
+    assert_eq!(
+        stdout(&output),
+        documented("console").split_once('\n').unwrap().1
+    );
+    assert_eq!(output.status.code(), Some(1));
+    for arguments in [
+        "challenge FILE",
+        "story FILE",
+        &format!("challenge FILE {SOLUTION}"),
+    ] {
+        let output = fuzz(&arguments.replace("FILE", &file.name().to_string()));
+        assert_eq!(
+            output.status.code(),
+            Some(0),
+            "{arguments}: {}",
+            stdout(&output)
+        );
+    }
+}
+
+#[test]
+fn a_messy_list_on_standard_input_gets_one_verdict_per_row() {
+    let file = Scratch::holding("homework.md", documented("markdown"));
+    let rows = [
+        (
+            format!("\u{feff}\"One, É\",\"{SOLUTION}\""),
+            "One É",
+            "solved",
+        ),
+        ("two;v=1&act=100.crsh.0".to_owned(), "two", "unreadable"),
+        (
+            format!("{SOLUTION}&text={}z\tthree", "A-b_".repeat(20_000)),
+            "three",
+            "solved",
+        ),
+        (
+            format!("- four: <{SOLUTION}&challenge=failover&at=9000000>"),
+            "four",
+            "solved",
+        ),
+        (
+            format!("[five]({SOLUTION}&seed=1)"),
+            "five",
+            "changed-setup",
+        ),
+        (
+            format!("six,{SOLUTION},{SOLUTION}_101.heal"),
+            "six",
+            "unreadable",
+        ),
+    ];
+    let lines: Vec<&str> = rows.iter().map(|row| row.0.as_str()).collect();
+    let list = Scratch::holding("list.txt", lines.join("\r\n\r\n"));
+    let mut grade = command(&format!("challenge {} - --json", file.name()));
+    let text = stdout(
+        &grade
+            .stdin(File::open(list.name().to_string()).unwrap())
+            .output()
+            .unwrap(),
+    );
+    assert_eq!(text.lines().count(), rows.len());
+    for (line, (_, name, outcome)) in text.lines().zip(rows) {
+        let row: Value = serde_json::from_str(line).unwrap();
+        assert!(row["name"] == name && row["outcome"] == outcome, "{line}");
+    }
+}
+
+#[test]
+fn built_in_challenges_are_listed_and_verified_by_id() {
+    let text = stdout(&fuzz("challenge --json"));
+    let first: Value = serde_json::from_str(text.lines().next().unwrap()).unwrap();
+    let link = first["link"].as_str().unwrap();
+    for (id, code) in [("failover", 0), ("view-change", 1)] {
+        let output = fuzz(&format!(
+            "challenge {id} {link}&act=100.crash.0&challenge=failover"
+        ));
+        assert_eq!(output.status.code(), Some(code), "{}", stdout(&output));
+    }
+}
+
+#[test]
+fn invalid_challenges_and_lists_are_refused() {
+    for (goal, message) in [("r0-primary", "doing nothing"), ("r2-primry", ".md:7")] {
+        let file = Scratch::holding("bad.md", documented("markdown").replace("r2-primary", goal));
+        assert_refused(
+            &fuzz(&format!("challenge {} {SOLUTION}", file.name())),
+            message,
+        );
+        assert_eq!(
+            fuzz(&format!("story {}", file.name())).status.code(),
+            Some(2)
+        );
+    }
+    assert_refused(&fuzz("challenge nonesuch"), "view-change");
+    assert_refused(&fuzz("challenge failover missing.csv"), "no such file");
+    assert_refused(&fuzz("challenge failover -"), "no URLs");
+}

@@ -1,0 +1,234 @@
+//! Judges an attempt at a challenge, for the page and the CLI alike. It replays the attempt's actions on the
+//! challenge's own setup, so nothing else in a submitted URL is trusted. A control run without those actions advances
+//! in lockstep, to catch goals that are reached anyway.
+
+mod replay;
+mod text;
+
+use serde::Serialize;
+
+use crate::error::InputError;
+use crate::scenario::Run;
+use crate::scenario::challenge::{ATTEMPT_TICKS_MAX, Challenge};
+use crate::trace::act_in_brief;
+use replay::Replay;
+pub use text::goal_text;
+use text::{difference, duration};
+
+/// How long the goal is awaited after the last action, unless the challenge has a time limit.
+const GRACE_TICKS: u64 = 6_000;
+
+/// Shorter stretches in which the goal is true are not reported as progress.
+const STREAK_TICKS_MIN: u64 = 200;
+
+/// How an attempt ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Outcome {
+    /// The goal was reached within the terms.
+    Solved,
+    /// The attempt has no actions.
+    NoActions,
+    /// More actions could still solve it.
+    NotReached,
+    /// The time limit passed.
+    OutOfTime,
+    /// The actions cost more than the budget.
+    OverBudget,
+    /// No allowed tool covers one of the actions.
+    ForbiddenTool,
+    /// The seed, cluster, settings, rules or setup script differ, or an action interfered with the setup.
+    ChangedSetup,
+    /// The challenge is at fault: its setup never ends, or doing nothing reaches its goal.
+    InvalidChallenge,
+}
+
+/// The verdict on an attempt.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Ruling {
+    /// The kind of verdict.
+    pub outcome: Outcome,
+    /// A sentence for the player.
+    pub reason: String,
+    /// When the attempt was decided. Later actions do not count.
+    pub tick: u64,
+    /// The last tick of the setup script.
+    pub start: u64,
+    /// Each tick that has actions, with the total cost up to it.
+    pub spent: Vec<(u64, usize)>,
+    /// The first and last tick of each stretch in which the goal was true.
+    pub streaks: Vec<(u64, u64)>,
+}
+
+impl Ruling {
+    /// The total cost, in the budget's unit.
+    #[must_use]
+    pub fn used(&self) -> usize {
+        self.spent.last().map_or(0, |&(_, used)| used)
+    }
+}
+
+/// Judges one attempt, in slices so that a page stays responsive.
+pub struct Judge {
+    challenge: Challenge,
+    attempt: Replay,
+    control: Replay,
+    acts_done: usize,
+    /// Final once it has a reason.
+    ruling: Ruling,
+}
+
+impl Judge {
+    /// Pass `setup` as the attempt to check the challenge itself: a sound one gives [`Outcome::NoActions`].
+    ///
+    /// # Errors
+    /// If either run is invalid.
+    pub fn new(challenge: Challenge, setup: &Run, attempt: &Run) -> Result<Self, InputError> {
+        let mut run = setup.clone();
+        let mut reason = String::new();
+        match difference(setup, attempt) {
+            Some(what) => reason = format!("This run changes the challenge's {what}."),
+            None => run.acts.clone_from(&attempt.acts),
+        }
+        Ok(Self {
+            challenge,
+            attempt: Replay::new(run)?,
+            control: Replay::new(setup.clone())?,
+            acts_done: 0,
+            ruling: Ruling {
+                outcome: Outcome::ChangedSetup,
+                reason,
+                tick: 0,
+                start: 0,
+                spent: Vec::new(),
+                streaks: Vec::new(),
+            },
+        })
+    }
+
+    /// Replays at most `ticks` more ticks, and returns the ruling once there is one.
+    pub fn advance(&mut self, ticks: u32) -> Option<&Ruling> {
+        for _ in 0..ticks {
+            if !self.ruling.reason.is_empty() {
+                return Some(&self.ruling);
+            }
+            self.ruling.tick += 1;
+            // Actions are checked first, so a forbidden one never runs.
+            if let Some(end) = self
+                .charge()
+                .or_else(|| self.step())
+                .or_else(|| self.expire())
+            {
+                (self.ruling.outcome, self.ruling.reason) = end;
+            }
+        }
+        None
+    }
+
+    /// Replays until the attempt is decided, which takes at most [`ATTEMPT_TICKS_MAX`] ticks.
+    #[must_use]
+    pub fn finish(mut self) -> Ruling {
+        self.advance(u32::MAX);
+        self.ruling
+    }
+
+    /// Checks and pays for the actions of the coming tick.
+    fn charge(&mut self) -> Option<(Outcome, String)> {
+        let Challenge { tools, budget, .. } = &self.challenge;
+        let tick = self.ruling.tick;
+        let acts = &self.attempt.session.run().acts[self.acts_done..];
+        let acts = &acts[..acts.iter().take_while(|act| act.tick.0 <= tick).count()];
+        acts.first()?;
+        self.acts_done += acts.len();
+        let used = self.ruling.used() + budget.cost(acts, tools);
+        self.ruling.spent.push((tick, used));
+        if self.attempt.start.is_none() {
+            let reason = format!("The action at tick {tick} comes before the setup has finished.");
+            return Some((Outcome::ChangedSetup, reason));
+        }
+        if let Some(act) = acts.iter().find(|act| !tools.allows(act.action.verb)) {
+            let (what, names) = (act_in_brief(act.action), tools.names().join(", "));
+            let reason = format!(
+                "The action at tick {tick} is not allowed: {what}. Allowed tools: {names}."
+            );
+            return Some((Outcome::ForbiddenTool, reason));
+        }
+        let max = budget.max.filter(|&max| used > max)?;
+        let reason = format!(
+            "Over budget at tick {tick}: {} used, {max} allowed.",
+            budget.label(used)
+        );
+        Some((Outcome::OverBudget, reason))
+    }
+
+    fn step(&mut self) -> Option<(Outcome, String)> {
+        let tick = self.ruling.tick;
+        let is_reached = self.attempt.step(&self.challenge);
+        self.ruling.start = self.attempt.start.unwrap_or_default();
+        if let Some(since) = self
+            .attempt
+            .true_since
+            .filter(|since| since + STREAK_TICKS_MIN <= tick)
+        {
+            self.ruling.streaks.pop_if(|streak| streak.0 == since);
+            self.ruling.streaks.push((since, tick));
+        }
+        let is_reached_anyway = if self.attempt.session.run().acts.is_empty() {
+            is_reached
+        } else {
+            self.control.step(&self.challenge)
+        };
+        if is_reached_anyway {
+            let reason = format!(
+                "This challenge is solved by doing nothing: its goal is reached at tick {tick} without any action."
+            );
+            return Some((Outcome::InvalidChallenge, reason));
+        }
+        is_reached.then(|| {
+            let used = self.challenge.budget.label(self.ruling.used());
+            (
+                Outcome::Solved,
+                format!("Goal reached at tick {tick} with {used}."),
+            )
+        })
+    }
+
+    fn expire(&self) -> Option<(Outcome, String)> {
+        let (tick, session) = (self.ruling.tick, &self.attempt.session);
+        let max = u64::from(ATTEMPT_TICKS_MAX);
+        let Some(start) = self.attempt.start else {
+            let stuck = session.simulator().story_stuck();
+            let why = stuck.or((tick >= max).then_some("it takes more than an hour"))?;
+            return Some((
+                Outcome::InvalidChallenge,
+                format!("This challenge's setup never finishes: {why}."),
+            ));
+        };
+        let limit = self.challenge.limit_ticks.map(u64::from);
+        let deadline = limit.map_or(max, |limit| max.min(start + limit));
+        let last = session.run().acts.last().map(|act| act.tick.0);
+        let grace = GRACE_TICKS + u64::from(self.challenge.hold_ticks);
+        if tick < deadline && (limit.is_some() || tick < last.unwrap_or(start) + grace) {
+            return None;
+        }
+        Some(if last.is_none() {
+            (Outcome::NoActions, "No actions were taken.".to_owned())
+        } else if tick >= deadline {
+            (
+                Outcome::OutOfTime,
+                format!("Time ran out at tick {tick}, before the goal was reached."),
+            )
+        } else {
+            (
+                Outcome::NotReached,
+                format!(
+                    "The goal was not reached within {} of the last action.",
+                    duration(grace)
+                ),
+            )
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,55 @@
+//! A goal, and the difference between two setups, in plain words.
+
+use crate::scenario::challenge::{Challenge, Term};
+use crate::scenario::{Run, Setting};
+use crate::trace::condition_text;
+
+/// `no op commits, for 30 s`.
+#[must_use]
+pub fn goal_text(challenge: &Challenge) -> String {
+    let terms = challenge.goal.iter().map(|term| match *term {
+        Term::Script(awaited) => condition_text(awaited),
+        Term::TwoPrimaries => "two replicas are primary at once".to_owned(),
+        Term::LostWrite => "an acknowledged write is lost".to_owned(),
+        Term::NoCommits => "no op commits".to_owned(),
+    });
+    let mut text = terms.collect::<Vec<_>>().join(", and ");
+    if challenge.hold_ticks > 0 {
+        text = format!("{text} for {}", duration(challenge.hold_ticks.into()));
+    }
+    match challenge.limit_ticks {
+        Some(limit) => format!("{text}, within {} of the start", duration(limit.into())),
+        None => text,
+    }
+}
+
+pub(super) fn duration(ticks: u64) -> String {
+    if ticks.is_multiple_of(100) {
+        format!("{} s", ticks / 100)
+    } else {
+        format!("{} ms", ticks * 10)
+    }
+}
+
+/// The first thing, other than actions, that an attempt has changed.
+pub(super) fn difference(setup: &Run, attempt: &Run) -> Option<String> {
+    let what = if attempt.seed != setup.seed {
+        "seed"
+    } else if attempt.cluster != setup.cluster {
+        "cluster size"
+    } else if attempt.mutations != setup.mutations {
+        "protocol rules"
+    } else if attempt.faults.profile != setup.faults.profile {
+        "fault profile"
+    } else if let Some(setting) = Setting::ALL
+        .iter()
+        .find(|it| it.read(attempt) != it.read(setup))
+    {
+        return Some(format!("setting \"{}\"", setting.name()));
+    } else if attempt.story.actions() != setup.story.actions() {
+        "setup script"
+    } else {
+        return None;
+    };
+    Some(what.to_owned())
+}

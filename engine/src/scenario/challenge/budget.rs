@@ -1,0 +1,101 @@
+//! What actions cost. One use of a page control costs one action even if it produces several verbs, and naming many
+//! links in one verb saves nothing.
+
+use serde::Serialize;
+
+use super::quantity;
+use super::tools::Tools;
+use crate::scenario::problem::{Problem, shown};
+use crate::scenario::script::TimedAct;
+use crate::scenario::script::verb::Verb;
+
+/// What a budget counts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Unit {
+    /// Each use of a tool.
+    #[default]
+    Action,
+    /// Each direction of a link that gets a fault. Other actions are free.
+    Link,
+}
+
+/// How much an attempt may do.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Budget {
+    /// `None` is unlimited.
+    pub max: Option<usize>,
+    /// What `max` counts.
+    pub unit: Unit,
+}
+
+impl Budget {
+    pub(super) fn parse(text: &str) -> Result<Self, Problem> {
+        let (max, unit) = match quantity(text) {
+            Some((max, "" | "action" | "actions")) => (max, Unit::Action),
+            Some((max, "link" | "links" | "cut" | "cuts" | "one-way cut" | "one-way cuts")) => {
+                (max, Unit::Link)
+            }
+            _ => {
+                return Err(Problem::new(
+                    shown(text),
+                    "a budget, such as 2 actions or 3 links",
+                ));
+            }
+        };
+        Ok(Self {
+            max: Some(max as usize),
+            unit,
+        })
+    }
+
+    /// `3 links`.
+    #[must_use]
+    pub fn label(self, count: usize) -> String {
+        let unit = match self.unit {
+            Unit::Action => "action",
+            Unit::Link => "link",
+        };
+        format!("{count} {unit}{}", if count == 1 { "" } else { "s" })
+    }
+
+    /// The cost of the actions of one tick.
+    pub(crate) fn cost(self, acts: &[TimedAct], tools: &Tools) -> usize {
+        let (mut actions, mut directions) = (0, 0);
+        let (mut heals, mut joins, mut cuts) = (false, false, false);
+        // The opposite direction of a link belongs to the same action.
+        let mut paid = Vec::new();
+        for verb in acts.iter().map(|act| act.action.verb) {
+            match verb {
+                Verb::Join(_) => joins = true,
+                _ if tools.heals(verb) => heals = true,
+                Verb::Cut(links) | Verb::Mute(links) => {
+                    cuts = true;
+                    actions += 1;
+                    directions +=
+                        links.iter().count() * if matches!(verb, Verb::Cut(_)) { 2 } else { 1 };
+                }
+                Verb::Clog(links, _)
+                | Verb::Delay(links, _)
+                | Verb::DelayExactly(links, _)
+                | Verb::Filter(links, ..)
+                | Verb::Hold(links, ..) => {
+                    let kind = std::mem::discriminant(&verb);
+                    for (from, to) in links.iter() {
+                        directions += 1;
+                        if !paid.contains(&(kind, from, to)) {
+                            paid.extend([(kind, from, to), (kind, to, from)]);
+                            actions += 1;
+                        }
+                    }
+                }
+                _ => actions += 1,
+            }
+        }
+        match self.unit {
+            // The partition builder removes the old partition as it applies the new one.
+            Unit::Action => actions + usize::from(heals || (joins && !cuts)),
+            Unit::Link => directions,
+        }
+    }
+}

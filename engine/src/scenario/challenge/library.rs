@@ -1,0 +1,23 @@
+//! The built-in challenges. Solution URLs depend on their ids, settings and setup scripts.
+
+macro_rules! challenges {
+    ($($id:literal)+) => {
+        /// The id and Markdown of each built-in challenge, easiest first.
+        pub const CHALLENGES: &[(&str, &str)] = &[
+            $(($id, include_str!(concat!("../../../challenges/", $id, ".md")))),+
+        ];
+    };
+}
+
+challenges! {
+    "failover"
+    "view-change"
+    "two-primaries"
+    "choose-primary"
+    "duplicate-write"
+    "disruptive-backup"
+    "stale-read"
+    "lost-write"
+    "fewest-cuts"
+    "repair-loop"
+}

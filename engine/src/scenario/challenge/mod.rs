@@ -1,0 +1,128 @@
+//! The terms of a challenge, parsed from a story's header fields: goal, tools, budget and time limit.
+//! `judge` applies them to an attempt.
+
+mod budget;
+mod goal;
+mod library;
+mod tools;
+
+pub use budget::{Budget, Unit};
+pub use goal::Term;
+pub use library::CHALLENGES;
+pub use tools::Tools;
+
+use super::problem::{Problem, number_u32, shown};
+use super::values::{Cluster, Values};
+use crate::error::InputError;
+
+/// One simulated hour. No attempt is replayed for longer.
+pub const ATTEMPT_TICKS_MAX: u32 = 360_000;
+
+/// What an attempt must achieve, and with what.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Challenge {
+    /// Conditions that must all be true at once.
+    pub goal: Vec<Term>,
+    /// How long they must stay true.
+    pub hold_ticks: u32,
+    /// The allowed actions.
+    pub tools: Tools,
+    /// How many of them may be used.
+    pub budget: Budget,
+    /// Counted from the end of the setup script.
+    pub limit_ticks: Option<u32>,
+}
+
+impl Challenge {
+    /// Parses `(name, value)` pairs. Fields that do not affect the verdict, such as hints, are skipped.
+    ///
+    /// # Errors
+    /// The first invalid field, or a missing goal.
+    pub fn from_fields<'a>(
+        fields: impl IntoIterator<Item = (&'a str, &'a str)>,
+        cluster: Cluster,
+    ) -> Result<Self, InputError> {
+        let mut challenge = Self::default();
+        for (name, value) in fields {
+            challenge
+                .set(name, value, cluster)
+                .map_err(|problem| problem.at(name))?;
+        }
+        if challenge.goal.is_empty() {
+            let expected =
+                "a Goal: condition, such as new-view, and Tools: or Budget: above the first card";
+            return Err(InputError::new("story", "not a challenge", expected));
+        }
+        Ok(challenge)
+    }
+
+    /// Whether a story's header states a challenge. Its summary may also have sentences that start with "Goal:"
+    /// and "Tools:", so at least one of the defining fields must have a valid value.
+    pub(crate) fn is_stated(fields: &[(&str, String)]) -> bool {
+        let has = |wanted| fields.iter().any(|(name, _)| *name == wanted);
+        let cluster = Values::default().cluster;
+        let is_valid = |(name, value): &(&str, String)| {
+            matches!(*name, "goal" | "tools" | "budget")
+                && Self::default().set(name, value, cluster).is_ok()
+        };
+        has("goal") && (has("tools") || has("budget")) && fields.iter().any(is_valid)
+    }
+
+    /// A repeated `goal` or `tools` field adds to the earlier ones.
+    pub(crate) fn set(&mut self, name: &str, value: &str, cluster: Cluster) -> Result<(), Problem> {
+        let value = value.to_ascii_lowercase();
+        let words: Vec<&str> = value
+            .split(|mark: char| mark.is_whitespace() || ",;&`\"'[]".contains(mark))
+            .map(|word| word.trim_end_matches('.'))
+            .filter(|word| !matches!(*word, "" | "and"))
+            .collect();
+        match name {
+            "goal" | "tools" if words.is_empty() => {
+                return Err(Problem::new("an empty field", format!("the {name}")));
+            }
+            "goal" => {
+                for word in words {
+                    self.goal.push(Term::parse(word, cluster)?);
+                }
+            }
+            "tools" => self.tools.add(&words)?,
+            "budget" => self.budget = Budget::parse(&words.join(" "))?,
+            "hold" => self.hold_ticks = parse_duration(&words.join(" "))?,
+            "time limit" => self.limit_ticks = Some(parse_duration(&words.join(" "))?),
+            _ => return Ok(()),
+        }
+        if self
+            .limit_ticks
+            .is_some_and(|limit| limit <= self.hold_ticks)
+        {
+            self.limit_ticks = None;
+            return Err(Problem::new(
+                shown(&value),
+                "a time limit longer than the hold",
+            ));
+        }
+        Ok(())
+    }
+}
+
+/// Splits `30 s` or `30s` into a positive number and its unit.
+fn quantity(text: &str) -> Option<(u32, &str)> {
+    let (digits, unit) = text.split_at(text.bytes().take_while(u8::is_ascii_digit).count());
+    Some((number_u32(digits, 1, ATTEMPT_TICKS_MAX).ok()?, unit.trim()))
+}
+
+fn parse_duration(text: &str) -> Result<u32, Problem> {
+    let ticks = match quantity(text) {
+        Some((count, "" | "tick" | "ticks")) => count,
+        Some((count, "s" | "sec" | "second" | "seconds")) => count * 100,
+        Some((count, "min" | "minute" | "minutes")) => count * 6_000,
+        _ => u32::MAX,
+    };
+    if ticks > ATTEMPT_TICKS_MAX {
+        return Err(Problem::new(
+            shown(text),
+            "a duration of up to 60 min, such as 30 s or 250 ticks",
+        ));
+    }
+    Ok(ticks)
+}

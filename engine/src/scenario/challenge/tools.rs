@@ -1,0 +1,100 @@
+//! Which actions a challenge allows. A tool covers every verb that the page's control of that name can produce.
+
+use crate::scenario::problem::{Problem, shown};
+use crate::scenario::script::verb::{ALIASES, Verb};
+use crate::scenario::suggest;
+
+const DEFAULT: [&str; 7] = [
+    "crash",
+    "restart",
+    "partition",
+    "clog",
+    "heal",
+    "send",
+    "read",
+];
+
+/// Tools that cover several verbs. The first verb is another name for the tool.
+const GROUPS: [(&str, &[&str]); 6] = [
+    ("partition", &["cut", "mute", "join"]),
+    ("one-way", &["mute", "join"]),
+    ("send", &["write", "send"]),
+    ("read", &["read-back", "read"]),
+    ("pause", &["pause", "resume"]),
+    ("hold", &["hold", "release"]),
+];
+
+/// The allowed tools. The default is the page's toolbar.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Tools(Vec<&'static str>);
+
+impl Tools {
+    /// In the author's order.
+    #[must_use]
+    pub fn names(&self) -> &[&'static str] {
+        if self.0.is_empty() { &DEFAULT } else { &self.0 }
+    }
+
+    /// Whether any of the tools covers this verb.
+    #[must_use]
+    pub fn allows(&self, verb: Verb) -> bool {
+        let text = verb.to_string();
+        let name = text.split('.').next().unwrap_or_default();
+        let covers = |&tool: &&str| match GROUPS.iter().find(|(group, _)| *group == tool) {
+            Some((_, verbs)) => verbs.contains(&name),
+            None => verb_named(tool) == name,
+        };
+        self.heals(verb) || self.names().iter().any(covers)
+    }
+
+    /// Whether Heal is allowed and this verb removes a fault.
+    pub(super) fn heals(&self, verb: Verb) -> bool {
+        let removes_fault = match verb {
+            Verb::Heal
+            | Verb::Join(_)
+            | Verb::Release(_)
+            | Verb::Restart(_)
+            | Verb::Resume(_)
+            | Verb::Delay(_, 0)
+            | Verb::Slow(_, 1)
+            | Verb::Lie(_, false)
+            | Verb::Fill(_, false) => true,
+            // The page unclogs a link by replacing its clog with one of a single tick.
+            Verb::Clog(_, ticks) => ticks == 1,
+            Verb::Filter(_, kinds, _) => kinds.is_empty(),
+            Verb::Skew(_, skew) => skew.to_string() == "0",
+            _ => false,
+        };
+        removes_fault && self.names().contains(&"heal")
+    }
+
+    pub(super) fn add(&mut self, words: &[&str]) -> Result<(), Problem> {
+        let known = || {
+            let verbs = Verb::row_names().filter(|name| !name.ends_with('-'));
+            verbs.chain(ALIASES.map(|(alias, _)| alias))
+        };
+        let mut previous = "";
+        for &word in words {
+            // "one-way cuts" is one tool, and must not allow two-way cuts.
+            if std::mem::replace(&mut previous, word) == "one-way" && matches!(word, "cut" | "cuts")
+            {
+                continue;
+            }
+            let name = known().find(|&name| name == word).ok_or_else(|| {
+                let some = "a tool, such as crash, restart, partition, one-way, clog, heal or send";
+                Problem::new(shown(word), suggest::expected(word, known(), some))
+            })?;
+            let group = GROUPS.iter().find(|(_, verbs)| verbs[0] == name);
+            let name = group.map_or(name, |(tool, _)| tool);
+            if !self.0.contains(&name) {
+                self.0.push(name);
+            }
+        }
+        Ok(())
+    }
+}
+
+fn verb_named(tool: &str) -> &str {
+    let alias = ALIASES.iter().find(|(alias, _)| *alias == tool);
+    alias.map_or(tool, |(_, verb)| verb)
+}
