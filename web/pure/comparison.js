@@ -1,7 +1,7 @@
 /** Chooses the second run of a side-by-side embed, and labels both runs by how they differ. */
 
 import { actsOf, hasRun, mergeLink, pairsOf, runOf, valueIn } from "./link.js";
-import { splitStory } from "./story/url.js";
+import { splitChallenge, splitStory } from "./story/url.js";
 
 /**
  * @param {string} link the first run
@@ -11,7 +11,7 @@ import { splitStory } from "./story/url.js";
  */
 export function comparisonOf(link, compare, rules) {
   const run = runOf(link);
-  const other = secondRun(run, splitStory(compare.trim().replace(/^.*#/, "")).rest, rules);
+  const other = secondRun(run, splitStory(splitChallenge(compare.trim().replace(/^.*#/, "")).rest).rest, rules);
   const keys = [...new Set([...pairsOf(run), ...pairsOf(other)].map(([key]) => key))].filter((key) => valueIn(run, key) !== valueIn(other, key));
   if (keys.length === 0) return null;
   const name = (/** @type {string} */ each) => keys.map((key) => describe(each, key)).join(", ");

@@ -32,7 +32,7 @@ export function viewsIn(show, hasSecondRun) {
  * @returns {boolean} whether no story or comparison is in progress
  */
 export function isFreeRun(card, isCompared) {
-  return card === null ? !isCompared : ["end", "over", "aside"].includes(card.step);
+  return card === null ? !isCompared : ["end", "over", "aside", "challenge"].includes(card.step);
 }
 
 /**

@@ -25,7 +25,7 @@ export function pairsOf(link) {
  * @returns {boolean} whether it may have a link in it; the engine finds that, or says what is wrong with it
  */
 export function hasRun(text) {
-  return /\bv=\d|\bworkload-fuzz\b|^\s*--[a-z]/.test(text);
+  return /\bv=\d|#challenge=|\bworkload-fuzz\b|^\s*--[a-z]/.test(text);
 }
 
 /**

@@ -122,6 +122,7 @@
  * @property {{ card: number, spans: Span[] }[]} [formatted] the texts that have emphasis, code or links; card 0 is the cover
  * @property {number[]} [action_lines] the source line of each action
  * @property {{ line: number, name: string, value: string }[]} [challenge_fields]
+ * @property {import("./story/challenge.js").Challenge} [challenge] what the engine made of those fields
  * @property {string} words the text that it was read from
  * @property {string} [packed] that text, compressed for a URL
  */

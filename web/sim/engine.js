@@ -22,6 +22,7 @@ import { sumsOf } from "./sums.js";
  * @property {(how: { module_or_path: WebAssembly.Module }) => Promise<{ memory: WebAssembly.Memory }>} default
  * @property {new (link: string) => Playground} Playground
  * @property {(text: string) => import("../pure/types.js").FoundLink} read_link
+ * @property {new (fields: string, setup: string, attempt: string) => import("../pure/story/challenge.js").Judge} Judge
  * @property {(link: string) => string} command_line
  * @property {() => string} default_link
  * @property {new (order: import("../pure/types.js").Order) => { go_on: (ms: number, heard: (report: import("../pure/types.js").Report) => void) => boolean }} Errand
@@ -162,6 +163,16 @@ export class Engine {
   errand(order) {
     const errand = guard(() => new this.#glue.Errand(order));
     return (ms, heard) => guard(() => errand.go_on(ms, heard));
+  }
+
+  /**
+   * @param {string} fields of a challenge, one `name:value` per line
+   * @param {string} setup its link
+   * @param {string} attempt a link
+   * @returns {import("../pure/story/challenge.js").Judge}
+   */
+  judge(fields, setup, attempt) {
+    return guard(() => new this.#glue.Judge(fields, setup, attempt));
   }
 
   /**

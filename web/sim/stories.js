@@ -45,6 +45,11 @@ export async function storyLibrary() {
   return stories;
 }
 
+/** @returns {Promise<Telling[]>} every built-in challenge, easiest first */
+export function builtInChallenges() {
+  return download("the challenges", "challenges.json", (response) => response.json());
+}
+
 /**
  * @param {string} name of a built-in story
  * @returns {Promise<string>}

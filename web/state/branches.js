@@ -158,5 +158,5 @@ export function changeBranch(branches, id, change) {
  * @returns {Branch | undefined} the newest branch that plays exactly this run
  */
 export function findBranch(branches, cluster, acts, telling) {
-  return branches.findLast((branch) => branch.cluster === cluster && branch.acts.join() === acts.join() && branch.telling?.words === telling?.words);
+  return branches.findLast((branch) => branch.cluster === cluster && branch.acts.join() === acts.join() && branch.telling?.words === telling?.words && branch.telling?.name === telling?.name);
 }

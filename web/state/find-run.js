@@ -1,7 +1,8 @@
 /** Turns input (a URL, pasted text or a story's Markdown) into the link of a run and the story that goes with it. */
 
 import { hasRun, mergeLink, runOf, valueIn } from "../pure/link.js";
-import { packStory, STORY_BYTES_MAX, splitStory, unpackStory } from "../pure/story/url.js";
+import { onDemand } from "../pure/on-demand.js";
+import { packStory, STORY_BYTES_MAX, splitChallenge, splitStory, unpackStory } from "../pure/story/url.js";
 import { isTitled } from "../pure/story/playback.js";
 import { EngineTrap } from "../sim/engine.js";
 import { OPENING, parseStory, StoryLoadError } from "../sim/stories.js";
@@ -10,6 +11,8 @@ import { messageOf } from "./errors.js";
 /** @typedef {import("../sim/engine.js").Engine} Engine */
 /** @typedef {import("../pure/types.js").Telling} Telling */
 /** @typedef {{ link: string, notes: string[], story: Telling | null, packed?: string | null }} Found story: the one that came with the input; packed: the `text` key of a URL */
+
+const loadChallenges = () => onDemand("the challenge", () => import("./challenge/open.js"));
 
 /**
  * Throws the engine's message if the input describes no run. Unreadable story text in a URL is only a warning, because the
@@ -31,6 +34,7 @@ export async function findRun(engine, text, { isGiven, words, changes }) {
     if (error instanceof StoryLoadError) throw error;
     warning = `The story's cards could not be loaded. ${messageOf(error)}`;
   }
+  if (story?.challenge_fields && story.problems.length === 0) ({ story, link } = await (await loadChallenges()).prepareChallenge(story, link));
   return { ...found, link, story, warning };
 }
 
@@ -55,7 +59,10 @@ export function fitStory(story, link) {
 async function readInput(engine, text, isGiven, words) {
   if (text === "") return { link: OPENING.link, notes: [], story: OPENING };
   if (isGiven && words === null && isTitled(text)) return readMarkdown(engine, text);
-  return { ...readRun(engine, text), story: words === null ? null : await parseStory(words) };
+  const { rest, id } = splitChallenge(text);
+  const found = readRun(engine, rest);
+  if (id !== null) return { ...found, ...(await (await loadChallenges()).findChallenge(id, found.link)) };
+  return { ...found, story: words === null ? null : await parseStory(words) };
 }
 
 /**

@@ -74,7 +74,8 @@ export class Hand {
       this.#player.stand();
       // The story paused the run, not the user, who now wants to see the reaction.
       const { caption, isCalm } = this.#store.state;
-      if (!isCalm && (caption?.step === "card" || caption?.step === "end")) this.#store.play();
+      const startsAttempt = caption?.step === "challenge" && on.acts.length === 0;
+      if (!isCalm && (startsAttempt || caption?.step === "card" || caption?.step === "end")) this.#store.play();
       this.#travel.show(true);
     });
   }

@@ -3,7 +3,7 @@
  * advance a run.
  */
 
-import { withStory } from "../pure/story/url.js";
+import { withSource } from "../pure/story/url.js";
 import { Engine } from "../sim/engine.js";
 import { guarded } from "./errors.js";
 import { branchOf, linkShown } from "./store.js";
@@ -50,7 +50,7 @@ export class Now {
   /** @returns {string} the link of what is shown, with the text of a custom story */
   link() {
     const { state } = this.#store;
-    return withStory(this.#travel.standing?.link() ?? linkShown(state), branchOf(state)?.telling?.packed);
+    return withSource(this.#travel.standing?.link() ?? linkShown(state), branchOf(state)?.telling);
   }
 
   /** @returns {Promise<string>} the shell command that replays the run up to the shown tick */

@@ -8,8 +8,8 @@ import { newRunLink } from "../pure/new-run.js";
 import { Engine, EngineTrap } from "../sim/engine.js";
 import { builtInStory, prefetchStory, StoryLoadError, storyIndex } from "../sim/stories.js";
 import { isOfStory, isWithoutRules } from "../pure/story/playback.js";
-import { withStory } from "../pure/story/url.js";
-import { branchOf } from "./store.js";
+import { withSource } from "../pure/story/url.js";
+import { branchOf, challengeOf } from "./store.js";
 import { findBranch, rootBranch } from "./branches.js";
 import { findBuild, siteAbove } from "./builds.js";
 import { messageOf, tellTrap } from "./errors.js";
@@ -64,13 +64,14 @@ export class Opener {
         const builtIn = await builtInStory(valueIn(link, "story"));
         if (!isLast()) return;
         if (builtIn) this.#store.change({ stories: storyIndex() });
-        if (isGiven) this.#store.change({ given: { link: withStory(link, story?.packed) } });
+        if (isGiven) this.#store.change({ given: { link: withSource(link, story) } });
         const epoch = await this.#openElsewhere(link, story, engine.epoch, isLast);
         if (epoch === "elsewhere") return;
         const sim = engine.start(link);
         const run = sim.link();
         const candidate = story ? fitStory(story, run) : builtIn;
-        const telling = candidate && isOfStory(candidate, run) ? candidate : null;
+        // A challenge stays with a run that differs from its own, so that the judge can say what differs.
+        const telling = story?.challenge ? story : candidate && isOfStory(candidate, run) ? candidate : null;
         const name = telling === null ? `seed ${valueIn(run, "seed")}, as opened` : isWithoutRules(telling, run) ? `without ${valueIn(run, "mutations")}` : telling.title;
         // A story goes on by itself, once its first card was read.
         const isStill = isCalm && (telling === null || this.#store.state.isCalm);
@@ -108,6 +109,7 @@ export class Opener {
     const branch = branchOf(this.#store.state);
     const link = newRunLink(branch?.cluster ?? "v=1", changes, dropsStorySettings && Boolean(branch?.telling));
     const name = Object.entries(changes).flatMap(([key, value]) => (value === null ? [] : [`${key} ${value}`]));
+    const telling = challengeOf(this.#store.state) && (branch?.telling ?? null);
     let hasBegun = false;
     await this.#take(link, async (isLast) => {
       const engine = await Engine.make();
@@ -115,8 +117,8 @@ export class Opener {
       try {
         const sim = engine.start(link);
         hasBegun = true;
-        this.#store.change({ given: { link } });
-        await this.#begin(sim, link, { isCalm: isPaused, name: name.join(", ") || "restarted" });
+        this.#store.change({ given: { link: withSource(link, telling) } });
+        await this.#begin(sim, link, { isCalm: isPaused, name: name.join(", ") || "restarted", telling });
       } catch (error) {
         if (error instanceof EngineTrap) throw error;
         this.#store.change({ runError: messageOf(error) });
@@ -167,7 +169,7 @@ export class Opener {
   async #openElsewhere(run, story, ours, isLast) {
     const theirs = Number(valueIn(run, "epoch") ?? ours);
     if (theirs === ours) return null;
-    const link = theirs >= FIRST_EPOCH_WITH_TEXT ? withStory(run, story?.packed) : run;
+    const link = theirs >= FIRST_EPOCH_WITH_TEXT ? withSource(run, story) : run;
     const above = siteAbove(location.href, ours);
     if (above !== null) {
       location.assign(`${above}#${link}`);

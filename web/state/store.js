@@ -16,7 +16,7 @@ import { linkOf } from "./branches.js";
  * @typedef {typeof SCENES[number]} Scene
  * @typedef {"system" | "light" | "dark"} Theme
  * @typedef {{ id: number, tone: "plain" | "good" | "warn" | "bad", text: string }} Notice
- * @typedef {"card" | "way" | "end" | "over" | "aside" | "stuck" | "without" | "broke"} CaptionStep
+ * @typedef {"card" | "way" | "end" | "over" | "aside" | "stuck" | "without" | "broke" | "challenge"} CaptionStep
  *   card: time holds for it; end: for the last one; way: to the next; over: played on from the end; aside: a person took part before
  *   it; stuck: the next card never comes; without: rules are out; broke: that was seen
  * @typedef {{ step: CaptionStep, title: string, text: string, told: Told }} Caption what is told of the run
@@ -77,7 +77,7 @@ import { linkOf } from "./branches.js";
  * @property {import("./analysis/failure-estimator.js").Odds | null} odds
  * @property {Tab} tab
  * @property {boolean} isDrawerOpen
- * @property {"share" | "keys" | "shelf" | null} dialog
+ * @property {"share" | "keys" | "shelf" | "challenges" | null} dialog
  * @property {import("../pure/types.js").StoryEntry[]} stories the built-in ones, in the order of the shelf
  * @property {Theme} theme
  * @property {boolean} hasKeys
@@ -93,6 +93,8 @@ import { linkOf } from "./branches.js";
  * @property {import("../pure/types.js").StoryProblem[]} problems lines of the story that was opened which could not be read
  * @property {string | null} runError
  * @property {Caption | null} caption
+ * @property {import("../pure/story/challenge.js").Ruling | null} ruling on the shown branch of a challenge
+ * @property {boolean} isJudging the ruling is out of date
  * @property {{ app: { store: Store }, names: [string, string], parting: import("./beside.js").Parting | null } | null} beside
  *   a run that is shown beside this one, in step with it, with a name for each; parting: where they go different ways first, as far as both are known
  * @property {string} said
@@ -148,6 +150,8 @@ export function initialState() {
     problems: [],
     runError: null,
     caption: null,
+    ruling: null,
+    isJudging: false,
     beside: null,
     said: "",
   };
@@ -269,7 +273,7 @@ export class Store {
     this.change({ isDrawerOpen: false });
   }
 
-  /** @param {"share" | "keys" | "shelf" | null} dialog */
+  /** @param {State["dialog"]} dialog */
   showDialog(dialog) {
     // Every way to share must show the same moment.
     this.change(dialog === "share" ? { dialog, isPlaying: false, isSkipping: false } : { dialog });
@@ -378,6 +382,14 @@ export function toggleReplica(selection, id, isAdded) {
  */
 export function branchOf(state) {
   return state.branches.find((branch) => branch.id === state.branch) ?? null;
+}
+
+/**
+ * @param {State} state
+ * @returns {import("../pure/story/challenge.js").Challenge | null} the challenge being played, unless its card was closed
+ */
+export function challengeOf(state) {
+  return state.caption?.step === "challenge" ? (branchOf(state)?.telling?.challenge ?? null) : null;
 }
 
 /**

@@ -29,6 +29,16 @@ export async function builtInStories(folder) {
 }
 
 /**
+ * @param {(markdown: string) => Telling} read
+ * @returns {Promise<Telling[]>} in the order of the engine's list
+ */
+async function readChallenges(read) {
+  const source = (/** @type {string} */ path) => readFile(new URL(`../${path}`, SOURCES), "utf8");
+  const ids = (await source("src/scenario/challenge/library.rs")).match(/(?<=^ +")[\w-]+(?="$)/gm) ?? [];
+  return Promise.all(ids.map(async (name) => ({ ...read(await source(`challenges/${name}.md`)), name, shelf: "Challenges", words: "" })));
+}
+
+/**
  * Writes `stories.json` for the library, and each story's cards and Markdown to `stories/`.
  * @param {string} folder holds the parser
  * @returns {Promise<string>} the value of the page's `STORIES` constant
@@ -57,6 +67,7 @@ export async function writeStoryFiles(folder) {
     await write(`stories/${name}.txt`, markdown);
   }
   await write("stories.json", JSON.stringify(stories));
+  await write("challenges.json", JSON.stringify(await readChallenges(read)));
   // Outside the library, only the tag that selects a view matters.
   const index = stories.map(({ name, title, shelf, level, rules, link, tags }) => ({ name, title, shelf, level, rules, link, tags: tags.filter((tag) => tag === "executor") }));
   return JSON.stringify({ mark: hash.digest("hex").slice(0, 12), integrity, opening: stories[0], index });

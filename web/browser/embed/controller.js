@@ -174,7 +174,7 @@ export class EmbedController {
       case "act":
         return hand.act(...command.action.trim().split(/\s+/));
       case "step":
-        if (caption === null) return time.stepEvent();
+        if (caption === null || caption.step === "challenge") return time.stepEvent();
         // The next card is reached by playing, so that the reader sees what leads to it.
         if (command.to === null || (isAtCard && command.to === caption.told.number + 1)) return audience.goOn();
         return audience.showCard(Math.min(command.to, caption.told.count));

@@ -2,6 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { sendAction } from "../../pure/data.js";
+import { challengeOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 
 const DEFAULT_TEXT = "hello";
@@ -36,8 +37,8 @@ export class Send extends Panel {
   #chosenClient = 0;
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ frame }) {
-    return [frame?.client_count];
+  watched(state) {
+    return [state.frame?.client_count, challengeOf(state)];
   }
 
   get #client() {
@@ -53,13 +54,15 @@ export class Send extends Panel {
   /** @override */
   render() {
     const { frame } = this.state;
-    if (!frame?.client_count) return nothing;
+    const [canSend, canRead] = ["send", "read"].map((tool) => challengeOf(this.state)?.tools.includes(tool) ?? true);
+    if (!frame?.client_count || !(canSend || canRead)) return nothing;
     const error = this.#error;
     const clients = frame.clients.map(({ id }) => html`<option value=${id} .selected=${id === this.#client}>C${id}</option>`);
     return html`<form @submit=${this.#send}>
         ${clients.length > 1 ? html`<select aria-label="Send from" @change=${this.#choose}>${clients}</select>` : nothing}
         <input
           type="text"
+          ?hidden=${!canSend}
           dir="auto"
           aria-label="Message"
           aria-invalid=${error !== ""}
@@ -70,8 +73,8 @@ export class Send extends Panel {
           .value=${this.#text}
           @input=${this.#type}
         />
-        <button title="Write this message to the replicated log">Send</button>
-        <button type="button" title="Read your messages back from the cluster" @click=${() => this.#act(`read-back.c${this.#client}`)}>Read</button>
+        <button ?hidden=${!canSend} title="Write this message to the replicated log">Send</button>
+        <button type="button" ?hidden=${!canRead} title="Read your messages back from the cluster" @click=${() => this.#act(`read-back.c${this.#client}`)}>Read</button>
       </form>
       ${error ? html`<p class="small" role="alert">${error}</p>` : nothing}`;
   }

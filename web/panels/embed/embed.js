@@ -60,7 +60,7 @@ export class Embed extends Panel {
     const hasCluster = controller.views.includes("cluster");
     const faults = controls.filter((name) => hasCluster && name !== "send" && name !== "reset");
     const hasSend = controls.includes("send");
-    const caption = options.get("caption") ?? branchOf(state)?.telling?.title;
+    const caption = options.get("caption") ?? (state.caption?.step === "challenge" ? "" : branchOf(state)?.telling?.title);
     return html`
       <vsr-banners .app=${app}></vsr-banners>
       ${exactReplay ? olderVersionNote(exactReplay) : nothing}

@@ -75,10 +75,12 @@ export class Header extends Panel {
           display: none;
         }
       }
-      @media (width < 1140px) {
+      @media (width < 1380px) {
         .long {
           display: none;
         }
+      }
+      @media (width < 1140px) {
         hgroup {
           margin-right: 6px;
         }
@@ -99,6 +101,12 @@ export class Header extends Panel {
       }
       @media ${upright}, ${short} {
         .settings {
+          display: none;
+        }
+      }
+      /* The story library lists them too. */
+      @media (width < 520px), (760px <= width < 1080px) {
+        .challenges {
           display: none;
         }
       }
@@ -160,6 +168,7 @@ export class Header extends Panel {
         <button class="quiet icon" aria-label="Help" title="Keyboard shortcuts and legend" @click=${() => store.showDialog("keys")}>?</button>
         <a href="docs/index.html" target="_blank">Docs</a>
         <button @click=${() => store.showDialog("shelf")}>Stories</button>
+        <button class="challenges" @click=${() => store.showDialog("challenges")}>Challenges</button>
         <button class="main" @click=${() => store.showDialog("share")}>Share</button>
       </div>
     </header>`;

@@ -45,7 +45,7 @@ export class Page extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.phase, state.isDrawerOpen, state.caption === null, isNarrated(state), state.beside, state.scene, disabledRules(state).join()];
+    return [state.phase, state.isDrawerOpen, state.caption === null, state.caption?.step === "challenge", isNarrated(state), state.beside, state.scene, disabledRules(state).join()];
   }
 
   /** @override */
@@ -107,14 +107,16 @@ export class Page extends Panel {
     const hasCard = caption !== null && !isWide && !this.#short.matches;
     const hasLogs = view.hasLogs && !isPair && (isWide || hasTools);
     const card = hasCard ? html`<vsr-card .app=${app}></vsr-card>` : nothing;
+    // On a phone, a challenge card would push the box out of sight.
+    const isSendOnTop = isWide || caption?.step === "challenge";
     const send = html`<vsr-send .app=${app}></vsr-send>`;
     return html`<div class="work ${hasCard && hasLogs ? "story" : ""}">
-      ${hasTools ? html`<div class="toolbar"><vsr-fault-tools .app=${app}></vsr-fault-tools>${isWide ? send : nothing}</div>` : nothing}
+      ${hasTools ? html`<div class="toolbar"><vsr-fault-tools .app=${app}></vsr-fault-tools>${isSendOnTop ? send : nothing}</div>` : nothing}
       <section class="scene" aria-label=${view.label}>${isPair ? html`<vsr-pair .app=${app}></vsr-pair>` : view.render(app)}</section>
       ${isNarrated(this.state) ? card : nothing}
       ${hasTools ? html`<div class="reaction"><vsr-active-faults .app=${app}></vsr-active-faults><vsr-narration .app=${app}></vsr-narration></div>` : nothing}
       ${isNarrated(this.state) ? nothing : card}
-      ${hasLogs ? html`<div class="logs">${isWide ? nothing : send}<vsr-matrix .app=${app}></vsr-matrix><vsr-writes .app=${app}></vsr-writes></div>` : nothing}
+      ${hasLogs ? html`<div class="logs">${isSendOnTop ? nothing : send}<vsr-matrix .app=${app}></vsr-matrix><vsr-writes .app=${app}></vsr-writes></div>` : nothing}
       ${isWide ? nothing : this.#context()}
     </div>`;
   }

@@ -53,7 +53,7 @@ export class Dialog extends Panel {
     }
   `;
 
-  /** @returns {"share" | "keys" | "shelf"} */
+  /** @returns {import("../../state/store.js").State["dialog"]} */
   get dialogName() {
     return "keys";
   }

@@ -56,7 +56,7 @@ export class Actions extends FaultPanel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.frame, state.selection];
+    return [state.frame, state.selection, state.caption];
   }
 
   /** @override */

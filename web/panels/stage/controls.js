@@ -3,11 +3,12 @@
 import { css, html, unsafeCSS } from "lit";
 import { allows } from "../../pure/faults.js";
 import { FAULT } from "../../pure/stage/palette.js";
+import { challengeOf } from "../../state/store.js";
 import { Panel } from "../panel.js";
 
 /** @typedef {import("../../pure/faults.js").Control} Control */
 
-/** A panel whose fault controls an embed can restrict. */
+/** A panel whose fault controls an embed or a challenge can restrict. */
 export class FaultPanel extends Panel {
   /** @override */
   static properties = { ...Panel.properties, controls: { attribute: false } };
@@ -25,7 +26,7 @@ export class FaultPanel extends Panel {
 
   /** @param {Control} control */
   allows(control) {
-    return allows(this.controls, control);
+    return allows(this.controls, control) && (challengeOf(this.state)?.tools.includes(control) ?? true);
   }
 }
 

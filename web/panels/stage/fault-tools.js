@@ -2,6 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
+import { challengeOf } from "../../state/store.js";
 import { shared } from "../panel.js";
 import { controlStyles, FaultPanel, icon, placePopover, popoverStyles } from "./controls.js";
 
@@ -14,6 +15,16 @@ const MORE = [
   ["slow", "Slow down a disk", "I/O takes 20 times as long"],
   ["lie", "Make a disk ignore fsync", "A crash then loses synced writes"],
 ];
+/** Tools that get a button of their own when a challenge allows them. @type {Record<string, [import("../../state/tools.js").Tool["name"], string]>} */
+const CHALLENGE_TOOLS = {
+  "one-way": ["cut", "One-way cut"],
+  pause: ["pause", "Pause a replica"],
+  delay: ["delay", "Delay"],
+  slow: ["slow", "Slow disk"],
+  lie: ["lie", "Ignore fsync"],
+  "ignore-fsync": ["lie", "Ignore fsync"],
+};
+const TOOLBAR = ["crash", "restart", "partition", "clog", "heal", "send", "read"];
 const MENU_WIDTH = 256;
 
 export class FaultTools extends FaultPanel {
@@ -26,6 +37,9 @@ export class FaultTools extends FaultPanel {
       .bar {
         display: flex;
         gap: 6px;
+      }
+      .wraps {
+        flex-wrap: wrap;
       }
       .bar > button {
         height: 36px;
@@ -84,19 +98,20 @@ export class FaultTools extends FaultPanel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ tool, frame }) {
-    return [tool?.name, frame];
+  watched({ tool, frame, caption }) {
+    return [tool?.name, frame, caption];
   }
 
   /** @override */
   render() {
     const { tools } = this.app;
     const isNeeded = tools.faults.some(({ control }) => control !== "heal");
-    return html`<div class="bar" role="group" aria-label="Fault tools" @keydown=${this.keepEscape}>
+    return html`<div class="bar ${challengeOf(this.state) ? "wraps" : ""}" role="group" aria-label="Fault tools" @keydown=${this.keepEscape}>
       ${this.#tool("crash", "Crash", "Crash a replica")}
       ${this.allows("more") ? nothing : this.#tool("restart", "Restart", "Restart a crashed replica")}
       ${this.#tool("partition", "Partition", "Split the network")}
       ${this.#tool("clog", "Clog", "Queue a link’s packets for a while")}
+      ${this.#challengeTools()}
       ${this.allows("more") ? this.#more() : nothing}
       ${
         this.allows("heal")
@@ -110,6 +125,21 @@ export class FaultTools extends FaultPanel {
   #tool(name, label, hint) {
     if (!this.allows(name)) return nothing;
     return html`<button aria-pressed=${this.state.tool?.name === name} title=${hint} @click=${() => this.app.tools.toggle(name)}>${icon(name)}${label}</button>`;
+  }
+
+  #challengeTools() {
+    const { tools, store } = this.app;
+    const allowed = challengeOf(this.state)?.tools.filter((id) => !TOOLBAR.includes(id)) ?? [];
+    const buttons = allowed.map((id) => {
+      const [name, label] = CHALLENGE_TOOLS[id] ?? [];
+      if (!name) return nothing;
+      const arm = () => {
+        tools.toggle(name);
+        tools.configure({ isOneWay: id === "one-way" });
+      };
+      return html`<button aria-pressed=${this.state.tool?.name === name} @click=${arm}>${label}</button>`;
+    });
+    return [buttons, buttons.includes(nothing) && !isEmbed ? html`<button @click=${() => store.showTab("faults")}>All faults…</button>` : nothing];
   }
 
   #more() {

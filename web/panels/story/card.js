@@ -10,6 +10,7 @@ import { storyAfter } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import { short, upright } from "../layout/sizes.js";
 import { explain } from "../layout/term.js";
+import { lazy } from "../lazy.js";
 import { figure, shared, Panel } from "../panel.js";
 import { proseOf } from "./prose.js";
 import { sourceLinks } from "./sources.js";
@@ -17,6 +18,8 @@ import { sourceLinks } from "./sources.js";
 /** @typedef {import("../../state/store.js").Told} Told */
 /** @typedef {{ spans: import("../../pure/types.js").Span[] }[]} Formatted */
 /** @typedef {{ label: string, work: () => unknown, isMain?: boolean, isOff?: boolean, more?: string | undefined }} Press more: what is said where there is room */
+
+const challengeCard = lazy("the challenge", () => import("./challenge-card.js"));
 
 /** Said where time stands on the way to a card, as a link may leave it. */
 const BETWEEN = "Paused between two steps of this story.";
@@ -237,6 +240,7 @@ export class StoryCardBox extends Panel {
   render() {
     const { caption } = this.state;
     if (!caption) return nothing;
+    if (caption.step === "challenge") return challengeCard(html`<vsr-challenge-card .app=${this.app}></vsr-challenge-card>`);
     const { told, title, step } = caption;
     const text = step === "way" && title === "" ? (this.state.isPlaying ? "Running to the next step…" : BETWEEN) : caption.text;
     const formatted = branchOf(this.state)?.telling?.formatted?.filter(({ card }) => card === told.number) ?? [];
@@ -315,6 +319,7 @@ export class StoryCardBox extends Panel {
     const presses = {
       card: [{ label: isAsked ? "Show me" : "Next", work: goOn, isMain: !isAsked }, ...back],
       way: [isPlaying ? { label: "Skip ahead", work: goOn } : { label: "Next", work: goOn, isMain: true }, ...back],
+      challenge: [],
       end: leads,
       over: leads,
       stuck: [again, ...back, ...next],

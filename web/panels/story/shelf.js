@@ -5,6 +5,7 @@ import { pictureOf } from "../../pure/share/picture.js";
 import { readStill } from "../../pure/share/still.js";
 import { sectionsOf } from "../../pure/story/library.js";
 import { StorySearch } from "../../pure/story/search.js";
+import { withSource } from "../../pure/story/url.js";
 import { Dialog } from "../share/dialogs.js";
 import { shared } from "../panel.js";
 import { sourceLinks } from "./sources.js";
@@ -13,6 +14,8 @@ import { sourceLinks } from "./sources.js";
 
 const THUMB = { width: 264, height: 176 };
 const TAGS_SHOWN = 3;
+const CHALLENGES = { title: "Challenges", description: "Reach a goal with a few tools and a limited number of actions. Easiest first.", isNumbered: true };
+const FLAG = html`<svg class="blank" viewBox="0 0 48 32" aria-hidden="true"><path d="M18 25V8h14l-3 4.5 3 4.5H18" fill="none" stroke="currentColor" stroke-linejoin="round" /></svg>`;
 
 export class ShelfDialog extends Dialog {
   /** @override */
@@ -143,6 +146,8 @@ export class ShelfDialog extends Dialog {
   #query = "";
   /** @type {Telling[]} */
   #stories = [];
+  /** @type {Telling[]} */
+  #challenges = [];
   /** @type {"idle" | "pending" | "done" | Error} */
   #download = "idle";
   /** @type {StorySearch | null} built on the first search */
@@ -152,9 +157,9 @@ export class ShelfDialog extends Dialog {
   /** @type {Map<string, string>} */
   #drawn = new Map();
 
-  /** @override */
+  /** @override @returns {"shelf" | "challenges"} */
   get dialogName() {
-    return /** @type {const} */ ("shelf");
+    return "shelf";
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
@@ -171,6 +176,7 @@ export class ShelfDialog extends Dialog {
     }
     if (!this.#stills) void this.#loadStills();
     if (this.#download === "idle") void this.#loadStories();
+    if (this.dialogName === "challenges") return this.frame(CHALLENGES.title, this.#sections());
     const found = this.#find();
     return this.frame(
       "Stories",
@@ -191,7 +197,7 @@ export class ShelfDialog extends Dialog {
     if (this.#query.trim() === "" || this.#download !== "done") return null;
     const { frame } = this.state;
     // Rule and invariant names come with the first frame. An index without them is not kept.
-    const search = this.#search ?? new StorySearch(this.#stories, frame ?? { mutations: [], checks: [] });
+    const search = this.#search ?? new StorySearch([...this.#stories, ...this.#challenges], frame ?? { mutations: [], checks: [] });
     if (frame) this.#search = search;
     return search.find(this.#query);
   }
@@ -214,7 +220,11 @@ export class ShelfDialog extends Dialog {
   #sections() {
     if (this.#download instanceof Error) return html`<p class="lazy" role="alert">${this.#download.message} <button @click=${this.#retry}>Retry</button></p>`;
     if (this.#download !== "done") return html`<p class="lazy" aria-busy="true">Loading the story library…</p>`;
+    if (this.dialogName === "challenges") {
+      return html`<p class="soft">${CHALLENGES.description} <a href="docs/challenges.html" target="_blank">Write your own</a></p>${this.#list(this.#challenges, true)}`;
+    }
     const sections = sectionsOf(this.#stories);
+    sections.splice(1, 0, { ...CHALLENGES, stories: this.#challenges });
     return html`<nav aria-label="Library sections">${sections.map(({ title }, index) => html`<button @click=${() => this.#jumpTo(index)}>${title}</button>`)}</nav>
       ${sections.map(
         ({ title, description, stories, isNumbered }) =>
@@ -239,13 +249,13 @@ export class ShelfDialog extends Dialog {
       ${stories.map(
         (story, index) => html`<li>
           <button class="story" @click=${() => this.#open(story)}>
-            ${this.#picture(story.name ?? "")}<b>${isNumbered ? `${index + 1}. ` : ""}${story.title}</b><span class="hook">${story.hook}</span>
+            ${story.challenge_fields ? FLAG : this.#picture(story.name ?? "")}<b>${isNumbered ? `${index + 1}. ` : story.challenge_fields ? "Challenge: " : ""}${story.title}</b><span class="hook">${story.hook}</span>
           </button>
           <div class="tags">
             <span class="level">${story.level}</span>
-            ${story.tags.slice(0, TAGS_SHOWN).map((tag) => html`<button tabindex="-1" aria-label="Search for ${tag}" @click=${() => this.#replaceQuery(tag)}>${tag}</button>`)}
+            ${story.tags.slice(0, this.dialogName === "shelf" ? TAGS_SHOWN : 0).map((tag) => html`<button tabindex="-1" aria-label="Search for ${tag}" @click=${() => this.#replaceQuery(tag)}>${tag}</button>`)}
           </div>
-          <p class="sources">Source: ${sourceLinks(story.sources)}</p>
+          ${story.sources.length > 0 ? html`<p class="sources">Source: ${sourceLinks(story.sources)}</p>` : nothing}
         </li>`,
       )}
     </ol>`;
@@ -254,7 +264,7 @@ export class ShelfDialog extends Dialog {
   async #loadStories() {
     this.#download = "pending";
     try {
-      this.#stories = await this.app.audience.library();
+      [this.#stories, this.#challenges] = await Promise.all([this.app.audience.library(), this.app.audience.challenges()]);
       this.#download = "done";
     } catch (error) {
       this.#download = /** @type {Error} */ (error);
@@ -292,7 +302,7 @@ export class ShelfDialog extends Dialog {
   /** @param {Telling} story */
   #open(story) {
     this.close();
-    void this.app.audience.open(story);
+    void this.app.audience.open({ ...story, link: withSource(story.link, story) });
   }
 }
 
@@ -303,4 +313,13 @@ function summaryOf({ stories, isPartial }) {
   return stories.length === 1 ? "1 story" : `${stories.length} stories, best match first`;
 }
 
+/** The library's Challenges section on its own. */
+class ChallengesDialog extends ShelfDialog {
+  /** @override */
+  get dialogName() {
+    return /** @type {const} */ ("challenges");
+  }
+}
+
 customElements.define("vsr-shelf-dialog", ShelfDialog);
+customElements.define("vsr-challenges-dialog", ChallengesDialog);

@@ -64,6 +64,24 @@ export function withStory(link, packed) {
 }
 
 /**
+ * @param {string} link
+ * @param {Pick<import("../types.js").Telling, "name" | "packed" | "challenge_fields"> | null | undefined} story
+ * @returns {string} the link with what the run itself does not say: a custom story's text, or a built-in challenge's id
+ */
+export function withSource(link, story) {
+  return story?.name && story.challenge_fields ? `${link}&challenge=${story.name}` : withStory(link, story?.packed);
+}
+
+/**
+ * @param {string} text a link, or pasted text that contains one
+ * @returns {{ rest: string, id: string | null }} the text without the `challenge` key, which may be the link's only key
+ */
+export function splitChallenge(text) {
+  const key = /(^|#|&(?:amp;)?)challenge=([\w-]{0,40})/;
+  return { rest: text.replace(key, (_, lead) => (lead.startsWith("&") ? "" : `${lead}v=1`)), id: key.exec(text)?.[2] ?? null };
+}
+
+/**
  * @param {string} text a link, or pasted text that contains one
  * @returns {{ rest: string, packed: string | null }} the text without the `text` key, and the key's value
  */

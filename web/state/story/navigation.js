@@ -3,7 +3,7 @@
 import { writeAct } from "../../pure/acts.js";
 import { mergeLink, tickOf, valueIn } from "../../pure/link.js";
 import { storyAfter } from "../../pure/story/playback.js";
-import { storyLibrary } from "../../sim/stories.js";
+import { storyLibrary, builtInChallenges } from "../../sim/stories.js";
 import { forkBranch } from "../branches.js";
 import { endingAct } from "./lookahead.js";
 import { branchOf } from "../store.js";
@@ -49,6 +49,7 @@ export class Audience {
 
   /** @param {number} card by its number; 0 is the cover */
   async showCard(card) {
+    if (branchOf(this.#store.state)?.telling?.challenge) return;
     // When each comes is found out by playing ahead, which may take longer than opening the run.
     for (let left = FOUND_MS_MAX; this.#teller.tickOf(card) === null && left > 0; left -= LOOK_MS) {
       await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
@@ -70,6 +71,11 @@ export class Audience {
     if (tags.includes("executor")) this.#store.showScene("executor");
     else if (this.#store.state.scene === "executor") this.#store.showScene("stage");
     await this.#opener.open(link, { isCalm: this.#store.state.isCalm, isGiven: true, words: words || null });
+  }
+
+  /** The built-in challenges, easiest first. */
+  challenges() {
+    return builtInChallenges();
   }
 
   /** The one that stands behind this on the shelf. */

@@ -8,6 +8,7 @@ import { cardsAt, cardsOf, isWithoutRules, paceBetween, readingMs } from "../../
 import { violatedProperties } from "../../pure/violations.js";
 import { writerOf } from "../../pure/written.js";
 import { Errand } from "../errand.js";
+import { branchOf } from "../store.js";
 import { Outlook, playAhead } from "./lookahead.js";
 import { hasEndedStory } from "./exit.js";
 
@@ -30,6 +31,8 @@ export class Teller {
   #ahead;
   /** @type {Tale | null} */
   #tale = null;
+  /** Takes the place of the cards in a challenge. @type {import("../../pure/story/challenge.js").Referee | null} */
+  #referee = null;
   #isDismissed = false;
   /** What a person did in this run, until now. @type {string[]} */
   #acts = [];
@@ -95,7 +98,9 @@ export class Teller {
     this.#card = null;
     this.#read = NOTHING_READ;
     this.#seen = null;
-    if (!telling) return;
+    this.#referee?.end();
+    this.#referee = telling?.challenge?.makeReferee(this.#store) ?? null;
+    if (!telling || this.#referee) return;
     const tell = () => this.#lookAgain();
     const outlook = new Outlook(this.#ahead, tell);
     const isBroken = isWithoutRules(telling, cluster);
@@ -109,7 +114,7 @@ export class Teller {
   dismiss() {
     this.#isDismissed = true;
     this.#card = null;
-    if (this.#tale) this.#store.change({ caption: null });
+    if (this.#tale || this.#referee) this.#store.change({ caption: null });
   }
 
   /** The story is wanted again. */
@@ -125,6 +130,10 @@ export class Teller {
   watch(frame, acts) {
     this.#seen = { frame, acts };
     this.#acts = acts.filter((act) => !this.#tale?.given.includes(act));
+    if (this.#referee && !this.#isDismissed) {
+      this.#referee.watch();
+      this.#show({ step: "challenge", title: branchOf(this.#store.state)?.telling?.title ?? "", text: "", told: this.#told(0) });
+    }
     if (!this.#tale || this.#isDismissed) return;
     const { isBroken, outlook } = this.#tale;
     const { tick, step } = frame;
@@ -224,6 +233,7 @@ export class Teller {
    * @returns {number} ticks that may pass before time holds, as far as known
    */
   ticksLeft(tick) {
+    if (this.#referee && !this.#isDismissed) return this.#referee.ticksLeft(tick);
     if (!this.#tale || this.#isDismissed || this.#acts.length > 0) return Number.POSITIVE_INFINITY;
     const { ticks, known } = this.#tale.outlook;
     return (ticks.find((at) => at > tick) ?? Math.max(tick, known)) - tick;

@@ -1,0 +1,38 @@
+/** The types of a challenge, and what its ruling means at the tick on screen. */
+
+/**
+ * @typedef {"solved" | "no-actions" | "not-reached" | "out-of-time" | "over-budget" | "forbidden-tool" | "changed-setup" | "invalid-challenge"} Outcome
+ * @typedef {{ outcome: Outcome, reason: string, tick: number, start: number, spent: [number, number][], streaks: [number, number][] }} Ruling
+ *   see `engine/src/judge`
+ * @typedef {{ goal: string, hold_ticks: number, tools: string[], budget: { max: number | null, unit: "action" | "link" } }} Terms
+ * @typedef {{ terms: () => Terms, advance: (ticks: number) => Ruling | null }} Judge
+ * @typedef {{ watch: () => void, ticksLeft: (tick: number) => number, end: () => void }} Referee
+ * @typedef {Terms & { idle: Ruling, next: { name: string | null, title: string } | null, makeReferee: (store: any) => Referee }} Challenge
+ *   idle: the ruling on doing nothing; next: the following built-in challenge; makeReferee: keeps its code out of the first download
+ */
+
+/**
+ * A ruling covers the whole timeline, so whatever lies after the shown position is left out.
+ * @param {Ruling | null} ruling
+ * @param {import("../link.js").Position} shown
+ * @returns {{ used: number, heldSeconds: number, verdict: Ruling | null }}
+ */
+export function progressAt(ruling, { tick, step }) {
+  if (!ruling) return { used: 0, heldSeconds: 0, verdict: null };
+  const isDecided = ruling.outcome === "invalid-challenge" || (ruling.outcome !== "no-actions" && ruling.tick <= (step > 0 ? tick - 1 : tick));
+  const since = ruling.streaks.find(([from, to]) => from <= tick && tick <= to)?.[0] ?? tick;
+  return {
+    used: ruling.spent.findLast(([at]) => at <= tick)?.[1] ?? 0,
+    heldSeconds: Math.floor((tick - since) / 100),
+    verdict: isDecided ? ruling : null,
+  };
+}
+
+/**
+ * @param {Ruling | null} ruling
+ * @param {number} tick
+ * @returns {number} how far playback may go before it should pause for the verdict
+ */
+export function ticksToVerdict(ruling, tick) {
+  return ruling && ruling.tick > tick && ["solved", "out-of-time"].includes(ruling.outcome) ? ruling.tick - tick : Number.POSITIVE_INFINITY;
+}

@@ -1,0 +1,35 @@
+/** Prepares a challenge for the page: finds a built-in one, has the engine check it, and picks the tick to open at. */
+
+import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
+import { builtInChallenges } from "../../sim/stories.js";
+import { judge, Referee } from "./referee.js";
+
+/** @typedef {import("../../pure/types.js").Telling} Telling */
+
+/**
+ * @param {string} id
+ * @param {string} link generated ones have an epoch and are complete; any other lists changes to the challenge's setup
+ * @returns {Promise<{ story: Telling, link: string }>}
+ */
+export async function findChallenge(id, link) {
+  const all = await builtInChallenges();
+  const story = all.find(({ name }) => name === id.toLowerCase());
+  if (!story) throw new Error(`There is no challenge "${id}". Choose one of ${all.map(({ name }) => name).join(", ")}.`);
+  return { story, link: valueIn(link, "epoch") ? link : mergeLink(story.link, Object.fromEntries(pairsOf(link))) };
+}
+
+/**
+ * @param {Telling} story with challenge fields and no errors
+ * @param {string} link of the attempt
+ * @returns {Promise<{ story: Telling, link: string }>}
+ */
+export async function prepareChallenge(story, link) {
+  const { terms, ruling: idle } = await judge(story, story.link, () => true);
+  if (!idle) throw new Error("The challenge could not be checked.");
+  const all = story.name ? await builtInChallenges() : [];
+  const next = all[all.findIndex(({ name }) => name === story.name) + 1] ?? null;
+  return {
+    story: { ...story, challenge: { ...terms, idle, next, makeReferee: (store) => new Referee(store) } },
+    link: Number(valueIn(link, "at")) > 0 ? link : mergeLink(link, { at: idle.start, hash: null }),
+  };
+}

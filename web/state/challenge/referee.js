@@ -1,0 +1,80 @@
+/** Keeps the store's ruling up to date with the timeline on screen, by running the engine's judge in a second instance. */
+
+import { ticksToVerdict } from "../../pure/story/challenge.js";
+import { Engine } from "../../sim/engine.js";
+import { linkOf } from "../branches.js";
+import { messageOf } from "../errors.js";
+import { nextSlice } from "../slices.js";
+import { branchOf } from "../store.js";
+
+/** @typedef {import("../../pure/types.js").Telling} Telling */
+
+const SLICE_MS = 10;
+const CHUNK_TICKS = 100;
+
+/**
+ * @param {Telling} story
+ * @param {string} attempt a link
+ * @param {() => boolean} isWanted
+ * @returns the terms, and the ruling unless it is no longer wanted
+ */
+export async function judge(story, attempt, isWanted) {
+  const fields = (story.challenge_fields ?? []).map(({ name, value }) => `${name}:${value.replaceAll("\n", " ")}`);
+  const running = (await Engine.make()).judge(fields.join("\n"), story.link, attempt);
+  let ruling = null;
+  for (let start = performance.now(); !ruling && isWanted(); ) {
+    ruling = running.advance(CHUNK_TICKS);
+    if (ruling || performance.now() - start < SLICE_MS) continue;
+    await nextSlice();
+    start = performance.now();
+  }
+  return { terms: running.terms(), ruling };
+}
+
+/** One for each run of a challenge. */
+export class Referee {
+  #store;
+  /** The link that was last handed to the judge. */
+  #attempt = "";
+
+  /** @param {import("../store.js").Store} store */
+  constructor(store) {
+    this.#store = store;
+  }
+
+  /** Call this whenever the shown position or the actions may have changed. */
+  watch() {
+    const { state } = this.#store;
+    const branch = branchOf(state);
+    if (!branch?.telling) return;
+    const attempt = linkOf(branch, null);
+    if (attempt !== this.#attempt) void this.#update(branch.telling, attempt);
+    else if (this.ticksLeft(state.shown.tick - 1) === 1) this.#store.change({ isPlaying: false, isSkipping: false });
+  }
+
+  /** @param {number} tick @returns {number} how far playback may go; it waits for the judge */
+  ticksLeft(tick) {
+    const { isJudging, ruling } = this.#store.state;
+    return isJudging ? 0 : ticksToVerdict(ruling, tick);
+  }
+
+  /** Another run has opened. */
+  end() {
+    this.#attempt = "";
+    this.#store.change({ ruling: null, isJudging: false });
+  }
+
+  /** @param {Telling} story @param {string} attempt */
+  async #update(story, attempt) {
+    this.#attempt = attempt;
+    const isWanted = () => this.#attempt === attempt;
+    this.#store.change({ isJudging: true });
+    let ruling = attempt === story.link ? story.challenge?.idle : null;
+    try {
+      ruling ??= (await judge(story, attempt, isWanted)).ruling;
+    } catch (error) {
+      this.#store.notify(`This attempt could not be judged. ${messageOf(error)}`, "warn");
+    }
+    if (isWanted()) this.#store.change({ ruling: ruling ?? null, isJudging: false });
+  }
+}
