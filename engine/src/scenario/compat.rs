@@ -1,7 +1,8 @@
 //! Paths of earlier releases.
 
+use super::as_number::{AsNumber, PLANES};
 use super::rate::parse_millionths;
-use super::{Claim, Condition, ReplicaCondition};
+use super::{Claim, Condition, Plane, ReplicaCondition};
 use crate::error::InputError;
 pub use crate::ids::TICK_MAX;
 use crate::ids::{ClientId, Op, ReplicaId, RequestNumber, View};
@@ -13,6 +14,17 @@ use crate::process_set::ProcessSet;
 /// If the text is not a probability from 0 to 1 with at most six decimals.
 pub fn millionths_from_text(what: &str, text: &str) -> Result<u32, InputError> {
     parse_millionths(text).map_err(|problem| problem.at(what))
+}
+
+#[doc(hidden)]
+impl Plane {
+    pub fn name(self) -> &'static str {
+        PLANES[self.to_number() as usize]
+    }
+
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|plane| plane.name() == name)
+    }
 }
 
 #[doc(hidden)]

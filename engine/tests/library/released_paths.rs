@@ -189,10 +189,12 @@ use engine::workload::{
 };
 
 #[test]
-fn former_variants_keep_their_meaning() {
+fn restored_names_keep_their_meaning() {
     use engine::ids::{ClientId, RequestNumber};
     use engine::scenario::{Awaited, Condition};
+    use engine::workload::Plane;
 
+    assert_eq!(Plane::from_name("mixed"), Some(Plane::Mixed));
     assert_eq!(engine::vsr::mutation::Mutation::M17.name(), "M17");
     assert_eq!(
         Awaited::from_text("no-primary"),
