@@ -12,6 +12,7 @@ import { listenToKeys } from "./browser/keys.js";
 import { listenToTouches } from "./browser/touches.js";
 import { showView } from "./browser/view-query.js";
 import { limitCheckpoints } from "./sim/engine.js";
+import { draftBeforeReload } from "./state/editor/draft-keys.js";
 import { makeParts } from "./state/parts.js";
 import { followTheme } from "./browser/theme.js";
 import "./panels/embed/embed.js";
@@ -46,6 +47,8 @@ class App extends HTMLElement {
       const { earlier } = store.state;
       render(html`${isEmbed ? html`<vsr-embed .app=${app}></vsr-embed>` : earlier ? html`<vsr-earlier .app=${app}></vsr-earlier>` : html`<vsr-page .app=${app}></vsr-page>`}<vsr-way .app=${app}></vsr-way>`, this);
     };
+    const draft = isEmbed ? null : draftBeforeReload();
+    if (draft) store.openEditor({ kind: "restore", id: draft });
     let wasEarlier = false;
     const redraw = store.subscribe(({ earlier }) => {
       if ((earlier !== null) === wasEarlier) return;

@@ -27,7 +27,7 @@
  * @property {Violation[]} violations
  * @property {{ count: number, channel_frames_max: number }} shards how each replica's groups are shared out
  * @property {Record<string, number>} totals
- * @property {{ name: string | null, done: number, steps: number }} story
+ * @property {{ name: string | null, done: number, steps: number, stuck: string | null }} story
  * @property {GroupSummary[]} groups all that are alive
  * @property {string} group the one that is shown: `meta`, `g0`
  * @property {Mutation[]} mutations rules that can be taken out
@@ -101,7 +101,7 @@
 /** @typedef {{ steps: string[] }} Story in words */
 
 /** @typedef {{ text: string, is_right: boolean }} StoryAnswer */
-/** @typedef {{ title: string, text: string, answers: StoryAnswer[], invites?: { text: string, act: string }[], after_actions: number }} StoryCard after_actions: how many actions of the story are done when it comes */
+/** @typedef {{ title: string, text: string, answers: StoryAnswer[], invites?: { text: string, act: string }[], line?: number, after_actions: number }} StoryCard after_actions: how many actions of the story are done when it comes */
 /** @typedef {{ line: number, found: string, expected: string }} StoryProblem */
 /** @typedef {{ text: string, styles: ("em" | "strong" | "del" | "code")[], url: string | null }} Span */
 /** @typedef {Pick<Telling, "name" | "title" | "shelf" | "level" | "rules" | "link" | "tags"> & Partial<Telling>} StoryEntry a story whose cards may not be loaded yet */

@@ -79,6 +79,8 @@ import { linkOf } from "./branches.js";
  * @property {boolean} isDrawerOpen
  * @property {"share" | "keys" | "shelf" | "challenges" | null} dialog
  * @property {import("../pure/types.js").StoryEntry[]} stories the built-in ones, in the order of the shelf
+ * @property {"link" | "post"} shareTab the tab that the Share dialog opens with
+ * @property {import("./editor/session.js").EditorRequest | null} editor what the story editor was asked to open; null while it is closed
  * @property {Theme} theme
  * @property {boolean} hasKeys
  * @property {boolean} isCalm nothing moves until asked: a person wants little motion
@@ -137,6 +139,8 @@ export function initialState() {
     isDrawerOpen: false,
     dialog: null,
     stories: [],
+    shareTab: "link",
+    editor: null,
     theme: "system",
     hasKeys: true,
     isCalm: false,
@@ -276,7 +280,23 @@ export class Store {
   /** @param {State["dialog"]} dialog */
   showDialog(dialog) {
     // Every way to share must show the same moment.
-    this.change(dialog === "share" ? { dialog, isPlaying: false, isSkipping: false } : { dialog });
+    this.change(dialog === "share" ? { dialog, shareTab: "link", isPlaying: false, isSkipping: false } : { dialog });
+  }
+
+  /** @param {State["shareTab"]} shareTab */
+  share(shareTab) {
+    this.showDialog("share");
+    this.change({ shareTab });
+  }
+
+  /** @param {import("./editor/session.js").EditorRequest} editor */
+  openEditor(editor) {
+    const { scene } = this.#state;
+    this.change({ editor, dialog: null, isDrawerOpen: false, isPlaying: false, isSkipping: false, scene: scene === "fuzz" ? "stage" : scene });
+  }
+
+  closeEditor() {
+    this.change({ editor: null });
   }
 
   /** @param {boolean} skipsQuiet */

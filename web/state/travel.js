@@ -240,8 +240,9 @@ export class Travel {
     const soFarMs = performance.now() - since;
     if (soFarMs < QUICK_MS) return;
     const isLong = soFarMs > PATIENCE_MS;
-    const { branches, branch: shown } = this.#store.state;
-    const isElsewhere = branches.find(({ id }) => id === shown)?.run !== branch.run;
+    const { branches, branch: shown, editor } = this.#store.state;
+    // The loading screen would replace the editor while the author types.
+    const isElsewhere = !editor && branches.find(({ id }) => id === shown)?.run !== branch.run;
     this.#store.change({ seeking: { ...way, isLong }, ...(isLong && isElsewhere ? { phase: "loading" } : {}) });
   }
 

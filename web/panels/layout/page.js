@@ -1,9 +1,11 @@
 /** Lays out the page: header, current view, side column and timeline. */
 
 import { html, nothing } from "lit";
+import { lazy } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
 import "../data/send.js";
 import "../data/writes.js";
+import "../editor/authoring.js";
 import "../stage/active-faults.js";
 import "../stage/fault-tools.js";
 import "../stage/matrix.js";
@@ -13,6 +15,7 @@ import "../tabs/odds.js";
 import "../timeline/timeline.js";
 import "../timeline/transport.js";
 import "./dialog-host.js";
+import { editingStyles } from "./editing-styles.js";
 import "./groups.js";
 import "./header.js";
 import "./overlays.js";
@@ -23,12 +26,15 @@ import { short, wide } from "./sizes.js";
 import { tabList, tabStyles } from "./tab-list.js";
 import { VIEWS } from "./views.js";
 
+const storyEditor = lazy("the story editor", () => import("../editor/editor.js"));
+
 export class Page extends Panel {
   /** @override */
-  static styles = [shared, tabStyles, pageStyles];
+  static styles = [shared, tabStyles, pageStyles, editingStyles];
 
   #wide = matchMedia(wide.cssText);
   #short = matchMedia(short.cssText);
+  #wasEditing = false;
   #resized = () => this.requestUpdate();
 
   /** @override */
@@ -45,22 +51,26 @@ export class Page extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.phase, state.isDrawerOpen, state.caption === null, state.caption?.step === "challenge", isNarrated(state), state.beside, state.scene, disabledRules(state).join()];
+    return [state.phase, state.editor === null, state.isDrawerOpen, state.caption === null, state.caption?.step === "challenge", isNarrated(state), state.beside, state.scene, disabledRules(state).join()];
   }
 
   /** @override */
   render() {
     const { app } = this;
-    const { phase, isDrawerOpen, caption } = this.state;
+    const { phase, isDrawerOpen, caption, editor } = this.state;
     if (phase === "failed") return html`<section class="document" role="alert"><h2>The engine cannot start.</h2><p>${this.state.failure}</p><button class="link" @click=${() => location.reload()}>Reload</button></section>`;
     if (phase !== "ready") return nothing;
     return html`
       <vsr-header .app=${app}></vsr-header>
       <vsr-banners .app=${app}></vsr-banners>
-      <main class=${isDrawerOpen ? "panel-open" : ""}>
+      <main class="${isDrawerOpen ? "panel-open" : ""} ${editor ? "editing" : ""}">
         ${this.#switcher()} ${this.#view()}
-        ${caption && this.#short.matches && !isDrawerOpen ? html`<vsr-card .app=${app}></vsr-card>` : nothing}
-        <aside aria-label="Details"><vsr-side .app=${app} .isSheet=${!this.#wide.matches}></vsr-side></aside>
+        ${caption && this.#short.matches && !isDrawerOpen && !editor ? html`<vsr-card .app=${app}></vsr-card>` : nothing}
+        ${editor ? html`<div class="editor">${storyEditor(html`<vsr-editor .app=${app}></vsr-editor>`)}<button @click=${() => app.store.closeEditor()}>Cancel</button></div>` : nothing}
+        <aside aria-label="Details">
+          ${this.#wide.matches && !isDrawerOpen ? html`<vsr-authoring .app=${app}></vsr-authoring>` : nothing}
+          <vsr-side .app=${app} .isSheet=${!this.#wide.matches || editor !== null}></vsr-side>
+        </aside>
         <section class="time" aria-label="Time">
           <vsr-transport .app=${app}>
             <vsr-odds .app=${app}></vsr-odds>
@@ -71,6 +81,13 @@ export class Page extends Panel {
       </main>
       <vsr-dialog-host .app=${app}></vsr-dialog-host>
     `;
+  }
+
+  /** Closing the editor returns the focus to the button that opens it. @override */
+  updated() {
+    const isEditing = this.state.editor !== null;
+    if (this.#wasEditing && !isEditing) /** @type {HTMLElement | null} */ (this.renderRoot.querySelector("vsr-authoring"))?.focus();
+    this.#wasEditing = isEditing;
   }
 
   #switcher() {
@@ -104,7 +121,7 @@ export class Page extends Panel {
     const isWide = this.#wide.matches;
     const isPair = beside !== null && view.canCompare;
     const hasTools = view.hasTools && !isPair;
-    const hasCard = caption !== null && !isWide && !this.#short.matches;
+    const hasCard = caption !== null && (this.state.editor !== null || (!isWide && !this.#short.matches));
     const hasLogs = view.hasLogs && !isPair && (isWide || hasTools);
     const card = hasCard ? html`<vsr-card .app=${app}></vsr-card>` : nothing;
     // On a phone, a challenge card would push the box out of sight.
@@ -118,6 +135,7 @@ export class Page extends Panel {
       ${isNarrated(this.state) ? nothing : card}
       ${hasLogs ? html`<div class="logs">${isSendOnTop ? nothing : send}<vsr-matrix .app=${app}></vsr-matrix><vsr-writes .app=${app}></vsr-writes></div>` : nothing}
       ${isWide ? nothing : this.#context()}
+      ${hasTools && !isWide && !this.state.editor ? html`<vsr-authoring .app=${app}></vsr-authoring>` : nothing}
     </div>`;
   }
 }

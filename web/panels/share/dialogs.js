@@ -9,6 +9,7 @@ import { countText } from "../../pure/format.js";
 import { KEYS } from "../../browser/keys.js";
 import { pageUrl, viewQuery } from "../../browser/view-query.js";
 import { tabList, tabStyles } from "../layout/tab-list.js";
+import "../editor/authoring.js";
 import "../stage/legend.js";
 import "./command.js";
 import "./portrait.js";
@@ -124,6 +125,11 @@ export class ShareDialog extends Dialog {
         margin-bottom: 14px;
         border-bottom: 1px solid var(--rule);
       }
+      vsr-authoring {
+        margin-top: 14px;
+        padding-top: 12px;
+        border-top: 1px solid var(--rule);
+      }
       .warn {
         border-left: 3px solid var(--edge);
         padding-left: 10px;
@@ -134,8 +140,8 @@ export class ShareDialog extends Dialog {
 
   #link = "";
   #said = "";
-  /** @type {Way} */
-  #way = "link";
+  /** @type {Way | null} */
+  #way = null;
 
   /** @override */
   get dialogName() {
@@ -149,9 +155,10 @@ export class ShareDialog extends Dialog {
     if (!isOpen) {
       this.#link = "";
       this.#said = "";
-      this.#way = "link";
+      this.#way = null;
       return this.frame("Share this run", nothing);
     }
+    this.#way ??= this.state.shareTab;
     const ways = tabList("Ways to share", WAYS, this.#way, (way) => this.#choose(way));
     if (this.#way === "command") return this.frame("Share this run", html`${ways}<vsr-command .app=${this.app}></vsr-command>`);
     if (this.#way === "picture") return this.frame("Share this run", html`${ways}<vsr-portrait .app=${this.app}></vsr-portrait>`);
@@ -172,7 +179,7 @@ export class ShareDialog extends Dialog {
             ? html`<p class="warn">Some chat apps truncate URLs longer than ${countText(LONG)} characters. A file is safer.</p>`
             : nothing
       }`;
-    return this.frame("Share this run", html`${ways}${content}`);
+    return this.frame("Share this run", html`${ways}${content}${this.state.editor ? nothing : html`<vsr-authoring .app=${this.app}></vsr-authoring>`}`);
   }
 
   /** @param {Way} way */

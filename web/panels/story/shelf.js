@@ -8,6 +8,7 @@ import { StorySearch } from "../../pure/story/search.js";
 import { withSource } from "../../pure/story/url.js";
 import { Dialog } from "../share/dialogs.js";
 import { shared } from "../panel.js";
+import "../editor/authoring.js";
 import { sourceLinks } from "./sources.js";
 
 /** @typedef {import("../../pure/types.js").Telling} Telling */
@@ -23,6 +24,9 @@ export class ShelfDialog extends Dialog {
     shared,
     Dialog.dialogStyles,
     css`
+      vsr-authoring {
+        margin-bottom: 10px;
+      }
       dialog {
         width: min(1160px, calc(100vw - 24px));
         height: calc(100dvh - 40px);
@@ -180,7 +184,8 @@ export class ShelfDialog extends Dialog {
     const found = this.#find();
     return this.frame(
       "Stories",
-      html`<input
+      html`<vsr-authoring .app=${this.app}></vsr-authoring>
+        <input
           type="search"
           aria-label="Search the stories"
           placeholder="Search: split brain, fsync, leader election, M08 …"

@@ -1,12 +1,13 @@
 /** Runs ahead of playback in a second engine instance to find the ticks of upcoming events. */
 
+import { valueIn } from "../../pure/link.js";
 import { Engine, EngineTrap } from "../../sim/engine.js";
 import { nextSlice } from "../slices.js";
 
 /** Longest stretch of script that it may take from a frame. */
 const SLICE_MS = 5;
 /** A story is over by then. */
-const STORY_TICKS_MAX = 100_000;
+export const STORY_TICKS_MAX = 100_000;
 /** What has not broken without a rule by then may still do so once all faults are over. */
 const STORM_TICKS = 10_000;
 /** What is dear to ask of an engine is asked this seldom. */
@@ -40,6 +41,15 @@ export async function playAhead(link, ticksMax, see) {
     // The run that is shown comes to the same place, and says so.
     if (!(error instanceof EngineTrap)) throw error;
   }
+}
+
+/**
+ * @param {string} link
+ * @returns {number} the tick at which to give up on its script; waiting for a fixed tick or delay does not count
+ */
+export function storyDeadline(link) {
+  const triggers = (valueIn(link, "do") ?? "").matchAll(/(?:^|_)(a?)(\d+)\./g);
+  return STORY_TICKS_MAX + [...triggers].reduce((tick, [, isDelay, ticks]) => Math.max(tick, Number(ticks) + (isDelay ? tick : 0)), 0);
 }
 
 /**
@@ -91,15 +101,15 @@ export class Outlook {
    */
   async findCards(link, counts) {
     const { ticks } = this;
-    await this.#play(link, STORY_TICKS_MAX, (sim, tick) => {
+    await this.#play(link, storyDeadline(link), (sim, tick) => {
       const done = sim.storyDone();
       while (ticks.length < counts.length && (counts[ticks.length] ?? 0) <= done) ticks.push(tick);
       if (done === 0 && ticks.length === 1) this.quietUntil = tick;
       this.known = tick;
       if (tick === 1 || ticks[ticks.length - 1] === tick) this.#tell();
-      const { kind, text } = tick % ASK_TICKS === 0 ? sim.verdict() : { kind: "", text: "" };
-      if (kind === "story-stuck") this.stuck = text;
-      return ticks.length < counts.length && kind !== "story-stuck";
+      // The verdict also says so when the cluster has quiesced and later actions are still to come.
+      if (tick % ASK_TICKS === 0 && sim.verdict().kind === "story-stuck") this.stuck = sim.frame().story.stuck ?? "";
+      return ticks.length < counts.length && this.stuck === "";
     });
   }
 

@@ -126,6 +126,16 @@ export class Audience {
     if (wasHolding && !this.#store.state.isCalm) this.#store.play();
   }
 
+  /**
+   * Replaces the text of the shown story without replaying it.
+   * @param {import("../../pure/types.js").Telling} telling with the same script and card positions
+   */
+  revise(telling) {
+    const run = branchOf(this.#store.state)?.run;
+    this.#store.change({ branches: this.#store.state.branches.map((branch) => (branch.run === run ? { ...branch, telling } : branch)) });
+    this.#teller.revise(telling);
+  }
+
   /** Hides the cards without changing the run. */
   hide() {
     this.#teller.dismiss();

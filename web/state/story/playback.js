@@ -110,6 +110,14 @@ export class Teller {
     void (isBroken ? outlook.findBreak(mergeLink(cluster, { act: given.join("_") || null })) : outlook.findCards(cluster, cards.map((card) => card.after_actions)));
   }
 
+  /** @param {import("../../pure/types.js").Telling} telling the same script and card positions, with other text */
+  revise(telling) {
+    if (!this.#tale) return;
+    this.#tale = { ...this.#tale, telling, cards: cardsOf(telling) };
+    this.#card = null;
+    this.#lookAgain();
+  }
+
   /** The story is not wanted, until it is resumed. */
   dismiss() {
     this.#isDismissed = true;

@@ -1,0 +1,53 @@
+/** The buttons that open the story editor. */
+
+import { css, html, nothing } from "lit";
+import { hasStoredDrafts } from "../../state/editor/draft-keys.js";
+import { branchOf } from "../../state/store.js";
+import { Panel, shared } from "../panel.js";
+
+export class Authoring extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      .row {
+        gap: 5px;
+        font-size: 13.5px;
+      }
+      button {
+        padding-inline: 8px;
+      }
+    `,
+  ];
+
+  listsDrafts = true;
+
+  /** @override @param {Readonly<import("../panel.js").State>} state */
+  watched(state) {
+    return [branchOf(state)?.telling, state.editor];
+  }
+
+  /** @override */
+  render() {
+    // Once the editor has been used, there may be drafts that storage refused.
+    const hasDrafts = this.listsDrafts && (customElements.get("vsr-editor") !== undefined || hasStoredDrafts());
+    return html`<div class="row">
+      <button @click=${() => this.#open("run")}>Make a story from this run</button>
+      ${branchOf(this.state)?.telling ? html`<button @click=${() => this.#open("story")}>Edit this story</button>` : nothing}
+      ${hasDrafts ? html`<button @click=${() => this.#open("drafts")}>Drafts</button>` : nothing}
+    </div>`;
+  }
+
+  /** @override */
+  focus() {
+    void this.updateComplete.then(() => this.renderRoot.querySelector("button")?.focus({ preventScroll: true }));
+  }
+
+  /** @param {"run" | "story" | "drafts"} kind */
+  #open(kind) {
+    const branch = branchOf(this.state);
+    if (branch) this.app.store.openEditor({ kind, branch });
+  }
+}
+
+customElements.define("vsr-authoring", Authoring);

@@ -1,0 +1,129 @@
+/** Writes the Markdown of a story from the recorded moments of a run. */
+
+import { valueIn } from "../link.js";
+import { captionOf, changesBetween } from "./captions.js";
+
+/**
+ * @typedef {object} Moment a tick that may become a card
+ * @property {number} tick
+ * @property {{ action: string, words: string, tick: number }[]} actions
+ * @property {string} expectation stands in for the actions if there are none
+ * @property {import("./captions.js").Summary} summary
+ * @property {{ title: string, body: string, after_actions: number }[]} cards Markdown of the original story's cards at this tick
+ */
+
+const CARDS_MAX = 24;
+/** The engine reads URLs of up to 16 KiB. The margin is for expectations, position and hash. */
+const SCRIPT_BYTES_MAX = 15_400;
+const ACTIONS_PER_LINE = 3;
+
+/** @param {string} text */
+const escapeMarkdown = (text) => text.replace(/[\p{Cc}\u2028\u2029]/gu, " ").replace(/[\\`*_[\]<>&~|${}]|#(?!\d)/g, "\\$&");
+
+/**
+ * @param {string} settings URL keys
+ * @param {Moment[]} recorded from tick 0
+ * @returns {{ markdown: string, end: number }} end: the last tick, which is earlier than recorded if the script would not fit a URL
+ */
+export function composeStory(settings, [start, ...recorded]) {
+  const budget = SCRIPT_BYTES_MAX - settings.length;
+  const isCompact = fitting(recorded, budget, false).length < recorded.length;
+  const moments = thinOut(start, fitting(recorded, budget, isCompact));
+  if (moments.length === 0) throw new Error("This run has too many actions in one tick to fit in a story.");
+  const write = actionWriter(isCompact);
+  const cards = moments.flatMap((moment, index) => {
+    const { tick, actions, expectation, summary } = moment;
+    const { title, text } = captionOf(actions.map(({ words }) => words), (moments[index - 1] ?? start).summary, summary);
+    const isTimed = actions.at(-1)?.tick === tick || expectation === "";
+    const script = [...actions, ...(isTimed ? [] : [{ tick, action: expectation }])].map(write);
+    const draft = { title: escapeMarkdown(title || `After ${tick / 100} s`), body: escapeMarkdown(text) };
+    return (moment.cards.length > 0 ? moment.cards : [draft]).flatMap((card, place) => [`## ${card.title}`, place === 0 ? codeBlock(script) : "", card.body]);
+  });
+  const blocks = [...header(settings, start, moments), ...cards];
+  return { markdown: `${blocks.filter(Boolean).join("\n\n")}\n`, end: moments[moments.length - 1].tick };
+}
+
+/** @param {string} settings @param {Moment} start @param {Moment[]} moments */
+function header(settings, start, moments) {
+  const { summary, tick } = moments[moments.length - 1];
+  const actions = moments.flatMap((moment) => moment.actions);
+  const [outcome] = changesBetween(start.summary, summary);
+  const title = outcome?.title ?? (captionOf(actions.slice(0, 1).map(({ words }) => words), summary, summary).title || "A cluster at work");
+  const count = actions.length === 1 ? "one action" : `${actions.length || "no"} actions`;
+  const rules = valueIn(settings, "mutations")?.replaceAll("-", ", ");
+  return [`# ${escapeMarkdown(title)}`, `${tick / 100} s of Viewstamped Replication, with ${count}${rules ? ` and ${rules} disabled` : ""}.`, `Settings: \`${settings}\``];
+}
+
+/**
+ * @param {boolean} isCompact use delays, which are shorter than ticks
+ * @returns {(action: { tick: number, action: string }) => string} to be called in script order
+ */
+function actionWriter(isCompact) {
+  let previous = 0;
+  return ({ tick, action }) => {
+    const trigger = isCompact ? `a${tick - previous}` : tick;
+    previous = tick;
+    return `${trigger}.${action}`;
+  };
+}
+
+/** @param {Moment[]} moments @param {number} budget @param {boolean} isCompact */
+function fitting(moments, budget, isCompact) {
+  const write = actionWriter(isCompact);
+  let bytes = 0;
+  return moments.filter(({ actions }) => {
+    for (const action of actions) bytes += write(action).length + 1;
+    return bytes <= budget;
+  });
+}
+
+/**
+ * Merges the least notable moments into their successors until the story is short enough to read.
+ * @param {Moment} start
+ * @param {Moment[]} moments
+ * @returns {Moment[]}
+ */
+function thinOut(start, moments) {
+  const weighted = moments.map((moment, index) => {
+    const change = changesBetween((moments[index - 1] ?? start).summary, moment.summary)[0]?.weight ?? 0;
+    return { ...moment, weight: moment.cards.length > 0 || change > 5 ? Number.MAX_SAFE_INTEGER : Math.max(change, moment.actions.length > 0 ? 20 : 0) };
+  });
+  while (weighted.length > CARDS_MAX) {
+    // Weighing by the resulting gap spreads the cards over the run.
+    const costs = weighted.slice(0, -1).map(({ weight }, index) => weight * (weighted[index + 1].tick - (weighted[index - 1]?.tick ?? 0)));
+    const index = costs.indexOf(Math.min(...costs));
+    const [{ actions }] = weighted.splice(index, 1);
+    weighted[index].actions = [...actions, ...weighted[index].actions];
+  }
+  return weighted;
+}
+
+/** @param {string[]} script */
+function codeBlock(script) {
+  const perLine = script.length > 6 ? ACTIONS_PER_LINE : 1;
+  return script.map((action, index) => (index % perLine === 0 ? `\n    ${action}` : ` ${action}`)).join("").slice(1);
+}
+
+/**
+ * @param {import("../types.js").Telling} story
+ * @returns {Moment["cards"]} without their scripts
+ */
+export function cardsAsMarkdown({ cards, formatted = [] }) {
+  return cards.map(({ title, text, answers, invites = [], after_actions }, index) => {
+    const write = (/** @type {string} */ plain) => {
+      const found = formatted.find(({ card, spans }) => card === index + 1 && spans.map((span) => span.text).join("") === plain);
+      return found ? found.spans.map(spanMarkdown).join("") : escapeMarkdown(plain);
+    };
+    const quiz = answers.map((answer) => `- [${answer.is_right ? "x" : " "}] ${write(answer.text)}`).join("\n");
+    const links = invites.map((invite) => `[${write(invite.text)}](${invite.act})`);
+    return { title: write(title), body: [...text.split("\n").map(write), quiz, ...links].filter(Boolean).join("\n\n"), after_actions };
+  });
+}
+
+/** @param {import("../types.js").Span} span */
+function spanMarkdown({ text, styles, url }) {
+  const marks = { em: "*", strong: "**", del: "~~", code: "" };
+  const inner = styles.includes("code") && !text.includes("`") ? `\`${text}\`` : escapeMarkdown(text);
+  const styled = styles.reduce((all, style) => all.replace(/\S(.*\S)?/, `${marks[style]}$&${marks[style]}`), inner);
+  return url ? `[${styled}](<${url}>)` : styled;
+}

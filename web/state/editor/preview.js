@@ -1,0 +1,78 @@
+/** Shows the story being edited in the page's cluster, at a chosen card. */
+
+import { mergeLink, runOf } from "../../pure/link.js";
+import { isWithoutRules } from "../../pure/story/playback.js";
+import { packStory } from "../../pure/story/url.js";
+import { branchOf } from "../store.js";
+
+/** @typedef {import("../../pure/types.js").Telling} Telling */
+/** @typedef {import("./check.js").Playable} Playable */
+
+/** @param {Telling} story @returns {string} what determines the run and the ticks of its cards */
+const timingOf = (story) => JSON.stringify([runOf(story.link), story.cards.map((card) => card.after_actions)]);
+
+export class Preview {
+  #app;
+  /** The run that the last edit opened. @type {number | null} */
+  #run = null;
+  #queue = Promise.resolve();
+  #requests = 0;
+
+  /** @param {import("../parts.js").App} app */
+  constructor(app) {
+    this.#app = app;
+  }
+
+  /**
+   * Of several waiting requests, only the last is shown.
+   * @param {Playable} playable
+   * @param {number} card 0 is the cover
+   */
+  show(playable, card) {
+    const request = ++this.#requests;
+    const work = () => (request === this.#requests ? this.#show(playable, card) : undefined);
+    this.#queue = this.#queue.then(work, work);
+    return this.#queue;
+  }
+
+  /** Keeps the run on screen as a history entry and a branch when the next story is shown. */
+  release() {
+    this.#run = null;
+  }
+
+  /** @param {Playable} playable @param {number} card */
+  async #show({ story, ticks }, card) {
+    const { store, audience } = this.#app;
+    const packed = await packStory(story.words);
+    const branch = branchOf(store.state);
+    const shown = branch?.telling && !isWithoutRules(branch.telling, branch.cluster) ? branch.telling : null;
+    const isChallenge = Boolean(story.challenge_fields ?? shown?.challenge_fields);
+    // A challenge restarts, so that the author's own attempt is never shared with it.
+    const isCurrent = shown?.words === story.words && !(isChallenge && branch?.acts.length);
+    const isTextEdit = shown && !isChallenge && branch?.run === this.#run && timingOf(shown) === timingOf(story);
+    if (branch && isCurrent && runOf(branch.cluster) === runOf(story.link)) this.#run = branch.run;
+    else if (isTextEdit) audience.revise({ ...story, packed });
+    else if (!(await this.#open(story, story.challenge_fields ? null : ticks[card]))) return;
+    if (store.state.caption === null) audience.resume();
+    await audience.showCard(card);
+    // This makes the address bar follow, so that a reload shows the same card.
+    store.takeOver();
+  }
+
+  /**
+   * Successive edits replace each other in the history and the branch list, unless the author acted in the preview.
+   * @param {Telling} story
+   * @param {number | null} tick
+   */
+  async #open({ link, words }, tick) {
+    const { store, opener } = this.#app;
+    const previous = this.#run;
+    const isReplaced = branchOf(store.state)?.run === previous && !store.state.branches.some(({ run, acts }) => run === previous && acts.length > 0);
+    const isShown = await opener.open(mergeLink(link, { at: tick }), { isCalm: true, isGiven: !isReplaced, words });
+    const run = branchOf(store.state)?.run ?? null;
+    if (!isShown || run === previous) return false;
+    this.#run = run;
+    if (isReplaced) store.change({ branches: store.state.branches.filter((branch) => branch.run !== previous) });
+    return true;
+  }
+}

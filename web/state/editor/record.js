@@ -1,0 +1,168 @@
+/**
+ * Replays a run and records its notable moments. The story's and the user's actions become one script with fixed ticks.
+ * Rejected actions and assertions are left out, since they did not affect the cluster.
+ */
+
+import { changesBetween, expectationOf, summarize } from "../../pure/editor/captions.js";
+import { tickOf } from "../../pure/link.js";
+import { Pacer } from "./pacer.js";
+
+/** @typedef {import("../../pure/editor/compose.js").Moment} Moment */
+/** @typedef {import("../../pure/types.js").Frame} Frame */
+/** @typedef {import("../../sim/engine.js").Sim} Sim */
+/** @typedef {{ acts: string[], end: number, group: string, cards: Moment["cards"] }} Source cards: of the run's story */
+
+const NO_EFFECT = /^(expect-|never-|end-story$)/;
+/** Frames are expensive, so they get rarer as the last action recedes. */
+const SAMPLING = 50;
+/** Changes this close to a reaction, such as backups joining a new view, share its card. */
+const REACTION_TICKS = 12;
+const EVENTS_MAX = 30_000;
+
+/**
+ * @param {Sim} sim at tick 0
+ * @param {Source} source
+ * @returns {Promise<Moment[]>} from tick 0 to the end
+ */
+export async function recordMoments(sim, { acts, end, group, cards }) {
+  const pacer = new Pacer();
+  const actTicks = new Set(acts.map(tickOf));
+  const firstAct = Math.min(...actTicks);
+  const frameOf = (name = group) => {
+    sim.selectGroup(name);
+    return sim.frame();
+  };
+  const scriptTicks = await findScriptTicks(sim, end);
+  let frame = frameOf();
+  let seen = summarize(frame);
+  /** @type {Moment[]} */
+  const moments = [{ tick: 0, actions: [], expectation: "", summary: seen, cards: [] }];
+  /** @type {Warmup | null} */
+  let warmup = null;
+  let [cardsShown, lastAction, nextSample, reactionAt] = [0, 0, 0, 0];
+  const isDue = (/** @type {number} */ tick) => actTicks.has(tick) || scriptTicks.has(tick) || tick === reactionAt || tick === end;
+
+  for (let tick = 1; tick <= end; tick += 1) {
+    if (pacer.isDue) await pacer.pause();
+    const clients = warmup?.isWriting ? frameOf(warmup.group).clients : null;
+    const clientsByGroup = scriptTicks.has(tick) || actTicks.has(tick) ? new Map(frame.groups.map(({ name }) => [name, frameOf(name).clients])) : null;
+    sim.advanceTicks(1);
+    if (!(isDue(tick) || isDue(tick + 1) || clients || tick >= nextSample)) continue;
+    const before = frame;
+    frame = frameOf();
+    const summary = summarize(frame);
+    const actions = clientsByGroup ? actionsSince(sim, before) : [];
+    const warm = actions.findLast(({ action }) => action.startsWith("warm."));
+    if (warm) warmup = new Warmup(actions, warm.action, moments.length, frame.client_count);
+    if (frame.settle) warmup?.stop();
+    const writes = warmup?.writesAt(tick, (warm ? clientsByGroup?.get(warmup.group) : clients) ?? [], actions) ?? [];
+    // The original captions stop being true once the user intervenes.
+    const reached = tick < firstAct ? cards.slice(cardsShown).filter((card) => card.after_actions <= frame.story.done) : [];
+    cardsShown += reached.length;
+    const isWarm = warmup !== null && !warm && tick < firstAct && frame.story.done > before.story.done;
+    const moment = { tick, actions: [...actions.filter((action) => action !== warm), ...writes], expectation: expectationOf(before), summary, cards: reached };
+
+    if (warmup && isWarm) {
+      moments.splice(warmup.firstMoment, moments.length, { ...moment, actions: warmup.actions, expectation: "" });
+      warmup = null;
+      reactionAt = 0;
+    } else if (moment.actions.length > 0 || reached.length > 0 || tick === reactionAt || tick === end) {
+      moments.push(moment);
+      reactionAt = 0;
+    } else if (reactionAt === 0 && changesBetween(seen, summary).length > 0) {
+      reactionAt = tick + REACTION_TICKS;
+    }
+    seen = summary;
+    if (actions.length > 0) lastAction = tick;
+    nextSample = tick + 2 + Math.floor((tick - lastAction) / SAMPLING);
+  }
+  return foldIntoCards(moments);
+}
+
+/**
+ * Looks ahead and rewinds.
+ * @param {Sim} sim
+ * @param {number} end
+ * @returns {Promise<Set<number>>} the ticks at which an action of the story starts or completes
+ */
+async function findScriptTicks(sim, end) {
+  const ticks = new Set();
+  const { groups, story } = sim.frame();
+  const pacer = new Pacer();
+  sim.maybeCheckpoint(0, 0, true);
+  for (let [tick, done, next] = [1, 0, 0]; tick <= end && done < story.steps; tick += 1) {
+    if (pacer.isDue) await pacer.pause();
+    sim.advanceTicks(1);
+    const rows = sim.events(next, EVENTS_MAX, groups);
+    if (rows.some(({ act }) => act === "end-story")) break;
+    if (sim.storyDone() > done || rows.some(({ by }) => by === "story")) ticks.add(tick);
+    done = sim.storyDone();
+    next = (rows.at(-1)?.number ?? next - 1) + 1;
+  }
+  sim.restore(0, [{ branch: 0, until: 0 }]);
+  return ticks;
+}
+
+/**
+ * @param {Sim} sim
+ * @param {Frame} frame
+ * @returns {Moment["actions"]}
+ */
+function actionsSince(sim, frame) {
+  return sim.events(frame.next_event, EVENTS_MAX, frame.groups).flatMap(({ by, act, refused, text, tick }) => {
+    if ((by !== "person" && by !== "story") || act === null || refused !== null || NO_EFFECT.test(act)) return [];
+    return [{ tick, action: act, words: text.slice(text.indexOf(": ") + 2) }];
+  });
+}
+
+/**
+ * Where the original story has cards, its actions stay on them.
+ * @param {Moment[]} moments
+ */
+function foldIntoCards(moments) {
+  const last = moments.findLastIndex(({ cards }) => cards.length > 0);
+  return moments.filter((moment, index) => {
+    if (index === 0 || index >= last || moment.cards.length > 0) return true;
+    moments[index + 1].actions.unshift(...moment.actions);
+    return false;
+  });
+}
+
+/**
+ * `warm` blocks a script until it completes, but a user can act meanwhile. So it is recorded as its single writes, which are
+ * replaced by the original action if it completes undisturbed.
+ */
+class Warmup {
+  #left;
+
+  /** @param {Moment["actions"]} actions of its tick @param {string} warm @param {number} firstMoment @param {number} clients */
+  constructor(actions, warm, firstMoment, clients) {
+    const [, writes, group = "g0"] = warm.split(".");
+    this.actions = actions;
+    this.firstMoment = firstMoment;
+    this.group = group;
+    this.#left = Array.from({ length: clients }, () => Number(writes));
+  }
+
+  stop() {
+    this.#left.fill(0);
+  }
+
+  get isWriting() {
+    return this.#left.some((writes) => writes > 0);
+  }
+
+  /**
+   * @param {number} tick
+   * @param {Frame["clients"]} clients as they were before the tick
+   * @param {Moment["actions"]} actions of the tick, which go first
+   * @returns {Moment["actions"]}
+   */
+  writesAt(tick, clients, actions) {
+    const here = actions.filter(({ action }) => (/\.(meta|g\d+)$/.exec(action)?.[1] ?? "g0") === this.group);
+    const busy = here.map(({ action }) => Number(/^(?:write|read|read-back|send)\.c(\d)/.exec(action)?.[1]));
+    const writers = clients.filter(({ id, free }) => free && this.#left[id] > 0 && !busy.includes(id));
+    for (const { id } of writers) this.#left[id] -= 1;
+    return writers.map(({ id }) => ({ tick, action: `write.c${id}${this.group === "g0" ? "" : `.${this.group}`}`, words: `C${id} writes` }));
+  }
+}
