@@ -292,6 +292,7 @@ impl Rng {
     /// millionths happens. Most dice strike seldom and draw once, and are asked for in every tick: here a die
     /// that does not strike costs half a stream. A chance of zero draws nothing.
     #[must_use]
+    #[inline]
     pub fn strike(
         child_seed: u64,
         purpose: Purpose,
@@ -301,6 +302,17 @@ impl Rng {
         if per_million == 0 {
             return None;
         }
+        Self::draw_strike(child_seed, purpose, key, per_million)
+    }
+
+    /// Out of line, so that a disabled fault costs its caller only a comparison.
+    #[inline(never)]
+    fn draw_strike(
+        child_seed: u64,
+        purpose: Purpose,
+        key: [u64; 2],
+        per_million: u32,
+    ) -> Option<Self> {
         let named = named(child_seed, purpose, key);
         let strikes = Draw(first_draw(named)).chance(per_million);
         strikes.then(|| {

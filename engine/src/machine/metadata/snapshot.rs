@@ -77,7 +77,8 @@ impl Metadata {
     /// as they are read.
     fn keeps_its_rules(&self) -> bool {
         let streams = || self.streams.values();
-        let topics = || streams().flat_map(|stream| stream.topics.iter());
+        let topics: Vec<_> = streams().flat_map(|stream| stream.topics.iter()).collect();
+        let topics = || topics.iter().copied();
         let groups = || topics().flat_map(|(_, topic)| topic.consumer_groups.iter());
         let partitions = || topics().flat_map(|(_, topic)| &topic.partitions);
         let tokens = || self.users.values().flat_map(|user| user.tokens.values());

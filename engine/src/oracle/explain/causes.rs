@@ -29,9 +29,11 @@ impl Causes {
 
     /// Turns a clause about a violation into a sentence, followed by the disabled rules.
     pub(in crate::oracle) fn sentence(&self, property: Property, words: &str) -> String {
-        let mut letters = words.chars();
-        let first = letters.next().into_iter().flat_map(char::to_uppercase);
-        let begun: String = first.chain(letters).collect();
+        // Clauses start in ASCII, and the Unicode case tables are large.
+        let mut begun = words.to_owned();
+        if let Some(first) = begun.get_mut(..1) {
+            first.make_ascii_uppercase();
+        }
         format!("{}.{}", self.with_assumptions(begun), self.rules(property))
     }
 

@@ -34,6 +34,14 @@ enum Injection {
 /// The faults that the dice may inject, by tick.
 pub type FaultMask = VecMap<Tick, Vec<Action>>;
 
+impl Agenda {
+    /// Starts a new tick, keeping the buffer.
+    pub(in crate::sim) fn clear(&mut self) {
+        self.injections.clear();
+        self.has_rolled = false;
+    }
+}
+
 impl Injection {
     /// The act that does the same.
     fn action(&self) -> Option<Action> {
@@ -63,23 +71,27 @@ impl Simulator {
     pub(in crate::sim) fn roll(&mut self) -> bool {
         if !self.agenda.has_rolled && !self.hands.do_dice_rest {
             self.agenda.has_rolled = true;
-            self.agenda.injections = self.roll_injections();
+            self.roll_injections();
         }
         !self.agenda.injections.is_empty()
     }
 
     /// Rolls for this tick: partitions and clogs, then restarts and crashes, without those that are
     /// masked. They come after a person's acts, where a script that says the same would add them.
-    fn roll_injections(&mut self) -> VecDeque<Injection> {
+    #[inline(never)]
+    fn roll_injections(&mut self) {
         let before = self.tick.0 - 1;
         self.network.end_clogs(before);
         let network = self.network.roll_faults(before);
         let (disks, power, clocks) = (self.roll_disks(), self.roll_nemesis(), self.draw_clocks());
         if network.is_empty() && disks.is_empty() && power.is_empty() && clocks.is_empty() {
-            return VecDeque::new();
+            return;
         }
         // A chain of iterators would copy each large item once per link.
-        let mut injections: VecDeque<_> = network.into_iter().map(Injection::Network).collect();
+        let injections = &mut self.agenda.injections;
+        for fault in network {
+            injections.push_back(Injection::Network(fault));
+        }
         let mut push = |action| injections.push_back(Injection::Action(action));
         disks.into_iter().for_each(&mut push);
         for decision in power {
@@ -93,7 +105,6 @@ impl Simulator {
             let kept = mask.get(&self.tick).map_or(&[][..], Vec::as_slice);
             injections.retain(|injection| injection.action().is_some_and(|it| kept.contains(&it)));
         }
-        injections
     }
 
     /// How wrong clocks are is drawn once, in the first tick: it is a fault like any other, which a

@@ -97,6 +97,7 @@ impl Simulator {
     }
 
     /// The same, from every disk.
+    #[inline(never)]
     pub(in crate::sim) fn ask_disks(&mut self, faults: &DiskFaults) -> Vec<Action> {
         let mut actions = Vec::new();
         for replica in self.replica_ids() {

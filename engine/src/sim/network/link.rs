@@ -288,6 +288,7 @@ fn is_in<P: Payload>(kinds: &GroupKinds, packet: &Packet<P>) -> bool {
 }
 
 /// The first by drawn order among those that may go: its order and its place.
+#[inline]
 fn first<P>(
     packets: &[Packet<P>],
     may_go: impl Fn(&Packet<P>) -> bool,

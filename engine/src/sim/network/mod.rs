@@ -366,6 +366,7 @@ impl<P: Payload> Network<P> {
 
     /// Rolls without letting anything happen: for a caller that leaves some faults out.
     #[must_use]
+    #[inline(never)]
     pub fn roll_faults(&self, now: u64) -> Vec<NetworkFault> {
         let partition = self.roll_partition(now);
         let mut faults: Vec<NetworkFault> = partition.into_iter().collect();
@@ -422,6 +423,7 @@ impl<P: Payload> Network<P> {
     }
 
     /// Nothing where the link is clogged already: a clog cuts no earlier clog short.
+    #[inline(never)]
     fn begin_clog(&self, now: u64, index: usize) -> Option<NetworkFault> {
         if self.links[index].profile.clogged_until > now + 1 {
             return None;

@@ -7,13 +7,12 @@ mod refusal;
 mod settings;
 pub(super) mod story;
 
-use crate::sim::faults::injection::Agenda;
 use crate::sim::simulator::Simulator;
 use crate::trace::Actor;
 
 impl Simulator {
     pub(in crate::sim) fn plan_acts(&mut self) {
-        self.agenda = Agenda::default();
+        self.agenda.clear();
         self.watch_what_is_forbidden();
         let tick = self.tick;
         while self

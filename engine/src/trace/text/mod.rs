@@ -315,7 +315,7 @@ pub fn describe(event: &Event, context: &Context) -> Row {
         EventKind::Violated(violated) => {
             row.replica = violated.replica;
             row.op = violated.op;
-            let name = violated.name.to_lowercase();
+            let name = violated.name.to_ascii_lowercase();
             row.text = format!("{} {name}: {}", violated.property, violated.text);
         }
     }

@@ -439,11 +439,16 @@ impl State {
     }
 
     /// Moves what arrived to the ready tasks; wakes of tasks that are gone are forgotten.
+    #[inline]
     fn admit(&mut self, arrivals: &Arrivals) {
         let count = arrivals.count.load(Ordering::Relaxed);
-        if count == 0 {
-            return;
+        if count > 0 {
+            self.admit_all(arrivals, count);
         }
+    }
+
+    #[inline(never)]
+    fn admit_all(&mut self, arrivals: &Arrivals, count: usize) {
         arrivals.count.store(0, Ordering::Relaxed);
         for place in arrivals.places.iter().take(count) {
             self.admit_one(TaskId::of_word(place.load(Ordering::Relaxed)));
@@ -454,7 +459,7 @@ impl State {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     fn admit_one(&mut self, id: TaskId) {
         match owner_of(&self.slots, id) {
             Some(owner) if self.paused.contains(&owner) => self.parked.push(id),
