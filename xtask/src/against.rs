@@ -2,9 +2,13 @@
 //! slow for both, so that the ratio of two neighbours says more than either figure. It must never know how a run is
 //! played.
 
+use crate::epochs;
 use crate::failure::Failure;
+use crate::process;
 use crate::program;
 use crate::project::Project;
+use crate::setup::{self, Needs};
+use crate::site::{self, Profile};
 use std::fmt::Write as _;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -67,7 +71,28 @@ pub(crate) fn run(project: &Project, named: &str) -> Result<(), Failure> {
     if is_common && let Some(rounds) = compare(&ours, &other, &[line])? {
         println!("{}", row(&COMMON.join(" "), &rounds));
     }
+    if let Some(commit) = program::commit_of(project, named)
+        && let Some(site) = epochs::site_of(project, &commit)?
+    {
+        return in_chromium(project, &site);
+    }
     Ok(())
+}
+
+/// Compares the wasm engine with that of another built site, on the same runs.
+fn in_chromium(project: &Project, other: &Path) -> Result<(), Failure> {
+    let ready = setup::prepare(project, Needs::PAGE_AND_BROWSER)?;
+    site::build(project, &ready, Profile::Release)?;
+    let mut command = ready.node(project);
+    command.arg("web/tools/against.mjs").arg(other);
+    for (case, link, seeds) in CASES {
+        let links: Vec<_> = seeds
+            .iter()
+            .map(|seed| link.replace("{}", &seed.to_string()))
+            .collect();
+        command.arg(format!("{case} {}", links.join(" ")));
+    }
+    process::run("the benchmark in Chromium", &mut command)
 }
 
 /// Seconds of both, round by round; nothing where the other program does not know what it is asked for.

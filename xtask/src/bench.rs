@@ -23,7 +23,8 @@ and its gzipped size.
 
   --json     print JSON Lines instead of a table
   --against  alternate with the workload-fuzz of another commit (built once), or with any program that
-             takes the same flags, and print the speed ratio
+             takes the same flags, and print the speed ratio; for a commit in engine/epochs.txt, in
+             Chromium too
   --count    count the instructions of a few runs with valgrind, and compare with cli/instructions.txt
   --bless    update that file";
 

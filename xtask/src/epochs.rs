@@ -55,6 +55,15 @@ impl From<Failure> for Missing {
     }
 }
 
+impl From<Missing> for Failure {
+    fn from(missing: Missing) -> Self {
+        match missing {
+            Missing::History(sentence) => Self::work(sentence),
+            Missing::Broken(failure) => failure,
+        }
+    }
+}
+
 /// The epochs that were released before today's, as `engine/epochs.txt` lists them.
 fn released(project: &Project) -> Result<Vec<Epoch>, Failure> {
     let path = project.root().join("engine/epochs.txt");
@@ -85,23 +94,33 @@ pub(crate) fn publish_one(project: &Project, number: u32) -> Result<(), Failure>
             "there is no page of epoch {number}: engine/epochs.txt names no commit for it"
         )));
     };
-    publish(project, epoch, &project.dist(), Build::Release).map_err(|missing| match missing {
-        Missing::History(sentence) => Failure::work(sentence),
-        Missing::Broken(failure) => failure,
-    })
+    publish(project, epoch, &project.dist(), Build::Release).map_err(Failure::from)
 }
 
-/// Copies the site so that it is there whole or not at all.
-fn publish(project: &Project, epoch: &Epoch, dist: &Path, kind: Build) -> Result<(), Missing> {
+/// The release build of `commit`'s site, if that commit is an earlier epoch's.
+pub(crate) fn site_of(project: &Project, commit: &str) -> Result<Option<PathBuf>, Failure> {
+    let epochs = released(project)?;
+    let epoch = epochs.iter().find(|epoch| epoch.commit == commit);
+    Ok(epoch
+        .map(|epoch| cached_site(project, epoch, Build::Release))
+        .transpose()?)
+}
+
+fn cached_site(project: &Project, epoch: &Epoch, kind: Build) -> Result<PathBuf, Missing> {
     let mut name = format!("{}-{}", epoch.number, epoch.commit);
     let is_site = |folder: &Path| folder.join("index.html").is_file();
     if kind == Build::Quick && !is_site(&cache::root()?.join("epochs").join(&name)) {
         name += "-quick";
     }
-    let site = cache::folder("epochs", &name, is_site, |source| {
+    cache::folder("epochs", &name, is_site, |source| {
         require_history(project, epoch)?;
         Ok::<_, Missing>(build(project, epoch, source, kind)?)
-    })?;
+    })
+}
+
+/// Copies the site so that it is there whole or not at all.
+fn publish(project: &Project, epoch: &Epoch, dist: &Path, kind: Build) -> Result<(), Missing> {
+    let site = cached_site(project, epoch, kind)?;
     let folder = dist.join(EPOCHS);
     files::make(&folder)?;
     let part = folder.join(format!("{}.part", epoch.number));

@@ -37,11 +37,7 @@ pub(crate) fn of(project: &Project, named: &str) -> Result<PathBuf, Failure> {
     if path.is_file() {
         return fs::canonicalize(path).map_err(|error| unusable("read", path, &error));
     }
-    let mut git = Command::new("git");
-    git.args(["rev-parse", "--verify", "--quiet", "--end-of-options"]);
-    git.arg(format!("{named}^{{commit}}"))
-        .current_dir(project.root());
-    let Some(commit) = answer(&mut git) else {
+    let Some(commit) = commit_of(project, named) else {
         return Err(Failure::usage(format!(
             "`{named}` is neither a program nor a commit of this repository"
         )));
@@ -51,6 +47,15 @@ pub(crate) fn of(project: &Project, named: &str) -> Result<PathBuf, Failure> {
         build(project, &commit, source)
     })?;
     Ok(folder.join(NAME))
+}
+
+/// The full hash of a git revision.
+pub(crate) fn commit_of(project: &Project, named: &str) -> Option<String> {
+    let mut git = Command::new("git");
+    git.args(["rev-parse", "--verify", "--quiet", "--end-of-options"]);
+    git.arg(format!("{named}^{{commit}}"))
+        .current_dir(project.root());
+    answer(&mut git)
 }
 
 fn build(project: &Project, commit: &str, source: &Path) -> Result<PathBuf, Failure> {
