@@ -1,6 +1,6 @@
 /** Bundles the page into `app.js`, plus an `app-NAME-HASH.js` chunk for each dynamic `import()`. */
 
-import { readdir, rm, writeFile } from "node:fs/promises";
+import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
@@ -21,6 +21,24 @@ const oneMainChunk = {
 };
 
 /**
+ * Removes comments and layout from `css` templates, which esbuild treats as plain strings.
+ * @type {import("esbuild").Plugin}
+ */
+const compactStyles = {
+  name: "compact-styles",
+  setup(plugin) {
+    const compact = (/** @type {string} */ css) =>
+      css
+        .replace(/\/\*.*?\*\//gs, "")
+        .replace(/^( +[\w-]+:) /gm, "$1")
+        .replace(/ ?([{;,])\n\s*/g, "$1")
+        .replace(/\n\s*/g, " ")
+        .replaceAll(";} ", "}");
+    plugin.onLoad({ filter: /[\\/]panels[\\/].*\.js$/, namespace: "file" }, async ({ path }) => ({ contents: (await readFile(path, "utf8")).replace(/\bcss`\n[^`]*`(?=[,;\]])/g, compact) }));
+  },
+};
+
+/**
  * Chunks lie beside `app.js`, so that `import.meta.url` resolves alike in all of them.
  * @param {string} folder
  * @param {{ isRelease: boolean, define: Record<string, string> }} options
@@ -37,7 +55,8 @@ export async function bundleApp(folder, { isRelease, define }) {
     format: "esm",
     target: "es2022",
     define,
-    plugins: [oneMainChunk],
+    plugins: isRelease ? [oneMainChunk, compactStyles] : [oneMainChunk],
+    charset: "utf8",
     minify: isRelease,
     sourcemap: isRelease ? false : "inline",
     // Lit's production build is the default condition; its development build warns on the console.

@@ -22,6 +22,23 @@ const STAGE: &str = ".stage";
 /// The crates that become wasm modules. They are built together, so the engine compiles once.
 const MODULES: [&str; 2] = ["sim-wasm", "story-wasm"];
 
+/// Code generation for the release wasm; docs/performance.md has the measurements. A profile cannot hold these, and a
+/// caller's `RUSTFLAGS` would replace them in `.cargo/config.toml`.
+const RELEASE_FLAGS: [&str; 9] = [
+    // Inline less than the default: browsers inline hot calls themselves.
+    "-Cllvm-args=-inline-threshold=100",
+    "-Cllvm-args=-inlinecold-threshold=0",
+    "-Cllvm-args=-inline-cold-callsite-threshold=0",
+    // Copy structs with loads and stores, since `memory.copy` is slow for a few bytes.
+    "-Ctarget-feature=+simd128",
+    "-Cllvm-args=-max-store-memcpy=12",
+    // The engine's loops are short.
+    "-Cno-vectorize-loops",
+    "-Cllvm-args=-unroll-runtime=false",
+    "-Cllvm-args=-unroll-allow-partial=false",
+    "-Cllvm-args=-unroll-allow-peeling=false",
+];
+
 /// How the page is compiled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Profile {
@@ -54,12 +71,22 @@ pub(crate) fn build_into(
         let module = built.join(name.replace('-', "_")).with_extension("wasm");
         let mut bindgen = ready.wasm_bindgen(project);
         bindgen.args(["--target=web", "--no-typescript", "--out-name", name]);
-        if profile == Profile::Release {
-            // Names of functions are a twentieth of what a visitor would load.
+        if profile == Profile::Release && name != "sim-wasm" {
+            // The engine's names are removed later, because wasm-opt sorts by them.
             bindgen.arg("--remove-name-section");
         }
         bindgen.arg("--out-dir").arg(stage).arg(module);
         process::run("making the wasm module", &mut bindgen)?;
+    }
+    if profile == Profile::Release {
+        let mut optimise = ready.node(project);
+        optimise
+            .arg("web/tools/wasm-opt.mjs")
+            .arg(stage.join("sim-wasm_bg.wasm"));
+        process::run(
+            "optimising the wasm module",
+            optimise.arg(project.scratch()),
+        )?;
     }
     let mut bundle = ready.node(project);
     bundle.arg("web/tools/build.mjs").arg(stage);
@@ -93,6 +120,10 @@ fn compile(project: &Project, profile: Profile) -> Result<PathBuf, Failure> {
     command.args(MODULES.map(|name| format!("--package={name}")));
     command.args(["--target", WASM_TARGET, "--profile", name]);
     command.arg("--target-dir").arg(project.target());
+    if profile == Profile::Release {
+        let given = env::var("RUSTFLAGS").unwrap_or_default();
+        command.env("RUSTFLAGS", format!("{} {given}", RELEASE_FLAGS.join(" ")));
+    }
     process::run("compiling the engine", &mut command)?;
     Ok(project.target().join(WASM_TARGET).join(folder))
 }
