@@ -76,13 +76,22 @@ export class Header extends Panel {
         }
       }
       @media (width < 1380px) {
-        .long {
+        header {
+          gap: 4px;
+        }
+        hgroup {
+          margin-right: 6px;
+        }
+        button {
+          padding-inline: 8px;
+        }
+        .violated ~ .challenges {
           display: none;
         }
       }
       @media (width < 1140px) {
-        hgroup {
-          margin-right: 6px;
+        .long {
+          display: none;
         }
       }
       @media (width < 960px), ${short} {

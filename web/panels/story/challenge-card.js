@@ -109,6 +109,18 @@ export class ChallengeCard extends Panel {
           padding-inline: 8px;
         }
       }
+      @media ${upright} {
+        .row {
+          position: sticky;
+          bottom: 0;
+          padding-block: 3px;
+          background: var(--sheet);
+        }
+        .hint,
+        .verdict {
+          scroll-margin-bottom: 48px;
+        }
+      }
       @media ${figure} {
         article {
           border-top: 1px solid var(--rule);
@@ -174,7 +186,7 @@ export class ChallengeCard extends Panel {
     this.#uncopied = "";
     if (!verdict) return;
     this.app.store.say(`${headlineOf(verdict)} ${verdict.reason}`);
-    this.#reveal(".row");
+    this.#reveal(".verdict");
   }
 
   /** @param {Challenge} challenge */

@@ -1,0 +1,147 @@
+/** Challenges, solved through visible controls. `engine/src/judge/tests.rs` has the failing attempts for all of them. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, before, test } from "node:test";
+import { isClean, PANELS } from "../axe.mjs";
+import { openHost, pressPlay, replica } from "../host-page.mjs";
+import { Person } from "../person.mjs";
+
+/** @type {import("../host-page.mjs").Host} */
+let host;
+before(async () => {
+  host = await openHost();
+});
+after(() => host?.close());
+
+const CLIPBOARD = { permissions: ["clipboard-read", "clipboard-write"] };
+const SKIP = "Skip 5 s";
+
+/** Button names, nodes, and `from C1` to choose the client. Each is followed by skipping to the verdict. */
+const SOLUTIONS = {
+  failover: "Crash, R0",
+  "view-change": "Clog, R0, R1, Clog, R0, R2",
+  "two-primaries": "Partition, Isolate primary",
+  "choose-primary": `Crash, R0, ${SKIP}, ${SKIP}, Restart, R0, Crash, R1, ${SKIP}, ${SKIP}, Restart, R1`,
+  "duplicate-write": "One-way cut, R0, C0, Send",
+  "disruptive-backup": "One-way cut, R0, R2",
+  "stale-read": `Partition, Isolate primary, Send, ${SKIP}, ${SKIP}, from C1, Read`,
+  "lost-write": `Send, ${SKIP}, Crash, R0, Crash, R1, Crash, R2, Heal`,
+  "fewest-cuts": "One-way cut, R0, R1, One-way cut, R1, R2, One-way cut, R2, R0",
+  "repair-loop": `Crash, R2, Send, Send, Send, Send, Send, ${SKIP}, Restart, R2`,
+};
+
+/** @param {Person} person @returns the card, once the judge has finished */
+const cardOf = ({ page }) => page.locator('article[aria-label="Challenge"][aria-busy="false"]');
+
+/** @param {Person} person @param {string | RegExp} text */
+const shows = (person, text) => cardOf(person).getByText(text).waitFor();
+
+/** @param {Person} person @param {string} steps @param {"click" | "tap"} how */
+async function press(person, steps, how = "click") {
+  for (const step of steps.split(", ")) {
+    const [, kind, id] = /^([RC])(\d)$/.exec(step) ?? [];
+    if (step.startsWith("from ")) await person.page.getByLabel("Send from").selectOption({ label: step.slice(5) });
+    else await person.button(kind ? new RegExp(`^${kind === "R" ? "Replica" : "Client"} ${id}, `) : step)[how]();
+    if ([SKIP, "Undo", "Try again", "Next challenge"].includes(step)) await person.stands();
+  }
+}
+
+/** @param {Person} person */
+async function skipToSolution(person) {
+  for (let skips = 0; skips < 8 && !/solved\./i.test(await cardOf(person).innerText()); skips += 1) await press(person, SKIP);
+  assert.match(await cardOf(person).innerText(), /Solved\./);
+}
+
+/** @param {Person} person @returns {Promise<string>} the fragment */
+async function copySolution(person) {
+  await press(person, "Copy solution URL");
+  await person.page.getByText("Solution URL copied.").waitFor();
+  return new URL(await person.page.evaluate(() => navigator.clipboard.readText())).hash.slice(1);
+}
+
+test("every built-in challenge is solved in order, starting from the header", async () => {
+  const person = await Person.calm(host.site);
+  await person.open("");
+  await press(person, "Challenges");
+  await person.button(/Trigger a failover/).click();
+  for (const [id, steps] of Object.entries(SOLUTIONS)) {
+    if (id !== "failover") await press(person, "Next challenge");
+    await shows(person, /^0 of \d/);
+    assert.ok((await person.place()).link.endsWith(`&challenge=${id}`));
+    await press(person, steps);
+    await skipToSolution(person);
+  }
+  await person.button("More challenges").waitFor();
+  await person.close();
+});
+
+test("the verdict follows hints, undo, rewind, reload and cheating", async () => {
+  const person = await Person.hasty(host.site, CLIPBOARD);
+  const { page } = person;
+  await person.open("challenge=failover");
+  await press(person, "Show hint");
+  await shows(person, "Hint 1.");
+  assert.equal(await page.getByText("Hint 2.").or(person.button("Partition")).or(person.button("Send")).count(), 0);
+  await press(person, "Crash, R0, Crash, R1");
+  await shows(person, /Not solved\. Over budget .* 2 actions used, 1 allowed/);
+  await isClean(person, "a failed challenge", PANELS);
+  await press(person, "Undo, Play");
+  await shows(person, /^Solved\.$/);
+  await person.button("Play").waitFor();
+  await shows(person, `Goal reached at tick ${(await person.place()).tick} with 1 action.`);
+  const solution = await copySolution(person);
+
+  await person.seconds(-1);
+  await shows(person, "Goal not reached yet.");
+  await page.waitForURL(`${person.url}#${(await person.place()).link}`);
+  await page.reload();
+  await shows(person, "1 of 1 action");
+  await page.goto(`${person.url}#${solution}`);
+  await shows(person, /^Solved\.$/);
+  await page.goto(`${person.url}#${solution.replace("seed=211", "seed=5")}`);
+  await shows(person, "changes the challenge's seed");
+  await page.goto(`${person.url}#${solution.replace("crash.0", "pause.0")}`);
+  await shows(person, "not allowed: pause R0");
+
+  await press(person, "Try again, Crash, R1");
+  await shows(person, "1 of 1 action");
+  await person.tab("Run");
+  await person.button(/^Undo/).click();
+  await press(person, "Close the panel");
+  await shows(person, "0 of 1 action");
+  await press(person, "Leave the challenge");
+  await person.button("Partition").waitFor();
+  await person.close();
+});
+
+test("a teacher's file is checked, shared by URL and solved on a phone", async () => {
+  const manual = await readFile(new URL("../../../docs/challenges.md", import.meta.url), "utf8");
+  const homework = /```markdown\n(.*?)```/s.exec(manual)?.[1] ?? "";
+  const person = await Person.calm(host.site, { ...CLIPBOARD, viewport: { width: 390, height: 844 }, hasTouch: true });
+  const paste = async (/** @type {string} */ markdown) => {
+    await person.page.evaluate((text) => navigator.clipboard.writeText(text), markdown);
+    await person.page.keyboard.press("Control+v");
+  };
+  await person.open("v=1&at=1");
+  await paste(homework.replace("r2-primary", "r0-primary"));
+  await shows(person, "solved by doing nothing");
+  await paste(homework);
+  await shows(person, "R2 is primary");
+  await person.open((await person.place()).link);
+  await press(person, "Crash, R3, Try again, Partition, R0, R1, Apply partition", "tap");
+  await skipToSolution(person);
+  assert.match(await copySolution(person), /&act=\d+\.cut\.01-234&.*text=/);
+  await person.close();
+});
+
+test("an embedded challenge is solved on another origin", async () => {
+  const { embed, close } = await host.post(`<vsr-playground challenge="disruptive-backup"></vsr-playground>`, { reducedMotion: "reduce" });
+  await pressPlay(embed);
+  await embed.getByRole("button", { name: "One-way cut" }).click();
+  await replica(embed, 0).click();
+  await replica(embed, 2).click();
+  await embed.getByRole("button", { name: SKIP }).click();
+  await embed.getByRole("button", { name: "Copy solution URL" }).waitFor();
+  await close();
+});
