@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { completionsFor } from "../pure/editor/completion.js";
+import { composeStory } from "../pure/editor/compose.js";
 import { Drafts } from "../state/editor/drafts.js";
 
 /** Node 20 has no localStorage. @returns {Storage} */
@@ -43,6 +44,16 @@ test("a draft that does not fit stays in memory, and is stored once it fits", ()
   assert.deepEqual([texts(drafts), texts(new Drafts(() => storage))], [[draft.text], ["a"]]);
   drafts.save(draft, "c");
   assert.deepEqual([drafts.hasUnsaved, texts(drafts)], [false, ["c"]]);
+});
+
+test("a run with more actions than fit in a URL ends early, and skips none before that", () => {
+  const summary = { phase: /** @type {const} */ ("available"), view: 0, primary: 0, members: [], down: [], commit: 0, writes: [], read: null, violations: [], narration: "" };
+  const moments = Array.from({ length: 2000 }, (_, tick) => ({ tick, actions: [{ tick, action: "send.c0.hello", words: "C0 sends" }], expectation: "", summary, cards: [] }));
+  const { markdown, end } = composeStory("seed=1", moments);
+  const script = markdown.match(/a1\.send\S+/g) ?? [];
+  assert.equal(script.length, end);
+  assert.ok(end > 800 && script.join("_").length < 16_000);
+  assert.equal(markdown.match(/^## /gm)?.length, 24);
 });
 
 test("completions depend on the place in the line", () => {
