@@ -4,7 +4,7 @@
 use serde::Serialize;
 
 use super::inline::{Inline, is_web_url};
-use super::values::{is_rule_list, level, starts_with_rule, starts_with_setting};
+use super::values::{is_rule_list, is_url_key, level, starts_with_rule, starts_with_setting};
 
 /// The fields of a story, as documented.
 pub const STORY_FIELDS: [&str; 6] = ["Topic", "Level", "Tags", "Settings", "Rules", "Source"];
@@ -18,6 +18,7 @@ const CHALLENGE_FIELDS: [&str; 7] = [
     "time limit",
     "explanation",
 ];
+const SENTENCE_ENDS: [char; 5] = ['.', '!', '?', '。', '？'];
 const NAME_CHARS_MAX: usize = 14;
 /// Only this much of a value is examined to tell a field from prose, which keeps the scan linear.
 const LOOKAHEAD_BYTES: usize = 160;
@@ -91,20 +92,27 @@ impl Name {
         }
     }
 
-    /// Whether `next` continues a value whose last line is `previous`.
-    fn continues(self, previous: &str, next: &str) -> bool {
+    /// Whether the line `next` continues a value. `whole` is all text up to the next field.
+    fn continues(self, previous: &str, next: &str, whole: &str) -> bool {
         let first_word = next.split_whitespace().next().unwrap_or_default();
-        let ends_with_url = previous.rsplit(' ').next().is_some_and(is_web_url);
-        let is_new_sentence = next.starts_with(|c: char| c.is_alphabetic() && !c.is_lowercase());
+        let ends_with_url = |text: &str| text.rsplit([' ', '\n']).next().is_some_and(is_web_url);
+        let is_capitalized = next.starts_with(|c: char| c.is_alphabetic() && !c.is_lowercase());
+        let is_sentence = || {
+            previous.len() < WRAPPED_BYTES_MIN
+                && whole.ends_with(SENTENCE_ENDS)
+                && !ends_with_url(whole)
+        };
         previous.ends_with([',', '&'])
             || match self {
                 Self::Settings => {
-                    !is_new_sentence || first_word.contains('=') || starts_with_setting(next)
+                    !first_word.starts_with(char::is_alphabetic)
+                        || starts_with_setting(next)
+                        || (!is_capitalized && (is_url_key(first_word) || next.contains('=')))
                 }
-                Self::Rules => !is_new_sentence || is_rule_list(next),
+                Self::Rules => !is_capitalized || is_rule_list(next),
                 Self::Level => false,
                 Self::Challenge("hint" | "explanation") => true,
-                _ => !is_new_sentence || (previous.len() >= WRAPPED_BYTES_MIN && !ends_with_url),
+                _ => !is_capitalized || !(ends_with_url(previous) || is_sentence()),
             }
     }
 }
@@ -176,7 +184,7 @@ pub(super) fn split(paragraph: Inline<'_>, scope: Scope) -> Vec<Part<'_>> {
         let lines = rest.text.split_inclusive('\n').take_while(|line| {
             previous
                 .replace(line.trim())
-                .is_none_or(|previous| name.continues(previous, line.trim()))
+                .is_none_or(|previous| name.continues(previous, line.trim(), rest.text.trim_end()))
         });
         let length = lines.map(str::len).sum();
         let value = rest.slice(
@@ -229,7 +237,7 @@ fn find_labels(paragraph: Inline<'_>, scope: Scope) -> Vec<Label> {
             previous,
             None | Some(Name::Source | Name::Challenge("hint" | "explanation"))
         );
-        let follows_sentence = text[..at].trim_end().ends_with(['.', '!', '?', '。']);
+        let follows_sentence = text[..at].trim_end().ends_with(SENTENCE_ENDS);
         let is_field = match line_start {
             Some(0) => true,
             Some(_) => {
@@ -257,7 +265,8 @@ fn find_labels(paragraph: Inline<'_>, scope: Scope) -> Vec<Label> {
 /// The field that a line of prose was probably meant to be, as in `Setings: load=0` or `Rules - M08`.
 pub(super) fn near_miss(line: &str) -> Option<Name> {
     let is_pairs = |text: &str| {
-        starts_with_setting(text) && text.split_whitespace().all(|word| word.contains('='))
+        text.split(['=', '&', ' ']).any(is_url_key)
+            && text.split_whitespace().all(|word| word.contains('='))
     };
     let (label, value) = line
         .split_once([':', '：'])

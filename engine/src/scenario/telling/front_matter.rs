@@ -249,7 +249,7 @@ impl FrontMatter {
                     .split_once('=')
                     .is_some_and(|(key, _)| is_url_key(key));
                 if is_pair
-                    || key == "faults"
+                    || ["faults", "mutations"].contains(&key.as_str())
                     || (is_number && is_url_key(inner.as_ref().unwrap_or(&key)))
                 {
                     problems.add(

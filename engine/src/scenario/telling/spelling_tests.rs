@@ -192,6 +192,16 @@ fn field_layouts() {
 }
 
 #[test]
+fn a_wrapped_value_continues_but_a_sentence_below_it_does_not() {
+    let story = read(&edited(
+        URL,
+        "Liskov and\nCowling, 2012\nTopic: Disks\nIt recovers.",
+    ));
+    assert_eq!(story.sources, ["Liskov and Cowling, 2012"]);
+    assert_eq!(story.hook, "The primary crashes.\nIt recovers.");
+}
+
+#[test]
 fn settings() {
     assert_spellings(
         "`clients=2&load=0`",
@@ -260,6 +270,7 @@ fn answers() {
             "-   ☐ R2\n-   ☒ R1",
             "- \\[ \\] R2\n- \\[x\\] R1",
             "•\t[ ] R2\n•\t[x] R1",
+            "- ( ) R2\n- (x) R1",
             "a) [ ] R2\nb) [x] R1",
             "    - [ ] R2\n    - [x] R1",
             "- [ ]  R2\n- [x]  R1 ✅ 2026-01-05",
@@ -285,6 +296,7 @@ fn ambiguous_or_wrong_text_is_reported_with_its_line() {
     for (from, to, line, cause) in [
         ("[x]", "[ ]", 24, "no right answer"),
         ("Settings:", "Setings:", 5, "misspelled field"),
+        ("`clients=2&load=0`", "\n\nlaod=0", 5, "laod"),
         ("Rules:", "Rules -", 7, "misspelled field"),
         ("&load=0", " load 0", 5, "load in the settings"),
         ("load=0", "load=0,5", 5, "5 in the settings"),

@@ -21,7 +21,14 @@ pub(super) fn starts_with_setting(text: &str) -> bool {
     let key = text
         .split_once(['=', ':'])
         .map(|(key, _)| key.trim_matches([' ', '&', '#', '?', '\n']));
-    key.is_some_and(is_url_key) || text.contains("#v=")
+    // A misspelled key counts too, so that it gets reported.
+    let is_pair = text.split_once('=').is_some_and(|(key, _)| {
+        !key.is_empty()
+            && key
+                .bytes()
+                .all(|byte| byte.is_ascii_alphabetic() || byte == b'-')
+    });
+    is_pair || key.is_some_and(is_url_key) || text.contains("#v=")
 }
 
 /// Reads a share link, or pairs separated by `&`, commas or spaces. A remark may follow them.

@@ -200,9 +200,9 @@ pub(super) fn answer(line: Inline<'_>) -> Option<(bool, Inline<'_>)> {
     let (is_right, rest) = match characters.next().filter(|_| line.style().code == 0)? {
         '☐' | '⬜' => (false, characters.as_str()),
         '☒' | '☑' => (true, characters.as_str()),
-        '[' | '［' | '【' => {
-            let (tick, rest) = characters.as_str().split_once([']', '］', '】'])?;
-            let is_right = ["x", "X", "×", "х", "ｘ", "*", "✓", "✔", "√"].contains(&tick.trim());
+        '[' | '(' | '［' | '【' => {
+            let (tick, rest) = characters.as_str().split_once([']', ')', '］', '】'])?;
+            let is_right = ["x", "X", "×", "х", "ｘ", "✓", "✔", "√"].contains(&tick.trim());
             (is_right || tick.trim().is_empty()).then_some((is_right, rest))?
         }
         _ => return None,
