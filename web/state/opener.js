@@ -88,6 +88,8 @@ export class Opener {
           this.#store.change({ broken: { link: text, text: messageOf(error), isRunKept: true, retry } });
           return;
         }
+        // Another run would replace the URL in the address bar, and a reload could not retry it.
+        if (retry && !isGiven) throw error;
         const cluster = newRunLink(engine.defaultLink, { faults: "none" }, false);
         await this.#begin(engine.start(cluster), cluster, { isCalm, name: "default cluster" });
         if (isLast()) this.#store.change({ broken: { link: text, text: messageOf(error), retry } });

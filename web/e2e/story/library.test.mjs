@@ -22,6 +22,7 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
     await person.open("");
     await person.button("Stories").click();
     const shelf = page.getByRole("dialog", { name: "Stories" });
+    await shelf.getByRole("heading", { name: "Start here" }).waitFor();
     assert.ok((await shelf.getByRole("listitem").count()) >= 50);
     await person.picture(`shelf-${form}`);
     // The search has the focus: somebody types, and goes on by keyboard alone.

@@ -76,5 +76,11 @@ test("story downloads are lazy, can be retried, and never replace a later choice
   await person.picture("story-button");
   await person.acts(card.getByRole("button", { name: "Bring R0 back" }));
   assert.match((await person.place()).link, /act=\d+\.restart\.0/);
+
+  await page.goto("about:blank");
+  await page.goto(`${site.url}#v=1&story=a5`);
+  await page.getByText("Could not load the story.").waitFor();
+  await person.picture("story-failed");
+  assert.match(page.url(), /#v=1&story=a5$/, "a reload can retry the same URL");
   await person.close();
 });

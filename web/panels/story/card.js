@@ -266,7 +266,8 @@ export class StoryCardBox extends Panel {
    */
   #offers({ step, told }) {
     const story = branchOf(this.state)?.telling;
-    const offers = story?.cards[told.number - 1]?.invites ?? [];
+    const labels = this.#presses(step, told).map(({ label }) => label);
+    const offers = story?.cards[told.number - 1]?.invites?.filter(({ text }) => !labels.includes(text)) ?? [];
     if (offers.length === 0 || !(step === "card" || (["end", "over"].includes(step) && !story?.name))) return nothing;
     return html`<div class="answers" role="group" aria-label="Suggested actions">
       ${offers.map(({ text, act }) => html`<button @click=${() => this.app.audience.perform(act)}>${text}</button>`)}
