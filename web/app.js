@@ -15,7 +15,6 @@ import { limitCheckpoints } from "./sim/engine.js";
 import { draftBeforeReload } from "./state/editor/draft-keys.js";
 import { makeParts } from "./state/parts.js";
 import { followTheme } from "./browser/theme.js";
-import "./panels/embed/embed.js";
 import "./panels/layout/earlier.js";
 import "./panels/layout/page.js";
 import "./panels/layout/way.js";
@@ -43,6 +42,7 @@ class App extends HTMLElement {
       if (look) showLook(app, look);
       await showView(app, search);
     };
+    // embed.html loads the chunk that defines vsr-embed before it creates this element.
     const draw = () => {
       const { earlier } = store.state;
       render(html`${isEmbed ? html`<vsr-embed .app=${app}></vsr-embed>` : earlier ? html`<vsr-earlier .app=${app}></vsr-earlier>` : html`<vsr-page .app=${app}></vsr-page>`}<vsr-way .app=${app}></vsr-way>`, this);

@@ -62,7 +62,7 @@ const worker = digest(await readFile(join(folder, "sim-worker.js"))).digest("hex
 const ENGINE = JSON.stringify({ mark, integrity, worker, file: `./sim-wasm_bg.wasm?${mark}`, bytes: engine.length });
 
 await build({ ...small, entryPoints: ["browser/boot.js"], outfile: resolve(folder, "boot.js"), format: "iife", define: { ENGINE } });
-const app = await bundleApp(folder, {
+const { app, embed } = await bundleApp(folder, {
   isRelease,
   define: {
     ENGINE,
@@ -97,7 +97,7 @@ await writeManual(resolve(folder));
 await writeFirstPaint(folder, `./sim-glue.js?${mark}`);
 
 for (const [page, names] of Object.entries(marked)) {
-  let text = (await readFile(join(folder, page), "utf8")).replaceAll('"./app.js"', `"${app}"`);
+  let text = (await readFile(join(folder, page), "utf8")).replaceAll('"./app.js"', `"${app}"`).replace("./app-embed.js", embed);
   for (const name of names) {
     const own = digest(await readFile(join(folder, name))).digest("hex").slice(0, 12);
     text = text.replaceAll(`"./${name}"`, `"./${name}?${own}"`);

@@ -6,6 +6,8 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
 const web = fileURLToPath(new URL("../", import.meta.url));
+/** The entry point of `embed.html`, which the full page never loads. */
+const EMBED = "./panels/embed/embed.js";
 
 /**
  * esbuild makes one chunk per set of entry points that share a module, which would scatter the first download over dozens of
@@ -15,7 +17,7 @@ const web = fileURLToPath(new URL("../", import.meta.url));
 const oneMainChunk = {
   name: "one-main-chunk",
   setup(plugin) {
-    plugin.onResolve({ filter: /^\./ }, ({ kind, path, resolveDir }) => (kind === "dynamic-import" ? { namespace: "lazy", path: relative(web, resolve(resolveDir, path)) } : null));
+    plugin.onResolve({ filter: /^\./ }, ({ kind, path, resolveDir }) => (kind === "dynamic-import" || (kind === "entry-point" && path === EMBED) ? { namespace: "lazy", path: relative(web, resolve(resolveDir, path)) } : null));
     plugin.onLoad({ filter: /./, namespace: "lazy" }, ({ path }) => ({ contents: `import "./app.js"; export * from ${JSON.stringify(`./${path}`)};`, resolveDir: web }));
   },
 };
@@ -42,12 +44,13 @@ const compactStyles = {
  * Chunks lie beside `app.js`, so that `import.meta.url` resolves alike in all of them.
  * @param {string} folder
  * @param {{ isRelease: boolean, define: Record<string, string> }} options
- * @returns {Promise<string>} the URL of `app.js`. Pages must use exactly this one, or a chunk would load a second copy.
+ * @returns {Promise<{ app: string, embed: string }>} URLs of the entry points. Under any other URL, `app.js` would be loaded twice.
  */
 export async function bundleApp(folder, { isRelease, define }) {
   const { outputFiles, metafile } = await build({
     absWorkingDir: web,
-    entryPoints: ["app.js"],
+    entryPoints: { stub: "app.js", embed: EMBED },
+    entryNames: "app-[name]-[hash]",
     outdir: resolve(folder),
     chunkNames: "app-[name]-[hash]",
     bundle: true,
@@ -72,10 +75,10 @@ export async function bundleApp(folder, { isRelease, define }) {
   const url = `./app.js?${hash}`;
 
   for (const name of await readdir(folder)) if (/^app-.*\.js$/.test(name)) await rm(join(folder, name));
-  // esbuild's own app.js only imports the main chunk. Putting the chunk in its place saves a round trip.
+  // The stub only imports the main chunk. Putting the chunk in its place saves a round trip.
   for (const { path, text } of outputFiles) {
     const name = basename(path);
-    if (name !== "app.js") await writeFile(join(folder, name === main ? "app.js" : name), text.replaceAll(`"./${main}"`, `"${url}"`));
+    if (!name.startsWith("app-stub-")) await writeFile(join(folder, name === main ? "app.js" : name), text.replaceAll(`"./${main}"`, `"${url}"`));
   }
-  return url;
+  return { app: url, embed: `./${outputFiles.map(({ path }) => basename(path)).find((name) => /^app-embed-\w+\.js$/.test(name))}` };
 }

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { watchDownloads } from "../../tools/visit.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -28,6 +29,20 @@ test("title, image and progress show, and the engine downloads once, before the 
   assert.equal(await page.locator("#loading").count(), 0);
   assert.equal(downloads, 1);
   await person.close();
+});
+
+test("a first visit downloads at most 650 kB gzipped until the cluster runs, and fonts after that", async (context) => {
+  const person = new Person(await site.open(), site.url);
+  const { page } = person;
+  const weigh = watchDownloads(page);
+  await page.goto(site.url);
+  await page.waitForFunction(() => /** @type {any} */ (document.querySelector("vsr-app")).tick > 0 && document.fonts.size > 0);
+  const [engine, font] = await page.evaluate(() => [".wasm", ".woff2"].map((type) => performance.getEntriesByType("resource").find(({ name }) => name.includes(type))?.toJSON()));
+  await person.close();
+  const { gzipBytes, fontBytes } = await weigh();
+  context.diagnostic(`${gzipBytes - fontBytes} bytes, then ${fontBytes} of fonts`);
+  assert.ok(font.startTime >= engine.responseEnd);
+  assert.ok(gzipBytes - fontBytes <= 650_000, `${gzipBytes - fontBytes} bytes; see "Download size" in docs/performance.md`);
 });
 
 test("a failed download is reported", async () => {

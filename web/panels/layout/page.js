@@ -11,7 +11,6 @@ import "../stage/fault-tools.js";
 import "../stage/matrix.js";
 import "../stage/narration.js";
 import "../story/card.js";
-import "../tabs/odds.js";
 import "../timeline/timeline.js";
 import "../timeline/transport.js";
 import "./dialog-host.js";
@@ -20,13 +19,15 @@ import "./groups.js";
 import "./header.js";
 import "./overlays.js";
 import { pageStyles } from "./page-styles.js";
-import "./pair.js";
+import { probability } from "./secondary.js";
 import "./side.js";
 import { short, wide } from "./sizes.js";
 import { tabList, tabStyles } from "./tab-list.js";
 import { VIEWS } from "./views.js";
 
 const storyEditor = lazy("the story editor", () => import("../editor/editor.js"));
+
+const pair = lazy("the comparison", () => import("./pair.js"));
 
 export class Page extends Panel {
   /** @override */
@@ -51,7 +52,7 @@ export class Page extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.phase, state.editor === null, state.isDrawerOpen, state.caption === null, state.caption?.step === "challenge", isNarrated(state), state.beside, state.scene, disabledRules(state).join()];
+    return [state.phase, state.editor === null, state.isDrawerOpen, state.caption === null, state.caption?.step === "challenge", isNarrated(state), state.beside, !state.odds, state.scene, disabledRules(state).join()];
   }
 
   /** @override */
@@ -73,7 +74,7 @@ export class Page extends Panel {
         </aside>
         <section class="time" aria-label="Time">
           <vsr-transport .app=${app}>
-            <vsr-odds .app=${app}></vsr-odds>
+            ${this.state.odds ? probability(html`<vsr-odds .app=${app}></vsr-odds>`) : nothing}
             <vsr-timeline .app=${app}></vsr-timeline>
           </vsr-transport>
         </section>
@@ -129,7 +130,7 @@ export class Page extends Panel {
     const send = html`<vsr-send .app=${app}></vsr-send>`;
     return html`<div class="work ${hasCard && hasLogs ? "story" : ""}">
       ${hasTools ? html`<div class="toolbar"><vsr-fault-tools .app=${app}></vsr-fault-tools>${isSendOnTop ? send : nothing}</div>` : nothing}
-      <section class="scene" aria-label=${view.label}>${isPair ? html`<vsr-pair .app=${app}></vsr-pair>` : view.render(app)}</section>
+      <section class="scene" aria-label=${view.label}>${isPair ? pair(html`<vsr-pair .app=${app}></vsr-pair>`) : view.render(app)}</section>
       ${isNarrated(this.state) ? card : nothing}
       ${hasTools ? html`<div class="reaction"><vsr-active-faults .app=${app}></vsr-active-faults><vsr-narration .app=${app}></vsr-narration></div>` : nothing}
       ${isNarrated(this.state) ? nothing : card}
