@@ -24,9 +24,10 @@ const MODULES: [&str; 2] = ["sim-wasm", "story-wasm"];
 
 /// Code generation for the release wasm; docs/performance.md has the measurements. A profile cannot hold these, and a
 /// caller's `RUSTFLAGS` would replace them in `.cargo/config.toml`.
-const RELEASE_FLAGS: [&str; 9] = [
+const RELEASE_FLAGS: [&str; 10] = [
     // Inline less than the default: browsers inline hot calls themselves.
     "-Cllvm-args=-inline-threshold=100",
+    "-Cllvm-args=-inlinehint-threshold=260",
     "-Cllvm-args=-inlinecold-threshold=0",
     "-Cllvm-args=-inline-cold-callsite-threshold=0",
     // Copy structs with loads and stores, since `memory.copy` is slow for a few bytes.

@@ -106,6 +106,11 @@ impl Generator {
         self.asks_metadata = load.plane.asks_metadata();
     }
 
+    /// Whether clients send any requests of their own.
+    pub(crate) fn has_load(&self) -> bool {
+        self.load.per_million > 0
+    }
+
     /// Whether a client asks in this tick.
     #[must_use]
     pub fn wants(&self, tick: Tick, client: ClientId) -> bool {

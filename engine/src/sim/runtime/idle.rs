@@ -14,7 +14,11 @@ impl Simulator {
         }
         let last = Tick(next.0.saturating_sub(1)).min(last);
         let mut ticks = (self.tick.0 + 1..=last.0).map(Tick);
-        let asked = ticks.find(|&tick| self.does_load_ask(tick));
+        let asked = if self.generator.has_load() {
+            ticks.find(|&tick| self.does_load_ask(tick))
+        } else {
+            None
+        };
         let to = asked.map_or(last, |asked| Tick(asked.0 - 1));
         if to <= self.tick {
             return;
