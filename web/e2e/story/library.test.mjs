@@ -44,7 +44,7 @@ test("sections, tags and sources can be browsed by touch", async () => {
   await person.button("Stories").tap();
   const library = person.page.getByRole("dialog", { name: "Stories" });
   await library.getByRole("button", { name: "Real bugs" }).tap();
-  assert.deepEqual((await library.getByRole("heading", { level: 3 }).allInnerTexts()).slice(0, 2), ["Start here", "Real bugs"]);
+  assert.deepEqual((await library.getByRole("heading", { level: 3 }).allInnerTexts()).slice(0, 3), ["Start here", "Challenges", "Real bugs"]);
   const heading = await library.getByRole("heading", { name: "Real bugs" }).boundingBox();
   assert.ok(heading && heading.y > 0 && heading.y < 200, "the section is scrolled into view");
   await library.getByRole("button", { name: "Search for torn write" }).first().tap();
@@ -77,6 +77,7 @@ test("a search without results says so", async () => {
   const person = await Person.calm(site);
   await person.open("");
   await person.button("Stories").click();
+  await person.page.getByRole("searchbox", { name: "Search the stories" }).waitFor();
   await person.page.keyboard.type("blockchain");
   await person.page.getByText("No stories match.").waitFor();
   // The first press empties the search, as everywhere.

@@ -315,6 +315,8 @@ export class StoryCardBox extends Panel {
     // A story leaves something to do: to break its rule, or, where it has none, to write. Who has done so is led on.
     const invites = hasRules ? { label: "Break it", work: () => audience.breakIt(), isMain: true } : { label: "Write something", work: () => audience.write(), isMain: true };
     const leads = hasWritten && !hasRules ? [...next.map((press) => ({ ...press, isMain: true })), again] : [invites, ...next, again];
+    // A phone's header has no room for the Challenges button.
+    if (!isEmbed && branchOf(this.state)?.telling?.name === "opening") leads.push({ label: "Try a challenge", work: async () => this.app.store.showDialog("challenges") });
     const isAsked = answers.length > 0 && chosen === null;
     /** @type {Record<import("../../state/store.js").CaptionStep, Press[]>} */
     const presses = {
