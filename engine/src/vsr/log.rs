@@ -415,6 +415,15 @@ impl Log {
         }
     }
 
+    /// Lowers a floor that [`Self::skip_to`] set. A checkpoint's floor stays.
+    pub(super) fn undo_skip(&mut self, floor: Op) {
+        while self.anchor.is_none() && self.floor > floor {
+            self.slots.push_front(Slot::Missing);
+            self.floor = self.floor.previous();
+            self.held_through = self.floor;
+        }
+    }
+
     fn raise_floor(&mut self, floor: Op) {
         while self.floor < floor {
             self.floor = self.floor.next();

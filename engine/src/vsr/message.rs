@@ -115,6 +115,19 @@ pub struct DoViewChange {
     pub checkpoint: Op,
     /// The oldest life of each replica that counts, as the sender's disk knows.
     pub lives: Lives,
+    /// Sent in `replicated` groups, where crashes can destroy every copy of a committed op.
+    pub inventory: Option<Inventory>,
+}
+
+/// Which committed ops a replica can still supply (protocol section 9).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Inventory {
+    /// The last op that it has executed or checkpointed.
+    pub executed: Op,
+    /// That op's header, unless the log has skipped ahead for a state transfer.
+    pub header: Option<Rc<Header>>,
+    /// The later ops up to its commit point for which it holds a body.
+    pub bodies: Vec<Op>,
 }
 
 /// The log of a view that has started.

@@ -119,6 +119,7 @@ fn every_message_reads_well() {
         uncertain: false,
         trusted: true,
         rebuilding: false,
+        inventory: None,
         checkpoint: Op(0),
         lives: Default::default(),
     });

@@ -237,6 +237,7 @@ fn elsewhere() -> Vec<Ignored> {
         uncertain: false,
         trusted: true,
         rebuilding: false,
+        inventory: None,
         checkpoint: Op(0),
         lives: Default::default(),
     });
@@ -416,6 +417,7 @@ fn merge_of_damaged_logs() -> Cluster {
         uncertain: false,
         trusted: true,
         rebuilding: false,
+        inventory: None,
         checkpoint: Op(0),
         lives: Default::default(),
     });

@@ -327,6 +327,7 @@ fn vote_of(past: Past, log: &[Rc<Header>]) -> DoViewChange {
         uncertain: false,
         trusted: !past.has_restarted,
         rebuilding: false,
+        inventory: None,
         checkpoint: Op(0),
     }
 }

@@ -4,6 +4,7 @@
 pub mod dvc_merge;
 pub(super) mod forfeit;
 pub(super) mod lagging_primary;
+mod lost_commits;
 pub(super) mod start_view;
 
 use std::rc::Rc;
@@ -299,6 +300,7 @@ impl Replica {
             rebuilding: self.is_rebuilding(),
             checkpoint: self.servable_checkpoint(),
             lives: self.durable.lives,
+            inventory: self.acks_from_memory().then(|| self.inventory()),
         }
     }
 
@@ -470,6 +472,9 @@ impl Replica {
         if is_new_log && may_forget {
             // Where a quorum's memory was lost, what was known committed may be gone with it.
             self.commit_max = self.commit_max.min(head);
+        }
+        if is_new_log && self.acks_from_memory() {
+            self.forget_lost_commits(suffix, head);
         }
         if is_new_log && head < self.commit_max {
             return self.break_rule(

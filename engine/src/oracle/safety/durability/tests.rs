@@ -188,6 +188,7 @@ fn start_at_risk(world: &mut World, forgetful: &[u8]) {
             uncertain: false,
             trusted: !forgetful.contains(&replica),
             rebuilding: false,
+            inventory: None,
             checkpoint: Op(0),
             lives: Default::default(),
         };

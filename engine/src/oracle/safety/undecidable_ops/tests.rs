@@ -28,6 +28,7 @@ fn vote(log_view: u32, votes: &[Vote], forked: bool) -> Rc<DoViewChange> {
         uncertain: false,
         trusted: true,
         rebuilding: false,
+        inventory: None,
         checkpoint: Op(0),
         lives: Default::default(),
     })

@@ -447,6 +447,7 @@ impl Model {
                 uncertain: false,
                 trusted: !log.untrusted,
                 rebuilding: log.rebuilding,
+                inventory: None,
                 checkpoint: Op(0),
                 lives: Default::default(),
             })

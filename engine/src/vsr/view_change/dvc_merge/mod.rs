@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use super::lost_commits::{missed_rollback, rollback_point};
 use crate::ids::{Checksum, Op, View};
 use crate::vsr::entry::Header;
 use crate::vsr::events::reason::MergeOutcome;
@@ -70,7 +71,11 @@ pub fn merge(
             need: quorums.view_change,
         }));
     }
-    let ballot = Ballot::of(senders, mutations);
+    let mut ballot = Ballot::of(senders, mutations);
+    if is_at_risk && let Some(header) = rollback_point(senders, ballot.commit_max) {
+        ballot.commit_max = header.op;
+        ballot.rolled_back_to = Some(header);
+    }
     let committed = ballot.commit_max;
     if committed.0 > 0 && ballot.any_header(committed).is_none() {
         // Somebody heard that it is committed, and whoever has it is not here.
@@ -168,6 +173,8 @@ struct Ballot<'a> {
     senders: &'a [&'a DoViewChange],
     log_view: View,
     commit_max: Op,
+    /// The header at `commit_max`, if that was lowered because later ops are lost.
+    rolled_back_to: Option<Rc<Header>>,
     head_max: Op,
     mutations: Mutations,
 }
@@ -190,9 +197,11 @@ impl<'a> Ballot<'a> {
             log_view,
             commit_max: senders
                 .iter()
+                .filter(|dvc| !missed_rollback(dvc, senders, log_view))
                 .map(|dvc| dvc.commit_max)
                 .max()
                 .unwrap_or_default(),
+            rolled_back_to: None,
             head_max: canonical.map(|dvc| dvc.head).max().unwrap_or_default(),
             mutations,
         }
@@ -323,6 +332,9 @@ impl<'a> Ballot<'a> {
 
     /// The header at the commit point, by whoever knows it: committed, it is the same everywhere.
     fn any_header(&self, op: Op) -> Option<Rc<Header>> {
+        if self.rolled_back_to.is_some() {
+            return self.rolled_back_to.clone();
+        }
         self.canonical()
             .chain(self.senders.iter().copied())
             .filter(|dvc| dvc.log_view == self.log_view || dvc.commit_max >= op)
@@ -341,7 +353,7 @@ fn last_prepared_in(dvc: &DoViewChange) -> View {
 }
 
 /// The entry of an op, which ascend without gaps from the first.
-fn entry(dvc: &DoViewChange, op: Op) -> Option<&DvcEntry> {
+pub(super) fn entry(dvc: &DoViewChange, op: Op) -> Option<&DvcEntry> {
     let first = dvc.entries.first()?.op;
     let index = op.0.checked_sub(first.0)?;
     dvc.entries.get(usize::try_from(index).ok()?)

@@ -137,6 +137,7 @@ impl Universe {
             uncertain: voter.uncertain,
             trusted: true,
             rebuilding: false,
+            inventory: None,
             checkpoint: Op(0),
             lives: Default::default(),
         }

@@ -46,6 +46,7 @@ fn holds(log_view: u32, commit_max: u64, entries: &[Rc<Header>]) -> Rc<DoViewCha
         uncertain: false,
         trusted: true,
         rebuilding: false,
+        inventory: None,
         checkpoint: Op(0),
         lives: Default::default(),
     })
@@ -56,7 +57,11 @@ fn with_entry(dvc: &DoViewChange, op: u64, change: impl Fn(&mut DvcEntry)) -> Rc
     let mut entries = dvc.entries.clone();
     let listed = entries.iter_mut().find(|entry| entry.op == Op(op));
     change(listed.expect("lists the op"));
-    Rc::new(DoViewChange { entries, ..*dvc })
+    Rc::new(DoViewChange {
+        entries,
+        inventory: None,
+        ..*dvc
+    })
 }
 
 /// The same with another vote at one op.
@@ -78,6 +83,7 @@ fn uncertain(dvc: &DoViewChange) -> Rc<DoViewChange> {
         uncertain: true,
         trusted: true,
         rebuilding: false,
+        inventory: None,
         ..*dvc
     })
 }
@@ -107,6 +113,7 @@ fn an_op_known_committed_that_nobody_here_has_is_waited_for() {
     let heard = DoViewChange {
         commit_max: Op(3),
         entries: Vec::new(),
+        inventory: None,
         ..*holds(0, 2, &log)
     };
     let mut votes = vec![Rc::new(heard), holds(0, 1, &log)];
@@ -210,6 +217,7 @@ fn damage_and_silence_are_no_nacks() {
     assert_eq!(outcome(&[without.clone(), damaged], 3), waits);
     let silent = Rc::new(DoViewChange {
         entries: without.entries.clone(),
+        inventory: None,
         ..*holds(0, 1, &log)
     });
     assert_eq!(outcome(&[without, silent], 3), waits);
