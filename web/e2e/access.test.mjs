@@ -44,7 +44,7 @@ test("axe finds nothing serious on the wide page", async () => {
   await isClean(person, "the past, and the share dialog");
   await person.page.keyboard.press("Escape");
   await person.button("Help").click();
-  await isClean(person, "the list of keys", { part: "vsr-keys-dialog" });
+  await isClean(person, "the list of keys", { part: "vsr-dialog-host" });
   await person.open("v=1&colour=red");
   await person.page.getByRole("alert").waitFor();
   await isClean(person, "a broken link", { part: "vsr-banners" });
@@ -65,7 +65,7 @@ test("axe finds nothing serious on the narrow page", async () => {
   await person.button("Close the panel").click();
   await person.button("Share").click();
   await person.page.getByRole("dialog").waitFor();
-  await isClean(person, "the share dialog", { part: "vsr-share-dialog" });
+  await isClean(person, "the share dialog", { part: "vsr-dialog-host" });
   await person.close();
 });
 
@@ -84,7 +84,7 @@ for (const viewport of [
     }
     await person.button("Share").click();
     await person.page.getByRole("dialog").waitFor();
-    await isClean(person, "the share dialog", { part: "vsr-share-dialog", rules: COLOURS });
+    await isClean(person, "the share dialog", { part: "vsr-dialog-host", rules: COLOURS });
     await person.open("v=1&colour=red");
     await person.page.getByRole("alert").waitFor();
     await isClean(person, "a broken link", { part: "vsr-banners", rules: COLOURS });
