@@ -168,7 +168,7 @@ test("without wasm the page says what is missing", async () => {
   await person.page.addInitScript(() => Reflect.deleteProperty(window, "WebAssembly"));
   await person.page.goto(site.url);
   const alert = person.page.getByRole("alert");
-  await alert.getByText("The engine cannot start.").waitFor();
+  await alert.getByText("The playground cannot start.").waitFor();
   assert.match(await alert.innerText(), /WebAssembly/);
   await person.close();
 });

@@ -59,7 +59,7 @@ export class Page extends Panel {
   render() {
     const { app } = this;
     const { phase, isDrawerOpen, caption, editor } = this.state;
-    if (phase === "failed") return html`<section class="document" role="alert"><h2>The engine cannot start.</h2><p>${this.state.failure}</p><button class="link" @click=${() => location.reload()}>Reload</button></section>`;
+    if (phase === "failed") return html`<section class="document" role="alert"><h2>The playground cannot start.</h2><p>${this.state.failure}</p><button class="link" @click=${() => location.reload()}>Reload</button></section>`;
     if (phase !== "ready") return nothing;
     return html`
       <vsr-header .app=${app}></vsr-header>
