@@ -180,3 +180,8 @@ fn an_execution_is_not_judged_by_the_checkpoint_of_a_later_incarnation() {
 fn retries_of_deleted_groups_do_not_starve_metadata_repair() {
     converged("v=1&seed=4000622&faults=swarm-3", 10_000);
 }
+
+#[test]
+fn state_transfer_backoff_does_not_outlast_a_stalled_view() {
+    converged("v=1&seed=7001500&faults=swarm-3", 10_000);
+}

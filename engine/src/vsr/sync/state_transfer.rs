@@ -274,8 +274,10 @@ impl Replica {
     fn start_retry(&mut self, backoff: u32) {
         let wait = self.knobs.repair_retry_ticks;
         let jitter = self.draw_jitter(wait);
-        self.timers
-            .start(Timer::StateRetry, wait * backoff + jitter);
+        // A view change restarts this timer, so it must expire well before a stalled primary steps down.
+        let limit = wait.max(self.knobs.abdicate_ticks / 4);
+        let ticks = limit.min(wait * backoff) + jitter;
+        self.timers.start(Timer::StateRetry, ticks);
     }
 
     fn ask_for_state(&mut self, wanted: Op, ctx: &mut Context<'_>) {
