@@ -2,8 +2,12 @@
 //! on. Must never know the document, and holds no JavaScript value between calls. `worker` is for instances beside
 //! it, which are never taken back in time.
 
+mod compat;
 mod judge;
 mod worker;
+
+#[doc(hidden)]
+pub use compat::{built_in_stories, read_story};
 
 use engine::command::{read_pasted, replay_command};
 use engine::frame::{disk, frame, packets};
