@@ -10,6 +10,7 @@ import { GLOSSARY } from "../../pure/glossary.js";
 import { dist } from "../../tools/server.mjs";
 import { isClean } from "../axe.mjs";
 import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
 
 let site, root, base;
 before(async () => {
@@ -47,9 +48,10 @@ test("every docs page is in the manual, and no link is dead", async () => {
 });
 
 test("navigation and search work by touch", async () => {
-  const { page, close } = await site.open({ viewport: { width: 390, height: 844 }, hasTouch: true });
+  const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
+  const { page, close } = person;
   await page.goto(`${base}docs/`);
-  await isClean({ page }, "the manual");
+  await isClean(person, "the manual");
   await page.getByText("Contents", { exact: true }).first().tap();
   await page.getByRole("navigation").getByRole("link", { name: "Glossary" }).tap();
   await page.waitForURL(/glossary/);
