@@ -156,7 +156,7 @@ impl Simulation {
         self.gates.lacking(&self.run, &record, is_settled)
     }
 
-    /// A story that the end phase cut short shows nothing of what it is for.
+    /// A story that the quiesce phase cut short has not shown its point.
     fn judge_vacuity(&self) -> Verdict {
         let (done, actions) = (self.simulator.story_done(), self.run.story.actions());
         if let Some(next) = actions.get(done)

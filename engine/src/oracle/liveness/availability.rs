@@ -13,7 +13,8 @@
 //! - With random packet loss or link overflow, the deadline is longer and views are not counted. Nor are they
 //!   counted when repair and probe timeouts far exceed the view-change timeout.
 //! - A wiped replica is outside the core until it is rebuilt.
-//! - A core whose disks cannot decide on a log is expected to stall. I17's proof is tried before reporting.
+//! - A core whose disks cannot decide on a log is expected to stall. I17's proof is tried during the wait,
+//!   and the deadline runs from the end of the stall.
 //! - Replicas that lost ops acked from memory need to hear from all replicas, so they form no core alone.
 //! - A short pipeline can starve one client, so a reply to any client counts.
 
@@ -28,6 +29,9 @@ use crate::vsr::io::Status;
 
 /// Waits of a view change in which views are counted.
 const VIEW_WINDOW: u64 = 10;
+
+/// View-change timeouts between two tries of the costly proof of a stall. Shorter than any deadline.
+const PROOF_INTERVAL: u64 = 4;
 
 /// One client.
 #[derive(Clone, Copy, Debug, Default)]
@@ -53,6 +57,10 @@ pub(in crate::oracle) struct Availability {
     view_change: u8,
     clients: [Waiting; CLIENTS_MAX as usize],
     last_reply: Tick,
+    /// When the proof of a stall was last tried, and whether it held.
+    last_proof: (Tick, bool),
+    /// When the last proven stall was found to be over.
+    stall_end: Tick,
     core: Replicas,
     core_since: Tick,
     pace: Option<Pace>,
@@ -72,6 +80,8 @@ impl Availability {
             view_change: roster.quorums.view_change,
             clients: [Waiting::default(); CLIENTS_MAX as usize],
             last_reply: Tick(0),
+            last_proof: (Tick(0), false),
+            stall_end: Tick(0),
             core: Replicas::NONE,
             core_since: Tick(0),
             pace: None,
@@ -201,6 +211,17 @@ impl Availability {
         report.compared(Property::Availability);
         let since = since.max(self.core_since).max(self.last_reply);
         let allowed = patience(&pace, self.replica_count, self.core, members);
+        let (tried, was_stalled) = self.last_proof;
+        if view.tick.0 - since.max(tried).0
+            > PROOF_INTERVAL * u64::from(pace.view_change_wait_ticks)
+        {
+            let is_stalled = self.is_excused(view, report);
+            self.last_proof = (view.tick, is_stalled);
+            if is_stalled || was_stalled && tried >= since {
+                self.stall_end = view.tick;
+            }
+        }
+        let since = since.max(self.stall_end);
         if view.tick.0 - since.0 > allowed && !self.told_slow {
             self.told_slow = true;
             self.verdict(client, since, view, report);

@@ -16,14 +16,14 @@ use crate::vsr::quorum::Quorums;
 /// For how long a view is new: a few packets and writes, one after the other.
 const VIEW_NEW_TICKS: u64 = 20;
 
-/// What is still to be done in the tick under way.
+/// Actions still to run in the current tick.
 #[derive(Debug, Default)]
 pub struct Agenda {
     injections: VecDeque<Injection>,
     has_rolled: bool,
 }
 
-/// What the dice do in a tick.
+/// The random faults of one tick.
 #[derive(Clone, Copy, Debug)]
 enum Injection {
     Network(NetworkFault),
@@ -31,7 +31,7 @@ enum Injection {
     Action(Action),
 }
 
-/// The faults that the dice may inject, by tick.
+/// The random faults that may be injected, by tick.
 pub type FaultMask = VecMap<Tick, Vec<Action>>;
 
 impl Agenda {
@@ -67,7 +67,7 @@ impl Simulator {
         false
     }
 
-    /// Rolls once for this tick; whether the dice have anything left to do.
+    /// Draws once per tick. Returns whether any random fault is still to be injected.
     pub(in crate::sim) fn roll(&mut self) -> bool {
         if !self.agenda.has_rolled && !self.hands.do_dice_rest {
             self.agenda.has_rolled = true;
@@ -123,7 +123,7 @@ impl Simulator {
             .collect()
     }
 
-    /// From here on the dice inject none but these faults.
+    /// Restricts random fault injection to these faults.
     pub fn mask_faults(&mut self, kept: &[TimedAct]) {
         let mut mask = FaultMask::new();
         for act in kept {

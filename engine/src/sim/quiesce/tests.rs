@@ -185,3 +185,12 @@ fn retries_of_deleted_groups_do_not_starve_metadata_repair() {
 fn state_transfer_backoff_does_not_outlast_a_stalled_view() {
     converged("v=1&seed=7001500&faults=swarm-3", 10_000);
 }
+
+#[test]
+fn a_proven_stall_does_not_count_towards_the_availability_deadline() {
+    let session = converged("v=1&seed=8006565&faults=swarm-3", 10_000);
+    assert_eq!(
+        session.totals().stalls_recovered.named(),
+        [("missing-body", 1)]
+    );
+}

@@ -7,7 +7,7 @@ use crate::digest::checksum_bytes;
 use crate::trace::{Act, EventKind};
 use crate::vsr::events::note::Note;
 
-/// Room for the text of an act. Few take more, and dice act a great deal.
+/// Room for the text of an act. Few take more, and random faults are frequent.
 const ACT_BYTES: usize = 64;
 
 impl Record {

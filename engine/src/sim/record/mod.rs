@@ -32,9 +32,9 @@ pub struct Record {
     pub(super) counted: Totals,
     /// Messages delivered, by type.
     pub delivered: [u64; MessageKind::ALL.len()],
-    /// Crashes that dice made, and no script.
+    /// Random crashes, excluding scripted ones.
     pub dice_crashes: u64,
-    /// Restarts that dice made.
+    /// Random restarts.
     pub dice_restarts: u64,
     /// When somebody last entered, started or adopted a view.
     pub view_moved: Option<Tick>,

@@ -12,7 +12,7 @@ impl Simulator {
         self.apply_values();
     }
 
-    /// Nothing else ends what dice began that somebody has turned off.
+    /// Ends the random faults whose injection was turned off, since nothing else would.
     pub(super) fn end_holds_without_dice(&mut self) {
         let network = &self.run.faults.network;
         if network.hold_per_million == 0 && network.hold_all_per_million == 0 {
