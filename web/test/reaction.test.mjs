@@ -10,7 +10,7 @@ import { clusterOf, idleStill } from "../pure/share/still.js";
 import { packetsOf } from "../sim/packets.js";
 import { Player } from "../state/player.js";
 import { Store } from "../state/store.js";
-import { engine, QUICK } from "./person.mjs";
+import { engine, QUICK } from "../e2e/person.mjs";
 
 /** @typedef {import("../pure/types.js").Playground} Run */
 
