@@ -401,7 +401,7 @@ impl Log {
         self.held_through = floor;
         self.advance_held();
         let oldest = self.head().next().0.saturating_sub(u64::from(slots));
-        self.ring.drain(..Op(oldest));
+        self.ring.drain(..Op(oldest).min(floor.next()));
     }
 
     /// Lets the log begin above an op of which nothing is known, since what a view announced lies
@@ -466,7 +466,8 @@ impl Log {
     /// it may never have got there, and its slot may have been used again since.
     #[must_use]
     pub fn on_disk(&self, op: Op) -> Option<Checksum> {
-        if op <= self.floor {
+        // Entries that `skip_to` passed over are still on disk when a snapshot lowers the floor again.
+        if self.prepare(op).is_none() {
             return self.ring.get(&op).copied();
         }
         self.identity(op).filter(|_| self.is_synced(op))

@@ -355,3 +355,14 @@ fn an_entry_in_one_ring_alone_is_written_again_once_and_only_when_it_is_proven()
     assert!(log.mark_synced(Op(2), entries[1].header.checksum));
     assert!(!log.is_damaged(Op(2)));
 }
+
+#[test]
+fn skipped_entries_are_served_after_a_snapshot_lowers_the_floor() {
+    let entries = chain(0, 12);
+    let mut log = log_of(&entries[..6]);
+    log.skip_to(Op(10));
+    log.install(&headers(&entries[10..]), Op(12));
+    log.rebase(Rc::clone(&entries[3].header), 6);
+    assert_eq!(log.on_disk(Op(5)), Some(entries[4].header.checksum));
+    assert_eq!(log.on_disk(Op(7)), None);
+}
