@@ -176,7 +176,8 @@ impl Group {
                 self.honest_acks.acked(replica, *op, *checksum);
                 self.durability.held(replica, *op, *checksum);
             }
-            Note::State(StateNote::TransferChunk { .. }) => {
+            Note::State(StateNote::TransferChunk { have, .. }) => {
+                self.availability.transferred(replica, *have, report.tick);
                 self.repair_progress.transferred(replica);
             }
             Note::State(StateNote::TransferPinned { .. }) => self.repair_progress.began(replica),

@@ -15,13 +15,15 @@
 //! - A wiped replica is outside the core until it is rebuilt.
 //! - A core whose disks cannot decide on a log is expected to stall. I17's proof is tried during the wait,
 //!   and the deadline runs from the end of the stall.
+//! - No op can commit while a replication quorum waits for state transfer. The deadline and the view count
+//!   restart whenever such a replica has more chunks than before, so a transfer that starts over gains no time.
 //! - Replicas that lost ops acked from memory need to hear from all replicas, so they form no core alone.
 //! - A short pipeline can starve one client, so a reply to any client counts.
 
 use std::collections::VecDeque;
 
 use super::active_faults::{LOOK_EVERY, Lookout, Pace, Sky, Weather};
-use crate::ids::{CLIENTS_MAX, ClientId, Process, ReplicaId, Tick, View};
+use crate::ids::{CLIENTS_MAX, ClientId, Process, REPLICAS_MAX, ReplicaId, Tick, View};
 use crate::oracle::property::Property;
 use crate::oracle::view::{ClusterView, MemberView, Roster};
 use crate::oracle::violation::{Replicas, Report, seconds};
@@ -55,11 +57,14 @@ struct Crowd {
 pub(in crate::oracle) struct Availability {
     replica_count: u8,
     view_change: u8,
+    replication: u8,
+    /// While commits depend on state transfer, the most chunks that each replica has had.
+    chunks: Option<[u32; REPLICAS_MAX as usize]>,
     clients: [Waiting; CLIENTS_MAX as usize],
     last_reply: Tick,
     /// When the proof of a stall was last tried, and whether it held.
     last_proof: (Tick, bool),
-    /// When the last proven stall was found to be over.
+    /// When the last expected stall was found to be over.
     stall_end: Tick,
     core: Replicas,
     core_since: Tick,
@@ -78,6 +83,8 @@ impl Availability {
         Self {
             replica_count: roster.replica_count,
             view_change: roster.quorums.view_change,
+            replication: roster.quorums.replication,
+            chunks: None,
             clients: [Waiting::default(); CLIENTS_MAX as usize],
             last_reply: Tick(0),
             last_proof: (Tick(0), false),
@@ -107,6 +114,19 @@ impl Availability {
         }
         self.last_reply = tick;
         self.told_slow = false;
+    }
+
+    /// A replica received a snapshot chunk, and now has `have` of them.
+    pub(in crate::oracle) fn transferred(&mut self, replica: ReplicaId, have: u32, tick: Tick) {
+        let Some(chunks) = self.chunks.as_mut().filter(|_| self.core.contains(replica)) else {
+            return;
+        };
+        let most = &mut chunks[usize::from(replica.0)];
+        if have > *most {
+            *most = have;
+            self.stall_end = tick;
+            self.entered.clear();
+        }
     }
 
     /// A replica entered a view.
@@ -201,6 +221,10 @@ impl Availability {
             self.told_views = false;
             self.crowd = None;
         }
+        let can_ack = |member: &&MemberView| core.contains(member.replica) && !member.needs_state;
+        let awaits_transfer = !core.is_empty()
+            && members.iter().filter(can_ack).count() < usize::from(self.replication);
+        self.chunks = awaits_transfer.then(|| self.chunks.unwrap_or_default());
         self.judge_crowd(view, report);
         let Some((client, since)) = self.longest_wait(members, view) else {
             return;

@@ -194,3 +194,13 @@ fn a_proven_stall_does_not_count_towards_the_availability_deadline() {
         [("missing-body", 1)]
     );
 }
+
+#[test]
+fn a_quorum_may_take_several_views_to_fetch_a_snapshot() {
+    converged("v=1&seed=9204455&faults=swarm-3", 10_000);
+}
+
+#[test]
+fn the_last_reachable_copy_of_an_op_is_served_after_state_transfer() {
+    converged("v=1&seed=9207145&faults=swarm-3", 10_000);
+}

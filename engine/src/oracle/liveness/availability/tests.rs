@@ -6,6 +6,7 @@ use crate::oracle::liveness::active_faults::LOOK_EVERY_CALM;
 use crate::oracle::testing::{GROUP, World, chain};
 use crate::trace::EventKind;
 use crate::vsr::events::note::{EnterCause, Note};
+use crate::vsr::events::state_note::StateNote;
 use crate::vsr::timeout::Timer;
 
 fn ask(world: &mut World) {
@@ -263,4 +264,31 @@ fn views_are_not_counted_where_packets_are_lost_nor_from_before_it_was_calm() {
         wait(&mut world, 1_000);
     }
     assert_eq!(world.found(Property::Availability), 0);
+}
+
+#[test]
+fn only_progress_of_a_transfer_that_commits_depend_on_extends_the_limits() {
+    let violations = |fetching: &[usize], starts_over_at: u32| {
+        let mut world = World::new(3);
+        for &replica in fetching {
+            world.members[replica].needs_state = true;
+        }
+        ask(&mut world);
+        for step in 0..40 {
+            wait(&mut world, 500);
+            enter(&mut world, step + 1);
+            let index = step % starts_over_at;
+            let chunk = StateNote::TransferChunk {
+                op: Op(60),
+                index,
+                have: index + 1,
+                of: 50,
+            };
+            world.note(1, Note::State(chunk));
+        }
+        world.found(Property::Availability)
+    };
+    assert_eq!(violations(&[1, 2], 50), 0);
+    assert_eq!(violations(&[1], 50), 2);
+    assert_eq!(violations(&[1, 2], 3), 2);
 }
