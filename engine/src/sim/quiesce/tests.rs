@@ -204,3 +204,8 @@ fn a_quorum_may_take_several_views_to_fetch_a_snapshot() {
 fn the_last_reachable_copy_of_an_op_is_served_after_state_transfer() {
     converged("v=1&seed=9207145&faults=swarm-3", 10_000);
 }
+
+#[test]
+fn a_new_state_transfer_does_not_wait_for_the_source_of_an_abandoned_one() {
+    converged("v=1&seed=10001397&faults=swarm-3", 10_000);
+}

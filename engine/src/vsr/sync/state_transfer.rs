@@ -255,7 +255,8 @@ impl Replica {
         }
         let lowest = self.lowest_useful();
         let is_too_old = |pinned: &Pinned| pinned.target.op() < lowest;
-        if self.transfer.pinned.as_ref().is_some_and(is_too_old) {
+        // A source may be left over from an abandoned transfer.
+        if self.transfer.pinned.as_ref().is_none_or(is_too_old) {
             self.transfer.source = None;
         }
         match self.transfer.source {
