@@ -22,6 +22,8 @@ test("title, image and progress show, and the engine downloads once, before the 
   const bundle = new Promise((resolve) => void page.route("**/app.js*", resolve));
   await page.goto(site.url, { waitUntil: "commit" });
   await page.getByRole("heading", { name: "VSR Playground" }).waitFor();
+  // Nothing is painted until the stylesheet has hidden the other theme's image.
+  await page.locator("#loading img.dark").waitFor({ state: "hidden" });
   await page.getByRole("img", { name: /cluster/ }).evaluate((image) => /** @type {HTMLImageElement} */ (image).decode());
   await page.locator('progress[value="1"]').waitFor();
   await (await bundle).continue();

@@ -14,6 +14,8 @@ before(async () => {
 });
 after(() => site?.close());
 
+const stories = await builtInStories(dist);
+
 /** @param {Person} person */
 const cardOf = (person) => person.page.getByRole("article", { name: "Story" });
 
@@ -87,8 +89,8 @@ test("at its end a visitor writes, and follows the write to its reply", async ()
   await isAt(person, "The write is acknowledged.");
   await cardOf(person).getByText("C0 has the reply").waitFor();
   await cardOf(person).getByRole("button", { name: /^Next story/ }).click();
-  await isAt(person, await cardOf(person).getByRole("heading").innerText());
-  assert.match((await person.place()).link, /story=/);
+  await person.page.waitForFunction(() => /story=(?!opening)/.test(document.querySelector("vsr-app").link));
+  await cardOf(person).getByRole("heading").filter({ hasNotText: "The write is acknowledged." }).waitFor();
   await person.close();
 });
 
@@ -150,7 +152,7 @@ test("after a reload, and for a friend, the page is the one that was left", asyn
  * @returns {Promise<boolean>} whether a card stood
  */
 async function isTrue(person, glue, name) {
-  const told = (await builtInStories(dist)).find((story) => story.name === name);
+  const told = stories.find((story) => story.name === name);
   assert.ok(told);
   const [title] = await cardOf(person).getByRole("heading").allInnerTexts();
   const card = told.cards.find((/** @type {any} */ each) => each.title === title);
