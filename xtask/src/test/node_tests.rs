@@ -18,7 +18,7 @@ use std::time::Instant;
 const TIMEOUT_MS: u32 = 1_200_000;
 
 /// Files that take much longer than their size suggests.
-const SLOW: [&str; 8] = [
+const SLOW: [&str; 9] = [
     "access.test.mjs",
     "access-states.test.mjs",
     "embed/layout.test.mjs",
@@ -26,6 +26,7 @@ const SLOW: [&str; 8] = [
     "random-input.test.mjs",
     "share/pictures.test.mjs",
     "site/trunk.test.mjs",
+    "story/opening.test.mjs",
     "tools.test.mjs",
 ];
 
