@@ -33,7 +33,8 @@ const CASES: &[(&str, &str, &[u32])] = &[
         "v=1&seed={}&replicas=7&clients=8&faults=heavy&load=1&slots=1048576&at=50000",
         &[211],
     ),
-    ("idle", "v=1&seed={}&load=0&at=100000", &[211]),
+    // Idle ticks are so cheap that a shorter run would mostly time process start-up.
+    ("idle", "v=1&seed={}&load=0&at=1000000", &[211, 212]),
     (
         "swarm",
         "v=1&seed={}&faults=swarm&at=10000",
