@@ -209,3 +209,8 @@ fn the_last_reachable_copy_of_an_op_is_served_after_state_transfer() {
 fn a_new_state_transfer_does_not_wait_for_the_source_of_an_abandoned_one() {
     converged("v=1&seed=10001397&faults=swarm-3", 10_000);
 }
+
+#[test]
+fn a_delayed_start_view_causes_no_ack_of_a_truncated_entry() {
+    converged("v=1&seed=10606135&faults=swarm-3", 2_200);
+}

@@ -189,7 +189,10 @@ impl Replica {
     fn go_on_with_own_log(&mut self, start: &StartView, ctx: &mut Context<'_>) {
         self.commit_max = self.commit_max.max(start.commit_max);
         for header in self.log.headers_from(start.head().next()) {
-            self.phase.acks_owed.add(&header);
+            // Every op after a StartView was prepared in its view. Repair has yet to replace any other entry.
+            if header.view == self.view {
+                self.phase.acks_owed.add(&header);
+            }
         }
         self.prove(ctx);
     }
