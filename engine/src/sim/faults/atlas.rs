@@ -99,11 +99,14 @@ impl Simulator {
         is_replicated && self.replica_ids().filter(|&it| has_copy(it)).eq([replica])
     }
 
-    /// The ops that were written to a replica's header ring, including corrupt ones.
+    /// The ops that were written to a replica's WAL, including corrupt ones and those whose header is still in flight.
     fn written_ops(&self, (replica, group): Member) -> impl Iterator<Item = Op> {
         let disk = self.world.disk(replica);
-        let slots = disk.scan(journal::zone(group, Zone::Headers)).into_iter();
-        slots.filter_map(move |(address, _)| disk.pristine(address)?.op())
+        let mut slots = disk.addresses(journal::zone(group, Zone::Headers));
+        slots.extend(disk.addresses(journal::zone(group, Zone::Prepares)));
+        slots
+            .into_iter()
+            .filter_map(move |address| disk.pristine(address)?.op())
     }
 
     /// Without its header, an old prepare in this place would pass for all that was ever written.

@@ -214,3 +214,8 @@ fn a_new_state_transfer_does_not_wait_for_the_source_of_an_abandoned_one() {
 fn a_delayed_start_view_causes_no_ack_of_a_truncated_entry() {
     converged("v=1&seed=10606135&faults=swarm-3", 2_200);
 }
+
+#[test]
+fn the_atlas_counts_a_corrupt_prepare_before_its_header_is_written() {
+    converged("v=1&seed=10802162&faults=swarm-3", 10_000);
+}
