@@ -295,12 +295,11 @@ test("from every checkpoint, going on and acting gives what a fresh replay gives
   const width = (await person.timeline.boundingBox())?.width ?? 0;
   assert.ok(width > 0);
   const ticksPerPixel = end.tick / width;
-  let compared = 0;
-  for (const [index, checkpoint] of all.entries()) {
-    const next = all[index + 1] ?? end.tick;
-    // Of many, some: each costs replays from the start. A press is a pixel or so off: its middle must be farther from both.
-    if (next - checkpoint < 5 * ticksPerPixel || (all.length > 8 && index % Math.ceil(all.length / 8) !== 0)) continue;
-    compared += 1;
+  // A click can be a pixel off, so it needs a wide gap. Gaps are narrower on a slow machine.
+  const gaps = all.map((checkpoint, index) => [checkpoint, all[index + 1] ?? end.tick]).filter(([from, to]) => to - from >= 5 * ticksPerPixel);
+  assert.ok(gaps.length >= 3, `${gaps.length} wide gaps between the checkpoints at ${all}`);
+  // Each one costs three replays from the start.
+  for (const [checkpoint, next] of gaps.filter((_, index) => index % Math.ceil(gaps.length / 8) === 0)) {
     await scrub(person, (checkpoint + (next - checkpoint) * 0.5) / end.tick);
     const { tick } = await isAsReplayed(person);
     assert.ok(tick >= checkpoint && tick < next, `tick ${tick} is between ${checkpoint} and ${next}`);
@@ -313,7 +312,6 @@ test("from every checkpoint, going on and acting gives what a fresh replay gives
     await person.at(end.tick);
     assert.equal((await isAsReplayed(person)).hash, end.hash);
   }
-  assert.ok(compared >= 3, `${compared} of the checkpoints at ${all}`);
   await person.close();
 });
 
