@@ -71,8 +71,8 @@ pub struct Log {
     /// Ops whose entry stands in the prepare ring beside the header of another one. Neither is written
     /// over before a view's log has named the right one.
     disputed: VecSet<Op>,
-    /// Entries at or below the floor whose slots may not have been used again, in the rings or on
-    /// their way there: others may still ask for them.
+    /// Entries that have left memory but may still be in the WAL, where peers can request them. They are
+    /// at or below the floor, unless it was lowered after `skip_to`.
     ring: VecMap<Op, Checksum>,
 }
 
@@ -456,7 +456,7 @@ impl Log {
         }
     }
 
-    /// How many entries below the floor are remembered.
+    /// How many entries are tracked that have left memory but may still be in the WAL.
     #[must_use]
     pub fn remembered(&self) -> usize {
         self.ring.len()

@@ -91,7 +91,7 @@ fn run_all(steps: &[&'static Step], project: &Project, started: Instant) -> Vec<
             )))
         } else if step.name == SETUP.name {
             setup::prepare(project, needs).map(|_| Tally::default())
-        } else if step.runs_last || steps.len() == 1 {
+        } else if step.runs_alone || steps.len() == 1 {
             println!("\n== {}", step.name);
             run_here(step, project)
         } else {
@@ -102,7 +102,7 @@ fn run_all(steps: &[&'static Step], project: &Project, started: Instant) -> Vec<
     schedule::run(
         &jobs,
         (schedule::cores() + 1).min(4),
-        |(step, _), (other, _)| step.waits_for(other),
+        |(step, _), (other, _)| step.runs_alone || step.depends_on(other),
         |(step, result)| {
             let start = started.elapsed();
             let tally = *result.get_or_init(|| counted(run_step(step)));

@@ -29,8 +29,8 @@ pub(crate) struct Step {
     pub(crate) needs: Needs,
     /// The steps whose output it uses.
     inputs: &'static [&'static str],
-    /// Whether it starts after the other steps, and prints its output as it runs.
-    pub(crate) runs_last: bool,
+    /// Whether it waits for all earlier steps, so that it has the machine to itself.
+    pub(crate) runs_alone: bool,
     pub(crate) run: fn(&Project, &Ready) -> Outcome,
 }
 
@@ -39,18 +39,13 @@ impl Step {
         self.inputs.contains(&other.name) || (other.name == SETUP.name && self.needs != NOTHING)
     }
 
-    pub(crate) fn waits_for(&self, other: &Self) -> bool {
-        // The native tests end in single-threaded builds, and share no files with the last step.
-        self.depends_on(other) || (self.runs_last && other.name != "native")
-    }
-
     const fn after(self, inputs: &'static [&'static str]) -> Self {
         Self { inputs, ..self }
     }
 
-    const fn last(self) -> Self {
+    const fn alone(self) -> Self {
         Self {
-            runs_last: true,
+            runs_alone: true,
             ..self
         }
     }
@@ -102,7 +97,7 @@ pub(crate) const STEPS: [Step; 15] = [
     step("counts", "checks", NOTHING, count_instructions).after(&["cli"]),
     step("browser", "browser tests", BROWSER_AND_TRUNK, browser)
         .after(BUILD)
-        .last(),
+        .alone(),
 ];
 
 const fn step(
@@ -116,7 +111,7 @@ const fn step(
         kind,
         needs,
         inputs: &[],
-        runs_last: false,
+        runs_alone: false,
         run,
     }
 }
