@@ -34,7 +34,6 @@ pub struct Seeds {
 
 /// A child seed that can be replaced during a run. The swarm seed cannot: it is used up before tick 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "each names a field of `Seeds`")]
 pub enum Stream {
     Network,
     Workload,

@@ -9,10 +9,6 @@ use crate::sim::client::connection::{Lane, LaneState};
 
 /// One client in the group shown.
 #[derive(Debug, Serialize)]
-#[expect(
-    missing_docs,
-    reason = "each name is the field's meaning, as on the page"
-)]
 pub struct ClientFrame {
     pub id: u8,
     pub state: LaneState,

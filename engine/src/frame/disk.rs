@@ -2,8 +2,6 @@
 //! its superblock, and which ops of a log it could not give back. Must never change anything, nor be
 //! asked by a replica.
 
-#![expect(missing_docs, reason = "fields are named as on the page")]
-
 use serde::Serialize;
 
 use crate::collections::VecSet;

@@ -9,10 +9,6 @@ use crate::vsr::io::Status;
 
 /// One group, at a glance.
 #[derive(Debug, Serialize)]
-#[expect(
-    missing_docs,
-    reason = "each name is the field's meaning, as on the page"
-)]
 pub struct GroupFrame {
     pub id: GroupId,
     pub name: String,

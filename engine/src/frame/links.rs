@@ -7,10 +7,6 @@ use crate::sim::network::link::FOR_EVER;
 
 /// One directed link.
 #[derive(Debug, Serialize)]
-#[expect(
-    missing_docs,
-    reason = "each name is the field's meaning, as on the page"
-)]
 pub struct LinkFrame {
     pub from: String,
     pub to: String,

@@ -46,10 +46,6 @@ use crate::vsr::quorum::Quorums;
 
 /// The whole picture.
 #[derive(Debug, Serialize)]
-#[expect(
-    missing_docs,
-    reason = "each name is the field's meaning, as on the page"
-)]
 pub struct Frame {
     pub tick: Tick,
     pub step: u32,
@@ -87,10 +83,6 @@ pub struct Frame {
 
 /// Where the story stands.
 #[derive(Debug, Serialize)]
-#[expect(
-    missing_docs,
-    reason = "each name is the field's meaning, as on the page"
-)]
 pub struct StoryView {
     pub name: Option<&'static str>,
     pub done: usize,
@@ -101,10 +93,6 @@ pub struct StoryView {
 
 /// Where the end phase stands.
 #[derive(Debug, Serialize)]
-#[expect(
-    missing_docs,
-    reason = "each name is the field's meaning, as on the page"
-)]
 pub struct SettleView {
     pub core: Vec<ReplicaId>,
     pub deadline: Tick,

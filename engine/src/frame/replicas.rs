@@ -1,8 +1,6 @@
 //! Replicas as a page sees them: what each says of itself, or its disk where it is down. Must never change
 //! anything.
 
-#![expect(missing_docs, reason = "fields are named as on the page")]
-
 use serde::Serialize;
 
 use super::checkpointed::checkpointed_entries;

@@ -8,10 +8,6 @@ use crate::vsr::io::Durability;
 
 /// The fault profile as it stands.
 #[derive(Debug, Serialize)]
-#[expect(
-    missing_docs,
-    reason = "each name is the field's meaning, as on the page"
-)]
 pub struct FaultsView {
     pub profile: Profile,
     #[serde(flatten)]
@@ -27,10 +23,6 @@ pub struct FaultsView {
 
 /// What clients do on their own.
 #[derive(Debug, Serialize)]
-#[expect(
-    missing_docs,
-    reason = "each name is the field's meaning, as on the page"
-)]
 pub struct WorkloadView {
     pub load_per_million: u32,
     pub retry_ticks: u32,

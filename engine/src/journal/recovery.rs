@@ -12,7 +12,6 @@ use crate::vsr::message::{Header, Prepare};
 
 /// The cases, by the letters of the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[expect(missing_docs, reason = "each is described at `case`")]
 pub enum Case {
     A,
     B,

@@ -104,7 +104,6 @@ pub struct TaskView {
 /// Something that the event log does not show.
 #[derive(Clone, Debug, Serialize)]
 #[serde(tag = "kind", rename_all = "kebab-case")]
-#[expect(missing_docs, reason = "each variant's comment covers its fields")]
 pub enum ScheduleEffect {
     /// A timer fired. With `disk`, it completed an operation on that replica's disk.
     Timer { sequence: u64, disk: Option<u16> },

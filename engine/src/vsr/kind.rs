@@ -7,10 +7,6 @@ use serde::{Deserialize, Serialize};
 /// The type of a message alone: for filters, counters, colours.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[repr(u8)]
-#[expect(
-    missing_docs,
-    reason = "each is documented at the message of the same name"
-)]
 pub enum MessageKind {
     Request = 0,
     Prepare = 1,

@@ -9,10 +9,6 @@ use crate::machine::metadata::Command as MetadataCommand;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[repr(u8)]
-#[expect(
-    missing_docs,
-    reason = "each is documented at the command of the same name"
-)]
 pub enum Action {
     SendMessages = 0,
     Poll = 1,

@@ -27,7 +27,6 @@ use crate::sim::runtime::timer::{Alarm, Clock};
 
 /// How long operations take: an exponential draw of the mean, the minimum being a floor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[expect(missing_docs, reason = "each name says the operation and the figure")]
 pub struct DiskOptions {
     pub read_min_micros: u32,
     pub read_mean_micros: u32,
