@@ -1,23 +1,26 @@
-//! The built-in stories: a text each, under a name that links carry for ever. Each ends with its
-//! expectation as a positive condition, so that a story in which nothing happened does not pass. Must
-//! never know how they are shown.
+//! The built-in stories, as Markdown. Share URLs refer to them by name, so a name never changes.
+//! Each story ends by expecting a positive condition, so that a run in which nothing happened
+//! fails.
 //!
-//! Conventions: `warm` gives each client a session and a first reply, so a client's next request
-//! after `warm.1` is its number 2. A client whose request must not wander when it retries is cut
-//! from all other replicas. No load runs beside a schedule, since one more write can hide a bug.
+//! Conventions:
+//!
+//! - `warm` gives each client a session and a first reply, so its next request after `warm.1` is
+//!   request #2.
+//! - If a client must not retry on another replica, it is partitioned from all other replicas.
+//! - No background load runs beside a scripted schedule, since one extra write can hide a bug.
 
-/// A story that comes with the build.
+/// A story that is compiled into the engine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BuiltIn {
-    /// Its name in links.
+    /// The story's id in share URLs (`story=a5`).
     pub name: &'static str,
-    /// What its author wrote.
+    /// The Markdown source.
     pub text: &'static str,
 }
 
 macro_rules! stories {
     ($($name:literal)+) => {
-        /// All built-in stories: the page's opening, then schedules by their numbers.
+        /// All built-in stories, starting with the one that the page opens by default.
         pub const BUILT_IN: &[BuiltIn] = &[$(BuiltIn {
             name: $name,
             text: include_str!(concat!("../../stories/", $name, ".md")),
@@ -121,7 +124,7 @@ mod tests {
     /// After adding a story, run with `UPDATE_EXPECT=1`. The lines of released stories must not change.
     #[test]
     #[cfg(not(target_arch = "wasm32"))]
-    fn the_script_table_matches_the_markdown() {
+    fn script_table_matches_markdown() {
         let row = |story: &BuiltIn| {
             let run = story.run();
             let script = write_story(run.story.actions());
@@ -137,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn every_story_makes_a_valid_run_that_ends_with_an_expectation() {
+    fn every_story_is_valid_and_ends_with_an_expectation() {
         for story in BUILT_IN {
             let run = story.run();
             run.validate()
@@ -148,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_names_the_story_and_nothing_that_its_setup_says() {
+    fn story_url_omits_the_settings_that_the_story_implies() {
         for story in BUILT_IN {
             let link = encode(&story.run());
             assert_eq!(link, format!("v=1&seed=211&story={}&epoch=3", story.name));
@@ -157,14 +160,14 @@ mod tests {
     }
 
     #[test]
-    fn every_story_is_told_as_its_author_meant() {
+    fn every_story_parses_cleanly_with_all_library_fields() {
         for story in BUILT_IN {
-            let told = story.telling();
-            assert_eq!(told.problems, [], "{}", story.name);
-            let words = [told.hook, told.shelf, told.sources.join("")];
-            assert!(!words.contains(&String::new()), "{}", story.name);
-            assert!(told.level.is_some(), "{} has no level", story.name);
-            assert!(!told.tags.is_empty(), "{} has no tags", story.name);
+            let parsed = story.telling();
+            assert_eq!(parsed.problems, [], "{}", story.name);
+            let required = [parsed.hook, parsed.shelf, parsed.sources.join("")];
+            assert!(!required.contains(&String::new()), "{}", story.name);
+            assert!(parsed.level.is_some(), "{} has no level", story.name);
+            assert!(!parsed.tags.is_empty(), "{} has no tags", story.name);
         }
     }
 

@@ -1,5 +1,5 @@
-//! The settings and script of each built-in story, without its text. URLs resolve `story=ID` here, so
-//! the page's engine links neither the Markdown nor its parser.
+//! The settings and script of each built-in story, without its narration. `story=ID` in a URL is
+//! resolved here, so the page's wasm engine needs neither the Markdown nor its parser.
 
 use super::problem::{Problem, shown};
 use super::suggest;

@@ -1,5 +1,6 @@
-//! What actions cost. One use of a page control costs one action even if it produces several verbs, and naming many
-//! links in one verb saves nothing.
+//! A challenge's budget, and the cost of actions. One use of a control on the page costs one action
+//! even if it produces several verbs, and listing many links in one verb does not make them
+//! cheaper.
 
 use serde::Serialize;
 
@@ -16,16 +17,15 @@ pub enum Unit {
     /// Each use of a tool.
     #[default]
     Action,
-    /// Each direction of a link that gets a fault. Other actions are free.
+    /// Each direction of each network link that gets a fault. Other actions are free.
     Link,
 }
 
-/// How much an attempt may do.
+/// The limit on the actions in one attempt at a challenge.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Budget {
     /// `None` is unlimited.
     pub max: Option<usize>,
-    /// What `max` counts.
     pub unit: Unit,
 }
 
@@ -49,7 +49,7 @@ impl Budget {
         })
     }
 
-    /// `3 links`.
+    /// Formats a count with its unit, such as `3 links`.
     #[must_use]
     pub fn label(self, count: usize) -> String {
         let unit = match self.unit {
@@ -59,11 +59,11 @@ impl Budget {
         format!("{count} {unit}{}", if count == 1 { "" } else { "s" })
     }
 
-    /// The cost of the actions of one tick.
+    /// Returns the total cost of `acts`, which are the actions of one tick.
     pub(crate) fn cost(self, acts: &[TimedAct], tools: &Tools) -> usize {
         let (mut actions, mut directions) = (0, 0);
         let (mut heals, mut joins, mut cuts) = (false, false, false);
-        // The opposite direction of a link belongs to the same action.
+        // A fault on both directions of a link costs one action.
         let mut paid = Vec::new();
         for verb in acts.iter().map(|act| act.action.verb) {
             match verb {
@@ -93,7 +93,8 @@ impl Budget {
             }
         }
         match self.unit {
-            // The partition builder removes the old partition as it applies the new one.
+            // The page replaces a network partition with a `join` and a `cut`, so that `join` is
+            // free.
             Unit::Action => actions + usize::from(heals || (joins && !cuts)),
             Unit::Link => directions,
         }

@@ -1,4 +1,4 @@
-//! The conditions of a goal: those of scripts, and three that only the judge evaluates.
+//! The conditions of a challenge's goal: any script condition, plus three that only goals can use.
 
 use crate::scenario::problem::Problem;
 use crate::scenario::script::awaited::Awaited;
@@ -8,11 +8,11 @@ use crate::scenario::values::Cluster;
 /// One condition of a goal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Term {
-    /// A script condition. Those that refer to the start of a wait refer to the end of the setup.
+    /// A script condition. Conditions such as `new-view` count from the end of the setup script.
     Script(Awaited),
     /// At least two running replicas are each primary of their own view.
     TwoPrimaries,
-    /// A write that an action sent was acknowledged, and the log went on without it.
+    /// A write sent by an action was acknowledged and then lost from the log.
     LostWrite,
     /// No op was committed in this tick.
     NoCommits,
@@ -25,7 +25,7 @@ const NAMED: [(&str, Term); 3] = [
 ];
 
 impl Term {
-    /// `word` is lowercase.
+    /// `word` must be lowercase.
     pub(super) fn parse(word: &str, cluster: Cluster) -> Result<Self, Problem> {
         if let Some(&(_, term)) = NAMED.iter().find(|(name, _)| *name == word) {
             return Ok(term);

@@ -1,5 +1,5 @@
-//! The terms of a challenge, parsed from a story's header fields: goal, tools, budget and time limit.
-//! `judge` applies them to an attempt.
+//! The rules of a challenge, parsed from a story's header fields: goal, tools, budget and time
+//! limit. The `judge` module applies them to an attempt.
 
 mod budget;
 mod goal;
@@ -18,18 +18,17 @@ use crate::error::InputError;
 /// One simulated hour. No attempt is replayed for longer.
 pub const ATTEMPT_TICKS_MAX: u32 = 360_000;
 
-/// What an attempt must achieve, and with what.
+/// A goal for the user to reach, with limits on the actions and time that they may use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Challenge {
     /// Conditions that must all be true at once.
     pub goal: Vec<Term>,
-    /// How long they must stay true.
+    /// How long the goal must stay true.
     pub hold_ticks: u32,
     /// The allowed actions.
     pub tools: Tools,
-    /// How many of them may be used.
     pub budget: Budget,
-    /// Counted from the end of the setup script.
+    /// The time limit, counted from the end of the setup script.
     pub limit_ticks: Option<u32>,
 }
 
@@ -56,8 +55,9 @@ impl Challenge {
         Ok(challenge)
     }
 
-    /// Whether a story's header states a challenge. Its summary may also have sentences that start with "Goal:"
-    /// and "Tools:", so at least one of the defining fields must have a valid value.
+    /// Whether a story's header fields define a challenge. An ordinary summary may also have
+    /// sentences that start with "Goal:" and "Tools:", so at least one defining field must have a
+    /// valid value.
     pub(crate) fn is_stated(fields: &[(&str, String)]) -> bool {
         let has = |wanted| fields.iter().any(|(name, _)| *name == wanted);
         let cluster = Values::default().cluster;
@@ -68,7 +68,7 @@ impl Challenge {
         has("goal") && (has("tools") || has("budget")) && fields.iter().any(is_valid)
     }
 
-    /// A repeated `goal` or `tools` field adds to the earlier ones.
+    /// Parses and applies one field. A repeated `goal` or `tools` field adds to the earlier ones.
     pub(crate) fn set(&mut self, name: &str, value: &str, cluster: Cluster) -> Result<(), Problem> {
         let value = value.to_ascii_lowercase();
         let words: Vec<&str> = value

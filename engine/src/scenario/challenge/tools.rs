@@ -14,7 +14,7 @@ const DEFAULT: [&str; 7] = [
     "read",
 ];
 
-/// Tools that cover several verbs. The first verb is another name for the tool.
+/// Tools that cover several verbs. The first verb of each list is also an alias of the tool.
 const GROUPS: [(&str, &[&str]); 6] = [
     ("partition", &["cut", "mute", "join"]),
     ("one-way", &["mute", "join"]),
@@ -29,7 +29,7 @@ const GROUPS: [(&str, &[&str]); 6] = [
 pub struct Tools(Vec<&'static str>);
 
 impl Tools {
-    /// In the author's order.
+    /// Returns the tool names in the order that the challenge lists them.
     #[must_use]
     pub fn names(&self) -> &[&'static str] {
         if self.0.is_empty() { &DEFAULT } else { &self.0 }
@@ -47,7 +47,7 @@ impl Tools {
         self.heals(verb) || self.names().iter().any(covers)
     }
 
-    /// Whether Heal is allowed and this verb removes a fault.
+    /// Whether the `heal` tool is allowed and `verb` removes a fault.
     pub(super) fn heals(&self, verb: Verb) -> bool {
         let removes_fault = match verb {
             Verb::Heal

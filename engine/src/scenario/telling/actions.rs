@@ -5,7 +5,7 @@ use crate::scenario::problem::Problem;
 use crate::scenario::script::verb::{ALIASES, Action, Verb};
 use crate::scenario::script::{StoryAction, parse_story_action};
 
-/// The actions on a line, up to a `#` or `//` comment.
+/// Splits a line into action strings, stopping at a `#` or `//` comment.
 pub(super) fn words(line: &str) -> Vec<String> {
     let line = typed(line);
     let words = line.split([' ', '_']).filter(|word| !word.is_empty());
@@ -15,8 +15,9 @@ pub(super) fn words(line: &str) -> Vec<String> {
         .collect()
 }
 
-/// An action without a trigger runs in the same tick as the previous one. The first of a card runs a
-/// tick later, so that the previous card still matches the cluster.
+/// Parses one action of a story. Without a trigger, it runs in the same tick as the previous
+/// action. The first action of a card runs a tick later, so that the previous card still matches
+/// the cluster.
 pub(super) fn parse(word: &str, begins_card: bool) -> Result<StoryAction, Problem> {
     let trigger = match (has_trigger(word), begins_card) {
         (true, _) => "",
@@ -81,7 +82,8 @@ pub(super) fn resembles_action(word: &str) -> bool {
     (is_name && names_process) || head.starts_with("expect-") || is_verb_name(head)
 }
 
-/// The action that a link target names. `None` for a page, a file or an anchor.
+/// Returns the script action in a Markdown link's target, or `None` if the target is a page, file
+/// or anchor.
 pub(super) fn link_action(target: &str) -> Option<String> {
     const FILES: [&str; 8] = ["md", "html", "pdf", "txt", "png", "com", "org", "io"];
     let target = typed(target);

@@ -2,39 +2,36 @@
 
 use serde::Serialize;
 
-/// The longest narration of a card. Readers are watching the cluster at the same time.
+/// The word limit of a card's narration. It is low because readers watch the cluster at the same
+/// time.
 pub const CARD_WORDS_MAX: usize = 30;
 
 /// One step of a story. Its strings are plain text; see [`Formatted`] for emphasis and links.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Card {
-    /// The line of its heading, from 1.
+    /// The 1-based line number of the card's heading.
     pub line: u32,
-    /// Its heading.
     pub title: String,
-    /// Its narration, one paragraph per line.
+    /// The narration, one paragraph per line.
     pub text: String,
-    /// The choices of its quiz.
+    /// The choices of the card's quiz, if it has one.
     pub answers: Vec<Answer>,
-    /// The actions that it offers to the reader.
+    /// The card's action buttons.
     pub invites: Vec<Invite>,
-    /// How many of the story's actions have run when it appears.
+    /// The number of script actions that have run when the card appears.
     pub after_actions: usize,
 }
 
 /// One choice of a quiz.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Answer {
-    /// Its label.
     pub text: String,
-    /// Whether it is right.
     pub is_right: bool,
 }
 
-/// A button that performs an action.
+/// A button on a story card that performs a script action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Invite {
-    /// Its label.
     pub text: String,
     /// The script action, without a trigger.
     pub act: String,
@@ -43,7 +40,7 @@ pub struct Invite {
 /// A heading, paragraph or answer that has emphasis, code or links.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Formatted {
-    /// The card's number, from 1. Zero is the title and summary.
+    /// The 1-based card number, or 0 for the title and summary.
     pub card: usize,
     /// Concatenated, these give the plain text.
     pub spans: Vec<Span>,
@@ -60,8 +57,8 @@ pub struct Span {
     pub url: Option<String>,
 }
 
-/// Scripts without spaces are counted by character, at roughly equal reading time. The page's
-/// `countWords` uses the same weights.
+/// Counts words. Languages written without spaces are counted by character, weighted by reading
+/// time. The page's `countWords` uses the same weights.
 pub(super) fn count_words(text: &str) -> usize {
     const WORD: usize = 6;
     let weight = |character| match character {

@@ -1,5 +1,5 @@
-//! Rewrites the extensions of editors and site generators as standard Markdown. Line numbers are
-//! preserved.
+//! Rewrites the Markdown extensions of editors and site generators as standard Markdown. Line
+//! numbers are preserved.
 
 use std::ops::Range;
 
@@ -87,7 +87,8 @@ pub(super) fn normalize(text: &str, problems: &mut Problems) -> String {
     output
 }
 
-/// Fenced blocks and code spans. Indented blocks may contain comments.
+/// Returns the ranges of fenced blocks and code spans. Indented blocks are excluded, so that
+/// comments in them are still removed.
 fn code_ranges(text: &str) -> Vec<Range<usize>> {
     let is_code = |event: &Event<'_>| {
         matches!(
@@ -105,7 +106,8 @@ fn code_ranges(text: &str) -> Vec<Range<usize>> {
 /// The number of bytes to replace, and their replacement.
 type Rewrite = Option<(usize, String)>;
 
-/// The text before the next `close`, if that is nearby on the same line.
+/// Returns the text before the next `close` byte, if it is on this line and within
+/// [`TAG_BYTES_MAX`].
 fn until(text: &str, close: u8) -> Option<&str> {
     let mut line = text
         .bytes()
@@ -142,7 +144,8 @@ fn attributes(text: &str) -> Rewrite {
     is_match.then(|| (inside.len() + 2, String::new()))
 }
 
-/// GitHub's autolinks. Without this, `_` and `*` in a URL could be taken for emphasis.
+/// Wraps a bare URL in `<>`, like GitHub's autolinks. Otherwise `_` and `*` in it could be parsed
+/// as emphasis.
 fn bare_url(text: &str, before: &str) -> Rewrite {
     if !is_web_url(text) || before.ends_with(['<', '[', '"', '\'', '=']) || before.ends_with("](") {
         return None;
@@ -169,7 +172,7 @@ fn line_prefix(text: &str, is_first_line: bool) -> Rewrite {
         .next()?;
     let title = line.trim_start_matches('#');
     let level = line.len() - title.len();
-    // `#word` further down is an Obsidian tag, and `#v=1` is a share link.
+    // Below the first line, `#word` is an Obsidian tag. `#v=1` is a share URL.
     let lacks_space = title.starts_with(char::is_alphanumeric)
         && (level > 1 || (is_first_line && !title.contains('=')));
     if level > 0 && (lacks_space || title.starts_with(['\u{a0}', '\u{3000}'])) {

@@ -22,17 +22,16 @@ const SENTENCE_ENDS: [char; 5] = ['.', '!', '?', '。', '？'];
 const NAME_CHARS_MAX: usize = 14;
 /// Only this much of a value is examined to tell a field from prose, which keeps the scan linear.
 const LOOKAHEAD_BYTES: usize = 160;
-/// A shorter line was ended by its author, not by wrapping.
+/// A line shorter than this ends in a deliberate line break, not in word wrap.
 const WRAPPED_BYTES_MIN: usize = 50;
 
 /// A field of a challenge, with its value still unparsed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Field {
-    /// Its line, from 1.
+    /// The 1-based line number.
     pub line: u32,
-    /// In lowercase.
+    /// The field name, in lowercase.
     pub name: String,
-    /// Plain text.
     pub value: String,
 }
 
@@ -66,7 +65,7 @@ impl Name {
         })
     }
 
-    /// The text of a value. Link targets are kept where they carry its meaning.
+    /// Returns a field value as text. Link targets are kept only for settings and sources.
     pub(super) fn value(self, value: Inline<'_>) -> String {
         value.with_links(|url| match self {
             Self::Settings => url.contains("v="),
@@ -125,13 +124,13 @@ pub(super) struct RawField {
     pub(super) values: Vec<String>,
 }
 
-/// Where a paragraph is, which decides what counts as a field in it.
+/// The part of the story that a paragraph is in, which decides the fields allowed in it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Scope {
     Header,
     ChallengeHeader,
     Card,
-    /// A card that also holds the story's fields, at the end of the file.
+    /// The end of the last card, where an author may also put the story's fields.
     Footer,
 }
 
@@ -159,7 +158,8 @@ pub(super) enum Part<'a> {
     },
 }
 
-/// The field name at the start of `text`, and what follows its colon (two in Obsidian's Dataview).
+/// Returns the field name at the start of `text`, and the text after its colon (or double colon, as
+/// in Obsidian's Dataview).
 pub(super) fn label(text: Inline<'_>) -> Option<(Name, Inline<'_>)> {
     let (colon, _) = text
         .text
@@ -217,7 +217,8 @@ struct Label {
 fn find_labels(paragraph: Inline<'_>, scope: Scope) -> Vec<Label> {
     let text = paragraph.text;
     let mut labels: Vec<Label> = Vec::new();
-    // The start of the line, until its first word. A bullet or an emoji may precede a field.
+    // The offset of the current line, until its first word is seen. A bullet or an emoji may
+    // precede a field.
     let mut line_start = Some(0);
     for (at, character) in text.char_indices() {
         if character == '\n' {

@@ -53,7 +53,7 @@ pub(super) fn split(text: &str, problems: &mut Problems) -> (FrontMatter, String
             );
         }
     }
-    // On their own, tags are the taxonomy of a blog or vault, not of the story library.
+    // Without a topic or level, the tags probably belong to a blog or an Obsidian vault.
     if !front
         .fields
         .iter()
@@ -64,7 +64,8 @@ pub(super) fn split(text: &str, problems: &mut Problems) -> (FrontMatter, String
     (front, "\n".repeat(source.matches('\n').count()) + body)
 }
 
-/// The opening delimiter, the text before the closing one, and the text after it.
+/// Finds the front matter. Returns its opening delimiter, the text before the closing delimiter,
+/// and the text after it.
 fn find(text: &str) -> Option<(&str, &str, &str)> {
     let (opener, rest) = text.trim_start().split_once('\n')?;
     let closers: &[&str] = match opener {
@@ -90,8 +91,8 @@ fn find(text: &str) -> Option<(&str, &str, &str)> {
     (!is_rule).then_some((opener, &text[..end], body))
 }
 
-/// People write `title: Failover: the primary crashes` and `source: Iggy #3824`. YAML would reject
-/// the first and truncate the second.
+/// Quotes values such as `title: Failover: the primary crashes` and `source: Iggy #3824`. YAML
+/// would reject the first and truncate the second.
 fn quote_loose_value(line: &str) -> String {
     if line.starts_with(char::is_alphabetic)
         && let Some((key, value)) = line.split_once(": ")

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use super::card::Span;
 
-/// How many spans of each style are open.
+/// The nesting depth of each inline style.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct Style {
     pub(super) em: u16,
@@ -14,6 +14,7 @@ pub(super) struct Style {
     pub(super) code: u16,
 }
 
+/// The source line, style and link of one byte of text.
 #[derive(Clone, Default)]
 pub(super) struct Mark {
     pub(super) line: u32,
@@ -46,7 +47,7 @@ impl InlineBuf {
         self.marks.resize(self.text.len(), mark.clone());
     }
 
-    /// Appends `other`, after `separator` unless this is empty.
+    /// Appends `other`, preceded by `separator` unless the buffer is empty.
     pub(super) fn append(&mut self, separator: &str, other: Inline<'_>) {
         if !self.text.is_empty() {
             // A span that wraps continues across the line break.
@@ -93,7 +94,7 @@ impl<'a> Inline<'a> {
         }
     }
 
-    /// The part that corresponds to `suffix`, which must be a suffix of the text.
+    /// Returns the slice that corresponds to `suffix`, which must be a suffix of the text.
     pub(super) fn tail(self, suffix: &str) -> Self {
         self.slice(self.text.len() - suffix.len()..self.text.len())
     }
@@ -130,7 +131,7 @@ impl<'a> Inline<'a> {
             .filter(|line| !line.text.is_empty())
     }
 
-    /// Splits where the style changes. A link is always one run.
+    /// Splits the text where its style changes. A link is never split.
     pub(super) fn runs(self) -> impl Iterator<Item = Self> {
         let same =
             |a: &Mark, b: &Mark| a.has_link_of(b) && (a.link.is_some() || a.style == b.style);
@@ -149,7 +150,8 @@ impl<'a> Inline<'a> {
         self.text.replace('\n', " ")
     }
 
-    /// The text on one line, with links as `[label](target)` and without deleted text.
+    /// Returns the text on one line, without struck-through parts. Links whose URL passes `keeps`
+    /// are written as `[label](target)`.
     pub(super) fn with_links(self, keeps: impl Fn(&str) -> bool) -> String {
         let runs = self.runs().filter(|run| run.style().del == 0);
         runs.map(|run| match run.link() {

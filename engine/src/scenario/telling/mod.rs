@@ -1,10 +1,11 @@
-//! Reads a story from Markdown. The format is described in docs/stories.md.
+//! Parses a story from Markdown. The format is described in docs/stories.md.
 //!
-//! `front_matter` and `dialects` reduce the file to standard Markdown, `markdown` parses that, `outline`
-//! finds the title and cards, and `reader` collects their content. Errors are reported by line, and
-//! the rest of the story still runs.
+//! `front_matter` and `dialects` reduce the file to standard Markdown, `markdown` parses that,
+//! `outline` finds the title and cards, and `reader` collects their content. Errors are reported by
+//! line, and the rest of the story still runs.
 //!
-//! The page loads this code on demand, so nothing that `sim-wasm` links may call it.
+//! The page loads this parser on demand as a separate wasm module, so code used by `sim-wasm` must
+//! not call it.
 
 mod actions;
 mod card;
@@ -31,17 +32,16 @@ pub use problems::StoryProblem;
 use problems::{LineIndex, Problems};
 use reader::Reader;
 
-/// The size limit of a story, as UTF-8.
+/// The maximum size of a story, in bytes of UTF-8.
 pub const STORY_BYTES_MAX: usize = 64 << 10;
 
-/// A parsed story.
+/// A parsed story: a scripted run, and the cards that narrate it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Telling {
-    /// Its title.
     pub title: String,
-    /// Its summary, one paragraph per line.
+    /// The summary, one paragraph per line.
     pub hook: String,
-    /// The library section, from `Topic:` or `Shelf:`. Empty if there is none.
+    /// The section of the story library, from `Topic:` or `Shelf:`. Empty if there is none.
     pub shelf: String,
     /// Search terms, most relevant first.
     pub tags: Vec<String>,
@@ -51,13 +51,12 @@ pub struct Telling {
     pub run: Run,
     /// The source line of each action of the script.
     pub action_lines: Vec<u32>,
-    /// The cards, in order.
     pub cards: Vec<Card>,
     /// Emphasis, code and links in the title, summary and cards.
     pub formatted: Vec<Formatted>,
-    /// The rules that it demonstrates.
+    /// The protocol rules that the story demonstrates, from `Rules:`.
     pub rules: Vec<Mutation>,
-    /// Its references. Links have the form `[label](url)`.
+    /// The references from `Source:` fields. Links have the form `[label](url)`.
     pub sources: Vec<String>,
     /// Empty unless the header has `Goal:` and either `Tools:` or `Budget:`.
     pub challenge_fields: Vec<Field>,
@@ -105,7 +104,7 @@ impl Telling {
         });
         let is_challenge = Challenge::is_stated(&terms.collect::<Vec<_>>());
         if !is_challenge {
-            // In an ordinary story, "Goal:" and "Hint:" start sentences.
+            // In an ordinary story, "Goal:" and "Hint:" are prose, not fields.
             front
                 .fields
                 .retain(|field| !matches!(field.name, Name::Challenge(_)));
@@ -123,7 +122,8 @@ impl Telling {
         Ok(Self::assemble(title, reader))
     }
 
-    /// The formatting of a heading, paragraph or answer of a card, if it has any. Cards count from 1.
+    /// Returns the formatting of a card's heading, paragraph or answer, if it has any. Cards are
+    /// numbered from 1.
     #[must_use]
     pub fn spans(&self, card: usize, text: &str) -> Option<&[Span]> {
         let of_card = self
@@ -138,10 +138,10 @@ impl Telling {
         })
     }
 
-    /// The challenge that the story states.
+    /// Returns the challenge that the story defines.
     ///
     /// # Errors
-    /// If it states none, or one of its fields is invalid.
+    /// If the story is not a challenge, or a challenge field is invalid.
     pub fn challenge(&self) -> Result<Challenge, InputError> {
         let fields = self.challenge_fields.iter();
         Challenge::from_fields(
@@ -274,7 +274,8 @@ impl Telling {
     }
 }
 
-/// A wrong encoding or broken front matter is the likely cause of a missing title.
+/// Builds the error for text without a title or cards. An earlier error, such as a wrong encoding
+/// or broken front matter, is the likely cause and takes precedence.
 fn not_a_story(title: &str, problems: &Problems) -> InputError {
     if let Some(StoryProblem {
         line,
@@ -297,10 +298,10 @@ fn not_a_story(title: &str, problems: &Problems) -> InputError {
 }
 
 impl BuiltIn {
-    /// Parses the story. Its run refers to it by name.
+    /// Parses the story. The resulting run refers to the story by name.
     ///
     /// # Panics
-    /// If the text is not a story, which a test rules out.
+    /// If the text does not parse, which a test rules out.
     #[must_use]
     pub fn telling(&self) -> Telling {
         let mut story = Telling::read(self.text).expect("a built-in story parses");

@@ -34,7 +34,7 @@ pub(super) fn level(block: &Block) -> Option<usize> {
     }
 }
 
-/// `## Settings` above the settings, or `## Rules: M08`.
+/// Whether a heading is really a field, as in `## Settings` above the settings or `## Rules: M08`.
 fn is_field_heading(block: &Block, next: &Block, has_others: bool) -> bool {
     let text = block.content.view();
     let above_value = || Some((Name::parse(text.text)?, next.content.view()));

@@ -10,7 +10,7 @@ pub(super) const PROBLEMS_MAX: usize = 100;
 /// An error in one line of a story.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct StoryProblem {
-    /// The line, from 1.
+    /// The 1-based line number.
     pub line: u32,
     /// What is wrong.
     pub found: String,

@@ -1,4 +1,4 @@
-//! Sorts the blocks of a story into fields, actions and the content of cards.
+//! Classifies the Markdown blocks of a story as fields, actions or card content.
 
 mod prose;
 
@@ -14,12 +14,12 @@ use crate::scenario::script::StoryAction;
 use crate::scenario::script::trigger::Trigger;
 use crate::scenario::script::verb::{Action, Verb};
 
-/// The parts of a story, before its fields are parsed. Numbers in pairs are source lines.
+/// The parts of a story, before its field values are parsed. Each `u32` is a source line number.
 #[derive(Default)]
 pub(super) struct Reader {
     pub(super) summary: String,
     pub(super) fields: Vec<RawField>,
-    /// Prose that resembles a field. It is an error if the story lacks that field.
+    /// Lines that look like a misspelled field. They are errors if the story lacks that field.
     pub(super) near_misses: Vec<(u32, Name)>,
     pub(super) cards: Vec<Card>,
     pub(super) formatted: Vec<Formatted>,
@@ -175,7 +175,8 @@ impl Reader {
         }
     }
 
-    /// Gives a field without a value the list, code or paragraph below it. Returns the number of blocks used.
+    /// If the last field has no value, takes its value from the list, code or paragraph below it.
+    /// Returns the number of blocks consumed.
     fn read_values_below(&mut self, blocks: &[Block], scope: Scope) -> usize {
         let Some(mut field) = self.fields.pop_if(|field| field.values.is_empty()) else {
             return 0;

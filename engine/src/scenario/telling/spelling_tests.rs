@@ -1,5 +1,5 @@
-//! One story as different editors, formatters and people write it. Each variant must equal the
-//! original, or be reported with its line.
+//! Tests one story in the Markdown variants that editors, formatters and people produce. Each
+//! variant must parse like the original, or be reported with its line.
 
 use super::problems::PROBLEMS_MAX;
 use super::{STORY_BYTES_MAX, Telling};
@@ -54,7 +54,7 @@ fn read(text: &str) -> Telling {
     Telling::read(text).unwrap_or_else(|error| panic!("{error}\n{text}"))
 }
 
-/// The story without line numbers and formatting.
+/// Returns the parsed story as a string for comparison, without line numbers and formatting.
 fn meaning(text: &str) -> String {
     let Telling {
         title,
@@ -92,7 +92,7 @@ fn assert_spellings(from: &str, spellings: &[&str]) {
 }
 
 #[test]
-fn whole_file_conversions() {
+fn whitespace_and_layout_changes_parse_the_same() {
     assert_same([
         STORY.replace("\n\n", "\n"),
         STORY.replace('\n', "\n\n"),
@@ -116,7 +116,7 @@ fn whole_file_conversions() {
 }
 
 #[test]
-fn titles() {
+fn title_variants_parse_the_same() {
     assert_spellings(
         "# Failover",
         &[
@@ -134,7 +134,7 @@ fn titles() {
 }
 
 #[test]
-fn card_headings() {
+fn card_heading_variants_parse_the_same() {
     assert_spellings(
         "## Crash",
         &[
@@ -150,7 +150,7 @@ fn card_headings() {
 }
 
 #[test]
-fn fields_in_front_matter() {
+fn fields_are_read_from_front_matter() {
     let header = format!("# Failover\n\nThe primary crashes.\n\n{FIELDS}");
     assert_spellings(
         &header,
@@ -170,7 +170,7 @@ fn fields_in_front_matter() {
 }
 
 #[test]
-fn field_layouts() {
+fn field_layouts_parse_the_same() {
     assert_spellings(
         FIELDS,
         &[
@@ -192,7 +192,7 @@ fn field_layouts() {
 }
 
 #[test]
-fn a_wrapped_value_continues_but_a_sentence_below_it_does_not() {
+fn wrapped_field_value_excludes_the_next_sentence() {
     let story = read(&edited(
         URL,
         "Liskov and\nCowling, 2012\nTopic: Disks\nIt recovers.",
@@ -202,7 +202,7 @@ fn a_wrapped_value_continues_but_a_sentence_below_it_does_not() {
 }
 
 #[test]
-fn settings() {
+fn settings_variants_parse_the_same() {
     assert_spellings(
         "`clients=2&load=0`",
         &[
@@ -221,7 +221,7 @@ fn settings() {
 }
 
 #[test]
-fn actions() {
+fn action_variants_parse_the_same() {
     assert_spellings(
         "    crash.0",
         &[
@@ -243,7 +243,7 @@ fn actions() {
 }
 
 #[test]
-fn narration() {
+fn narration_variants_parse_the_same() {
     assert_spellings(
         "#2, and 2 * 2 > 3",
         &["\\#2, and 2 \\* 2 \\> 3", "&#35;2, and\n2 * 2 &gt; 3"],
@@ -261,7 +261,7 @@ fn narration() {
 }
 
 #[test]
-fn answers() {
+fn quiz_answer_variants_parse_the_same() {
     assert_spellings(
         "- [ ] R2\n- [x] R1",
         &[
@@ -279,7 +279,7 @@ fn answers() {
 }
 
 #[test]
-fn buttons() {
+fn button_variants_parse_the_same() {
     assert_spellings(
         "\n\n[Restart R0](restart.0)",
         &[

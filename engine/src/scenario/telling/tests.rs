@@ -1,4 +1,4 @@
-//! Stories as text: what their authors write, and what their editors make of it.
+//! Tests of the story parser: fields, cards, actions and errors.
 
 use super::{Answer, CARD_WORDS_MAX, Invite, STORY_BYTES_MAX, Telling};
 use crate::scenario::{decode, write_story};
@@ -43,7 +43,7 @@ fn read(text: &str) -> Telling {
     Telling::read(text).unwrap()
 }
 
-/// Line and what stood there, of each problem.
+/// Returns the line number and offending text of each error.
 fn problems(text: &str) -> Vec<(u32, String)> {
     let problems = read(text).problems.into_iter();
     problems
@@ -52,7 +52,7 @@ fn problems(text: &str) -> Vec<(u32, String)> {
 }
 
 #[test]
-fn a_text_gives_a_run_and_the_cards_that_tell_it() {
+fn markdown_parses_into_a_run_and_cards() {
     let story = read(STORY);
     assert_eq!(story.problems, []);
     assert_eq!(story.title, "The longest log is lying");
@@ -71,11 +71,11 @@ fn a_text_gives_a_run_and_the_cards_that_tell_it() {
     assert_eq!(story.run, decode(&link).unwrap());
     assert_eq!(write_story(story.run.story.actions()), script);
     let cards: Vec<_> = story.cards.iter().map(|card| card.after_actions).collect();
-    assert_eq!(cards, [1, 3, 5], "each is shown after its own actions");
-    let asks = &story.cards[1];
-    assert_eq!(asks.text, "It still thinks that it leads. Who leads next?");
+    assert_eq!(cards, [1, 3, 5], "each card is shown after its own actions");
+    let quiz = &story.cards[1];
+    assert_eq!(quiz.text, "It still thinks that it leads. Who leads next?");
     assert_eq!(
-        asks.answers[1],
+        quiz.answers[1],
         Answer {
             text: "Replica 1, which is next in the ring".to_owned(),
             is_right: true
@@ -84,7 +84,7 @@ fn a_text_gives_a_run_and_the_cards_that_tell_it() {
 }
 
 #[test]
-fn a_story_is_read_however_an_editor_saved_it() {
+fn editor_formatting_does_not_change_the_story() {
     let saved = [
         format!("\u{feff}{STORY}"),
         STORY.replace('\n', "\r\n"),
@@ -105,23 +105,27 @@ fn a_story_is_read_however_an_editor_saved_it() {
 }
 
 #[test]
-fn a_wrong_line_is_told_and_the_rest_is_still_a_story() {
+fn invalid_line_is_reported_and_the_rest_still_parses() {
     let text = STORY.replace("cut.0-12", "cutt.0-12").replace("M06", "M99");
     let found = problems(&text);
     assert_eq!(found, [(7, "M99".to_owned()), (20, "cutt".to_owned())]);
     assert_eq!(read(&text).cards.len(), 3);
-    let stranger = STORY.replace("write.c0", "write.c7");
-    assert_eq!(problems(&stranger)[0].0, 21, "the cluster has two clients");
+    let unknown_client = STORY.replace("write.c0", "write.c7");
+    assert_eq!(
+        problems(&unknown_client)[0].0,
+        21,
+        "the cluster has two clients"
+    );
     let wordy = STORY.replace("It still thinks", &"word ".repeat(CARD_WORDS_MAX));
     assert_eq!(problems(&wordy)[0].0, 17);
-    let hasty = STORY.replace("cut.0-12", "a0.cut.0-12");
-    assert_eq!(problems(&hasty)[0].0, 20);
+    let same_tick = STORY.replace("cut.0-12", "a0.cut.0-12");
+    assert_eq!(problems(&same_tick)[0].0, 20);
     let scripted = STORY.replace("load=0", "load=0&do=0.crash.1");
     assert_eq!(problems(&scripted)[0].0, 5);
 }
 
 #[test]
-fn a_card_invites_to_an_act_and_a_link_to_a_page_is_words() {
+fn action_link_becomes_a_button_and_web_link_stays_text() {
     let invites = |line: &str| {
         let story = read(&format!("{STORY}\n{line}\n"));
         let card = story.cards.last().unwrap().clone();
@@ -142,7 +146,7 @@ fn a_card_invites_to_an_act_and_a_link_to_a_page_is_words() {
 }
 
 #[test]
-fn what_is_no_story_is_refused_at_once() {
+fn empty_incomplete_or_oversized_story_is_rejected() {
     for text in ["", "\0\0\0", "# A title alone", "## A card alone"] {
         assert!(Telling::read(text).is_err(), "{text:?}");
     }

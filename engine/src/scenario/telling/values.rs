@@ -10,12 +10,12 @@ pub(super) fn is_url_key(text: &str) -> bool {
     keys().any(|key| key.eq_ignore_ascii_case(text))
 }
 
-/// Undoes typographic substitutions.
+/// Replaces typographic characters, such as en dashes, with their ASCII equivalents.
 pub(super) fn typed(text: &str) -> String {
     text.chars().filter_map(as_typed).collect()
 }
 
-/// Whether the text starts with a setting, as in `load=0` or `load: 0`, or holds a share link.
+/// Whether the text starts with a setting, as in `load=0` or `load: 0`, or contains a share URL.
 pub(super) fn starts_with_setting(text: &str) -> bool {
     let text = typed(text);
     let key = text
@@ -31,7 +31,8 @@ pub(super) fn starts_with_setting(text: &str) -> bool {
     is_pair || key.is_some_and(is_url_key) || text.contains("#v=")
 }
 
-/// Reads a share link, or pairs separated by `&`, commas or spaces. A remark may follow them.
+/// Parses a share URL, or `key=value` pairs separated by `&`, commas or spaces. Free text may
+/// follow the pairs.
 pub(super) fn settings(text: &str) -> Result<Run, Problem> {
     let text = typed(text);
     let found = if text.contains("://") || text.contains("#v=") || text.contains("(v=") {
@@ -94,7 +95,8 @@ fn pairs(text: &str) -> Result<Vec<String>, Problem> {
         .collect())
 }
 
-/// The words of a list of rules, without a remark in parentheses or after a dash or colon.
+/// Splits a list of rules such as `M06, M08` into names, dropping any remark in parentheses or
+/// after a dash or colon.
 pub(super) fn rule_names(text: &str) -> Vec<String> {
     let words = |text: &str| -> Vec<String> {
         let words = text.split(|c: char| !c.is_ascii_alphanumeric());

@@ -68,7 +68,8 @@ impl Reader {
         self.flush(pending);
     }
 
-    /// In a card that has a code block, actions outside it may be quoted rather than meant to run.
+    /// Whether the line holds script actions to run. If the card has a code block, actions outside
+    /// it may be only quoted, so they do not run.
     fn is_actions(&mut self, line: Inline<'_>, before: &str) -> bool {
         let is_button = line.link().and_then(link_action).is_some();
         if is_button || !is_script(line.text) {
@@ -93,7 +94,8 @@ impl Reader {
         false
     }
 
-    /// Returns whether the line holds nothing but buttons.
+    /// Adds the line's action links to the card as buttons. Returns whether the line has nothing
+    /// else.
     fn read_buttons(&mut self, line: Inline<'_>, ends_sentence: bool) -> bool {
         let runs: Vec<_> = line
             .runs()
@@ -189,7 +191,7 @@ impl Reader {
     }
 }
 
-/// Whether the checkbox at the start of the line is ticked, and the text after it.
+/// Parses a quiz answer. Returns whether its checkbox is ticked, and the text after the checkbox.
 pub(super) fn answer(line: Inline<'_>) -> Option<(bool, Inline<'_>)> {
     let unlettered = match line.text.as_bytes() {
         [letter, b'.' | b')', ..] if letter.is_ascii_alphanumeric() => &line.text[2..],
