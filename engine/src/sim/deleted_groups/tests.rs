@@ -12,44 +12,45 @@ use crate::vsr::events::host_note::HostNote;
 /// Metadata ops between two checkpoints of the default cluster.
 const INTERVAL: u16 = 16;
 
-/// So many partitions, each created, written to and deleted, one after the other.
+/// Creates, writes to and deletes a topic partition, `rounds` times.
 fn churn(session: &mut Session, rounds: u32) {
     for _ in 0..rounds {
-        for act in ["create.c0", "write.c0.g1", "delete.c0"] {
-            session.act(act).unwrap();
+        for action in ["create.c0", "write.c0.g1", "delete.c0"] {
+            session.act(action).unwrap();
             session.advance_ticks(40);
         }
     }
 }
 
-/// The groups of which the disk of a replica holds anything.
-fn on_disk(session: &Session, replica: ReplicaId) -> BTreeSet<GroupId> {
+/// Returns the groups that have any block on the replica's disk.
+fn groups_on_disk(session: &Session, replica: ReplicaId) -> BTreeSet<GroupId> {
     let disk = session.simulator().world().disk(replica);
     let blocks = disk.scan(0..u64::MAX).into_iter();
     blocks.map(|(address, _)| journal::group(address)).collect()
 }
 
-fn count_of(session: &Session, replica: ReplicaId, wanted: HostNote) -> usize {
+fn count_host_events(session: &Session, replica: ReplicaId, wanted: HostNote) -> usize {
     let notes = hosting(session).into_iter();
     notes
         .filter(|&(of, _, note)| of == replica && note == wanted)
         .count()
 }
 
-/// No replica founds a group a second time: it may have acknowledged something in it.
-fn assert_founded_once(session: &Session) {
+/// Asserts that no replica initializes a group twice, which could discard ops that it acked.
+fn assert_groups_initialized_once(session: &Session) {
     let mut founded = BTreeSet::new();
     for (replica, group, note) in hosting(session) {
         let is_new = note != HostNote::Founded || founded.insert((replica, group));
-        assert!(is_new, "{replica} founded {group} twice");
+        assert!(is_new, "{replica} initialized {group} twice");
     }
 }
 
-/// The most groups known to the record, on one disk, and in what is known of one replica.
-fn kept(session: &Session) -> [usize; 3] {
+/// Returns the number of groups tracked by the record, and the maximum number on any disk and in
+/// any node's per-group state.
+fn retained_group_counts(session: &Session) -> [usize; 3] {
     let simulator = session.simulator();
     let places = simulator.places().iter();
-    let disks = (0..3).map(|replica| on_disk(session, ReplicaId(replica)).len());
+    let disks = (0..3).map(|replica| groups_on_disk(session, ReplicaId(replica)).len());
     [
         simulator
             .world()
@@ -64,7 +65,7 @@ fn kept(session: &Session) -> [usize; 3] {
 }
 
 #[test]
-fn what_is_kept_does_not_grow_with_the_partitions_that_ever_were() {
+fn retained_state_stays_bounded_under_partition_churn() {
     let mut session =
         session("v=1&seed=4&clients=4&plane=mixed&load=0.3&crash=0.001&restart=0.01&faults=light");
     session.keep_histories();
@@ -73,36 +74,46 @@ fn what_is_kept_does_not_grow_with_the_partitions_that_ever_were() {
     for _ in 0..200 {
         session.advance_ticks(100);
         ever.extend(session.simulator().group_ids().iter().copied());
-        let now = kept(&session);
-        most = std::array::from_fn(|place| most[place].max(now[place]));
+        let now = retained_group_counts(&session);
+        most = std::array::from_fn(|index| most[index].max(now[index]));
         let totals = session.totals();
-        assert!(totals.ops_compared >= compared, "it never falls");
+        assert!(
+            totals.ops_compared >= compared,
+            "the counter never decreases"
+        );
         compared = totals.ops_compared;
     }
     assert!(ever.len() > 100, "{}", ever.len());
     assert!(most.iter().all(|&kept| kept < 40), "{most:?}");
-    assert!(session.totals().histories > 50, "searched when let go");
+    assert!(
+        session.totals().histories > 50,
+        "histories are checked when their group is dropped"
+    );
     assert_converges(&mut session);
 }
 
 #[test]
-fn a_disk_is_freed_once_a_durable_checkpoint_contains_the_deletion() {
+fn disk_space_is_freed_once_a_durable_checkpoint_contains_the_deletion() {
     let mut session = session("v=1&seed=6&load=0");
     churn(&mut session, 1);
     session.advance_ticks(300);
     let one = ReplicaId(1);
-    assert_eq!(count_of(&session, one, HostNote::Removed), 1);
-    assert_eq!(on_disk(&session, one).len(), 3, "it is kept for a replay");
+    assert_eq!(count_host_events(&session, one, HostNote::Removed), 1);
+    assert_eq!(
+        groups_on_disk(&session, one).len(),
+        3,
+        "the deleted group is kept for WAL replay"
+    );
     churn(&mut session, 2 * u32::from(INTERVAL));
-    let freed = count_of(&session, one, HostNote::Freed);
+    let freed = count_host_events(&session, one, HostNote::Freed);
     assert!(freed >= usize::from(INTERVAL), "{freed}");
-    assert!(on_disk(&session, one).len() <= 2 + usize::from(INTERVAL));
+    assert!(groups_on_disk(&session, one).len() <= 2 + usize::from(INTERVAL));
     assert_converges(&mut session);
 }
 
 #[test]
-fn a_replica_that_was_down_all_the_while_ends_without_the_deleted_groups() {
-    // Short enough for the log, and so long that only a state helps.
+fn restarted_replica_frees_groups_deleted_while_it_was_down() {
+    // The short outage is covered by log repair, and the long one needs state transfer.
     for rounds in [2, 40] {
         let mut session = session("v=1&seed=8&load=0");
         session.act("create.c0").unwrap();
@@ -114,32 +125,32 @@ fn a_replica_that_was_down_all_the_while_ends_without_the_deleted_groups() {
         session.act("delete.c0").unwrap();
         session.advance_ticks(100);
         churn(&mut session, rounds);
-        assert!(on_disk(&session, two).contains(&old));
+        assert!(groups_on_disk(&session, two).contains(&old));
         let record = session.simulator().world().record.borrow();
         assert!(record.groups().any(|id| id == old), "a disk still holds it");
         drop(record);
         session.act("restart.2").unwrap();
         session.advance_ticks(1_000);
         churn(&mut session, u32::from(INTERVAL));
-        assert!(!on_disk(&session, two).contains(&old), "{rounds}");
+        assert!(!groups_on_disk(&session, two).contains(&old), "{rounds}");
         assert!(!session.simulator().places()[2].host().hosts(old));
         let record = session.simulator().world().record.borrow();
         assert!(record.groups().all(|id| id != old), "{rounds}");
         drop(record);
-        assert_founded_once(&session);
+        assert_groups_initialized_once(&session);
         assert_converges(&mut session);
     }
 }
 
-/// Runs until a replica frees something more, to the end of that tick.
-fn until_freed(session: &mut Session, replica: ReplicaId) -> GroupId {
-    let before = count_of(session, replica, HostNote::Freed);
+/// Runs to the end of the tick in which the replica next frees a group, and returns that group.
+fn run_until_group_freed(session: &mut Session, replica: ReplicaId) -> GroupId {
+    let before = count_host_events(session, replica, HostNote::Freed);
     for _ in 0..100 {
-        for act in ["create.c0", "write.c0.g1", "delete.c0"] {
-            session.act(act).unwrap();
+        for action in ["create.c0", "write.c0.g1", "delete.c0"] {
+            session.act(action).unwrap();
             for _ in 0..40 {
                 session.advance_ticks(1);
-                if count_of(session, replica, HostNote::Freed) > before {
+                if count_host_events(session, replica, HostNote::Freed) > before {
                     let mut notes = hosting(session).into_iter();
                     let last =
                         notes.rfind(|&(of, _, note)| (of, note) == (replica, HostNote::Freed));
@@ -148,66 +159,70 @@ fn until_freed(session: &mut Session, replica: ReplicaId) -> GroupId {
             }
         }
     }
-    panic!("nothing is ever freed");
+    panic!("no group was freed");
 }
 
 #[test]
-fn a_crash_after_a_disk_was_freed_brings_no_group_back_into_service() {
+fn crash_does_not_revive_a_freed_group() {
     let one = ReplicaId(1);
     let (mut lost, mut kept) = (0, 0);
     for ticks_after in 0..8 {
         let mut session = session("v=1&seed=11&load=0");
-        let freed = until_freed(&mut session, one);
+        let freed = run_until_group_freed(&mut session, one);
         session.advance_ticks(ticks_after);
         session.act("crash.1").unwrap();
         session.advance_ticks(1);
-        // The disk may not have got round to it.
-        match on_disk(&session, one).contains(&freed) {
+        // The discard may not be durable yet.
+        match groups_on_disk(&session, one).contains(&freed) {
             true => lost += 1,
             false => kept += 1,
         }
         session.act("restart.1").unwrap();
         session.advance_ticks(300);
-        assert!(!on_disk(&session, one).contains(&freed), "freed again");
+        assert!(
+            !groups_on_disk(&session, one).contains(&freed),
+            "freed again"
+        );
         assert!(!session.simulator().places()[1].host().hosts(freed));
-        assert_founded_once(&session);
+        assert_groups_initialized_once(&session);
         assert_converges(&mut session);
     }
     assert!(lost > 0 && kept > 0, "{lost} {kept}");
 }
 
 #[test]
-fn a_deletion_that_is_executed_again_after_a_crash_finds_what_was_promised() {
+fn deleted_group_keeps_its_data_until_the_deletion_is_replayed() {
     let mut session = session("v=1&seed=12&load=0");
     session.act("create.c0").unwrap();
     session.advance_ticks(100);
     let (one, group) = (ReplicaId(1), session.simulator().group_ids()[2]);
-    // In its new life its superblock knows the creation committed, and never hears of the deletion.
-    for (act, ticks) in [
+    // After the first restart, R1's superblock records the creation as committed, but never the
+    // deletion.
+    for (action, ticks) in [
         ("crash.1", 10),
         ("restart.1", 300),
         ("write.c0.g1", 100),
         ("delete.c0", 300),
-        // What a disk was told by now it has done.
+        // This fsync makes any earlier discard durable.
         ("write.c0", 100),
         ("crash.1", 10),
         ("cut.1-02", 1),
         ("restart.1", 300),
     ] {
-        session.act(act).unwrap();
+        session.act(action).unwrap();
         session.advance_ticks(ticks);
     }
-    assert_eq!(count_of(&session, one, HostNote::Removed), 1);
+    assert_eq!(count_host_events(&session, one, HostNote::Removed), 1);
     assert!(session.simulator().places()[1].host().hosts(group));
-    assert_founded_once(&session);
+    assert_groups_initialized_once(&session);
     session.act("heal").unwrap();
     session.advance_ticks(1_000);
-    assert_eq!(count_of(&session, one, HostNote::Removed), 2);
+    assert_eq!(count_host_events(&session, one, HostNote::Removed), 2);
     assert_converges(&mut session);
 }
 
 #[test]
-fn no_disk_is_freed_before_its_time_nor_under_a_task_that_writes_there() {
+fn group_is_freed_only_after_a_checkpoint_and_when_no_task_writes_to_it() {
     let mut session = session("v=1&seed=1&load=0");
     session.advance_ticks(100);
     let (host, group) = (session.simulator().places()[0].host(), GROUP_PARTITION_0);
@@ -217,24 +232,25 @@ fn no_disk_is_freed_before_its_time_nor_under_a_task_that_writes_there() {
     after.alive.remove(&group);
     host.publish(after);
     let is_awaited = true;
-    assert_eq!(host.take_free(Op(9)), (vec![], is_awaited), "it is hosted");
+    assert_eq!(host.take_free(Op(9)), (vec![], is_awaited), "still hosted");
     assert!(host.remove(group).is_ok());
-    assert!(!host.begin(group), "nobody serves it again");
+    assert!(!host.begin(group), "a removed group cannot boot again");
     assert_eq!(host.take_free(Op(8)), (vec![], false));
     assert_eq!(host.take_free(Op(9)), (vec![], is_awaited));
     drop(writing);
     assert_eq!(host.take_free(Op(9)), (vec![group], false));
-    assert_eq!(host.take_free(Op(9)), (vec![], false), "once");
+    assert_eq!(host.take_free(Op(9)), (vec![], false), "freed only once");
 }
 
 #[test]
-fn a_replica_that_cannot_read_its_metadata_state_founds_nothing_that_it_had_freed() {
-    // Without that state it knows only what the cluster was formatted with, this partition among it.
+fn corrupt_metadata_snapshot_does_not_recreate_a_freed_group() {
+    // Without the snapshot, the replica knows only the initial configuration, which includes this
+    // topic partition.
     let (one, freed) = (ReplicaId(1), GroupId(2));
     let mut session = session("v=1&seed=13&partitions=2&load=0&act=20.write.c0.g1_60.delete.c0");
     session.advance_ticks(100);
     churn(&mut session, 2 * u32::from(INTERVAL));
-    assert!(!on_disk(&session, one).contains(&freed));
+    assert!(!groups_on_disk(&session, one).contains(&freed));
     session.act("crash.1").unwrap();
     session.advance_ticks(1);
     let disk = session.simulator().world().disk(one);

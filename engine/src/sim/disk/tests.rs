@@ -7,33 +7,34 @@ use std::task::{Context, Poll, Waker};
 use super::*;
 use crate::sim::runtime::executor::{ChoiceSource, Executor, Turn};
 
-pub(in crate::sim) struct Bench {
+pub(in crate::sim) struct Fixture {
     pub(in crate::sim) clock: Clock,
     pub(in crate::sim) disk: Disk<u32>,
 }
 
-pub(in crate::sim) fn bench() -> Bench {
+pub(in crate::sim) fn fixture() -> Fixture {
     let clock = Clock::new();
     let disk = Disk::new(clock.clone(), 7, 1, DiskOptions::default());
-    Bench { clock, disk }
+    Fixture { clock, disk }
 }
 
-impl Bench {
-    /// Completes everything under way, in the order of its alarms.
-    pub(in crate::sim) fn settle(&self) -> Vec<Completion> {
+impl Fixture {
+    /// Completes all in-flight operations in deadline order.
+    pub(in crate::sim) fn complete_all(&self) -> Vec<Completion> {
         let mut done = Vec::new();
         while self.clock.next_deadline_micros().is_some() {
-            done.extend(self.settle_one());
+            done.extend(self.complete_next());
         }
         done
     }
 
-    /// Lets the next alarm go off; what it completes, unless a crash was faster.
-    pub(in crate::sim) fn settle_one(&self) -> Option<Completion> {
+    /// Fires the next alarm and returns its completion, or `None` if a crash cancelled the
+    /// operation.
+    pub(in crate::sim) fn complete_next(&self) -> Option<Completion> {
         let deadline = self.clock.next_deadline_micros()?;
         self.clock.advance(deadline - self.clock.now_micros());
         let alarm = self.clock.fire_next().and_then(|fired| fired.alarm);
-        let alarm = alarm.expect("the disk sets alarms alone");
+        let alarm = alarm.expect("every timer is a disk alarm");
         assert_eq!(alarm.owner, 1);
         self.disk.complete(alarm.number)
     }
@@ -41,13 +42,13 @@ impl Bench {
     pub(in crate::sim) fn write(&self, address: u64, content: u32) {
         let mut done = self.disk.write(address, content);
         assert!(!is_done(&mut done));
-        self.settle();
+        self.complete_all();
         assert!(is_done(&mut done));
     }
 
     pub(in crate::sim) fn sync(&self) -> u32 {
         drop(self.disk.sync());
-        let done = self.settle();
+        let done = self.complete_all();
         match done[..] {
             [
                 Completion {
@@ -65,10 +66,10 @@ impl Bench {
 
     pub(in crate::sim) fn sector(&self, address: u64) -> Sector<u32> {
         let mut read = self.disk.read(vec![address]);
-        self.settle();
+        self.complete_all();
         match poll(&mut read) {
             Poll::Ready(Ok(sectors)) => sectors[0],
-            other => panic!("the read is done and well: {other:?}"),
+            other => panic!("expected a successful read: {other:?}"),
         }
     }
 }
@@ -82,121 +83,121 @@ fn is_done(promise: &mut Promise<()>) -> bool {
 }
 
 #[test]
-fn a_written_block_can_be_read_and_only_a_sync_makes_it_survive() {
-    let bench = bench();
-    bench.write(5, 50);
-    assert_eq!((bench.read(5), bench.read(6)), (Some(50), None));
-    assert_eq!(bench.sync(), 1);
-    bench.write(6, 60);
-    bench.write(5, 51);
-    assert_eq!(bench.read(5), Some(51));
-    assert_eq!(bench.disk.unsynced(), 2);
-    assert_eq!(bench.disk.crash().writes_lost, 2);
-    assert_eq!((bench.read(5), bench.read(6)), (Some(50), None));
-    assert_eq!(bench.disk.scan(0..100), [(5, Sector::Block(50))]);
+fn write_is_readable_at_once_but_durable_only_after_fsync() {
+    let fixture = fixture();
+    fixture.write(5, 50);
+    assert_eq!((fixture.read(5), fixture.read(6)), (Some(50), None));
+    assert_eq!(fixture.sync(), 1);
+    fixture.write(6, 60);
+    fixture.write(5, 51);
+    assert_eq!(fixture.read(5), Some(51));
+    assert_eq!(fixture.disk.unsynced(), 2);
+    assert_eq!(fixture.disk.crash().writes_lost, 2);
+    assert_eq!((fixture.read(5), fixture.read(6)), (Some(50), None));
+    assert_eq!(fixture.disk.scan(0..100), [(5, Sector::Block(50))]);
 }
 
 #[test]
-fn operations_under_way_at_a_crash_never_complete() {
-    let bench = bench();
-    bench.write(1, 10);
-    let mut lost = [bench.disk.write(2, 20), bench.disk.write(3, 30)];
-    let mut sync = bench.disk.sync();
-    assert_eq!(bench.disk.pending(), 3);
+fn operations_in_flight_at_a_crash_never_complete() {
+    let fixture = fixture();
+    fixture.write(1, 10);
+    let mut lost = [fixture.disk.write(2, 20), fixture.disk.write(3, 30)];
+    let mut sync = fixture.disk.sync();
+    assert_eq!(fixture.disk.pending(), 3);
     assert_eq!(
-        bench.disk.crash().writes_lost,
+        fixture.disk.crash().writes_lost,
         3,
-        "two under way, one not synced"
+        "two in flight, one not synced"
     );
-    assert_eq!(bench.settle(), []);
+    assert_eq!(fixture.complete_all(), []);
     assert!(lost.iter_mut().all(|promise| !is_done(promise)));
     assert!(poll(&mut sync).is_pending());
-    assert_eq!((bench.disk.pending(), bench.read(2)), (0, None));
-    bench.write(2, 21);
-    assert_eq!(bench.sync(), 1);
-    assert_eq!(bench.disk.durable(2).block(), Some(21));
+    assert_eq!((fixture.disk.pending(), fixture.read(2)), (0, None));
+    fixture.write(2, 21);
+    assert_eq!(fixture.sync(), 1);
+    assert_eq!(fixture.disk.durable(2).block(), Some(21));
 }
 
 #[test]
-fn a_sync_covers_what_was_complete_when_it_was_asked_for() {
+fn fsync_covers_only_writes_completed_before_it_was_issued() {
     let (mut covered, mut left) = (0, 0);
     for seed in 0..200 {
         let clock = Clock::new();
         let disk = Disk::new(clock.clone(), seed, 1, DiskOptions::default());
-        let bench = Bench { clock, disk };
-        bench.write(1, 10);
-        let _early = bench.disk.write(2, 20);
-        let _sync = bench.disk.sync();
-        bench.settle();
-        assert_eq!(bench.disk.durable(1).block(), Some(10));
+        let fixture = Fixture { clock, disk };
+        fixture.write(1, 10);
+        let _early = fixture.disk.write(2, 20);
+        let _sync = fixture.disk.sync();
+        fixture.complete_all();
+        assert_eq!(fixture.disk.durable(1).block(), Some(10));
         assert_eq!(
-            bench.disk.durable(2).block(),
+            fixture.disk.durable(2).block(),
             None,
-            "complete too late for that sync"
+            "completed after the fsync was issued"
         );
         covered += 1;
-        left += bench.disk.crash().writes_lost;
+        left += fixture.disk.crash().writes_lost;
     }
     assert_eq!((covered, left), (200, 200));
 }
 
 #[test]
-fn a_sync_under_way_keeps_the_version_it_covers() {
-    let bench = bench();
-    bench.write(1, 10);
-    // A slow sync, so that the second write is done before it.
-    bench.disk.set_options(DiskOptions {
+fn overwrite_during_an_fsync_is_not_made_durable_by_it() {
+    let fixture = fixture();
+    fixture.write(1, 10);
+    // Slow the fsync down, so that the second write completes first.
+    fixture.disk.set_options(DiskOptions {
         sync_min_micros: 1_000_000,
         ..DiskOptions::default()
     });
-    let _sync = bench.disk.sync();
-    let _again = bench.disk.write(1, 11);
-    let done = bench.settle();
+    let _sync = fixture.disk.sync();
+    let _again = fixture.disk.write(1, 11);
+    let done = fixture.complete_all();
     assert_eq!(done[0].kind, CompletionKind::Wrote { address: 1 });
     assert_eq!(done[1].kind, CompletionKind::Synced { writes: 1 });
-    assert_eq!(bench.read(1), Some(11));
-    assert_eq!(bench.disk.durable(1).block(), Some(10));
-    bench.disk.crash();
-    assert_eq!(bench.read(1), Some(10));
+    assert_eq!(fixture.read(1), Some(11));
+    assert_eq!(fixture.disk.durable(1).block(), Some(10));
+    fixture.disk.crash();
+    assert_eq!(fixture.read(1), Some(10));
 }
 
 #[test]
-fn of_two_writes_to_one_address_the_later_asked_for_wins() {
+fn last_issued_write_to_an_address_wins() {
     let mut overtaken = 0;
     for seed in 0..100 {
         let clock = Clock::new();
         let disk = Disk::new(clock.clone(), seed, 1, DiskOptions::default());
-        let bench = Bench { clock, disk };
-        let _first = bench.disk.write(1, 10);
-        let _second = bench.disk.write(1, 11);
-        let done = bench.settle();
+        let fixture = Fixture { clock, disk };
+        let _first = fixture.disk.write(1, 10);
+        let _second = fixture.disk.write(1, 11);
+        let done = fixture.complete_all();
         overtaken += u32::from(done[0].number == 2);
-        assert_eq!(bench.read(1), Some(11));
-        assert_eq!(bench.sync(), 2);
-        assert_eq!(bench.disk.durable(1).block(), Some(11));
+        assert_eq!(fixture.read(1), Some(11));
+        assert_eq!(fixture.sync(), 2);
+        assert_eq!(fixture.disk.durable(1).block(), Some(11));
     }
     assert!((20..80).contains(&overtaken), "{overtaken}");
 }
 
 #[test]
-fn a_write_and_its_sync_take_about_a_tick() {
+fn write_and_fsync_take_about_one_tick() {
     let clock = Clock::new();
     let disk: Disk<u32> = Disk::new(clock.clone(), 3, 1, DiskOptions::default());
-    let bench = Bench { clock, disk };
-    for word in 0..500 {
-        bench.write(u64::from(word), word);
-        bench.sync();
+    let fixture = Fixture { clock, disk };
+    for value in 0..500 {
+        fixture.write(u64::from(value), value);
+        fixture.sync();
     }
-    let mean = bench.clock.now_micros() / 500;
+    let mean = fixture.clock.now_micros() / 500;
     assert!((8_000..10_500).contains(&mean), "{mean}");
 }
 
 #[test]
-fn latencies_are_keyed_by_replica_and_operation() {
+fn latencies_are_deterministic_and_differ_between_replicas() {
     let order = |replica| {
         let clock = Clock::new();
         let disk = Disk::new(clock.clone(), 7, replica, DiskOptions::default());
-        let writes: Vec<_> = (0..20).map(|word| disk.write(word, word)).collect();
+        let writes: Vec<_> = (0..20).map(|value| disk.write(value, value)).collect();
         assert_eq!(writes.len(), disk.pending());
         clock.advance(1_000_000);
         let fired = std::iter::from_fn(|| clock.fire_next());
@@ -209,24 +210,24 @@ fn latencies_are_keyed_by_replica_and_operation() {
 
 #[test]
 fn a_formatted_block_is_durable_at_once_and_can_be_overwritten() {
-    let bench = bench();
-    bench.disk.format(9, 90);
+    let fixture = fixture();
+    fixture.disk.format(9, 90);
     assert_eq!(
-        (bench.disk.durable(9).block(), bench.read(9)),
+        (fixture.disk.durable(9).block(), fixture.read(9)),
         (Some(90), Some(90))
     );
-    bench.write(9, 91);
-    assert_eq!(bench.read(9), Some(91));
-    assert_eq!(bench.sync(), 1);
-    assert_eq!(bench.disk.durable(9).block(), Some(91));
+    fixture.write(9, 91);
+    assert_eq!(fixture.read(9), Some(91));
+    assert_eq!(fixture.sync(), 1);
+    assert_eq!(fixture.disk.durable(9).block(), Some(91));
 }
 
 #[test]
 fn a_task_that_awaits_the_disk_is_woken_by_its_alarm() {
-    let bench = bench();
+    let fixture = fixture();
     let executor = Executor::new();
     let mut choices = ChoiceSource::new(1);
-    let disk = bench.disk.clone();
+    let disk = fixture.disk.clone();
     executor.spawn(1, async move {
         disk.write(1, 10).await;
         assert_eq!(disk.sync().await, Ok(()));
@@ -238,15 +239,15 @@ fn a_task_that_awaits_the_disk_is_woken_by_its_alarm() {
     });
     let mut completions = 0;
     loop {
-        while executor.poll_one(&mut choices).expect("quiet") != Turn::Idle {}
-        let Some(deadline) = bench.clock.next_deadline_micros() else {
+        while executor.poll_one(&mut choices).expect("no livelock") != Turn::Idle {}
+        let Some(deadline) = fixture.clock.next_deadline_micros() else {
             break;
         };
-        bench.clock.advance(deadline - bench.clock.now_micros());
-        let alarm = bench.clock.fire_next().and_then(|fired| fired.alarm);
-        let done = bench.disk.complete(alarm.expect("a disk's").number);
+        fixture.clock.advance(deadline - fixture.clock.now_micros());
+        let alarm = fixture.clock.fire_next().and_then(|fired| fired.alarm);
+        let done = fixture.disk.complete(alarm.expect("a disk alarm").number);
         completions += u32::from(done.is_some());
     }
     assert_eq!((completions, executor.live()), (4, 0));
-    assert_eq!(bench.disk.scan(0..9), [(1, Sector::Block(10))]);
+    assert_eq!(fixture.disk.scan(0..9), [(1, Sector::Block(10))]);
 }

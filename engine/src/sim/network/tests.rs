@@ -9,9 +9,9 @@ use crate::vsr::message::MessageKind;
 
 /// A payload that is its own checksum.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Note(pub(crate) MessageKind, pub(crate) u64);
+pub(crate) struct TestPayload(pub(crate) MessageKind, pub(crate) u64);
 
-impl Payload for Note {
+impl Payload for TestPayload {
     fn kind(&self) -> MessageKind {
         self.0
     }
@@ -37,54 +37,57 @@ pub(crate) fn c(client: u8) -> Process {
     Process::Client(ClientId(client))
 }
 
-pub(crate) fn note(word: u64) -> Note {
-    Note(MessageKind::Prepare, word)
+pub(crate) fn prepare(value: u64) -> TestPayload {
+    TestPayload(MessageKind::Prepare, value)
 }
 
-/// A network of `replicas` and two clients.
-pub(crate) fn network(replicas: u8, options: NetworkOptions) -> Network<Note> {
+/// Returns a network of `replicas` replicas and two clients.
+pub(crate) fn network(replicas: u8, options: NetworkOptions) -> Network<TestPayload> {
     Network::new(211, replicas, 2, options)
 }
 
-/// One arrival as told: tick, link, number, fate.
-pub(crate) type Told = (u64, usize, u64, Fate);
+/// An arrival: tick, link index, packet number and outcome.
+pub(crate) type ArrivalRecord = (u64, usize, u64, Fate);
 
-pub(crate) fn drain(net: &mut Network<Note>, now: u64) -> Vec<Told> {
-    let mut told = Vec::new();
+pub(crate) fn drain(net: &mut Network<TestPayload>, now: u64) -> Vec<ArrivalRecord> {
+    let mut records = Vec::new();
     while let Some(arrival) = net.next_due(now) {
         let link = link_index(arrival.from, arrival.to);
-        told.push((now, link, arrival.packet.number, arrival.fate));
+        records.push((now, link, arrival.packet.number, arrival.fate));
     }
-    told
+    records
 }
 
-/// Every replica and client sends to every other each third tick.
-pub(crate) fn chatter(net: &mut Network<Note>, now: u64) {
+/// On every third tick, sends one packet on every link.
+pub(crate) fn send_on_all_links(net: &mut Network<TestPayload>, now: u64) {
     if !now.is_multiple_of(3) {
         return;
     }
     let links: Vec<(Process, Process)> = net.links(now).map(|link| (link.from, link.to)).collect();
     for (from, to) in links {
-        net.submit(now, from, to, note(now), now);
+        net.submit(now, from, to, prepare(now), now);
     }
 }
 
-fn run(net: &mut Network<Note>, ticks: u64) -> (Vec<Told>, Vec<(u64, NetworkFault)>) {
-    let (mut told, mut faults) = (Vec::new(), Vec::new());
+fn run(
+    net: &mut Network<TestPayload>,
+    ticks: u64,
+) -> (Vec<ArrivalRecord>, Vec<(u64, NetworkFault)>) {
+    let (mut records, mut faults) = (Vec::new(), Vec::new());
     for now in 1..=ticks {
-        told.extend(drain(net, now));
-        chatter(net, now);
+        records.extend(drain(net, now));
+        send_on_all_links(net, now);
         faults.extend(net.tick_faults(now).into_iter().map(|fault| (now, fault)));
     }
-    (told, faults)
+    (records, faults)
 }
 
-fn count(told: &[Told], fate: Fate) -> usize {
-    told.iter().filter(|told| told.3 == fate).count()
+fn count(records: &[ArrivalRecord], fate: Fate) -> usize {
+    records.iter().filter(|it| it.3 == fate).count()
 }
 
 #[test]
-fn every_packet_arrives_once_and_not_before_its_minimum() {
+fn every_packet_arrives_once_and_respects_the_minimum_delay() {
     let options = NetworkOptions {
         delay_min_ticks: 2,
         delay_mean_ticks: 4,
@@ -103,7 +106,7 @@ fn every_packet_arrives_once_and_not_before_its_minimum() {
             assert!(arrived.insert((arrival.from, arrival.to, packet.number)));
         }
         if now <= 300 {
-            chatter(&mut net, now);
+            send_on_all_links(&mut net, now);
         }
     }
     assert_eq!(
@@ -116,19 +119,19 @@ fn every_packet_arrives_once_and_not_before_its_minimum() {
     let mean = delays.iter().sum::<u64>() * 10 / delays.len() as u64;
     assert!(
         (38..48).contains(&mean),
-        "a floor of 2 under a mean of 4: {mean} tenths"
+        "minimum 2, mean 4: measured {mean} tenths of a tick"
     );
 }
 
 #[test]
-fn packets_that_are_ready_together_come_in_any_order() {
+fn packets_due_in_the_same_tick_arrive_in_random_order() {
     let mut net = network(2, NetworkOptions::none());
     let mut firsts = [0; 4];
     for burst in 0..200 {
         let now = burst * 100;
-        net.clog(now, r(0), r(1), 60).expect("a link");
-        for word in 0..4 {
-            net.submit(now, r(0), r(1), note(word), 0);
+        net.clog(now, r(0), r(1), 60).expect("the link exists");
+        for value in 0..4 {
+            net.submit(now, r(0), r(1), prepare(value), 0);
         }
         let early: usize = (now + 1..now + 60)
             .map(|tick| drain(&mut net, tick).len())
@@ -142,49 +145,49 @@ fn packets_that_are_ready_together_come_in_any_order() {
 }
 
 #[test]
-fn stopping_between_deliveries_changes_nothing() {
+fn inspecting_the_network_between_deliveries_changes_nothing() {
     let mut whole = network(3, NetworkOptions::heavy());
     let (expected, _) = run(&mut whole, 300);
     let mut net = network(3, NetworkOptions::heavy());
-    let mut told = Vec::new();
+    let mut records = Vec::new();
     for now in 1..=300 {
         while let Some(arrival) = net.next_due(now) {
             let looked = net.packets().count() + net.links(now).count();
             assert!(looked >= 18);
             let link = link_index(arrival.from, arrival.to);
-            told.push((now, link, arrival.packet.number, arrival.fate));
+            records.push((now, link, arrival.packet.number, arrival.fate));
         }
-        chatter(&mut net, now);
+        send_on_all_links(&mut net, now);
         net.tick_faults(now);
     }
-    assert!(told.len() > 1_000);
-    assert_eq!(told, expected);
+    assert!(records.len() > 1_000);
+    assert_eq!(records, expected);
 }
 
 #[test]
-fn loss_and_copies_happen_about_as_often_as_asked() {
+fn loss_and_duplication_match_their_configured_rates() {
     let options = NetworkOptions {
         loss_per_million: 100_000,
         replay_per_million: 50_000,
         ..NetworkOptions::none()
     };
     let mut net = network(3, options);
-    let (told, _) = run(&mut net, 3_000);
+    let (records, _) = run(&mut net, 3_000);
     let sent = 1_000 * 18;
-    let lost = count(&told, Fate::Lost);
+    let lost = count(&records, Fate::Lost);
     assert!((1_700..2_100).contains(&lost), "{lost} of {sent}");
-    let copies = told.len() + net.packet_count() - sent;
+    let copies = records.len() + net.packet_count() - sent;
     assert!((720..920).contains(&copies), "{copies} of {sent}");
 }
 
 #[test]
-fn a_copy_is_a_packet_of_its_own_and_is_not_copied() {
+fn duplicate_gets_a_new_number_and_is_not_duplicated_again() {
     let options = NetworkOptions {
         replay_per_million: 1_000_000,
         ..NetworkOptions::none()
     };
     let mut net = network(2, options);
-    net.submit(0, r(0), r(1), note(7), 3);
+    net.submit(0, r(0), r(1), prepare(7), 3);
     let arrivals: Vec<_> = (1..200)
         .flat_map(|now| {
             let arrivals: Vec<_> = std::iter::from_fn(|| net.next_due(now)).collect();
@@ -196,14 +199,17 @@ fn a_copy_is_a_packet_of_its_own_and_is_not_copied() {
         .map(|arrival| arrival.packet.number)
         .collect();
     assert_eq!(numbers, [1, 2]);
-    let copy = arrivals[0].copy.as_ref().expect("certain");
+    let copy = arrivals[0]
+        .copy
+        .as_ref()
+        .expect("the duplication rate is 100%");
     assert_eq!((copy.number, arrivals[1].packet.cause), (2, 3));
     assert_eq!(copy.due_tick, arrivals[1].packet.due_tick);
     assert!(arrivals[1].copy.is_none());
 }
 
 #[test]
-fn a_full_link_pushes_a_drawn_packet_out() {
+fn full_link_evicts_a_random_packet() {
     let options = NetworkOptions {
         link_capacity: 4,
         delay_min_ticks: 10,
@@ -214,7 +220,7 @@ fn a_full_link_pushes_a_drawn_packet_out() {
     for burst in 0..40 {
         let now = burst * 1_000;
         let reports: Vec<_> = (0..5)
-            .map(|word| net.submit(now, r(0), r(1), note(word), 0))
+            .map(|value| net.submit(now, r(0), r(1), prepare(value), 0))
             .collect();
         assert!(reports[..4].iter().all(|report| report.evicted.is_none()));
         let victim = reports[4].evicted.as_ref().expect("the link was full");
@@ -229,25 +235,25 @@ fn a_full_link_pushes_a_drawn_packet_out() {
 }
 
 #[test]
-fn packets_behind_a_clog_lie_outside_the_capacity_and_have_a_bound() {
+fn clogged_packets_have_a_limit_separate_from_link_capacity() {
     let options = NetworkOptions {
         link_capacity: 2,
         delay_mean_ticks: 1,
         ..NetworkOptions::none()
     };
     let mut net = network(2, options);
-    net.clog(0, r(0), r(1), 0).expect("a link");
+    net.clog(0, r(0), r(1), 0).expect("the link exists");
     let mut evicted = 0;
     let rounds = WAITING_MAX as u64 + 10;
     for round in 0..rounds {
         let now = round * 40;
-        let report = net.submit(now, r(0), r(1), note(round), 0);
+        let report = net.submit(now, r(0), r(1), prepare(round), 0);
         assert!(report.evicted.is_none());
-        let told: Vec<Told> = (now + 1..now + 40)
+        let records: Vec<ArrivalRecord> = (now + 1..now + 40)
             .flat_map(|tick| drain(&mut net, tick))
             .collect();
-        evicted += count(&told, Fate::Evicted);
-        assert_eq!(told.len(), count(&told, Fate::Evicted));
+        evicted += count(&records, Fate::Evicted);
+        assert_eq!(records.len(), count(&records, Fate::Evicted));
     }
     assert_eq!((net.packet_count(), evicted), (WAITING_MAX, 10));
     assert_eq!(net.heal(rounds * 40), 1);
@@ -255,7 +261,7 @@ fn packets_behind_a_clog_lie_outside_the_capacity_and_have_a_bound() {
 }
 
 #[test]
-fn partitions_stop_replicas_and_never_clients_and_end() {
+fn random_partitions_are_temporary_and_never_affect_clients() {
     let options = NetworkOptions {
         partition_per_million: 50_000,
         unpartition_per_million: 50_000,
@@ -266,25 +272,29 @@ fn partitions_stop_replicas_and_never_clients_and_end() {
         ..NetworkOptions::none()
     };
     let mut net = network(5, options);
-    let (told, faults) = run(&mut net, 5_000);
-    let stopped: Vec<&Told> = told
+    let (records, faults) = run(&mut net, 5_000);
+    let stopped: Vec<&ArrivalRecord> = records
         .iter()
-        .filter(|told| told.3 == Fate::Partitioned)
+        .filter(|it| it.3 == Fate::Partitioned)
         .collect();
     assert!(stopped.len() > 1_000);
-    let between_replicas = |told: &&Told| told.1 / 17 < 5 && told.1 % 17 < 5;
+    let between_replicas = |it: &&ArrivalRecord| it.1 / 17 < 5 && it.1 % 17 < 5;
     assert!(stopped.iter().all(between_replicas));
     let began = |fault: &NetworkFault| matches!(fault, NetworkFault::PartitionBegan(_));
     assert!(faults.len() > 50 && faults[0].0 >= 30, "{:?}", faults[0]);
     for pair in faults.windows(2) {
-        assert_ne!(began(&pair[0].1), began(&pair[1].1), "they take turns");
-        let least = if began(&pair[0].1) { 20 } else { 30 };
-        assert!(pair[1].0 - pair[0].0 > least, "{pair:?}");
+        assert_ne!(
+            began(&pair[0].1),
+            began(&pair[1].1),
+            "partitions and heals alternate"
+        );
+        let min_ticks = if began(&pair[0].1) { 20 } else { 30 };
+        assert!(pair[1].0 - pair[0].0 > min_ticks, "{pair:?}");
     }
 }
 
 #[test]
-fn clogs_hold_for_the_ticks_they_say() {
+fn clogs_last_for_their_reported_duration() {
     let options = NetworkOptions {
         clog_per_million: 10_000,
         clog_mean_ticks: 10,
@@ -292,10 +302,10 @@ fn clogs_hold_for_the_ticks_they_say() {
     };
     let mut net = network(3, options);
     let mut compared = 0;
-    let mut standing: Vec<(Process, Process, u64)> = Vec::new();
+    let mut active: Vec<(Process, Process, u64)> = Vec::new();
     for now in 1..2_000 {
         for link in net.links(now) {
-            let clog = standing
+            let clog = active
                 .iter()
                 .find(|clog| (clog.0, clog.1) == (link.from, link.to));
             assert_eq!(link.clogged_until, clog.map(|clog| clog.2));
@@ -304,16 +314,16 @@ fn clogs_hold_for_the_ticks_they_say() {
         for fault in net.tick_faults(now) {
             match fault {
                 NetworkFault::ClogBegan { from, to, ticks } => {
-                    standing.push((from, to, now + 1 + ticks));
+                    active.push((from, to, now + 1 + ticks));
                 }
                 NetworkFault::ClogEnded { from, to } => {
-                    standing.retain(|clog| {
+                    active.retain(|clog| {
                         let ends = (clog.0, clog.1) == (from, to);
                         assert!(!ends || clog.2 == now + 1);
                         !ends
                     });
                 }
-                other => panic!("{other:?} was not asked for"),
+                other => panic!("{other:?} is not enabled"),
             }
         }
     }
@@ -321,56 +331,56 @@ fn clogs_hold_for_the_ticks_they_say() {
 }
 
 #[test]
-fn the_same_seed_gives_the_same_run_and_another_another() {
-    let told = |seed| {
+fn deliveries_and_faults_are_determined_by_the_seed() {
+    let run_with_seed = |seed| {
         let mut net = Network::new(seed, 3, 2, NetworkOptions::heavy());
         run(&mut net, 500)
     };
-    assert_eq!(told(1), told(1));
-    assert_ne!(told(1).0, told(2).0);
-    assert_ne!(told(1).1, told(2).1);
+    assert_eq!(run_with_seed(1), run_with_seed(1));
+    assert_ne!(run_with_seed(1).0, run_with_seed(2).0);
+    assert_ne!(run_with_seed(1).1, run_with_seed(2).1);
 }
 
 #[test]
-fn what_is_done_to_one_link_moves_no_other_links_luck() {
+fn faults_on_one_link_do_not_change_random_draws_on_others() {
     let touched = link_index(r(0), r(1));
     let mut plain = network(3, NetworkOptions::heavy());
-    let mut meddled = network(3, NetworkOptions::heavy());
+    let mut modified = network(3, NetworkOptions::heavy());
     let mut compared = 0;
     for now in 1..=600 {
         match now {
-            50 => meddled.hold(
+            50 => modified.hold(
                 r(0),
                 r(1),
                 KindSet::from_iter([MessageKind::Prepare]),
                 (None, None),
             ),
-            80 => meddled.release(r(0), r(1)),
-            100 => meddled.mute(ProcessSet::from_iter([r(0)]), ProcessSet::from_iter([r(1)])),
-            150 => meddled.join(ProcessSet::from_iter([r(0)]), ProcessSet::from_iter([r(1)])),
-            200 => meddled.clog(now, r(0), r(1), 40),
-            300 => meddled.delay(r(0), r(1), 9),
+            80 => modified.release(r(0), r(1)),
+            100 => modified.mute(ProcessSet::from_iter([r(0)]), ProcessSet::from_iter([r(1)])),
+            150 => modified.join(ProcessSet::from_iter([r(0)]), ProcessSet::from_iter([r(1)])),
+            200 => modified.clog(now, r(0), r(1), 40),
+            300 => modified.delay(r(0), r(1), 9),
             _ => Ok(()),
         }
-        .expect("possible");
-        let others = |told: Vec<Told>| -> Vec<Told> {
-            told.into_iter().filter(|told| told.1 != touched).collect()
+        .expect("a valid action");
+        let others = |records: Vec<ArrivalRecord>| -> Vec<ArrivalRecord> {
+            records.into_iter().filter(|it| it.1 != touched).collect()
         };
         let (one, two) = (
             others(drain(&mut plain, now)),
-            others(drain(&mut meddled, now)),
+            others(drain(&mut modified, now)),
         );
         assert_eq!(one, two, "tick {now}");
         compared += one.len();
-        chatter(&mut plain, now);
-        chatter(&mut meddled, now);
-        assert_eq!(plain.tick_faults(now), meddled.tick_faults(now));
+        send_on_all_links(&mut plain, now);
+        send_on_all_links(&mut modified, now);
+        assert_eq!(plain.tick_faults(now), modified.tick_faults(now));
     }
     assert!(compared > 2_000, "{compared}");
 }
 
 #[test]
-fn a_copy_by_hand_moves_no_other_packets_luck() {
+fn manual_duplicate_does_not_change_random_draws_of_other_packets() {
     let run = |copied: bool| {
         let mut net = network(2, NetworkOptions::heavy());
         let mut fates = Vec::new();
@@ -379,9 +389,9 @@ fn a_copy_by_hand_moves_no_other_packets_luck() {
                 let number = net
                     .packets()
                     .find(|view| view.from == r(0) && view.to == r(1));
-                let number = number.expect("something is on its way").packet.number;
+                let number = number.expect("a packet is in flight").packet.number;
                 net.duplicate_packet(now, r(0), r(1), number, 0)
-                    .expect("there");
+                    .expect("the packet is in flight");
             }
             while let Some(arrival) = net.next_due(now) {
                 let packet = &arrival.packet;
@@ -390,19 +400,19 @@ fn a_copy_by_hand_moves_no_other_packets_luck() {
                 }
                 fates.push((now, arrival.from, arrival.to, packet.draw_key, arrival.fate));
             }
-            chatter(&mut net, now);
+            send_on_all_links(&mut net, now);
             net.tick_faults(now);
         }
         fates
     };
-    let (plain, meddled) = (run(false), run(true));
+    let (plain, modified) = (run(false), run(true));
     assert!(plain.len() > 500);
-    assert_eq!(plain, meddled);
+    assert_eq!(plain, modified);
 }
 
 #[test]
-fn a_fault_reads_as_the_act_that_would_do_the_same() {
-    let mut parts = Partition {
+fn random_fault_converts_to_the_equivalent_script_action() {
+    let mut partition = Partition {
         muted: ProcessSet::from_iter([r(2)]),
         others: ProcessSet::from_iter([r(0), r(1)]),
         both_ways: true,
@@ -412,19 +422,22 @@ fn a_fault_reads_as_the_act_that_would_do_the_same() {
         to: r(2),
         ticks: 25,
     };
-    let cut = NetworkFault::PartitionBegan(parts).verb();
-    parts.both_ways = false;
-    let said = [
+    let cut = NetworkFault::PartitionBegan(partition).verb();
+    partition.both_ways = false;
+    let verbs = [
         cut,
-        NetworkFault::PartitionBegan(parts).verb(),
-        NetworkFault::PartitionEnded(parts).verb(),
+        NetworkFault::PartitionBegan(partition).verb(),
+        NetworkFault::PartitionEnded(partition).verb(),
         clog.verb(),
     ];
     let expected = ["cut.2-01", "mute.2-01", "join.2-01", "clog.c0to2.25"];
-    assert_eq!(said.map(|verb| verb.expect("an act").to_string()), expected);
+    assert_eq!(
+        verbs.map(|verb| verb.expect("the fault has a verb").to_string()),
+        expected
+    );
 }
 
-fn ordered_network(delay_mean_ticks: u32) -> Network<Note> {
+fn ordered_network(delay_mean_ticks: u32) -> Network<TestPayload> {
     network(
         2,
         NetworkOptions {
@@ -444,10 +457,10 @@ fn an_ordered_link_delivers_in_send_order_even_through_a_clog() {
         if now == 30 {
             net.clog(now, r(0), r(1), 40).unwrap();
         }
-        numbers.extend(drain(&mut net, now).iter().map(|told| told.2));
+        numbers.extend(drain(&mut net, now).iter().map(|it| it.2));
         if now < 100 {
-            net.submit(now, r(0), r(1), note(now), 0);
-            net.submit(now, r(0), r(1), note(now), 0);
+            net.submit(now, r(0), r(1), prepare(now), 0);
+            net.submit(now, r(0), r(1), prepare(now), 0);
         }
     }
     assert_eq!(numbers, Vec::from_iter(1..=200));
@@ -464,7 +477,7 @@ fn an_overloaded_ordered_link_keeps_delivering() {
     for now in 0..500 {
         delivered += drain(&mut net, now).len();
         for _ in 0..16 {
-            net.submit(now, r(0), r(1), note(now), 0);
+            net.submit(now, r(0), r(1), prepare(now), 0);
         }
     }
     assert!(delivered > 500, "{delivered}");
@@ -473,12 +486,12 @@ fn an_overloaded_ordered_link_keeps_delivering() {
 #[test]
 fn removing_a_delay_unblocks_an_ordered_link() {
     let mut net = ordered_network(10_000);
-    assert!(net.submit(0, r(0), r(1), note(0), 0).due_tick > 100);
+    assert!(net.submit(0, r(0), r(1), prepare(0), 0).due_tick > 100);
     net.set_options(*ordered_network(3).options());
     net.delay(r(0), r(1), 1_000_000).unwrap();
-    net.submit(1, r(0), r(1), note(1), 0);
+    net.submit(1, r(0), r(1), prepare(1), 0);
     net.heal(2);
-    assert!(net.submit(2, r(0), r(1), note(2), 0).due_tick < 100);
+    assert!(net.submit(2, r(0), r(1), prepare(2), 0).due_tick < 100);
 }
 
 #[test]

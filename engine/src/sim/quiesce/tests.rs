@@ -22,7 +22,7 @@ fn link_capacity_may_change_during_a_run() {
 }
 
 #[test]
-fn a_timer_keeps_its_length_when_its_timeout_is_lowered() {
+fn running_timer_keeps_its_deadline_when_its_timeout_is_lowered() {
     converged(
         "v=1&heartbeat-wait=9000&view-change-wait=60&abdicate=100&act=100.crash.0_200.set.heartbeat-wait.120",
         4_000,
@@ -43,7 +43,7 @@ fn repair_does_not_wait_for_packets_from_before_a_delay_was_lifted() {
 }
 
 #[test]
-fn one_disk_may_ignore_fsync_for_several_laps_of_the_wal() {
+fn cluster_tolerates_one_disk_ignoring_fsync_across_wal_wraps() {
     for seed in 1..=4 {
         converged(
             &format!("v=1&seed={seed}&clients=3&act=100.lie.1_2500.crash.1_2600.restart.1"),
@@ -80,7 +80,7 @@ fn actions_work_without_a_topic_partition() {
 }
 
 #[test]
-fn a_loss_that_replicated_durability_allows_is_counted() {
+fn data_loss_allowed_by_replicated_durability_is_counted() {
     let script = "0.warm.3_a100.slow.0.1000_a0.slow.1.1000_a0.slow.2.1000_a0.write.c0_when-replied-c0-4.crash.0\
         _a0.crash.1_a0.crash.2_a0.slow.0.1_a0.slow.1.1_a0.slow.2.1_a10.restart.0_a0.restart.1_a0.restart.2";
     let session = converged(
@@ -97,7 +97,7 @@ fn a_loss_that_replicated_durability_allows_is_counted() {
 }
 
 #[test]
-fn healing_covers_disks_and_puts_every_replica_in_the_core() {
+fn heal_clears_disk_faults_and_requires_every_replica_to_converge() {
     for seed in 1..=5 {
         let faults = "10.fill.0_10.slow.1.50_10.lie.2_10.pause.3_10.crash.4_10.cut.0-12";
         let mut session = played(
@@ -146,7 +146,7 @@ fn unusable_timeouts_are_reported_and_reset() {
 }
 
 #[test]
-fn a_vote_that_was_held_back_may_depose_a_healthy_primary() {
+fn delayed_vote_may_depose_a_healthy_primary() {
     let script =
         "10.hold.1to2.StartViewChange_10.mute.0-1_700.join.0-1_800.mute.0-2_4000.release.1to2";
     let session = ended(&format!("v=1&load=0&act={script}"), 4_200);
@@ -154,7 +154,7 @@ fn a_vote_that_was_held_back_may_depose_a_healthy_primary() {
 }
 
 #[test]
-fn clients_that_retry_in_lockstep_have_time_to_pass_a_short_pipeline() {
+fn liveness_deadline_allows_for_synchronized_retries_on_a_short_pipeline() {
     converged(
         "v=1&clients=8&pipeline=1&load=1&delay-mean=1&retry=3000&view-change-wait=60",
         100,
@@ -172,7 +172,7 @@ fn a_short_retry_timeout_does_not_make_state_transfer_alternate() {
 }
 
 #[test]
-fn an_execution_is_not_judged_by_the_checkpoint_of_a_later_incarnation() {
+fn executed_op_is_not_checked_against_a_later_incarnations_checkpoint() {
     converged("v=1&seed=4004100&faults=swarm-3", 10_000);
 }
 
@@ -187,7 +187,7 @@ fn state_transfer_backoff_does_not_outlast_a_stalled_view() {
 }
 
 #[test]
-fn a_proven_stall_does_not_count_towards_the_availability_deadline() {
+fn expected_stall_does_not_count_towards_the_availability_deadline() {
     let session = converged("v=1&seed=8006565&faults=swarm-3", 10_000);
     assert_eq!(
         session.totals().stalls_recovered.named(),
@@ -216,6 +216,6 @@ fn a_delayed_start_view_causes_no_ack_of_a_truncated_entry() {
 }
 
 #[test]
-fn the_atlas_counts_a_corrupt_prepare_before_its_header_is_written() {
+fn fault_atlas_counts_a_corrupt_prepare_before_its_header_is_written() {
     converged("v=1&seed=10802162&faults=swarm-3", 10_000);
 }

@@ -1,4 +1,4 @@
-//! Violations become events, without affecting causes or the run hash.
+//! Violations become events without affecting causal links or the run hash.
 
 use super::*;
 use crate::ids::{GROUP_PARTITION_0, Op};
@@ -29,7 +29,7 @@ fn record() -> Record {
     Record::new(Recorder::default(), Oracles::new(roster), auditors)
 }
 
-fn broken() -> EventKind {
+fn failed_assertion() -> EventKind {
     EventKind::Noted {
         replica: ReplicaId(1),
         group: GROUP_PARTITION_0,
@@ -41,10 +41,10 @@ fn broken() -> EventKind {
 }
 
 #[test]
-fn a_violation_is_an_event_right_behind_the_one_that_showed_it() {
+fn violation_is_recorded_right_after_the_event_that_triggered_it() {
     let mut record = record();
     record.enter_tick(Tick(9));
-    record.push(broken());
+    record.push(failed_assertion());
     record.push(EventKind::SessionLost {
         group: GROUP_PARTITION_0,
         client: crate::ids::ClientId(0),
@@ -69,15 +69,15 @@ fn a_violation_is_an_event_right_behind_the_one_that_showed_it() {
 }
 
 #[test]
-fn a_violation_is_no_cause_and_in_no_hash() {
+fn violation_affects_neither_causal_links_nor_the_run_hash() {
     let mut record = record();
-    let number = record.push(broken());
+    let number = record.push(failed_assertion());
     assert_eq!(record.last_number(), number);
     assert_eq!(record.hash(), RunHash::default().value());
 }
 
 #[test]
-fn what_is_found_outside_events_is_told_when_the_tick_is_over() {
+fn violation_found_outside_an_event_is_recorded_once_at_end_of_tick() {
     let mut record = record();
     record.oracles.report(Violation {
         property: Property::Convergence,

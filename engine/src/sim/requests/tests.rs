@@ -1,4 +1,4 @@
-//! Messages sent and read back in whole runs, as the page sees them.
+//! User messages written and read back in whole runs, as the page shows them.
 
 use super::RequestState::{self, Acknowledged, Lost, Pending, Unknown};
 use crate::frame::frame;
@@ -21,7 +21,7 @@ fn read_back(session: &mut Session) -> Vec<String> {
 }
 
 #[test]
-fn a_message_outlives_retention_state_transfer_and_failover() {
+fn user_message_survives_retention_state_transfer_and_failover() {
     let mut run = session(
         "v=1&load=0.2&retention=4&slots=16&pipeline=4&act=50.crash.1_100.send.c0.hello_100.send.c0.hello\
          _100.send.c0.hex.f09fa680_1500.restart.1_2500.crash.0",
@@ -53,9 +53,9 @@ fn a_write_to_an_isolated_primary_is_lost_only_without_the_quorum_rule() {
         assert_eq!(states(&broken), [Lost]);
         assert!(read_back(&mut broken).is_empty());
         assert!(frame(&broken).violations[0].words.contains("“hello”"));
-        let mut sound = played(&url, 1_000);
-        assert_eq!(read_back(&mut sound), ["hello"]);
-        assert_eq!(states(&sound), [Acknowledged]);
+        let mut correct = played(&url, 1_000);
+        assert_eq!(read_back(&mut correct), ["hello"]);
+        assert_eq!(states(&correct), [Acknowledged]);
     }
 }
 
@@ -80,7 +80,7 @@ fn a_read_returns_the_latest_32_messages() {
 }
 
 #[test]
-fn the_metadata_group_takes_no_messages() {
+fn metadata_group_rejects_user_messages() {
     let run = played("v=1&act=9.send.c0.hello.meta_9.read-back.c0.meta", 10);
     assert_eq!(refusals(&run).len(), 2);
     assert_eq!(states(&run), []);

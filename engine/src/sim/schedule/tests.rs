@@ -8,7 +8,7 @@ use crate::testing::{assert_verdict, hashes, played, session};
 
 const BUSY: &str = "v=1&seed=7&clients=3&partitions=2&shards=4&load=0.5&faults=light";
 
-fn traced(link: &str, ticks: u32) -> Vec<TickSchedule> {
+fn trace_ticks(link: &str, ticks: u32) -> Vec<TickSchedule> {
     let mut session = session(link);
     (0..ticks).map(|_| session.trace_tick().unwrap()).collect()
 }
@@ -35,8 +35,8 @@ fn tracing_changes_no_hash_even_from_the_middle_of_a_tick() {
 }
 
 #[test]
-fn every_sleeping_task_waits_for_something_named() {
-    let ticks = traced(
+fn every_blocked_task_reports_its_wait_reason() {
+    let ticks = trace_ticks(
         &format!("{BUSY}&act=30.crash.1_40.restart.1_60.pause.2"),
         70,
     );
@@ -56,8 +56,8 @@ fn every_sleeping_task_waits_for_something_named() {
 }
 
 #[test]
-fn every_hop_is_traced() {
-    let ticks = traced(BUSY, 50);
+fn every_cross_shard_hop_is_traced() {
+    let ticks = trace_ticks(BUSY, 50);
     let effects = moments(&ticks).flat_map(|it| &it.effects);
     let hops = effects
         .filter(|it| matches!(it, ScheduleEffect::Hop { .. }))
@@ -67,11 +67,11 @@ fn every_hop_is_traced() {
 }
 
 #[test]
-fn pick_overrides_one_poll_and_the_last_pick_wins() {
-    let plain = traced(BUSY, 1);
+fn pick_action_overrides_one_poll_and_the_last_pick_wins() {
+    let plain = trace_ticks(BUSY, 1);
     let plain = polls(&plain);
     for (index, &task) in plain[2].ready.iter().enumerate() {
-        let ticks = traced(&format!("{BUSY}&act=1.pick.3.1_1.pick.3.{}", index + 1), 10);
+        let ticks = trace_ticks(&format!("{BUSY}&act=1.pick.3.1_1.pick.3.{}", index + 1), 10);
         let mut picked = polls(&ticks);
         let third = picked.remove(2);
         assert_eq!((third.task.id, third.drawn), (task, plain[2].drawn));
@@ -80,18 +80,18 @@ fn pick_overrides_one_poll_and_the_last_pick_wins() {
 }
 
 #[test]
-fn a_pick_that_does_not_exist_leaves_the_schedule_alone() {
+fn out_of_range_pick_does_not_change_the_schedule() {
     let picked = played(&format!("{BUSY}&act=1.pick.1.999_1.pick.20.1"), 40);
     assert_eq!(picked.schedule_hash(), played(BUSY, 40).schedule_hash());
 }
 
 #[test]
 fn reseeding_a_stream_changes_only_its_seed() {
-    let plain = traced(BUSY, 1).remove(0).seeds;
+    let plain = trace_ticks(BUSY, 1).remove(0).seeds;
     let schedule = played(BUSY, 40).schedule_hash();
     for stream in Stream::ALL {
         let link = format!("{BUSY}&act=1.reseed.5.{}", stream.name());
-        let mut seeds = traced(&link, 1).remove(0).seeds;
+        let mut seeds = trace_ticks(&link, 1).remove(0).seeds;
         seeds.retain(|seed| !plain.contains(seed));
         assert_eq!((seeds.len(), seeds[0].0), (1, stream.name()));
         let is_same = played(&link, 40).schedule_hash() == schedule;
@@ -103,7 +103,9 @@ fn reseeding_a_stream_changes_only_its_seed() {
             | Stream::Disk => {
                 assert!(!is_same, "{link}");
             }
-            Stream::Clock | Stream::Faults => assert!(is_same, "{link} draws nothing from it"),
+            Stream::Clock | Stream::Faults => {
+                assert!(is_same, "{link} never draws from this stream")
+            }
             Stream::Jitter => {}
         }
     }
@@ -111,7 +113,7 @@ fn reseeding_a_stream_changes_only_its_seed() {
 
 #[test]
 fn a_crash_lists_dropped_tasks_and_unsynced_writes() {
-    let ticks = traced("v=1&story=await", 80);
+    let ticks = trace_ticks("v=1&story=await", 80);
     let mut effects = moments(&ticks).flat_map(|it| &it.effects);
     let crash = effects.find(|it| matches!(it, ScheduleEffect::Crash { .. }));
     let Some(ScheduleEffect::Crash {
@@ -127,13 +129,13 @@ fn a_crash_lists_dropped_tasks_and_unsynced_writes() {
 }
 
 #[test]
-fn a_spinning_task_fails_the_run_and_time_goes_on() {
+fn spinning_task_fails_the_run_without_hanging_the_simulator() {
     let link = "v=1&story=spin&mutations=M72";
     let plain = played(link, 20);
     assert_verdict(&plain, VerdictKind::Violation);
     assert!(plain.verdict().text.contains("poll budget"));
     assert_eq!(plain.cursor().tick.0, 20);
-    let ticks = traced(link, 20);
+    let ticks = trace_ticks(link, 20);
     assert!(moments(&ticks).any(|it| it.omitted_polls > 0));
     assert_eq!(
         moments(&ticks).last().unwrap().hash.0,
@@ -142,7 +144,7 @@ fn a_spinning_task_fails_the_run_and_time_goes_on() {
 }
 
 #[test]
-fn the_borrow_bug_depends_on_the_schedule() {
+fn borrow_held_across_await_fails_only_under_some_schedules() {
     let outcomes = |mutations: &str| -> BTreeSet<bool> {
         let link = |seed| format!("v=1&story=borrow{mutations}&act=1.reseed.{seed}.executor");
         (1..=16)

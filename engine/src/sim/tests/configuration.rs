@@ -14,7 +14,7 @@ fn is_up(session: &Session, replica: usize) -> bool {
 }
 
 #[test]
-fn a_replica_started_with_another_roster_stays_down_and_a_restart_brings_it_back() {
+fn wrong_cluster_size_keeps_a_replica_down_until_a_normal_restart() {
     for count in [4, 5, 9] {
         let link = format!("v=1&partitions=2&load=0.5&do=a300.crash.2_a20.boot.2.{count}");
         let mut session = played(&link, 800);
@@ -28,7 +28,7 @@ fn a_replica_started_with_another_roster_stays_down_and_a_restart_brings_it_back
             (disk.replica_count, started.replica_count) == (3, count)
         };
         assert_eq!(count_notes(&session, refused), 1, "{count}");
-        assert!(session.violations().is_empty(), "no rule broke");
+        assert!(session.violations().is_empty(), "no invariant is violated");
         session.act("restart.2").unwrap();
         session.advance_ticks(300);
         assert!(is_up(&session, 2), "{count}");
@@ -37,7 +37,7 @@ fn a_replica_started_with_another_roster_stays_down_and_a_restart_brings_it_back
 }
 
 #[test]
-fn who_starts_on_a_wiped_disk_with_another_roster_is_heard_by_nobody_until_it_starts_rightly() {
+fn peers_ignore_a_wiped_replica_started_with_the_wrong_cluster_size() {
     for count in [4, 9] {
         let script = format!("a300.crash.2_a1.wipe.2_a1.boot.2.{count}");
         let mut session = played(&format!("v=1&partitions=2&load=0.5&do={script}"), 2_000);
@@ -63,15 +63,15 @@ fn who_starts_on_a_wiped_disk_with_another_roster_is_heard_by_nobody_until_it_st
     }
 }
 
-/// The end phase heals an operator's mistake like any other fault.
+/// The quiesce phase heals an operator's mistake like any other fault.
 #[test]
-fn a_wrong_roster_is_put_right_when_all_heals() {
+fn quiesce_phase_corrects_a_wrong_cluster_size() {
     let script = "a300.crash.2_a1.wipe.2_a1.boot.2.4";
     converged(&format!("v=1&load=0.5&do={script}"), 1_000);
 }
 
 #[test]
-fn only_a_crashed_replica_is_started_with_a_roster_and_its_own_is_a_plain_restart() {
+fn boot_requires_a_crashed_replica_and_with_the_right_size_equals_restart() {
     let link = "v=1&load=0.5&act=100.boot.1.5_200.crash.1_201.boot.1.3";
     let mut session = played(link, 600);
     assert_eq!(refusals(&session), ["R1 is already running"]);

@@ -1,5 +1,5 @@
-//! A lagging replica fetches each body once, in as few requests as the chunk size allows. A larger chunk is
-//! never slower, even on a link with little capacity.
+//! Log repair. A lagging replica fetches each op's body once, in as few requests as the chunk size
+//! allows. A larger chunk is never slower, even on a link with little capacity.
 
 use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId};
 use crate::run::Session;
@@ -7,7 +7,8 @@ use crate::testing::{ask, converged, played};
 use crate::vsr::Replica;
 use crate::vsr::message::MessageKind;
 
-/// Ops missed, requests, bodies and ticks until they are executed.
+/// Lets R1 catch up after an outage. Returns the number of ops missed, repair requests, bodies
+/// received, and ticks until R1 has executed those ops.
 fn catch_up(chunk: u64, capacity: u32) -> (u64, u64, u64, u64) {
     let link = format!(
         "v=1&seed=211&load=0&retry=100&delay-mean=1&slots=8192&repair-chunk={chunk}&capacity={capacity}\
@@ -37,7 +38,7 @@ fn catch_up(chunk: u64, capacity: u32) -> (u64, u64, u64, u64) {
 }
 
 #[test]
-fn requests_are_few_bodies_come_once_and_larger_chunks_are_never_slower() {
+fn repair_batches_requests_and_fetches_each_op_once() {
     for capacity in [16, 64, 250] {
         let mut fastest = u64::MAX;
         for chunk in [8, 32, 128, 1_024] {
@@ -54,8 +55,8 @@ fn requests_are_few_bodies_come_once_and_larger_chunks_are_never_slower() {
 }
 
 #[test]
-fn an_entry_whose_write_went_astray_is_given_from_memory() {
-    // Replica 2 reaches only 1, whose disk has op 4 in the place of op 3.
+fn repair_serves_an_entry_from_memory_if_its_write_was_misdirected() {
+    // R2 can reach only R1, whose disk has op 4 in the slot of op 3.
     let script = "0.warm.1_a0.crash.2_a1.warm.3_a0.misdirect.1.op4.op3_a0.cut.2-0_a100.restart.2";
     let link = format!("v=1&seed=211&clients=1&load=0&retry=100&delay-mean=1&do={script}");
     let session = played(&link, 600);
@@ -71,10 +72,10 @@ fn an_entry_whose_write_went_astray_is_given_from_memory() {
     assert_eq!(executed(2), Op(5));
 }
 
-/// 2 hears nothing of view 1, but gets a state from 0 that was made in it. Then it receives what 1 sent it first: how
-/// that view began, with a log that ends long before that state.
+/// R2 misses the start of view 1, but state transfer from R0 gives it a snapshot taken in that
+/// view. It then receives R1's delayed StartView, whose log ends long before the snapshot.
 #[test]
-fn a_letter_that_is_older_than_a_state_from_others_takes_nothing_back() {
+fn stale_start_view_does_not_roll_back_a_state_transfer() {
     let views = "StartView-StartViewChange-DoViewChange";
     let script = format!(
         "0.warm.1_a0.filter.0to2.Prepare-RepairPrepare_a0.hold.1to2.all_a0.write.c0.to0\

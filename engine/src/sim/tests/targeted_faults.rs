@@ -8,7 +8,7 @@ use crate::trace::{Actor, EventKind};
 use crate::vsr::events::note::Note;
 
 #[test]
-fn dice_crash_replicas_while_a_view_is_new_and_at_no_other_time() {
+fn view_change_crashes_occur_only_early_in_a_view() {
     let link = "v=1&seed=5&load=0.2&min-survivors=0&crash-primary=yes&restart=0.02&crash-stability=0\
                 &restart-stability=0&view-change-crash=0.1&act=400.crash.0_600.restart.0";
     let session = converged(link, 20_000);
@@ -36,7 +36,7 @@ fn dice_crash_replicas_while_a_view_is_new_and_at_no_other_time() {
 }
 
 #[test]
-fn what_links_hold_back_comes_late_and_a_cluster_lives_with_it() {
+fn cluster_tolerates_randomly_delayed_message_types() {
     let session = converged("v=1&seed=5&load=0.2&hold=0.02", 20_000);
     let (mut held, mut released) = (0, 0);
     picked(&session, |event| match &event.kind {
@@ -56,7 +56,7 @@ fn what_links_hold_back_comes_late_and_a_cluster_lives_with_it() {
 }
 
 #[test]
-fn who_turns_the_dice_off_has_links_let_go_but_for_what_people_hold() {
+fn zero_hold_rate_releases_random_holds_but_not_manual_ones() {
     let link = "v=1&seed=5&load=0.2&hold=0.1&act=900.hold.0to1.Commit_1000.set.hold.0";
     let mut simulator = simulator(link);
     let holding = |simulator: &Simulator| {

@@ -1,4 +1,5 @@
-//! After a disk wipe, the replica rebuilds every group, or the cluster stalls with a proof that it had to.
+//! After a disk wipe, the replica rebuilds every group, or the cluster stalls and the stall is
+//! proven to be unavoidable.
 
 use crate::ids::{GROUP_METADATA, ReplicaId};
 use crate::oracle::Property;
@@ -11,25 +12,29 @@ use crate::vsr::events::host_note::HostNote;
 use crate::vsr::events::note::Note;
 use crate::vsr::io::Status;
 
-/// Who founded a group, once for each.
-fn founders(session: &Session) -> Vec<ReplicaId> {
+/// Returns one replica id for each time that a replica initialized a new, empty group.
+fn group_initializers(session: &Session) -> Vec<ReplicaId> {
     let notes = hosting(session).into_iter();
     let founded = notes.filter(|(_, _, note)| *note == HostNote::Founded);
     founded.map(|(replica, ..)| replica).collect()
 }
 
-fn rebuilt(session: &Session) -> usize {
+fn rebuild_count(session: &Session) -> usize {
     count_notes(session, |_, note| matches!(note, Note::Rebuilt { .. }))
 }
 
 #[test]
-fn a_wiped_backup_comes_back_in_every_group_while_writes_go_on() {
+fn wiped_backup_rebuilds_every_group_under_load() {
     let script = "a300.crash.2_a20.wipe.2_a20.restart.2";
     let session = converged(&format!("v=1&partitions=2&load=1&do={script}"), 3_000);
     let totals = session.totals();
     assert_eq!((totals.wipes, totals.rebuilds), (1, 3));
     assert!(totals.replies > 100);
-    assert_eq!(founders(&session), [], "nothing is founded on a wiped disk");
+    assert_eq!(
+        group_initializers(&session),
+        [],
+        "a wiped replica initializes no group"
+    );
 }
 
 #[test]
@@ -44,27 +49,27 @@ fn a_wiped_primary_is_replaced_and_rebuilt() {
 }
 
 #[test]
-fn a_replica_that_was_wiped_twice_and_cut_short_is_rebuilt_in_the_end() {
+fn rebuild_completes_despite_crashes_and_a_second_wipe() {
     for pause in [1, 3, 5, 10, 20, 40] {
         let script = format!(
             "a300.crash.1_a1.wipe.1_a1.restart.1_a{pause}.crash.1_a1.restart.1_a{pause}.crash.1_a1.wipe.1_a1.restart.1"
         );
         let session = converged(&format!("v=1&partitions=2&load=1&do={script}"), 3_000);
         assert!(session.totals().rebuilds >= 3, "{pause}");
-        assert_eq!(founders(&session), [], "{pause}");
+        assert_eq!(group_initializers(&session), [], "{pause}");
     }
 }
 
 #[test]
-fn what_lies_behind_a_checkpoint_comes_as_a_state() {
+fn rebuild_uses_state_transfer_for_checkpointed_ops() {
     let script = "a2000.crash.2_a1.wipe.2_a1.restart.2";
     let link = format!("v=1&pipeline=4&slots=16&clients=4&load=1&do={script}");
     let session = converged(&link, 6_000);
     assert!(session.totals().transfers > 0);
 }
 
-/// 2 never hears of a write; 1 acknowledges it, loses its disk, and is given the write back before its
-/// ack arrives. Then 0 dies, who led.
+/// R2 never receives a write. R1 acks it, loses its disk, and recovers the write in its rebuild
+/// before the ack arrives. Then the primary, R0, crashes.
 const LAST_COPY_IS_REBUILT: &str = "v=1&load=0&retry=100&delay-mean=1&do=0.warm.1\
     _a60.hold.1to0.PrepareOk_a0.filter.0to2.Prepare-RepairPrepare-StartView_a0.write.c0.to0\
     _when-r1-head-3.expect-r0-head-3_a20.crash.1_a0.wipe.1_a0.restart.1\
@@ -72,14 +77,14 @@ const LAST_COPY_IS_REBUILT: &str = "v=1&load=0&retry=100&delay-mean=1&do=0.warm.
     _when-replied-c0-2.crash.0_a0.heal_when-r1-primary-v1.expect-r2-normal-v1_a0.expect-same-log-12";
 
 #[test]
-fn a_rebuilt_replica_holds_what_it_was_given_back() {
+fn acked_write_survives_on_a_rebuilt_replica_alone() {
     let session = converged(LAST_COPY_IS_REBUILT, 10_000);
     assert_eq!(session.totals().replies, 2);
     assert_eq!(session.simulator().story_stuck(), None);
 }
 
 #[test]
-fn a_wipe_excuses_no_lost_write() {
+fn write_lost_after_a_wipe_is_a_violation() {
     let link = format!("{LAST_COPY_IS_REBUILT}&mutations=M03");
     let session = played(&link, 10_000);
     let found = session.violations();
@@ -89,15 +94,16 @@ fn a_wipe_excuses_no_lost_write() {
 }
 
 #[test]
-fn two_wiped_of_three_stall_and_prove_it() {
+fn wiping_two_of_three_replicas_is_an_expected_stall() {
     let script = "a300.crash.1_a1.crash.2_a1.wipe.1_a1.wipe.2_a1.restart.1_a1.restart.2";
     let session = ended(&format!("v=1&load=1&do={script}"), 2_000);
     assert_verdict(&session, VerdictKind::Excused);
 }
 
 #[test]
-fn a_primary_that_restarted_itself_rebuilds_nobody() {
-    // Where 3 stays away, 0 and 2 are too few for a view, and 0 leads none until there is one.
+fn restarted_primary_cannot_rebuild_a_peer_before_a_view_change() {
+    // Without R3, R0 and R2 are too few for a view change, and the restarted R0 cannot act as
+    // primary until one completes.
     let script = "300.crash.1_301.wipe.1_302.crash.0_303.cut.012-3_304.restart.1";
     let mut excused = 0;
     for seed in 1..=12 {
@@ -110,12 +116,13 @@ fn a_primary_that_restarted_itself_rebuilds_nobody() {
                 .contains("Stalled until every fault was healed"),
         );
     }
-    assert!(excused > 1, "the cores that leave 3 out: {excused}");
+    assert!(excused > 1, "runs whose core excludes R3: {excused}");
 }
 
 #[test]
-fn a_wiped_replica_that_does_not_hear_a_half_connected_primary_is_no_vote_against_it() {
-    // 1, 2 and 4 do not hear 0, and 3 does: with 1 being rebuilt two are left to leave its view, of three.
+fn wiped_replica_cannot_vote_out_a_partially_connected_primary() {
+    // Only R3 receives R0's messages. While R1 is rebuilding, R2 and R4 supply only two of the
+    // three votes needed for a view change.
     let script = "1.warm.3_300.crash.1_301.wipe.1_302.mute.0-124_303.restart.1";
     let mut excused = 0;
     for seed in 1..=20 {
@@ -123,11 +130,11 @@ fn a_wiped_replica_that_does_not_hear_a_half_connected_primary_is_no_vote_agains
         let verdict = ended(&link, 1_000).verdict();
         excused += u32::from(verdict.text.contains("only the primary R0"));
     }
-    assert!(excused > 0, "the cores that leave 0 out");
+    assert!(excused > 0, "some run's core excludes R0");
 }
 
 #[test]
-fn of_two_a_wiped_backup_is_rebuilt_and_a_wiped_primary_stalls() {
+fn two_replica_cluster_rebuilds_a_wiped_backup_but_not_a_wiped_primary() {
     for (wiped, expected) in [(1, VerdictKind::Converged), (0, VerdictKind::Excused)] {
         let script = format!("a300.crash.{wiped}_a1.wipe.{wiped}_a1.restart.{wiped}");
         let session = ended(&format!("v=1&replicas=2&load=1&do={script}"), 2_000);
@@ -136,7 +143,7 @@ fn of_two_a_wiped_backup_is_rebuilt_and_a_wiped_primary_stalls() {
 }
 
 #[test]
-fn one_alone_that_was_wiped_stalls_and_pretends_nothing() {
+fn wiped_single_replica_stalls_instead_of_starting_empty() {
     let script = "a300.crash.0_a1.wipe.0_a1.restart.0";
     let session = ended(&format!("v=1&replicas=1&load=1&do={script}"), 1_000);
     assert_verdict(&session, VerdictKind::Excused);
@@ -145,7 +152,7 @@ fn one_alone_that_was_wiped_stalls_and_pretends_nothing() {
 }
 
 #[test]
-fn a_disk_that_is_in_use_is_not_wiped() {
+fn wiping_a_running_replica_is_rejected() {
     let session = played("v=1&load=0&act=10.wipe.1", 20);
     assert_eq!(session.totals().wipes, 0);
     let expected = "R1 is running; crash it before wiping its disk";
@@ -153,25 +160,32 @@ fn a_disk_that_is_in_use_is_not_wiped() {
 }
 
 #[test]
-fn a_group_made_while_the_cluster_runs_is_given_back_too_and_a_later_one_is_founded() {
+fn groups_created_before_a_wipe_are_rebuilt_and_later_ones_start_empty() {
     let script = "1.warm.2_a50.create.c0_a100.crash.0_a1.wipe.0_a1.restart.0_a1500.create.c1";
     let session = converged(&format!("v=1&load=0&clients=2&do={script}"), 4_000);
-    assert_eq!(rebuilt(&session), 3);
-    let founders = founders(&session);
-    let by_zero = founders.iter().filter(|&&replica| replica == ReplicaId(0));
+    assert_eq!(rebuild_count(&session), 3);
+    let group_initializers = group_initializers(&session);
+    let by_zero = group_initializers
+        .iter()
+        .filter(|&&replica| replica == ReplicaId(0));
     assert_eq!(by_zero.count(), 2, "once before its wipe, once after");
 }
 
 #[test]
-fn a_group_whose_creation_lies_below_the_head_rebuilt_to_is_given_back_however_late_it_is_executed()
-{
+fn group_is_rebuilt_if_its_creation_precedes_the_wipe_but_commits_later() {
     let script = "1.warm.2_a50.create.c0_a100.hold.1to0.PrepareOk.meta_a0.hold.2to0.PrepareOk.meta_a1.create.c0_a20.crash.2_a1.wipe.2_a1.restart.2\
                   _a400.release.1to0_a0.release.2to0";
     let session = converged(&format!("v=1&load=0&do={script}"), 3_000);
-    let founders = founders(&session);
-    let by_two = founders.iter().filter(|&&replica| replica == ReplicaId(2));
-    assert_eq!((founders.len(), by_two.count()), (5, 1), "{founders:?}");
-    assert_eq!(rebuilt(&session), 4);
+    let group_initializers = group_initializers(&session);
+    let by_two = group_initializers
+        .iter()
+        .filter(|&&replica| replica == ReplicaId(2));
+    assert_eq!(
+        (group_initializers.len(), by_two.count()),
+        (5, 1),
+        "{group_initializers:?}"
+    );
+    assert_eq!(rebuild_count(&session), 4);
 }
 
 #[test]
@@ -192,7 +206,7 @@ fn wipes_among_heavy_faults_lose_nothing() {
 }
 
 #[test]
-fn dice_wipe_one_disk_at_a_time_and_none_of_two() {
+fn random_wipes_hit_one_disk_at_a_time_and_need_three_replicas() {
     for (replicas, expected) in [(3, true), (5, true), (2, false), (1, false)] {
         let link = format!(
             "v=1&seed=4&replicas={replicas}&load=0.3&crash=0.01&restart=0.02&wipe=0.02&min-survivors=1"
@@ -215,14 +229,14 @@ fn dice_wipe_one_disk_at_a_time_and_none_of_two() {
 }
 
 #[test]
-fn equal_runs_with_wipes_have_equal_hashes() {
+fn runs_with_wipes_are_deterministic() {
     let link = "v=1&seed=3&clients=2&partitions=2&faults=heavy&load=1&do=a200.crash.1_a10.wipe.1_a10.restart.1";
     let [one, other] = [(); 2].map(|()| hashes(&played(link, 1_500)));
     assert_eq!(one, other);
 }
 
 #[test]
-fn a_replicated_group_recovers_from_a_wipe_and_a_restart_of_its_primary() {
+fn replicated_durability_survives_a_wipe_and_a_primary_restart() {
     let link = "v=1&durability=replicated&act=500.crash.2_500.wipe.2_510.crash.0_550.restart.0_550.restart.2";
     let session = crate::testing::converged(link, 3_000);
     assert_eq!(session.simulator().loss_report(), None);

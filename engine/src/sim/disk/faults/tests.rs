@@ -1,120 +1,126 @@
 //! Each disk fault has its intended effect, and occurs only when injected.
 
 use super::*;
-use crate::journal::Sector::{Block as Whole, Damaged, Empty};
+use crate::journal::Sector::{Block as Intact, Damaged, Empty};
 use crate::sim::disk::DiskOptions;
-use crate::sim::disk::tests::{Bench, bench};
+use crate::sim::disk::tests::{Fixture, fixture};
 use crate::sim::runtime::timer::Clock;
 
-fn seeded(seed: u64) -> Bench {
+fn fixture_with_seed(seed: u64) -> Fixture {
     let clock = Clock::new();
     let disk = Disk::new(clock.clone(), seed, 1, DiskOptions::default());
-    Bench { clock, disk }
+    Fixture { clock, disk }
 }
 
-fn put(bench: &Bench, address: u64, content: u32) {
-    bench.write(address, content);
-    bench.sync();
+fn write_and_sync(fixture: &Fixture, address: u64, content: u32) {
+    fixture.write(address, content);
+    fixture.sync();
 }
 
 #[test]
-fn rot_is_told_outlives_a_crash_and_a_rewrite_mends_it() {
-    let bench = bench();
-    put(&bench, 5, 50);
-    assert!(bench.disk.damage(5));
-    assert!(!bench.disk.damage(5), "no news");
-    assert_eq!(bench.sector(5), Damaged);
-    assert_eq!(bench.disk.pristine(5), Some(50));
-    bench.disk.crash();
-    assert_eq!(bench.disk.scan(0..9), [(5, Damaged)]);
-    bench.write(5, 51);
-    assert_eq!(bench.sector(5), Whole(51), "the cache is sound");
-    assert_eq!(bench.disk.durable(5), Damaged, "the medium is not yet");
-    bench.sync();
+fn corruption_is_detectable_and_persists_until_a_rewrite() {
+    let fixture = fixture();
+    write_and_sync(&fixture, 5, 50);
+    assert!(fixture.disk.damage(5));
+    assert!(!fixture.disk.damage(5), "already corrupt");
+    assert_eq!(fixture.sector(5), Damaged);
+    assert_eq!(fixture.disk.pristine(5), Some(50));
+    fixture.disk.crash();
+    assert_eq!(fixture.disk.scan(0..9), [(5, Damaged)]);
+    fixture.write(5, 51);
+    assert_eq!(fixture.sector(5), Intact(51), "the cached copy is intact");
+    assert_eq!(fixture.disk.durable(5), Damaged, "corrupt until the fsync");
+    fixture.sync();
     assert_eq!(
-        (bench.disk.durable(5), bench.sector(5)),
-        (Whole(51), Whole(51))
+        (fixture.disk.durable(5), fixture.sector(5)),
+        (Intact(51), Intact(51))
     );
 }
 
 #[test]
-fn an_erased_block_was_never_written() {
-    let bench = bench();
-    put(&bench, 5, 50);
-    bench.disk.damage(5);
-    bench.disk.erase(5);
-    assert_eq!(bench.sector(5), Empty);
-    assert_eq!(bench.disk.scan(0..9), []);
-    put(&bench, 5, 51);
-    bench.write(5, 52);
-    bench.disk.erase(5);
+fn erased_block_reads_as_never_written() {
+    let fixture = fixture();
+    write_and_sync(&fixture, 5, 50);
+    fixture.disk.damage(5);
+    fixture.disk.erase(5);
+    assert_eq!(fixture.sector(5), Empty);
+    assert_eq!(fixture.disk.scan(0..9), []);
+    write_and_sync(&fixture, 5, 51);
+    fixture.write(5, 52);
+    fixture.disk.erase(5);
     assert_eq!(
-        bench.sector(5),
-        Whole(52),
-        "a younger write is still in the cache"
+        fixture.sector(5),
+        Intact(52),
+        "a newer write is still in the cache"
     );
 }
 
 #[test]
-fn a_misdirected_block_leaves_what_stood_there_and_overwrites_what_it_hits() {
-    let bench = bench();
-    put(&bench, 5, 49);
-    put(&bench, 5, 50);
-    put(&bench, 6, 60);
-    bench.disk.damage(6);
-    assert!(bench.disk.misdirect(5, 6));
-    assert_eq!((bench.sector(5), bench.sector(6)), (Whole(49), Whole(50)));
-    put(&bench, 5, 51);
-    put(&bench, 6, 61);
-    assert_eq!((bench.sector(5), bench.sector(6)), (Whole(51), Whole(61)));
-    put(&bench, 7, 70);
-    assert!(bench.disk.misdirect(7, 8));
-    assert_eq!((bench.sector(7), bench.sector(8)), (Empty, Whole(70)));
-    assert!(!bench.disk.misdirect(7, 8), "nothing is there any more");
+fn misdirected_write_leaves_its_target_stale_and_overwrites_another_block() {
+    let fixture = fixture();
+    write_and_sync(&fixture, 5, 49);
+    write_and_sync(&fixture, 5, 50);
+    write_and_sync(&fixture, 6, 60);
+    fixture.disk.damage(6);
+    assert!(fixture.disk.misdirect(5, 6));
+    assert_eq!(
+        (fixture.sector(5), fixture.sector(6)),
+        (Intact(49), Intact(50))
+    );
+    write_and_sync(&fixture, 5, 51);
+    write_and_sync(&fixture, 6, 61);
+    assert_eq!(
+        (fixture.sector(5), fixture.sector(6)),
+        (Intact(51), Intact(61))
+    );
+    write_and_sync(&fixture, 7, 70);
+    assert!(fixture.disk.misdirect(7, 8));
+    assert_eq!((fixture.sector(7), fixture.sector(8)), (Empty, Intact(70)));
+    assert!(!fixture.disk.misdirect(7, 8), "address 7 is empty now");
 }
 
 #[test]
-fn a_crash_that_tears_damages_what_is_not_durable_and_nothing_else() {
-    let bench = bench();
-    put(&bench, 1, 10);
-    bench.write(2, 20);
-    let _under_way = bench.disk.write(3, 30);
-    let _read = bench.disk.read(vec![1]);
-    bench.disk.set_tearing(true);
-    let outage = bench.disk.crash();
+fn crash_tears_only_writes_that_are_not_durable() {
+    let fixture = fixture();
+    write_and_sync(&fixture, 1, 10);
+    fixture.write(2, 20);
+    let _in_flight = fixture.disk.write(3, 30);
+    let _read = fixture.disk.read(vec![1]);
+    fixture.disk.set_tearing(true);
+    let outage = fixture.disk.crash();
     assert_eq!((outage.writes_lost, outage.torn), (2, vec![2, 3]));
-    assert!(!bench.disk.tears(), "one crash alone");
+    assert!(!fixture.disk.tears(), "applies to one crash only");
     assert_eq!(
-        bench.disk.scan(0..9),
-        [(1, Whole(10)), (2, Damaged), (3, Damaged)]
+        fixture.disk.scan(0..9),
+        [(1, Intact(10)), (2, Damaged), (3, Damaged)]
     );
-    put(&bench, 2, 21);
-    assert_eq!(bench.sector(2), Whole(21));
+    write_and_sync(&fixture, 2, 21);
+    assert_eq!(fixture.sector(2), Intact(21));
 }
 
 #[test]
 fn a_torn_rewrite_damages_the_old_block_too() {
-    let bench = bench();
-    put(&bench, 1, 10);
-    bench.write(1, 11);
-    bench.disk.set_tearing(true);
-    bench.disk.crash();
-    assert_eq!(bench.sector(1), Damaged);
-    assert_eq!(bench.disk.pristine(1), Some(10));
+    let fixture = fixture();
+    write_and_sync(&fixture, 1, 10);
+    fixture.write(1, 11);
+    fixture.disk.set_tearing(true);
+    fixture.disk.crash();
+    assert_eq!(fixture.sector(1), Damaged);
+    assert_eq!(fixture.disk.pristine(1), Some(10));
 }
 
 #[test]
-fn dice_tear_about_as_often_as_asked_and_each_crash_and_write_has_its_own() {
+fn torn_writes_match_their_rate_and_differ_between_crashes() {
     let torn = |seed, chance| {
-        let bench = seeded(seed);
-        bench.disk.set_dice(DiskDice {
+        let fixture = fixture_with_seed(seed);
+        fixture.disk.set_dice(DiskDice {
             tear_per_million: chance,
             ..DiskDice::default()
         });
         let mut torn = Vec::new();
         for _ in 0..20 {
-            let _writes: Vec<_> = (0..50).map(|word| bench.disk.write(word, 1)).collect();
-            torn.push(bench.disk.crash().torn);
+            let _writes: Vec<_> = (0..50).map(|value| fixture.disk.write(value, 1)).collect();
+            torn.push(fixture.disk.crash().torn);
         }
         torn
     };
@@ -131,81 +137,88 @@ fn dice_tear_about_as_often_as_asked_and_each_crash_and_write_has_its_own() {
 }
 
 #[test]
-fn a_lying_disk_keeps_nothing_and_says_so_to_the_world_alone() {
-    let bench = bench();
-    put(&bench, 1, 10);
-    bench.disk.set_lying(true);
-    bench.write(1, 11);
-    bench.write(2, 20);
-    assert_eq!(bench.sync(), 2, "it reports both");
-    assert_eq!(bench.sync(), 0, "and neither twice");
-    bench.write(3, 30);
-    assert_eq!((bench.sector(1), bench.sector(2)), (Whole(11), Whole(20)));
-    bench.disk.set_tearing(true);
-    let outage = bench.disk.crash();
+fn ignored_fsync_reports_success_but_a_crash_loses_the_writes() {
+    let fixture = fixture();
+    write_and_sync(&fixture, 1, 10);
+    fixture.disk.set_lying(true);
+    fixture.write(1, 11);
+    fixture.write(2, 20);
+    assert_eq!(fixture.sync(), 2, "both writes are reported as synced");
+    assert_eq!(fixture.sync(), 0, "no write is reported twice");
+    fixture.write(3, 30);
+    assert_eq!(
+        (fixture.sector(1), fixture.sector(2)),
+        (Intact(11), Intact(20))
+    );
+    fixture.disk.set_tearing(true);
+    let outage = fixture.disk.crash();
     assert_eq!(outage.unkept, [(1, 11), (2, 20)]);
     assert_eq!((outage.writes_lost, outage.torn), (3, vec![3]));
-    assert_eq!((bench.sector(1), bench.sector(2)), (Whole(10), Empty));
-    assert!(bench.disk.lies(), "until it is told otherwise");
+    assert_eq!((fixture.sector(1), fixture.sector(2)), (Intact(10), Empty));
+    assert!(fixture.disk.lies(), "the fault outlasts the crash");
 }
 
 #[test]
-fn honest_again_a_disk_keeps_what_its_cache_still_holds() {
-    let bench = bench();
-    bench.disk.set_lying(true);
-    put(&bench, 1, 10);
-    put(&bench, 1, 11);
-    bench.disk.set_lying(false);
-    assert_eq!(bench.sync(), 1);
-    assert_eq!(bench.disk.crash().unkept, []);
-    assert_eq!(bench.sector(1), Whole(11));
+fn cached_writes_become_durable_once_fsync_is_honored_again() {
+    let fixture = fixture();
+    fixture.disk.set_lying(true);
+    write_and_sync(&fixture, 1, 10);
+    write_and_sync(&fixture, 1, 11);
+    fixture.disk.set_lying(false);
+    assert_eq!(fixture.sync(), 1);
+    assert_eq!(fixture.disk.crash().unkept, []);
+    assert_eq!(fixture.sector(1), Intact(11));
 }
 
 #[test]
-fn a_long_lie_holds_one_version_of_each_block() {
-    let bench = bench();
-    bench.disk.set_lying(true);
-    for word in 0..100 {
-        put(&bench, u64::from(word % 4), word);
+fn disk_that_ignores_fsync_caches_one_version_per_block() {
+    let fixture = fixture();
+    fixture.disk.set_lying(true);
+    for value in 0..100 {
+        write_and_sync(&fixture, u64::from(value % 4), value);
     }
-    assert_eq!(bench.disk.unsynced(), 4);
-    assert_eq!(bench.sector(3), Whole(99));
+    assert_eq!(fixture.disk.unsynced(), 4);
+    assert_eq!(fixture.sector(3), Intact(99));
 }
 
 #[test]
-fn a_slow_disk_takes_so_many_times_as_long_by_the_same_draws() {
+fn slow_disk_multiplies_latency_exactly() {
     let time = |factor| {
-        let bench = bench();
-        bench.disk.set_slow_factor(factor);
-        for word in 0..10 {
-            put(&bench, word, 1);
+        let fixture = fixture();
+        fixture.disk.set_slow_factor(factor);
+        for value in 0..10 {
+            write_and_sync(&fixture, value, 1);
         }
-        bench.clock.now_micros()
+        fixture.clock.now_micros()
     };
     assert_eq!(time(20), 20 * time(1));
 }
 
 #[test]
-fn dice_name_what_rots_and_where_it_lands_once_it_is_durable() {
-    let bench = bench();
-    bench.disk.set_dice(DiskDice {
+fn random_corruption_and_misdirection_are_proposed_but_not_applied() {
+    let fixture = fixture();
+    fixture.disk.set_dice(DiskDice {
         rot_per_million: 500_000,
         misdirect_per_million: 500_000,
         ..DiskDice::default()
     });
-    for word in 0..200 {
-        put(&bench, word, 1);
+    for value in 0..200 {
+        write_and_sync(&fixture, value, 1);
     }
-    let whims = bench.disk.take_whims();
-    let (mut rots, mut strays) = (0, 0);
-    for whim in &whims {
-        match whim {
-            Whim::Rot { .. } => rots += 1,
-            Whim::Misdirect { .. } => strays += 1,
+    let proposals = fixture.disk.take_whims();
+    let (mut corruptions, mut misdirects) = (0, 0);
+    for proposal in &proposals {
+        match proposal {
+            Whim::Rot { .. } => corruptions += 1,
+            Whim::Misdirect { .. } => misdirects += 1,
         }
     }
-    assert!((70..130).contains(&rots), "{rots}");
-    assert!((70..130).contains(&strays), "{strays}");
-    assert!(bench.disk.take_whims().is_empty());
-    assert_eq!(bench.sector(1), Whole(1), "it is a wish so far");
+    assert!((70..130).contains(&corruptions), "{corruptions}");
+    assert!((70..130).contains(&misdirects), "{misdirects}");
+    assert!(fixture.disk.take_whims().is_empty());
+    assert_eq!(
+        fixture.sector(1),
+        Intact(1),
+        "proposed faults are not applied"
+    );
 }

@@ -11,8 +11,9 @@ use crate::vsr::events::state_note::StateNote;
 const R1: Member = (ReplicaId(1), GROUP_PARTITION_0);
 const TICKS: u32 = 1_500;
 
-/// Runs the actions once every replica has checkpointed op 32 and its WAL has wrapped.
-fn link(actions: &str) -> String {
+/// Returns a run URL that applies `actions` after every replica has checkpointed op 32 and wrapped
+/// its WAL.
+fn url_after_checkpoint(actions: &str) -> String {
     let actions = actions.replace(' ', "_a20.");
     format!("v=1&load=0&delay-mean=1&do=0.warm.40_a20.{actions}")
 }
@@ -30,7 +31,7 @@ fn a_corrupt_snapshot_is_replaced_by_state_transfer() {
         "corrupt-snapshot.1 crash.1 restart.1",
         "crash.0 crash.1 corrupt-snapshot.1 restart.1 restart.0",
     ] {
-        let session = converged(&link(actions), 2 * TICKS);
+        let session = converged(&url_after_checkpoint(actions), 2 * TICKS);
         assert_eq!(unreadable_snapshots(&session), 1);
         assert!(!session.simulator().is_snapshot_corrupt(R1));
     }
@@ -40,7 +41,7 @@ fn a_corrupt_snapshot_is_replaced_by_state_transfer() {
 fn losing_every_snapshot_stalls_the_group_and_the_verdict_says_so() {
     let actions =
         "crash.0 crash.1 crash.2 corrupt-snapshot.0 corrupt-snapshot.1 corrupt-snapshot.2";
-    let session = ended(&link(actions), TICKS);
+    let session = ended(&url_after_checkpoint(actions), TICKS);
     assert_verdict(&session, VerdictKind::Excused);
     let text = session.verdict().text;
     assert!(text.contains("snapshot of op 32"), "{text}");
@@ -51,7 +52,7 @@ fn boot_repairs_any_two_corrupt_superblock_copies() {
     for (a, b) in [(0, 1), (0, 2), (0, 3), (1, 2), (1, 3), (2, 3)] {
         let actions =
             format!("crash.1 corrupt-superblock.1.{a} corrupt-superblock.1.{b} restart.1");
-        let session = converged(&link(&actions), TICKS);
+        let session = converged(&url_after_checkpoint(&actions), TICKS);
         assert_eq!(
             session
                 .simulator()
@@ -76,18 +77,23 @@ fn boot_repairs_any_two_corrupt_superblock_copies() {
 fn a_replica_with_one_superblock_copy_refuses_to_start_until_it_is_wiped() {
     let actions =
         "crash.1 corrupt-superblock.1.0 corrupt-superblock.1.1 corrupt-superblock.1.2 restart.1";
-    let session = played(&link(actions), TICKS);
+    let session = played(&url_after_checkpoint(actions), TICKS);
     assert!(!session.simulator().places[1].up);
     let text = format!("{:?}", session.violations());
     assert!(text.contains("corrupt-superblock.1.2"), "{text}");
-    let session = played(&link(&format!("{actions} heal wipe.1 restart.1")), TICKS);
+    let session = played(
+        &url_after_checkpoint(&format!("{actions} heal wipe.1 restart.1")),
+        TICKS,
+    );
     assert_eq!(session.simulator().stored_snapshot(R1).unwrap().op, Op(32));
 }
 
 #[test]
-fn the_atlas_keeps_a_snapshot_and_two_superblock_copies() {
+fn fault_atlas_preserves_a_snapshot_and_two_superblock_copies() {
     let session = played(
-        &link("crash.1 crash.2 corrupt-snapshot.1 corrupt-superblock.1.0 corrupt-superblock.1.1"),
+        &url_after_checkpoint(
+            "crash.1 crash.2 corrupt-snapshot.1 corrupt-superblock.1.0 corrupt-superblock.1.1",
+        ),
         TICKS,
     );
     for (action, expected) in [
@@ -121,7 +127,7 @@ fn corrupting_a_missing_or_corrupt_block_is_skipped_with_a_reason() {
 }
 
 #[test]
-fn a_cluster_survives_random_corruption_within_the_atlas() {
+fn cluster_survives_random_corruption_within_the_fault_atlas() {
     let link = "v=1&load=0.3&crash=0.01&restart=0.05&crash-primary=yes&tear=1&snapshot-rot=0.05&superblock-rot=0.05";
     assert!(unreadable_snapshots(&converged(link, 4_000)) > 0);
 }

@@ -9,8 +9,8 @@ use crate::scenario::{Action, DiskFaults};
 use crate::testing::{go, simulator};
 use crate::trace::Actor;
 
-/// A cluster that journaled ops 1 to 6 everywhere and is quiet.
-fn warm(keys: &str) -> Simulator {
+/// Returns an idle cluster in which every replica has ops 1 to 6 in its WAL.
+fn idle_cluster(keys: &str) -> Simulator {
     let mut simulator = simulator(&format!("v=1&load=0&do=1.warm.5{keys}"));
     go(&mut simulator, 400);
     for replica in simulator.replica_ids().collect::<Vec<_>>() {
@@ -23,8 +23,8 @@ fn verb(text: &str) -> Verb {
     Action::from_text(text).unwrap().verb
 }
 
-/// Does it, or says why not.
-fn act(simulator: &mut Simulator, text: &str) -> String {
+/// Applies the action. Returns the reason it was rejected, or an empty string.
+fn inject(simulator: &mut Simulator, text: &str) -> String {
     let refused = simulator.refusal_to_damage(verb(text), GROUP_PARTITION_0);
     simulator.act(Action::of(verb(text)), Actor::Person);
     refused.unwrap_or_default()
@@ -38,7 +38,7 @@ fn sectors(simulator: &Simulator, replica: u8, op: u64) -> [Sector<Op>; 2] {
     })
 }
 
-fn found(simulator: &Simulator, property: Property) -> u64 {
+fn violation_count(simulator: &Simulator, property: Property) -> u64 {
     simulator
         .world
         .record
@@ -48,12 +48,12 @@ fn found(simulator: &Simulator, property: Property) -> u64 {
         .found(property)
 }
 
-const WHOLE: [Sector<Op>; 2] = [Sector::Block(Op(3)); 2];
+const INTACT: [Sector<Op>; 2] = [Sector::Block(Op(3)); 2];
 
 #[test]
-fn damage_of_a_slot_excuses_both_ops_that_may_stand_there() {
-    let mut simulator = warm("&slots=24");
-    act(&mut simulator, "corrupt.1.op3.prepare");
+fn corrupting_a_wal_slot_exempts_its_current_and_next_op_from_checks() {
+    let mut simulator = idle_cluster("&slots=24");
+    inject(&mut simulator, "corrupt.1.op3.prepare");
     let record = simulator.world.record.borrow();
     let is_excused = |op| {
         record
@@ -67,8 +67,8 @@ fn damage_of_a_slot_excuses_both_ops_that_may_stand_there() {
 }
 
 #[test]
-fn damage_below_a_state_from_others_excuses_the_op_whose_turn_the_slot_is() {
-    let mut simulator = warm("&slots=16&pipeline=4");
+fn corrupting_a_stale_slot_after_state_transfer_exempts_its_next_op_from_checks() {
+    let mut simulator = idle_cluster("&slots=16&pipeline=4");
     simulator.act(Action::of(verb("crash.1")), Actor::Person);
     for _ in 0..36 {
         simulator.act(Action::of(verb("write.c0")), Actor::Person);
@@ -76,10 +76,13 @@ fn damage_below_a_state_from_others_excuses_the_op_whose_turn_the_slot_is() {
     }
     simulator.act(Action::of(verb("restart.1")), Actor::Person);
     go(&mut simulator, 600);
-    let place = simulator.group(ReplicaId(1), GROUP_PARTITION_0).unwrap();
-    let checkpoint = place.borrow().replica.checkpoint();
-    assert!(checkpoint >= Op(32), "{checkpoint}: slots were left out");
-    assert_eq!(act(&mut simulator, "corrupt.1.op5.prepare"), "");
+    let group = simulator.group(ReplicaId(1), GROUP_PARTITION_0).unwrap();
+    let checkpoint = group.borrow().replica.checkpoint();
+    assert!(
+        checkpoint >= Op(32),
+        "{checkpoint}: state transfer skipped WAL slots"
+    );
+    assert_eq!(inject(&mut simulator, "corrupt.1.op5.prepare"), "");
     let record = simulator.world.record.borrow();
     let due = Op(if checkpoint < Op(37) { 37 } else { 53 });
     let oracles = &record.oracles;
@@ -87,10 +90,10 @@ fn damage_below_a_state_from_others_excuses_the_op_whose_turn_the_slot_is() {
 }
 
 #[test]
-fn a_power_cut_excuses_what_was_acknowledged_from_memory_and_not_yet_written() {
-    // All writes of 1 are under way or wait for each other, however far its log has moved on.
-    let mut simulator = warm("&durability=replicated&slots=24");
-    act(&mut simulator, "slow.1.1000");
+fn power_loss_exempts_ops_acked_from_memory_from_durability_checks() {
+    // R1's slow disk keeps all its writes in flight or queued while its in-memory log advances.
+    let mut simulator = idle_cluster("&durability=replicated&slots=24");
+    inject(&mut simulator, "slow.1.1000");
     for _ in 0..3 {
         simulator.act(Action::of(verb("write.c0")), Actor::Person);
         go(&mut simulator, 60);
@@ -111,36 +114,42 @@ fn a_power_cut_excuses_what_was_acknowledged_from_memory_and_not_yet_written() {
 }
 
 #[test]
-fn a_lost_write_over_an_older_entry_is_told_after_every_boot() {
-    // Op 15 of view 3 went astray and left the one of view 1 in its slot, beside the header of the right
-    // one. 1 boots alone, and again with 0, which has op 15: whoever says that 1 never had it loses it.
+fn stale_entry_left_by_a_misdirected_write_is_detected_at_every_boot() {
+    // A misdirected write of op 15 (view 3) leaves the entry of view 1 in its slot, next to the
+    // newer redundant header. R1 boots alone, and then again with R0, which has op 15. If R1 nacked
+    // the op, it would be lost.
     let link = "v=1&seed=4000176&replicas=2&clients=6&delay-min=3&load=0.3&prepare-resend=22&probe=65\
                 &probe-attempts=3&slots=96&plane=mixed&shards=3&act=26.crash.0_443.restart.0\
                 _757.mute.1-0_1874.join.0-1_2042.crash.0_2405.restart.0\
                 _2914.misdirect.1.op15.op8.meta_2946.crash.0_3187.crash.1_3676.restart.1\
                 _4226.crash.1_9976.settle";
     let mut simulator = simulator(link);
-    let place = |simulator: &Simulator, zone| {
+    let read_block = |simulator: &Simulator, zone| {
         let address = simulator.address(crate::ids::GROUP_METADATA, Op(15), zone);
         let sector = simulator.world.disk(ReplicaId(1)).durable(address);
-        sector.block().expect("both rings can be read there")
+        sector
+            .block()
+            .expect("the slot is readable in both WAL rings")
     };
     go(&mut simulator, 4_000);
-    let header = place(&simulator, Zone::Headers).header().unwrap();
-    let older = place(&simulator, Zone::Prepares).prepare().unwrap();
-    assert!(older.header.view < header.view, "the run shows the case");
+    let header = read_block(&simulator, Zone::Headers).header().unwrap();
+    let older = read_block(&simulator, Zone::Prepares).prepare().unwrap();
+    assert!(
+        older.header.view < header.view,
+        "the slot holds the stale entry"
+    );
     go(&mut simulator, 7_000);
-    let whole = place(&simulator, Zone::Prepares).prepare().unwrap();
-    assert_eq!(whole.header.checksum, header.checksum);
-    assert_eq!(found(&simulator, Property::CommitsRise), 0);
-    assert_eq!(found(&simulator, Property::Durability), 0);
+    let repaired = read_block(&simulator, Zone::Prepares).prepare().unwrap();
+    assert_eq!(repaired.header.checksum, header.checksum);
+    assert_eq!(violation_count(&simulator, Property::CommitsRise), 0);
+    assert_eq!(violation_count(&simulator, Property::Durability), 0);
 }
 
 #[test]
-fn corruption_hits_the_disk_alone_until_a_restart_reads_it_and_repair_mends_it() {
-    let mut simulator = warm("");
-    assert_eq!(sectors(&simulator, 1, 3), WHOLE);
-    assert_eq!(act(&mut simulator, "corrupt.1.op3.prepare"), "");
+fn corruption_is_latent_until_restart_and_then_repaired() {
+    let mut simulator = idle_cluster("");
+    assert_eq!(sectors(&simulator, 1, 3), INTACT);
+    assert_eq!(inject(&mut simulator, "corrupt.1.op3.prepare"), "");
     go(&mut simulator, 200);
     assert_eq!(
         sectors(&simulator, 1, 3),
@@ -152,43 +161,43 @@ fn corruption_hits_the_disk_alone_until_a_restart_reads_it_and_repair_mends_it()
     go(&mut simulator, 10);
     simulator.act(Action::of(verb("restart.1")), Actor::Person);
     go(&mut simulator, 2_000);
-    assert_eq!(sectors(&simulator, 1, 3), WHOLE, "repaired from a peer");
-    assert_eq!(found(&simulator, Property::NoGaps), 0);
-    assert_eq!(found(&simulator, Property::HonestAcks), 0);
+    assert_eq!(sectors(&simulator, 1, 3), INTACT, "repaired from a peer");
+    assert_eq!(violation_count(&simulator, Property::NoGaps), 0);
+    assert_eq!(violation_count(&simulator, Property::HonestAcks), 0);
 }
 
 #[test]
-fn each_ring_can_be_damaged_alone_and_the_rest_of_both_after_it() {
-    let mut simulator = warm("");
-    assert_eq!(act(&mut simulator, "corrupt.1.op3.header"), "");
+fn header_and_prepare_can_be_corrupted_separately() {
+    let mut simulator = idle_cluster("");
+    assert_eq!(inject(&mut simulator, "corrupt.1.op3.header"), "");
     assert_eq!(
         sectors(&simulator, 1, 3),
         [Sector::Block(Op(3)), Sector::Damaged]
     );
-    assert_eq!(act(&mut simulator, "corrupt.1.op3.both"), "");
+    assert_eq!(inject(&mut simulator, "corrupt.1.op3.both"), "");
     assert_eq!(sectors(&simulator, 1, 3), [Sector::Damaged; 2]);
     assert_eq!(
-        act(&mut simulator, "corrupt.1.op3.both"),
+        inject(&mut simulator, "corrupt.1.op3.both"),
         "op 3 is already corrupt on R1's disk"
     );
 }
 
 #[test]
-fn a_punched_op_was_never_there() {
-    let mut simulator = warm("");
-    act(&mut simulator, "corrupt.1.op3.header");
-    assert_eq!(act(&mut simulator, "punch.1.op3"), "");
+fn erased_wal_entry_reads_as_never_written() {
+    let mut simulator = idle_cluster("");
+    inject(&mut simulator, "corrupt.1.op3.header");
+    assert_eq!(inject(&mut simulator, "punch.1.op3"), "");
     assert_eq!(sectors(&simulator, 1, 3), [Sector::Empty; 2]);
     let gone = "R1's disk has no such block for op 3";
-    assert_eq!(act(&mut simulator, "punch.1.op3"), gone);
-    assert_eq!(act(&mut simulator, "corrupt.1.op3.both"), gone);
-    assert_eq!(act(&mut simulator, "misdirect.1.op3.op4"), gone);
+    assert_eq!(inject(&mut simulator, "punch.1.op3"), gone);
+    assert_eq!(inject(&mut simulator, "corrupt.1.op3.both"), gone);
+    assert_eq!(inject(&mut simulator, "misdirect.1.op3.op4"), gone);
 }
 
 #[test]
-fn a_misdirected_prepare_stands_in_the_other_slot_and_not_in_its_own() {
-    let mut simulator = warm("&slots=24&pipeline=8");
-    assert_eq!(act(&mut simulator, "misdirect.1.op5.op6"), "");
+fn misdirected_prepare_lands_only_in_the_wrong_slot() {
+    let mut simulator = idle_cluster("&slots=24&pipeline=8");
+    assert_eq!(inject(&mut simulator, "misdirect.1.op5.op6"), "");
     assert_eq!(
         sectors(&simulator, 1, 5),
         [Sector::Empty, Sector::Block(Op(5))]
@@ -198,21 +207,21 @@ fn a_misdirected_prepare_stands_in_the_other_slot_and_not_in_its_own() {
         [Sector::Block(Op(5)), Sector::Block(Op(6))]
     );
     let journaled = simulator.journaled(ReplicaId(1), GROUP_PARTITION_0);
-    assert_eq!(journaled.len(), 4, "a stray is not what belongs there");
+    assert_eq!(journaled.len(), 4, "neither slot holds its own op");
     assert_eq!(
-        act(&mut simulator, "misdirect.1.op4.op28"),
+        inject(&mut simulator, "misdirect.1.op4.op28"),
         "ops 4 and 28 use the same WAL slot"
     );
-    act(&mut simulator, "corrupt.1.op4.prepare");
+    inject(&mut simulator, "corrupt.1.op4.prepare");
     assert_eq!(
-        act(&mut simulator, "misdirect.1.op4.op3"),
+        inject(&mut simulator, "misdirect.1.op4.op3"),
         "op 4 is corrupt on R1's disk"
     );
 }
 
 #[test]
-fn troubles_that_stand_already_are_refused() {
-    let mut simulator = warm("");
+fn injecting_an_already_active_disk_fault_is_rejected() {
+    let mut simulator = idle_cluster("");
     for (text, refused) in [
         ("tear.1", "R1's next crash is already set to tear writes"),
         ("lie.1", "R1's disk already ignores fsync"),
@@ -224,34 +233,34 @@ fn troubles_that_stand_already_are_refused() {
         ("fail-sync.1", "R1's next fsync is already set to fail"),
         ("fail-read.1", "R1's next disk read is already set to fail"),
     ] {
-        assert_eq!(act(&mut simulator, text), "", "{text}");
-        assert_eq!(act(&mut simulator, text), refused);
+        assert_eq!(inject(&mut simulator, text), "", "{text}");
+        assert_eq!(inject(&mut simulator, text), refused);
     }
     simulator.act(Action::of(verb("crash.1")), Actor::Person);
     assert_eq!(
-        act(&mut simulator, "tear.1"),
+        inject(&mut simulator, "tear.1"),
         "R1 is down and has no writes in flight"
     );
 }
 
 #[test]
-fn a_lie_excuses_its_replica_of_what_it_acknowledged_and_promised() {
+fn ignored_fsync_exempts_the_replica_from_ack_and_view_invariants() {
     let mut simulator = simulator("v=1&load=0.2&act=1.lie.1_300.crash.1_310.restart.1");
     go(&mut simulator, 500);
-    assert_eq!(found(&simulator, Property::HonestAcks), 0);
-    assert_eq!(found(&simulator, Property::ViewsRise), 0);
+    assert_eq!(violation_count(&simulator, Property::HonestAcks), 0);
+    assert_eq!(violation_count(&simulator, Property::ViewsRise), 0);
     let totals = simulator.world.record.borrow().totals();
     assert_eq!((totals.crashes, totals.restarts), (1, 1));
 }
 
 #[test]
-fn a_superblock_opens_whatever_crash_tears_it() {
+fn superblock_survives_torn_writes() {
     let mut torn = 0;
     for seed in 0..12 {
         let mut simulator = simulator(&format!("v=1&seed={seed}&load=0"));
         let mut sequence = 0;
         for delay in [1, 2, 3, 1, 4, 2, 5, 3, 1, 1, 6] {
-            act(&mut simulator, "tear.1");
+            inject(&mut simulator, "tear.1");
             simulator.act(Action::of(verb("crash.1")), Actor::Person);
             let superblock = simulator.superblock_of(ReplicaId(1), GROUP_PARTITION_0);
             let superblock = superblock.unwrap_or_else(|| panic!("seed {seed}, delay {delay}"));
@@ -266,7 +275,7 @@ fn a_superblock_opens_whatever_crash_tears_it() {
 }
 
 #[test]
-fn the_end_phase_calms_the_disks_of_its_core() {
+fn quiesce_phase_clears_disk_faults() {
     let script = "1.lie.0_1.slow.0.1000_50.fill.0_50.fail-sync.0_50.fail-read.0";
     let mut simulator = simulator(&format!("v=1&replicas=1&rot=0.5&act={script}"));
     go(&mut simulator, 50);
@@ -278,44 +287,50 @@ fn the_end_phase_calms_the_disks_of_its_core() {
     assert_eq!(simulator.run.faults.disk, DiskFaults::default());
 }
 
-// Dice.
+// Random faults.
 
 #[test]
-fn the_atlas_leaves_a_whole_copy_beyond_its_budget() {
-    let mut simulator = warm("&replicas=5");
+fn fault_atlas_corrupts_an_op_on_fewer_replicas_than_a_quorum() {
+    let mut simulator = idle_cluster("&replicas=5");
     let allowed = |simulator: &Simulator, text| simulator.may_dice_do(Action::of(verb(text)));
-    act(&mut simulator, "corrupt.0.op3.both");
+    inject(&mut simulator, "corrupt.0.op3.both");
     assert!(allowed(&simulator, "corrupt.1.op3.prepare"));
-    act(&mut simulator, "punch.1.op3");
+    inject(&mut simulator, "punch.1.op3");
     assert!(
         allowed(&simulator, "corrupt.2.op3.prepare"),
-        "a punch is no damage"
+        "an erased entry does not count as corrupt"
     );
-    act(&mut simulator, "corrupt.2.op3.prepare");
-    assert!(!allowed(&simulator, "corrupt.3.op3.prepare"), "r is 3");
+    inject(&mut simulator, "corrupt.2.op3.prepare");
+    assert!(
+        !allowed(&simulator, "corrupt.3.op3.prepare"),
+        "the replication quorum is 3"
+    );
     assert!(!allowed(&simulator, "misdirect.3.op4.op3"));
     assert!(allowed(&simulator, "misdirect.3.op4.op5"));
     assert!(allowed(&simulator, "corrupt.0.op4.prepare"));
-    assert!(!allowed(&simulator, "corrupt.0.op3.prepare"), "no news");
+    assert!(
+        !allowed(&simulator, "corrupt.0.op3.prepare"),
+        "already corrupt"
+    );
     simulator.set(crate::scenario::Setting::Atlas, 0);
     assert!(allowed(&simulator, "corrupt.3.op3.prepare"));
 }
 
 #[test]
-fn the_atlas_lets_no_dice_hide_that_an_op_was_there() {
-    let mut simulator = warm("");
-    act(&mut simulator, "misdirect.1.op3.op4");
+fn fault_atlas_forbids_undetectable_loss_of_an_op() {
+    let mut simulator = idle_cluster("");
+    inject(&mut simulator, "misdirect.1.op3.op4");
     assert!(!simulator.may_dice_do(Action::of(verb("corrupt.1.op3.header"))));
     assert!(simulator.may_dice_do(Action::of(verb("corrupt.1.op5.header"))));
-    act(&mut simulator, "corrupt.1.op5.header");
+    inject(&mut simulator, "corrupt.1.op5.header");
     assert!(!simulator.may_dice_do(Action::of(verb("misdirect.1.op5.op6"))));
     assert!(simulator.may_dice_do(Action::of(verb("corrupt.1.op5.prepare"))));
 }
 
 #[test]
-fn the_atlas_counts_an_older_entry_of_the_same_op_as_damage() {
-    // What a write that went astray leaves in its slot.
-    let simulator = warm("");
+fn fault_atlas_counts_a_stale_entry_as_corrupt() {
+    // A misdirected write leaves such a stale entry in its intended slot.
+    let simulator = idle_cluster("");
     let disk = simulator.world.disk(ReplicaId(0));
     let address = simulator.address(GROUP_PARTITION_0, Op(3), Zone::Prepares);
     let entry = disk.durable(address).block().unwrap().prepare().unwrap();
@@ -326,36 +341,39 @@ fn the_atlas_counts_an_older_entry_of_the_same_op_as_damage() {
         header: Rc::new(header),
         body: Rc::clone(&entry.body),
     });
-    let may = |text| simulator.may_dice_do(Action::of(verb(text)));
-    assert!(may("corrupt.1.op3.prepare") && may("corrupt.0.op3.header"));
+    let is_allowed = |text| simulator.may_dice_do(Action::of(verb(text)));
+    assert!(is_allowed("corrupt.1.op3.prepare") && is_allowed("corrupt.0.op3.header"));
     disk.format(address, crate::journal::Block::Prepare(older));
-    assert!(!may("corrupt.1.op3.prepare"), "r is 2");
     assert!(
-        !may("corrupt.0.op3.header"),
-        "nothing else tells of the newer one"
+        !is_allowed("corrupt.1.op3.prepare"),
+        "the replication quorum is 2"
+    );
+    assert!(
+        !is_allowed("corrupt.0.op3.header"),
+        "the header is the only evidence of the newer entry"
     );
 }
 
 #[test]
-fn the_atlas_lets_a_sync_fail_only_where_enough_others_vote() {
-    let mut simulator = warm("");
-    let may = |simulator: &Simulator| simulator.may_dice_do(Action::of(verb("fail-sync.1")));
-    assert!(may(&simulator));
-    act(&mut simulator, "fail-sync.2");
-    assert!(!may(&simulator), "2 is as good as down");
+fn fault_atlas_allows_fsync_failure_only_if_enough_replicas_can_vote() {
+    let mut simulator = idle_cluster("");
+    let is_allowed = |simulator: &Simulator| simulator.may_dice_do(Action::of(verb("fail-sync.1")));
+    assert!(is_allowed(&simulator));
+    inject(&mut simulator, "fail-sync.2");
+    assert!(!is_allowed(&simulator), "R2 counts as down");
     simulator.set(crate::scenario::Setting::MinSurvivors, 1);
-    assert!(may(&simulator), "as with crashes");
+    assert!(is_allowed(&simulator), "the same limit as for crashes");
     simulator.run.faults.min_survivors = None;
-    assert!(!may(&simulator));
+    assert!(!is_allowed(&simulator));
     simulator.set(crate::scenario::Setting::Atlas, 0);
-    assert!(may(&simulator));
+    assert!(is_allowed(&simulator));
 }
 
 #[test]
-fn the_atlas_spares_the_memory_of_those_who_have_lost_none() {
-    // 1 follows its primary again, and still lacks bodies that it may have acknowledged from memory.
-    let mut simulator = warm("&durability=replicated");
-    let may = |simulator: &Simulator| simulator.may_dice_do(Action::of(verb("fail-sync.2")));
+fn fault_atlas_forbids_fsync_failure_while_a_peer_may_lack_acked_ops() {
+    // R1 has rejoined as a backup, but still lacks bodies that it may have acked from memory.
+    let mut simulator = idle_cluster("&durability=replicated");
+    let is_allowed = |simulator: &Simulator| simulator.may_dice_do(Action::of(verb("fail-sync.2")));
     for text in [
         "crash.1",
         "write.c0",
@@ -367,27 +385,27 @@ fn the_atlas_spares_the_memory_of_those_who_have_lost_none() {
     }
     let group = simulator.group(ReplicaId(1), GROUP_PARTITION_0).unwrap();
     assert!(group.borrow().replica.can_vote() && !group.borrow().replica.is_trusted());
-    assert!(!may(&simulator));
+    assert!(!is_allowed(&simulator));
     simulator.act(Action::of(verb("release.02to1")), Actor::Person);
     go(&mut simulator, 40);
-    assert!(group.borrow().replica.is_trusted() && may(&simulator));
+    assert!(group.borrow().replica.is_trusted() && is_allowed(&simulator));
 }
 
 #[test]
-fn alone_or_with_lies_the_atlas_allows_nothing() {
+fn fault_atlas_forbids_single_replica_corruption_and_ignored_fsync() {
     let mut alone = simulator("v=1&replicas=1&load=0.5&rot=1&misdirect=1");
     go(&mut alone, 300);
     assert_eq!(alone.world.record.borrow().totals().disk_faults, 0);
-    let mut lies = simulator("v=1&lie=1");
-    go(&mut lies, 10);
-    assert!(!lies.world.disk(ReplicaId(1)).lies());
-    let mut lies = simulator("v=1&lie=1&atlas=no");
-    go(&mut lies, 10);
-    assert!(lies.world.disk(ReplicaId(1)).lies());
+    let mut ignoring_fsync = simulator("v=1&lie=1");
+    go(&mut ignoring_fsync, 10);
+    assert!(!ignoring_fsync.world.disk(ReplicaId(1)).lies());
+    let mut ignoring_fsync = simulator("v=1&lie=1&atlas=no");
+    go(&mut ignoring_fsync, 10);
+    assert!(ignoring_fsync.world.disk(ReplicaId(1)).lies());
 }
 
 #[test]
-fn dice_damage_within_the_atlas_the_same_way_every_time() {
+fn random_corruption_is_deterministic_and_respects_the_fault_atlas() {
     let run = || {
         let mut simulator = simulator("v=1&load=0.3&rot=0.2&misdirect=0.05&slow=0.002");
         for _ in 0..60 {
@@ -407,7 +425,7 @@ fn dice_damage_within_the_atlas_the_same_way_every_time() {
 }
 
 #[test]
-fn each_of_the_dice_falls_when_its_rate_asks_for_it() {
+fn each_disk_fault_rate_injects_its_fault() {
     let faults = |keys: &str| {
         let mut simulator = simulator(&format!("v=1&clients=4&load=1{keys}"));
         go(&mut simulator, 5_000);
@@ -421,7 +439,7 @@ fn each_of_the_dice_falls_when_its_rate_asks_for_it() {
 }
 
 #[test]
-fn dice_make_syncs_and_reads_fail_and_fill_disks_for_a_while() {
+fn random_faults_include_io_errors_and_temporarily_full_disks() {
     let run = |keys: &str| {
         let keys = format!("v=1&clients=4&load=1&slots=16&pipeline=4{keys}");
         let mut simulator = simulator(&keys);
@@ -444,14 +462,14 @@ fn dice_make_syncs_and_reads_fail_and_fill_disks_for_a_while() {
 }
 
 #[test]
-fn whatever_disks_do_was_foreseen() {
+fn no_disk_fault_occurs_in_a_tick_predicted_to_be_idle() {
     let link = "v=1&seed=5&clients=2&load=0.2&rot=0.05&lie=0.01&slow=0.01&wipe=0.001&disk-full=0.005&sync-fail=0.002\
                 &read-fail=0.002&crash=0.002&restart=0.005";
     let mut simulator = simulator(link);
     let mut quiet = 0;
     for _ in 0..3_000 {
         let faults = simulator.run.faults.disk;
-        // The tick that comes: nothing is drawn by what has passed.
+        // Look at the next tick. Draws are keyed by tick, so looking ahead consumes nothing.
         simulator.tick.0 += 1;
         if !simulator.may_disks_act(&faults) {
             assert_eq!(simulator.ask_disks(&faults), [], "{:?}", simulator.tick);
@@ -464,7 +482,7 @@ fn whatever_disks_do_was_foreseen() {
 }
 
 #[test]
-fn dice_that_are_never_rolled_change_nothing() {
+fn zero_fault_rates_do_not_change_the_run() {
     let hash = |keys: &str| {
         let link = format!("v=1&seed=4&faults=heavy&crash=0.005&restart=0.02&load=0.3{keys}");
         let mut simulator = simulator(&link);
@@ -477,6 +495,6 @@ fn dice_that_are_never_rolled_change_nothing() {
         hash(""),
         hash("&tear=0&rot=0&misdirect=0&lie=0&slow=0&sync-fail=0&read-fail=0&disk-full=0&atlas=no")
     );
-    // Allowed by nothing, they draw and still change nothing.
+    // The fault atlas forbids this fault, so its draws have no effect.
     assert_eq!(hash(""), hash("&lie=1"));
 }

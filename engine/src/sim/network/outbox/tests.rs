@@ -11,7 +11,7 @@ use crate::trace::Recorder;
 use crate::vsr::message::{Frame, Message};
 
 #[test]
-fn a_part_of_an_answer_waits_once_however_often_it_was_asked_for() {
+fn duplicate_repair_responses_are_queued_once_on_a_full_link() {
     let run = decode("v=1&load=0&capacity=2").unwrap();
     let mut simulator = Simulator::new(run, Recorder::default());
     simulator.advance(StopAt::Tick).unwrap();
@@ -28,8 +28,8 @@ fn a_part_of_an_answer_waits_once_however_often_it_was_asked_for() {
         }),
         cause: 0,
     };
-    let answers = [1, 2, 3, 2, 3].map(part);
-    simulator.world.keep_outgoing(sender, answers.into());
+    let responses = [1, 2, 3, 2, 3].map(part);
+    simulator.world.keep_outgoing(sender, responses.into());
     simulator.empty_outbox(sender);
     let waiting = simulator.world.take_outgoing(sender).into_iter();
     let waiting: Vec<_> = waiting.map(|it| it.frame.message.op()).collect();

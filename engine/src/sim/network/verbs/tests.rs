@@ -3,7 +3,9 @@
 use super::*;
 use crate::scenario::network::{NetworkOptions, PartitionMode};
 use crate::sim::network::NetworkFault;
-use crate::sim::network::tests::{Note, Told, c, chatter, drain, network, note, r};
+use crate::sim::network::tests::{
+    ArrivalRecord, TestPayload, c, drain, network, prepare, r, send_on_all_links,
+};
 use crate::vsr::message::MessageKind;
 
 fn side(processes: &[Process]) -> ProcessSet {
@@ -14,41 +16,46 @@ fn kinds(kinds: &[MessageKind]) -> KindSet {
     kinds.iter().copied().collect()
 }
 
-fn fates(told: &[Told]) -> Vec<Fate> {
-    told.iter().map(|told| told.3).collect()
+fn fates(records: &[ArrivalRecord]) -> Vec<Fate> {
+    records.iter().map(|it| it.3).collect()
 }
 
-/// Sends one packet and says what became of it within 100 ticks.
-fn send(net: &mut Network<Note>, from: Process, to: Process, payload: Note) -> Vec<Fate> {
+/// Sends one packet and returns the outcomes of all arrivals in the next 100 ticks.
+fn send(
+    net: &mut Network<TestPayload>,
+    from: Process,
+    to: Process,
+    payload: TestPayload,
+) -> Vec<Fate> {
     net.submit(0, from, to, payload, 0);
-    let told: Vec<Told> = (1..100).flat_map(|now| drain(net, now)).collect();
-    fates(&told)
+    let records: Vec<ArrivalRecord> = (1..100).flat_map(|now| drain(net, now)).collect();
+    fates(&records)
 }
 
 #[test]
-fn a_cut_stops_both_ways_a_mute_one_and_a_join_lifts_them() {
+fn cut_drops_both_directions_mute_drops_one_and_join_restores_them() {
     let mut net = network(3, NetworkOptions::none());
     net.cut(side(&[r(0), r(1)]), side(&[r(2)]))
-        .expect("possible");
-    assert_eq!(send(&mut net, r(0), r(2), note(0)), [Fate::Cut]);
-    assert_eq!(send(&mut net, r(2), r(1), note(0)), [Fate::Cut]);
-    assert_eq!(send(&mut net, r(0), r(1), note(0)), [Fate::Delivered]);
-    assert_eq!(send(&mut net, c(0), r(2), note(0)), [Fate::Delivered]);
+        .expect("a valid action");
+    assert_eq!(send(&mut net, r(0), r(2), prepare(0)), [Fate::Cut]);
+    assert_eq!(send(&mut net, r(2), r(1), prepare(0)), [Fate::Cut]);
+    assert_eq!(send(&mut net, r(0), r(1), prepare(0)), [Fate::Delivered]);
+    assert_eq!(send(&mut net, c(0), r(2), prepare(0)), [Fate::Delivered]);
     let again = net.mute(side(&[r(2)]), side(&[r(0)]));
     assert_eq!(again, Err(NetworkRefusal::CutAlready));
     net.join(side(&[r(0), r(1)]), side(&[r(2)]))
-        .expect("possible");
+        .expect("a valid action");
     net.mute(side(&[c(0)]), side(&[r(0)]))
-        .expect("clients' links too");
-    assert_eq!(send(&mut net, c(0), r(0), note(0)), [Fate::Cut]);
-    assert_eq!(send(&mut net, r(0), c(0), note(0)), [Fate::Delivered]);
-    assert_eq!(send(&mut net, r(2), r(0), note(0)), [Fate::Delivered]);
+        .expect("client links can be muted too");
+    assert_eq!(send(&mut net, c(0), r(0), prepare(0)), [Fate::Cut]);
+    assert_eq!(send(&mut net, r(0), c(0), prepare(0)), [Fate::Delivered]);
+    assert_eq!(send(&mut net, r(2), r(0), prepare(0)), [Fate::Delivered]);
 }
 
 #[test]
-fn what_cannot_be_done_says_why() {
+fn rejected_actions_give_a_reason() {
     let mut net = network(3, NetworkOptions::none());
-    let said = [
+    let reasons = [
         net.cut(side(&[r(0), r(1)]), side(&[r(1)]))
             .expect_err("both"),
         net.cut(side(&[c(0)]), side(&[c(1)])).expect_err("no link"),
@@ -59,7 +66,7 @@ fn what_cannot_be_done_says_why() {
     ]
     .map(|refusal| refusal.to_string());
     assert_eq!(
-        said,
+        reasons,
         [
             "1 is on both sides",
             "there is no link from c0 to c1",
@@ -72,29 +79,29 @@ fn what_cannot_be_done_says_why() {
 }
 
 #[test]
-fn a_filter_drops_types_and_a_hold_keeps_them_until_released() {
+fn filter_drops_message_types_and_hold_queues_them_until_released() {
     let mut net = network(3, NetworkOptions::none());
-    let commit = Note(MessageKind::Commit, 1);
+    let commit = TestPayload(MessageKind::Commit, 1);
     net.filter(r(0), r(1), kinds(&[MessageKind::Prepare]), (None, None))
-        .expect("a link");
-    assert_eq!(send(&mut net, r(0), r(1), note(0)), [Fate::Filtered]);
+        .expect("the link exists");
+    assert_eq!(send(&mut net, r(0), r(1), prepare(0)), [Fate::Filtered]);
     assert_eq!(send(&mut net, r(0), r(1), commit), [Fate::Delivered]);
     net.filter(r(0), r(1), KindSet::default(), (None, None))
-        .expect("a link");
+        .expect("the link exists");
     net.hold(r(0), r(1), kinds(&[MessageKind::Prepare]), (None, None))
-        .expect("a link");
+        .expect("the link exists");
     net.hold(r(0), r(1), kinds(&[MessageKind::Reply]), (None, None))
-        .expect("a link");
-    assert_eq!(send(&mut net, r(0), r(1), note(0)), []);
+        .expect("the link exists");
+    assert_eq!(send(&mut net, r(0), r(1), prepare(0)), []);
     assert_eq!(send(&mut net, r(0), r(1), commit), [Fate::Delivered]);
-    let view = net.link(100, r(0), r(1)).expect("a link");
+    let view = net.link(100, r(0), r(1)).expect("the link exists");
     assert_eq!((view.waiting, view.travelling), (1, 0));
     net.release(r(0), r(1)).expect("held");
     assert_eq!(fates(&drain(&mut net, 100)), [Fate::Delivered]);
 }
 
 #[test]
-fn layers_never_reset_each_other() {
+fn random_partitions_cuts_and_filters_are_independent() {
     let options = NetworkOptions {
         partition_per_million: 1_000_000,
         unpartition_per_million: 1_000_000,
@@ -102,40 +109,46 @@ fn layers_never_reset_each_other() {
         ..NetworkOptions::none()
     };
     let mut net = network(2, options);
-    net.cut(side(&[r(0)]), side(&[r(1)])).expect("possible");
+    net.cut(side(&[r(0)]), side(&[r(1)]))
+        .expect("a valid action");
     net.filter(r(0), r(1), kinds(&[MessageKind::Commit]), (None, None))
-        .expect("a link");
+        .expect("the link exists");
     let mut partitioned = [0; 2];
     for now in 1..=20 {
         net.tick_faults(now);
-        let view = net.link(now, r(0), r(1)).expect("a link");
+        let view = net.link(now, r(0), r(1)).expect("the link exists");
         partitioned[usize::from(view.partitioned)] += 1;
         assert!(view.cut && view.filtered == kinds(&[MessageKind::Commit]));
     }
     assert_eq!(partitioned, [10, 10]);
     net.tick_faults(21);
     net.join(side(&[r(0)]), side(&[r(1)])).expect("cut");
-    let view = net.link(21, r(0), r(1)).expect("a link");
+    let view = net.link(21, r(0), r(1)).expect("the link exists");
     assert!(view.partitioned && !view.cut && !view.filtered.is_empty());
 }
 
 #[test]
-fn a_packet_is_dropped_copied_or_delivered_by_name() {
+fn packet_can_be_dropped_duplicated_or_delivered_by_number() {
     let mut net = network(2, NetworkOptions::none());
     net.hold(r(0), r(1), kinds(&[MessageKind::Prepare]), (None, None))
-        .expect("a link");
-    net.clog(0, r(0), r(1), 0).expect("a link");
-    for word in 1..=3 {
-        net.submit(0, r(0), r(1), note(word), 0);
+        .expect("the link exists");
+    net.clog(0, r(0), r(1), 0).expect("the link exists");
+    for value in 1..=3 {
+        net.submit(0, r(0), r(1), prepare(value), 0);
     }
     let early: usize = (1..100).map(|now| drain(&mut net, now).len()).sum();
     assert_eq!(early, 0);
-    let dropped = net.drop_packet(r(0), r(1), 2).expect("there");
+    let dropped = net
+        .drop_packet(r(0), r(1), 2)
+        .expect("the packet is in flight");
     assert_eq!(dropped.payload.1, 2);
-    let copy = net.duplicate_packet(100, r(0), r(1), 3, 9).expect("there");
+    let copy = net
+        .duplicate_packet(100, r(0), r(1), 3, 9)
+        .expect("the packet is in flight");
     assert_eq!(copy.number, 4);
-    net.deliver_packet(100, r(0), r(1), 3).expect("there");
-    let arrival = net.next_due(100).expect("express");
+    net.deliver_packet(100, r(0), r(1), 3)
+        .expect("the packet is in flight");
+    let arrival = net.next_due(100).expect("delivered immediately");
     assert_eq!((arrival.packet.number, arrival.fate), (3, Fate::Delivered));
     assert!(net.next_due(100).is_none());
     let left: Vec<u64> = net.packets().map(|view| view.packet.number).collect();
@@ -145,32 +158,37 @@ fn a_packet_is_dropped_copied_or_delivered_by_name() {
 }
 
 #[test]
-fn a_packet_that_would_be_stopped_is_not_handed_on() {
+fn manual_delivery_over_a_cut_link_is_rejected() {
     let mut net = network(2, NetworkOptions::none());
-    net.submit(0, r(0), r(1), note(1), 0);
-    net.cut(side(&[r(0)]), side(&[r(1)])).expect("possible");
+    net.submit(0, r(0), r(1), prepare(1), 0);
+    net.cut(side(&[r(0)]), side(&[r(1)]))
+        .expect("a valid action");
     let refusal = net.deliver_packet(1, r(0), r(1), 1).expect_err("cut");
-    let said = "packet 0to1.1 cannot be delivered: the link is cut";
-    assert_eq!(refusal.to_string(), said);
+    let expected = "packet 0to1.1 cannot be delivered: the link is cut";
+    assert_eq!(refusal.to_string(), expected);
     assert_eq!(net.packet_count(), 1);
 }
 
 #[test]
-fn a_delay_and_a_loss_are_the_links_own() {
+fn delay_and_loss_can_be_set_per_link() {
     let mut net = network(2, NetworkOptions::none());
-    let plain = net.submit(0, r(0), r(1), note(0), 0).due_tick;
+    let plain = net.submit(0, r(0), r(1), prepare(0), 0).due_tick;
     let mut slow = network(2, NetworkOptions::none());
-    slow.delay(r(0), r(1), 30).expect("a link");
-    assert_eq!(slow.submit(0, r(0), r(1), note(0), 0).due_tick, plain + 30);
-    slow.set_loss(r(1), r(0), Some(1_000_000)).expect("a link");
+    slow.delay(r(0), r(1), 30).expect("the link exists");
     assert_eq!(
-        send(&mut slow, r(1), r(0), note(0)),
+        slow.submit(0, r(0), r(1), prepare(0), 0).due_tick,
+        plain + 30
+    );
+    slow.set_loss(r(1), r(0), Some(1_000_000))
+        .expect("the link exists");
+    assert_eq!(
+        send(&mut slow, r(1), r(0), prepare(0)),
         [Fate::Lost, Fate::Delivered]
     );
 }
 
 #[test]
-fn heal_lifts_everything_and_a_core_only_its_own() {
+fn heal_clears_all_links_and_heal_among_only_the_given_ones() {
     let options = NetworkOptions {
         partition_per_million: 1_000_000,
         partition_mode: PartitionMode::UniformSize,
@@ -182,10 +200,10 @@ fn heal_lifts_everything_and_a_core_only_its_own() {
     net.tick_faults(1);
     net.set_options(NetworkOptions::none());
     net.cut(side(&[r(0)]), side(&[r(1), r(2), c(0)]))
-        .expect("possible");
+        .expect("a valid action");
     net.hold(r(1), r(0), kinds(&[MessageKind::Commit]), (None, None))
-        .expect("a link");
-    let broken = |net: &Network<Note>| {
+        .expect("the link exists");
+    let broken = |net: &Network<TestPayload>| {
         let views = net.links(2);
         let bad = views.filter(|view| {
             view.cut
@@ -205,33 +223,33 @@ fn heal_lifts_everything_and_a_core_only_its_own() {
     assert_eq!(net.heal(2), 0);
 }
 
-/// What shrinking rests on: a run whose faults were dice is the same run when they are acts.
+/// Shrinking relies on this: replacing random faults with equivalent actions reproduces the run.
 #[test]
-fn a_random_run_written_as_acts_delivers_the_same() {
+fn replaying_random_faults_as_actions_gives_the_same_deliveries() {
     let ticks = 800;
     let options = NetworkOptions {
         hold_per_million: 50_000,
         ..NetworkOptions::heavy()
     };
-    let mut dice = network(5, options);
-    let mut acts: Vec<(u64, Act)> = Vec::new();
+    let mut random = network(5, options);
+    let mut actions: Vec<(u64, ScriptedFault)> = Vec::new();
     let mut expected = Vec::new();
     for now in 1..=ticks {
-        while let Some(arrival) = dice.next_due(now) {
+        while let Some(arrival) = random.next_due(now) {
             let (from, to) = (arrival.from, arrival.to);
             let number = arrival.packet.number;
             match arrival.fate {
-                Fate::Lost => acts.push((now, Act::Drop(from, to, number))),
+                Fate::Lost => actions.push((now, ScriptedFault::Drop(from, to, number))),
                 Fate::Delivered => expected.push((now, from, to, number)),
                 _ => {}
             }
             if arrival.copy.is_some() {
-                acts.push((now, Act::Copy(from, to, number)));
+                actions.push((now, ScriptedFault::Copy(from, to, number)));
             }
         }
-        chatter(&mut dice, now);
-        for fault in dice.tick_faults(now) {
-            acts.push((now + 1, Act::Fault(fault)));
+        send_on_all_links(&mut random, now);
+        for fault in random.tick_faults(now) {
+            actions.push((now + 1, ScriptedFault::Fault(fault)));
         }
     }
     let quiet = NetworkOptions {
@@ -239,40 +257,44 @@ fn a_random_run_written_as_acts_delivers_the_same() {
         ..NetworkOptions::none()
     };
     let mut script = network(5, quiet);
-    let mut told = Vec::new();
+    let mut records = Vec::new();
     for now in 1..=ticks {
-        for (_, act) in acts.iter().filter(|(tick, _)| *tick == now) {
-            act.apply(&mut script, now);
+        for (_, action) in actions.iter().filter(|(tick, _)| *tick == now) {
+            action.apply(&mut script, now);
         }
         while let Some(arrival) = script.next_due(now) {
             if arrival.fate == Fate::Delivered {
-                told.push((now, arrival.from, arrival.to, arrival.packet.number));
+                records.push((now, arrival.from, arrival.to, arrival.packet.number));
             }
         }
-        chatter(&mut script, now);
+        send_on_all_links(&mut script, now);
     }
-    assert!(acts.len() > 500 && expected.len() > 2_000);
-    assert_eq!(told, expected);
+    assert!(actions.len() > 500 && expected.len() > 2_000);
+    assert_eq!(records, expected);
 }
 
-enum Act {
+enum ScriptedFault {
     Drop(Process, Process, u64),
     Copy(Process, Process, u64),
     Fault(NetworkFault),
 }
 
-impl Act {
-    fn apply(&self, net: &mut Network<Note>, now: u64) {
+impl ScriptedFault {
+    fn apply(&self, net: &mut Network<TestPayload>, now: u64) {
         match *self {
             Self::Drop(from, to, number) => net.drop_packet(from, to, number).map(drop),
             Self::Copy(from, to, number) => {
                 net.duplicate_packet(now, from, to, number, 0).map(drop)
             }
-            Self::Fault(NetworkFault::PartitionBegan(parts)) if parts.both_ways => {
-                net.cut(parts.muted, parts.others)
+            Self::Fault(NetworkFault::PartitionBegan(partition)) if partition.both_ways => {
+                net.cut(partition.muted, partition.others)
             }
-            Self::Fault(NetworkFault::PartitionBegan(parts)) => net.mute(parts.muted, parts.others),
-            Self::Fault(NetworkFault::PartitionEnded(parts)) => net.join(parts.muted, parts.others),
+            Self::Fault(NetworkFault::PartitionBegan(partition)) => {
+                net.mute(partition.muted, partition.others)
+            }
+            Self::Fault(NetworkFault::PartitionEnded(partition)) => {
+                net.join(partition.muted, partition.others)
+            }
             Self::Fault(NetworkFault::ClogBegan { from, to, ticks }) => {
                 net.clog(now, from, to, ticks)
             }
@@ -282,6 +304,6 @@ impl Act {
             }
             Self::Fault(NetworkFault::HoldEnded { from, to }) => net.release(from, to),
         }
-        .expect("what the dice did can be done by hand");
+        .expect("every random fault can be replayed as an action");
     }
 }

@@ -18,7 +18,7 @@ fn fire_all(clock: &Clock) -> Vec<u64> {
 }
 
 #[test]
-fn a_run_begins_with_2026() {
+fn wall_clock_starts_on_2026_01_01() {
     let clock = Clock::new();
     assert_eq!(clock.now_micros(), 0);
     let days_since_1970 = clock.realtime_micros() / 86_400_000_000;
@@ -27,7 +27,7 @@ fn a_run_begins_with_2026() {
 }
 
 #[test]
-fn timers_fire_by_deadline_and_then_by_the_order_they_were_set() {
+fn timers_fire_in_deadline_then_creation_order() {
     let clock = Clock::new();
     for (number, duration) in [30, 10, 20, 10, 31].into_iter().enumerate() {
         clock.set_alarm(duration, alarm(number as u64));
@@ -44,7 +44,7 @@ fn timers_fire_by_deadline_and_then_by_the_order_they_were_set() {
 }
 
 #[test]
-fn a_sleep_is_ready_once_fired_and_its_deadline_is_fixed_when_made() {
+fn sleep_deadline_is_fixed_at_creation_and_sleep_completes_when_fired() {
     let clock = Clock::new();
     let mut sleep = clock.sleep(10);
     clock.advance(10);
@@ -74,18 +74,18 @@ fn a_dropped_sleep_never_fires() {
 fn cancelled_timers_do_not_pile_up() {
     let clock = Clock::new();
     let _kept = clock.sleep(1_000_000);
-    let mut most = 0;
+    let mut max_timers = 0;
     for _ in 0..10_000 {
         drop(clock.sleep(1_000_000));
-        most = most.max(clock.timers());
+        max_timers = max_timers.max(clock.timers());
     }
-    assert!(most <= SWEEP_MIN + 2, "{most}");
+    assert!(max_timers <= SWEEP_MIN + 2, "{max_timers}");
     clock.advance(1_000_000);
     assert_eq!(fire_all(&clock), [0]);
 }
 
 #[test]
-fn a_replica_may_be_off_either_way() {
+fn clock_offset_can_be_negative_or_positive() {
     let clock = Clock::new();
     let replica = ReplicaClock::new(clock.clone());
     clock.advance(10_000);
@@ -101,7 +101,7 @@ fn a_replica_may_be_off_either_way() {
 }
 
 #[test]
-fn a_drifting_clock_goes_wrong_from_when_it_was_set_and_never_runs_backwards() {
+fn clock_drift_accumulates_from_when_it_is_set_and_time_stays_monotonic() {
     let clock = Clock::new();
     let replica = ReplicaClock::new(clock.clone());
     clock.advance(3_000_000);

@@ -6,8 +6,8 @@ use crate::testing::{assert_converges, assert_verdict, picked, played, session_o
 use crate::trace::EventKind;
 use crate::workload::{Action, Outcome};
 
-/// The run of a script, after its end phase; other settings and acts may follow it.
-fn told(script: &str) -> Session {
+/// Runs a script through the quiesce phase. Further URL parameters may be appended to `script`.
+fn run_script(script: &str) -> Session {
     let link = format!("v=1&load=0&retry=100&delay-mean=1&do={script}");
     let mut session = played(&link, 8_000);
     session.settle();
@@ -15,25 +15,25 @@ fn told(script: &str) -> Session {
 }
 
 fn verdict_of(script: &str) -> Verdict {
-    told(script).verdict()
+    run_script(script).verdict()
 }
 
-/// The tick that a story which is stuck says it waits since.
-fn waits_since(verdict: &Verdict) -> u64 {
+/// Returns the tick at which a stuck story began to wait, parsed from the verdict.
+fn stuck_since_tick(verdict: &Verdict) -> u64 {
     assert_eq!(verdict.kind, VerdictKind::StoryStuck, "{}", verdict.text);
     let since = verdict.text.split("tick ").nth(1).unwrap();
     since.split(' ').next().unwrap().parse().unwrap()
 }
 
-/// All copies of what was acknowledged are gone there, so the cluster must stand still for ever.
-const STANDS_STILL: &str = "a22";
+/// This story destroys every copy of an acknowledged op, so the cluster must stall forever.
+const STALLING_STORY: &str = "a22";
 
 #[test]
-fn every_built_in_story_comes_to_its_end_and_converges() {
+fn every_built_in_story_finishes_and_converges() {
     for story in BUILT_IN {
         let mut session = session_of(story.run());
         session.advance_ticks(20_000);
-        if story.name == STANDS_STILL {
+        if story.name == STALLING_STORY {
             session.settle();
             assert_verdict(&session, VerdictKind::Excused);
         } else {
@@ -48,37 +48,37 @@ fn every_built_in_story_comes_to_its_end_and_converges() {
 }
 
 #[test]
-fn an_expectation_has_its_time_from_when_its_trigger_came_to_hold() {
-    // The view changes only after a thousand ticks; then 2 follows within a few.
+fn expectation_timeout_starts_when_its_trigger_fires() {
+    // The view change takes about a thousand ticks, and R2 joins the new view a few ticks later.
     let script =
         |limit| format!("0.warm.1_a0.crash.0_when-r1-primary-v1.expect-r2-normal-v1.{limit}");
-    assert_verdict(&told(&script(100)), VerdictKind::Converged);
+    assert_verdict(&run_script(&script(100)), VerdictKind::Converged);
     let late = "0.warm.1_a0.crash.0_when-r1-primary-v1.expect-r2-primary.100";
     let verdict = verdict_of(late);
-    assert!(waits_since(&verdict) > 500, "{}", verdict.text);
+    assert!(stuck_since_tick(&verdict) > 500, "{}", verdict.text);
 }
 
 #[test]
-fn a_trigger_that_held_once_need_not_hold_when_what_it_expects_comes() {
+fn trigger_need_not_stay_true_until_its_expectation_is_met() {
     let script = "0.warm.1_a0.crash.0_when-r1-view-change.expect-r1-primary-v1.200";
-    assert_verdict(&told(script), VerdictKind::Converged);
+    assert_verdict(&run_script(script), VerdictKind::Converged);
 }
 
 #[test]
-fn what_warming_takes_is_no_part_of_the_next_wait() {
+fn warm_up_time_does_not_count_towards_the_next_timeout() {
     for next in [
         "a0.expect-r0-head-500.30",
         "when-r0-head-500.expect-same-log",
     ] {
         let verdict = verdict_of(&format!("0.warm.400_{next}"));
-        assert!(waits_since(&verdict) > 2_500, "{}", verdict.text);
+        assert!(stuck_since_tick(&verdict) > 2_500, "{}", verdict.text);
     }
 }
 
 #[test]
-fn a_story_whose_acts_could_not_be_done_is_no_pass() {
+fn rejected_story_action_fails_the_story() {
     let script = "0.warm.1_a0.corrupt.1.op99.both_a0.wipe.1_a0.punch.1.op99_a0.expect-r0-up";
-    let session = told(script);
+    let session = run_script(script);
     assert_verdict(&session, VerdictKind::StoryStuck);
     assert_eq!(
         session.verdict().text,
@@ -88,19 +88,19 @@ fn a_story_whose_acts_could_not_be_done_is_no_pass() {
     assert_eq!(
         session.simulator().story_done(),
         5,
-        "it goes on all the same"
+        "the remaining actions still run"
     );
 }
 
 #[test]
-fn what_a_person_cannot_do_is_no_failure_of_a_story() {
-    let session = told("0.warm.1_a0.expect-r0-up&act=50.restart.1_60.wipe.2");
+fn rejected_user_action_does_not_fail_the_story() {
+    let session = run_script("0.warm.1_a0.expect-r0-up&act=50.restart.1_60.wipe.2");
     assert_eq!(session.totals().acts_refused, 2);
     assert_verdict(&session, VerdictKind::Converged);
 }
 
 #[test]
-fn a_release_lets_go_whatever_is_held_on_any_of_its_links() {
+fn release_succeeds_if_any_of_its_links_holds_messages() {
     let script = "0.warm.1_a0.hold.2to1.Commit_a90.release.2to01_a0.release.2to1_a0.expect-r0-up";
     assert_eq!(
         verdict_of(script).text,
@@ -109,7 +109,7 @@ fn a_release_lets_go_whatever_is_held_on_any_of_its_links() {
 }
 
 #[test]
-fn what_must_never_be_is_watched_from_then_on_until_it_may_be() {
+fn forbidden_condition_fails_the_story_until_switched_off() {
     let script = "0.warm.1_a0.never-new-view_a9.crash.0_when-r1-primary-v1.expect-r2-normal-v1";
     let verdict = verdict_of(script);
     assert_eq!(verdict.kind, VerdictKind::StoryStuck);
@@ -120,7 +120,7 @@ fn what_must_never_be_is_watched_from_then_on_until_it_may_be() {
     );
     let allowed = "0.warm.1_a0.never-new-view_a9.never-new-view.off_a0.crash.0\
                    _when-r1-primary-v1.expect-r2-normal-v1";
-    assert_verdict(&told(allowed), VerdictKind::Converged);
+    assert_verdict(&run_script(allowed), VerdictKind::Converged);
     for (script, expected) in [
         ("0.warm.1_a0.never-primary", "primary is already true"),
         (
@@ -135,7 +135,7 @@ fn what_must_never_be_is_watched_from_then_on_until_it_may_be() {
 }
 
 #[test]
-fn packets_take_exactly_as_long_as_they_are_told_to() {
+fn exact_delay_applies_to_every_packet() {
     let script = "0.delay.012c0c1c2c3to012c0c1c2c3.7.exact_a300.delay.012c0c1c2c3to012c0c1c2c3.0";
     let session = played(&format!("v=1&clients=4&load=1&do={script}"), 600);
     let sent = picked(&session, |event| match event.kind {
@@ -149,28 +149,28 @@ fn packets_take_exactly_as_long_as_they_are_told_to() {
     assert!(after.iter().any(|&(_, took)| took != 7));
 }
 
-/// The first Prepare of op 4 is all that 1 does not get: it knows of the hole as soon as op 5 comes, and
-/// fetches the body from a peer, long before the primary sends it again.
+/// R1 misses only the first Prepare of op 4. It notices the gap when op 5 arrives, and fetches the
+/// body from a peer long before the primary retransmits.
 #[test]
-fn a_hole_that_one_late_message_leaves_is_fetched_and_no_view_ends_for_it() {
+fn log_gap_from_a_delayed_prepare_is_repaired_without_a_view_change() {
     let script = "0.warm.1_a0.never-new-view_a0.set.jitter.no_a0.hold.0to1.Prepare.op4\
         _a0.write.c0.to0_when-replied-c0-2.write.c0.to0_when-replied-c0-3.write.c0.to0\
         _when-r0-disk-4.expect-r2-disk-4_a0.expect-r1-disk-4.200_a0.expect-executed-c0-3-01\
         _a0.release.0to1_a0.expect-same-log";
-    let session = told(script);
+    let session = run_script(script);
     assert_verdict(&session, VerdictKind::Converged);
     assert!(session.totals().repairs > 0);
 }
 
-/// Two sessions for three clients: the one whose last write is oldest loses its own, does not know, and
-/// learns it when it asks.
+/// Three clients share two sessions. The client with the oldest write is evicted, and finds out on
+/// its next request.
 #[test]
-fn who_asked_longest_ago_loses_its_session_and_opens_another() {
+fn least_recently_active_client_is_evicted_and_registers_again() {
     let script = "0.cut.c2-012_when-session-c0.write.c0_when-replied-c0-1.expect-session-c1_a0.write.c1\
         _when-replied-c1-1.join.c2-012_when-session-c2.expect-not-r0-session-c0\
         _a0.expect-session-c0_a0.write.c0_when-not-session-c0.expect-session-c0-2\
         _a0.expect-not-r0-session-c1_a0.write.c0_when-replied-c0-1.expect-executed-c0-1-012";
-    let session = told(&format!("{script}&clients=3&sessions=2"));
+    let session = run_script(&format!("{script}&clients=3&sessions=2"));
     assert_verdict(&session, VerdictKind::Converged);
     assert_eq!(session.totals().sessions_lost, 1);
 }
@@ -178,7 +178,7 @@ fn who_asked_longest_ago_loses_its_session_and_opens_another() {
 #[test]
 fn one_request_to_the_metadata_group_changes_the_catalogue() {
     let script = "0.write.c0.meta_when-replied-c0-1.meta.read.c0.meta_when-replied-c0-2.meta.expect-same-log.meta";
-    let session = told(script);
+    let session = run_script(script);
     assert_verdict(&session, VerdictKind::Converged);
     let record = session.simulator().world().record.borrow();
     let coverage = record.auditors.coverage();
@@ -189,7 +189,7 @@ fn one_request_to_the_metadata_group_changes_the_catalogue() {
 #[test]
 fn end_story_cancels_actions_from_its_own_tick_on() {
     for (tick, done) in [(99, 1), (100, 1), (101, 2)] {
-        let session = told(&format!(
+        let session = run_script(&format!(
             "0.warm.1_100.crash.0_200.crash.1&act={tick}.end-story"
         ));
         assert_eq!(session.simulator().story_done(), done, "tick {tick}");
