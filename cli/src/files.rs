@@ -1,9 +1,9 @@
-//! Files that people name. A device or a pipe may never end, or swallow what is written: only regular
-//! files are opened. Must never know what a file is for.
+//! Checks user-supplied paths. Only regular files are opened, because a device or pipe may never
+//! end or may discard writes.
 
 use std::io::ErrorKind;
 
-/// The size of a regular file, nothing where there is no file yet; else what is wrong with it.
+/// Returns the size of a regular file, `None` if the path does not exist, or an error message.
 pub(crate) fn size(name: &str) -> Result<Option<u64>, String> {
     match std::fs::metadata(name) {
         Ok(found) if found.is_file() => Ok(Some(found.len())),

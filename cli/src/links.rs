@@ -1,5 +1,4 @@
-//! The link that a person gave: as text, as a file that holds one, or on standard input. Must never know
-//! the forms that links have: the engine reads them all.
+//! Reads a share link from an argument, a file or standard input. The engine does the parsing.
 
 use std::io::Read;
 
@@ -11,10 +10,9 @@ use engine::scenario::{
 use crate::files;
 use crate::output::out;
 
-/// What stands for standard input.
 const STANDARD_INPUT: &str = "-";
 
-/// Reads what was given as `--link`, and says what was passed over.
+/// Parses the `--link` argument, and warns about any ignored input.
 pub(crate) fn read(given: &str) -> Result<Run, InputError> {
     let found = find(given)?;
     if let Some(passed_over) = &found.passed_over {
@@ -29,7 +27,8 @@ pub(crate) fn read(given: &str) -> Result<Run, InputError> {
     Ok(found.run)
 }
 
-/// Another epoch's build may have played the run otherwise: names the one that plays it exactly.
+/// Warns that a URL from another engine epoch may run differently, and names the commit that
+/// replays it exactly.
 fn say_epoch(run: &Run) {
     let epoch = run.epoch;
     if epoch == EPOCH {
@@ -51,7 +50,7 @@ fn find(given: &str) -> Result<FoundLink, InputError> {
     if given == STANDARD_INPUT {
         return find_in("standard input", std::io::stdin().lock());
     }
-    // A file may be called like its link.
+    // Try the argument as a link first, since a file may be named after its link.
     let as_text = match find_link(given) {
         Ok(found) => return Ok(found),
         Err(error) => error,
@@ -76,7 +75,7 @@ fn find(given: &str) -> Result<FoundLink, InputError> {
 
 fn find_in(name: &str, source: impl Read) -> Result<FoundLink, InputError> {
     let mut bytes = Vec::new();
-    // Some files say that they are empty, and are not.
+    // Bound the read itself: some special files report a size of zero but have content.
     let limit = u64::try_from(TEXT_BYTES_MAX).unwrap_or(u64::MAX) + 1;
     let read = source.take(limit).read_to_end(&mut bytes);
     let found = read

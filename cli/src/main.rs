@@ -1,18 +1,17 @@
-//! `workload-fuzz`: runs the simulated cluster from the command line. It turns flags into a Run,
-//! hands it to the engine and prints what came of it. Must never know how a run works inside: a run
-//! is played by `play`, or by the engine's `hunt` for those who take one apart.
+//! `workload-fuzz`: runs the simulated cluster from the command line. It turns flags into a `Run`,
+//! passes it to the engine and prints the result. It does not use the simulator's internals.
 
+mod ack_tracker;
 mod args;
 mod commands;
 mod files;
-mod forms;
 mod links;
 mod output;
-mod play;
-mod promises;
+mod runner;
 mod seeds;
 mod stop;
 mod story_input;
+mod story_runs;
 mod target;
 
 use std::process::ExitCode;
@@ -25,8 +24,8 @@ use mimalloc::MiMalloc;
 
 use args::{Arguments, Command};
 
-/// A run is made of many small things that live for a few ticks, and a sweep of many runs at once: both
-/// are what the system's allocator is slowest at.
+/// A run makes many small, short-lived allocations, and a sweep does so on every core. The system
+/// allocator is slow at both.
 #[global_allocator]
 static ALLOCATOR: MiMalloc = MiMalloc;
 
@@ -35,7 +34,7 @@ fn main() -> ExitCode {
     ExitCode::from(finish(|| dispatch(arguments)))
 }
 
-/// Who gives a link alone wants it played.
+/// Suggests `replay` when a share link is given without a subcommand.
 fn explained(mut error: clap::Error) -> clap::Error {
     let given = error.get(ContextKind::InvalidSubcommand);
     let is_link = matches!(given, Some(ContextValue::String(word)) if word.contains("v=1"));
@@ -64,10 +63,10 @@ fn dispatch(arguments: Arguments) -> Result<u8, InputError> {
     }
 }
 
-/// The exit code of a command. A panic is a bug of ours, whichever command meets it, and never looks
-/// like a violation, whose code Rust gives to panics.
+/// Runs a command and returns its exit code. A panic becomes an engine fault, because Rust's panic
+/// exit code (101) is also the code for a violation.
 fn finish(work: impl FnOnce() -> Result<u8, InputError>) -> u8 {
-    match play::caught(work) {
+    match runner::caught(work) {
         Ok(Ok(code)) => code,
         Ok(Err(error)) => {
             output::out::note!("error: {error}");
@@ -75,7 +74,7 @@ fn finish(work: impl FnOnce() -> Result<u8, InputError>) -> u8 {
         }
         Err(message) => {
             output::out::note!("engine fault: {message}");
-            play::exit_code(VerdictKind::EngineFault)
+            runner::exit_code(VerdictKind::EngineFault)
         }
     }
 }
@@ -85,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_panic_of_any_command_ends_with_the_code_of_an_engine_fault() {
+    fn panic_exits_with_engine_fault_code() {
         assert_eq!(finish(|| panic!("a bug")), 70);
         assert_eq!(finish(|| Ok(4)), 4);
         assert_eq!(finish(|| Err(InputError::new("a", "b", "c"))), 2);

@@ -1,4 +1,4 @@
-//! Which seeds a sweep plays: a range, and of it every n-th. Must never know what a seed does.
+//! The seeds of a sweep: a range, optionally split into shards.
 
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -9,12 +9,12 @@ use engine::scenario::{seed_from_text, whole_number};
 
 use crate::args::SweepArgs;
 
-/// Where no seeds are given, each day has so many of its own.
+/// Size of the default seed range, which changes daily.
 const SEEDS_A_DAY: u64 = 1_000_000;
 
 const SECONDS_A_DAY: u64 = 24 * 60 * 60;
 
-/// Some seeds.
+/// One shard of a seed range: every `shard_count`th seed, starting at offset `shard_index`.
 #[derive(Clone, Debug)]
 pub(crate) struct Seeds {
     range: RangeInclusive<u64>,
@@ -23,7 +23,7 @@ pub(crate) struct Seeds {
 }
 
 impl Seeds {
-    /// Those that the flags name.
+    /// Parses `--seeds` and the shard flags.
     pub(crate) fn read(arguments: &SweepArgs) -> Result<Self, InputError> {
         let range = match &arguments.seeds {
             Some(text) => parse_range(text)?,
@@ -43,12 +43,11 @@ impl Seeds {
         })
     }
 
-    /// The first of the whole range, whichever shard plays it.
+    /// Returns the first seed of the whole range, which may belong to another shard.
     pub(crate) fn first(&self) -> u64 {
         *self.range.start()
     }
 
-    /// All, in order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = u64> + use<> {
         let (last, step) = (*self.range.end(), self.shard_count);
         let within = move |seed: &u64| *seed <= last;
@@ -58,13 +57,12 @@ impl Seeds {
         })
     }
 
-    /// Whether this is one.
     pub(crate) fn has(&self, seed: u64) -> bool {
         self.range.contains(&seed)
             && (seed - self.range.start()) % self.shard_count == self.shard_index
     }
 
-    /// How many; all 2^64 count as one less.
+    /// Returns the number of seeds in this shard, saturating at `u64::MAX`.
     pub(crate) fn count(&self) -> u64 {
         let last = self.range.end() - self.range.start();
         match last.checked_sub(self.shard_index) {
@@ -84,7 +82,7 @@ impl fmt::Display for Seeds {
     }
 }
 
-/// Fresh ones every day, by the days since 1970.
+/// Returns today's default seed range, derived from the days since 1970.
 fn today() -> RangeInclusive<u64> {
     let since = SystemTime::now().duration_since(UNIX_EPOCH);
     let day = since.map_or(0, |since| since.as_secs() / SECONDS_A_DAY);
@@ -126,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn a_shard_steps_over_the_others_seeds() {
+    fn shard_yields_only_its_own_seeds() {
         for index in 0..4 {
             let shard = seeds(10..=19, index, 4);
             let expected: Vec<u64> = (10..=19).filter(|&seed| shard.has(seed)).collect();
@@ -137,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn the_largest_range_is_cut_into_the_most_shards_at_once() {
+    fn full_u64_range_shards_without_overflow() {
         let shard = seeds(0..=u64::MAX, 0, u64::MAX);
         assert_eq!(shard.iter().collect::<Vec<_>>(), [0, u64::MAX]);
         assert_eq!(shard.count(), 2);

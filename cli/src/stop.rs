@@ -1,4 +1,4 @@
-//! When to stop before the work is done: a signal, or a time limit. Must never know the work.
+//! Stops a command early on a signal or a time limit.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -9,40 +9,43 @@ use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag;
 
 use crate::output::out;
-use crate::play;
+use crate::runner;
 
-/// The exit code of what was interrupted.
+/// Exit code after SIGINT or SIGTERM.
 pub(crate) const INTERRUPTED: u8 = 130;
 
-/// Whether to stop, for all who work.
+/// A stop condition shared by all worker threads.
 pub(crate) struct Stop {
     asked: Arc<AtomicBool>,
     deadline: Option<Instant>,
 }
 
 impl Stop {
-    /// Listens to SIGINT and SIGTERM from here on; a second one ends the process at once. SIGHUP is
-    /// left alone, so that `nohup` keeps its meaning.
+    /// Installs handlers for SIGINT and SIGTERM. A second signal exits immediately. SIGHUP is not
+    /// handled, so `nohup` still works.
     pub(crate) fn on_signals() -> Self {
-        let asked = Arc::new(AtomicBool::new(false));
+        let interrupted = Arc::new(AtomicBool::new(false));
         for signal in [SIGINT, SIGTERM] {
-            // In this order: the first signal finds the flag unset.
-            let is_heard =
-                flag::register_conditional_shutdown(signal, INTERRUPTED.into(), asked.clone())
-                    .and_then(|_| flag::register(signal, asked.clone()));
-            if let Err(error) = is_heard {
+            // Order matters: the shutdown handler must see the flag unset on the first signal.
+            let registered = flag::register_conditional_shutdown(
+                signal,
+                INTERRUPTED.into(),
+                interrupted.clone(),
+            )
+            .and_then(|_| flag::register(signal, interrupted.clone()));
+            if let Err(error) = registered {
                 out::note!(
                     "cannot handle signal {signal} ({error}); it will exit without a result"
                 );
             }
         }
         Self {
-            asked,
+            asked: interrupted,
             deadline: None,
         }
     }
 
-    /// Also stops when so much time has passed.
+    /// Adds a time limit, measured from now.
     pub(crate) fn after(self, limit: Option<Duration>) -> Self {
         let deadline = limit.map(|limit| Instant::now() + limit);
         Self { deadline, ..self }
@@ -57,21 +60,21 @@ impl Stop {
         }
     }
 
-    /// The exit code of a command that may have stopped early. Having no result is never a success.
+    /// Returns the exit code of a command that may have stopped early. Stopping without a result is
+    /// a failure.
     pub(crate) fn exit_code(&self, has_result: bool) -> u8 {
         match (self.is_interrupted(), has_result) {
             (true, _) => INTERRUPTED,
             (false, true) => 0,
-            (false, false) => play::exit_code(VerdictKind::Vacuous),
+            (false, false) => runner::exit_code(VerdictKind::Vacuous),
         }
     }
 
-    /// Whether a signal came.
     pub(crate) fn is_interrupted(&self) -> bool {
         self.asked.load(Ordering::Relaxed)
     }
 
-    /// Whether it is time to stop, for whatever reason.
+    /// Returns whether a signal arrived or the time limit expired.
     pub(crate) fn is_due(&self) -> bool {
         self.is_interrupted() || self.deadline.is_some_and(|end| Instant::now() >= end)
     }

@@ -14,10 +14,10 @@ use crate::output::out;
 
 /// Enough for the largest story, or a share link that carries it, in UTF-16.
 const INPUT_BYTES_MAX: u64 = 8 * STORY_BYTES_MAX as u64;
-/// Bytes 0x80 to 0x9F. The others equal their code points.
+/// The characters for bytes 0x80 to 0x9F. All other bytes equal their Unicode code points.
 const WINDOWS_1252: &str = "€\u{fffd}‚ƒ„…†‡ˆ‰Š‹Œ\u{fffd}Ž\u{fffd}\u{fffd}‘’“”•–—˜™š›œ\u{fffd}žŸ";
 
-/// What to call the input in messages.
+/// Returns the name of the input for error messages.
 pub(crate) fn label(name: &str) -> &str {
     match name {
         "-" => "stdin",
@@ -26,7 +26,7 @@ pub(crate) fn label(name: &str) -> &str {
     }
 }
 
-/// A file takes precedence over a built-in story with the same name.
+/// Loads a story. A file takes precedence over a built-in story with the same name.
 pub(crate) fn open(name: &str) -> Result<Telling, InputError> {
     match name {
         "-" => read(label(name), std::io::stdin().lock()),
@@ -88,8 +88,9 @@ fn is_url(text: &str) -> bool {
     text.contains("v=1") && !text.trim().contains('\n')
 }
 
-/// Word and older versions of Notepad save this by default. Other legacy encodings have long runs of
-/// high bytes, and are left for the parser to report. The page's `decodeText` applies the same test.
+/// Decodes text that looks like Windows-1252, the default of Word and older Notepad. Other legacy
+/// encodings have long runs of high bytes, and are left for the parser to report. The page's
+/// `decodeText` applies the same test.
 fn windows_1252(bytes: &[u8]) -> Option<String> {
     let has_utf8 = bytes.utf8_chunks().any(|chunk| !chunk.valid().is_ascii());
     let has_long_run = bytes.split(u8::is_ascii).any(|run| run.len() > 3);
@@ -105,7 +106,8 @@ fn windows_1252(bytes: &[u8]) -> Option<String> {
     )
 }
 
-/// As on the page, the link's seed and settings override the story's.
+/// Loads the story in a share link. As in the web UI, the link's seed and settings override the
+/// story's.
 fn from_url(url: &str) -> Result<Telling, InputError> {
     let url = url.replace("&amp;", "&");
     let (link, rest) = url.split_once("&text=").unwrap_or((&url, ""));
@@ -144,7 +146,7 @@ fn unpack(packed: &str) -> Result<String, InputError> {
     let bytes = URL_SAFE_NO_PAD.decode(base64).map_err(|_| damaged())?;
     let text = match decompress_to_vec_zlib_with_limit(&bytes, STORY_BYTES_MAX + 1) {
         Ok(text) => text,
-        // The parser refuses this for its length.
+        // The story parser will reject this text as too long.
         Err(error) if error.status == TINFLStatus::HasMoreOutput => error.output,
         Err(_) => return Err(damaged()),
     };

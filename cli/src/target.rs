@@ -1,23 +1,23 @@
-//! What is looked for in a link's run, and how far: for the commands that take a run apart. Must never
-//! print anything.
+//! The run that `shrink`, `odds` and `test` analyze, and the violation that they look for.
 
 use engine::error::InputError;
 use engine::hunt::{Limit, Shown};
 use engine::ids::Tick;
 use engine::scenario::{Action, Run, TimedAct, Verb};
 
-use crate::args::hunt::LinkArgs;
+use crate::args::analysis::LinkArgs;
 use crate::args::values;
 use crate::links;
 
-/// A run, and how far it is played.
+/// A run to analyze, and the point at which it ends.
 pub(crate) struct Target {
     pub(crate) run: Run,
     pub(crate) limit: Limit,
 }
 
 impl Target {
-    /// The run of a link: to its place, or through an end phase.
+    /// Reads the share link. The run ends at the link's `at` position, or else after a quiesce
+    /// phase.
     pub(crate) fn read(arguments: &LinkArgs) -> Result<Self, InputError> {
         let mut run = links::read(arguments.link.text())?;
         let ticks = values::ticks(&arguments.ticks)?;
@@ -45,20 +45,21 @@ impl Target {
         })
     }
 
-    /// The property that was asked for, or the first that breaks. `None` if `stop` came first.
+    /// Returns the requested invariant, or else the first one that the run violates. Returns `None`
+    /// if stopped first.
     pub(crate) fn property(
         &self,
-        asked: Option<&str>,
+        requested: Option<&str>,
         stop: &dyn Fn() -> bool,
     ) -> Result<Option<Shown>, InputError> {
-        match asked {
+        match requested {
             Some(text) => values::property(text).map(Shown::Broken).map(Some),
             None => Shown::first_unless(&self.run, self.limit, stop),
         }
     }
 }
 
-/// The refusal of a run that shows nothing.
+/// Returns the error for a run that never reaches the goal.
 pub(crate) fn nothing_shown(what: &str) -> InputError {
     InputError::new(
         "--link",

@@ -1,7 +1,7 @@
 //! Command-line parsing: subcommands, flags and help text.
 
+pub(crate) mod analysis;
 pub(crate) mod challenge;
-pub(crate) mod hunt;
 pub(crate) mod shape;
 pub(crate) mod values;
 
@@ -14,7 +14,7 @@ use engine::error::InputError;
 use engine::hunt::Strategy;
 use engine::scenario::{Run, seed_from_text};
 
-use hunt::{
+use analysis::{
     LinkArgs, MutantsArgs, OddsArgs, RollingArgs, ShrinkArgs, StoryArgs, TestArgs, TraceArgs,
 };
 use shape::ShapeArgs;
@@ -80,7 +80,6 @@ pub(crate) struct Arguments {
     pub(crate) command: Option<Command>,
 }
 
-/// What else can be done.
 #[derive(Subcommand)]
 pub(crate) enum Command {
     /// Replay a share link or URL, and verify its hash if it has one
@@ -116,7 +115,7 @@ pub(crate) enum Command {
     Bench(JsonArgs),
 }
 
-/// One run.
+/// Arguments of the default command, which runs one seed.
 #[derive(Args)]
 pub(crate) struct SingleArgs {
     /// PRNG seed, below 2^64 [default: derived from the clock, and printed]
@@ -132,7 +131,6 @@ pub(crate) struct SingleArgs {
     pub(crate) verbose: bool,
 }
 
-/// `replay`.
 #[derive(Args)]
 pub(crate) struct ReplayArgs {
     #[command(flatten)]
@@ -145,7 +143,6 @@ pub(crate) struct ReplayArgs {
     pub(crate) verbose: bool,
 }
 
-/// `sweep`.
 #[derive(Args)]
 pub(crate) struct SweepArgs {
     /// Seed range: 1..2001 (exclusive) or 1..=2000 (inclusive) [default: a million seeds derived from
@@ -190,7 +187,7 @@ pub(crate) struct SweepArgs {
     pub(crate) verbose: bool,
 }
 
-/// `golden`, `bench`.
+/// Arguments of `golden` and `bench`.
 #[derive(Args)]
 pub(crate) struct JsonArgs {
     /// Print one JSON object per line
@@ -206,7 +203,7 @@ fn strategies() -> impl TypedValueParser<Value = Strategy> {
 }
 
 impl SweepArgs {
-    /// The run of one seed, before any fuzzed action.
+    /// Returns the run for `seed`, before action fuzzing adds to its script.
     pub(crate) fn to_run(&self, seed: u64) -> Result<Run, InputError> {
         match self.actions {
             Some(strategy) => self.shape.to_run_from(strategy.initial_run(seed)),
@@ -216,7 +213,7 @@ impl SweepArgs {
 }
 
 impl SingleArgs {
-    /// The Run that the flags describe.
+    /// Returns the run that the flags describe.
     pub(crate) fn to_run(&self) -> Result<Run, InputError> {
         let seed = match &self.seed {
             Some(text) => seed_from_text("--seed", text)?,
@@ -226,7 +223,7 @@ impl SingleArgs {
     }
 }
 
-/// Nobody asked for this seed, so any will do; it is printed with the result.
+/// Returns a clock-derived seed for when `--seed` is absent. It is printed with the result.
 fn seed_from_time() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH);
     let nanos = since.map_or(0, |since| since.as_nanos());

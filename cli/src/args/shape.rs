@@ -8,7 +8,7 @@ use engine::scenario::Run;
 
 use crate::output::out;
 
-/// The flags that configure a run, apart from its seed.
+/// The flags that configure a run, except `--seed`.
 pub(crate) struct ShapeArgs(RunFlags);
 
 impl ShapeArgs {

@@ -1,5 +1,5 @@
-//! What stands behind flags, read by the engine's own rules, so that a flag and a link refuse the same
-//! things in the same words. Must never run anything.
+//! Parses flag values with the engine's parsers, so that flags and URLs reject the same input with
+//! the same error.
 
 use std::time::Duration;
 
@@ -9,20 +9,19 @@ use engine::error::InputError;
 use engine::oracle::Property;
 use engine::scenario::whole_number;
 
-/// Longest time limit, so that it can be added to any time.
+/// Upper bound on time limits, so that adding one to an `Instant` cannot overflow.
 const SECONDS_MAX: u64 = 100_000_000;
 
-/// Reads a tick.
 pub(crate) fn tick(flag: &str, text: &str) -> Result<u64, InputError> {
     whole_number(flag, text, 0..=u64::from(TICKS_MAX))
 }
 
-/// Reads the time limit of `--seconds`.
+/// Parses the value of `--seconds`.
 pub(crate) fn seconds(text: &str) -> Result<Duration, InputError> {
     whole_number("--seconds", text, 0..=SECONDS_MAX).map(Duration::from_secs)
 }
 
-/// Reads a property by its id.
+/// Parses an invariant id, such as `I4`.
 pub(crate) fn property(text: &str) -> Result<Property, InputError> {
     let found = Property::CHECKED
         .into_iter()

@@ -6,9 +6,10 @@ use serde_json::json;
 
 use crate::args::JsonArgs;
 use crate::output::out;
-use crate::play;
+use crate::runner;
 
-/// Cases: name, Run, ticks. `iggy` is the run that Apache Iggy's own simulator was measured with.
+/// Benchmarks as (name, share link, ticks). `iggy` matches the workload used to measure Apache
+/// Iggy's simulator.
 const CASES: &[(&str, &str, u32)] = &[
     ("iggy", "v=1&seed=211&load=1&slots=1048576", 100_000),
     (
@@ -24,10 +25,9 @@ const CASES: &[(&str, &str, u32)] = &[
     ("idle", "v=1&seed=211&load=0", 100_000),
 ];
 
-/// Runs the cases, prints them.
 pub(crate) fn run(arguments: &JsonArgs) -> Result<u8, InputError> {
     for &(case, link, ticks) in CASES {
-        let outcome = play::play_bare(decode(link)?, ticks)?;
+        let outcome = runner::play_bare(decode(link)?, ticks)?;
         let seconds = outcome.wall.as_secs_f64();
         let (delivered, replies) = (outcome.totals.delivered, outcome.totals.replies);
         if arguments.json {

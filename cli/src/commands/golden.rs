@@ -8,17 +8,17 @@ use serde_json::json;
 use crate::args::JsonArgs;
 use crate::output::out;
 use crate::output::report::hex;
-use crate::play::{self, exit_code};
+use crate::runner::{self, exit_code};
 
-/// Runs the table, prints it, gives the exit code: that of a violation where a Run did not repeat
-/// itself, as nothing that is proved of such a build holds.
+/// Prints each golden run's hash. Exits with the violation code if a run is not deterministic,
+/// since no result of such a build can be trusted.
 pub(crate) fn run(arguments: &JsonArgs) -> Result<u8, InputError> {
-    let mut repeats = true;
+    let mut is_deterministic = true;
     for golden in GOLDEN {
         let links = golden.links();
         let (first, second) = (play_all(&links, golden)?, play_all(&links, golden)?);
         let equal = first == second;
-        repeats &= equal;
+        is_deterministic &= equal;
         if arguments.json {
             let (key, value) = match &links[..] {
                 [link] => ("link", json!(link)),
@@ -47,25 +47,26 @@ pub(crate) fn run(arguments: &JsonArgs) -> Result<u8, InputError> {
             );
         }
     }
-    Ok(if repeats {
+    Ok(if is_deterministic {
         0
     } else {
         exit_code(VerdictKind::Violation)
     })
 }
 
-/// The run hash and the schedule hash, folded over all Runs of one name.
+/// Runs `links` and returns their combined run hash and combined schedule hash.
 fn play_all(links: &[String], golden: &GoldenRun) -> Result<(u64, u64), InputError> {
     let mut hashes = (Vec::new(), Vec::new());
     for link in links {
-        let outcome = play::play_bare(decode(link)?, golden.ticks)?;
+        let outcome = runner::play_bare(decode(link)?, golden.ticks)?;
         hashes.0.push(outcome.hash);
         hashes.1.push(outcome.schedule_hash);
     }
     Ok((fold(&hashes.0), fold(&hashes.1)))
 }
 
-/// FNV-1a over the bytes of several hashes, as `web/tools/table.mjs` folds them, too; one alone is itself.
+/// Combines hashes with FNV-1a, matching `web/tools/table.mjs`. A single hash is returned
+/// unchanged.
 fn fold(hashes: &[u64]) -> u64 {
     if let [hash] = hashes {
         return *hash;

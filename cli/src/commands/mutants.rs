@@ -11,28 +11,27 @@ use engine::oracle::Violation;
 use engine::scenario::{whole_number, write_mutations};
 use serde_json::json;
 
-use crate::args::hunt::MutantsArgs;
+use crate::args::analysis::MutantsArgs;
 use crate::args::values;
 use crate::output::out;
 use crate::output::report::verdict_name;
 
-/// Random runs with each mutation at most.
+/// Upper bound on fuzzed seeds per mutation.
 const SEEDS_MAX: u64 = 1_000_000;
 
-/// A row failed.
+/// Exit code when a mutation's scripted test fails.
 const FAILED: u8 = 1;
 
-/// What random runs had to say of a mutation.
+/// The result of fuzzing one mutation.
 struct Swept {
-    /// Runs allowed.
+    /// Maximum number of seeds.
     cap: u64,
-    /// Runs begun: fewer, where one showed it or time was up.
+    /// Seeds started. Less than `cap` if the mutation was caught or time ran out.
     tried: u64,
-    /// The first seed that showed it, and how.
+    /// The lowest seed that caught the mutation, and its violation.
     found: Option<(u64, Violation)>,
 }
 
-/// Plays the table, prints it, gives the exit code.
 pub(crate) fn run(arguments: &MutantsArgs) -> Result<u8, InputError> {
     let cap =
         Some(whole_number("--sweep", &arguments.sweep, 0..=SEEDS_MAX)?).filter(|&cap| cap > 0);
@@ -46,17 +45,17 @@ pub(crate) fn run(arguments: &MutantsArgs) -> Result<u8, InputError> {
     }
     let rows = u32::try_from(MUTANTS.len()).unwrap_or(u32::MAX);
     let mut failed = 0;
-    for (place, mutant) in (0..).zip(MUTANTS) {
+    for (index, mutant) in (0..).zip(MUTANTS) {
         let trial = mutant.try_schedule();
         failed += u32::from(!trial.passed);
-        // What one leaves of its share, those after it have.
+        // Time left unused by one mutation is shared among the remaining ones.
         let left = end.saturating_duration_since(Instant::now());
-        let share = left / (rows - place);
-        let swept = cap.map(|cap| sweep(mutant, cap, share));
+        let time_limit = left / (rows - index);
+        let fuzzed = cap.map(|cap| sweep(mutant, cap, time_limit));
         if arguments.json {
-            print_json(mutant, &trial, swept.as_ref());
+            print_json(mutant, &trial, fuzzed.as_ref());
         } else {
-            print(mutant, &trial, swept.as_ref());
+            print(mutant, &trial, fuzzed.as_ref());
         }
     }
     if !arguments.json {
@@ -65,9 +64,10 @@ pub(crate) fn run(arguments: &MutantsArgs) -> Result<u8, InputError> {
     Ok(if failed == 0 { 0 } else { FAILED })
 }
 
-/// Tries seeds in their order on all cores, until one shows it, there are no more, or the time is up.
-fn sweep(mutant: &Mutant, cap: u64, share: Duration) -> Swept {
-    let end = Instant::now() + share;
+/// Fuzzes seeds from 1 on all cores until the mutation is caught, or the seed or time limit is
+/// reached.
+fn sweep(mutant: &Mutant, cap: u64, time_limit: Duration) -> Swept {
+    let end = Instant::now() + time_limit;
     let next = AtomicU64::new(1);
     let found: Mutex<Option<(u64, Violation)>> = Mutex::new(None);
     rayon::broadcast(|_| {
@@ -92,7 +92,7 @@ fn sweep(mutant: &Mutant, cap: u64, share: Duration) -> Swept {
     }
 }
 
-fn print(mutant: &Mutant, trial: &Trial, swept: Option<&Swept>) {
+fn print(mutant: &Mutant, trial: &Trial, fuzzed: Option<&Swept>) {
     let fired: Vec<String> = trial
         .fired
         .iter()
@@ -103,7 +103,7 @@ fn print(mutant: &Mutant, trial: &Trial, swept: Option<&Swept>) {
     } else {
         fired.join(", ")
     };
-    let seeds = match swept {
+    let seeds = match fuzzed {
         None => String::new(),
         Some(Swept {
             tried, found: None, ..
@@ -130,13 +130,13 @@ fn print(mutant: &Mutant, trial: &Trial, swept: Option<&Swept>) {
     }
 }
 
-fn print_json(mutant: &Mutant, trial: &Trial, swept: Option<&Swept>) {
+fn print_json(mutant: &Mutant, trial: &Trial, fuzzed: Option<&Swept>) {
     let fired: Vec<_> = trial
         .fired
         .iter()
         .map(|found| json!({"property": found.property.id(), "tick": found.tick, "text": found.text}))
         .collect();
-    let found = swept.and_then(|swept| swept.found.as_ref());
+    let found = fuzzed.and_then(|fuzzed| fuzzed.found.as_ref());
     out::line(json!({
         "mutation": mutant.mutation.name(),
         "mutations": write_mutations(mutant.mutations()),
@@ -148,9 +148,9 @@ fn print_json(mutant: &Mutant, trial: &Trial, swept: Option<&Swept>) {
         "fired": fired,
         "hits": trial.hits,
         "passed": trial.passed,
-        "sweep": swept.map(|swept| json!({
-            "cap": swept.cap,
-            "tried": swept.tried,
+        "sweep": fuzzed.map(|fuzzed| json!({
+            "cap": fuzzed.cap,
+            "tried": fuzzed.tried,
             "seeds": found.map(|(seed, _)| seed),
             "property": found.map(|(_, violation)| violation.property.id()),
         })),

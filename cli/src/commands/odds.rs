@@ -7,20 +7,19 @@ use engine::scenario::{Run, whole_number};
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 use serde_json::json;
 
-use crate::args::hunt::OddsArgs;
+use crate::args::analysis::OddsArgs;
 use crate::args::values;
 use crate::output::out;
 use crate::output::summary::counted;
 use crate::stop::Stop;
 use crate::target::Target;
 
-/// Most futures of a moment: their interval is then two hundredths wide.
+/// Upper bound on reseeded runs per tick. At this count the confidence interval is 2% wide.
 const FUTURES_MAX: u32 = 10_000;
 
-/// Longest a future is played before all is mended.
+/// Upper bound on the length of a reseeded run before its quiesce phase, in ticks.
 const WITHIN_MAX: u32 = 1_000_000;
 
-/// Plays futures, prints their shares.
 pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
     let within_ticks = arguments.within.as_deref();
     let within_ticks = within_ticks
@@ -33,7 +32,7 @@ pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
     let of = &arguments.of;
     let question = Question::read(of, &target.run, within_ticks)
         .map_err(|error| InputError::new("--of", error.found, error.expected))?;
-    let asked = Asked {
+    let sampler = Asked {
         run: &target.run,
         question,
         futures,
@@ -48,7 +47,7 @@ pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
             "runs"
         ));
     }
-    let (known, is_complete) = asked.ask_all(target.limit, |moment| {
+    let (known, is_complete) = sampler.ask_all(target.limit, |moment| {
         if !arguments.json {
             out::line(row(moment));
         }
@@ -63,7 +62,7 @@ pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
         let measured = counted(known.len() as u64, "tick", "ticks");
         let text = format!(
             "{} after measuring {measured}; for a full result, raise --seconds or lower --runs",
-            asked.stop.reason()
+            sampler.stop.reason()
         );
         if arguments.json {
             out::note!("{text}");
@@ -71,7 +70,7 @@ pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
             out::line(format_args!("\n{text}"));
         }
     }
-    Ok(asked.stop.exit_code(is_complete || !jumps.is_empty()))
+    Ok(sampler.stop.exit_code(is_complete || !jumps.is_empty()))
 }
 
 struct Asked<'a> {
@@ -82,12 +81,13 @@ struct Asked<'a> {
 }
 
 impl Asked<'_> {
-    /// Measures ticks up to the one where the original run has the outcome, until every jump is located
-    /// or it is time to stop. Also returns whether the search finished.
+    /// Measures the probability at ticks up to the one where the original run reaches the outcome,
+    /// until every jump is located or a stop is requested. Also returns whether the search
+    /// finished.
     fn ask_all(
         &self,
         limit: Limit,
-        say: impl Fn(&Moment),
+        report: impl Fn(&Moment),
     ) -> Result<(Vec<Moment>, bool), InputError> {
         let goal = Reaches(*self.question.awaited());
         let Some(probe) = play_unless(self.run, None, &goal, limit, &|| self.stop.is_due())? else {
@@ -99,7 +99,7 @@ impl Asked<'_> {
             let Some(moment) = self.ask(tick)? else {
                 return Ok((inquiry.known().to_vec(), false));
             };
-            say(&moment);
+            report(&moment);
             inquiry.learn(moment);
         }
         Ok((inquiry.known().to_vec(), true))
@@ -134,7 +134,7 @@ fn row(moment: &Moment) -> String {
     )
 }
 
-/// Where the share jumps, in words.
+/// Describes the ticks at which the probability jumps.
 fn told(jumps: &[Jump], known: &[Moment]) -> String {
     if jumps.is_empty() {
         return "\nthe probability does not change significantly at any tick\n".into();

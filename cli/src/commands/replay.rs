@@ -10,39 +10,39 @@ use crate::links;
 use crate::output::out;
 use crate::output::report;
 use crate::output::summary;
-use crate::play::{self, exit_code};
+use crate::runner::{self, exit_code};
 
-/// Plays it, prints it, compares its hash, gives the exit code.
+/// Replays the link, prints the result and verifies the link's hash. Returns the exit code.
 pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
     let run = links::read(arguments.link.link.text())?;
     let ticks = values::ticks(&arguments.link.ticks)?;
-    let storm = replay_phases(&run, ticks);
+    let phases = replay_phases(&run, ticks);
     let summarize = summary::is_wanted(arguments.json, arguments.verbose);
     if summarize {
         out::line(summary::header(
             &run,
             summary::url_defaults(&run),
-            storm.ticks,
+            phases.ticks,
         ));
     } else if !arguments.json {
-        out::text(&report::header(&run, storm.ticks));
+        out::text(&report::header(&run, phases.ticks));
         out::text("\n");
     }
-    let played = play::caught(|| match run.at {
-        Some(at) => play::play_to(run.clone(), at),
-        None => play::play(run.clone(), storm),
+    let result = runner::caught(|| match run.at {
+        Some(at) => runner::play_to(run.clone(), at),
+        None => runner::play(run.clone(), phases),
     });
-    let outcome = match played {
+    let outcome = match result {
         Ok(outcome) => outcome?,
         Err(message) => {
-            out::note!("{}", report::fault(&run, storm, &message).trim_end());
+            out::note!("{}", report::fault(&run, phases, &message).trim_end());
             return Ok(exit_code(VerdictKind::EngineFault));
         }
     };
-    let repeats = run.expected_hash.map(|expected| expected == outcome.hash);
+    let hash_matches = run.expected_hash.map(|expected| expected == outcome.hash);
     if arguments.json {
-        let mut value = report::outcome_json(&run, storm.ticks, &outcome);
-        value["verified"] = repeats.into();
+        let mut value = report::outcome_json(&run, phases.ticks, &outcome);
+        value["verified"] = hash_matches.into();
         out::line(value);
     } else if summarize {
         out::text(&summary::outcome(&outcome));
@@ -51,7 +51,7 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
         }
     } else {
         out::text(&report::outcome(&outcome));
-        match (repeats, run.expected_hash) {
+        match (hash_matches, run.expected_hash) {
             (Some(true), _) => out::line("hash              verified"),
             (Some(false), Some(expected)) => out::line(format_args!(
                 "hash              differs: the link says {}, this run has {}",
@@ -61,7 +61,7 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
             _ => {}
         }
     }
-    if repeats == Some(false) && run.epoch == EPOCH {
+    if hash_matches == Some(false) && run.epoch == EPOCH {
         return Ok(exit_code(VerdictKind::EngineFault));
     }
     Ok(exit_code(outcome.verdict))

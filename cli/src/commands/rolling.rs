@@ -8,30 +8,30 @@ use engine::scenario::decode;
 use engine::trace::{Recorder, Recording};
 use serde_json::json;
 
-use crate::args::hunt::RollingArgs;
+use crate::ack_tracker::{Asked, Found, Promises};
+use crate::args::analysis::RollingArgs;
 use crate::output::out;
 use crate::output::report::verdict_name;
-use crate::promises::{Asked, Found, Promises};
 
-/// Messages of a send.
+/// Messages per send request.
 const BATCH: u32 = 20;
 const PRODUCERS: u32 = 6;
-/// How long an answer takes, about.
+/// Approximate request latency.
 const ANSWER_TICKS: f64 = 4.0;
 const TICKS_PER_SECOND: f64 = 100.0;
-/// Load goes on until then.
+/// The tick at which the load stops.
 const END: Tick = Tick(10_500);
-/// Events of one tick; a chunk of repair has some thousands.
+/// Event buffer size. It must hold one tick, and one log repair chunk emits thousands of events.
 const EVENTS_KEPT: usize = 1 << 18;
 
-/// Who dies, and when it is back.
+/// Which replicas crash and restart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kills {
-    /// One after the other: each 15 s after the one before is back.
+    /// Each replica in turn, 15 s after the previous one restarts.
     Rolling,
-    /// The first alone.
+    /// Only R0.
     One,
-    /// One after the other, while nobody writes.
+    /// Each replica in turn, with no client load.
     Idle,
 }
 
@@ -84,12 +84,12 @@ const CASES: &[Case] = &[
     case(500, 1, 128, Kills::Idle),
 ];
 
-/// The rules that are out, as links name them.
+/// The sets of disabled rules to compare, in URL syntax.
 const RULES: &[&str] = &["", "M38", "M38-M71"];
 
 impl Case {
-    /// The run, as a link that the page and `replay` take.
-    fn link(&self, without: &str) -> String {
+    /// Returns the share link of this case with the given rules disabled.
+    fn link(&self, disabled: &str) -> String {
         let Self {
             partitions,
             chunk,
@@ -97,10 +97,10 @@ impl Case {
             ..
         } = self;
         let load = self.load();
-        let mutations = if without.is_empty() {
+        let mutations = if disabled.is_empty() {
             String::new()
         } else {
-            format!("&mutations={without}")
+            format!("&mutations={disabled}")
         };
         format!(
             "v=1&clients={PRODUCERS}&partitions={partitions}{mutations}&delay-mean=1&capacity=1024&replay=0.2\
@@ -110,7 +110,8 @@ impl Case {
         )
     }
 
-    /// The chance that an idle producer sends in a tick: those that wait for an answer do not.
+    /// Returns the probability per tick that an idle producer sends. It allows for the time that
+    /// producers spend waiting for replies.
     fn load(&self) -> f64 {
         let sends_per_tick =
             f64::from(self.messages_per_second) / f64::from(BATCH) / TICKS_PER_SECOND;
@@ -119,7 +120,7 @@ impl Case {
     }
 }
 
-/// What came of a case.
+/// The result of one case.
 struct Row {
     window_max: u64,
     asked: Option<Asked>,
@@ -129,28 +130,27 @@ struct Row {
     link: String,
 }
 
-fn play(case: &Case, without: &str) -> Result<Row, InputError> {
+fn play(case: &Case, disabled: &str) -> Result<Row, InputError> {
     let recorder = Recorder::new(Recording::Everything, EVENTS_KEPT);
-    let mut session = Session::new(decode(&case.link(without))?, recorder)?;
-    let mut promises = Promises::default();
-    while session.cursor().tick < END && !session.has_failed() {
-        session.advance_ticks(1);
-        promises.watch(&session);
+    let mut sim = Session::new(decode(&case.link(disabled))?, recorder)?;
+    let mut tracker = Promises::default();
+    while sim.cursor().tick < END && !sim.has_failed() {
+        sim.advance_ticks(1);
+        tracker.watch(&sim);
     }
-    let link = session.link();
-    session.settle();
-    let (asked, requests) = promises.asked();
+    let link = sim.link();
+    sim.settle();
+    let (asked, requests) = tracker.asked();
     Ok(Row {
-        window_max: promises.window_max(),
+        window_max: tracker.window_max(),
         asked,
         requests,
-        found: promises.read(&session),
-        verdict: verdict_name(session.verdict().kind),
+        found: tracker.read(&sim),
+        verdict: verdict_name(sim.verdict().kind),
         link,
     })
 }
 
-/// Plays all cases, and prints a row each.
 pub(crate) fn run(arguments: &RollingArgs) -> Result<u8, InputError> {
     if !arguments.json {
         out::line(format_args!(
@@ -169,13 +169,13 @@ pub(crate) fn run(arguments: &RollingArgs) -> Result<u8, InputError> {
     }
     let given = arguments.mutations.as_deref();
     let sets = given.map_or(RULES.to_vec(), |rules| vec![rules]);
-    for without in sets {
+    for disabled in sets {
         for case in CASES {
-            let row = play(case, without)?;
+            let row = play(case, disabled)?;
             out::line(if arguments.json {
-                row.json(case, without).to_string()
+                row.json(case, disabled).to_string()
             } else {
-                row.text(case, without)
+                row.text(case, disabled)
             });
         }
     }
@@ -183,7 +183,7 @@ pub(crate) fn run(arguments: &RollingArgs) -> Result<u8, InputError> {
 }
 
 impl Row {
-    fn text(&self, case: &Case, without: &str) -> String {
+    fn text(&self, case: &Case, disabled: &str) -> String {
         let asked = self.asked.map_or_else(
             String::new,
             |Asked {
@@ -198,10 +198,10 @@ impl Row {
             case.partitions,
             case.chunk,
             case.kills.name(),
-            if without.is_empty() {
+            if disabled.is_empty() {
                 "nothing"
             } else {
-                without
+                disabled
             },
             self.window_max,
             self.requests,
@@ -211,13 +211,13 @@ impl Row {
         )
     }
 
-    fn json(&self, case: &Case, without: &str) -> serde_json::Value {
+    fn json(&self, case: &Case, disabled: &str) -> serde_json::Value {
         json!({
             "messages_per_second": case.messages_per_second,
             "partitions": case.partitions,
             "repair_chunk": case.chunk,
             "killed": case.kills.name(),
-            "without": without,
+            "without": disabled,
             "window": self.window_max,
             "requests": self.requests,
             "asked": self.asked.map(|asked| json!({"from": asked.from.0, "through": asked.through.0, "times": asked.times})),

@@ -7,14 +7,13 @@ use engine::hunt::{EngineFails, Goal, Hunt, NotFound, Progress, Reaches, Shown, 
 use engine::scenario::{Awaited, Cluster, LINK_BYTES_MAX, encode};
 use serde_json::json;
 
-use crate::args::hunt::ShrinkArgs;
+use crate::args::analysis::ShrinkArgs;
 use crate::args::values;
 use crate::output::out;
 use crate::output::summary::counted;
 use crate::stop::Stop;
 use crate::target::{Target, nothing_shown};
 
-/// Shrinks it, prints the script.
 pub(crate) fn run(arguments: &ShrinkArgs) -> Result<u8, InputError> {
     let limit = values::seconds(&arguments.seconds)?;
     let target = Target::read(&arguments.link)?;
@@ -23,14 +22,14 @@ pub(crate) fn run(arguments: &ShrinkArgs) -> Result<u8, InputError> {
     let Some(goal) = goal(arguments, &target, &stop)? else {
         return Ok(stopped_early(&stop, arguments.json));
     };
-    let mut ticker = Ticker::new(began);
+    let mut printer = Ticker::new(began);
     let hunt = Hunt {
         run: &target.run,
         goal: &*goal,
         limit: target.limit,
         is_over: &|| stop.is_due(),
     };
-    let shrunk = shrink(&hunt, &mut |progress| ticker.say(progress));
+    let shrunk = shrink(&hunt, &mut |progress| printer.say(progress));
     let shrunk = match shrunk {
         Ok(shrunk) => shrunk,
         Err(NotFound::Stopped) => return Ok(stopped_early(&stop, arguments.json)),
@@ -57,7 +56,8 @@ fn stopped_early(stop: &Stop, as_json: bool) -> u8 {
     stop.exit_code(false)
 }
 
-/// What the shrunk run must preserve. `None` if it was time to stop before the run failed.
+/// Returns the outcome that the shrunk run must preserve, or `None` if stopped before the run
+/// failed.
 fn goal(
     arguments: &ShrinkArgs,
     target: &Target,
@@ -83,16 +83,16 @@ fn condition(text: &str, cluster: Cluster) -> Result<Awaited, InputError> {
     Awaited::for_cluster(text, cluster).map_err(named)
 }
 
-/// Refuses a condition on a replica that the cluster lacks, where all else of it is right.
+/// Rejects an otherwise valid condition that names a replica outside the cluster.
 fn check_replica(text: &str, cluster: Cluster) -> Result<(), InputError> {
     let Some((replica, rest)) = text.strip_prefix('r').and_then(|text| text.split_once('-')) else {
         return Ok(());
     };
     let is_number = !replica.is_empty() && replica.bytes().all(|byte| byte.is_ascii_digit());
-    let is_there = replica
+    let exists = replica
         .parse()
         .is_ok_and(|replica: u8| replica < cluster.replicas);
-    if !is_number || is_there || Awaited::from_text(&format!("r0-{rest}")).is_err() {
+    if !is_number || exists || Awaited::from_text(&format!("r0-{rest}")).is_err() {
         return Ok(());
     }
     let expected = format!("a replica of this run, r0 to r{}", cluster.replicas - 1);
@@ -140,7 +140,7 @@ fn print(shrunk: &Shrunk, goal: &str, took: Duration, as_json: bool) {
     }
 }
 
-/// Tells a person how it goes: each stage, and each of its seconds.
+/// Prints shrink progress at each new stage and once per second.
 struct Ticker {
     began: Instant,
     stage: &'static str,

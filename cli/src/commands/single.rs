@@ -7,13 +7,12 @@ use crate::args::SingleArgs;
 use crate::output::out;
 use crate::output::report;
 use crate::output::summary;
-use crate::play::{self, exit_code};
+use crate::runner::{self, exit_code};
 
-/// Runs it, prints it, gives the exit code.
 pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
     let run = arguments.to_run()?;
-    let storm = arguments.shape.storm(&run)?;
-    let ticks = storm.ticks;
+    let phases = arguments.shape.storm(&run)?;
+    let ticks = phases.ticks;
     arguments.shape.print_warnings(&run);
     if arguments.json && arguments.seed.is_none() {
         out::note!("seed {}, derived from the clock", run.seed);
@@ -26,7 +25,7 @@ pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
         out::text(&report::header(&run, ticks));
         out::text("\n");
     }
-    match play::caught(|| play::play(run.clone(), storm)) {
+    match runner::caught(|| runner::play(run.clone(), phases)) {
         Ok(outcome) => {
             let outcome = outcome?;
             if arguments.json {
@@ -39,7 +38,7 @@ pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
             Ok(exit_code(outcome.verdict))
         }
         Err(message) => {
-            out::note!("{}", report::fault(&run, storm, &message).trim_end());
+            out::note!("{}", report::fault(&run, phases, &message).trim_end());
             Ok(exit_code(VerdictKind::EngineFault))
         }
     }

@@ -1,5 +1,5 @@
-//! Stories, built in or in files: has them played in both forms, and says to their author, by lines, what was
-//! not as written; or prints a row each. Must never know how a story is read.
+//! `story`: runs each story as written and with its rules disabled. Prints either a report for the
+//! author, with line numbers for errors, or one table row per story.
 
 use std::thread::sleep;
 use std::time::{Duration, SystemTime};
@@ -10,19 +10,19 @@ use engine::scenario::{BUILT_IN, Card, StoryProblem, Telling};
 use serde_json::{Value, json};
 
 use super::challenge;
-use crate::args::hunt::StoryArgs;
-use crate::forms::{AsWritten, End, WithoutRules};
+use crate::args::analysis::StoryArgs;
 use crate::output::out;
 use crate::output::report::{hex, verdict_name};
-use crate::play::exit_code;
+use crate::runner::exit_code;
 use crate::story_input::{label, open, read_file};
+use crate::story_runs::{AsWritten, End, WithoutRules};
 
-/// The exit code where a rule is out and nothing breaks.
+/// Exit code when disabling the story's rules causes no violation.
 const NOT_SHOWN: u8 = 1;
 const LOOK_AGAIN: Duration = Duration::from_millis(250);
 
-/// Plays each story that is named, or all that are built in; with `--watch` one file whenever it changes.
-/// Gives the highest exit code.
+/// Runs the named stories, or all built-in ones, and returns the highest exit code. With `--watch`,
+/// reruns one file whenever it changes.
 pub(crate) fn run(arguments: &StoryArgs) -> Result<u8, InputError> {
     let names = &arguments.names;
     if arguments.watch {
@@ -46,7 +46,7 @@ pub(crate) fn run(arguments: &StoryArgs) -> Result<u8, InputError> {
         ));
     }
     let mut worst = 0;
-    for (place, name) in all.into_iter().enumerate() {
+    for (index, name) in all.into_iter().enumerate() {
         let story = open(name)?;
         let name = label(name);
         let code = if arguments.json || is_table {
@@ -58,7 +58,7 @@ pub(crate) fn run(arguments: &StoryArgs) -> Result<u8, InputError> {
             });
             row.code
         } else {
-            if place > 0 {
+            if index > 0 {
                 out::line("");
             }
             tell(name, &story)?
@@ -73,13 +73,13 @@ fn watch(name: &str) -> Result<u8, InputError> {
     loop {
         let now = changed(name);
         if now.is_some() && now != seen {
-            // While an editor writes it, a file may be half there: the next look finds it whole.
+            // An editor may still be writing the file. The next poll reads the complete file.
             if let Err(error) = read_file(name).and_then(|story| tell(name, &story)) {
                 out::note!("error: {error}");
             }
             out::line("\nwaiting for a change; press Ctrl-C to stop\n");
         } else if seen.is_none() {
-            // Says what is wrong with a name that is none.
+            // Fails with the usual error if the file does not exist.
             read_file(name)?;
         }
         seen = now.or(seen);
@@ -92,7 +92,7 @@ fn changed(name: &str) -> Option<(SystemTime, u64)> {
     Some((found.modified().ok()?, found.len()))
 }
 
-// Told to its author.
+// The detailed report for a story's author.
 
 fn tell(name: &str, story: &Telling) -> Result<u8, InputError> {
     let summary: Vec<_> = story
@@ -112,7 +112,7 @@ fn tell(name: &str, story: &Telling) -> Result<u8, InputError> {
     if !story.problems.is_empty() {
         out::line("running the story despite these errors\n");
     }
-    // What is left of a story with wrong lines still shows its author the others.
+    // Run a story that has invalid lines if possible, so that the author sees the rest.
     if story.run.validate().is_err() {
         return Ok(out::BAD_INPUT);
     }
@@ -127,31 +127,31 @@ fn tell(name: &str, story: &Telling) -> Result<u8, InputError> {
         out::line(format_args!("               {}", verdict.text));
     }
     out::line(format_args!("link           {link}"));
-    let unseen = unseen_cards(story, &played);
-    for problem in &unseen {
+    let overlapping = unseen_cards(story, &played);
+    for problem in &overlapping {
         complain(name, problem);
     }
-    if !story.problems.is_empty() || !unseen.is_empty() {
+    if !story.problems.is_empty() || !overlapping.is_empty() {
         return Ok(out::BAD_INPUT);
     }
     if !played.is_good() {
         return Ok(exit_code(verdict.kind));
     }
-    let without = WithoutRules::play(story)?;
-    if let Some(without) = &without {
-        let broke = match &without.broke {
-            Some(broke) => format!(
+    let mutated = WithoutRules::play(story)?;
+    if let Some(mutated) = &mutated {
+        let violation = match &mutated.broke {
+            Some(violation) => format!(
                 "{} at tick {}: {} violated: {}",
-                broke.property.id(),
-                broke.tick,
-                broke.property.name(),
-                broke.text
+                violation.property.id(),
+                violation.tick,
+                violation.property.name(),
+                violation.text
             ),
             None => "no violation".to_owned(),
         };
-        out::line(format_args!("without {:<6} {broke}", rules(story)));
+        out::line(format_args!("without {:<6} {violation}", rules(story)));
     }
-    Ok(code_of(without.as_ref()))
+    Ok(code_of(mutated.as_ref()))
 }
 
 fn print_metadata(story: &Telling) {
@@ -193,7 +193,7 @@ fn say_cards(story: &Telling, played: &AsWritten) {
     }
 }
 
-/// A paragraph of a card, with its links as `[label](url)`.
+/// Renders a paragraph of a story card, with its links as `[label](url)`.
 fn with_urls(story: &Telling, card: usize, text: &str) -> String {
     let Some(spans) = story.spans(card, text) else {
         return text.to_owned();
@@ -224,15 +224,16 @@ fn say_words(story: &Telling, number: usize, card: &Card) {
     }
 }
 
-/// Cards that came in the tick of the one before, though something happened in between.
+/// Reports story cards that appear in the same tick as the previous card, despite actions between
+/// them.
 fn unseen_cards(story: &Telling, played: &AsWritten) -> Vec<StoryProblem> {
-    let come: Vec<_> = story.cards.iter().zip(&played.cards).collect();
-    let pairs = come.windows(2).filter_map(|pair| {
+    let shown: Vec<_> = story.cards.iter().zip(&played.cards).collect();
+    let pairs = shown.windows(2).filter_map(|pair| {
         let [(before, earlier), (card, tick)] = pair else {
             return None;
         };
-        let is_unseen = earlier == tick && before.after_actions < card.after_actions;
-        is_unseen.then(|| StoryProblem {
+        let overlaps = earlier == tick && before.after_actions < card.after_actions;
+        overlaps.then(|| StoryProblem {
             line: card.line,
             found: format!("this card appears in the same tick as {:?}", before.title),
             expected: "a delay before its first action, such as a1".to_owned(),
@@ -258,16 +259,16 @@ fn rules(story: &Telling) -> String {
     names.join(" ")
 }
 
-fn code_of(without: Option<&WithoutRules>) -> u8 {
-    match without {
-        Some(without) if without.broke.is_none() => NOT_SHOWN,
+fn code_of(mutated: Option<&WithoutRules>) -> u8 {
+    match mutated {
+        Some(mutated) if mutated.broke.is_none() => NOT_SHOWN,
         _ => 0,
     }
 }
 
-// A row each.
+// Table and JSON output.
 
-/// A story in a row.
+/// One story's results.
 struct Row<'a> {
     name: &'a str,
     story: &'a Telling,
@@ -283,13 +284,13 @@ impl<'a> Row<'a> {
             return Err(InputError::new(what, &problem.found, &problem.expected));
         }
         let played = AsWritten::play(story)?;
-        let without = WithoutRules::play(story)?;
+        let mutated = WithoutRules::play(story)?;
         let code = if !story.challenge_fields.is_empty() {
             challenge::checked(name, story).map(|_| 0)?
         } else if !unseen_cards(story, &played).is_empty() {
             out::BAD_INPUT
         } else if played.is_good() {
-            code_of(without.as_ref())
+            code_of(mutated.as_ref())
         } else {
             exit_code(played.end.verdict.kind)
         };
@@ -297,23 +298,24 @@ impl<'a> Row<'a> {
             name,
             story,
             played,
-            without,
+            without: mutated,
             code,
         })
     }
 
     fn text(&self) -> String {
-        let broke = match &self.without {
+        let violation = match &self.without {
             None => "no rules listed".to_owned(),
             Some(WithoutRules { broke: None, .. }) => "no violation".to_owned(),
             Some(WithoutRules {
-                broke: Some(broke), ..
-            }) => format!("{} at {}", broke.property.id(), broke.tick),
+                broke: Some(violation),
+                ..
+            }) => format!("{} at {}", violation.property.id(), violation.tick),
         };
         let End { verdict, hash, .. } = &self.played.end;
         let failed = if self.code == 0 { "" } else { "  FAILED" };
         format!(
-            "{:<8} {:<12} {broke:<20} {}  {}{failed}",
+            "{:<8} {:<12} {violation:<20} {}  {}{failed}",
             self.name,
             verdict_name(verdict.kind),
             hex(*hash),
@@ -327,12 +329,12 @@ impl<'a> Row<'a> {
         row["title"] = json!(self.story.title);
         row["rules"] = json!(rules(self.story));
         row["passed"] = json!(self.code == 0);
-        row["without"] = self.without.as_ref().map_or(Value::Null, |without| {
-            let mut form = end_json(&without.end);
-            form["broke"] = without.broke.as_ref().map_or(Value::Null, |broke| {
-                json!({"property": broke.property.id(), "tick": broke.tick, "text": broke.text})
+        row["without"] = self.without.as_ref().map_or(Value::Null, |mutated| {
+            let mut result = end_json(&mutated.end);
+            result["broke"] = mutated.broke.as_ref().map_or(Value::Null, |violation| {
+                json!({"property": violation.property.id(), "tick": violation.tick, "text": violation.text})
             });
-            form
+            result
         });
         row
     }

@@ -5,16 +5,15 @@ use engine::hunt::{Limit, Reaches, Shown, test_name, test_source};
 use engine::ids::Tick;
 use engine::oracle::Property;
 
-use crate::args::hunt::TestArgs;
+use crate::args::analysis::TestArgs;
 use crate::output::out;
 use crate::target::{Target, nothing_shown};
 
-/// Prints the test.
 pub(crate) fn run(arguments: &TestArgs) -> Result<u8, InputError> {
     let target = Target::read(&arguments.link)?;
     let shown = target.property(arguments.goal.property.as_deref(), &|| false)?;
-    let property = match shown.unwrap_or(Shown::Nothing) {
-        Shown::Broken(property) => property,
+    let invariant = match shown.unwrap_or(Shown::Nothing) {
+        Shown::Broken(invariant) => invariant,
         Shown::EngineFault => {
             let expected = "a run that violates an invariant";
             let found = "the run ends in an engine fault";
@@ -28,10 +27,10 @@ pub(crate) fn run(arguments: &TestArgs) -> Result<u8, InputError> {
     };
     let name = match &arguments.name {
         Some(name) => check_name(name)?.to_owned(),
-        None => test_name(&target.run, property),
+        None => test_name(&target.run, invariant),
     };
-    let ticks = length(&target, property)?;
-    out::text(&test_source(&target.run, property, &name, ticks));
+    let ticks = length(&target, invariant)?;
+    out::text(&test_source(&target.run, invariant, &name, ticks));
     Ok(0)
 }
 
@@ -44,9 +43,9 @@ fn check_name(name: &str) -> Result<&str, InputError> {
     })
 }
 
-/// How long to play: to where the property breaks, else as far as the link goes.
-fn length(target: &Target, property: Property) -> Result<u64, InputError> {
-    let goal = Reaches::violation_of(property);
+/// Returns the test's length in ticks: up to the violation if there is one, or else the link's end.
+fn length(target: &Target, invariant: Property) -> Result<u64, InputError> {
+    let goal = Reaches::violation_of(invariant);
     let probe = engine::hunt::play(&target.run, None, &goal, target.limit)?;
     let end = match target.limit {
         Limit::At(Tick(tick)) | Limit::Settled(Tick(tick)) => tick,

@@ -8,13 +8,12 @@ use engine::scenario::{Run, encode};
 use engine::trace::{Event, Line, Perfetto, Recorder, Row, SHIVIZ_HEADER, ShiViz};
 use serde::Serialize;
 
-use crate::args::hunt::{Format, TraceArgs};
+use crate::args::analysis::{Format, TraceArgs};
 use crate::args::values::{tick, ticks};
 use crate::links;
 use crate::output::history::History;
 use crate::output::out;
 
-/// Plays the link and prints its events.
 pub(crate) fn run(arguments: &TraceArgs) -> Result<u8, InputError> {
     let run = links::read(arguments.link.text())?;
     let from = tick("--from", &arguments.from)?;
@@ -41,37 +40,36 @@ pub(crate) fn run(arguments: &TraceArgs) -> Result<u8, InputError> {
         ));
     }
     let mut writer = Writer::new(arguments.format, arguments.tasks);
-    let mut session = Session::new(run.clone(), Recorder::default())?;
-    let is_read = writer.begin(&run, from, to) && write_ticks(&mut session, &mut writer, from, to);
-    if is_read {
-        writer.end(session.cursor().tick, session.hash());
+    let mut sim = Session::new(run.clone(), Recorder::default())?;
+    let is_open = writer.begin(&run, from, to) && write_ticks(&mut sim, &mut writer, from, to);
+    if is_open {
+        writer.end(sim.cursor().tick, sim.hash());
     }
     Ok(0)
 }
 
-/// Whether somebody reads on.
-fn write_ticks(session: &mut Session, writer: &mut Writer, from: u64, to: u64) -> bool {
+/// Streams the events of ticks `from..=to`. Returns `false` if stdout was closed.
+fn write_ticks(sim: &mut Session, writer: &mut Writer, from: u64, to: u64) -> bool {
     let mut next = 0;
-    while session.cursor().tick.0 < to && !session.has_failed() {
-        if session.cursor().tick.0 + 1 == from && !out::text_is_read(&writer.outages(session, from))
-        {
+    while sim.cursor().tick.0 < to && !sim.has_failed() {
+        if sim.cursor().tick.0 + 1 == from && !out::text_is_read(&writer.outages(sim, from)) {
             return false;
         }
-        // The first tick comes with what happened before it.
-        if !out::text_is_read(&writer.advance(session, from)) {
+        // The first tick also includes the events from startup.
+        if !out::text_is_read(&writer.advance(sim, from)) {
             return false;
         }
-        if session.cursor().tick.0 >= from {
-            let text: String = session
+        if sim.cursor().tick.0 >= from {
+            let text: String = sim
                 .events_since(next)
                 .filter(|event| event.tick.0 >= from)
-                .map(|event| writer.event(&event, || session.event_log(event.number, 1).remove(0)))
+                .map(|event| writer.event(&event, || sim.event_log(event.number, 1).remove(0)))
                 .collect();
             if !out::text_is_read(&text) {
                 return false;
             }
         }
-        next = session.event_count();
+        next = sim.event_count();
     }
     true
 }
@@ -131,37 +129,36 @@ impl Writer {
     }
 
     /// Runs one tick, and returns its task slices if they were requested.
-    fn advance(&mut self, session: &mut Session, from: u64) -> String {
+    fn advance(&mut self, sim: &mut Session, from: u64) -> String {
         if let Self::Perfetto {
             is_first,
             has_tasks: true,
             ..
         } = self
-            && session.cursor().tick.0 + 1 >= from
+            && sim.cursor().tick.0 + 1 >= from
         {
-            let slices = session
-                .trace_tick()
-                .map(|tick| Perfetto::task_slices(&tick));
+            let slices = sim.trace_tick().map(|tick| Perfetto::task_slices(&tick));
             return elements(&slices.unwrap_or_default(), is_first);
         }
-        session.advance_ticks(1);
+        sim.advance_ticks(1);
         String::new()
     }
 
-    /// Replicas that are down when the first tick to print begins.
-    fn outages(&mut self, session: &Session, from: u64) -> String {
+    /// Returns Perfetto events for the replicas that are already down at tick `from`.
+    fn outages(&mut self, sim: &Session, from: u64) -> String {
         let Self::Perfetto { is_first, .. } = self else {
             return String::new();
         };
-        let replicas = (0..session.run().cluster.replicas).map(ReplicaId);
+        let replicas = (0..sim.run().cluster.replicas).map(ReplicaId);
         let begun: Vec<_> = replicas
-            .filter(|&replica| !session.is_up(replica))
+            .filter(|&replica| !sim.is_up(replica))
             .map(|replica| Perfetto::down_already(replica, Tick(from)))
             .collect();
         elements(&begun, is_first)
     }
 
-    /// `row` describes the event in words, which is costly and which a history does not need.
+    /// Formats one event. `row` builds its description lazily: that is costly, and a history does
+    /// not need it.
     fn event(&mut self, event: &Event, row: impl FnOnce() -> Row) -> String {
         match self {
             Self::Text => format!("{}\n", row()),

@@ -1,18 +1,17 @@
-//! Workload coverage: how often each action had each outcome, as text and JSON.
+//! Workload coverage: client requests counted by type and outcome, as text and JSON.
 
 use std::collections::BTreeMap;
 
 use engine::workload::{Action, Outcome};
 use serde::{Deserialize, Serialize};
 
-/// Counts by action, then by outcome. An action that nobody asked for is left out; of the others the
-/// outcomes that never came are there, with a zero.
+/// Counts by request type, then by outcome. Unused request types are omitted; the others list every
+/// possible outcome, even with a count of zero.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub(crate) struct Coverage(BTreeMap<String, BTreeMap<String, u64>>);
 
 impl Coverage {
-    /// What a run's clients came to.
     pub(crate) fn of(counts: &engine::workload::Coverage) -> Self {
         let mut all = BTreeMap::new();
         for action in Action::ALL {
@@ -37,7 +36,7 @@ impl Coverage {
         }
     }
 
-    /// A line an action, the most frequent outcome first.
+    /// Formats one line per request type, with the most frequent outcome first.
     pub(crate) fn text(&self) -> String {
         let mut text = "actions and what they came to\n".to_owned();
         for (action, outcomes) in &self.0 {
@@ -53,7 +52,7 @@ impl Coverage {
     }
 }
 
-/// The name under which the engine writes it down.
+/// Returns an enum variant's serialized name.
 fn name(value: &impl Serialize) -> String {
     let name = serde_json::to_value(value).ok();
     let name = name.as_ref().and_then(serde_json::Value::as_str);

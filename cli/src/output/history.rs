@@ -29,7 +29,7 @@ pub(crate) struct History {
 }
 
 impl History {
-    /// The line for an event, if it starts or ends an operation. Retries do neither.
+    /// Returns the JSON line for an event that starts or ends an operation. Retries do neither.
     pub(crate) fn event(&mut self, event: &Event) -> Option<String> {
         let operation = match &event.kind {
             EventKind::Requested {
@@ -79,17 +79,17 @@ impl History {
     }
 
     fn invoke(&mut self, group: GroupId, request: &Request) -> Option<Value> {
-        let lane = (request.client, group);
-        if self.unsent.get(&lane) != Some(&(request.session, request.request)) {
+        let key = (request.client, group);
+        if self.unsent.get(&key) != Some(&(request.session, request.request)) {
             return None;
         }
-        self.unsent.remove(&lane);
+        self.unsent.remove(&key);
         let Some((function, value)) = call(&request.body).filter(|_| group != GROUP_METADATA)
         else {
             self.omitted += 1;
             return None;
         };
-        let process = *self.processes.entry(lane).or_insert_with(|| {
+        let process = *self.processes.entry(key).or_insert_with(|| {
             self.next_process += 1;
             self.next_process - 1
         });
@@ -101,14 +101,15 @@ impl History {
             "value": value,
             "client": request.client.0,
         });
-        self.open.insert(lane, operation.clone());
+        self.open.insert(key, operation.clone());
         Some(operation)
     }
 
-    /// The request may still take effect, so Jepsen requires that its process is never used again.
-    fn abandon(&mut self, lane: Lane, error: &str) -> Option<Value> {
-        let operation = self.open.remove(&lane)?;
-        self.processes.remove(&lane);
+    /// Ends an open operation as `info`. The request may still take effect, so Jepsen requires that
+    /// its process id is never reused.
+    fn abandon(&mut self, key: Lane, error: &str) -> Option<Value> {
+        let operation = self.open.remove(&key)?;
+        self.processes.remove(&key);
         Some(with_error(operation, "info", error))
     }
 
@@ -120,7 +121,8 @@ impl History {
     }
 }
 
-/// The function and arguments of a request that is meant to be linearizable.
+/// Returns the Jepsen function and arguments of a request, or `None` if it need not be
+/// linearizable.
 fn call(body: &[u8]) -> Option<(&'static str, Value)> {
     Some(match Command::decode(body).ok()? {
         Command::SendMessages { payloads } if payloads.pinned().is_some() => (

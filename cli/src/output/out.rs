@@ -5,7 +5,7 @@ use std::io::{ErrorKind, Write as _};
 
 use engine::error::InputError;
 
-/// The exit code of bad input, a place to write to included; clap's own errors have it too.
+/// Exit code for bad input or unwritable output. clap uses the same code for usage errors.
 pub(crate) const BAD_INPUT: u8 = 2;
 
 /// Prints a line to standard error, written as with `println!`.
@@ -16,12 +16,12 @@ macro_rules! note {
 }
 pub(crate) use note;
 
-/// Prints text as it is.
+/// Prints to stdout without adding a newline.
 pub(crate) fn text(text: &str) {
     text_is_read(text);
 }
 
-/// Prints text as it is; whether somebody reads on.
+/// Prints to stdout. Returns `false` if the reader has closed the pipe.
 pub(crate) fn text_is_read(text: &str) -> bool {
     match std::io::stdout().write_all(text.as_bytes()) {
         Ok(()) => true,
@@ -35,12 +35,10 @@ pub(crate) fn text_is_read(text: &str) -> bool {
     }
 }
 
-/// Prints a line.
 pub(crate) fn line(line: impl std::fmt::Display) {
     text(&format!("{line}\n"));
 }
 
-/// Prints a line to standard error.
 pub(crate) fn error_line(line: std::fmt::Arguments<'_>) {
     let _ = std::io::stderr().write_all(format!("{line}\n").as_bytes());
 }

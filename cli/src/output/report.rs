@@ -11,9 +11,9 @@ use engine::scenario::{Action, Run, Setting, TimedAct, Verb, encode};
 use engine::vsr::login::LoginRefusal;
 use serde_json::{Map, Value, json};
 
-use crate::play::Outcome;
+use crate::runner::Outcome;
 
-/// Every value of a Run, printed before the result, so that nothing drawn or defaulted is hidden.
+/// Lists every setting of a run, including randomized and default values.
 pub(crate) fn header(run: &Run, ticks: u32) -> String {
     let mut text = format!(
         "seed {}   replicas {}   clients {}   partitions {}   ticks {ticks}   epoch {}   faults {}\n",
@@ -30,8 +30,8 @@ pub(crate) fn header(run: &Run, ticks: u32) -> String {
     for mutation in run.mutations.iter() {
         text += &format!("mutation {}: {}\n", mutation.name(), mutation.instead());
     }
-    for (place, setting) in Setting::ALL.into_iter().enumerate() {
-        text += if place % 5 == 0 { "\n  " } else { "   " };
+    for (index, setting) in Setting::ALL.into_iter().enumerate() {
+        text += if index % 5 == 0 { "\n  " } else { "   " };
         text += &format!(
             "{} {}",
             setting.name(),
@@ -41,7 +41,7 @@ pub(crate) fn header(run: &Run, ticks: u32) -> String {
     text + "\n"
 }
 
-/// The result in words.
+/// Formats a run's result as the full text report.
 pub(crate) fn outcome(outcome: &Outcome) -> String {
     let mut text = totals(&outcome.totals);
     text += &list("delivered by type", &outcome.delivered);
@@ -56,12 +56,12 @@ pub(crate) fn outcome(outcome: &Outcome) -> String {
         hex(outcome.hash),
         hex(outcome.schedule_hash)
     );
-    let mut told = Vec::new();
+    let mut explained = Vec::new();
     for found in &outcome.violations {
         text += &format!("violation         {}\n", coded(found));
         let property = found.violation.property;
-        if !told.contains(&property) {
-            told.push(property);
+        if !explained.contains(&property) {
+            explained.push(property);
             text += &format!("                  {}\n", found.words);
         }
     }
@@ -78,7 +78,7 @@ pub(crate) fn outcome(outcome: &Outcome) -> String {
     text
 }
 
-/// A violation with its code, its tick and every number.
+/// Formats a violation with its invariant id, tick and technical detail.
 fn coded(found: &ViolationFrame) -> String {
     let Violation {
         property,
@@ -89,7 +89,7 @@ fn coded(found: &ViolationFrame) -> String {
     format!("{} at tick {tick}: {text}", property.id())
 }
 
-/// Named counts under a heading, some a line.
+/// Formats named counts under a heading, five per line.
 pub(crate) fn list(heading: &str, counts: &[(&'static str, u64)]) -> String {
     let mut text = format!("{heading}\n");
     for line in counts.chunks(5) {
@@ -102,7 +102,6 @@ pub(crate) fn list(heading: &str, counts: &[(&'static str, u64)]) -> String {
     text
 }
 
-/// Named counts as JSON.
 pub(crate) fn counts_json(counts: &[(&'static str, u64)]) -> Value {
     let named = counts
         .iter()
@@ -110,8 +109,7 @@ pub(crate) fn counts_json(counts: &[(&'static str, u64)]) -> Value {
     Value::Object(named.collect())
 }
 
-/// Counters in words, one a line. Of a protocol without mutations nobody wants to hear that it has
-/// none, nor of replicas that take anybody's requests that nobody logged in.
+/// Formats the counters, one per line. Mutation and login counters are omitted when zero.
 pub(crate) fn totals(totals: &Totals) -> String {
     let rows = rows(totals)
         .into_iter()
@@ -130,7 +128,7 @@ pub(crate) fn totals(totals: &Totals) -> String {
     text + &list("at the front", &logins)
 }
 
-/// What came of logins, and of requests that lacked one.
+/// Returns the counters for login results and unauthenticated requests.
 fn login_rows(totals: &Totals) -> [(&'static str, u64); 8] {
     let refused = |refusal: LoginRefusal| totals.logins_refused[refusal.place()];
     [
@@ -192,7 +190,7 @@ fn rows(totals: &Totals) -> [(&'static str, u64); 35] {
     ]
 }
 
-/// The sum of the counters of many runs.
+/// Sums the counters of several runs.
 pub(crate) fn sum<'a>(all: impl Iterator<Item = &'a Totals>) -> Totals {
     all.fold(Totals::default(), |sum, run| Totals {
         commits: sum.commits + run.commits,
@@ -234,15 +232,14 @@ pub(crate) fn sum<'a>(all: impl Iterator<Item = &'a Totals>) -> Totals {
         histories_excused: sum.histories_excused + run.histories_excused,
         mutated: sum.mutated + run.mutated,
         logins: sum.logins + run.logins,
-        logins_refused: std::array::from_fn(|place| {
-            sum.logins_refused[place] + run.logins_refused[place]
+        logins_refused: std::array::from_fn(|index| {
+            sum.logins_refused[index] + run.logins_refused[index]
         }),
         not_logged_in: sum.not_logged_in + run.not_logged_in,
         sessions_of_others: sum.sessions_of_others + run.sessions_of_others,
     })
 }
 
-/// A verdict in one word.
 pub(crate) fn verdict_name(verdict: VerdictKind) -> &'static str {
     match verdict {
         VerdictKind::Running => "running",
@@ -256,7 +253,6 @@ pub(crate) fn verdict_name(verdict: VerdictKind) -> &'static str {
     }
 }
 
-/// The result as JSON, for programs.
 pub(crate) fn outcome_json(run: &Run, ticks: u32, outcome: &Outcome) -> Value {
     let settings: Map<String, Value> = Setting::ALL
         .into_iter()
@@ -294,7 +290,6 @@ pub(crate) fn outcome_json(run: &Run, ticks: u32, outcome: &Outcome) -> Value {
     })
 }
 
-/// Counters as JSON.
 pub(crate) fn totals_json(totals: &Totals) -> Value {
     let rows = rows(totals).into_iter().chain(login_rows(totals));
     let counts = rows.map(|(name, count)| (name, json!(count)));
@@ -305,22 +300,22 @@ pub(crate) fn totals_json(totals: &Totals) -> Value {
         .collect()
 }
 
-/// What is said of a Run that the engine could not finish; `storm` is how it was played.
-pub(crate) fn fault(run: &Run, storm: Storm, message: &str) -> String {
+/// Formats an engine panic, with a share link that reproduces it.
+pub(crate) fn fault(run: &Run, phases: Storm, message: &str) -> String {
     format!(
         "engine fault: {message}\nlink              {}\n",
-        fault_link(run, storm)
+        fault_link(run, phases)
     )
 }
 
-/// The link of a Run that the engine could not finish. It has no place and no hash to compare, but
-/// the same acts, so that `replay` runs into the same fault.
-pub(crate) fn fault_link(run: &Run, storm: Storm) -> String {
+/// Returns the share link of a run that panicked. It has no end position or hash, but has the same
+/// actions, so `replay` hits the same panic.
+pub(crate) fn fault_link(run: &Run, phases: Storm) -> String {
     let mut run = run.clone();
     let settles = run.acts.iter().any(|act| act.action.verb == Verb::Settle);
-    if storm.settle && !settles {
+    if phases.settle && !settles {
         run.add_act(TimedAct {
-            tick: Tick(u64::from(storm.ticks) + 1),
+            tick: Tick(u64::from(phases.ticks) + 1),
             action: Action {
                 verb: Verb::Settle,
                 group: None,
@@ -330,7 +325,7 @@ pub(crate) fn fault_link(run: &Run, storm: Storm) -> String {
     encode(&run)
 }
 
-/// A hash as links write it.
+/// Formats a hash as it appears in URLs.
 pub(crate) fn hex(hash: u64) -> String {
     format!("{hash:016x}")
 }

@@ -11,7 +11,7 @@ use engine::run::VerdictKind;
 use engine::scenario::{BUILT_IN, BuiltIn, Run, Setting};
 
 use crate::output::report::{hex, verdict_name};
-use crate::play::Outcome;
+use crate::runner::Outcome;
 use crate::seeds::Seeds;
 
 /// Whether to print the summary instead of the full report.
@@ -32,7 +32,7 @@ pub(crate) fn counted(count: u64, one: &str, many: &str) -> String {
     format!("{count} {}", if count == 1 { one } else { many })
 }
 
-/// The settings that a URL with this seed, story and fault profile has by default.
+/// Returns the default settings for a URL with this run's seed, story and fault profile.
 pub(crate) fn url_defaults(run: &Run) -> Run {
     let story = BUILT_IN
         .iter()
@@ -75,7 +75,7 @@ fn cluster(run: &Run) -> String {
     parts.join(", ")
 }
 
-/// The story, the settings that differ from their defaults, and the disabled rules.
+/// Formats the story, the non-default settings and the disabled rules.
 fn setup(run: &Run, mut defaults: Run) -> String {
     // Some defaults follow the cluster size.
     defaults.cluster = run.cluster;
@@ -104,7 +104,7 @@ fn setup(run: &Run, mut defaults: Run) -> String {
     text
 }
 
-/// The result of one run.
+/// Formats the summary of one run's result.
 pub(crate) fn outcome(outcome: &Outcome) -> String {
     let name = verdict_name(outcome.verdict);
     let verdict = match outcome.verdict {
@@ -120,7 +120,7 @@ pub(crate) fn outcome(outcome: &Outcome) -> String {
         + &replay(&outcome.link)
 }
 
-/// The key counters. Faults and recoveries that did not happen are left out.
+/// Formats the key counters. Fault and recovery counts of zero are omitted.
 pub(crate) fn counts(totals: &Totals) -> String {
     let nonzero = |label, counts: &[(u64, &str, &str)]| {
         let counts = counts.iter().filter(|(count, ..)| *count > 0);
@@ -170,7 +170,7 @@ fn stalls(counts: StallCounts, outcome: &str) -> String {
     row("stalls", &format!("{} ({outcome})", causes.join(", ")))
 }
 
-/// The first violation of each invariant.
+/// Formats the first violation of each invariant.
 fn violations(violations: &[ViolationFrame]) -> String {
     let mut seen = Vec::new();
     let mut text = String::new();
@@ -186,12 +186,12 @@ fn violations(violations: &[ViolationFrame]) -> String {
     text
 }
 
-/// The command that reproduces a run.
+/// Formats the command that reproduces a run.
 pub(crate) fn replay(link: &str) -> String {
     row("replay", &replay_command(link))
 }
 
-/// Whether a replay reproduced the hash in its URL.
+/// Reports whether a replay reproduced the hash in its URL.
 pub(crate) fn hash_check(expected: u64, actual: u64) -> String {
     if expected == actual {
         return row("hash", "verified");

@@ -1,4 +1,4 @@
-//! `challenge`, as a teacher uses it.
+//! Tests of `challenge`: listing challenges and grading solutions.
 
 use std::fs::File;
 
@@ -15,7 +15,7 @@ fn documented(language: &str) -> &'static str {
 }
 
 #[test]
-fn the_documented_class_is_graded_as_shown() {
+fn grading_example_in_docs_matches_output() {
     let file = Scratch::holding("homework.md", documented("markdown"));
     let class = Scratch::holding("class.csv", documented("csv"));
     let output = fuzz(&format!("challenge {} {}", file.name(), class.name()));
@@ -40,7 +40,7 @@ fn the_documented_class_is_graded_as_shown() {
 }
 
 #[test]
-fn a_messy_list_on_standard_input_gets_one_verdict_per_row() {
+fn messy_submission_list_gets_one_verdict_per_row() {
     let file = Scratch::holding("homework.md", documented("markdown"));
     let rows = [
         (

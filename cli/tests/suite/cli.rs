@@ -1,4 +1,4 @@
-//! The binary as a person uses it: what it prints, what it refuses, how it ends.
+//! Tests of the binary's output, input errors and exit codes.
 
 use serde_json::Value;
 
@@ -7,7 +7,7 @@ use crate::harness::{Scratch, assert_refused, fuzz, stderr, stdout, value};
 const SHORT: &str = "--seed 211 --ticks 1000 --crash-prob 0.005 --restart-prob 0.02";
 
 #[test]
-fn a_run_prints_its_seed_every_value_and_a_link() {
+fn run_prints_seed_settings_and_share_link() {
     let output = fuzz(SHORT);
     let text = stdout(&output);
     assert!(text.starts_with("seed 211 "), "{text}");
@@ -50,7 +50,7 @@ fn the_same_flags_give_the_same_hashes() {
 }
 
 #[test]
-fn without_a_seed_one_is_drawn_and_printed() {
+fn default_seed_is_generated_and_printed() {
     let text = stdout(&fuzz("--ticks 10 --no-settle"));
     let seed = text.split_whitespace().nth(1).unwrap();
     assert!(seed.parse::<u64>().is_ok(), "{text}");
@@ -74,7 +74,7 @@ fn json_is_one_object_with_seed_hash_and_link() {
 }
 
 #[test]
-fn flags_and_names_of_links_change_the_same_values() {
+fn named_flag_is_equivalent_to_set_with_url_key() {
     let flags = stdout(&fuzz(
         "--seed 5 --ticks 50 --no-settle --packet-loss-prob 0.1",
     ));
@@ -84,7 +84,7 @@ fn flags_and_names_of_links_change_the_same_values() {
 }
 
 #[test]
-fn a_printed_link_replays_to_the_same_hash_and_ending() {
+fn printed_link_replays_with_same_hash_and_exit_code() {
     let first = fuzz(SHORT);
     let link = value(&stdout(&first), "link");
     for given in [
@@ -101,14 +101,14 @@ fn a_printed_link_replays_to_the_same_hash_and_ending() {
 }
 
 #[test]
-fn who_gives_a_link_alone_hears_what_plays_it() {
+fn link_without_subcommand_suggests_replay() {
     let output = fuzz("v=1&seed=3");
     assert!(stderr(&output).contains("use `workload-fuzz replay`"));
     assert_eq!(output.status.code(), Some(2));
 }
 
 #[test]
-fn a_link_is_read_from_a_file_too() {
+fn replay_reads_link_from_file() {
     let file = Scratch::holding("a.link", "v=1&seed=3&at=100\n");
     let output = fuzz(&format!("replay --link {}", file.name()));
     assert!(
@@ -120,27 +120,28 @@ fn a_link_is_read_from_a_file_too() {
 }
 
 #[test]
-fn what_is_wrong_in_a_links_file_is_said_with_its_name() {
+fn invalid_link_file_error_names_the_file() {
     let file = Scratch::holding("foreign", "Dear diary,\n");
     let output = fuzz(&format!("replay --link {}", file.name()));
     assert_refused(&output, &format!("{}: URL: ", file.name()));
 }
 
 #[test]
-fn a_hash_that_does_not_come_again_is_an_engine_fault() {
+fn replay_hash_mismatch_is_an_engine_fault() {
     let output = fuzz("replay --link v=1&seed=3&at=100&hash=0123456789abcdef");
     assert!(value(&stdout(&output), "hash").starts_with("differs"));
     assert_eq!(output.status.code(), Some(70));
 }
 
 #[test]
-fn a_link_of_another_epoch_is_played_with_a_warning() {
+fn link_from_other_engine_epoch_replays_with_warning() {
     let output = fuzz("replay --link v=1&seed=3&at=100&epoch=9&hash=0123456789abcdef");
     assert!(stderr(&output).contains("epoch 9"), "{}", stderr(&output));
     assert_eq!(output.status.code(), Some(0));
 }
 
-/// What is refused, what the message must name, what it must say was expected.
+/// Invalid arguments, each with two parts of its error message: the bad input and the expected
+/// input.
 const REFUSED: &[(&str, &str, &str)] = &[
     (
         "--seed 18446744073709551616",
@@ -288,7 +289,7 @@ const REFUSED: &[(&str, &str, &str)] = &[
 ];
 
 #[test]
-fn bad_input_ends_with_2_and_one_message() {
+fn bad_input_exits_2_with_one_error_line() {
     for (arguments, named, expected) in REFUSED {
         let output = fuzz(arguments);
         assert_refused(&output, named);
@@ -297,7 +298,7 @@ fn bad_input_ends_with_2_and_one_message() {
 }
 
 #[test]
-fn coverage_is_printed_by_type_and_by_property() {
+fn coverage_is_printed_by_message_type_and_invariant() {
     let text = stdout(&fuzz(SHORT));
     for part in [
         "delivered by type\n  Request ",
@@ -316,7 +317,7 @@ fn coverage_is_printed_by_type_and_by_property() {
     assert!(object["coverage"]["create-user"].is_null(), "{object}");
 }
 
-/// What makes a run vacuous, and what its explanation must say.
+/// Flags that make a run miss a coverage requirement, each with part of the expected explanation.
 const VACUOUS: &[(&str, &str)] = &[
     ("--min-commits 100000", "ops committed"),
     ("--min-ops-compared 100000", "ops compared"),
@@ -343,7 +344,7 @@ const VACUOUS: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn a_run_that_shows_less_than_asked_for_is_vacuous() {
+fn run_below_required_coverage_is_vacuous() {
     for (flags, expected) in VACUOUS {
         let output = fuzz(&format!("--seed 211 --ticks 300 {flags}"));
         let text = stdout(&output);
@@ -355,7 +356,7 @@ fn a_run_that_shows_less_than_asked_for_is_vacuous() {
 }
 
 #[test]
-fn healing_before_the_end_phase_starts_every_replica() {
+fn heal_before_quiesce_restarts_every_replica() {
     let flags = "--seed 5 --ticks 1500 --replicas 5 --crash-prob 0.01 --faults heavy";
     let output = fuzz(&format!("{flags} --heal-before-quiesce --json"));
     let object: Value = serde_json::from_str(&stdout(&output)).unwrap();
@@ -368,14 +369,14 @@ fn healing_before_the_end_phase_starts_every_replica() {
 }
 
 #[test]
-fn an_unknown_flag_ends_with_2_and_is_named() {
+fn unknown_flag_exits_2_and_is_named() {
     let output = fuzz("--sed 4");
     assert_eq!(output.status.code(), Some(2));
     assert!(stderr(&output).contains("--sed"));
 }
 
 #[test]
-fn help_teaches_with_examples_and_says_how_runs_end() {
+fn help_has_examples_and_exit_codes() {
     let text = stdout(&fuzz("--help"));
     for part in [
         "Examples:",
@@ -392,7 +393,7 @@ fn help_teaches_with_examples_and_says_how_runs_end() {
 }
 
 #[test]
-fn the_help_of_a_command_tells_its_own_limits() {
+fn subcommand_help_shows_its_own_defaults() {
     let trace = stdout(&fuzz("trace --help"));
     assert!(trace.contains("no quiesce phase follows"), "{trace}");
     assert!(!trace.contains("fault phase"), "{trace}");
@@ -404,7 +405,7 @@ fn the_help_of_a_command_tells_its_own_limits() {
 }
 
 #[test]
-fn a_sweep_counts_verdicts_and_adds_up() {
+fn sweep_totals_verdicts_and_counters() {
     let output = fuzz("sweep --seeds 1..=4 --ticks 500 --json");
     let text = stdout(&output);
     let last: Value = serde_json::from_str(text.lines().last().unwrap()).unwrap();
@@ -424,14 +425,14 @@ fn a_sweep_counts_verdicts_and_adds_up() {
 }
 
 #[test]
-fn the_golden_table_is_printed_a_run_a_line() {
+fn golden_prints_one_json_line_per_run() {
     let output = fuzz("golden --json");
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let text = stdout(&output);
     assert!(text.lines().count() >= 12);
     for line in text.lines() {
         let run: Value = serde_json::from_str(line).unwrap();
-        // Several Runs may share a line: then it has all their links.
+        // An entry that combines several runs has `links` instead of `link`.
         let link = run["link"].as_str().or_else(|| run["links"][0].as_str());
         assert!(link.unwrap().starts_with("v=1&"), "{line}");
         assert_eq!(run["hash"].as_str().unwrap().len(), 16, "{line}");

@@ -1,4 +1,4 @@
-//! The executor's schedule on the command line: its hash, `pick`, and Perfetto task slices.
+//! CLI tests of the executor's task schedule: its hash, the `pick` verb, and Perfetto task slices.
 
 use engine::digest::RunHash;
 use engine::run::Session;
@@ -53,7 +53,7 @@ fn the_schedule_hash_follows_from_the_traced_polls_timers_and_spawns() {
 }
 
 #[test]
-fn one_pick_makes_the_borrow_check_fail() {
+fn forced_task_order_triggers_borrow_violation() {
     let replay = "replay v=1&story=borrow&mutations=M73&at=70";
     assert!(fuzz(replay).status.success());
     let picked = fuzz(&format!("{replay}&act=65.pick.2.2"));

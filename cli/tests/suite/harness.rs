@@ -1,4 +1,4 @@
-//! Starts the binary, reads what it printed, and keeps files for it. Must never judge a result.
+//! Test helpers that run the binary, parse its output and manage temporary files.
 
 use std::path::PathBuf;
 use std::process::{Child, Command, Output};
@@ -6,14 +6,14 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use serde_json::Value;
 
-/// The binary with these arguments, parted by spaces.
+/// Builds a command for the binary, splitting `arguments` on whitespace.
 pub(crate) fn command(arguments: &str) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_workload-fuzz"));
     command.args(arguments.split_whitespace());
     command
 }
 
-/// Runs it to its end.
+/// Runs the binary to completion.
 pub(crate) fn fuzz(arguments: &str) -> Output {
     command(arguments).output().unwrap()
 }
@@ -26,14 +26,14 @@ pub(crate) fn stderr(output: &Output) -> String {
     String::from_utf8(output.stderr.clone()).unwrap()
 }
 
-/// The value behind a word at the start of a line.
+/// Returns the rest of the first line that starts with the label `name`.
 pub(crate) fn value(text: &str, name: &str) -> String {
     let line = text.lines().find_map(|line| line.strip_prefix(name));
     let line = line.unwrap_or_else(|| panic!("no {name} in:\n{text}"));
     line.trim().to_owned()
 }
 
-/// What a sweep printed last with `--json`.
+/// Parses the totals, the last line of `sweep --json`.
 pub(crate) fn totals(output: &Output) -> Value {
     let text = stdout(output);
     let last = text.lines().last();
@@ -41,7 +41,7 @@ pub(crate) fn totals(output: &Output) -> Value {
     serde_json::from_str(last).unwrap()
 }
 
-/// Asserts that input was refused: one message, which names it, and nothing else.
+/// Asserts exit code 2, empty stdout, and one error line that contains `named`.
 #[track_caller]
 pub(crate) fn assert_refused(output: &Output, named: &str) {
     let message = stderr(output);
@@ -51,18 +51,18 @@ pub(crate) fn assert_refused(output: &Output, named: &str) {
     assert!(output.stdout.is_empty(), "{}", stdout(output));
 }
 
-/// Sends a signal, `-INT` for instance.
+/// Sends a signal, such as `-INT`.
 pub(crate) fn kill(child: &Child, signal: &str) {
     let id = child.id().to_string();
     let killed = Command::new("kill").args([signal, &id]).status().unwrap();
     assert!(killed.success());
 }
 
-/// A file of one test alone, removed at its end.
+/// A temporary file with a unique name, removed on drop.
 pub(crate) struct Scratch(PathBuf);
 
 impl Scratch {
-    /// A name for a file that is not there yet.
+    /// Reserves a path without creating the file.
     pub(crate) fn named(name: &str) -> Self {
         static FILES: AtomicU32 = AtomicU32::new(0);
         let number = FILES.fetch_add(1, Ordering::Relaxed);

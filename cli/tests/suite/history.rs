@@ -15,7 +15,7 @@ use todc_utils::specifications::Specification;
 
 use crate::harness::{fuzz, stderr, stdout};
 
-/// Small, so that polls also ask for messages that are gone.
+/// A small retention limit, so that some polls ask for expired messages.
 const RETENTION: usize = 32;
 
 /// Concurrent clients, packet loss and duplication, and a primary that crashes and returns.
@@ -117,8 +117,8 @@ fn is_linearizable(history: &[Value]) -> bool {
         .all(WGLChecker::<TopicPartition>::is_linearizable)
 }
 
-/// The verdict of the engine's linearizability search alone. The auditor also reports I6, but it reads
-/// the log, so it finds faults that no client history shows.
+/// Returns the verdict of the engine's linearizability checker alone. The auditor also reports I6,
+/// but it reads the log, so it finds faults that no client history shows.
 fn engine_accepts(link: &str) -> bool {
     let run = decode(link).unwrap();
     let end = run.at.unwrap();

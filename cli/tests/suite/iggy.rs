@@ -1,4 +1,4 @@
-//! Command lines of Apache Iggy's `workload-fuzz`: every flag is taken, and means what it means there.
+//! Compatibility with Apache Iggy's `workload-fuzz`: every flag is accepted, with the same meaning.
 
 use std::collections::BTreeSet;
 use std::io::{BufRead as _, BufReader};
@@ -6,7 +6,7 @@ use std::process::Stdio;
 
 use crate::harness::{command, fuzz, stderr, stdout, value};
 
-/// Flags, and what is said of those among them that do nothing.
+/// Flag combinations, each with the expected warnings about flags that have no effect.
 const IDLE: &[(&str, &str)] = &[
     (
         "--crash-primary --restart-prob 0.1",
@@ -54,20 +54,19 @@ const IDLE: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn flags_that_do_nothing_are_named_and_taken() {
-    for (flags, said) in IDLE {
+fn ineffective_flags_are_accepted_with_a_warning() {
+    for (flags, warnings) in IDLE {
         let output = fuzz(&format!(
             "--seed 3 --ticks 20 --no-settle --min-commits 0 {flags}"
         ));
         assert_eq!(output.status.code(), Some(0), "{flags}");
-        assert_eq!(&stderr(&output), said, "{flags}");
+        assert_eq!(&stderr(&output), warnings, "{flags}");
     }
 }
 
-/// Flags of other simulators are all taken, each does what it says, and the link carries what is part
-/// of the run.
+/// Also checks that the share link records the flags that affect the run.
 #[test]
-fn every_flag_of_iggys_fuzzer_is_taken() {
+fn every_iggy_fuzzer_flag_is_accepted() {
     let output = fuzz(
         "--seed 3 --ticks 1500 --clients 2 --replicas 3 --plane lifecycle --ack-quorum-ratio 0.25 --shell \
          --faults light --crash-prob 0.02 --restart-prob 0.02 --crash-primary --min-survivors 2 \
@@ -96,7 +95,7 @@ fn every_flag_of_iggys_fuzzer_is_taken() {
 }
 
 #[test]
-fn a_run_that_committed_nothing_shows_nothing_with_and_without_an_end_phase() {
+fn run_without_commits_is_vacuous_with_or_without_quiesce() {
     let verdict = |flags: &str| {
         let output = fuzz(&format!("--seed 3 {flags}"));
         (output.status.code(), value(&stdout(&output), "verdict"))
@@ -110,7 +109,7 @@ fn a_run_that_committed_nothing_shows_nothing_with_and_without_an_end_phase() {
 }
 
 #[test]
-fn swarm_is_its_newest_edition_and_given_dice_replace_those_it_draws() {
+fn flags_override_fault_rates_of_latest_swarm_profile() {
     let text = stdout(&fuzz(
         "--seed 5 --ticks 100 --faults swarm --replicas 3 --crash-prob 0.01 --no-quiesce",
     ));
@@ -124,7 +123,10 @@ fn swarm_is_its_newest_edition_and_given_dice_replace_those_it_draws() {
     let run = engine::scenario::decode(&link).unwrap();
     assert_eq!(run.faults.view_change_crash_per_million, 0);
     let restarts = run.faults.restart_per_million;
-    assert_eq!(restarts, drawn.faults.restart_per_million, "not asked for");
+    assert_eq!(
+        restarts, drawn.faults.restart_per_million,
+        "no flag overrides this"
+    );
     assert_eq!(
         run.workload.load_per_million,
         drawn.workload.load_per_million
@@ -132,23 +134,23 @@ fn swarm_is_its_newest_edition_and_given_dice_replace_those_it_draws() {
 }
 
 #[test]
-fn a_drawn_seed_is_told_before_the_run_begins() {
+fn generated_seed_is_printed_before_the_run_starts() {
     let mut child = command("--ticks 100000000 --json")
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    let mut told = String::new();
+    let mut line = String::new();
     let mut errors = BufReader::new(child.stderr.take().unwrap());
-    errors.read_line(&mut told).unwrap();
+    errors.read_line(&mut line).unwrap();
     child.kill().unwrap();
     let printed = child.wait_with_output().unwrap().stdout;
-    assert!(printed.is_empty(), "standard output is the object's alone");
-    let seed = told
+    assert!(printed.is_empty(), "stdout is reserved for JSON");
+    let seed = line
         .strip_prefix("seed ")
         .and_then(|text| text.split_once(','));
-    let (seed, _) = seed.unwrap_or_else(|| panic!("{told:?}"));
-    assert!(seed.parse::<u64>().is_ok(), "{told:?}");
+    let (seed, _) = seed.unwrap_or_else(|| panic!("{line:?}"));
+    assert!(seed.parse::<u64>().is_ok(), "{line:?}");
 }
 
 /// The flags of Apache Iggy's `workload-fuzz`.
@@ -160,7 +162,7 @@ const IGGY: &str = "seed ticks clients replicas plane ack-quorum-ratio shell fau
     min-owners-compared min-polls-compared require-entity-oracle require-faults restore-partition-frontier \
     visit-every-partition geo geo-partitions";
 
-/// The flags in the first cells of the table below a heading.
+/// Returns the flags in the first column of the table under `heading` in `docs/iggy.md`.
 fn documented(heading: &str) -> BTreeSet<String> {
     let page = include_str!("../../../docs/iggy.md");
     let (_, section) = page.split_once(heading).unwrap();
@@ -171,24 +173,24 @@ fn documented(heading: &str) -> BTreeSet<String> {
         .collect()
 }
 
-/// What stands behind two dashes, word by word.
+/// Returns the name of every `--flag` in `text`.
 fn flags(text: &str) -> impl Iterator<Item = String> {
     let words = text.split(|c: char| !c.is_ascii_lowercase() && c != '-');
     words.filter_map(|word| word.strip_prefix("--").map(str::to_owned))
 }
 
 #[test]
-fn the_page_on_iggy_tells_of_every_flag_that_there_is() {
+fn iggy_docs_page_lists_every_flag() {
     let iggy: BTreeSet<String> = IGGY.split_whitespace().map(str::to_owned).collect();
     assert_eq!(documented("## Flags\n"), iggy);
     let ours = documented("## Additional flags\n");
     assert!(ours.is_disjoint(&iggy), "{ours:?}");
-    // A flag stands at the start of its paragraph, other names of it in brackets.
+    // In the help, each flag starts a line, and its aliases follow in brackets.
     let help = stdout(&fuzz("--help"));
     let lines = help.lines().map(str::trim_start);
     let named = lines.filter(|line| line.starts_with('-') || line.starts_with("[alias"));
-    let there: BTreeSet<String> = named.flat_map(flags).collect();
+    let in_help: BTreeSet<String> = named.flat_map(flags).collect();
     let known = ["help", "version"].map(str::to_owned);
     let all: BTreeSet<String> = iggy.union(&ours).cloned().chain(known).collect();
-    assert_eq!(there, all);
+    assert_eq!(in_help, all);
 }

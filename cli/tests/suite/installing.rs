@@ -1,30 +1,29 @@
-//! The fuzzer as somebody has it who wants nothing else of the repository: installed from git, and run far
-//! from any checkout.
+//! Installs the fuzzer from a git URL and runs it outside any checkout.
 
 use std::path::Path;
 use std::process::{Command, Output};
 
 use crate::harness::{stderr, stdout, value};
 
-/// Runs a program that must succeed; what it printed, without the last line's end.
+/// Runs a command that must succeed, and returns its stdout without trailing whitespace.
 fn run(command: &mut Command) -> String {
     let output = command.output().unwrap();
     assert!(output.status.success(), "{command:?}: {}", stderr(&output));
     stdout(&output).trim_end().to_owned()
 }
 
-/// The workspace's files as they are now, committed or not, as the one commit of a repository. Equal files
-/// make equal commits, so that cargo's cache of repositories does not grow with every test.
+/// Commits the working tree, including uncommitted changes, to a separate repository. The commit
+/// hash depends only on the files, so cargo's git cache does not grow with every test run.
 fn snapshot(workspace: &Path, repository: &Path) {
     let git = |arguments: &[&str]| {
         let mut command = Command::new("git");
         command.args(arguments).current_dir(workspace);
         command.env("GIT_DIR", repository);
         command.env("GIT_WORK_TREE", workspace);
-        for who in ["AUTHOR", "COMMITTER"] {
-            command.env(format!("GIT_{who}_NAME"), "nobody");
-            command.env(format!("GIT_{who}_EMAIL"), "nobody@localhost");
-            command.env(format!("GIT_{who}_DATE"), "2000-01-01T00:00:00Z");
+        for role in ["AUTHOR", "COMMITTER"] {
+            command.env(format!("GIT_{role}_NAME"), "nobody");
+            command.env(format!("GIT_{role}_EMAIL"), "nobody@localhost");
+            command.env(format!("GIT_{role}_DATE"), "2000-01-01T00:00:00Z");
         }
         run(&mut command)
     };
@@ -35,7 +34,8 @@ fn snapshot(workspace: &Path, repository: &Path) {
     git(&["update-ref", "HEAD", &commit]);
 }
 
-/// Cargo takes whatever came from git for unchanged, and would install what it built for the last snapshot.
+/// Removes cargo's fingerprints. Cargo assumes that git sources never change, and would otherwise
+/// install the previous snapshot's build.
 fn forget_last_build(target: &Path) {
     let Ok(built) = std::fs::read_dir(target.join("debug/.fingerprint")) else {
         return;
@@ -48,7 +48,8 @@ fn forget_last_build(target: &Path) {
     }
 }
 
-/// `cargo install` of what `from` names, quickly built: it runs for a few seconds only.
+/// Builds a `cargo install` command for the source `from`. It is unoptimized, since the binary runs
+/// only briefly.
 fn install(from: &[&str], folder: &Path, target: &Path) -> Command {
     let mut command = Command::new(env!("CARGO"));
     command.arg("install").args(from);
@@ -64,7 +65,7 @@ fn install(from: &[&str], folder: &Path, target: &Path) -> Command {
 }
 
 #[test]
-fn installed_from_git_it_does_its_work_in_an_empty_folder() {
+fn binary_installed_from_git_works_outside_a_checkout() {
     let package = Path::new(env!("CARGO_MANIFEST_DIR"));
     let workspace = package.parent().unwrap();
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("installed");
@@ -83,8 +84,8 @@ fn installed_from_git_it_does_its_work_in_an_empty_folder() {
     forget_last_build(&target);
     let address = format!("file://{}", repository.display());
     let from_git = |package| install(&["--git", &address, package], &folder, &target);
-    // Asked for a package that is not there, cargo fetches the repository and nothing else: so the rest needs
-    // no network, whose absence cargo would take minutes to believe.
+    // Asking for a missing package makes cargo fetch only the repository. The real install can then
+    // run offline, instead of waiting minutes for a network timeout.
     let refused = from_git("no-such-package").output().unwrap();
     assert!(stderr(&refused).contains("could not find `no-such-package`"));
     run(from_git("cli").arg("--offline"));
@@ -97,6 +98,6 @@ fn installed_from_git_it_does_its_work_in_an_empty_folder() {
 
     assert!(
         std::fs::read_dir(&empty).unwrap().next().is_none(),
-        "it leaves nothing behind"
+        "the binary must not create files"
     );
 }

@@ -1,5 +1,5 @@
-//! Links as people give them to the binary: in files, on standard input, with what hung on to them, and of
-//! other epochs.
+//! Tests of share link input: from files and stdin, with tracking parameters, and from other engine
+//! epochs.
 
 use std::io::Write as _;
 use std::process::{Output, Stdio};
@@ -8,7 +8,7 @@ use crate::harness::{Scratch, command, fuzz, stderr, stdout};
 
 const LINK: &str = "v=1&seed=3&act=20.crash.1&at=100&epoch=3";
 
-/// Replays what is given as `--link`, with a text on standard input.
+/// Runs `replay --link given` with `input` on stdin. Returns the output, stdout and stderr.
 fn replay(given: &str, input: &[u8]) -> (Output, String, String) {
     let mut child = command("replay --link")
         .arg(given)
@@ -17,7 +17,7 @@ fn replay(given: &str, input: &[u8]) -> (Output, String, String) {
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    // Who reads its link elsewhere may have ended before it was written.
+    // The child may exit without reading stdin if its link came from elsewhere.
     let _ = child.stdin.take().unwrap().write_all(input);
     let output = child.wait_with_output().unwrap();
     let (out, notes) = (stdout(&output), stderr(&output));
@@ -25,20 +25,20 @@ fn replay(given: &str, input: &[u8]) -> (Output, String, String) {
 }
 
 #[track_caller]
-fn assert_replayed((output, out, notes): (Output, String, String), said: &str) {
-    assert_eq!(notes, said);
+fn assert_replayed((output, out, notes): (Output, String, String), expected_notes: &str) {
+    assert_eq!(notes, expected_notes);
     assert!(out.contains(LINK), "{out}");
     assert_eq!(output.status.code(), Some(0));
 }
 
 #[test]
-fn a_link_may_come_on_standard_input_inside_a_mail() {
+fn link_is_found_in_quoted_email_on_stdin() {
     let mail = "> It stops here:\r\n> <https://example.org/#v=1&amp;seed=3&amp;act=20.cra\r\n> sh.1&amp;at=100>\r\n";
     assert_replayed(replay("-", mail.as_bytes()), "");
 }
 
 #[test]
-fn a_file_may_be_the_output_of_a_shell_that_writes_utf_16() {
+fn link_file_may_be_utf_16() {
     let text = format!("link              {LINK}\r\n");
     let units = std::iter::once(0xfeff).chain(text.encode_utf16());
     let bytes: Vec<u8> = units.flat_map(u16::to_le_bytes).collect();
@@ -47,19 +47,19 @@ fn a_file_may_be_the_output_of_a_shell_that_writes_utf_16() {
 }
 
 #[test]
-fn what_hung_on_to_a_link_is_told() {
+fn tracking_parameters_are_ignored_with_a_warning() {
     let given = format!("https://example.org/#{LINK}&utm_source=chat&fbclid=x");
     assert_replayed(replay(&given, b""), "--link: ignored fbclid, utm_source\n");
 }
 
 #[test]
-fn a_link_without_quotes_ends_where_the_shell_ended_it() {
+fn link_truncated_by_shell_suggests_quotes() {
     let (_, _, notes) = replay("v=1", b"");
     assert!(notes.contains("in quotes"), "{notes}");
 }
 
 #[test]
-fn a_link_of_an_earlier_epoch_names_the_commit_that_plays_it_exactly() {
+fn old_epoch_link_names_commit_for_exact_replay() {
     let link = "v=1&seed=3&at=100&epoch=1&hash=0123456789abcdef";
     let (output, out, notes) = replay(link, b"");
     assert!(out.contains("hash              differs"), "{out}");
@@ -75,7 +75,7 @@ fn a_link_of_an_earlier_epoch_names_the_commit_that_plays_it_exactly() {
 }
 
 #[test]
-fn probabilities_are_taken_as_typed_and_what_no_link_holds_is_told() {
+fn probability_formats_parse_and_rounding_is_reported() {
     let output = fuzz(
         "--seed 3 --ticks 20 --no-settle --min-commits 0 --crash-prob 0.0000001 --packet-loss-prob 2% \
          --replay-prob 1e-3 --set rot=.0000019",

@@ -1,17 +1,14 @@
-//! The binary `workload-fuzz` as people and batch systems use it. One program holds all tests of it, so that
-//! it is linked once.
+//! End-to-end tests of the `workload-fuzz` binary. They form one test crate, so that it is linked
+//! only once.
 
-#![expect(
-    clippy::unwrap_used,
-    reason = "a test says more by failing where it stands"
-)]
+#![expect(clippy::unwrap_used, reason = "a panic shows where a test failed")]
 
+mod analysis;
 mod challenges;
 mod cli;
 mod executor;
 mod harness;
 mod history;
-mod hunting;
 mod iggy;
 mod installing;
 mod links;

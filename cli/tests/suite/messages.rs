@@ -1,4 +1,4 @@
-//! A visitor's message stays intact, and stays text, in every output of the CLI.
+//! A user-supplied message payload stays intact and readable in every CLI output.
 
 use serde_json::{Value, json};
 
@@ -33,7 +33,7 @@ fn a_message_survives_failover_and_every_trace_format() {
 }
 
 #[test]
-fn a_lost_message_survives_replay_shrinking_and_a_printed_test() {
+fn payload_is_kept_by_replay_shrink_and_generated_test() {
     let url = format!("v=1&load=0&mutations=M01&act=100.cut.0-12_110.{SEND}&at=1000");
     let replay = fuzz(&format!("replay --link {url}"));
     assert_eq!(replay.status.code(), Some(101));

@@ -1,4 +1,5 @@
-//! Mutations from the command line: the table, and a planted violation hunted down to a Rust test.
+//! Mutation testing from the CLI: the `mutants` table, and shrinking an injected bug to a
+//! regression test.
 
 use std::path::Path;
 use std::process::Command;
@@ -13,7 +14,7 @@ use serde_json::Value;
 use crate::harness::{fuzz, stdout};
 
 #[test]
-fn the_table_has_a_row_a_rule_and_none_fails() {
+fn mutants_table_has_a_passing_row_per_rule() {
     let output = fuzz("mutants --sweep 0 --json");
     let text = stdout(&output);
     let rows: Vec<Value> = text
@@ -34,7 +35,7 @@ fn the_table_has_a_row_a_rule_and_none_fails() {
 }
 
 #[test]
-fn a_number_of_seeds_that_is_none_is_refused() {
+fn invalid_seed_count_is_rejected() {
     for wrong in ["-1", "1000001", "many"] {
         let output = fuzz(&format!("mutants --sweep {wrong}"));
         assert_eq!(output.status.code(), Some(2));
@@ -51,7 +52,7 @@ fn rolling(mutations: &str) -> Vec<Value> {
 }
 
 #[test]
-fn a_rolling_kill_loses_what_was_acknowledged_only_where_the_rules_for_it_are_out() {
+fn rolling_restart_loses_acked_data_only_with_rules_disabled() {
     let number = |row: &Value, key: &str| row[key].as_u64().unwrap();
     for row in rolling("") {
         assert_eq!(row["verdict"], "converged", "{row}");
@@ -68,7 +69,7 @@ fn a_rolling_kill_loses_what_was_acknowledged_only_where_the_rules_for_it_are_ou
 }
 
 #[test]
-fn a_run_with_mutations_says_which_and_how_often_they_mattered() {
+fn report_lists_mutations_and_their_hit_counts() {
     let output = fuzz("--story a3 --mutations M56-M08 --seed 211");
     let text = stdout(&output);
     assert_eq!(output.status.code(), Some(101), "{text}");
@@ -85,17 +86,18 @@ fn a_run_with_mutations_says_which_and_how_often_they_mattered() {
 
 const HEAVY: &str = "faults=heavy&crash=0.004&restart=0.01&crash-primary=yes";
 
-/// Random heavy runs that are looked at, and violations among them that are shrunk.
+/// Limits for `find_and_shrink`: seeds to run, and violations to shrink.
 const SEEDS: u64 = 200;
 const TRIES: u32 = 5;
 
-/// A planted violation after a hundred random faults or more, shrunk to ten acts or fewer.
-fn planted(mutation: &str, property: &str) -> Value {
+/// Finds a run with at least 100 random faults in which `mutation` violates `invariant`, and
+/// shrinks it to at most ten actions.
+fn planted(mutation: &str, invariant: &str) -> Value {
     let mut tries = 0;
     for seed in 1..=SEEDS {
         let link = format!("v=1&seed={seed}&{HEAVY}&mutations={mutation}");
         let output = fuzz(&format!(
-            "shrink --link {link} --ticks 6000 --property {property} --json"
+            "shrink --link {link} --ticks 6000 --property {invariant} --json"
         ));
         if output.status.code() == Some(2) {
             continue;
@@ -111,17 +113,17 @@ fn planted(mutation: &str, property: &str) -> Value {
         tries += 1;
         assert!(
             tries < TRIES,
-            "not one of {TRIES} comes to ten acts: {shrunk}"
+            "none of {TRIES} failures shrank to ten actions: {shrunk}"
         );
     }
-    panic!("{mutation} breaks {property} in none of {SEEDS} heavy runs");
+    panic!("{mutation} breaks {invariant} in none of {SEEDS} heavy runs");
 }
 
-/// The test that is printed for a shrunk run.
-fn printed(shrunk: &Value, property: &str) -> String {
+/// Returns the regression test that the CLI generates for a shrunk run.
+fn printed(shrunk: &Value, invariant: &str) -> String {
     let link = shrunk["link"].as_str().unwrap();
     let output = fuzz(&format!(
-        "test --link {link} --property {property} --name planted"
+        "test --link {link} --property {invariant} --name planted"
     ));
     assert_eq!(output.status.code(), Some(0), "{link}");
     stdout(&output)
@@ -132,8 +134,8 @@ fn between<'a>(text: &'a str, before: &str, after: &str) -> &'a str {
     rest.split_once(after).unwrap().0
 }
 
-/// Does what the printed test does: whether it passes.
-fn passes(test: &str, property: Property) -> bool {
+/// Replays the link in a generated test, and returns whether the test would pass.
+fn passes(test: &str, invariant: Property) -> bool {
     let link = between(test, "let link = \"", "\";");
     let link: String = link.split("\\\n").map(str::trim_start).collect();
     let ticks = between(test, "advance_ticks(", ")").parse().unwrap();
@@ -141,10 +143,10 @@ fn passes(test: &str, property: Property) -> bool {
     let mut session = Session::new(decode(&link).unwrap(), recorder).unwrap();
     session.advance_ticks(ticks);
     let violations = session.violations();
-    violations.iter().all(|found| found.property != property)
+    violations.iter().all(|found| found.property != invariant)
 }
 
-/// The rule is in force again.
+/// Removes the mutation from a generated test's link.
 fn restored(test: &str, mutation: &str) -> String {
     let planted = format!("mutations={mutation}&");
     assert!(test.contains(&planted), "{test}");
@@ -152,7 +154,7 @@ fn restored(test: &str, mutation: &str) -> String {
 }
 
 #[test]
-fn a_planted_violation_shrinks_to_few_acts_and_a_test_that_fails_until_the_rule_is_back() {
+fn injected_bug_shrinks_to_test_that_fails_until_fixed() {
     let shrunk = planted("M08", "I4");
     let test = printed(&shrunk, "I4");
     assert!(test.contains("Property::I4"), "{test}");
@@ -165,7 +167,7 @@ fn a_planted_violation_shrinks_to_few_acts_and_a_test_that_fails_until_the_rule_
 
 #[test]
 #[ignore = "builds a crate of its own and shrinks a long run: a minute or two"]
-fn the_printed_test_compiles_fails_and_passes_once_the_rule_is_back() {
+fn generated_test_compiles_and_fails_until_fixed() {
     let folder = std::env::temp_dir().join(format!("planted-{}", std::process::id()));
     let test = printed(&planted("M03", "I4"), "I4");
     assert!(!cargo_test(&folder, &test), "{test}");
@@ -173,7 +175,8 @@ fn the_printed_test_compiles_fails_and_passes_once_the_rule_is_back() {
     std::fs::remove_dir_all(folder).unwrap();
 }
 
-/// Compiles and runs a printed test in a crate that has the engine alone.
+/// Compiles and runs a generated test in a crate that depends only on the engine. Returns whether
+/// it passed.
 fn cargo_test(folder: &Path, test: &str) -> bool {
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
     let engine = workspace.join("engine");
@@ -193,7 +196,7 @@ fn cargo_test(folder: &Path, test: &str) -> bool {
         .current_dir(folder)
         .output()
         .unwrap();
-    let said = stdout(&output);
-    assert!(said.contains("test planted ... "), "{output:?}");
+    let text = stdout(&output);
+    assert!(text.contains("test planted ... "), "{output:?}");
     output.status.success()
 }

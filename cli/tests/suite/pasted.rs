@@ -1,4 +1,4 @@
-//! A command pasted into the page opens the run that the binary prints for it, and the reverse.
+//! A CLI command pasted into the web UI opens the same run as the binary executes, and vice versa.
 
 use engine::command::{Flag, read_pasted};
 

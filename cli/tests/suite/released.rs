@@ -1,5 +1,5 @@
-//! What a release offered, later builds offer, too: scripts that people wrote go on working. `released.txt` has
-//! it as the released build printed it, and only grows.
+//! Checks that released flags and JSON keys still exist, so that users' scripts keep working.
+//! `released.txt` lists them as the released builds printed them, and is append-only.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,7 @@ use crate::harness::{fuzz, stdout};
 
 const RELEASED: &str = include_str!("released.txt");
 
-/// Lists of one kind: what it is of, and its words.
+/// Returns the sections of `released.txt` of one kind (`flags` or `keys`), as (command, names).
 fn released(kind: &str) -> impl Iterator<Item = (&str, Vec<&str>)> {
     let lists = RELEASED.split("\n\n").skip(1);
     let of_kind = move |list: &'static str| list.strip_prefix(kind)?.trim_start().split_once('\n');
@@ -18,7 +18,8 @@ fn released(kind: &str) -> impl Iterator<Item = (&str, Vec<&str>)> {
         .map(|(of, words)| (of, words.split_whitespace().collect()))
 }
 
-/// Every key of a value, behind those that it lies in. What clients came to ask for is chance.
+/// Collects the dotted path of every key in `value`. Keys under `coverage` are skipped, since they
+/// depend on the random workload.
 fn keys(value: &Value, within: &str, found: &mut BTreeSet<String>) {
     match value {
         Value::Object(fields) => {
@@ -41,7 +42,7 @@ fn keys(value: &Value, within: &str, found: &mut BTreeSet<String>) {
 }
 
 #[test]
-fn every_flag_of_a_release_is_still_there() {
+fn every_released_flag_still_exists() {
     let mut commands = 0;
     for (command, flags) in released("flags") {
         commands += 1;

@@ -1,11 +1,11 @@
-//! Stories in files, as their authors have them played.
+//! Tests of the `story` command on story files.
 
 use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;
 
 use crate::harness::{Scratch, assert_refused, command, fuzz, stdout};
 
-/// The example of the manual, with one place changed.
+/// Returns the example story from `docs/stories.md`, with `from` replaced by `to`.
 fn example(from: &str, to: &str) -> String {
     let manual = include_str!("../../../docs/stories.md");
     let example = manual.split("```markdown\n").nth(1).unwrap();
@@ -15,37 +15,41 @@ fn example(from: &str, to: &str) -> String {
 }
 
 #[test]
-fn the_example_of_the_manual_is_told_and_breaks_without_its_rule() {
+fn docs_example_story_passes_and_fails_with_rule_disabled() {
     let file = Scratch::holding("story.md", example("", ""));
     let output = fuzz(&format!("story {}", file.name()));
-    let said = stdout(&output);
-    assert_eq!(output.status.code(), Some(0), "{said}");
-    let places = [
+    let report = stdout(&output);
+    assert_eq!(output.status.code(), Some(0), "{report}");
+    let positions = [
         "tags           data loss, view change",
         "Op 3 commits",
         "The primary crashes\n",
         "The committed op survives",
         "without M08",
     ];
-    let places = places.map(|card| said.find(card).unwrap_or_else(|| panic!("{card}: {said}")));
-    assert!(places.is_sorted(), "{said}");
+    let positions = positions.map(|card| {
+        report
+            .find(card)
+            .unwrap_or_else(|| panic!("{card}: {report}"))
+    });
+    assert!(positions.is_sorted(), "{report}");
 }
 
 #[test]
-fn an_author_is_told_the_line_that_is_wrong_and_the_card_that_never_came() {
+fn story_errors_name_the_bad_line_and_unreached_card() {
     let file = Scratch::holding("wrong.md", example("crash.0", "crush.0"));
     let output = fuzz(&format!("story {}", file.name()));
     assert_eq!(output.status.code(), Some(2));
-    let said = stdout(&output);
-    assert!(said.contains("wrong.md:27: crush; expected"), "{said}");
+    let report = stdout(&output);
+    assert!(report.contains("wrong.md:27: crush; expected"), "{report}");
 
     let file = Scratch::holding("stuck.md", example("r1-primary-v1", "r2-primary-v1"));
     let output = fuzz(&format!("story {}", file.name()));
     assert_eq!(output.status.code(), Some(6));
-    let said = stdout(&output);
+    let report = stdout(&output);
     assert!(
-        said.contains("never   The committed op survives (line 34)"),
-        "{said}"
+        report.contains("never   The committed op survives (line 34)"),
+        "{report}"
     );
 
     assert_refused(&fuzz("story no-such-file.md"), "no-such-file.md");
@@ -58,7 +62,7 @@ fn an_oversized_story_is_reported_by_the_limit_it_exceeds() {
 }
 
 #[test]
-fn a_watched_story_is_played_again_when_it_is_saved() {
+fn watch_reruns_story_when_file_is_saved() {
     let file = Scratch::holding("watched.md", example("", ""));
     let mut child = command(&format!("story --watch {}", file.name()))
         .stdout(Stdio::piped())
@@ -79,7 +83,7 @@ fn a_watched_story_is_played_again_when_it_is_saved() {
 }
 
 #[test]
-fn what_the_settings_leave_out_stays_out_beside_the_rules_of_the_story() {
+fn mutations_in_settings_combine_with_story_rules() {
     let settings = "load=0&retry=100&delay-mean=1";
     let text = example(settings, &format!("{settings}&mutations=M26"));
     let file = Scratch::holding("two.md", text);

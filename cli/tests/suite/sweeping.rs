@@ -1,4 +1,4 @@
-//! Sweeps as a person or a batch system uses them: files that are not theirs, signals, time limits.
+//! Tests of `sweep`: resume files, signals and time limits.
 
 use std::io::{BufRead as _, BufReader, Read as _};
 use std::process::{Child, Stdio};
@@ -10,7 +10,7 @@ use crate::harness::{Scratch, assert_refused, command, fuzz, kill, stderr, stdou
 const SHORT: &str = "--ticks 100 --no-settle --json";
 
 #[test]
-fn a_file_that_is_no_sweeps_is_left_as_it_is() {
+fn resume_does_not_modify_unrelated_file() {
     for text in ["precious notes", "precious notes\n", "{\"sweep\":1}"] {
         let notes = Scratch::holding("notes", text);
         let output = fuzz(&format!(
@@ -23,7 +23,7 @@ fn a_file_that_is_no_sweeps_is_left_as_it_is() {
 }
 
 #[test]
-fn devices_are_neither_read_nor_written() {
+fn device_files_are_rejected() {
     for arguments in [
         "sweep --seeds 1..3 --resume /dev/full",
         "replay --link /dev/zero",
@@ -33,7 +33,7 @@ fn devices_are_neither_read_nor_written() {
 }
 
 #[test]
-fn what_was_given_tells_sweeps_apart_not_what_a_seed_draws() {
+fn resume_compares_flags_not_randomized_settings() {
     let file = Scratch::holding("given", "");
     let drawn = engine::scenario::decode("v=1&seed=0&faults=swarm-3").unwrap();
     let swarm = format!(
@@ -48,7 +48,7 @@ fn what_was_given_tells_sweeps_apart_not_what_a_seed_draws() {
 }
 
 #[test]
-fn what_another_build_played_is_counted_and_left_as_it_is() {
+fn resume_file_from_other_build_is_counted_but_not_modified() {
     let file = Scratch::holding("other", "");
     let sweep = |last: u64| {
         let name = file.name();
@@ -56,7 +56,7 @@ fn what_another_build_played_is_counted_and_left_as_it_is() {
     };
     assert_eq!(totals(&sweep(2))["seeds"], 2);
     let older = file.text().replacen("\"engine\":\"", "\"engine\":\"0", 1);
-    // Torn, too, as by an interruption.
+    // Add a torn last line, as an interrupt would leave.
     let older = older + "{\"seed\":";
     file.write(&older);
     let whole = sweep(2);
@@ -74,7 +74,7 @@ fn what_another_build_played_is_counted_and_left_as_it_is() {
     assert_eq!(file.text(), older, "nothing is cut off or added");
 }
 
-/// Files of earlier epochs: the epoch, what stands in each, the flags that made it, seeds that broke a property.
+/// Resume files from earlier engine epochs, as (epoch, contents, flags, seeds with a violation).
 const EARLIER: &[(u32, &str, &str, u64)] = &[
     (
         1,
@@ -98,7 +98,7 @@ const EARLIER: &[(u32, &str, &str, u64)] = &[
 ];
 
 #[test]
-fn files_of_earlier_epochs_are_understood_for_ever() {
+fn resume_files_from_earlier_epochs_stay_readable() {
     for (epoch, text, flags, violations) in EARLIER {
         let file = Scratch::holding("museum", text);
         let sweep = |seeds: &str| {
@@ -136,7 +136,7 @@ fn files_of_earlier_epochs_are_understood_for_ever() {
 }
 
 #[test]
-fn a_sweep_that_ends_before_its_first_seed_names_those_it_began() {
+fn timed_out_sweep_lists_unfinished_seeds() {
     let flags = "sweep --seeds 1..=4 --ticks 100000000 --seconds 1";
     let output = fuzz(&format!("{flags} --json"));
     assert_eq!(output.status.code(), Some(3), "{}", stderr(&output));
@@ -151,7 +151,7 @@ fn a_sweep_that_ends_before_its_first_seed_names_those_it_began() {
 }
 
 #[test]
-fn a_seed_that_broke_a_property_counts_though_it_never_ends() {
+fn violation_in_unfinished_seed_is_counted() {
     let output = fuzz(
         "sweep --seeds 211..=211 --ticks 100000000 --seconds 2 --mutations M23 --faults heavy --json",
     );
@@ -160,7 +160,7 @@ fn a_seed_that_broke_a_property_counts_though_it_never_ends() {
 }
 
 #[test]
-fn one_bug_in_many_seeds_is_a_line_with_the_shortest_link() {
+fn repeated_failure_is_reported_once_with_shortest_link() {
     let output = fuzz("sweep --seeds 1..=20 --ticks 600 --faults heavy --mutations M23");
     assert_eq!(output.status.code(), Some(101));
     let text = stdout(&output);
@@ -174,7 +174,7 @@ fn one_bug_in_many_seeds_is_a_line_with_the_shortest_link() {
     let link = found[0].rsplit_once(": ").unwrap().1;
     let again = fuzz(&format!("replay --link {link}"));
     assert_eq!(again.status.code(), Some(101), "{}", stdout(&again));
-    // Of each kind one is told at once.
+    // The first failure of each kind is printed immediately.
     assert_eq!(stderr(&output).matches("violation seed ").count(), broken);
 }
 
@@ -211,7 +211,7 @@ fn joined_files_with_a_torn_line_lose_only_that_seed() {
 }
 
 #[test]
-fn a_drawn_size_of_one_replica_neither_ends_a_sweep_nor_fails_its_gate() {
+fn single_replica_swarm_seed_does_not_abort_sweep() {
     let output = fuzz(
         "sweep --seeds 1..=40 --faults swarm --ticks 300 --min-ops-compared 1 --require-faults --json",
     );
@@ -223,7 +223,7 @@ fn a_drawn_size_of_one_replica_neither_ends_a_sweep_nor_fails_its_gate() {
 }
 
 #[test]
-fn a_seed_that_asks_for_no_topics_need_not_show_any_whichever_came_first() {
+fn metadata_coverage_requirement_is_per_seed() {
     let asks = |seed: &u64| {
         let run = engine::scenario::decode(&format!("v=1&seed={seed}&faults=swarm-3")).unwrap();
         run.workload.plane.asks_metadata()
@@ -240,7 +240,7 @@ fn a_seed_that_asks_for_no_topics_need_not_show_any_whichever_came_first() {
 }
 
 #[test]
-fn the_largest_range_in_the_most_shards_is_two_seeds() {
+fn full_u64_seed_range_shards_without_overflow() {
     let most = u64::MAX;
     let output = fuzz(&format!(
         "sweep --seeds 0..={most} --shard-index 0 --shard-count {most} {SHORT}"
@@ -248,7 +248,7 @@ fn the_largest_range_in_the_most_shards_is_two_seeds() {
     assert_eq!(totals(&output)["seeds"], 2);
 }
 
-/// A sweep that goes on for longer than any test, once it has written its first seed down.
+/// Starts a sweep that outlasts any test, and waits until it has recorded its first seed.
 fn endless(file: &Scratch, flags: &str) -> Child {
     let endless = format!(
         "sweep --seeds 1..=1000000000 --seconds 60 {flags} --resume {}",
@@ -266,7 +266,7 @@ fn endless(file: &Scratch, flags: &str) -> Child {
 }
 
 #[test]
-fn an_interruption_prints_the_totals_so_far_and_ends_with_130() {
+fn interrupted_sweep_prints_totals_and_exits_130() {
     for signal in ["-INT", "-TERM"] {
         let file = Scratch::holding("interrupted", "");
         let child = endless(&file, SHORT);
@@ -278,7 +278,7 @@ fn an_interruption_prints_the_totals_so_far_and_ends_with_130() {
         let rows = file.text().lines().count() - 1;
         assert_eq!(
             totals["seeds"], rows,
-            "all that was written down, and no more"
+            "the totals must match the resume file"
         );
     }
 }
@@ -297,7 +297,7 @@ fn a_second_sweep_on_the_same_file_is_refused() {
 }
 
 #[test]
-fn as_json_each_seed_that_did_not_converge_is_printed_at_once() {
+fn json_sweep_streams_unconverged_seeds() {
     let file = Scratch::holding("rows", "");
     let mut child = endless(&file, SHORT);
     let mut lines = BufReader::new(child.stdout.take().unwrap());
@@ -305,14 +305,17 @@ fn as_json_each_seed_that_did_not_converge_is_printed_at_once() {
     lines.read_line(&mut line).unwrap();
     let row: Value = serde_json::from_str(&line).unwrap();
     assert_eq!(row["verdict"], "running", "{line}");
-    assert!(child.try_wait().unwrap().is_none(), "it still runs");
+    assert!(
+        child.try_wait().unwrap().is_none(),
+        "the sweep should still be running"
+    );
     kill(&child, "-INT");
     lines.read_to_string(&mut line).unwrap();
     child.wait().unwrap();
 }
 
 #[test]
-fn a_reader_of_standard_error_that_left_changes_nothing() {
+fn closed_stderr_does_not_change_exit_code() {
     let mut child = command("sweep --seeds 1..=3 --ticks 1000 --crash-primary")
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
@@ -323,7 +326,7 @@ fn a_reader_of_standard_error_that_left_changes_nothing() {
 }
 
 #[test]
-fn when_time_is_up_the_totals_come_and_the_day_has_seeds_of_its_own() {
+fn time_limited_sweep_of_default_seeds_prints_totals() {
     let output = fuzz("sweep --faults swarm --plane mixed --ticks 300 --seconds 1");
     let text = stdout(&output);
     assert!(text.contains("ended early, with "), "{text}");

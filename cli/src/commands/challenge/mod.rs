@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use crate::args::challenge::ChallengeArgs;
 use crate::output::out;
-use crate::play;
+use crate::runner;
 use submissions::Submission;
 
 const NOT_SOLVED: u8 = 1;
@@ -57,7 +57,8 @@ fn list(is_json: bool) -> Result<u8, InputError> {
     Ok(0)
 }
 
-/// An id wins over a file of the same name, which may be a list of solutions.
+/// Loads a challenge. A built-in id takes precedence over a file of that name, which may be a list
+/// of solutions.
 fn open(name: &str) -> Result<Telling, InputError> {
     if let Some((_, text)) = CHALLENGES.iter().find(|(id, _)| *id == name) {
         return Telling::read(text);
@@ -70,11 +71,11 @@ fn open(name: &str) -> Result<Telling, InputError> {
     crate::story_input::read_file(name)
 }
 
-/// The story's challenge, if it has no errors and doing nothing does not solve it.
+/// Returns the story's challenge. Fails if the story has errors or an empty attempt solves it.
 pub(super) fn checked(name: &str, story: &Telling) -> Result<Challenge, InputError> {
     if let Some(problem) = story.problems.first() {
-        let place = format!("{name}:{}", problem.line);
-        return Err(InputError::new(place, &problem.found, &problem.expected));
+        let location = format!("{name}:{}", problem.line);
+        return Err(InputError::new(location, &problem.found, &problem.expected));
     }
     let challenge = story
         .challenge()
@@ -137,10 +138,12 @@ fn judge(challenge: &Challenge, setup: &Run, row: &Submission) -> Result<Ruling,
 fn grade(challenge: &Challenge, setup: &Run, rows: &[Submission], is_json: bool) -> u8 {
     let results: Vec<Result<Ruling, String>> = rows
         .par_iter()
-        .map(|row| match play::caught(|| judge(challenge, setup, row)) {
-            Ok(result) => result.map_err(|error| error.to_string()),
-            Err(panic) => Err(format!("engine fault: {panic}")),
-        })
+        .map(
+            |row| match runner::caught(|| judge(challenge, setup, row)) {
+                Ok(result) => result.map_err(|error| error.to_string()),
+                Err(panic) => Err(format!("engine fault: {panic}")),
+            },
+        )
         .collect();
     let label = |row: &Submission| match row.line {
         Some(line) if row.name.is_empty() => format!("line {line}  "),

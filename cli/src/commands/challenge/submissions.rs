@@ -12,9 +12,9 @@ const ROWS_MAX: usize = 10_000;
 const NAME_CHARS_MAX: usize = 200;
 const COLUMN_TITLES: [&str; 5] = ["url", "link", "solution", "answer", "submission"];
 
-/// One attempt as it was handed in.
+/// One submitted solution.
 pub(super) struct Submission {
-    /// Its line in a list, from 1.
+    /// Line number in the submission list, starting at 1.
     pub(super) line: Option<usize>,
     /// Everything on the line except the URL.
     pub(super) name: String,
@@ -25,9 +25,7 @@ impl Submission {
     fn parse(line: Option<usize>, text: &str) -> Self {
         let text = text.replace("&amp;", "&").replace("](", " ");
         let (urls, rest): (Vec<&str>, Vec<&str>) = text
-            .split(|mark: char| {
-                mark.is_whitespace() || mark.is_control() || ",;|\"[".contains(mark)
-            })
+            .split(|c: char| c.is_whitespace() || c.is_control() || ",;|\"[".contains(c))
             .filter(|word| word.contains(char::is_alphanumeric))
             .partition(|word| is_url(word));
         Self {
@@ -54,16 +52,14 @@ impl Submission {
         let mut parts = self.url.split("&text=");
         let mut url = parts.next().unwrap_or_default().to_owned();
         url.extend(parts.map(|part| {
-            part.trim_start_matches(|mark: char| {
-                mark.is_ascii_alphanumeric() || "-_".contains(mark)
-            })
+            part.trim_start_matches(|c: char| c.is_ascii_alphanumeric() || "-_".contains(c))
         }));
         Ok(find_link(&url)?.run)
     }
 
     fn is_header(&self) -> bool {
         let name = self.name.to_lowercase();
-        let words: Vec<&str> = name.split(|mark: char| !mark.is_alphabetic()).collect();
+        let words: Vec<&str> = name.split(|c: char| !c.is_alphabetic()).collect();
         // "Ada, no solution" is a student's row.
         self.url.is_empty()
             && !words.contains(&"no")
@@ -75,7 +71,7 @@ fn is_url(text: &str) -> bool {
     text.contains('=') || text.contains("://") || text.to_ascii_lowercase().contains("%3d")
 }
 
-/// `given` is a URL, a file name, or `-` for standard input.
+/// Reads submissions from `given`: a URL, a file name, or `-` for standard input.
 pub(super) fn read(given: &str) -> Result<Vec<Submission>, InputError> {
     let wrong = |found: String| {
         InputError::new(

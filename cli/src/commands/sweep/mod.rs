@@ -26,14 +26,14 @@ use crate::output::coverage::Coverage;
 use crate::output::out;
 use crate::output::report::{self, verdict_name};
 use crate::output::summary;
-use crate::play;
+use crate::runner;
 use crate::seeds::Seeds;
 use crate::stop::{self, Stop};
 
-/// Where there is no terminal to draw a bar on, a line of progress each time this has passed.
+/// Interval between progress lines when there is no terminal for a progress bar.
 const LINE_EVERY: Duration = Duration::from_secs(10);
 
-/// Runs the sweep, prints it, gives the exit code of the worst verdict.
+/// Runs the sweep and returns the exit code of its worst verdict.
 pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     let seeds = Seeds::read(arguments)?;
     let limit = arguments
@@ -42,15 +42,15 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
         .map(values::seconds)
         .transpose()?;
     let first = arguments.to_run(seeds.first())?;
-    let storm = arguments.shape.storm(&first)?;
+    let phases = arguments.shape.storm(&first)?;
     arguments.shape.print_warnings(&first);
     if arguments.seeds.is_none() {
         out::note!("{seeds} (today's range)");
     }
-    play::silence_panics();
+    runner::silence_panics();
     let mut tally = Tally::default();
     let file = match &arguments.resume {
-        Some(name) => take_up(name, arguments, &seeds, storm, &mut tally)?,
+        Some(name) => take_up(name, arguments, &seeds, phases, &mut tally)?,
         None => File::default(),
     };
     let resumed = tally.seeds;
@@ -58,16 +58,21 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     if arguments.json {
         file.rest.iter().for_each(print_json);
     } else if let Some(strategy) = arguments.actions {
-        let (ticks, name) = (storm.ticks, strategy.name());
+        let (ticks, name) = (phases.ticks, strategy.name());
         out::line(summary::row(
             "sweep",
             &format!("{seeds}, {ticks} ticks of {name} actions each"),
         ));
     } else if summarize {
         let defaults = arguments.shape.defaults(first.seed)?;
-        out::line(summary::sweep_header(&seeds, &first, defaults, storm.ticks));
+        out::line(summary::sweep_header(
+            &seeds,
+            &first,
+            defaults,
+            phases.ticks,
+        ));
     } else {
-        print_header(&seeds, &first, storm.ticks, resumed);
+        print_header(&seeds, &first, phases.ticks, resumed);
     }
     let began = Instant::now();
     let sweep = Sweep {
@@ -81,15 +86,19 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
         }),
         prints_rows: arguments.json,
     };
-    let played = match file.refusal {
+    let result = match file.refusal {
         None => sweep.play_all(seeds.iter().filter(|seed| !file.done.contains(seed))),
-        // What others played is counted, and nothing added to it.
+        // Another build wrote the file: report its totals, but run no more seeds.
         Some(refusal) => Err(refusal),
     };
-    let Sweep { stop, book, .. } = sweep;
-    let mut book = book.into_inner().unwrap_or_else(PoisonError::into_inner);
-    book.unfinished.sort_unstable();
-    let tally = book.tally;
+    let Sweep {
+        stop,
+        book: results,
+        ..
+    } = sweep;
+    let mut results = results.into_inner().unwrap_or_else(PoisonError::into_inner);
+    results.unfinished.sort_unstable();
+    let tally = results.tally;
     let end = if tally.seeds >= seeds.count() {
         End::Whole
     } else if stop.is_interrupted() {
@@ -97,13 +106,13 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     } else {
         End::Early
     };
-    // What was played counts, even where the rest cannot be.
+    // Report the finished seeds even if the remaining ones cannot be run.
     let summary = Played {
         seeds: &seeds,
         resumed,
         took: began.elapsed(),
         end,
-        unfinished: &book.unfinished,
+        unfinished: &results.unfinished,
     };
     if arguments.json {
         tally.print_json(&summary);
@@ -113,7 +122,7 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
         tally.print(&summary);
     }
     if end != End::Whole {
-        played?;
+        result?;
     }
     Ok(match end {
         End::Whole | End::Early => tally.exit_code(end),
@@ -134,28 +143,28 @@ fn print_header(seeds: &Seeds, first: &Run, ticks: u32, resumed: u64) {
     }
 }
 
-/// What the file of a sweep held.
+/// The state loaded from a resume file.
 #[derive(Default)]
 struct File {
-    /// Where it goes on.
+    /// The open file, if new results can be appended to it.
     ledger: Option<Ledger>,
-    /// Why it does not.
+    /// The reason why this build cannot append to the file.
     refusal: Option<InputError>,
     done: BTreeSet<u64>,
-    /// Those of its seeds that did not converge, where somebody wants each.
+    /// The file's seeds that did not converge. Collected only for `--json`.
     rest: Vec<Row>,
 }
 
-/// Goes on with the file of a sweep, and counts what it holds.
+/// Opens the resume file and adds its results to `tally`.
 fn take_up(
     name: &str,
     arguments: &SweepArgs,
     seeds: &Seeds,
-    storm: Storm,
+    phases: Storm,
     tally: &mut Tally,
 ) -> Result<File, InputError> {
     let shape = &arguments.shape;
-    let engine = report::hex(play::fingerprint(&shape.to_run(0)?)?);
+    let engine = report::hex(runner::fingerprint(&shape.to_run(0)?)?);
     let actions = arguments
         .actions
         .map_or(String::new(), |it| format!(" --actions {}", it.name()));
@@ -164,9 +173,9 @@ fn take_up(
             sweep: shape.identity(epoch)? + &actions,
             epoch,
             engine: engine.clone(),
-            ticks: storm.ticks,
-            settle: storm.settle,
-            heal: storm.heal,
+            ticks: phases.ticks,
+            settle: phases.settle,
+            heal: phases.heal,
             gates: shape.given_gates()?,
         })
     };
@@ -197,7 +206,7 @@ fn take_up(
     })
 }
 
-/// What all cores share.
+/// State shared by all worker threads.
 struct Sweep<'a> {
     arguments: &'a SweepArgs,
     stop: Stop,
@@ -206,29 +215,29 @@ struct Sweep<'a> {
     prints_rows: bool,
 }
 
-/// What is known of the seeds.
+/// The results so far.
 struct Book {
     tally: Tally,
     ledger: Option<Ledger>,
-    /// Those that were begun when it was time to stop.
+    /// Seeds that were still running when the sweep stopped.
     unfinished: Vec<u64>,
 }
 
 impl Sweep<'_> {
-    /// Plays seeds in their order, as cores become free, until it is time to stop.
+    /// Runs seeds in order on all cores until a stop is requested.
     fn play_all(&self, seeds: impl Iterator<Item = u64> + Send) -> Result<(), InputError> {
         let wanted = seeds.take_while(|_| !self.stop.is_due());
-        let played = wanted.par_bridge().try_for_each(|seed| {
+        let result = wanted.par_bridge().try_for_each(|seed| {
             let row = self.play_seed(seed)?;
-            let mut book = self.book.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut results = self.book.lock().unwrap_or_else(PoisonError::into_inner);
             let Some(row) = row else {
-                book.unfinished.push(seed);
+                results.unfinished.push(seed);
                 return Ok(());
             };
-            if let Some(ledger) = &mut book.ledger {
+            if let Some(ledger) = &mut results.ledger {
                 ledger.write(&row)?;
             }
-            let is_first = book.tally.count(&row);
+            let is_first = results.tally.count(&row);
             if is_first && row.verdict.is_failure() {
                 let (verdict, why) = (verdict_name(row.verdict), &row.explanation);
                 self.meter
@@ -237,23 +246,24 @@ impl Sweep<'_> {
             if self.prints_rows && row.verdict != VerdictKind::Converged {
                 self.meter.bar.suspend(|| print_json(&row));
             }
-            drop(book);
+            drop(results);
             self.meter.step();
             Ok(())
         });
         self.meter.bar.finish_and_clear();
-        played
+        result
     }
 
-    /// Plays one seed; nothing comes of it where it is time to stop.
+    /// Runs one seed. Returns `None` if the sweep stopped before it had a result.
     fn play_seed(&self, seed: u64) -> Result<Option<Row>, InputError> {
         let mut run = self.arguments.to_run(seed)?;
-        // What it must show hangs on what this seed drew.
-        let storm = self.arguments.shape.storm(&run)?;
+        // The coverage requirements depend on the settings drawn for this seed.
+        let phases = self.arguments.shape.storm(&run)?;
         let is_over = || self.stop.is_due();
-        let played =
-            play::caught(|| play::play_unless(&mut run, storm, self.arguments.actions, &is_over));
-        let outcome = match played {
+        let result = runner::caught(|| {
+            runner::play_unless(&mut run, phases, self.arguments.actions, &is_over)
+        });
+        let outcome = match result {
             Ok(outcome) => outcome?,
             Err(message) => {
                 return Ok(Some(Row {
@@ -263,7 +273,7 @@ impl Sweep<'_> {
                     checks: Vec::new(),
                     coverage: Coverage::default(),
                     explanation: message,
-                    link: report::fault_link(&run, storm),
+                    link: report::fault_link(&run, phases),
                 }));
             }
         };
@@ -288,7 +298,7 @@ fn print_json(row: &Row) {
     }));
 }
 
-/// Progress: a bar on a terminal, else a line now and then.
+/// Shows progress as a bar on a terminal, or as periodic lines otherwise.
 struct Meter {
     bar: ProgressBar,
     said: Mutex<Instant>,
@@ -315,11 +325,11 @@ impl Meter {
         if !self.bar.is_hidden() {
             return;
         }
-        let mut said = self.said.lock().unwrap_or_else(PoisonError::into_inner);
-        if said.elapsed() < LINE_EVERY {
+        let mut last_printed = self.said.lock().unwrap_or_else(PoisonError::into_inner);
+        if last_printed.elapsed() < LINE_EVERY {
             return;
         }
-        *said = Instant::now();
+        *last_printed = Instant::now();
         let left = self.bar.eta().as_secs();
         out::note!(
             "{}/{} seeds, {:.1} per second, {left} s left",

@@ -19,27 +19,28 @@ use crate::output::coverage::Coverage;
 use crate::output::out;
 use crate::output::summary::counted;
 
-/// Longest line that is read at once; rows are far shorter.
+/// Most bytes read as one line. Valid rows are far shorter.
 const LINE_BYTES_MAX: u64 = 1 << 20;
 
-/// Largest file that is taken up: some ten million seeds.
+/// Largest accepted resume file: about ten million seeds.
 const FILE_BYTES_MAX: u64 = 16 << 30;
 
-/// How an identity line begins. No other line holds this: inside texts, JSON escapes the quotes.
+/// The start of a header line. It cannot occur in other lines, since JSON escapes quotes in
+/// strings.
 const IDENTITY_BEGINS: &[u8] = b"{\"sweep\":";
 
 /// Some editors and Windows shells start a UTF-8 file with this.
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
-/// What is kept of one seed.
+/// The stored result of one seed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Row {
-    /// As text: readers of JSON hold only 53 bits.
+    /// Stored as a string, because many JSON parsers keep only 53 bits.
     #[serde(with = "as_text")]
     pub(crate) seed: u64,
     pub(crate) verdict: VerdictKind,
     pub(crate) totals: Totals,
-    /// How often each property was put to the test.
+    /// How often each invariant was checked.
     #[serde(default)]
     pub(crate) checks: Vec<u64>,
     #[serde(default)]
@@ -48,15 +49,16 @@ pub(crate) struct Row {
     pub(crate) link: String,
 }
 
-/// Which sweep it is. What was given, not what a seed draws: two sweeps may draw the same for one seed.
+/// The header that identifies a sweep. It records the flags, not the randomized settings, since
+/// different sweeps may draw the same settings for one seed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Identity {
-    /// What was given of each run, apart from its seed.
+    /// The run configuration from the flags, without the seed.
     pub(crate) sweep: String,
-    /// The epoch of the build; files of the first lack it.
+    /// The build's engine epoch. Files from epoch 1 lack this field.
     #[serde(default = "first_epoch")]
     pub(crate) epoch: u32,
-    /// How the build plays a few short runs.
+    /// A hash of a few short runs, used to detect builds whose results differ.
     #[serde(default)]
     pub(crate) engine: String,
     pub(crate) ticks: u32,
@@ -65,7 +67,7 @@ pub(crate) struct Identity {
     pub(crate) gates: Gates,
 }
 
-/// Which sweep it is, as this build writes it down, and as those of earlier epochs did.
+/// This sweep's header as written by the current build and by earlier epochs.
 #[derive(Clone, Debug)]
 pub(crate) struct Identities {
     pub(crate) now: Identity,
@@ -78,7 +80,6 @@ fn first_epoch() -> u32 {
     1
 }
 
-/// A line of the file.
 #[derive(Deserialize)]
 #[serde(untagged)]
 enum Line {
@@ -86,26 +87,26 @@ enum Line {
     Identity(Identity),
 }
 
-/// The open file, locked as long as it is.
+/// An open resume file, locked until dropped.
 pub(crate) struct Ledger {
     name: String,
     file: File,
 }
 
-/// A file of this sweep.
+/// The result of opening a resume file that belongs to this sweep.
 pub(crate) struct Opened {
-    /// The seeds that it holds.
+    /// Seeds already in the file.
     pub(crate) seeds: BTreeSet<u64>,
-    /// It goes on; or another build must go on with it.
+    /// The file to append to, or an error if only another build can resume it.
     pub(crate) file: Result<Ledger, InputError>,
 }
 
 impl Ledger {
-    /// Opens or makes the file and hands over the rows it holds, each seed once.
+    /// Opens or creates the file, and calls `on_row` once for each seed in it.
     pub(crate) fn open(
         name: &str,
-        identities: &Identities,
-        take: impl FnMut(Row),
+        headers: &Identities,
+        on_row: impl FnMut(Row),
     ) -> Result<Opened, InputError> {
         let wrong = |found: String| {
             let expected = "this sweep's resume file, or a new file name";
@@ -116,42 +117,41 @@ impl Ledger {
         if size > FILE_BYTES_MAX {
             return Err(wrong(format!("{name}: too large ({size} bytes)")));
         }
-        // Not to append: Windows lets nobody cut a file that is open for that alone.
+        // Not append mode: Windows cannot truncate a file opened only for appending.
         let mut options = OpenOptions::new();
         let options = options.read(true).write(true).create(true).truncate(false);
         let mut file = options.open(name).map_err(failed)?;
         lock(&file, name)?;
-        let held = read(&mut BufReader::new(&file), identities, take);
-        let held = held.map_err(|found| wrong(format!("{name}: {found}")))?;
-        if held.unreadable > 0 {
+        let contents = read(&mut BufReader::new(&file), headers, on_row);
+        let contents = contents.map_err(|found| wrong(format!("{name}: {found}")))?;
+        if contents.unreadable > 0 {
             out::note!(
                 "{name}: skipped {}; the affected seeds will run again",
-                counted(held.unreadable, "unreadable line", "unreadable lines")
+                counted(contents.unreadable, "unreadable line", "unreadable lines")
             );
         }
-        if let Some(epoch) = held.other_build {
+        if let Some(epoch) = contents.other_build {
             let file = Err(other_build(name, epoch));
-            let seeds = held.seeds;
+            let seeds = contents.seeds;
             return Ok(Opened { seeds, file });
         }
-        // What is cut off is a line that an interruption tore, in a file that is known to be ours.
-        file.set_len(held.whole_bytes).map_err(failed)?;
+        // Drop a torn last line. This is safe because the header matched this sweep.
+        file.set_len(contents.whole_bytes).map_err(failed)?;
         file.seek(SeekFrom::End(0)).map_err(failed)?;
         let mut ledger = Self {
             name: name.to_owned(),
             file,
         };
-        if held.whole_bytes == 0 {
-            ledger.append(&identities.now)?;
+        if contents.whole_bytes == 0 {
+            ledger.append(&headers.now)?;
         }
         Ok(Opened {
-            seeds: held.seeds,
+            seeds: contents.seeds,
             file: Ok(ledger),
         })
     }
 
-    /// Writes one finished seed down, with one call, so that an interruption tears no line but the
-    /// last.
+    /// Appends a finished seed in a single write, so that an interrupt can tear only the last line.
     pub(crate) fn write(&mut self, row: &Row) -> Result<(), InputError> {
         self.append(row)
     }
@@ -165,7 +165,8 @@ impl Ledger {
     }
 }
 
-/// Rows of builds that play runs otherwise do not mix.
+/// Returns the error for a file from a build with different results, which must not be mixed with
+/// ours.
 fn other_build(name: &str, epoch: u32) -> InputError {
     let found = format!("{name}: written by another build, whose results differ");
     let build = match commit_of_epoch(epoch) {
@@ -186,7 +187,7 @@ fn lock(file: &File, name: &str) -> Result<(), InputError> {
                 "a separate file for each sweep",
             ))
         }
-        // Some network file systems have no locks; their users are told, not turned away.
+        // Some network file systems do not support locks, so only warn.
         Err(TryLockError::Error(error)) => {
             out::note!("cannot lock {name} ({error}); make sure that no other sweep writes to it");
             Ok(())
@@ -199,24 +200,24 @@ fn line(value: &impl Serialize) -> String {
     text.expect("plain data with text keys is always JSON") + "\n"
 }
 
-/// What a file holds.
+/// A summary of a resume file's contents.
 #[derive(Debug, Default)]
 struct Held {
     seeds: BTreeSet<u64>,
-    /// Up to the end of the last whole line.
+    /// Length of the file up to the end of its last complete line.
     whole_bytes: u64,
     unreadable: u64,
-    /// The epoch of another build that wrote some of it.
+    /// Set to the writer's epoch if an incompatible build wrote part of the file.
     other_build: Option<u32>,
 }
 
-/// Reads a file that begins with the identity of this sweep, or is empty.
+/// Parses a resume file, which must be empty or start with this sweep's header.
 fn read(
     text: &mut impl BufRead,
-    identities: &Identities,
-    mut take: impl FnMut(Row),
+    headers: &Identities,
+    mut on_row: impl FnMut(Row),
 ) -> Result<Held, String> {
-    let mut held = Held::default();
+    let mut contents = Held::default();
     let mut bytes = 0;
     let mut part = Vec::new();
     loop {
@@ -228,34 +229,34 @@ fn read(
         if part.starts_with(BYTE_ORDER_MARK) {
             part.drain(..BYTE_ORDER_MARK.len());
         }
-        if held.whole_bytes == 0 {
-            if !is_begun(&part, identities, &mut held)? {
-                return Ok(held);
+        if contents.whole_bytes == 0 {
+            if !is_begun(&part, headers, &mut contents)? {
+                return Ok(contents);
             }
         } else if part.is_empty() {
-            held.unreadable += u64::from(bytes > held.whole_bytes);
-            return Ok(held);
+            contents.unreadable += u64::from(bytes > contents.whole_bytes);
+            return Ok(contents);
         } else if part.ends_with(b"\n") {
             match serde_json::from_slice(&part) {
-                Ok(Line::Row(row)) if held.seeds.insert(row.seed) => take(*row),
+                Ok(Line::Row(row)) if contents.seeds.insert(row.seed) => on_row(*row),
                 Ok(Line::Row(_)) => {}
-                Ok(Line::Identity(found)) => held.compare(&found, identities)?,
+                Ok(Line::Identity(found)) => contents.compare(&found, headers)?,
                 Err(_) => {
-                    held.unreadable += 1;
-                    compare_swallowed(&part, identities, &mut held)?;
+                    contents.unreadable += 1;
+                    compare_swallowed(&part, headers, &mut contents)?;
                 }
             }
         }
         if part.ends_with(b"\n") {
-            held.whole_bytes = bytes;
+            contents.whole_bytes = bytes;
         }
     }
 }
 
-/// Whether a first line says that the file is of this sweep; not where it is empty, or torn while that
-/// line was written.
-fn is_begun(first: &[u8], identities: &Identities, held: &mut Held) -> Result<bool, String> {
-    if line(&identities.now).as_bytes().starts_with(first) && !first.ends_with(b"\n") {
+/// Checks the first line. Returns `true` for this sweep's header, and `false` if the file is empty
+/// or the header is torn.
+fn is_begun(first: &[u8], headers: &Identities, contents: &mut Held) -> Result<bool, String> {
+    if line(&headers.now).as_bytes().starts_with(first) && !first.ends_with(b"\n") {
         return Ok(false);
     }
     if matches!(first, [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) {
@@ -263,31 +264,31 @@ fn is_begun(first: &[u8], identities: &Identities, held: &mut Held) -> Result<bo
     }
     let whole = Some(first).filter(|first| first.ends_with(b"\n"));
     match whole.map(serde_json::from_slice) {
-        Some(Ok(Line::Identity(found))) => held.compare(&found, identities).map(|()| true),
+        Some(Ok(Line::Identity(found))) => contents.compare(&found, headers).map(|()| true),
         Some(Ok(Line::Row(_)) | Err(_)) | None => {
             Err("its first line is not a sweep header".into())
         }
     }
 }
 
-/// A torn last line swallows the first one of the file that was put behind it.
-fn compare_swallowed(part: &[u8], identities: &Identities, held: &mut Held) -> Result<(), String> {
-    let mut places = part.windows(IDENTITY_BEGINS.len());
-    let found = places
+/// Checks a header that follows a torn line, as happens when shard files are concatenated.
+fn compare_swallowed(part: &[u8], headers: &Identities, contents: &mut Held) -> Result<(), String> {
+    let mut windows = part.windows(IDENTITY_BEGINS.len());
+    let found = windows
         .rposition(|window| window == IDENTITY_BEGINS)
-        .and_then(|place| serde_json::from_slice(&part[place..]).ok());
-    found.map_or(Ok(()), |found| held.compare(&found, identities))
+        .and_then(|start| serde_json::from_slice(&part[start..]).ok());
+    found.map_or(Ok(()), |found| contents.compare(&found, headers))
 }
 
 impl Held {
-    fn compare(&mut self, found: &Identity, identities: &Identities) -> Result<(), String> {
-        if *found == identities.now {
+    fn compare(&mut self, found: &Identity, headers: &Identities) -> Result<(), String> {
+        if *found == headers.now {
             return Ok(());
         }
         let written = match found.epoch {
-            1 => &identities.first,
-            2 => &identities.second,
-            _ => &identities.now,
+            1 => &headers.first,
+            2 => &headers.second,
+            _ => &headers.now,
         };
         let of_that_build = Identity {
             epoch: found.epoch,

@@ -13,58 +13,58 @@ use crate::output::coverage::Coverage;
 use crate::output::out;
 use crate::output::report::{self, verdict_name};
 use crate::output::summary::{self, counted, row};
-use crate::play;
+use crate::runner;
 use crate::seeds::Seeds;
 
 /// A sweep proves little if more of its runs than this were vacuous.
 const VACUOUS_PERCENT_MAX: u64 = 1;
 
-/// The counts.
+/// Totals over all finished seeds of a sweep.
 #[derive(Default)]
 pub(crate) struct Tally {
     pub(crate) seeds: u64,
     verdicts: BTreeMap<VerdictKind, u64>,
     totals: Totals,
-    /// How often each property was put to the test, in the order of their list.
+    /// How often each invariant was checked, in the order of `Invariant::CHECKED`.
     checks: Vec<u64>,
     coverage: Coverage,
     findings: BTreeMap<Kind, Finding>,
 }
 
-/// How a seed did not converge: its verdict, and the property where it broke one.
+/// A class of failure: the verdict, and the id of the violated invariant if there is one.
 pub(crate) type Kind = (VerdictKind, String);
 
-/// All seeds of one kind.
+/// The seeds that failed in the same way.
 struct Finding {
     seeds: u64,
-    /// The one with the shortest link.
+    /// The seed with the shortest share link.
     shortest: Row,
 }
 
 /// How a sweep ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum End {
-    /// With every seed played.
+    /// Every seed finished.
     Whole,
-    /// Before: time was up, or something failed.
+    /// Stopped by the time limit or an error.
     Early,
-    /// By a signal.
+    /// Stopped by a signal.
     Interrupted,
 }
 
-/// What else is known when it is over.
+/// Progress and timing of a sweep, for its final report.
 pub(crate) struct Played<'a> {
     pub(crate) seeds: &'a Seeds,
-    /// Seeds that were done before.
+    /// Seeds loaded from the resume file.
     pub(crate) resumed: u64,
     pub(crate) took: Duration,
     pub(crate) end: End,
-    /// Seeds that were begun and not finished.
+    /// Seeds that were still running when the sweep stopped.
     pub(crate) unfinished: &'a [u64],
 }
 
 impl Tally {
-    /// Takes a finished seed in; whether it is the first of its kind that did not converge.
+    /// Adds a finished seed. Returns whether it is the first failure of its kind.
     pub(crate) fn count(&mut self, row: &Row) -> bool {
         self.seeds += 1;
         *self.verdicts.entry(row.verdict).or_default() += 1;
@@ -91,7 +91,7 @@ impl Tally {
         finding.seeds == 1
     }
 
-    pub(crate) fn print(&self, played: &Played<'_>) {
+    pub(crate) fn print(&self, stats: &Played<'_>) {
         for (kind, finding) in &self.findings {
             let (name, shortest) = (kind_name(kind), &finding.shortest);
             out::line(format_args!(
@@ -99,24 +99,24 @@ impl Tally {
                 finding.seeds, self.seeds, shortest.seed, shortest.link
             ));
         }
-        let seconds = played.took.as_secs_f64();
-        let now = u32::try_from(self.seeds - played.resumed).unwrap_or(u32::MAX);
+        let seconds = stats.took.as_secs_f64();
+        let now = u32::try_from(self.seeds - stats.resumed).unwrap_or(u32::MAX);
         let rate = f64::from(now) / seconds.max(1e-9);
-        let before = match played.resumed {
+        let before = match stats.resumed {
             0 => String::new(),
             resumed => format!(" and {resumed} before"),
         };
         out::line(format_args!(
             "{now} seeds in {seconds:.1} s, {rate:.1} a second{before}"
         ));
-        let (done, all) = (self.seeds, played.seeds.count());
-        match played.end {
+        let (done, all) = (self.seeds, stats.seeds.count());
+        match stats.end {
             End::Whole => {}
             End::Early => out::line(format_args!("ended early, with {done} of {all} seeds")),
             End::Interrupted => out::line(format_args!("interrupted, with {done} of {all} seeds")),
         }
-        if !played.unfinished.is_empty() {
-            let seeds: Vec<String> = played.unfinished.iter().map(u64::to_string).collect();
+        if !stats.unfinished.is_empty() {
+            let seeds: Vec<String> = stats.unfinished.iter().map(u64::to_string).collect();
             out::line(format_args!("begun and not finished: {}", seeds.join(", ")));
         }
         for (verdict, count) in self.named_verdicts() {
@@ -129,18 +129,18 @@ impl Tally {
     }
 
     /// The short form of [`Tally::print`], for a terminal.
-    pub(crate) fn summary(&self, played: &Played<'_>) -> String {
-        let (done, all) = (self.seeds, played.seeds.count());
-        let mut progress = format!("{done} of {all} in {:.1} s", played.took.as_secs_f64());
-        if played.resumed > 0 {
-            progress += &format!(", {} from the resume file", played.resumed);
+    pub(crate) fn summary(&self, stats: &Played<'_>) -> String {
+        let (done, all) = (self.seeds, stats.seeds.count());
+        let mut progress = format!("{done} of {all} in {:.1} s", stats.took.as_secs_f64());
+        if stats.resumed > 0 {
+            progress += &format!(", {} from the resume file", stats.resumed);
         }
-        progress += match played.end {
+        progress += match stats.end {
             End::Whole => "",
             End::Early => " (ended early)",
             End::Interrupted => " (interrupted)",
         };
-        let unfinished: Vec<_> = played
+        let unfinished: Vec<_> = stats
             .unfinished
             .iter()
             .map(|seed| format!("seed {seed}"))
@@ -169,7 +169,7 @@ impl Tally {
         text
     }
 
-    pub(crate) fn print_json(&self, played: &Played<'_>) {
+    pub(crate) fn print_json(&self, stats: &Played<'_>) {
         let findings = self.findings.iter().map(|((verdict, property), finding)| {
             json!({
                 "verdict": verdict_name(*verdict),
@@ -180,19 +180,19 @@ impl Tally {
                 "link": finding.shortest.link,
             })
         });
-        let unfinished = played.unfinished.iter().map(u64::to_string);
+        let unfinished = stats.unfinished.iter().map(u64::to_string);
         out::line(json!({
             "seeds": self.seeds,
-            "resumed": played.resumed,
-            "complete": played.end == End::Whole,
-            "interrupted": played.end == End::Interrupted,
+            "resumed": stats.resumed,
+            "complete": stats.end == End::Whole,
+            "interrupted": stats.end == End::Interrupted,
             "unfinished": unfinished.collect::<Vec<_>>(),
             "verdicts": self.named_verdicts(),
             "findings": findings.collect::<Vec<_>>(),
             "totals": report::totals_json(&self.totals),
             "checks": report::counts_json(&self.named_checks()),
             "coverage": self.coverage,
-            "seconds": played.took.as_secs_f64(),
+            "seconds": stats.took.as_secs_f64(),
         }));
     }
 
@@ -206,7 +206,7 @@ impl Tally {
         ids.zip(self.checks.iter().copied()).collect()
     }
 
-    /// That of the worst verdict.
+    /// Returns the exit code of the worst verdict.
     pub(crate) fn exit_code(&self, end: End) -> u8 {
         let of = |verdict: VerdictKind| self.verdicts.get(&verdict).copied().unwrap_or(0);
         let worst = [
@@ -216,17 +216,17 @@ impl Tally {
             VerdictKind::StoryStuck,
         ];
         if let Some(verdict) = worst.into_iter().find(|&verdict| of(verdict) > 0) {
-            return play::exit_code(verdict);
+            return runner::exit_code(verdict);
         }
-        let shows_nothing = self.seeds == 0 && end == End::Early;
-        if shows_nothing || of(VerdictKind::Vacuous) * 100 > self.seeds * VACUOUS_PERCENT_MAX {
-            return play::exit_code(VerdictKind::Vacuous);
+        let has_no_results = self.seeds == 0 && end == End::Early;
+        if has_no_results || of(VerdictKind::Vacuous) * 100 > self.seeds * VACUOUS_PERCENT_MAX {
+            return runner::exit_code(VerdictKind::Vacuous);
         }
         0
     }
 }
 
-/// A violation's explanation begins with the property.
+/// Classifies a failed seed. A violation's explanation starts with the invariant's id.
 fn kind(row: &Row) -> Kind {
     let property = match row.verdict {
         VerdictKind::Violation => row.explanation.split(':').next().unwrap_or_default(),

@@ -36,35 +36,39 @@ fn held(text: &str, identity: &Identity) -> Result<Held, String> {
         now: identity.clone(),
         second: identity.clone(),
         first: Identity {
-            sweep: "as it was written then".into(),
+            sweep: "epoch 1 flags".into(),
             epoch: 1,
             ..identity.clone()
         },
     };
-    let held = read(&mut text.as_bytes(), &identities, |row| {
+    let contents = read(&mut text.as_bytes(), &identities, |row| {
         taken.push(row.seed)
     })?;
-    assert_eq!(taken.len(), held.seeds.len(), "each seed once");
-    Ok(held)
+    assert_eq!(
+        taken.len(),
+        contents.seeds.len(),
+        "each seed is reported once"
+    );
+    Ok(contents)
 }
 
 #[test]
-fn whatever_byte_an_interruption_tears_whole_lines_are_kept() {
+fn truncation_at_any_byte_keeps_complete_lines() {
     let text = file(&[1, u64::MAX]);
     for length in 0..=text.len() {
         let torn = &text[..length];
         let whole = torn.matches('\n').count();
-        let held = held(torn, &identity()).unwrap();
-        assert_eq!(held.seeds.len(), whole.saturating_sub(1));
+        let contents = held(torn, &identity()).unwrap();
+        assert_eq!(contents.seeds.len(), whole.saturating_sub(1));
         let good = torn.rfind('\n').map_or(0, |end| end + 1);
-        assert_eq!(held.whole_bytes, good as u64);
+        assert_eq!(contents.whole_bytes, good as u64);
         let is_torn = good > 0 && good < length;
-        assert_eq!(held.unreadable, u64::from(is_torn), "{torn}");
+        assert_eq!(contents.unreadable, u64::from(is_torn), "{torn}");
     }
 }
 
 #[test]
-fn files_of_shards_may_be_put_behind_each_other_torn_or_not() {
+fn shard_files_can_be_concatenated_even_if_torn() {
     let joined = file(&[1, 3]) + &file(&[2, 3]);
     let all = held(&joined, &identity()).unwrap();
     assert_eq!(all.seeds, BTreeSet::from([1, 2, 3]));
@@ -77,7 +81,7 @@ fn files_of_shards_may_be_put_behind_each_other_torn_or_not() {
 }
 
 #[test]
-fn another_sweep_behind_a_torn_line_is_refused() {
+fn other_sweeps_header_after_torn_line_is_rejected() {
     let other = line(&Identity {
         sweep: "faults=swarm&replicas=9".into(),
         ..identity()
@@ -93,7 +97,7 @@ fn another_sweep_behind_a_torn_line_is_refused() {
 }
 
 #[test]
-fn foreign_files_are_refused_with_and_without_a_last_newline() {
+fn files_without_sweep_header_are_rejected() {
     let headless = file(&[1]).split_inclusive('\n').nth(1).unwrap().to_owned();
     for text in ["hello\n", "{}\n", "[1]\n", "precious notes", &headless] {
         let refusal = held(text, &identity()).unwrap_err();
@@ -111,7 +115,7 @@ fn foreign_files_are_refused_with_and_without_a_last_newline() {
 }
 
 #[test]
-fn rows_of_another_build_are_told_from_ours() {
+fn file_from_another_build_is_detected() {
     let of = |epoch, engine: &str| Identity {
         epoch,
         engine: engine.into(),
@@ -119,19 +123,19 @@ fn rows_of_another_build_are_told_from_ours() {
     };
     assert_eq!(held(&file(&[1]), &identity()).unwrap().other_build, None);
     for ours in [of(2, "4567"), of(3, "4567"), of(3, "0123")] {
-        let held = held(&file(&[1]), &ours).unwrap();
-        assert_eq!((held.other_build, held.seeds.len()), (Some(2), 1));
+        let contents = held(&file(&[1]), &ours).unwrap();
+        assert_eq!((contents.other_build, contents.seeds.len()), (Some(2), 1));
     }
 }
 
 #[test]
-fn the_first_epoch_wrote_sweeps_in_its_own_way() {
+fn epoch_1_header_format_is_recognized() {
     let text = file(&[1]).replace("\"epoch\":2,", "");
     assert!(
         held(&text, &identity())
             .unwrap_err()
             .contains("another sweep")
     );
-    let text = text.replace("faults=swarm", "as it was written then");
+    let text = text.replace("faults=swarm", "epoch 1 flags");
     assert_eq!(held(&text, &identity()).unwrap().other_build, Some(1));
 }

@@ -15,7 +15,7 @@ fn row(seed: u64, verdict: VerdictKind, explanation: &str, link: &str) -> Row {
 }
 
 #[test]
-fn one_bug_is_one_finding_with_the_shortest_link() {
+fn failures_are_grouped_by_kind_with_shortest_link() {
     use VerdictKind::{Converged, Stuck, Violation};
     let mut tally = Tally::default();
     let firsts = [
@@ -44,7 +44,7 @@ fn one_bug_is_one_finding_with_the_shortest_link() {
 }
 
 #[test]
-fn a_sweep_that_ends_before_its_first_seed_shows_nothing() {
+fn sweep_stopped_before_any_result_is_vacuous() {
     let tally = Tally::default();
     assert_eq!(tally.exit_code(End::Early), 3);
     // A shard may have no seeds at all.

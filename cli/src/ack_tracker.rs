@@ -1,5 +1,5 @@
-//! What clients were promised in a run, and what a reader finds of it at its end; and which ops replicas asked each
-//! other for on the way. Must never know which rules are out.
+//! Tracks acknowledged sends during a run and checks that they can be read back at the end. Also
+//! counts log repair requests. It is independent of which rules are disabled.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -13,7 +13,7 @@ use engine::vsr::message::Message;
 
 type RequestId = (ClientId, GroupId, Op, RequestNumber);
 
-/// Ops that a replica asked for, again and again.
+/// A range of ops requested for log repair, and how often it was requested.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Asked {
     pub(crate) from: Op,
@@ -21,21 +21,21 @@ pub(crate) struct Asked {
     pub(crate) times: u32,
 }
 
-/// Follows a run, tick by tick.
+/// Collects acknowledged sends and repair requests from a run's events.
 #[derive(Default)]
 pub(crate) struct Promises {
-    /// The first event that was not seen yet.
+    /// Number of the first unprocessed event.
     next: u64,
-    /// What each request sends that has no reply yet.
+    /// Bodies of the requests that await a reply.
     sent: BTreeMap<RequestId, Rc<[u8]>>,
-    /// The sends that were acknowledged.
+    /// Bodies of the acknowledged sends.
     kept: BTreeMap<GroupId, Vec<Rc<[u8]>>>,
     asked: BTreeMap<(ReplicaId, GroupId, Op, Op), u32>,
-    /// The most ops that a replica lacked when it asked for some.
+    /// The largest repair window: ops that a replica had yet to execute when it requested repair.
     window_max: u64,
 }
 
-/// What a reader found who began at the first message.
+/// The result of reading back all acknowledged messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Found {
     pub(crate) acknowledged: usize,
@@ -43,7 +43,8 @@ pub(crate) struct Found {
 }
 
 impl Promises {
-    /// Looks at what happened since the last call; the session must record everything, and keep a tick of it.
+    /// Processes the events since the last call. The simulation must record all events and buffer
+    /// at least one tick of them.
     pub(crate) fn watch(&mut self, session: &Session) {
         for event in session.events_since(self.next) {
             self.next = event.number + 1;
@@ -89,7 +90,7 @@ impl Promises {
         }
     }
 
-    /// What was asked for most often, and how many requests there were in all.
+    /// Returns the most requested op range and the total number of repair requests.
     pub(crate) fn asked(&self) -> (Option<Asked>, u32) {
         let most = self.asked.iter().max_by_key(|&(_, &times)| times);
         let most = most.map(|(&(_, _, from, through), &times)| Asked {
@@ -100,29 +101,29 @@ impl Promises {
         (most, self.asked.values().sum())
     }
 
-    /// The most ops that a replica lacked when it asked for some.
     pub(crate) fn window_max(&self) -> u64 {
         self.window_max
     }
 
-    /// Reads every partition from its first message on, where the most is executed.
+    /// Counts the acknowledged messages missing from each topic partition, reading the replica that
+    /// has executed the most ops.
     pub(crate) fn read(&self, session: &Session) -> Found {
         let mut found = Found {
             acknowledged: 0,
             lost: 0,
         };
         for (&group, bodies) in &self.kept {
-            let there = messages(session, group);
+            let stored = messages(session, group);
             for message in bodies.iter().flat_map(|body| payloads(body)) {
                 found.acknowledged += 1;
-                found.lost += usize::from(!there.contains(message));
+                found.lost += usize::from(!stored.contains(message));
             }
         }
         found
     }
 }
 
-/// Ops between what a replica has executed and the end of its log.
+/// Returns the number of ops in a replica's log that it has not executed.
 fn window(session: &Session, replica: ReplicaId, group: GroupId) -> u64 {
     let state = session.replica_in(group, replica);
     state.map_or(0, |state| state.head.0.saturating_sub(state.commit_min.0))

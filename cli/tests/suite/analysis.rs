@@ -1,5 +1,4 @@
-//! The commands that hunt, as a person uses them: sweeps that are taken up again, shrinking, traces,
-//! printed tests.
+//! Tests of swarm runs, resumed sweeps, `shrink`, `odds`, `trace` and `test`.
 
 use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;
@@ -12,7 +11,7 @@ use crate::harness::{Scratch, assert_refused, command, fuzz, kill, stderr, stdou
 const SWEEP: &str = "--faults swarm --ticks 500 --no-settle --json";
 
 #[test]
-fn swarm_prints_every_value_it_drew_and_a_short_link() {
+fn swarm_prints_randomized_settings_and_short_link() {
     let text = stdout(&fuzz("--seed 211 --faults swarm --ticks 200 --no-settle"));
     let drawn = engine::scenario::decode("v=1&seed=211&faults=swarm-3").unwrap();
     let sizes = [
@@ -39,7 +38,7 @@ fn swarm_prints_every_value_it_drew_and_a_short_link() {
 }
 
 #[test]
-fn an_interrupted_sweep_loses_nothing_and_plays_no_seed_twice() {
+fn resumed_sweep_counts_each_seed_exactly_once() {
     let file = Scratch::named("resume.jsonl");
     let name = file.name();
     let whole = totals(&fuzz(&format!("sweep --seeds 1..=12 {SWEEP}")));
@@ -47,7 +46,7 @@ fn an_interrupted_sweep_loses_nothing_and_plays_no_seed_twice() {
         "sweep --seeds 1..=5 {SWEEP} --resume {name}"
     )));
     assert_eq!((&first["seeds"], &first["resumed"]), (&5.into(), &0.into()));
-    // The interruption tears the last line.
+    // Simulate an interrupt that tears the last line.
     let text = file.text();
     file.write(&text[..text.len() - 20]);
     let second = totals(&fuzz(&format!(
@@ -68,7 +67,7 @@ fn an_interrupted_sweep_loses_nothing_and_plays_no_seed_twice() {
 }
 
 #[test]
-fn shards_share_the_seeds_and_their_files_add_up() {
+fn concatenated_shard_files_equal_one_sweep() {
     let mut joined = String::new();
     for index in 0..3 {
         let shard = Scratch::named("shard.jsonl");
@@ -95,7 +94,7 @@ fn shards_share_the_seeds_and_their_files_add_up() {
 const HEAVY: &str = "v=1&seed=2&faults=heavy&crash=0.01&restart=0.02&crash-primary=yes&replicas=5";
 
 #[test]
-fn shrink_prints_the_few_acts_and_a_link_that_replays() {
+fn shrink_prints_short_script_and_replayable_link() {
     let output = fuzz(&format!(
         "shrink --link {HEAVY} --until r2-primary-v2 --json"
     ));
@@ -121,34 +120,34 @@ fn shrink_that_runs_out_of_time_prints_the_best_so_far() {
         "shrink --link {HEAVY} --until r2-primary-v2 --seconds 0 --json"
     ));
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
-    let said = stderr(&output);
-    assert!(said.contains("may not be minimal yet"), "{said}");
+    let errors = stderr(&output);
+    assert!(errors.contains("may not be minimal yet"), "{errors}");
     let shrunk: Value = serde_json::from_str(&stdout(&output)).unwrap();
     assert_eq!(shrunk["minimal"], false);
     assert!(shrunk["acts"].as_array().unwrap().len() > 10, "{shrunk}");
 }
 
 #[test]
-fn shrink_that_is_interrupted_prints_the_best_so_far_and_ends_with_130() {
+fn interrupted_shrink_prints_best_so_far_and_exits_130() {
     let long = format!("shrink --link {HEAVY} --until r0-voted-v12 --ticks 60000 --json");
     let mut child = command(&long)
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    let mut said = BufReader::new(child.stderr.take().unwrap());
-    said.read_line(&mut String::new()).unwrap();
+    let mut errors = BufReader::new(child.stderr.take().unwrap());
+    errors.read_line(&mut String::new()).unwrap();
     kill(&child, "-INT");
-    // Standard error stays open, or the child could not say that it stopped.
+    // Keep stderr open so that the child can report the interrupt.
     let output = child.wait_with_output().unwrap();
-    drop(said);
+    drop(errors);
     assert_eq!(output.status.code(), Some(130));
     let shrunk: Value = serde_json::from_str(&stdout(&output)).unwrap();
     assert_eq!(shrunk["minimal"], false);
 }
 
 #[test]
-fn traces_are_cut_to_their_ticks_and_programs_can_read_them() {
+fn trace_respects_tick_range_and_formats_parse() {
     let trace = |rest: &str| stdout(&fuzz(&format!("trace --link v=1&seed=3 {rest}")));
     let text = trace("--from 3 --to 9");
     assert!(text.lines().all(|line| line.starts_with('#')), "{text}");
@@ -162,7 +161,7 @@ fn traces_are_cut_to_their_ticks_and_programs_can_read_them() {
 }
 
 #[test]
-fn an_outage_is_seen_wherever_a_trace_for_perfetto_begins() {
+fn perfetto_shows_downtime_that_began_before_the_trace() {
     for (from, to) in [(0, 400), (200, 400), (200, 250), (201, 400), (101, 400)] {
         let link = "v=1&seed=3&load=0&act=100.crash.1_300.restart.1";
         let output = fuzz(&format!(
@@ -182,7 +181,7 @@ fn an_outage_is_seen_wherever_a_trace_for_perfetto_begins() {
 }
 
 #[test]
-fn the_printed_test_is_the_one_that_is_compiled_and_run_in_the_engine() {
+fn generated_test_matches_checked_in_copy() {
     let link = "v=1&seed=211&replicas=5&clients=2&faults=heavy&crash=0.01&restart=0.05&load=0.1\
                 &act=100.crash.0_700.cut.1-2_800.restart.0_1400.heal";
     let output = fuzz(&format!("test --link {link}&at=3000 --property I4"));
@@ -190,7 +189,7 @@ fn the_printed_test_is_the_one_that_is_compiled_and_run_in_the_engine() {
     assert_eq!(stdout(&output), kept, "{}", stderr(&output));
 }
 
-/// What is refused, and what the message must name.
+/// Invalid arguments, each with part of its error message.
 const REFUSED: &[(&str, &str)] = &[
     (
         "sweep --seeds 1..3 --shard-index 3 --shard-count 3",
@@ -234,7 +233,7 @@ const REFUSED: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn odds_name_the_crash_that_doomed_a_write() {
+fn odds_finds_the_crash_that_made_data_loss_inevitable() {
     let output = fuzz("odds --link v=1&story=a3&mutations=M08 --futures 8 --json");
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let odds: Value = serde_json::from_str(&stdout(&output)).unwrap();
@@ -244,14 +243,14 @@ fn odds_name_the_crash_that_doomed_a_write() {
 }
 
 #[test]
-fn bad_input_ends_with_2_and_one_message() {
+fn bad_input_exits_2_with_one_error_line() {
     for (arguments, named) in REFUSED {
         assert_refused(&fuzz(arguments), named);
     }
 }
 
 #[test]
-fn the_links_among_the_examples_of_the_help_do_what_is_said_of_them() {
+fn help_examples_with_links_succeed() {
     let help = stdout(&fuzz("--help"));
     let examples = help.lines().filter_map(|line| {
         let command = line.trim().strip_prefix("workload-fuzz ")?;
@@ -260,7 +259,7 @@ fn the_links_among_the_examples_of_the_help_do_what_is_said_of_them() {
             .contains("--link")
             .then(|| command.replace('\'', ""))
     });
-    let mut played = 0;
+    let mut count = 0;
     for example in examples {
         let output = fuzz(&example);
         assert_eq!(
@@ -270,14 +269,14 @@ fn the_links_among_the_examples_of_the_help_do_what_is_said_of_them() {
             stderr(&output)
         );
         assert!(output.stdout.len() > 100, "{example}");
-        played += 1;
+        count += 1;
     }
-    assert_eq!(played, 4);
+    assert_eq!(count, 4);
 }
 
 #[cfg(target_os = "linux")]
 #[test]
-fn results_that_cannot_be_written_are_no_success() {
+fn unwritable_stdout_exits_2() {
     for arguments in [
         "--seed 3 --ticks 50",
         "sweep --seeds 1..3 --ticks 50 --json",
@@ -287,16 +286,16 @@ fn results_that_cannot_be_written_are_no_success() {
         let full = std::fs::File::options().write(true).open("/dev/full");
         let output = command(arguments).stdout(full.unwrap()).output().unwrap();
         assert_eq!(output.status.code(), Some(2), "{arguments}");
-        let said = stderr(&output);
+        let errors = stderr(&output);
         assert!(
-            said.contains("error: standard output: "),
-            "{arguments}: {said}"
+            errors.contains("error: standard output: "),
+            "{arguments}: {errors}"
         );
     }
 }
 
 #[test]
-fn running_out_of_time_without_a_result_says_so_and_is_not_a_success() {
+fn timeout_without_result_is_reported_and_exits_3() {
     for arguments in [
         "odds v=1&story=a3&mutations=M08 --futures 10000 --seconds 0",
         "odds v=1&seed=1 --ticks 100000000 --seconds 0",

@@ -1,4 +1,4 @@
-//! The only door to the engine: plays a Run and gathers what came of it.
+//! Executes a `Run` in the engine and collects its results.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::time::{Duration, Instant};
@@ -15,32 +15,31 @@ use engine::vsr::message::MessageKind;
 
 use crate::output::coverage::Coverage;
 
-/// What came of a run.
+/// The results of a run.
 #[derive(Debug)]
 pub(crate) struct Outcome {
-    /// Where it ended.
+    /// The last tick.
     pub(crate) tick: u64,
     pub(crate) hash: u64,
     pub(crate) schedule_hash: u64,
     pub(crate) totals: Totals,
     /// Messages delivered, by type.
     pub(crate) delivered: Vec<(&'static str, u64)>,
-    /// How often each property was put to the test.
+    /// How often each invariant was checked.
     pub(crate) checks: Vec<(&'static str, u64)>,
-    /// What clients asked for, and what it came to.
+    /// Client requests by type and outcome.
     pub(crate) coverage: Coverage,
-    /// Those that are on, or mattered.
+    /// The mutations that are enabled or were hit.
     pub(crate) mutations: Vec<MutationState>,
     pub(crate) verdict: VerdictKind,
-    /// Why, in one sentence; empty while a run goes on.
+    /// The reason for the verdict, in one sentence. Empty if there is no verdict yet.
     pub(crate) explanation: String,
     pub(crate) violations: Vec<ViolationFrame>,
-    /// The complete link that plays this again, to here.
+    /// The share link that replays the run to its last tick.
     pub(crate) link: String,
     pub(crate) wall: Duration,
 }
 
-/// The exit code of a verdict.
 pub(crate) fn exit_code(verdict: VerdictKind) -> u8 {
     match verdict {
         VerdictKind::Running | VerdictKind::Converged => 0,
@@ -53,29 +52,29 @@ pub(crate) fn exit_code(verdict: VerdictKind) -> u8 {
     }
 }
 
-/// Plays a Run for the length of a storm and, if asked, through the end phase.
-pub(crate) fn play(mut run: Run, storm: Storm) -> Result<Outcome, InputError> {
-    let outcome = play_unless(&mut run, storm, None, &|| false)?;
+/// Runs the fault phase and, if `phases` asks for it, the quiesce phase.
+pub(crate) fn play(mut run: Run, phases: Storm) -> Result<Outcome, InputError> {
+    let outcome = play_unless(&mut run, phases, None, &|| false)?;
     Ok(outcome.expect("nobody asked to drop it"))
 }
 
-/// [`play`], but drops the run where `is_over` says so during its storm, unless it has broken a property
-/// by then: that is a result, however long the run would have gone on.
+/// Like [`play`], but abandons the run if `should_stop` returns true during the fault phase. An
+/// abandoned run returns `None` unless it has already violated an invariant.
 ///
-/// If the engine panics, `script` is left with the fuzzed actions that led there.
+/// If the engine panics, `script` holds the fuzzed actions that led to the panic.
 pub(crate) fn play_unless(
     script: &mut Run,
-    storm: Storm,
+    phases: Storm,
     actions: Option<Strategy>,
-    is_over: &dyn Fn() -> bool,
+    should_stop: &dyn Fn() -> bool,
 ) -> Result<Option<Outcome>, InputError> {
     let began = Instant::now();
-    let mut run = Storming::begin(script.clone(), storm, unread())?;
+    let mut run = Storming::begin(script.clone(), phases, unread())?;
     if let Some(strategy) = actions {
         run.fuzz_actions(strategy);
     }
     loop {
-        if run.rages() && is_over() {
+        if run.rages() && should_stop() {
             let is_broken = run.session().verdict().kind == VerdictKind::Violation;
             return Ok(is_broken.then(|| outcome(run.session(), began)));
         }
@@ -89,15 +88,15 @@ pub(crate) fn play_unless(
     }
 }
 
-/// What this build makes of a few short runs, and of the first ticks of one more. Builds for which it
-/// is equal give equal results, as far as so little shows.
+/// Hashes the results of a few short fixed runs and of the first ticks of `own`. Builds with equal
+/// fingerprints are assumed to give equal results.
 pub(crate) fn fingerprint(own: &Run) -> Result<u64, InputError> {
     const RUNS: [&str; 3] = [
         "v=1&seed=1&faults=heavy&cluster-crash=0.01&cluster-restart=0.05&crash-primary=yes&load=1",
         "v=1&seed=2&faults=swarm-2",
         "v=1&seed=3&faults=swarm-2&plane=mixed",
     ];
-    let storm = Storm {
+    let phases = Storm {
         ticks: 400,
         settle: true,
         ..Storm::default()
@@ -108,8 +107,8 @@ pub(crate) fn fingerprint(own: &Run) -> Result<u64, InputError> {
     }
     let mut value = 0;
     for run in runs {
-        // One that fails is found again, and reported, as a seed of the sweep.
-        let Ok(outcome) = caught(|| play(run, storm)) else {
+        // Skip a run that panics. The sweep itself will hit and report the panic.
+        let Ok(outcome) = caught(|| play(run, phases)) else {
             continue;
         };
         let outcome = outcome?;
@@ -122,60 +121,61 @@ pub(crate) fn fingerprint(own: &Run) -> Result<u64, InputError> {
     Ok(value)
 }
 
-/// Nobody reads the events of these runs: what came of them is counted as they happen.
+/// Returns a recorder that stores no events. The counters do not depend on stored events.
 fn unread() -> Recorder {
     Recorder::new(Recording::Nothing, 0)
 }
 
-/// Plays a Run for its speed or its hash alone: nothing is kept for a search.
+/// Runs `ticks` ticks without recording a history for the linearizability checker. Used for
+/// benchmarks and hashes.
 pub(crate) fn play_bare(run: Run, ticks: u32) -> Result<Outcome, InputError> {
     let began = Instant::now();
-    let mut session = Session::new(run, unread())?;
-    session.advance_ticks(ticks);
-    Ok(outcome(&session, began))
+    let mut sim = Session::new(run, unread())?;
+    sim.advance_ticks(ticks);
+    Ok(outcome(&sim, began))
 }
 
-/// Plays a Run to a place in it.
+/// Runs up to the position `at`, then checks linearizability.
 pub(crate) fn play_to(run: Run, at: Cursor) -> Result<Outcome, InputError> {
     let began = Instant::now();
-    let mut session = Session::new(run, unread())?;
-    session.keep_histories();
-    session.advance_to(at);
-    session.search_histories();
-    Ok(outcome(&session, began))
+    let mut sim = Session::new(run, unread())?;
+    sim.keep_histories();
+    sim.advance_to(at);
+    sim.search_histories();
+    Ok(outcome(&sim, began))
 }
 
-fn outcome(session: &Session, began: Instant) -> Outcome {
+fn outcome(sim: &Session, began: Instant) -> Outcome {
     let wall = began.elapsed();
-    let verdict = session.verdict();
-    let mut mutations = session.mutations();
+    let verdict = sim.verdict();
+    let mut mutations = sim.mutations();
     mutations.retain(|mutation| mutation.on || mutation.hits > 0);
     Outcome {
-        tick: session.cursor().tick.0,
-        hash: session.hash(),
-        schedule_hash: session.schedule_hash(),
-        totals: session.totals(),
+        tick: sim.cursor().tick.0,
+        hash: sim.hash(),
+        schedule_hash: sim.schedule_hash(),
+        totals: sim.totals(),
         delivered: MessageKind::ALL
             .into_iter()
-            .zip(session.delivered())
+            .zip(sim.delivered())
             .map(|(kind, count)| (kind.name(), count))
             .collect(),
-        checks: session
+        checks: sim
             .checks()
             .iter()
             .map(|check| (check.id, check.compared))
             .collect(),
-        coverage: Coverage::of(&session.coverage()),
+        coverage: Coverage::of(&sim.coverage()),
         mutations,
         verdict: verdict.kind,
         explanation: verdict.text,
-        violations: violations(session),
-        link: session.link(),
+        violations: violations(sim),
+        link: sim.link(),
         wall,
     }
 }
 
-/// Runs something of the engine and turns a panic, a bug of ours, into its message.
+/// Calls `work`, and returns the panic message as an error if it panics.
 pub(crate) fn caught<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
         let text = panic.downcast_ref::<String>().map(String::as_str);
@@ -184,7 +184,7 @@ pub(crate) fn caught<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     })
 }
 
-/// Keeps panics that are caught from printing over the progress of a sweep.
+/// Disables the panic hook, so that caught panics do not print over a sweep's progress.
 pub(crate) fn silence_panics() {
     std::panic::set_hook(Box::new(|_| {}));
 }

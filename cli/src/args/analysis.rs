@@ -1,10 +1,9 @@
-//! The flags of the commands that take a run apart: `shrink`, `trace`, `test`, and of `mutants`. Must
-//! never run anything.
+//! Arguments of `shrink`, `odds`, `trace`, `test`, `story`, `mutants` and `rolling`.
 
 use clap::{Args, ValueEnum};
 use engine::command::TICKS_DEFAULT;
 
-/// A link, with or without the name of its flag.
+/// A share link, given with `--link` or as a positional argument.
 #[derive(Args)]
 #[group(required = true, multiple = false)]
 pub(crate) struct GivenLink {
@@ -17,14 +16,13 @@ pub(crate) struct GivenLink {
 }
 
 impl GivenLink {
-    /// What was given.
     pub(crate) fn text(&self) -> &str {
         let given = self.link.as_deref().or(self.bare.as_deref());
         given.unwrap_or_default()
     }
 }
 
-/// A link, and how far it is played.
+/// A share link and the length of its fault phase.
 #[derive(Args)]
 pub(crate) struct LinkArgs {
     #[command(flatten)]
@@ -39,7 +37,7 @@ pub(crate) struct LinkArgs {
     pub(crate) ticks: String,
 }
 
-/// What is looked for in a run.
+/// Selects the invariant violation to reproduce.
 #[derive(Args)]
 pub(crate) struct GoalArgs {
     /// The violated invariant to look for, such as I4 [default: the first one violated]
@@ -47,7 +45,6 @@ pub(crate) struct GoalArgs {
     pub(crate) property: Option<String>,
 }
 
-/// `shrink`.
 #[derive(Args)]
 pub(crate) struct ShrinkArgs {
     #[command(flatten)]
@@ -70,7 +67,6 @@ pub(crate) struct ShrinkArgs {
     pub(crate) json: bool,
 }
 
-/// `odds`.
 #[derive(Args)]
 pub(crate) struct OddsArgs {
     #[command(flatten)]
@@ -110,7 +106,6 @@ pub(crate) struct OddsArgs {
     pub(crate) json: bool,
 }
 
-/// `trace`.
 #[derive(Args)]
 pub(crate) struct TraceArgs {
     #[command(flatten)]
@@ -157,7 +152,6 @@ pub(crate) enum Format {
     History,
 }
 
-/// `test`.
 #[derive(Args)]
 pub(crate) struct TestArgs {
     #[command(flatten)]
@@ -169,7 +163,6 @@ pub(crate) struct TestArgs {
     pub(crate) name: Option<String>,
 }
 
-/// `story`.
 #[derive(Args)]
 pub(crate) struct StoryArgs {
     /// Built-in story ids such as a3, story files (see docs/stories.md), share links of stories, or - for
@@ -184,7 +177,6 @@ pub(crate) struct StoryArgs {
     pub(crate) json: bool,
 }
 
-/// `mutants`.
 #[derive(Args)]
 pub(crate) struct MutantsArgs {
     /// Also fuzz each mutation with up to this many swarm seeds, from seed 1 until it is caught; 0 skips
@@ -210,7 +202,6 @@ pub(crate) struct MutantsArgs {
     pub(crate) json: bool,
 }
 
-/// `rolling`.
 #[derive(Args)]
 pub(crate) struct RollingArgs {
     /// Rules to disable, such as M38-M71, or "" for none [default: none, then M38, then M38-M71]

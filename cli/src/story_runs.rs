@@ -1,0 +1,124 @@
+//! Runs a story in two ways: as written, and with the protocol rules that it demonstrates disabled.
+
+use engine::error::InputError;
+use engine::ids::Tick;
+use engine::oracle::Violation;
+use engine::run::{Session, Verdict, VerdictKind};
+use engine::scenario::Telling;
+use engine::trace::Recorder;
+use engine::vsr::mutation::Mutation;
+
+/// Tick limit for a story run as written.
+const TICKS_MAX: u64 = 100_000;
+/// Tick limit for a violation to appear when the story's rules are disabled.
+const AFTERMATH_TICKS: u64 = 10_000;
+
+/// The final state of a story run.
+pub(crate) struct End {
+    pub(crate) verdict: Verdict,
+    pub(crate) tick: Tick,
+    pub(crate) hash: u64,
+    /// The share link that replays the run to this point.
+    pub(crate) link: String,
+}
+
+/// The result of running a story as written.
+pub(crate) struct AsWritten {
+    pub(crate) end: End,
+    /// The tick at which each story card appeared, in order.
+    pub(crate) cards: Vec<Tick>,
+}
+
+/// The result of running a story with its rules disabled.
+pub(crate) struct WithoutRules {
+    pub(crate) end: End,
+    /// The first violation of an invariant that those rules protect.
+    pub(crate) broke: Option<Violation>,
+}
+
+impl AsWritten {
+    /// Runs a story to its last card, then through the quiesce phase.
+    pub(crate) fn play(story: &Telling) -> Result<Self, InputError> {
+        let mut sim = Session::new(story.run.clone(), Recorder::default())?;
+        let mut cards = Vec::new();
+        while cards.len() < story.cards.len() && sim.cursor().tick < Tick(TICKS_MAX) {
+            if sim.story_stuck().is_some() || sim.has_failed() {
+                break;
+            }
+            let done = sim.story_done();
+            let left = story.cards[cards.len()..].iter();
+            let shown = left.take_while(|card| card.after_actions <= done).count();
+            cards.extend(std::iter::repeat_n(sim.cursor().tick, shown));
+            sim.advance_ticks(1);
+        }
+        sim.settle();
+        let mut end = End::of(&sim);
+        if end.verdict.kind == VerdictKind::Excused && is_silent(&sim) {
+            end.verdict.kind = VerdictKind::Vacuous;
+        }
+        Ok(Self { end, cards })
+    }
+
+    /// Returns whether the story passed. Expected stalls pass, since some stories demonstrate one.
+    pub(crate) fn is_good(&self) -> bool {
+        matches!(
+            self.end.verdict.kind,
+            VerdictKind::Converged | VerdictKind::Excused
+        )
+    }
+}
+
+impl WithoutRules {
+    /// Runs a story with its rules disabled until an invariant that they protect is violated.
+    /// Returns `None` if the story lists no rules.
+    pub(crate) fn play(story: &Telling) -> Result<Option<Self>, InputError> {
+        if story.rules.is_empty() {
+            return Ok(None);
+        }
+        let mut run = story.run.clone();
+        // The story's settings may already disable some rules.
+        let disabled = run.mutations.iter().chain(story.rules.iter().copied());
+        run.mutations = disabled.collect();
+        let mut sim = Session::new(run, Recorder::default())?;
+        let is_protected = |found: &Violation| {
+            let mut rules = story.rules.iter().copied().map(Mutation::oracles);
+            rules.any(|oracles| oracles.contains(&found.property.id()))
+        };
+        let broken = |sim: &Session| sim.violations().into_iter().find(is_protected);
+        let mut violation = None;
+        while violation.is_none() && !sim.has_failed() && sim.cursor().tick < Tick(AFTERMATH_TICKS)
+        {
+            sim.advance_ticks(1);
+            violation = broken(&sim);
+        }
+        if violation.is_none() {
+            // Some rules matter only in the quiesce phase.
+            sim.settle();
+            violation = broken(&sim);
+        }
+        let end = End::of(&sim);
+        Ok(Some(Self {
+            end,
+            broke: violation,
+        }))
+    }
+}
+
+impl End {
+    fn of(sim: &Session) -> Self {
+        Self {
+            verdict: sim.verdict(),
+            tick: sim.cursor().tick,
+            hash: sim.hash(),
+            link: sim.link(),
+        }
+    }
+}
+
+/// Returns whether no client got a reply, or no op was compared across replicas. An expected stall
+/// must not hide such a vacuous run.
+fn is_silent(sim: &Session) -> bool {
+    let totals = sim.totals();
+    let compares = sim.run().cluster.replicas > 1;
+    totals.replies == 0 || (compares && totals.ops_compared == 0)
+}
