@@ -1,6 +1,6 @@
-//! `bench --against`: this build and another program, in turn, on the same runs. A machine that is slow for a while is
-//! slow for both, so that the ratio of two neighbours says more than either figure. It must never know how a run is
-//! played.
+//! `bench --against`: compares the speed of this build with another binary on the same runs. The
+//! two alternate, so a temporary slowdown of the machine affects both, and the ratio within a round
+//! is more reliable than either time.
 
 use crate::epochs;
 use crate::failure::Failure;
@@ -14,13 +14,13 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
-/// How often both play each case.
+/// Number of times each binary runs each case.
 const ROUNDS: usize = 7;
 
-/// The exit code of a program that does not know what it is asked for.
+/// The exit code of a binary that does not support the given arguments.
 const REFUSED: i32 = 2;
 
-/// The runs: `{}` stands for each of the seeds.
+/// Benchmarks as (name, share link, seeds). Each seed replaces `{}` in the link.
 const CASES: &[(&str, &str, &[u32])] = &[
     ("iggy", "v=1&seed={}&load=1&slots=1048576&at=100000", &[211]),
     (
@@ -42,17 +42,17 @@ const CASES: &[(&str, &str, &[u32])] = &[
     ),
 ];
 
-/// The command line that Apache Iggy's own simulator takes as well.
+/// Fallback arguments that Apache Iggy's simulator also accepts.
 const COMMON: &[&str] = &["--seed", "211", "--ticks", "100000"];
 
-/// Times both and prints the ratios.
+/// Times both binaries and prints the speed ratios.
 pub(crate) fn run(project: &Project, named: &str) -> Result<(), Failure> {
     let (ours, other) = (program::here(project)?, program::of(project, named)?);
     println!(
         "{:<12} {:>10} {:>10}   times as fast, median of {ROUNDS} (lowest to highest)",
         "whole runs", "this s", "other s"
     );
-    let mut is_common = false;
+    let mut needs_fallback = false;
     for &(case, link, seeds) in CASES {
         let lines: Vec<Vec<String>> = seeds
             .iter()
@@ -65,11 +65,11 @@ pub(crate) fn run(project: &Project, named: &str) -> Result<(), Failure> {
             .collect();
         match compare(&ours, &other, &lines)? {
             Some(rounds) => println!("{}", row(case, &rounds)),
-            None => is_common = true,
+            None => needs_fallback = true,
         }
     }
     let line: Vec<String> = COMMON.iter().map(|&word| word.to_owned()).collect();
-    if is_common && let Some(rounds) = compare(&ours, &other, &[line])? {
+    if needs_fallback && let Some(rounds) = compare(&ours, &other, &[line])? {
         println!("{}", row(&COMMON.join(" "), &rounds));
     }
     if let Some(commit) = program::commit_of(project, named)
@@ -96,7 +96,8 @@ fn in_chromium(project: &Project, other: &Path) -> Result<(), Failure> {
     process::run("the benchmark in Chromium", &mut command)
 }
 
-/// Seconds of both, round by round; nothing where the other program does not know what it is asked for.
+/// Returns both binaries' times in seconds for each round, or `None` if either rejects the
+/// arguments.
 fn compare(
     ours: &Path,
     other: &Path,
@@ -105,7 +106,7 @@ fn compare(
     let mut rounds = Vec::new();
     for round in 0..ROUNDS {
         let mut took = [0.0; 2];
-        // Whoever comes second finds the machine warm.
+        // Alternate the order, since the second binary benefits from warm caches.
         let order = if round % 2 == 0 { [0, 1] } else { [1, 0] };
         for side in order {
             match time([ours, other][side], lines)? {
@@ -148,9 +149,9 @@ fn row(case: &str, rounds: &[[f64; 2]]) -> String {
     text
 }
 
-fn median(mut figures: Vec<f64>) -> f64 {
-    figures.sort_by(f64::total_cmp);
-    figures[figures.len() / 2]
+fn median(mut values: Vec<f64>) -> f64 {
+    values.sort_by(f64::total_cmp);
+    values[values.len() / 2]
 }
 
 #[cfg(test)]
@@ -158,7 +159,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_row_tells_the_ratio_of_neighbours_and_its_spread() {
+    fn row_shows_median_ratio_and_range() {
         let rounds = [[1.0, 2.0], [2.0, 4.2], [1.0, 1.9]];
         let row = row("idle", &rounds);
         assert_eq!(

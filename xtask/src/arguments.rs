@@ -1,10 +1,8 @@
-//! The words after a command: flags, numbers, and a clear refusal of anything else.
-//!
-//! It must never know what a flag means.
+//! A minimal parser for a subcommand's arguments.
 
 use crate::failure::Failure;
 
-/// The words not yet taken, and the command they belong to.
+/// The arguments of a subcommand that have not been consumed yet.
 #[derive(Debug)]
 pub(crate) struct Arguments {
     command: &'static str,
@@ -16,14 +14,14 @@ impl Arguments {
         Self { command, words }
     }
 
-    /// Takes `flag` if it is there.
+    /// Consumes `flag` and returns whether it was present.
     pub(crate) fn flag(&mut self, flag: &str) -> bool {
         let before = self.words.len();
         self.words.retain(|word| word != flag);
         self.words.len() < before
     }
 
-    /// Takes `flag` and the number after it, also as `flag=number`.
+    /// Consumes `flag NUMBER` or `flag=NUMBER`.
     pub(crate) fn number(&mut self, flag: &str) -> Result<Option<u16>, Failure> {
         let Some(text) = self.value(flag)? else {
             return Ok(None);
@@ -37,7 +35,7 @@ impl Arguments {
         }
     }
 
-    /// Takes every word that is not a flag.
+    /// Consumes every argument that is not a flag.
     pub(crate) fn plain_words(&mut self) -> Vec<String> {
         let (flags, plain) = std::mem::take(&mut self.words)
             .into_iter()
@@ -46,7 +44,7 @@ impl Arguments {
         plain
     }
 
-    /// Refuses whatever nobody took.
+    /// Fails if any argument was not consumed.
     pub(crate) fn finish(self) -> Result<(), Failure> {
         match self.words.first() {
             None => Ok(()),
@@ -61,7 +59,7 @@ impl Arguments {
         ))
     }
 
-    /// Takes `flag` and the word after it, also as `flag=word`.
+    /// Consumes `flag VALUE` or `flag=VALUE`.
     pub(crate) fn value(&mut self, flag: &str) -> Result<Option<String>, Failure> {
         let prefix = format!("{flag}=");
         if let Some(at) = self.words.iter().position(|word| word.starts_with(&prefix)) {
@@ -87,14 +85,14 @@ mod tests {
     }
 
     #[test]
-    fn a_number_is_taken_in_both_forms() {
+    fn number_parses_after_space_or_equals() {
         assert_eq!(arguments(&["--port", "81"]).number("--port"), Ok(Some(81)));
         assert_eq!(arguments(&["--port=82"]).number("--port"), Ok(Some(82)));
         assert_eq!(arguments(&["--check"]).number("--port"), Ok(None));
     }
 
     #[test]
-    fn a_bad_number_is_refused_by_name() {
+    fn invalid_number_error_names_the_flag() {
         let failure = arguments(&["--port", "high"])
             .number("--port")
             .expect_err("not a number");
@@ -107,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn what_nobody_took_is_refused() {
+    fn unconsumed_argument_is_rejected() {
         let mut given = arguments(&["--check", "--chekc"]);
         assert!(given.flag("--check"));
         let failure = given.finish().expect_err("one word is left");
@@ -118,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn plain_words_leave_the_flags() {
+    fn taking_positionals_leaves_flags() {
         let mut given = arguments(&["native", "--check", "golden"]);
         assert_eq!(given.plain_words(), ["native", "golden"]);
         assert!(given.flag("--check"));

@@ -1,7 +1,7 @@
-//! `bench`: ticks a second natively and in Chromium, and what the page weighs.
+//! `bench`: measures ticks per second natively and in Chromium, and the page's size.
 //!
-//! The native binary names the cases and times its own; `web/tools/bench.mjs` repeats them in the browser and weighs `dist/`.
-//! A figure is never a test: this must not fail because something is slow.
+//! The native binary defines the cases and times itself. `web/tools/bench.mjs` repeats them in the
+//! browser and measures `dist/`. A slow result never fails the command.
 
 use crate::against;
 use crate::arguments::Arguments;
@@ -31,8 +31,8 @@ and its gzipped size.
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
     let is_json = arguments.flag("--json");
     let other = arguments.value("--against")?;
-    let (counts, blesses) = (arguments.flag("--count"), arguments.flag("--bless"));
-    if blesses && !counts {
+    let (counts, bless) = (arguments.flag("--count"), arguments.flag("--bless"));
+    if bless && !counts {
         return Err(arguments.refusal("--bless requires --count"));
     }
     arguments.finish()?;
@@ -40,7 +40,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
         return against::run(project, &other);
     }
     if counts {
-        return count(project, blesses);
+        return count(project, bless);
     }
     let ready = setup::prepare(project, Needs::PAGE_AND_BROWSER)?;
     site::build(project, &ready, Profile::Release)?;
@@ -53,7 +53,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     process::run("the benchmark", &mut command)
 }
 
-fn count(project: &Project, blesses: bool) -> Result<(), Failure> {
+fn count(project: &Project, bless: bool) -> Result<(), Failure> {
     let Some(counted) = counts::count(project)? else {
         return Err(Failure::work(
             "counting instructions needs valgrind, which is not installed",
@@ -62,7 +62,7 @@ fn count(project: &Project, blesses: bool) -> Result<(), Failure> {
     for line in counts::report(project, &counted)? {
         println!("{line}");
     }
-    if blesses {
+    if bless {
         counts::bless(project, &counted)?;
     }
     Ok(())

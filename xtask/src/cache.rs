@@ -1,4 +1,4 @@
-//! The user's cache folder: what is built once for a user, whatever the checkout. It must never know what that is.
+//! The per-user cache of build products, shared between checkouts.
 
 use crate::failure::Failure;
 use crate::files::{self, unusable};
@@ -6,36 +6,39 @@ use std::env;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-/// Returns the folder `kind/name` of the cache, after `make` has made it where there is none that `is_good`.
+/// Returns the cache folder `kind/name`, first building it with `make` unless `is_valid` accepts
+/// it.
 ///
-/// `make` works in a folder of its own, which is removed afterwards, and returns the part of it to keep.
+/// `make` gets a temporary folder, which is removed afterwards, and returns the path inside it to
+/// keep.
 pub(crate) fn folder<E: From<Failure>>(
     kind: &str,
     name: &str,
-    is_good: impl Fn(&Path) -> bool,
+    is_valid: impl Fn(&Path) -> bool,
     make: impl FnOnce(&Path) -> Result<PathBuf, E>,
 ) -> Result<PathBuf, E> {
     let cache = root()?.join(kind);
-    let place = cache.join(name);
-    if is_good(&place) {
-        return Ok(place);
+    let path = cache.join(name);
+    if is_valid(&path) {
+        return Ok(path);
     }
     files::make(&cache)?;
-    // Whoever comes second waits, and finds what the first made. Some network disks know no locks: then both make it.
+    // A concurrent process waits here and reuses the result. On a network file system without
+    // locks, both build it.
     let lock_path = cache.join(format!("{name}.lock"));
     let lock = File::create(&lock_path).map_err(|error| unusable("write", &lock_path, &error))?;
     let _ = lock.lock();
-    if is_good(&place) {
-        return Ok(place);
+    if is_valid(&path) {
+        return Ok(path);
     }
-    let workshop = cache.join(format!("{name}.new"));
-    files::remove(&workshop)?;
-    files::make(&workshop)?;
-    let outcome = make(&workshop).and_then(|made| Ok(files::replace(&place, &made)?));
-    let removed = files::remove(&workshop);
+    let temporary = cache.join(format!("{name}.new"));
+    files::remove(&temporary)?;
+    files::make(&temporary)?;
+    let outcome = make(&temporary).and_then(|made| Ok(files::replace(&path, &made)?));
+    let removed = files::remove(&temporary);
     outcome?;
     removed?;
-    Ok(place)
+    Ok(path)
 }
 
 pub(crate) fn root() -> Result<PathBuf, Failure> {

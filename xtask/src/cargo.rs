@@ -1,11 +1,11 @@
-//! Cargo, for this project and for others. It must never know what is built.
+//! Builds `cargo` commands for this workspace and for other projects.
 
 use crate::project::Project;
 use std::env;
 use std::path::Path;
 use std::process::Command;
 
-/// What a caller's environment sets for this project's build, beside everything that begins with `CARGO_PROFILE_`.
+/// Environment variables that configure this workspace's build, in addition to `CARGO_PROFILE_*`.
 const BUILD_SETTINGS: [&str; 6] = [
     "CARGO_BUILD_TARGET",
     "CARGO_BUILD_RUSTFLAGS",
@@ -15,14 +15,13 @@ const BUILD_SETTINGS: [&str; 6] = [
     "RUSTFLAGS",
 ];
 
-/// Cargo in this project.
 pub(crate) fn here(project: &Project) -> Command {
     let mut command = Command::new("cargo");
     command.current_dir(project.root());
     command
 }
 
-/// Cargo in the folder of another project, without the settings that the environment has for this one.
+/// Returns a `cargo` command for another project's folder, without this workspace's build settings.
 pub(crate) fn elsewhere(folder: &Path) -> Command {
     let mut command = Command::new("cargo");
     command.current_dir(folder);

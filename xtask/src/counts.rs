@@ -1,6 +1,5 @@
-//! Instructions that a few runs take: a figure of the engine's speed that does not depend on the machine, or hardly.
-//! `cli/instructions.txt` holds those of the last time that somebody wrote them down. A count is never a test: this
-//! must not fail because something takes longer.
+//! Counts the CPU instructions of a few runs, a measure of engine speed that barely depends on the
+//! machine. `cli/instructions.txt` holds the baseline. A higher count never fails the command.
 
 use crate::failure::Failure;
 use crate::files::unusable;
@@ -11,7 +10,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// Short ones: counting makes a run fifty times as long.
+/// The runs are short because valgrind slows them down fifty times.
 const CASES: &[(&str, &str)] = &[
     ("iggy", "v=1&seed=211&load=1&slots=1048576&at=10000"),
     (
@@ -26,10 +25,10 @@ const CASES: &[(&str, &str)] = &[
     ("swarm", "v=1&seed=12&faults=swarm&at=3000"),
 ];
 
-/// A count that moved by less says nothing.
+/// Smaller changes from the baseline are treated as noise.
 const MOVED_PERCENT: f64 = 5.0;
 
-/// Counts all cases; nothing where there is no valgrind.
+/// Counts the instructions of every case. Returns `None` if valgrind is not installed.
 pub(crate) fn count(project: &Project) -> Result<Option<Vec<(&'static str, u64)>>, Failure> {
     if answer(Command::new("valgrind").arg("--version")).is_none() {
         return Ok(None);
@@ -48,27 +47,27 @@ fn instructions(program: &Path, link: &str) -> Result<u64, Failure> {
     let output = command.stdin(Stdio::null()).output();
     let output =
         output.map_err(|error| Failure::work(format!("cannot start valgrind: {error}")))?;
-    let said = String::from_utf8_lossy(&output.stderr);
-    let counted = said
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    let counted = stderr
         .lines()
         .find_map(|line| line.split_once("Collected : "));
     counted
         .and_then(|(_, count)| count.trim().parse().ok())
-        .ok_or_else(|| Failure::work(format!("valgrind counted nothing: {said}")))
+        .ok_or_else(|| Failure::work(format!("valgrind counted nothing: {stderr}")))
 }
 
-/// Says how counts compare to those written down, a line each.
+/// Compares the counts with the baseline, one line per case.
 pub(crate) fn report(project: &Project, counts: &[(&str, u64)]) -> Result<Vec<String>, Failure> {
     let path = place(project);
-    let known = fs::read_to_string(&path).map_err(|error| unusable("read", &path, &error))?;
+    let baseline = fs::read_to_string(&path).map_err(|error| unusable("read", &path, &error))?;
     Ok(counts
         .iter()
-        .map(|&(case, count)| line(case, count, &known))
+        .map(|&(case, count)| line(case, count, &baseline))
         .collect())
 }
 
-fn line(case: &str, count: u64, known: &str) -> String {
-    let mut lines = known.lines().filter_map(|line| line.split_once(' '));
+fn line(case: &str, count: u64, baseline: &str) -> String {
+    let mut lines = baseline.lines().filter_map(|line| line.split_once(' '));
     let before = lines.find_map(|(name, count)| (name == case).then(|| count.parse::<u64>()));
     let millions = |count: u64| count / 1_000_000;
     let Some(Ok(before)) = before else {
@@ -87,7 +86,7 @@ fn line(case: &str, count: u64, known: &str) -> String {
     )
 }
 
-/// Writes counts down.
+/// Saves the counts as the new baseline.
 pub(crate) fn bless(project: &Project, counts: &[(&str, u64)]) -> Result<(), Failure> {
     let text: String = counts
         .iter()
@@ -106,13 +105,13 @@ mod tests {
     use super::line;
 
     #[test]
-    fn only_what_moved_is_told() {
-        let known = "idle 100000000\nheavy 200000000\n";
+    fn only_significant_changes_are_reported() {
+        let baseline = "idle 100000000\nheavy 200000000\n";
         assert_eq!(
-            line("idle", 104_000_000, known),
+            line("idle", 104_000_000, baseline),
             "idle          104 million instructions, as before"
         );
-        assert!(line("heavy", 150_000_000, known).contains("-25 %"));
-        assert!(line("new", 1_000_000, known).ends_with("1 million instructions"));
+        assert!(line("heavy", 150_000_000, baseline).contains("-25 %"));
+        assert!(line("new", 1_000_000, baseline).ends_with("1 million instructions"));
     }
 }

@@ -1,6 +1,4 @@
-//! `dist`: the site as any static host can serve it, under any path.
-//!
-//! It must never publish anything.
+//! `dist`: builds the site so that any static host can serve it under any path. It uploads nothing.
 
 use crate::arguments::Arguments;
 use crate::epochs;
@@ -57,12 +55,12 @@ fn is_web_address(text: &str) -> bool {
         .strip_prefix("https://")
         .or_else(|| text.strip_prefix("http://"));
     rest.is_some_and(|rest| {
-        !rest.is_empty()
-            && !rest.contains(|letter: char| letter.is_whitespace() || "\"<>&".contains(letter))
+        !rest.is_empty() && !rest.contains(|c: char| c.is_whitespace() || "\"<>&".contains(c))
     })
 }
 
-/// The page with the whole address of its picture: who reads that has not opened the page.
+/// Makes the preview image's URL absolute, because link preview crawlers do not resolve relative
+/// URLs.
 fn with_address(html: &str, address: &str) -> String {
     let folder = address.trim_end_matches('/');
     html.replace(
@@ -71,7 +69,7 @@ fn with_address(html: &str, address: &str) -> String {
     )
 }
 
-/// The first address in `html` that starts at the host's root.
+/// Returns the first URL in `html` that starts with `/`.
 fn rooted_address(html: &str) -> Option<&str> {
     ["href=\"/", "src=\"/"].iter().find_map(|opening| {
         let at = html.find(opening)? + opening.len() - 1;
@@ -84,7 +82,7 @@ mod tests {
     use super::{is_web_address, rooted_address, with_address};
 
     #[test]
-    fn the_picture_has_its_whole_address() {
+    fn preview_image_url_is_absolute() {
         let html = "<meta property=\"og:image\" content=\"./preview.png\" />";
         for address in ["https://example.org/vsr", "https://example.org/vsr/"] {
             assert!(is_web_address(address));
@@ -99,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_at_the_root_is_found() {
+    fn root_relative_url_is_detected() {
         assert_eq!(
             rooted_address("<script src=\"/app.js\"></script>"),
             Some("/app.js")

@@ -1,15 +1,13 @@
-//! How a command of this tool fails: by being called wrongly, or by something that went wrong while it ran.
-//!
-//! It must never know which commands there are.
+//! The error type of xtask commands.
 
 use std::fmt;
 
-/// Why a command stopped. The text is for a person and says what to do where that is known.
+/// Why a command failed. The message is shown to the user, with advice where possible.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Failure {
-    /// The command line cannot be understood; exit code 2.
+    /// Invalid command line; exit code 2.
     Usage(String),
-    /// The work itself failed; exit code 1.
+    /// The command failed while running; exit code 1.
     Work(String),
 }
 

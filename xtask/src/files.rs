@@ -1,4 +1,4 @@
-//! Folders: made, copied, replaced and removed, with errors that name the path. It must never know what they hold.
+//! File system helpers whose errors name the path.
 
 use crate::failure::Failure;
 use std::fs;
@@ -9,7 +9,7 @@ pub(crate) fn make(folder: &Path) -> Result<(), Failure> {
     fs::create_dir_all(folder).map_err(|error| unusable("make", folder, &error))
 }
 
-/// Removes a file or a folder with all that is in it, if it is there.
+/// Removes a file, or a folder recursively. A missing path is not an error.
 pub(crate) fn remove(path: &Path) -> Result<(), Failure> {
     let outcome = if path.is_dir() {
         fs::remove_dir_all(path)
@@ -24,13 +24,13 @@ pub(crate) fn remove(path: &Path) -> Result<(), Failure> {
     }
 }
 
-/// Moves `from` to `place`, instead of whatever is there. Both must be on one disk.
-pub(crate) fn replace(place: &Path, from: &Path) -> Result<(), Failure> {
-    remove(place)?;
-    fs::rename(from, place).map_err(|error| unusable("write", place, &error))
+/// Moves `from` to `to`, replacing anything there. Both must be on the same file system.
+pub(crate) fn replace(to: &Path, from: &Path) -> Result<(), Failure> {
+    remove(to)?;
+    fs::rename(from, to).map_err(|error| unusable("write", to, &error))
 }
 
-/// Copies a file, or a folder with all that is in it.
+/// Copies a file, or a folder recursively.
 pub(crate) fn copy(from: &Path, to: &Path) -> Result<(), Failure> {
     if !from.is_dir() {
         return fs::copy(from, to)
@@ -44,7 +44,7 @@ pub(crate) fn copy(from: &Path, to: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The names of what is in `folder`.
+/// Returns the sorted names of the entries in `folder`.
 pub(crate) fn names(folder: &Path) -> Result<Vec<String>, Failure> {
     let unreadable = |error| unusable("read", folder, &error);
     let entries = fs::read_dir(folder).map_err(unreadable)?;
@@ -68,21 +68,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_copy_replaces_what_was_there() {
+    fn replace_removes_old_contents() {
         let base = std::env::temp_dir().join(format!("vsr-files-{}", std::process::id()));
-        let (from, copied, place) = (base.join("from"), base.join("copied"), base.join("place"));
+        let (from, copied, to) = (base.join("from"), base.join("copied"), base.join("place"));
         make(&from.join("fonts")).expect("writable");
-        make(&place.join("gone")).expect("writable");
+        make(&to.join("gone")).expect("writable");
         fs::write(from.join("fonts/a"), "font").expect("writable");
         copy(&from, &copied).expect("copied");
-        replace(&place, &copied).expect("replaced");
-        assert_eq!(names(&place).expect("readable"), ["fonts"]);
+        replace(&to, &copied).expect("replaced");
+        assert_eq!(names(&to).expect("readable"), ["fonts"]);
         assert_eq!(
-            fs::read_to_string(place.join("fonts/a")).expect("there"),
+            fs::read_to_string(to.join("fonts/a")).expect("readable"),
             "font"
         );
         assert_eq!(names(&base).expect("readable"), ["from", "place"]);
         remove(&base).expect("removable");
-        remove(&base).expect("nothing to remove is no failure");
+        remove(&base).expect("removing a missing path succeeds");
     }
 }

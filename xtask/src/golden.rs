@@ -1,6 +1,4 @@
-//! `golden`: the table of Runs whose hashes are pinned, run natively, in wasm under Node and in Chromium.
-//!
-//! This module must never know what a Run or a hash is.
+//! `golden`: checks the pinned run hashes natively, in Node and in Chromium.
 
 use crate::arguments::Arguments;
 use crate::failure::Failure;
@@ -35,7 +33,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     }
 }
 
-/// Compares all platforms, given a built page.
+/// Compares the hashes on all platforms. The site must already be built.
 pub(crate) fn compare(project: &Project, ready: &Ready) -> Result<Tally, Failure> {
     table::compare(project, ready, "golden", &[])
 }

@@ -1,7 +1,6 @@
-//! The project's tool: `cargo xtask COMMAND` sets up, builds, serves, tests and measures.
+//! `cargo xtask COMMAND`: installs tools, builds, serves, tests and benchmarks the project.
 //!
-//! This file dispatches and nothing else. The whole tool must need no crate but std, so that it compiles in seconds on
-//! a fresh machine, before anything else is there.
+//! This crate must depend only on `std`, so that it compiles in seconds on a fresh machine.
 
 mod against;
 mod arguments;
@@ -34,7 +33,6 @@ use failure::Failure;
 use project::Project;
 use std::process::ExitCode;
 
-/// One command: its name, what it does in a line, its help, and its code.
 struct Command {
     name: &'static str,
     summary: &'static str,

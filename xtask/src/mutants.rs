@@ -1,6 +1,4 @@
-//! `mutants`: each mutation of the protocol on its schedule, off and on, by the native binary.
-//!
-//! This module must never know what a mutation or a schedule is.
+//! `mutants`: runs mutation testing through `workload-fuzz mutants`.
 
 use crate::arguments::Arguments;
 use crate::cargo;

@@ -1,6 +1,4 @@
-//! Runs other programs: in the open, for their answer, or long ones in the background of a log with signs of life.
-//!
-//! It must never know what a program is for; its caller words that.
+//! Runs child processes with inherited, captured or logged output.
 
 use crate::failure::Failure;
 use std::fs::{self, File};
@@ -10,12 +8,12 @@ use std::process::{Command, ExitStatus, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// How often a long step says that it is still at it.
+/// Interval between progress lines of a long-running command.
 const SIGN_OF_LIFE_SECONDS: u64 = 20;
 const POLL: Duration = Duration::from_millis(100);
 const LOG_TAIL_LINES: usize = 40;
 
-/// Runs `command` with its output in the open.
+/// Runs `command` to completion. `what` names it in errors.
 pub(crate) fn run(what: &str, command: &mut Command) -> Result<(), Failure> {
     let status = command
         .status()
@@ -30,7 +28,7 @@ pub(crate) fn run(what: &str, command: &mut Command) -> Result<(), Failure> {
     }
 }
 
-/// The trimmed standard output of `command`, or nothing where it is missing or fails.
+/// Returns the trimmed stdout of `command`, or `None` if it cannot start or fails.
 pub(crate) fn answer(command: &mut Command) -> Option<String> {
     let output = command
         .stdin(Stdio::null())
@@ -41,7 +39,7 @@ pub(crate) fn answer(command: &mut Command) -> Option<String> {
     output.status.success().then(|| text.trim().to_owned())
 }
 
-/// Runs `command`, prints its standard output and hands every line of it to `each` as well.
+/// Runs `command`, printing each line of its stdout and passing it to `each`.
 pub(crate) fn run_reading(
     what: &str,
     command: &mut Command,
@@ -84,8 +82,8 @@ pub(crate) fn run_captured(
     Ok((tail(log, usize::MAX), status))
 }
 
-/// Runs a long `command` with its output in the file `log`, says now and then how far it is, and on failure shows the
-/// end of the log.
+/// Runs a long `command` with its output in the file `log`. Prints progress periodically, and the
+/// end of the log on failure.
 pub(crate) fn run_logged(
     what: &str,
     command: &mut Command,
@@ -101,7 +99,7 @@ pub(crate) fn run_logged(
         .stderr(copy)
         .spawn()
         .map_err(|error| cannot_start(what, command, &error))?;
-    let mut signs = 0;
+    let mut reports = 0;
     let status = loop {
         match child.try_wait() {
             Ok(Some(status)) => break status,
@@ -112,8 +110,8 @@ pub(crate) fn run_logged(
                 )));
             }
         }
-        if started.elapsed().as_secs() / SIGN_OF_LIFE_SECONDS > signs {
-            signs = started.elapsed().as_secs() / SIGN_OF_LIFE_SECONDS;
+        if started.elapsed().as_secs() / SIGN_OF_LIFE_SECONDS > reports {
+            reports = started.elapsed().as_secs() / SIGN_OF_LIFE_SECONDS;
             let last = tail(log, 1);
             eprintln!(
                 "{what}: {} so far: {}",
@@ -129,7 +127,7 @@ pub(crate) fn run_logged(
     Err(failed_with_log(what, command, &status, log))
 }
 
-/// A span of time as a person reads it.
+/// Formats a duration, such as `1.5 s` or `2 min 05 s`.
 pub(crate) fn seconds(span: Duration) -> String {
     let whole = span.as_secs();
     if whole >= 60 {
@@ -187,13 +185,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_span_is_worded_by_its_length() {
+    fn duration_is_formatted_in_seconds_or_minutes() {
         assert_eq!(seconds(Duration::from_millis(1500)), "1.5 s");
         assert_eq!(seconds(Duration::from_secs(125)), "2 min 05 s");
     }
 
     #[test]
-    fn a_missing_program_answers_nothing() {
+    fn missing_program_has_no_output() {
         assert_eq!(answer(&mut Command::new("no-such-program-anywhere")), None);
     }
 

@@ -1,4 +1,4 @@
-//! `workload-fuzz` as a program: this checkout's, or that of another commit. It must never know what is done with it.
+//! Builds the `workload-fuzz` binary of this checkout or of another commit.
 
 use crate::cache;
 use crate::cargo;
@@ -12,7 +12,7 @@ use std::process::Command;
 
 const NAME: &str = "workload-fuzz";
 
-/// Builds this checkout's.
+/// Builds this checkout's binary and returns its path.
 pub(crate) fn here(project: &Project) -> Result<PathBuf, Failure> {
     let mut command = cargo::here(project);
     command.args(["build", "--quiet", "--release", "--package", "cli"]);
@@ -20,7 +20,7 @@ pub(crate) fn here(project: &Project) -> Result<PathBuf, Failure> {
     let output = command.stderr(std::process::Stdio::inherit()).output();
     let output = output.map_err(|error| Failure::work(format!("cannot start cargo: {error}")))?;
     let text = String::from_utf8_lossy(&output.stdout);
-    // Cargo alone knows where the caller's settings make it build.
+    // Take the path from cargo's output, since the user's settings may move the target folder.
     let mut paths = text
         .lines()
         .filter_map(|line| line.split_once("\"executable\":\""));
@@ -31,7 +31,8 @@ pub(crate) fn here(project: &Project) -> Result<PathBuf, Failure> {
     }
 }
 
-/// The program that `named` means: a file, else a commit, whose program is built once and kept.
+/// Resolves `named` to a binary: an existing file, or else a commit, whose binary is built once and
+/// cached.
 pub(crate) fn of(project: &Project, named: &str) -> Result<PathBuf, Failure> {
     let path = Path::new(named);
     if path.is_file() {
@@ -62,7 +63,7 @@ fn build(project: &Project, commit: &str, source: &Path) -> Result<PathBuf, Fail
     export(project, commit, source)?;
     let mut command = cargo::elsewhere(source);
     command.args(["build", "--release", "--package", "cli"]);
-    // Its own file names its toolchain.
+    // Use the toolchain that the commit's own toolchain file pins.
     command.env_remove("RUSTUP_TOOLCHAIN");
     let log = project.scratch().join("other-program.log");
     process::run_logged(&format!("building {NAME} of {commit}"), &mut command, &log)?;
@@ -73,7 +74,8 @@ fn build(project: &Project, commit: &str, source: &Path) -> Result<PathBuf, Fail
     Ok(kept)
 }
 
-/// Writes the files of a commit into `folder`, and leaves the clone as it was.
+/// Writes the files of a commit into `folder` without changing the repository's index or working
+/// tree.
 pub(crate) fn export(project: &Project, commit: &str, folder: &Path) -> Result<(), Failure> {
     let git = |arguments: &[&str]| {
         let mut command = Command::new("git");

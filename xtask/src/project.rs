@@ -1,13 +1,11 @@
-//! Where things lie, in the repo and in the user's cache folder, and which tool versions the project pins.
-//!
-//! It reads files and the environment. It must never run a program or write anything.
+//! Paths in the repository, and the tool versions that it pins.
 
 use crate::failure::Failure;
 use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// The target that the page's crate is built for.
+/// The compilation target of the wasm modules.
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
 /// The checked-out repo.
@@ -17,7 +15,7 @@ pub(crate) struct Project {
 }
 
 impl Project {
-    /// The repo that this tool was built in: cargo names the manifest's folder when it runs a program.
+    /// Locates the repository from `CARGO_MANIFEST_DIR`, which `cargo run` sets.
     pub(crate) fn locate() -> Result<Self, Failure> {
         let manifest_dir = env::var_os("CARGO_MANIFEST_DIR")
             .ok_or_else(|| Failure::work("run this tool through cargo: `cargo xtask COMMAND`"))?;
@@ -47,12 +45,13 @@ impl Project {
             .map_or_else(|| self.root.join("target"), |dir| self.root.join(dir))
     }
 
-    /// What this tool itself leaves in the build folder.
+    /// The folder for xtask's logs and temporary files.
     pub(crate) fn scratch(&self) -> PathBuf {
         self.target().join("xtask")
     }
 
-    /// wasm-bindgen's tool and crate must be of the very same version, so the lock file decides both.
+    /// Reads the wasm-bindgen version from `Cargo.lock`. The CLI's version must match the crate's
+    /// exactly.
     pub(crate) fn wasm_bindgen_version(&self) -> Result<String, Failure> {
         let path = self.root.join("Cargo.lock");
         let lock = fs::read_to_string(&path)
@@ -79,7 +78,7 @@ mod tests {
                         [[package]]\nname = \"wasm-bindgen\"\nversion = \"0.2.130\"\nsource = \"x\"\n";
 
     #[test]
-    fn locked_version_is_that_of_the_very_package() {
+    fn locked_version_matches_exact_package_name() {
         assert_eq!(
             locked_version(LOCK, "wasm-bindgen").as_deref(),
             Some("0.2.130")

@@ -1,6 +1,4 @@
-//! `serve`: from a fresh machine to the page in a browser, with one command.
-//!
-//! It must never know how a tool is installed or how the page is built.
+//! `serve`: installs missing tools, builds the site and serves it locally.
 
 use crate::arguments::Arguments;
 use crate::failure::Failure;
@@ -25,7 +23,7 @@ Installs missing tools, builds the page and serves it until you press Ctrl+C.
 
 const PORT: u16 = 8080;
 const FETCH_TIMEOUT: Duration = Duration::from_secs(10);
-/// What a page that works has to load, beside its address itself.
+/// The paths that `--check` fetches. The empty path is the page itself.
 const PARTS: [&str; 4] = ["", "app.js", "sim-wasm.js", "sim-wasm_bg.wasm"];
 
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
@@ -59,7 +57,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     );
     if let Some(mut watch) = watch {
         let project = project.clone();
-        // It ends with the program.
+        // The thread is never joined: it ends with the process.
         thread::spawn(move || {
             loop {
                 watch.wait();
@@ -72,7 +70,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     server.wait()
 }
 
-/// Reads `part` of the page at `address` and fails unless it is there.
+/// Requests the path `part` from the server at `address`, and fails unless the status is 200.
 fn fetch(address: &str, part: &str) -> Result<(), Failure> {
     let failed = |error: &dyn std::fmt::Display| {
         Failure::work(format!("cannot fetch {address}{part}: {error}"))

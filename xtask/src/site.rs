@@ -1,6 +1,4 @@
-//! Builds the page and its wasm module into `dist/`, and runs the static server over it.
-//!
-//! It must never set anything up; it takes what set-up made ready.
+//! Builds the site and its wasm modules into `dist/`, and runs the static server for it.
 
 use crate::cargo;
 use crate::failure::Failure;
@@ -13,17 +11,17 @@ use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
 
-/// The folder in `dist/` that the pages of earlier epochs have, each below its number.
+/// The folder in `dist/` for the sites of earlier engine epochs, one subfolder per epoch.
 pub(crate) const EPOCHS: &str = "v";
 
-/// The folder in `dist/` where a page is made, so that one that fails leaves the last good one as it was.
+/// The staging folder in `dist/`, so that a failed build leaves the previous site intact.
 const STAGE: &str = ".stage";
 
 /// The crates that become wasm modules. They are built together, so the engine compiles once.
 const MODULES: [&str; 2] = ["sim-wasm", "story-wasm"];
 
-/// Code generation for the release wasm; docs/performance.md has the measurements. A profile cannot hold these, and a
-/// caller's `RUSTFLAGS` would replace them in `.cargo/config.toml`.
+/// Code generation flags for the release wasm; docs/performance.md has the measurements. A cargo
+/// profile cannot hold them, and a user's `RUSTFLAGS` would override them in `.cargo/config.toml`.
 const RELEASE_FLAGS: [&str; 10] = [
     // Inline less than the default: browsers inline hot calls themselves.
     "-Cllvm-args=-inline-threshold=100",
@@ -43,13 +41,13 @@ const RELEASE_FLAGS: [&str; 10] = [
 /// How the page is compiled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Profile {
-    /// Optimised for speed and size, as it is hosted.
+    /// Optimised for speed and size, for hosting.
     Release,
     /// Quick to build, with source maps and Lit's warnings.
     Debug,
 }
 
-/// Builds today's page into `dist/`, and leaves those of earlier epochs there as they are.
+/// Builds the current site into `dist/`, keeping the sites of earlier epochs.
 pub(crate) fn build(project: &Project, ready: &Ready, profile: Profile) -> Result<(), Failure> {
     let dist = project.dist();
     let stage = dist.join(STAGE);
@@ -73,7 +71,7 @@ pub(crate) fn build_into(
         let mut bindgen = ready.wasm_bindgen(project);
         bindgen.args(["--target=web", "--no-typescript", "--out-name", name]);
         if profile == Profile::Release && name != "sim-wasm" {
-            // The engine's names are removed later, because wasm-opt sorts by them.
+            // The engine module keeps its name section for now, because wasm-opt sorts by name.
             bindgen.arg("--remove-name-section");
         }
         bindgen.arg("--out-dir").arg(stage).arg(module);
@@ -97,7 +95,7 @@ pub(crate) fn build_into(
     process::run("bundling the page", &mut bundle)
 }
 
-/// Makes the new page in `stage` that of `dist`, and leaves those of earlier epochs there.
+/// Replaces the contents of `dist` with those of `stage`, keeping the sites of earlier epochs.
 fn put_in_place(dist: &Path, stage: &Path) -> Result<(), Failure> {
     for name in files::names(dist)? {
         if name != EPOCHS && name != STAGE {
@@ -129,7 +127,7 @@ fn compile(project: &Project, profile: Profile) -> Result<PathBuf, Failure> {
     Ok(project.target().join(WASM_TARGET).join(folder))
 }
 
-/// A running server, which ends with this value.
+/// A running static file server, which is killed on drop.
 #[derive(Debug)]
 pub(crate) struct Server {
     child: Child,
@@ -142,7 +140,7 @@ impl Server {
     pub(crate) fn start(project: &Project, ready: &Ready, port: u16) -> Result<Self, Failure> {
         let mut command = ready.node(project);
         command.arg("web/tools/server.mjs").arg(port.to_string());
-        // The server has the pages of earlier epochs built when they are asked for.
+        // The server calls xtask to build the sites of earlier epochs on demand.
         command.args(env::current_exe());
         let mut child = command
             .stdin(Stdio::piped())
@@ -175,12 +173,12 @@ impl Server {
         &self.address
     }
 
-    /// What the server had to say before its address: that a port was taken.
+    /// Returns the server's startup warning, such as that the requested port was in use.
     pub(crate) fn notice(&self) -> Option<&str> {
         self.notice.as_deref()
     }
 
-    /// Serves until somebody ends it.
+    /// Blocks until the server exits.
     pub(crate) fn wait(mut self) -> Result<(), Failure> {
         // `Child::wait` closes the server's standard input, which would end it: keep that open.
         let stdin = self.child.stdin.take();
@@ -208,12 +206,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_new_page_replaces_the_last_one_and_no_earlier_epoch() {
+    fn new_build_replaces_site_but_keeps_earlier_epochs() {
         let dist = std::env::temp_dir().join(format!("vsr-site-{}", std::process::id()));
         for folder in ["v/1", "fonts", "gone", ".stage/fonts", ".stage/new"] {
             files::make(&dist.join(folder)).expect("writable");
         }
-        put_in_place(&dist, &dist.join(STAGE)).expect("put there");
+        put_in_place(&dist, &dist.join(STAGE)).expect("promoted");
         assert_eq!(
             files::names(&dist),
             Ok(["fonts", "new", "v"].map(str::to_owned).to_vec())

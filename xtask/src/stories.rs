@@ -1,6 +1,5 @@
-//! `stories`: every built-in story in both forms, as written and without its rules, natively and in wasm.
-//!
-//! This module must never know what a story is.
+//! `stories`: runs every built-in story as written and with its rules disabled, natively and in
+//! wasm.
 
 use crate::arguments::Arguments;
 use crate::failure::Failure;
@@ -31,7 +30,7 @@ pub(crate) fn run(project: &Project, arguments: Arguments) -> Result<(), Failure
     }
 }
 
-/// Plays all of them, given a built page.
+/// Runs all stories on both platforms. The site must already be built.
 pub(crate) fn compare(project: &Project, ready: &Ready) -> Result<Tally, Failure> {
     table::compare(project, ready, "story", &[])
 }

@@ -1,7 +1,5 @@
-//! Tables of runs: the native binary plays them and says what came of each, a tool under Node plays them again
-//! in wasm, prints the table and counts.
-//!
-//! This module must never know what is in a table.
+//! Compares native and wasm results. The native binary prints a JSON line per run; a Node script
+//! repeats the runs in wasm and prints a comparison table.
 
 use crate::cargo;
 use crate::failure::Failure;
@@ -12,21 +10,22 @@ use crate::tally::Tally;
 use std::fs::{self, File};
 use std::path::PathBuf;
 
-/// Has `workload-fuzz VERB` and `web/tools/VERB.mjs` play the runs of a table, given a built page.
+/// Compares the results of `workload-fuzz SUBCOMMAND` and `web/tools/SUBCOMMAND.mjs`. The site must
+/// already be built.
 pub(crate) fn compare(
     project: &Project,
     ready: &Ready,
-    verb: &str,
+    subcommand: &str,
     flags: &[&str],
 ) -> Result<Tally, Failure> {
-    let (path, native) = play(project, verb)?;
+    let (path, native) = play(project, subcommand)?;
     if fs::metadata(&path).is_ok_and(|rows| rows.len() == 0) {
         native?;
         return Err(Failure::work(format!(
-            "workload-fuzz {verb} played nothing"
+            "workload-fuzz {subcommand} played nothing"
         )));
     }
-    let tool = format!("web/tools/{verb}.mjs");
+    let tool = format!("web/tools/{subcommand}.mjs");
     let mut command = ready.node(project);
     command.arg(&tool).arg(path).args(flags);
     let mut tally = None;
@@ -35,21 +34,21 @@ pub(crate) fn compare(
     });
     match tally {
         None => outcome.and(Err(Failure::work(format!("{tool} gave no verdict")))),
-        // What failed is in the table; what is not there is for the native binary to tell.
+        // Failures in the table take precedence. Otherwise report any failure of the native binary.
         Some(tally) if tally.failed > 0 => Ok(tally),
         Some(tally) => native.map(|()| tally),
     }
 }
 
-/// Runs `workload-fuzz VERB --json` and keeps what it prints in a file.
-pub(crate) fn native_output(project: &Project, verb: &str) -> Result<PathBuf, Failure> {
-    let (path, outcome) = play(project, verb)?;
+/// Runs `workload-fuzz SUBCOMMAND --json` and returns the path of a file with its output.
+pub(crate) fn native_output(project: &Project, subcommand: &str) -> Result<PathBuf, Failure> {
+    let (path, outcome) = play(project, subcommand)?;
     outcome.map(|()| path)
 }
 
-/// The file, and whether the binary was content.
-fn play(project: &Project, verb: &str) -> Result<(PathBuf, Result<(), Failure>), Failure> {
-    let path = project.scratch().join(format!("{verb}-native.jsonl"));
+/// Returns the path of the native binary's output, and whether the binary succeeded.
+fn play(project: &Project, subcommand: &str) -> Result<(PathBuf, Result<(), Failure>), Failure> {
+    let path = project.scratch().join(format!("{subcommand}-native.jsonl"));
     let cannot_write =
         |error: std::io::Error| Failure::work(format!("cannot write {}: {error}", path.display()));
     fs::create_dir_all(project.scratch()).map_err(cannot_write)?;
@@ -57,7 +56,7 @@ fn play(project: &Project, verb: &str) -> Result<(PathBuf, Result<(), Failure>),
     let mut command = cargo::here(project);
     let build = "run --quiet --release --package cli --bin workload-fuzz --";
     command.args(build.split(' '));
-    command.args([verb, "--json"]).stdout(file);
-    let outcome = process::run(&format!("workload-fuzz {verb}"), &mut command);
+    command.args([subcommand, "--json"]).stdout(file);
+    let outcome = process::run(&format!("workload-fuzz {subcommand}"), &mut command);
     Ok((path, outcome))
 }

@@ -1,6 +1,4 @@
-//! Counts of what passed and failed, read from what test runners print.
-//!
-//! It must never run anything.
+//! Pass and fail counts, parsed from the output of test runners.
 
 use std::fmt;
 use std::ops::AddAssign;
@@ -32,19 +30,20 @@ impl Tally {
         }
     }
 
-    /// The same tests, once those that failed were run again.
-    pub(crate) fn with_failures_of(self, again: Self) -> Self {
+    /// Returns the tally after the failed tests were retried, with `retry` as their result.
+    pub(crate) fn with_failures_of(self, retry: Self) -> Self {
         Self {
             passed: self
                 .passed
-                .saturating_sub(again.failed.saturating_sub(self.failed)),
-            failed: again.failed,
+                .saturating_sub(retry.failed.saturating_sub(self.failed)),
+            failed: retry.failed,
             skipped: self.skipped,
-            flaky: self.failed.saturating_sub(again.failed),
+            flaky: self.failed.saturating_sub(retry.failed),
         }
     }
 
-    /// Parses the end of `output`, where a tally was displayed.
+    /// Parses a tally from the last lines of `output`, in the format of its `Display`
+    /// implementation.
     pub(crate) fn of_summary(output: &str) -> Option<Self> {
         let mut lines = output.lines().rev();
         let counts = lines.next()?.replace(',', ";");
@@ -72,7 +71,7 @@ impl Tally {
         })
     }
 
-    /// Reads a closing line of Node's test runner in its TAP form: `# pass 3`, `# fail 0` or `# cancelled 0`.
+    /// Parses a TAP summary line of Node's test runner: `# pass 3`, `# fail 0` or `# cancelled 0`.
     pub(crate) fn of_node_line(line: &str) -> Option<Self> {
         let (word, count) = line.strip_prefix("# ")?.split_once(' ')?;
         let count = count.trim().parse().ok()?;
@@ -87,7 +86,7 @@ impl Tally {
         }
     }
 
-    /// Reads the closing line of a table of runs: `golden: 24 equal, 1 different`.
+    /// Parses the last line of a comparison table: `golden: 24 equal, 1 different`.
     pub(crate) fn of_table_line(line: &str) -> Option<Self> {
         let (_, counts) = line.split_once(": ")?;
         let (passed, failed) = counts.split_once(", ")?;
@@ -138,7 +137,7 @@ mod tests {
     use super::Tally;
 
     #[test]
-    fn a_result_line_of_cargo_is_read() {
+    fn parses_cargo_test_result_line() {
         let line = "test result: FAILED. 12 passed; 3 failed; 1 ignored; 0 measured; 0 filtered out; finished in 0.01s";
         assert_eq!(
             Tally::of_cargo_line(line),
@@ -164,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn the_closing_line_of_a_table_is_read_and_no_other() {
+    fn parses_only_the_summary_line_of_a_table() {
         assert_eq!(
             Tally::of_table_line("golden: 24 equal, 1 different"),
             Some(Tally::new(24, 1))
@@ -174,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn the_closing_lines_of_node_are_read() {
+    fn parses_node_tap_summary_lines() {
         assert_eq!(Tally::of_node_line("# pass 7"), Some(Tally::new(7, 0)));
         assert_eq!(Tally::of_node_line("# fail 2"), Some(Tally::new(0, 2)));
         assert_eq!(Tally::of_node_line("# duration_ms 7.5"), None);

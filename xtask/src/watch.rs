@@ -1,4 +1,4 @@
-//! Notices that a source file of the page changed. It must never know what is done about it.
+//! Polls the site's source files for changes.
 
 use crate::project::Project;
 use std::fs;
@@ -8,13 +8,13 @@ use std::time::{Duration, SystemTime};
 
 const POLL: Duration = Duration::from_millis(500);
 const WATCHED: [&str; 5] = ["docs", "engine", "sim-wasm", "story-wasm", "web"];
-/// What the page is not made of, wherever it lies.
+/// Names of folders to skip at any depth, since the site is not built from them.
 const UNWATCHED: [&str; 5] = ["build", "e2e", "node_modules", "test", "tests"];
 
-/// How many files there are, and when the last of them changed.
+/// The number of files and their latest modification time.
 type State = (u32, Option<SystemTime>);
 
-/// The sources as they were when last looked at.
+/// The watched folders and their state at the last poll.
 #[derive(Debug)]
 pub(crate) struct Watch {
     folders: Vec<PathBuf>,
@@ -31,7 +31,7 @@ impl Watch {
         Self { folders, seen }
     }
 
-    /// Returns after a change, also one that came before this call.
+    /// Blocks until a source file changes. A change since the previous call counts too.
     pub(crate) fn wait(&mut self) {
         while !self.has_changed() {
             thread::sleep(POLL);
@@ -52,7 +52,7 @@ fn state(folders: &[PathBuf]) -> State {
     state
 }
 
-/// A file that is gone while this looks is as good as one that was never there.
+/// Adds a folder's files to `state`, recursively. Files deleted during the scan are ignored.
 fn look(folder: &Path, state: &mut State) {
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let Ok(metadata) = entry.metadata() else {

@@ -8,7 +8,6 @@ use std::path::PathBuf;
 
 pub(crate) const PROGRAM: &str = "wasm-bindgen";
 
-/// Returns the program.
 pub(crate) fn bring(project: &Project) -> Result<PathBuf, Failure> {
     let tool = Tool {
         package: "wasm-bindgen-cli",

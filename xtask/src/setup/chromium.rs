@@ -7,12 +7,12 @@ use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The environment variable that names the browser, here and to the tests in `web/`.
+/// The environment variable with the browser's path, read here and by the tests in `web/`.
 pub(crate) const VARIABLE: &str = "VSR_CHROMIUM";
 
 const ADVICE: &str = "install Chromium or Chrome (Debian: `sudo apt install chromium`, Ubuntu: `sudo snap install chromium`), or set VSR_CHROMIUM to its path";
 
-/// The first is Chromium without windows, which does the same work in less time.
+/// Browser executables in order of preference. The headless shell is the fastest.
 const PROGRAMS: [&str; 5] = [
     "chromium-headless-shell",
     "chromium",
@@ -25,7 +25,7 @@ const ELSEWHERE: [&str; 2] = [
     "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
 ];
 
-/// The path of a Chromium, after installing one where there is none and apt can.
+/// Returns the path of Chromium, installing it with apt if it is missing.
 pub(crate) fn bring(project: &Project) -> Result<PathBuf, Failure> {
     if let Some(named) = env::var_os(VARIABLE).filter(|value| !value.is_empty()) {
         let path = PathBuf::from(named);
@@ -60,9 +60,10 @@ fn find() -> Option<PathBuf> {
         .find(|candidate| candidate.is_file() && is_browser(candidate))
 }
 
-/// Some systems have a program of that name that only says how to get the browser.
+/// Returns whether `program` is a real browser. Some systems ship a stub that only prints
+/// installation instructions.
 fn is_browser(program: &Path) -> bool {
-    answer(Command::new(program).arg("--version")).is_some_and(|said| said.contains("Chrom"))
+    answer(Command::new(program).arg("--version")).is_some_and(|version| version.contains("Chrom"))
 }
 
 fn install(project: &Project) -> Result<(), Failure> {
@@ -71,7 +72,8 @@ fn install(project: &Project) -> Result<(), Failure> {
             "the browser tests need a Chromium, and there is no apt here: {ADVICE}"
         )));
     }
-    // Root means a container or CI. On anyone's own machine, system packages are theirs to install.
+    // Install only as root, which implies a container or CI. Users manage the system packages of
+    // their own machines.
     if answer(Command::new("id").arg("-u")).as_deref() != Some("0") {
         return Err(Failure::work(format!(
             "the browser tests need Chromium: {ADVICE}"
@@ -91,7 +93,7 @@ fn install(project: &Project) -> Result<(), Failure> {
         &mut apt(&["update"]),
         &log("apt-update.log"),
     )?;
-    // Not every release has the first.
+    // Not every Debian release has the headless shell package.
     let is_known = answer(Command::new("apt-cache").args(["show", PROGRAMS[0]])).is_some();
     let mut command = apt(&[
         "install",
@@ -115,7 +117,7 @@ mod tests {
     use std::path::Path;
 
     #[test]
-    fn a_program_is_no_browser_for_being_there() {
+    fn other_programs_are_not_mistaken_for_a_browser() {
         assert!(!is_browser(Path::new("cargo")));
         assert!(!is_browser(Path::new("no-such-program-anywhere")));
     }

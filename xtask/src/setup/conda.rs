@@ -10,14 +10,14 @@ use std::process::Command;
 
 const INSTALLERS: [&str; 3] = ["micromamba", "mamba", "conda"];
 
-/// Returns the folder in which the program of a package is, or nothing where it cannot be had this way.
+/// Installs a package and returns its `bin` folder, or `None` if conda is missing or fails.
 pub(crate) fn bring(project: &Project, package: &str, version: &str) -> Option<PathBuf> {
     let runs = |program: &Path| answer(Command::new(program).arg("--version")).is_some();
     let installer = INSTALLERS.into_iter().find(|name| runs(Path::new(name)))?;
     let name = format!("{package}-{version}-conda");
     let is_good = |home: &Path| runs(&home.join("bin").join(package));
-    let home = cache::folder("tools", &name, is_good, |workshop| {
-        let home = workshop.join("home");
+    let home = cache::folder("tools", &name, is_good, |temporary| {
+        let home = temporary.join("home");
         let mut command = Command::new(installer);
         command.args(["create", "--yes", "--prefix"]).arg(&home);
         command.args(["--override-channels", "--channel", "conda-forge"]);

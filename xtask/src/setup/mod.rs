@@ -19,14 +19,13 @@ use std::process::Command;
 use std::thread::{self, ScopedJoinHandle};
 use std::time::{Duration, Instant};
 
-/// What a command needs beside a toolchain.
+/// The prerequisites of a command, apart from the Rust toolchain.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Needs {
     /// wasm-bindgen and the wasm target: to build the page.
     pub(crate) page_tools: bool,
     /// The npm packages: to bundle the page and to run its tests.
     pub(crate) npm: bool,
-    /// A Chromium.
     pub(crate) browser: bool,
     /// Trunk: to test `Trunk.toml`.
     pub(crate) trunk: bool,
@@ -56,7 +55,7 @@ impl Needs {
     }
 }
 
-/// What set-up found or made.
+/// Paths of the tools that were found or installed.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Ready {
     wasm_bindgen: Option<PathBuf>,
@@ -65,7 +64,7 @@ pub(crate) struct Ready {
 }
 
 impl Ready {
-    /// wasm-bindgen's command line in the version of the page's crate.
+    /// Returns a command for the wasm-bindgen CLI whose version matches `Cargo.lock`.
     pub(crate) fn wasm_bindgen(&self, project: &Project) -> Command {
         let found = self.wasm_bindgen.as_deref();
         let mut command = Command::new(found.unwrap_or(Path::new(bindgen::PROGRAM)));
@@ -73,7 +72,7 @@ impl Ready {
         command
     }
 
-    /// Node, which finds the browser that set-up found.
+    /// Returns a `node` command whose environment has the paths of Chromium and Trunk.
     pub(crate) fn node(&self, project: &Project) -> Command {
         let mut command = Command::new("node");
         command.current_dir(project.root());
@@ -87,7 +86,7 @@ impl Ready {
     }
 }
 
-/// Brings all of `needs`, the parts beside each other, and says how long it took.
+/// Installs the missing prerequisites in parallel, and prints the time taken if it was noticeable.
 pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<Ready, Failure> {
     let started = Instant::now();
     if needs.npm {
@@ -122,7 +121,7 @@ pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<Ready, Failure>
     Ok(ready)
 }
 
-/// What a job brought, if it was asked for and did.
+/// Waits for an optional job and returns its result. A failure is added to `failures`.
 fn joined<T>(
     job: Option<ScopedJoinHandle<'_, Result<T, Failure>>>,
     failures: &mut Vec<Failure>,
@@ -152,16 +151,19 @@ fn bring_wasm_target(project: &Project) -> Result<(), Failure> {
     process::run_logged("adding the wasm target", &mut command, &log).map(|_| ())
 }
 
-/// The first release whose test runner knows a time limit.
+/// The first Node release whose test runner supports timeouts.
 const NODE_NEEDED: (u32, u32) = (20, 11);
 
 fn require_node() -> Result<(), Failure> {
     let (major, minor) = NODE_NEEDED;
     let found = answer(Command::new("node").arg("--version"));
-    match found.as_deref().map(|said| (said, node_version(said))) {
+    match found
+        .as_deref()
+        .map(|output| (output, node_version(output)))
+    {
         Some((_, Some(version))) if version >= NODE_NEEDED => Ok(()),
-        Some((said, _)) => Err(Failure::work(format!(
-            "Node {major}.{minor} or later is needed, this is {said}"
+        Some((output, _)) => Err(Failure::work(format!(
+            "Node {major}.{minor} or later is needed, this is {output}"
         ))),
         None => Err(Failure::work(format!(
             "Node {major}.{minor} or later is needed, and no `node` is on PATH"
@@ -169,8 +171,8 @@ fn require_node() -> Result<(), Failure> {
     }
 }
 
-fn node_version(said: &str) -> Option<(u32, u32)> {
-    let mut parts = said.strip_prefix('v')?.split('.');
+fn node_version(output: &str) -> Option<(u32, u32)> {
+    let mut parts = output.strip_prefix('v')?.split('.');
     Some((parts.next()?.parse().ok()?, parts.next()?.parse().ok()?))
 }
 

@@ -6,7 +6,7 @@ use crate::project::Project;
 use std::fs;
 use std::process::Command;
 
-/// Runs `npm ci`, unless the packages there are those of this lock file and this Node.
+/// Runs `npm ci`, unless `node_modules` already matches the lock file and the Node version.
 pub(crate) fn bring(project: &Project) -> Result<(), Failure> {
     let web = project.web();
     let lock_path = web.join("package-lock.json");

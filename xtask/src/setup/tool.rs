@@ -29,12 +29,12 @@ pub(crate) struct Tool<'a> {
 }
 
 impl Tool<'_> {
-    /// The program on PATH, if it has the pinned version.
+    /// Returns the program on PATH, if it has the pinned version.
     pub(crate) fn on_path(&self) -> Option<PathBuf> {
         Some(PathBuf::from(self.program)).filter(|program| self.has_version(program))
     }
 
-    /// The program in the cache folder, compiled on first use.
+    /// Returns the program in the cache folder, compiling it on first use.
     pub(crate) fn install(&self, project: &Project) -> Result<PathBuf, Failure> {
         let program = Path::new("bin")
             .join(self.program)

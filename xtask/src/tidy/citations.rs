@@ -1,5 +1,5 @@
-//! Sections of the protocol that comments cite. A comment may say "protocol sections 2, 4 and 5"; each must be a heading of
-//! docs/protocol.md. Must never read a file.
+//! Checks citations in comments: in "protocol sections 2, 4 and 5", each number must be a heading
+//! of docs/protocol.md.
 
 use super::Finding;
 use super::rules::Source;
@@ -9,14 +9,14 @@ pub(super) const PAGE: &str = "docs/protocol.md";
 const WORDS: &str = "protocol section";
 const COMMENT_MARKS: [&str; 4] = ["//!", "///", "//", "*"];
 
-/// The numbers of the page's sections, from its headings: `## 3. Normal operation`.
+/// Returns the section numbers from headings such as `## 3. Normal operation`.
 pub(super) fn sections(page: &str) -> Vec<u32> {
     let headings = page.lines().filter_map(|line| line.strip_prefix("## "));
     let numbers = headings.filter_map(|heading| heading.split_once('.')?.0.parse().ok());
     numbers.collect()
 }
 
-/// Every citation of a section that is not there.
+/// Reports every citation of a section that does not exist.
 pub(super) fn check(source: &Source<'_>, sections: &[u32]) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (start, _) in source.text.match_indices(WORDS) {
@@ -34,7 +34,7 @@ pub(super) fn check(source: &Source<'_>, sections: &[u32]) -> Vec<Finding> {
     findings
 }
 
-/// The numbers of a list such as `s 2, 4 and 5)`, over the lines of a comment.
+/// Parses the numbers of a list such as `s 2, 4 and 5)`, which may span several comment lines.
 fn cited(list: &str) -> impl Iterator<Item = u32> {
     let words = list.strip_prefix('s').unwrap_or(list).split_whitespace();
     let mut words = words.filter(|word| !COMMENT_MARKS.contains(word));
@@ -45,8 +45,8 @@ fn cited(list: &str) -> impl Iterator<Item = u32> {
             if ["and", "to"].contains(&word) {
                 continue;
             }
-            let digits = word.trim_end_matches(|letter: char| !letter.is_ascii_digit());
-            // Whatever follows a number but a comma ends the list.
+            let digits = word.trim_end_matches(|c: char| !c.is_ascii_digit());
+            // Any punctuation after a number, except a comma, ends the list.
             is_over = !["", ","].contains(&&word[digits.len()..]);
             return digits.parse().ok();
         }
@@ -71,14 +71,14 @@ mod tests {
     }
 
     #[test]
-    fn sections_that_are_there_may_be_cited() {
+    fn existing_sections_may_be_cited() {
         assert_eq!(sections(PROTOCOL), [1, 2]);
         let cited = "//! Logs (protocol sections 1\n//! and 2; 5 others). As protocol section 2, step 4, says.";
         assert_eq!(missing(cited), []);
     }
 
     #[test]
-    fn each_that_is_not_is_found_where_it_is_cited() {
+    fn missing_sections_are_reported_with_their_line() {
         let finding = |line, section| (line, format!("{PAGE} has no section {section}"));
         let cited =
             "\n// Protocol (protocol sections 2, 4\n// and 5). No protocol section 7 either.";

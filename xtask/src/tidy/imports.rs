@@ -1,19 +1,19 @@
-//! Finds what a source text refers to: Rust paths with their groups unfolded, and the addresses of JavaScript imports.
+//! Extracts Rust paths and JavaScript imports from source text.
 //!
-//! It reads text, not syntax: enough for our own style, and it must never be given anybody else's code.
+//! This is text matching, not parsing, and is reliable only for this repository's code style.
 
-/// A reference and the line, counted from 1, on which it stands.
+/// A referenced path and its line number, starting at 1.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Reference {
     pub(super) line: usize,
     pub(super) path: String,
 }
 
-/// Rust quotes strings with this one alone; its single quote also opens lifetimes.
+/// Rust's string delimiter. The single quote is excluded because it also starts lifetimes.
 pub(super) const RUST_QUOTES: &[char] = &['"'];
 pub(super) const SCRIPT_QUOTES: &[char] = &['"', '\'', '`'];
 
-/// The text with every comment replaced by blanks, so that lines and columns stay.
+/// Replaces every comment with spaces, preserving line and column numbers.
 pub(super) fn without_comments(text: &str, quotes: &[char]) -> String {
     let mut plain = String::with_capacity(text.len());
     let mut rest = text;
@@ -31,11 +31,7 @@ pub(super) fn without_comments(text: &str, quotes: &[char]) -> String {
         };
         let (piece, after) = rest.split_at(length);
         if is_comment {
-            plain.extend(
-                piece
-                    .chars()
-                    .map(|letter| if letter == '\n' { '\n' } else { ' ' }),
-            );
+            plain.extend(piece.chars().map(|c| if c == '\n' { '\n' } else { ' ' }));
         } else {
             plain.push_str(piece);
         }
@@ -44,29 +40,30 @@ pub(super) fn without_comments(text: &str, quotes: &[char]) -> String {
     plain
 }
 
-/// The length of the literal that `rest` opens with; of its quote alone where it does not close.
+/// Returns the length of the string literal at the start of `rest`, or 1 if it is unterminated.
 fn literal_length(rest: &str, quote: char) -> usize {
     let mut is_escaped = false;
-    for (at, letter) in rest.char_indices().skip(1) {
+    for (at, c) in rest.char_indices().skip(1) {
         if is_escaped {
             is_escaped = false;
-        } else if letter == '\\' {
+        } else if c == '\\' {
             is_escaped = true;
-        } else if letter == quote {
+        } else if c == quote {
             return at + 1;
         }
     }
     1
 }
 
-/// Every path in Rust `code` that starts with `root` (`crate::`, `std::`), with `{...}` groups unfolded.
+/// Returns every path in Rust `code` that starts with `root` (`crate::`, `std::`), with `{...}`
+/// groups expanded.
 pub(super) fn rust_paths(code: &str, root: &str) -> Vec<Reference> {
     let mut found = Vec::new();
     for (at, _) in code.match_indices(root) {
         let is_inside_word = code[..at]
             .chars()
             .next_back()
-            .is_some_and(|letter| is_word(letter) || letter == ':');
+            .is_some_and(|c| is_word(c) || c == ':');
         if !is_inside_word {
             let line = line_of(code, at);
             for path in unfolded(&code[at + root.len()..]) {
@@ -78,7 +75,7 @@ pub(super) fn rust_paths(code: &str, root: &str) -> Vec<Reference> {
     found
 }
 
-/// The paths that stand behind a `::`, in `a::b`, `{a, b::{c, d}}` or `*`.
+/// Expands the text after a `::`, such as `a::b`, `{a, b::{c, d}}` or `*`, into single paths.
 fn unfolded(rest: &str) -> Vec<String> {
     let rest = rest.trim_start();
     if let Some(group) = rest.strip_prefix('{') {
@@ -86,13 +83,10 @@ fn unfolded(rest: &str) -> Vec<String> {
     }
     let name: String = rest
         .chars()
-        .take_while(|&letter| is_word(letter) || letter == '*')
+        .take_while(|&c| is_word(c) || c == '*')
         .collect();
     match rest[name.len()..].strip_prefix("::") {
-        Some(deeper)
-            if deeper
-                .starts_with(|letter: char| is_word(letter) || letter == '{' || letter == '*') =>
-        {
+        Some(deeper) if deeper.starts_with(|c: char| is_word(c) || c == '{' || c == '*') => {
             unfolded(deeper)
                 .into_iter()
                 .map(|tail| format!("{name}::{tail}"))
@@ -102,13 +96,13 @@ fn unfolded(rest: &str) -> Vec<String> {
     }
 }
 
-/// Splits what follows an opening brace at its own commas, up to its closing brace.
+/// Splits the text after an opening brace at top-level commas, up to the matching closing brace.
 fn members(group: &str) -> Vec<&str> {
     let mut depth = 0_usize;
     let mut start = 0;
     let mut found = Vec::new();
-    for (at, letter) in group.char_indices() {
-        match letter {
+    for (at, c) in group.char_indices() {
+        match c {
             '{' => depth += 1,
             '}' if depth == 0 => {
                 found.push(&group[start..at]);
@@ -126,7 +120,8 @@ fn members(group: &str) -> Vec<&str> {
     found
 }
 
-/// Every address that JavaScript `code` imports from, statically or by a literal in `import(...)`.
+/// Returns every module specifier that JavaScript `code` imports, statically or as a literal in
+/// `import(...)`.
 pub(super) fn script_imports(code: &str) -> Vec<Reference> {
     let mut found = Vec::new();
     for opening in ["from", "import"] {
@@ -140,11 +135,7 @@ pub(super) fn script_imports(code: &str) -> Vec<Reference> {
             } else {
                 rest
             };
-            let Some(quote) = rest
-                .chars()
-                .next()
-                .filter(|letter| matches!(letter, '"' | '\''))
-            else {
+            let Some(quote) = rest.chars().next().filter(|c| matches!(c, '"' | '\'')) else {
                 continue;
             };
             if let Some(path) = rest[1..].split(quote).next() {
@@ -158,7 +149,7 @@ pub(super) fn script_imports(code: &str) -> Vec<Reference> {
     found
 }
 
-/// The lines on which `word` stands as a whole word, counted from 1.
+/// Returns the line numbers, starting at 1, where `word` occurs as a whole word.
 pub(super) fn lines_with_word(code: &str, word: &str) -> Vec<usize> {
     let stands_alone = |at: usize| {
         let before = code[..at].chars().next_back();
@@ -178,6 +169,6 @@ fn line_of(code: &str, at: usize) -> usize {
     code[..at].matches('\n').count() + 1
 }
 
-fn is_word(letter: char) -> bool {
-    letter.is_alphanumeric() || letter == '_'
+fn is_word(c: char) -> bool {
+    c.is_alphanumeric() || c == '_'
 }

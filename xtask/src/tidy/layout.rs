@@ -83,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_holds_thirty_source_files_besides_data_and_subfolders() {
+    fn folder_limit_counts_only_direct_source_files() {
         let mut paths: Vec<_> = (0..30).map(|n| format!("web/pure/{n}.js")).collect();
         paths.extend(["web/pure/notes.md".into(), "web/pure/stage/a.js".into()]);
         assert_eq!(check_folder_sizes(&paths), []);
@@ -104,7 +104,7 @@ mod tests {
     #[test]
     fn the_cli_and_the_wasm_facade_cannot_reach_into_the_simulator() {
         let text = "use engine::{Totals, sim::Place};\nsession.simulator();\nsession.totals();";
-        assert_eq!(lines("cli/src/play.rs", text), [1, 2]);
+        assert_eq!(lines("cli/src/runner.rs", text), [1, 2]);
         assert_eq!(lines("sim-wasm/src/lib.rs", text), [1, 2]);
         assert_eq!(lines("engine/src/frame/mod.rs", text), []);
     }

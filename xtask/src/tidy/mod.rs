@@ -1,7 +1,7 @@
-//! `tidy`: the rules of the source that no compiler checks, each with its reason.
+//! `tidy`: checks source conventions that the compiler cannot.
 //!
-//! The rules are pure functions over a path and a text (`rules.rs`). Only this file reads the repo, and nothing here
-//! may ever write.
+//! Each rule is a pure function of a path and its text. Only this file reads the repository, and
+//! nothing is written.
 
 mod citations;
 mod imports;
@@ -24,11 +24,11 @@ cargo xtask tidy
 Checks every file that git tracks or would track. It changes nothing. A line it prints names the
 file, the line, the rule, and the reason for the rule.";
 
-/// A place where a rule is broken.
+/// A violation of a tidy rule.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Finding {
     path: String,
-    /// Counted from 1; 0 where the file as a whole is meant.
+    /// Line number starting at 1, or 0 for the whole file.
     line: usize,
     rule: &'static str,
     detail: String,
@@ -66,7 +66,7 @@ pub(crate) fn check(project: &Project) -> Result<usize, Failure> {
     for path in &paths {
         let bytes = match fs::read(project.root().join(path)) {
             Ok(bytes) => bytes,
-            // Deleted, and git was not told yet.
+            // Deleted, but still in git's index.
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => continue,
             Err(error) => return Err(Failure::work(format!("cannot read {path}: {error}"))),
         };
@@ -91,7 +91,7 @@ pub(crate) fn check(project: &Project) -> Result<usize, Failure> {
     )))
 }
 
-/// The files that git tracks, and those that it would if asked to add everything.
+/// Lists tracked files, and untracked files that are not ignored.
 fn listed(project: &Project) -> Result<Vec<String>, Failure> {
     let mut command = Command::new("git");
     command.args([

@@ -1,6 +1,5 @@
-//! The rules. Each is a function from a file's path and text to findings, so that a test can hand it any text.
-//!
-//! A rule must never read a file or know of another rule.
+//! The tidy rules. Each is an independent function from a file's path and text to findings. Rules
+//! do no I/O, so tests can pass any text.
 
 use super::Finding;
 use super::imports::{
@@ -12,7 +11,7 @@ const BYTES_MAX: usize = 300 * 1024;
 const WORLD: [&str; 7] = ["env", "fs", "io", "net", "process", "thread", "time"];
 const PRINTS: [&str; 5] = ["println!", "eprintln!", "print!", "eprint!", "dbg!"];
 
-/// The rooms of the engine, from the one that knows least: ARCHITECTURE.md draws them in this order.
+/// The engine's layers, lowest first, in the same order as in ARCHITECTURE.md.
 const ENGINE_ROOMS: [&str; 21] = [
     "engine/src/error.rs",
     "engine/src/ids.rs",
@@ -37,7 +36,7 @@ const ENGINE_ROOMS: [&str; 21] = [
     "engine/src/command",
 ];
 
-/// The rooms of the page, in the same way.
+/// The layers of `web/`, lowest first.
 const PAGE_ROOMS: [&str; 8] = [
     "web/pure",
     "web/sim",
@@ -65,7 +64,7 @@ impl Source<'_> {
         self.path.ends_with(".js") || self.path.ends_with(".mjs")
     }
 
-    /// A module of the page, as opposed to the tools and tests beside it.
+    /// Returns whether this file is part of the web page, not a tool or test.
     fn is_page_module(&self) -> bool {
         self.path.starts_with("web/") && self.path.ends_with(".js")
     }
@@ -99,7 +98,7 @@ impl Source<'_> {
     }
 }
 
-/// Every rule that reads the text.
+/// Applies every rule that inspects a file's text.
 pub(super) fn check_text(source: &Source<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     if source.is_rust() || source.is_script() || source.path.ends_with(".css") {
@@ -187,13 +186,13 @@ fn leaves_nothing_to_do(source: &Source<'_>) -> Vec<Finding> {
         .collect()
 }
 
-/// Whether a module of the engine stands in a room, and takes from none above it.
+/// Checks that an engine module belongs to a layer and imports from no higher layer.
 fn engine_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
     const ROOT: &str = "engine/src/";
     let Some(below) = source.path.strip_prefix(ROOT) else {
         return Vec::new();
     };
-    // Tests may play whole runs, but for those of the protocol core: it is tested without a world.
+    // Tests may import any layer, except those of `vsr/`, which must not use the simulator.
     let is_test = below == "testing.rs"
         || ((below.ends_with("_tests.rs") || below.contains("/tests"))
             && !below.starts_with("vsr/"));
@@ -202,8 +201,8 @@ fn engine_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
     }
     let reason = "a layer may import only from the layers listed before it in ARCHITECTURE.md";
     let rank = |module: &str| {
-        let mut rooms = ENGINE_ROOMS.iter();
-        rooms.position(|room| is_in(module, room.trim_end_matches(".rs")))
+        let mut layers = ENGINE_ROOMS.iter();
+        layers.position(|layer| is_in(module, layer.trim_end_matches(".rs")))
     };
     let Some(own) = rank(source.path.trim_end_matches(".rs")) else {
         let detail = format!("it is in none of {}", ENGINE_ROOMS.join(", "));
@@ -227,7 +226,7 @@ fn engine_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
     findings
 }
 
-/// Nothing in the engine reaches for the machine that it runs on.
+/// Checks that the engine uses no clock, I/O, threads or environment variables.
 fn engine_knows_no_world(source: &Source<'_>) -> Vec<Finding> {
     if !source.path.starts_with("engine/src/") {
         return Vec::new();
@@ -273,10 +272,10 @@ fn leaves_no_test_out(source: &Source<'_>) -> Vec<Finding> {
         .collect()
 }
 
-/// Whether a page module stands in a room, and takes from none above it.
+/// Checks that a web module belongs to a layer and imports from no higher layer.
 fn page_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
     let reason = "a layer may import only from the layers listed before it in ARCHITECTURE.md";
-    let rank = |path: &str| PAGE_ROOMS.iter().position(|room| is_in(path, room));
+    let rank = |path: &str| PAGE_ROOMS.iter().position(|layer| is_in(path, layer));
     let Some(own) = rank(source.path) else {
         let detail = format!("it is in none of {}", PAGE_ROOMS.join(", "));
         return vec![source.finding(1, "page rooms", detail, reason)];
@@ -287,9 +286,9 @@ fn page_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
             continue;
         };
         let is_below = rank(&target).is_some_and(|other| other <= own);
-        // What is drawn is read off the store, so that a drawing can never change a run.
-        let is_past_the_store = is_in(source.path, "web/panels") && is_in(&target, "web/sim");
-        if !is_below || is_past_the_store {
+        // Panels read only the store, so that rendering can never change a run.
+        let bypasses_store = is_in(source.path, "web/panels") && is_in(&target, "web/sim");
+        if !is_below || bypasses_store {
             let detail = format!("imports {target}");
             findings.push(source.finding(line, "page rooms", detail, reason));
         }
@@ -297,33 +296,33 @@ fn page_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
     findings
 }
 
-/// The map of a folder opens a line with each of its rooms, in the order of the list.
+/// Checks that the code map of `folder` in ARCHITECTURE.md lists exactly `layers`, in order.
 fn map_is_the_list(
     source: &Source<'_>,
     folder: &str,
     rule: &'static str,
-    rooms: &[&str],
+    layers: &[&str],
 ) -> Option<Finding> {
     let (before, map) = source.text.split_once(&format!("Inside `{folder}`"))?;
     let map = map.split("```").nth(1).unwrap_or_default();
     let first_words = map.lines().filter_map(|line| line.split(' ').next());
-    let drawn: Vec<String> = first_words
+    let documented: Vec<String> = first_words
         .filter(|word| word.ends_with('/') || word.contains('.'))
         .map(|word| format!("{folder}{}", word.trim_end_matches('/')))
         .collect();
-    (drawn != rooms).then(|| {
+    (documented != layers).then(|| {
         source.finding(
             before.lines().count() + 1,
             rule,
-            format!("the map has {}", drawn.join(", ")),
+            format!("the map has {}", documented.join(", ")),
             "ARCHITECTURE.md must list the enforced layers in order",
         )
     })
 }
 
-/// Whether `path` is `room` or lies in it.
-fn is_in(path: &str, room: &str) -> bool {
-    path.strip_prefix(room)
+/// Returns whether `path` is `layer` or is inside it.
+fn is_in(path: &str, layer: &str) -> bool {
+    path.strip_prefix(layer)
         .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
@@ -354,7 +353,8 @@ fn lock_names_no_host(source: &Source<'_>) -> Option<Finding> {
     ))
 }
 
-/// A relative import as a path from the repo's root; nothing for a package.
+/// Resolves a relative import to a path from the repository root. Returns `None` for a package
+/// import.
 fn resolved(from: &str, import: &str) -> Option<String> {
     if !import.starts_with('.') {
         return None;

@@ -1,11 +1,10 @@
-//! The rules, each against a text that keeps it and one that breaks it.
-//!
-//! Nothing here may read the repo: a rule's test must not depend on what the source happens to be today.
+//! Tests each tidy rule with passing and failing text. The tests never read the repository, so they
+//! do not depend on its current source.
 
 use super::imports::{RUST_QUOTES, SCRIPT_QUOTES, rust_paths, script_imports, without_comments};
 use super::rules::{Source, check_size, check_text};
 
-/// The rules that `text` breaks at `path`, with their lines.
+/// Returns the rules that `text` violates as the file `path`, with their line numbers.
 fn broken(path: &str, text: &str) -> Vec<(&'static str, usize)> {
     let findings = check_text(&Source { path, text });
     findings
@@ -44,13 +43,13 @@ fn a_file_opens_with_a_comment() {
 }
 
 #[test]
-fn a_file_is_small() {
+fn files_over_300_kib_are_rejected() {
     assert!(check_size("web/picture.png", 300 * 1024).is_none());
     assert!(check_size("web/picture.png", 300 * 1024 + 1).is_some());
 }
 
 #[test]
-fn the_engines_rooms_use_those_below() {
+fn engine_layers_import_only_lower_layers() {
     let uses = |path, code: &str| broken(path, &core(code));
     let up = ("engine rooms", 2);
     let repair = "engine/src/vsr/repair.rs";
@@ -76,7 +75,7 @@ fn the_engines_rooms_use_those_below() {
 }
 
 #[test]
-fn nobody_climbs_out_of_a_room() {
+fn super_paths_cannot_bypass_layering() {
     let uses = |path, code: &str| broken(path, &core(code));
     let up = [("engine rooms", 2)];
     assert_eq!(uses("engine/src/vsr/log.rs", "use super::super::sim;"), up);
@@ -86,7 +85,7 @@ fn nobody_climbs_out_of_a_room() {
 }
 
 #[test]
-fn tests_play_whole_runs_but_for_those_of_the_core() {
+fn only_tests_outside_vsr_may_import_any_layer() {
     let session = core("use crate::run::Session;");
     assert_eq!(broken("engine/src/trace/export_tests.rs", &session), []);
     assert_eq!(broken("engine/src/testing.rs", &session), []);
@@ -97,7 +96,7 @@ fn tests_play_whole_runs_but_for_those_of_the_core() {
 }
 
 #[test]
-fn the_engine_knows_no_world() {
+fn engine_may_not_use_clocks_threads_or_io() {
     let path = "engine/src/sim/clock.rs";
     assert_eq!(
         broken(
@@ -125,7 +124,7 @@ fn the_engine_knows_no_world() {
 }
 
 #[test]
-fn the_pages_rooms_import_downwards() {
+fn web_layers_import_only_lower_layers() {
     let imports = |path, address: &str| broken(path, &page(&format!("import \"{address}\";")));
     let up = [("page rooms", 2)];
     assert_eq!(imports("web/panels/stage.js", "../state/store.js"), []);
@@ -142,7 +141,7 @@ fn the_pages_rooms_import_downwards() {
 }
 
 #[test]
-fn a_map_is_the_list_of_its_rooms() {
+fn architecture_doc_must_list_layers_in_order() {
     let map = |rooms: &str| format!("Inside `web/`, the same rule:\n\n```\n{rooms}```\n");
     let rooms = "pure/ words\n  of pure\nsim/ wasm\nstate/ store\nbrowser/\npanels/\nembed/\nmanual/\napp.js in\n";
     assert_eq!(broken("ARCHITECTURE.md", &map(rooms)), []);
@@ -156,7 +155,7 @@ fn a_map_is_the_list_of_its_rooms() {
 }
 
 #[test]
-fn one_module_loads_wasm() {
+fn only_engine_js_may_load_wasm() {
     let text = page("const address = './sim-wasm.js?n=1';");
     assert_eq!(broken("web/sim/engine.js", &text), []);
     assert_eq!(
@@ -167,7 +166,7 @@ fn one_module_loads_wasm() {
 }
 
 #[test]
-fn nothing_is_left_to_do() {
+fn unfinished_work_markers_are_rejected() {
     let text = core(concat!("// TO", "DO: later"));
     assert_eq!(
         broken("cli/src/main.rs", &text),
@@ -181,7 +180,7 @@ fn nothing_is_left_to_do() {
 }
 
 #[test]
-fn every_test_runs() {
+fn skipped_or_focused_js_tests_are_rejected() {
     let text = page(concat!("test.on", "ly(\"a\", () => {});"));
     assert_eq!(
         broken("web/test/link.test.mjs", &text),
@@ -195,7 +194,7 @@ fn every_test_runs() {
 }
 
 #[test]
-fn the_lock_file_names_no_host() {
+fn npm_lock_file_may_not_contain_registry_urls() {
     assert_eq!(
         broken("web/package-lock.json", "{\n  \"resolved\": \"x\"\n}"),
         [("no registry in the lock file", 2)]
@@ -220,7 +219,7 @@ fn a_finding_names_file_line_rule_and_reason() {
 }
 
 #[test]
-fn groups_of_rust_paths_are_unfolded() {
+fn use_groups_are_expanded() {
     let code = "use crate::{\n    a::{b, c::d},\n    e,\n};";
     let paths: Vec<String> = rust_paths(code, "crate::")
         .into_iter()
