@@ -1,4 +1,4 @@
-//! The challenge judge, for an instance that runs beside the one on screen.
+//! Exposes the challenge judge. It runs in a second wasm instance, apart from the displayed run.
 
 use engine::judge::goal_text;
 use engine::scenario::challenge::{Budget, Challenge};
@@ -45,18 +45,13 @@ impl Judge {
         })
     }
 
-    /// The goal in words, the allowed tools and the budget.
-    ///
-    /// # Errors
-    /// Only if serialization fails.
+    /// Returns the goal's description, the allowed tools and the budget.
     pub fn terms(&self) -> Result<JsValue, JsError> {
         to_js(&self.terms)
     }
 
-    /// Replays some more ticks. Returns the ruling, or null while there is none.
-    ///
-    /// # Errors
-    /// Only if serialization fails.
+    /// Replays up to `ticks` more ticks. Returns the verdict on the attempt, or null if it is still
+    /// undecided.
     pub fn advance(&mut self, ticks: u32) -> Result<JsValue, JsError> {
         to_js(&self.judge.advance(ticks))
     }

@@ -1,6 +1,8 @@
-//! The facade between a page and the engine: one handle, few coarse calls, no logic. It only passes
-//! on. Must never know the document, and holds no JavaScript value between calls. `worker` is for instances beside
-//! it, which are never taken back in time.
+//! The wasm-bindgen facade over the engine: one handle with a few coarse calls and no logic.
+//!
+//! The page rewinds a run by restoring a snapshot of wasm memory, so this module must not hold a
+//! JavaScript value between calls. The jobs in `worker` run in separate instances, which are never
+//! rewound.
 
 mod compat;
 mod judge;
@@ -17,24 +19,24 @@ use engine::trace::{Recorder, Recording, SecondFrame, SlowReply, act_in_brief, s
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 
-/// Quiet ticks that one step by event passes over at most: ten seconds of virtual time.
+/// Most idle ticks that `advance_event` skips: ten simulated seconds.
 const QUIET_TICKS_MAX: u32 = 1_000;
 
-/// Events that a page can look back on without going back.
+/// Number of past events that the page can read without rewinding.
 const EVENTS_KEPT: usize = 30_000;
 
-/// What a run of ordinary size comes to need.
+/// The memory that a typical run needs.
 const RESERVE_BYTES: usize = 8 << 20;
 
-/// Takes memory from the host and leaves it to the allocator. A page goes back in time by writing an
-/// older image of the memory back; a run that had to grow would then grow anew each time, since the
-/// allocator of that image knows nothing of what the host has given since.
+/// Grows wasm memory up front and leaves the space to the allocator. The page rewinds by restoring
+/// a memory snapshot, whose allocator knows nothing of later growth. Without this reserve, memory
+/// would grow again after every rewind.
 fn reserve_memory() {
     let reserve: Vec<u8> = Vec::with_capacity(RESERVE_BYTES);
     std::hint::black_box(&reserve);
 }
 
-/// A run being played.
+/// A running simulation, as seen from JavaScript.
 #[wasm_bindgen]
 pub struct Playground {
     session: Session,
@@ -42,16 +44,16 @@ pub struct Playground {
 
 #[wasm_bindgen]
 impl Playground {
-    /// Starts the run of a link, with or without its `#`, at tick 0.
+    /// Starts the run in a share link, with or without its `#`, at tick 0.
     ///
     /// # Errors
-    /// The engine's sentence, where the link cannot be read.
+    /// If the link is invalid.
     #[wasm_bindgen(constructor)]
     pub fn new(link: &str) -> Result<Playground, JsError> {
         console_error_panic_hook::set_once();
         let run = decode(link)?;
-        // The table of JavaScript values gets its room now: an image of this memory that was taken
-        // before would ask for room again, each time it is restored.
+        // Allocate the table of JavaScript values now. A memory snapshot taken before that would
+        // allocate it again on every restore.
         drop(JsValue::from_str(""));
         reserve_memory();
         let recorder = Recorder::new(Recording::Everything, EVENTS_KEPT);
@@ -60,12 +62,12 @@ impl Playground {
         })
     }
 
-    /// Goes on by whole ticks.
     pub fn advance_ticks(&mut self, ticks: u32) {
         self.session.advance_ticks(ticks);
     }
 
-    /// Runs one tick and returns its schedule, poll by poll. Null if the engine has failed.
+    /// Runs one tick and returns its task schedule, poll by poll. Returns null if the engine has
+    /// failed.
     ///
     /// # Errors
     /// Only if serialization fails.
@@ -73,12 +75,13 @@ impl Playground {
         to_js(&self.session.trace_tick())
     }
 
-    /// Goes on by one event; whether there was one within ten virtual seconds.
+    /// Advances by one event. Returns false if there was none within ten simulated seconds.
     pub fn advance_event(&mut self) -> bool {
         self.session.advance_event(QUIET_TICKS_MAX)
     }
 
-    /// Goes on until a condition holds, for so many ticks at most; whether it came to hold.
+    /// Advances until a script condition holds, for at most `ticks_max` ticks. Returns whether it
+    /// held.
     ///
     /// # Errors
     /// If the text is not a valid condition for this cluster.
@@ -87,7 +90,7 @@ impl Playground {
         Ok(self.session.advance_until(&awaited, ticks_max))
     }
 
-    /// Goes on to the n-th event of a tick, or to its end where n is zero.
+    /// Advances to event number `step` of `tick`, or to the end of that tick if `step` is zero.
     pub fn advance_to(&mut self, tick: u32, step: u32) {
         self.session.advance_to(engine::scenario::Cursor {
             tick: engine::ids::Tick(u64::from(tick)),
@@ -95,12 +98,11 @@ impl Playground {
         });
     }
 
-    /// Does something in the next tick; answers it as the link carries it, and in a few words:
-    /// `{act, words}`.
+    /// Schedules an action for the next tick. Returns `{act, words}`: the action in URL syntax and
+    /// a short description.
     ///
     /// # Errors
-    /// If the text is no act, names what this cluster does not have, or cannot be done now: then the
-    /// link carries nothing of it.
+    /// If the action is invalid for this cluster or impossible now. The run is then unchanged.
     pub fn act(&mut self, act: &str) -> Result<JsValue, JsError> {
         let act = self.session.press(act)?;
         to_js(&Acted {
@@ -109,26 +111,27 @@ impl Playground {
         })
     }
 
-    /// Replaces every act after the tick that is shown.
+    /// Replaces every action after the current tick.
     ///
     /// # Errors
-    /// If the text is no list of acts.
+    /// If the text is not a valid script.
     pub fn plan(&mut self, acts: &str) -> Result<(), JsError> {
         Ok(self.session.plan(acts)?)
     }
 
-    /// Shows another group from here on: `meta`, `g0`. That changes nothing in the run.
+    /// Selects the consensus group to display, such as `meta` or `g0`. This does not affect the
+    /// run.
     ///
     /// # Errors
-    /// If there is no such group now.
+    /// If no such group exists now.
     pub fn select_group(&mut self, name: &str) -> Result<(), JsError> {
         Ok(self.session.select_group(name)?)
     }
 
-    /// The picture now.
+    /// Returns the current state for the page to render.
     ///
     /// # Errors
-    /// None that a person can cause.
+    /// Only if serialization fails.
     pub fn frame(&self) -> Result<JsValue, JsError> {
         to_js(&frame(&self.session))
     }
@@ -141,10 +144,11 @@ impl Playground {
         to_js(&engine::frame::catalog(self.session.current_settings()))
     }
 
-    /// A replica's disk in full: rings and copies of the superblock. Null if there is no such replica.
+    /// Returns a replica's disk contents: its WAL rings and superblock copies. Returns null if
+    /// there is no such replica.
     ///
     /// # Errors
-    /// None that a person can cause.
+    /// Only if serialization fails.
     pub fn disk(&self, replica: u8) -> Result<JsValue, JsError> {
         if replica >= self.session.run().cluster.replicas {
             return Ok(JsValue::NULL);
@@ -153,32 +157,33 @@ impl Playground {
         to_js(&disk(&self.session, replica, self.session.shown_group()))
     }
 
-    /// The packets on links, eleven numbers each.
+    /// Returns the packets in flight as a flat array, with eleven numbers per packet.
     #[must_use]
     pub fn packets(&self) -> Vec<f64> {
         packets(&self.session)
     }
 
-    /// Rows of the event log from a number on, at most so many.
+    /// Returns up to `max` rows of the event log, starting at event number `from`.
     ///
     /// # Errors
-    /// None that a person can cause.
+    /// Only if serialization fails.
     pub fn events(&self, from: f64, max: u32) -> Result<JsValue, JsError> {
         to_js(&self.session.event_log(number(from), max as usize))
     }
 
-    /// Rows that a timeline paints, from a number on, at most so many.
+    /// Returns up to `max` timeline markers, starting at event number `from`.
     ///
     /// # Errors
-    /// None that a person can cause.
+    /// Only if serialization fails.
     pub fn marks(&self, from: f64, max: u32) -> Result<JsValue, JsError> {
         to_js(&self.session.timeline(number(from), max as usize))
     }
 
-    /// What the run did, second by second, and the answers that took longest: `{seconds, slowest}`.
+    /// Returns `{seconds, slowest}`: statistics per simulated second, and the replies with the
+    /// highest latency.
     ///
     /// # Errors
-    /// None that a person can cause.
+    /// Only if serialization fails.
     pub fn series(&self) -> Result<JsValue, JsError> {
         to_js(&Told {
             seconds: self.session.stats_per_second(),
@@ -186,7 +191,7 @@ impl Playground {
         })
     }
 
-    /// The link that replays the run to where it stands.
+    /// The share link that replays the run to its current position.
     #[must_use]
     pub fn link(&self) -> String {
         self.session.link()
@@ -198,15 +203,15 @@ impl Playground {
         format!("{:016x}", self.session.hash())
     }
 
-    /// What came of it so far.
+    /// Returns the verdict so far.
     ///
     /// # Errors
-    /// None that a person can cause.
+    /// Only if serialization fails.
     pub fn verdict(&self) -> Result<JsValue, JsError> {
         to_js(&self.session.verdict())
     }
 
-    /// The tick that is shown.
+    /// The current tick.
     #[must_use]
     #[expect(
         clippy::cast_precision_loss,
@@ -216,16 +221,16 @@ impl Playground {
         self.session.cursor().tick.0 as f64
     }
 
-    /// The number of the event inside the tick that is shown; zero at its end.
+    /// The event number within the current tick, or zero at the end of the tick.
     #[must_use]
     pub fn step(&self) -> u32 {
         self.session.cursor().step
     }
 
-    /// The run's script in words: `{steps}`.
+    /// Returns `{steps}`: a description of each action in the story's script.
     ///
     /// # Errors
-    /// None that a person can cause.
+    /// Only if serialization fails.
     pub fn story(&self) -> Result<JsValue, JsError> {
         let story = &self.session.run().story;
         to_js(&StoryTold {
@@ -233,13 +238,13 @@ impl Playground {
         })
     }
 
-    /// How many actions of the story are done.
+    /// The number of story actions that have completed.
     #[must_use]
     pub fn story_done(&self) -> usize {
         self.session.story_done()
     }
 
-    /// The acts of the run as text, every one so far and planned.
+    /// All past and scheduled actions, in script syntax.
     #[must_use]
     pub fn acts(&self) -> String {
         engine::scenario::write_acts(&self.session.run().acts)
@@ -251,7 +256,7 @@ impl Playground {
 /// about a command's flags, and `group` is the group to show first or null. The rest describes the run.
 ///
 /// # Errors
-/// The engine's sentence, where there is no link, a wrong one, or several.
+/// If the text has no run, an invalid one, or several different ones.
 #[wasm_bindgen]
 pub fn read_link(text: &str) -> Result<JsValue, JsError> {
     let pasted = read_pasted(text)?;
@@ -329,7 +334,7 @@ pub fn command_line(link: &str) -> Result<String, JsError> {
     Ok(replay_command(&encode(&decode(link)?)))
 }
 
-/// The link of the default cluster.
+/// The share link of the default run.
 #[wasm_bindgen]
 #[must_use]
 pub fn default_link() -> String {
@@ -345,10 +350,10 @@ fn number(from: f64) -> u64 {
     from as u64
 }
 
-/// By way of JSON, so that nothing of the page's stays behind: references to its values are numbers
-/// in this memory for places in a table outside it. A serialiser that keeps the names of fields as
-/// such references fails once an older image of the memory is written back, which knows a shorter
-/// table.
+/// Converts a value to JavaScript through JSON, so that no JavaScript reference stays in wasm
+/// memory. Such references are indexes into a table outside that memory. A serializer that caches
+/// field names as references would break once an older memory snapshot is restored, since the
+/// snapshot assumes a shorter table.
 fn to_js(value: &impl Serialize) -> Result<JsValue, JsError> {
     let text = serde_json::to_string(value)?;
     js_sys::JSON::parse(&text)

@@ -14,7 +14,7 @@ pub fn read_story(text: &str) -> Result<String, JsError> {
     Ok(serde_json::to_string(&Story::of(&Telling::read(text)?))?)
 }
 
-/// The terms that the editor completes.
+/// Returns the terms that the story editor offers for autocompletion.
 ///
 /// # Errors
 /// Only if serialization fails.
@@ -33,7 +33,7 @@ pub fn story_settings(link: &str) -> Result<String, JsError> {
     Ok(serde_json::to_string(&settings)?)
 }
 
-/// `Telling` in `web/pure/types.js`.
+/// A parsed story, as JSON. Its JavaScript type is `Telling` in `web/pure/types.js`.
 #[derive(Serialize)]
 struct Story<'a> {
     title: &'a str,

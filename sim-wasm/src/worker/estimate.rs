@@ -53,8 +53,8 @@ impl Job for Estimate {
                 )
             }
         };
-        let mut future = future_of(&self.run, moment.tick, reseed)?;
-        if self.question.is_met(&mut future) {
+        let mut reseeded = future_of(&self.run, moment.tick, reseed)?;
+        if self.question.is_met(&mut reseeded) {
             moment.came.push(reseed);
         }
         moment.futures += 1;

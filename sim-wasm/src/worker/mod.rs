@@ -33,7 +33,7 @@ impl Runner {
     /// Starts a job.
     ///
     /// # Errors
-    /// If the order or its run is invalid.
+    /// If the request or its run is invalid.
     #[wasm_bindgen(constructor)]
     pub fn new(order: JsValue) -> Result<Runner, JsError> {
         let order = Order(order);
@@ -84,7 +84,8 @@ impl Runner {
     }
 }
 
-/// Runs each order that the page posts to this worker. The page cancels a job by terminating the worker.
+/// Runs each job that the page posts to this worker. The page cancels a job by terminating the
+/// worker.
 ///
 /// # Errors
 /// If called outside a worker.

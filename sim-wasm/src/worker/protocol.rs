@@ -44,6 +44,7 @@ impl Order {
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub(super) enum Report {
     #[serde(rename_all = "camelCase")]
+    /// Fuzzing progress: the number of seeds finished since the last report, and their failures.
     Played {
         seeds: u32,
         found: Vec<Finding>,
@@ -62,15 +63,13 @@ pub(super) enum Report {
         test: Option<String>,
         is_minimal: bool,
     },
-    Asked {
-        moments: Vec<Sample>,
-    },
-    Jumped {
-        jumps: Vec<Jump>,
-    },
-    Refused {
-        text: String,
-    },
+    /// The failure probabilities measured so far.
+    Asked { moments: Vec<Sample> },
+    /// The final result of a failure probability job.
+    Jumped { jumps: Vec<Jump> },
+    /// The job failed with this error message.
+    Refused { text: String },
+    /// The job has finished.
     Over,
 }
 
@@ -91,6 +90,7 @@ pub(super) struct Finding {
 #[derive(Debug, Serialize)]
 pub(super) struct Sample {
     pub(super) tick: u32,
+    /// The number of reseeded runs.
     pub(super) futures: u32,
     /// The reseed numbers of the runs that met the condition.
     pub(super) came: Vec<u32>,
@@ -113,7 +113,7 @@ pub(super) struct JumpEvent {
     pub(super) text: String,
 }
 
-/// Runs in a page stay far below 2^32 ticks.
+/// Converts a tick for JavaScript. Runs in a browser stay far below 2^32 ticks.
 pub(super) fn tick_number(tick: Tick) -> u32 {
     u32::try_from(tick.0).unwrap_or(u32::MAX)
 }

@@ -18,10 +18,10 @@ pub(super) struct Shrink {
 }
 
 impl Shrink {
-    pub(super) fn new(order: &Order) -> Result<Self, JsError> {
+    pub(super) fn new(request: &Order) -> Result<Self, JsError> {
         Ok(Self {
-            run: decode(&order.text("run")?)?,
-            end: now() + order.number("seconds")? * 1000.0,
+            run: decode(&request.text("run")?)?,
+            end: now() + request.number("seconds")? * 1000.0,
         })
     }
 }

@@ -11,7 +11,7 @@ use super::Job;
 use super::protocol::{Finding, Order, Report, tick_number};
 
 pub(super) struct Sweep {
-    /// The run without its seed.
+    /// The share link of the run, without its seed.
     run: String,
     next: u32,
     last: u32,
@@ -56,10 +56,10 @@ impl Job for Sweep {
             let recorder = Recorder::new(Recording::Nothing, 0);
             self.running = Some(Storming::begin(run, self.storm, recorder)?);
         }
-        let Some(played) = self.running.take_if(|run| run.go_on()) else {
+        let Some(finished) = self.running.take_if(|run| run.go_on()) else {
             return Ok(false);
         };
-        self.found.extend(finding(self.next, played.session()));
+        self.found.extend(finding(self.next, finished.session()));
         self.seeds += 1;
         let next = self.next.checked_add(self.step);
         self.next = next.unwrap_or(u32::MAX);
@@ -86,10 +86,10 @@ fn finding(seed: u32, session: &Session) -> Option<Finding> {
     if !verdict.kind.is_failure() {
         return None;
     }
-    let broken = violations(session);
+    let violated = violations(session);
     // Among violations in the same tick, prefer one that a client would notice.
     let order = |found: &&ViolationFrame| (found.violation.tick, !found.felt);
-    let first = broken.iter().min_by_key(order);
+    let first = violated.iter().min_by_key(order);
     let property = first.map(|found: &ViolationFrame| found.violation.property);
     let tick = first.map_or(session.cursor().tick, |found| found.violation.tick);
     let run = Run {
