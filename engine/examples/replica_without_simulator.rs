@@ -194,7 +194,7 @@ impl Cluster {
                 let done = Message::repair_done(from, through, checkpoint, has_first);
                 self.deliver(id.into(), to, view, done);
             }
-            // Notes explain the replica's decisions, for logging.
+            // Protocol events explain the replica's decisions, for logging.
             Effect::Note(_) => {}
         }
     }

@@ -1,14 +1,12 @@
-//! Links that were handed out must open for ever. Each file of `links/` holds one link, then what it
-//! means, value by value, defaults and the script of its story too; a file is never changed once
-//! released. A failure here means that links in chats, papers and bug reports would open wrongly.
+//! Checks that released share links keep their meaning, so that links in chats, papers and bug
+//! reports still open correctly. Each fixture in `links/` holds one link, followed by every value
+//! that it decodes to, including defaults and its story's script. A released fixture is never
+//! changed.
 //!
-//! Those whose names begin with `eN-` were made by the build of epoch N: their hashes are its own, and
-//! `web/test/museum.test.mjs` plays them there.
+//! Fixtures named `eN-*` were made by the build of epoch N and hold that build's hashes.
+//! `web/test/museum.test.mjs` replays them on that build.
 
-#![expect(
-    clippy::unwrap_used,
-    reason = "a test says more by failing where it stands"
-)]
+#![expect(clippy::unwrap_used, reason = "a panic shows where a test failed")]
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -17,7 +15,8 @@ use std::path::Path;
 
 use engine::scenario::{Run, Setting, decode, encode, write_acts, write_mutations, write_story};
 
-/// Settings that a build did not know yet when it handed out links, and the value that is what it did.
+/// Settings added after some fixtures were made, each with the value that matches the earlier
+/// behaviour.
 const LATER: [(&str, &str); 14] = [
     ("cluster-crash", "0"),
     ("cluster-restart", "0"),
@@ -35,7 +34,7 @@ const LATER: [(&str, &str); 14] = [
     ("superblock-rot", "0"),
 ];
 
-/// Every value of a Run, defaults too, so that a changed default is noticed.
+/// Lists every value of a run. Defaults are included, so that a changed default is detected.
 fn meaning(run: &Run) -> String {
     let mut text = String::new();
     let mut line = |key: &str, value: &str| writeln!(text, "{key} {value}").unwrap();
@@ -63,8 +62,8 @@ fn meaning(run: &Run) -> String {
     if !run.acts.is_empty() {
         line("act", &write_acts(&run.acts));
     }
-    if let Some(place) = run.at {
-        line("at", &format!("{}.{}", place.tick, place.step));
+    if let Some(cursor) = run.at {
+        line("at", &format!("{}.{}", cursor.tick, cursor.step));
     }
     if let Some(hash) = run.expected_hash {
         line("hash", &format!("{hash:016x}"));
@@ -72,23 +71,25 @@ fn meaning(run: &Run) -> String {
     text
 }
 
-/// The museum: names of pieces, each with its link and what it means.
+/// Loads the fixtures, as a map from name to (link, expected values).
 fn pieces() -> BTreeMap<String, (String, String)> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/links");
-    let piece = |path: &Path| {
+    let fixture = |path: &Path| {
         let file = fs::read_to_string(path).unwrap();
         let (link, expected) = file.split_once('\n').unwrap();
         let name = path.file_stem().unwrap().to_string_lossy().into_owned();
         (name, (link.to_owned(), expected.to_owned()))
     };
     let entries = fs::read_dir(folder).unwrap();
-    entries.map(|entry| piece(&entry.unwrap().path())).collect()
+    entries
+        .map(|entry| fixture(&entry.unwrap().path()))
+        .collect()
 }
 
 fn check(name: &str, link: &str, expected: &str) {
     let run = decode(link).unwrap_or_else(|error| panic!("{name}: {error}"));
     let meaning = meaning(&run);
-    // A link that names no epoch is played by whoever reads it.
+    // A link without an epoch takes the epoch of the build that decodes it.
     let names_epoch = link.contains("epoch=");
     for line in expected.lines() {
         if line.starts_with("epoch ") && !names_epoch {
@@ -99,7 +100,10 @@ fn check(name: &str, link: &str, expected: &str) {
             "{name} no longer means {line:?}, but:\n{link}\n{meaning}"
         );
     }
-    assert!(expected.lines().count() >= 38, "{name} says too little");
+    assert!(
+        expected.lines().count() >= 38,
+        "{name} lists too few values"
+    );
     for setting in Setting::ALL {
         let key = setting.name();
         if expected
@@ -114,26 +118,26 @@ fn check(name: &str, link: &str, expected: &str) {
             || setting.text_for_link(setting.read(&Run::default())),
             |&(_, value)| value.to_owned(),
         );
-        assert_eq!(value, before, "{name} was made before there was {key}");
+        assert_eq!(value, before, "{name} predates the setting {key}");
     }
     assert_eq!(decode(&encode(&run)), Ok(run), "{name}");
 }
 
 #[test]
-fn links_of_the_museum_open_and_mean_what_they_meant() {
-    let pieces = pieces();
-    assert!(pieces.len() >= 154, "the museum has lost pieces");
-    for (name, (link, expected)) in &pieces {
+fn released_links_decode_to_the_same_values() {
+    let all = pieces();
+    assert!(all.len() >= 154, "fixtures are missing");
+    for (name, (link, expected)) in &all {
         check(name, link, expected);
     }
 }
 
-/// A museum that shows each value only as it is by default would not notice a key that does nothing.
+/// If the fixtures held only default values, they would not detect a URL key that is ignored.
 #[test]
-fn the_museum_shows_each_value_of_epoch_1_in_more_than_one_way() {
+fn epoch_1_fixtures_vary_every_url_key() {
     let mut shown: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    let pieces = pieces();
-    let of_epoch_1 = pieces.iter().filter(|(name, _)| name.starts_with("e1-"));
+    let all = pieces();
+    let of_epoch_1 = all.iter().filter(|(name, _)| name.starts_with("e1-"));
     for (_, (_, expected)) in of_epoch_1 {
         for line in expected.lines() {
             let (key, value) = line.split_once(' ').unwrap();
@@ -143,7 +147,8 @@ fn the_museum_shows_each_value_of_epoch_1_in_more_than_one_way() {
                 .insert(value.to_owned());
         }
     }
-    // What may stand outside settings: sizes, the profile, rules, stories, scripts, places, hashes.
+    // 50 settings, plus 13 other keys: sizes, fault profile, rules, story, scripts, position and
+    // hash.
     assert_eq!(shown.len(), 50 + 13, "{:?}", shown.keys());
     for (key, values) in &shown {
         assert!(values.len() > 1 || key == "epoch", "{key} {values:?}");
@@ -152,11 +157,11 @@ fn the_museum_shows_each_value_of_epoch_1_in_more_than_one_way() {
     assert_eq!(shown["story"].len(), 28);
 }
 
-/// Prints the file of a new piece: `LINK='v=1…' cargo test -p engine --test link_museum -- --ignored
-/// --nocapture`, with the build whose links it is to keep.
+/// Prints a new fixture. On the build that made the link, run `LINK='v=1…' cargo test -p engine
+/// --test link_museum -- --ignored --nocapture`.
 #[test]
-#[ignore = "a tool for whoever adds a link to the museum"]
-fn print_a_piece() {
+#[ignore = "a tool for adding a fixture"]
+fn print_fixture() {
     let link = std::env::var("LINK").expect("LINK=v=1…");
     let run = decode(&link).unwrap_or_else(|error| panic!("{error}"));
     print!("{link}\n{}", meaning(&run));

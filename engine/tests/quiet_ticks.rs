@@ -1,5 +1,5 @@
-//! A run may pass ticks in which nothing is due at once, and must never show it: here it is played tick by tick
-//! beside that, and both must look alike wherever one may stop.
+//! Checks that skipping idle ticks is unobservable: a run that skips them must match one that
+//! executes every tick.
 
 use engine::frame::frame;
 use engine::ids::Tick;
@@ -22,23 +22,27 @@ const LINKS: [&str; 11] = [
 ];
 
 #[test]
-fn what_was_passed_at_once_is_as_if_played_tick_by_tick() {
+fn skipping_idle_ticks_matches_running_every_tick() {
     let awaited = Awaited::from_text("violation").unwrap();
     for link in LINKS {
         let session = || Session::new(decode(link).unwrap(), Recorder::default()).unwrap();
-        let (mut stepped, mut gone) = (session(), session());
+        let (mut stepped, mut skipping) = (session(), session());
         for end in [1, 17, 160, 911, 1_504, 4_000] {
-            // Who waits for something looks at every tick.
+            // `advance_until` checks its condition after every tick, so it never skips any.
             while stepped.cursor().tick < Tick(end) {
                 assert!(!stepped.advance_until(&awaited, 1), "{link}");
             }
-            gone.advance_to(Cursor {
+            skipping.advance_to(Cursor {
                 tick: Tick(end),
                 step: 0,
             });
-            let picture = |session: &Session| serde_json::to_string(&frame(session)).unwrap();
-            assert_eq!(picture(&stepped), picture(&gone), "{link} at {end}");
-            assert_eq!(stepped.schedule_hash(), gone.schedule_hash());
+            let frame_json = |session: &Session| serde_json::to_string(&frame(session)).unwrap();
+            assert_eq!(
+                frame_json(&stepped),
+                frame_json(&skipping),
+                "{link} at {end}"
+            );
+            assert_eq!(stepped.schedule_hash(), skipping.schedule_hash());
         }
     }
 }

@@ -1,10 +1,8 @@
-//! Every built-in story without its rules, and each rule without the story's others: the first violation is told in
-//! a sentence that anybody can follow. `cargo test -p engine --test violations_in_words -- --nocapture` prints them.
+//! Runs every built-in story with its rules disabled, and each mutation on its own story, and
+//! checks that the first violation has a plain-language description. `cargo test -p engine --test
+//! violations_in_words -- --nocapture` prints them.
 
-#![expect(
-    clippy::unwrap_used,
-    reason = "a test says more by failing where it stands"
-)]
+#![expect(clippy::unwrap_used, reason = "a panic shows where a test failed")]
 
 use engine::frame::{ViolationFrame, violations};
 use engine::hunt::MUTANTS;
@@ -14,7 +12,7 @@ use engine::scenario::{BUILT_IN, Run, Telling};
 use engine::trace::{Recorder, Recording, rule_in_brief};
 use engine::vsr::mutation::Mutations;
 
-/// Ticks until the end phase, where nothing broke before.
+/// Ticks to wait for a violation before starting the quiesce phase.
 const STORM_TICKS: u64 = 10_000;
 const WORDS_MAX: usize = 48;
 
@@ -29,13 +27,14 @@ fn first_violation(run: Run) -> Option<ViolationFrame> {
     violations(&session).into_iter().next()
 }
 
-/// The stories, each with the rules that are taken out: as the page does it, and as the table of mutants does.
+/// Returns each story with the rules to disable: both the story's own list and each set from the
+/// mutation table.
 fn broken_stories() -> Vec<(&'static str, Mutations)> {
     let mut all: Vec<(&str, Mutations)> = BUILT_IN
         .iter()
         .map(|story| {
-            let told = Telling::read(story.text).unwrap();
-            (story.name, told.rules.into_iter().collect())
+            let parsed = Telling::read(story.text).unwrap();
+            (story.name, parsed.rules.into_iter().collect())
         })
         .filter(|(_, rules): &(_, Mutations)| !rules.is_empty())
         .collect();
@@ -49,10 +48,10 @@ fn broken_stories() -> Vec<(&'static str, Mutations)> {
 }
 
 #[test]
-fn the_first_violation_of_every_story_is_told_in_words() {
+fn every_story_violation_has_plain_description() {
     let stories = broken_stories();
     assert!(stories.len() > 50);
-    let mut faults = Vec::new();
+    let mut problems = Vec::new();
     for (name, rules) in stories {
         let story = BUILT_IN.iter().find(|story| story.name == name).unwrap();
         let mut run = story.run();
@@ -60,7 +59,7 @@ fn the_first_violation_of_every_story_is_told_in_words() {
         let names: Vec<&str> = rules.iter().map(|rule| rule.name()).collect();
         let names = names.join(" ");
         let Some(found) = first_violation(run) else {
-            faults.push(format!("{name} without {names}: nothing broke"));
+            problems.push(format!("{name} without {names}: no violation"));
             continue;
         };
         let words = found.words;
@@ -72,21 +71,21 @@ fn the_first_violation_of_every_story_is_told_in_words() {
             let is_named = words.contains(rule_in_brief(rule)) || words.contains(rule.name());
             assert!(is_named, "{name} does not name {}: {words}", rule.name());
         }
-        let fault = fault_of(words.split(" Disabled rule").next().unwrap());
-        faults.extend(fault.map(|fault| format!("{name} without {names}: {fault}: {words}")));
+        let problem = fault_of(words.split(" Disabled rule").next().unwrap());
+        problems
+            .extend(problem.map(|problem| format!("{name} without {names}: {problem}: {words}")));
     }
-    assert!(faults.is_empty(), "{faults:#?}");
+    assert!(problems.is_empty(), "{problems:#?}");
 }
 
-/// What keeps a sentence from being one for everybody.
+/// Returns the first style rule that a description breaks, if any.
 fn fault_of(words: &str) -> Option<&'static str> {
-    let parts = || words.split(|letter: char| !letter.is_alphanumeric());
+    let parts = || words.split(|c: char| !c.is_alphanumeric());
     let is_code = |part: &str| {
         let number = part.strip_prefix(['I', 'M', 'g', 'v', 'r', 'c']);
         number.is_some_and(|number| !number.is_empty() && number.parse::<u64>().is_ok())
     };
-    let is_hash =
-        |part: &str| part.len() >= 12 && part.chars().all(|letter| letter.is_ascii_hexdigit());
+    let is_hash = |part: &str| part.len() >= 12 && part.chars().all(|c| c.is_ascii_hexdigit());
     [
         (words.split_whitespace().count() > WORDS_MAX, "too long"),
         (!words.ends_with('.'), "no full stop"),
@@ -95,12 +94,12 @@ fn fault_of(words: &str) -> Option<&'static str> {
         (parts().any(is_hash), "a hash"),
     ]
     .into_iter()
-    .find_map(|(is_so, fault)| is_so.then_some(fault))
+    .find_map(|(is_so, problem)| is_so.then_some(problem))
 }
 
 #[test]
-fn codes_hashes_and_long_sentences_are_none_for_everybody() {
-    for (words, fault) in [
+fn style_check_rejects_codes_hashes_and_fragments() {
+    for (words, problem) in [
         ("Client 0 was told that write 3 is safe.", None),
         ("I4 is violated.", Some("a code")),
         ("Without M06 it is gone.", Some("a code")),
@@ -108,6 +107,6 @@ fn codes_hashes_and_long_sentences_are_none_for_everybody() {
         ("It is gone", Some("no full stop")),
         ("it is gone.", Some("no capital")),
     ] {
-        assert_eq!(fault_of(words), fault, "{words}");
+        assert_eq!(fault_of(words), problem, "{words}");
     }
 }

@@ -31,25 +31,25 @@ macro_rules! flags {
                 match self { $($($(Self::$flag => Some($alias),)?)*)* _ => None }
             }
 
-            /// The placeholder for its value, or `None` for a switch.
+            /// The placeholder for the flag's value, or `None` for a switch.
             #[must_use]
             pub fn value_name(self) -> Option<&'static str> {
                 match self { $($($(Self::$flag => Some(stringify!($value)),)?)*)* _ => None }
             }
 
-            /// The setting that it overrides.
+            /// The setting that the flag overrides.
             #[must_use]
             pub fn setting(self) -> Option<Setting> {
                 match self { $($($(Self::$flag => Some(Setting::$setting),)?)*)* _ => None }
             }
 
-            /// Its section of `--help`.
+            /// The flag's section heading in `--help`.
             #[must_use]
             pub fn heading(self) -> &'static str {
                 match self { $($(Self::$flag)|* => $heading,)* }
             }
 
-            /// Its description in `--help`.
+            /// The flag's description in `--help`.
             #[must_use]
             pub fn help(self) -> &'static str {
                 match self { $($(Self::$flag => $help,)*)* }
@@ -127,7 +127,7 @@ flags! {
         DelayMin "--one-way-delay-min" <TICKS> => DelayMin: "Minimum one-way latency";
         DelayMean "--one-way-delay-mean" <TICKS> => DelayMean: "Mean one-way latency";
         LinkCapacity "--link-capacity" <COUNT> => Capacity: "Maximum packets in flight per network link";
-        // The rate picks a default mode, so it must be applied before `--partition-mode`.
+        // `--partition-prob` picks a default mode, so it must be applied before `--partition-mode`.
         PartitionProb "--partition-prob" <PROBABILITY> => Partition:
             "Probability per tick that a network partition starts";
         UnpartitionProb "--unpartition-prob" <PROBABILITY> => Unpartition:

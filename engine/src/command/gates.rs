@@ -6,7 +6,7 @@ use crate::gates::Gates;
 use crate::scenario::{Plane, Run, whole_number};
 
 impl RunFlags {
-    /// The requirements that were given explicitly.
+    /// Returns the coverage requirements that were given explicitly.
     ///
     /// # Errors
     /// If a count is invalid.
@@ -27,7 +27,7 @@ impl RunFlags {
         })
     }
 
-    /// The given requirements, with the defaults for this run's workload.
+    /// Returns the given coverage requirements, plus the defaults for this run's workload.
     pub(super) fn gates(&self, run: &Run) -> Result<Gates, InputError> {
         let plane = run.workload.plane;
         let mut gates = self.given_gates()?;

@@ -16,7 +16,7 @@ use crate::error::InputError;
 use crate::hunt::Storm;
 use crate::scenario::{Run, whole_number};
 
-/// The longest fault phase.
+/// The longest fault phase, in ticks.
 pub const TICKS_MAX: u32 = 100_000_000;
 
 /// The value of `--ticks` when it is left out.
@@ -30,8 +30,8 @@ pub fn parse_ticks(text: &str) -> Result<u32, InputError> {
     whole_number("--ticks", text, 1..=TICKS_MAX)
 }
 
-/// How `replay` runs a URL. Without an `at` position, the fault phase covers the last scripted
-/// action, which may be the one that starts the quiesce phase.
+/// Returns the phases with which `replay` runs a URL. Without an `at` position, the fault phase
+/// extends to the last scripted action, which may be the one that starts the quiesce phase.
 #[must_use]
 pub fn replay_phases(run: &Run, ticks: u32) -> Storm {
     let last_action = run.acts.last().map_or(0, |act| act.tick.0);

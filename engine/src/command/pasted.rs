@@ -17,7 +17,8 @@ const COMMAND_BYTES_MAX: usize = 64 << 10;
 /// The longest fault phase of a pasted command.
 const PASTED_TICKS_MAX: u32 = 1_000_000;
 
-/// Bounds the work of finding where a command ends, during which the page cannot respond.
+/// Most message deliveries simulated to find where a pasted command's run ends. The page is
+/// unresponsive meanwhile.
 const DELIVERIES_MAX: u64 = 250_000;
 
 /// The run that a pasted text describes.
@@ -30,7 +31,7 @@ pub struct Pasted {
 }
 
 impl Pasted {
-    /// The group to show first, if the default one gets no requests.
+    /// The consensus group to display first, if the default group gets no requests.
     #[must_use]
     pub fn group(&self) -> Option<&'static str> {
         (self.found.run.workload.plane == Plane::Metadata).then_some("meta")
@@ -81,7 +82,8 @@ pub fn read_pasted(text: &str) -> Result<Pasted, InputError> {
         .collect();
     match (link, words.as_slice()) {
         (link, ["replay", rest @ ..]) => replay(link?, rest),
-        // A link next to a command is its output, which also has the seed that was used.
+        // A link next to a command is the command's output, so prefer it: it includes the seed that
+        // was used.
         (link @ Ok(_), _) | (link, []) => link.map(Pasted::from),
         _ if commands.len() > 1 => {
             let found = format!("{} different commands", commands.len());
@@ -97,7 +99,7 @@ pub fn read_pasted(text: &str) -> Result<Pasted, InputError> {
 }
 
 fn replay(found: FoundLink, words: &[&str]) -> Result<Pasted, InputError> {
-    // Only its own build can tell where a run of another epoch ends.
+    // A run from another engine epoch may end differently in this build, so do not simulate it.
     if found.run.at.is_some() || found.run.epoch != EPOCH {
         return Ok(found.into());
     }
@@ -155,7 +157,8 @@ fn parse_flags(words: &[&str]) -> Result<(RunFlags, Option<u64>), InputError> {
     Ok((flags, seed))
 }
 
-/// Simulates the run, because what gets healed and when the quiesce phase ends depend on its state.
+/// Simulates the run to get its final share link. Which faults are healed, and when the quiesce
+/// phase ends, depend on the run's state.
 pub(super) fn run_to_end(
     run: Run,
     phases: Storm,
@@ -173,7 +176,7 @@ pub(super) fn run_to_end(
     Pasted::of(running.session().link())
 }
 
-/// The same run at a position that is known without simulating it.
+/// Returns the run positioned at the end of its fault phase, which needs no simulation.
 fn end_of_fault_phase(mut run: Run, phases: Storm) -> Result<Pasted, InputError> {
     if phases.heal {
         return Err(too_long(phases));

@@ -12,8 +12,8 @@ use crate::scenario::{
 };
 use crate::vsr::mutation::Mutations;
 
-/// Shorter than a URL's default. Iggy's clients recover a lost reply with one resend, while ours try
-/// the other replicas first.
+/// The client retry timeout, shorter than a URL's default. Iggy's clients recover a lost reply with
+/// one resend, while ours try the other replicas first.
 const RETRY_TICKS: u32 = 50;
 
 /// The flags of one command line, apart from the seed, with their values still as text.
@@ -111,7 +111,7 @@ impl RunFlags {
             seed,
             ..story.unwrap_or_default()
         })?;
-        // These follow Iggy, and so differ from a URL's defaults.
+        // These defaults match Apache Iggy's fuzzer, and so differ from a URL's defaults.
         if !self.has(Flag::Story) && !run.faults.profile.is_drawn() {
             Setting::OffsetQuorum.write(MILLION / 2, &mut run);
             Setting::Load.write(MILLION, &mut run);
@@ -121,7 +121,8 @@ impl RunFlags {
         Ok(run)
     }
 
-    /// How long the fault phase lasts, what follows it, and what the run must cover.
+    /// Returns the length of the fault phase, whether a quiesce phase follows, and the coverage
+    /// requirements.
     ///
     /// # Errors
     /// If a count is invalid.
@@ -147,7 +148,7 @@ impl RunFlags {
             }
         }
         if let Some(name) = self.value(Flag::Faults) {
-            // `swarm` meant the newest version at the time.
+            // `swarm` meant the newest swarm profile of that epoch.
             let name = match (name, epoch) {
                 ("swarm", 1) => "swarm",
                 ("swarm", 2) => "swarm-2",
@@ -214,7 +215,7 @@ impl RunFlags {
             .map(|given| given.flag)
     }
 
-    /// A setting as the user wrote it, or else as they could write it.
+    /// Returns the flag that the user gave for a setting, or else the flag that would set it.
     pub(super) fn spelling(&self, setting: Setting) -> String {
         let own = Flag::ALL
             .iter()
@@ -245,8 +246,8 @@ impl RunFlags {
     }
 }
 
-/// The rates of a story or swarm that a cluster-wide rate replaces. The first is the same rate per
-/// replica, so giving both is an error.
+/// Returns the story or swarm fault rates that a cluster-wide rate flag resets to zero. The first
+/// is the per-replica form of the same rate, so giving both is an error.
 fn replaced_by(flag: Flag) -> &'static [Setting] {
     match flag {
         Flag::CrashProb => &[Setting::Crash, Setting::ViewChangeCrash],
@@ -268,7 +269,8 @@ pub(super) fn story_run(name: &str) -> Result<Run, InputError> {
         })
 }
 
-/// As a flag, `swarm` is the newest version. In a URL it is always the first.
+/// Parses a fault profile name. As a flag, `swarm` means the newest swarm profile; in a URL it
+/// always means the first.
 fn parse_profile(name: &str) -> Result<Profile, InputError> {
     let mut profiles = Profile::ALL.into_iter();
     let profile = match name {

@@ -22,7 +22,7 @@ fn logical_lines(text: &str) -> String {
         .replace('\u{feff}', "")
         .lines()
     {
-        // `>` is a continuation prompt or a quotation mark.
+        // A leading `>` is a shell continuation prompt or an email quote.
         let line = line
             .trim_start_matches(|c: char| c == '>' || c.is_whitespace())
             .trim_end();
@@ -55,7 +55,7 @@ fn arguments(statement: &str) -> Option<&str> {
     if first == "--seed" || Flag::from_name(first).is_some() {
         return Some(statement);
     }
-    // The name may also be a directory in the prompt.
+    // The program's name may also appear as a directory in the shell prompt.
     statement.match_indices(PROGRAM).find_map(|(start, _)| {
         let rest = &statement[start + PROGRAM.len()..];
         let rest = rest

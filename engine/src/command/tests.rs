@@ -39,7 +39,7 @@ fn every_spelling_of_a_command_gives_the_same_run() {
 }
 
 #[test]
-fn a_bad_command_names_its_mistake() {
+fn invalid_command_error_names_the_flag() {
     for (arguments, message) in [
         ("--sed 7", "--sed: unknown flag; expected --se"),
         ("--seed", "--seed: no value"),
@@ -74,7 +74,7 @@ fn a_missing_seed_and_unused_flags_are_reported() {
 }
 
 #[test]
-fn a_run_over_the_work_limit_opens_earlier_and_reaches_the_same_end() {
+fn long_pasted_run_opens_before_quiesce_with_same_final_hash() {
     let run = Run::default();
     let phases = replay_phases(&run, 1_500);
     let whole = pasted::run_to_end(run.clone(), phases, u64::MAX)

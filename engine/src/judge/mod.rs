@@ -15,7 +15,7 @@ use replay::Replay;
 pub use text::goal_text;
 use text::{difference, duration};
 
-/// How long the goal is awaited after the last action, unless the challenge has a time limit.
+/// Ticks to wait for the goal after the last action, unless the challenge has a time limit.
 const GRACE_TICKS: u64 = 6_000;
 
 /// Shorter stretches in which the goal is true are not reported as progress.
@@ -25,11 +25,11 @@ const STREAK_TICKS_MIN: u64 = 200;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Outcome {
-    /// The goal was reached within the terms.
+    /// The goal was reached with the allowed tools, budget and time.
     Solved,
     /// The attempt has no actions.
     NoActions,
-    /// More actions could still solve it.
+    /// The goal was not reached, but more actions could still reach it.
     NotReached,
     /// The time limit passed.
     OutOfTime,
@@ -46,11 +46,10 @@ pub enum Outcome {
 /// The verdict on an attempt.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Ruling {
-    /// The kind of verdict.
     pub outcome: Outcome,
     /// A sentence for the player.
     pub reason: String,
-    /// When the attempt was decided. Later actions do not count.
+    /// The tick at which the attempt was decided. Later actions do not count.
     pub tick: u64,
     /// The last tick of the setup script.
     pub start: u64,
@@ -74,12 +73,13 @@ pub struct Judge {
     attempt: Replay,
     control: Replay,
     acts_done: usize,
-    /// Final once it has a reason.
+    /// The verdict so far. It is final once its `reason` is set.
     ruling: Ruling,
 }
 
 impl Judge {
-    /// Pass `setup` as the attempt to check the challenge itself: a sound one gives [`Outcome::NoActions`].
+    /// Starts judging `attempt`. To check the challenge itself, pass `setup` as the attempt: a
+    /// valid challenge gives [`Outcome::NoActions`].
     ///
     /// # Errors
     /// If either run is invalid.
@@ -132,7 +132,7 @@ impl Judge {
         self.ruling
     }
 
-    /// Checks and pays for the actions of the coming tick.
+    /// Checks that the next tick's actions are allowed, and charges them to the budget.
     fn charge(&mut self) -> Option<(Outcome, String)> {
         let Challenge { tools, budget, .. } = &self.challenge;
         let tick = self.ruling.tick;

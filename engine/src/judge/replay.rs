@@ -15,7 +15,8 @@ pub(super) struct Replay {
     pub start: Option<u64>,
     pub true_since: Option<u64>,
     baseline: Baseline,
-    /// The highest so far, because a crash can hide a commit number for a while.
+    /// The highest committed op seen so far. A crash can temporarily lower the running replicas'
+    /// commit number.
     committed: Op,
 }
 

@@ -1,4 +1,4 @@
-//! Every built-in challenge against its solution and against each way to cheat, then the rules one by one.
+//! Tests every built-in challenge with its solution and with cheats, then each judging rule.
 
 use super::*;
 use crate::ids::Tick;
@@ -141,7 +141,7 @@ fn near_misses_do_not_reach_the_goal() {
 }
 
 #[test]
-fn one_control_costs_one_action_and_packing_links_saves_nothing() {
+fn budget_counts_each_ui_action_or_affected_link() {
     for (acts, actions, links) in [
         ("90.cut.0-12", 1, 4),
         ("90.mute.c0-012", 1, 3),
@@ -228,7 +228,7 @@ fn fields_accept_ordinary_spellings_and_report_errors_by_line() {
 }
 
 #[test]
-fn prose_that_starts_like_a_field_stays_prose() {
+fn prose_starting_with_field_name_is_not_parsed_as_field() {
     for prose in [
         "Goal: understand view changes.",
         "Hint: watch R1.",

@@ -4,7 +4,7 @@ use crate::scenario::challenge::{Challenge, Term};
 use crate::scenario::{Run, Setting};
 use crate::trace::condition_text;
 
-/// `no op commits, for 30 s`.
+/// Describes a challenge's goal, such as `no op commits for 30 s`.
 #[must_use]
 pub fn goal_text(challenge: &Challenge) -> String {
     let terms = challenge.goal.iter().map(|term| match *term {
@@ -31,7 +31,7 @@ pub(super) fn duration(ticks: u64) -> String {
     }
 }
 
-/// The first thing, other than actions, that an attempt has changed.
+/// Names the first difference between an attempt and the challenge's setup, ignoring actions.
 pub(super) fn difference(setup: &Run, attempt: &Run) -> Option<String> {
     let what = if attempt.seed != setup.seed {
         "seed"

@@ -85,12 +85,12 @@ impl Simulation {
     }
 
     /// Cancels all future actions, including the story's, and reseeds the run in the next tick.
-    pub fn leave_alone(&mut self, luck: u32) {
+    pub fn leave_alone(&mut self, seed: u32) {
         let now = self.simulator.tick();
         self.run.acts.retain(|act| act.tick <= now);
         self.simulator.replace_acts(&self.run.acts);
         self.run.story = self.simulator.cut_story().clone();
-        self.add(Action::of(Verb::Luck(luck)));
+        self.add(Action::of(Verb::Luck(seed)));
     }
 
     pub(crate) fn add(&mut self, action: Action) -> TimedAct {

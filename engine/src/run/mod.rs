@@ -42,7 +42,7 @@ pub struct Simulation {
     simulator: Simulator,
     gates: Gates,
     fault: Option<Livelock>,
-    /// The selected group. It affects only queries.
+    /// The consensus group that queries describe. It does not affect the run.
     shown: GroupId,
 }
 

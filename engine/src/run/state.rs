@@ -17,38 +17,37 @@ use crate::workload::Coverage;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ReplicaState {
-    /// The replica's id.
     pub id: ReplicaId,
-    /// Whether it is in normal operation, a view change or recovery.
+    /// Whether the replica is in normal operation, a view change or recovery.
     pub status: Status,
-    /// Its current view.
     pub view: View,
-    /// Whether it acts as the primary of that view. A deposed primary does until it learns of a newer view.
+    /// Whether the replica acts as the primary of its view. A deposed primary does until it learns
+    /// of a newer view.
     pub is_primary: bool,
-    /// The highest op in its log, committed or not.
+    /// The highest op in the replica's log, committed or not.
     pub head: Op,
-    /// The highest op that it has executed.
+    /// The highest op that the replica has executed.
     pub commit_min: Op,
-    /// The highest op that it knows is committed.
+    /// The highest op that the replica knows is committed.
     pub commit_max: Op,
-    /// The op of its latest durable checkpoint.
+    /// The op of the replica's latest durable checkpoint.
     pub checkpoint: Op,
 }
 
 /// A protocol rule that can be disabled, and its state in a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct MutationState {
-    /// `M03`.
+    /// The mutation's id, such as `M03`.
     pub id: &'static str,
     /// Whether the rule is disabled.
     pub on: bool,
     /// How many decisions the mutation has changed.
     pub hits: u64,
-    /// The rule.
+    /// The text of the protocol rule.
     pub rule: &'static str,
-    /// What replicas do instead.
+    /// What replicas do when the rule is disabled.
     pub instead: &'static str,
-    /// The codes of the invariants that it may violate.
+    /// The ids of the invariants that disabling the rule may violate.
     pub oracles: &'static [&'static str],
 }
 

@@ -8,13 +8,13 @@ use crate::testing::{
 };
 
 #[test]
-fn a_quiet_cluster_answers_its_client() {
+fn fault_free_cluster_replies_to_client() {
     let session = converged("v=1", 1_000);
     assert!(session.totals().replies > 10, "{:?}", session.totals());
 }
 
 #[test]
-fn a_stall_without_excuse_is_a_verdict_of_its_own() {
+fn unexpected_stall_gives_stuck_verdict() {
     // All replicas restart together, and with M60 a recovering replica never votes.
     let link = "v=1&mutations=M60&view-change-wait=50&act=300.crash.0_300.crash.1_300.crash.2";
     let mut session = played(link, 320);
@@ -24,7 +24,7 @@ fn a_stall_without_excuse_is_a_verdict_of_its_own() {
 }
 
 #[test]
-fn a_core_has_as_much_time_as_its_slowest_timer_needs() {
+fn quiesce_deadline_allows_for_slowest_timeout() {
     for (seed, slow) in [
         (2, "retry=20000"),
         (2, "view-change-wait=5"),
@@ -42,7 +42,7 @@ fn a_core_has_as_much_time_as_its_slowest_timer_needs() {
 }
 
 #[test]
-fn a_setting_that_contradicts_another_is_not_changed() {
+fn conflicting_setting_change_is_rejected() {
     let mut session = played("v=1", 10);
     session.act("set.vote-expiry.50").unwrap();
     session.act("set.vote-expiry.51").unwrap();
@@ -53,7 +53,7 @@ fn a_setting_that_contradicts_another_is_not_changed() {
 }
 
 #[test]
-fn a_story_that_was_cut_short_shows_nothing() {
+fn story_cut_short_by_quiesce_is_stuck() {
     let session = ended("v=1&story=a1", 100);
     assert_verdict(&session, VerdictKind::StoryStuck);
     let text = session.verdict().text;
@@ -63,7 +63,7 @@ fn a_story_that_was_cut_short_shows_nothing() {
 }
 
 #[test]
-fn who_disturbs_the_core_ends_the_end_phase_and_raises_no_alarm() {
+fn fault_during_quiesce_cancels_it_without_violation() {
     for act in ["crash.0", "cut.0-12", "load.500000"] {
         let mut session = played("v=1&seed=1&load=0.1", 100);
         session.act("settle").unwrap();
@@ -77,7 +77,8 @@ fn who_disturbs_the_core_ends_the_end_phase_and_raises_no_alarm() {
     }
 }
 
-/// Plays a run whole twice, and once from event to event: how many there were.
+/// Asserts equal hashes for two runs by tick and one run stepped by event. Returns the number of
+/// steps.
 fn assert_repeats(link: &str, ticks: u32) -> u64 {
     let [one, other] = [(); 2].map(|()| hashes(&played(link, ticks)));
     assert_eq!(one, other);
@@ -92,17 +93,17 @@ fn assert_repeats(link: &str, ticks: u32) -> u64 {
 }
 
 #[test]
-fn equal_runs_have_equal_hashes_though_one_stops_at_every_event() {
+fn stepping_by_event_does_not_change_hashes() {
     assert!(assert_repeats("v=1", 300) > 300);
 }
 
 #[test]
-fn equal_runs_of_many_groups_have_equal_hashes() {
+fn multi_group_run_is_deterministic() {
     let link = "v=1&seed=5&clients=2&partitions=4&faults=heavy&load=0.3&crash=0.01&restart=0.05";
     assert!(assert_repeats(link, 1_500) > 2_000);
 }
 
-/// Plays a run from event to event: each that it records belongs to the step that showed it.
+/// Steps through a run by event, and asserts that each event records the step that produced it.
 fn assert_steps_are_named(link: &str) {
     let mut session = session(link);
     let mut seen = 0;
@@ -121,16 +122,16 @@ fn assert_steps_are_named(link: &str) {
 }
 
 #[test]
-fn an_event_names_the_step_at_which_it_is_first_seen() {
+fn events_record_their_step_number() {
     assert_steps_are_named("v=1");
 }
 
 #[test]
-fn a_step_shows_one_thing_alone_with_many_groups_too() {
+fn events_record_their_step_number_with_many_groups() {
     assert_steps_are_named("v=1&partitions=3&clients=2&load=1");
 }
 
-/// Offset and drift of every clock, in the frame.
+/// Returns each replica's clock offset and drift.
 fn clocks(session: &Session) -> Vec<(i64, i32)> {
     let frame = crate::frame::frame(session);
     let clocks = frame.replicas.iter().map(|replica| replica.clock);
@@ -140,26 +141,26 @@ fn clocks(session: &Session) -> Vec<(i64, i32)> {
 }
 
 #[test]
-fn clocks_are_drawn_in_the_first_tick_as_acts_that_a_script_can_name() {
+fn random_clock_skew_equals_scripted_skew_actions() {
     let drawn = "v=1&seed=5&load=0.5&clock-offset-max=10000&clock-drift-max=500";
     let mut random = played(drawn, 1);
-    let wrong = clocks(&random);
+    let skews = clocks(&random);
     assert!(
-        wrong
+        skews
             .iter()
             .all(|&(offset, drift)| offset != 0 && drift != 0),
-        "{wrong:?}"
+        "{skews:?}"
     );
     let mut scripted = session("v=1&seed=5&load=0.5");
-    for (replica, (offset, drift)) in wrong.iter().enumerate() {
+    for (replica, (offset, drift)) in skews.iter().enumerate() {
         let signed = |value: i64| format!("{value}").replace('-', "m");
-        // A tick has passed since they were set.
+        // Undo the drift of the one tick that has passed since the clocks were set.
         let offset = signed((offset - i64::from(*drift).div_euclid(100)) / 1_000);
         let verb = format!("skew.{replica}.{offset}.d{}", signed(i64::from(*drift)));
         scripted.act(&verb).unwrap();
     }
     scripted.advance_ticks(1);
-    assert_eq!(clocks(&scripted), wrong);
+    assert_eq!(clocks(&scripted), skews);
     random.advance_ticks(500);
     scripted.advance_ticks(500);
     assert_eq!(random.hash(), scripted.hash());
@@ -168,7 +169,7 @@ fn clocks_are_drawn_in_the_first_tick_as_acts_that_a_script_can_name() {
 }
 
 #[test]
-fn a_clock_that_may_be_wrong_by_nothing_is_right_and_survives_a_crash_as_it_is() {
+fn clock_skew_defaults_to_zero_and_survives_restart() {
     let mut session = played("v=1", 5);
     assert_eq!(clocks(&session), [(0, 0); 3]);
     session.act("skew.1.m500").unwrap();
@@ -182,8 +183,9 @@ fn a_clock_that_may_be_wrong_by_nothing_is_right_and_survives_a_crash_as_it_is()
 }
 
 #[test]
-fn a_core_that_hears_its_primary_only_in_part_converges_and_a_deaf_one_leaves_it() {
-    // 2 does not hear 0, which leads and lies outside of some cores; 1 does, and stays loyal.
+fn quiesce_converges_when_backups_cannot_hear_primary() {
+    // R0 is the primary and, for some seeds, is outside the healed core. First only R2 cannot hear
+    // it, so R1 keeps following it; then neither backup can.
     for seed in 0..12 {
         let link = |muted| format!("v=1&seed={seed}&load=0&act=50.mute.{muted}_100.write.c0");
         converged(&link("0-2"), 300);
@@ -192,7 +194,7 @@ fn a_core_that_hears_its_primary_only_in_part_converges_and_a_deaf_one_leaves_it
 }
 
 #[test]
-fn what_is_refused_leaves_nothing_in_the_run() {
+fn rejected_action_leaves_run_unchanged() {
     let mut session = played("v=1&seed=7&load=1", 50);
     let (link, hash) = (session.link(), session.hash());
     for (verb, because) in [
@@ -219,7 +221,7 @@ fn what_is_refused_leaves_nothing_in_the_run() {
 }
 
 #[test]
-fn a_press_is_judged_by_what_stands_when_it_is_done() {
+fn action_is_validated_against_state_of_next_tick() {
     let mut session = played("v=1&seed=7&load=1", 50);
     let due = loop {
         session.advance_event(1);
@@ -237,7 +239,7 @@ fn a_press_is_judged_by_what_stands_when_it_is_done() {
 }
 
 #[test]
-fn a_write_that_may_wait_is_always_done() {
+fn queued_writes_are_all_eventually_sent() {
     let mut session = session("v=1&seed=7&load=1");
     for _ in 0..14 {
         session.press("write.c0.queued").unwrap();
@@ -254,7 +256,7 @@ fn a_write_that_may_wait_is_always_done() {
 }
 
 #[test]
-fn a_cluster_under_full_load_keeps_its_primary_where_only_a_backup_crashes() {
+fn backup_crash_under_load_causes_no_view_change() {
     let link = "v=1&seed=211&clients=8&load=1&delay-mean=1&act=100.crash.2";
     let session = played(link, 10_000);
     let record = session.simulator().world().record.borrow();

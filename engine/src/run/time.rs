@@ -104,7 +104,8 @@ impl Simulation {
         }
     }
 
-    /// Like `advance_ticks(1)`, and returns that tick's schedule. Nothing if the engine has failed.
+    /// Like `advance_ticks(1)`, and returns that tick's task schedule. Returns `None` if the engine
+    /// has failed.
     pub fn trace_tick(&mut self) -> Option<TickSchedule> {
         let traced = self.simulator.trace_tick();
         traced
@@ -160,7 +161,8 @@ impl Simulation {
         }
     }
 
-    /// Whether a tick ended, or nothing where the engine has failed.
+    /// Advances to the next `stop`. Returns whether a tick ended, or `None` if the engine has
+    /// failed.
     fn advance(&mut self, stop: StopAt) -> Option<bool> {
         match self.simulator.advance(stop) {
             Ok(ended) => Some(ended),

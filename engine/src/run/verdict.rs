@@ -10,9 +10,7 @@ use crate::sim::{Outcome, Settle};
 /// The outcome of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Verdict {
-    /// The category.
     pub kind: VerdictKind,
-    /// The explanation.
     pub text: String,
 }
 
@@ -111,7 +109,7 @@ impl Simulation {
         if let Some(livelock) = self.fault {
             return verdict(VerdictKind::EngineFault, livelock.to_string());
         }
-        // That a core did not converge is a property, too, and a verdict of its own.
+        // A convergence failure is also an invariant violation, but it has its own verdict.
         let violations = self.violations();
         let of_safety = violations
             .iter()
@@ -143,7 +141,7 @@ impl Simulation {
         verdict(kind, notes.join(". "))
     }
 
-    /// A run that is not settled is held to nothing but what was asked for.
+    /// Before the quiesce phase ends, only the explicit coverage requirements apply.
     fn judge_unsettled(&self) -> Verdict {
         match self.vacuity(false) {
             Some(text) => verdict(VerdictKind::Vacuous, text),
@@ -151,12 +149,13 @@ impl Simulation {
         }
     }
 
-    fn vacuity(&self, is_settled: bool) -> Option<String> {
+    fn vacuity(&self, is_quiesced: bool) -> Option<String> {
         let record = self.record();
-        self.gates.lacking(&self.run, &record, is_settled)
+        self.gates.lacking(&self.run, &record, is_quiesced)
     }
 
-    /// A story that the quiesce phase cut short has not shown its point.
+    /// Returns the verdict of a converged run: it may still be vacuous, or have a story that the
+    /// quiesce phase cut short.
     fn judge_vacuity(&self) -> Verdict {
         let (done, actions) = (self.simulator.story_done(), self.run.story.actions());
         if let Some(next) = actions.get(done)
