@@ -15,7 +15,6 @@ use engine::vsr::message::MessageKind;
 
 use crate::output::coverage::Coverage;
 
-/// The results of a run.
 #[derive(Debug)]
 pub(crate) struct Outcome {
     /// The last tick.

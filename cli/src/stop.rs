@@ -51,7 +51,6 @@ impl Stop {
         Self { deadline, ..self }
     }
 
-    /// Why the work stopped early.
     pub(crate) fn reason(&self) -> &'static str {
         if self.is_interrupted() {
             "interrupted"

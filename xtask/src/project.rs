@@ -8,7 +8,6 @@ use std::path::{Path, PathBuf};
 /// The compilation target of the wasm modules.
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
-/// The checked-out repo.
 #[derive(Debug, Clone)]
 pub(crate) struct Project {
     root: PathBuf,
@@ -39,7 +38,6 @@ impl Project {
         self.root.join("dist")
     }
 
-    /// Cargo's build folder.
     pub(crate) fn target(&self) -> PathBuf {
         env::var_os("CARGO_TARGET_DIR")
             .map_or_else(|| self.root.join("target"), |dir| self.root.join(dir))

@@ -38,7 +38,6 @@ const RELEASE_FLAGS: [&str; 10] = [
     "-Cllvm-args=-unroll-allow-peeling=false",
 ];
 
-/// How the page is compiled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Profile {
     /// Optimised for speed and size, for hosting.

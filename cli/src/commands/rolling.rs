@@ -120,7 +120,6 @@ impl Case {
     }
 }
 
-/// The result of one case.
 struct Row {
     window_max: u64,
     asked: Option<Asked>,

@@ -268,7 +268,6 @@ fn code_of(mutated: Option<&WithoutRules>) -> u8 {
 
 // Table and JSON output.
 
-/// One story's results.
 struct Row<'a> {
     name: &'a str,
     story: &'a Telling,

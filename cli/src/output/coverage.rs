@@ -26,7 +26,6 @@ impl Coverage {
         Self(all)
     }
 
-    /// Adds another run's counts.
     pub(crate) fn add(&mut self, other: &Self) {
         for (action, outcomes) in &other.0 {
             let ours = self.0.entry(action.clone()).or_default();

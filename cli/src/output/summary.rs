@@ -27,7 +27,6 @@ pub(crate) fn row(label: &str, text: &str) -> String {
     format!("{label:<11} {text}\n")
 }
 
-/// A count with its noun in the singular or plural.
 pub(crate) fn counted(count: u64, one: &str, many: &str) -> String {
     format!("{count} {}", if count == 1 { one } else { many })
 }

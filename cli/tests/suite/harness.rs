@@ -13,7 +13,6 @@ pub(crate) fn command(arguments: &str) -> Command {
     command
 }
 
-/// Runs the binary to completion.
 pub(crate) fn fuzz(arguments: &str) -> Output {
     command(arguments).output().unwrap()
 }

@@ -24,7 +24,6 @@ pub(crate) struct Tool<'a> {
     pub(crate) package: &'a str,
     pub(crate) program: &'a str,
     pub(crate) version: &'a str,
-    /// Extra flags for `cargo install`.
     pub(crate) install_flags: &'a [&'a str],
 }
 

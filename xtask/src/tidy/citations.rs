@@ -4,7 +4,6 @@
 use super::Finding;
 use super::rules::Source;
 
-/// The page whose sections are cited.
 pub(super) const PAGE: &str = "docs/protocol.md";
 const WORDS: &str = "protocol section";
 const COMMENT_MARKS: [&str; 4] = ["//!", "///", "//", "*"];

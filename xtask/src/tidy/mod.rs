@@ -24,7 +24,6 @@ cargo xtask tidy
 Checks every file that git tracks or would track. It changes nothing. A line it prints names the
 file, the line, the rule, and the reason for the rule.";
 
-/// A violation of a tidy rule.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Finding {
     path: String,

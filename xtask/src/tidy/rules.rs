@@ -69,7 +69,6 @@ impl Source<'_> {
         self.path.starts_with("web/") && self.path.ends_with(".js")
     }
 
-    /// The text without its comments.
     pub(super) fn code(&self) -> String {
         without_comments(
             self.text,

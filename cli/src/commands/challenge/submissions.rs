@@ -12,7 +12,6 @@ const ROWS_MAX: usize = 10_000;
 const NAME_CHARS_MAX: usize = 200;
 const COLUMN_TITLES: [&str; 5] = ["url", "link", "solution", "answer", "submission"];
 
-/// One submitted solution.
 pub(super) struct Submission {
     /// Line number in the submission list, starting at 1.
     pub(super) line: Option<usize>,

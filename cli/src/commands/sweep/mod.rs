@@ -215,7 +215,6 @@ struct Sweep<'a> {
     prints_rows: bool,
 }
 
-/// The results so far.
 struct Book {
     tally: Tally,
     ledger: Option<Ledger>,
