@@ -1,6 +1,7 @@
-//! What stands in the bodies of requests and results: a compact little-endian form of the partition's
-//! commands and answers. Decoding borrows, refuses every text but the one that encoding writes, and
-//! never panics, since a body comes from the network. Must never know the state of a partition.
+//! The little-endian encoding of topic partition commands and their results.
+//!
+//! Decoding is zero-copy and accepts only the canonical encoding. It never panics, because its
+//! input comes from the network.
 
 use std::fmt;
 use std::rc::Rc;
@@ -8,114 +9,85 @@ use std::rc::Rc;
 use super::wire::{Reader, within};
 use crate::vsr::io::Malformed;
 
-/// Most messages of one send.
+/// Maximum number of messages in one send.
 pub const BATCH_MAX: u32 = 32;
-/// Most bytes of one message: its length is one byte.
+/// Maximum message size. The length is encoded in one byte.
 pub const PAYLOAD_BYTES_MAX: usize = 255;
-/// Most messages of one poll.
+/// Maximum number of messages that one poll returns.
 pub const POLL_MAX: u32 = 32;
-/// Pinned messages that a partition keeps regardless of retention. They fit in one reply.
+/// Number of pinned messages (those exempt from retention) that a topic partition keeps. They all
+/// fit in one reply.
 pub const PINNED_MAX: usize = POLL_MAX as usize;
 
-/// What a client asks of a partition.
+/// A client's request to a topic partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Command<'a> {
     /// Appends 1 to [`BATCH_MAX`] messages.
-    SendMessages {
-        /// Their contents.
-        payloads: Payloads<'a>,
-    },
-    /// Remembers how far a consumer has read.
+    SendMessages { payloads: Payloads<'a> },
+    /// Stores a consumer's offset.
     StoreOffset {
-        /// Which consumer.
         consumer: u8,
-        /// The offset of the last message it read.
+        /// The offset of the last message that the consumer read.
         offset: u64,
     },
-    /// Forgets how far a consumer has read.
-    DeleteOffset {
-        /// Which consumer.
-        consumer: u8,
-    },
-    /// Reads messages.
+    /// Deletes a consumer's stored offset.
+    DeleteOffset { consumer: u8 },
     Poll {
-        /// The first offset wanted.
+        /// The first offset to read.
         from: u64,
-        /// At most this many, 1 to [`POLL_MAX`].
+        /// Maximum number of messages to return, from 1 to [`POLL_MAX`].
         count: u32,
     },
     /// Reads the latest [`PINNED_MAX`] pinned messages. The reply numbers them from 0.
     PollPinned,
-    /// Reads how far a consumer has read.
-    GetOffset {
-        /// Which consumer.
-        consumer: u8,
-    },
-    /// Has the primary alone remember how far a consumer has read, for as long as its memory lasts. No op
-    /// of the log says so.
+    /// Reads a consumer's stored offset.
+    GetOffset { consumer: u8 },
+    /// Stores a consumer's offset in the primary's memory only. It bypasses the log, so it is
+    /// neither replicated nor durable.
     NoteOffset {
-        /// Which consumer.
         consumer: u8,
-        /// The offset of the last message it read.
+        /// The offset of the last message that the consumer read.
         offset: u64,
     },
-    /// Reads what the primary alone remembers.
-    GetNotedOffset {
-        /// Which consumer.
-        consumer: u8,
-    },
+    /// Reads a consumer's unreplicated offset from the primary's memory.
+    GetNotedOffset { consumer: u8 },
 }
 
-/// What a partition answers.
+/// The result of a topic partition command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer<'a> {
-    /// The command was not carried out.
+    /// The command was rejected and had no effect.
     Refused(Refusal),
-    /// The messages stand at `first` and after.
-    Sent {
-        /// The first one's offset.
-        first: u64,
-        /// How many.
-        count: u32,
-    },
-    /// The consumer's offset is remembered.
+    /// `count` messages were appended, starting at offset `first`.
+    Sent { first: u64, count: u32 },
+    /// The consumer's offset was stored.
     Stored,
-    /// The consumer's offset is forgotten.
+    /// The consumer's offset was deleted.
     Deleted,
-    /// The messages at `first` and after; none where nothing stands there yet.
-    Messages {
-        /// The first one's offset.
-        first: u64,
-        /// Their contents.
-        payloads: Payloads<'a>,
-    },
-    /// The consumer's offset, where one is remembered.
+    /// The polled messages, starting at offset `first`. Empty if that offset is past the end.
+    Messages { first: u64, payloads: Payloads<'a> },
+    /// The consumer's stored offset, if any.
     Offset(Option<u64>),
-    /// What the primary alone remembers of a consumer, if anything.
-    Noted {
-        /// Which consumer.
-        consumer: u8,
-        /// Its offset.
-        offset: Option<u64>,
-    },
+    /// The consumer's unreplicated offset in the primary's memory, if any.
+    Noted { consumer: u8, offset: Option<u64> },
 }
 
-/// Why a command was not carried out.
+/// The reason that a command was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
-    /// The body is not a command.
+    /// The request body is not a valid command.
     Undecodable,
-    /// The offset names no message.
+    /// No message has this offset yet.
     OutOfRange {
         /// The offset the next message will get.
         next: u64,
     },
-    /// No offset is remembered for the consumer.
+    /// The consumer has no stored offset.
     UnknownConsumer,
 }
 
-/// The contents of some messages, still in their encoded form, which is the same in a send, in a
-/// poll's answer and in the partition's memory. Known to be well formed.
+/// A validated batch of message payloads, still encoded. Send requests, poll replies and the
+/// partition's storage share this encoding.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Payloads<'a> {
     count: u32,
@@ -124,7 +96,7 @@ pub struct Payloads<'a> {
 }
 
 impl<'a> Payloads<'a> {
-    /// Reads so many, one after the other.
+    /// Reads `count` length-prefixed payloads.
     pub(super) fn read(reader: &mut Reader<'a>, count: u32) -> Result<Self, Malformed> {
         let bytes = reader.spanned(|reader| {
             for _ in 0..count {
@@ -140,19 +112,18 @@ impl<'a> Payloads<'a> {
         })
     }
 
-    /// The payload, if this send is a pinned message: one that background load cannot push out of retention.
+    /// Returns the payload if this is a pinned message, which retention never removes to make space
+    /// for background traffic.
     #[must_use]
     pub fn pinned(self) -> Option<&'a [u8]> {
         self.pinned.then(|| self.iter().next())?
     }
 
-    /// How many.
     #[must_use]
     pub fn count(self) -> u32 {
         self.count
     }
 
-    /// One after the other.
     pub fn iter(self) -> impl Iterator<Item = &'a [u8]> {
         let mut rest = self.bytes;
         std::iter::from_fn(move || {
@@ -182,13 +153,13 @@ const SEND_PINNED: u8 = 16;
 const POLL_PINNED: u8 = 17;
 
 impl<'a> Command<'a> {
-    /// Whether it is for what the primary alone remembers, and not for the log.
+    /// Whether the command stores or reads an unreplicated consumer offset, which bypasses the log.
     #[must_use]
     pub fn is_for_notes(self) -> bool {
         matches!(self, Self::NoteOffset { .. } | Self::GetNotedOffset { .. })
     }
 
-    /// Reads a request's body.
+    /// Decodes a request body.
     ///
     /// # Errors
     /// If the bytes are not exactly what [`Command::encode`] writes.
@@ -235,7 +206,6 @@ impl<'a> Command<'a> {
         Ok(command)
     }
 
-    /// Writes a request's body.
     #[must_use]
     pub fn encode(self) -> Rc<[u8]> {
         let mut out = Vec::with_capacity(16);
@@ -272,11 +242,10 @@ impl<'a> Command<'a> {
     }
 }
 
-/// The body of a send.
+/// Encodes a request that sends `payloads`.
 ///
 /// # Panics
-/// If there are no messages, more than [`BATCH_MAX`], or one longer than [`PAYLOAD_BYTES_MAX`]: the
-/// sender is ours and must not.
+/// If there are no payloads, more than [`BATCH_MAX`], or one is longer than [`PAYLOAD_BYTES_MAX`].
 #[must_use]
 pub fn send_messages(payloads: &[&[u8]]) -> Rc<[u8]> {
     let count = u32::try_from(payloads.len()).unwrap_or(u32::MAX);
@@ -299,18 +268,19 @@ pub fn send_messages(payloads: &[&[u8]]) -> Rc<[u8]> {
     Command::SendMessages { payloads }.encode()
 }
 
-/// The body that sends one pinned message of at most [`PAYLOAD_BYTES_MAX`] bytes.
+/// Encodes a request that sends one pinned (exempt from retention) message of at most
+/// [`PAYLOAD_BYTES_MAX`] bytes.
 pub(crate) fn send_pinned(text: &str) -> Rc<[u8]> {
-    let mut gathered = Gathered::default();
-    gathered.push(text.as_bytes());
+    let mut builder = Gathered::default();
+    builder.push(text.as_bytes());
     let payloads = Payloads {
         pinned: true,
-        ..gathered.payloads()
+        ..builder.payloads()
     };
     Command::SendMessages { payloads }.encode()
 }
 
-/// The text of a request that sends a pinned message.
+/// Returns the message text if `body` sends a pinned message.
 pub(crate) fn pinned_text(body: &[u8]) -> Option<&str> {
     let Ok(Command::SendMessages { payloads }) = Command::decode(body) else {
         return None;
@@ -321,13 +291,13 @@ pub(crate) fn pinned_text(body: &[u8]) -> Option<&str> {
 /// Quotes a user's text for one line of output, escaping control characters, line separators and bidi overrides.
 pub(crate) fn quoted(text: &str) -> String {
     let mut out = String::from("“");
-    for letter in text.chars() {
-        if letter.is_control()
-            || matches!(letter, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+    for character in text.chars() {
+        if character.is_control()
+            || matches!(character, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
         {
-            out.extend(letter.escape_default());
+            out.extend(character.escape_default());
         } else {
-            out.push(letter);
+            out.push(character);
         }
     }
     out + "”"
@@ -346,10 +316,10 @@ const OUT_OF_RANGE: u8 = 1;
 const UNKNOWN_CONSUMER: u8 = 2;
 
 impl<'a> Answer<'a> {
-    /// Reads a result.
+    /// Decodes a reply body.
     ///
     /// # Errors
-    /// If the bytes are not exactly what a partition writes.
+    /// If the bytes are not exactly what [`Answer::encode`] writes.
     pub fn decode(result: &'a [u8]) -> Result<Self, Malformed> {
         let mut reader = Reader::new(result);
         let answer = match reader.u8()? {
@@ -386,7 +356,6 @@ impl<'a> Answer<'a> {
         Ok(answer)
     }
 
-    /// Writes a result.
     #[must_use]
     pub fn encode(self) -> Rc<[u8]> {
         let mut out = Vec::with_capacity(16);
@@ -440,7 +409,7 @@ fn write_offset(out: &mut Vec<u8>, offset: Option<u64>) {
     }
 }
 
-/// Gathers the contents of a poll's answer out of several sends.
+/// Builds a [`Payloads`] batch one message at a time.
 #[derive(Default)]
 pub(super) struct Gathered {
     count: u32,
@@ -448,7 +417,7 @@ pub(super) struct Gathered {
 }
 
 impl Gathered {
-    /// Adds one message that comes out of a decoded send, and is therefore short enough.
+    /// Appends a message. Callers keep within [`PAYLOAD_BYTES_MAX`]; a longer one is ignored.
     pub(super) fn push(&mut self, payload: &[u8]) {
         let Ok(length) = u8::try_from(payload.len()) else {
             return;
@@ -458,12 +427,10 @@ impl Gathered {
         self.bytes.extend_from_slice(payload);
     }
 
-    /// How many so far.
     pub(super) fn count(&self) -> u32 {
         self.count
     }
 
-    /// All of them.
     pub(super) fn payloads(&self) -> Payloads<'_> {
         Payloads {
             count: self.count,
@@ -473,7 +440,7 @@ impl Gathered {
     }
 }
 
-/// What a request's body asks, in a few words.
+/// Returns a short description of a request body.
 #[must_use]
 pub fn describe(body: &[u8]) -> String {
     match Command::decode(body) {
@@ -502,7 +469,7 @@ pub fn describe(body: &[u8]) -> String {
     }
 }
 
-/// What a result says, in a few words.
+/// Returns a short description of a reply body.
 #[must_use]
 pub fn describe_answer(result: &[u8]) -> String {
     match Answer::decode(result) {

@@ -23,15 +23,13 @@ use crate::vsr::message::Prepare;
 /// The state machine of a group.
 #[derive(Clone, Debug)]
 pub enum Machine {
-    /// The metadata group's.
     Metadata(Metadata),
-    /// A partition's.
     Partition(Partition),
 }
 
 impl Machine {
-    /// The machine of a group before its first op. `retention` is what a partition keeps; it holds for
-    /// the whole run, on every replica.
+    /// Returns a group's initial state. `retention` is the number of messages that a topic
+    /// partition keeps, and must be the same on every replica for the whole run.
     #[must_use]
     pub fn new(group: GroupId, genesis: &Genesis, retention: u32) -> Self {
         if group == GROUP_METADATA {
@@ -41,7 +39,6 @@ impl Machine {
         }
     }
 
-    /// The metadata, where it is that.
     #[must_use]
     pub fn metadata(&self) -> Option<&Metadata> {
         match self {
@@ -50,7 +47,6 @@ impl Machine {
         }
     }
 
-    /// The partition, where it is one.
     #[must_use]
     pub fn partition(&self) -> Option<&Partition> {
         match self {
@@ -59,8 +55,9 @@ impl Machine {
         }
     }
 
-    /// What commands since the last call did to the groups that are to be hosted; nothing, where it
-    /// is a partition. After a restore compare [`Metadata::groups`] with what is hosted.
+    /// Returns the topic partitions created or deleted since the last call. Only the metadata
+    /// machine reports any. After a snapshot restore, compare [`Metadata::groups`] with the running
+    /// groups instead.
     pub fn take_changes(&mut self) -> Vec<GroupChange> {
         match self {
             Self::Metadata(metadata) => metadata.take_changes(),
@@ -103,7 +100,7 @@ impl StateMachine for Machine {
     }
 }
 
-/// What a request's body asks, in a few words, whichever group it is for.
+/// Returns a short description of a request body for either state machine.
 #[must_use]
 pub fn describe(body: &[u8]) -> String {
     if is_for_metadata(body) {
@@ -113,7 +110,7 @@ pub fn describe(body: &[u8]) -> String {
     }
 }
 
-/// What a result says, in a few words, whichever group gave it.
+/// Returns a short description of a reply body from either state machine.
 #[must_use]
 pub fn describe_answer(result: &[u8]) -> String {
     if is_for_metadata(result) {

@@ -1,25 +1,25 @@
-//! Which machine a group has, and whose words are taken for which bytes.
+//! Tests of the dispatch between the metadata and topic partition state machines.
 
 use super::*;
 use crate::ids::GROUP_PARTITION_0;
 
 #[test]
-fn a_group_has_the_machine_of_its_plane() {
+fn group_id_selects_the_state_machine() {
     let genesis = Genesis::default();
     let mut metadata = Machine::new(GROUP_METADATA, &genesis, 9);
     let mut partition = Machine::new(GROUP_PARTITION_0, &genesis, 9);
     assert!(metadata.metadata().is_some() && metadata.partition().is_none());
     assert!(partition.partition().is_some() && partition.metadata().is_none());
-    let (of_metadata, of_partition) = (metadata.snapshot(), partition.snapshot());
-    assert_eq!(metadata.restore(&of_metadata), Ok(()));
-    assert_eq!(metadata.restore(&of_partition), Err(Malformed));
-    assert_eq!(partition.restore(&of_partition), Ok(()));
-    assert_eq!(partition.restore(&of_metadata), Err(Malformed));
+    let (metadata_snapshot, partition_snapshot) = (metadata.snapshot(), partition.snapshot());
+    assert_eq!(metadata.restore(&metadata_snapshot), Ok(()));
+    assert_eq!(metadata.restore(&partition_snapshot), Err(Malformed));
+    assert_eq!(partition.restore(&partition_snapshot), Ok(()));
+    assert_eq!(partition.restore(&metadata_snapshot), Err(Malformed));
     assert_eq!(partition.take_changes(), []);
 }
 
 #[test]
-fn words_go_by_the_first_byte() {
+fn describe_dispatches_on_the_tag_byte() {
     let poll = codec::Command::GetOffset { consumer: 1 }.encode();
     assert_eq!(describe(&poll), "get the offset of consumer 1");
     let create = metadata::Command::CreateStream { name: "s" }.encode();

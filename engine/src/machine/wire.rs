@@ -3,11 +3,10 @@
 use crate::vsr::io::Malformed;
 pub(super) use crate::vsr::wire::{Reader, Writer, within};
 
-/// Most bytes of a name.
 pub const NAME_BYTES_MAX: usize = 32;
 
 impl<'a> Reader<'a> {
-    /// A name: letters, digits, dots, underscores and dashes, at least one.
+    /// Reads a non-empty name of ASCII letters, digits, dots, underscores and dashes.
     pub(super) fn name(&mut self) -> Result<&'a str, Malformed> {
         let bytes = self.counted(NAME_BYTES_MAX)?;
         if is_name(bytes) {
@@ -24,8 +23,7 @@ impl Writer {
     }
 }
 
-/// Whether bytes are a name that may be written and read.
 pub(super) fn is_name(bytes: &[u8]) -> bool {
-    let is_fit = |byte: &u8| byte.is_ascii_alphanumeric() || b"._-".contains(byte);
-    (1..=NAME_BYTES_MAX).contains(&bytes.len()) && bytes.iter().all(is_fit)
+    let is_allowed = |byte: &u8| byte.is_ascii_alphanumeric() || b"._-".contains(byte);
+    (1..=NAME_BYTES_MAX).contains(&bytes.len()) && bytes.iter().all(is_allowed)
 }

@@ -4,15 +4,15 @@ use super::*;
 use crate::prng::{Purpose, Rng};
 
 fn gathered(texts: &[&[u8]]) -> Gathered {
-    let mut gathered = Gathered::default();
+    let mut builder = Gathered::default();
     for text in texts {
-        gathered.push(text);
+        builder.push(text);
     }
-    gathered
+    builder
 }
 
 #[test]
-fn commands_come_back_as_they_were_written() {
+fn commands_round_trip() {
     let batch = gathered(&[b"one", b"", &[7; PAYLOAD_BYTES_MAX], b"four"]);
     let commands = [
         Command::SendMessages {
@@ -40,7 +40,7 @@ fn commands_come_back_as_they_were_written() {
 }
 
 #[test]
-fn answers_come_back_as_they_were_written() {
+fn replies_round_trip() {
     let texts = [b"x".as_slice(); POLL_MAX as usize];
     let (read, nothing) = (gathered(&texts), gathered(&[]));
     let answers = [
@@ -75,7 +75,7 @@ fn answers_come_back_as_they_were_written() {
 }
 
 #[test]
-fn every_truncation_and_every_addition_is_refused() {
+fn truncated_or_padded_input_is_rejected() {
     let command = send_messages(&[b"one", b"two"]);
     let texts = [b"x".as_slice(), b"yz"];
     let answer = Answer::Messages {
@@ -94,7 +94,7 @@ fn every_truncation_and_every_addition_is_refused() {
 }
 
 #[test]
-fn counts_outside_their_bounds_are_refused() {
+fn out_of_range_counts_are_rejected() {
     let empty_send = [SEND_MESSAGES, 0];
     let send_of = |count: u8| {
         let empty_payloads = std::iter::repeat_n(0, usize::from(count));
@@ -119,9 +119,10 @@ fn counts_outside_their_bounds_are_refused() {
     }
 }
 
-/// Arbitrary bytes, most of them near a valid text, so that the deeper branches are reached.
+/// The random bytes are biased towards valid tags and lengths, to reach the decoder's deeper
+/// branches.
 #[test]
-fn arbitrary_bytes_never_panic_and_what_decodes_encodes_to_the_same_bytes() {
+fn random_bytes_are_rejected_or_round_trip() {
     let (mut commands, mut answers) = (0, 0);
     for n in 0..20_000 {
         let mut rng = Rng::keyed(11, Purpose::Workload, [0, n]);
@@ -149,7 +150,7 @@ fn arbitrary_bytes_never_panic_and_what_decodes_encodes_to_the_same_bytes() {
 }
 
 #[test]
-fn bodies_and_results_are_put_in_words() {
+fn describe_formats_requests_and_replies() {
     let poll = Command::Poll { from: 7, count: 1 }.encode();
     assert_eq!(describe(&send_messages(&[b"a"])), "send 1 message");
     assert_eq!(describe(&send_messages(&[b"a", b"b"])), "send 2 messages");

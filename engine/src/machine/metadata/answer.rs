@@ -1,5 +1,5 @@
-//! What the metadata group answers, as a result: compact, little-endian. Decoding refuses every text
-//! but the one that encoding writes, and never panics. Must never know the state, nor write a secret.
+//! Results of metadata commands and their little-endian encoding. Decoding accepts only the
+//! canonical encoding, and never panics. Results must not contain password or token hashes.
 
 use std::rc::Rc;
 
@@ -8,102 +8,91 @@ use crate::ids::{ClientId, ConsumerGroupId, GroupId, StreamId, TopicId, UserId};
 use crate::machine::wire::{Reader, Writer};
 use crate::vsr::io::{Durability, Malformed};
 
-/// An answer.
+/// The result of a metadata command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// The command was not carried out.
+    /// The command was rejected and had no effect.
     Refused(Refusal),
-    /// Carried out, and there is nothing to say about it.
+    /// The command succeeded and returns no data.
     Done,
-    /// A stream was made.
     StreamCreated(StreamId),
-    /// A topic was made.
     TopicCreated {
-        /// Its id.
         topic: TopicId,
-        /// Its partitions.
+        /// The consensus groups of the new topic's partitions.
         partitions: Vec<GroupId>,
     },
-    /// A topic has more partitions.
+    /// The consensus groups of the added partitions.
     PartitionsCreated(Vec<GroupId>),
-    /// A user was made.
     UserCreated(UserId),
-    /// A consumer group was made.
     ConsumerGroupCreated(ConsumerGroupId),
-    /// The client is a member.
+    /// The client joined the consumer group.
     Joined {
-        /// How often the members' shares have changed.
+        /// The number of times that the consumer group has rebalanced.
         generation: u32,
-        /// The client's share: bit n for the topic's partition n.
+        /// The partitions assigned to the client: bit n is the topic's partition n.
         partitions: u8,
     },
-    /// The client is no longer a member.
+    /// The client left the consumer group.
     Left {
-        /// How often the members' shares have changed.
+        /// The number of times that the consumer group has rebalanced.
         generation: u32,
     },
-    /// A stream.
     Stream(StreamView),
-    /// A topic.
     Topic(TopicView),
-    /// A user.
     User(UserView),
-    /// Everything but secrets.
     Catalogue(Catalogue),
 }
 
-/// Why a command was not carried out.
+/// The reason that a metadata command was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum Refusal {
-    /// The body is not a command.
+    /// The request body is not a valid command.
     Undecodable = 0,
     /// No stream has this id.
     StreamNotFound = 1,
-    /// The stream has no topic of this id.
+    /// The stream has no topic with this id.
     TopicNotFound = 2,
     /// No user has this id.
     UserNotFound = 3,
-    /// The user has no token of this name.
+    /// The user has no token with this name.
     TokenNotFound = 4,
-    /// The topic has no consumer group of this id.
+    /// The topic has no consumer group with this id.
     ConsumerGroupNotFound = 5,
-    /// Something else has this name.
+    /// Another entity of the same kind already has this name.
     NameTaken = 6,
-    /// A token with this hash is there already.
+    /// A token with this hash already exists.
     TokenTaken = 7,
-    /// There may be no more streams.
+    /// The cluster has reached its stream limit.
     StreamsFull = 8,
-    /// The stream may have no more topics.
+    /// The stream has reached its topic limit.
     TopicsFull = 9,
-    /// The topic may not have so many partitions.
+    /// The command would exceed the per-topic partition limit.
     TopicFull = 10,
-    /// The cluster may not have so many partitions.
+    /// The command would exceed the cluster-wide limit on topic partitions.
     PartitionsFull = 11,
-    /// There may be no more users.
+    /// The cluster has reached its user limit.
     UsersFull = 12,
-    /// There may be no more tokens.
+    /// The cluster has reached its token limit.
     TokensFull = 13,
-    /// The topic may have no more consumer groups.
+    /// The topic has reached its consumer group limit.
     ConsumerGroupsFull = 14,
-    /// The consumer group may have no more members.
+    /// The consumer group has reached its member limit.
     MembersFull = 15,
-    /// The topic has fewer partitions than are to go.
+    /// The topic has fewer partitions than the command would delete.
     TooFewPartitions = 16,
-    /// The password so far is another.
+    /// The given hash does not match the current password.
     WrongPassword = 17,
-    /// The user root stays what it is.
+    /// The root user cannot be updated or deleted.
     RootProtected = 18,
-    /// The token would be of no use: its time has passed.
+    /// The new token's expiry time has already passed.
     Expired = 19,
-    /// The client is a member already.
     AlreadyMember = 20,
-    /// The client is not a member.
     NotAMember = 21,
 }
 
 impl Refusal {
-    /// All, in order of their numbers.
+    /// Every variant, indexed by its wire code.
     pub const ALL: [Self; 22] = [
         Self::Undecodable,
         Self::StreamNotFound,
@@ -130,64 +119,57 @@ impl Refusal {
     ];
 }
 
-/// What a reader sees of everything.
+/// All streams and users, without password or token hashes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Catalogue {
-    /// By id.
+    /// Sorted by id.
     pub streams: Vec<StreamView>,
-    /// By id.
+    /// Sorted by id.
     pub users: Vec<UserView>,
 }
 
-/// What a reader sees of a stream.
+/// A stream as returned to clients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StreamView {
-    /// Its id.
     pub stream: StreamId,
-    /// Its name.
     pub name: String,
-    /// By id.
+    /// Sorted by id.
     pub topics: Vec<TopicView>,
 }
 
-/// What a reader sees of a topic.
+/// A topic as returned to clients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TopicView {
-    /// Its id.
     pub topic: TopicId,
-    /// Its name.
     pub name: String,
-    /// What an acknowledged message of it outlives.
+    /// Whether messages are fsynced before they are acknowledged.
     pub durability: Durability,
-    /// Its partitions, in order of their numbers.
+    /// The consensus group of each partition, by partition index.
     pub partitions: Vec<GroupId>,
-    /// By id.
+    /// Sorted by id.
     pub consumer_groups: Vec<ConsumerGroupView>,
 }
 
-/// What a reader sees of a consumer group.
+/// A consumer group as returned to clients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ConsumerGroupView {
-    /// Its id.
     pub consumer_group: ConsumerGroupId,
-    /// Its name.
     pub name: String,
-    /// How often the members' shares have changed.
+    /// The number of times that the consumer group has rebalanced.
     pub generation: u32,
-    /// Its members by client, each with its share: bit n for the topic's partition n.
+    /// Each member and its assigned partitions (bit n is the topic's partition n), sorted by client
+    /// id.
     pub members: Vec<(ClientId, u8)>,
 }
 
-/// What a reader sees of a user.
+/// A user as returned to clients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UserView {
-    /// The id.
     pub user: UserId,
-    /// The name.
     pub name: String,
-    /// What the user may do, one bit each.
+    /// A bitmask with one bit per permission.
     pub permissions: u8,
-    /// Tokens by name, each with the time from which it is no longer good.
+    /// Each token's name and expiry time in microseconds, sorted by name.
     pub tokens: Vec<(String, Option<u64>)>,
 }
 
@@ -206,44 +188,43 @@ const USER: u8 = 139;
 const CATALOGUE: u8 = 140;
 
 impl Answer {
-    /// Reads a result.
+    /// Decodes a reply body.
     ///
     /// # Errors
     /// If the bytes are not exactly what [`Answer::encode`] writes.
     pub fn decode(result: &[u8]) -> Result<Self, Malformed> {
-        let mut from = Reader::new(result);
-        let answer = match from.u8()? {
-            REFUSED => Self::Refused(refusal(from.u8()?)?),
+        let mut reader = Reader::new(result);
+        let answer = match reader.u8()? {
+            REFUSED => Self::Refused(refusal(reader.u8()?)?),
             DONE => Self::Done,
-            STREAM_CREATED => Self::StreamCreated(from.stream()?),
+            STREAM_CREATED => Self::StreamCreated(reader.stream()?),
             TOPIC_CREATED => Self::TopicCreated {
-                topic: from.topic()?,
-                partitions: from.groups()?,
+                topic: reader.topic()?,
+                partitions: reader.groups()?,
             },
-            PARTITIONS_CREATED => Self::PartitionsCreated(from.groups()?),
-            USER_CREATED => Self::UserCreated(from.user()?),
-            CONSUMER_GROUP_CREATED => Self::ConsumerGroupCreated(from.consumer_group()?),
+            PARTITIONS_CREATED => Self::PartitionsCreated(reader.groups()?),
+            USER_CREATED => Self::UserCreated(reader.user()?),
+            CONSUMER_GROUP_CREATED => Self::ConsumerGroupCreated(reader.consumer_group()?),
             JOINED => Self::Joined {
-                generation: from.u32()?,
-                partitions: from.u8()?,
+                generation: reader.u32()?,
+                partitions: reader.u8()?,
             },
             LEFT => Self::Left {
-                generation: from.u32()?,
+                generation: reader.u32()?,
             },
-            STREAM => Self::Stream(from.stream_view()?),
-            TOPIC => Self::Topic(from.topic_view()?),
-            USER => Self::User(from.user_view()?),
+            STREAM => Self::Stream(reader.stream_view()?),
+            TOPIC => Self::Topic(reader.topic_view()?),
+            USER => Self::User(reader.user_view()?),
             CATALOGUE => Self::Catalogue(Catalogue {
-                streams: from.list(Reader::stream_view)?,
-                users: from.list(Reader::user_view)?,
+                streams: reader.list(Reader::stream_view)?,
+                users: reader.list(Reader::user_view)?,
             }),
             _ => return Err(Malformed),
         };
-        from.finish()?;
+        reader.finish()?;
         Ok(answer)
     }
 
-    /// Writes a result.
     #[must_use]
     pub fn encode(&self) -> Rc<[u8]> {
         let tagged = Writer::tagged;
@@ -256,7 +237,7 @@ impl Answer {
             }
             Self::PartitionsCreated(partitions) => tagged(PARTITIONS_CREATED).groups(partitions),
             Self::UserCreated(user) => tagged(USER_CREATED).u32(user.0),
-            Self::ConsumerGroupCreated(made) => tagged(CONSUMER_GROUP_CREATED).u32(made.0),
+            Self::ConsumerGroupCreated(id) => tagged(CONSUMER_GROUP_CREATED).u32(id.0),
             Self::Joined {
                 generation,
                 partitions,
@@ -280,7 +261,7 @@ fn refusal(number: u8) -> Result<Refusal, Malformed> {
 
 impl Reader<'_> {
     pub(super) fn groups(&mut self) -> Result<Vec<GroupId>, Malformed> {
-        self.list(|from| from.u64().map(GroupId))
+        self.list(|reader| reader.u64().map(GroupId))
     }
 
     fn owned_name(&mut self) -> Result<String, Malformed> {
@@ -310,7 +291,7 @@ impl Reader<'_> {
             consumer_group: self.consumer_group()?,
             name: self.owned_name()?,
             generation: self.u32()?,
-            members: self.list(|from| Ok((ClientId(from.u8()?), from.u8()?)))?,
+            members: self.list(|reader| Ok((ClientId(reader.u8()?), reader.u8()?)))?,
         })
     }
 
@@ -319,7 +300,7 @@ impl Reader<'_> {
             user: self.user()?,
             name: self.owned_name()?,
             permissions: self.u8()?,
-            tokens: self.list(|from| Ok((from.owned_name()?, from.optional_u64()?)))?,
+            tokens: self.list(|reader| Ok((reader.owned_name()?, reader.optional_u64()?)))?,
         })
     }
 }
@@ -347,8 +328,8 @@ impl Writer {
         self.u32(group.consumer_group.0)
             .name(&group.name)
             .u32(group.generation)
-            .list(group.members.iter(), |out, (client, share)| {
-                out.u8(client.0).u8(*share)
+            .list(group.members.iter(), |out, (client, assignment)| {
+                out.u8(client.0).u8(*assignment)
             })
     }
 

@@ -1,5 +1,5 @@
-//! What a client asks of the metadata group, as a body: compact, little-endian. Decoding borrows,
-//! refuses every text but the one that encoding writes, and never panics. Must never know the state.
+//! Metadata commands and their little-endian encoding. Decoding is zero-copy, accepts only the
+//! canonical encoding, and never panics.
 
 use std::rc::Rc;
 
@@ -7,196 +7,137 @@ use crate::ids::{ConsumerGroupId, StreamId, TopicId, UserId};
 use crate::machine::wire::{Reader, Writer, within};
 use crate::vsr::io::{Durability, Malformed};
 
-/// Most partitions made or deleted by one command.
+/// Maximum number of partitions that one command creates or deletes.
 pub const PARTITIONS_AT_ONCE_MAX: u8 = 4;
-/// Most bytes of a hash or a salt.
+/// Maximum length of a hash or salt.
 pub const SECRET_BYTES_MAX: usize = 64;
-/// Bodies and results of the metadata group begin with this byte or a higher one, those of a
-/// partition with a lower one: neither is taken for the other.
+/// The lowest tag byte of metadata requests and replies. Topic partition tags are all lower, so the
+/// two cannot be confused.
 pub(in crate::machine) const TAG_MIN: u8 = 128;
 
-/// Where a topic stands.
+/// Identifies a topic within its stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TopicPath {
-    /// In which stream.
     pub stream: StreamId,
-    /// Which.
     pub topic: TopicId,
 }
 
 impl TopicPath {
-    /// The topic that a cluster is formatted with.
+    /// The topic that a new cluster starts with.
     pub const FIRST: Self = Self {
         stream: StreamId(1),
         topic: TopicId(1),
     };
 }
 
-/// Where a consumer group stands.
+/// Identifies a consumer group within its topic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ConsumerGroupPath {
-    /// Over which topic.
+    /// The topic that the group consumes.
     pub of: TopicPath,
-    /// Which.
     pub consumer_group: ConsumerGroupId,
 }
 
-/// What is kept of a password. The metadata group compares it and never looks inside.
+/// A salted password hash. The state machine treats both fields as opaque bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Password<'a> {
-    /// The password's hash.
     pub hash: &'a [u8],
-    /// What it was salted with.
     pub salt: &'a [u8],
 }
 
-/// A command. Each names the refusals it may meet, in the order in which they are looked for.
+/// A metadata command. Each variant lists its errors in order of precedence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Command<'a> {
-    /// `NameTaken`; `StreamsFull`.
-    CreateStream {
-        /// Its name, unlike that of any other stream.
-        name: &'a str,
-    },
-    /// `StreamNotFound`; `NameTaken` by another.
-    UpdateStream {
-        /// Which.
-        stream: StreamId,
-        /// Its new name.
-        name: &'a str,
-    },
-    /// `StreamNotFound`. Its topics and their partitions go with it.
-    DeleteStream {
-        /// Which.
-        stream: StreamId,
-    },
-    /// `StreamNotFound`; `NameTaken` in the stream; `TopicsFull`; `PartitionsFull`.
+    /// Errors: `NameTaken`, `StreamsFull`.
+    CreateStream { name: &'a str },
+    /// Renames a stream. Errors: `StreamNotFound`, `NameTaken`.
+    UpdateStream { stream: StreamId, name: &'a str },
+    /// Also deletes the stream's topics and partitions. Errors: `StreamNotFound`.
+    DeleteStream { stream: StreamId },
+    /// Topic names are unique within a stream. Errors: `StreamNotFound`, `NameTaken`, `TopicsFull`,
+    /// `PartitionsFull`.
     CreateTopic {
-        /// In which stream.
         stream: StreamId,
-        /// Its name, unlike that of any other topic of the stream.
         name: &'a str,
-        /// What an acknowledged message of it outlives.
+        /// Whether messages are fsynced before they are acknowledged.
         durability: Durability,
-        /// Partitions to begin with, 0 to [`PARTITIONS_AT_ONCE_MAX`].
+        /// Initial partition count, from 0 to [`PARTITIONS_AT_ONCE_MAX`].
         partitions: u8,
     },
-    /// `StreamNotFound`; `TopicNotFound`; `NameTaken` by another.
-    UpdateTopic {
-        /// Which.
-        of: TopicPath,
-        /// Its new name.
-        name: &'a str,
-    },
-    /// `StreamNotFound`; `TopicNotFound`. Its partitions go with it.
-    DeleteTopic {
-        /// Which.
-        of: TopicPath,
-    },
-    /// `StreamNotFound`; `TopicNotFound`; `TopicFull`; `PartitionsFull`.
+    /// Renames a topic. Errors: `StreamNotFound`, `TopicNotFound`, `NameTaken`.
+    UpdateTopic { of: TopicPath, name: &'a str },
+    /// Also deletes the topic's partitions. Errors: `StreamNotFound`, `TopicNotFound`.
+    DeleteTopic { of: TopicPath },
+    /// Errors: `StreamNotFound`, `TopicNotFound`, `TopicFull`, `PartitionsFull`.
     CreatePartitions {
-        /// Of which topic.
         of: TopicPath,
-        /// How many, 1 to [`PARTITIONS_AT_ONCE_MAX`].
+        /// From 1 to [`PARTITIONS_AT_ONCE_MAX`].
         count: u8,
     },
-    /// `StreamNotFound`; `TopicNotFound`; `TooFewPartitions`. The last ones go.
+    /// Deletes the topic's last `count` partitions. Errors: `StreamNotFound`, `TopicNotFound`,
+    /// `TooFewPartitions`.
     DeletePartitions {
-        /// Of which topic.
         of: TopicPath,
-        /// How many, 1 to [`PARTITIONS_AT_ONCE_MAX`].
+        /// From 1 to [`PARTITIONS_AT_ONCE_MAX`].
         count: u8,
     },
-    /// `NameTaken`; `UsersFull`.
+    /// Errors: `NameTaken`, `UsersFull`.
     CreateUser {
-        /// The name, unlike that of any other user.
         name: &'a str,
-        /// The password.
         password: Password<'a>,
-        /// What the user may do, one bit each.
+        /// A bitmask with one bit per permission.
         permissions: u8,
     },
-    /// `UserNotFound`; `RootProtected`; `NameTaken` by another.
+    /// Replaces a user's name and permissions. Errors: `UserNotFound`, `RootProtected`,
+    /// `NameTaken`.
     UpdateUser {
-        /// Which.
         user: UserId,
-        /// The new name.
         name: &'a str,
-        /// The new permissions.
         permissions: u8,
     },
-    /// `UserNotFound`; `WrongPassword`.
+    /// Errors: `UserNotFound`, `WrongPassword`.
     ChangePassword {
-        /// Whose.
         user: UserId,
-        /// The hash of the password so far.
+        /// Must match the stored hash of the current password.
         current_hash: &'a [u8],
-        /// The new one.
         password: Password<'a>,
     },
-    /// `UserNotFound`; `RootProtected`. The user's tokens go with it.
-    DeleteUser {
-        /// Which.
-        user: UserId,
-    },
-    /// `UserNotFound`; `NameTaken` by another of the user's; `TokenTaken`; `Expired`; `TokensFull`.
+    /// Also deletes the user's tokens. Errors: `UserNotFound`, `RootProtected`.
+    DeleteUser { user: UserId },
+    /// Token names are unique per user. Errors: `UserNotFound`, `NameTaken`, `TokenTaken`,
+    /// `Expired`, `TokensFull`.
     CreateToken {
-        /// For which user.
         user: UserId,
-        /// Its name.
         name: &'a str,
-        /// The hash of what its holder shows.
+        /// Hash of the secret that a client presents to log in.
         hash: &'a [u8],
-        /// Virtual time from which it is no longer good; never where there is none.
+        /// The virtual time at which the token expires. `None` means never.
         expiry_micros: Option<u64>,
     },
-    /// `UserNotFound`; `TokenNotFound`.
-    DeleteToken {
-        /// Of which user.
-        user: UserId,
-        /// Its name.
-        name: &'a str,
-    },
-    /// `StreamNotFound`; `TopicNotFound`; `NameTaken` in the topic; `ConsumerGroupsFull`.
+    /// Errors: `UserNotFound`, `TokenNotFound`.
+    DeleteToken { user: UserId, name: &'a str },
+    /// Group names are unique within a topic. Errors: `StreamNotFound`, `TopicNotFound`,
+    /// `NameTaken`, `ConsumerGroupsFull`.
     CreateConsumerGroup {
-        /// Over which topic.
+        /// The topic that the group consumes.
         of: TopicPath,
-        /// Its name, unlike that of any other consumer group of the topic.
         name: &'a str,
     },
-    /// `StreamNotFound`; `TopicNotFound`; `ConsumerGroupNotFound`.
-    DeleteConsumerGroup {
-        /// Which.
-        path: ConsumerGroupPath,
-    },
-    /// `StreamNotFound`; `TopicNotFound`; `ConsumerGroupNotFound`; `AlreadyMember`; `MembersFull`.
-    /// The client that asks joins.
-    JoinConsumerGroup {
-        /// Which.
-        path: ConsumerGroupPath,
-    },
-    /// `StreamNotFound`; `TopicNotFound`; `ConsumerGroupNotFound`; `NotAMember`. The client that asks
-    /// leaves.
-    LeaveConsumerGroup {
-        /// Which.
-        path: ConsumerGroupPath,
-    },
-    /// `StreamNotFound`.
-    GetStream {
-        /// Which.
-        stream: StreamId,
-    },
-    /// `StreamNotFound`; `TopicNotFound`.
-    GetTopic {
-        /// Which.
-        of: TopicPath,
-    },
-    /// `UserNotFound`.
-    GetUser {
-        /// Which.
-        user: UserId,
-    },
-    /// Everything but secrets.
+    /// Errors: `StreamNotFound`, `TopicNotFound`, `ConsumerGroupNotFound`.
+    DeleteConsumerGroup { path: ConsumerGroupPath },
+    /// Adds the requesting client to the group. Errors: `StreamNotFound`, `TopicNotFound`,
+    /// `ConsumerGroupNotFound`, `AlreadyMember`, `MembersFull`.
+    JoinConsumerGroup { path: ConsumerGroupPath },
+    /// Removes the requesting client from the group. Errors: `StreamNotFound`, `TopicNotFound`,
+    /// `ConsumerGroupNotFound`, `NotAMember`.
+    LeaveConsumerGroup { path: ConsumerGroupPath },
+    /// Errors: `StreamNotFound`.
+    GetStream { stream: StreamId },
+    /// Errors: `StreamNotFound`, `TopicNotFound`.
+    GetTopic { of: TopicPath },
+    /// Errors: `UserNotFound`.
+    GetUser { user: UserId },
+    /// Lists all streams and users, without password or token hashes.
     GetCatalogue,
 }
 
@@ -224,7 +165,7 @@ const GET_USER: u8 = 148;
 const GET_CATALOGUE: u8 = 149;
 
 impl<'a> Command<'a> {
-    /// Reads a request's body.
+    /// Decodes a request body.
     ///
     /// # Errors
     /// If the bytes are not exactly what [`Command::encode`] writes.
@@ -235,92 +176,98 @@ impl<'a> Command<'a> {
         Ok(command)
     }
 
-    fn read(from: &mut Reader<'a>) -> Result<Self, Malformed> {
-        Ok(match from.u8()? {
-            CREATE_STREAM => Self::CreateStream { name: from.name()? },
+    fn read(reader: &mut Reader<'a>) -> Result<Self, Malformed> {
+        Ok(match reader.u8()? {
+            CREATE_STREAM => Self::CreateStream {
+                name: reader.name()?,
+            },
             UPDATE_STREAM => Self::UpdateStream {
-                stream: from.stream()?,
-                name: from.name()?,
+                stream: reader.stream()?,
+                name: reader.name()?,
             },
             DELETE_STREAM => Self::DeleteStream {
-                stream: from.stream()?,
+                stream: reader.stream()?,
             },
             CREATE_TOPIC => Self::CreateTopic {
-                stream: from.stream()?,
-                name: from.name()?,
-                durability: from.durability()?,
-                partitions: within(from.u8()?, 0, PARTITIONS_AT_ONCE_MAX)?,
+                stream: reader.stream()?,
+                name: reader.name()?,
+                durability: reader.durability()?,
+                partitions: within(reader.u8()?, 0, PARTITIONS_AT_ONCE_MAX)?,
             },
             UPDATE_TOPIC => Self::UpdateTopic {
-                of: from.topic_path()?,
-                name: from.name()?,
+                of: reader.topic_path()?,
+                name: reader.name()?,
             },
             DELETE_TOPIC => Self::DeleteTopic {
-                of: from.topic_path()?,
+                of: reader.topic_path()?,
             },
             CREATE_PARTITIONS => Self::CreatePartitions {
-                of: from.topic_path()?,
-                count: within(from.u8()?, 1, PARTITIONS_AT_ONCE_MAX)?,
+                of: reader.topic_path()?,
+                count: within(reader.u8()?, 1, PARTITIONS_AT_ONCE_MAX)?,
             },
             DELETE_PARTITIONS => Self::DeletePartitions {
-                of: from.topic_path()?,
-                count: within(from.u8()?, 1, PARTITIONS_AT_ONCE_MAX)?,
+                of: reader.topic_path()?,
+                count: within(reader.u8()?, 1, PARTITIONS_AT_ONCE_MAX)?,
             },
             CREATE_USER => Self::CreateUser {
-                name: from.name()?,
-                password: from.password()?,
-                permissions: from.u8()?,
+                name: reader.name()?,
+                password: reader.password()?,
+                permissions: reader.u8()?,
             },
             UPDATE_USER => Self::UpdateUser {
-                user: from.user()?,
-                name: from.name()?,
-                permissions: from.u8()?,
+                user: reader.user()?,
+                name: reader.name()?,
+                permissions: reader.u8()?,
             },
             CHANGE_PASSWORD => Self::ChangePassword {
-                user: from.user()?,
-                current_hash: from.secret()?,
-                password: from.password()?,
+                user: reader.user()?,
+                current_hash: reader.secret()?,
+                password: reader.password()?,
             },
-            DELETE_USER => Self::DeleteUser { user: from.user()? },
+            DELETE_USER => Self::DeleteUser {
+                user: reader.user()?,
+            },
             CREATE_TOKEN => Self::CreateToken {
-                user: from.user()?,
-                name: from.name()?,
-                hash: from.secret()?,
-                expiry_micros: from.optional_u64()?,
+                user: reader.user()?,
+                name: reader.name()?,
+                hash: reader.secret()?,
+                expiry_micros: reader.optional_u64()?,
             },
             DELETE_TOKEN => Self::DeleteToken {
-                user: from.user()?,
-                name: from.name()?,
+                user: reader.user()?,
+                name: reader.name()?,
             },
             CREATE_CONSUMER_GROUP => Self::CreateConsumerGroup {
-                of: from.topic_path()?,
-                name: from.name()?,
+                of: reader.topic_path()?,
+                name: reader.name()?,
             },
             DELETE_CONSUMER_GROUP => Self::DeleteConsumerGroup {
-                path: from.consumer_group_path()?,
+                path: reader.consumer_group_path()?,
             },
             JOIN_CONSUMER_GROUP => Self::JoinConsumerGroup {
-                path: from.consumer_group_path()?,
+                path: reader.consumer_group_path()?,
             },
             LEAVE_CONSUMER_GROUP => Self::LeaveConsumerGroup {
-                path: from.consumer_group_path()?,
+                path: reader.consumer_group_path()?,
             },
             GET_STREAM => Self::GetStream {
-                stream: from.stream()?,
+                stream: reader.stream()?,
             },
             GET_TOPIC => Self::GetTopic {
-                of: from.topic_path()?,
+                of: reader.topic_path()?,
             },
-            GET_USER => Self::GetUser { user: from.user()? },
+            GET_USER => Self::GetUser {
+                user: reader.user()?,
+            },
             GET_CATALOGUE => Self::GetCatalogue,
             _ => return Err(Malformed),
         })
     }
 
-    /// Writes a request's body.
+    /// Encodes the command as a request body.
     ///
     /// # Panics
-    /// If a name, a hash or a salt is longer than a byte can count: the sender is ours and must not.
+    /// If a name, hash or salt is longer than 255 bytes.
     #[must_use]
     pub fn encode(self) -> Rc<[u8]> {
         let tagged = Writer::tagged;

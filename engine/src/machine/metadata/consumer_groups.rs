@@ -1,5 +1,5 @@
-//! Consumer groups: clients that share the partitions of a topic. Shares follow from the members and
-//! the number of partitions alone, so that nothing about them is kept. Must never know a stream.
+//! Consumer groups: sets of clients that divide a topic's partitions among themselves. Assignments
+//! are not stored, because they follow from the member list and the partition count.
 
 use std::rc::Rc;
 
@@ -10,14 +10,13 @@ use super::streams::{CONSUMER_GROUPS_OF_TOPIC_MAX, Topic};
 use crate::collections::VecSet;
 use crate::ids::{ClientId, ConsumerGroupId};
 
-/// Most members of one consumer group.
+/// Maximum number of members in one consumer group.
 pub const MEMBERS_MAX: usize = 3;
 
-/// A consumer group.
 #[derive(Clone, Debug)]
 pub(super) struct ConsumerGroup {
     pub(super) name: Rc<str>,
-    /// How often the members' shares have changed.
+    /// The number of times that the consumer group has rebalanced.
     pub(super) generation: u32,
     pub(super) members: VecSet<ClientId>,
 }
@@ -35,12 +34,13 @@ impl ConsumerGroup {
         }
     }
 
-    /// Partitions are dealt out one by one to the members in order of their numbers.
+    /// Returns the client's partitions as a bitmask. Partitions are assigned round-robin in order
+    /// of client id.
     fn share(&self, client: ClientId, partitions: usize) -> u8 {
-        let dealt = (0..partitions).zip(self.members.iter().cycle());
-        dealt
+        let owners = (0..partitions).zip(self.members.iter().cycle());
+        owners
             .filter(|(_, member)| **member == client)
-            .fold(0, |share, (partition, _)| share | 1 << partition)
+            .fold(0, |mask, (partition, _)| mask | 1 << partition)
     }
 }
 

@@ -40,11 +40,11 @@ pub struct Metadata {
     users: VecMap<UserId, User>,
     last: LastIds,
     digest: u64,
-    /// Not part of the state: what the host has not taken yet.
+    /// Partition creations and deletions that the host has not collected yet. Not replicated state.
     changes: Vec<GroupChange>,
 }
 
-/// The last id of each kind; none is ever given out again.
+/// The last id allocated for each kind of entity. Ids are never reused.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct LastIds {
     stream: StreamId,
@@ -53,14 +53,13 @@ struct LastIds {
     consumer_group: ConsumerGroupId,
 }
 
-/// What the log begins with: a stream with one topic, and the user `root`.
+/// Parameters of the initial metadata: one stream with one topic, and the user `root`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Genesis {
-    /// Partitions of the topic, 1 to 8.
+    /// Number of partitions in the initial topic, from 1 to 8.
     pub partitions: u8,
-    /// Their durability.
+    /// Durability of the initial topic.
     pub durability: Durability,
-    /// The password of the user `root`.
     pub root_password: StoredPassword,
 }
 
@@ -74,34 +73,29 @@ impl Default for Genesis {
     }
 }
 
-/// A group that is to be hosted.
+/// The consensus group of one topic partition, which every replica must run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PartitionGroup {
-    /// The group.
     pub group: GroupId,
-    /// Its topic's durability.
+    /// Inherited from the topic.
     pub durability: Durability,
-    /// In which stream.
     pub stream: StreamId,
-    /// Of which topic.
     pub topic: TopicId,
-    /// Its number in the topic, from 0.
+    /// Zero-based index within the topic.
     pub partition: u8,
 }
 
-/// What a command did to the groups that are to be hosted.
+/// A change to the set of topic partition groups that replicas must run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GroupChange {
-    /// There is one more.
     Created(PartitionGroup),
-    /// It is gone for good; its id is never used again.
+    /// The group is deleted permanently. Its id is never reused.
     Deleted {
-        /// Which.
         group: GroupId,
     },
 }
 
-/// What an entry brings beside its body.
+/// The header fields of a log entry that commands depend on.
 #[derive(Clone, Copy)]
 struct Entry {
     op: Op,
@@ -109,7 +103,7 @@ struct Entry {
     now_micros: u64,
 }
 
-/// What a command may have changed, for the digest.
+/// The entity that a command may have modified. Its new state is hashed into the digest.
 #[derive(Clone, Copy)]
 enum Touched {
     Nothing,
@@ -127,7 +121,7 @@ impl StateMachine for Metadata {
     fn apply(&mut self, prepare: &Prepare) -> Rc<[u8]> {
         let header = &prepare.header;
         if header.operation != Operation::Machine {
-            // Sessions are opened by the layer above; they leave no trace here.
+            // The replica handles session registration, which does not affect the state machine.
             return Rc::from([]);
         }
         let entry = Entry {
@@ -135,11 +129,11 @@ impl StateMachine for Metadata {
             client: header.client,
             now_micros: header.timestamp_micros,
         };
-        let (answer, touched) = match Command::decode(&prepare.body) {
+        let (answer, modified) = match Command::decode(&prepare.body) {
             Ok(command) => match self.execute(command, entry) {
                 Ok(answer) => {
-                    let touched = Touched::by(command, &answer);
-                    (answer, touched)
+                    let modified = Touched::by(command, &answer);
+                    (answer, modified)
                 }
                 Err(refusal) => (Answer::Refused(refusal), Touched::Nothing),
             },
@@ -148,7 +142,7 @@ impl StateMachine for Metadata {
         let result = answer.encode();
         self.fold(header.checksum);
         self.fold(checksum_bytes(&result));
-        self.fold_touched(touched);
+        self.fold_touched(modified);
         result
     }
 
@@ -167,7 +161,7 @@ impl StateMachine for Metadata {
 }
 
 impl Metadata {
-    /// The state before the first entry.
+    /// Returns the initial state, before any log entry.
     #[must_use]
     pub fn new(genesis: &Genesis) -> Self {
         let partitions = genesis.partitions.clamp(1, PARTITIONS_MAX);
@@ -244,32 +238,32 @@ impl Metadata {
         self.digest = mix(self.digest, checksum.0);
     }
 
-    fn fold_touched(&mut self, touched: Touched) {
-        match touched {
+    fn fold_touched(&mut self, modified: Touched) {
+        match modified {
             Touched::Nothing => {}
             Touched::Stream(stream) => self.fold(snapshot::checksum_of_stream(self, stream)),
             Touched::User(user) => self.fold(snapshot::checksum_of_user(self, user)),
         }
     }
 
-    /// What the commands since the last call did to the groups that are to be hosted, in order. After
-    /// a restore there is nothing to take: compare [`Metadata::groups`] with what is hosted.
+    /// Returns the topic partitions created or deleted since the last call, in order. A snapshot
+    /// restore reports none: compare [`Metadata::groups`] with the running groups instead.
     pub fn take_changes(&mut self) -> Vec<GroupChange> {
         std::mem::take(&mut self.changes)
     }
 
-    /// Every partition's group, by id.
+    /// Returns the groups of all topic partitions, sorted by group id.
     #[must_use]
     pub fn groups(&self) -> Vec<PartitionGroup> {
-        let of_streams = self.streams.iter();
-        let mut groups: Vec<_> = of_streams
-            .flat_map(|(&stream, of)| of.groups(stream))
+        let streams = self.streams.iter();
+        let mut groups: Vec<_> = streams
+            .flat_map(|(&stream, state)| state.groups(stream))
             .collect();
         sort_by_key(&mut groups, |group| group.group);
         groups
     }
 
-    /// Everything but secrets.
+    /// Returns all streams and users, without password or token hashes.
     #[must_use]
     pub fn catalogue(&self) -> Catalogue {
         let streams = self.streams.iter().map(|(&id, stream)| stream.view(id));
@@ -316,7 +310,7 @@ impl Touched {
     }
 }
 
-/// The user that is there from the start and stays.
+/// The initial user, which cannot be deleted.
 pub const ROOT: UserId = UserId(1);
 
 #[cfg(test)]

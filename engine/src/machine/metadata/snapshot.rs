@@ -1,6 +1,7 @@
-//! The whole state of the metadata group as bytes, secrets too. Reading checks every rule that the
-//! commands keep, since a state that breaks one could not have been written. Must never hold a byte
-//! that two replicas could write differently.
+//! Snapshot encoding of the metadata state, including password and token hashes.
+//!
+//! Replicas in the same state must write identical bytes. Decoding checks every invariant that the
+//! commands maintain, because no correct replica could have written a state that violates one.
 
 use std::rc::Rc;
 
@@ -17,9 +18,10 @@ use crate::ids::{Checksum, ClientId, ConsumerGroupId, GroupId, StreamId, TopicId
 use crate::machine::wire::{Reader, Writer, within};
 use crate::vsr::io::Malformed;
 
-/// Marks the snapshot of the metadata group, so that no partition takes it for its own.
+/// Tags a metadata snapshot, so that a topic partition rejects it.
 const METADATA: u8 = b'M';
-/// No log is long enough to count so far; below it nothing that counts can overflow.
+/// Upper bound on a decoded counter. No real log reaches it, and it keeps increments from
+/// overflowing.
 const COUNT_MAX: u32 = u32::MAX / 4;
 
 pub(super) fn write(metadata: &Metadata) -> Rc<[u8]> {
@@ -35,14 +37,14 @@ pub(super) fn write(metadata: &Metadata) -> Rc<[u8]> {
         .finish()
 }
 
-/// What is folded of a stream into the digest when a command touched it.
+/// Hashes a stream, to update the state digest after a command modifies it.
 pub(super) fn checksum_of_stream(metadata: &Metadata, stream: StreamId) -> Checksum {
     let entry = metadata.streams.get_key_value(&stream);
     let bytes = entry.map(|entry| Writer::default().stream_entry(entry).finish());
     checksum_bytes(bytes.as_deref().unwrap_or_default())
 }
 
-/// What is folded of a user into the digest when a command touched it.
+/// Hashes a user, to update the state digest after a command modifies it.
 pub(super) fn checksum_of_user(metadata: &Metadata, user: UserId) -> Checksum {
     let entry = metadata.users.get_key_value(&user);
     let bytes = entry.map(|entry| Writer::default().user_entry(entry).finish());
@@ -50,21 +52,21 @@ pub(super) fn checksum_of_user(metadata: &Metadata, user: UserId) -> Checksum {
 }
 
 pub(super) fn read(bytes: &[u8]) -> Result<Metadata, Malformed> {
-    let mut from = Reader::new(bytes);
-    within(from.u8()?, METADATA, METADATA)?;
+    let mut reader = Reader::new(bytes);
+    within(reader.u8()?, METADATA, METADATA)?;
     let metadata = Metadata {
-        digest: from.u64()?,
+        digest: reader.u64()?,
         last: LastIds {
-            stream: StreamId(from.counter()?),
-            topic: TopicId(from.counter()?),
-            user: UserId(from.counter()?),
-            consumer_group: ConsumerGroupId(from.counter()?),
+            stream: StreamId(reader.counter()?),
+            topic: TopicId(reader.counter()?),
+            user: UserId(reader.counter()?),
+            consumer_group: ConsumerGroupId(reader.counter()?),
         },
-        streams: from.rising(STREAMS_MAX, Reader::stream_entry)?,
-        users: from.rising(USERS_MAX, Reader::user_entry)?,
+        streams: reader.rising(STREAMS_MAX, Reader::stream_entry)?,
+        users: reader.rising(USERS_MAX, Reader::user_entry)?,
         changes: Vec::new(),
     };
-    from.finish()?;
+    reader.finish()?;
     if metadata.keeps_its_rules() {
         Ok(metadata)
     } else {
@@ -73,8 +75,8 @@ pub(super) fn read(bytes: &[u8]) -> Result<Metadata, Malformed> {
 }
 
 impl Metadata {
-    /// The rules that reach across entities. That lists rise and stay within their limits is checked
-    /// as they are read.
+    /// Checks the invariants that span several entities. Ordering and per-list limits are checked
+    /// during decoding.
     fn keeps_its_rules(&self) -> bool {
         let streams = || self.streams.values();
         let topics: Vec<_> = streams().flat_map(|stream| stream.topics.iter()).collect();
@@ -82,7 +84,7 @@ impl Metadata {
         let groups = || topics().flat_map(|(_, topic)| topic.consumer_groups.iter());
         let partitions = || topics().flat_map(|(_, topic)| &topic.partitions);
         let tokens = || self.users.values().flat_map(|user| user.tokens.values());
-        let are_ids_given = self.streams.keys().all(|id| *id <= self.last.stream)
+        let are_ids_allocated = self.streams.keys().all(|id| *id <= self.last.stream)
             && topics().all(|(id, _)| *id <= self.last.topic)
             && self.users.keys().all(|id| *id <= self.last.user)
             && groups().all(|(id, _)| *id <= self.last.consumer_group);
@@ -97,14 +99,14 @@ impl Metadata {
             && topics().all(|(_, topic)| {
                 are_unique(&mut topic.consumer_groups.values().map(|group| &group.name))
             });
-        let is_root_there = self
+        let has_root = self
             .users
             .get(&ROOT)
             .is_some_and(|root| *root.name == *"root");
-        are_ids_given
+        are_ids_allocated
             && are_ids_unique
             && are_names_unique
-            && is_root_there
+            && has_root
             && partitions().count() <= PARTITIONS_ALIVE_MAX
             && tokens().count() <= TOKENS_MAX
     }
@@ -161,15 +163,16 @@ impl Reader<'_> {
         within(self.u32()?, 0, COUNT_MAX)
     }
 
-    /// A list with rising keys, which a map writes in this order alone.
+    /// Reads a map of at most `max_len` entries. Keys must be strictly increasing, so that each map
+    /// has only one encoding.
     fn rising<K: Ord, V>(
         &mut self,
-        most: usize,
+        max_len: usize,
         read: impl FnMut(&mut Self) -> Result<(K, V), Malformed>,
     ) -> Result<VecMap<K, V>, Malformed> {
         let entries = self.list(read)?;
-        let does_rise = entries.is_sorted_by(|(one, _), (next, _)| one < next);
-        if does_rise && entries.len() <= most {
+        let is_sorted = entries.is_sorted_by(|(one, _), (next, _)| one < next);
+        if is_sorted && entries.len() <= max_len {
             Ok(entries.into_iter().collect())
         } else {
             Err(Malformed)
@@ -197,11 +200,12 @@ impl Reader<'_> {
         Ok((id, topic))
     }
 
-    /// Later ops make later groups, and a topic's newest come last.
+    /// Reads a topic's partition groups. Their ids must be increasing, because each derives from
+    /// the op that created it.
     fn partitions(&mut self) -> Result<Vec<GroupId>, Malformed> {
         let partitions = self.groups()?;
-        let are_made = partitions.iter().all(|group| group.0 & 0xff > 0);
-        if are_made
+        let are_valid_ids = partitions.iter().all(|group| group.0 & 0xff > 0);
+        if are_valid_ids
             && partitions.len() <= PARTITIONS_OF_TOPIC_MAX
             && partitions.is_sorted_by(|one, next| one < next)
         {
@@ -215,7 +219,7 @@ impl Reader<'_> {
         let id = self.consumer_group()?;
         let name = Rc::from(self.name()?);
         let generation = self.counter()?;
-        let members = self.rising(MEMBERS_MAX, |from| Ok((ClientId(from.u8()?), ())))?;
+        let members = self.rising(MEMBERS_MAX, |reader| Ok((ClientId(reader.u8()?), ())))?;
         let group = ConsumerGroup {
             name,
             generation,
@@ -230,9 +234,9 @@ impl Reader<'_> {
             name: Rc::from(self.name()?),
             password: StoredPassword::from(self.password()?),
             permissions: self.u8()?,
-            tokens: self.rising(TOKENS_MAX, |from| {
-                let name = Rc::from(from.name()?);
-                let token = Token::new(from.secret()?, from.optional_u64()?);
+            tokens: self.rising(TOKENS_MAX, |reader| {
+                let name = Rc::from(reader.name()?);
+                let token = Token::new(reader.secret()?, reader.optional_u64()?);
                 Ok((name, token))
             })?,
         };

@@ -1,5 +1,5 @@
-//! Streams, topics and partitions: making, renaming, deleting, reading them. A partition is known here
-//! by its group alone. Must never know users, nor who shares a topic's partitions.
+//! The commands that create, rename, delete and read streams, topics and topic partitions. The
+//! metadata stores only the consensus group id of each partition.
 
 use std::rc::Rc;
 
@@ -11,36 +11,31 @@ use crate::collections::VecMap;
 use crate::ids::{ConsumerGroupId, GroupId, Op, StreamId, TopicId};
 use crate::vsr::io::Durability;
 
-/// Most streams.
 pub const STREAMS_MAX: usize = 8;
-/// Most topics of one stream.
 pub const TOPICS_OF_STREAM_MAX: usize = 4;
-/// Most partitions of one topic.
 pub const PARTITIONS_OF_TOPIC_MAX: usize = 8;
-/// Most partitions of all topics: each is a group that every replica hosts.
+/// Maximum number of partitions across all topics. Each is a consensus group that runs on every
+/// replica.
 pub const PARTITIONS_ALIVE_MAX: usize = 12;
-/// Most consumer groups of one topic.
 pub const CONSUMER_GROUPS_OF_TOPIC_MAX: usize = 4;
 
-/// A stream.
 #[derive(Clone, Debug)]
 pub(super) struct Stream {
     pub(super) name: Rc<str>,
     pub(super) topics: VecMap<TopicId, Topic>,
 }
 
-/// A topic.
 #[derive(Clone, Debug)]
 pub(super) struct Topic {
     pub(super) name: Rc<str>,
     pub(super) durability: Durability,
-    /// In order of their numbers.
+    /// The consensus group of each partition, by partition index.
     pub(super) partitions: Vec<GroupId>,
     pub(super) consumer_groups: VecMap<ConsumerGroupId, ConsumerGroup>,
 }
 
 impl Stream {
-    /// The stream that every cluster is formatted with.
+    /// Returns the stream that a new cluster starts with.
     pub(super) fn genesis(durability: Durability, partitions: Vec<GroupId>) -> Self {
         let topic = Topic {
             name: Rc::from("topic-1"),
@@ -56,7 +51,7 @@ impl Stream {
 
     pub(super) fn groups(&self, stream: StreamId) -> impl Iterator<Item = PartitionGroup> {
         let topics = self.topics.iter();
-        topics.flat_map(move |(&topic, of)| of.groups(TopicPath { stream, topic }))
+        topics.flat_map(move |(&topic, state)| state.groups(TopicPath { stream, topic }))
     }
 
     pub(super) fn view(&self, stream: StreamId) -> StreamView {
@@ -95,7 +90,8 @@ impl Topic {
         }
     }
 
-    /// Members' shares are another's from now on.
+    /// Starts a new generation in each consumer group, because a new partition count changes their
+    /// assignments.
     fn share_anew(&mut self) {
         for group in self.consumer_groups.values_mut() {
             group.generation += 1;
@@ -158,7 +154,7 @@ impl Metadata {
         partitions: u8,
         entry: Entry,
     ) -> Result<Answer, Refusal> {
-        let alive = self.partitions_alive();
+        let total = self.partitions_alive();
         let topics = &self.stream_mut(stream)?.topics;
         if topics.values().any(|topic| *topic.name == *name) {
             return Err(Refusal::NameTaken);
@@ -166,17 +162,17 @@ impl Metadata {
         if topics.len() >= TOPICS_OF_STREAM_MAX {
             return Err(Refusal::TopicsFull);
         }
-        if alive + usize::from(partitions) > PARTITIONS_ALIVE_MAX {
+        if total + usize::from(partitions) > PARTITIONS_ALIVE_MAX {
             return Err(Refusal::PartitionsFull);
         }
         self.last.topic.0 += 1;
         let topic = self.last.topic;
         let path = TopicPath { stream, topic };
-        let made = groups_made_by(entry.op, partitions);
+        let created = groups_made_by(entry.op, partitions);
         let new = Topic {
             name: Rc::from(name),
             durability,
-            partitions: made.clone(),
+            partitions: created.clone(),
             consumer_groups: VecMap::new(),
         };
         self.changes
@@ -184,7 +180,7 @@ impl Metadata {
         self.stream_mut(stream)?.topics.insert(topic, new);
         Ok(Answer::TopicCreated {
             topic,
-            partitions: made,
+            partitions: created,
         })
     }
 
@@ -214,22 +210,22 @@ impl Metadata {
         count: u8,
         entry: Entry,
     ) -> Result<Answer, Refusal> {
-        let alive = self.partitions_alive();
+        let total = self.partitions_alive();
         let topic = self.topic_mut(of)?;
         let present = topic.partitions.len();
         if present + usize::from(count) > PARTITIONS_OF_TOPIC_MAX {
             return Err(Refusal::TopicFull);
         }
-        if alive + usize::from(count) > PARTITIONS_ALIVE_MAX {
+        if total + usize::from(count) > PARTITIONS_ALIVE_MAX {
             return Err(Refusal::PartitionsFull);
         }
-        let made = groups_made_by(entry.op, count);
-        topic.partitions.extend(&made);
+        let created = groups_made_by(entry.op, count);
+        topic.partitions.extend(&created);
         topic.share_anew();
         let changes: Vec<_> = topic.groups(of).skip(present).collect();
         self.changes
             .extend(changes.into_iter().map(GroupChange::Created));
-        Ok(Answer::PartitionsCreated(made))
+        Ok(Answer::PartitionsCreated(created))
     }
 
     pub(super) fn delete_partitions(
@@ -241,9 +237,9 @@ impl Metadata {
         let present = topic.partitions.len();
         let left = present.checked_sub(usize::from(count));
         let left = left.ok_or(Refusal::TooFewPartitions)?;
-        let gone = topic.partitions.split_off(left);
+        let deleted = topic.partitions.split_off(left);
         topic.share_anew();
-        self.tell_deleted(&gone);
+        self.tell_deleted(&deleted);
         Ok(Answer::Done)
     }
 
@@ -260,7 +256,10 @@ impl Metadata {
     }
 
     fn partitions_alive(&self) -> usize {
-        let topics = self.streams.values().flat_map(|of| of.topics.values());
+        let topics = self
+            .streams
+            .values()
+            .flat_map(|stream| stream.topics.values());
         topics.map(|topic| topic.partitions.len()).sum()
     }
 
@@ -271,8 +270,9 @@ impl Metadata {
     }
 }
 
-/// The groups that an op makes, counted from 1: place 0 of op 0 is the metadata group.
+/// Returns the group ids of the partitions created by `op`. The low byte counts from 1, because id
+/// 0 is the metadata group.
 fn groups_made_by(op: Op, count: u8) -> Vec<GroupId> {
-    let places = 1..=u64::from(count);
-    places.map(|place| GroupId(op.0 << 8 | place)).collect()
+    let indices = 1..=u64::from(count);
+    indices.map(|index| GroupId(op.0 << 8 | index)).collect()
 }

@@ -1,5 +1,5 @@
-//! A metadata group of one, driven by hand, and drawn commands that meet each other: few ids and few
-//! names, so that most refusals are reached. Must never be part of a build that is not a test.
+//! Test support: a standalone metadata state machine, and proptest strategies for commands. The
+//! strategies use few ids and names, so that commands conflict and reach most errors.
 
 use std::rc::Rc;
 
@@ -9,7 +9,7 @@ use crate::ids::{ClientId, ConsumerGroupId, GROUP_METADATA, Op, RequestNumber, S
 use crate::vsr::io::StateMachine;
 use crate::vsr::message::{Header, Operation, Prepare};
 
-/// An entry of the metadata group's log. Its time is its op, in microseconds.
+/// Builds a metadata log entry. Its timestamp in microseconds equals its op number.
 pub(crate) fn entry(op: u64, client: ClientId, body: Rc<[u8]>) -> Prepare {
     let header = Header {
         op: Op(op),
@@ -27,7 +27,7 @@ pub(crate) fn entry(op: u64, client: ClientId, body: Rc<[u8]>) -> Prepare {
     }
 }
 
-/// The state and the number of its last entry.
+/// A metadata state machine and the last op applied to it.
 #[derive(Clone, Default)]
 pub(crate) struct Bench {
     pub(crate) metadata: Metadata,
@@ -49,7 +49,7 @@ impl Bench {
         self.ask_as(ClientId(0), command)
     }
 
-    /// Asks for something that must be carried out.
+    /// Executes a command and asserts that it succeeds.
     pub(crate) fn must(&mut self, command: Command<'_>) -> Answer {
         let answer = self.ask(command);
         assert!(
@@ -82,10 +82,10 @@ pub(crate) fn password(hash: &[u8]) -> Password<'_> {
 }
 
 #[cfg(not(target_arch = "wasm32"))]
-pub(crate) use drawn::{any_command, asked};
+pub(crate) use strategies::{any_command, asked};
 
 #[cfg(not(target_arch = "wasm32"))]
-mod drawn {
+mod strategies {
     use proptest::prelude::*;
 
     use super::*;
@@ -97,7 +97,8 @@ mod drawn {
     ];
     const HASHES: [&[u8]; 4] = [b"", b"h1", b"h2", b"h3"];
 
-    /// Who asks, and the body: mostly what `any_command` draws, and now and then noise.
+    /// Generates a client id and a request body, which is usually a valid command and occasionally
+    /// random bytes.
     pub(crate) fn asked() -> impl Strategy<Value = (ClientId, Rc<[u8]>)> {
         let noise = prop::collection::vec(any::<u8>(), 0..12).prop_map(Rc::from);
         let body = prop_oneof![40 => any_command(), 1 => noise];
@@ -144,7 +145,7 @@ mod drawn {
     }
 
     fn of_streams() -> impl Strategy<Value = Rc<[u8]>> {
-        let made = (stream(), name(), durability(), 0_u8..=4).prop_map(
+        let create = (stream(), name(), durability(), 0_u8..=4).prop_map(
             |(stream, name, durability, partitions)| {
                 Command::CreateTopic {
                     stream,
@@ -160,7 +161,7 @@ mod drawn {
             1 => (stream(), name())
                 .prop_map(|(stream, name)| Command::UpdateStream { stream, name }.encode()),
             1 => stream().prop_map(|stream| Command::DeleteStream { stream }.encode()),
-            5 => made,
+            5 => create,
             1 => (path(), name()).prop_map(|(of, name)| Command::UpdateTopic { of, name }.encode()),
             1 => path().prop_map(|of| Command::DeleteTopic { of }.encode()),
             3 => (path(), 1_u8..=4)
@@ -171,7 +172,7 @@ mod drawn {
     }
 
     fn of_users() -> impl Strategy<Value = Rc<[u8]>> {
-        let made = (name(), secret(), any::<u8>()).prop_map(|(name, password, permissions)| {
+        let create = (name(), secret(), any::<u8>()).prop_map(|(name, password, permissions)| {
             Command::CreateUser {
                 name,
                 password,
@@ -179,7 +180,7 @@ mod drawn {
             }
             .encode()
         });
-        let changed = (user(), name(), any::<u8>()).prop_map(|(user, name, permissions)| {
+        let update = (user(), name(), any::<u8>()).prop_map(|(user, name, permissions)| {
             Command::UpdateUser {
                 user,
                 name,
@@ -208,8 +209,8 @@ mod drawn {
                 .encode()
             });
         prop_oneof![
-            3 => made,
-            1 => changed,
+            3 => create,
+            1 => update,
             1 => password,
             1 => user().prop_map(|user| Command::DeleteUser { user }.encode()),
             4 => token,

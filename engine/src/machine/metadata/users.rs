@@ -1,5 +1,5 @@
-//! Users and their access tokens. Hashes are compared here and never computed: who logs in, and what
-//! time it is, is the business of the shell in front. Must never know a password, nor streams.
+//! Users and their access tokens. The state machine only stores and compares hashes. The login
+//! layer computes them, and checks the time when a client logs in.
 
 use std::rc::Rc;
 
@@ -9,12 +9,10 @@ use super::{Entry, Metadata, ROOT};
 use crate::collections::VecMap;
 use crate::ids::UserId;
 
-/// Most users.
 pub const USERS_MAX: usize = 16;
-/// Most tokens of all users.
+/// Maximum number of tokens across all users.
 pub const TOKENS_MAX: usize = 8;
 
-/// A user.
 #[derive(Clone, Debug)]
 pub struct User {
     pub(super) name: Rc<str>,
@@ -23,21 +21,18 @@ pub struct User {
     pub(super) tokens: VecMap<Rc<str>, Token>,
 }
 
-/// What is kept of a password.
+/// A salted password hash.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct StoredPassword {
-    /// The password's hash.
     pub hash: Rc<[u8]>,
-    /// What it was salted with.
     pub salt: Rc<[u8]>,
 }
 
-/// An access token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Token {
-    /// The hash of what its holder shows.
+    /// Hash of the secret that a client presents to log in.
     pub hash: Rc<[u8]>,
-    /// Virtual time from which it is no longer good; never where there is none.
+    /// The virtual time at which the token expires. `None` means never.
     pub expiry_micros: Option<u64>,
 }
 
@@ -49,7 +44,6 @@ impl Token {
         }
     }
 
-    /// Whether its time has passed.
     #[must_use]
     pub fn is_expired(&self, now_micros: u64) -> bool {
         self.expiry_micros
@@ -76,13 +70,12 @@ impl User {
         }
     }
 
-    /// What is kept of the password.
     #[must_use]
     pub fn password(&self) -> &StoredPassword {
         &self.password
     }
 
-    /// What the user may do, one bit each.
+    /// Returns a bitmask with one bit per permission.
     #[must_use]
     pub fn permissions(&self) -> u8 {
         self.permissions
@@ -102,7 +95,7 @@ impl User {
 }
 
 impl Metadata {
-    /// The user of a name, for a login.
+    /// Looks up a user by name.
     #[must_use]
     pub fn user_named(&self, name: &str) -> Option<(UserId, &User)> {
         let mut users = self.users.iter();
@@ -110,13 +103,12 @@ impl Metadata {
         Some((*id, user))
     }
 
-    /// Whether there is such a user.
     #[must_use]
     pub fn has_user(&self, id: UserId) -> bool {
         self.users.contains_key(&id)
     }
 
-    /// Whose token has this hash, expired or not, for a login.
+    /// Looks up a token and its owner by the token's hash, even if it has expired.
     #[must_use]
     pub fn token_of(&self, hash: &[u8]) -> Option<(UserId, &Token)> {
         self.tokens().find(|(_, token)| *token.hash == *hash)
@@ -164,7 +156,7 @@ impl Metadata {
         if id == ROOT {
             return Err(Refusal::RootProtected);
         }
-        if self.user_named(name).is_some_and(|(of, _)| of != id) {
+        if self.user_named(name).is_some_and(|(other, _)| other != id) {
             return Err(Refusal::NameTaken);
         }
         let user = self.user_mut(id)?;

@@ -1,11 +1,10 @@
-//! Bodies and results of the metadata group in a few words, for those who watch. Must never be asked
-//! what anything means: it only names what stands there.
+//! Short descriptions of metadata requests and replies, for display only.
 
 use super::answer::{Answer, Refusal};
 use super::command::{Command, ConsumerGroupPath, TopicPath};
 use crate::vsr::io::{Durability, Malformed};
 
-/// What a request's body asks.
+/// Returns a short description of a request body.
 #[must_use]
 pub fn describe(body: &[u8]) -> String {
     let Ok(command) = Command::decode(body) else {
@@ -59,7 +58,7 @@ pub fn describe(body: &[u8]) -> String {
     }
 }
 
-/// What a result says.
+/// Returns a short description of a reply body.
 #[must_use]
 pub fn describe_answer(result: &[u8]) -> String {
     match Answer::decode(result) {
@@ -69,7 +68,7 @@ pub fn describe_answer(result: &[u8]) -> String {
 }
 
 impl Answer {
-    /// The answer in a few words.
+    /// Returns a short description of the result.
     #[must_use]
     pub fn words(&self) -> String {
         match self {
@@ -86,7 +85,7 @@ impl Answer {
                 format!("added {}", listed(partitions.len(), "partition"))
             }
             Self::UserCreated(user) => format!("user {user}"),
-            Self::ConsumerGroupCreated(made) => format!("consumer group {made}"),
+            Self::ConsumerGroupCreated(id) => format!("consumer group {id}"),
             Self::Joined {
                 generation,
                 partitions,
@@ -119,7 +118,7 @@ impl Answer {
 }
 
 impl Refusal {
-    /// Why, in a few words.
+    /// Returns the error message.
     #[must_use]
     pub fn words(self) -> &'static str {
         match self {
@@ -161,10 +160,10 @@ fn consumer_group(path: ConsumerGroupPath) -> String {
     )
 }
 
-fn counted(count: u8, of: &str) -> String {
-    listed(usize::from(count), of)
+fn counted(count: u8, noun: &str) -> String {
+    listed(usize::from(count), noun)
 }
 
-fn listed(count: usize, of: &str) -> String {
-    format!("{count} {of}{}", if count == 1 { "" } else { "s" })
+fn listed(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

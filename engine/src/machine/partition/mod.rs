@@ -14,17 +14,17 @@ use crate::vsr::message::{Operation, Prepare};
 
 mod snapshot;
 
-/// Messages that a partition keeps where nothing else is said.
+/// Default number of messages that a topic partition retains.
 pub const RETENTION_DEFAULT: u32 = 128;
-/// Most messages that a partition may be told to keep: its memory, and that of its snapshots, stays
-/// within what a page can hold.
+/// Maximum retention in messages, chosen so that partitions and their snapshots fit in a browser
+/// tab's memory.
 pub const RETENTION_MAX: u32 = 65_536;
 
-/// The state of one partition.
+/// The state of one topic partition.
 #[derive(Clone, Debug)]
 pub struct Partition {
-    /// Messages kept. Equal on every replica for the whole run: what a send drops must depend on
-    /// nothing but the entries before it.
+    /// Number of messages to retain. It must be the same on every replica for the whole run, or
+    /// replicas would drop different messages.
     retention: u32,
     batches: VecDeque<Batch>,
     /// The latest pinned messages, which retention does not remove.
@@ -34,7 +34,7 @@ pub struct Partition {
     digest: u64,
 }
 
-/// The messages of one send.
+/// The messages of one send request.
 #[derive(Clone, Debug)]
 struct Batch {
     first: u64,
@@ -54,7 +54,7 @@ impl Batch {
 impl StateMachine for Partition {
     fn apply(&mut self, prepare: &Prepare) -> Rc<[u8]> {
         if prepare.header.operation != Operation::Machine {
-            // Sessions are opened by the layer above; they leave no trace in a partition.
+            // The replica handles session registration, which does not affect the state machine.
             return Rc::from([]);
         }
         let result = self.execute(&prepare.body);
@@ -114,7 +114,7 @@ impl Partition {
             Ok(Command::Poll { from, count }) => self.poll(from, count),
             Ok(Command::PollPinned) => self.poll_pinned(),
             Ok(Command::GetOffset { consumer }) => self.get_offset(consumer),
-            // Notes mean nothing in the log.
+            // Unreplicated offset commands are invalid in the log.
             Ok(Command::NoteOffset { .. } | Command::GetNotedOffset { .. }) | Err(Malformed) => {
                 Answer::Refused(Refusal::Undecodable).encode()
             }
@@ -142,7 +142,7 @@ impl Partition {
         Answer::Sent { first, count }.encode()
     }
 
-    /// Lets go of bodies in which nothing is kept any more.
+    /// Frees the batches whose messages are all past retention.
     fn drop_old_batches(&mut self) {
         let first = self.first_offset();
         while !self.batches.is_empty() && self.end_of_front() <= first {
@@ -181,18 +181,18 @@ impl Partition {
 
     fn poll(&self, from: u64, count: u32) -> Rc<[u8]> {
         let first = from.max(self.first_offset());
-        let mut gathered = Gathered::default();
+        let mut builder = Gathered::default();
         'batches: for batch in self.batches.range(self.batch_of(first)..) {
             for (offset, payload) in (batch.first..).zip(batch.payloads()) {
-                if gathered.count() == count {
+                if builder.count() == count {
                     break 'batches;
                 }
                 if offset >= first {
-                    gathered.push(payload);
+                    builder.push(payload);
                 }
             }
         }
-        let payloads = gathered.payloads();
+        let payloads = builder.payloads();
         Answer::Messages { first, payloads }.encode()
     }
 
@@ -201,15 +201,16 @@ impl Partition {
     }
 
     fn poll_pinned(&self) -> Rc<[u8]> {
-        let mut gathered = Gathered::default();
+        let mut builder = Gathered::default();
         for payload in &self.pinned {
-            gathered.push(payload);
+            builder.push(payload);
         }
-        let payloads = gathered.payloads();
+        let payloads = builder.payloads();
         Answer::Messages { first: 0, payloads }.encode()
     }
 
-    /// The place of the batch that holds an offset, or of the end.
+    /// Returns the index of the batch that contains `offset`, or the batch count if `offset` is
+    /// past the end.
     fn batch_of(&self, offset: u64) -> usize {
         if offset >= self.next_offset {
             return self.batches.len();
@@ -222,7 +223,7 @@ impl Partition {
         self.digest = mix(self.digest, word);
     }
 
-    /// The offset of the oldest message kept; equal to [`Self::next_offset`] where there is none.
+    /// The offset of the oldest retained message, or [`Self::next_offset`] if there is none.
     #[must_use]
     pub fn first_offset(&self) -> u64 {
         self.next_offset.saturating_sub(u64::from(self.retention))
@@ -234,18 +235,18 @@ impl Partition {
         self.next_offset
     }
 
-    /// The contents of one message, where it is kept.
+    /// Returns the payload at `offset`, if it is still retained.
     #[must_use]
     pub fn message(&self, offset: u64) -> Option<&[u8]> {
         if offset < self.first_offset() {
             return None;
         }
         let batch = self.batches.get(self.batch_of(offset))?;
-        let place = usize::try_from(offset.checked_sub(batch.first)?).ok()?;
-        batch.payloads().nth(place)
+        let index = usize::try_from(offset.checked_sub(batch.first)?).ok()?;
+        batch.payloads().nth(index)
     }
 
-    /// All messages kept, with their offsets, in order.
+    /// Iterates over the retained messages and their offsets, oldest first.
     pub fn messages(&self) -> impl Iterator<Item = (u64, &[u8])> {
         self.batches
             .iter()
@@ -253,7 +254,7 @@ impl Partition {
             .skip_while(|(offset, _)| *offset < self.first_offset())
     }
 
-    /// How far a consumer has read, where it said so.
+    /// Returns the consumer's stored offset, if any.
     #[must_use]
     pub fn consumer_offset(&self, consumer: u8) -> Option<u64> {
         self.consumers.get(&consumer).copied()

@@ -10,11 +10,12 @@ use crate::machine::codec::{BATCH_MAX, Command, PAYLOAD_BYTES_MAX, PINNED_MAX, P
 use crate::machine::wire::{Reader, Writer, within};
 use crate::vsr::io::Malformed;
 
-/// Marks the snapshot of a partition, so that no other group takes it for its own.
+/// Tags a topic partition snapshot, so that the metadata machine rejects it.
 const PARTITION: u8 = b'P';
 /// Precedes each pinned message. These come first, so a snapshot without any needs no extra bytes.
 const PINNED: u8 = b'!';
-/// No log is long enough to reach this offset; below it sums cannot overflow.
+/// Upper bound on a decoded offset. No real log reaches it, and it keeps offset arithmetic from
+/// overflowing.
 const OFFSET_MAX: u64 = u64::MAX / 4;
 
 pub(super) fn write(partition: &Partition) -> Rc<[u8]> {
@@ -62,7 +63,7 @@ pub(super) fn read(bytes: &[u8], retention: u32) -> Result<Partition, Malformed>
     Ok(partition)
 }
 
-/// The messages kept, in bodies as full as a send may be.
+/// Reads the retained messages and regroups them into batches of the maximum size.
 fn batches(reader: &mut Reader<'_>, first: u64, next: u64) -> Result<VecDeque<Batch>, Malformed> {
     let mut batches = VecDeque::new();
     let mut from = first;

@@ -24,7 +24,7 @@ fn entry(op: u64, body: Rc<[u8]>) -> Prepare {
     }
 }
 
-/// A partition and the number of its next entry.
+/// A topic partition and the last op applied to it.
 #[derive(Clone, Default)]
 struct Bench {
     partition: Partition,
@@ -59,38 +59,41 @@ impl Bench {
 }
 
 #[test]
-fn sent_messages_get_the_next_offsets_and_are_read_back() {
-    let mut bench = Bench::default();
-    let result = bench.run(send_messages(&[b"a", b"b", b"c"]));
+fn sent_messages_get_consecutive_offsets() {
+    let mut fixture = Bench::default();
+    let result = fixture.run(send_messages(&[b"a", b"b", b"c"]));
     let sent = Answer::Sent { first: 0, count: 3 };
     assert_eq!(Answer::decode(&result), Ok(sent));
-    let result = bench.run(send_messages(&[b"d"]));
+    let result = fixture.run(send_messages(&[b"d"]));
     let sent = Answer::Sent { first: 3, count: 1 };
     assert_eq!(Answer::decode(&result), Ok(sent));
-    assert_eq!(bench.poll(1, 2), (1, vec!["b".to_owned(), "c".to_owned()]));
-    assert_eq!(bench.poll(2, POLL_MAX).1, ["c", "d"]);
-    assert_eq!(bench.poll(4, 1), (4, vec![]));
-    assert_eq!(bench.poll(u64::MAX, POLL_MAX), (u64::MAX, vec![]));
-    assert_eq!(bench.partition.message(2), Some(b"c".as_slice()));
-    assert_eq!(bench.partition.message(3), Some(b"d".as_slice()));
-    assert_eq!(bench.partition.message(4), None);
-    assert_eq!(bench.partition.messages().count(), 4);
+    assert_eq!(
+        fixture.poll(1, 2),
+        (1, vec!["b".to_owned(), "c".to_owned()])
+    );
+    assert_eq!(fixture.poll(2, POLL_MAX).1, ["c", "d"]);
+    assert_eq!(fixture.poll(4, 1), (4, vec![]));
+    assert_eq!(fixture.poll(u64::MAX, POLL_MAX), (u64::MAX, vec![]));
+    assert_eq!(fixture.partition.message(2), Some(b"c".as_slice()));
+    assert_eq!(fixture.partition.message(3), Some(b"d".as_slice()));
+    assert_eq!(fixture.partition.message(4), None);
+    assert_eq!(fixture.partition.messages().count(), 4);
 }
 
 #[test]
-fn a_poll_never_gives_more_than_it_asked_for() {
-    let mut bench = Bench::default();
+fn poll_returns_at_most_the_requested_count() {
+    let mut fixture = Bench::default();
     for _ in 0..20 {
-        bench.send(&[b"a", b"b", b"c"]);
+        fixture.send(&[b"a", b"b", b"c"]);
     }
     for count in 1..=POLL_MAX {
-        assert_eq!(bench.poll(5, count).1.len(), count as usize);
+        assert_eq!(fixture.poll(5, count).1.len(), count as usize);
     }
 }
 
 #[test]
-fn consumer_offsets_name_messages_that_exist() {
-    let mut bench = Bench::default();
+fn consumer_offset_must_refer_to_an_existing_message() {
+    let mut fixture = Bench::default();
     let store = |offset| Command::StoreOffset {
         consumer: 2,
         offset,
@@ -98,41 +101,41 @@ fn consumer_offsets_name_messages_that_exist() {
     let get = Command::GetOffset { consumer: 2 };
     let delete = Command::DeleteOffset { consumer: 2 };
     let refused = |next| Answer::Refused(Refusal::OutOfRange { next });
-    bench.answer(store(0), refused(0));
-    bench.send(&[b"a", b"b"]);
-    bench.answer(get, Answer::Offset(None));
-    bench.answer(store(2), refused(2));
-    bench.answer(store(1), Answer::Stored);
-    bench.answer(get, Answer::Offset(Some(1)));
-    bench.answer(delete, Answer::Deleted);
-    bench.answer(delete, Answer::Refused(Refusal::UnknownConsumer));
-    bench.answer(get, Answer::Offset(None));
+    fixture.answer(store(0), refused(0));
+    fixture.send(&[b"a", b"b"]);
+    fixture.answer(get, Answer::Offset(None));
+    fixture.answer(store(2), refused(2));
+    fixture.answer(store(1), Answer::Stored);
+    fixture.answer(get, Answer::Offset(Some(1)));
+    fixture.answer(delete, Answer::Deleted);
+    fixture.answer(delete, Answer::Refused(Refusal::UnknownConsumer));
+    fixture.answer(get, Answer::Offset(None));
 }
 
 #[test]
-fn an_undecodable_body_is_refused_and_changes_nothing() {
-    let mut bench = Bench::default();
-    bench.send(&[b"a"]);
+fn malformed_command_is_rejected_without_effect() {
+    let mut fixture = Bench::default();
+    fixture.send(&[b"a"]);
     for n in 0..5_000 {
         let mut rng = Rng::keyed(5, Purpose::Workload, [1, n]);
         let bytes: Vec<u8> = (0..rng.below(20))
             .map(|_| u8::try_from(rng.below(256)).unwrap())
             .collect();
-        // What is for the primary's notes has no place in a log.
+        // Unreplicated offset commands decode, but are invalid in the log.
         let decodable = Command::decode(&bytes).is_ok_and(|command| !command.is_for_notes());
-        let result = bench.run(bytes.into());
+        let result = fixture.run(bytes.into());
         let refused = Ok(Answer::Refused(Refusal::Undecodable));
         assert_eq!(Answer::decode(&result) == refused, !decodable);
     }
     let (consumer, offset) = (1, 0);
     let refused = Answer::Refused(Refusal::Undecodable);
-    bench.answer(Command::NoteOffset { consumer, offset }, refused);
-    bench.answer(Command::GetNotedOffset { consumer }, refused);
-    assert_eq!(bench.partition.message(0), Some(b"a".as_slice()));
+    fixture.answer(Command::NoteOffset { consumer, offset }, refused);
+    fixture.answer(Command::GetNotedOffset { consumer }, refused);
+    assert_eq!(fixture.partition.message(0), Some(b"a".as_slice()));
 }
 
 #[test]
-fn equal_entries_give_equal_digests_and_any_difference_shows() {
+fn digests_match_only_for_identical_entries() {
     let mut ours = Bench::default();
     ours.send(&[b"a", b"b"]);
     let (mut same, mut other_text, mut other_split) = (ours.clone(), ours.clone(), ours.clone());
@@ -160,7 +163,7 @@ fn equal_entries_give_equal_digests_and_any_difference_shows() {
 }
 
 #[test]
-fn a_register_leaves_the_partition_alone() {
+fn session_registration_does_not_change_the_partition() {
     let mut partition = Partition::default();
     let header = Header {
         operation: Operation::Register,
@@ -183,30 +186,30 @@ fn bodies_are_shared_with_the_log_not_copied() {
 }
 
 #[test]
-fn the_last_messages_are_kept_and_their_offsets_stay() {
-    let mut bench = Bench {
+fn retention_drops_old_messages_without_renumbering() {
+    let mut fixture = Bench {
         partition: Partition::new(3),
         op: 0,
     };
-    bench.send(&[b"a", b"b"]);
-    bench.answer(
+    fixture.send(&[b"a", b"b"]);
+    fixture.answer(
         Command::StoreOffset {
             consumer: 1,
             offset: 0,
         },
         Answer::Stored,
     );
-    bench.send(&[b"c"]);
-    assert_eq!(bench.partition.first_offset(), 0);
-    bench.send(&[b"d"]);
-    assert_eq!(bench.partition.first_offset(), 1);
-    assert_eq!(bench.partition.message(0), None);
-    assert_eq!(bench.partition.message(1), Some(b"b".as_slice()));
-    assert_eq!(bench.poll(0, 8).0, 1);
-    assert_eq!(bench.poll(0, 2).1, ["b", "c"]);
-    bench.send(&[b"e", b"f", b"g"]);
-    assert_eq!(bench.partition.batches.len(), 1);
-    let kept: Vec<_> = bench.partition.messages().collect();
+    fixture.send(&[b"c"]);
+    assert_eq!(fixture.partition.first_offset(), 0);
+    fixture.send(&[b"d"]);
+    assert_eq!(fixture.partition.first_offset(), 1);
+    assert_eq!(fixture.partition.message(0), None);
+    assert_eq!(fixture.partition.message(1), Some(b"b".as_slice()));
+    assert_eq!(fixture.poll(0, 8).0, 1);
+    assert_eq!(fixture.poll(0, 2).1, ["b", "c"]);
+    fixture.send(&[b"e", b"f", b"g"]);
+    assert_eq!(fixture.partition.batches.len(), 1);
+    let kept: Vec<_> = fixture.partition.messages().collect();
     assert_eq!(
         kept,
         [
@@ -215,34 +218,34 @@ fn the_last_messages_are_kept_and_their_offsets_stay() {
             (6, b"g".as_slice())
         ]
     );
-    bench.answer(Command::GetOffset { consumer: 1 }, Answer::Offset(Some(0)));
+    fixture.answer(Command::GetOffset { consumer: 1 }, Answer::Offset(Some(0)));
 }
 
 #[test]
-fn a_partition_that_keeps_nothing_still_counts() {
-    let mut bench = Bench {
+fn zero_retention_still_advances_offsets() {
+    let mut fixture = Bench {
         partition: Partition::new(0),
         op: 0,
     };
-    bench.send(&[b"a", b"b"]);
-    assert_eq!(bench.poll(0, 8), (2, vec![]));
-    assert!(bench.partition.batches.is_empty());
-    let snapshot = bench.partition.snapshot();
+    fixture.send(&[b"a", b"b"]);
+    assert_eq!(fixture.poll(0, 8), (2, vec![]));
+    assert!(fixture.partition.batches.is_empty());
+    let snapshot = fixture.partition.snapshot();
     let mut restored = Partition::new(0);
     assert_eq!(restored.restore(&snapshot), Ok(()));
     assert_eq!(restored.next_offset(), 2);
 }
 
 #[test]
-fn memory_follows_the_retention_and_not_the_number_of_sends() {
-    let mut bench = Bench::default();
+fn memory_is_bounded_by_retention() {
+    let mut fixture = Bench::default();
     for _ in 0..2_000 {
-        bench.send(&[b"a", b"b", b"c"]);
+        fixture.send(&[b"a", b"b", b"c"]);
     }
     let kept = usize::try_from(RETENTION_DEFAULT).unwrap();
-    assert_eq!(bench.partition.messages().count(), kept);
-    assert!(bench.partition.batches.len() <= kept / 3 + 1);
-    assert!(bench.partition.snapshot().len() < 3 * kept);
+    assert_eq!(fixture.partition.messages().count(), kept);
+    assert!(fixture.partition.batches.len() <= kept / 3 + 1);
+    assert!(fixture.partition.snapshot().len() < 3 * kept);
 }
 
 #[cfg(not(target_arch = "wasm32"))]
@@ -269,18 +272,18 @@ mod snapshots {
         ]
     }
 
-    /// The snapshot of a partition that executed some commands.
-    fn written() -> impl Strategy<Value = Vec<u8>> {
+    /// Generates the snapshot of a partition that has executed random commands.
+    fn valid_snapshot() -> impl Strategy<Value = Vec<u8>> {
         vec(command(), 0..20).prop_map(|commands| {
-            let mut bench = bench(9);
+            let mut fixture = with_retention(9);
             for body in commands {
-                bench.run(body);
+                fixture.run(body);
             }
-            bench.partition.snapshot().to_vec()
+            fixture.partition.snapshot().to_vec()
         })
     }
 
-    fn bench(retention: u32) -> Bench {
+    fn with_retention(retention: u32) -> Bench {
         Bench {
             partition: Partition::new(retention),
             op: 0,
@@ -289,13 +292,13 @@ mod snapshots {
 
     proptest! {
         #[test]
-        fn a_restored_partition_goes_on_as_the_one_that_was_written(
+        fn restored_partition_behaves_like_the_original(
             before in vec(command(), 0..40),
             after in vec(command(), 0..20),
             other in vec(command(), 0..10),
             retention in 0_u32..12,
         ) {
-            let (mut ours, mut theirs) = (bench(retention), bench(retention));
+            let (mut ours, mut theirs) = (with_retention(retention), with_retention(retention));
             before.into_iter().for_each(|body| drop(ours.run(body)));
             other.into_iter().for_each(|body| drop(theirs.run(body)));
             let snapshot = ours.partition.snapshot();
@@ -311,28 +314,28 @@ mod snapshots {
         }
 
         #[test]
-        fn bytes_that_no_partition_writes_are_refused_and_change_nothing(
-            mut bytes in written(),
+        fn corrupt_snapshot_is_rejected_or_round_trips(
+            mut bytes in valid_snapshot(),
             flips in vec((any::<prop::sample::Index>(), any::<u8>()), 0..4),
             cut in 0_usize..3,
             tail in vec(any::<u8>(), 0..3),
         ) {
-            for (place, byte) in flips {
-                let place = place.index(bytes.len());
-                bytes[place] = byte;
+            for (position, byte) in flips {
+                let position = position.index(bytes.len());
+                bytes[position] = byte;
             }
             bytes.truncate(bytes.len().saturating_sub(cut));
             bytes.extend(tail);
-            let mut bench = bench(9);
-            bench.send(&[b"there"]);
-            let before = bench.partition.snapshot();
-            match bench.partition.restore(&bytes) {
+            let mut fixture = with_retention(9);
+            fixture.send(&[b"there"]);
+            let before = fixture.partition.snapshot();
+            match fixture.partition.restore(&bytes) {
                 Ok(()) => {
-                    prop_assert_eq!(&*bench.partition.snapshot(), &*bytes);
-                    bench.send(&[b"a", b"b"]);
-                    bench.poll(0, 32);
+                    prop_assert_eq!(&*fixture.partition.snapshot(), &*bytes);
+                    fixture.send(&[b"a", b"b"]);
+                    fixture.poll(0, 32);
                 }
-                Err(Malformed) => prop_assert_eq!(bench.partition.snapshot(), before),
+                Err(Malformed) => prop_assert_eq!(fixture.partition.snapshot(), before),
             }
         }
 

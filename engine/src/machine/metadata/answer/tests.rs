@@ -69,21 +69,21 @@ fn answers() -> Vec<Answer> {
 }
 
 #[test]
-fn refusals_stand_at_their_numbers() {
+fn error_list_is_indexed_by_wire_code() {
     for (number, refusal) in Refusal::ALL.into_iter().enumerate() {
         assert_eq!(refusal as usize, number);
     }
 }
 
 #[test]
-fn answers_come_back_as_they_were_written() {
+fn replies_round_trip() {
     for answer in answers() {
         assert_eq!(Answer::decode(&answer.encode()), Ok(answer));
     }
 }
 
 #[test]
-fn every_truncation_and_every_addition_is_refused() {
+fn truncated_or_padded_input_is_rejected() {
     for answer in answers() {
         let result = answer.encode();
         for cut in 0..result.len() {
@@ -96,15 +96,15 @@ fn every_truncation_and_every_addition_is_refused() {
 }
 
 #[test]
-fn every_answer_has_words_of_its_own() {
+fn every_reply_has_a_distinct_description() {
     let answers = answers();
-    let words: BTreeSet<String> = answers
+    let descriptions: BTreeSet<String> = answers
         .iter()
         .map(|answer| describe_answer(&answer.encode()))
         .collect();
-    assert_eq!(words.len(), answers.len(), "{words:?}");
-    assert!(words.contains("rejected: name already in use"));
-    assert!(words.contains("1 stream, 2 users"));
+    assert_eq!(descriptions.len(), answers.len(), "{descriptions:?}");
+    assert!(descriptions.contains("rejected: name already in use"));
+    assert!(descriptions.contains("1 stream, 2 users"));
     assert_eq!(describe_answer(&[255]), "malformed 1-byte reply");
 }
 
@@ -117,15 +117,15 @@ mod arbitrary {
 
     proptest! {
         #[test]
-        fn what_decodes_encodes_to_the_same_bytes(
+        fn corrupt_reply_is_rejected_or_round_trips(
             which in 0..answers().len(),
             flips in vec((any::<prop::sample::Index>(), any::<u8>()), 0..4),
             noise in vec(prop_oneof![0_u8..4, any::<u8>()], 0..30),
         ) {
             let mut altered = answers()[which].encode().to_vec();
-            for (place, byte) in flips {
-                let place = place.index(altered.len());
-                altered[place] = byte;
+            for (position, byte) in flips {
+                let position = position.index(altered.len());
+                altered[position] = byte;
             }
             let noise: Vec<u8> = std::iter::once(altered[0]).chain(noise).collect();
             for result in [altered, noise] {

@@ -7,7 +7,7 @@ use crate::machine::metadata::testing::{consumer_group, password, topic};
 use crate::machine::wire::NAME_BYTES_MAX;
 use crate::machine::{codec, describe};
 
-/// One of each, in order of their tags.
+/// Returns one command of each variant, in tag order.
 fn one_of_each() -> Vec<Command<'static>> {
     let (stream, user, of) = (StreamId(7), UserId(9), topic(7, 300));
     let path = consumer_group(of, 5);
@@ -60,7 +60,7 @@ fn one_of_each() -> Vec<Command<'static>> {
 }
 
 #[test]
-fn commands_come_back_as_they_were_written() {
+fn commands_round_trip() {
     let commands = one_of_each();
     let tags: Vec<u8> = commands.iter().map(|command| command.encode()[0]).collect();
     let all: Vec<u8> = (TAG_MIN..=GET_CATALOGUE).collect();
@@ -71,7 +71,7 @@ fn commands_come_back_as_they_were_written() {
 }
 
 #[test]
-fn every_truncation_and_every_addition_is_refused() {
+fn truncated_or_padded_input_is_rejected() {
     for command in one_of_each() {
         let body = command.encode();
         for cut in 0..body.len() {
@@ -83,7 +83,7 @@ fn every_truncation_and_every_addition_is_refused() {
 }
 
 #[test]
-fn neither_plane_takes_a_command_of_the_other() {
+fn metadata_and_partition_reject_each_others_commands() {
     for command in one_of_each() {
         assert_eq!(codec::Command::decode(&command.encode()), Err(Malformed));
     }
@@ -94,7 +94,7 @@ fn neither_plane_takes_a_command_of_the_other() {
 }
 
 #[test]
-fn names_are_short_and_plain() {
+fn names_are_limited_in_length_and_character_set() {
     let decodes = |name: &str| {
         let body = Command::CreateStream { name }.encode();
         Command::decode(&body).is_ok()
@@ -110,7 +110,7 @@ fn names_are_short_and_plain() {
 }
 
 #[test]
-fn counts_and_flags_outside_their_bounds_are_refused() {
+fn out_of_range_counts_and_flags_are_rejected() {
     let of = topic(1, 1);
     for count in [0, 1, 4, 5, 255] {
         let fits = (1..=PARTITIONS_AT_ONCE_MAX).contains(&count);
@@ -141,15 +141,17 @@ fn counts_and_flags_outside_their_bounds_are_refused() {
 }
 
 #[test]
-fn every_command_has_words_of_its_own() {
+fn every_command_has_a_distinct_description() {
     let commands = one_of_each();
-    let words: BTreeSet<String> = commands
+    let descriptions: BTreeSet<String> = commands
         .iter()
         .map(|command| describe(&command.encode()))
         .collect();
-    assert_eq!(words.len(), commands.len(), "{words:?}");
-    assert!(words.contains("create replicated topic a.b_c-D9 with 4 partitions in stream 7"));
-    assert!(words.contains("join consumer group 5 of topic 300 of stream 7"));
+    assert_eq!(descriptions.len(), commands.len(), "{descriptions:?}");
+    assert!(
+        descriptions.contains("create replicated topic a.b_c-D9 with 4 partitions in stream 7")
+    );
+    assert!(descriptions.contains("join consumer group 5 of topic 300 of stream 7"));
     assert_eq!(describe(&[200, 1]), "malformed 2-byte command");
 }
 
@@ -163,7 +165,7 @@ mod arbitrary {
 
     proptest! {
         #[test]
-        fn what_decodes_encodes_to_the_same_bytes(
+        fn random_bytes_are_rejected_or_round_trip(
             tag in TAG_MIN..=GET_CATALOGUE,
             bytes in vec(prop_oneof![0_u8..4, any::<u8>()], 0..30),
         ) {
@@ -175,14 +177,14 @@ mod arbitrary {
         }
 
         #[test]
-        fn an_altered_command_is_refused_or_another_one(
+        fn corrupt_command_is_rejected_or_round_trips(
             body in any_command(),
-            place in any::<prop::sample::Index>(),
+            position in any::<prop::sample::Index>(),
             byte in any::<u8>(),
         ) {
             let mut altered = body.to_vec();
-            let place = place.index(altered.len());
-            altered[place] = byte;
+            let position = position.index(altered.len());
+            altered[position] = byte;
             if let Ok(command) = Command::decode(&altered) {
                 prop_assert_eq!(&*command.encode(), &*altered);
             }

@@ -1,4 +1,4 @@
-//! Metadata commands, queries and partition hosting.
+//! Tests of metadata commands and queries, and of the partition changes reported to the host.
 
 use super::testing::{Bench, consumer_group, entry, password, topic};
 use super::*;
@@ -15,34 +15,37 @@ const NOWHERE: TopicPath = TopicPath {
     topic: TopicId(1),
 };
 
-/// Beside the genesis: stream 2 `s` with topics 2 `t` (two partitions, consumer group 1 `g` whose
-/// member is client 0) and 3 `u` (none), stream 3 `r`, user 2 `alice` with token `k`, user 3 `bob`.
+/// Returns the initial state plus:
+/// - stream 2 `s`, with topic 2 `t` (two partitions) and topic 3 `u` (none)
+/// - consumer group 1 `g` on topic `t`, with client 0 as its member
+/// - stream 3 `r`
+/// - user 2 `alice` with token `k`, and user 3 `bob`
 fn furnished() -> Bench {
-    let mut bench = Bench::default();
-    bench.must(Command::CreateStream { name: "s" });
-    create_topic(&mut bench, STREAM, "t", 2);
-    create_topic(&mut bench, STREAM, "u", 0);
-    bench.must(Command::CreateStream { name: "r" });
+    let mut fixture = Bench::default();
+    fixture.must(Command::CreateStream { name: "s" });
+    create_topic(&mut fixture, STREAM, "t", 2);
+    create_topic(&mut fixture, STREAM, "u", 0);
+    fixture.must(Command::CreateStream { name: "r" });
     for name in ["alice", "bob"] {
-        bench.must(Command::CreateUser {
+        fixture.must(Command::CreateUser {
             name,
             password: password(b"hash"),
             permissions: 1,
         });
     }
-    bench.must(create_token(USER, "k", b"shown", None));
-    bench.must(Command::CreateConsumerGroup {
+    fixture.must(create_token(USER, "k", b"shown", None));
+    fixture.must(Command::CreateConsumerGroup {
         of: topic(2, 2),
         name: "g",
     });
-    bench.must(Command::JoinConsumerGroup {
+    fixture.must(Command::JoinConsumerGroup {
         path: consumer_group(topic(2, 2), 1),
     });
-    bench
+    fixture
 }
 
-fn create_topic(bench: &mut Bench, stream: StreamId, name: &str, partitions: u8) -> Answer {
-    bench.ask(Command::CreateTopic {
+fn create_topic(fixture: &mut Bench, stream: StreamId, name: &str, partitions: u8) -> Answer {
+    fixture.ask(Command::CreateTopic {
         stream,
         name,
         durability: Durability::Replicated,
@@ -72,17 +75,17 @@ fn create_user(name: &str) -> Command<'_> {
     }
 }
 
-fn assert_refused(bench: &mut Bench, command: Command<'_>, refusal: Refusal) {
-    let before = bench.metadata.clone();
-    let answer = bench.ask(command);
+fn assert_refused(fixture: &mut Bench, command: Command<'_>, refusal: Refusal) {
+    let before = fixture.metadata.clone();
+    let answer = fixture.ask(command);
     assert_eq!(answer, Answer::Refused(refusal), "{command:?}");
-    assert_eq!(bench.metadata.catalogue(), before.catalogue());
-    assert_eq!(bench.metadata.last, before.last);
-    assert_eq!(bench.metadata.changes, before.changes);
+    assert_eq!(fixture.metadata.catalogue(), before.catalogue());
+    assert_eq!(fixture.metadata.last, before.last);
+    assert_eq!(fixture.metadata.changes, before.changes);
 }
 
 #[test]
-fn the_log_begins_with_a_stream_a_topic_and_root() {
+fn initial_state_has_a_stream_a_topic_and_root() {
     for partitions in [1, 3, 8] {
         let metadata = Metadata::new(&Genesis {
             partitions,
@@ -92,9 +95,9 @@ fn the_log_begins_with_a_stream_a_topic_and_root() {
         let groups = metadata.groups();
         let ids: Vec<u64> = groups.iter().map(|group| group.group.0).collect();
         assert_eq!(ids, Vec::from_iter(1..=u64::from(partitions)));
-        for (place, group) in (0..).zip(groups) {
+        for (index, group) in (0..).zip(groups) {
             assert_eq!(group.durability, Durability::Replicated);
-            assert_eq!(group.partition, place);
+            assert_eq!(group.partition, index);
             assert_eq!((group.stream, group.topic), (StreamId(1), TopicId(1)));
         }
         assert_eq!(metadata.user_named("root").unwrap().0, ROOT);
@@ -103,9 +106,9 @@ fn the_log_begins_with_a_stream_a_topic_and_root() {
 }
 
 #[test]
-fn a_group_is_named_by_the_op_that_made_it_and_is_told_to_the_host() {
-    let mut bench = furnished();
-    let made = |group, partition| {
+fn partition_changes_are_reported_with_ids_derived_from_the_op() {
+    let mut fixture = furnished();
+    let created = |group, partition| {
         GroupChange::Created(PartitionGroup {
             group: GroupId(group),
             durability: Durability::Replicated,
@@ -115,86 +118,92 @@ fn a_group_is_named_by_the_op_that_made_it_and_is_told_to_the_host() {
         })
     };
     assert_eq!(
-        bench.metadata.take_changes(),
-        [made(0x201, 0), made(0x202, 1)]
+        fixture.metadata.take_changes(),
+        [created(0x201, 0), created(0x202, 1)]
     );
-    assert_eq!(bench.metadata.take_changes(), []);
+    assert_eq!(fixture.metadata.take_changes(), []);
     let of = topic(2, 2);
-    let answer = bench.must(Command::CreatePartitions { of, count: 1 });
+    let answer = fixture.must(Command::CreatePartitions { of, count: 1 });
     assert_eq!(answer, Answer::PartitionsCreated(vec![GroupId(0xa01)]));
-    assert_eq!(bench.metadata.take_changes(), [made(0xa01, 2)]);
-    bench.must(Command::DeletePartitions { of, count: 2 });
-    let gone = |group| GroupChange::Deleted {
+    assert_eq!(fixture.metadata.take_changes(), [created(0xa01, 2)]);
+    fixture.must(Command::DeletePartitions { of, count: 2 });
+    let deleted = |group| GroupChange::Deleted {
         group: GroupId(group),
     };
-    assert_eq!(bench.metadata.take_changes(), [gone(0x202), gone(0xa01)]);
-    bench.must(Command::CreatePartitions { of, count: 1 });
-    assert_eq!(bench.metadata.take_changes(), [made(0xc01, 1)]);
-    bench.must(Command::DeleteTopic { of });
-    assert_eq!(bench.metadata.take_changes(), [gone(0x201), gone(0xc01)]);
-    bench.must(Command::DeleteStream {
+    assert_eq!(
+        fixture.metadata.take_changes(),
+        [deleted(0x202), deleted(0xa01)]
+    );
+    fixture.must(Command::CreatePartitions { of, count: 1 });
+    assert_eq!(fixture.metadata.take_changes(), [created(0xc01, 1)]);
+    fixture.must(Command::DeleteTopic { of });
+    assert_eq!(
+        fixture.metadata.take_changes(),
+        [deleted(0x201), deleted(0xc01)]
+    );
+    fixture.must(Command::DeleteStream {
         stream: StreamId(1),
     });
-    assert_eq!(bench.metadata.take_changes(), [gone(1)]);
-    assert_eq!(bench.metadata.groups(), []);
+    assert_eq!(fixture.metadata.take_changes(), [deleted(1)]);
+    assert_eq!(fixture.metadata.groups(), []);
 }
 
 #[test]
-fn ids_are_never_given_out_again() {
-    let mut bench = furnished();
-    bench.must(Command::DeleteStream { stream: STREAM });
-    let answer = bench.must(Command::CreateStream { name: "s" });
+fn ids_are_never_reused() {
+    let mut fixture = furnished();
+    fixture.must(Command::DeleteStream { stream: STREAM });
+    let answer = fixture.must(Command::CreateStream { name: "s" });
     assert_eq!(answer, Answer::StreamCreated(StreamId(4)));
-    let answer = create_topic(&mut bench, StreamId(4), "t", 1);
+    let answer = create_topic(&mut fixture, StreamId(4), "t", 1);
     let expected = Answer::TopicCreated {
         topic: TopicId(4),
         partitions: vec![GroupId(0xc01)],
     };
     assert_eq!(answer, expected);
-    bench.must(Command::DeleteUser { user: UserId(3) });
-    let answer = bench.must(create_user("bob"));
+    fixture.must(Command::DeleteUser { user: UserId(3) });
+    let answer = fixture.must(create_user("bob"));
     assert_eq!(answer, Answer::UserCreated(UserId(4)));
     let of = topic(4, 4);
-    let answer = bench.must(Command::CreateConsumerGroup { of, name: "g" });
+    let answer = fixture.must(Command::CreateConsumerGroup { of, name: "g" });
     assert_eq!(answer, Answer::ConsumerGroupCreated(ConsumerGroupId(2)));
 }
 
 #[test]
-fn an_entity_may_keep_its_own_name() {
-    let mut bench = furnished();
-    bench.must(Command::UpdateStream {
+fn renaming_to_the_same_name_succeeds() {
+    let mut fixture = furnished();
+    fixture.must(Command::UpdateStream {
         stream: STREAM,
         name: "s",
     });
-    bench.must(Command::UpdateTopic {
+    fixture.must(Command::UpdateTopic {
         of: topic(2, 2),
         name: "t",
     });
-    bench.must(Command::UpdateUser {
+    fixture.must(Command::UpdateUser {
         user: USER,
         name: "alice",
         permissions: 7,
     });
-    let Answer::User(user) = bench.must(Command::GetUser { user: USER }) else {
+    let Answer::User(user) = fixture.must(Command::GetUser { user: USER }) else {
         panic!("no user");
     };
     assert_eq!((user.name.as_str(), user.permissions), ("alice", 7));
-    let shared = create_topic(&mut bench, StreamId(3), "t", 0);
+    let shared = create_topic(&mut fixture, StreamId(3), "t", 0);
     assert!(matches!(shared, Answer::TopicCreated { .. }));
 }
 
 #[test]
-fn a_password_is_changed_by_whoever_knows_it() {
-    let mut bench = furnished();
-    bench.must(Command::ChangePassword {
+fn password_change_requires_the_current_password() {
+    let mut fixture = furnished();
+    fixture.must(Command::ChangePassword {
         user: USER,
         current_hash: b"hash",
         password: password(b"new"),
     });
-    let (_, alice) = bench.metadata.user_named("alice").unwrap();
+    let (_, alice) = fixture.metadata.user_named("alice").unwrap();
     assert_eq!(*alice.password().hash, *b"new");
     assert_refused(
-        &mut bench,
+        &mut fixture,
         Command::ChangePassword {
             user: USER,
             current_hash: b"hash",
@@ -205,37 +214,37 @@ fn a_password_is_changed_by_whoever_knows_it() {
 }
 
 #[test]
-fn tokens_are_found_by_their_hash_and_go_with_their_user() {
-    let mut bench = furnished();
-    bench.must(create_token(USER, "j", b"soon", Some(20)));
-    let (of, token) = bench.metadata.token_of(b"soon").unwrap();
+fn tokens_are_found_by_hash_and_deleted_with_their_user() {
+    let mut fixture = furnished();
+    fixture.must(create_token(USER, "j", b"soon", Some(20)));
+    let (of, token) = fixture.metadata.token_of(b"soon").unwrap();
     assert_eq!(of, USER);
     assert!(!token.is_expired(19));
     assert!(token.is_expired(20));
-    bench.must(Command::DeleteToken {
+    fixture.must(Command::DeleteToken {
         user: USER,
         name: "j",
     });
-    assert!(bench.metadata.token_of(b"soon").is_none());
-    bench.must(Command::DeleteUser { user: USER });
-    assert!(bench.metadata.token_of(b"shown").is_none());
-    bench.must(create_token(UserId(3), "k", b"shown", None));
+    assert!(fixture.metadata.token_of(b"soon").is_none());
+    fixture.must(Command::DeleteUser { user: USER });
+    assert!(fixture.metadata.token_of(b"shown").is_none());
+    fixture.must(create_token(UserId(3), "k", b"shown", None));
 }
 
 #[test]
-fn partitions_are_dealt_out_to_members_by_number_and_dealt_anew_at_each_change() {
-    let mut bench = furnished();
+fn consumer_group_rebalances_round_robin_on_every_change() {
+    let mut fixture = furnished();
     let of = topic(2, 2);
     let path = consumer_group(of, 1);
-    bench.must(Command::CreatePartitions { of, count: 3 });
+    fixture.must(Command::CreatePartitions { of, count: 3 });
     let join = Command::JoinConsumerGroup { path };
     let joined = |generation, partitions| Answer::Joined {
         generation,
         partitions,
     };
-    assert_eq!(bench.ask_as(ClientId(7), join), joined(3, 0b01010));
-    assert_eq!(bench.ask_as(ClientId(3), join), joined(4, 0b10010));
-    let Answer::Topic(view) = bench.must(Command::GetTopic { of }) else {
+    assert_eq!(fixture.ask_as(ClientId(7), join), joined(3, 0b01010));
+    assert_eq!(fixture.ask_as(ClientId(3), join), joined(4, 0b10010));
+    let Answer::Topic(view) = fixture.must(Command::GetTopic { of }) else {
         panic!("no topic");
     };
     let members = &view.consumer_groups[0].members;
@@ -245,10 +254,10 @@ fn partitions_are_dealt_out_to_members_by_number_and_dealt_anew_at_each_change()
         expected.map(|(client, share)| (ClientId(client), share))
     );
     let leave = Command::LeaveConsumerGroup { path };
-    let left = bench.ask_as(ClientId(0), leave);
+    let left = fixture.ask_as(ClientId(0), leave);
     assert_eq!(left, Answer::Left { generation: 5 });
-    bench.must(Command::DeletePartitions { of, count: 4 });
-    let Answer::Stream(view) = bench.must(Command::GetStream { stream: STREAM }) else {
+    fixture.must(Command::DeletePartitions { of, count: 4 });
+    let Answer::Stream(view) = fixture.must(Command::GetStream { stream: STREAM }) else {
         panic!("no stream");
     };
     let group = &view.topics[0].consumer_groups[0];
@@ -257,17 +266,17 @@ fn partitions_are_dealt_out_to_members_by_number_and_dealt_anew_at_each_change()
 }
 
 #[test]
-fn everything_is_read_back_but_secrets() {
-    let mut bench = furnished();
-    let Answer::Catalogue(all) = bench.must(Command::GetCatalogue) else {
+fn catalogue_lists_everything_except_secrets() {
+    let mut fixture = furnished();
+    let Answer::Catalogue(all) = fixture.must(Command::GetCatalogue) else {
         panic!("no catalogue");
     };
-    assert_eq!(all, bench.metadata.catalogue());
+    assert_eq!(all, fixture.metadata.catalogue());
     let names: Vec<&str> = all.streams.iter().map(|of| of.name.as_str()).collect();
     assert_eq!(names, ["stream-1", "s", "r"]);
     let names: Vec<&str> = all.users.iter().map(|of| of.name.as_str()).collect();
     assert_eq!(names, ["root", "alice", "bob"]);
-    let result = bench.run(ClientId(0), Command::GetCatalogue.encode());
+    let result = fixture.run(ClientId(0), Command::GetCatalogue.encode());
     for secret in [b"hash".as_slice(), b"shown", b"salt"] {
         let is_there = result.windows(secret.len()).any(|bytes| bytes == secret);
         assert!(!is_there, "{secret:?}");
@@ -275,7 +284,7 @@ fn everything_is_read_back_but_secrets() {
 }
 
 #[test]
-fn a_register_leaves_the_metadata_alone() {
+fn session_registration_does_not_change_the_metadata() {
     let mut metadata = Metadata::default();
     let register = Prepare {
         header: Rc::new(
@@ -292,32 +301,32 @@ fn a_register_leaves_the_metadata_alone() {
 }
 
 #[test]
-fn undecodable_bodies_are_refused_and_change_nothing() {
-    let mut bench = furnished();
-    let before = bench.metadata.catalogue();
+fn malformed_commands_are_rejected_without_effect() {
+    let mut fixture = furnished();
+    let before = fixture.metadata.catalogue();
     for body in [&[][..], &[1, 2, 3], &[128], &[255]] {
-        let result = bench.run(ClientId(0), Rc::from(body));
+        let result = fixture.run(ClientId(0), Rc::from(body));
         let refused = Ok(Answer::Refused(Refusal::Undecodable));
         assert_eq!(Answer::decode(&result), refused);
     }
-    assert_eq!(bench.metadata.catalogue(), before);
+    assert_eq!(fixture.metadata.catalogue(), before);
 }
 
-/// The digest tells states apart that gave the same answers.
+/// The digest distinguishes diverged states even when their replies are identical.
 #[test]
-fn a_difference_in_what_a_command_touched_shows_in_the_digest() {
-    let renamed = |bench: &Bench| {
-        let mut bench = bench.clone();
-        bench.must(Command::UpdateStream {
+fn digest_covers_the_modified_entity() {
+    let renamed = |fixture: &Bench| {
+        let mut fixture = fixture.clone();
+        fixture.must(Command::UpdateStream {
             stream: STREAM,
             name: "new",
         });
-        bench.must(Command::ChangePassword {
+        fixture.must(Command::ChangePassword {
             user: USER,
             current_hash: b"hash",
             password: password(b"new"),
         });
-        bench.metadata.digest()
+        fixture.metadata.digest()
     };
     let ours = furnished();
     let (mut other_topic, mut other_password) = (ours.clone(), ours.clone());
@@ -331,7 +340,7 @@ fn a_difference_in_what_a_command_touched_shows_in_the_digest() {
 }
 
 #[test]
-fn the_same_entry_at_another_op_gives_another_digest() {
+fn digest_depends_on_the_op_number() {
     let (mut one, mut other) = (Metadata::default(), Metadata::default());
     let body = Command::GetCatalogue.encode();
     one.apply(&entry(1, ClientId(0), Rc::clone(&body)));

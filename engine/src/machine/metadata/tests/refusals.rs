@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use super::*;
 
-/// Command, and what it meets in the furnished state. Several rules broken at once give the refusal
-/// that is looked for first.
+/// Commands and the errors that they return in the populated fixture. A command that is invalid in
+/// several ways returns the error with the highest precedence.
 const REFUSED: [(Command<'static>, Refusal); 66] = {
     use Command as C;
     use Refusal as R;
@@ -141,7 +141,8 @@ const REFUSED: [(Command<'static>, Refusal); 66] = {
         (token(2, "j", b"shown", 0), R::TokenTaken),
         (token(3, "k", b"shown", LATE), R::TokenTaken),
         (token(2, "j", b"other", 0), R::Expired),
-        // The furnished state took 9 entries, and the clock is the op.
+        // The fixture has applied 9 ops and the timestamp equals the op number, so the time is now
+        // 10.
         (token(2, "j", b"other", 10), R::Expired),
         (
             C::DeleteToken {
@@ -285,109 +286,109 @@ const fn create_named(name: &'static str) -> Command<'static> {
 }
 
 #[test]
-fn each_broken_rule_is_refused_by_its_name_and_nothing_changes() {
+fn invalid_commands_return_the_right_error_without_effect() {
     for (command, refusal) in REFUSED {
         assert_refused(&mut furnished(), command, refusal);
     }
 }
 
 #[test]
-fn a_member_that_is_none_cannot_leave() {
-    let mut bench = furnished();
+fn non_member_cannot_leave_a_consumer_group() {
+    let mut fixture = furnished();
     let path = consumer_group(topic(2, 2), 1);
-    let answer = bench.ask_as(ClientId(1), Command::LeaveConsumerGroup { path });
+    let answer = fixture.ask_as(ClientId(1), Command::LeaveConsumerGroup { path });
     assert_eq!(answer, Answer::Refused(Refusal::NotAMember));
 }
 
 #[test]
-fn limits_are_refusals_and_names_are_looked_at_first() {
-    let mut bench = Bench::default();
+fn limits_are_enforced_after_duplicate_checks() {
+    let mut fixture = Bench::default();
     let names: Vec<String> = (0..32).map(|n| format!("n{n}")).collect();
     let mut names = names.iter().map(String::as_str);
     let mut name = || names.next().unwrap();
     for _ in 1..STREAMS_MAX {
-        bench.must(Command::CreateStream { name: name() });
+        fixture.must(Command::CreateStream { name: name() });
     }
     let full = Command::CreateStream { name: "more" };
-    assert_refused(&mut bench, full, Refusal::StreamsFull);
+    assert_refused(&mut fixture, full, Refusal::StreamsFull);
     assert_refused(
-        &mut bench,
+        &mut fixture,
         Command::CreateStream { name: "n0" },
         Refusal::NameTaken,
     );
 
     for _ in 0..TOPICS_OF_STREAM_MAX {
-        create_topic(&mut bench, STREAM, name(), 0);
+        create_topic(&mut fixture, STREAM, name(), 0);
     }
-    let answer = create_topic(&mut bench, STREAM, "more", 4);
+    let answer = create_topic(&mut fixture, STREAM, "more", 4);
     assert_eq!(answer, Answer::Refused(Refusal::TopicsFull));
-    let taken = create_topic(&mut bench, STREAM, "n7", 4);
+    let taken = create_topic(&mut fixture, STREAM, "n7", 4);
     assert_eq!(taken, Answer::Refused(Refusal::NameTaken));
 
     let of = topic(2, 2);
     for name in ["a", "b", "c", "d"] {
-        bench.must(Command::CreateConsumerGroup { of, name });
+        fixture.must(Command::CreateConsumerGroup { of, name });
     }
     let full = Command::CreateConsumerGroup { of, name: "e" };
-    assert_refused(&mut bench, full, Refusal::ConsumerGroupsFull);
+    assert_refused(&mut fixture, full, Refusal::ConsumerGroupsFull);
 
     let path = consumer_group(of, 1);
     for client in 0..3 {
-        bench.ask_as(ClientId(client), Command::JoinConsumerGroup { path });
+        fixture.ask_as(ClientId(client), Command::JoinConsumerGroup { path });
     }
     let join = Command::JoinConsumerGroup { path };
-    let answer = bench.ask_as(ClientId(3), join);
+    let answer = fixture.ask_as(ClientId(3), join);
     assert_eq!(answer, Answer::Refused(Refusal::MembersFull));
-    assert_refused(&mut bench, join, Refusal::AlreadyMember);
+    assert_refused(&mut fixture, join, Refusal::AlreadyMember);
 }
 
 #[test]
 fn users_and_tokens_have_limits() {
-    let mut bench = Bench::default();
+    let mut fixture = Bench::default();
     let names: Vec<String> = (0..32).map(|n| format!("n{n}")).collect();
     for name in &names[1..USERS_MAX] {
-        bench.must(create_user(name));
+        fixture.must(create_user(name));
     }
-    assert_refused(&mut bench, create_user("more"), Refusal::UsersFull);
-    assert_refused(&mut bench, create_user("n1"), Refusal::NameTaken);
+    assert_refused(&mut fixture, create_user("more"), Refusal::UsersFull);
+    assert_refused(&mut fixture, create_user("n1"), Refusal::NameTaken);
     for name in &names[..TOKENS_MAX] {
-        bench.must(create_token(USER, name, name.as_bytes(), None));
+        fixture.must(create_token(USER, name, name.as_bytes(), None));
     }
     let full = create_token(UserId(3), "more", b"more", None);
-    assert_refused(&mut bench, full, Refusal::TokensFull);
+    assert_refused(&mut fixture, full, Refusal::TokensFull);
     let late = create_token(UserId(3), "more", b"more", Some(1));
-    assert_refused(&mut bench, late, Refusal::Expired);
-    bench.must(Command::DeleteUser { user: USER });
-    bench.must(full);
+    assert_refused(&mut fixture, late, Refusal::Expired);
+    fixture.must(Command::DeleteUser { user: USER });
+    fixture.must(full);
 }
 
 #[test]
-fn partitions_have_a_limit_for_a_topic_and_one_for_all() {
-    let mut bench = Bench::default();
+fn partitions_are_limited_per_topic_and_per_cluster() {
+    let mut fixture = Bench::default();
     let (first, second) = (topic(1, 1), topic(1, 2));
     let more = |of, count| Command::CreatePartitions { of, count };
-    bench.must(more(first, 4));
-    assert_refused(&mut bench, more(first, 4), Refusal::TopicFull);
-    bench.must(more(first, 3));
-    assert_refused(&mut bench, more(first, 1), Refusal::TopicFull);
-    let answer = create_topic(&mut bench, StreamId(1), "t", 4);
+    fixture.must(more(first, 4));
+    assert_refused(&mut fixture, more(first, 4), Refusal::TopicFull);
+    fixture.must(more(first, 3));
+    assert_refused(&mut fixture, more(first, 1), Refusal::TopicFull);
+    let answer = create_topic(&mut fixture, StreamId(1), "t", 4);
     assert!(matches!(answer, Answer::TopicCreated { .. }));
-    assert_refused(&mut bench, more(second, 1), Refusal::PartitionsFull);
-    let answer = create_topic(&mut bench, StreamId(1), "u", 1);
+    assert_refused(&mut fixture, more(second, 1), Refusal::PartitionsFull);
+    let answer = create_topic(&mut fixture, StreamId(1), "u", 1);
     assert_eq!(answer, Answer::Refused(Refusal::PartitionsFull));
-    bench.must(Command::DeletePartitions {
+    fixture.must(Command::DeletePartitions {
         of: first,
         count: 1,
     });
-    bench.must(more(second, 1));
-    assert_eq!(bench.metadata.groups().len(), PARTITIONS_ALIVE_MAX);
+    fixture.must(more(second, 1));
+    assert_eq!(fixture.metadata.groups().len(), PARTITIONS_ALIVE_MAX);
 }
 
-/// No command meets a refusal that it does not name, and each one that it names is met by a test.
+/// The errors documented for each command are exactly those that the tests trigger.
 #[test]
-fn the_refusals_a_command_names_are_those_it_meets() {
+fn every_documented_error_is_tested() {
     use Refusal as R;
-    let named: [(u8, &[Refusal]); 22] = [
+    let documented: [(u8, &[Refusal]); 22] = [
         (128, &[R::NameTaken, R::StreamsFull]),
         (129, &[R::StreamNotFound, R::NameTaken]),
         (130, &[R::StreamNotFound]),
@@ -471,12 +472,12 @@ fn the_refusals_a_command_names_are_those_it_meets() {
         (148, &[R::UserNotFound]),
         (149, &[]),
     ];
-    let met: BTreeSet<(u8, Refusal)> = REFUSED
+    let tested: BTreeSet<(u8, Refusal)> = REFUSED
         .iter()
         .map(|(command, refusal)| (command.encode()[0], *refusal))
         .collect();
-    // Those that need a full house or another client have tests of their own above.
-    let apart = [
+    // These errors need a reached limit or a second client, and are tested separately above.
+    let tested_separately = [
         (128, R::StreamsFull),
         (131, R::TopicsFull),
         (131, R::PartitionsFull),
@@ -488,10 +489,10 @@ fn the_refusals_a_command_names_are_those_it_meets() {
         (144, R::MembersFull),
         (145, R::NotAMember),
     ];
-    let met: Vec<(u8, Refusal)> = met.into_iter().chain(apart).collect();
-    let mut pairs = named
+    let tested: Vec<(u8, Refusal)> = tested.into_iter().chain(tested_separately).collect();
+    let mut pairs = documented
         .iter()
         .flat_map(|(tag, refusals)| refusals.iter().map(|refusal| (*tag, *refusal)));
-    assert_eq!(pairs.clone().count(), met.len());
-    assert!(pairs.all(|pair| met.contains(&pair)));
+    assert_eq!(pairs.clone().count(), tested.len());
+    assert!(pairs.all(|pair| tested.contains(&pair)));
 }

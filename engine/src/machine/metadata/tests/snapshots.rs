@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::*;
 
 #[test]
-fn a_snapshot_holds_everything_and_no_pending_change() {
+fn snapshot_restores_all_state_but_no_pending_changes() {
     let ours = furnished();
     let mut theirs = Metadata::new(&Genesis {
         partitions: 8,
@@ -24,75 +24,87 @@ fn a_snapshot_holds_everything_and_no_pending_change() {
 }
 
 #[test]
-fn a_snapshot_of_a_partition_is_refused_and_the_other_way_round() {
+fn metadata_and_partition_reject_each_others_snapshots() {
     let mut metadata = Metadata::default();
     let mut partition = crate::machine::Partition::default();
     assert_eq!(metadata.restore(&partition.snapshot()), Err(Malformed));
     assert_eq!(partition.restore(&metadata.snapshot()), Err(Malformed));
 }
 
-/// States that no commands lead to, written all the same.
+/// Each case builds a state that no sequence of commands can reach, then snapshots it.
 #[test]
-fn a_state_that_breaks_a_rule_is_refused() {
+fn inconsistent_snapshot_is_rejected() {
     type Break = fn(&mut Metadata);
     let breaks: [(&str, Break); 18] = [
-        ("stream id not given out", |of| of.last.stream = StreamId(2)),
-        ("topic id not given out", |of| of.last.topic = TopicId(1)),
-        ("user id not given out", |of| of.last.user = UserId(2)),
-        ("consumer group id not given out", |of| {
-            of.last.consumer_group = ConsumerGroupId(0);
+        ("stream id never allocated", |state| {
+            state.last.stream = StreamId(2)
         }),
-        ("counter too high", |of| of.last.stream = StreamId(u32::MAX)),
-        ("stream names alike", |of| {
-            of.streams.get_mut(&STREAM).unwrap().name = Rc::from("stream-1");
+        ("topic id never allocated", |state| {
+            state.last.topic = TopicId(1)
         }),
-        ("topic names alike", |of| {
-            of.topic_mut(topic(2, 2)).unwrap().name = Rc::from("u");
+        ("user id never allocated", |state| {
+            state.last.user = UserId(2)
         }),
-        ("user names alike", |of| {
-            of.users.get_mut(&USER).unwrap().name = Rc::from("bob");
+        ("consumer group id never allocated", |state| {
+            state.last.consumer_group = ConsumerGroupId(0);
         }),
-        ("no root", |of| drop(of.users.remove(&ROOT))),
-        ("root renamed", |of| {
-            of.users.get_mut(&ROOT).unwrap().name = Rc::from("toor");
+        ("counter too high", |state| {
+            state.last.stream = StreamId(u32::MAX)
         }),
-        ("a partition twice", |of| {
-            of.topic_mut(topic(2, 3)).unwrap().partitions = vec![GroupId(1)];
+        ("duplicate stream name", |state| {
+            state.streams.get_mut(&STREAM).unwrap().name = Rc::from("stream-1");
         }),
-        ("partitions out of order", |of| {
-            of.topic_mut(topic(2, 2)).unwrap().partitions.reverse();
+        ("duplicate topic name", |state| {
+            state.topic_mut(topic(2, 2)).unwrap().name = Rc::from("u");
         }),
-        ("the metadata group as a partition", |of| {
-            of.topic_mut(topic(2, 3)).unwrap().partitions = vec![GROUP_METADATA];
+        ("duplicate user name", |state| {
+            state.users.get_mut(&USER).unwrap().name = Rc::from("bob");
         }),
-        ("too many partitions in all", |of| {
+        ("no root", |state| drop(state.users.remove(&ROOT))),
+        ("root renamed", |state| {
+            state.users.get_mut(&ROOT).unwrap().name = Rc::from("toor");
+        }),
+        ("duplicate partition", |state| {
+            state.topic_mut(topic(2, 3)).unwrap().partitions = vec![GroupId(1)];
+        }),
+        ("partitions out of order", |state| {
+            state.topic_mut(topic(2, 2)).unwrap().partitions.reverse();
+        }),
+        ("the metadata group as a partition", |state| {
+            state.topic_mut(topic(2, 3)).unwrap().partitions = vec![GROUP_METADATA];
+        }),
+        ("too many partitions in total", |state| {
             let partitions = (0..8).map(|n| GroupId(0x901 + n)).collect();
-            of.topic_mut(topic(2, 3)).unwrap().partitions = partitions;
+            state.topic_mut(topic(2, 3)).unwrap().partitions = partitions;
             let more = (0..2).map(|n| GroupId(0xa01 + n));
-            of.topic_mut(topic(1, 1)).unwrap().partitions.extend(more);
+            state
+                .topic_mut(topic(1, 1))
+                .unwrap()
+                .partitions
+                .extend(more);
         }),
-        ("a token twice", |of| {
+        ("duplicate token", |state| {
             let token = Token::new(b"shown", None);
-            let bob = of.users.get_mut(&UserId(3)).unwrap();
+            let bob = state.users.get_mut(&UserId(3)).unwrap();
             bob.tokens.insert(Rc::from("k"), token);
         }),
-        ("too many members", |of| {
-            let groups = &mut of.topic_mut(topic(2, 2)).unwrap().consumer_groups;
+        ("too many members", |state| {
+            let groups = &mut state.topic_mut(topic(2, 2)).unwrap().consumer_groups;
             let group = groups.get_mut(&ConsumerGroupId(1)).unwrap();
             group.members.extend((0..=3).map(ClientId));
         }),
-        ("too many streams", |of| {
+        ("too many streams", |state| {
             for id in 4..=9 {
                 let stream = Stream {
                     name: format!("n{id}").into(),
                     topics: crate::collections::VecMap::new(),
                 };
-                of.streams.insert(StreamId(id), stream);
+                state.streams.insert(StreamId(id), stream);
             }
-            of.last.stream = StreamId(9);
+            state.last.stream = StreamId(9);
         }),
-        ("generation too high", |of| {
-            let groups = &mut of.topic_mut(topic(2, 2)).unwrap().consumer_groups;
+        ("generation too high", |state| {
+            let groups = &mut state.topic_mut(topic(2, 2)).unwrap().consumer_groups;
             groups.get_mut(&ConsumerGroupId(1)).unwrap().generation = u32::MAX;
         }),
     ];
@@ -109,14 +121,15 @@ fn a_state_that_breaks_a_rule_is_refused() {
     }
 }
 
-/// A map would put them in order without a word, and write other bytes than it was given.
+/// If accepted, the list would be silently sorted, and the next snapshot would differ from the
+/// restored bytes.
 #[test]
-fn a_list_out_of_order_or_with_one_twice_is_refused() {
-    let mut bench = furnished();
+fn unsorted_or_duplicate_list_entries_are_rejected() {
+    let mut fixture = furnished();
     let path = consumer_group(topic(2, 2), 1);
-    bench.ask_as(ClientId(3), Command::JoinConsumerGroup { path });
-    let snapshot = bench.metadata.snapshot();
-    // The consumer group `g` of generation 2, whose two members are clients 0 and 3.
+    fixture.ask_as(ClientId(3), Command::JoinConsumerGroup { path });
+    let snapshot = fixture.metadata.snapshot();
+    // The encoding of consumer group `g`: generation 2, with clients 0 and 3 as members.
     let written = [1, b'g', 2, 0, 0, 0, 2, 0, 3];
     let place = snapshot.windows(written.len()).position(|of| of == written);
     let members = place.unwrap() + written.len() - 2;
@@ -130,22 +143,22 @@ fn a_list_out_of_order_or_with_one_twice_is_refused() {
 }
 
 #[cfg(not(target_arch = "wasm32"))]
-mod drawn {
+mod properties {
     use proptest::collection::vec;
     use proptest::prelude::*;
 
     use super::*;
     use crate::machine::metadata::testing::asked;
 
-    fn run(bench: &mut Bench, asked: Vec<(ClientId, Rc<[u8]>)>) {
-        for (client, body) in asked {
-            bench.run(client, body);
+    fn run(fixture: &mut Bench, requests: Vec<(ClientId, Rc<[u8]>)>) {
+        for (client, body) in requests {
+            fixture.run(client, body);
         }
     }
 
     proptest! {
         #[test]
-        fn a_restored_state_goes_on_as_the_one_that_was_written(
+        fn restored_metadata_behaves_like_the_original(
             before in vec(asked(), 0..80),
             after in vec(asked(), 0..30),
             other in vec(asked(), 0..10),
@@ -169,15 +182,16 @@ mod drawn {
             prop_assert_eq!(ours.metadata.snapshot(), theirs.metadata.snapshot());
         }
 
-        /// A host that applies every change from the start hosts what is there.
+        /// A host that applies every reported change ends up running exactly the existing partition
+        /// groups.
         #[test]
-        fn changes_add_up_to_the_groups(asked in vec(asked(), 0..120)) {
-            let mut bench = Bench::default();
+        fn reported_changes_track_the_partition_groups(requests in vec(asked(), 0..120)) {
+            let mut fixture = Bench::default();
             let mut hosted: BTreeMap<GroupId, PartitionGroup> = BTreeMap::new();
-            hosted.extend(bench.metadata.groups().into_iter().map(|group| (group.group, group)));
-            for (client, body) in asked {
-                bench.run(client, body);
-                for change in bench.metadata.take_changes() {
+            hosted.extend(fixture.metadata.groups().into_iter().map(|group| (group.group, group)));
+            for (client, body) in requests {
+                fixture.run(client, body);
+                for change in fixture.metadata.take_changes() {
                     match change {
                         GroupChange::Created(group) => {
                             prop_assert!(hosted.insert(group.group, group).is_none());
@@ -188,36 +202,36 @@ mod drawn {
                     }
                 }
                 let groups: Vec<_> = hosted.values().copied().collect();
-                prop_assert_eq!(groups, bench.metadata.groups());
+                prop_assert_eq!(groups, fixture.metadata.groups());
             }
         }
 
         #[test]
-        fn bytes_that_no_metadata_group_writes_are_refused_and_change_nothing(
-            asked in vec(asked(), 0..30),
+        fn corrupt_snapshot_is_rejected_or_round_trips(
+            requests in vec(asked(), 0..30),
             flips in vec((any::<prop::sample::Index>(), prop_oneof![0_u8..4, any::<u8>()]), 0..4),
             cut in 0_usize..3,
             tail in vec(any::<u8>(), 0..2),
         ) {
-            let mut bench = Bench::default();
-            run(&mut bench, asked);
-            let mut bytes = bench.metadata.snapshot().to_vec();
+            let mut fixture = Bench::default();
+            run(&mut fixture, requests);
+            let mut bytes = fixture.metadata.snapshot().to_vec();
             for (place, byte) in flips {
                 let place = place.index(bytes.len());
                 bytes[place] = byte;
             }
             bytes.truncate(bytes.len().saturating_sub(cut));
             bytes.extend(tail);
-            let mut bench = furnished();
-            let before = bench.metadata.snapshot();
-            match bench.metadata.restore(&bytes) {
+            let mut fixture = furnished();
+            let before = fixture.metadata.snapshot();
+            match fixture.metadata.restore(&bytes) {
                 Ok(()) => {
-                    prop_assert_eq!(&*bench.metadata.snapshot(), &*bytes);
-                    bench.ask(Command::CreateStream { name: "after" });
-                    create_topic(&mut bench, StreamId(1), "after", 4);
-                    bench.ask(Command::GetCatalogue);
+                    prop_assert_eq!(&*fixture.metadata.snapshot(), &*bytes);
+                    fixture.ask(Command::CreateStream { name: "after" });
+                    create_topic(&mut fixture, StreamId(1), "after", 4);
+                    fixture.ask(Command::GetCatalogue);
                 }
-                Err(Malformed) => prop_assert_eq!(bench.metadata.snapshot(), before),
+                Err(Malformed) => prop_assert_eq!(fixture.metadata.snapshot(), before),
             }
         }
 
