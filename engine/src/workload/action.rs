@@ -1,11 +1,12 @@
-//! What clients do, by name: every command of both planes. Must never know how one is drawn.
+//! The kinds of request that clients send, to topic partitions and to the metadata group.
 
 use serde::Serialize;
 
 use crate::machine::codec::Command as PartitionCommand;
 use crate::machine::metadata::Command as MetadataCommand;
 
-/// An action. Append only: presets and the draw order go by the number.
+/// A kind of client request. Add variants only at the end: weight tables and random selection use
+/// the discriminant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[repr(u8)]
@@ -40,7 +41,7 @@ pub enum Action {
 }
 
 impl Action {
-    /// All, in order of their numbers.
+    /// Every variant, in discriminant order.
     pub const ALL: [Self; 27] = [
         Self::SendMessages,
         Self::Poll,
@@ -71,22 +72,21 @@ impl Action {
         Self::GetCatalogue,
     ];
 
-    /// How many there are.
     pub const COUNT: usize = Self::ALL.len();
 
-    /// Its place in [`Action::ALL`].
+    /// Returns the index in [`Action::ALL`].
     #[must_use]
     pub const fn place(self) -> usize {
         self as usize
     }
 
-    /// Whether it goes to a partition, and not to the metadata group.
+    /// Whether the request goes to a topic partition rather than the metadata group.
     #[must_use]
     pub const fn is_of_partition(self) -> bool {
         self.place() <= Self::GetOffset.place()
     }
 
-    /// What a request's body does; nothing, where it is no command.
+    /// Classifies a request body. Returns `None` if it is malformed.
     #[must_use]
     pub fn of(body: &[u8]) -> Option<Self> {
         match PartitionCommand::decode(body) {
@@ -137,13 +137,13 @@ impl Action {
     }
 }
 
-/// Actions are drawn by their numbers: inserting one would move every seed.
+/// Pins the discriminants: inserting an action in the middle would change every seed's workload.
 const _: () = {
     assert!(Action::COUNT == 27, "append to the list, and to this count");
-    let mut place = 0;
-    while place < Action::COUNT {
-        assert!(Action::ALL[place].place() == place, "append only");
-        place += 1;
+    let mut index = 0;
+    while index < Action::COUNT {
+        assert!(Action::ALL[index].place() == index, "append only");
+        index += 1;
     }
     assert!(Action::SendMessages.place() == 0, "append only");
     assert!(Action::CreateStream.place() == 5, "append only");

@@ -1,6 +1,8 @@
-//! Draws the next request of each client: first the action, by the preset, then the outcome to
-//! provoke, then the inputs that should give it. Must never draw from a stream that another client or
-//! a click also draws from.
+//! Generates each client's next request: picks an action by the preset's weights, then an outcome
+//! to target, then arguments that should produce that outcome.
+//!
+//! Each client has its own PRNG streams, and scripted requests use separate ones, so that neither
+//! perturbs the other's requests.
 
 use std::rc::Rc;
 
@@ -15,69 +17,66 @@ use crate::prng::{Purpose, Rng};
 use crate::scenario::Plane;
 use crate::vsr::io::Durability;
 
-/// What clients do on their own.
+/// Settings of the random background workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Load {
-    /// The chance that a client asks in a tick, in millionths.
+    /// Probability per tick that a client sends a request, in ppm.
     pub per_million: u32,
-    /// What for.
+    /// The preset that determines the mix of requests.
     pub plane: Plane,
-    /// Share of the topics made that are `persisted`, in millionths.
+    /// Fraction of new topics that are `persisted` (fsynced before the ack), in ppm.
     pub ack_quorum_ratio_per_million: u32,
-    /// Share of the offsets of consumers that are stored and read through the log, in millionths; the
-    /// others are notes of the primary.
+    /// Fraction of consumer offset stores and reads that go through the log, in ppm. The rest use
+    /// only the primary's memory.
     pub offset_quorum_ratio_per_million: u32,
-    /// Messages of a send; nothing, where each has one to four.
+    /// Messages per send. `None` picks from 1 to 4 at random.
     pub batch: Option<u32>,
 }
 
-/// A drawn request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Drawn {
-    /// Where it goes.
     pub group: GroupId,
-    /// What it does.
     pub action: Action,
-    /// What it was aimed at; others may come between.
+    /// The outcome that the request targets. Concurrent requests may change the actual outcome.
     pub aimed_at: Outcome,
-    /// Its body.
     pub body: Rc<[u8]>,
 }
 
-/// The requests of all clients.
+/// Generates the requests of all clients.
 #[derive(Clone, Debug)]
 pub struct Generator {
     seed: u64,
     load: Load,
-    /// Whether the load asks the metadata group for anything.
     asks_metadata: bool,
-    /// Requests drawn for the load, by client.
+    /// Number of background requests generated for each client.
     drawn: [u64; CLIENTS_MAX as usize],
-    /// Requests a person or a story asked for, by client. Counted apart, so that a click leaves the
-    /// load what it would have been.
+    /// Number of scripted requests for each client. They are counted separately, so that a user's
+    /// action does not change the background workload.
     asked: [u64; CLIENTS_MAX as usize],
 }
 
-/// Whether the load or a person asks; separates their streams and the names of their messages.
+/// Whether a request comes from the background workload or from a script or user action. Each
+/// origin has its own PRNG streams and message labels.
 #[derive(Clone, Copy)]
 enum Origin {
     Load,
     Asked,
 }
 
-/// The chance that a client logs in anew in a tick, where there is anything to log in to.
+/// Probability per tick that a client attempts a new login, in ppm.
 const LOGIN_PER_MILLION: u32 = 1_000;
-/// The same, by what somebody has just asked to change: with luck it changes under the login.
+/// Probability per tick of logging in with a credential that has a change in flight, in ppm. This
+/// makes logins race with credential changes.
 const LOGIN_AT_CHANGE_PER_MILLION: u32 = 5_000;
-/// Marks the stream of what was asked for, beyond any count of drawn requests.
+/// PRNG key bit for scripted requests. It is above any request count.
 const ASKED: u64 = 1 << 63;
-/// Marks the streams that decide whether a client asks in a tick, beyond any client's number.
+/// PRNG key bit for deciding whether a client sends in a tick. It is above any client id.
 const ROLL: u64 = 1 << 32;
-/// Marks the streams that decide whether an offset goes through the log.
+/// PRNG key bit for deciding whether an offset request goes through the log.
 const NOTE: u64 = 2 << 32;
 
 impl Generator {
-    /// `seed` is the Run's workload seed.
+    /// `seed` is the run's workload seed.
     #[must_use]
     pub fn new(seed: u64, load: Load) -> Self {
         Self {
@@ -89,29 +88,28 @@ impl Generator {
         }
     }
 
-    /// Other requests from here on.
+    /// Reseeds all future requests.
     pub fn set_seed(&mut self, seed: u64) {
         self.seed = seed;
     }
 
-    /// What clients do on their own.
     #[must_use]
     pub fn load(&self) -> Load {
         self.load
     }
 
-    /// Changes that. A chance of zero stops the load and draws nothing.
+    /// Replaces the workload settings. A rate of zero stops the workload without using the PRNG.
     pub fn set_load(&mut self, load: Load) {
         self.load = load;
         self.asks_metadata = load.plane.asks_metadata();
     }
 
-    /// Whether clients send any requests of their own.
+    /// Whether the background workload is enabled.
     pub(crate) fn has_load(&self) -> bool {
         self.load.per_million > 0
     }
 
-    /// Whether a client asks in this tick.
+    /// Whether the client should send a background request in this tick.
     #[must_use]
     pub fn wants(&self, tick: Tick, client: ClientId) -> bool {
         match self.load.per_million {
@@ -124,51 +122,59 @@ impl Generator {
         }
     }
 
-    /// Whether the load may ask a group for anything.
+    /// Whether the background workload can send requests to `group`.
     #[must_use]
     pub fn may_ask(&self, group: GroupId) -> bool {
         group != GROUP_METADATA || self.asks_metadata
     }
 
-    /// What so many calls of [`Generator::next`] come to where a client is free in no group that the load may ask.
+    /// Has the same effect as `times` calls of [`Generator::next`] while the client is busy in
+    /// every group that the workload uses.
     pub fn pass(&mut self, client: ClientId, times: u64) {
         self.drawn[usize::from(client.0)] += times;
     }
 
-    /// The client's next request under load, to one of the groups in which it is `free` to ask. None,
-    /// where it is not free in any group of the drawn plane; the draw is spent all the same, so that
-    /// shares stay those of the preset.
-    pub fn next(&mut self, client: ClientId, free: &[GroupId], known: &Auditors) -> Option<Drawn> {
+    /// Generates the client's next background request, for one of the `free` groups (those where it
+    /// has no request in flight).
+    ///
+    /// Returns `None` if no free group accepts the chosen action. The action is then dropped rather
+    /// than redrawn, to preserve the preset's proportions.
+    pub fn next(
+        &mut self,
+        client: ClientId,
+        free: &[GroupId],
+        auditors: &Auditors,
+    ) -> Option<Drawn> {
         let (n, mut rng) = self.step(client, Origin::Load);
         let action = self.load.plane.draw(&mut rng);
-        let group = draw_group(action, free, known, &mut rng)?;
-        let wanted = ops::draw_outcome(action, &mut rng);
-        let aimed = if action == Action::SendMessages {
+        let group = draw_group(action, free, auditors, &mut rng)?;
+        let target = ops::draw_outcome(action, &mut rng);
+        let built = if action == Action::SendMessages {
             let body = ops::send(client, (Origin::Load.mark(), n), self.load.batch, &mut rng);
-            Some((wanted, body))
+            Some((target, body))
         } else if action.is_of_partition() {
-            let of_group = known.known(group);
-            let aimed = ops::first_that_can(action, wanted, |outcome| {
-                ops::aim_at_partition(action, outcome, of_group, &mut rng)
+            let summary = auditors.known(group);
+            let built = ops::first_that_can(action, target, |outcome| {
+                ops::aim_at_partition(action, outcome, summary, &mut rng)
             });
-            aimed.map(|(outcome, body)| {
-                let note = ops::as_note(&body, outcome);
-                let note = note.filter(|_| !self.is_logged(client, n));
-                (outcome, note.unwrap_or(body))
+            built.map(|(outcome, body)| {
+                let unreplicated = ops::as_note(&body, outcome);
+                let unreplicated = unreplicated.filter(|_| !self.is_logged(client, n));
+                (outcome, unreplicated.unwrap_or(body))
             })
         } else {
-            let aim = Aim {
-                known: known.metadata_model()?,
-                accounts: known.accounts(),
+            let builder = Aim {
+                known: auditors.metadata_model()?,
+                accounts: auditors.accounts(),
                 client,
                 fresh: ops::fresh_name(client, Origin::Load.mark(), n),
                 ack_quorum_ratio_per_million: self.load.ack_quorum_ratio_per_million,
             };
-            ops::first_that_can(action, wanted, |outcome| {
-                aim.body(action, outcome, &mut rng)
+            ops::first_that_can(action, target, |outcome| {
+                builder.body(action, outcome, &mut rng)
             })
         };
-        let (aimed_at, body) = aimed?;
+        let (aimed_at, body) = built?;
         Some(Drawn {
             group,
             action,
@@ -177,17 +183,22 @@ impl Generator {
         })
     }
 
-    /// Whether the client's n-th request goes through the log where it need not.
+    /// Whether the client's `n`th request, if it is an offset request, goes through the log.
     fn is_logged(&self, client: ClientId, n: u64) -> bool {
         let ratio = self.load.offset_quorum_ratio_per_million;
         ratio >= 1_000_000 || self.rng([NOTE | u64::from(client.0), n]).chance(ratio)
     }
 
-    /// What a client logs in by in this tick, of its own accord; mostly nothing. Who asks for nothing
-    /// has no need to.
+    /// Returns the client's random login attempt for this tick, which is usually `None`. Clients
+    /// never attempt one while the background workload is off.
     #[must_use]
-    pub fn next_login(&self, tick: Tick, client: ClientId, known: &Auditors) -> Option<DrawnLogin> {
-        let accounts = known.accounts()?;
+    pub fn next_login(
+        &self,
+        tick: Tick,
+        client: ClientId,
+        auditors: &Auditors,
+    ) -> Option<DrawnLogin> {
+        let accounts = auditors.accounts()?;
         if self.load.per_million == 0 {
             return None;
         }
@@ -201,23 +212,23 @@ impl Generator {
         } else {
             Rng::strike(self.seed, Purpose::Login, key, LOGIN_PER_MILLION)
         }?;
-        logins::draw(accounts, known.metadata_model()?.now_micros, &mut rng)
+        logins::draw(accounts, auditors.metadata_model()?.now_micros, &mut rng)
     }
 
-    /// The body of a write that a person or a story asks for, to a partition.
+    /// Generates the body of a scripted write to a topic partition.
     pub fn next_send(&mut self, client: ClientId) -> Rc<[u8]> {
         let (n, mut rng) = self.step(client, Origin::Asked);
         ops::send(client, (Origin::Asked.mark(), n), self.load.batch, &mut rng)
     }
 
-    /// The body of a read that a person or a story asks for, to a partition.
-    pub fn next_poll(&mut self, client: ClientId, known: Known) -> Rc<[u8]> {
+    /// Generates the body of a scripted read from a topic partition.
+    pub fn next_poll(&mut self, client: ClientId, partition: Known) -> Rc<[u8]> {
         let (_, mut rng) = self.step(client, Origin::Asked);
-        ops::poll(known, &mut rng)
+        ops::poll(partition, &mut rng)
     }
 
-    /// The body that makes a topic, in the stream that every cluster begins with, as a person or a
-    /// story asks for. The load reads it and writes to it, and never deletes it.
+    /// Generates the body of a scripted request that creates a topic in the initial stream. The
+    /// background workload reads and writes that topic, but never deletes it.
     pub fn next_create_topic(
         &mut self,
         client: ClientId,
@@ -234,7 +245,7 @@ impl Generator {
         command.encode()
     }
 
-    /// The number of the client's next request of this origin, from 1, and its stream.
+    /// Counts a new request from this client and origin. Returns its number, from 1, and its PRNG.
     fn step(&mut self, client: ClientId, origin: Origin) -> (u64, Rng) {
         let (counts, mark) = match origin {
             Origin::Load => (&mut self.drawn, 0),
@@ -260,19 +271,19 @@ impl Origin {
     }
 }
 
-/// One of the free groups that take this action.
+/// Picks a random group among the `free` ones that accept `action`.
 fn draw_group(
     action: Action,
     free: &[GroupId],
-    known: &Auditors,
+    auditors: &Auditors,
     rng: &mut Rng,
 ) -> Option<GroupId> {
     if !action.is_of_partition() {
         return free.contains(&GROUP_METADATA).then_some(GROUP_METADATA);
     }
-    let is_fit = |group: &GroupId| *group != GROUP_METADATA && known.is_alive(*group);
-    let fitting: Vec<GroupId> = free.iter().copied().filter(is_fit).collect();
-    ops::pick(&fitting, rng)
+    let is_live_partition = |group: &GroupId| *group != GROUP_METADATA && auditors.is_alive(*group);
+    let candidates: Vec<GroupId> = free.iter().copied().filter(is_live_partition).collect();
+    ops::pick(&candidates, rng)
 }
 
 #[cfg(test)]

@@ -1,5 +1,7 @@
-//! Generates client requests and checks the replies. Nothing here reads a replica's internals: the generator
-//! sees externally visible state, auditors see committed entries and accepted replies, and histories see only
+//! Generates client requests and checks the replies.
+//!
+//! Nothing here reads a replica's internals. The generator sees externally visible state, the
+//! auditors see committed entries and accepted replies, and the linearizability checker sees only
 //! requests and replies.
 
 mod action;
@@ -23,6 +25,6 @@ pub use ops::Known;
 pub use ops::logins::DrawnLogin;
 pub use outcome::{Coverage, Outcome};
 
-// A path of an earlier release.
+// Keeps an import path from an earlier release working.
 #[doc(hidden)]
 pub use crate::scenario::Plane;

@@ -1,4 +1,4 @@
-//! What an action can come to, and how often each is aimed at. Must never know how an aim is taken.
+//! The possible outcomes of each kind of request, and counts of which ones a run has covered.
 
 use serde::Serialize;
 
@@ -8,79 +8,66 @@ use crate::machine::codec::{
 };
 use crate::machine::metadata::{Answer as MetadataAnswer, Refusal as MetadataRefusal};
 
-/// What an action came to, or is aimed at. Append only.
+/// The actual or targeted outcome of a request. Add variants only at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[repr(u8)]
 pub enum Outcome {
-    /// Carried out.
     Success = 0,
-    /// Nothing stands there: a poll at the end, an offset that is not stored.
+    /// An empty result: a poll past the last message, or a consumer without a stored offset.
     Nothing = 1,
-    /// A poll from an offset that the partition let go, answered from the first one kept.
+    /// A poll below the retention window, which returned the oldest retained messages instead.
     Trimmed = 2,
-    /// The offset names no message.
+    /// No message has this offset yet.
     OutOfRange = 3,
-    /// No offset is stored for the consumer.
+    /// The consumer has no stored offset.
     UnknownConsumer = 4,
-    /// There is no such stream.
     StreamNotFound = 5,
-    /// There is no such topic.
     TopicNotFound = 6,
-    /// There is no such user.
     UserNotFound = 7,
-    /// There is no such token.
     TokenNotFound = 8,
-    /// There is no such consumer group.
     ConsumerGroupNotFound = 9,
-    /// The name is taken.
     NameTaken = 10,
-    /// The token is there already.
+    /// A token with this hash already exists.
     TokenTaken = 11,
-    /// There may be no more streams.
+    /// The cluster has reached its stream limit.
     StreamsFull = 12,
-    /// There may be no more topics.
+    /// The stream has reached its topic limit.
     TopicsFull = 13,
-    /// The topic may not have so many partitions.
+    /// The request would exceed the per-topic partition limit.
     TopicFull = 14,
-    /// The cluster may not have so many partitions.
+    /// The request would exceed the cluster-wide limit on topic partitions.
     PartitionsFull = 15,
-    /// There may be no more users.
+    /// The cluster has reached its user limit.
     UsersFull = 16,
-    /// There may be no more tokens.
+    /// The cluster has reached its token limit.
     TokensFull = 17,
-    /// There may be no more consumer groups.
+    /// The topic has reached its consumer group limit.
     ConsumerGroupsFull = 18,
-    /// There may be no more members.
+    /// The consumer group has reached its member limit.
     MembersFull = 19,
-    /// The topic has fewer partitions.
+    /// The topic has fewer partitions than the request would delete.
     TooFewPartitions = 20,
-    /// The password is another.
     WrongPassword = 21,
-    /// The user root stays what it is.
+    /// The root user cannot be updated or deleted.
     RootProtected = 22,
-    /// The token's time has passed.
+    /// The new token's expiry time has already passed.
     Expired = 23,
-    /// The client is a member already.
     AlreadyMember = 24,
-    /// The client is not a member.
     NotAMember = 25,
-    /// The body is no command.
+    /// The request body is not a valid command.
     Undecodable = 26,
 }
 
 impl Outcome {
-    /// How many there are.
     pub const COUNT: usize = Self::Undecodable as usize + 1;
 
-    /// Its number.
     #[must_use]
     pub const fn place(self) -> usize {
         self as usize
     }
 
-    /// What an action came to, by the body that asked and the result; nothing, where either is not
-    /// what its group reads and writes.
+    /// Classifies a request body and its reply. Returns `None` if either is malformed.
     #[must_use]
     pub fn of(body: &[u8], result: &[u8]) -> Option<(Action, Self)> {
         let action = Action::of(body)?;
@@ -145,8 +132,8 @@ impl Outcome {
 }
 
 impl Action {
-    /// What it can come to when its body is a command, success first. Aims are drawn by their place
-    /// in this list: append only.
+    /// Returns the possible outcomes of a well-formed request, with success first. Add to these
+    /// lists only at the end: the generator picks a target by index.
     #[must_use]
     pub const fn outcomes(self) -> &'static [Outcome] {
         use Outcome as O;
@@ -234,17 +221,17 @@ impl Action {
     }
 }
 
-/// All aims, in their order, as one number: an aim that changes its place moves every seed.
+/// Pins the outcome lists with a checksum: reordering one would change every seed's workload.
 const _: () = {
     let (mut sum, mut action) = (0_u64, 0);
     while action < Action::COUNT {
         let outcomes = Action::ALL[action].outcomes();
-        let mut place = 0;
-        while place < outcomes.len() {
+        let mut index = 0;
+        while index < outcomes.len() {
             sum = sum
                 .wrapping_mul(131)
-                .wrapping_add(outcomes[place].place() as u64 + 1);
-            place += 1;
+                .wrapping_add(outcomes[index].place() as u64 + 1);
+            index += 1;
         }
         sum = sum.wrapping_mul(131);
         action += 1;
@@ -255,7 +242,7 @@ const _: () = {
     );
 };
 
-/// How often each action came to each outcome: what a run has tried at all.
+/// Counts how often each action had each outcome, to show what a run exercised.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Coverage {
     counts: [[u64; Outcome::COUNT]; Action::COUNT],
@@ -270,24 +257,21 @@ impl Default for Coverage {
 }
 
 impl Coverage {
-    /// Counts one.
     pub fn count(&mut self, action: Action, outcome: Outcome) {
         self.counts[action.place()][outcome.place()] += 1;
     }
 
-    /// How often.
     #[must_use]
     pub fn of(&self, action: Action, outcome: Outcome) -> u64 {
         self.counts[action.place()][outcome.place()]
     }
 
-    /// All together.
     #[must_use]
     pub fn total(&self) -> u64 {
         self.counts.iter().flatten().sum()
     }
 
-    /// Adds another's counts.
+    /// Adds the counts of `other` to these.
     pub fn add(&mut self, other: &Self) {
         for (ours, theirs) in self.counts.iter_mut().zip(&other.counts) {
             for (count, more) in ours.iter_mut().zip(theirs) {
@@ -296,7 +280,7 @@ impl Coverage {
         }
     }
 
-    /// Actions and outcomes that never came about, of those that can.
+    /// Iterates over the possible (action, outcome) pairs that never occurred.
     pub fn missing(&self) -> impl Iterator<Item = (Action, Outcome)> {
         let pairs = Action::ALL.into_iter().flat_map(|action| {
             let outcomes = action.outcomes().iter();

@@ -1,5 +1,5 @@
-//! An honest cluster without replicas: every group is one machine that executes what it is asked at
-//! once. What it tells the auditors can be held back or altered by a test.
+//! A fake cluster for auditor tests. Each group is a single correct state machine that executes
+//! requests immediately. Tests can delay or alter the replies that the auditors see.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -42,13 +42,13 @@ impl Honest {
         }
     }
 
-    /// All groups, metadata first.
+    /// Returns all live groups, with the metadata group first.
     pub(super) fn groups(&self) -> Vec<GroupId> {
         let partitions = self.auditors.groups_alive();
         std::iter::once(GROUP_METADATA).chain(partitions).collect()
     }
 
-    /// Asks, executes, and gives the honest answer.
+    /// Sends, executes and acknowledges a request. Returns the reply body.
     pub(super) fn ask(&mut self, client: ClientId, group: GroupId, body: &Rc<[u8]>) -> Rc<[u8]> {
         self.request(client, group, body);
         let reply = self.execute(client, group, body);
@@ -56,7 +56,7 @@ impl Honest {
         Rc::clone(&reply.result)
     }
 
-    /// The client asks; it opens a session first where it has none.
+    /// Reports a request to the auditors, after registering a session if the client has none.
     pub(super) fn request(&mut self, client: ClientId, group: GroupId, body: &Rc<[u8]>) {
         if !self.lanes.contains_key(&(group, client)) {
             let register = self.append(client, group, Operation::Register, &Rc::from([]));
@@ -80,7 +80,7 @@ impl Honest {
         self.auditors.observe(group, &event);
     }
 
-    /// The group executes the client's last request; the answer is not given yet.
+    /// Executes the client's latest request. Returns the reply without delivering it.
     pub(super) fn execute(&mut self, client: ClientId, group: GroupId, body: &Rc<[u8]>) -> Reply {
         let prepare = self.append(client, group, Operation::Machine, body);
         let result = self.machine(group).apply(&prepare);
@@ -119,8 +119,8 @@ impl Honest {
         let head = self.heads.entry(group).or_default();
         *head = head.next();
         self.now_micros += 10_000;
-        let lane = self.lanes.get(&(group, client)).copied();
-        let (session, request) = lane.unwrap_or_default();
+        let open_session = self.lanes.get(&(group, client)).copied();
+        let (session, request) = open_session.unwrap_or_default();
         let header = Header {
             op: *head,
             timestamp_micros: self.now_micros,
@@ -140,7 +140,7 @@ impl Honest {
     }
 }
 
-/// A replica executed an entry, with an effect.
+/// Builds the event for a replica executing `prepare` and applying it to its state machine.
 pub(super) fn executed(prepare: &Rc<Prepare>) -> EventKind {
     EventKind::Noted {
         replica: ReplicaId(0),

@@ -1,11 +1,11 @@
-//! Runs each workload preset, and more clients than sessions. Checks that both planes get enough requests and
-//! that no invariant fails.
+//! End-to-end runs of the workload presets, and of more clients than session slots. Checks that the
+//! metadata group and the topic partitions get enough requests, and that no invariant fails.
 
 use super::{Action, Coverage, Outcome};
 use crate::run::{Session, VerdictKind};
 use crate::testing::{assert_verdict, converged, session};
 
-/// A run to its end, with what clients saw searched.
+/// Runs a simulation to the end, checks linearizability, and asserts that no invariant failed.
 fn searched(link: &str) -> Session {
     let mut session = session(link);
     session.keep_histories();
@@ -16,7 +16,8 @@ fn searched(link: &str) -> Session {
     session
 }
 
-/// What some runs came to; none breaks a property or stalls without excuse.
+/// Runs four seeds and returns their combined coverage. Fails on a violation or an unexpected
+/// stall.
 fn covered(plane: &str, faults: &str) -> Coverage {
     let mut coverage = Coverage::default();
     for seed in 1..=4 {
@@ -32,10 +33,10 @@ fn covered(plane: &str, faults: &str) -> Coverage {
     coverage
 }
 
-fn answers(coverage: &Coverage, is_of_partition: bool) -> u64 {
+fn answers(coverage: &Coverage, for_partitions: bool) -> u64 {
     let of_plane = Action::ALL
         .into_iter()
-        .filter(|action| action.is_of_partition() == is_of_partition);
+        .filter(|action| action.is_of_partition() == for_partitions);
     let pairs = of_plane.flat_map(|action| {
         let outcomes = action.outcomes().iter();
         outcomes.map(move |outcome| (action, *outcome))
@@ -49,7 +50,7 @@ const CALM: &str = "faults=none";
 const ROUGH: &str = "faults=light&crash=0.002&restart=0.02&crash-primary=yes";
 
 #[test]
-fn the_partition_plane_is_asked_alone_and_messages_go() {
+fn partition_preset_uses_only_partitions_and_hits_retention() {
     for faults in [CALM, ROUGH] {
         let coverage = covered("partition", faults);
         assert_eq!(answers(&coverage, false), 0);
@@ -60,7 +61,7 @@ fn the_partition_plane_is_asked_alone_and_messages_go() {
 }
 
 #[test]
-fn the_metadata_plane_is_asked_alone() {
+fn metadata_preset_uses_only_the_metadata_group() {
     for faults in [CALM, ROUGH] {
         let coverage = covered("metadata", faults);
         assert_eq!(answers(&coverage, true), 0);
@@ -74,7 +75,7 @@ fn the_metadata_plane_is_asked_alone() {
 }
 
 #[test]
-fn both_planes_are_asked_at_once() {
+fn mixed_presets_use_metadata_and_partitions() {
     for plane in ["mixed", "uniform"] {
         for faults in [CALM, ROUGH] {
             let coverage = covered(plane, faults);
@@ -85,7 +86,7 @@ fn both_planes_are_asked_at_once() {
 }
 
 #[test]
-fn offsets_that_are_not_for_the_log_are_noted_by_the_primary_alone() {
+fn unreplicated_offsets_bypass_the_log() {
     for faults in [CALM, ROUGH] {
         let ops = |ratio: &str| {
             let link =
@@ -99,7 +100,7 @@ fn offsets_that_are_not_for_the_log_are_noted_by_the_primary_alone() {
             let stored = coverage.of(Action::StoreOffset, Outcome::Success);
             let read = coverage.of(Action::GetOffset, Outcome::Success);
             assert!(stored > 4 && read > 4, "{stored} {read} {link}");
-            // Four of the ops open sessions, and clients may have opened more.
+            // At least four of the commits are session registrations.
             (replies, session.totals().commits)
         };
         let (replies, commits) = ops("1");
@@ -110,7 +111,7 @@ fn offsets_that_are_not_for_the_log_are_noted_by_the_primary_alone() {
 }
 
 #[test]
-fn a_serial_client_waits_for_one_answer_at_a_time() {
+fn serial_client_has_one_request_in_flight() {
     let waiting_max = |serial: &str| {
         let link = format!("v=1&seed=2&partitions=3&load=1&plane=mixed&serial={serial}");
         let mut session = session(&link);
@@ -128,7 +129,7 @@ fn a_serial_client_waits_for_one_answer_at_a_time() {
 }
 
 #[test]
-fn topics_and_members_come_and_go_under_the_messages() {
+fn topics_and_group_members_change_during_message_traffic() {
     use Action::{CreateTopic, DeleteTopic, JoinConsumerGroup, LeaveConsumerGroup, Poll};
     for faults in [CALM, ROUGH] {
         let lifecycle = covered("lifecycle", faults);
@@ -145,7 +146,7 @@ fn topics_and_members_come_and_go_under_the_messages() {
 }
 
 #[test]
-fn what_a_replicated_topic_loses_with_every_memory_is_told_and_nothing_else_breaks() {
+fn unsynced_data_lost_in_a_full_crash_is_not_a_violation() {
     let each = |verb: &str| {
         [0, 1, 2]
             .map(|r| verb.replace('R', &r.to_string()))
@@ -164,11 +165,11 @@ fn what_a_replicated_topic_loses_with_every_memory_is_told_and_nothing_else_brea
         );
         excused += searched(&link).totals().histories_excused;
     }
-    assert!(excused > 0, "nothing was lost, so nothing was shown");
+    assert!(excused > 0, "no seed lost data, so the test is vacuous");
 }
 
 #[test]
-fn clients_that_lose_their_sessions_in_rough_weather_are_told_nothing_wrong() {
+fn session_eviction_under_faults_stays_linearizable() {
     let (mut lost, mut transfers) = (0, 0);
     for seed in 1..=8 {
         let link = format!(
@@ -186,7 +187,7 @@ fn clients_that_lose_their_sessions_in_rough_weather_are_told_nothing_wrong() {
 }
 
 #[test]
-fn nobody_loses_a_session_where_there_are_enough() {
+fn no_session_is_evicted_when_the_table_fits_all_clients() {
     let session = searched("v=1&clients=5&sessions=5&load=0.3");
     assert_eq!(session.totals().sessions_lost, 0);
 }

@@ -1,11 +1,11 @@
-//! How often clients do what: the presets of the workload. Must never know how an action is drawn.
+//! The workload presets: the relative frequency of each kind of request.
 
 use super::action::Action;
 use crate::prng::Rng;
 use crate::scenario::Plane;
 
 impl Plane {
-    /// The share of each action, by its number.
+    /// Returns the relative weight of each action, in [`Action::ALL`] order.
     #[must_use]
     pub fn weights(self) -> &'static [u32; Action::COUNT] {
         match self {
@@ -19,13 +19,13 @@ impl Plane {
         }
     }
 
-    /// Whether clients do this.
+    /// Whether this preset ever generates `action`.
     #[must_use]
     pub fn has(self, action: Action) -> bool {
         self.weights()[action.place()] > 0
     }
 
-    /// Whether clients ask the metadata group for anything.
+    /// Whether this preset sends any requests to the metadata group.
     #[must_use]
     pub fn asks_metadata(self) -> bool {
         let mut actions = Action::ALL.into_iter();
@@ -38,7 +38,8 @@ impl Plane {
     }
 }
 
-/// One of some things by weight; nothing where no weight is above zero.
+/// Picks an item with probability proportional to its weight. Returns `None` if all weights are
+/// zero.
 pub(super) fn draw_weighted<T>(
     weighted: impl Iterator<Item = (u32, T)> + Clone,
     rng: &mut Rng,
@@ -48,9 +49,9 @@ pub(super) fn draw_weighted<T>(
         return None;
     }
     let mut left = rng.below(sum);
-    for (weight, thing) in weighted {
+    for (weight, item) in weighted {
         if left < weight {
-            return Some(thing);
+            return Some(item);
         }
         left -= weight;
     }
@@ -64,7 +65,7 @@ const PARTITION: [u32; Action::COUNT] = [
     0, 0, 0, 0, // consumer groups
     0, 0, 0, 0, // reads
 ];
-/// Nearly as much is deleted as is made, so that limits are met now and then.
+/// Creates slightly outnumber deletes, so that entity limits are reached occasionally.
 const METADATA: [u32; Action::COUNT] = [
     0, 0, 0, 0, 0, // messages and offsets
     8, 4, 5, 10, 4, 7, 6, 5, // streams, topics, partitions
@@ -72,7 +73,7 @@ const METADATA: [u32; Action::COUNT] = [
     6, 3, 8, 6, // consumer groups
     2, 3, 2, 2, // reads
 ];
-/// Of a thousand: 800 for messages and offsets, 200 for the rest in the shares of the above.
+/// Out of 1,000: 800 for messages and offsets, and 200 in about the proportions of `METADATA`.
 const MIXED: [u32; Action::COUNT] = [
     520, 110, 80, 40, 50, // messages and offsets
     15, 7, 9, 20, 7, 13, 11, 9, // streams, topics, partitions
@@ -81,7 +82,7 @@ const MIXED: [u32; Action::COUNT] = [
     4, 6, 4, 4, // reads
 ];
 const UNIFORM: [u32; Action::COUNT] = [1; Action::COUNT];
-/// Nearly as many topics are deleted as are made, so that partitions go while clients use them.
+/// Deletes topics almost as often as it creates them, so that partitions disappear while in use.
 const LIFECYCLE: [u32; Action::COUNT] = [
     42, 4, 14, 4, 4, // messages and offsets
     0, 0, 0, 6, 0, 5, 0, 0, // streams, topics, partitions

@@ -10,23 +10,23 @@ use crate::machine::metadata::Command;
 use crate::vsr::login::{LoginJudged, LoginRefusal, Proof};
 use crate::workload::model::metadata::{MetadataModel, TokenRow, UserRow};
 
-/// States that are kept: a replica that lags further behind is not looked at.
+/// Number of past credential states to keep. Logins at a replica that lags further are not checked.
 const STATES_MAX: usize = 256;
-/// Secrets beyond which those that no state needs are let go.
+/// Once this many secrets are stored, those that no kept state refers to are pruned.
 const SECRETS_MAX: usize = 1_024;
-/// Metadata ops after which a request that brought a secret is taken for lost.
+/// A secret still unused after this many metadata ops is assumed to come from a lost request.
 const LOST_AFTER_OPS: u64 = 512;
-/// How long a change is awaited once it was asked for.
+/// How long a requested credential change counts as in flight.
 const CHANGE_TICKS: u64 = 20;
 
-/// The users and tokens of the metadata log, state by state.
+/// The history of users and tokens along the metadata log.
 #[derive(Debug)]
 pub(in crate::workload) struct Accounts {
-    /// Secrets by their hashes.
+    /// Plaintext secrets, keyed by hash.
     secrets: VecMap<Rc<[u8]>, Secret>,
-    /// Ascending; never empty.
+    /// In op order. Never empty.
     states: VecDeque<State>,
-    /// What somebody last asked to change, and when.
+    /// The credential that a client most recently asked to change, and the tick of that request.
     changing: Option<(Tick, Proof)>,
     judged_again: u64,
 }
@@ -37,7 +37,7 @@ struct Secret {
     learnt_at: Op,
 }
 
-/// What there is from an op on.
+/// The users and tokens that exist from op `from` until the next state.
 #[derive(Debug)]
 struct State {
     from: Op,
@@ -46,7 +46,7 @@ struct State {
 }
 
 impl Accounts {
-    /// Those that the metadata log begins with.
+    /// Starts from the initial metadata.
     pub(in crate::workload) fn new(model: &MetadataModel, root_password: &Rc<[u8]>) -> Self {
         let mut accounts = Self {
             secrets: VecMap::new(),
@@ -60,7 +60,7 @@ impl Accounts {
         accounts
     }
 
-    /// Somebody thought of a secret, after so many ops.
+    /// Records the plaintext secret behind a hash. `learnt_at` is the last executed metadata op.
     pub(in crate::workload) fn learn(&mut self, hash: &Rc<[u8]>, secret: &Rc<[u8]>, learnt_at: Op) {
         if self.secrets.len() >= SECRETS_MAX {
             self.forget(learnt_at);
@@ -77,7 +77,7 @@ impl Accounts {
             .retain(|hash, secret| secret.learnt_at.0 + LOST_AFTER_OPS > now.0 || is_kept(hash));
     }
 
-    /// A client asks for something, perhaps for an end to what somebody may log in by.
+    /// Remembers the credential that a metadata request may invalidate, if any.
     pub(in crate::workload) fn asked(&mut self, now: Tick, body: &[u8]) {
         let newest = self.newest();
         let proof = match Command::decode(body) {
@@ -101,13 +101,13 @@ impl Accounts {
         }
     }
 
-    /// What lets somebody in and may be gone at any moment, as somebody asked for that a little ago.
+    /// Returns a credential that a recent request may invalidate at any moment.
     pub(in crate::workload) fn changing(&self, now: Tick) -> Option<&Proof> {
         let (since, proof) = self.changing.as_ref()?;
         (now.0 <= since.0 + CHANGE_TICKS).then_some(proof)
     }
 
-    /// The metadata log was executed up to an op.
+    /// Records the model's users and tokens as of op `executed`, if they changed.
     pub(in crate::workload) fn follow(&mut self, executed: Op, model: &MetadataModel) {
         let newest = self.newest();
         if newest.users == model.users && newest.tokens == model.tokens {
@@ -120,20 +120,21 @@ impl Accounts {
         self.changing = None;
     }
 
-    /// What is wrong with the answer to a login, in words, or nothing.
+    /// Describes how a login's result differs from the expected one. Returns `None` if it matches
+    /// or cannot be checked.
     pub(in crate::workload) fn difference(&mut self, judged: &LoginJudged) -> Option<String> {
-        let right = self.right_answer(judged)?;
+        let expected = self.right_answer(judged)?;
         self.judged_again += 1;
-        if right == judged.answer {
+        if expected == judged.answer {
             return None;
         }
         Some(format!(
-            "login #{} of C{} got {:?} after op {}; expected {right:?}",
+            "login #{} of C{} got {:?} after op {}; expected {expected:?}",
             judged.login.number, judged.login.client, judged.answer, judged.at
         ))
     }
 
-    /// Nothing, where that is not known any more.
+    /// Returns the expected result of a login, or `None` if the state needed has been discarded.
     fn right_answer(&self, judged: &LoginJudged) -> Option<Result<UserId, LoginRefusal>> {
         let (before, now) = (self.state_at(judged.since)?, self.state_at(judged.at)?);
         Some(match &judged.login.proof {
@@ -174,17 +175,16 @@ impl Accounts {
         self.states.back().expect("one state is always kept")
     }
 
-    /// The secret of a hash, where somebody knows it.
+    /// Returns the plaintext secret behind a hash, if known.
     pub(in crate::workload) fn secret_of(&self, hash: &[u8]) -> Option<&Rc<[u8]>> {
         self.secrets.get(hash).map(|known| &known.secret)
     }
 
-    /// Logins that were judged again.
     pub(in crate::workload) fn judged_again(&self) -> u64 {
         self.judged_again
     }
 
-    /// What should let somebody in now.
+    /// Returns the passwords and tokens that are currently valid.
     pub(in crate::workload) fn good(&self, now_micros: u64) -> Vec<Proof> {
         let state = self.newest();
         let users = state.users.iter().filter_map(|row| self.by_password(row));
@@ -193,7 +193,7 @@ impl Accounts {
         users.chain(tokens).collect()
     }
 
-    /// What let somebody in until the user was deleted or renamed.
+    /// Returns the credentials of users that have been deleted or renamed.
     pub(in crate::workload) fn of_gone_users(&self) -> Vec<Proof> {
         let (newest, states) = (self.newest(), self.states.iter());
         let users = states.flat_map(|state| &state.users);
@@ -201,7 +201,7 @@ impl Accounts {
         gone.filter_map(|row| self.by_password(row)).collect()
     }
 
-    /// What let somebody in until the token was deleted.
+    /// Returns the credentials of deleted tokens.
     pub(in crate::workload) fn of_gone_tokens(&self) -> Vec<Proof> {
         let (newest, states) = (self.newest(), self.states.iter());
         let tokens = states.flat_map(|state| &state.tokens);
@@ -210,14 +210,12 @@ impl Accounts {
         gone.filter_map(|row| self.by_token(row)).collect()
     }
 
-    /// What let somebody in until its time had passed.
     pub(in crate::workload) fn of_expired_tokens(&self, now_micros: u64) -> Vec<Proof> {
         let tokens = self.newest().tokens.iter();
         let expired = tokens.filter(|row| !row.is_good(now_micros));
         expired.filter_map(|row| self.by_token(row)).collect()
     }
 
-    /// The names that there are now.
     pub(in crate::workload) fn names(&self) -> Vec<Rc<str>> {
         let users = self.newest().users.iter();
         users.map(|row| Rc::from(row.name.as_str())).collect()
@@ -256,14 +254,14 @@ impl State {
 }
 
 impl UserRow {
-    /// What a login by password goes by.
+    /// The fields that a password login depends on.
     fn login(&self) -> (UserId, &[u8]) {
         (self.id, &self.hash)
     }
 }
 
 impl TokenRow {
-    /// What a login by token goes by.
+    /// The fields that a token login depends on.
     fn login(&self) -> (UserId, Option<u64>) {
         (self.of, self.expiry_micros)
     }

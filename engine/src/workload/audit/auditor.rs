@@ -23,59 +23,58 @@ use crate::workload::model::sessions::{Sessions, Standing};
 use crate::workload::ops::Known;
 use crate::workload::outcome::{Coverage, Outcome};
 
-/// Most findings kept between two calls of [`Auditor::take_findings`]: one fault often shows in every
-/// answer after it.
+/// Maximum number of findings buffered between calls of [`Auditor::take_findings`]. One bug often
+/// makes every later reply wrong.
 const FINDINGS_MAX: usize = 64;
-/// Registers remembered for each client. Answers to registers cannot be told apart by number, so an
-/// old one may be accepted late.
+/// Number of session registrations remembered per client. They all use request number 0, so a
+/// client may accept a late reply to an old one.
 const REGISTERS_MAX: usize = 16;
 
-/// Which property of the catalogue does not hold.
+/// The invariants that the auditor checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum AuditProperty {
-    /// Durability: what a client was told is there.
+    /// Durability: acknowledged writes are not lost.
     I4,
-    /// Exactly once.
+    /// Each request executes exactly once.
     I5,
-    /// Linearizability.
+    /// Linearizability: replies match a sequential execution in real-time order.
     I6,
-    /// Digest equality: a replica's messages are those of the log it executed.
+    /// A replica's state matches the log that it executed.
     I9,
-    /// Contiguity: ops are executed one after the other.
+    /// Ops execute in order, without gaps.
     I10,
 }
 
-/// A wrong answer, or a wrong entry behind it.
+/// An invariant violation found in a reply, a committed entry or a replica's final state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuditFinding {
-    /// What does not hold.
+    /// The violated invariant.
     pub property: AuditProperty,
-    /// The op it is about.
     pub op: Op,
-    /// The client it is about, where it is about one.
     pub client: Option<ClientId>,
-    /// One sentence in plain words.
+    /// A one-sentence description for the user.
     pub text: String,
 }
 
-/// The auditor of one group.
+/// Checks one consensus group against its reference model.
 #[derive(Debug)]
 pub struct Auditor {
     pub(in crate::workload) reference: Reference,
     sessions: Sessions,
-    /// The last op the reference executed.
+    /// The last op that the reference model executed.
     pub(in crate::workload) executed: Op,
-    /// An op was skipped: the reference is no longer the group's and answers are not compared.
+    /// Set when an op was skipped or lost. The model then no longer mirrors the group, so replies
+    /// are not compared with it.
     pub(in crate::workload) lost_track: bool,
-    /// The group may have lost ops and said so: it is audited no more.
+    /// Set when the group reports that it may have lost committed ops, which ends the audit.
     has_lost_ops: bool,
-    /// Primaries answer reads by themselves, since the rule that gives those a place in the log is off.
+    /// Set when a mutation lets primaries serve reads locally instead of through the log.
     reads_alone: bool,
-    /// The highest op whose answer a client accepted.
+    /// The highest op whose reply a client accepted.
     pub(in crate::workload) acknowledged: Op,
-    /// Messages from offset 0 on that some client was told of.
+    /// The offset just past the last acknowledged message.
     pub(in crate::workload) acknowledged_messages: u64,
-    /// Which replicas held what, where they were compared.
+    /// For each offset, the replicas whose copy of the message has been verified.
     pub(in crate::workload) holders: VecMap<u64, Replicas>,
     under_way: VecMap<(ClientId, Op, RequestNumber), UnderWay>,
     registers: VecMap<ClientId, Registers>,
@@ -84,14 +83,16 @@ pub struct Auditor {
     coverage: Coverage,
 }
 
-/// A machine request that has no accepted answer yet.
+/// A state machine request whose client has not accepted a reply yet.
 #[derive(Debug)]
 struct UnderWay {
     body_checksum: Checksum,
-    /// The highest acknowledged op when it was first sent; its own must be higher.
+    /// The highest acknowledged op when the request was first sent. The request's op must be
+    /// higher.
     after: Op,
     executed: Option<Executed>,
-    /// No further answer will be looked at: the session was lost, and the outcome is unknown.
+    /// Set when no reply is expected any more, usually because the client lost its session. The
+    /// outcome is then unknown.
     abandoned: bool,
 }
 
@@ -103,7 +104,7 @@ struct Executed {
     expected: Expected,
 }
 
-/// The last registers of a client that were executed.
+/// A client's most recently executed session registrations.
 #[derive(Debug, Default)]
 struct Registers {
     recent: Vec<(Op, Checksum)>,
@@ -111,15 +112,15 @@ struct Registers {
 }
 
 impl Auditor {
-    /// Of a partition that keeps `retention` messages. `sessions_max` is the group's limit of open
-    /// sessions.
+    /// Creates the auditor of a topic partition that retains `retention` messages and allows
+    /// `sessions_max` open sessions.
     #[must_use]
     pub fn of_partition(sessions_max: u32, retention: u32) -> Self {
         let model = PartitionModel::new(retention);
         Self::new(sessions_max, Reference::Partition(model))
     }
 
-    /// Of the metadata group.
+    /// Creates the auditor of the metadata group.
     #[must_use]
     pub fn of_metadata(sessions_max: u32, genesis: &Genesis) -> Self {
         let model = MetadataModel::new(genesis);
@@ -145,7 +146,7 @@ impl Auditor {
         }
     }
 
-    /// Whether an event tells an auditor anything.
+    /// Whether an auditor needs this event.
     #[must_use]
     #[inline]
     pub fn is_told_by(event: &EventKind) -> bool {
@@ -169,7 +170,7 @@ impl Auditor {
         }
     }
 
-    /// Takes an event of this group or of its clients; those that tell it nothing are ignored.
+    /// Processes an event of this group or its clients. Irrelevant events are ignored.
     pub fn observe(&mut self, event: &EventKind) {
         if self.has_lost_ops {
             return;
@@ -211,7 +212,7 @@ impl Auditor {
         }
     }
 
-    /// A client sends a request for the first time.
+    /// Records that a client sent a request for the first time.
     pub fn on_requested(
         &mut self,
         client: ClientId,
@@ -222,17 +223,17 @@ impl Auditor {
         if request == RequestNumber(0) {
             return;
         }
-        let under_way = UnderWay {
+        let sent = UnderWay {
             body_checksum,
             after: self.acknowledged,
             executed: None,
             abandoned: false,
         };
-        self.under_way.insert((client, session, request), under_way);
+        self.under_way.insert((client, session, request), sent);
     }
 
-    /// A replica executed an entry, with an effect or without. Only the first replica to execute an
-    /// op teaches the auditor something.
+    /// Records that a replica executed an entry. `effect` is false if the replica skipped it as a
+    /// duplicate or for an expired session. Only the first execution of each op is checked.
     pub fn on_committed(&mut self, prepare: &Prepare, effect: bool) {
         let header = &prepare.header;
         if header.op <= self.executed {
@@ -263,7 +264,7 @@ impl Auditor {
             registers.forgot = true;
         }
         registers.recent.push((header.op, header.checksum));
-        // What was sent under an older session can no longer have an effect.
+        // Requests from the client's older sessions can no longer take effect.
         let of_client = (client, Op(0), RequestNumber(0))..(client, header.op, RequestNumber(0));
         let dead: Vec<_> = self
             .under_way
@@ -280,23 +281,24 @@ impl Auditor {
     fn execute(&mut self, prepare: &Prepare, effect: bool) {
         let header = &prepare.header;
         let (client, session, request) = (header.client, header.session, header.request);
-        let standing = self.sessions.standing(client, session, request);
-        self.check_effect(header, standing, effect);
+        let status = self.sessions.standing(client, session, request);
+        self.check_effect(header, status, effect);
         if !effect {
             return;
         }
-        // The replica's word is followed even where it is wrong, so that one fault is told once.
+        // Mirror the replica even if it was wrong to apply the entry, so that one bug is reported
+        // once.
         self.sessions.executed(client, session, request, header.op);
         let expected = self.reference.apply(prepare);
-        self.match_request(prepare, standing, expected);
+        self.match_request(prepare, status, expected);
     }
 
-    fn check_effect(&mut self, header: &Header, standing: Standing, effect: bool) {
+    fn check_effect(&mut self, header: &Header, status: Standing, effect: bool) {
         if self.lost_track {
             return;
         }
         let (client, request) = (header.client, header.request);
-        let wrong = match (standing, effect) {
+        let wrong = match (status, effect) {
             (Standing::Good, true) | (Standing::Dead | Standing::Repeated, false) => return,
             (Standing::Good, false) => "had no effect although its session was open",
             (Standing::Dead, true) => "took effect after its session had ended",
@@ -306,13 +308,14 @@ impl Auditor {
         self.find(AuditProperty::I5, header, format!("{text} {wrong}"));
     }
 
-    /// Every entry with an effect is a request that its client sent, with the body it sent.
-    fn match_request(&mut self, prepare: &Prepare, standing: Standing, expected: Expected) {
+    /// Checks that an applied entry matches a request that its client sent, including the body.
+    fn match_request(&mut self, prepare: &Prepare, status: Standing, expected: Expected) {
         let header = &prepare.header;
         let key = (header.client, header.session, header.request);
         let Some(sent) = self.under_way.get_mut(&key) else {
-            // A repeated or dead one was told of already, and may well have had its answer.
-            if standing == Standing::Good && !self.lost_track {
+            // `check_effect` already reported duplicates and expired sessions, whose requests may
+            // no longer be in flight.
+            if status == Standing::Good && !self.lost_track {
                 let text = format!("op {} is a request that its client never sent", header.op);
                 self.find(AuditProperty::I6, header, text);
             }
@@ -340,7 +343,7 @@ impl Auditor {
         }
     }
 
-    /// A client accepted an answer.
+    /// Checks a reply that a client accepted.
     pub fn on_replied(&mut self, client: ClientId, reply: &Reply) {
         if let Ok(Answer::Noted { consumer, offset }) = Answer::decode(&reply.result)
             && self.reference.partition().is_some()
@@ -359,20 +362,20 @@ impl Auditor {
         self.answers_compared += 1;
     }
 
-    /// A primary answered from its own memory, which no log binds: it must be the answer to what was asked,
-    /// and name no message that nobody has seen.
-    fn check_note(&mut self, client: ClientId, reply: &Reply, note: (u8, Option<u64>)) {
+    /// Checks a reply served from the primary's memory, outside the log. It must match the request,
+    /// and its offset must refer to an existing message.
+    fn check_note(&mut self, client: ClientId, reply: &Reply, stored: (u8, Option<u64>)) {
         let key = (client, reply.session, reply.request);
-        let (consumer, offset) = note;
+        let (consumer, offset) = stored;
         let get = Command::GetNotedOffset { consumer };
         let store = offset.map(|offset| Command::NoteOffset { consumer, offset });
-        let asked = [Some(get), store].into_iter().flatten().find(|command| {
+        let request = [Some(get), store].into_iter().flatten().find(|command| {
             let sent = self.under_way.get(&key);
             sent.is_some_and(|sent| sent.body_checksum == checksum_bytes(&command.encode()))
         });
         let model = self.reference.partition();
         let next = model.map_or(0, PartitionModel::next_offset);
-        let wrong = match (asked, offset) {
+        let wrong = match (request, offset) {
             (None, _) => Some("got an in-memory offset that it did not request".to_owned()),
             (Some(_), Some(offset)) if offset >= next && !self.lost_track => Some(format!(
                 "got in-memory offset {offset}, but the topic ends before offset {next}"
@@ -382,15 +385,16 @@ impl Auditor {
         if let Some(wrong) = wrong {
             let text = format!("C{client} {wrong}");
             self.find_answer(AuditProperty::I6, client, reply, text);
-        } else if let Some(asked) = asked
-            && let Some((action, outcome)) = Outcome::of(&asked.encode(), &reply.result)
+        } else if let Some(request) = request
+            && let Some((action, outcome)) = Outcome::of(&request.encode(), &reply.result)
         {
             self.coverage.count(action, outcome);
         }
         self.under_way.remove(&key);
     }
 
-    /// An answer before anybody executed the op: whatever it promises may yet be lost.
+    /// Reports a reply for an op that no replica has executed: the acknowledged write could still
+    /// be lost.
     fn find_unfounded(&mut self, client: ClientId, reply: &Reply) {
         let text = format!(
             "C{client} got a reply for op {}, which no replica has executed",
@@ -426,14 +430,14 @@ impl Auditor {
             self.find_answer(AuditProperty::I6, client, reply, text);
             return;
         };
-        let (after, executed) = (sent.after, sent.executed.clone());
-        let has_place = executed.as_ref().is_some_and(|it| it.op == reply.op);
-        if self.reads_alone && !has_place {
-            return self.check_read_alone(client, reply, after);
+        let (acked_when_sent, executed) = (sent.after, sent.executed.clone());
+        let is_in_log = executed.as_ref().is_some_and(|it| it.op == reply.op);
+        if self.reads_alone && !is_in_log {
+            return self.check_read_alone(client, reply, acked_when_sent);
         }
-        if reply.op <= after {
+        if reply.op <= acked_when_sent {
             let text = format!(
-                "request #{} of C{client} became op {}, although op {after} was acknowledged before it \
+                "request #{} of C{client} became op {}, although op {acked_when_sent} was acknowledged before it \
                  was sent",
                 reply.request, reply.op
             );
@@ -466,12 +470,12 @@ impl Auditor {
         }
     }
 
-    /// A read that took no place in the log shows what there was after some op. All that anybody had been
-    /// told of before it was sent must be among that.
-    fn check_read_alone(&mut self, client: ClientId, reply: &Reply, after: Op) {
-        if reply.op < after {
+    /// Checks a read that bypassed the log. The state that it saw must include every op
+    /// acknowledged before the read was sent.
+    fn check_read_alone(&mut self, client: ClientId, reply: &Reply, acked_when_sent: Op) {
+        if reply.op < acked_when_sent {
             let text = format!(
-                "stale read: C{client} saw the state at op {}, although op {after} was acknowledged \
+                "stale read: C{client} saw the state at op {}, although op {acked_when_sent} was acknowledged \
                  before the read was sent",
                 reply.op
             );
@@ -479,7 +483,7 @@ impl Auditor {
         }
     }
 
-    /// A client gave up on its session: what it had sent may or may not be executed.
+    /// Records that a client lost its session. Its in-flight requests may or may not execute.
     pub fn on_session_lost(&mut self, client: ClientId) {
         let mut settled = Vec::new();
         for (key, sent) in self.under_way.iter_mut() {
@@ -525,58 +529,60 @@ impl Auditor {
         }
     }
 
-    /// The findings since the last call.
+    /// Returns the findings since the last call.
     pub fn take_findings(&mut self) -> Vec<AuditFinding> {
         std::mem::take(&mut self.findings)
     }
 
-    /// Whether nothing is kept that grows with what was asked.
+    /// Whether the auditor's bookkeeping is bounded by the number of clients rather than requests.
     #[cfg(test)]
     pub(in crate::workload) fn is_small(&self) -> bool {
         let clients = usize::from(crate::ids::CLIENTS_MAX);
         self.under_way.len() <= 2 * clients && self.registers.len() <= clients
     }
 
-    /// What an onlooker knows of the partition, for the generator; nothing of another group.
+    /// Returns the partition state that the request generator needs, or the default for the
+    /// metadata group.
     #[must_use]
     pub fn known(&self) -> Known {
         let model = self.reference.partition();
         model.map(PartitionModel::known).unwrap_or_default()
     }
 
-    /// The last op the reference executed.
+    /// The last op that the reference model executed.
     #[must_use]
     pub fn executed(&self) -> Op {
         self.executed
     }
 
-    /// The highest op whose answer a client accepted.
+    /// The highest op whose reply a client accepted.
     #[must_use]
     pub fn acknowledged(&self) -> Op {
         self.acknowledged
     }
 
-    /// What the accepted answers came to.
+    /// Returns the outcome counts of the accepted replies.
     #[must_use]
     pub fn coverage(&self) -> &Coverage {
         &self.coverage
     }
 
-    /// Answers held against the reference, so that a run in which nobody asked anything shows.
+    /// The number of replies checked against the model, which is used to detect a vacuous run.
     #[must_use]
     pub fn answers_compared(&self) -> u64 {
         self.answers_compared
     }
 }
 
-/// Whether a primary is about to answer a read by itself.
+/// Whether the event shows a primary serving a read locally, which only a mutation allows.
 fn reads_alone(note: &Note) -> bool {
     let mutation = Mutation::ReadAlone;
     *note == Note::Mutated { mutation }
 }
 
-/// Where a group that acknowledges from memory may have lost all above an op, and says so (protocol
-/// section 9): its log goes on as if that had never been, and nobody can tell what clients saw.
+/// Returns the new log head if a view change reports that ops above it may be lost, which can
+/// happen in a group that acknowledges from memory (protocol section 9). The log then continues as
+/// if those ops never existed, so replies can no longer be checked against it.
 fn cut_at_risk(note: &Note) -> Option<Op> {
     match note {
         Note::Merged {

@@ -1,5 +1,6 @@
-//! One auditor per group, created at the group's first event. It outlives the group's deletion for a while,
-//! because lagging replicas still execute ops and clients still get replies.
+//! One auditor per consensus group, created at the group's first event. An auditor outlives its
+//! group's deletion for a while, because lagging replicas still execute ops and clients still get
+//! replies.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -18,41 +19,41 @@ use crate::workload::model::metadata::MetadataModel;
 use crate::workload::ops::Known;
 use crate::workload::outcome::Coverage;
 
-/// Deleted groups that are audited to their end. What happens in one that was deleted before them is
-/// counted and not looked at.
+/// Number of most recently deleted groups that are still audited. Events of older deleted groups
+/// are only counted.
 const DELETED_MAX: usize = 16;
-/// Most findings kept between two calls of [`Auditors::take_findings`].
+/// Maximum number of findings buffered between calls of [`Auditors::take_findings`].
 const FINDINGS_MAX: usize = 64;
 
-/// What auditors must know of the cluster.
+/// The cluster settings that the reference models need.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuditorOptions {
-    /// A group's limit of open sessions.
+    /// Maximum number of open sessions per group.
     pub sessions_max: u32,
-    /// Messages that a partition keeps.
+    /// Number of messages that a topic partition retains.
     pub retention: u32,
-    /// What the metadata log begins with.
+    /// Parameters of the initial metadata.
     pub genesis: Genesis,
 }
 
-/// All auditors, by group.
+/// The auditors of all consensus groups.
 #[derive(Debug)]
 pub struct Auditors {
     options: AuditorOptions,
     groups: VecMap<GroupId, Auditor>,
-    /// Groups that are deleted and still audited, the last one at the end.
+    /// Deleted groups that are still audited, oldest first.
     deleted: VecDeque<GroupId>,
     findings: Vec<(GroupId, AuditFinding)>,
-    /// Where clients log in.
+    /// Set when logins are enabled.
     accounts: Option<Accounts>,
-    /// Coverage of auditors that are gone.
+    /// Accumulated coverage of the auditors that have been removed.
     past: Coverage,
     answers_compared: u64,
     unaudited: u64,
 }
 
 impl Auditors {
-    /// Auditors of a cluster as it is formatted.
+    /// Creates the auditors for a newly formatted cluster.
     #[must_use]
     pub fn new(options: AuditorOptions) -> Self {
         let metadata = Auditor::of_metadata(options.sessions_max, &options.genesis);
@@ -68,7 +69,7 @@ impl Auditors {
         }
     }
 
-    /// The same, of a cluster where clients log in; `root_password` is what the user root knows.
+    /// Enables login auditing. `root_password` is the root user's plaintext password.
     #[must_use]
     pub fn with_logins(mut self, root_password: &Rc<[u8]>) -> Self {
         let model = self.metadata_model();
@@ -76,8 +77,7 @@ impl Auditors {
         self
     }
 
-    /// A client asks the metadata group for something, and sends secrets of which the log will hold
-    /// hashes.
+    /// Records a metadata request, and the plaintext secrets behind the hashes that will be logged.
     pub fn asked(&mut self, now: Tick, body: &[u8], hashed: &[Hashed]) {
         let executed = self.executed(GROUP_METADATA);
         if let Some(accounts) = &mut self.accounts {
@@ -88,7 +88,7 @@ impl Auditors {
         }
     }
 
-    /// Whether an event tells them anything.
+    /// Whether any auditor needs this event.
     #[must_use]
     pub fn are_told_by(event: &EventKind) -> bool {
         let is_login = matches!(
@@ -101,7 +101,7 @@ impl Auditors {
         is_login || Auditor::is_told_by(event)
     }
 
-    /// Takes an event of a group or of its clients; those that tell nothing are ignored.
+    /// Processes an event of a group or its clients. Irrelevant events are ignored.
     pub fn observe(&mut self, group: GroupId, event: &EventKind) {
         if let EventKind::Noted {
             note: Note::LoginJudged(judged),
@@ -151,7 +151,7 @@ impl Auditors {
         }
     }
 
-    /// Holds the answer to a login against the users that there were.
+    /// Checks a login's result against the users and tokens that existed at the time.
     fn judge_again(&mut self, judged: &LoginJudged) {
         if self.has_lost_track_of_groups() {
             return;
@@ -173,19 +173,20 @@ impl Auditors {
         }
     }
 
-    /// Begins to audit a group, unless it was deleted long ago; whether it did.
+    /// Starts auditing a group and returns `true`, unless the metadata model has no such group.
     fn begin(&mut self, group: GroupId, is_execution: bool) -> bool {
         if !self.is_alive(group) && !self.has_lost_track_of_groups() {
-            // Its id names the op that made it: a later one than any that was executed.
-            let made_by = Op(group.0 >> 8);
-            if made_by > self.executed(GROUP_METADATA) && is_execution {
-                let text =
-                    format!("group {group} executed an op before metadata op {made_by} created it");
+            // A group id encodes the metadata op that created it, which must have executed already.
+            let created_at = Op(group.0 >> 8);
+            if created_at > self.executed(GROUP_METADATA) && is_execution {
+                let text = format!(
+                    "group {group} executed an op before metadata op {created_at} created it"
+                );
                 self.keep(
                     GROUP_METADATA,
                     AuditFinding {
                         property: AuditProperty::I10,
-                        op: made_by,
+                        op: created_at,
                         client: None,
                         text,
                     },
@@ -203,20 +204,20 @@ impl Auditors {
         true
     }
 
-    /// The groups that are audited, ascending.
+    /// Iterates over the audited groups in id order.
     pub fn groups(&self) -> impl Iterator<Item = GroupId> {
         self.groups.keys().copied()
     }
 
-    /// Audits a deleted group no longer.
+    /// Stops auditing a deleted group.
     pub fn let_go(&mut self, group: GroupId) {
-        self.deleted.retain(|&known| known != group);
+        self.deleted.retain(|&other| other != group);
         if let Some(auditor) = self.groups.remove(&group) {
             self.past.add(auditor.coverage());
         }
     }
 
-    /// Lets go of groups that were deleted long ago.
+    /// Records newly deleted groups, and stops auditing all but the latest `DELETED_MAX` of them.
     fn follow_deletions(&mut self) {
         let is_gone = |group: &GroupId| {
             *group != GROUP_METADATA && !self.is_alive(*group) && !self.deleted.contains(group)
@@ -241,7 +242,8 @@ impl Auditors {
         }
     }
 
-    /// Compares what a replica holds of a group after its `executed` op; for the end of a run.
+    /// Compares a replica's state machine, as of op `executed`, with the group's model. Called at
+    /// the end of a run.
     pub fn check_machine(
         &mut self,
         group: GroupId,
@@ -255,45 +257,47 @@ impl Auditors {
         }
     }
 
-    /// Messages that two replicas or more held when they were compared.
+    /// The number of messages that were verified on at least two replicas.
     #[must_use]
     pub fn messages_compared(&self) -> u64 {
         let auditors = self.groups.values();
         auditors.map(Auditor::messages_compared).sum()
     }
 
-    /// Whether clients were told of messages that replicas can still be compared with.
+    /// Whether any live partition has acknowledged messages that replicas can be checked against.
     #[must_use]
     pub fn can_compare_messages(&self) -> bool {
         let mut auditors = self.groups.iter();
         auditors.any(|(&group, auditor)| self.is_alive(group) && auditor.can_compare_messages())
     }
 
-    /// Whether there are findings since they were last taken.
+    /// Whether [`Auditors::take_findings`] would return anything.
     #[must_use]
     pub fn have_findings(&self) -> bool {
         !self.findings.is_empty()
     }
 
-    /// The findings since the last call, each with its group.
+    /// Returns the findings since the last call, each with its group.
     pub fn take_findings(&mut self) -> Vec<(GroupId, AuditFinding)> {
         std::mem::take(&mut self.findings)
     }
 
-    /// The auditor of a group, once there was an event of it.
+    /// Returns a group's auditor, which exists from the group's first event.
     #[must_use]
     pub fn of(&self, group: GroupId) -> Option<&Auditor> {
         self.groups.get(&group)
     }
 
-    /// Whether the metadata log, as far as any replica executed it, has a partition of this group.
+    /// Whether `group` is an existing topic partition, as of the latest metadata op that any
+    /// replica has executed.
     #[must_use]
     pub fn is_alive(&self, group: GroupId) -> bool {
         self.metadata_model()
             .is_some_and(|model| model.is_alive(group))
     }
 
-    /// The partitions that the metadata log has, as far as any replica executed it, by id.
+    /// Returns the existing topic partitions in id order, as of the latest metadata op that any
+    /// replica has executed.
     #[must_use]
     pub fn groups_alive(&self) -> Vec<GroupId> {
         let rows = self.metadata_model().map(|model| &model.partitions);
@@ -302,7 +306,7 @@ impl Auditors {
         groups
     }
 
-    /// The body that deletes the topic of a partition, where the metadata log has it.
+    /// Builds a request that deletes the topic containing partition `group`, if that exists.
     #[must_use]
     pub fn delete_topic_of(&self, group: GroupId) -> Option<Rc<[u8]>> {
         let mut rows = self.metadata_model()?.partitions.iter();
@@ -310,7 +314,7 @@ impl Auditors {
         Some(Command::DeleteTopic { of }.encode())
     }
 
-    /// What an onlooker knows of a partition, for the generator.
+    /// Returns the state of a topic partition that the request generator needs.
     #[must_use]
     pub fn known(&self, group: GroupId) -> Known {
         self.groups
@@ -327,13 +331,13 @@ impl Auditors {
         self.accounts.as_ref()
     }
 
-    /// Logins whose answers were held against the users that there were.
+    /// The number of login results checked against the model.
     #[must_use]
     pub fn logins_judged(&self) -> u64 {
         self.accounts().map_or(0, Accounts::judged_again)
     }
 
-    /// The last op that the reference of a group executed.
+    /// The last op that the group's reference model executed.
     #[must_use]
     pub fn executed(&self, group: GroupId) -> Op {
         self.groups.get(&group).map_or(Op(0), Auditor::executed)
@@ -344,7 +348,7 @@ impl Auditors {
         metadata.is_some_and(|auditor| auditor.lost_track)
     }
 
-    /// What the accepted answers of all groups came to.
+    /// Returns the outcome counts of the accepted replies, summed over all groups.
     #[must_use]
     pub fn coverage(&self) -> Coverage {
         let mut all = self.past.clone();
@@ -354,13 +358,13 @@ impl Auditors {
         all
     }
 
-    /// Answers held against a reference, so that a run in which nobody asked anything shows.
+    /// The number of replies checked against a model, which is used to detect a vacuous run.
     #[must_use]
     pub fn answers_compared(&self) -> u64 {
         self.answers_compared
     }
 
-    /// Events of groups that were deleted too long ago to be looked at.
+    /// The number of events ignored because their group was unknown or deleted long ago.
     #[must_use]
     pub fn unaudited(&self) -> u64 {
         self.unaudited

@@ -9,7 +9,7 @@ use crate::machine::metadata::Catalogue;
 use crate::oracle::Replicas;
 
 impl Auditor {
-    /// Compares what a replica holds after its `executed` op.
+    /// Compares a replica's state machine, as of op `executed`, with the model.
     pub fn check_machine(&mut self, replica: ReplicaId, executed: Op, machine: &Machine) {
         match machine {
             Machine::Metadata(metadata) => {
@@ -21,8 +21,8 @@ impl Auditor {
         }
     }
 
-    /// Compares what a replica knows of streams and users. One that lags cannot be compared: what it
-    /// knows has changed since.
+    /// Compares a replica's streams and users with the model. A lagging replica is skipped, because
+    /// the model keeps only its latest state.
     pub fn check_catalogue(&mut self, replica: ReplicaId, executed: Op, catalogue: &Catalogue) {
         let Some(model) = self.reference.metadata() else {
             return;
@@ -34,8 +34,8 @@ impl Auditor {
         self.find_contents(AuditProperty::I9, executed, text);
     }
 
-    /// Compares a replica's messages, in order and with their offsets, with those that the log up to
-    /// its `executed` op holds. Takes work by the size of the partition: for the end of a run.
+    /// Compares a replica's messages and their offsets with the log up to op `executed`. The cost
+    /// is linear in the partition's size, so call it only at the end of a run.
     pub fn check_contents<'a>(
         &mut self,
         replica: ReplicaId,
@@ -70,27 +70,27 @@ impl Auditor {
             self.find_contents(AuditProperty::I9, executed, text);
             return;
         }
-        let whole = model.next_offset();
+        let expected_end = model.next_offset();
         if executed >= self.acknowledged && next < self.acknowledged_messages {
             let text = format!(
                 "R{replica}'s messages end at offset {next}, but acknowledged messages end at offset {}",
                 self.acknowledged_messages
             );
             self.find_contents(AuditProperty::I4, executed, text);
-        } else if executed == self.executed && next != whole {
-            let text = format!("R{replica} has {next} of {whole} messages");
+        } else if executed == self.executed && next != expected_end {
+            let text = format!("R{replica} has {next} of {expected_end} messages");
             self.find_contents(AuditProperty::I9, executed, text);
         }
     }
 
-    /// Messages that two replicas or more held when they were compared.
+    /// The number of messages that were verified on at least two replicas.
     #[must_use]
     pub fn messages_compared(&self) -> u64 {
         let holders = self.holders.values();
         holders.filter(|holders| holders.count() > 1).count() as u64
     }
 
-    /// Whether clients were told of messages that replicas can still be compared with.
+    /// Whether there are acknowledged messages that replicas can be checked against.
     #[must_use]
     pub fn can_compare_messages(&self) -> bool {
         !self.lost_track && self.acknowledged_messages > 0

@@ -16,26 +16,26 @@ use crate::trace::{Event, EventKind};
 use crate::vsr::message::{Message, Reply};
 use crate::workload::model::sequential::PartitionModel;
 
-/// Operations kept of one group.
+/// Maximum number of operations recorded per group.
 pub const HISTORY_MAX: usize = 4_096;
-/// Steps of one search: some hundred times what a right history of the greatest length takes.
+/// Step limit of one linearizability search: a few hundred times what a valid history of maximum
+/// length needs.
 const STEPS_MAX: u64 = 2_000_000;
 
-/// The histories of all groups.
+/// The client histories of all topic partitions.
 #[derive(Debug)]
 pub struct Histories {
-    /// What a partition keeps.
+    /// Number of messages that a topic partition retains.
     retention: u32,
     groups: VecMap<GroupId, History>,
 }
 
-/// The history of one group.
 #[derive(Debug, Default)]
 struct History {
     operations: Vec<Kept>,
-    /// Those without an answer so far, by client, session and number.
+    /// Indices of the operations that await a reply, by client, session and request number.
     open: VecMap<(ClientId, Op, RequestNumber), usize>,
-    /// No more is kept.
+    /// Set once an operation exceeds `HISTORY_MAX`. Nothing more is recorded.
     is_over: bool,
 }
 
@@ -43,29 +43,29 @@ struct History {
 struct Kept {
     client: ClientId,
     invoked: u64,
-    /// Nothing until its first packet leaves, in the same tick.
+    /// `None` until the request's first packet is sent, later in the same tick.
     body: Option<Rc<[u8]>>,
     answered: Option<(u64, Rc<[u8]>)>,
-    /// When its client had another session.
+    /// The event number at which the client opened a newer session. The request cannot take effect
+    /// after that.
     void_from: Option<u64>,
+    /// The op number in the reply.
     said: Op,
 }
 
-/// What came of searching one history.
+/// The result of checking one group's history for linearizability.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HistoryFinding {
-    /// Whose.
     pub group: GroupId,
-    /// Operations in it, without reads that nobody heard of.
+    /// The number of operations checked, excluding reads that got no reply.
     pub operations: usize,
-    /// What was found.
     pub searched: Searched,
-    /// What is wrong, in one sentence, where no order fits.
+    /// A one-sentence explanation if the history is not linearizable.
     pub text: Option<String>,
 }
 
 impl Histories {
-    /// Nothing so far, of partitions that keep so many messages.
+    /// Creates empty histories for topic partitions that retain `retention` messages.
     #[must_use]
     pub fn new(retention: u32) -> Self {
         Self {
@@ -74,9 +74,9 @@ impl Histories {
         }
     }
 
-    /// Takes an event; those that clients know nothing of are ignored.
+    /// Records an event. Events that clients cannot observe are ignored.
     pub fn observe(&mut self, event: &Event) {
-        // The model that a history is searched with is a partition's.
+        // The linearizability checker has a model only for topic partitions.
         if event.kind.group() == Some(GROUP_METADATA) {
             return;
         }
@@ -134,7 +134,7 @@ impl Histories {
         self.groups.entry(group).or_default()
     }
 
-    /// The history of one group, which is over: this keeps nothing of it.
+    /// Removes a finished group's history and returns it on its own.
     #[must_use]
     pub fn take(&mut self, group: GroupId) -> Self {
         let history = self.groups.remove(&group);
@@ -147,7 +147,7 @@ impl Histories {
         }
     }
 
-    /// Leaves a group out; whether it had a history.
+    /// Discards a group's history without checking it. Returns whether there was one.
     pub fn excuse(&mut self, group: GroupId) -> bool {
         self.groups.remove(&group).is_some()
     }
@@ -158,7 +158,7 @@ impl Histories {
         self.groups.keys().copied().collect()
     }
 
-    /// Searches each history.
+    /// Checks each history for linearizability.
     #[must_use]
     pub fn search(&self) -> Vec<HistoryFinding> {
         let groups = self.groups.iter();
@@ -191,9 +191,9 @@ impl History {
     }
 
     fn sent(&mut self, key: (ClientId, Op, RequestNumber), body: &Rc<[u8]>) {
-        if let Some(&place) = self.open.get(&key) {
-            let kept = &mut self.operations[place];
-            kept.body.get_or_insert_with(|| Rc::clone(body));
+        if let Some(&index) = self.open.get(&key) {
+            let recorded = &mut self.operations[index];
+            recorded.body.get_or_insert_with(|| Rc::clone(body));
         }
     }
 
@@ -201,41 +201,44 @@ impl History {
         if self.is_over {
             return;
         }
-        if let Some(place) = self.open.remove(&key) {
-            let kept = &mut self.operations[place];
-            kept.answered = Some((number, Rc::clone(&reply.result)));
-            kept.said = reply.op;
+        if let Some(index) = self.open.remove(&key) {
+            let recorded = &mut self.operations[index];
+            recorded.answered = Some((number, Rc::clone(&reply.result)));
+            recorded.said = reply.op;
         }
     }
 
-    /// A client has a session, and what is open in its older ones is over.
+    /// Records a client's new session, after which pending requests of its older sessions cannot
+    /// take effect.
     fn opened(&mut self, client: ClientId, session: Op, number: u64) {
         if self.is_over {
             return;
         }
         let older = (client, Op(0), RequestNumber(0))..(client, session, RequestNumber(0));
-        for (_, place) in self.open.drain(older) {
-            self.operations[place].void_from = Some(number);
+        for (_, index) in self.open.drain(older) {
+            self.operations[index].void_from = Some(number);
         }
     }
 
-    /// A read without an answer changes nothing and says nothing.
+    /// Returns the operations to check. Reads without a reply are omitted, since they constrain
+    /// nothing.
     fn operations(&self) -> Vec<Operation> {
-        let kept = self.operations.iter();
-        kept.filter_map(|kept| {
-            Some(Operation {
-                client: kept.client,
-                invoked: kept.invoked,
-                body: Rc::clone(kept.body.as_ref()?),
-                answered: kept.answered.clone(),
-                void_from: kept.void_from,
-                said: kept.said,
+        let recorded = self.operations.iter();
+        recorded
+            .filter_map(|recorded| {
+                Some(Operation {
+                    client: recorded.client,
+                    invoked: recorded.invoked,
+                    body: Rc::clone(recorded.body.as_ref()?),
+                    answered: recorded.answered.clone(),
+                    void_from: recorded.void_from,
+                    said: recorded.said,
+                })
             })
-        })
-        .filter(|operation| {
-            operation.answered.is_some() || PartitionModel::changes(&operation.body)
-        })
-        .collect()
+            .filter(|operation| {
+                operation.answered.is_some() || PartitionModel::changes(&operation.body)
+            })
+            .collect()
     }
 }
 
@@ -255,10 +258,10 @@ fn judge(group: GroupId, operations: &[Operation], retention: u32) -> HistoryFin
 }
 
 fn words(operations: &[Operation], longest: usize, blocked: usize) -> String {
-    let asked = operations.get(blocked);
-    let what = asked.map_or_else(String::new, |asked| {
-        let body = machine::describe(&asked.body);
-        format!("the reply that C{} got to \"{body}\"", asked.client)
+    let operation = operations.get(blocked);
+    let what = operation.map_or_else(String::new, |operation| {
+        let body = machine::describe(&operation.body);
+        format!("the reply that C{} got to \"{body}\"", operation.client)
     });
     format!(
         "the {}-operation client history is not linearizable: the longest valid order has length \

@@ -1,5 +1,5 @@
-//! The generator uses keyed draws, gets the outcomes that it targets, and covers every outcome of every
-//! action.
+//! Tests that the generator is deterministic per client, gets the outcomes that it targets, and
+//! covers every outcome of every action.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,28 +24,29 @@ fn of_plane(seed: u64, plane: Plane) -> Generator {
     Generator::new(seed, Load { plane, ..LOAD })
 }
 
-/// What some drawn requests come to, one after the other, of several clients in turn.
+/// Generates and executes requests one at a time, from pseudo-random clients. Returns each request
+/// with its reply.
 fn play(
-    honest: &mut Honest,
+    cluster: &mut Honest,
     generator: &mut Generator,
     clients: u8,
     requests: u64,
 ) -> Vec<(Drawn, Rc<[u8]>)> {
-    let mut played = Vec::new();
+    let mut results = Vec::new();
     for n in 0..requests {
         let client = u8::try_from(mix(requests, n) % u64::from(clients)).unwrap();
         let client = ClientId(client);
-        let free = honest.groups();
-        if let Some(drawn) = generator.next(client, &free, &honest.auditors) {
-            let result = honest.ask(client, drawn.group, &drawn.body);
-            played.push((drawn, result));
+        let free = cluster.groups();
+        if let Some(request) = generator.next(client, &free, &cluster.auditors) {
+            let result = cluster.ask(client, request.group, &request.body);
+            results.push((request, result));
         }
     }
-    played
+    results
 }
 
 #[test]
-fn every_outcome_of_every_action_is_provoked_and_every_aim_comes_true() {
+fn every_outcome_is_targeted_and_reached() {
     let mut all = Coverage::default();
     for (plane, requests) in [
         (Plane::Uniform, 30_000),
@@ -56,16 +57,20 @@ fn every_outcome_of_every_action_is_provoked_and_every_aim_comes_true() {
         (Plane::Consumer, 5_000),
         (Plane::Producer, 500),
     ] {
-        let mut honest = Honest::new(1, 64);
+        let mut cluster = Honest::new(1, 64);
         let mut generator = of_plane(3, plane);
         let mut coverage = Coverage::default();
-        for (drawn, result) in play(&mut honest, &mut generator, 8, requests) {
-            let came_to = Outcome::of(&drawn.body, &result);
-            assert_eq!(came_to, Some((drawn.action, drawn.aimed_at)), "{drawn:?}");
-            coverage.count(drawn.action, drawn.aimed_at);
+        for (request, result) in play(&mut cluster, &mut generator, 8, requests) {
+            let outcome = Outcome::of(&request.body, &result);
+            assert_eq!(
+                outcome,
+                Some((request.action, request.aimed_at)),
+                "{request:?}"
+            );
+            coverage.count(request.action, request.aimed_at);
         }
-        assert_eq!(honest.auditors.take_findings(), []);
-        assert_eq!(honest.auditors.coverage(), coverage);
+        assert_eq!(cluster.auditors.take_findings(), []);
+        assert_eq!(cluster.auditors.coverage(), coverage);
         let missing: Vec<_> = coverage.missing().collect();
         match plane {
             Plane::Uniform => assert_eq!(missing, []),
@@ -87,28 +92,28 @@ fn every_outcome_of_every_action_is_provoked_and_every_aim_comes_true() {
 }
 
 #[test]
-fn the_nth_request_of_a_client_depends_on_nothing_but_client_n_and_what_is_known() {
+fn other_clients_and_scripts_do_not_perturb_a_clients_requests() {
     for plane in Plane::ALL {
-        let honest = Honest::new(3, 64);
-        let free = honest.groups();
+        let cluster = Honest::new(3, 64);
+        let free = cluster.groups();
         let mut alone = of_plane(7, plane);
         let mut crowded = of_plane(7, plane);
         for n in 0..200 {
-            crowded.next(ClientId(1), &free, &honest.auditors);
+            crowded.next(ClientId(1), &free, &cluster.auditors);
             if n % 3 == 0 {
                 crowded.next_send(ClientId(0));
                 crowded.next_poll(ClientId(0), Known::default());
             }
             assert_eq!(
-                alone.next(ClientId(0), &free, &honest.auditors),
-                crowded.next(ClientId(0), &free, &honest.auditors)
+                alone.next(ClientId(0), &free, &cluster.auditors),
+                crowded.next(ClientId(0), &free, &cluster.auditors)
             );
         }
         let mut other_seed = of_plane(8, plane);
         let mut ours = of_plane(7, plane);
         let first = |generator: &mut Generator| -> Vec<_> {
             (0..20)
-                .map(|_| generator.next(ClientId(0), &free, &honest.auditors))
+                .map(|_| generator.next(ClientId(0), &free, &cluster.auditors))
                 .collect()
         };
         assert_ne!(first(&mut ours), first(&mut other_seed));
@@ -119,22 +124,22 @@ fn the_nth_request_of_a_client_depends_on_nothing_but_client_n_and_what_is_known
 fn the_same_seed_gives_the_same_requests() {
     for plane in Plane::ALL {
         let [one, other] = [0, 1].map(|_| {
-            let mut honest = Honest::new(2, 64);
-            play(&mut honest, &mut of_plane(5, plane), 3, 2_000)
+            let mut cluster = Honest::new(2, 64);
+            play(&mut cluster, &mut of_plane(5, plane), 3, 2_000)
         });
         assert_eq!(one, other);
     }
 }
 
 #[test]
-fn actions_come_in_the_shares_of_their_weights() {
+fn action_frequencies_match_their_weights() {
     for plane in Plane::ALL {
         let sum: u32 = plane.weights().iter().sum();
-        let mut honest = Honest::new(1, 64);
+        let mut cluster = Honest::new(1, 64);
         let mut counts = [0_u32; Action::COUNT];
         let requests = 10_000;
-        for (drawn, _) in play(&mut honest, &mut of_plane(1, plane), 4, requests) {
-            counts[drawn.action.place()] += 1;
+        for (request, _) in play(&mut cluster, &mut of_plane(1, plane), 4, requests) {
+            counts[request.action.place()] += 1;
         }
         for (count, weight) in counts.into_iter().zip(plane.weights()) {
             let expected = weight * 10_000 / sum;
@@ -145,7 +150,7 @@ fn actions_come_in_the_shares_of_their_weights() {
 }
 
 #[test]
-fn every_preset_but_those_of_messages_asks_the_metadata_group() {
+fn only_message_presets_skip_the_metadata_group() {
     for plane in Plane::ALL {
         let has_messages_alone = matches!(plane, Plane::Partition | Plane::Producer);
         assert_eq!(plane.asks_metadata(), !has_messages_alone);
@@ -153,50 +158,50 @@ fn every_preset_but_those_of_messages_asks_the_metadata_group() {
 }
 
 #[test]
-fn nothing_is_asked_where_nothing_is_free() {
-    let mut honest = Honest::new(2, 64);
+fn requests_go_only_to_idle_live_groups() {
+    let mut cluster = Honest::new(2, 64);
     let mut generator = of_plane(1, Plane::Mixed);
     let (mut to_metadata, mut to_partitions) = (0, 0);
     for _ in 0..500 {
-        assert_eq!(generator.next(ClientId(0), &[], &honest.auditors), None);
+        assert_eq!(generator.next(ClientId(0), &[], &cluster.auditors), None);
         let dead = [GroupId(0x7701)];
-        assert_eq!(generator.next(ClientId(0), &dead, &honest.auditors), None);
+        assert_eq!(generator.next(ClientId(0), &dead, &cluster.auditors), None);
         let metadata = [GROUP_METADATA];
-        if let Some(drawn) = generator.next(ClientId(0), &metadata, &honest.auditors) {
-            assert_eq!(drawn.group, GROUP_METADATA);
+        if let Some(request) = generator.next(ClientId(0), &metadata, &cluster.auditors) {
+            assert_eq!(request.group, GROUP_METADATA);
             to_metadata += 1;
         }
         let partition = [GroupId(2)];
-        if let Some(drawn) = generator.next(ClientId(0), &partition, &honest.auditors) {
-            assert_eq!(drawn.group, GroupId(2));
-            honest.ask(ClientId(0), drawn.group, &drawn.body);
+        if let Some(request) = generator.next(ClientId(0), &partition, &cluster.auditors) {
+            assert_eq!(request.group, GroupId(2));
+            cluster.ask(ClientId(0), request.group, &request.body);
             to_partitions += 1;
         }
     }
-    // A fifth and four fifths.
+    // The mixed preset sends 20% of requests to the metadata group and 80% to partitions.
     assert!((60..140).contains(&to_metadata), "{to_metadata}");
     assert!((360..440).contains(&to_partitions), "{to_partitions}");
 }
 
 #[test]
-fn all_free_partitions_are_written_to() {
-    let mut honest = Honest::new(4, 64);
+fn requests_are_spread_over_all_partitions() {
+    let mut cluster = Honest::new(4, 64);
     let mut groups: BTreeMap<GroupId, u32> = BTreeMap::new();
-    for (drawn, _) in play(&mut honest, &mut of_plane(1, Plane::Partition), 2, 1_000) {
-        *groups.entry(drawn.group).or_default() += 1;
+    for (request, _) in play(&mut cluster, &mut of_plane(1, Plane::Partition), 2, 1_000) {
+        *groups.entry(request.group).or_default() += 1;
     }
     assert_eq!(groups.len(), 4);
     assert!(groups.values().all(|count| *count > 180), "{groups:?}");
 }
 
 #[test]
-fn no_two_messages_are_alike() {
-    let mut honest = Honest::new(2, 64);
+fn message_payloads_are_unique() {
+    let mut cluster = Honest::new(2, 64);
     let mut generator = of_plane(1, Plane::Mixed);
     let (mut seen, mut sizes) = (BTreeSet::new(), BTreeSet::new());
-    let mut bodies: Vec<_> = play(&mut honest, &mut generator, 8, 2_000)
+    let mut bodies: Vec<_> = play(&mut cluster, &mut generator, 8, 2_000)
         .into_iter()
-        .map(|(drawn, _)| drawn.body)
+        .map(|(request, _)| request.body)
         .collect();
     bodies.extend((0..240).map(|n| generator.next_send(ClientId(n % 8))));
     for body in &bodies {
@@ -210,19 +215,20 @@ fn no_two_messages_are_alike() {
     assert_eq!(sizes, BTreeSet::from([1, 2, 3, 4]));
 }
 
-/// What a person or the genesis made is read and added to, never renamed or deleted.
+/// The workload may read and add to initial or user-created entities, but never renames or deletes
+/// them.
 #[test]
-fn only_what_the_workload_made_is_renamed_or_deleted() {
-    let mut honest = Honest::new(3, 64);
+fn workload_renames_and_deletes_only_its_own_entities() {
+    let mut cluster = Honest::new(3, 64);
     let stream = metadata::Command::CreateStream { name: "mine" }.encode();
-    honest.ask(ClientId(7), GROUP_METADATA, &stream);
+    cluster.ask(ClientId(7), GROUP_METADATA, &stream);
     let topic = metadata::Command::CreateTopic {
         stream: crate::ids::StreamId(2),
         name: "mine",
         durability: Durability::Persisted,
         partitions: 1,
     };
-    honest.ask(ClientId(7), GROUP_METADATA, &topic.encode());
+    cluster.ask(ClientId(7), GROUP_METADATA, &topic.encode());
     let user = metadata::Command::CreateUser {
         name: "me",
         password: metadata::Password {
@@ -231,9 +237,9 @@ fn only_what_the_workload_made_is_renamed_or_deleted() {
         },
         permissions: 7,
     };
-    honest.ask(ClientId(7), GROUP_METADATA, &user.encode());
-    play(&mut honest, &mut of_plane(1, Plane::Metadata), 3, 10_000);
-    let metadata = honest.machine(GROUP_METADATA).metadata().unwrap().clone();
+    cluster.ask(ClientId(7), GROUP_METADATA, &user.encode());
+    play(&mut cluster, &mut of_plane(1, Plane::Metadata), 3, 10_000);
+    let metadata = cluster.machine(GROUP_METADATA).metadata().unwrap().clone();
     let all = metadata.catalogue();
     let names: Vec<&str> = all.streams.iter().map(|of| of.name.as_str()).collect();
     assert_eq!(names[..2], ["stream-1", "mine"]);
@@ -261,7 +267,7 @@ fn only_what_the_workload_made_is_renamed_or_deleted() {
 }
 
 #[test]
-fn topics_are_persisted_in_the_share_that_is_asked_for() {
+fn persisted_topic_ratio_is_respected() {
     for (ratio, low, high) in [(0, 0, 0), (250_000, 15, 35), (1_000_000, 100, 100)] {
         let load = Load {
             plane: Plane::Metadata,
@@ -270,14 +276,16 @@ fn topics_are_persisted_in_the_share_that_is_asked_for() {
             batch: None,
             ..LOAD
         };
-        let mut honest = Honest::new(1, 64);
-        let played = play(&mut honest, &mut Generator::new(2, load), 4, 8_000);
-        let durabilities: Vec<Durability> = played
+        let mut cluster = Honest::new(1, 64);
+        let results = play(&mut cluster, &mut Generator::new(2, load), 4, 8_000);
+        let durabilities: Vec<Durability> = results
             .iter()
-            .filter_map(|(drawn, _)| match metadata::Command::decode(&drawn.body) {
-                Ok(metadata::Command::CreateTopic { durability, .. }) => Some(durability),
-                _ => None,
-            })
+            .filter_map(
+                |(request, _)| match metadata::Command::decode(&request.body) {
+                    Ok(metadata::Command::CreateTopic { durability, .. }) => Some(durability),
+                    _ => None,
+                },
+            )
             .collect();
         let is_persisted = |of: &&Durability| **of == Durability::Persisted;
         let persisted = durabilities.iter().filter(is_persisted).count();
@@ -287,7 +295,7 @@ fn topics_are_persisted_in_the_share_that_is_asked_for() {
 }
 
 #[test]
-fn an_empty_or_an_enormous_partition_can_be_asked_too() {
+fn requests_are_valid_for_empty_and_huge_partitions() {
     for (first_offset, next_offset) in [
         (0, 0),
         (0, 1),
@@ -318,7 +326,7 @@ fn an_empty_or_an_enormous_partition_can_be_asked_too() {
 }
 
 #[test]
-fn a_poll_asked_for_by_hand_finds_what_is_kept() {
+fn scripted_poll_reads_a_retained_offset() {
     let mut generator = of_plane(1, Plane::Partition);
     let known = Known {
         first_offset: 100,
@@ -335,7 +343,7 @@ fn a_poll_asked_for_by_hand_finds_what_is_kept() {
 }
 
 #[test]
-fn clients_ask_as_often_as_the_load_says() {
+fn request_rate_matches_the_load_setting() {
     let asks = |per_million| {
         let generator = Generator::new(
             3,
@@ -353,7 +361,7 @@ fn clients_ask_as_often_as_the_load_says() {
 }
 
 #[test]
-fn clients_do_not_all_ask_in_the_same_ticks() {
+fn clients_send_in_different_ticks() {
     let generator = Generator::new(
         3,
         Load {
@@ -368,36 +376,36 @@ fn clients_do_not_all_ask_in_the_same_ticks() {
 }
 
 #[test]
-fn names_written_by_hand_are_the_partitions_own() {
+fn scripted_messages_have_their_own_labels() {
     let mut generator = of_plane(1, Plane::Partition);
     let body = generator.next_send(ClientId(2));
     let Ok(PartitionCommand::SendMessages { payloads }) = PartitionCommand::decode(&body) else {
         panic!("no send");
     };
     assert_eq!(payloads.iter().next(), Some(b"c2-w1.1".as_slice()));
-    let mut honest = Honest::new(1, 64);
-    honest.ask(ClientId(2), GROUP_PARTITION_0, &body);
-    assert_eq!(honest.auditors.take_findings(), []);
+    let mut cluster = Honest::new(1, 64);
+    cluster.ask(ClientId(2), GROUP_PARTITION_0, &body);
+    assert_eq!(cluster.auditors.take_findings(), []);
 }
 
 #[test]
-fn a_topic_asked_for_by_hand_is_left_alone_until_it_is_deleted_by_hand() {
-    let mut honest = Honest::new(1, 64);
+fn workload_never_deletes_a_scripted_topic() {
+    let mut cluster = Honest::new(1, 64);
     let mut generator = of_plane(1, Plane::Metadata);
     let body = generator.next_create_topic(ClientId(3), Durability::Replicated, 9);
-    honest.ask(ClientId(3), GROUP_METADATA, &body);
-    let groups = honest.auditors.groups_alive();
+    cluster.ask(ClientId(3), GROUP_METADATA, &body);
+    let groups = cluster.auditors.groups_alive();
     assert_eq!(groups, [1, 0x201, 0x202, 0x203, 0x204].map(GroupId));
-    play(&mut honest, &mut generator, 3, 3_000);
-    assert_eq!(honest.auditors.groups_alive()[..5], groups);
-    assert_eq!(honest.auditors.delete_topic_of(GroupId(0x301)), None);
-    let body = honest.auditors.delete_topic_of(GroupId(0x203)).unwrap();
-    honest.ask(ClientId(3), GROUP_METADATA, &body);
+    play(&mut cluster, &mut generator, 3, 3_000);
+    assert_eq!(cluster.auditors.groups_alive()[..5], groups);
+    assert_eq!(cluster.auditors.delete_topic_of(GroupId(0x301)), None);
+    let body = cluster.auditors.delete_topic_of(GroupId(0x203)).unwrap();
+    cluster.ask(ClientId(3), GROUP_METADATA, &body);
     assert!(
         groups[1..]
             .iter()
-            .all(|group| !honest.auditors.is_alive(*group))
+            .all(|group| !cluster.auditors.is_alive(*group))
     );
-    assert!(honest.auditors.is_alive(GROUP_PARTITION_0));
-    assert_eq!(honest.auditors.take_findings(), []);
+    assert!(cluster.auditors.is_alive(GROUP_PARTITION_0));
+    assert_eq!(cluster.auditors.take_findings(), []);
 }

@@ -1,4 +1,4 @@
-//! Reference models of the state machines. They share no code with `machine`.
+//! Reference models of the state machines. They share only wire formats and limits with `machine`.
 
 pub(super) mod metadata;
 pub(super) mod partition;

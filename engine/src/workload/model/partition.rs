@@ -9,19 +9,20 @@ use crate::ids::Checksum;
 use crate::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
 use crate::workload::ops::{CONSUMERS, Known};
 
-/// The messages at the end of a partition, by their checksums, and the consumers' offsets.
+/// Tracks the checksums of a topic partition's latest messages, and its consumer offsets.
 #[derive(Debug)]
 pub(in crate::workload) struct PartitionModel {
-    /// Messages that may still be read.
+    /// Number of messages that clients can still read.
     retention: u64,
-    /// Those, and as many before them: a replica that lags may still hold older ones.
+    /// The last `2 * retention` messages by offset, since a lagging replica may still hold older
+    /// ones.
     messages: VecDeque<(u64, Checksum)>,
     next_offset: u64,
     offsets: Vec<(u8, u64)>,
     pinned: Vec<Checksum>,
 }
 
-/// The right answer to one command.
+/// The expected reply to a topic partition command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::workload) enum Expected {
     Refused(Refusal),
@@ -31,7 +32,7 @@ pub(in crate::workload) enum Expected {
     },
     Stored,
     Deleted,
-    /// By their checksums: when the answer comes, they may be gone from the partition.
+    /// Stores the checksums, because retention may drop the messages before the reply arrives.
     Messages {
         first: u64,
         checksums: Rc<[Checksum]>,
@@ -50,7 +51,7 @@ impl PartitionModel {
         }
     }
 
-    /// Executes one body.
+    /// Executes a request body and returns the expected reply.
     pub(in crate::workload) fn apply(&mut self, body: &[u8]) -> Expected {
         let Ok(command) = Command::decode(body) else {
             return Expected::Refused(Refusal::Undecodable);
@@ -75,10 +76,10 @@ impl PartitionModel {
                 Expected::Stored
             }
             Command::DeleteOffset { consumer } => {
-                let Some(place) = self.offsets.iter().position(|(of, _)| *of == consumer) else {
+                let Some(index) = self.offsets.iter().position(|(of, _)| *of == consumer) else {
                     return Expected::Refused(Refusal::UnknownConsumer);
                 };
-                self.offsets.remove(place);
+                self.offsets.remove(index);
                 Expected::Deleted
             }
             Command::Poll { from, count } => {
@@ -113,7 +114,7 @@ impl PartitionModel {
         self.next_offset
     }
 
-    /// The offset of the oldest message that a partition of so many still gives out.
+    /// Returns the oldest retained offset of a partition whose messages end at `next_offset`.
     pub(in crate::workload) fn oldest_readable_of(&self, next_offset: u64) -> u64 {
         next_offset - next_offset.min(self.retention)
     }
@@ -126,23 +127,23 @@ impl PartitionModel {
         self.retention == 0
     }
 
-    /// Whether what stood at an offset is forgotten here.
+    /// Whether the model has already discarded the message at `offset`.
     pub(in crate::workload) fn has_forgotten(&self, offset: u64) -> bool {
-        let known = self
+        let oldest = self
             .messages
             .front()
             .map_or(self.next_offset, |(at, _)| *at);
-        offset < known
+        offset < oldest
     }
 
-    /// Checksum of the message at an offset.
+    /// Returns the checksum of the message at `offset`.
     pub(in crate::workload) fn message(&self, offset: u64) -> Option<Checksum> {
-        let (known, _) = self.messages.front()?;
-        let place = usize::try_from(offset.checked_sub(*known)?).ok()?;
-        self.messages.get(place).map(|(_, checksum)| *checksum)
+        let (oldest, _) = self.messages.front()?;
+        let index = usize::try_from(offset.checked_sub(*oldest)?).ok()?;
+        self.messages.get(index).map(|(_, checksum)| *checksum)
     }
 
-    /// What an onlooker knows.
+    /// Returns the state that the request generator needs.
     pub(in crate::workload) fn known(&self) -> Known {
         let with_offset = (0..CONSUMERS).filter(|&consumer| self.offset(consumer).is_some());
         Known {
@@ -159,12 +160,12 @@ impl PartitionModel {
 }
 
 impl Expected {
-    /// What is wrong with an answer, in words, or nothing.
+    /// Describes how `result` differs from the expected reply, or returns `None` if it matches.
     pub(in crate::workload) fn difference(&self, result: &[u8]) -> Option<String> {
         let Ok(answer) = Answer::decode(result) else {
             return Some(format!("malformed {}-byte reply", result.len()));
         };
-        let given = match answer {
+        let actual = match answer {
             Answer::Refused(refusal) => Self::Refused(refusal),
             Answer::Sent { first, count } => Self::Sent { first, count },
             Answer::Stored => Self::Stored,
@@ -183,7 +184,7 @@ impl Expected {
                 return Some("an in-memory offset, which is not in the log".to_owned());
             }
         };
-        (given != *self).then(|| format!("{}; expected {}", given.words(), self.words()))
+        (actual != *self).then(|| format!("{}; expected {}", actual.words(), self.words()))
     }
 
     fn wrong_message(&self, given_first: u64, payloads: Payloads<'_>) -> Option<String> {
@@ -193,8 +194,8 @@ impl Expected {
         if given_first != *first {
             return None;
         }
-        let given = payloads.iter().zip(checksums.iter());
-        for ((payload, checksum), offset) in given.zip(*first..) {
+        let actual = payloads.iter().zip(checksums.iter());
+        for ((payload, checksum), offset) in actual.zip(*first..) {
             if *checksum != checksum_bytes(payload) {
                 let text = String::from_utf8_lossy(payload);
                 return Some(format!(

@@ -5,14 +5,14 @@ use super::partition::{self, PartitionModel};
 use crate::machine::metadata::Answer;
 use crate::vsr::message::Prepare;
 
-/// A reference.
+/// The reference model of one consensus group.
 #[derive(Debug)]
 pub(in crate::workload) enum Reference {
     Metadata(MetadataModel),
     Partition(PartitionModel),
 }
 
-/// The right answer to an entry.
+/// The expected reply to a log entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::workload) enum Expected {
     Metadata(Answer),
@@ -20,7 +20,7 @@ pub(in crate::workload) enum Expected {
 }
 
 impl Reference {
-    /// Executes an entry.
+    /// Executes a log entry and returns the expected reply.
     pub(in crate::workload) fn apply(&mut self, prepare: &Prepare) -> Expected {
         match self {
             Self::Metadata(model) => {
@@ -46,19 +46,19 @@ impl Reference {
 }
 
 impl Expected {
-    /// What is wrong with an answer, in words, or nothing.
+    /// Describes how `result` differs from the expected reply, or returns `None` if it matches.
     pub(in crate::workload) fn difference(&self, result: &[u8]) -> Option<String> {
         match self {
             Self::Partition(expected) => expected.difference(result),
             Self::Metadata(expected) => match Answer::decode(result) {
-                Ok(given) if given == *expected => None,
-                Ok(given) => {
-                    let (given_words, words) = (given.words(), expected.words());
-                    if given_words == words {
-                        // The few words leave out where they differ.
-                        Some(format!("{given:?}; expected {expected:?}"))
+                Ok(actual) if actual == *expected => None,
+                Ok(actual) => {
+                    let (actual_text, expected_text) = (actual.words(), expected.words());
+                    if actual_text == expected_text {
+                        // The short descriptions hide the difference, so print both in full.
+                        Some(format!("{actual:?}; expected {expected:?}"))
                     } else {
-                        Some(format!("{given_words}; expected {words}"))
+                        Some(format!("{actual_text}; expected {expected_text}"))
                     }
                 }
                 Err(_) => Some(format!("malformed {}-byte reply", result.len())),
@@ -66,7 +66,7 @@ impl Expected {
         }
     }
 
-    /// The offset behind the messages that a client is told were sent.
+    /// For a reply to a send, returns the offset just past the last appended message.
     pub(in crate::workload) fn messages_sent_up_to(&self) -> Option<u64> {
         match self {
             Self::Partition(partition::Expected::Sent { first, count }) => {

@@ -7,20 +7,20 @@ use crate::ids::Checksum;
 use crate::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
 use crate::oracle::{Operation, Sequential};
 
-/// Messages by their checksums, and how far consumers have read.
+/// Tracks the checksums of all messages, and the consumer offsets.
 #[derive(Debug)]
 pub(in crate::workload) struct PartitionModel {
-    /// Messages that can still be read.
+    /// Number of messages that clients can still read.
     retention: u64,
     messages: Vec<Checksum>,
-    /// Digest of the messages up to each, itself included.
+    /// `digests[i]` is the running hash of `messages[..=i]`.
     digests: Vec<u64>,
     /// Indices of the pinned messages.
     pinned: Vec<usize>,
     offsets: VecMap<u8, u64>,
 }
 
-/// How to take a step back.
+/// The information needed to undo one operation when the search backtracks.
 #[derive(Debug)]
 pub(in crate::workload) enum Undo {
     Nothing,
@@ -39,7 +39,7 @@ impl PartitionModel {
         }
     }
 
-    /// Whether a command may leave a trace.
+    /// Whether the command can modify the partition.
     pub(in crate::workload) fn changes(body: &[u8]) -> bool {
         match Command::decode(body) {
             Ok(
@@ -47,7 +47,7 @@ impl PartitionModel {
                 | Command::StoreOffset { .. }
                 | Command::DeleteOffset { .. },
             ) => true,
-            // What a primary noted binds nobody else.
+            // Unreplicated offsets are not part of the linearizable state.
             Ok(
                 Command::Poll { .. }
                 | Command::PollPinned
@@ -88,17 +88,17 @@ impl PartitionModel {
             .eq(payloads.iter().map(checksum_bytes))
     }
 
-    /// Whether an answer to a poll holds what stands there.
+    /// Whether `answer` is the correct reply to this poll in the current state.
     fn is_poll(&self, (from, count): (u64, u32), answer: Answer<'_>) -> bool {
         let Answer::Messages { first, payloads } = answer else {
             return false;
         };
         let oldest = self.next().saturating_sub(self.retention);
-        let there = self.next().saturating_sub(first).min(u64::from(count));
-        let place = usize::try_from(first).unwrap_or(usize::MAX);
-        let stored = self.messages.iter().skip(place);
+        let expected_count = self.next().saturating_sub(first).min(u64::from(count));
+        let index = usize::try_from(first).unwrap_or(usize::MAX);
+        let stored = self.messages.iter().skip(index);
         first == from.max(oldest)
-            && u64::from(payloads.count()) == there
+            && u64::from(payloads.count()) == expected_count
             && payloads
                 .iter()
                 .zip(stored)
@@ -111,11 +111,11 @@ impl Sequential for PartitionModel {
 
     fn apply(&mut self, operation: &Operation) -> Option<Undo> {
         let answer = match &operation.answered {
-            // Bytes that are no answer fit nowhere.
+            // A malformed reply is not valid at any point in the history.
             Some((_, bytes)) => Some(Answer::decode(bytes).ok()?),
             None => None,
         };
-        let fits = |right: Answer<'_>| answer.is_none_or(|answer| answer == right);
+        let fits = |expected: Answer<'_>| answer.is_none_or(|answer| answer == expected);
         let Ok(command) = Command::decode(&operation.body) else {
             return fits(Answer::Refused(Refusal::Undecodable)).then_some(Undo::Nothing);
         };
@@ -136,11 +136,11 @@ impl Sequential for PartitionModel {
                 })
             }
             Command::DeleteOffset { consumer } => {
-                let right = match self.offsets.get(&consumer) {
+                let expected = match self.offsets.get(&consumer) {
                     Some(_) => Answer::Deleted,
                     None => Answer::Refused(Refusal::UnknownConsumer),
                 };
-                fits(right).then(|| Undo::Offset {
+                fits(expected).then(|| Undo::Offset {
                     consumer,
                     before: self.offsets.remove(&consumer),
                 })
@@ -152,8 +152,8 @@ impl Sequential for PartitionModel {
                 .is_none_or(|answer| self.is_pinned_poll(answer))
                 .then_some(Undo::Nothing),
             Command::GetOffset { consumer } => {
-                let right = Answer::Offset(self.offsets.get(&consumer).copied());
-                fits(right).then_some(Undo::Nothing)
+                let expected = Answer::Offset(self.offsets.get(&consumer).copied());
+                fits(expected).then_some(Undo::Nothing)
             }
             Command::NoteOffset { .. } | Command::GetNotedOffset { .. } => answer
                 .is_none_or(|answer| matches!(answer, Answer::Noted { .. }))

@@ -3,7 +3,7 @@
 
 use crate::ids::{ClientId, Op, RequestNumber};
 
-/// Who has a session, and how far its requests have come (protocol section 8).
+/// The open client sessions and the highest request executed in each (protocol section 8).
 #[derive(Debug)]
 pub(in crate::workload) struct Sessions {
     max: u32,
@@ -18,13 +18,13 @@ struct Session {
     last_commit: Op,
 }
 
-/// Whether a committed request may have an effect.
+/// Whether a committed request should be applied to the state machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::workload) enum Standing {
     Good,
-    /// The client has no session, or the request names an older one.
+    /// The client has no session, or the request belongs to an older session.
     Dead,
-    /// A request of this number, or a higher one, had its effect.
+    /// This request or a later one has already been applied.
     Repeated,
 }
 
@@ -34,7 +34,7 @@ impl Sessions {
         Self { max, open }
     }
 
-    /// Opens a session. In a full table the one that committed nothing for longest makes room.
+    /// Opens a session. If the table is full, evicts the session with the oldest last commit.
     pub(in crate::workload) fn register(&mut self, client: ClientId, epoch: Op) {
         self.open.retain(|session| session.client != client);
         let full = self.open.len() as u64 >= u64::from(self.max.max(1));
@@ -52,26 +52,26 @@ impl Sessions {
     pub(in crate::workload) fn standing(
         &self,
         client: ClientId,
-        of: Op,
+        epoch: Op,
         request: RequestNumber,
     ) -> Standing {
         match self.open.iter().find(|session| session.client == client) {
-            Some(session) if session.epoch == of && request > session.highest => Standing::Good,
-            Some(session) if session.epoch == of => Standing::Repeated,
+            Some(session) if session.epoch == epoch && request > session.highest => Standing::Good,
+            Some(session) if session.epoch == epoch => Standing::Repeated,
             Some(_) | None => Standing::Dead,
         }
     }
 
-    /// Notes that a request had its effect.
+    /// Records that a request was applied at `op`.
     pub(in crate::workload) fn executed(
         &mut self,
         client: ClientId,
-        of: Op,
+        epoch: Op,
         request: RequestNumber,
         op: Op,
     ) {
-        let is_its = |session: &&mut Session| session.client == client && session.epoch == of;
-        if let Some(session) = self.open.iter_mut().find(is_its) {
+        let is_match = |session: &&mut Session| session.client == client && session.epoch == epoch;
+        if let Some(session) = self.open.iter_mut().find(is_match) {
             session.highest = session.highest.max(request);
             session.last_commit = op;
         }

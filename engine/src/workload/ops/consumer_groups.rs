@@ -1,4 +1,4 @@
-//! Generates consumer group requests. Deletes only what the workload created.
+//! Generates consumer group requests. Only groups that the workload created are deleted.
 
 use std::rc::Rc;
 
@@ -11,54 +11,59 @@ use crate::prng::Rng;
 use crate::workload::outcome::Outcome;
 
 impl Aim<'_> {
-    pub(super) fn create_consumer_group(&self, at: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
+    pub(super) fn create_consumer_group(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
         let fits = |of: &TopicPath| {
             let count = self.names_of(*of).len();
-            match at {
+            match target {
                 Outcome::Success => count < CONSUMER_GROUPS_OF_TOPIC_MAX,
                 Outcome::ConsumerGroupsFull => count >= CONSUMER_GROUPS_OF_TOPIC_MAX,
                 _ => count > 0,
             }
         };
-        let fitting: Vec<TopicPath> = self.topics().into_iter().filter(fits).collect();
-        let of = match at {
-            Outcome::StreamNotFound | Outcome::TopicNotFound => self.missing_topic(at, rng)?,
-            _ => pick(&fitting, rng)?,
+        let candidates: Vec<TopicPath> = self.topics().into_iter().filter(fits).collect();
+        let of = match target {
+            Outcome::StreamNotFound | Outcome::TopicNotFound => self.missing_topic(target, rng)?,
+            _ => pick(&candidates, rng)?,
         };
-        let name = match at {
+        let name = match target {
             Outcome::NameTaken => pick(&self.names_of(of), rng)?,
             _ => self.fresh.as_str(),
         };
         Some(Command::CreateConsumerGroup { of, name }.encode())
     }
 
-    pub(super) fn delete_consumer_group(&self, at: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
+    pub(super) fn delete_consumer_group(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
         let own = self
             .known
             .consumer_groups
             .iter()
             .filter(|row| is_own(&row.name));
         let own: Vec<ConsumerGroupPath> = own.map(|row| row.path).collect();
-        let path = match at {
+        let path = match target {
             Outcome::Success => pick(&own, rng)?,
-            _ => self.missing_consumer_group(at, rng)?,
+            _ => self.missing_consumer_group(target, rng)?,
         };
         Some(Command::DeleteConsumerGroup { path }.encode())
     }
 
-    pub(super) fn join(&self, at: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
-        let has_room = |members, is_in: bool| !is_in && members < MEMBERS_MAX;
-        let is_full = |members, is_in: bool| !is_in && members >= MEMBERS_MAX;
-        let path = match at {
-            Outcome::Success => self.fullest_or_any(self.consumer_groups_where(has_room), rng)?,
-            Outcome::AlreadyMember => pick(&self.consumer_groups_where(|_, is_in| is_in), rng)?,
+    pub(super) fn join(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
+        let has_capacity = |members, is_member: bool| !is_member && members < MEMBERS_MAX;
+        let is_full = |members, is_member: bool| !is_member && members >= MEMBERS_MAX;
+        let path = match target {
+            Outcome::Success => {
+                self.fullest_or_any(self.consumer_groups_where(has_capacity), rng)?
+            }
+            Outcome::AlreadyMember => {
+                pick(&self.consumer_groups_where(|_, is_member| is_member), rng)?
+            }
             Outcome::MembersFull => pick(&self.consumer_groups_where(is_full), rng)?,
-            _ => self.missing_consumer_group(at, rng)?,
+            _ => self.missing_consumer_group(target, rng)?,
         };
         Some(Command::JoinConsumerGroup { path }.encode())
     }
 
-    /// Of those with room every other time the fullest, so that one gets full now and then.
+    /// Picks the fullest group half of the time, so that groups occasionally reach the member
+    /// limit.
     fn fullest_or_any(
         &self,
         groups: Vec<ConsumerGroupPath>,
@@ -71,16 +76,18 @@ impl Aim<'_> {
         groups.into_iter().max_by_key(members)
     }
 
-    pub(super) fn leave(&self, at: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
-        let path = match at {
-            Outcome::Success => pick(&self.consumer_groups_where(|_, is_in| is_in), rng)?,
-            Outcome::NotAMember => pick(&self.consumer_groups_where(|_, is_in| !is_in), rng)?,
-            _ => self.missing_consumer_group(at, rng)?,
+    pub(super) fn leave(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
+        let path = match target {
+            Outcome::Success => pick(&self.consumer_groups_where(|_, is_member| is_member), rng)?,
+            Outcome::NotAMember => {
+                pick(&self.consumer_groups_where(|_, is_member| !is_member), rng)?
+            }
+            _ => self.missing_consumer_group(target, rng)?,
         };
         Some(Command::LeaveConsumerGroup { path }.encode())
     }
 
-    /// Those that fit by their number of members, and by whether this client is among them.
+    /// Returns the consumer groups that satisfy `fits(member_count, is_this_client_a_member)`.
     fn consumer_groups_where(&self, fits: impl Fn(usize, bool) -> bool) -> Vec<ConsumerGroupPath> {
         let rows = self.known.consumer_groups.iter().filter(|row| {
             let members = self.known.members_of(row.path.consumer_group);
@@ -89,19 +96,19 @@ impl Aim<'_> {
         rows.map(|row| row.path).collect()
     }
 
-    fn missing_consumer_group(&self, at: Outcome, rng: &mut Rng) -> Option<ConsumerGroupPath> {
+    fn missing_consumer_group(&self, target: Outcome, rng: &mut Rng) -> Option<ConsumerGroupPath> {
         let rows = &self.known.consumer_groups;
-        let of = match at {
+        let of = match target {
             Outcome::ConsumerGroupNotFound => pick(&self.topics(), rng)?,
-            _ => self.missing_topic(at, rng)?,
+            _ => self.missing_topic(target, rng)?,
         };
-        let there: Vec<u32> = rows
+        let existing: Vec<u32> = rows
             .iter()
             .filter(|row| row.path.of == of)
             .map(|row| row.path.consumer_group.0)
             .collect();
-        let made = self.known.made.consumer_groups;
-        let consumer_group = ConsumerGroupId(super::missing(made, &there, rng));
+        let last_id = self.known.made.consumer_groups;
+        let consumer_group = ConsumerGroupId(super::missing(last_id, &existing, rng));
         Some(ConsumerGroupPath { of, consumer_group })
     }
 

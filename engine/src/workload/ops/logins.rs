@@ -8,9 +8,9 @@ use crate::prng::Rng;
 use crate::vsr::login::{LoginRefusal, Proof};
 use crate::workload::audit::accounts::Accounts;
 
-/// Share of logins that are aimed at a refusal, in percent.
+/// Percentage of login attempts that are meant to be rejected.
 const REFUSED_PERCENT: u32 = 70;
-/// Refusals that can be aimed at whenever one likes.
+/// The login errors that can be provoked without winning a race.
 const REFUSALS: [LoginRefusal; 4] = [
     LoginRefusal::UnknownUser,
     LoginRefusal::WrongPassword,
@@ -18,16 +18,16 @@ const REFUSALS: [LoginRefusal; 4] = [
     LoginRefusal::ExpiredToken,
 ];
 
-/// A drawn login.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DrawnLogin {
-    /// The client goes by this account from now on.
+    /// The client uses these credentials from now on.
     Switch(Proof),
-    /// It tries this out, and stays who it is.
+    /// The client tries these credentials once, and keeps its current account.
     TryOut(Proof),
 }
 
-/// Draws one. Where nothing can come to the drawn refusal, a wrong password does.
+/// Generates a login attempt. Falls back to a wrong password if the chosen error is impossible in
+/// the current state.
 pub(in crate::workload) fn draw(
     accounts: &Accounts,
     now_micros: u64,

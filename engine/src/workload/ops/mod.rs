@@ -1,5 +1,8 @@
-//! Builds a request that targets a chosen outcome, from the group's known state. Concurrent requests may
-//! change the outcome. It uses only the caller's PRNG, and deletes or renames only what the workload created.
+//! Builds requests that target a chosen outcome, using the reference model's state. Concurrent
+//! requests may change the actual outcome.
+//!
+//! All randomness comes from the caller's PRNG. Only entities that the workload created are deleted
+//! or renamed.
 
 pub(super) mod logins;
 
@@ -21,14 +24,14 @@ mod users;
 pub use partition::Known;
 pub(super) use partition::{CONSUMERS, aim_at_partition, as_note, poll, send};
 
-/// Share of draws that are aimed at another outcome than success, in percent.
+/// Percentage of requests that target an outcome other than success.
 const UNUSUAL_PERCENT: u32 = 25;
-/// How many of the last ids that are gone are asked for.
+/// Requests for a missing entity choose among this many of the highest deleted ids.
 const GONE_MAX: usize = 16;
-/// What the workload makes is named with this in front.
+/// Name prefix of the entities that the workload creates.
 const OWN: &str = "wl-";
 
-/// Draws the outcome to provoke.
+/// Picks the outcome that a request will target.
 pub(super) fn draw_outcome(action: Action, rng: &mut Rng) -> Outcome {
     let (others, bound) = match action.outcomes() {
         [_, others @ ..] => (others, u32::try_from(others.len()).unwrap_or(0)),
@@ -41,73 +44,73 @@ pub(super) fn draw_outcome(action: Action, rng: &mut Rng) -> Outcome {
     }
 }
 
-/// A body that should come to `wanted`; where nothing could, one that should be carried out; where
-/// that cannot be either, any other.
+/// Builds a request that targets `wanted`. If the current state makes that impossible, falls back
+/// to the action's other outcomes in order, starting with success.
 pub(super) fn first_that_can(
     action: Action,
     wanted: Outcome,
-    mut aim: impl FnMut(Outcome) -> Option<Rc<[u8]>>,
+    mut build: impl FnMut(Outcome) -> Option<Rc<[u8]>>,
 ) -> Option<(Outcome, Rc<[u8]>)> {
     let others = action.outcomes().iter().copied();
-    let mut aims = std::iter::once(wanted).chain(others);
-    aims.find_map(|outcome| Some((outcome, aim(outcome)?)))
+    let mut targets = std::iter::once(wanted).chain(others);
+    targets.find_map(|outcome| Some((outcome, build(outcome)?)))
 }
 
-/// Who aims, and with what.
+/// Builds one client's metadata request from the reference model's state.
 pub(super) struct Aim<'a> {
     pub(super) known: &'a MetadataModel,
-    /// Where given, clients send secrets and not their hashes.
+    /// Set when logins are enabled. Clients then send plaintext secrets instead of hashes.
     pub(super) accounts: Option<&'a Accounts>,
     pub(super) client: ClientId,
-    /// A name that nothing has.
+    /// A name that no entity has.
     pub(super) fresh: String,
-    /// Share of topics made `persisted`.
+    /// Fraction of new topics that are `persisted`, in ppm.
     pub(super) ack_quorum_ratio_per_million: u32,
 }
 
 impl Aim<'_> {
-    /// The body of a metadata command, where one can come to this.
-    pub(super) fn body(&self, action: Action, at: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
+    /// Builds a metadata request that targets the outcome, or returns `None` if that is impossible.
+    pub(super) fn body(&self, action: Action, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
         match action {
             Action::SendMessages
             | Action::Poll
             | Action::StoreOffset
             | Action::DeleteOffset
             | Action::GetOffset => None,
-            Action::CreateStream => self.create_stream(at, rng),
-            Action::UpdateStream => self.update_stream(at, rng),
-            Action::DeleteStream => self.delete_stream(at, rng),
-            Action::CreateTopic => self.create_topic(at, rng),
-            Action::UpdateTopic => self.update_topic(at, rng),
-            Action::DeleteTopic => self.delete_topic(at, rng),
-            Action::CreatePartitions => self.create_partitions(at, rng),
-            Action::DeletePartitions => self.delete_partitions(at, rng),
-            Action::CreateUser => self.create_user(at, rng),
-            Action::UpdateUser => self.update_user(at, rng),
-            Action::ChangePassword => self.change_password(at, rng),
-            Action::DeleteUser => self.delete_user(at, rng),
-            Action::CreateToken => self.create_token(at, rng),
-            Action::DeleteToken => self.delete_token(at, rng),
-            Action::CreateConsumerGroup => self.create_consumer_group(at, rng),
-            Action::DeleteConsumerGroup => self.delete_consumer_group(at, rng),
-            Action::JoinConsumerGroup => self.join(at, rng),
-            Action::LeaveConsumerGroup => self.leave(at, rng),
+            Action::CreateStream => self.create_stream(target, rng),
+            Action::UpdateStream => self.update_stream(target, rng),
+            Action::DeleteStream => self.delete_stream(target, rng),
+            Action::CreateTopic => self.create_topic(target, rng),
+            Action::UpdateTopic => self.update_topic(target, rng),
+            Action::DeleteTopic => self.delete_topic(target, rng),
+            Action::CreatePartitions => self.create_partitions(target, rng),
+            Action::DeletePartitions => self.delete_partitions(target, rng),
+            Action::CreateUser => self.create_user(target, rng),
+            Action::UpdateUser => self.update_user(target, rng),
+            Action::ChangePassword => self.change_password(target, rng),
+            Action::DeleteUser => self.delete_user(target, rng),
+            Action::CreateToken => self.create_token(target, rng),
+            Action::DeleteToken => self.delete_token(target, rng),
+            Action::CreateConsumerGroup => self.create_consumer_group(target, rng),
+            Action::DeleteConsumerGroup => self.delete_consumer_group(target, rng),
+            Action::JoinConsumerGroup => self.join(target, rng),
+            Action::LeaveConsumerGroup => self.leave(target, rng),
             Action::GetStream => {
-                let stream = match at {
+                let stream = match target {
                     Outcome::StreamNotFound => self.missing_stream(rng),
                     _ => pick(&self.streams(), rng)?,
                 };
                 Some(Command::GetStream { stream }.encode())
             }
             Action::GetTopic => {
-                let of = match at {
+                let of = match target {
                     Outcome::Success => pick(&self.topics(), rng)?,
-                    _ => self.missing_topic(at, rng)?,
+                    _ => self.missing_topic(target, rng)?,
                 };
                 Some(Command::GetTopic { of }.encode())
             }
             Action::GetUser => {
-                let user = match at {
+                let user = match target {
                     Outcome::UserNotFound => self.missing_user(rng),
                     _ => pick(&self.users(), rng)?,
                 };
@@ -145,18 +148,18 @@ impl Aim<'_> {
     }
 
     fn missing_stream(&self, rng: &mut Rng) -> StreamId {
-        let there: Vec<u32> = self.known.streams.iter().map(|row| row.id.0).collect();
-        StreamId(missing(self.known.made.streams, &there, rng))
+        let existing: Vec<u32> = self.known.streams.iter().map(|row| row.id.0).collect();
+        StreamId(missing(self.known.made.streams, &existing, rng))
     }
 
     fn missing_user(&self, rng: &mut Rng) -> UserId {
-        let there: Vec<u32> = self.known.users.iter().map(|row| row.id.0).collect();
-        UserId(missing(self.known.made.users, &there, rng))
+        let existing: Vec<u32> = self.known.users.iter().map(|row| row.id.0).collect();
+        UserId(missing(self.known.made.users, &existing, rng))
     }
 
-    /// A path that leads nowhere, in the stream or in the topic.
-    fn missing_topic(&self, at: Outcome, rng: &mut Rng) -> Option<TopicPath> {
-        match at {
+    /// Returns a path whose stream or topic does not exist, whichever `target` requires.
+    fn missing_topic(&self, target: Outcome, rng: &mut Rng) -> Option<TopicPath> {
+        match target {
             Outcome::StreamNotFound => Some(TopicPath {
                 stream: self.missing_stream(rng),
                 topic: TopicId(rng.between(1, self.known.made.topics)),
@@ -164,11 +167,11 @@ impl Aim<'_> {
             Outcome::TopicNotFound => {
                 let stream = pick(&self.streams(), rng)?;
                 let rows = self.known.topics.iter();
-                let there: Vec<u32> = rows
+                let existing: Vec<u32> = rows
                     .filter(|row| row.path.stream == stream)
                     .map(|row| row.path.topic.0)
                     .collect();
-                let topic = TopicId(missing(self.known.made.topics, &there, rng));
+                let topic = TopicId(missing(self.known.made.topics, &existing, rng));
                 Some(TopicPath { stream, topic })
             }
             _ => None,
@@ -180,22 +183,20 @@ fn is_own(name: &str) -> bool {
     name.starts_with(OWN)
 }
 
-/// The name of what the client's n-th request makes.
-pub(super) fn fresh_name(client: ClientId, mark: &str, n: u64) -> String {
-    format!("{OWN}c{client}-{mark}{n}")
+/// Returns a unique name for the entity that the client's `n`th request creates.
+pub(super) fn fresh_name(client: ClientId, prefix: &str, n: u64) -> String {
+    format!("{OWN}c{client}-{prefix}{n}")
 }
 
-/// An id that something had and lost, or else one that nothing will have for long.
-fn missing(made: u32, there: &[u32], rng: &mut Rng) -> u32 {
-    let gone = (1..=made).rev().filter(|id| !there.contains(id));
-    let recent: Vec<u32> = gone.take(GONE_MAX).collect();
-    pick(&recent, rng).unwrap_or(made + 1_000)
+/// Picks the id of a deleted entity, or else an id far above any allocated so far.
+fn missing(last_id: u32, existing: &[u32], rng: &mut Rng) -> u32 {
+    let deleted = (1..=last_id).rev().filter(|id| !existing.contains(id));
+    let recent: Vec<u32> = deleted.take(GONE_MAX).collect();
+    pick(&recent, rng).unwrap_or(last_id + 1_000)
 }
 
-/// One of some things; nothing, and no draw, where there are none.
-pub(super) fn pick<T: Clone>(things: &[T], rng: &mut Rng) -> Option<T> {
-    let bound = u32::try_from(things.len())
-        .ok()
-        .filter(|bound| *bound > 0)?;
-    things.get(rng.below(bound) as usize).cloned()
+/// Picks a random item. Returns `None` without using the PRNG if there are none.
+pub(super) fn pick<T: Clone>(items: &[T], rng: &mut Rng) -> Option<T> {
+    let bound = u32::try_from(items.len()).ok().filter(|bound| *bound > 0)?;
+    items.get(rng.below(bound) as usize).cloned()
 }

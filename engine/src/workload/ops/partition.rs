@@ -10,57 +10,59 @@ use crate::prng::Rng;
 use crate::workload::action::Action;
 use crate::workload::outcome::Outcome;
 
-/// Consumers whose offsets clients store.
+/// Number of distinct consumer ids that the workload uses.
 pub const CONSUMERS: u8 = 4;
-/// Most messages that a drawn poll asks for.
+/// Maximum number of messages that a generated poll requests.
 const POLL_COUNT_MAX: u32 = 8;
-/// Most messages of a send whose length is drawn.
+/// Maximum size of a randomly sized batch.
 const DRAWN_BATCH_MAX: u32 = 4;
 
-/// What an onlooker knows of a partition when a request is drawn; enough to aim at an outcome.
+/// The state of a topic partition that the generator needs to target an outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Known {
-    /// The offset of the oldest message kept.
+    /// The offset of the oldest retained message.
     pub first_offset: u64,
     /// The offset the next message will get.
     pub next_offset: u64,
-    /// Bit n stands for consumer n: an offset is stored for it.
+    /// Bit n is set if consumer n has a stored offset.
     pub consumers: u8,
 }
 
-/// The body of a command other than a send, where one can come to this.
+/// Builds a poll or consumer offset request that targets the outcome, or returns `None` if that is
+/// impossible.
 pub(in crate::workload) fn aim_at_partition(
     action: Action,
-    at: Outcome,
-    known: Known,
+    target: Outcome,
+    partition: Known,
     rng: &mut Rng,
 ) -> Option<Rc<[u8]>> {
     match action {
-        Action::Poll => poll_at(at, known, rng),
+        Action::Poll => poll_at(target, partition, rng),
         Action::StoreOffset => {
-            let offset = match at {
-                Outcome::OutOfRange => past_the_end(known, rng),
-                _ => a_kept_one(known, rng)?,
+            let offset = match target {
+                Outcome::OutOfRange => past_the_end(partition, rng),
+                _ => a_kept_one(partition, rng)?,
             };
             let consumer = draw_byte(CONSUMERS, rng);
             Some(Command::StoreOffset { consumer, offset }.encode())
         }
         Action::DeleteOffset => {
-            let consumer = consumer_with(at != Outcome::UnknownConsumer, known, rng)?;
+            let consumer = consumer_with(target != Outcome::UnknownConsumer, partition, rng)?;
             Some(Command::DeleteOffset { consumer }.encode())
         }
         Action::GetOffset => {
-            let consumer = consumer_with(at != Outcome::Nothing, known, rng)?;
+            let consumer = consumer_with(target != Outcome::Nothing, partition, rng)?;
             Some(Command::GetOffset { consumer }.encode())
         }
         _ => None,
     }
 }
 
-/// The same asked of the primary's notes, which refuse nothing: of a body that has such a form.
-pub(in crate::workload) fn as_note(body: &[u8], at: Outcome) -> Option<Rc<[u8]>> {
+/// Converts a consumer offset request to the form that uses only the primary's memory. That form
+/// never fails, so a store that targets an error returns `None`, as do other commands.
+pub(in crate::workload) fn as_note(body: &[u8], target: Outcome) -> Option<Rc<[u8]>> {
     match Command::decode(body).ok()? {
-        Command::StoreOffset { consumer, offset } if at == Outcome::Success => {
+        Command::StoreOffset { consumer, offset } if target == Outcome::Success => {
             Some(Command::NoteOffset { consumer, offset }.encode())
         }
         Command::GetOffset { consumer } => Some(Command::GetNotedOffset { consumer }.encode()),
@@ -68,60 +70,63 @@ pub(in crate::workload) fn as_note(body: &[u8], at: Outcome) -> Option<Rc<[u8]>>
     }
 }
 
-/// A poll that should find messages, or else one at the end.
-pub(in crate::workload) fn poll(known: Known, rng: &mut Rng) -> Rc<[u8]> {
-    let from = a_kept_one(known, rng).unwrap_or(known.next_offset);
+/// Builds a poll at a retained offset, or at the end if the partition is empty.
+pub(in crate::workload) fn poll(partition: Known, rng: &mut Rng) -> Rc<[u8]> {
+    let from = a_kept_one(partition, rng).unwrap_or(partition.next_offset);
     let count = rng.between(1, POLL_COUNT_MAX);
     Command::Poll { from, count }.encode()
 }
 
-fn poll_at(at: Outcome, known: Known, rng: &mut Rng) -> Option<Rc<[u8]>> {
-    let from = match at {
-        Outcome::Nothing => past_the_end(known, rng),
-        Outcome::Trimmed => one_of(0, known.first_offset, rng)?,
-        _ => a_kept_one(known, rng)?,
+fn poll_at(target: Outcome, partition: Known, rng: &mut Rng) -> Option<Rc<[u8]>> {
+    let from = match target {
+        Outcome::Nothing => past_the_end(partition, rng),
+        Outcome::Trimmed => one_of(0, partition.first_offset, rng)?,
+        _ => a_kept_one(partition, rng)?,
     };
     let count = rng.between(1, POLL_COUNT_MAX);
     Some(Command::Poll { from, count }.encode())
 }
 
-/// A send of the client's `nth` request, `mark`ed by what asked for it: `c0-17.1` is the first message
-/// of client 0's 17th drawn request, `c0-w3.1` that of the third asked for by hand. `batch` says how many
-/// messages; nothing, where that is drawn.
+/// Builds a send of `batch` uniquely labelled messages, or a random number if `batch` is `None`.
+///
+/// `c0-17.1` is the first message of client 0's 17th background request. `c0-w3.1` is the first
+/// message of its third scripted request.
 pub(in crate::workload) fn send(
     client: ClientId,
-    (mark, nth): (&str, u64),
+    (prefix, nth): (&str, u64),
     batch: Option<u32>,
     rng: &mut Rng,
 ) -> Rc<[u8]> {
     let count = batch.unwrap_or_else(|| rng.between(1, DRAWN_BATCH_MAX));
-    let request = format!("c{client}-{mark}{nth}.");
+    let request = format!("c{client}-{prefix}{nth}.");
     let texts: Vec<String> = (1..=count)
-        .map(|place| [&request, place.to_string().as_str()].concat())
+        .map(|index| [&request, index.to_string().as_str()].concat())
         .collect();
     let payloads: Vec<&[u8]> = texts.iter().map(String::as_bytes).collect();
     send_messages(&payloads)
 }
 
-fn a_kept_one(known: Known, rng: &mut Rng) -> Option<u64> {
-    one_of(known.first_offset, known.next_offset, rng)
+fn a_kept_one(partition: Known, rng: &mut Rng) -> Option<u64> {
+    one_of(partition.first_offset, partition.next_offset, rng)
 }
 
-fn past_the_end(known: Known, rng: &mut Rng) -> u64 {
-    known.next_offset.saturating_add(u64::from(rng.below(4)))
+fn past_the_end(partition: Known, rng: &mut Rng) -> u64 {
+    partition
+        .next_offset
+        .saturating_add(u64::from(rng.below(4)))
 }
 
-/// An offset of `from..to`; of a very long stretch one near its end.
+/// Picks an offset in `from..to`, among the last `u32::MAX` if the range is longer.
 fn one_of(from: u64, to: u64, rng: &mut Rng) -> Option<u64> {
     let length = to.checked_sub(from).filter(|length| *length > 0)?;
     let bound = u32::try_from(length).unwrap_or(u32::MAX);
     Some(to - 1 - u64::from(rng.below(bound)))
 }
 
-fn consumer_with(an_offset: bool, known: Known, rng: &mut Rng) -> Option<u8> {
-    let fits = |consumer: &u8| (known.consumers >> consumer & 1 == 1) == an_offset;
-    let fitting: Vec<u8> = (0..CONSUMERS).filter(fits).collect();
-    pick(&fitting, rng)
+fn consumer_with(has_offset: bool, partition: Known, rng: &mut Rng) -> Option<u8> {
+    let fits = |consumer: &u8| (partition.consumers >> consumer & 1 == 1) == has_offset;
+    let candidates: Vec<u8> = (0..CONSUMERS).filter(fits).collect();
+    pick(&candidates, rng)
 }
 
 fn draw_byte(bound: u8, rng: &mut Rng) -> u8 {

@@ -1,5 +1,6 @@
-//! Generates user and access token requests, with random hashes or with secrets for the request shell to
-//! hash. Renames, deletes or changes the password of only the users that the workload created.
+//! Generates user and access token requests. They carry random hashes, or plaintext secrets when
+//! the login layer is enabled. Only users that the workload created are renamed, deleted or given a
+//! new password.
 
 use std::rc::Rc;
 
@@ -9,15 +10,15 @@ use crate::machine::metadata::{Command, Password, ROOT, TOKENS_MAX, USERS_MAX};
 use crate::prng::Rng;
 use crate::workload::outcome::Outcome;
 
-/// Bytes of a drawn hash or salt.
+/// Length of a generated hash or salt.
 const SECRET_BYTES: usize = 16;
-/// A drawn token is good for 1 to 1,000 of these.
+/// A generated token that expires is valid for 1 to 1,000 of these steps.
 const EXPIRY_STEP_MICROS: u64 = 100_000;
 
 impl Aim<'_> {
-    pub(super) fn create_user(&self, at: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
+    pub(super) fn create_user(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
         let is_full = self.known.users.len() >= USERS_MAX;
-        let name = match at {
+        let name = match target {
             Outcome::Success if !is_full => self.fresh.as_str(),
             Outcome::UsersFull if is_full => self.fresh.as_str(),
             Outcome::NameTaken => pick(&self.user_names(None), rng)?,
@@ -35,9 +36,9 @@ impl Aim<'_> {
         Some(command.encode())
     }
 
-    pub(super) fn update_user(&self, at: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
-        let user = self.own_user_for(at, rng)?;
-        let name = match at {
+    pub(super) fn update_user(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
+        let user = self.own_user_for(target, rng)?;
+        let name = match target {
             Outcome::NameTaken => pick(&self.user_names(Some(user)), rng)?,
             _ => self.fresh.as_str(),
         };
@@ -49,14 +50,14 @@ impl Aim<'_> {
         Some(command.encode())
     }
 
-    pub(super) fn change_password(&self, at: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
-        let user = self.own_user_for(at, rng)?;
+    pub(super) fn change_password(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
+        let user = self.own_user_for(target, rng)?;
         let (mut current, hash, salt) = (
             draw_secret(rng).to_vec(),
             draw_secret(rng),
             draw_secret(rng),
         );
-        if at == Outcome::Success {
+        if target == Outcome::Success {
             let row = self.known.users.iter().find(|row| row.id == user)?;
             current = self.as_sent(&row.hash)?;
         }
@@ -71,33 +72,33 @@ impl Aim<'_> {
         Some(command.encode())
     }
 
-    pub(super) fn delete_user(&self, at: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
-        let user = self.own_user_for(at, rng)?;
+    pub(super) fn delete_user(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
+        let user = self.own_user_for(target, rng)?;
         Some(Command::DeleteUser { user }.encode())
     }
 
-    pub(super) fn create_token(&self, at: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
+    pub(super) fn create_token(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
         let tokens = &self.known.tokens;
         let is_full = tokens.len() >= TOKENS_MAX;
-        let there: Vec<_> = tokens
+        let existing: Vec<_> = tokens
             .iter()
             .map(|row| (row.of, &row.name, &row.hash))
             .collect();
-        let user = match at {
+        let user = match target {
             Outcome::UserNotFound => self.missing_user(rng),
             _ => pick(&self.users(), rng)?,
         };
         let hash = draw_secret(rng);
         let taken_token;
-        let (user, name, hash) = match at {
+        let (user, name, hash) = match target {
             Outcome::Success if is_full => return None,
             Outcome::TokensFull if !is_full => return None,
             Outcome::NameTaken => {
-                let (of, name, _) = pick(&there, rng)?;
+                let (of, name, _) = pick(&existing, rng)?;
                 (of, name.as_str(), &hash[..])
             }
             Outcome::TokenTaken => {
-                let (_, _, taken) = pick(&there, rng)?;
+                let (_, _, taken) = pick(&existing, rng)?;
                 taken_token = self.as_sent(taken)?;
                 (user, self.fresh.as_str(), taken_token.as_slice())
             }
@@ -107,15 +108,15 @@ impl Aim<'_> {
             user,
             name,
             hash,
-            expiry_micros: self.draw_expiry(at, rng),
+            expiry_micros: self.draw_expiry(target, rng),
         };
         Some(command.encode())
     }
 
-    pub(super) fn delete_token(&self, at: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
+    pub(super) fn delete_token(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
         let own = self.known.tokens.iter().filter(|row| is_own(&row.name));
         let own: Vec<_> = own.map(|row| (row.of, row.name.as_str())).collect();
-        let (user, name) = match at {
+        let (user, name) = match target {
             Outcome::UserNotFound => (self.missing_user(rng), self.fresh.as_str()),
             Outcome::TokenNotFound => (pick(&self.users(), rng)?, self.fresh.as_str()),
             _ => pick(&own, rng)?,
@@ -123,7 +124,8 @@ impl Aim<'_> {
         Some(Command::DeleteToken { user, name }.encode())
     }
 
-    /// What a client sends to mean what the metadata group keeps as this hash.
+    /// Returns the value that a client must send to match a stored hash: the plaintext secret when
+    /// logins are enabled, otherwise the hash itself.
     fn as_sent(&self, hash: &[u8]) -> Option<Vec<u8>> {
         match self.accounts {
             None => Some(hash.to_vec()),
@@ -131,25 +133,26 @@ impl Aim<'_> {
         }
     }
 
-    /// A user of the workload's, or root, or nobody, as wanted.
-    fn own_user_for(&self, at: Outcome, rng: &mut Rng) -> Option<UserId> {
-        match at {
+    /// Picks a missing user, root, or a user that the workload created, whichever `target`
+    /// requires.
+    fn own_user_for(&self, target: Outcome, rng: &mut Rng) -> Option<UserId> {
+        match target {
             Outcome::UserNotFound => Some(self.missing_user(rng)),
             Outcome::RootProtected => Some(ROOT),
             _ => pick(&self.own_users(), rng),
         }
     }
 
-    fn user_names(&self, but: Option<UserId>) -> Vec<&str> {
+    fn user_names(&self, except: Option<UserId>) -> Vec<&str> {
         let rows = self.known.users.iter();
-        rows.filter(|row| Some(row.id) != but)
+        rows.filter(|row| Some(row.id) != except)
             .map(|row| row.name.as_str())
             .collect()
     }
 
-    /// None, or a time to come; one long past where that is wanted.
-    fn draw_expiry(&self, at: Outcome, rng: &mut Rng) -> Option<u64> {
-        if at == Outcome::Expired {
+    /// Picks a future expiry time or none, or a past time if `target` is `Expired`.
+    fn draw_expiry(&self, target: Outcome, rng: &mut Rng) -> Option<u64> {
+        if target == Outcome::Expired {
             return Some(1);
         }
         let steps = u64::from(rng.between(0, 1_000));

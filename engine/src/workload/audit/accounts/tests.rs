@@ -7,7 +7,7 @@ use crate::machine::metadata::{Command, Password, StoredPassword};
 use crate::vsr::login::Login;
 use crate::vsr::message::Header;
 
-/// Hashes here are secrets backwards: nothing is hashed.
+/// A fake hash that reverses the secret.
 fn hash(secret: &str) -> Rc<[u8]> {
     secret.bytes().rev().collect()
 }
@@ -65,7 +65,8 @@ impl Bench {
         });
     }
 
-    /// Whether an answer is found wrong that was given to a login between two ops.
+    /// Whether the auditor rejects `answer` for a login that started at op `since` and ended at op
+    /// `at`.
     fn is_wrong(
         &mut self,
         proof: &Proof,
@@ -105,13 +106,13 @@ fn token(token: &str) -> Proof {
 }
 
 #[test]
-fn the_right_answer_is_that_of_the_op_where_a_replica_stood() {
-    let mut bench = Bench::new();
-    bench.create_user("ann", "secret");
-    bench.apply(Command::DeleteUser { user: UserId(2) });
+fn login_is_checked_at_the_op_the_replica_had_executed() {
+    let mut fixture = Bench::new();
+    fixture.create_user("ann", "secret");
+    fixture.apply(Command::DeleteUser { user: UserId(2) });
     let ann = password("ann", "secret");
     let (unknown, changed) = (LoginRefusal::UnknownUser, LoginRefusal::Changed);
-    // A replica that lags lets in whom others have deleted, and is right to.
+    // A lagging replica correctly accepts a user that other replicas have already deleted.
     for (ops, answer) in [
         ((0, 0), Err(unknown)),
         ((1, 1), Ok(2)),
@@ -119,52 +120,58 @@ fn the_right_answer_is_that_of_the_op_where_a_replica_stood() {
         ((0, 1), Err(changed)),
         ((1, 2), Err(changed)),
     ] {
-        assert!(!bench.is_wrong(&ann, ops, answer), "{ops:?}");
+        assert!(!fixture.is_wrong(&ann, ops, answer), "{ops:?}");
         for other in [Ok(1), Err(LoginRefusal::WrongPassword)] {
-            assert!(bench.is_wrong(&ann, ops, other), "{ops:?}");
+            assert!(fixture.is_wrong(&ann, ops, other), "{ops:?}");
         }
     }
-    assert!(bench.is_wrong(&ann, (2, 2), Ok(2)), "a deleted user");
-    assert!(bench.is_wrong(&ann, (1, 2), Ok(2)), "deleted meanwhile");
+    assert!(fixture.is_wrong(&ann, (2, 2), Ok(2)), "a deleted user");
+    assert!(
+        fixture.is_wrong(&ann, (1, 2), Ok(2)),
+        "deleted during the login"
+    );
 }
 
 #[test]
-fn a_wrong_password_and_an_expired_token_let_nobody_in() {
-    let mut bench = Bench::new();
+fn wrong_password_and_expired_token_must_be_rejected() {
+    let mut fixture = Bench::new();
     let root = password("root", "toor");
-    assert!(bench.is_wrong(&root, (0, 0), Ok(1)));
-    assert!(!bench.is_wrong(&root, (0, 0), Err(LoginRefusal::WrongPassword)));
+    assert!(fixture.is_wrong(&root, (0, 0), Ok(1)));
+    assert!(!fixture.is_wrong(&root, (0, 0), Err(LoginRefusal::WrongPassword)));
     for (name, secret, expiry) in [("old", "short", 500), ("new", "long", 501)] {
-        let hash = bench.learn(secret);
-        bench.apply(Command::CreateToken {
+        let hash = fixture.learn(secret);
+        fixture.apply(Command::CreateToken {
             user: UserId(1),
             name,
             hash: &hash,
             expiry_micros: Some(expiry),
         });
     }
-    assert!(bench.is_wrong(&token("short"), (2, 2), Ok(1)));
-    assert!(!bench.is_wrong(&token("short"), (2, 2), Err(LoginRefusal::ExpiredToken)));
-    assert!(!bench.is_wrong(&token("long"), (2, 2), Ok(1)));
-    assert!(bench.is_wrong(&token("none"), (2, 2), Ok(1)));
+    assert!(fixture.is_wrong(&token("short"), (2, 2), Ok(1)));
+    assert!(!fixture.is_wrong(&token("short"), (2, 2), Err(LoginRefusal::ExpiredToken)));
+    assert!(!fixture.is_wrong(&token("long"), (2, 2), Ok(1)));
+    assert!(fixture.is_wrong(&token("none"), (2, 2), Ok(1)));
     assert_eq!(
-        bench.accounts.good(500),
+        fixture.accounts.good(500),
         [password("root", "root"), token("long")]
     );
-    assert_eq!(bench.accounts.of_expired_tokens(500), [token("short")]);
+    assert_eq!(fixture.accounts.of_expired_tokens(500), [token("short")]);
 }
 
 #[test]
-fn what_is_kept_does_not_grow_with_the_log() {
-    let mut bench = Bench::new();
+fn memory_does_not_grow_with_the_log() {
+    let mut fixture = Bench::new();
     for round in 0..2_000 {
-        bench.create_user("ann", &format!("secret {round}"));
-        let user = UserId(bench.model.made.users);
-        bench.apply(Command::DeleteUser { user });
+        fixture.create_user("ann", &format!("secret {round}"));
+        let user = UserId(fixture.model.made.users);
+        fixture.apply(Command::DeleteUser { user });
     }
-    assert!(bench.accounts.states.len() <= STATES_MAX);
-    assert!(bench.accounts.secrets.len() <= SECRETS_MAX);
+    assert!(fixture.accounts.states.len() <= STATES_MAX);
+    assert!(fixture.accounts.secrets.len() <= SECRETS_MAX);
     let root = password("root", "root");
-    assert!(!bench.is_wrong(&root, (4_000, 4_000), Ok(1)), "still known");
-    assert!(!bench.accounts.of_gone_users().is_empty());
+    assert!(
+        !fixture.is_wrong(&root, (4_000, 4_000), Ok(1)),
+        "root's secret is kept"
+    );
+    assert!(!fixture.accounts.of_gone_users().is_empty());
 }

@@ -11,7 +11,8 @@ use crate::vsr::io::StateMachine;
 const C0: ClientId = ClientId(0);
 const C1: ClientId = ClientId(1);
 
-/// An honest group of one, whose entries and answers a test may alter on their way to the auditor.
+/// A correct single-replica partition. Tests can alter its entries and replies before the auditor
+/// sees them.
 struct Bench {
     auditor: Auditor,
     partition: Partition,
@@ -25,16 +26,16 @@ impl Bench {
     }
 
     fn that_keeps(retention: u32) -> Self {
-        let mut bench = Self {
+        let mut fixture = Self {
             auditor: Auditor::of_partition(8, retention),
             partition: Partition::new(retention),
             op: 0,
         };
         for client in [C0, C1] {
-            let reply = bench.register(client);
-            bench.auditor.on_replied(client, &reply);
+            let reply = fixture.register(client);
+            fixture.auditor.on_replied(client, &reply);
         }
-        bench
+        fixture
     }
 
     fn session(client: ClientId) -> u64 {
@@ -96,7 +97,7 @@ impl Bench {
         Self::answer(&prepare, Op(session), result)
     }
 
-    /// Asks, executes and gives the honest answer, which the auditor has not seen yet.
+    /// Sends and executes a request. Returns the correct reply without showing it to the auditor.
     fn answered(&mut self, client: ClientId, request: u64, body: &Rc<[u8]>) -> Reply {
         self.request(client, request, body);
         self.execute(client, request, body)
@@ -134,7 +135,7 @@ fn send(text: &str) -> Rc<[u8]> {
 }
 
 #[test]
-fn a_wrong_answer_to_each_command_is_found() {
+fn wrong_reply_to_any_command_is_detected() {
     let commands = [
         Command::StoreOffset {
             consumer: 0,
@@ -144,7 +145,7 @@ fn a_wrong_answer_to_each_command_is_found() {
         Command::DeleteOffset { consumer: 0 },
         Command::Poll { from: 0, count: 4 },
     ];
-    let lies = [
+    let wrong_replies = [
         Answer::Sent { first: 7, count: 1 },
         Answer::Sent { first: 0, count: 9 },
         Answer::Offset(Some(99)),
@@ -152,50 +153,54 @@ fn a_wrong_answer_to_each_command_is_found() {
         Answer::Refused(crate::machine::Refusal::Undecodable),
     ];
     for command in commands {
-        for lie in lies {
-            let mut bench = Bench::new();
-            let reply = bench.answered(C0, 1, &send("a"));
-            bench.accept(&reply);
-            let reply = bench.answered(C0, 2, &command.encode());
-            let refused = matches!(lie, Answer::Refused(_));
-            if refused && reply.result == lie.encode() {
+        for wrong_reply in wrong_replies {
+            let mut fixture = Bench::new();
+            let reply = fixture.answered(C0, 1, &send("a"));
+            fixture.accept(&reply);
+            let reply = fixture.answered(C0, 2, &command.encode());
+            let refused = matches!(wrong_reply, Answer::Refused(_));
+            if refused && reply.result == wrong_reply.encode() {
                 continue;
             }
-            bench.accept(&with_result(&reply, lie));
-            assert_eq!(bench.found(), [AuditProperty::I6], "{command:?} {lie:?}");
+            fixture.accept(&with_result(&reply, wrong_reply));
+            assert_eq!(
+                fixture.found(),
+                [AuditProperty::I6],
+                "{command:?} {wrong_reply:?}"
+            );
         }
     }
 }
 
 #[test]
-fn an_answer_that_is_no_answer_is_found() {
-    let mut bench = Bench::new();
-    let mut reply = bench.answered(C0, 1, &send("a"));
+fn malformed_reply_is_detected() {
+    let mut fixture = Bench::new();
+    let mut reply = fixture.answered(C0, 1, &send("a"));
     reply.result = Rc::from([250, 1]);
-    bench.accept(&reply);
-    assert_eq!(bench.found(), [AuditProperty::I6]);
+    fixture.accept(&reply);
+    assert_eq!(fixture.found(), [AuditProperty::I6]);
 }
 
 #[test]
-fn messages_read_back_are_those_that_were_sent() {
+fn altered_message_in_a_poll_is_detected() {
     let poll = Command::Poll { from: 0, count: 4 }.encode();
-    let mut bench = Bench::new();
+    let mut fixture = Bench::new();
     for (request, text) in [(1, "a"), (2, "b")] {
-        let reply = bench.answered(C0, request, &send(text));
-        bench.accept(&reply);
+        let reply = fixture.answered(C0, request, &send(text));
+        fixture.accept(&reply);
     }
-    let honest = bench.answered(C1, 1, &poll);
-    let altered: Vec<u8> = honest
+    let correct = fixture.answered(C1, 1, &poll);
+    let altered: Vec<u8> = correct
         .result
         .iter()
         .map(|byte| if *byte == b'b' { b'x' } else { *byte })
         .collect();
     let altered = Reply {
         result: altered.into(),
-        ..honest
+        ..correct
     };
-    bench.accept(&altered);
-    let findings = bench.auditor.take_findings();
+    fixture.accept(&altered);
+    let findings = fixture.auditor.take_findings();
     assert_eq!(findings.len(), 1);
     assert_eq!(findings[0].property, AuditProperty::I6);
     assert_eq!(findings[0].client, Some(C1));
@@ -208,32 +213,32 @@ fn messages_read_back_are_those_that_were_sent() {
 }
 
 #[test]
-fn a_read_that_misses_acknowledged_messages_is_found() {
+fn read_missing_acknowledged_messages_is_detected() {
     let poll = Command::Poll { from: 0, count: 4 }.encode();
-    let mut bench = Bench::new();
-    let before = bench.partition.clone();
-    let reply = bench.answered(C0, 1, &send("a"));
-    bench.accept(&reply);
-    bench.partition = before;
-    let stale = bench.answered(C1, 1, &poll);
-    bench.accept(&stale);
-    assert_eq!(bench.found(), [AuditProperty::I6]);
+    let mut fixture = Bench::new();
+    let before = fixture.partition.clone();
+    let reply = fixture.answered(C0, 1, &send("a"));
+    fixture.accept(&reply);
+    fixture.partition = before;
+    let stale = fixture.answered(C1, 1, &poll);
+    fixture.accept(&stale);
+    assert_eq!(fixture.found(), [AuditProperty::I6]);
 }
 
 #[test]
-fn messages_that_a_partition_let_go_are_not_missed_and_those_it_must_keep_are() {
+fn replica_must_hold_exactly_the_retained_messages() {
     let poll = Command::Poll { from: 0, count: 9 }.encode();
-    let mut bench = Bench::that_keeps(2);
-    let early = bench.answered(C1, 1, &poll);
+    let mut fixture = Bench::that_keeps(2);
+    let early = fixture.answered(C1, 1, &poll);
     for request in 1..=6 {
-        let reply = bench.answered(C0, request, &send(&format!("m{request}")));
-        bench.accept(&reply);
+        let reply = fixture.answered(C0, request, &send(&format!("m{request}")));
+        fixture.accept(&reply);
     }
-    bench.accept(&early);
-    let reply = bench.answered(C1, 2, &poll);
-    bench.accept(&reply);
-    assert_eq!(bench.found(), []);
-    let executed = bench.auditor.executed();
+    fixture.accept(&early);
+    let reply = fixture.answered(C1, 2, &poll);
+    fixture.accept(&reply);
+    assert_eq!(fixture.found(), []);
+    let executed = fixture.auditor.executed();
     for (messages, expected) in [
         (&[(4, b"m5".as_slice()), (5, b"m6")][..], None),
         (&[(4, b"m5"), (5, b"other")], Some(AuditProperty::I9)),
@@ -244,21 +249,21 @@ fn messages_that_a_partition_let_go_are_not_missed_and_those_it_must_keep_are() 
         ),
         (&[(3, b"m4"), (4, b"m5")], Some(AuditProperty::I4)),
     ] {
-        bench.contents(executed.0, messages);
-        assert_eq!(bench.found(), Vec::from_iter(expected), "{messages:?}");
+        fixture.contents(executed.0, messages);
+        assert_eq!(fixture.found(), Vec::from_iter(expected), "{messages:?}");
     }
-    // A replica that lags holds older ones; those that are forgotten here are not held against it.
-    bench.contents(4, &[(2, b"m3"), (3, b"m4")]);
-    bench.contents(3, &[(0, b"forgotten"), (1, b"forgotten")]);
-    assert_eq!(bench.found(), []);
-    bench.contents(4, &[(2, b"other"), (3, b"m4")]);
-    assert_eq!(bench.found(), [AuditProperty::I9]);
+    // A lagging replica holds older messages. Those that the model has discarded are not checked.
+    fixture.contents(4, &[(2, b"m3"), (3, b"m4")]);
+    fixture.contents(3, &[(0, b"forgotten"), (1, b"forgotten")]);
+    assert_eq!(fixture.found(), []);
+    fixture.contents(4, &[(2, b"other"), (3, b"m4")]);
+    assert_eq!(fixture.found(), [AuditProperty::I9]);
 }
 
 #[test]
-fn an_answer_at_an_op_acknowledged_before_the_request_was_sent_is_found() {
-    let mut bench = Bench::new();
-    let hollow = Reply {
+fn real_time_order_violation_is_detected() {
+    let mut fixture = Bench::new();
+    let premature = Reply {
         client: C1,
         session: Op(2),
         request: RequestNumber(1),
@@ -266,75 +271,75 @@ fn an_answer_at_an_op_acknowledged_before_the_request_was_sent_is_found() {
         checksum: Checksum(0),
         result: Answer::Stored.encode(),
     };
-    bench.accept(&hollow);
-    assert_eq!(bench.found(), [AuditProperty::I4]);
-    let reply = bench.answered(C0, 1, &send("a"));
+    fixture.accept(&premature);
+    assert_eq!(fixture.found(), [AuditProperty::I4]);
+    let reply = fixture.answered(C0, 1, &send("a"));
     assert_eq!(reply.op, Op(3));
-    bench.accept(&reply);
-    assert_eq!(bench.found(), [AuditProperty::I6]);
+    fixture.accept(&reply);
+    assert_eq!(fixture.found(), [AuditProperty::I6]);
 }
 
 #[test]
-fn requests_sent_side_by_side_may_be_answered_in_any_order() {
-    let mut bench = Bench::new();
+fn concurrent_requests_may_be_answered_in_any_order() {
+    let mut fixture = Bench::new();
     let (a, b) = (send("a"), send("b"));
-    bench.request(C0, 1, &a);
-    bench.request(C1, 1, &b);
-    let first = bench.execute(C0, 1, &a);
-    let second = bench.execute(C1, 1, &b);
-    bench.accept(&second);
-    bench.accept(&first);
-    assert_eq!(bench.found(), []);
+    fixture.request(C0, 1, &a);
+    fixture.request(C1, 1, &b);
+    let first = fixture.execute(C0, 1, &a);
+    let second = fixture.execute(C1, 1, &b);
+    fixture.accept(&second);
+    fixture.accept(&first);
+    assert_eq!(fixture.found(), []);
 }
 
 #[test]
-fn an_answer_before_any_replica_executed_the_op_is_found() {
-    let mut bench = Bench::new();
+fn reply_before_execution_is_detected() {
+    let mut fixture = Bench::new();
     let body = send("a");
-    bench.request(C0, 1, &body);
-    let prepare = bench.prepare(C0, 1, 1, Rc::clone(&body));
-    let result = bench.partition.apply(&prepare);
-    bench.accept(&Bench::answer(&prepare, Op(1), result));
-    assert_eq!(bench.found(), [AuditProperty::I4]);
-    bench.auditor.on_committed(&prepare, true);
-    assert_eq!(bench.found(), [], "one fault is told once");
-    assert!(bench.auditor.under_way.is_empty());
+    fixture.request(C0, 1, &body);
+    let prepare = fixture.prepare(C0, 1, 1, Rc::clone(&body));
+    let result = fixture.partition.apply(&prepare);
+    fixture.accept(&Bench::answer(&prepare, Op(1), result));
+    assert_eq!(fixture.found(), [AuditProperty::I4]);
+    fixture.auditor.on_committed(&prepare, true);
+    assert_eq!(fixture.found(), [], "one bug is reported once");
+    assert!(fixture.auditor.under_way.is_empty());
 }
 
 #[test]
-fn an_answer_of_another_op_or_identity_is_found() {
+fn reply_with_wrong_op_or_checksum_is_detected() {
     for other_op in [false, true] {
-        let mut bench = Bench::new();
-        let first = bench.answered(C0, 1, &send("a"));
-        let second = bench.answered(C1, 1, &send("b"));
+        let mut fixture = Bench::new();
+        let first = fixture.answered(C0, 1, &send("a"));
+        let second = fixture.answered(C1, 1, &send("b"));
         let mixed = Reply {
             op: if other_op { second.op } else { first.op },
             checksum: second.checksum,
             ..first
         };
-        bench.accept(&mixed);
-        assert_eq!(bench.found(), [AuditProperty::I6], "{other_op}");
+        fixture.accept(&mixed);
+        assert_eq!(fixture.found(), [AuditProperty::I6], "{other_op}");
     }
 }
 
 #[test]
-fn an_answer_nobody_asked_for_is_found() {
-    let mut bench = Bench::new();
-    let reply = bench.answered(C0, 1, &send("a"));
-    bench.accept(&reply);
-    assert_eq!(bench.found(), []);
-    bench.accept(&reply);
-    assert_eq!(bench.found(), [AuditProperty::I6]);
+fn unsolicited_reply_is_detected() {
+    let mut fixture = Bench::new();
+    let reply = fixture.answered(C0, 1, &send("a"));
+    fixture.accept(&reply);
+    assert_eq!(fixture.found(), []);
+    fixture.accept(&reply);
+    assert_eq!(fixture.found(), [AuditProperty::I6]);
 }
 
 #[test]
-fn a_note_of_the_primary_answers_what_was_asked_and_needs_no_op() {
+fn unreplicated_offset_reply_must_match_its_request() {
     let note = |offset| Command::NoteOffset {
         consumer: 1,
         offset,
     };
     let noted = |consumer, offset| Answer::Noted { consumer, offset };
-    for (asked, answer, is_right) in [
+    for (request, answer, is_right) in [
         (note(0), noted(1, Some(0)), true),
         (note(0), noted(1, Some(1)), false),
         (note(0), noted(2, Some(0)), false),
@@ -356,210 +361,210 @@ fn a_note_of_the_primary_answers_what_was_asked_and_needs_no_op() {
         ),
         (Command::GetOffset { consumer: 1 }, noted(1, None), false),
     ] {
-        let mut bench = Bench::new();
-        let sent = bench.answered(C0, 1, &send("one"));
-        bench.accept(&sent);
-        bench.request(C0, 2, &asked.encode());
+        let mut fixture = Bench::new();
+        let sent = fixture.answered(C0, 1, &send("one"));
+        fixture.accept(&sent);
+        fixture.request(C0, 2, &request.encode());
         let mut reply = with_result(&sent, answer);
         (reply.request, reply.op) = (RequestNumber(2), Op(0));
-        bench.accept(&reply);
+        fixture.accept(&reply);
         let expected = if is_right {
             vec![]
         } else {
             vec![AuditProperty::I6]
         };
-        assert_eq!(bench.found(), expected, "{asked:?} {answer:?}");
-        assert!(bench.auditor.is_small());
+        assert_eq!(fixture.found(), expected, "{request:?} {answer:?}");
+        assert!(fixture.auditor.is_small());
     }
 }
 
 #[test]
-fn a_request_executed_twice_is_found() {
-    let mut bench = Bench::new();
+fn double_execution_is_detected() {
+    let mut fixture = Bench::new();
     let body = send("pay");
-    let reply = bench.answered(C0, 1, &body);
-    bench.execute(C0, 1, &body);
-    assert_eq!(bench.found(), [AuditProperty::I5]);
-    bench.accept(&reply);
-    assert_eq!(bench.found(), [], "one fault is told once");
+    let reply = fixture.answered(C0, 1, &body);
+    fixture.execute(C0, 1, &body);
+    assert_eq!(fixture.found(), [AuditProperty::I5]);
+    fixture.accept(&reply);
+    assert_eq!(fixture.found(), [], "one bug is reported once");
 }
 
 #[test]
-fn a_repeated_entry_without_effect_is_right() {
-    let mut bench = Bench::new();
+fn skipping_a_duplicate_entry_is_allowed() {
+    let mut fixture = Bench::new();
     let body = send("pay");
-    let reply = bench.answered(C0, 1, &body);
-    let repeated = bench.prepare(C0, 1, 1, body);
-    bench.auditor.on_committed(&repeated, false);
-    bench.accept(&reply);
-    assert_eq!(bench.found(), []);
-    assert_eq!(bench.auditor.known().next_offset, 1);
+    let reply = fixture.answered(C0, 1, &body);
+    let repeated = fixture.prepare(C0, 1, 1, body);
+    fixture.auditor.on_committed(&repeated, false);
+    fixture.accept(&reply);
+    assert_eq!(fixture.found(), []);
+    assert_eq!(fixture.auditor.known().next_offset, 1);
 }
 
 #[test]
-fn an_effect_under_a_dead_session_is_found() {
-    let mut bench = Bench::new();
+fn execution_in_an_expired_session_is_detected() {
+    let mut fixture = Bench::new();
     let body = send("late");
-    bench.request(C0, 1, &body);
-    bench.register(C0);
-    bench.execute(C0, 1, &body);
-    assert_eq!(bench.found(), [AuditProperty::I5]);
+    fixture.request(C0, 1, &body);
+    fixture.register(C0);
+    fixture.execute(C0, 1, &body);
+    assert_eq!(fixture.found(), [AuditProperty::I5]);
 }
 
 #[test]
-fn a_good_request_without_effect_is_found() {
-    let mut bench = Bench::new();
+fn skipping_a_valid_request_is_detected() {
+    let mut fixture = Bench::new();
     let body = send("ignored");
-    bench.request(C0, 1, &body);
-    let prepare = bench.prepare(C0, 1, 1, body);
-    bench.auditor.on_committed(&prepare, false);
-    assert_eq!(bench.found(), [AuditProperty::I5]);
+    fixture.request(C0, 1, &body);
+    let prepare = fixture.prepare(C0, 1, 1, body);
+    fixture.auditor.on_committed(&prepare, false);
+    assert_eq!(fixture.found(), [AuditProperty::I5]);
 }
 
 #[test]
-fn a_full_table_drops_the_session_that_was_quiet_longest() {
-    let mut bench = Bench::new();
-    bench.auditor.sessions = Sessions::new(2);
-    bench.register(C0);
-    bench.register(C1);
+fn full_session_table_evicts_the_least_recently_used() {
+    let mut fixture = Bench::new();
+    fixture.auditor.sessions = Sessions::new(2);
+    fixture.register(C0);
+    fixture.register(C1);
     let (session_0, session_1) = (3, 4);
     let body = send("a");
     let checksum = checksum_bytes(&body);
-    bench
+    fixture
         .auditor
         .on_requested(C0, Op(session_0), RequestNumber(1), checksum);
-    let prepare = bench.prepare(C0, session_0, 1, Rc::clone(&body));
-    bench.auditor.on_committed(&prepare, true);
-    bench.register(ClientId(2));
-    let late = bench.prepare(C1, session_1, 1, Rc::clone(&body));
-    bench.auditor.on_committed(&late, false);
-    let repeated = bench.prepare(C0, session_0, 1, body);
-    bench.auditor.on_committed(&repeated, false);
-    assert_eq!(bench.found(), []);
-    let late = bench.prepare(C1, session_1, 2, send("b"));
-    bench.auditor.on_committed(&late, true);
-    assert_eq!(bench.found(), [AuditProperty::I5]);
+    let prepare = fixture.prepare(C0, session_0, 1, Rc::clone(&body));
+    fixture.auditor.on_committed(&prepare, true);
+    fixture.register(ClientId(2));
+    let late = fixture.prepare(C1, session_1, 1, Rc::clone(&body));
+    fixture.auditor.on_committed(&late, false);
+    let repeated = fixture.prepare(C0, session_0, 1, body);
+    fixture.auditor.on_committed(&repeated, false);
+    assert_eq!(fixture.found(), []);
+    let late = fixture.prepare(C1, session_1, 2, send("b"));
+    fixture.auditor.on_committed(&late, true);
+    assert_eq!(fixture.found(), [AuditProperty::I5]);
 }
 
 #[test]
-fn an_entry_nobody_asked_for_and_an_altered_body_are_found() {
-    let mut bench = Bench::new();
-    bench.execute(C0, 1, &send("forged"));
-    assert_eq!(bench.found(), [AuditProperty::I6]);
-    bench.request(C0, 2, &send("a"));
-    bench.execute(C0, 2, &send("b"));
-    assert_eq!(bench.found(), [AuditProperty::I6]);
+fn forged_or_altered_entry_is_detected() {
+    let mut fixture = Bench::new();
+    fixture.execute(C0, 1, &send("forged"));
+    assert_eq!(fixture.found(), [AuditProperty::I6]);
+    fixture.request(C0, 2, &send("a"));
+    fixture.execute(C0, 2, &send("b"));
+    assert_eq!(fixture.found(), [AuditProperty::I6]);
 }
 
 #[test]
-fn a_write_of_a_lost_session_may_or_may_not_have_happened() {
+fn write_from_a_lost_session_may_or_may_not_execute() {
     for executed in [false, true] {
-        let mut bench = Bench::new();
+        let mut fixture = Bench::new();
         let body = send("maybe");
-        bench.request(C0, 1, &body);
-        bench.auditor.on_session_lost(C0);
+        fixture.request(C0, 1, &body);
+        fixture.auditor.on_session_lost(C0);
         if executed {
-            bench.execute(C0, 1, &body);
+            fixture.execute(C0, 1, &body);
         }
-        let reply = bench.register(C0);
-        bench.accept(&reply);
-        assert_eq!(bench.found(), []);
-        assert!(bench.auditor.under_way.is_empty());
+        let reply = fixture.register(C0);
+        fixture.accept(&reply);
+        assert_eq!(fixture.found(), []);
+        assert!(fixture.auditor.under_way.is_empty());
     }
 }
 
 #[test]
-fn a_session_that_no_entry_opened_is_found() {
-    let mut bench = Bench::new();
-    let honest = bench.register(C0);
-    bench.accept(&honest);
-    assert_eq!(bench.found(), []);
+fn session_without_a_registration_is_detected() {
+    let mut fixture = Bench::new();
+    let correct = fixture.register(C0);
+    fixture.accept(&correct);
+    assert_eq!(fixture.found(), []);
     let of_another = Reply {
         session: Op(2),
         op: Op(2),
-        ..honest
+        ..correct
     };
-    bench.accept(&of_another);
-    assert_eq!(bench.found(), [AuditProperty::I6]);
+    fixture.accept(&of_another);
+    assert_eq!(fixture.found(), [AuditProperty::I6]);
 }
 
 #[test]
-fn the_answer_to_an_old_register_may_come_late() {
-    let mut bench = Bench::new();
-    let mut first = bench.register(C0);
+fn late_reply_to_an_old_registration_is_allowed() {
+    let mut fixture = Bench::new();
+    let mut first = fixture.register(C0);
     for _ in 0..2 * REGISTERS_MAX {
-        bench.register(C0);
+        fixture.register(C0);
     }
-    bench.accept(&first);
-    assert_eq!(bench.found(), []);
+    fixture.accept(&first);
+    assert_eq!(fixture.found(), []);
     first.session = Op(1);
-    bench.accept(&first);
-    assert_eq!(bench.found(), [AuditProperty::I6]);
+    fixture.accept(&first);
+    assert_eq!(fixture.found(), [AuditProperty::I6]);
 }
 
 #[test]
-fn a_skipped_op_is_found_and_ends_the_comparison() {
-    let mut bench = Bench::new();
-    bench.op += 1;
-    let reply = bench.answered(C0, 1, &send("a"));
-    assert_eq!(bench.found(), [AuditProperty::I10]);
-    bench.accept(&with_result(&reply, Answer::Stored));
-    assert_eq!(bench.found(), []);
+fn skipped_op_is_detected_and_stops_reply_checks() {
+    let mut fixture = Bench::new();
+    fixture.op += 1;
+    let reply = fixture.answered(C0, 1, &send("a"));
+    assert_eq!(fixture.found(), [AuditProperty::I10]);
+    fixture.accept(&with_result(&reply, Answer::Stored));
+    assert_eq!(fixture.found(), []);
 }
 
 #[test]
-fn later_executions_of_an_op_teach_nothing_new() {
-    let mut bench = Bench::new();
+fn only_the_first_execution_of_an_op_updates_the_model() {
+    let mut fixture = Bench::new();
     let body = send("a");
-    bench.request(C0, 1, &body);
-    let prepare = bench.prepare(C0, 1, 1, body);
+    fixture.request(C0, 1, &body);
+    let prepare = fixture.prepare(C0, 1, 1, body);
     for _ in 0..3 {
-        bench.auditor.on_committed(&prepare, true);
+        fixture.auditor.on_committed(&prepare, true);
     }
-    assert_eq!(bench.found(), []);
-    assert_eq!(bench.auditor.known().next_offset, 1);
+    assert_eq!(fixture.found(), []);
+    assert_eq!(fixture.auditor.known().next_offset, 1);
 }
 
 #[test]
-fn a_replica_whose_messages_differ_from_the_log_is_found() {
-    let mut bench = Bench::new();
+fn replica_with_diverged_messages_is_detected() {
+    let mut fixture = Bench::new();
     for (request, text) in [(1, "a"), (2, "b")] {
-        let reply = bench.answered(C0, request, &send(text));
-        bench.accept(&reply);
+        let reply = fixture.answered(C0, request, &send(text));
+        fixture.accept(&reply);
     }
-    bench.answered(C0, 3, &send("c"));
+    fixture.answered(C0, 3, &send("c"));
     let (a, b, c) = (
         (0, b"a".as_slice()),
         (1, b"b".as_slice()),
         (2, b"c".as_slice()),
     );
-    bench.contents(5, &[a, b, c]);
-    bench.contents(4, &[a, b]);
-    bench.contents(3, &[a]);
-    assert_eq!(bench.found(), []);
-    bench.contents(5, &[a, b]);
-    assert_eq!(bench.found(), [AuditProperty::I9]);
-    bench.contents(5, &[a]);
-    assert_eq!(bench.found(), [AuditProperty::I4]);
-    bench.contents(5, &[a, (1, b"x"), c]);
-    assert_eq!(bench.found(), [AuditProperty::I9]);
-    bench.contents(5, &[]);
-    assert_eq!(bench.found(), [AuditProperty::I4]);
+    fixture.contents(5, &[a, b, c]);
+    fixture.contents(4, &[a, b]);
+    fixture.contents(3, &[a]);
+    assert_eq!(fixture.found(), []);
+    fixture.contents(5, &[a, b]);
+    assert_eq!(fixture.found(), [AuditProperty::I9]);
+    fixture.contents(5, &[a]);
+    assert_eq!(fixture.found(), [AuditProperty::I4]);
+    fixture.contents(5, &[a, (1, b"x"), c]);
+    assert_eq!(fixture.found(), [AuditProperty::I9]);
+    fixture.contents(5, &[]);
+    assert_eq!(fixture.found(), [AuditProperty::I4]);
 }
 
 #[test]
-fn findings_are_bounded_between_two_looks() {
-    let mut bench = Bench::new();
+fn findings_buffer_is_bounded() {
+    let mut fixture = Bench::new();
     for n in 0..500 {
-        bench.execute(C0, n + 1, &send("forged"));
+        fixture.execute(C0, n + 1, &send("forged"));
     }
-    assert_eq!(bench.found().len(), FINDINGS_MAX);
-    assert!(bench.found().is_empty());
+    assert_eq!(fixture.found().len(), FINDINGS_MAX);
+    assert!(fixture.found().is_empty());
 }
 
 #[test]
-fn events_reach_the_auditor() {
-    let mut bench = Bench::new();
+fn observe_dispatches_events_to_the_auditor() {
+    let mut fixture = Bench::new();
     let body = send("a");
     let requested = |attempts| EventKind::Requested {
         group: crate::ids::GROUP_PARTITION_0,
@@ -570,10 +575,10 @@ fn events_reach_the_auditor() {
         attempts,
         body_checksum: checksum_bytes(&body),
     };
-    bench.auditor.observe(&requested(0));
-    let prepare = Rc::new(bench.prepare(C0, 1, 1, Rc::clone(&body)));
-    let result = bench.partition.apply(&prepare);
-    bench.auditor.observe(&EventKind::Noted {
+    fixture.auditor.observe(&requested(0));
+    let prepare = Rc::new(fixture.prepare(C0, 1, 1, Rc::clone(&body)));
+    let result = fixture.partition.apply(&prepare);
+    fixture.auditor.observe(&EventKind::Noted {
         replica: ReplicaId(1),
         group: GROUP_PARTITION_0,
         note: Note::Executed {
@@ -582,7 +587,7 @@ fn events_reach_the_auditor() {
             digest: Checksum(0),
         },
     });
-    bench.auditor.observe(&requested(1));
+    fixture.auditor.observe(&requested(1));
     let replied = EventKind::Replied {
         group: crate::ids::GROUP_PARTITION_0,
         client: C0,
@@ -590,16 +595,22 @@ fn events_reach_the_auditor() {
         view: View(0),
         latency_ticks: 3,
     };
-    bench.auditor.observe(&replied);
-    assert_eq!(bench.found(), []);
-    assert_eq!(bench.auditor.acknowledged(), Op(3));
-    bench.auditor.observe(&replied);
-    assert_eq!(bench.found(), [AuditProperty::I6]);
-    bench.auditor.observe(&requested(0));
+    fixture.auditor.observe(&replied);
+    assert_eq!(fixture.found(), []);
+    assert_eq!(fixture.auditor.acknowledged(), Op(3));
+    fixture.auditor.observe(&replied);
+    assert_eq!(fixture.found(), [AuditProperty::I6]);
+    fixture.auditor.observe(&requested(0));
     let lost = EventKind::SessionLost {
         client: C0,
         group: crate::ids::GROUP_PARTITION_0,
     };
-    bench.auditor.observe(&lost);
-    assert!(bench.auditor.under_way.values().all(|sent| sent.abandoned));
+    fixture.auditor.observe(&lost);
+    assert!(
+        fixture
+            .auditor
+            .under_way
+            .values()
+            .all(|sent| sent.abandoned)
+    );
 }

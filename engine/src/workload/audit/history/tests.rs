@@ -1,4 +1,4 @@
-//! Synthetic histories with a wrong reply, and histories of real runs.
+//! Linearizability checks of synthetic histories and of real runs.
 
 use super::*;
 use crate::ids::GROUP_PARTITION_0;
@@ -13,7 +13,7 @@ type Bytes = Rc<[u8]>;
 
 const SESSION: Op = Op(1);
 
-/// Events by hand.
+/// Builds a history from synthetic events.
 struct Bench {
     histories: Histories,
     number: u64,
@@ -114,12 +114,12 @@ fn sent(first: u64) -> Rc<[u8]> {
     Answer::Sent { first, count: 1 }.encode()
 }
 
-/// The answer to a poll: the payloads are those of a send.
+/// Encodes a poll reply, reusing the payload encoding of a send.
 fn read(first: u64, texts: &[&str]) -> Rc<[u8]> {
     let bodies: Vec<&[u8]> = texts.iter().map(|text| text.as_bytes()).collect();
     let body = send_messages(&bodies);
     let Ok(Command::SendMessages { payloads }) = Command::decode(&body) else {
-        panic!("a send");
+        panic!("expected a send");
     };
     Answer::Messages { first, payloads }.encode()
 }
@@ -129,7 +129,7 @@ fn poll() -> Rc<[u8]> {
 }
 
 #[test]
-fn right_answers_fit_and_each_wrong_one_does_not() {
+fn any_wrong_reply_breaks_linearizability() {
     let right: [(Bytes, Bytes); 8] = [
         (send("a"), sent(0)),
         (send("b"), sent(1)),
@@ -170,42 +170,42 @@ fn right_answers_fit_and_each_wrong_one_does_not() {
         (7, read(0, &["b"])),
         (7, Rc::from([255])),
     ];
-    let play = |spoilt: Option<&(usize, Bytes)>| {
-        let mut bench = Bench::new();
-        for (place, (body, answer)) in right.iter().enumerate() {
-            let answer = match spoilt {
-                Some((at, other)) if *at == place => other,
+    let play = |corrupted: Option<&(usize, Bytes)>| {
+        let mut fixture = Bench::new();
+        for (index, (body, answer)) in right.iter().enumerate() {
+            let answer = match corrupted {
+                Some((at, other)) if *at == index => other,
                 _ => answer,
             };
-            bench.done(0, place as u64 + 1, body, answer);
+            fixture.done(0, index as u64 + 1, body, answer);
         }
-        bench.fits()
+        fixture.fits()
     };
     assert!(play(None));
-    for spoilt in &wrong {
-        assert!(!play(Some(spoilt)), "{spoilt:?}");
+    for corrupted in &wrong {
+        assert!(!play(Some(corrupted)), "{corrupted:?}");
     }
 }
 
 #[test]
-fn a_partition_that_keeps_its_last_messages_alone_answers_with_those() {
-    let mut bench = Bench::that_keeps(2);
+fn poll_must_return_only_retained_messages() {
+    let mut fixture = Bench::that_keeps(2);
     for (n, text) in (0..).zip(["a", "b", "c"]) {
-        bench.done(0, n + 1, &send(text), &sent(n));
+        fixture.done(0, n + 1, &send(text), &sent(n));
     }
-    bench.done(0, 4, &poll(), &read(1, &["b", "c"]));
-    assert!(bench.fits());
-    bench.done(0, 5, &poll(), &read(0, &["a", "b", "c"]));
-    assert!(!bench.fits());
+    fixture.done(0, 4, &poll(), &read(1, &["b", "c"]));
+    assert!(fixture.fits());
+    fixture.done(0, 5, &poll(), &read(0, &["a", "b", "c"]));
+    assert!(!fixture.fits());
 }
 
 #[test]
-fn a_stale_read_is_found_and_told_in_words() {
-    let mut bench = Bench::new();
-    bench.done(0, 1, &send("a"), &sent(0));
-    bench.done(0, 2, &send("b"), &sent(1));
-    bench.done(1, 1, &poll(), &read(0, &["a"]));
-    let findings = bench.histories.search();
+fn stale_read_is_detected_and_explained() {
+    let mut fixture = Bench::new();
+    fixture.done(0, 1, &send("a"), &sent(0));
+    fixture.done(0, 2, &send("b"), &sent(1));
+    fixture.done(1, 1, &poll(), &read(0, &["a"]));
+    let findings = fixture.histories.search();
     assert_eq!(findings.len(), 1);
     assert_eq!(findings[0].operations, 3);
     let text = findings[0].text.as_deref().unwrap();
@@ -214,50 +214,50 @@ fn a_stale_read_is_found_and_told_in_words() {
             && text.contains("C1"),
         "{text}"
     );
-    // Had it been asked before the second send was answered, it would be right.
-    let mut bench = Bench::new();
-    bench.done(0, 1, &send("a"), &sent(0));
-    bench.ask(1, 1, &poll());
-    bench.done(0, 2, &send("b"), &sent(1));
-    bench.tell(1, 1, &read(0, &["a"]));
-    assert!(bench.fits());
+    // The same read is valid if it was sent before the second write was acknowledged.
+    let mut fixture = Bench::new();
+    fixture.done(0, 1, &send("a"), &sent(0));
+    fixture.ask(1, 1, &poll());
+    fixture.done(0, 2, &send("b"), &sent(1));
+    fixture.tell(1, 1, &read(0, &["a"]));
+    assert!(fixture.fits());
 }
 
 #[test]
-fn a_lost_write_may_turn_up_later_and_not_vanish_again() {
+fn unacknowledged_write_may_appear_but_not_disappear() {
     for (reads, fits) in [
         ([&["b"][..], &["b", "a"]], true),
         ([&["b"], &["b"]], true),
         ([&["b", "a"], &["b"]], false),
         ([&["a"], &["a"]], false),
     ] {
-        let mut bench = Bench::new();
-        bench.ask(0, 1, &send("a"));
-        bench.done(1, 1, &send("b"), &sent(0));
+        let mut fixture = Bench::new();
+        fixture.ask(0, 1, &send("a"));
+        fixture.done(1, 1, &send("b"), &sent(0));
         for (n, texts) in (2..).zip(reads) {
-            bench.done(1, n, &poll(), &read(0, texts));
+            fixture.done(1, n, &poll(), &read(0, texts));
         }
-        assert_eq!(bench.fits(), fits, "{reads:?}");
+        assert_eq!(fixture.fits(), fits, "{reads:?}");
     }
 }
 
 #[test]
-fn what_comes_after_the_last_that_is_kept_is_unknown() {
-    let mut bench = Bench::new();
+fn replies_after_the_history_limit_are_ignored() {
+    let mut fixture = Bench::new();
     for n in 1..=HISTORY_MAX as u64 - 1 {
-        bench.done(0, n, &send("a"), &sent(n - 1));
+        fixture.done(0, n, &send("a"), &sent(n - 1));
     }
-    bench.ask(1, 1, &send("b"));
-    // This one is not kept, and comes before it in the partition.
+    fixture.ask(1, 1, &send("b"));
+    // This write is past the history limit, but is ordered before C1's pending write.
     let n = HISTORY_MAX as u64;
-    bench.done(0, n, &send("a"), &sent(n - 1));
-    bench.tell(1, 1, &sent(n));
-    let findings = bench.histories.search();
+    fixture.done(0, n, &send("a"), &sent(n - 1));
+    fixture.tell(1, 1, &sent(n));
+    let findings = fixture.histories.search();
     assert_eq!(findings[0].operations, HISTORY_MAX);
     assert_eq!(findings[0].searched, Searched::Fits);
 }
 
-/// Plays a run with its histories kept.
+/// Runs a simulation with history recording enabled.
 fn played(link: &str, ticks: u32) -> Session {
     let mut session = session(link);
     session.keep_histories();
@@ -266,7 +266,7 @@ fn played(link: &str, ticks: u32) -> Session {
 }
 
 #[test]
-fn an_order_explains_what_clients_saw_of_real_runs() {
+fn real_runs_are_linearizable() {
     let mut longest = 0;
     for seed in 0..12 {
         let link = format!(
@@ -284,7 +284,7 @@ fn an_order_explains_what_clients_saw_of_real_runs() {
 }
 
 #[test]
-fn an_answer_spoilt_on_its_way_is_found_by_the_search_alone() {
+fn linearizability_checker_detects_a_tampered_reply() {
     let session = played("v=1&seed=3&clients=4&load=1", 600);
     let mut histories = {
         let mut record = session.simulator().world().record.borrow_mut();
@@ -292,12 +292,12 @@ fn an_answer_spoilt_on_its_way_is_found_by_the_search_alone() {
     };
     let history = histories.groups.get_mut(&GROUP_PARTITION_0).unwrap();
     assert!(history.operations.len() > 60);
-    // One poll is given what another, earlier one was given.
+    // Replace the last poll's reply with the first poll's.
     let polls: Vec<usize> = (0..history.operations.len())
-        .filter(|&place| {
-            let kept = &history.operations[place];
-            let body = kept.body.as_deref().unwrap_or_default();
-            kept.answered.is_some() && matches!(Command::decode(body), Ok(Command::Poll { .. }))
+        .filter(|&index| {
+            let recorded = &history.operations[index];
+            let body = recorded.body.as_deref().unwrap_or_default();
+            recorded.answered.is_some() && matches!(Command::decode(body), Ok(Command::Poll { .. }))
         })
         .collect();
     let (first, last) = (polls[0], *polls.last().unwrap());

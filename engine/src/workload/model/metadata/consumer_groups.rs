@@ -17,8 +17,8 @@ impl MetadataModel {
         let rows = self.consumer_groups.iter().filter(|row| row.path.of == of);
         let names: Vec<&str> = rows.map(|row| row.name.as_str()).collect();
         need(!names.contains(&name), Refusal::NameTaken)?;
-        let has_room = names.len() < CONSUMER_GROUPS_OF_TOPIC_MAX;
-        need(has_room, Refusal::ConsumerGroupsFull)?;
+        let has_capacity = names.len() < CONSUMER_GROUPS_OF_TOPIC_MAX;
+        need(has_capacity, Refusal::ConsumerGroupsFull)?;
         self.made.consumer_groups += 1;
         let consumer_group = ConsumerGroupId(self.made.consumer_groups);
         self.consumer_groups.push(ConsumerGroupRow {
@@ -49,11 +49,13 @@ impl MetadataModel {
         need(members.len() < MEMBERS_MAX, Refusal::MembersFull)?;
         self.members.push((path.consumer_group, client));
         let generation = self.raise_generation(path);
-        let shares = self.shares(path);
-        let own = shares.into_iter().find(|(member, _)| *member == client);
+        let assignments = self.shares(path);
+        let own = assignments
+            .into_iter()
+            .find(|(member, _)| *member == client);
         Ok(Answer::Joined {
             generation,
-            partitions: own.map_or(0, |(_, share)| share),
+            partitions: own.map_or(0, |(_, mask)| mask),
         })
     }
 
@@ -72,11 +74,11 @@ impl MetadataModel {
 
     fn need_consumer_group(&self, path: ConsumerGroupPath) -> Result<(), Refusal> {
         self.need_topic(path.of)?;
-        let is_there = self.consumer_groups.iter().any(|row| row.path == path);
-        need(is_there, Refusal::ConsumerGroupNotFound)
+        let exists = self.consumer_groups.iter().any(|row| row.path == path);
+        need(exists, Refusal::ConsumerGroupNotFound)
     }
 
-    /// By number.
+    /// Returns the group's members, sorted by client id.
     pub(in crate::workload) fn members_of(&self, group: ConsumerGroupId) -> Vec<ClientId> {
         let rows = self.members.iter().filter(|(of, _)| *of == group);
         let mut members: Vec<ClientId> = rows.map(|(_, client)| *client).collect();
@@ -84,24 +86,25 @@ impl MetadataModel {
         members
     }
 
-    /// Partition `p` of the topic is the member's at place `p` modulo the number of members.
+    /// Returns each member with a bitmask of its partitions. Partition `p` belongs to the member at
+    /// index `p % members.len()`.
     pub(super) fn shares(&self, path: ConsumerGroupPath) -> Vec<(ClientId, u8)> {
         let partitions = self.partitions_of(path.of).len();
         let members = self.members_of(path.consumer_group);
-        let mut shares = Vec::new();
-        for (place, member) in members.iter().enumerate() {
-            let mut share = 0;
+        let mut assignments = Vec::new();
+        for (index, member) in members.iter().enumerate() {
+            let mut mask = 0;
             for partition in 0..partitions {
-                if partition % members.len() == place {
-                    share += 1_u8 << partition;
+                if partition % members.len() == index {
+                    mask += 1_u8 << partition;
                 }
             }
-            shares.push((*member, share));
+            assignments.push((*member, mask));
         }
-        shares
+        assignments
     }
 
-    /// A topic has other partitions than before.
+    /// Starts a new generation in the topic's consumer groups after its partition count changes.
     pub(super) fn deal_anew(&mut self, of: TopicPath) {
         for row in &mut self.consumer_groups {
             if row.path.of == of {

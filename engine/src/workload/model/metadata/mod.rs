@@ -16,7 +16,7 @@ use crate::machine::metadata::{
 use crate::vsr::io::Durability;
 use crate::vsr::message::Header;
 
-/// Everything there is. Rows of a table stand in the order in which they were made.
+/// The metadata state as flat tables. Rows are in creation order.
 #[derive(Debug)]
 pub(in crate::workload) struct MetadataModel {
     pub(in crate::workload) streams: Vec<StreamRow>,
@@ -26,9 +26,9 @@ pub(in crate::workload) struct MetadataModel {
     pub(in crate::workload) tokens: Vec<TokenRow>,
     pub(in crate::workload) consumer_groups: Vec<ConsumerGroupRow>,
     pub(in crate::workload) members: Vec<(ConsumerGroupId, ClientId)>,
-    /// Streams, topics, users and consumer groups ever made.
+    /// The last id allocated for each kind of entity.
     pub(in crate::workload) made: Made,
-    /// The time of the last entry.
+    /// The timestamp of the last executed entry.
     pub(in crate::workload) now_micros: u64,
 }
 
@@ -124,13 +124,13 @@ impl MetadataModel {
         }
     }
 
-    /// Executes one entry.
+    /// Executes a log entry and returns the expected reply.
     pub(in crate::workload) fn apply(&mut self, header: &Header, body: &[u8]) -> Answer {
         self.now_micros = header.timestamp_micros;
         let Ok(command) = Command::decode(body) else {
             return Answer::Refused(Refusal::Undecodable);
         };
-        let answered = match command {
+        let result = match command {
             Command::CreateStream { name } => self.create_stream(name),
             Command::UpdateStream { stream, name } => self.update_stream(stream, name),
             Command::DeleteStream { stream } => self.delete_stream(stream),
@@ -190,7 +190,7 @@ impl MetadataModel {
                 .map(|()| Answer::User(self.user_view(user))),
             Command::GetCatalogue => Ok(Answer::Catalogue(self.catalogue())),
         };
-        answered.unwrap_or_else(Answer::Refused)
+        result.unwrap_or_else(Answer::Refused)
     }
 
     fn need_stream(&self, id: StreamId) -> Result<(), Refusal> {
@@ -199,8 +199,8 @@ impl MetadataModel {
 
     fn need_topic(&self, of: TopicPath) -> Result<(), Refusal> {
         self.need_stream(of.stream)?;
-        let is_there = self.topics.iter().any(|row| row.path == of);
-        need(is_there, Refusal::TopicNotFound)
+        let exists = self.topics.iter().any(|row| row.path == of);
+        need(exists, Refusal::TopicNotFound)
     }
 
     fn need_user(&self, id: UserId) -> Result<(), Refusal> {
@@ -215,18 +215,18 @@ impl MetadataModel {
         self.users.iter().any(|row| row.id == id)
     }
 
-    /// A topic's partitions, in order of their numbers.
+    /// Returns the consensus groups of a topic's partitions, by partition index.
     pub(in crate::workload) fn partitions_of(&self, of: TopicPath) -> Vec<GroupId> {
         let rows = self.partitions.iter().filter(|row| row.of == of);
         rows.map(|row| row.group).collect()
     }
 
-    /// Whether a partition's group is there.
+    /// Whether `group` belongs to an existing topic partition.
     pub(in crate::workload) fn is_alive(&self, group: GroupId) -> bool {
         self.partitions.iter().any(|row| row.group == group)
     }
 
-    /// Everything but secrets.
+    /// Returns all streams and users, without password or token hashes.
     pub(in crate::workload) fn catalogue(&self) -> Catalogue {
         let streams = self.streams.iter().map(|row| self.stream_view(row.id));
         let users = self.users.iter().map(|row| self.user_view(row.id));
@@ -286,8 +286,8 @@ impl MetadataModel {
     }
 }
 
-fn need(is_so: bool, otherwise: Refusal) -> Result<(), Refusal> {
-    if is_so { Ok(()) } else { Err(otherwise) }
+fn need(condition: bool, error: Refusal) -> Result<(), Refusal> {
+    if condition { Ok(()) } else { Err(error) }
 }
 
 #[cfg(test)]

@@ -90,9 +90,9 @@ impl MetadataModel {
         let wanted = self.partitions_of(of).len() + usize::from(count);
         need(wanted <= PARTITIONS_OF_TOPIC_MAX, Refusal::TopicFull)?;
         self.need_room(count)?;
-        let made = self.add_partitions(of, count, op);
+        let created = self.add_partitions(of, count, op);
         self.deal_anew(of);
-        Ok(Answer::PartitionsCreated(made))
+        Ok(Answer::PartitionsCreated(created))
     }
 
     pub(super) fn fewer_partitions(&mut self, of: TopicPath, count: u8) -> Result<Answer, Refusal> {
@@ -101,7 +101,7 @@ impl MetadataModel {
         need(is_enough, Refusal::TooFewPartitions)?;
         for _ in 0..count {
             let last = self.partitions.iter().rposition(|row| row.of == of);
-            last.map(|place| self.partitions.remove(place));
+            last.map(|index| self.partitions.remove(index));
         }
         self.deal_anew(of);
         Ok(Answer::Done)
@@ -113,13 +113,13 @@ impl MetadataModel {
     }
 
     fn add_partitions(&mut self, of: TopicPath, count: u8, op: Op) -> Vec<GroupId> {
-        let mut made = Vec::new();
-        for place in 1..=count {
-            let group = GroupId(op.0 * 256 + u64::from(place));
+        let mut created = Vec::new();
+        for index in 1..=count {
+            let group = GroupId(op.0 * 256 + u64::from(index));
             self.partitions.push(PartitionRow { of, group });
-            made.push(group);
+            created.push(group);
         }
-        made
+        created
     }
 
     fn drop_topics(&mut self, is_gone: impl Fn(TopicPath) -> bool) {

@@ -5,7 +5,7 @@ use super::*;
 use crate::machine::metadata::testing::{Bench, entry};
 
 #[test]
-fn the_model_begins_as_the_state_machine_does() {
+fn model_and_state_machine_start_equal() {
     for partitions in 1..=8 {
         let genesis = Genesis {
             partitions,
@@ -21,9 +21,9 @@ fn the_model_begins_as_the_state_machine_does() {
 }
 
 #[test]
-fn the_time_is_that_of_the_entry() {
+fn token_expiry_uses_the_entry_timestamp() {
     let mut model = MetadataModel::new(&Genesis::default());
-    let mut bench = Bench::default();
+    let mut fixture = Bench::default();
     for expiry in [1, 2, 3, 4, 9] {
         let name = format!("t{expiry}");
         let body = Command::CreateToken {
@@ -33,8 +33,8 @@ fn the_time_is_that_of_the_entry() {
             expiry_micros: Some(expiry),
         }
         .encode();
-        let result = bench.run(ClientId(0), body.clone());
-        let entry = entry(bench.op, ClientId(0), body);
+        let result = fixture.run(ClientId(0), body.clone());
+        let entry = entry(fixture.op, ClientId(0), body);
         let expected = model.apply(&entry.header, &entry.body);
         assert_eq!(Answer::decode(&result), Ok(expected.clone()));
         assert_eq!(expected == Answer::Done, expiry == 9);
@@ -42,7 +42,7 @@ fn the_time_is_that_of_the_entry() {
 }
 
 #[cfg(not(target_arch = "wasm32"))]
-mod drawn {
+mod properties {
     use proptest::collection::vec;
     use proptest::prelude::*;
 
@@ -52,17 +52,17 @@ mod drawn {
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(512))]
         #[test]
-        fn both_give_the_same_answers(asked in vec(asked(), 0..150)) {
+        fn model_and_state_machine_give_the_same_replies(requests in vec(asked(), 0..150)) {
             let mut model = MetadataModel::new(&Genesis::default());
-            let mut bench = Bench::default();
-            for (client, body) in asked {
-                let result = bench.run(client, body.clone());
-                let entry = entry(bench.op, client, body);
+            let mut fixture = Bench::default();
+            for (client, body) in requests {
+                let result = fixture.run(client, body.clone());
+                let entry = entry(fixture.op, client, body);
                 let expected = model.apply(&entry.header, &entry.body);
                 prop_assert_eq!(Answer::decode(&result), Ok(expected));
             }
-            prop_assert_eq!(model.catalogue(), bench.metadata.catalogue());
-            let alive: Vec<GroupId> = bench.metadata.groups().iter().map(|of| of.group).collect();
+            prop_assert_eq!(model.catalogue(), fixture.metadata.catalogue());
+            let alive: Vec<GroupId> = fixture.metadata.groups().iter().map(|of| of.group).collect();
             for group in &alive {
                 prop_assert!(model.is_alive(*group));
             }
