@@ -1,4 +1,5 @@
-//! What the story editor needs from the engine: terms to complete, and the `Settings:` of a run.
+//! Support for the story editor: autocomplete terms, and the `Settings:` field that reproduces a
+//! run.
 
 use serde::Serialize;
 
@@ -38,7 +39,7 @@ const FIELDS: [(&str, &str); 13] = [
     ("Explanation", "challenge: shown once it is solved"),
 ];
 
-/// Everything that the editor completes.
+/// All terms that the story editor can autocomplete.
 #[derive(Debug, Serialize)]
 pub struct Vocabulary {
     verbs: Vec<Term>,
@@ -62,9 +63,9 @@ struct Term {
 struct SettingTerm {
     label: &'static str,
     detail: &'static str,
-    /// Its choices, or the default of a number.
+    /// The allowed values, or the default for a numeric setting.
     values: Vec<String>,
-    /// Whether `set` can change it.
+    /// Whether the `set` action can change this setting during a run.
     live: bool,
 }
 
@@ -160,7 +161,8 @@ fn settings() -> Vec<SettingTerm> {
     settings
 }
 
-/// The `Settings:` field that gives a story this run's cluster, including what a built-in story sets.
+/// Returns the `Settings:` field that reproduces this run's cluster in a story, including settings
+/// made by a built-in story.
 #[must_use]
 pub fn story_settings(run: Run) -> String {
     let link = encode(&Run {

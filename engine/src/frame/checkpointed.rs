@@ -8,7 +8,7 @@ use crate::shard::Group;
 use crate::sim::Simulator;
 use crate::sim::requests::RequestState;
 
-/// How far behind the head the WAL is read: about one screen of columns.
+/// How many ops behind the head to read from the WAL: about one screen of the log display.
 const RECENT_OPS: u64 = 20;
 
 pub(super) fn checkpointed_entries(
@@ -51,7 +51,7 @@ fn still_in_wal(simulator: &Simulator, id: ReplicaId, group: &Group) -> Vec<OpFr
     entries
 }
 
-/// The message acknowledged at `op`, if this replica's state machine holds it.
+/// Returns a log cell for the message acknowledged at `op`, if this replica's state machine has it.
 fn message_in_state(simulator: &Simulator, group: &Group, op: Op) -> Option<OpFrame> {
     let partition = group.machine.partition()?;
     let record = simulator.world().record.borrow();

@@ -1,4 +1,4 @@
-//! Clients as a page sees them. Must never change anything.
+//! The displayed state of each client.
 
 use serde::Serialize;
 
@@ -7,7 +7,7 @@ use crate::sim::Simulator;
 use crate::sim::client::Client;
 use crate::sim::client::connection::{Lane, LaneState};
 
-/// One client in the group shown.
+/// A client's state in the selected consensus group.
 #[derive(Debug, Serialize)]
 pub struct ClientFrame {
     pub id: u8,
@@ -18,19 +18,20 @@ pub struct ClientFrame {
     pub since_tick: Option<Tick>,
     pub attempts: u32,
     pub replies: u64,
+    /// A description of the request in flight.
     pub asks: Option<String>,
-    /// Whether a request would leave at once.
+    /// Whether a new request would be sent immediately.
     pub free: bool,
-    /// Requests that leave as soon as it is free.
+    /// The number of requests waiting to be sent.
     pub queued: usize,
 }
 
-/// All clients, each as it deals with one group.
+/// Returns every client's state in `group`.
 pub(super) fn client_frames(simulator: &Simulator, group: GroupId) -> Vec<ClientFrame> {
     let clients = simulator.clients().iter();
     clients
         .map(|client| match client.lane(group) {
-            Some(lane) => lane_frame(client, lane),
+            Some(connection) => lane_frame(client, connection),
             None => ClientFrame {
                 id: client.id().0,
                 state: LaneState::Idle,
@@ -48,20 +49,20 @@ pub(super) fn client_frames(simulator: &Simulator, group: GroupId) -> Vec<Client
         .collect()
 }
 
-fn lane_frame(client: &Client, lane: &Lane) -> ClientFrame {
+fn lane_frame(client: &Client, connection: &Lane) -> ClientFrame {
     ClientFrame {
-        id: lane.client().0,
-        state: lane.state(),
-        session: lane.session(),
-        request: lane.request(),
-        target: lane.target(),
-        since_tick: lane.since(),
-        attempts: lane.attempts(),
-        replies: lane.replies(),
-        asks: lane
+        id: connection.client().0,
+        state: connection.state(),
+        session: connection.session(),
+        request: connection.request(),
+        target: connection.target(),
+        since_tick: connection.since(),
+        attempts: connection.attempts(),
+        replies: connection.replies(),
+        asks: connection
             .waiting_for()
             .map(|body| crate::machine::describe(body)),
-        free: lane.is_ready(),
-        queued: client.queued(lane.group()),
+        free: connection.is_ready(),
+        queued: client.queued(connection.group()),
     }
 }

@@ -1,4 +1,5 @@
-//! The data that a page shows: what each log entry holds, the state of writes that actions made, and the last read.
+//! The application data that the web UI shows: what each log entry contains, the status of scripted
+//! writes, and the latest read.
 
 use serde::Serialize;
 
@@ -11,14 +12,15 @@ use crate::trace::Actor;
 use crate::vsr::message::{Operation, Prepare};
 use crate::workload::Action;
 
-/// Requests that actions made in the shown group.
+/// The scripted requests of the selected consensus group.
 #[derive(Debug, Serialize)]
 pub struct DataFrame {
     /// The latest writes, oldest first.
     pub writes: Vec<WriteFrame>,
-    /// The latest `read-back`.
+    /// The result of the latest `read-back` action.
     pub read: Option<ReadFrame>,
-    /// The ops of the latest messages, newest first. The logs keep showing them.
+    /// The ops of the latest user-written messages, newest first. They stay visible in the log
+    /// display.
     pub pinned_ops: Vec<Op>,
     pub message_bytes_max: usize,
 }
@@ -30,7 +32,7 @@ pub struct WriteFrame {
     /// `None` for a generated payload.
     pub text: Option<String>,
     pub state: RequestState,
-    /// The entry that the reply names.
+    /// The op number in the reply.
     pub op: Option<Op>,
     pub checksum: Option<Checksum>,
 }

@@ -1,6 +1,6 @@
-//! What a page may see of one replica's disk: its troubles, its two rings slot by slot, the copies of
-//! its superblock, and which ops of a log it could not give back. Must never change anything, nor be
-//! asked by a replica.
+//! The displayed state of a replica's disk: active faults, the WAL's prepare and header rings, the
+//! superblock copies, and which ops are damaged. Replicas must not use this module, which sees more
+//! than a real read would.
 
 use serde::Serialize;
 
@@ -11,54 +11,55 @@ use crate::run::Session;
 use crate::sim::Simulator;
 use crate::vsr::io::SNAPSHOT_PLACES;
 
-/// Slots that a view of the rings lists at most; rings of ordinary size are far below.
+/// Maximum number of WAL slots listed. Typical WALs have far fewer.
 const SLOTS_SHOWN: usize = 1_024;
 
 const RINGS: [Zone; 2] = [Zone::Prepares, Zone::Headers];
 
-/// What is wrong with a disk, and what it is doing.
+/// A disk's active faults and pending I/O.
 #[derive(Debug, Serialize)]
 pub struct Troubles {
+    /// The disk ignores fsync.
     pub lies: bool,
-    /// The next crash tears what is being written.
+    /// The next crash will tear the writes in flight.
     pub tears: bool,
     pub slow_factor: u32,
-    /// Nothing new fits.
+    /// The disk has no space for new data.
     pub full: bool,
-    /// The next sync fails, and with it the replica's process.
+    /// The next fsync will fail, which stops the replica's process.
     pub fails_sync: bool,
     pub fails_read: bool,
-    /// When the supervisor starts the replica again, where its process ended itself.
+    /// The tick at which the supervisor restarts a replica that stopped itself.
     pub starts_again: Option<Tick>,
-    /// Operations under way.
+    /// The number of I/O operations in flight.
     pub pending: usize,
-    /// Writes that are done and not durable.
+    /// The number of completed writes that are not durable yet.
     pub unsynced: usize,
 }
 
-/// A disk in full.
+/// One consensus group's data on a replica's disk.
 #[derive(Debug, Serialize)]
 pub struct DiskView {
     pub replica: ReplicaId,
-    /// How many slots a ring has.
+    /// The number of slots in each WAL ring.
     pub slots: u32,
-    /// Those in which something was ever written, ascending.
+    /// The WAL slots that have ever been written, in slot order.
     pub rings: Vec<SlotView>,
     pub superblocks: Vec<CopyView>,
     pub snapshots: Vec<PlaceView>,
 }
 
-/// One of the two places for snapshots.
+/// One of the two on-disk snapshot slots.
 #[derive(Debug, Serialize)]
 pub struct PlaceView {
     pub place: u32,
     pub state: BlockState,
-    /// The op whose state it is.
+    /// The op at which the snapshot was taken.
     pub op: Option<Op>,
     pub bytes: Option<u64>,
 }
 
-/// One slot of both rings.
+/// One WAL slot: its block in the prepare ring and in the header ring.
 #[derive(Debug, Serialize)]
 pub struct SlotView {
     pub slot: u32,
@@ -66,7 +67,8 @@ pub struct SlotView {
     pub header: BlockView,
 }
 
-/// What stands in one place. The op of a damaged block is known to the world, not to the replica.
+/// The contents of one block. A damaged block shows its original op, which the simulator knows but
+/// the replica cannot read.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 pub struct BlockView {
     pub state: BlockState,
@@ -74,17 +76,17 @@ pub struct BlockView {
     pub view: Option<View>,
 }
 
-/// How it is with a block.
+/// The condition of a disk block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum BlockState {
-    /// Nothing was ever written there.
+    /// Never written.
     Empty,
-    /// It can be read and belongs there.
+    /// Readable and at the correct address.
     Whole,
-    /// It no longer matches its checksum.
+    /// Fails its checksum.
     Damaged,
-    /// It can be read and belongs elsewhere.
+    /// Readable but at the wrong address, after a misdirected write.
     Astray,
 }
 
@@ -101,16 +103,15 @@ pub struct CopyView {
     pub incarnation: Option<Incarnation>,
 }
 
-/// An op that a disk does not give back, and what its redundant header still tells of it.
+/// An op that cannot be read back from disk.
 #[derive(Debug)]
 pub struct Damage {
-    /// The op.
     pub op: Op,
-    /// Its view and identity, where a header can be read.
+    /// The op's view and checksum, if its redundant header is readable.
     pub header: Option<(View, Checksum)>,
 }
 
-/// The troubles of a replica's disk.
+/// Returns the active faults and pending I/O of a replica's disk.
 #[must_use]
 pub fn troubles(simulator: &Simulator, replica: ReplicaId) -> Troubles {
     let disk = simulator.world().disk(replica);
@@ -127,15 +128,15 @@ pub fn troubles(simulator: &Simulator, replica: ReplicaId) -> Troubles {
     }
 }
 
-/// The disk of a replica, as far as one group is on it.
+/// Returns one consensus group's data on a replica's disk.
 #[must_use]
 pub fn disk(session: &Session, replica: ReplicaId, group: GroupId) -> DiskView {
     let simulator = session.simulator();
-    let places = places(simulator, replica, group);
+    let written = places(simulator, replica, group);
     DiskView {
         replica,
         slots: simulator.values().knobs.journal_slots,
-        rings: places
+        rings: written
             .into_iter()
             .take(SLOTS_SHOWN)
             .map(|slot| SlotView {
@@ -153,8 +154,8 @@ pub fn disk(session: &Session, replica: ReplicaId, group: GroupId) -> DiskView {
     }
 }
 
-/// Whether the disk could not give back an op. `is_synced`: the replica holds it, and was told that it
-/// is durable.
+/// Whether `op` is corrupt or missing on disk. `is_synced` means that the replica has the op and
+/// its fsync completed.
 #[must_use]
 pub fn is_damaged(
     simulator: &Simulator,
@@ -168,7 +169,8 @@ pub fn is_damaged(
     let slot = journal::slot(op, slots);
     RINGS.into_iter().any(|ring| {
         let address = journal::address(group, ring, slot);
-        // While a disk lies, what it calls durable stands in its cache and can be read.
+        // A disk that ignores fsync keeps synced blocks in its cache, where they are still
+        // readable.
         let cached = disk.cached(address).and_then(|block| block.op());
         if cached == Some(op) {
             return false;
@@ -178,7 +180,7 @@ pub fn is_damaged(
             Sector::Empty => is_synced,
             Sector::Block(block) => match block.op() {
                 Some(found) if journal::slot(found, slots) != slot => true,
-                // A later op has taken the slot by right.
+                // It is not damage if a later op has reused the slot.
                 Some(found) => is_synced && found < op,
                 None => true,
             },
@@ -186,8 +188,8 @@ pub fn is_damaged(
     })
 }
 
-/// The ops that a disk was given and could not give back, ascending: what a replica that is down will
-/// miss when it boots.
+/// Returns the ops that were written but cannot be read back, in order. A crashed replica will lack
+/// these when it restarts.
 #[must_use]
 pub fn damages(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> Vec<Damage> {
     let disk = simulator.world().disk(replica);
@@ -205,9 +207,9 @@ pub fn damages(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> Vec
         .filter_map(|op| {
             let slot = journal::slot(op, slots);
             let header = header_of(slot).filter(|header| header.op == op);
-            let is_there = is_prepare_whole(simulator, replica, group, op);
-            let is_lost =
-                is_damaged(simulator, replica, group, op, false) || (header.is_some() && !is_there);
+            let is_intact = is_prepare_whole(simulator, replica, group, op);
+            let is_lost = is_damaged(simulator, replica, group, op, false)
+                || (header.is_some() && !is_intact);
             is_lost.then(|| Damage {
                 op,
                 header: header.map(|header| (header.view, header.checksum)),
@@ -249,10 +251,10 @@ fn block(
         Sector::Empty => seen(BlockState::Empty, None),
         Sector::Damaged => seen(BlockState::Damaged, disk.pristine(address).as_ref()),
         Sector::Block(block) => {
-            let is_home = block
+            let is_in_correct_slot = block
                 .op()
                 .is_some_and(|op| journal::slot(op, slots) == slot);
-            let state = if is_home {
+            let state = if is_in_correct_slot {
                 BlockState::Whole
             } else {
                 BlockState::Astray

@@ -1,4 +1,4 @@
-//! All groups at a glance, for choosing the one to look at. Must never change anything.
+//! A summary of each consensus group, for the web UI's group selector.
 
 use serde::Serialize;
 
@@ -7,31 +7,31 @@ use crate::shard::owner;
 use crate::sim::Simulator;
 use crate::vsr::io::Status;
 
-/// One group, at a glance.
+/// A summary of one consensus group across all replicas.
 #[derive(Debug, Serialize)]
 pub struct GroupFrame {
     pub id: GroupId,
     pub name: String,
     pub plane: Plane,
     pub shard: u8,
-    /// Who leads its newest view.
+    /// The primary of the latest view, if that view has started.
     pub primary: Option<ReplicaId>,
     pub view: View,
     pub commit_max: Op,
     pub head: Op,
 }
 
-/// What a group is for.
+/// The kind of state that a consensus group replicates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Plane {
-    /// It knows which groups there are.
+    /// Cluster metadata, including which topic partitions exist.
     Metadata,
-    /// It keeps messages.
+    /// The messages of one topic partition.
     Partition,
 }
 
-/// The name that a script has for a group now.
+/// Returns the name by which scripts currently refer to `group`.
 pub(super) fn name(simulator: &Simulator, group: GroupId) -> String {
     let name = simulator.name_of(group);
     name.map(|name| name.to_string()).unwrap_or_default()

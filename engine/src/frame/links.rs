@@ -1,11 +1,11 @@
-//! Links as a page sees them, each direction for itself. Must never change anything.
+//! The displayed state of each network link, one per direction.
 
 use serde::Serialize;
 
 use crate::sim::network::LinkView;
 use crate::sim::network::link::FOR_EVER;
 
-/// One directed link.
+/// One direction of the network path between two processes.
 #[derive(Debug, Serialize)]
 pub struct LinkFrame {
     pub from: String,
@@ -15,7 +15,8 @@ pub struct LinkFrame {
     pub filtered: Vec<&'static str>,
     pub held_kinds: Vec<&'static str>,
     pub clogged: bool,
-    /// The first tick it flows again; nothing where it is not clogged, or until healed.
+    /// The first tick at which the link delivers again. `None` if it is not clogged, or is clogged
+    /// until healed.
     pub clogged_until: Option<u64>,
     pub extra_delay_ticks: u32,
     pub loss_per_million: Option<u32>,

@@ -1,4 +1,5 @@
-//! Read-only, serialisable snapshots of a run for display, and the diagnosis of why nothing is committing.
+//! Read-only, serializable snapshots of a simulation for the web UI, and a diagnosis of why nothing
+//! is committing.
 
 mod authoring;
 mod catalog;
@@ -44,7 +45,7 @@ use crate::sim::record::Totals;
 use crate::vsr::knobs::Knobs;
 use crate::vsr::quorum::Quorums;
 
-/// The whole picture.
+/// Everything that the web UI displays about a simulation at one moment.
 #[derive(Debug, Serialize)]
 pub struct Frame {
     pub tick: Tick,
@@ -55,7 +56,7 @@ pub struct Frame {
     pub seed: String,
     pub replica_count: u8,
     pub client_count: u8,
-    /// Those that the cluster is formatted with.
+    /// The number of topic partitions that the cluster started with.
     pub partition_count: u8,
     pub shards: Shards,
     pub quorums: Quorums,
@@ -66,10 +67,11 @@ pub struct Frame {
     pub clients: Vec<ClientFrame>,
     pub data: data::DataFrame,
     pub links: Vec<LinkFrame>,
-    /// Every group there is.
+    /// A summary of every consensus group.
     pub groups: Vec<GroupFrame>,
-    /// The group that replicas, clients and `why` are shown in.
+    /// The name of the group that `replicas`, `clients` and `why` describe.
     pub group: String,
+    /// The reason that the group is stalled, if it is.
     pub why: Option<Why>,
     pub checks: Vec<Check>,
     pub violations: Vec<ViolationFrame>,
@@ -81,7 +83,7 @@ pub struct Frame {
     pub next_event: u64,
 }
 
-/// Where the story stands.
+/// The progress of the story's script.
 #[derive(Debug, Serialize)]
 pub struct StoryView {
     pub name: Option<&'static str>,
@@ -91,7 +93,7 @@ pub struct StoryView {
     pub stuck: Option<String>,
 }
 
-/// Where the end phase stands.
+/// The progress of the quiesce phase.
 #[derive(Debug, Serialize)]
 pub struct SettleView {
     pub core: Vec<ReplicaId>,
@@ -99,7 +101,7 @@ pub struct SettleView {
     pub over: bool,
 }
 
-/// The picture of a session now.
+/// Captures the simulation's current state for display.
 #[must_use]
 pub fn frame(session: &Session) -> Frame {
     let simulator = session.simulator();

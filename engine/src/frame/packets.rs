@@ -1,15 +1,15 @@
-//! The packets on all links, as one array of numbers. Must never know who draws them.
+//! The in-flight packets of all links, flattened into one array of numbers for the web UI.
 
 use crate::ids::Process;
 use crate::run::Session;
 use crate::sim::network::packet::Place;
 
-/// Numbers of one packet in [`packets`].
+/// The number of array elements per packet in [`packets`].
 pub const PACKET_STRIDE: usize = 11;
 
-/// Every packet on a link, [`PACKET_STRIDE`] numbers each: from, to (dense indices), number, type,
-/// view, op (−1 for none), sent tick, due tick, flags (1 kept back),
-/// one to spare, and the id of its group.
+/// Returns [`PACKET_STRIDE`] numbers for each packet on a link: sender index, receiver index,
+/// packet number, message type, view, op (−1 for none), send tick, delivery tick, flags (1 if held
+/// back), an unused element, and group id.
 #[must_use]
 #[expect(
     clippy::cast_precision_loss,

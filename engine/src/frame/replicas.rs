@@ -1,5 +1,4 @@
-//! Replicas as a page sees them: what each says of itself, or its disk where it is down. Must never change
-//! anything.
+//! The displayed state of each replica: its in-memory state, or its disk contents while it is down.
 
 use serde::Serialize;
 
@@ -13,10 +12,9 @@ use crate::sim::{Place as ReplicaPlace, Simulator, running_member};
 use crate::vsr::io::{Status, Timer};
 use crate::vsr::log::SlotState;
 
-/// Ops of each log that a frame shows, up to the head.
+/// Number of most recent ops that a frame shows from each log.
 const OPS_SHOWN: u64 = 64;
 
-/// One replica.
 #[derive(Debug, Serialize)]
 pub struct ReplicaFrame {
     pub id: ReplicaId,
@@ -29,7 +27,9 @@ pub struct ReplicaFrame {
     pub durable_view: View,
     pub durable_log_view: View,
     pub head: Op,
+    /// The log has every op's body up to this op.
     pub held: Op,
+    /// Ops from here to the head are verified against the hash chain.
     pub proven_from: Op,
     pub commit_min: Op,
     pub commit_max: Op,
@@ -42,7 +42,9 @@ pub struct ReplicaFrame {
     pub inbox: usize,
     pub abdicated: bool,
     pub timers: Vec<TimerFrame>,
+    /// Senders of the StartViewChange votes that this replica holds.
     pub leave_votes: Vec<ReplicaId>,
+    /// Senders of the DoViewChange messages that this replica holds.
     pub log_votes: Vec<ReplicaId>,
     pub acks: Vec<AckFrame>,
     pub log: Vec<OpFrame>,
@@ -54,14 +56,14 @@ pub struct ReplicaFrame {
     pub disk: Troubles,
 }
 
-/// How wrong a replica's clock is.
+/// The skew and drift of a replica's clock.
 #[derive(Clone, Copy, Debug, Serialize)]
 pub struct ClockFrame {
     pub offset_micros: i64,
     pub drift_ppm: i32,
 }
 
-/// A state on its way to a replica: parts so far, and parts it takes.
+/// The progress of a state transfer: `have` of `of` chunks are received.
 #[derive(Debug, Serialize)]
 pub struct TransferFrame {
     pub checkpoint: Op,
@@ -69,7 +71,7 @@ pub struct TransferFrame {
     pub of: u32,
 }
 
-/// Ops that a replica has asked another for; `times` counts such requests in a row that began with the same op.
+/// A replica's log repair request. `times` counts consecutive requests that started at the same op.
 #[derive(Debug, Serialize)]
 pub struct AskedFrame {
     pub to: ReplicaId,
@@ -78,7 +80,7 @@ pub struct AskedFrame {
     pub times: u32,
 }
 
-/// A replica's status, powered off and booting included.
+/// A replica's protocol status, extended with `Booting` and `Crashed`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ReplicaStatus {
@@ -91,7 +93,7 @@ pub enum ReplicaStatus {
     Crashed,
 }
 
-/// A running timer.
+/// A running timer, with `left` of `of` ticks remaining.
 #[derive(Debug, Serialize)]
 pub struct TimerFrame {
     pub timer: Timer,
@@ -99,46 +101,45 @@ pub struct TimerFrame {
     pub of: u32,
 }
 
-/// Holders of one op that waits for a quorum.
+/// The replicas that have acked an op that is still waiting for a quorum.
 #[derive(Debug, Serialize)]
 pub struct AckFrame {
     pub op: Op,
     pub from: Vec<ReplicaId>,
 }
 
-/// One cell of the log matrix.
+/// One op in one replica's log.
 #[derive(Debug, Serialize)]
 pub struct OpFrame {
     pub op: Op,
     pub view: Option<View>,
     pub checksum: Option<Checksum>,
     pub state: OpState,
-    /// `None` without the body.
+    /// `None` if the replica lacks the op's body.
     pub label: Option<EntryLabel>,
-    /// The disk could not give it back.
+    /// Whether the op's copy on disk is corrupt or missing.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub damaged: bool,
 }
 
-/// What a replica has at an op.
+/// The state of one op in a replica's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OpState {
-    /// Executed here.
+    /// Executed by this replica.
     Committed,
-    /// Held and synced.
+    /// Written to the WAL and fsynced.
     Prepared,
-    /// Held, its write under way.
+    /// In memory, with its WAL write in flight.
     Writing,
-    /// The header is known, the body is not held.
+    /// The replica has the header but not the body.
     Header,
-    /// Nothing is known.
+    /// The replica has neither header nor body.
     Missing,
-    /// Held, and nothing vouches for it yet.
+    /// Present, but not yet verified against the hash chain.
     Unproven,
 }
 
-/// One session.
 #[derive(Debug, Serialize)]
 pub struct SessionFrame {
     pub client: u8,
@@ -158,10 +159,10 @@ pub(super) fn replica_frame(
 }
 
 fn running(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame {
-    let place = &simulator.places()[usize::from(id.0)];
+    let node = &simulator.places()[usize::from(id.0)];
     let core = &group.replica;
     let now = simulator.world().ticks();
-    let seen = running_member(id, group);
+    let member = running_member(id, group);
     let log = core.log();
     let lowest = log.floor().next();
     let first = Op(log.head().0.saturating_sub(OPS_SHOWN - 1)).max(lowest);
@@ -171,26 +172,26 @@ fn running(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame 
     pinned.extend(checkpointed_entries(simulator, id, group));
     ReplicaFrame {
         id,
-        up: place.up,
-        paused: place.paused,
-        status: match seen.status {
+        up: node.up,
+        paused: node.paused,
+        status: match member.status {
             Status::Normal => ReplicaStatus::Normal,
             Status::ViewChange => ReplicaStatus::ViewChange,
             Status::Recovering => ReplicaStatus::Recovering,
             Status::RecoveringHead => ReplicaStatus::RecoveringHead,
             Status::Rebuilding => ReplicaStatus::Rebuilding,
         },
-        primary: core.is_primary() && seen.status == Status::Normal,
-        view: seen.view,
-        log_view: seen.log_view,
-        durable_view: seen.durable_view,
-        durable_log_view: seen.durable_log_view,
-        head: seen.head,
-        held: seen.held,
+        primary: core.is_primary() && member.status == Status::Normal,
+        view: member.view,
+        log_view: member.log_view,
+        durable_view: member.durable_view,
+        durable_log_view: member.durable_log_view,
+        head: member.head,
+        held: member.held,
         proven_from: core.log().proven_from(),
-        commit_min: seen.commit_min,
-        commit_max: seen.commit_max,
-        checkpoint: seen.checkpoint,
+        commit_min: member.commit_min,
+        commit_max: member.commit_max,
+        checkpoint: member.checkpoint,
         journal_limit: core.journal_limit(),
         transfer: core
             .transfer_progress()
@@ -205,10 +206,10 @@ fn running(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame 
             through: asked.through,
             times: asked.times,
         }),
-        incarnation: seen.incarnation,
-        writes_pending: seen.writes_pending,
-        inbox: place.inbox(),
-        abdicated: seen.abdicated,
+        incarnation: member.incarnation,
+        writes_pending: member.writes_pending,
+        inbox: node.inbox(),
+        abdicated: member.abdicated,
         timers: core
             .timers()
             .iter(now)
@@ -234,8 +235,8 @@ fn running(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame 
                 request,
             })
             .collect(),
-        digest: seen.digest,
-        clock: clock_frame(place),
+        digest: member.digest,
+        clock: clock_frame(node),
         disk: disk::troubles(simulator, id),
     }
 }
@@ -269,9 +270,9 @@ fn op_frames(
     .collect()
 }
 
-/// A replica that is down or boots shows what its disk vouches for.
+/// Describes a crashed or booting replica from its disk contents.
 fn powered_off(simulator: &Simulator, id: ReplicaId, group: GroupId) -> ReplicaFrame {
-    let place = &simulator.places()[usize::from(id.0)];
+    let node = &simulator.places()[usize::from(id.0)];
     let superblock = simulator.superblock_of(id, group);
     let superblock = superblock.as_deref();
     let (log, pinned) = disk_frames(simulator, id, group);
@@ -283,9 +284,9 @@ fn powered_off(simulator: &Simulator, id: ReplicaId, group: GroupId) -> ReplicaF
     });
     ReplicaFrame {
         id,
-        up: place.up,
-        paused: place.paused,
-        status: if place.up {
+        up: node.up,
+        paused: node.paused,
+        status: if node.up {
             ReplicaStatus::Booting
         } else {
             ReplicaStatus::Crashed
@@ -304,7 +305,7 @@ fn powered_off(simulator: &Simulator, id: ReplicaId, group: GroupId) -> ReplicaF
         journal_limit: Op(0),
         transfer: None,
         asked: None,
-        incarnation: place.incarnation,
+        incarnation: node.incarnation,
         writes_pending: 0,
         inbox: 0,
         abdicated: false,
@@ -316,20 +317,20 @@ fn powered_off(simulator: &Simulator, id: ReplicaId, group: GroupId) -> ReplicaF
         pinned,
         sessions: Vec::new(),
         digest: Checksum(0),
-        clock: clock_frame(place),
+        clock: clock_frame(node),
         disk: disk::troubles(simulator, id),
     }
 }
 
-fn clock_frame(place: &ReplicaPlace) -> ClockFrame {
+fn clock_frame(node: &ReplicaPlace) -> ClockFrame {
     ClockFrame {
-        offset_micros: place.clock().offset_micros(),
-        drift_ppm: place.clock().drift_ppm(),
+        offset_micros: node.clock().offset_micros(),
+        drift_ppm: node.clock().drift_ppm(),
     }
 }
 
-/// What stands in the journal of a replica that is down, and what does not any more: the newest entries, and
-/// older pinned ones.
+/// Returns a stopped replica's WAL entries, damaged ones included, as the newest entries and the
+/// older ones that stay on screen.
 fn disk_frames(
     simulator: &Simulator,
     replica: ReplicaId,
@@ -338,10 +339,10 @@ fn disk_frames(
     let damages = disk::damages(simulator, replica, group);
     let is_lost = |op| damages.iter().any(|damage| damage.op == op);
     let prepares = simulator.journaled(replica, group);
-    let whole = prepares
+    let intact = prepares
         .iter()
         .filter(|prepare| !is_lost(prepare.header.op));
-    let whole = whole.map(|prepare| OpFrame {
+    let intact = intact.map(|prepare| OpFrame {
         op: prepare.header.op,
         view: Some(prepare.header.view),
         checksum: Some(prepare.header.checksum),
@@ -349,7 +350,7 @@ fn disk_frames(
         label: Some(entry_label(prepare)),
         damaged: false,
     });
-    let mut frames: Vec<OpFrame> = whole.chain(damages.iter().map(damaged_frame)).collect();
+    let mut frames: Vec<OpFrame> = intact.chain(damages.iter().map(damaged_frame)).collect();
     sort_by_key(&mut frames, |frame| frame.op);
     let head = frames.last().map_or(0, |frame| frame.op.0);
     let newest = frames.split_off(frames.partition_point(|frame| frame.op.0 + OPS_SHOWN <= head));

@@ -1,4 +1,4 @@
-//! What a run was set to, as it stands after the acts so far. Must never change anything.
+//! A run's current settings for display, including changes made by actions.
 
 use serde::Serialize;
 
@@ -6,7 +6,7 @@ use crate::scenario::network::NetworkOptions;
 use crate::scenario::{ClockFaults, DiskFaults, Plane, Profile, Run};
 use crate::vsr::io::Durability;
 
-/// The fault profile as it stands.
+/// The current fault injection settings.
 #[derive(Debug, Serialize)]
 pub struct FaultsView {
     pub profile: Profile,
@@ -21,7 +21,7 @@ pub struct FaultsView {
     pub crash_primary: bool,
 }
 
-/// What clients do on their own.
+/// The current settings of the background workload.
 #[derive(Debug, Serialize)]
 pub struct WorkloadView {
     pub load_per_million: u32,

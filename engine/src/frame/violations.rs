@@ -1,25 +1,25 @@
-//! Violations as a page tells them: what an oracle found, with every number, and what that means to people. Must
-//! never judge, nor word anything itself.
+//! Invariant violations for display: each checker's technical report with its plain-language
+//! explanation.
 
 use serde::Serialize;
 
 use crate::oracle::Violation;
 use crate::run::Session;
 
-/// One violation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ViolationFrame {
-    /// What was found, for who knows the protocol.
+    /// The technical report, for readers who know the protocol.
     #[serde(flatten)]
     pub violation: Violation,
-    /// The same for who does not: whose request was concerned, what became of it, and which rule that is out made
-    /// the difference. No codes, no hashes.
+    /// A plain-language explanation without codes or hashes: which request was affected, what
+    /// happened to it, and which disabled rule caused that.
     pub words: String,
-    /// Whether a client would notice.
+    /// Whether a client could observe the violation.
     pub felt: bool,
 }
 
-/// The violations found so far, in the order they were found; of each property the first few.
+/// Returns the violations found so far, in order of discovery. Only the first few of each invariant
+/// are kept.
 #[must_use]
 pub fn violations(session: &Session) -> Vec<ViolationFrame> {
     let record = session.simulator().world().record.borrow();

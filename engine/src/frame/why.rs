@@ -1,6 +1,6 @@
-//! Why nothing commits, in one line: the missing quorum member or the wait. It speaks once somebody has
-//! waited longer than an ordinary answer takes. Must never guess: every word comes from a replica's own
-//! state.
+//! A one-line diagnosis of why a group is not committing: which quorum or timeout it is waiting
+//! for. It appears only once a client has waited much longer than usual, and is derived from the
+//! replicas' actual state rather than guessed.
 
 use serde::Serialize;
 
@@ -11,25 +11,26 @@ use crate::sim::client::connection::Lane;
 use crate::vsr::io::{Status, Timer};
 use crate::vsr::quorum::Quorums;
 
-/// A write may take so many times as long as they do on average, and be an ordinary one.
+/// A request counts as stalled once it has waited this many times the average latency.
 const ORDINARY_AVERAGES: u64 = 4;
 
-/// The line.
+/// The reason that a group is not committing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Why {
-    /// For a machine to tell cases apart.
+    /// A machine-readable identifier.
     pub code: &'static str,
-    /// For people.
+    /// A human-readable explanation.
     pub text: String,
-    /// The replica it is about.
+    /// The replica that the explanation refers to.
     pub replica: Option<ReplicaId>,
 }
 
-/// Why nothing commits now in a group, where somebody has waited for it for long.
+/// Explains why `group` is not committing, or returns `None` if no client has waited unusually
+/// long.
 #[must_use]
 pub fn why_nothing_commits(simulator: &Simulator, group: GroupId) -> Option<Why> {
-    let ordinary_ticks = ordinary_ticks(simulator, group);
-    if longest_wait(simulator, group) <= ordinary_ticks {
+    let threshold_ticks = ordinary_ticks(simulator, group);
+    if longest_wait(simulator, group) <= threshold_ticks {
         return None;
     }
     let count = simulator.values().cluster.replicas;
@@ -39,25 +40,24 @@ pub fn why_nothing_commits(simulator: &Simulator, group: GroupId) -> Option<Why>
         .filter(|replica| simulator.places()[usize::from(replica.0)].up)
         .collect();
     let running = u8::try_from(up.len()).unwrap_or(u8::MAX);
-    let leader = up
+    let primary = up
         .iter()
         .copied()
         .filter(|&replica| leads(simulator, (replica, group)));
-    // Of several that think they lead, the one of the newest view does; and where a newer view was
-    // entered by votes, whoever leads an older one leads nobody.
+    // Only a primary of the newest view counts: one from an older view has been deposed.
     let newest = up
         .iter()
         .filter_map(|&replica| view_of(simulator, (replica, group)))
         .max();
-    let leader = leader
+    let primary = primary
         .max_by_key(|&replica| view_of(simulator, (replica, group)))
         .filter(|&replica| view_of(simulator, (replica, group)) == newest);
-    match leader {
-        Some(leader) => why_leader_waits(
+    match primary {
+        Some(primary) => why_leader_waits(
             simulator,
-            (leader, group),
+            (primary, group),
             quorums.replication,
-            ordinary_ticks,
+            threshold_ticks,
         ),
         None if running < quorums.view_change => Some(Why {
             code: "too-few",
@@ -76,8 +76,8 @@ fn lanes(simulator: &Simulator, group: GroupId) -> impl Iterator<Item = &Lane> {
     clients.filter_map(move |client| client.lane(group))
 }
 
-/// What takes longer is no ordinary write any more. Before the first answer nobody knows what is: then it
-/// is the time after which a client asks again.
+/// Returns the wait beyond which a request counts as stalled. Before the first reply there is no
+/// average latency, so the client's retry timeout is used.
 fn ordinary_ticks(simulator: &Simulator, group: GroupId) -> u64 {
     let averages = lanes(simulator, group).filter_map(Lane::average_latency_ticks);
     let retry_ticks = u64::from(simulator.values().workload.retry_ticks);
@@ -95,7 +95,7 @@ fn longest_wait(simulator: &Simulator, group: GroupId) -> u64 {
         .unwrap_or(0)
 }
 
-/// A replica in a group.
+/// Identifies one replica's instance of a consensus group.
 type Member = (ReplicaId, GroupId);
 
 fn with_group<T>(
@@ -109,13 +109,13 @@ fn with_group<T>(
 
 fn leads(simulator: &Simulator, (replica, group): Member) -> bool {
     let paused = simulator.places()[usize::from(replica.0)].paused;
-    let leads = with_group(simulator, (replica, group), |group| {
+    let is_primary = with_group(simulator, (replica, group), |group| {
         group.replica.is_primary() && group.replica.status() == Status::Normal
     });
-    !paused && leads == Some(true)
+    !paused && is_primary == Some(true)
 }
 
-/// Whether others follow it in a view already, and it does not lead them yet.
+/// Whether the replica is running and still in the view change to `view`.
 fn is_starting(simulator: &Simulator, (replica, group): Member, view: View) -> bool {
     let is_paused = simulator.places()[usize::from(replica.0)].paused;
     let is_starting = with_group(simulator, (replica, group), |group| {
@@ -128,20 +128,21 @@ fn view_of(simulator: &Simulator, member: Member) -> Option<u32> {
     with_group(simulator, member, |group| group.replica.view().0)
 }
 
-/// A request may be late though others are committed: what counts is for how long nothing was.
+/// Reports the op that lacks a quorum of acks, if the primary has committed nothing for too long.
+/// One slow request is not a stall while others commit.
 fn why_leader_waits(
     simulator: &Simulator,
-    (leader, group): Member,
+    (primary, group): Member,
     quorum: u8,
-    ordinary_ticks: u64,
+    threshold_ticks: u64,
 ) -> Option<Why> {
     let now = simulator.world().ticks();
-    let (op, holders) = with_group(simulator, (leader, group), |group| {
-        // This timer begins anew with each commit, and ends when the primary gives up.
+    let (op, holders) = with_group(simulator, (primary, group), |group| {
+        // This timer restarts at each commit. The primary abdicates when it expires.
         let mut timers = group.replica.timers().iter(now);
         let abdicate = timers.find(|&(timer, _, _)| timer == Timer::Abdicate);
         let stalled_ticks = abdicate.map(|(_, left, of)| u64::from(of).saturating_sub(left));
-        if stalled_ticks.is_some_and(|ticks| ticks <= ordinary_ticks) {
+        if stalled_ticks.is_some_and(|ticks| ticks <= threshold_ticks) {
             return None;
         }
         let (op, holders) = group.replica.acks().next()?;
@@ -153,7 +154,7 @@ fn why_leader_waits(
             "op {op} has been acked by {}; it needs a quorum of {quorum}",
             alone(&holders)
         ),
-        replica: Some(leader),
+        replica: Some(primary),
     })
 }
 

@@ -1,4 +1,5 @@
-//! Reference data for lists of rules, settings and invariants. Tests keep the docs in step with it.
+//! Reference data for the web UI's lists of protocol rules, settings and invariants. Tests check
+//! that the docs match it.
 
 use serde::Serialize;
 
@@ -7,7 +8,8 @@ use crate::scenario::{Setting, Values};
 use crate::trace::rule_in_brief;
 use crate::vsr::mutation::Mutation;
 
-/// Topics in display order, each with its rules. A test checks that every rule is listed once.
+/// Section headings in display order, each with its protocol rules. A test checks that every rule
+/// is listed once.
 const RULE_TOPICS: &[(&str, &str)] = &[
     (
         "Replication and commit",
@@ -29,7 +31,7 @@ const RULE_TOPICS: &[(&str, &str)] = &[
     ("Shards and cluster configuration", "M45 M47 M49 M72 M73"),
 ];
 
-/// The same for settings, by URL key.
+/// Section headings in display order, each with the URL keys of its settings.
 const SETTING_TOPICS: &[(&str, &str)] = &[
     (
         "Crashes",
@@ -84,9 +86,9 @@ struct SettingEntry {
     key: &'static str,
     topic: &'static str,
     meaning: &'static str,
-    /// In URL form.
+    /// The current value, as written in a share URL.
     value: String,
-    /// Whether `set` can change it during a run.
+    /// Whether the `set` action can change this setting during a run.
     live: bool,
 }
 
@@ -98,7 +100,7 @@ struct InvariantEntry {
     when: &'static str,
 }
 
-/// The catalog, with the setting values of a run.
+/// Builds the catalog, with the settings' values taken from `values`.
 #[must_use]
 pub fn catalog(values: &Values) -> Catalog {
     let rules = by_topic(RULE_TOPICS, Mutation::from_name).map(|(topic, id)| RuleEntry {

@@ -5,12 +5,12 @@ use crate::frame::frame;
 use crate::ids::GROUP_PARTITION_0;
 use crate::testing::played;
 
-/// A cluster that journaled ops 1 to 6 everywhere, with acts done to it from tick 400 on.
+/// Runs a cluster in which every replica has written ops 1 to 6, with `acts` applied from tick 400.
 fn after(acts: &str, ticks: u32) -> Session {
     played(&format!("v=1&load=0&do=1.warm.5&act={acts}"), ticks)
 }
 
-/// The ops of each replica that its frame shows as damaged.
+/// Returns each replica's ops that the frame marks as damaged.
 fn damaged(session: &Session) -> Vec<Vec<u64>> {
     let replicas = frame(session).replicas.into_iter();
     let ops = replicas.map(|replica| {
@@ -33,7 +33,7 @@ fn slot(session: &Session, replica: u8, slot: u32) -> (BlockState, BlockState) {
 }
 
 #[test]
-fn a_disk_that_nobody_touched_shows_no_damage_while_it_is_written_or_after() {
+fn healthy_disk_never_shows_damage() {
     let mut session = after("400.write.c0", 0);
     for _ in 0..500 {
         session.advance_ticks(1);
@@ -49,24 +49,24 @@ fn a_disk_that_nobody_touched_shows_no_damage_while_it_is_written_or_after() {
 }
 
 #[test]
-fn rot_is_shown_on_its_replica_until_it_is_repaired() {
-    let rot = "400.corrupt.1.op3.prepare";
-    let session = after(rot, 410);
+fn corruption_is_shown_until_repaired() {
+    let corrupt = "400.corrupt.1.op3.prepare";
+    let session = after(corrupt, 410);
     assert_eq!(damaged(&session), [vec![], vec![3], vec![]]);
     assert_eq!(
         slot(&session, 1, 3),
         (BlockState::Damaged, BlockState::Whole)
     );
-    let session = after(&format!("{rot}_420.crash.1"), 430);
+    let session = after(&format!("{corrupt}_420.crash.1"), 430);
     let log = &frame(&session).replicas[1].log;
     let entry = log.iter().find(|entry| entry.op == Op(3)).unwrap();
     assert!(entry.damaged && entry.view == Some(View(0)));
-    let session = after(&format!("{rot}_420.crash.1_440.restart.1"), 2_500);
+    let session = after(&format!("{corrupt}_420.crash.1_440.restart.1"), 2_500);
     assert_eq!(damaged(&session), NOWHERE);
 }
 
 #[test]
-fn an_op_without_a_readable_header_keeps_its_place_and_loses_its_view() {
+fn op_with_a_corrupt_header_is_shown_without_a_view() {
     let session = after("400.corrupt.1.op3.both_420.crash.1", 430);
     let log = &frame(&session).replicas[1].log;
     let entry = log.iter().find(|entry| entry.op == Op(3)).unwrap();
@@ -75,7 +75,7 @@ fn an_op_without_a_readable_header_keeps_its_place_and_loses_its_view() {
 }
 
 #[test]
-fn a_vanished_and_a_misplaced_block_are_damage_to_the_ops_that_lack_them() {
+fn lost_and_misdirected_writes_show_as_damage() {
     let session = after("400.punch.1.op3", 410);
     assert_eq!(damaged(&session), [vec![], vec![3], vec![]]);
     let session = after("400.misdirect.1.op5.op6", 410);
@@ -87,7 +87,7 @@ fn a_vanished_and_a_misplaced_block_are_damage_to_the_ops_that_lack_them() {
 }
 
 #[test]
-fn a_lying_disk_has_troubles_and_no_damage_before_the_crash() {
+fn ignored_fsync_shows_no_damage_before_a_crash() {
     let session = after("400.lie.1_401.write.c0_410.slow.2.20_410.tear.2", 450);
     let replicas = frame(&session).replicas;
     assert!(replicas[1].disk.lies && replicas[1].disk.unsynced > 0);

@@ -1,5 +1,5 @@
-//! The diagnosis reports stalls but not requests in flight, and the event log gives only true reasons under
-//! every mutation.
+//! Tests that the diagnosis reports stalls but not ordinary requests in flight, and that the event
+//! log's explanations reflect which rules are disabled.
 
 use crate::hunt::MUTANTS;
 use crate::run::Session;
@@ -13,27 +13,27 @@ fn said(session: &Session) -> Option<String> {
     why_nothing_commits(session.simulator(), session.shown_group()).map(|why| why.text)
 }
 
-/// In how many of so many ticks the line speaks.
+/// Advances by `ticks`, and returns the number of ticks in which a stall was reported.
 fn spoken(session: &mut Session, ticks: u32) -> u32 {
-    let speaks = (0..ticks).map(|_| {
+    let is_stalled = (0..ticks).map(|_| {
         session.advance_ticks(1);
         u32::from(said(session).is_some())
     });
-    speaks.sum()
+    is_stalled.sum()
 }
 
 #[test]
-fn writes_under_way_are_no_stall_however_slow_they_are_here() {
+fn slow_network_is_not_a_stall() {
     for network in ["delay-mean=3", "delay-min=20&delay-mean=40&retry=400"] {
         let link = format!("v=1&seed=7&clients=4&load=0.2&{network}");
         let mut session = session(&link);
-        let spoken = spoken(&mut session, 2_000);
-        assert!(spoken <= 5, "{network}: {spoken}");
+        let stalled_ticks = spoken(&mut session, 2_000);
+        assert!(stalled_ticks <= 5, "{network}: {stalled_ticks}");
     }
 }
 
 #[test]
-fn a_stall_is_told_with_what_is_missing() {
+fn stall_reason_names_the_missing_quorum() {
     let link = "v=1&seed=7&clients=4&load=0.2&act=300.cut.0-12";
     let text = said(&played(link, 500)).unwrap();
     assert!(
@@ -43,31 +43,31 @@ fn a_stall_is_told_with_what_is_missing() {
 }
 
 #[test]
-fn heavy_faults_make_it_speak_of_stalls_alone() {
+fn heavy_faults_rarely_report_a_stall() {
     for seed in 7..12 {
         let link = format!("v=1&seed={seed}&clients=4&faults=heavy&load=0.2");
         let mut session = session(&link);
-        let mut begun = 0;
-        let mut spoke = false;
+        let mut stalls = 0;
+        let mut was_stalled = false;
         for _ in 0..3_000 {
             session.advance_ticks(1);
-            let speaks = said(&session).is_some();
-            begun += u32::from(speaks && !spoke);
-            spoke = speaks;
+            let is_stalled = said(&session).is_some();
+            stalls += u32::from(is_stalled && !was_stalled);
+            was_stalled = is_stalled;
         }
-        assert!(begun <= 3, "seed {seed}: {begun}");
+        assert!(stalls <= 3, "seed {seed}: {stalls}");
     }
 }
 
 #[test]
-fn a_late_request_is_no_stall_where_others_commit() {
+fn one_slow_client_is_not_a_stall() {
     let mut session = session("v=1&seed=7&clients=4&load=0.2&act=300.cut.c3-012");
-    let spoken = spoken(&mut session, 1_500);
-    assert!(spoken <= 5, "{spoken}");
+    let stalled_ticks = spoken(&mut session, 1_500);
+    assert!(stalled_ticks <= 5, "{stalled_ticks}");
 }
 
 #[test]
-fn the_votes_that_are_missing_are_those_that_replicas_go_by() {
+fn stall_reason_uses_the_mutated_quorum_size() {
     let link = "v=1&seed=7&replicas=5&act=300.crash.0_300.crash.1_300.crash.2&at=700";
     let needs = |mutations| {
         let mut run = decode(link).unwrap();
@@ -76,16 +76,17 @@ fn the_votes_that_are_missing_are_those_that_replicas_go_by() {
         session.advance_ticks(700);
         said(&session).unwrap()
     };
-    let all_in_force = needs(Mutations::NONE);
+    let unmutated = needs(Mutations::NONE);
     assert!(
-        all_in_force.ends_with("a view change needs a quorum of 3"),
-        "{all_in_force}"
+        unmutated.ends_with("a view change needs a quorum of 3"),
+        "{unmutated}"
     );
     let fewer = needs([Mutation::SmallViewQuorum].into_iter().collect());
     assert!(!fewer.contains("a view change needs"), "{fewer}");
 }
 
-/// For each rule a reason that holds only while it is off, or that must not be given then.
+/// Mutations, each with a phrase that the event log must contain only when that mutation is
+/// applied.
 const TOLD: &[(Mutation, &str)] = &[
     (
         Mutation::SmallViewQuorum,
@@ -105,10 +106,10 @@ const TOLD: &[(Mutation, &str)] = &[
 ];
 
 #[test]
-fn a_rule_that_is_off_is_not_given_as_a_reason() {
+fn event_text_reflects_disabled_rules() {
     for &(mutation, reason) in TOLD {
         let mutant = MUTANTS.iter().find(|mutant| mutant.mutation == mutation);
-        let mutant = mutant.expect("each has a schedule");
+        let mutant = mutant.expect("every mutation has a scenario");
         let count = |mutations| {
             let mut session = session_of(mutant.schedule(mutations));
             session.advance_ticks(2_500);
