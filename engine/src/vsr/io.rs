@@ -1,5 +1,5 @@
-//! What goes into the protocol core and what comes out: inputs, effects,
-//! and the trait of the state machine it runs. Pure data: must never know how an effect is performed.
+//! The interface of the protocol core: its inputs, its effects, and the trait of the replicated
+//! state machine.
 
 use std::rc::Rc;
 
@@ -12,114 +12,90 @@ pub use crate::vsr::superblock::{Checkpoint, Durability, SNAPSHOT_PLACES, Superb
 use crate::vsr::sync::snapshot::Snapshot;
 pub use crate::vsr::timeout::Timer;
 
-/// One thing that happens to a replica's group. Handlers run to completion on it.
+/// An input to a replica. Each is handled to completion before the next.
 #[derive(Debug)]
 pub enum Input {
-    /// Time moved on, so that a timer may be due.
+    /// Time has advanced, so a timer may be due.
     Tick,
     /// A message arrived.
     Frame(Frame),
-    /// A prepare is synced in both rings.
-    PrepareSynced {
-        /// Its op.
-        op: Op,
-        /// Its identity.
-        checksum: Checksum,
-    },
-    /// A prepare that was synced is not in its slot any more.
-    PrepareLost {
-        /// Its op.
-        op: Op,
-        /// Its identity.
-        checksum: Checksum,
-    },
-    /// The superblock of this sequence is durable.
-    SuperblockSynced {
-        /// The sequence number that was written.
-        sequence: u64,
-    },
-    /// A snapshot is durable in its place.
-    SnapshotSynced {
-        /// The op it is of.
-        op: Op,
-        /// Its checksum.
-        checksum: Checksum,
-    },
+    /// A prepare and its redundant header are both fsynced in the WAL.
+    PrepareSynced { op: Op, checksum: Checksum },
+    /// A read found that a previously fsynced prepare is no longer in its WAL slot.
+    PrepareLost { op: Op, checksum: Checksum },
+    /// The superblock with this sequence number is durable.
+    SuperblockSynced { sequence: u64 },
+    /// The snapshot of the state at `op` is durable.
+    SnapshotSynced { op: Op, checksum: Checksum },
 }
 
-/// What the shard must do. Effects are performed in order.
+/// An action that the replica asks its shard to perform. Effects are performed in order.
 #[derive(Debug)]
 pub enum Effect {
-    /// Send to a replica.
     SendReplica {
-        /// The receiver.
         to: ReplicaId,
-        /// The frame's view.
         view: View,
-        /// The message.
         message: Message,
     },
-    /// Send to a client.
     SendClient {
-        /// The receiver.
         to: ClientId,
-        /// The frame's view.
         view: View,
-        /// The message.
         message: Message,
     },
-    /// Write a prepare into both rings, sync, then answer with [`Input::PrepareSynced`].
+    /// Write a prepare and its redundant header to the WAL, fsync, then report
+    /// [`Input::PrepareSynced`].
     WritePrepare(Rc<Prepare>),
-    /// Write the superblock, sync, then answer with [`Input::SuperblockSynced`].
+    /// Write the superblock, fsync, then report [`Input::SuperblockSynced`].
     WriteSuperblock(Rc<Superblock>),
-    /// Write a snapshot into one of the two places, sync, then answer with
-    /// [`Input::SnapshotSynced`].
+    /// Write a snapshot, fsync, then report [`Input::SnapshotSynced`].
     WriteSnapshot {
-        /// The place that does not hold the durable checkpoint.
+        /// Which of the two snapshot areas to write: the one that the durable superblock does not
+        /// reference.
         place: u32,
-        /// What to write.
         snapshot: Rc<Snapshot>,
     },
-    /// Read these prepares from the journal and send them to `to` as `RepairPrepare`s, then what
-    /// [`Message::repair_done`] makes of whether the first op asked for was among them.
+    /// Read these prepares from the WAL and send each in a `RepairPrepare`, followed by the message
+    /// from [`Message::repair_done`].
     ServePrepares {
-        /// Who asked.
+        /// The replica that requested the prepares.
         to: ReplicaId,
-        /// First op asked for.
+        /// The first requested op.
         from: Op,
-        /// Last op asked for.
+        /// The last requested op.
         through: Op,
-        /// The entries held, by op and identity.
+        /// The op and checksum of each requested entry that this replica has.
         entries: Vec<(Op, Checksum)>,
-        /// The checkpoint that we could hand over in place of what is not there any more.
+        /// The checkpoint to offer for state transfer if the first requested op has been
+        /// overwritten.
         checkpoint: Op,
     },
-    /// Something was decided, refused or done, with its reason. For oracles, trace and page.
+    /// A protocol event, for the invariant checkers, the trace and the page.
     Note(Note),
 }
 
-/// The replicated state machine of a group. Deterministic: equal entries in equal order give equal
-/// results and digests on every replica.
+/// The replicated state machine of a group. It must be deterministic: the same entries in the same
+/// order give the same results and digests on every replica.
 pub trait StateMachine {
-    /// Executes one entry and answers the client.
+    /// Executes one entry and returns the body of the reply.
     fn apply(&mut self, prepare: &Prepare) -> Rc<[u8]>;
-    /// The answer to a request that changes nothing, from the state as it is; nothing to any other. Reads
-    /// take their place in the log, unless that rule is off.
+    /// Serves a read-only request from the local state, or returns `None` for any other request.
+    /// Only mutation M26 uses this: reads normally go through the log.
     fn read(&self, _body: &[u8]) -> Option<Rc<[u8]>> {
         None
     }
-    /// A digest of all state, folded as ops execute.
+    /// A digest of the whole state, updated as ops execute.
     fn digest(&self) -> Checksum;
-    /// The whole state, in bytes that are equal on every replica that executed the same ops.
+    /// Serializes the whole state. Replicas that executed the same ops produce identical bytes.
     fn snapshot(&self) -> Rc<[u8]>;
-    /// Replaces all state by that of a snapshot; [`StateMachine::digest`] is then that of the state
-    /// that was written. Never panics, and changes nothing where it refuses.
+    /// Replaces the whole state, including its [`StateMachine::digest`], with a snapshot. Never
+    /// panics.
     ///
     /// # Errors
-    /// If the bytes are not exactly what [`StateMachine::snapshot`] writes.
+    /// Returns an error and leaves the state unchanged if [`StateMachine::snapshot`] could not have
+    /// produced the bytes.
     fn restore(&mut self, bytes: &[u8]) -> Result<(), Malformed>;
 }
 
-/// Bytes that are not what encoding writes: no command, no answer, no snapshot.
+/// A decoding error: the bytes are not a valid command, reply or snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Malformed;

@@ -1,6 +1,6 @@
-//! A replica's log in memory, above its checkpoint: which headers are known, which bodies are held and
-//! synced, and how far down from the head the parents are proven to link (protocol section 1). Must
-//! never know views, votes or peers.
+//! A replica's in-memory log above its checkpoint (protocol section 1). It tracks which headers are
+//! known, which bodies are held and synced, and which entries are proven, meaning that the hash
+//! chain connects them to the head.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -9,81 +9,79 @@ use crate::collections::{VecMap, VecSet};
 use crate::ids::{Checksum, GroupId, Op};
 use crate::vsr::entry::{Header, Prepare};
 
-/// What stands at one op.
+/// The contents of the log at one op.
 #[derive(Clone, Debug)]
 enum Slot {
-    /// Nothing is known.
+    /// Neither the header nor the body is known.
     Missing,
-    /// The header is known, the body is not held.
+    /// The header is known, but the body is missing.
     Known(Rc<Header>),
-    /// The body is held; `synced` once it is in both rings.
+    /// The body is in memory. `synced` is set once the entry is fsynced in the WAL.
     Held { prepare: Rc<Prepare>, synced: bool },
 }
 
-/// What a reader may see of one op.
+/// How much of the entry at one op a replica has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SlotState {
-    /// Nothing is known.
+    /// Neither the header nor the body is known.
     Missing,
-    /// The header is known, the body is not held.
+    /// The header is known, but the body is missing.
     Known,
-    /// The body is held.
+    /// The body is in memory.
     Held {
-        /// In both rings, synced.
+        /// Whether the prepare and its redundant header are both fsynced in the WAL.
         synced: bool,
     },
-    /// The log begins above it: a checkpoint contains it.
+    /// The op is at or below the log's floor, so a checkpoint covers it.
     Contained,
 }
 
-/// Why a body cannot be filled in.
+/// Why [`Log::fill`] rejected an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unfilled {
-    /// It is held already.
+    /// The log already has the body.
     Duplicate,
-    /// Another identity is known at this op.
+    /// The log expects a different checksum at this op.
     OtherIdentity,
-    /// Above the head.
     AboveHead,
-    /// At or below the floor.
+    /// The op is at or below the log's floor.
     BelowFloor,
 }
 
-/// An entry that the log lost to a contradiction.
+/// An entry that was removed from the log because it conflicts with the view's log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Dropped {
-    /// Its header.
     pub header: Rc<Header>,
 }
 
-/// The log: what stands above its floor, which is the checkpoint.
+/// A replica's in-memory log. It holds the ops above `floor`, which is normally the checkpoint.
 #[derive(Debug)]
 pub struct Log {
     floor: Op,
-    /// The header at the floor, the parent of what stands above it. Unknown where a view's log lies
-    /// so far ahead that nothing links it to the checkpoint.
+    /// The header at the floor, which is the parent of the first entry. `None` after `skip_to` has
+    /// moved the floor past the checkpoint.
     anchor: Option<Rc<Header>>,
     slots: VecDeque<Slot>,
     proven_from: Op,
     held_through: Op,
-    /// Ops whose slot on disk could not be read at boot and has not been written since.
+    /// Ops whose WAL slot was unreadable at boot and has not been rewritten since.
     damaged: VecSet<Op>,
-    /// Ops whose entry stands in the prepare ring beside the header of another one. Neither is written
-    /// over before a view's log has named the right one.
+    /// Ops whose prepare and redundant header disagree on disk. Neither is overwritten until a
+    /// view's log shows which one is correct.
     disputed: VecSet<Op>,
     /// Entries that have left memory but may still be in the WAL, where peers can request them. They are
     /// at or below the floor, unless it was lowered after `skip_to`.
-    ring: VecMap<Op, Checksum>,
+    wal_only: VecMap<Op, Checksum>,
 }
 
 impl Log {
-    /// An empty log: the root alone.
+    /// Creates a log that has only the group's root entry, op 0.
     #[must_use]
     pub fn new(group: GroupId) -> Self {
         Self::above(Rc::new(Header::root(group)))
     }
 
-    /// An empty log above a checkpoint.
+    /// Creates an empty log that starts after the checkpoint with header `anchor`.
     #[must_use]
     pub fn above(anchor: Rc<Header>) -> Self {
         let floor = anchor.op;
@@ -95,61 +93,60 @@ impl Log {
             held_through: floor,
             damaged: VecSet::new(),
             disputed: VecSet::new(),
-            ring: VecMap::new(),
+            wal_only: VecMap::new(),
         }
     }
 
-    /// The op below the first that stands here.
+    /// The op just before the first one in the log. It is normally the checkpoint.
     #[must_use]
     pub fn floor(&self) -> Op {
         self.floor
     }
 
-    /// How many ops stand here, known or not.
+    /// The number of ops between the floor and the head, including gaps.
     #[must_use]
     pub fn len(&self) -> usize {
         self.slots.len()
     }
 
-    /// Whether none does.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.slots.is_empty()
     }
 
-    /// The highest op of which anything is known, or that a start of view announced.
+    /// The highest op in the log. Its entry may be missing.
     #[must_use]
     pub fn head(&self) -> Op {
         Op(self.floor.0 + self.slots.len() as u64)
     }
 
-    /// The lowest op whose chain of parents is known to reach the head.
+    /// The lowest op that the hash chain connects to the head.
     #[must_use]
     pub fn proven_from(&self) -> Op {
         self.proven_from
     }
 
-    /// The highest op up to which every body is held: the repair planner's cursor stands after it.
+    /// The highest op up to which no body is missing. Repair starts after this op.
     #[must_use]
     pub fn held_through(&self) -> Op {
         self.held_through
     }
 
-    fn place(&self, op: Op) -> Option<usize> {
-        let place = op.0.checked_sub(self.floor.0 + 1)?;
-        usize::try_from(place).ok()
+    fn index(&self, op: Op) -> Option<usize> {
+        let index = op.0.checked_sub(self.floor.0 + 1)?;
+        usize::try_from(index).ok()
     }
 
     fn slot(&self, op: Op) -> Option<&Slot> {
-        self.slots.get(self.place(op)?)
+        self.slots.get(self.index(op)?)
     }
 
     fn slot_mut(&mut self, op: Op) -> Option<&mut Slot> {
-        let place = self.place(op)?;
-        self.slots.get_mut(place)
+        let index = self.index(op)?;
+        self.slots.get_mut(index)
     }
 
-    /// The header at an op, where one is known; at the floor the checkpoint's.
+    /// Returns the header at `op`, if known. At the floor, this is the checkpoint's header.
     #[must_use]
     pub fn header(&self, op: Op) -> Option<&Rc<Header>> {
         if op == self.floor {
@@ -162,13 +159,13 @@ impl Log {
         }
     }
 
-    /// The identity at an op, where a header is known.
+    /// Returns the checksum of the header at `op`, if known.
     #[must_use]
     pub fn identity(&self, op: Op) -> Option<Checksum> {
         self.header(op).map(|header| header.checksum)
     }
 
-    /// The entry at an op, where its body is held.
+    /// Returns the entry at `op`, if its body is in memory.
     #[must_use]
     pub fn prepare(&self, op: Op) -> Option<&Rc<Prepare>> {
         match self.slot(op)? {
@@ -177,7 +174,7 @@ impl Log {
         }
     }
 
-    /// What is known at an op.
+    /// Returns how much of the entry at `op` the log has.
     #[must_use]
     pub fn state(&self, op: Op) -> SlotState {
         if op <= self.floor {
@@ -190,14 +187,14 @@ impl Log {
         }
     }
 
-    /// Whether the body is in both rings.
+    /// Whether the entry at `op` is fsynced in the WAL.
     #[must_use]
     pub fn is_synced(&self, op: Op) -> bool {
         self.state(op) == SlotState::Held { synced: true }
     }
 
-    /// Headers `from ..= head` for as long as they are known without a gap, from the floor at the
-    /// lowest. The root is left out.
+    /// Returns the headers from `from` (or the floor, if higher) up to the first gap or the head.
+    /// The root, op 0, is omitted.
     #[must_use]
     pub fn headers_from(&self, from: Op) -> Vec<Rc<Header>> {
         let mut headers = Vec::new();
@@ -209,7 +206,8 @@ impl Log {
         headers
     }
 
-    /// Appends the entry after the head, whose parent the caller checked; whether it is the next.
+    /// Appends an entry, or returns false if its op does not directly follow the head. The caller
+    /// checks the parent checksum.
     #[must_use]
     pub fn append(&mut self, prepare: Rc<Prepare>) -> bool {
         if prepare.header.op != self.head().next() {
@@ -223,11 +221,11 @@ impl Log {
         true
     }
 
-    /// Gives an op at or below the head its body. Below the proof anything readable is taken, and
-    /// judged when the proof reaches it.
+    /// Stores the missing body of an op at or below the head. If the expected checksum is not known
+    /// yet, any entry is accepted, and `prove` verifies it later.
     ///
     /// # Errors
-    /// Why the body is not taken.
+    /// Fails if the op is outside the log, already has its body, or has a different checksum.
     pub fn fill(&mut self, prepare: &Rc<Prepare>) -> Result<(), Unfilled> {
         let op = prepare.header.op;
         if op <= self.floor {
@@ -251,10 +249,10 @@ impl Log {
         Ok(())
     }
 
-    /// Gives an op that lacks one any body at all: what a rule that is off lets happen.
+    /// Stores an entry without verifying its checksum. Only mutation M27 uses this.
     ///
     /// # Errors
-    /// Where the op is not one of the log's.
+    /// Fails if the op is outside the log.
     pub fn fill_with_any(&mut self, prepare: &Rc<Prepare>) -> Result<(), Unfilled> {
         let slot = self
             .slot_mut(prepare.header.op)
@@ -267,8 +265,8 @@ impl Log {
         Ok(())
     }
 
-    /// The identity that must stand at an op: its own known header's, or for the op below the proof
-    /// the parent of the lowest proven one.
+    /// Returns the checksum that the entry at `op` must have. It is known for proven ops, and for
+    /// the parent of the lowest proven op.
     fn expected_identity(&self, op: Op) -> Option<Checksum> {
         if op.next() == self.proven_from {
             return self.header(self.proven_from).map(|header| header.parent);
@@ -279,8 +277,9 @@ impl Log {
         None
     }
 
-    /// Remembers that boot could not read the slot of an op: who cannot read abstains. Nobody asks
-    /// what stood below the floor. An entry that could be read all the same is in one ring only.
+    /// Records that the WAL slot of `op` was corrupt at boot, so the replica must not nack it. Ops
+    /// at or below the floor are ignored. If the prepare itself was readable, it becomes disputed
+    /// and no longer counts as synced.
     pub fn mark_damaged(&mut self, op: Op) {
         if op <= self.floor {
             return;
@@ -292,26 +291,28 @@ impl Log {
         }
     }
 
-    /// Disputed entries that are proven now: to be written again, into both rings. Each comes once.
+    /// Removes and returns the disputed entries that are now proven. The caller rewrites them to
+    /// the WAL.
     pub fn take_settled(&mut self) -> Vec<Rc<Prepare>> {
-        let settled = self.disputed.split_off(&self.proven_from);
-        let entries = settled.into_iter();
+        let proven = self.disputed.split_off(&self.proven_from);
+        let entries = proven.into_iter();
         entries.filter_map(|op| self.prepare(op).cloned()).collect()
     }
 
-    /// Whether the slot of an op may have held something that cannot be read.
+    /// Whether the WAL slot of `op` was corrupt at boot and has not been rewritten.
     #[must_use]
     pub fn is_damaged(&self, op: Op) -> bool {
         self.damaged.contains(&op)
     }
 
-    /// The highest damaged op.
+    /// The highest op whose WAL slot is corrupt.
     #[must_use]
     pub fn damaged_max(&self) -> Option<Op> {
         self.damaged.last().copied()
     }
 
-    /// Marks a body as synced; false where the log no longer holds this identity.
+    /// Marks an entry as fsynced. Returns false if the log no longer has an entry with this
+    /// checksum at `op`.
     pub fn mark_synced(&mut self, op: Op, checksum: Checksum) -> bool {
         match self.slot_mut(op) {
             Some(Slot::Held { prepare, synced }) if prepare.header.checksum == checksum => {
@@ -323,9 +324,9 @@ impl Log {
         }
     }
 
-    /// Installs the linked headers of a view's log: they become the head, whatever contradicts them
-    /// or lies above is dropped, what they name is kept. `head` is their last op, or the commit
-    /// point where there are none.
+    /// Installs the headers of a view's log, and returns the entries dropped because they conflict
+    /// with those headers or lie above `head`. `head` is the last op of `suffix`, or the commit
+    /// point if `suffix` is empty.
     pub fn install(&mut self, suffix: &[Rc<Header>], head: Op) -> Vec<Dropped> {
         let head = head.max(self.floor);
         let mut dropped = Vec::new();
@@ -351,14 +352,14 @@ impl Log {
                 dropped.extend(old.into_dropped());
             }
         }
-        let named_from = suffix.first().map_or(head.next(), |header| header.op);
-        self.proven_from = named_from.max(self.floor.next());
+        let suffix_start = suffix.first().map_or(head.next(), |header| header.op);
+        self.proven_from = suffix_start.max(self.floor.next());
         self.held_through = Op(self.held_through.0.min(head.0));
         self.recount_held();
         dropped
     }
 
-    /// Puts what boot found in the rings into the log, unproven; the head rises to it.
+    /// Inserts an entry that was read from the WAL at boot, and raises the head to it if necessary.
     pub fn rejoin(&mut self, prepare: Rc<Prepare>) {
         let op = prepare.header.op;
         while self.head() < op {
@@ -373,7 +374,7 @@ impl Log {
         self.advance_held();
     }
 
-    /// Puts a header that the superblock vouches for into the log, where nothing stands yet.
+    /// Inserts a header that was read from disk at boot, unless the log already has one at that op.
     pub fn learn(&mut self, header: &Rc<Header>) {
         while self.head() < header.op {
             self.slots.push_back(Slot::Missing);
@@ -383,13 +384,14 @@ impl Log {
         }
     }
 
-    /// Says from where on the log is proven, after boot.
+    /// Sets the lowest proven op after recovery.
     pub fn set_proven_from(&mut self, op: Op) {
         self.proven_from = op.max(self.floor.next());
     }
 
-    /// Lets the log begin above a checkpoint that is durable now: what it contains goes, what stands
-    /// above stays. `slots` is the length of the ring in which entries may still be read.
+    /// Moves the floor to a newly durable checkpoint, and discards the entries that the checkpoint
+    /// covers. `slots` is the size of the WAL, which limits how long those entries stay readable on
+    /// disk.
     pub fn rebase(&mut self, anchor: Rc<Header>, slots: u32) {
         let floor = anchor.op;
         while self.floor > floor {
@@ -401,11 +403,11 @@ impl Log {
         self.held_through = floor;
         self.advance_held();
         let oldest = self.head().next().0.saturating_sub(u64::from(slots));
-        self.ring.drain(..Op(oldest).min(floor.next()));
+        self.wal_only.drain(..Op(oldest).min(floor.next()));
     }
 
-    /// Lets the log begin above an op of which nothing is known, since what a view announced lies
-    /// further ahead than the rings reach. Entries below stay on disk.
+    /// Raises the floor to an op whose header is unknown, because a view's log starts further ahead
+    /// than the WAL can hold. The skipped entries stay on disk.
     pub fn skip_to(&mut self, floor: Op) {
         if floor > self.floor {
             self.raise_floor(floor);
@@ -432,7 +434,7 @@ impl Log {
                 break;
             };
             if let Slot::Held { prepare, .. } = slot {
-                self.ring.insert(self.floor, prepare.header.checksum);
+                self.wal_only.insert(self.floor, prepare.header.checksum);
             }
         }
         self.damaged = self.damaged.split_off(&floor.next());
@@ -440,41 +442,43 @@ impl Log {
         self.proven_from = self.proven_from.max(floor.next());
     }
 
-    /// Remembers a synced entry below the floor, for whoever asks.
+    /// Records that an entry at or below the floor is still in the WAL, so that it can be served
+    /// for repair.
     pub fn remember(&mut self, header: &Header) {
         if header.op <= self.floor {
-            self.ring.insert(header.op, header.checksum);
+            self.wal_only.insert(header.op, header.checksum);
         }
     }
 
-    /// The identity of the entry whose body is held at an op, in memory or below the floor on disk.
+    /// Returns the checksum of the entry at `op` if its body is in memory or is believed to be in
+    /// the WAL.
     #[must_use]
     pub fn held(&self, op: Op) -> Option<Checksum> {
         match self.prepare(op) {
             Some(prepare) => Some(prepare.header.checksum),
-            None => self.ring.get(&op).copied(),
+            None => self.wal_only.get(&op).copied(),
         }
     }
 
-    /// How many entries are tracked that have left memory but may still be in the WAL.
+    /// The number of entries that have left memory but may still be in the WAL.
     #[must_use]
     pub fn remembered(&self) -> usize {
-        self.ring.len()
+        self.wal_only.len()
     }
 
-    /// The identity of the entry that the rings hold at an op, as far as is known: below the floor
-    /// it may never have got there, and its slot may have been used again since.
+    /// Returns the checksum of the entry that the WAL should have at `op`. Below the floor this is
+    /// only a hint: the write may never have completed, or the slot may have been reused.
     #[must_use]
     pub fn on_disk(&self, op: Op) -> Option<Checksum> {
         // Entries that `skip_to` passed over are still on disk when a snapshot lowers the floor again.
         if self.prepare(op).is_none() {
-            return self.ring.get(&op).copied();
+            return self.wal_only.get(&op).copied();
         }
         self.identity(op).filter(|_| self.is_synced(op))
     }
 
-    /// Lets the proof grow downwards to `executed + 1`: an entry whose identity is the parent of the
-    /// one above joins it, one that contradicts it becomes a hole again.
+    /// Verifies the hash chain downwards from the lowest proven op to `executed + 1`, stopping at a
+    /// gap. An entry that does not match its child's parent checksum is dropped and returned.
     pub fn prove(&mut self, executed: Op) -> Vec<Dropped> {
         let mut dropped = Vec::new();
         let lowest = executed.max(self.floor).next();
@@ -498,7 +502,8 @@ impl Log {
         dropped
     }
 
-    /// Whether the proof links to what was executed, once it has reached it.
+    /// Whether the hash chain connects to the last executed op. Also true while the chain is not
+    /// yet verified that far down.
     #[must_use]
     pub fn links_to(&self, executed: Op) -> bool {
         if self.proven_from > executed.next() {
@@ -516,12 +521,13 @@ impl Log {
         }
     }
 
-    /// A held entry below the cursor may have become a hole: look again from the lowest one.
+    /// Recomputes `held_through` after entries may have been dropped.
     fn recount_held(&mut self) {
         let mut op = self.held_through;
         let mut lowest_hole = None;
-        // Executed entries are never dropped, so the walk ends at the first run of held ones that
-        // reaches the window's start; the window is at most a pipeline and what repair fetches.
+        // Only entries from the parent of the lowest proven op upwards can have been dropped, so
+        // the scan stops just below it. That range is at most a pipeline plus what repair has
+        // fetched.
         while op > self.floor {
             match self.slot(op) {
                 Some(Slot::Held { .. }) => {}

@@ -1,17 +1,17 @@
-//! Mutations: rules of the protocol that can be switched off one by one, to see an oracle fire and to
-//! let people see what each rule is for; docs/protocol.md names each beside its rule. The switches stand
-//! where the rules are. Must never be on unless asked for.
+//! Mutations: protocol rules that can be disabled one at a time, to test that the invariant
+//! checkers catch the resulting bugs and to show why each rule exists. `docs/protocol.md` gives
+//! each mutation's code beside its rule. None is active by default.
 
 use serde::Serialize;
 
 use crate::vsr::knobs::Knobs;
 use crate::vsr::quorum::Quorums;
 
-/// A row: the name in this code, the number and the code that name the mutation in links for ever, the rule,
-/// what a replica does instead, and the properties that this may break first, by their codes.
+/// Defines [`Mutation`]. Each row has the variant, its number, its permanent code in share URLs,
+/// the rule, the behaviour when the rule is disabled, and the invariants that may fail first.
 macro_rules! mutations {
     ($($mutation:ident $number:literal $code:literal $rule:literal $instead:literal [$($breaks:literal),+];)+) => {
-        /// A rule that can be replaced by a weaker one.
+        /// A deliberate bug that disables one protocol rule.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
         #[repr(u8)]
         pub enum Mutation {
@@ -19,29 +19,29 @@ macro_rules! mutations {
         }
 
         impl Mutation {
-            /// All of them, in the order of their numbers.
+            /// All mutations, in ascending order of code.
             pub const ALL: [Self; [$($number),+].len()] = [$(Self::$mutation),+];
 
-            /// Its code, `M03`, as links and scripts spell it.
+            /// The mutation's code in share URLs and scripts, such as `M03`.
             #[must_use]
             pub fn name(self) -> &'static str {
                 match self { $(Self::$mutation => $code,)+ }
             }
 
-            /// The rule, in one sentence.
+            /// The rule that the mutation disables, in one sentence.
             #[must_use]
             pub fn rule(self) -> &'static str {
                 match self { $(Self::$mutation => $rule,)+ }
             }
 
-            /// What a replica does instead.
+            /// What a replica does while the rule is disabled.
             #[must_use]
             pub fn instead(self) -> &'static str {
                 match self { $(Self::$mutation => $instead,)+ }
             }
 
-            /// The properties that it may break first; others follow. `I0` always may be one: a weaker rule may
-            /// leave a replica with a state that another rule excludes.
+            /// The codes of the invariants that the mutation may violate first. `I0` is always
+            /// possible too, because the mutation may lead to a state that an assertion rejects.
             #[must_use]
             pub fn oracles(self) -> &'static [&'static str] {
                 match self { $(Self::$mutation => &[$($breaks),+],)+ }
@@ -328,7 +328,7 @@ mutations! {
 }
 
 impl Mutation {
-    /// The mutation of a code, or nothing.
+    /// Returns the mutation with this code, such as `M03`.
     #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL
@@ -336,52 +336,51 @@ impl Mutation {
             .find(|mutation| mutation.name() == name)
     }
 
-    /// Its place in [`Self::ALL`].
+    /// The mutation's index in [`Self::ALL`].
     #[must_use]
     pub fn place(self) -> usize {
         Self::ALL.iter().take_while(|&&other| other < self).count()
     }
 }
 
-/// The numbers are places in a [`Mutations`], and ascend.
+/// Checks at compile time that the mutation numbers ascend and fit in the bitmask of [`Mutations`].
 const _: () = {
-    let mut place = 0;
-    while place < Mutation::ALL.len() {
-        let number = Mutation::ALL[place] as u8;
+    let mut index = 0;
+    while index < Mutation::ALL.len() {
+        let number = Mutation::ALL[index] as u8;
         assert!(number < 128, "a set has 128 bits");
-        assert!(place == 0 || (Mutation::ALL[place - 1] as u8) < number);
-        place += 1;
+        assert!(index == 0 || (Mutation::ALL[index - 1] as u8) < number);
+        index += 1;
     }
 };
 
-/// A set of mutations: the rules that are off.
+/// A set of mutations, that is, of disabled protocol rules.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Mutations(u128);
 
 impl Mutations {
-    /// None: the protocol as it is.
+    /// The empty set: the correct protocol.
     pub const NONE: Self = Self(0);
 
-    /// Whether a rule is off.
+    /// Whether the mutation is active, so that its rule is disabled.
     #[must_use]
     pub fn contains(self, mutation: Mutation) -> bool {
         self.0 & (1 << mutation as u8) != 0
     }
 
-    /// Whether every rule is in force.
     #[must_use]
     pub fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// The set with a rule switched off (`on`), or back in force.
+    /// Returns the set with `mutation` added if `on` is true, and removed otherwise.
     #[must_use]
     pub fn with(self, mutation: Mutation, on: bool) -> Self {
         let bit = 1 << mutation as u8;
         Self(if on { self.0 | bit } else { self.0 & !bit })
     }
 
-    /// The quorums that replicas of a cluster of this size go by.
+    /// Returns the quorum sizes for a cluster of this size, with the active mutations applied.
     #[must_use]
     pub fn quorums(self, replica_count: u8) -> Quorums {
         let quorums = Quorums::of(replica_count);
@@ -405,7 +404,7 @@ impl Mutations {
         }
     }
 
-    /// Its members, in order of their numbers.
+    /// Iterates over the mutations in ascending order of code.
     pub fn iter(self) -> impl Iterator<Item = Mutation> {
         Mutation::ALL
             .into_iter()
@@ -421,16 +420,14 @@ impl FromIterator<Mutation> for Mutations {
     }
 }
 
-/// What a replica goes by: the values of its knobs, and the rules that are off.
+/// The protocol settings of a replica: its knobs and its disabled rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rules {
-    /// The knobs.
     pub knobs: Knobs,
-    /// The rules that are off.
     pub mutations: Mutations,
 }
 
-/// All rules in force.
+/// Uses the given knobs with no rule disabled.
 impl From<Knobs> for Rules {
     fn from(knobs: Knobs) -> Self {
         Self {
@@ -445,11 +442,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_mutation_has_its_number_for_a_name_and_two_sentences() {
-        for (place, mutation) in Mutation::ALL.into_iter().enumerate() {
+    fn every_mutation_has_a_matching_code_and_descriptions() {
+        for (index, mutation) in Mutation::ALL.into_iter().enumerate() {
             assert_eq!(mutation.name(), format!("M{:02}", mutation as u8));
             assert_eq!(Mutation::from_name(mutation.name()), Some(mutation));
-            assert_eq!(mutation.place(), place);
+            assert_eq!(mutation.place(), index);
             assert!(mutation.rule().ends_with('.'), "{}", mutation.rule());
             assert!(mutation.instead().ends_with('.'), "{}", mutation.instead());
             assert!(!mutation.oracles().is_empty());
@@ -459,7 +456,7 @@ mod tests {
     }
 
     #[test]
-    fn the_protocol_page_names_each_beside_its_rule() {
+    fn protocol_docs_mention_every_mutation() {
         let page = include_str!("../../../docs/protocol.md");
         for mutation in Mutation::ALL {
             assert!(page.contains(mutation.name()), "{}", mutation.name());
@@ -467,7 +464,7 @@ mod tests {
     }
 
     #[test]
-    fn a_set_is_what_was_put_in() {
+    fn mutation_set_adds_and_removes_members() {
         let set: Mutations = [Mutation::RotIsAbsence, Mutation::SmallViewQuorum]
             .into_iter()
             .collect();

@@ -1,41 +1,43 @@
-//! What a replica knows of the phase it is in: of its present view and status, and of nothing else. A new phase
-//! begins with none of it. Must never hold what a view or a status outlives.
+//! Replica state that is reset whenever the replica enters a view or adopts a view's log.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, ReplicaId};
 use crate::vsr::message::DoViewChange;
-use crate::vsr::normal::acks::AcksOwed;
+use crate::vsr::normal::acks::PendingAcks;
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::view_change::lagging_primary::PrimaryLag;
 
-/// What belongs to one view and status alone.
+/// The state that lasts only until the replica enters a view or adopts a view's log.
 #[derive(Default)]
 pub(super) struct Phase {
-    // Leaving the view.
-    pub(super) leave: LeaveVotes,
+    // Voting to leave the view.
+    pub(super) leave_votes: LeaveVotes,
     pub(super) has_voted: bool,
-    /// The life in which the primary of our view was last heard.
-    pub(super) primary_life: Incarnation,
+    /// The incarnation in which the current primary last sent us a Prepare or heartbeat.
+    pub(super) primary_incarnation: Incarnation,
     pub(super) primary_lag: Option<PrimaryLag>,
 
-    // Choosing the log of the next one.
-    pub(super) brought: Vec<Option<(Incarnation, Rc<DoViewChange>)>>,
+    // Choosing the log of a new view.
+    /// The latest DoViewChange from each replica, with its sender's incarnation.
+    pub(super) do_view_changes: Vec<Option<(Incarnation, Rc<DoViewChange>)>>,
     /// Votes were sent again since the view was entered: whose log is not here may be down.
     pub(super) has_waited: bool,
     pub(super) is_chosen: bool,
     pub(super) is_announced: bool,
 
-    // Asking who leads.
+    // Probing for the current view.
     pub(super) probe_attempts: u32,
     /// Probes since the last message from any peer.
     pub(super) silent_probes: u32,
-    pub(super) behind_of: Op,
+    /// The highest op that the view's log is known to contain. The replica lags if its head is
+    /// lower.
+    pub(super) known_view_head: Op,
 
-    // Acknowledging, and leading.
-    pub(super) acks_owed: AcksOwed,
-    /// Holders of each op above `commit_max`, at the primary.
+    // Sending and counting acks.
+    pub(super) pending_acks: PendingAcks,
+    /// On the primary, the replicas that have acked each op above `commit_max`.
     pub(super) acks: VecDeque<ReplicaSet>,
     pub(super) resend_attempts: u32,
     pub(super) has_abdicated: bool,
@@ -44,24 +46,24 @@ pub(super) struct Phase {
 impl Phase {
     pub(super) fn new(replica_count: u8) -> Self {
         Self {
-            brought: vec![None; usize::from(replica_count)],
+            do_view_changes: vec![None; usize::from(replica_count)],
             ..Self::default()
         }
     }
 }
 
-/// Votes to leave the current view: when each sender was last heard casting one.
+/// The StartViewChange votes for the current view, as the tick of each sender's latest vote.
 #[derive(Debug, Default)]
 pub(super) struct LeaveVotes {
-    heard: [Option<u64>; crate::ids::REPLICAS_MAX as usize],
+    voted_at: [Option<u64>; crate::ids::REPLICAS_MAX as usize],
 }
 
 impl LeaveVotes {
-    /// Senders whose vote is younger than the expiry.
-    pub(super) fn counting(&self, now: u64, expiry_ticks: u32) -> ReplicaSet {
+    /// Returns the senders whose vote has not expired.
+    pub(super) fn unexpired(&self, now: u64, expiry_ticks: u32) -> ReplicaSet {
         let mut set = ReplicaSet::default();
-        for (replica, heard) in (0_u8..).map(ReplicaId).zip(self.heard) {
-            if heard.is_some_and(|heard| now < heard + u64::from(expiry_ticks)) {
+        for (replica, voted_at) in (0_u8..).map(ReplicaId).zip(self.voted_at) {
+            if voted_at.is_some_and(|voted_at| now < voted_at + u64::from(expiry_ticks)) {
                 set.insert(replica);
             }
         }
@@ -69,10 +71,10 @@ impl LeaveVotes {
     }
 
     pub(super) fn record(&mut self, from: ReplicaId, now: u64) {
-        self.heard[usize::from(from.0)] = Some(now);
+        self.voted_at[usize::from(from.0)] = Some(now);
     }
 
     pub(super) fn withdraw(&mut self, from: ReplicaId) {
-        self.heard[usize::from(from.0)] = None;
+        self.voted_at[usize::from(from.0)] = None;
     }
 }

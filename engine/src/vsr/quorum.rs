@@ -1,21 +1,21 @@
-//! Quorum sizes by cluster size (protocol section 1). Must never know who answered.
+//! Quorum sizes by cluster size (protocol section 1).
 
 use serde::Serialize;
 
-/// The three quorums of a cluster. Any replication quorum meets any view-change quorum, and a nack
-/// quorum leaves too few others for a replication quorum.
+/// The three quorum sizes of a cluster. Every replication quorum intersects every view-change
+/// quorum and every nack quorum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Quorums {
-    /// Replicas that must hold an op before it commits.
+    /// Acks needed to commit an op.
     pub replication: u8,
-    /// Voters that a view needs.
+    /// Votes needed to leave a view, and logs needed to start the next.
     pub view_change: u8,
-    /// Replicas that must never have journaled an op before it may be dropped.
+    /// Nacks needed to truncate an op in a view change.
     pub nack: u8,
 }
 
 impl Quorums {
-    /// The quorums of `replica_count` replicas, 1 to 9.
+    /// Returns the quorum sizes for a cluster of 1 to 9 replicas.
     #[must_use]
     pub fn of(replica_count: u8) -> Self {
         let n = replica_count;
@@ -34,23 +34,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sizes_are_those_of_the_protocol_page() {
+    fn quorum_sizes_match_the_protocol_docs() {
         let replication = [1, 2, 2, 2, 3, 3, 3, 3, 3];
         let view_change = [1, 2, 2, 3, 3, 4, 5, 6, 7];
         let nack = [1, 1, 2, 3, 3, 4, 5, 6, 7];
         for n in 1..=9_u8 {
-            let place = usize::from(n - 1);
+            let index = usize::from(n - 1);
             let expected = Quorums {
-                replication: replication[place],
-                view_change: view_change[place],
-                nack: nack[place],
+                replication: replication[index],
+                view_change: view_change[index],
+                nack: nack[index],
             };
             assert_eq!(Quorums::of(n), expected, "{n} replicas");
         }
     }
 
     #[test]
-    fn quorums_intersect_in_every_size() {
+    fn quorums_intersect_for_every_cluster_size() {
         for n in 1..=9_u8 {
             let quorums = Quorums::of(n);
             assert!(quorums.replication + quorums.view_change > n);

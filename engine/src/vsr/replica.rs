@@ -1,6 +1,5 @@
-//! One replica's part in one group: its state, the dispatch of inputs, and what is durable of it
-//! (protocol section 2). The phases of the protocol are in the files beside this one. Must never
-//! know how an effect is performed.
+//! A replica's state in one consensus group, the dispatch of its inputs, and superblock writes
+//! (protocol section 2). The handlers of each protocol phase are in the sibling modules.
 
 use std::rc::Rc;
 
@@ -30,20 +29,19 @@ use crate::vsr::sync::state_server::StateServer;
 use crate::vsr::sync::state_transfer::Transfer;
 use crate::vsr::timeout::{Timer, Timers};
 
-/// What a replica needs from its caller to handle an input: the time, the state machine and a buffer for
+/// The environment in which a replica handles an input: clocks, the state machine and a buffer for
 /// effects.
 pub struct Context<'a> {
     /// Monotonic time in ticks, which drives timeouts. It keeps advancing while a replica is paused.
     pub now_ticks: u64,
-    /// Virtual time at this replica, in microseconds.
+    /// This replica's wall clock, in microseconds. It is used only to timestamp entries.
     pub now_micros: u64,
-    /// The group's state machine.
     pub machine: &'a mut dyn StateMachine,
-    /// Effects, in order.
     pub effects: &'a mut Vec<Effect>,
 }
 
 impl Context<'_> {
+    /// Emits a protocol event.
     pub(super) fn note(&mut self, note: Note) {
         self.effects.push(Effect::Note(note));
     }
@@ -65,49 +63,56 @@ pub struct Replica {
     pub(super) log_view: View,
     pub(super) commit_min: Op,
     pub(super) commit_max: Op,
-    /// The newest checkpoint whose snapshot is on disk; the durable superblock may still name an
-    /// older one.
+    /// The newest checkpoint whose snapshot is on disk. The durable superblock may still reference
+    /// an older one.
     pub(super) checkpoint: Checkpoint,
-    /// The checkpoint that the state was loaded from in this life.
-    pub(super) restored: Op,
+    /// The op of the last snapshot that this incarnation loaded.
+    pub(super) restored_checkpoint: Op,
     pub(super) log: Log,
     pub(super) sessions: Sessions,
     pub(super) timers: Timers,
     pub(super) jitter: Rng,
 
+    /// The last superblock whose write completed.
     pub(super) durable: Rc<Superblock>,
-    writing: Option<Rc<Superblock>>,
-    is_stale: bool,
+    superblock_in_flight: Option<Rc<Superblock>>,
+    /// Whether another superblock write must follow the one in flight.
+    superblock_dirty: bool,
 
+    /// Consecutive view changes that failed to start a view. It drives the timeout's backoff.
     pub(super) failed_views: u32,
     pub(super) phase: Phase,
     /// Damage may hide entries above the head that were acknowledged.
     pub(super) is_head_uncertain: bool,
     /// A former life may have acknowledged more of the view's log than it has.
     pub(super) awaits_word: bool,
-    pub(super) asked_newer: Option<u64>,
-    /// Who still leads an older view, or votes in one, and was heard since the primary's last heartbeat.
-    pub(super) left_behind: Option<ReplicaId>,
+    /// The tick of the last RequestStartView that a message from a newer view triggered.
+    pub(super) newer_view_requested_at: Option<u64>,
+    /// A peer that has sent a heartbeat or vote from an older view since our primary's last
+    /// heartbeat.
+    pub(super) peer_in_older_view: Option<ReplicaId>,
 
-    /// The op up to which everything above the durable head is safe to acknowledge.
-    pub(super) safe_through: Op,
+    /// Every op from the head of the durable suffix up to this one is stored, so it can be acked.
+    pub(super) stored_through: Op,
     /// Whether what it lacks was never acknowledged by it: not so after a restart in a group that
     /// acknowledges from memory, until it has a started view's log.
     pub(super) is_trusted: bool,
+    /// The tick at which the replica last entered normal status.
     pub(super) normal_since: u64,
 
     pub(super) repair: Repair,
     pub(super) snapshots: Snapshots,
     pub(super) transfer: Transfer,
     pub(super) state_server: StateServer,
-    /// The oldest life of each replica that counts; zero where no disk was ever wiped.
-    pub(super) lives: [Incarnation; REPLICAS_MAX as usize],
+    /// For each replica, the incarnation that followed its last disk wipe, or zero if it was never
+    /// wiped. Votes from earlier incarnations are invalid.
+    pub(super) min_incarnations: [Incarnation; REPLICAS_MAX as usize],
     pub(super) rebuild: Rebuild,
     is_halted: bool,
 }
 
 impl Replica {
-    /// A replica whose disk holds `superblock` and nothing else is known yet.
+    /// Creates a replica from its superblock alone, before the WAL and snapshot are loaded.
     pub(super) fn new(roster: Roster, rules: Rules, superblock: Superblock, jitter: Rng) -> Self {
         let Rules { knobs, mutations } = rules;
         Self {
@@ -120,27 +125,27 @@ impl Replica {
             commit_min: superblock.checkpoint.op(),
             commit_max: superblock.commit_max,
             checkpoint: superblock.checkpoint.clone(),
-            restored: superblock.checkpoint.op(),
+            restored_checkpoint: superblock.checkpoint.op(),
             log: Log::above(Rc::clone(&superblock.checkpoint.header)),
             sessions: Sessions::new(knobs.sessions_max),
             timers: Timers::default(),
             jitter,
-            writing: None,
-            is_stale: false,
+            superblock_in_flight: None,
+            superblock_dirty: false,
             failed_views: 0,
             phase: Phase::new(roster.replica_count),
             is_head_uncertain: false,
             awaits_word: false,
-            asked_newer: None,
-            left_behind: None,
-            safe_through: superblock.head(),
+            newer_view_requested_at: None,
+            peer_in_older_view: None,
+            stored_through: superblock.head(),
             is_trusted: true,
             normal_since: 0,
             repair: Repair::default(),
             snapshots: Snapshots::default(),
             transfer: Transfer::default(),
             state_server: StateServer::new(roster.replica_count),
-            lives: superblock.lives,
+            min_incarnations: superblock.lives,
             rebuild: Rebuild::of(&superblock),
             is_halted: false,
             durable: Rc::new(superblock),
@@ -149,7 +154,8 @@ impl Replica {
         }
     }
 
-    /// Handles one input to its end. Effects go to the context in the order they must happen.
+    /// Handles one input to completion, and appends the resulting effects to `ctx` in the order in
+    /// which they must be performed.
     pub fn handle(&mut self, input: Input, ctx: &mut Context<'_>) {
         if self.is_halted {
             return;
@@ -163,20 +169,20 @@ impl Replica {
             }
             Input::Frame(frame) => self.on_frame(frame, ctx),
             Input::PrepareSynced { op, checksum } => self.on_prepare_synced(op, checksum, ctx),
-            Input::PrepareLost { op, checksum } => self.write_again(op, checksum, ctx),
+            Input::PrepareLost { op, checksum } => self.on_prepare_lost(op, checksum, ctx),
             Input::SuperblockSynced { sequence } => self.on_superblock_synced(sequence, ctx),
             Input::SnapshotSynced { op, checksum } => self.on_snapshot_synced(op, checksum, ctx),
         }
-        self.give_acks(ctx);
-        self.regain_trust(ctx);
+        self.send_ready_acks(ctx);
+        self.trust_nacks_if_caught_up(ctx);
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<'_>) {
         match timer {
             Timer::Heartbeat => self.on_heartbeat_due(ctx),
-            Timer::HeartbeatWait => self.on_primary_silent(ctx),
-            Timer::ViewChangeWait => self.on_view_change_too_long(ctx),
-            Timer::StartViewChangeResend => self.send_leave_vote(ctx),
+            Timer::HeartbeatWait => self.on_heartbeat_timeout(ctx),
+            Timer::ViewChangeWait => self.on_view_change_timeout(ctx),
+            Timer::StartViewChangeResend => self.send_start_view_change(ctx),
             Timer::DoViewChangeResend => self.on_do_view_change_resend_due(ctx),
             Timer::PrepareResend => self.on_prepare_resend_due(ctx),
             Timer::Abdicate => self.on_abdicate_due(ctx),
@@ -186,10 +192,11 @@ impl Replica {
         }
     }
 
-    /// The one table of messages. Identity first: a frame of another group or roster is nobody's.
+    /// Dispatches a message to its handler, unless it is for another group or cluster
+    /// configuration.
     fn on_frame(&mut self, frame: Frame, ctx: &mut Context<'_>) {
         let kind = frame.message.kind();
-        let from = match self.identify(&frame, ctx) {
+        let from = match self.validate_sender(&frame, ctx) {
             None => return,
             Some(Process::Client(_)) => {
                 if let Message::Request(request) = &frame.message {
@@ -218,7 +225,7 @@ impl Replica {
             Message::DoViewChange(dvc) => self.on_do_view_change(sender, dvc, ctx),
             Message::StartView(start) => self.on_start_view(sender, &start, ctx),
             Message::RequestStartView { recovering, anyone } => {
-                self.on_probe(sender, (recovering, anyone), ctx);
+                self.on_request_start_view(sender, (recovering, anyone), ctx);
             }
             Message::RequestPrepares { from: first, to } => {
                 self.on_request_prepares(sender, first, to, ctx);
@@ -258,13 +265,13 @@ impl Replica {
         }
     }
 
-    // What is durable.
+    // Superblock writes.
 
-    /// Writes (view, log_view, commit_max, suffix) as they are now, in one piece. One write at a
-    /// time: what changes meanwhile is written next.
+    /// Persists the current `view`, `log_view`, `commit_max` and suffix atomically. If a write is
+    /// already in flight, the new write starts when that one completes.
     pub(super) fn write_superblock(&mut self, ctx: &mut Context<'_>) {
-        if self.writing.is_some() {
-            self.is_stale = true;
+        if self.superblock_in_flight.is_some() {
+            self.superblock_dirty = true;
             return;
         }
         let superblock = Rc::new(Superblock {
@@ -278,49 +285,49 @@ impl Replica {
             log_view: self.log_view,
             commit_max: self.commit_max,
             checkpoint: self.checkpoint.clone(),
-            lives: self.lives,
+            lives: self.min_incarnations,
             rebuilding: self.status == Status::Rebuilding,
-            rebuilt: self.rebuild.rebuilt(),
+            rebuilt: self.rebuild.completed_head(),
             suffix: self.suffix(),
         });
-        self.writing = Some(Rc::clone(&superblock));
-        self.is_stale = false;
+        self.superblock_in_flight = Some(Rc::clone(&superblock));
+        self.superblock_dirty = false;
         ctx.effects.push(Effect::WriteSuperblock(superblock));
     }
 
-    /// Makes the log just installed durable before anything is said that depends on it.
+    /// Persists a newly installed log. Messages that depend on the log wait for this write.
     pub(super) fn persist_log_view(&mut self, ctx: &mut Context<'_>) {
         let knows_view_alone = self.durable.view == self.view
             && self.durable.log_view != self.log_view
             && self.durable.incarnation == self.incarnation
-            && self.writing.is_none();
+            && self.superblock_in_flight.is_none();
         if !knows_view_alone || !self.skips(Mutation::LogViewLate, ctx) {
             return self.write_superblock(ctx);
         }
-        self.count_safe_from_suffix();
-        self.after_durable(ctx);
+        self.reset_stored_through();
+        self.resume_after_superblock_write(ctx);
     }
 
-    /// Headers `commit_max ..= head` of the log, up to the first hole. Entries beyond a hole carry
-    /// the view of this log themselves (protocol section 5).
+    /// Returns the headers `commit_max ..= head`, up to the first gap. Recovery recognizes the
+    /// entries beyond a gap by their view, which equals `log_view` (protocol section 5).
     pub(super) fn suffix(&self) -> Rc<[Rc<crate::vsr::message::Header>]> {
         let from = self.commit_max.min(self.log.head());
         self.log.headers_from(from).into()
     }
 
     fn on_superblock_synced(&mut self, sequence: u64, ctx: &mut Context<'_>) {
-        let Some(written) = self.writing.take() else {
-            return self.break_rule(
+        let Some(written) = self.superblock_in_flight.take() else {
+            return self.fail_assertion(
                 "a completed superblock write must have been in flight",
                 Op(0),
                 ctx,
             );
         };
         if written.sequence != sequence {
-            return self.break_rule("superblock writes must complete in order", Op(0), ctx);
+            return self.fail_assertion("superblock writes must complete in order", Op(0), ctx);
         }
         let before = std::mem::replace(&mut self.durable, written);
-        self.count_safe_from_suffix();
+        self.reset_stored_through();
         ctx.note(Note::SuperblockDurable {
             view: self.durable.view,
             log_view: self.durable.log_view,
@@ -330,13 +337,13 @@ impl Replica {
         if before.checkpoint != self.durable.checkpoint {
             self.on_checkpoint_durable(ctx);
         }
-        if self.is_stale {
+        if self.superblock_dirty {
             self.write_superblock(ctx);
         }
-        self.after_durable(ctx);
+        self.resume_after_superblock_write(ctx);
     }
 
-    /// Whether the disk holds the (view, log_view) that our next message would speak for.
+    /// Whether the current `view`, `log_view` and incarnation are all in the durable superblock.
     pub(super) fn is_durable(&self) -> bool {
         self.durable.view == self.view
             && (self.durable.log_view == self.log_view
@@ -344,9 +351,9 @@ impl Replica {
             && self.durable.incarnation == self.incarnation
     }
 
-    /// Sends what had to wait for the disk.
-    fn after_durable(&mut self, ctx: &mut Context<'_>) {
-        self.answer_rebuilders(ctx);
+    /// Sends the messages that were waiting for a superblock write.
+    fn resume_after_superblock_write(&mut self, ctx: &mut Context<'_>) {
+        self.answer_rebuild_requests(ctx);
         if !self.is_durable() {
             return;
         }
@@ -362,9 +369,8 @@ impl Replica {
         }
     }
 
-    // Sending.
-
-    /// Sends to every other replica, in the durable or current view as the caller made sure.
+    /// Sends a message to every other replica. The caller checks that the view is durable, if the
+    /// message requires that.
     pub(super) fn broadcast(&self, message: &Message, ctx: &mut Context<'_>) {
         for to in (0..self.roster.replica_count).map(ReplicaId) {
             if to != self.roster.replica {
@@ -381,8 +387,7 @@ impl Replica {
         });
     }
 
-    // Reasons.
-
+    /// Emits an event that says why a message was ignored.
     pub(super) fn ignore(
         &self,
         kind: MessageKind,
@@ -393,7 +398,7 @@ impl Replica {
         ctx.note(Note::MessageIgnored { kind, from, reason });
     }
 
-    pub(super) fn note_dropped(dropped: Vec<Dropped>, ctx: &mut Context<'_>) {
+    pub(super) fn emit_dropped_entries(dropped: Vec<Dropped>, ctx: &mut Context<'_>) {
         for entry in dropped {
             ctx.note(Note::EntryDropped {
                 op: entry.header.op,
@@ -403,13 +408,12 @@ impl Replica {
         }
     }
 
-    /// An internal rule does not hold: this replica halts as crashed, the run goes on (violation I0).
-    pub(super) fn break_rule(&mut self, rule: &'static str, op: Op, ctx: &mut Context<'_>) {
+    /// Reports a failed assertion as a violation of I0. The replica halts as if it had crashed, and
+    /// the run continues.
+    pub(super) fn fail_assertion(&mut self, rule: &'static str, op: Op, ctx: &mut Context<'_>) {
         self.is_halted = true;
         ctx.note(Note::RuleBroken { rule, op });
     }
-
-    // What others may read.
 
     /// The primary of the current view.
     #[must_use]
@@ -417,32 +421,31 @@ impl Replica {
         self.view.primary(self.roster.replica_count)
     }
 
-    /// Whether this replica is the primary of its view, started or not.
+    /// Whether this replica is the primary of its current view, even if that view has not started.
     #[must_use]
     pub fn is_primary(&self) -> bool {
         self.primary() == self.roster.replica
     }
 
-    /// Whether a broken rule has stopped it.
+    /// Whether a failed assertion has stopped this replica.
     #[must_use]
     pub fn is_halted(&self) -> bool {
         self.is_halted
     }
 
-    /// Whether it takes part in view changes, and its word on the log counts: a recovering one only
-    /// after its probes went unanswered, a wiped one not before it is rebuilt. The one place where
-    /// that is decided.
+    /// Whether this replica takes part in view changes. A recovering replica does so only after its
+    /// probes go unanswered, and a wiped replica only after it is rebuilt.
     #[must_use]
     pub fn can_vote(&self) -> bool {
         if self.status == Status::Rebuilding {
             return false;
         }
-        let has_asked_enough = self.phase.probe_attempts > self.knobs.probe_attempts_max;
+        let probes_exhausted = self.phase.probe_attempts > self.knobs.probe_attempts_max;
         let may_give_up = !self.mutations.contains(Mutation::RecoveringNeverVotes);
-        !self.is_recovering() || (has_asked_enough && may_give_up)
+        !self.is_recovering() || (probes_exhausted && may_give_up)
     }
 
-    /// What a wait is longer by, so that replicas that began to wait together do not end it together.
+    /// Draws a random extension for a timeout, so that replicas do not time out in lockstep.
     pub(super) fn draw_jitter(&mut self, wait: u32) -> u32 {
         if self.knobs.jitter {
             self.jitter.between(0, wait)
@@ -451,130 +454,123 @@ impl Replica {
         }
     }
 
-    /// Whether it restarted and has not found its place yet.
+    /// Whether this replica has restarted and not yet rejoined a view.
     #[must_use]
     pub fn is_recovering(&self) -> bool {
         matches!(self.status, Status::Recovering | Status::RecoveringHead)
     }
 
-    /// Whose part it is.
     #[must_use]
     pub fn roster(&self) -> Roster {
         self.roster
     }
 
-    /// Its status.
     #[must_use]
     pub fn status(&self) -> Status {
         self.status
     }
 
-    /// Its view.
     #[must_use]
     pub fn view(&self) -> View {
         self.view
     }
 
-    /// The last view whose log it installed.
+    /// The last view whose log this replica installed.
     #[must_use]
     pub fn log_view(&self) -> View {
         self.log_view
     }
 
-    /// Its life.
     #[must_use]
     pub fn incarnation(&self) -> Incarnation {
         self.incarnation
     }
 
-    /// Executed up to here.
+    /// The highest op that this replica has executed.
     #[must_use]
     pub fn commit_min(&self) -> Op {
         self.commit_min
     }
 
-    /// Known committed up to here.
+    /// The highest op that this replica knows to be committed.
     #[must_use]
     pub fn commit_max(&self) -> Op {
         self.commit_max
     }
 
-    /// Its durable checkpoint.
+    /// The op of the checkpoint in the durable superblock.
     #[must_use]
     pub fn checkpoint(&self) -> Op {
         self.durable.checkpoint.op()
     }
 
-    /// The checkpoint that its state was loaded from in this life: it executed from the next op on.
+    /// The op of the last snapshot that this incarnation loaded. Execution resumed at the next op.
     #[must_use]
     pub fn restored(&self) -> Op {
-        self.restored
+        self.restored_checkpoint
     }
 
-    /// Its log.
     #[must_use]
     pub fn log(&self) -> &Log {
         &self.log
     }
 
-    /// Its superblock as the disk has it.
+    /// The last superblock whose write completed.
     #[must_use]
     pub fn durable(&self) -> &Superblock {
         &self.durable
     }
 
-    /// Its session table.
     #[must_use]
     pub fn sessions(&self) -> &Sessions {
         &self.sessions
     }
 
-    /// A digest of everything executed: sessions, replies and the state machine.
+    /// A digest of all replicated state: sessions, cached replies and the state machine.
     #[must_use]
     pub fn digest(&self, machine: &dyn StateMachine) -> Checksum {
         Checksum(mix(self.sessions.digest().0, machine.digest().0))
     }
 
-    /// Whether what it lacks was never acknowledged by it (protocol section 9).
+    /// Whether this replica's nacks count in a view change. They do not after a restart that may
+    /// have lost ops acked from memory (protocol section 9).
     #[must_use]
     pub fn is_trusted(&self) -> bool {
         self.is_trusted
     }
 
-    /// Its running timers.
     #[must_use]
     pub fn timers(&self) -> &Timers {
         &self.timers
     }
 
-    /// Its knobs.
     #[must_use]
     pub fn knobs(&self) -> &Knobs {
         &self.knobs
     }
 
-    /// Changes the knobs; timers that run keep their length.
+    /// Replaces the knobs. Running timers keep their deadlines.
     pub fn set_knobs(&mut self, knobs: Knobs) {
         self.knobs = knobs;
     }
 
-    /// Draws what is random from another stream from here on.
+    /// Replaces the PRNG that draws timeout jitter.
     pub fn set_jitter(&mut self, jitter: Rng) {
         self.jitter = jitter;
     }
 
-    /// The rules that are off.
+    /// The disabled protocol rules.
     #[must_use]
     pub fn mutations(&self) -> Mutations {
         self.mutations
     }
 
-    /// Changes which rules are off, from the next input on.
+    /// Replaces the set of disabled protocol rules, starting with the next input.
     pub fn set_mutations(&mut self, mutations: Mutations) {
         self.mutations = mutations;
     }
 
-    /// Votes to leave its view that count at a tick.
+    /// The replicas whose StartViewChange vote for the current view has not expired at `now_ticks`.
     #[must_use]
     pub fn leave_votes(&self, now_ticks: u64) -> ReplicaSet {
         let expiry_ticks = if self.mutations.contains(Mutation::VotesStay) {
@@ -582,23 +578,23 @@ impl Replica {
         } else {
             self.knobs.vote_expiry_ticks
         };
-        self.phase.leave.counting(now_ticks, expiry_ticks)
+        self.phase.leave_votes.unexpired(now_ticks, expiry_ticks)
     }
 
-    /// Replicas whose logs it was brought for its view.
+    /// The replicas whose DoViewChange this replica has received for the current view.
     #[must_use]
     pub fn log_votes(&self) -> ReplicaSet {
         let mut set = ReplicaSet::default();
-        for (place, brought) in (0_u8..).zip(&self.phase.brought) {
-            if brought.is_some() {
-                set.insert(ReplicaId(place));
+        for (index, dvc) in (0_u8..).zip(&self.phase.do_view_changes) {
+            if dvc.is_some() {
+                set.insert(ReplicaId(index));
             }
         }
         set
     }
 }
 
-/// Who sent a frame, and from which view and life.
+/// The sender of a message, with the view and incarnation in which it was sent.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Sender {
     pub(super) replica: ReplicaId,

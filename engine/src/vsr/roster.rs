@@ -1,14 +1,12 @@
-//! Whose part in a group a replica plays. Must never know a replica's state.
+//! A replica's cluster configuration.
 
 use crate::ids::{GroupId, ReplicaId};
 
-/// Whose part it is: checked at boot and on every frame.
+/// A replica's id, cluster size and group. They are checked against the disk at boot, and against
+/// every incoming message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Roster {
-    /// This replica.
     pub replica: ReplicaId,
-    /// Of how many.
     pub replica_count: u8,
-    /// In which group.
     pub group: GroupId,
 }

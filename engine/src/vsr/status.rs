@@ -1,4 +1,4 @@
-//! The status of a replica. Must never know what changes it.
+//! The status of a replica (protocol section 1).
 
 use serde::Serialize;
 
@@ -8,12 +8,13 @@ use serde::Serialize;
 pub enum Status {
     /// Processing requests as the primary or a backup.
     Normal,
-    /// Electing the primary of a new view.
+    /// Waiting for a new view to start.
     ViewChange,
     /// Restarted, and looking for the current primary.
     Recovering,
-    /// Recovering, and disk damage has made the head of its log uncertain.
+    /// Recovering, and disk corruption has made the head of the log uncertain.
     RecoveringHead,
-    /// Its disk was wiped. It neither votes nor acks until it has copied the log from its peers.
+    /// The disk was wiped. The replica neither votes nor acks until it has copied the log from its
+    /// peers.
     Rebuilding,
 }

@@ -1,30 +1,30 @@
-//! The timers of one replica in one group, in ticks. Must never know what a timer is for.
+//! The timers of one replica in one group, measured in ticks.
 
 use serde::Serialize;
 
-/// The timers of a replica in a group.
+/// Identifies one of a replica's protocol timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Timer {
     /// Primary: send a heartbeat.
     Heartbeat,
-    /// Backup: heard nothing from the primary.
+    /// Backup: the primary has been silent for too long.
     HeartbeatWait,
-    /// View change: it takes too long.
+    /// The view change has taken too long.
     ViewChangeWait,
-    /// Send StartViewChange again.
+    /// Retransmit StartViewChange.
     StartViewChangeResend,
-    /// Send DoViewChange again.
+    /// Retransmit DoViewChange.
     DoViewChangeResend,
-    /// Primary: send unacked prepares again.
+    /// Primary: retransmit the Prepares that lack a quorum.
     PrepareResend,
-    /// Primary: no commit for too long.
+    /// Primary: nothing has committed for too long.
     Abdicate,
-    /// Ask who leads.
+    /// Ask peers for the current view.
     Probe,
-    /// Ask again for bodies.
+    /// Retry a log repair request.
     RepairRetry,
-    /// Ask again for a state, or for parts of one.
+    /// Retry a state transfer request.
     StateRetry,
 }
 
@@ -47,7 +47,8 @@ struct Running {
     length: u32,
 }
 
-/// All timers of a replica. Those that run out in one tick fire in the order of [`Timer`].
+/// All timers of a replica. Timers that expire in the same tick fire in the declaration order of
+/// [`Timer`].
 #[derive(Debug)]
 pub struct Timers {
     now: u64,
@@ -72,7 +73,7 @@ impl Timers {
         self.now
     }
 
-    /// Time has moved on to a tick.
+    /// Advances the clock to the tick `now`.
     pub fn enter(&mut self, now: u64) {
         self.now = now;
     }
@@ -84,32 +85,30 @@ impl Timers {
         self.next_due = self.next_due.min(due);
     }
 
-    /// Starts a timer unless it runs already.
+    /// Starts a timer unless it is already running.
     pub fn ensure(&mut self, timer: Timer, ticks: u32) {
         if !self.is_running(timer) {
             self.start(timer, ticks);
         }
     }
 
-    /// Stops a timer.
     pub fn stop(&mut self, timer: Timer) {
         self.running[timer as usize] = None;
     }
 
-    /// Whether a timer runs.
     #[must_use]
     pub fn is_running(&self, timer: Timer) -> bool {
         self.running[timer as usize].is_some()
     }
 
-    /// No timer is due before this tick; where one was stopped or started anew, perhaps none then.
+    /// A lower bound on the next deadline. It can be too early after a timer is stopped or
+    /// restarted.
     #[must_use]
     pub fn next_due(&self) -> u64 {
         self.next_due
     }
 
-    /// Takes the next timer that is due; it no longer runs. Once none is, the earliest due tick is
-    /// looked up anew.
+    /// Stops and returns the next expired timer. Once none is left, recomputes `next_due`.
     pub fn take_due(&mut self) -> Option<Timer> {
         if self.now < self.next_due {
             return None;
@@ -132,7 +131,7 @@ impl Timers {
         None
     }
 
-    /// Running timers as (timer, ticks left at a tick, of ticks).
+    /// Iterates over the running timers as (timer, ticks left at `now`, total ticks).
     pub fn iter(&self, now: u64) -> impl Iterator<Item = (Timer, u64, u32)> + '_ {
         TIMERS.into_iter().filter_map(move |timer| {
             self.running[timer as usize]
@@ -146,7 +145,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn timers_fire_once_in_their_order() {
+    fn expired_timers_fire_once_in_declaration_order() {
         let mut timers = Timers::default();
         timers.start(Timer::Probe, 2);
         timers.start(Timer::Heartbeat, 2);
@@ -160,14 +159,14 @@ mod tests {
     }
 
     #[test]
-    fn the_number_of_a_timer_is_its_place() {
-        for (place, timer) in TIMERS.into_iter().enumerate() {
-            assert_eq!(timer as usize, place);
+    fn timer_discriminant_is_its_array_index() {
+        for (index, timer) in TIMERS.into_iter().enumerate() {
+            assert_eq!(timer as usize, index);
         }
     }
 
     #[test]
-    fn a_restarted_timer_counts_anew() {
+    fn restarting_a_timer_resets_its_deadline() {
         let mut timers = Timers::default();
         timers.start(Timer::Probe, 2);
         timers.enter(1);

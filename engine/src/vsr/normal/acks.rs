@@ -19,18 +19,19 @@ use crate::vsr::replica::{Context, Replica};
 use crate::vsr::status::Status;
 use crate::vsr::superblock::Durability;
 
-/// The ops of the view's log that were not acknowledged yet.
+/// The ops of the view's log that this replica has not acked yet.
 #[derive(Debug, Default)]
-pub(in crate::vsr) struct AcksOwed {
-    /// Ascending. The identity is kept since our checkpoint may contain the op by the time.
+pub(in crate::vsr) struct PendingAcks {
+    /// In ascending op order. The checksum is stored because a checkpoint may remove the entry from
+    /// the log before it is acked.
     entries: VecDeque<(Op, Checksum)>,
-    /// The highest op of which was said that its ack waits for a checkpoint.
+    /// The highest op for which an `AckWithheld` event was emitted.
     withheld: Op,
 }
 
-impl AcksOwed {
-    /// Of the log that a view begins with: all that its primary does not know committed, however much
-    /// is committed here.
+impl PendingAcks {
+    /// Returns the acks due at the start of a view: every op above the primary's `commit_max`, even
+    /// if this replica knows it to be committed.
     pub(in crate::vsr) fn of(suffix: &[Rc<Header>], commit_max: Op) -> Self {
         let above = suffix.iter().filter(|header| header.op > commit_max);
         Self {
@@ -51,7 +52,7 @@ impl Replica {
         checksum: Checksum,
         ctx: &mut Context<'_>,
     ) {
-        // The log may have dropped the entry while its write was under way.
+        // The log may have dropped the entry while its write was in flight.
         if !self.log.mark_synced(op, checksum) {
             return;
         }
@@ -59,71 +60,75 @@ impl Replica {
         self.rebuild_step(ctx);
     }
 
-    /// Whether acks leave before writes land (protocol section 9).
+    /// Whether the group has `replicated` durability, so that acks do not wait for fsync (protocol
+    /// section 9).
     #[must_use]
     pub fn acks_from_memory(&self) -> bool {
         self.durable.durability == Durability::Replicated
     }
 
-    /// Whether it acknowledges nothing now, whatever its disk holds.
+    /// Whether this replica's status forbids it to ack.
     pub(in crate::vsr) fn withholds_acks(&self) -> bool {
         self.is_recovering() || self.status == Status::Rebuilding
     }
 
-    /// Whether an entry is where an ack says it is: in both rings, or where the group acknowledges
-    /// from memory, there.
-    fn is_safe(&self, op: Op) -> bool {
+    /// Whether an entry is stored well enough to ack: fsynced in the WAL, or in memory if the group
+    /// acks from memory.
+    fn is_stored(&self, op: Op) -> bool {
         self.log.is_synced(op) || self.acks_from_memory() && self.log.prepare(op).is_some()
     }
 
-    /// Another superblock is durable: what it names needs no unbroken run of entries below.
-    pub(in crate::vsr) fn count_safe_from_suffix(&mut self) {
-        self.safe_through = self.durable.head();
-        self.advance_safe();
+    /// Restarts the scan for contiguously stored ops at the head of the durable suffix. Gaps below
+    /// that head are harmless, because the superblock lists those headers.
+    pub(in crate::vsr) fn reset_stored_through(&mut self) {
+        self.stored_through = self.durable.head();
+        self.advance_stored_through();
     }
 
-    fn advance_safe(&mut self) {
-        while self.is_safe(self.safe_through.next()) {
-            self.safe_through = self.safe_through.next();
+    fn advance_stored_through(&mut self) {
+        while self.is_stored(self.stored_through.next()) {
+            self.stored_through = self.stored_through.next();
         }
     }
 
-    /// Whether what stands at an op here is known to be of the view's log, in which it has a say.
-    fn speaks_for(&self, op: Op) -> bool {
+    /// Whether the entry at `op` is proven to belong to the current view's log, and the status
+    /// allows acks.
+    fn is_in_view_log(&self, op: Op) -> bool {
         let is_proven = op >= self.log.proven_from() || op <= self.checkpoint();
         self.log_view == self.view && is_proven && !self.withholds_acks()
     }
 
-    /// Acks go out in the order of ops: every op from the head of the durable suffix up to this one
-    /// is safe. Without it an ack of a later op claims an earlier one that a crash can still take
-    /// (story a56). What the durable checkpoint contains is held for good.
+    /// Whether `op` may be acked now. Above the durable suffix, every earlier op must be stored
+    /// too. Otherwise the ack would imply an earlier op that a crash can still lose (story a56).
+    /// Ops in the durable checkpoint count as stored.
     pub(in crate::vsr) fn may_ack(&self, op: Op) -> bool {
-        if !self.is_durable() || !self.speaks_for(op) || op > self.ack_limit() {
+        if !self.is_durable() || !self.is_in_view_log(op) || op > self.ack_limit() {
             return false;
         }
         if op <= self.checkpoint() {
             return self.has_state() && !self.mutations.contains(Mutation::CheckpointNotAcked);
         }
         if op <= self.durable.head() {
-            return self.is_safe(op);
+            return self.is_stored(op);
         }
         let may_jump_the_queue = self.mutations.contains(Mutation::AckOutOfOrder);
-        op <= self.safe_through || (may_jump_the_queue && self.is_safe(op))
+        op <= self.stored_through || (may_jump_the_queue && self.is_stored(op))
     }
 
-    /// Gives every ack that is owed and allowed now. Called after every input, and nowhere else.
-    pub(in crate::vsr) fn give_acks(&mut self, ctx: &mut Context<'_>) {
-        if self.phase.acks_owed.entries.is_empty() || self.withholds_acks() || !self.is_durable() {
+    /// Sends every pending ack that is now allowed. It runs once after every input.
+    pub(in crate::vsr) fn send_ready_acks(&mut self, ctx: &mut Context<'_>) {
+        if self.phase.pending_acks.entries.is_empty() || self.withholds_acks() || !self.is_durable()
+        {
             return;
         }
-        self.advance_safe();
+        self.advance_stored_through();
         let looks_once = self.mutations.contains(Mutation::LateWriteForgotten)
             && self.status == Status::Normal
             && self.is_primary();
         let in_order = !looks_once && !self.mutations.contains(Mutation::AckOutOfOrder);
-        let mut place = 0;
-        while let Some(&(op, checksum)) = self.phase.acks_owed.entries.get(place) {
-            let is_out_of_order = op > self.safe_through;
+        let mut index = 0;
+        while let Some(&(op, checksum)) = self.phase.pending_acks.entries.get(index) {
+            let is_out_of_order = op > self.stored_through;
             if op <= self.checkpoint() {
                 self.skips(Mutation::CheckpointNotAcked, ctx);
             }
@@ -131,32 +136,32 @@ impl Replica {
                 if is_out_of_order {
                     self.skips(Mutation::AckOutOfOrder, ctx);
                 }
-                self.phase.acks_owed.entries.remove(place);
+                self.phase.pending_acks.entries.remove(index);
                 self.send_ack(op, checksum, ctx);
             } else if looks_once && self.log.is_synced(op) {
                 self.skips(Mutation::LateWriteForgotten, ctx);
-                self.phase.acks_owed.entries.remove(place);
+                self.phase.pending_acks.entries.remove(index);
             } else if is_out_of_order && in_order {
-                // Nor is anything above it.
+                // No later op can be acked either.
                 return;
             } else {
-                self.note_withheld(op, ctx);
-                place += 1;
+                self.report_withheld_ack(op, ctx);
+                index += 1;
             }
         }
     }
 
-    /// Says once of each op that only a checkpoint keeps it from being acknowledged.
-    fn note_withheld(&mut self, op: Op, ctx: &mut Context<'_>) {
-        if op > self.ack_limit() && op > self.phase.acks_owed.withheld && self.is_safe(op) {
-            self.phase.acks_owed.withheld = op;
+    /// Emits one event for each op whose ack is waiting only for a checkpoint.
+    fn report_withheld_ack(&mut self, op: Op, ctx: &mut Context<'_>) {
+        if op > self.ack_limit() && op > self.phase.pending_acks.withheld && self.is_stored(op) {
+            self.phase.pending_acks.withheld = op;
             let until = self.next_checkpoint();
             ctx.note_state(StateNote::AckWithheld { op, until });
         }
     }
 
     pub(in crate::vsr) fn send_ack(&mut self, op: Op, checksum: Checksum, ctx: &mut Context<'_>) {
-        if !self.speaks_for(op) {
+        if !self.is_in_view_log(op) {
             return;
         }
         let primary = self.primary();
@@ -164,7 +169,7 @@ impl Replica {
             op,
             checksum,
             to: primary,
-            backing: self.backing(op),
+            backing: self.ack_backing(op),
         };
         if self.is_primary() {
             if op > self.commit_max {
@@ -180,8 +185,9 @@ impl Replica {
         }
     }
 
-    /// What an ack of an op stands on now, whichever rule let it leave.
-    fn backing(&self, op: Op) -> Backing {
+    /// Returns where the entry at `op` is actually stored at the time of its ack, for the invariant
+    /// checkers.
+    fn ack_backing(&self, op: Op) -> Backing {
         if op <= self.checkpoint() {
             Backing::Checkpoint
         } else if self.acks_from_memory() {
@@ -190,7 +196,7 @@ impl Replica {
             Backing::Writing
         } else if self.durable.log_view != self.log_view {
             Backing::OtherLog
-        } else if op > self.safe_through.max(self.durable.head()) {
+        } else if op > self.stored_through.max(self.durable.head()) {
             Backing::Gap
         } else {
             Backing::Disk

@@ -12,9 +12,9 @@ use crate::vsr::replica::{Context, Replica};
 use crate::vsr::status::Status;
 
 impl Replica {
-    /// What it may tell a view change to be committed: where acks come from memory, no more than its
-    /// own log reaches, since nobody may have the rest any more.
-    pub(in crate::vsr) fn vouched_commit(&self) -> Op {
+    /// The commit number to report in a DoViewChange. With acks from memory it is capped at the
+    /// head, because every copy of the later ops may have been lost.
+    pub(in crate::vsr) fn reported_commit(&self) -> Op {
         if self.acks_from_memory() {
             self.commit_max.min(self.log.head())
         } else {
@@ -22,23 +22,25 @@ impl Replica {
         }
     }
 
+    /// Extends the verified part of the hash chain downwards, and drops any entry that contradicts
+    /// it.
     pub(in crate::vsr) fn prove(&mut self, ctx: &mut Context<'_>) {
         let before = self.log.proven_from();
         let dropped = self.log.prove(self.commit_min);
-        Self::note_dropped(dropped, ctx);
+        Self::emit_dropped_entries(dropped, ctx);
         if self.log.proven_from() < before {
             ctx.note(Note::Proven {
                 from: self.log.proven_from(),
             });
         }
-        // The log of a view says which of two entries is right, not what a restarted replica believes.
+        // Only a view's log can resolve a disputed slot. The log recovered at boot cannot.
         if self.may_repair() {
             for prepare in self.log.take_settled() {
                 self.write_prepare(&prepare, ctx);
             }
         }
         if !self.log.links_to(self.commit_min) {
-            self.break_rule(
+            self.fail_assertion(
                 "a view's log must chain to the last executed op",
                 self.commit_min,
                 ctx,
@@ -46,8 +48,8 @@ impl Replica {
         }
     }
 
-    /// Executes while the next op is held, proven and known committed. Where that makes a state
-    /// needless, what is still missing is asked for as bodies: nobody waits for an answer to that yet.
+    /// Executes every op that is committed, held and proven, in order. If that makes a state
+    /// transfer unnecessary, restarts log repair, which was suspended.
     pub(in crate::vsr) fn execute(&mut self, ctx: &mut Context<'_>) {
         let needed_state = self.needs_state();
         self.execute_ready(ctx);
@@ -57,10 +59,10 @@ impl Replica {
     }
 
     fn execute_ready(&mut self, ctx: &mut Context<'_>) {
-        let answers = self.status == Status::Normal && self.is_primary();
+        let sends_reply = self.status == Status::Normal && self.is_primary();
         while self.commit_min < self.commit_max {
             let next = self.commit_min.next();
-            let Some(prepare) = self.next_held(next, ctx) else {
+            let Some(prepare) = self.next_entry_to_execute(next, ctx) else {
                 return;
             };
             let op = prepare.header.op;
@@ -68,17 +70,17 @@ impl Replica {
                 return;
             }
             self.commit_min = op;
-            self.execute_one(&prepare, answers, ctx);
+            self.execute_one(&prepare, sends_reply, ctx);
             self.snapshot_if_due(&prepare.header, ctx);
         }
-        let settled_ticks = u64::from(self.knobs.view_change_wait_ticks);
-        if self.status == Status::Normal && self.timers.now() > self.normal_since + settled_ticks {
+        let stable_ticks = u64::from(self.knobs.view_change_wait_ticks);
+        if self.status == Status::Normal && self.timers.now() > self.normal_since + stable_ticks {
             self.failed_views = 0;
         }
     }
 
-    /// The entry to be executed next, where it is here.
-    fn next_held(&self, next: Op, ctx: &mut Context<'_>) -> Option<Rc<Prepare>> {
+    /// Returns the next entry to execute, if its body is held.
+    fn next_entry_to_execute(&self, next: Op, ctx: &mut Context<'_>) -> Option<Rc<Prepare>> {
         let found = self.log.prepare(next).map(Rc::clone);
         let may_skip = self.mutations.contains(Mutation::SkipHoles) && !self.needs_state();
         if found.is_some() || !may_skip {
@@ -91,10 +93,13 @@ impl Replica {
             .cloned()
     }
 
-    fn execute_one(&mut self, prepare: &Rc<Prepare>, answers: bool, ctx: &mut Context<'_>) {
+    fn execute_one(&mut self, prepare: &Rc<Prepare>, sends_reply: bool, ctx: &mut Context<'_>) {
         let header = &prepare.header;
-        let repeats = self.sessions.has_executed(header) && self.skips(Mutation::ExecuteAgain, ctx);
-        let mut executed = self.sessions.execute(prepare, repeats, ctx.machine);
+        let execute_duplicate =
+            self.sessions.has_executed(header) && self.skips(Mutation::ExecuteAgain, ctx);
+        let mut executed = self
+            .sessions
+            .execute(prepare, execute_duplicate, ctx.machine);
         let is_refused = matches!(
             executed.answer,
             Err(Rejection::NoSession | Rejection::SessionTooOld | Rejection::RequestTooOld)
@@ -121,7 +126,7 @@ impl Replica {
                 session: header.op,
             });
         }
-        if !answers {
+        if !sends_reply {
             return;
         }
         let message = match executed.answer {

@@ -23,22 +23,22 @@ use crate::vsr::status::Status;
 use crate::vsr::timeout::Timer;
 
 impl Replica {
-    // At the primary.
+    // Primary.
 
     pub(super) fn on_request(&mut self, request: &Rc<Request>, ctx: &mut Context<'_>) {
-        if !self.takes_requests() && !self.takes_them_early(ctx) {
+        if !self.takes_requests() && !self.accepts_requests_early(ctx) {
             let reason = RequestDropped::NotPrimary {
                 primary: self.primary(),
                 status: self.status,
             };
             return Self::drop_request(request, reason, ctx);
         }
-        match self.judge(request, ctx) {
-            Verdict::New if self.misses_a_number(request, ctx) => {
+        match self.check_session(request, ctx) {
+            Verdict::New if self.rejects_request_number_gap(request, ctx) => {
                 Self::drop_request(request, RequestDropped::NumberMissing, ctx);
             }
-            Verdict::New if self.answers_alone(request, ctx) => {}
-            Verdict::New => match self.reason_to_wait(request) {
+            Verdict::New if self.serve_local_read(request, ctx) => {}
+            Verdict::New => match self.reason_to_drop(request) {
                 None => self.prepare(request, ctx),
                 Some(RequestDropped::PipelineFull { .. })
                     if self.log.head() < self.journal_limit()
@@ -55,32 +55,31 @@ impl Replica {
                 }
             },
             Verdict::Ahead => Self::drop_request(request, RequestDropped::SessionAhead, ctx),
-            Verdict::Duplicate(reply) => self.repeat_reply(reply, ctx),
+            Verdict::Duplicate(reply) => self.resend_cached_reply(reply, ctx),
             Verdict::Rejected(rejection) => self.reject(request, rejection, ctx),
         }
     }
 
-    /// Whether it leads, and clients may ask it.
+    /// Whether this replica is a primary that currently accepts client requests.
     #[must_use]
     pub fn takes_requests(&self) -> bool {
         self.status == Status::Normal && self.is_primary() && self.is_durable()
     }
 
-    /// The same while its view is starting, where a rule that is off allows it.
-    fn takes_them_early(&self, ctx: &mut Context<'_>) -> bool {
+    /// Mutation M68: whether a new primary accepts requests before its view has finished starting.
+    fn accepts_requests_early(&self, ctx: &mut Context<'_>) -> bool {
         let is_starting = self.status == Status::ViewChange && self.phase.is_announced;
         is_starting && self.is_durable() && self.skips(Mutation::TakenEarly, ctx)
     }
 
-    /// Whether a request has to wait for the numbers that its client left out, which the rules do not ask
-    /// for.
-    fn misses_a_number(&self, request: &Request, ctx: &mut Context<'_>) -> bool {
+    /// Mutation M69: whether a request is dropped because its client skipped a request number.
+    fn rejects_request_number_gap(&self, request: &Request, ctx: &mut Context<'_>) -> bool {
         self.sessions.has_gap_before(request) && self.skips(Mutation::GapsRefused, ctx)
     }
 
-    /// Answers what changes nothing from the state as it is here, where a rule that is off allows it. The
-    /// answer names the last op that it knows of.
-    fn answers_alone(&self, request: &Request, ctx: &mut Context<'_>) -> bool {
+    /// Mutation M26: serves a read from the local state, bypassing the log. Returns whether it did.
+    /// The reply carries the last executed op.
+    fn serve_local_read(&self, request: &Request, ctx: &mut Context<'_>) -> bool {
         let is_off = self.mutations.contains(Mutation::ReadAlone);
         let result = is_off.then(|| ctx.machine.read(&request.body)).flatten();
         let (Some(result), Some(checksum)) = (result, self.log.identity(self.commit_min)) else {
@@ -103,7 +102,8 @@ impl Replica {
         true
     }
 
-    fn judge(&self, request: &Request, ctx: &mut Context<'_>) -> Verdict {
+    /// Checks a request against the session table.
+    fn check_session(&self, request: &Request, ctx: &mut Context<'_>) -> Verdict {
         use Rejection::{NumberReused, RequestTooOld};
         match self.sessions.judge(request, self.commit_min) {
             Verdict::Duplicate(_) | Verdict::Rejected(RequestTooOld | NumberReused)
@@ -111,9 +111,9 @@ impl Replica {
             {
                 Verdict::New
             }
-            // Where acks leave before writes land, the op that opened a session may be lost with all
-            // that followed. Committing the request tells, and has it rejected; a primary that merely
-            // missed that op cannot commit.
+            // With acks from memory, the op that registered a session may have been lost along with
+            // all later ops. Committing the request proves the loss, and the request is then
+            // rejected. A primary that merely missed that op cannot commit.
             Verdict::Ahead if self.acks_from_memory() && request.session > self.log.head() => {
                 Verdict::New
             }
@@ -129,7 +129,7 @@ impl Replica {
         });
     }
 
-    fn repeat_reply(&mut self, reply: Rc<Reply>, ctx: &mut Context<'_>) {
+    fn resend_cached_reply(&mut self, reply: Rc<Reply>, ctx: &mut Context<'_>) {
         ctx.note(Note::ReplyRepeated {
             client: reply.client,
             request: reply.request,
@@ -159,8 +159,10 @@ impl Replica {
         });
     }
 
-    fn reason_to_wait(&self, request: &Request) -> Option<RequestDropped> {
-        // What is known committed but not executed yet may hold this very request.
+    /// Returns why a new request cannot be prepared now, if there is a reason.
+    fn reason_to_drop(&self, request: &Request) -> Option<RequestDropped> {
+        // The scan includes committed ops that are not yet executed, because they may contain this
+        // request.
         let pending = (self.commit_min.0 + 1..=self.log.head().0).map(Op);
         let same = |header: &Rc<Header>| {
             header.client == request.client
@@ -190,10 +192,11 @@ impl Replica {
         None
     }
 
+    /// Assigns the next op to a request, writes it to the WAL and broadcasts it.
     fn prepare(&mut self, request: &Rc<Request>, ctx: &mut Context<'_>) {
         let head = self.log.head();
         let Some(parent) = self.log.header(head).map(Rc::clone) else {
-            return self.break_rule(
+            return self.fail_assertion(
                 "a primary in normal status must have its head entry",
                 head,
                 ctx,
@@ -241,7 +244,7 @@ impl Replica {
             },
             ctx,
         );
-        self.arm_resend();
+        self.start_prepare_resend_timer();
         self.timers
             .ensure(Timer::Abdicate, self.knobs.abdicate_ticks);
         if self.mutations.contains(Mutation::ReplyAtPrepare) {
@@ -267,15 +270,15 @@ impl Replica {
             return self.ignore(kind, from, reason, ctx);
         }
         if sender.view > self.view {
-            return self.ask_newer(kind, sender, ctx);
+            return self.request_newer_view(kind, sender, ctx);
         }
         if !self.is_primary() || self.log_view != self.view {
             let primary = self.primary();
             return self.ignore(kind, from, Ignored::NotPrimary { primary }, ctx);
         }
-        let is_waiting = op > self.commit_max && op <= self.log.head();
-        let names_it = sender.view == self.view && self.log.identity(op) == Some(checksum);
-        if !is_waiting || (!names_it && !self.skips(Mutation::StaleAckCounts, ctx)) {
+        let is_uncommitted = op > self.commit_max && op <= self.log.head();
+        let matches_entry = sender.view == self.view && self.log.identity(op) == Some(checksum);
+        if !is_uncommitted || (!matches_entry && !self.skips(Mutation::StaleAckCounts, ctx)) {
             return self.ignore(kind, from, Ignored::StaleAck { op }, ctx);
         }
         self.count_ack(op, sender.replica, ctx);
@@ -283,8 +286,8 @@ impl Replica {
     }
 
     pub(super) fn count_ack(&mut self, op: Op, from: ReplicaId, ctx: &mut Context<'_>) {
-        let place = usize::try_from(op.0 - self.commit_max.0 - 1).unwrap_or(usize::MAX);
-        let Some(&known) = self.phase.acks.get(place) else {
+        let index = usize::try_from(op.0 - self.commit_max.0 - 1).unwrap_or(usize::MAX);
+        let Some(&known) = self.phase.acks.get(index) else {
             return;
         };
         let from = if known.contains(from) && self.skips(Mutation::AcksAreCounted, ctx) {
@@ -293,29 +296,29 @@ impl Replica {
         } else {
             from
         };
-        let holders = &mut self.phase.acks[place];
-        if holders.insert(from) {
+        let ackers = &mut self.phase.acks[index];
+        if ackers.insert(from) {
             ctx.note(Note::AckCounted {
                 op,
                 from,
-                have: holders.len(),
+                have: ackers.len(),
                 need: self.quorums_in_force().replication,
             });
         }
     }
 
-    /// Whether an op that so many hold is committed.
-    fn is_held_by_enough(&self, holders: u8, ctx: &mut Context<'_>) -> bool {
-        holders >= self.quorums.replication
-            || (holders > 0 && self.skips(Mutation::CommitAlone, ctx))
+    /// Whether this many acks commit an op.
+    fn has_commit_quorum(&self, ackers: u8, ctx: &mut Context<'_>) -> bool {
+        ackers >= self.quorums.replication
+            || (ackers > 0 && self.skips(Mutation::CommitAlone, ctx))
             || self.skips(Mutation::ReplyAtPrepare, ctx)
     }
 
-    /// Commits while the next op, and so every earlier one, is held by a replication quorum.
+    /// Commits ops in order, for as long as the next one has a replication quorum of acks.
     pub(super) fn advance_commit(&mut self, ctx: &mut Context<'_>) {
         let before = self.commit_max;
-        while let Some(holders) = self.phase.acks.front().copied()
-            && self.is_held_by_enough(holders.len(), ctx)
+        while let Some(ackers) = self.phase.acks.front().copied()
+            && self.has_commit_quorum(ackers.len(), ctx)
         {
             self.phase.acks.pop_front();
             self.commit_max = self.commit_max.next();
@@ -337,14 +340,14 @@ impl Replica {
         } else {
             self.timers
                 .start(Timer::Abdicate, self.knobs.abdicate_ticks);
-            // It stopped if this primary had abdicated.
-            self.arm_resend();
+            // The retransmission timer is stopped if this primary had abdicated.
+            self.start_prepare_resend_timer();
         }
         self.execute(ctx);
         self.finish_view_start(ctx);
     }
 
-    pub(super) fn arm_resend(&mut self) {
+    pub(super) fn start_prepare_resend_timer(&mut self) {
         if !self.timers.is_running(Timer::PrepareResend) {
             let doublings = self.phase.resend_attempts.min(RESEND_DOUBLINGS_MAX);
             let wait = self.knobs.prepare_resend_ticks << doublings;
@@ -364,27 +367,27 @@ impl Replica {
             timer: Timer::PrepareResend,
         });
         self.phase.resend_attempts += 1;
-        self.arm_resend();
+        self.start_prepare_resend_timer();
         if self.skips(Mutation::SentOnce, ctx) {
             return;
         }
-        self.send_unacked(ctx);
+        self.resend_unacked_prepares(ctx);
     }
 
-    /// Sends every prepare that lacks a quorum to those that have not acked it.
-    pub(super) fn send_unacked(&mut self, ctx: &mut Context<'_>) {
+    /// Retransmits each Prepare that lacks a quorum to the backups that have not acked it.
+    pub(super) fn resend_unacked_prepares(&mut self, ctx: &mut Context<'_>) {
         let first = self.commit_max.0 + 1;
         let unacked: Vec<(Op, ReplicaSet)> =
             (first..).map(Op).zip(self.phase.acks.clone()).collect();
-        for (op, holders) in unacked {
-            if holders.len() >= self.quorums.replication {
+        for (op, ackers) in unacked {
+            if ackers.len() >= self.quorums.replication {
                 continue;
             }
             let Some(prepare) = self.log.prepare(op).map(Rc::clone) else {
                 continue;
             };
             for to in (0..self.roster.replica_count).map(ReplicaId) {
-                if to != self.roster.replica && !holders.contains(to) {
+                if to != self.roster.replica && !ackers.contains(to) {
                     let message = Message::Prepare {
                         prepare: Rc::clone(&prepare),
                         commit_max: self.commit_max,
@@ -415,8 +418,9 @@ impl Replica {
         );
     }
 
-    /// Nothing commits: a primary that hears no acks keeps everyone loyal to no use, and so does one that
-    /// takes no requests, since its disk has no room for the checkpoint that would free slots.
+    /// Abdicates if the primary is stalled, because its heartbeats would otherwise prevent a view
+    /// change. It is stalled if its ops get no quorum, or if its WAL is full and the disk has no
+    /// space for a checkpoint.
     pub(super) fn on_abdicate_due(&mut self, ctx: &mut Context<'_>) {
         let is_idle = self.phase.acks.is_empty() && self.log.head() < self.journal_limit();
         let gives_up = self.status == Status::Normal && self.is_primary() && !is_idle;
@@ -426,25 +430,26 @@ impl Replica {
                 view: self.view,
                 op: self.commit_max.next(),
             });
-            // Its own vote may be the one that a view-change quorum lacks (n = 3 with one dead).
+            // The view-change quorum may need the primary's own vote, as with three replicas of
+            // which one is down.
             let ticks = self.knobs.abdicate_ticks;
             self.vote_to_leave(LeaveCause::NothingCommits { ticks }, ctx);
         }
     }
 
-    /// Whether it leads and has stopped its heartbeats, since nothing commits.
+    /// Whether this replica is a primary that has stopped its heartbeats because it cannot commit.
     #[must_use]
     pub fn has_abdicated(&self) -> bool {
         self.phase.has_abdicated
     }
 
-    /// Holders of each op above `commit_max`, where it leads.
+    /// On the primary, iterates over the uncommitted ops and the replicas that have acked each.
     pub fn acks(&self) -> impl Iterator<Item = (Op, ReplicaSet)> + '_ {
         let first = self.commit_max.0 + 1;
         (first..).map(Op).zip(self.phase.acks.iter().copied())
     }
 
-    // At a backup.
+    // Backup.
 
     pub(super) fn on_prepare(
         &mut self,
@@ -453,7 +458,7 @@ impl Replica {
         commit_max: Op,
         ctx: &mut Context<'_>,
     ) {
-        if !self.hears_primary(MessageKind::Prepare, sender, commit_max, ctx) {
+        if !self.accept_from_primary(MessageKind::Prepare, sender, commit_max, ctx) {
             return;
         }
         let op = prepare.header.op;
@@ -469,7 +474,7 @@ impl Replica {
         } else if op > head {
             let reason = Ignored::Gap { op, head };
             self.ignore(MessageKind::Prepare, Some(sender.replica), reason, ctx);
-            self.note_behind(op);
+            self.record_lag(op);
         } else {
             self.fill_or_ack_again(sender, prepare, ctx);
         }
@@ -489,14 +494,15 @@ impl Replica {
         self.append_and_write(prepare, ctx);
     }
 
-    /// Puts the next entry into the log and journals it; whether it is the next one.
+    /// Appends an entry to the log and starts its WAL write. Returns false if its op does not
+    /// follow the head.
     fn append_and_write(&mut self, prepare: &Rc<Prepare>, ctx: &mut Context<'_>) -> bool {
         let is_next = self.log.append(Rc::clone(prepare));
         if is_next {
-            self.phase.acks_owed.add(&prepare.header);
+            self.phase.pending_acks.add(&prepare.header);
             self.write_prepare(prepare, ctx);
         } else {
-            self.break_rule("appends must be contiguous", prepare.header.op, ctx);
+            self.fail_assertion("appends must be contiguous", prepare.header.op, ctx);
         }
         is_next
     }
@@ -513,12 +519,13 @@ impl Replica {
         }
     }
 
+    /// Handles a Prepare at or below the head: stores the body if it is missing, and otherwise
+    /// repeats the ack.
     fn fill_or_ack_again(&mut self, sender: Sender, prepare: &Rc<Prepare>, ctx: &mut Context<'_>) {
         let op = prepare.header.op;
         let checksum = prepare.header.checksum;
         let is_known = self.log.identity(op) == Some(checksum);
-        // Only an identity known already may be filled in from a prepare: what is below the proof
-        // is repair's business.
+        // A Prepare may only supply the body for a known header. Other gaps are left to repair.
         let reason = match self.log.state(op) {
             SlotState::Contained => Ignored::Contained {
                 op,
@@ -526,20 +533,22 @@ impl Replica {
             },
             _ if !is_known => Ignored::OtherIdentity { op },
             SlotState::Held { .. } => Ignored::Duplicate { op },
-            SlotState::Known | SlotState::Missing => match self.take_body(prepare, false, ctx) {
-                Ok(()) => return,
-                Err(reason) => reason,
-            },
+            SlotState::Known | SlotState::Missing => {
+                match self.fill_missing_body(prepare, false, ctx) {
+                    Ok(()) => return,
+                    Err(reason) => reason,
+                }
+            }
         };
         self.ignore(MessageKind::Prepare, Some(sender.replica), reason, ctx);
-        // A checkpoint contains what was committed, which is what this view's log has there.
+        // A checkpointed op is committed, so it matches this view's log.
         if (is_known || op <= self.checkpoint()) && self.may_ack(op) {
             self.send_ack(op, checksum, ctx);
         }
     }
 
-    /// Gives a hole its body and journals it, or says why not.
-    pub(super) fn take_body(
+    /// Stores a missing body in the log and starts its WAL write, or returns why it was rejected.
+    pub(super) fn fill_missing_body(
         &mut self,
         prepare: &Rc<Prepare>,
         repair: bool,
@@ -586,18 +595,19 @@ impl Replica {
 
     pub(super) fn on_heartbeat(&mut self, sender: Sender, commit_max: Op, ctx: &mut Context<'_>) {
         self.abdicate_if_behind(sender, commit_max, ctx);
-        if self.hears_primary(MessageKind::Commit, sender, commit_max, ctx) {
+        if self.accept_from_primary(MessageKind::Commit, sender, commit_max, ctx) {
             self.learn_commit(commit_max, ctx);
-            self.pass_heartbeat_on(ctx);
+            self.forward_heartbeat(ctx);
         } else if sender.view < self.view {
-            self.left_behind = Some(sender.replica);
+            self.peer_in_older_view = Some(sender.replica);
         }
     }
 
-    /// A heartbeat of the new primary may not reach a former one, and while no client asks that for anything,
-    /// nothing else tells it. What it hears from us makes it ask for the view.
-    fn pass_heartbeat_on(&mut self, ctx: &mut Context<'_>) {
-        let Some(to) = self.left_behind.take() else {
+    /// Forwards the primary's heartbeat to a peer that is still in an older view, which makes that
+    /// peer request the new view. The primary may be unable to reach it, and without client
+    /// requests nothing else would tell it.
+    fn forward_heartbeat(&mut self, ctx: &mut Context<'_>) {
+        let Some(to) = self.peer_in_older_view.take() else {
             return;
         };
         if self.is_durable() && !self.skips(Mutation::HeartbeatNotPassedOn, ctx) {
@@ -606,9 +616,10 @@ impl Replica {
         }
     }
 
-    /// Whether a message comes from the primary of our view and we follow it. Hearing the primary
-    /// withdraws a vote to leave, unless the primary has lost its log.
-    fn hears_primary(
+    /// Returns whether a message is from the primary of our view and we are in normal status. If
+    /// so, it resets the heartbeat timeout and withdraws any vote to leave the view, unless the
+    /// primary has lost its log.
+    fn accept_from_primary(
         &mut self,
         kind: MessageKind,
         sender: Sender,
@@ -630,7 +641,7 @@ impl Replica {
             return false;
         }
         if sender.view > self.view {
-            self.ask_newer(kind, sender, ctx);
+            self.request_newer_view(kind, sender, ctx);
             return false;
         }
         if sender.replica != self.primary() {
@@ -644,7 +655,7 @@ impl Replica {
             self.ignore(kind, from, reason, ctx);
             return false;
         }
-        self.phase.primary_life = sender.incarnation;
+        self.phase.primary_incarnation = sender.incarnation;
         self.timers
             .start(Timer::HeartbeatWait, self.knobs.heartbeat_wait_ticks);
         self.watch_primary_commit(commit_max, ctx);
@@ -654,10 +665,10 @@ impl Replica {
 
     pub(super) fn learn_commit(&mut self, commit_max: Op, ctx: &mut Context<'_>) {
         self.commit_max = self.commit_max.max(commit_max);
-        // The entry may have come after the news that it is committed.
+        // Execute even if `commit_max` is unchanged, because an entry can arrive after its commit.
         self.execute(ctx);
         if commit_max > self.log.head() {
-            self.note_behind(commit_max);
+            self.record_lag(commit_max);
         }
     }
 }

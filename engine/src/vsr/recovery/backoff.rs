@@ -27,10 +27,11 @@ impl Replica {
         slowed.min(self.knobs.view_change_wait_ticks).max(ticks)
     }
 
-    /// A peer was heard. Our vote may have expired during the backoff, so it is renewed.
+    /// Ends the backoff after a message from a peer. Our vote may have expired meanwhile, so it is
+    /// resent.
     pub(in crate::vsr) fn end_backoff(&mut self, ctx: &mut Context<'_>) {
         if std::mem::take(&mut self.phase.silent_probes) > SILENT_PROBES_MAX {
-            self.send_leave_vote(ctx);
+            self.send_start_view_change(ctx);
         }
     }
 }

@@ -10,7 +10,7 @@ use crate::vsr::roster::Roster;
 use crate::vsr::superblock::Superblock;
 
 impl Superblock {
-    /// Whose disk it says this is.
+    /// The cluster configuration that this disk was formatted for.
     #[must_use]
     pub fn roster(&self) -> Roster {
         Roster {
@@ -20,22 +20,28 @@ impl Superblock {
         }
     }
 
-    /// Whether a replica of this roster may boot from it. A disk that is still to be rebuilt vouches for
-    /// nothing, and so for no count either: who was started wrongly on a wiped one is started again.
+    /// Whether a replica with this configuration may boot from the disk. A disk that awaits
+    /// rebuilding holds no promises, so its replica count is ignored. This lets a wiped replica
+    /// that was started with the wrong count be restarted with the right one.
     #[must_use]
-    pub fn is_for(&self, roster: Roster) -> bool {
+    pub fn is_for(&self, config: Roster) -> bool {
         let found = self.roster();
-        let of_this_count = Roster {
-            replica_count: roster.replica_count,
+        let with_same_count = Roster {
+            replica_count: config.replica_count,
             ..found
         };
-        found == roster || (self.rebuilding && of_this_count == roster)
+        found == config || (self.rebuilding && with_same_count == config)
     }
 }
 
 impl Replica {
-    /// Who sent a frame, where it is meant for this replica in this group by one of its roster.
-    pub(in crate::vsr) fn identify(&self, frame: &Frame, ctx: &mut Context<'_>) -> Option<Process> {
+    /// Returns the sender of a frame, or `None` if the frame is misaddressed or comes from a
+    /// different cluster configuration.
+    pub(in crate::vsr) fn validate_sender(
+        &self,
+        frame: &Frame,
+        ctx: &mut Context<'_>,
+    ) -> Option<Process> {
         let kind = frame.message.kind();
         let from = match frame.from {
             Process::Replica(from) => Some(from),
@@ -65,7 +71,7 @@ mod tests {
     use crate::vsr::testing::roster;
 
     #[test]
-    fn a_disk_is_for_its_own_replica_count_and_group_alone() {
+    fn disk_matches_only_its_own_replica_id_count_and_group() {
         let disk = Replica::format(roster(1, 3));
         assert!(disk.is_for(roster(1, 3)));
         let other_group = Roster {
@@ -78,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_still_to_be_rebuilt_binds_nobody_to_a_count() {
+    fn disk_awaiting_rebuild_matches_any_replica_count() {
         let disk = Superblock {
             rebuilding: true,
             ..Replica::format(roster(1, 5))

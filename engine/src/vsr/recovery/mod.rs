@@ -22,31 +22,30 @@ use crate::vsr::superblock::{Checkpoint, Durability, Superblock};
 use crate::vsr::sync::snapshot::Snapshot;
 use crate::vsr::timeout::Timer;
 
-/// What a disk gave back at boot.
+/// The data read from a replica's disk at boot.
 #[derive(Debug)]
 pub struct Recovered {
-    /// The superblock.
     pub superblock: Superblock,
-    /// Every readable prepare of the rings, ascending by op.
+    /// Every readable prepare in the WAL, in ascending op order.
     pub prepares: Vec<Rc<Prepare>>,
-    /// Slots that cannot be read, ascending by op.
+    /// The corrupt WAL slots, in ascending op order.
     pub damaged: Vec<DamagedSlot>,
-    /// The snapshot in the place that the superblock names, where one can be read.
+    /// The snapshot that the superblock references, if it is readable.
     pub snapshot: Option<Rc<Snapshot>>,
 }
 
-/// A slot whose prepare cannot be read.
+/// A WAL slot whose prepare is unreadable or disagrees with its redundant header.
 #[derive(Clone, Debug)]
 pub struct DamagedSlot {
-    /// The op that belongs there.
+    /// The op that maps to the slot.
     pub op: Op,
-    /// The header of what was there, where the header ring still tells.
+    /// The slot's redundant header, if it is readable.
     pub header: Option<Rc<Header>>,
 }
 
 impl Replica {
-    /// The superblock that formatting writes at the start of a run: view 0, an empty log, acknowledged
-    /// once it is on disk.
+    /// Returns the superblock of a freshly formatted disk: view 0, an empty log and `persisted`
+    /// durability.
     #[must_use]
     pub fn format(roster: Roster) -> Superblock {
         Superblock {
@@ -67,7 +66,8 @@ impl Replica {
         }
     }
 
-    /// Starts on a disk just formatted: normal in view 0, since there is nothing to recover.
+    /// Starts a replica on a freshly formatted disk. There is nothing to recover, so it begins in
+    /// normal status.
     pub fn start(
         roster: Roster,
         rules: impl Into<Rules>,
@@ -95,8 +95,9 @@ impl Replica {
         replica
     }
 
-    /// Boots from what the disk holds, which is for this roster ([`Superblock::is_for`]): a new life,
-    /// recovering, with the proven and committed part executed. The new incarnation becomes durable before anything is asked.
+    /// Restarts a replica from its disk, which must match its configuration
+    /// ([`Superblock::is_for`]). The replica executes its proven, committed ops and enters
+    /// recovering status. It persists its new incarnation before it probes its peers.
     pub fn boot(
         roster: Roster,
         rules: impl Into<Rules>,
@@ -108,11 +109,11 @@ impl Replica {
         let mut replica = Self::new(roster, rules.into(), recovered.superblock, jitter);
         replica.timers.enter(ctx.now_ticks);
         replica.incarnation = incarnation;
-        // What it acknowledged from memory is gone, and it cannot tell how much that was.
+        // Ops acked from memory are gone, and the replica cannot tell how many there were.
         replica.is_trusted =
             !replica.acks_from_memory() || replica.skips(Mutation::ForgottenAcksDeny, ctx);
         replica.awaits_word = true;
-        if replica.load(&recovered.prepares, &recovered.damaged) {
+        if replica.recover_log(&recovered.prepares, &recovered.damaged) {
             replica.skips(Mutation::CutAtHole, ctx);
         }
         let lowest = replica.log.floor().0 + 1;
@@ -124,13 +125,13 @@ impl Replica {
             head: replica.log.head(),
             unproven: u32::try_from(unproven).unwrap_or(u32::MAX),
         });
-        replica.restore_own(recovered.snapshot, ctx);
+        replica.restore_checkpoint(recovered.snapshot, ctx);
         if replica.needs_state() {
             let (head, checkpoint) = (replica.log.head(), replica.log.floor());
             let wanted = Op(head
                 .0
                 .saturating_sub(u64::from(replica.knobs.journal_slots)));
-            replica.want_state(wanted, TransferCause::LogAhead { head, checkpoint }, ctx);
+            replica.require_snapshot(wanted, TransferCause::LogAhead { head, checkpoint }, ctx);
         }
         if replica.durable.rebuilding {
             replica.begin_rebuilding(ctx);
@@ -140,10 +141,11 @@ impl Replica {
         replica
     }
 
-    /// The durable suffix is the log; above it stand the entries that its log view prepared itself,
-    /// below it whatever links to it. Entries below a hole stay, unproven. What the checkpoint
-    /// contains is kept in mind for others alone. Whether entries beyond a hole were left out.
-    fn load(&mut self, prepares: &[Rc<Prepare>], damaged: &[DamagedSlot]) -> bool {
+    /// Rebuilds the in-memory log from the superblock's suffix and the WAL. Above the suffix, only
+    /// entries prepared in `log_view` are kept. Entries below it stay unproven until the hash chain
+    /// reaches them, and checkpointed entries are only tracked for repair. Returns whether mutation
+    /// M56 dropped entries after a gap.
+    fn recover_log(&mut self, prepares: &[Rc<Prepare>], damaged: &[DamagedSlot]) -> bool {
         let suffix = Rc::clone(&self.durable.suffix);
         let suffix_first = suffix.first().map_or(Op(1), |header| header.op);
         let suffix_head = self.durable.head();
@@ -163,7 +165,7 @@ impl Replica {
             }
             let belongs = if header.op > suffix_head {
                 let is_ours = header.view == self.log_view;
-                let is_beyond = ends_at_gap && !self.follows_without_gap(header.op, damaged);
+                let is_beyond = ends_at_gap && !self.has_no_empty_slot_before(header.op, damaged);
                 is_cut |= is_ours && is_beyond;
                 is_ours && !is_beyond
             } else if header.op >= suffix_first {
@@ -187,7 +189,7 @@ impl Replica {
                 self.log.learn(header);
             }
         }
-        // Damage above the head may hide entries that were acked.
+        // Corruption above the head may hide entries that were acked.
         if self
             .log
             .damaged_max()
@@ -197,7 +199,8 @@ impl Replica {
             self.status = Status::RecoveringHead;
         }
         self.log.set_proven_from(self.log.head());
-        // What contradicts the chain is a hole from now on; boot has nobody to tell yet.
+        // Entries that contradict the hash chain become gaps. No events are emitted for them during
+        // boot.
         self.log.prove(self.commit_min);
         is_cut
     }
@@ -214,16 +217,17 @@ impl Replica {
         is_truncated && self.log.prepare(slot.op).is_none()
     }
 
-    /// Whether the log reaches an op without a slot between that is readable and empty.
-    fn follows_without_gap(&self, op: Op, damaged: &[DamagedSlot]) -> bool {
+    /// Whether every slot between the head and `op` is corrupt, so that no empty slot separates
+    /// them.
+    fn has_no_empty_slot_before(&self, op: Op, damaged: &[DamagedSlot]) -> bool {
         let is_damaged = |between| damaged.iter().any(|slot| slot.op == Op(between));
         (self.log.head().0 + 1..op.0).all(is_damaged)
     }
 
-    /// A restarted replica that has the log of a started view, whole and by its primary's word, lacks
-    /// nothing that it acknowledged: its former life could do so only in that log, or in an older one that
-    /// it holds.
-    pub(super) fn regain_trust(&mut self, ctx: &mut Context<'_>) {
+    /// Makes a restarted replica's nacks count again once it holds the complete log of a started
+    /// view, as confirmed by the primary. Its earlier incarnation can only have acked ops in that
+    /// log, or in an older log that this one supersedes.
+    pub(super) fn trust_nacks_if_caught_up(&mut self, ctx: &mut Context<'_>) {
         let has_whole_log = self.status == Status::Normal
             && !self.awaits_word
             && !self.needs_state()
@@ -235,14 +239,14 @@ impl Replica {
         }
     }
 
-    // Asking.
+    // Sending probes.
 
     pub(super) fn begin_probing(&mut self, ctx: &mut Context<'_>) {
         if self.phase.probe_attempts > 0 {
             return;
         }
         if self.roster.replica_count == 1 {
-            // Nobody could answer.
+            // A single replica has no peers to probe.
             self.phase.probe_attempts = self.knobs.probe_attempts_max + 1;
             self.vote_to_leave(LeaveCause::ProbesUnanswered { attempts: 0 }, ctx);
             return;
@@ -253,11 +257,11 @@ impl Replica {
     pub(super) fn on_probe_due(&mut self, ctx: &mut Context<'_>) {
         match self.status {
             Status::Recovering | Status::RecoveringHead => self.probe_all(ctx),
-            Status::Rebuilding => self.ask_to_be_rebuilt(ctx),
+            Status::Rebuilding => self.send_request_rebuild(ctx),
             Status::ViewChange if !self.is_primary() => self.probe_view(ctx),
-            // Without the state, a longer log would be of no use.
+            // A longer log is useless while the replica is waiting for a snapshot.
             Status::Normal
-                if (self.phase.behind_of > self.log.head()
+                if (self.phase.known_view_head > self.log.head()
                     || self.phase.has_voted
                     || self.awaits_word)
                     && !self.is_primary()
@@ -288,14 +292,16 @@ impl Replica {
         }
     }
 
-    /// Asks the primary of our view for its log, and others where it is silent.
+    /// Requests the view's log from the primary, or from all replicas if the primary is
+    /// unresponsive.
     fn probe_view(&mut self, ctx: &mut Context<'_>) {
         ctx.note(Note::Probed {
             view: self.view,
             attempts: self.phase.probe_attempts,
         });
         self.schedule_next_probe();
-        let is_behind = self.phase.behind_of > self.log.head() && self.phase.probe_attempts > 0;
+        let is_behind =
+            self.phase.known_view_head > self.log.head() && self.phase.probe_attempts > 0;
         let anyone = self.phase.has_voted || self.status == Status::Normal && is_behind;
         let message = Message::RequestStartView {
             recovering: false,
@@ -309,9 +315,14 @@ impl Replica {
         }
     }
 
-    /// A message shows that a newer view exists. Nothing of it is adopted; its sender is asked, at
-    /// most once per probe interval.
-    pub(super) fn ask_newer(&mut self, kind: MessageKind, sender: Sender, ctx: &mut Context<'_>) {
+    /// Ignores a message from a newer view, and requests that view from its sender at most once per
+    /// probe interval.
+    pub(super) fn request_newer_view(
+        &mut self,
+        kind: MessageKind,
+        sender: Sender,
+        ctx: &mut Context<'_>,
+    ) {
         let reason = Ignored::NewerView {
             view: sender.view,
             ours: self.view,
@@ -328,35 +339,35 @@ impl Replica {
                 answers: Incarnation(0),
                 checkpoint: Op(0),
             };
-            self.adopt(sender.view, &start, ctx);
+            self.adopt_view(sender.view, &start, ctx);
         }
         let recovering = self.is_recovering();
-        let may_ask = self.may_ask_newer() && (!recovering || self.is_durable());
+        let may_ask = self.may_request_newer_view() && (!recovering || self.is_durable());
         if may_ask {
-            self.asked_newer = Some(self.timers.now());
+            self.newer_view_requested_at = Some(self.timers.now());
             let anyone = true;
             let message = Message::RequestStartView { recovering, anyone };
             self.send(sender.replica, message, ctx);
         }
     }
 
-    fn may_ask_newer(&self) -> bool {
+    fn may_request_newer_view(&self) -> bool {
         let wait = u64::from(self.knobs.probe_ticks);
-        self.asked_newer
+        self.newer_view_requested_at
             .is_none_or(|asked| self.timers.now() >= asked + wait)
     }
 
-    /// Remembers that the view's log reaches further than ours, and asks for it if that stays so
-    /// for longer than resent prepares take.
-    pub(super) fn note_behind(&mut self, op: Op) {
-        self.phase.behind_of = self.phase.behind_of.max(op);
+    /// Records that the view's log reaches `op`, beyond our head. The replica requests the log if
+    /// retransmitted Prepares do not close the gap in time.
+    pub(super) fn record_lag(&mut self, op: Op) {
+        self.phase.known_view_head = self.phase.known_view_head.max(op);
         self.timers
             .ensure(Timer::Probe, 2 * self.knobs.prepare_resend_ticks);
     }
 
-    // Answering.
+    // Responding to probes.
 
-    pub(super) fn on_probe(
+    pub(super) fn on_request_start_view(
         &mut self,
         sender: Sender,
         (recovering, anyone): (bool, bool),
@@ -371,13 +382,13 @@ impl Replica {
             };
             return self.ignore(kind, from, reason, ctx);
         }
-        let asker_led = sender.view == self.view && sender.replica == self.primary();
-        if recovering && asker_led && self.can_vote() {
+        let is_from_primary = sender.view == self.view && sender.replica == self.primary();
+        if recovering && is_from_primary && self.can_vote() {
             return self.vote_to_leave(LeaveCause::PrimaryRestarted, ctx);
         }
         if !self.is_primary() {
             if anyone {
-                return self.pass_on(sender.replica, ctx);
+                return self.relay_start_view(sender.replica, ctx);
             }
             let primary = self.primary();
             return self.ignore(kind, from, Ignored::NotPrimary { primary }, ctx);
@@ -394,12 +405,17 @@ impl Replica {
         self.answer_probe(sender.replica, sender.incarnation, ctx);
     }
 
-    pub(super) fn answer_probe(&mut self, to: ReplicaId, life: Incarnation, ctx: &mut Context<'_>) {
+    pub(super) fn answer_probe(
+        &mut self,
+        to: ReplicaId,
+        incarnation: Incarnation,
+        ctx: &mut Context<'_>,
+    ) {
         ctx.note(Note::ProbeAnswered {
             to,
             head: self.log.head(),
         });
-        let start = self.start_view(life);
+        let start = self.start_view(incarnation);
         self.send(to, Message::StartView(Rc::new(start)), ctx);
     }
 }

@@ -13,15 +13,16 @@ use crate::vsr::replica::{Context, Replica};
 use crate::vsr::superblock::{Checkpoint, SNAPSHOT_PLACES};
 use crate::vsr::sync::snapshot::Snapshot;
 
-/// The snapshots of a replica: on disk, on their way there, and waiting for it.
+/// A replica's snapshots: durable, being written, and queued.
 #[derive(Debug, Default)]
 pub(in crate::vsr) struct Snapshots {
-    /// Those that a durable superblock named, older first: they can be handed over.
+    /// The snapshots that a durable superblock has referenced, oldest first. They can be served to
+    /// peers.
     kept: Vec<Rc<Snapshot>>,
-    /// Being written, or written and not yet named by a durable superblock. Only then is the other
-    /// place free.
+    /// The snapshot that is being written, or that no durable superblock references yet. Until one
+    /// does, neither snapshot area on disk is free.
     writing: Option<Rc<Snapshot>>,
-    /// Taken or fetched meanwhile; a newer one takes its turn.
+    /// The newest snapshot that was taken or fetched while `writing` was in progress.
     next: Option<Rc<Snapshot>>,
 }
 
@@ -34,8 +35,8 @@ impl Snapshots {
         self.kept.iter().find(|kept| kept.checksum == checksum)
     }
 
-    /// Whether a state beyond what is executed here waits to be durable.
-    pub(in crate::vsr) fn awaits_beyond(&self, executed: Op) -> bool {
+    /// Whether a snapshot beyond the op `executed` is waiting to become durable.
+    pub(in crate::vsr) fn has_pending_beyond(&self, executed: Op) -> bool {
         let mut waiting = self.writing.iter().chain(&self.next);
         waiting.any(|snapshot| snapshot.op() > executed)
     }
@@ -49,17 +50,18 @@ impl Snapshots {
 }
 
 impl Replica {
-    // Limits.
+    // WAL limits.
 
-    /// The highest op that has a slot: the ring holds what the durable checkpoint does not.
+    /// The highest op that fits in the WAL without overwriting an entry above the durable
+    /// checkpoint.
     #[must_use]
     pub fn journal_limit(&self) -> Op {
-        let contained = if self.mutations.contains(Mutation::SlotsFreeAtCommit) {
+        let reusable_through = if self.mutations.contains(Mutation::SlotsFreeAtCommit) {
             self.commit_min.max(self.checkpoint())
         } else {
             self.checkpoint()
         };
-        Op(contained.0 + u64::from(self.knobs.journal_slots))
+        Op(reusable_through.0 + u64::from(self.knobs.journal_slots))
     }
 
     /// The op of the checkpoint after the durable one.
@@ -67,28 +69,29 @@ impl Replica {
         Op(self.checkpoint().0 + self.knobs.checkpoint_interval())
     }
 
-    /// The highest op that may be acked before the next checkpoint is durable: whatever commits
-    /// above it proves that a quorum has that checkpoint.
+    /// The highest op that may be acked before the next checkpoint is durable. A commit above it
+    /// therefore proves that a quorum has that checkpoint.
     pub(in crate::vsr) fn ack_limit(&self) -> Op {
         Op(self.next_checkpoint().0 + u64::from(self.knobs.pipeline_max))
     }
 
-    /// Whether the state of the durable checkpoint is here.
+    /// Whether the state machine has reached the durable checkpoint. It has not if the snapshot was
+    /// corrupt at boot.
     #[must_use]
     pub fn has_state(&self) -> bool {
         self.commit_min >= self.checkpoint()
     }
 
-    /// The newest checkpoint whose state can be handed over.
+    /// The newest checkpoint that this replica can serve for state transfer.
     pub(in crate::vsr) fn servable_checkpoint(&self) -> Op {
         self.snapshots
             .newest()
             .map_or(Op(0), |snapshot| snapshot.op())
     }
 
-    // Taking and writing.
+    // Taking and writing snapshots.
 
-    /// Takes a snapshot if the op just executed is one of those at which all replicas do.
+    /// Takes a snapshot if the op just executed is a multiple of the checkpoint interval.
     pub(in crate::vsr) fn snapshot_if_due(&mut self, header: &Rc<Header>, ctx: &mut Context<'_>) {
         if !header.op.0.is_multiple_of(self.knobs.checkpoint_interval()) {
             return;
@@ -106,8 +109,8 @@ impl Replica {
         self.write_snapshot(Rc::new(snapshot), ctx);
     }
 
-    /// Writes a snapshot into the place that the durable superblock does not name, or after the one
-    /// under way.
+    /// Writes a snapshot to the disk area that the durable superblock does not reference, or queues
+    /// it if another write is in progress.
     pub(in crate::vsr) fn write_snapshot(&mut self, snapshot: Rc<Snapshot>, ctx: &mut Context<'_>) {
         if self.snapshots.writing.is_some() {
             let next = self.snapshots.next.take();
@@ -117,12 +120,12 @@ impl Replica {
             return;
         }
         self.snapshots.writing = Some(Rc::clone(&snapshot));
-        let place = self.free_place();
+        let place = self.free_snapshot_area();
         ctx.effects.push(Effect::WriteSnapshot { place, snapshot });
     }
 
-    /// Writes what waited. One of its own that a checkpoint of others has overtaken meanwhile is of
-    /// no use: a checkpoint never falls back, since slots above an older one were used again.
+    /// Writes the queued snapshot, unless a fetched checkpoint has overtaken it. The checkpoint
+    /// must never move backwards, because the WAL slots above an older one have been reused.
     fn write_next_snapshot(&mut self, ctx: &mut Context<'_>) {
         let next = self.snapshots.next.take();
         if let Some(next) = next.filter(|next| next.op() > self.checkpoint()) {
@@ -130,12 +133,12 @@ impl Replica {
         }
     }
 
-    fn free_place(&self) -> u32 {
+    fn free_snapshot_area(&self) -> u32 {
         (self.durable.checkpoint.place + 1) % SNAPSHOT_PLACES
     }
 
-    /// A snapshot is durable: the superblock may name it. If it came from others, it is in force from
-    /// now on; what it replaces stays on disk until the superblock names it.
+    /// Writes a superblock that references a newly durable snapshot, after installing the snapshot
+    /// if it came from a peer. The previous snapshot stays on disk until that write completes.
     pub(in crate::vsr) fn on_snapshot_synced(
         &mut self,
         op: Op,
@@ -144,15 +147,15 @@ impl Replica {
     ) {
         let written = self.snapshots.writing.clone();
         let Some(snapshot) = written.filter(|it| it.op() == op && it.checksum == checksum) else {
-            return self.break_rule(
+            return self.fail_assertion(
                 "a completed snapshot write must have been in flight",
                 op,
                 ctx,
             );
         };
-        let place = self.free_place();
+        let place = self.free_snapshot_area();
         ctx.note_state(StateNote::SnapshotWritten { op, place });
-        if op > self.commit_min && !self.take_over(&snapshot, ctx) {
+        if op > self.commit_min && !self.install_fetched_snapshot(&snapshot, ctx) {
             self.snapshots.writing = None;
             self.abandon_transfer(TransferEnd::OtherContent, ctx);
             self.write_next_snapshot(ctx);
@@ -170,7 +173,8 @@ impl Replica {
         self.finish_view_start(ctx);
     }
 
-    /// The superblock names a new checkpoint: slots are free, and what had none can be fetched.
+    /// Frees the WAL slots that a newly durable checkpoint covers, and resumes work that was
+    /// waiting for them.
     pub(in crate::vsr) fn on_checkpoint_durable(&mut self, ctx: &mut Context<'_>) {
         let checkpoint = self.durable.checkpoint.clone();
         let written = self.snapshots.writing.take();
@@ -178,7 +182,7 @@ impl Replica {
             Some(written) => self.snapshots.keep(written),
             None => {
                 let op = checkpoint.op();
-                return self.break_rule(
+                return self.fail_assertion(
                     "the superblock must reference the snapshot just written",
                     op,
                     ctx,
@@ -187,23 +191,23 @@ impl Replica {
         }
         self.log
             .rebase(Rc::clone(&checkpoint.header), self.knobs.journal_slots);
-        self.state_server.forget_silent(self.timers.now());
+        self.state_server.remove_expired(self.timers.now());
         ctx.note_state(StateNote::Checkpointed {
             op: checkpoint.op(),
             limit: self.journal_limit(),
         });
         self.write_next_snapshot(ctx);
-        self.look_whether_in_reach(ctx);
+        self.require_snapshot_if_still_behind(ctx);
         self.repair_step(ctx);
         self.finish_view_start(ctx);
         self.rebuild_step(ctx);
     }
 
-    // Loading.
+    // Loading snapshots.
 
-    /// Loads the state of our own checkpoint at boot. Without it the log still speaks for what was
-    /// acked, and the state is to be had from others.
-    pub(in crate::vsr) fn restore_own(
+    /// Loads the checkpoint's snapshot at boot. If it is corrupt, the replica requests one from its
+    /// peers, and its log still counts in view changes.
+    pub(in crate::vsr) fn restore_checkpoint(
         &mut self,
         found: Option<Rc<Snapshot>>,
         ctx: &mut Context<'_>,
@@ -214,19 +218,20 @@ impl Replica {
         }
         let found = found.filter(|snapshot| snapshot.is_that_of(&self.durable.checkpoint));
         if let Some(snapshot) = found
-            && self.load_state(&snapshot, ctx)
+            && self.load_snapshot(&snapshot, ctx)
         {
             self.snapshots.keep(snapshot);
             return;
         }
         self.commit_min = Op(0);
-        self.restored = Op(0);
+        self.restored_checkpoint = Op(0);
         ctx.note_state(StateNote::StateUnreadable { checkpoint });
-        self.want_state(checkpoint, TransferCause::Unreadable, ctx);
+        self.require_snapshot(checkpoint, TransferCause::Unreadable, ctx);
     }
 
-    /// Replaces all state by that of a snapshot; changes nothing where it cannot be read.
-    pub(in crate::vsr) fn load_state(
+    /// Replaces the state machine and sessions with a snapshot. Returns false and changes nothing
+    /// if it cannot be decoded.
+    pub(in crate::vsr) fn load_snapshot(
         &mut self,
         snapshot: &Snapshot,
         ctx: &mut Context<'_>,
@@ -242,7 +247,7 @@ impl Replica {
         }
         self.commit_min = snapshot.op();
         self.commit_max = self.commit_max.max(snapshot.op());
-        self.restored = snapshot.op();
+        self.restored_checkpoint = snapshot.op();
         true
     }
 }

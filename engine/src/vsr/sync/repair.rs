@@ -16,57 +16,60 @@ use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::status::Status;
 use crate::vsr::timeout::Timer;
 
-/// How long parts of an answer may trail behind the others at least.
+/// The minimum time to wait for the reordered remainder of a repair response.
 const TRAILING_TICKS_MIN: u32 = 20;
 
-/// The one request under way, what was served before it, and whose turn it is to be asked.
+/// The state of log repair. At most one request is outstanding.
 #[derive(Debug, Default)]
 pub(in crate::vsr) struct Repair {
-    asked: Option<Asked>,
-    /// Up to here others sent what they hold: what is not here is on its way, or lost.
-    served: Op,
-    /// How long that may take.
+    request: Option<Request>,
+    /// Peers have sent everything they hold up to this op. Bodies that are still missing are in
+    /// flight or lost.
+    served_through: Op,
+    /// How long to wait for those bodies.
     trailing_ticks: u32,
-    /// Whether anything came of the last request.
-    has_gained: bool,
-    turns: u8,
-    /// Where the last request began, and how many in a row began there.
-    again: (Op, u32),
+    /// Whether the last request has yielded a new body.
+    made_progress: bool,
+    /// Selects the peer to ask, as an offset from the primary.
+    peer_offset: u8,
+    /// The first op of the last request, and how many consecutive requests started there.
+    last_start: (Op, u32),
 }
 
-/// A request for bodies that is under way.
+/// An outstanding RequestPrepares.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RepairAsked {
-    /// Who is asked.
+    /// The peer that was asked.
     pub to: ReplicaId,
-    /// The first op.
+    /// The first requested op.
     pub from: Op,
-    /// The last one.
+    /// The last requested op.
     pub through: Op,
-    /// How many requests in a row began with that op.
+    /// How many consecutive requests started at `from`.
     pub times: u32,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Asked {
+struct Request {
     to: ReplicaId,
     from: Op,
     through: Op,
-    at: u64,
-    /// How long nothing may come before others are asked.
-    patience_ticks: u32,
-    /// The end of the answer has come, perhaps before the rest of it.
+    sent_at: u64,
+    /// How long to wait for the next part of the response before retrying.
+    timeout_ticks: u32,
+    /// Whether RepairDone has arrived. It may overtake the bodies.
     is_answered: bool,
 }
 
 impl Replica {
     pub(in crate::vsr) fn cancel_repair(&mut self) {
-        self.repair.asked = None;
-        self.repair.served = Op(0);
+        self.repair.request = None;
+        self.repair.served_through = Op(0);
         self.timers.stop(Timer::RepairRetry);
     }
 
-    /// Asks for the lowest run of ops that are not held and not on their way, unless an answer is awaited.
+    /// Requests the lowest run of bodies that are neither held nor in flight, unless a request is
+    /// outstanding.
     pub(in crate::vsr) fn repair_step(&mut self, ctx: &mut Context<'_>) {
         if !self.may_repair() {
             return;
@@ -78,21 +81,22 @@ impl Replica {
         if self.transfer.is_active() {
             self.abandon_transfer(TransferEnd::Unneeded, ctx);
         }
-        if self.repair.asked.is_some() {
+        if self.repair.request.is_some() {
             return;
         }
         if !self.lacks_bodies() {
             return self.cancel_repair();
         }
-        let Some((hole, through)) = self.next_hole() else {
+        let Some((hole, through)) = self.next_missing_range() else {
             let wait = self.repair.trailing_ticks;
             return self.timers.ensure(Timer::RepairRetry, wait);
         };
         let unexecuted = self.commit_min.next();
         let is_ahead = unexecuted < hole;
         let from = if is_ahead && self.skips(Mutation::RepairFromExecuted, ctx) {
-            if self.repair.again.0 == unexecuted && self.timers.is_running(Timer::RepairRetry) {
-                // Nothing was executed since, so the next request waits for its time.
+            if self.repair.last_start.0 == unexecuted && self.timers.is_running(Timer::RepairRetry)
+            {
+                // Nothing was executed since the last request, so wait for the retry timer.
                 return;
             }
             unexecuted
@@ -103,30 +107,30 @@ impl Replica {
             return;
         };
         let wait = self.knobs.repair_retry_ticks;
-        let patience_ticks = wait + self.draw_jitter(wait);
-        self.repair.has_gained = false;
-        self.repair.asked = Some(Asked {
+        let timeout_ticks = wait + self.draw_jitter(wait);
+        self.repair.made_progress = false;
+        self.repair.request = Some(Request {
             to,
             from,
             through,
-            at: self.timers.now(),
-            patience_ticks,
+            sent_at: self.timers.now(),
+            timeout_ticks,
             is_answered: false,
         });
-        let (before, times) = self.repair.again;
-        self.repair.again = (from, if before == from { times + 1 } else { 1 });
-        self.timers.start(Timer::RepairRetry, patience_ticks);
+        let (before, times) = self.repair.last_start;
+        self.repair.last_start = (from, if before == from { times + 1 } else { 1 });
+        self.timers.start(Timer::RepairRetry, timeout_ticks);
         ctx.note(Note::RepairRequested { to, from, through });
         self.send(to, Message::RequestPrepares { from, to: through }, ctx);
     }
 
-    /// The request for bodies under way, to look at.
+    /// The outstanding repair request, if there is one.
     #[must_use]
     pub fn repair_asked(&self) -> Option<RepairAsked> {
-        let Asked {
+        let Request {
             to, from, through, ..
-        } = self.repair.asked?;
-        let (_, times) = self.repair.again;
+        } = self.repair.request?;
+        let (_, times) = self.repair.last_start;
         Some(RepairAsked {
             to,
             from,
@@ -135,54 +139,61 @@ impl Replica {
         })
     }
 
-    /// Bodies and states are asked for once the log of the view is known.
+    /// Whether the replica knows the current view's log, which log repair and state transfer
+    /// require.
     pub(in crate::vsr) fn may_repair(&self) -> bool {
-        let knows_log = self.status != Status::Rebuilding || self.rebuild.is_aimed();
+        let knows_log = self.status != Status::Rebuilding || self.rebuild.has_target();
         self.log_view == self.view && !self.is_recovering() && knows_log
     }
 
-    /// The last op that has a slot. What has none before the next checkpoint waits for it.
+    /// The highest op in the log that fits in the WAL. Later ops wait for the next checkpoint.
     fn last_fetchable(&self) -> Op {
         self.log.head().min(self.journal_limit())
     }
 
-    /// Whether an op that has a slot lacks its body.
+    /// Whether any op that fits in the WAL is missing its body.
     #[must_use]
     pub fn lacks_bodies(&self) -> bool {
         self.log.held_through() < self.last_fetchable()
     }
 
-    /// The lowest op whose body is neither held nor on its way, with those after it, at most a chunk.
-    fn next_hole(&self) -> Option<(Op, Op)> {
+    /// Returns the lowest range of ops whose bodies are neither held nor in flight, limited to one
+    /// request's size.
+    fn next_missing_range(&self) -> Option<(Op, Op)> {
         let end = self.last_fetchable();
         let is_missing = |op: &Op| self.log.prepare(*op).is_none();
-        let first = self.log.held_through().max(self.repair.served).next();
+        let first = self
+            .log
+            .held_through()
+            .max(self.repair.served_through)
+            .next();
         let from = (first.0..=end.0).map(Op).find(is_missing)?;
         let last = Op(from.0 + u64::from(self.knobs.repair_chunk_max) - 1).min(end);
         let run = (from.0..=last.0).map(Op).take_while(is_missing);
         Some((from, run.last()?))
     }
 
-    /// The primary first, then each other replica in turn.
+    /// Returns the peer to request bodies from: the primary first, then each other replica in turn.
     fn repair_peer(&self) -> Option<ReplicaId> {
         let count = self.roster.replica_count;
-        let first = self.primary().0 + self.repair.turns;
+        let first = self.primary().0 + self.repair.peer_offset;
         (0..count)
             .map(|step| ReplicaId((first + step) % count))
             .find(|&peer| peer != self.roster.replica)
     }
 
     fn next_peer(&mut self) {
-        self.repair.turns = (self.repair.turns + 1) % self.roster.replica_count;
+        self.repair.peer_offset = (self.repair.peer_offset + 1) % self.roster.replica_count;
     }
 
-    /// Nothing has come for long enough: whatever is missing is asked for, from the lowest on.
+    /// Restarts repair from the lowest missing op after a timeout, with the next peer if this one
+    /// supplied nothing.
     pub(in crate::vsr) fn on_repair_retry_due(&mut self, ctx: &mut Context<'_>) {
-        if !self.repair.has_gained {
+        if !self.repair.made_progress {
             self.next_peer();
         }
-        self.repair.asked = None;
-        self.repair.served = Op(0);
+        self.repair.request = None;
+        self.repair.served_through = Op(0);
         self.repair_step(ctx);
     }
 
@@ -200,38 +211,38 @@ impl Replica {
             };
             return self.ignore(kind, from, reason, ctx);
         }
-        let taken = self.take_body(prepare, true, ctx);
-        let first = self.repair.asked.map_or(Op(0), |asked| asked.from);
-        self.repair.has_gained |= taken.is_ok() && prepare.header.op >= first;
+        let taken = self.fill_missing_body(prepare, true, ctx);
+        let first = self.repair.request.map_or(Op(0), |request| request.from);
+        self.repair.made_progress |= taken.is_ok() && prepare.header.op >= first;
         if let Err(reason) = taken {
             self.ignore(kind, from, reason, ctx);
         }
-        // The answer is still coming, however long it takes.
-        let patience_ticks = self.repair.asked.map(|asked| asked.patience_ticks);
-        let wait = patience_ticks.unwrap_or(self.repair.trailing_ticks);
+        // The response is still arriving, so extend the timeout.
+        let timeout_ticks = self.repair.request.map(|request| request.timeout_ticks);
+        let wait = timeout_ticks.unwrap_or(self.repair.trailing_ticks);
         if self.timers.is_running(Timer::RepairRetry) {
             self.timers.start(Timer::RepairRetry, wait);
         }
-        self.go_on_after_answer(ctx);
+        self.continue_repair(ctx);
     }
 
-    /// How long the last parts of an answer may trail behind the others: packets overtake each other, and
-    /// by how much nobody knows. As long as the answer took so far is long enough.
+    /// Returns how long to wait for the rest of a response. Packets can be reordered by an unknown
+    /// amount, so the estimate is the time that the response has taken so far.
     pub(in crate::vsr) fn trailing_ticks(&self, asked_at: u64) -> u32 {
         let took = u32::try_from(self.timers.now() - asked_at).unwrap_or(u32::MAX);
         took.min(self.knobs.repair_retry_ticks)
             .max(TRAILING_TICKS_MIN)
     }
 
-    /// Goes on after an answer that is here, or that others are sending: then its end has come, and
-    /// some of it.
-    fn go_on_after_answer(&mut self, ctx: &mut Context<'_>) {
-        if let Some(asked) = self.repair.asked {
-            if self.log.held_through() >= asked.through {
-                self.repair.asked = None;
-            } else if asked.is_answered && self.repair.has_gained {
-                self.repair.served = asked.through;
-                self.repair.asked = None;
+    /// Sends the next request once the current one is satisfied, or once its RepairDone and at
+    /// least one body have arrived.
+    fn continue_repair(&mut self, ctx: &mut Context<'_>) {
+        if let Some(request) = self.repair.request {
+            if self.log.held_through() >= request.through {
+                self.repair.request = None;
+            } else if request.is_answered && self.repair.made_progress {
+                self.repair.served_through = request.through;
+                self.repair.request = None;
                 self.timers.stop(Timer::RepairRetry);
             }
         }
@@ -246,19 +257,19 @@ impl Replica {
         ctx: &mut Context<'_>,
     ) {
         let kind = MessageKind::RepairDone;
-        let asked_at = self.repair.asked.map(|asked| asked.at);
+        let asked_at = self.repair.request.map(|request| request.sent_at);
         let trailing_ticks = self.trailing_ticks(asked_at.unwrap_or_default());
-        let Some(asked) = &mut self.repair.asked else {
+        let Some(request) = &mut self.repair.request else {
             let op = through;
             return self.ignore(kind, Some(sender.replica), Ignored::Duplicate { op }, ctx);
         };
-        if asked.to != sender.replica || asked.from != from {
+        if request.to != sender.replica || request.from != from {
             let op = through;
             return self.ignore(kind, Some(sender.replica), Ignored::StaleAck { op }, ctx);
         }
-        asked.through = through.min(asked.through);
-        asked.patience_ticks = trailing_ticks;
-        asked.is_answered = true;
+        request.through = through.min(request.through);
+        request.timeout_ticks = trailing_ticks;
+        request.is_answered = true;
         self.repair.trailing_ticks = trailing_ticks;
         self.timers.start(Timer::RepairRetry, trailing_ticks);
         if let Some(checkpoint) = evicted
@@ -266,14 +277,14 @@ impl Replica {
             && self.log.prepare(from).is_none()
         {
             let by = sender.replica;
-            return self.on_evicted(by, from, checkpoint, ctx);
+            return self.on_op_overwritten(by, from, checkpoint, ctx);
         }
-        self.go_on_after_answer(ctx);
+        self.continue_repair(ctx);
     }
 
-    /// A slot did not hold what somebody asked for: it rotted, or the write never came there. Whoever still has
-    /// that in memory writes it again, and the asker, who asks again, gets it then.
-    pub(in crate::vsr) fn write_again(
+    /// Rewrites an entry from memory after a repair read found its WAL slot corrupt or unwritten.
+    /// The requester's retry will then succeed.
+    pub(in crate::vsr) fn on_prepare_lost(
         &mut self,
         op: Op,
         checksum: Checksum,
@@ -289,7 +300,8 @@ impl Replica {
         }
     }
 
-    /// Whoever holds a body may serve it; the asker checks.
+    /// Serves every requested body that is on disk, executed or not. The requester verifies the
+    /// checksums.
     pub(in crate::vsr) fn on_request_prepares(
         &mut self,
         sender: Sender,

@@ -1,5 +1,6 @@
-//! The sending side of state transfer (protocol section 7). A replica offers only a durable checkpoint, and
-//! pins it while the receiver keeps requesting parts, so that newer checkpoints do not restart the transfer.
+//! The sending side of state transfer (protocol section 7). A replica offers only a durable
+//! checkpoint, and pins it while the receiver keeps requesting chunks, so that newer checkpoints do
+//! not restart the transfer.
 
 use std::rc::Rc;
 
@@ -12,59 +13,63 @@ use crate::vsr::mutation::Mutation;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::sync::snapshot::Snapshot;
 
-/// Askers that were not heard for so many retries have what they wanted, or are gone.
+/// A receiver that is silent for this many retry intervals is assumed to have finished or crashed.
 const SILENT_RETRIES: u32 = 4;
 
-/// What each asker was offered, and until when it counts as asking.
+/// The state transfers that this replica is serving, indexed by receiver.
 #[derive(Debug)]
 pub(in crate::vsr) struct StateServer {
-    askers: Vec<Option<Asker>>,
+    receivers: Vec<Option<Receiver>>,
 }
 
 #[derive(Debug)]
-struct Asker {
-    /// Nothing where we had nothing to offer.
+struct Receiver {
+    /// The snapshot offered to the receiver, or `None` if we had no suitable one.
     pinned: Option<Rc<Snapshot>>,
-    until: u64,
+    /// The tick at which the receiver is considered gone.
+    expires_at: u64,
 }
 
 impl StateServer {
     pub(in crate::vsr) fn new(replica_count: u8) -> Self {
         Self {
-            askers: (0..replica_count).map(|_| None).collect(),
+            receivers: (0..replica_count).map(|_| None).collect(),
         }
     }
 
-    pub(in crate::vsr) fn forget_silent(&mut self, now: u64) {
-        for asker in &mut self.askers {
-            if asker.as_ref().is_some_and(|asker| asker.until <= now) {
-                *asker = None;
+    pub(in crate::vsr) fn remove_expired(&mut self, now: u64) {
+        for receiver in &mut self.receivers {
+            if receiver
+                .as_ref()
+                .is_some_and(|receiver| receiver.expires_at <= now)
+            {
+                *receiver = None;
             }
         }
     }
 
-    fn asker(&mut self, replica: ReplicaId) -> Option<&mut Option<Asker>> {
-        self.askers.get_mut(usize::from(replica.0))
+    fn receiver(&mut self, replica: ReplicaId) -> Option<&mut Option<Receiver>> {
+        self.receivers.get_mut(usize::from(replica.0))
     }
 
     fn find(&self, checksum: Checksum) -> Option<&Rc<Snapshot>> {
-        let pinned = self.askers.iter().flatten();
-        let mut pinned = pinned.filter_map(|asker| asker.pinned.as_ref());
+        let pinned = self.receivers.iter().flatten();
+        let mut pinned = pinned.filter_map(|receiver| receiver.pinned.as_ref());
         pinned.find(|pinned| pinned.checksum == checksum)
     }
 }
 
 impl Replica {
-    /// A replica that is being handed a state, as far as we hear.
+    /// Returns a peer that has recently requested a state transfer, if there is one.
     #[must_use]
     pub fn peer_in_transfer(&self) -> Option<ReplicaId> {
         let now = self.timers.now();
-        let askers = (0_u8..).map(ReplicaId).zip(&self.state_server.askers);
-        let mut asking = askers.filter(|(_, asker)| {
-            let until = asker.as_ref().map(|asker| asker.until);
-            until.is_some_and(|until| now < until)
+        let receivers = (0_u8..).map(ReplicaId).zip(&self.state_server.receivers);
+        let mut active = receivers.filter(|(_, receiver)| {
+            let expires_at = receiver.as_ref().map(|receiver| receiver.expires_at);
+            expires_at.is_some_and(|expires_at| now < expires_at)
         });
-        asking.next().map(|(replica, _)| replica)
+        active.next().map(|(replica, _)| replica)
     }
 
     fn find_snapshot(&self, checksum: Checksum, ctx: &mut Context<'_>) -> Option<Rc<Snapshot>> {
@@ -75,11 +80,11 @@ impl Replica {
         (!self.skips(Mutation::FinishLineMoves, ctx)).then(|| Rc::clone(pinned))
     }
 
-    fn remember_asker(&mut self, replica: ReplicaId, pinned: Option<Rc<Snapshot>>) {
+    fn track_receiver(&mut self, replica: ReplicaId, pinned: Option<Rc<Snapshot>>) {
         let retries = SILENT_RETRIES * self.knobs.repair_retry_ticks;
-        let until = self.timers.now() + u64::from(retries);
-        if let Some(asker) = self.state_server.asker(replica) {
-            *asker = Some(Asker { pinned, until });
+        let expires_at = self.timers.now() + u64::from(retries);
+        if let Some(receiver) = self.state_server.receiver(replica) {
+            *receiver = Some(Receiver { pinned, expires_at });
         }
     }
 
@@ -93,7 +98,7 @@ impl Replica {
         let same = pinned.and_then(|checksum| self.find_snapshot(checksum, ctx));
         let newest = self.snapshots.newest().cloned();
         let offered = same.or(newest).filter(|snapshot| snapshot.op() >= wanted);
-        self.remember_asker(sender.replica, offered.clone());
+        self.track_receiver(sender.replica, offered.clone());
         match offered {
             Some(snapshot) => self.offer(sender.replica, &snapshot, ctx),
             None => {
@@ -114,7 +119,8 @@ impl Replica {
         self.send(to, Message::StateTransferTarget(target), ctx);
     }
 
-    /// Sends parts of what was offered. Where that is gone, what there is now is offered instead.
+    /// Sends the requested chunks. If their snapshot is no longer available, offers the newest one
+    /// instead.
     pub(in crate::vsr) fn on_request_state_chunk(
         &mut self,
         sender: Sender,
@@ -127,26 +133,26 @@ impl Replica {
             let kind = MessageKind::RequestStateChunk;
             self.ignore(kind, Some(to), Ignored::TargetGone, ctx);
             let newest = self.snapshots.newest().cloned();
-            self.remember_asker(to, newest.clone());
+            self.track_receiver(to, newest.clone());
             if let Some(newest) = newest {
                 self.offer(to, &newest, ctx);
             }
             return;
         };
-        self.remember_asker(to, Some(Rc::clone(&snapshot)));
+        self.track_receiver(to, Some(Rc::clone(&snapshot)));
         let last = first.saturating_add(count.min(self.knobs.repair_chunk_max));
-        let parts = (first..last).map_while(|index| {
+        let chunks = (first..last).map_while(|index| {
             let bytes = snapshot.chunk(chunk_bytes, index)?;
             Some((index, bytes))
         });
-        let parts: Vec<_> = parts.collect();
+        let chunks: Vec<_> = chunks.collect();
         ctx.note_state(StateNote::TransferServed {
             to,
             op: snapshot.op(),
             first,
-            count: u32::try_from(parts.len()).unwrap_or(u32::MAX),
+            count: u32::try_from(chunks.len()).unwrap_or(u32::MAX),
         });
-        for (index, bytes) in parts {
+        for (index, bytes) in chunks {
             let message = Message::StateChunk {
                 snapshot: checksum,
                 index,

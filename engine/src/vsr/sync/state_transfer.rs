@@ -1,8 +1,9 @@
-//! The receiving side of state transfer (protocol section 7). A replica fetches a snapshot in parts when
-//! peers no longer have the bodies that it needs, or the view's log starts beyond its own WAL.
+//! The receiving side of state transfer (protocol section 7). A replica fetches a snapshot in
+//! chunks when peers no longer have the bodies that it needs, or the view's log starts beyond its
+//! own WAL.
 //!
-//! If the pinned snapshot becomes unavailable, the replica switches to the newest and keeps the parts that
-//! match. It must not drop an entry until the snapshot that replaces it is durable.
+//! If the pinned snapshot becomes unavailable, the replica switches to the newest and keeps the
+//! chunks that match. It must not drop an entry until the snapshot that replaces it is durable.
 
 use std::rc::Rc;
 
@@ -24,70 +25,70 @@ use crate::vsr::timeout::Timer;
 const OFFER_BACKOFF: u32 = 4;
 const REVERSALS_MAX: u32 = 2;
 
-/// What is fetched, from whom, and what else was offered.
+/// The state of an incoming state transfer.
 #[derive(Debug, Default)]
 pub(in crate::vsr) struct Transfer {
-    /// A state at least as new is needed; nothing where it is not above what is executed.
+    /// The replica needs a snapshot at this op or later, unless it has already executed this op.
     wanted: Op,
-    pinned: Option<Pinned>,
+    pinned: Option<Download>,
     source: Option<ReplicaId>,
-    /// A source that gave nothing when it was last asked: others come first.
+    /// A source that did not respond to its last chunk request. Other sources are preferred.
     avoided: Option<ReplicaId>,
-    /// It has the pinned state all the same.
-    is_avoided_willing: bool,
-    /// The newest of the other offers, for when the pinned one is gone.
+    /// Whether the avoided source has offered the pinned snapshot again.
+    avoided_has_snapshot: bool,
+    /// The newest other snapshot on offer, as a fallback if the pinned one becomes unavailable.
     offer: Option<(ReplicaId, Rc<StateTarget>)>,
-    asked: Option<Asked>,
-    /// When all were last told that we need a state.
-    told: u64,
+    request: Option<ChunkRequest>,
+    /// The tick of the last RequestStateTransfer broadcast.
+    broadcast_at: u64,
     /// The snapshot that we last switched away from.
     abandoned: Option<Checksum>,
     /// How often we switched back to it, which shows that offers take longer than the retry timeout.
     reversals: u32,
 }
 
-/// The state that is being fetched.
+/// The snapshot that is being fetched, and the chunks received so far.
 #[derive(Debug)]
-struct Pinned {
+struct Download {
     target: Rc<StateTarget>,
-    parts: Vec<Option<Rc<[u8]>>>,
+    chunks: Vec<Option<Rc<[u8]>>>,
     have: u32,
     /// Whether a chunk has arrived since we last considered switching to another snapshot.
     has_progressed: bool,
 }
 
-/// Parts asked for and not all there.
+/// A chunk request that has not been fully answered.
 #[derive(Clone, Copy, Debug)]
-struct Asked {
+struct ChunkRequest {
     first: u32,
     count: u32,
-    at: u64,
-    has_gained: bool,
+    sent_at: u64,
+    made_progress: bool,
 }
 
-impl Pinned {
-    /// Begins with the parts that an earlier target had as well.
+impl Download {
+    /// Starts fetching `target`, reusing any identical chunks of the previous snapshot.
     fn new(target: Rc<StateTarget>, before: Option<Self>) -> Self {
-        let kept: Vec<(Checksum, Rc<[u8]>)> = before.map(Self::into_parts).unwrap_or_default();
+        let kept: Vec<(Checksum, Rc<[u8]>)> = before.map(Self::into_chunks).unwrap_or_default();
         let find = |checksum: &Checksum| {
             let same = kept.iter().find(|(known, _)| known == checksum);
             same.map(|(_, bytes)| Rc::clone(bytes))
         };
-        let parts: Vec<_> = target.chunks.iter().map(find).collect();
-        let have = parts.iter().flatten().count();
+        let chunks: Vec<_> = target.chunks.iter().map(find).collect();
+        let have = chunks.iter().flatten().count();
         Self {
             have: u32::try_from(have).unwrap_or(u32::MAX),
             has_progressed: false,
             target,
-            parts,
+            chunks,
         }
     }
 
-    fn into_parts(self) -> Vec<(Checksum, Rc<[u8]>)> {
+    fn into_chunks(self) -> Vec<(Checksum, Rc<[u8]>)> {
         let checksums = self.target.chunks.iter().copied();
-        let parts = checksums.zip(self.parts);
-        parts
-            .filter_map(|(checksum, part)| Some((checksum, part?)))
+        let chunks = checksums.zip(self.chunks);
+        chunks
+            .filter_map(|(checksum, chunk)| Some((checksum, chunk?)))
             .collect()
     }
 
@@ -96,18 +97,19 @@ impl Pinned {
     }
 
     fn has(&self, index: u32) -> bool {
-        let part = usize::try_from(index)
+        let chunk = usize::try_from(index)
             .ok()
-            .and_then(|at| self.parts.get(at));
-        part.is_none_or(Option::is_some)
+            .and_then(|at| self.chunks.get(at));
+        chunk.is_none_or(Option::is_some)
     }
 
-    /// The lowest run of parts that are missing, at most `most` of them.
-    fn lowest_gap(&self, most: u32) -> (u32, u32) {
+    /// Returns the first index and length of the lowest run of missing chunks, limited to `limit`
+    /// chunks.
+    fn lowest_gap(&self, limit: u32) -> (u32, u32) {
         let missing = |index: &u32| !self.has(*index);
         let first = (0..self.target.len()).find(missing).unwrap_or_default();
         let run = (first..self.target.len()).take_while(missing).count();
-        let count = u32::try_from(run).unwrap_or(u32::MAX).min(most);
+        let count = u32::try_from(run).unwrap_or(u32::MAX).min(limit);
         (first, count)
     }
 }
@@ -117,7 +119,8 @@ impl Transfer {
         self.pinned.is_some() || self.offer.is_some()
     }
 
-    /// The checkpoint being fetched, parts so far, and parts it takes.
+    /// Returns the op of the snapshot being fetched, the chunks received and the total number of
+    /// chunks.
     pub(in crate::vsr) fn progress(&self) -> Option<(Op, u32, u32)> {
         let pinned = self.pinned.as_ref()?;
         Some((pinned.target.op(), pinned.have, pinned.target.len()))
@@ -125,30 +128,32 @@ impl Transfer {
 }
 
 impl Replica {
-    // Whether a state is needed.
+    // Deciding whether a snapshot is needed.
 
-    /// Whether what is missing here can be had only with a state.
+    /// Whether this replica can catch up only by state transfer.
     #[must_use]
     pub fn needs_state(&self) -> bool {
         self.commit_min < self.transfer.wanted || self.commit_min < self.log.floor()
     }
 
-    /// The state being fetched, if one is: its op, parts so far, and parts it takes.
+    /// During a state transfer, returns the snapshot's op, the chunks received and the total number
+    /// of chunks.
     #[must_use]
     pub fn transfer_progress(&self) -> Option<(Op, u32, u32)> {
         self.transfer.progress()
     }
 
-    /// The op up to which everything is here, executed or not.
-    pub(in crate::vsr) fn reach(&self) -> Op {
+    /// The highest op that this replica could execute without fetching anything.
+    pub(in crate::vsr) fn executable_through(&self) -> Op {
         if self.commit_min < self.log.floor() {
             return self.commit_min;
         }
         self.log.held_through()
     }
 
-    /// The lowest checkpoint that would do: one from which our ring reaches the head of the log.
-    fn lowest_useful(&self) -> Op {
+    /// The oldest checkpoint worth fetching. The WAL must be able to hold every op from there to
+    /// the head.
+    fn oldest_useful_checkpoint(&self) -> Op {
         let slots = u64::from(self.knobs.journal_slots);
         let reaches = Op(self.log.head().0.saturating_sub(slots));
         let ours = self.checkpoint();
@@ -158,7 +163,7 @@ impl Replica {
             .max(self.commit_min.next())
     }
 
-    pub(in crate::vsr) fn want_state(
+    pub(in crate::vsr) fn require_snapshot(
         &mut self,
         wanted: Op,
         cause: TransferCause,
@@ -171,24 +176,25 @@ impl Replica {
         }
     }
 
-    /// The first op asked for has left a peer's ring, and its checkpoint contains it.
-    pub(in crate::vsr) fn on_evicted(
+    /// Handles a peer's report that the first op we requested has left its WAL and is only in its
+    /// checkpoint.
+    pub(in crate::vsr) fn on_op_overwritten(
         &mut self,
         by: ReplicaId,
         op: Op,
         checkpoint: Op,
         ctx: &mut Context<'_>,
     ) {
-        if self.forfeits_to(by, checkpoint, ctx) {
+        if self.forfeit_if_behind(by, checkpoint, ctx) {
             return;
         }
-        self.want_state(op, TransferCause::Evicted { by, op }, ctx);
+        self.require_snapshot(op, TransferCause::Evicted { by, op }, ctx);
         self.repair_step(ctx);
     }
 
-    /// Before a view's log is installed: where the gap below it is longer than rings are, only a
-    /// state closes it, and our log begins where the view's does.
-    pub(in crate::vsr) fn make_room(
+    /// Prepares to install a view's log. If the gap below that log is larger than the WAL, requests
+    /// a snapshot and moves our floor up to the start of that log.
+    pub(in crate::vsr) fn skip_ahead_if_out_of_reach(
         &mut self,
         suffix: &[Rc<Header>],
         head: Op,
@@ -198,16 +204,15 @@ impl Replica {
         let Some(first) = suffix.first().map(|header| header.op) else {
             return;
         };
-        self.want_state_if_out_of_reach(first, head, checkpoint, ctx);
+        self.require_snapshot_if_out_of_reach(first, head, checkpoint, ctx);
         if self.needs_state() && first > self.journal_limit().next() {
             self.log.skip_to(first.previous());
         }
     }
 
-    /// Wants a state where a log that is known from `first` to `head`, and whose primary has
-    /// `checkpoint`, cannot be linked to ours by bodies alone: the gap has left the rings, or ours
-    /// has no slots for it.
-    fn want_state_if_out_of_reach(
+    /// Requests a snapshot if repair alone cannot connect our log to one that spans `first ..=
+    /// head`, because peers have overwritten the gap or our WAL cannot hold it.
+    fn require_snapshot_if_out_of_reach(
         &mut self,
         first: Op,
         head: Op,
@@ -218,57 +223,60 @@ impl Replica {
         let reach = self.log.held_through();
         let has_gap = reach.next() < first;
         let is_far = head > self.journal_limit() || reach.0 + slots < head.0;
-        // Whoever journaled the head had a checkpoint that reaches it, even if the primary has not.
+        // The replica that wrote the head had a checkpoint within one WAL length of it, even if the
+        // primary has none.
         let lowest = head.0.saturating_sub(slots);
         let interval = self.knobs.checkpoint_interval();
         let checkpoint = checkpoint.max(Op(lowest.div_ceil(interval) * interval));
         if has_gap && is_far && checkpoint > self.commit_min {
             let cause = TransferCause::LogAhead { head, checkpoint };
-            self.want_state(Op(lowest), cause, ctx);
+            self.require_snapshot(Op(lowest), cause, ctx);
         }
     }
 
-    /// Others may have gone on while a state was under way: then it takes another.
-    pub(in crate::vsr) fn look_whether_in_reach(&mut self, ctx: &mut Context<'_>) {
+    /// Requests another snapshot if the cluster advanced too far during the last state transfer.
+    pub(in crate::vsr) fn require_snapshot_if_still_behind(&mut self, ctx: &mut Context<'_>) {
         let (first, head) = (self.log.proven_from(), self.log.head());
         if head > self.journal_limit() {
-            self.want_state_if_out_of_reach(first, head, Op(0), ctx);
+            self.require_snapshot_if_out_of_reach(first, head, Op(0), ctx);
         }
     }
 
     // Fetching.
 
-    /// What was asked for is not waited for any longer; parts that came are kept.
+    /// Cancels the outstanding request, and keeps the chunks received so far.
     pub(in crate::vsr) fn pause_transfer(&mut self) {
-        self.transfer.asked = None;
+        self.transfer.request = None;
         self.transfer.source = None;
         self.timers.stop(Timer::StateRetry);
     }
 
-    /// Asks for the next parts, or who has a state, unless an answer is awaited.
+    /// Requests the next chunks, or a snapshot offer if there is no source. Does nothing while a
+    /// response is pending.
     pub(in crate::vsr) fn transfer_step(&mut self, ctx: &mut Context<'_>) {
-        let is_waiting = self.transfer.asked.is_some()
+        let is_waiting = self.transfer.request.is_some()
             || self.timers.is_running(Timer::StateRetry)
-            || self.snapshots.awaits_beyond(self.commit_min);
+            || self.snapshots.has_pending_beyond(self.commit_min);
         if is_waiting {
             return;
         }
-        let lowest = self.lowest_useful();
-        let is_too_old = |pinned: &Pinned| pinned.target.op() < lowest;
+        let lowest = self.oldest_useful_checkpoint();
+        let is_too_old = |pinned: &Download| pinned.target.op() < lowest;
         // A source may be left over from an abandoned transfer.
         if self.transfer.pinned.as_ref().is_none_or(is_too_old) {
             self.transfer.source = None;
         }
         match self.transfer.source {
             Some(source) => {
-                // The primary must know for as long as it takes, whoever the source is.
-                let often = u64::from(2 * self.knobs.repair_retry_ticks);
-                if self.timers.now() >= self.transfer.told + often {
-                    self.ask_for_state(lowest, ctx);
+                // Repeat the broadcast, so that the primary keeps its pipeline halved even if it is
+                // not the source.
+                let interval = u64::from(2 * self.knobs.repair_retry_ticks);
+                if self.timers.now() >= self.transfer.broadcast_at + interval {
+                    self.request_snapshot_offers(lowest, ctx);
                 }
-                self.ask_for_parts(source, ctx);
+                self.request_chunks(source, ctx);
             }
-            None => self.ask_for_state(lowest, ctx),
+            None => self.request_snapshot_offers(lowest, ctx),
         }
     }
 
@@ -281,16 +289,16 @@ impl Replica {
         self.timers.start(Timer::StateRetry, ticks);
     }
 
-    fn ask_for_state(&mut self, wanted: Op, ctx: &mut Context<'_>) {
+    fn request_snapshot_offers(&mut self, wanted: Op, ctx: &mut Context<'_>) {
         self.start_retry(OFFER_BACKOFF.pow(self.transfer.reversals.min(REVERSALS_MAX)));
-        self.transfer.told = self.timers.now();
+        self.transfer.broadcast_at = self.timers.now();
         let pinned = self.transfer.pinned.as_ref();
         let pinned = pinned.filter(|pinned| pinned.target.op() >= wanted);
         let pinned = pinned.map(|pinned| pinned.target.checksum);
         self.broadcast(&Message::RequestStateTransfer { wanted, pinned }, ctx);
     }
 
-    fn ask_for_parts(&mut self, to: ReplicaId, ctx: &mut Context<'_>) {
+    fn request_chunks(&mut self, to: ReplicaId, ctx: &mut Context<'_>) {
         let Some(pinned) = &self.transfer.pinned else {
             return;
         };
@@ -301,11 +309,11 @@ impl Replica {
             first,
             count,
         };
-        self.transfer.asked = Some(Asked {
+        self.transfer.request = Some(ChunkRequest {
             first,
             count,
-            at: self.timers.now(),
-            has_gained: false,
+            sent_at: self.timers.now(),
+            made_progress: false,
         });
         self.start_retry(1);
         self.send(to, message, ctx);
@@ -318,23 +326,23 @@ impl Replica {
         ctx.note(Note::TimerFired {
             timer: Timer::StateRetry,
         });
-        match self.transfer.asked.take() {
-            Some(asked) if asked.has_gained => {}
+        match self.transfer.request.take() {
+            Some(request) if request.made_progress => {}
             Some(_) => {
                 self.transfer.avoided = self.transfer.source.take();
-                self.transfer.is_avoided_willing = false;
+                self.transfer.avoided_has_snapshot = false;
             }
-            // Nobody else has what was pinned, or nobody said so.
+            // No other replica has offered the pinned snapshot.
             None => {
                 // Switching discards chunks, so a source that is slow but still delivers keeps its turn.
                 let pinned = self.transfer.pinned.as_mut();
                 let is_only_slow = pinned.is_some_and(|it| std::mem::take(&mut it.has_progressed))
-                    && self.transfer.is_avoided_willing;
+                    && self.transfer.avoided_has_snapshot;
                 if let Some((from, target)) = self.transfer.offer.take_if(|_| !is_only_slow) {
                     return self.pin(from, target, ctx);
                 }
                 let avoided = self.transfer.avoided.take();
-                self.transfer.source = avoided.filter(|_| self.transfer.is_avoided_willing);
+                self.transfer.source = avoided.filter(|_| self.transfer.avoided_has_snapshot);
             }
         }
         self.transfer_step(ctx);
@@ -350,15 +358,15 @@ impl Replica {
         let from = Some(sender.replica);
         let is_awaited = self.may_repair()
             && self.needs_state()
-            && !self.snapshots.awaits_beyond(self.commit_min);
+            && !self.snapshots.has_pending_beyond(self.commit_min);
         if !is_awaited {
             return self.ignore(kind, from, Ignored::StateUnasked, ctx);
         }
-        let (head, ours) = (target.op(), self.lowest_useful());
+        let (head, ours) = (target.op(), self.oldest_useful_checkpoint());
         if head < ours {
             return self.ignore(kind, from, Ignored::NothingNew { head, ours }, ctx);
         }
-        if self.forfeits_to(sender.replica, head, ctx) {
+        if self.forfeit_if_behind(sender.replica, head, ctx) {
             return;
         }
         let pinned = self.transfer.pinned.as_ref();
@@ -367,7 +375,7 @@ impl Replica {
             None => self.pin(sender.replica, target, ctx),
             Some(true) if self.transfer.source.is_none() => {
                 if self.transfer.avoided == from {
-                    self.transfer.is_avoided_willing = true;
+                    self.transfer.avoided_has_snapshot = true;
                     return;
                 }
                 self.transfer.source = from;
@@ -375,12 +383,18 @@ impl Replica {
                 self.transfer_step(ctx);
             }
             Some(true) => self.ignore(kind, from, Ignored::StateUnasked, ctx),
-            Some(false) => self.consider(sender.replica, target, ctx),
+            Some(false) => self.record_other_offer(sender.replica, target, ctx),
         }
     }
 
-    /// Another state than the pinned one is offered. If by whom we pull from, ours is gone there.
-    fn consider(&mut self, from: ReplicaId, target: Rc<StateTarget>, ctx: &mut Context<'_>) {
+    /// Records an offer of a snapshot other than the pinned one. If it comes from our source, that
+    /// source no longer has the pinned snapshot.
+    fn record_other_offer(
+        &mut self,
+        from: ReplicaId,
+        target: Rc<StateTarget>,
+        ctx: &mut Context<'_>,
+    ) {
         let newest = self.transfer.offer.as_ref();
         if newest.is_none_or(|(_, newest)| newest.op() < target.op()) {
             self.transfer.offer = Some((from, target));
@@ -404,7 +418,7 @@ impl Replica {
         }
         let kept =
             before.filter(|before| before.have == 0 || !self.skips(Mutation::FinishLineMoves, ctx));
-        let pinned = Pinned::new(target, kept);
+        let pinned = Download::new(target, kept);
         ctx.note_state(StateNote::TransferPinned {
             op: pinned.target.op(),
             from,
@@ -417,7 +431,7 @@ impl Replica {
         let is_complete = pinned.is_complete();
         self.transfer.pinned = Some(pinned);
         if is_complete {
-            self.put_together(ctx);
+            self.assemble_snapshot(ctx);
         } else {
             self.transfer_step(ctx);
         }
@@ -441,11 +455,11 @@ impl Replica {
         let Some(pinned) = pinned else {
             return self.ignore(kind, from, Ignored::StateUnasked, ctx);
         };
-        let place = usize::try_from(index).unwrap_or(usize::MAX);
-        if pinned.target.chunks.get(place) != Some(&checksum_bytes(&bytes)) {
+        let position = usize::try_from(index).unwrap_or(usize::MAX);
+        if pinned.target.chunks.get(position) != Some(&checksum_bytes(&bytes)) {
             return self.ignore(kind, from, Ignored::OtherPart { index }, ctx);
         }
-        pinned.parts[place] = Some(bytes);
+        pinned.chunks[position] = Some(bytes);
         pinned.have += 1;
         pinned.has_progressed = true;
         ctx.note_state(StateNote::TransferChunk {
@@ -455,16 +469,16 @@ impl Replica {
             of: pinned.target.len(),
         });
         if pinned.is_complete() {
-            return self.put_together(ctx);
+            return self.assemble_snapshot(ctx);
         }
-        let Some(asked) = &mut self.transfer.asked else {
+        let Some(request) = &mut self.transfer.request else {
             return;
         };
-        asked.has_gained = true;
-        let asked_at = asked.at;
-        let mut wanted = asked.first..asked.first + asked.count;
+        request.made_progress = true;
+        let asked_at = request.sent_at;
+        let mut wanted = request.first..request.first + request.count;
         if wanted.all(|index| pinned.has(index)) {
-            self.transfer.asked = None;
+            self.transfer.request = None;
             self.timers.stop(Timer::StateRetry);
             self.transfer_step(ctx);
         } else {
@@ -473,14 +487,14 @@ impl Replica {
         }
     }
 
-    /// All parts are here: what they make is written, and in force once it is durable.
-    fn put_together(&mut self, ctx: &mut Context<'_>) {
+    /// Assembles the complete snapshot and starts writing it. It is installed once it is durable.
+    fn assemble_snapshot(&mut self, ctx: &mut Context<'_>) {
         self.pause_transfer();
         let Some(pinned) = &self.transfer.pinned else {
             return;
         };
-        let parts: Vec<Rc<[u8]>> = pinned.parts.iter().flatten().cloned().collect();
-        match pinned.target.assemble(&parts) {
+        let chunks: Vec<Rc<[u8]>> = pinned.chunks.iter().flatten().cloned().collect();
+        match pinned.target.assemble(&chunks) {
             Some(snapshot) => self.write_snapshot(Rc::new(snapshot), ctx),
             None => {
                 self.abandon_transfer(TransferEnd::OtherContent, ctx);
@@ -489,7 +503,7 @@ impl Replica {
         }
     }
 
-    /// Forgets what was fetched so far.
+    /// Discards the chunks received so far.
     pub(in crate::vsr) fn abandon_transfer(&mut self, because: TransferEnd, ctx: &mut Context<'_>) {
         self.pause_transfer();
         self.transfer.offer = None;
@@ -499,10 +513,15 @@ impl Replica {
         }
     }
 
-    /// A state that was fetched is durable: it is in force, and the log begins above it.
-    pub(in crate::vsr) fn take_over(&mut self, snapshot: &Snapshot, ctx: &mut Context<'_>) -> bool {
+    /// Installs a fetched snapshot that is now durable, and moves the log's floor to it. Returns
+    /// false if it cannot be decoded.
+    pub(in crate::vsr) fn install_fetched_snapshot(
+        &mut self,
+        snapshot: &Snapshot,
+        ctx: &mut Context<'_>,
+    ) -> bool {
         let (executed, known) = (self.commit_min, self.commit_max);
-        if !self.load_state(snapshot, ctx) {
+        if !self.load_snapshot(snapshot, ctx) {
             return false;
         }
         let op = snapshot.op();
@@ -516,7 +535,7 @@ impl Replica {
         ctx.note_state(StateNote::TransferFinished { op, executed });
         self.rebuild_step(ctx);
         if self.status == Status::Normal && !self.is_primary() {
-            self.phase.behind_of = self.phase.behind_of.max(self.commit_max);
+            self.phase.known_view_head = self.phase.known_view_head.max(self.commit_max);
             self.on_probe_due(ctx);
         }
         true

@@ -11,18 +11,18 @@ use crate::vsr::replica::{Context, Replica};
 use crate::vsr::status::Status;
 
 impl Replica {
-    /// Passes the turn if `by` has a checkpoint that we cannot reach with what we hold; whether it
-    /// did.
-    pub(in crate::vsr) fn forfeits_to(
+    /// Forfeits this view if we are its primary and replica `by` has a checkpoint that our log
+    /// cannot reach. Returns whether the view was forfeited.
+    pub(in crate::vsr) fn forfeit_if_behind(
         &mut self,
         by: ReplicaId,
         checkpoint: Op,
         ctx: &mut Context<'_>,
     ) -> bool {
-        let is_next = self.status == Status::ViewChange && self.is_primary();
-        let has_had_a_round = self.failed_views >= u32::from(self.roster.replica_count);
-        let ours = self.reach();
-        let is_behind = is_next && !has_had_a_round && checkpoint > ours;
+        let is_candidate = self.status == Status::ViewChange && self.is_primary();
+        let full_round_failed = self.failed_views >= u32::from(self.roster.replica_count);
+        let ours = self.executable_through();
+        let is_behind = is_candidate && !full_round_failed && checkpoint > ours;
         if !is_behind || self.skips(Mutation::TurnTakenBehind, ctx) {
             return false;
         }

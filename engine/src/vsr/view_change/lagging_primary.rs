@@ -9,11 +9,11 @@ use crate::vsr::message::Message;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::status::Status;
 
-/// The primary has reported a commit number below an op that it committed itself.
+/// Records that the primary reported a commit number below an op that it had already committed.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::vsr) struct PrimaryLag {
     since_tick: u64,
-    /// What this backup had executed at that tick.
+    /// This backup's `commit_min` at `since_tick`.
     executed: Op,
 }
 
@@ -25,7 +25,7 @@ impl Replica {
         self.phase
             .primary_lag
             .take_if(|lag| commit_max >= lag.executed);
-        if commit_max < self.commit_min && self.has_executed_of(self.view) {
+        if commit_max < self.commit_min && self.has_executed_op_from(self.view) {
             self.phase.primary_lag.get_or_insert(PrimaryLag {
                 since_tick: now,
                 executed: self.commit_min,
@@ -53,16 +53,17 @@ impl Replica {
         self.vote_to_leave(LeaveCause::PrimaryBehind { committed }, ctx);
     }
 
-    /// A primary's log contains every op committed in its view, so a backup that reports a later one proves
-    /// that the log was lost.
+    /// Abdicates if a backup reports a committed op beyond our head. A primary's log contains every
+    /// op committed in its view, so this proves that the log was lost.
     pub(in crate::vsr) fn abdicate_if_behind(
         &mut self,
         sender: Sender,
         committed: Op,
         ctx: &mut Context<'_>,
     ) {
-        let leads = sender.view == self.view && self.is_primary() && self.status == Status::Normal;
-        if leads && committed > self.log.head() {
+        let is_active_primary =
+            sender.view == self.view && self.is_primary() && self.status == Status::Normal;
+        if is_active_primary && committed > self.log.head() {
             self.phase.has_abdicated = true;
             self.vote_to_leave(LeaveCause::PrimaryBehind { committed }, ctx);
         }

@@ -9,8 +9,8 @@ use crate::vsr::entry::Header;
 use crate::vsr::message::{DoViewChange, Inventory, Vote};
 use crate::vsr::replica::Replica;
 
-/// The last op that any replica has executed, if no replica holds some later op up to `committed`.
-/// `senders` must be all replicas.
+/// If some op up to `committed` is held by no replica, returns the header to roll back to: the last
+/// op that any replica has executed. `senders` must be all replicas.
 pub(super) fn rollback_point(senders: &[&DoViewChange], committed: Op) -> Option<Rc<Header>> {
     let inventories = || senders.iter().filter_map(|dvc| dvc.inventory.as_ref());
     let furthest = inventories().max_by_key(|it| (it.executed, it.header.is_some()))?;
@@ -23,8 +23,8 @@ pub(super) fn rollback_point(senders: &[&DoViewChange], committed: Op) -> Option
     furthest.header.clone().filter(|_| !is_complete)
 }
 
-/// Whether the sender of `dvc` missed a rollback: the logs of the latest `log_view` end before its commit point, or
-/// have another entry there.
+/// Whether the sender of `dvc` missed a rollback: the logs of the latest `log_view` end before its
+/// commit point, or have a different entry there.
 pub(super) fn missed_rollback(
     dvc: &DoViewChange,
     senders: &[&DoViewChange],
@@ -42,6 +42,7 @@ pub(super) fn missed_rollback(
 }
 
 impl Replica {
+    /// Lists the last executed op, and the later committed ops whose bodies this replica has.
     pub(super) fn inventory(&self) -> Inventory {
         let checkpoint = &self.checkpoint.header;
         let (executed, header) = if self.commit_min > checkpoint.op {
@@ -83,7 +84,7 @@ mod tests {
         _a0.slow.0.1_a0.slow.1.1_a0.heal_a1.restart.0_a0.restart.1";
 
     #[test]
-    fn the_group_recovers_and_reports_the_loss() {
+    fn group_recovers_from_lost_commits_and_reports_them() {
         let session = converged(LOSS, 1_000);
         assert_eq!(session.totals().acked_ops_lost, 2);
     }

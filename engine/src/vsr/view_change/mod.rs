@@ -17,7 +17,7 @@ use crate::vsr::kind::MessageKind;
 use crate::vsr::log::SlotState;
 use crate::vsr::message::{DoViewChange, DvcEntry, Message, StartView, Vote};
 use crate::vsr::mutation::Mutation;
-use crate::vsr::normal::acks::AcksOwed;
+use crate::vsr::normal::acks::PendingAcks;
 use crate::vsr::phase::{LeaveVotes, Phase};
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::replica_set::ReplicaSet;
@@ -25,32 +25,32 @@ use crate::vsr::status::Status;
 use crate::vsr::timeout::Timer;
 use crate::vsr::view_change::dvc_merge::Merge;
 
-/// The view-change wait doubles at most this often: 16×.
+/// The view-change timeout doubles at most this many times, to 16×.
 const WAIT_DOUBLINGS_MAX: u32 = 4;
 
 impl Replica {
-    // Leaving.
+    // Voting to leave a view.
 
-    pub(super) fn on_primary_silent(&mut self, ctx: &mut Context<'_>) {
+    pub(super) fn on_heartbeat_timeout(&mut self, ctx: &mut Context<'_>) {
         if self.status == Status::Normal && !self.is_primary() {
             let ticks = self.knobs.heartbeat_wait_ticks;
             self.vote_to_leave(LeaveCause::PrimarySilent { ticks }, ctx);
-            // Others may hear it, and go on without us.
+            // The primary may still reach other replicas, which then make progress without us.
             if !self.skips(Mutation::SilenceIsBorne, ctx) {
                 self.timers.ensure(Timer::Probe, self.knobs.probe_ticks);
             }
         }
     }
 
-    pub(super) fn on_view_change_too_long(&mut self, ctx: &mut Context<'_>) {
+    pub(super) fn on_view_change_timeout(&mut self, ctx: &mut Context<'_>) {
         if self.status == Status::ViewChange {
             let ticks = self.view_change_wait();
             self.vote_to_leave(LeaveCause::ViewChangeTooLong { ticks }, ctx);
         }
     }
 
-    /// 500 ticks × 2^⌊failed views / n⌋, at most 16×: every replica gets its turn before it doubles.
-    /// How long a view change may take here, back-off included.
+    /// The view-change timeout in ticks, including backoff. It doubles after every `replica_count`
+    /// failed views, so that each replica gets a turn as primary first, up to 16×.
     #[must_use]
     pub fn view_change_wait(&self) -> u32 {
         if self.mutations.contains(Mutation::NoBackOff) {
@@ -69,27 +69,28 @@ impl Replica {
             view: self.view,
             cause,
         });
-        self.send_leave_vote(ctx);
+        self.send_start_view_change(ctx);
         self.leave_if_quorum(ctx);
     }
 
     pub(super) fn withdraw_vote(&mut self, ctx: &mut Context<'_>) {
         if self.phase.has_voted && !self.skips(Mutation::VoteStands, ctx) {
             self.phase.has_voted = false;
-            self.phase.leave.withdraw(self.roster.replica);
+            self.phase.leave_votes.withdraw(self.roster.replica);
             self.timers.stop(Timer::StartViewChangeResend);
             ctx.note(Note::VoteWithdrawn { view: self.view });
         }
     }
 
-    /// Sends the vote, now and again every 50 ticks while it holds. It speaks for a durable view
-    /// only, and promises nothing.
-    pub(super) fn send_leave_vote(&mut self, ctx: &mut Context<'_>) {
+    /// Broadcasts our vote to leave the view, if we have cast one, and schedules its
+    /// retransmission. The vote is sent only if the view number is durable, and it promises
+    /// nothing.
+    pub(super) fn send_start_view_change(&mut self, ctx: &mut Context<'_>) {
         if !self.phase.has_voted {
             return;
         }
         self.phase
-            .leave
+            .leave_votes
             .record(self.roster.replica, self.timers.now());
         let ticks = self.retry_interval(self.knobs.vote_resend_ticks);
         self.timers.start(Timer::StartViewChangeResend, ticks);
@@ -99,12 +100,12 @@ impl Replica {
     }
 
     pub(super) fn on_start_view_change(&mut self, sender: Sender, ctx: &mut Context<'_>) {
-        if !self.follows_into_view(MessageKind::StartViewChange, sender, ctx) {
+        if !self.catch_up_to_sender_view(MessageKind::StartViewChange, sender, ctx) {
             return;
         }
         let now = self.timers.now();
         let before = self.leave_votes(now);
-        self.phase.leave.record(sender.replica, now);
+        self.phase.leave_votes.record(sender.replica, now);
         let have = self.leave_votes(now);
         if have != before {
             ctx.note(Note::LeaveCounted {
@@ -117,7 +118,8 @@ impl Replica {
         self.leave_if_quorum(ctx);
     }
 
-    /// Nobody raises a number alone: it takes votes of vc distinct senders, its own not required.
+    /// Enters the next view once a view-change quorum has voted to leave this one. Our own vote is
+    /// not required.
     fn leave_if_quorum(&mut self, ctx: &mut Context<'_>) {
         let now = self.timers.now();
         let have = self.leave_votes(now).len();
@@ -133,7 +135,7 @@ impl Replica {
             || self.skips(Mutation::OneVoteLeaves, ctx)
             || self.skips(Mutation::SmallViewQuorum, ctx);
         let expiry = self.knobs.vote_expiry_ticks;
-        let is_fresh = self.phase.leave.counting(now, expiry).len() >= need
+        let is_fresh = self.phase.leave_votes.unexpired(now, expiry).len() >= need
             || self.skips(Mutation::VotesStay, ctx);
         if is_enough && is_fresh {
             let next = self.view.next();
@@ -141,9 +143,9 @@ impl Replica {
         }
     }
 
-    /// A StartViewChange or DoViewChange of a higher view pulls its receiver into that view, never
-    /// beyond it; whether the message now speaks of our view.
-    fn follows_into_view(
+    /// Enters the sender's view if a StartViewChange or DoViewChange comes from a higher one.
+    /// Returns whether the message belongs to our view afterwards and should be handled.
+    fn catch_up_to_sender_view(
         &mut self,
         kind: MessageKind,
         sender: Sender,
@@ -164,7 +166,7 @@ impl Replica {
                 ours: self.view,
             };
             self.ignore(kind, Some(sender.replica), reason, ctx);
-            self.left_behind = Some(sender.replica);
+            self.peer_in_older_view = Some(sender.replica);
             return false;
         }
         if sender.view > self.view {
@@ -210,7 +212,7 @@ impl Replica {
         }
     }
 
-    /// Forgets everything that belongs to one view or status alone.
+    /// Stops the timers and clears the state of the current view and status.
     pub(super) fn reset_phase(&mut self) {
         for timer in [
             Timer::Heartbeat,
@@ -229,20 +231,25 @@ impl Replica {
         self.phase = Phase::new(self.roster.replica_count);
     }
 
-    // Bringing the log.
+    // Collecting and merging DoViewChange messages.
 
-    /// Sends our log again, and merges without those who had their time to bring theirs.
+    /// Retransmits our DoViewChange. At the first timeout, a primary that was waiting for the
+    /// remaining logs merges without them.
     pub(super) fn on_do_view_change_resend_due(&mut self, ctx: &mut Context<'_>) {
         self.send_do_view_change(ctx);
         let is_first = !std::mem::replace(&mut self.phase.has_waited, true);
         let own = usize::from(self.roster.replica.0);
         let may_have_waited = self.failed_views > 0 && !self.phase.is_chosen;
-        if is_first && may_have_waited && self.is_primary() && self.phase.brought[own].is_some() {
+        if is_first
+            && may_have_waited
+            && self.is_primary()
+            && self.phase.do_view_changes[own].is_some()
+        {
             self.merge(ctx);
         }
     }
 
-    /// Sends our log to all, once the view is durable, and again every 50 ticks until it starts.
+    /// Broadcasts our DoViewChange once the view is durable, and schedules its retransmission.
     pub(super) fn send_do_view_change(&mut self, ctx: &mut Context<'_>) {
         let is_changing = self.status == Status::ViewChange || self.has_promised_view();
         if !is_changing || self.phase.is_chosen {
@@ -255,9 +262,9 @@ impl Replica {
         }
         let (head, executed) = (self.log.head(), self.commit_min);
         let dvc = if executed < head && self.skips(Mutation::ExecutedAloneIsBrought, ctx) {
-            self.do_view_change(executed, executed)
+            self.build_do_view_change(executed, executed)
         } else {
-            self.do_view_change(head, self.vouched_commit())
+            self.build_do_view_change(head, self.reported_commit())
         };
         let dvc = Rc::new(dvc);
         let denies_damage =
@@ -272,16 +279,17 @@ impl Replica {
         }
         self.broadcast(&Message::DoViewChange(Rc::clone(&dvc)), ctx);
         if self.is_primary() {
-            self.collect(self.roster.replica, self.incarnation, dvc, ctx);
+            self.record_do_view_change(self.roster.replica, self.incarnation, dvc, ctx);
         }
     }
 
-    /// Our log above the commit point: what the durable suffix vouches for and what this log view
-    /// prepared itself, which is all that boot and adoption let stand there. The commit point may lie above
-    /// the head: whoever has heard of it makes the merge wait for those who have the entry.
-    fn do_view_change(&self, head: Op, commit_max: Op) -> DoViewChange {
+    /// Builds a DoViewChange that lists our log from the commit point up. After recovery or
+    /// adoption, that range has only the durable suffix and entries prepared in `log_view`.
+    /// `commit_max` may exceed the head, which makes the merge wait for a replica that has the
+    /// entry.
+    fn build_do_view_change(&self, head: Op, commit_max: Op) -> DoViewChange {
         let first = commit_max.0.max(1);
-        // Above an uncertain head every slot up to the last damaged one is spoken for.
+        // If the head is uncertain, also list every slot up to the last corrupt one.
         let hidden = self.log.damaged_max().filter(|&damaged| damaged > head);
         let hidden = hidden.filter(|_| self.is_head_uncertain);
         let last = hidden.unwrap_or(head);
@@ -304,7 +312,8 @@ impl Replica {
         }
     }
 
-    /// What we say of our own slot: who cannot read it abstains, since rot is not absence (story a21).
+    /// Returns our vote on `op` for a DoViewChange. A corrupt slot abstains instead of nacking,
+    /// because it may have held an acked entry (story a21).
     fn vote_on(&self, op: Op) -> Vote {
         match self.log.state(op) {
             SlotState::Held { .. } | SlotState::Contained => Vote::Present,
@@ -316,7 +325,7 @@ impl Replica {
             SlotState::Known if self.mutations.contains(Mutation::NameAloneAbstains) => {
                 Vote::Abstain
             }
-            // The slot is readable and this body was never journaled.
+            // The slot is readable, and this body was never written to it.
             SlotState::Known | SlotState::Missing => Vote::Nack,
         }
     }
@@ -331,7 +340,7 @@ impl Replica {
         if self.should_promise_view(sender.view, &dvc) {
             return self.promise_view(sender, ctx);
         }
-        if !self.follows_into_view(kind, sender, ctx) {
+        if !self.catch_up_to_sender_view(kind, sender, ctx) {
             return;
         }
         let from = Some(sender.replica);
@@ -342,50 +351,52 @@ impl Replica {
         if self.status != Status::ViewChange || self.phase.is_chosen {
             return self.ignore(kind, from, Ignored::AlreadyChosen, ctx);
         }
-        self.collect(sender.replica, sender.incarnation, dvc, ctx);
+        self.record_do_view_change(sender.replica, sender.incarnation, dvc, ctx);
     }
 
-    /// Keeps a log; a later one of the same sender replaces it. Merges again if it says anything new.
-    fn collect(
+    /// Records a DoViewChange, replacing an earlier one from the same sender, and retries the merge
+    /// if it is new.
+    fn record_do_view_change(
         &mut self,
         from: ReplicaId,
         incarnation: Incarnation,
         dvc: Rc<DoViewChange>,
         ctx: &mut Context<'_>,
     ) {
-        let Some(place) = self.phase.brought.get_mut(usize::from(from.0)) else {
+        let Some(slot) = self.phase.do_view_changes.get_mut(usize::from(from.0)) else {
             return;
         };
-        if let Some((life, known)) = place
-            && (*life > incarnation || (*life == incarnation && **known == *dvc))
+        if let Some((known_incarnation, known)) = slot
+            && (*known_incarnation > incarnation
+                || (*known_incarnation == incarnation && **known == *dvc))
         {
             return;
         }
         let checkpoint = dvc.checkpoint;
-        *place = Some((incarnation, dvc));
-        if self.forfeits_to(from, checkpoint, ctx) {
+        *slot = Some((incarnation, dvc));
+        if self.forfeit_if_behind(from, checkpoint, ctx) {
             return;
         }
         let own = usize::from(self.roster.replica.0);
-        if self.phase.brought[own].is_some() {
+        if self.phase.do_view_changes[own].is_some() {
             self.merge(ctx);
         }
     }
 
     fn merge(&mut self, ctx: &mut Context<'_>) {
-        let brought = self.brought_by_lives_that_count(ctx);
-        let senders: Vec<&DoViewChange> = brought.iter().map(Rc::as_ref).collect();
+        let logs = self.valid_do_view_changes(ctx);
+        let senders: Vec<&DoViewChange> = logs.iter().map(Rc::as_ref).collect();
         let merge = match self.merge_logs(&senders, ctx) {
             Ok(merge) => merge,
             Err(conflict) => {
-                return self.break_rule(
+                return self.fail_assertion(
                     "logs from the same view must agree and form a hash chain",
                     conflict.op,
                     ctx,
                 );
             }
         };
-        if let Some(outcome) = self.reason_to_wait_for_all(&merge, brought.len()) {
+        if let Some(outcome) = self.reason_to_await_all_logs(&merge, logs.len()) {
             let view = self.view;
             return ctx.note(Note::Merged { view, outcome });
         }
@@ -402,16 +413,17 @@ impl Replica {
             view: self.view,
             outcome: merge.outcome,
         });
-        self.choose(&merge, ctx);
+        self.install_merged_log(&merge, ctx);
     }
 
-    /// A log that names an uncommitted op whose body is not here depends on those who have it. Where they can say
-    /// so, and cannot hand it over, each view fails like the one before. So a primary that has seen views fail
-    /// gives the others time to deny such an op.
-    fn reason_to_wait_for_all(&self, merge: &Merge, brought: usize) -> Option<MergeOutcome> {
-        let is_whole = brought == usize::from(self.roster.replica_count);
+    /// Returns a reason to wait for the remaining logs, if earlier views failed and the merge keeps
+    /// an op whose body we lack. The op's only holder may be able to vote but not to send the body,
+    /// which would make every view fail in the same way. Waiting lets the other replicas nack the
+    /// op.
+    fn reason_to_await_all_logs(&self, merge: &Merge, logs: usize) -> Option<MergeOutcome> {
+        let has_all_logs = logs == usize::from(self.roster.replica_count);
         let is_chosen = matches!(merge.outcome, MergeOutcome::Chosen { .. });
-        if !is_chosen || self.failed_views == 0 || self.phase.has_waited || is_whole {
+        if !is_chosen || self.failed_views == 0 || self.phase.has_waited || has_all_logs {
             return None;
         }
         let mut kept = merge.decisions.iter().filter(|decision| decision.kept);
@@ -423,8 +435,9 @@ impl Replica {
         })
     }
 
-    /// Makes the merged log our own: `log_view` rises with it in one superblock write.
-    fn choose(&mut self, merge: &Merge, ctx: &mut Context<'_>) {
+    /// Installs the merged log, if the merge chose one, and persists it with `log_view` in one
+    /// superblock write.
+    fn install_merged_log(&mut self, merge: &Merge, ctx: &mut Context<'_>) {
         let (MergeOutcome::Chosen { head, commit_max }
         | MergeOutcome::ChosenAtRisk { head, commit_max }) = merge.outcome
         else {
@@ -439,45 +452,46 @@ impl Replica {
             merged
         };
         self.phase.is_chosen = true;
-        self.have_word();
-        self.lives = self.lives_brought();
+        self.mark_earlier_acks_covered();
+        self.min_incarnations = self.merged_min_incarnations();
         self.timers.stop(Timer::DoViewChangeResend);
         let checkpoints = self
             .phase
-            .brought
+            .do_view_changes
             .iter()
             .flatten()
             .map(|(_, dvc)| dvc.checkpoint);
         let checkpoint = checkpoints.max().unwrap_or_default();
-        self.install(&suffix, (head, commit_max), checkpoint, ctx);
+        self.install_log(&suffix, (head, commit_max), checkpoint, ctx);
         let above = head.0.saturating_sub(self.commit_max.0);
         self.phase.acks = (0..above).map(|_| ReplicaSet::default()).collect();
-        self.phase.acks_owed = AcksOwed::of(&suffix, self.commit_max);
+        self.phase.pending_acks = PendingAcks::of(&suffix, self.commit_max);
         self.execute(ctx);
         self.persist_log_view(ctx);
     }
 
-    /// The common part of choosing and adopting a log that begins above `checkpoint`.
-    pub(super) fn install(
+    /// Installs the current view's log, on its primary or on a backup. `checkpoint` is the newest
+    /// checkpoint that a peer is known to serve.
+    pub(super) fn install_log(
         &mut self,
         suffix: &[Rc<Header>],
         (head, commit_max): (Op, Op),
         checkpoint: Op,
         ctx: &mut Context<'_>,
     ) {
-        // A StartView of the view we follow may have been under way for long.
+        // A long-delayed StartView can repeat the view whose log we already have.
         let is_new_log = self.log_view != self.view;
         let may_forget =
             self.acks_from_memory() || self.mutations.contains(Mutation::ExecutedAloneIsBrought);
         if is_new_log && may_forget {
-            // Where a quorum's memory was lost, what was known committed may be gone with it.
+            // If a quorum lost its memory, ops that were known to be committed may be gone.
             self.commit_max = self.commit_max.min(head);
         }
         if is_new_log && self.acks_from_memory() {
             self.forget_lost_commits(suffix, head);
         }
         if is_new_log && head < self.commit_max {
-            return self.break_rule(
+            return self.fail_assertion(
                 "a view's log must contain every op known to be committed",
                 head,
                 ctx,
@@ -486,19 +500,20 @@ impl Replica {
         self.log_view = self.view;
         self.commit_max = self.commit_max.max(commit_max);
         let contradicts = |header: &&Rc<Header>| {
-            let contained = self.log.header(self.log.floor());
-            contained.is_some_and(|ours| ours.op == header.op && ours.checksum != header.checksum)
+            let floor_header = self.log.header(self.log.floor());
+            floor_header
+                .is_some_and(|ours| ours.op == header.op && ours.checksum != header.checksum)
         };
         if let Some(header) = suffix.iter().find(contradicts) {
             let op = header.op;
-            return self.break_rule("a view's log must agree with the checkpoint", op, ctx);
+            return self.fail_assertion("a view's log must agree with the checkpoint", op, ctx);
         }
-        self.make_room(suffix, head, checkpoint, ctx);
+        self.skip_ahead_if_out_of_reach(suffix, head, checkpoint, ctx);
         let dropped = self.log.install(suffix, head);
         let lost = dropped.iter().map(|entry| entry.header.op).min();
-        Self::note_dropped(dropped, ctx);
+        Self::emit_dropped_entries(dropped, ctx);
         if let Some(op) = lost.filter(|&op| op <= self.commit_min) {
-            return self.break_rule(
+            return self.fail_assertion(
                 "a view's log must contain every op this replica executed",
                 op,
                 ctx,
@@ -507,9 +522,9 @@ impl Replica {
         self.prove(ctx);
     }
 
-    // Starting.
+    // Starting the new view.
 
-    /// The chosen log is durable: announce it, fetch what is missing.
+    /// Broadcasts StartView once the chosen log is durable, and fetches the missing bodies.
     pub(super) fn announce_view(&mut self, ctx: &mut Context<'_>) {
         if !self.phase.is_announced {
             self.phase.is_announced = true;
@@ -526,17 +541,18 @@ impl Replica {
         self.finish_view_start(ctx);
     }
 
-    pub(super) fn start_view(&self, answers: Incarnation) -> StartView {
-        // A follower may know more committed than it has.
+    pub(super) fn start_view(&self, requester_incarnation: Incarnation) -> StartView {
+        // A backup's `commit_max` can exceed its head.
         StartView {
             commit_max: self.commit_max.min(self.log.head()),
             suffix: self.suffix().to_vec(),
-            answers,
+            answers: requester_incarnation,
             checkpoint: self.servable_checkpoint(),
         }
     }
 
-    /// Normal once every op to the head is held and the commit point is executed.
+    /// Moves a new primary to normal status once it holds every body and has executed every
+    /// committed op.
     pub(super) fn finish_view_start(&mut self, ctx: &mut Context<'_>) {
         let is_starting =
             self.status == Status::ViewChange && self.phase.is_announced && self.is_durable();
@@ -548,7 +564,7 @@ impl Replica {
         self.status = Status::Normal;
         self.normal_since = self.timers.now();
         self.phase.has_voted = false;
-        self.phase.leave = LeaveVotes::default();
+        self.phase.leave_votes = LeaveVotes::default();
         self.timers.stop(Timer::ViewChangeWait);
         self.timers.stop(Timer::StartViewChangeResend);
         ctx.note(Note::BecameNormal {
@@ -558,7 +574,7 @@ impl Replica {
         });
         self.on_heartbeat_due(ctx);
         if !self.phase.acks.is_empty() {
-            self.arm_resend();
+            self.start_prepare_resend_timer();
             self.timers
                 .start(Timer::Abdicate, self.knobs.abdicate_ticks);
         }

@@ -21,7 +21,7 @@ use crate::vsr::events::reason::Ignored;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::StartView;
 use crate::vsr::mutation::Mutation;
-use crate::vsr::normal::acks::AcksOwed;
+use crate::vsr::normal::acks::PendingAcks;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::status::Status;
 use crate::vsr::timeout::Timer;
@@ -36,22 +36,22 @@ impl Replica {
         if self.status == Status::Rebuilding {
             return self.on_start_view_rebuilding(sender, start, ctx);
         }
-        let refused = self.reason_to_refuse(sender, start);
+        let refused = self.reason_to_reject_start_view(sender, start);
         if refused.is_none() {
             if sender.view < self.view {
                 self.skips(Mutation::OlderViewInstalled, ctx);
             }
-            if self.is_recovering() && !self.covers_what_was_said(sender.view, start) {
+            if self.is_recovering() && !self.covers_earlier_acks(sender.view, start) {
                 self.skips(Mutation::OldLetterCounts, ctx);
             }
         }
-        let is_followed = self.status == Status::Normal && self.view == sender.view;
-        let is_useful = refused.is_none() || is_followed && !self.is_primary();
+        let is_current_view = self.status == Status::Normal && self.view == sender.view;
+        let is_useful = refused.is_none() || is_current_view && !self.is_primary();
         if is_useful && self.covers_all_acked(sender.view, start) {
-            self.have_word();
+            self.mark_earlier_acks_covered();
         }
         let Some(reason) = refused else {
-            return self.adopt(sender.view, start, ctx);
+            return self.adopt_view(sender.view, start, ctx);
         };
         self.ignore(MessageKind::StartView, Some(sender.replica), reason, ctx);
         if is_useful {
@@ -59,7 +59,7 @@ impl Replica {
         }
     }
 
-    fn reason_to_refuse(&self, sender: Sender, start: &StartView) -> Option<Ignored> {
+    fn reason_to_reject_start_view(&self, sender: Sender, start: &StartView) -> Option<Ignored> {
         let ours = self.view;
         if sender.view < ours && !self.mutations.contains(Mutation::OlderViewInstalled) {
             let view = sender.view;
@@ -73,19 +73,20 @@ impl Replica {
             let head = start.head();
             Ignored::NothingNew { head, ours }
         };
-        // Another follower may know less of a view that is new here than is known to be committed. Its primary
-        // never does, but for a letter that was long under way: a state from others can hold what came after it.
+        // A StartView for a new view can end below our commit point in two cases: a lagging backup
+        // relayed it, or it was delayed so long that state transfer has since given us later ops.
         let is_new = self.log_view < sender.view;
-        let is_hearsay = sender.replica != primary || self.has_executed_of(sender.view);
-        if is_new && is_hearsay && start.head() < self.commit_max {
+        let may_be_outdated = sender.replica != primary || self.has_executed_op_from(sender.view);
+        if is_new && may_be_outdated && start.head() < self.commit_max {
             return Some(nothing_new(self.commit_max));
         }
         match self.status {
             Status::Recovering | Status::RecoveringHead => {
-                // A letter to a former life may not know what that life acked.
+                // A StartView sent to an earlier incarnation may omit ops that this incarnation
+                // acked afterwards.
                 let (answers, ours) = (start.answers, self.incarnation);
-                let is_anothers = answers.0 > 0 && !self.covers_all_acked(sender.view, start);
-                is_anothers.then_some(Ignored::OtherIncarnation { answers, ours })
+                let is_stale = answers.0 > 0 && !self.covers_all_acked(sender.view, start);
+                is_stale.then_some(Ignored::OtherIncarnation { answers, ours })
             }
             Status::Normal if sender.view == ours => {
                 let head = self.log.head();
@@ -95,38 +96,44 @@ impl Replica {
         }
     }
 
-    /// Whether the last op executed here was prepared in that view, or a later one.
-    pub(in crate::vsr) fn has_executed_of(&self, view: View) -> bool {
+    /// Whether the last executed op was prepared in `view` or a later view.
+    pub(in crate::vsr) fn has_executed_op_from(&self, view: View) -> bool {
         let last = self.log.header(self.commit_min);
         last.is_some_and(|header| header.view >= view)
     }
 
-    /// Whether a view's log, with what is held here, has all that a former life acknowledged in it. While
-    /// our log is of an older view, that is nothing.
+    /// Whether a StartView, together with our own log, covers every op that an earlier incarnation
+    /// acked in that view. This is trivially true if our log is from an older view.
     fn covers_all_acked(&self, view: View, start: &StartView) -> bool {
-        self.covers_what_was_said(view, start) || self.mutations.contains(Mutation::OldLetterCounts)
+        self.covers_earlier_acks(view, start) || self.mutations.contains(Mutation::OldLetterCounts)
     }
 
-    fn covers_what_was_said(&self, view: View, start: &StartView) -> bool {
+    fn covers_earlier_acks(&self, view: View, start: &StartView) -> bool {
         let is_new = view > self.durable.view || self.log_view < view;
         let reach = start.head().max(self.log.head());
         let is_readable = self.log.damaged_max().is_none_or(|op| op <= reach);
-        let is_letter_to_us = start.answers == self.incarnation;
+        let is_for_this_incarnation = start.answers == self.incarnation;
         let is_on_disk = start.answers.0 == 0 && is_readable && !self.acks_from_memory();
-        is_new || is_letter_to_us || is_on_disk
+        is_new || is_for_this_incarnation || is_on_disk
     }
 
-    /// The log of a view covers all that a former life acknowledged.
-    pub(in crate::vsr) fn have_word(&mut self) {
+    /// Records that the log covers every op that an earlier incarnation acked.
+    pub(in crate::vsr) fn mark_earlier_acks_covered(&mut self) {
         self.awaits_word = false;
         self.is_head_uncertain = false;
     }
 
-    pub(in crate::vsr) fn adopt(&mut self, view: View, start: &StartView, ctx: &mut Context<'_>) {
+    /// Joins `view` as a backup and installs the log from its StartView.
+    pub(in crate::vsr) fn adopt_view(
+        &mut self,
+        view: View,
+        start: &StartView,
+        ctx: &mut Context<'_>,
+    ) {
         let head_before = self.log.head();
-        let was_following = self.status == Status::Normal && self.view == view;
+        let was_in_view = self.status == Status::Normal && self.view == view;
         let is_rebuilding = self.status == Status::Rebuilding;
-        let has_more = self.log_view == view && start.head() < head_before;
+        let own_log_is_longer = self.log_view == view && start.head() < head_before;
         self.view = view;
         self.reset_phase();
         self.status = if is_rebuilding {
@@ -134,25 +141,29 @@ impl Replica {
         } else {
             Status::Normal
         };
-        let head = if has_more { head_before } else { start.head() };
+        let head = if own_log_is_longer {
+            head_before
+        } else {
+            start.head()
+        };
         ctx.note(Note::LogAdopted {
             view,
             head_before,
             head,
         });
-        self.phase.acks_owed = AcksOwed::of(&start.suffix, start.commit_max);
-        if has_more {
-            self.go_on_with_own_log(start, ctx);
+        self.phase.pending_acks = PendingAcks::of(&start.suffix, start.commit_max);
+        if own_log_is_longer {
+            self.keep_own_log(start, ctx);
         } else {
             let known = (start.head(), start.commit_max);
-            let kept = self.kept_instead(start, ctx);
+            let kept = self.suffix_with_own_headers(start, ctx);
             let suffix = kept.as_ref().unwrap_or(&start.suffix);
-            self.install(suffix, known, start.checkpoint, ctx);
+            self.install_log(suffix, known, start.checkpoint, ctx);
         }
         if self.is_halted() {
             return;
         }
-        if !was_following && !is_rebuilding {
+        if !was_in_view && !is_rebuilding {
             self.normal_since = self.timers.now();
             ctx.note(Note::BecameNormal {
                 view,
@@ -168,49 +179,55 @@ impl Replica {
         self.execute(ctx);
         self.repair_step(ctx);
         if self.commit_max > self.log.head() {
-            self.note_behind(self.commit_max);
+            self.record_lag(self.commit_max);
         }
         if self.awaits_word {
             self.timers.ensure(Timer::Probe, self.knobs.probe_ticks);
         }
     }
 
-    /// Our own entries in place of those that a view's log names, where a rule that is off lets us keep them.
-    fn kept_instead(&self, start: &StartView, ctx: &mut Context<'_>) -> Option<Vec<Rc<Header>>> {
+    /// Mutation M65: returns the StartView's suffix with our own headers substituted, if any of
+    /// them differ.
+    fn suffix_with_own_headers(
+        &self,
+        start: &StartView,
+        ctx: &mut Context<'_>,
+    ) -> Option<Vec<Rc<Header>>> {
         if !self.mutations.contains(Mutation::HeadAloneNamed) {
             return None;
         }
-        let ours = |named: &Rc<Header>| Rc::clone(self.log.header(named.op).unwrap_or(named));
+        let ours = |header: &Rc<Header>| Rc::clone(self.log.header(header.op).unwrap_or(header));
         let kept: Vec<_> = start.suffix.iter().map(ours).collect();
         (kept != start.suffix && self.skips(Mutation::HeadAloneNamed, ctx)).then_some(kept)
     }
 
-    /// Our log of this very view reaches further than the one that was sent.
-    fn go_on_with_own_log(&mut self, start: &StartView, ctx: &mut Context<'_>) {
+    /// Keeps our own log, which is from the same view as the StartView and longer.
+    fn keep_own_log(&mut self, start: &StartView, ctx: &mut Context<'_>) {
         self.commit_max = self.commit_max.max(start.commit_max);
         for header in self.log.headers_from(start.head().next()) {
             // Every op after a StartView was prepared in its view. Repair has yet to replace any other entry.
             if header.view == self.view {
-                self.phase.acks_owed.add(&header);
+                self.phase.pending_acks.add(&header);
             }
         }
         self.prove(ctx);
     }
 
-    // Passing on.
+    // Relaying.
 
-    /// Whether it can tell others how the log of its view stands: that log is durable here, and its head
-    /// is known.
-    fn can_pass_on(&self) -> bool {
+    /// Whether this backup can relay the view's log: the log is durable here, and its head entry is
+    /// known.
+    fn can_relay_start_view(&self) -> bool {
         let follows = self.status == Status::Normal && self.log_view == self.view;
         let head = self.log.head();
         follows && self.is_durable() && (head.0 == 0 || self.log.identity(head).is_some())
     }
 
-    /// Tells a replica that its view's primary does not reach what it missed. It answers nobody's life:
-    /// that only the primary can.
-    pub(in crate::vsr) fn pass_on(&mut self, to: ReplicaId, ctx: &mut Context<'_>) {
-        if self.can_pass_on() {
+    /// Relays the view's log to a replica that the primary may not reach. The StartView carries no
+    /// incarnation, because only the primary can confirm that it covers all of an incarnation's
+    /// acks.
+    pub(in crate::vsr) fn relay_start_view(&mut self, to: ReplicaId, ctx: &mut Context<'_>) {
+        if self.can_relay_start_view() {
             self.answer_probe(to, Incarnation(0), ctx);
         } else {
             let kind = MessageKind::RequestStartView;

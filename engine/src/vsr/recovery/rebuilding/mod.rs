@@ -39,57 +39,57 @@ use crate::vsr::status::Status;
 use crate::vsr::superblock::{Durability, Superblock};
 use crate::vsr::timeout::Timer;
 
-/// What a replica said of where the group stands.
+/// A peer's response to RequestRebuild.
 #[derive(Clone, Copy, Debug)]
 struct Answer {
-    /// In which life.
-    life: Incarnation,
-    /// Its view.
+    incarnation: Incarnation,
     view: View,
-    /// Whether it leads that.
-    leads: bool,
+    /// Whether the peer is the primary of `view`, in normal status.
+    is_primary: bool,
 }
 
-/// What others answered to a wiped replica, and what it has to reach.
+/// The state of a rebuild after a disk wipe, both on the wiped replica and on the peers that
+/// respond to it.
 #[derive(Debug, Default)]
 pub(in crate::vsr) struct Rebuild {
-    /// What each replica answered.
+    /// The latest response from each peer.
     answers: [Option<Answer>; REPLICAS_MAX as usize],
-    /// The newest log that a primary sent, until it may be taken.
+    /// The latest StartView from a primary, held until enough peers have responded to adopt it.
     offer: Option<(View, Rc<StartView>)>,
-    /// The log to reach.
-    aim: Option<Rc<StartView>>,
-    /// The head it was rebuilt to when its disk was last wiped.
-    rebuilt: Option<Op>,
-    /// Wiped replicas that wait until their life is on our disk.
-    askers: [Incarnation; REPLICAS_MAX as usize],
+    /// The adopted log. The rebuild completes once all of it is on disk.
+    target: Option<Rc<StartView>>,
+    /// The head at the end of the last rebuild.
+    completed_head: Option<Op>,
+    /// The incarnation of each wiped peer whose RequestRebuild is waiting for our superblock write,
+    /// or zero.
+    pending_requests: [Incarnation; REPLICAS_MAX as usize],
 }
 
 impl Rebuild {
     pub(in crate::vsr) fn of(superblock: &Superblock) -> Self {
         Self {
-            rebuilt: superblock.rebuilt,
+            completed_head: superblock.rebuilt,
             ..Self::default()
         }
     }
 
-    pub(in crate::vsr) fn rebuilt(&self) -> Option<Op> {
-        self.rebuilt
+    pub(in crate::vsr) fn completed_head(&self) -> Option<Op> {
+        self.completed_head
     }
 
-    pub(in crate::vsr) fn is_aimed(&self) -> bool {
-        self.aim.is_some()
+    pub(in crate::vsr) fn has_target(&self) -> bool {
+        self.target.is_some()
     }
 }
 
 impl Replica {
-    // At the wiped replica.
+    // On the wiped replica.
 
-    /// Boots on a disk without any trace of a superblock.
+    /// Boots a replica whose disk has no superblock.
     pub fn boot_wiped(
         roster: Roster,
         rules: impl Into<Rules>,
-        (life, durability): (Incarnation, Durability),
+        (incarnation, durability): (Incarnation, Durability),
         jitter: Rng,
         ctx: &mut Context<'_>,
     ) -> Self {
@@ -102,9 +102,9 @@ impl Replica {
         };
         let mut replica = Self::new(roster, rules.into(), blank, jitter);
         replica.timers.enter(ctx.now_ticks);
-        replica.incarnation = life;
+        replica.incarnation = incarnation;
         ctx.note(Note::Booted {
-            incarnation: life,
+            incarnation,
             view: replica.view,
             log_view: replica.log_view,
             head: replica.log.head(),
@@ -115,17 +115,17 @@ impl Replica {
         replica
     }
 
-    /// Whether its disk was wiped and it is not rebuilt yet.
+    /// Whether this replica's disk was wiped and has not been rebuilt yet.
     #[must_use]
     pub fn is_rebuilding(&self) -> bool {
         self.status == Status::Rebuilding
     }
 
-    /// The head it was rebuilt to, if its disk was ever wiped: a group made up to there may have been
-    /// served by a former life.
+    /// The head at the end of the last rebuild, if the disk was ever wiped. An earlier incarnation
+    /// may have served any group created up to this op.
     #[must_use]
     pub fn rebuilt(&self) -> Option<Op> {
-        self.rebuild.rebuilt
+        self.rebuild.completed_head
     }
 
     pub(in crate::vsr) fn begin_rebuilding(&mut self, ctx: &mut Context<'_>) {
@@ -138,9 +138,10 @@ impl Replica {
         });
     }
 
-    /// Asks again and again, also once it knows its aim: views and checkpoints go on meanwhile. Alone
-    /// there is nobody to ask: what the disk held is gone, and to begin anew would pretend otherwise.
-    pub(in crate::vsr) fn ask_to_be_rebuilt(&mut self, ctx: &mut Context<'_>) {
+    /// Broadcasts RequestRebuild. It repeats even after a target log is adopted, because views and
+    /// checkpoints keep advancing. A single-replica cluster never gets a response and stalls, since
+    /// starting afresh would hide the data loss.
+    pub(in crate::vsr) fn send_request_rebuild(&mut self, ctx: &mut Context<'_>) {
         ctx.note(Note::Probed {
             view: self.view,
             attempts: self.phase.probe_attempts,
@@ -168,17 +169,18 @@ impl Replica {
         }
         if let Some(answer) = self.rebuild.answers.get_mut(usize::from(sender.replica.0)) {
             *answer = Some(Answer {
-                life: sender.incarnation,
+                incarnation: sender.incarnation,
                 view: sender.view,
-                leads,
+                is_primary: leads,
             });
         }
-        // Durable with the log of the aim, before it says anything in a view.
-        learn(&mut self.lives, lives);
-        self.take_offer(ctx);
+        // These are persisted with the target log, before this replica sends anything in a view.
+        merge_incarnations(&mut self.min_incarnations, lives);
+        self.adopt_offer_if_confirmed(ctx);
     }
 
-    /// The log of a primary that knows our life, or of a view newer than the one we aim at.
+    /// Handles a StartView during a rebuild. Only the primary's response to this incarnation is
+    /// considered.
     pub(in crate::vsr) fn on_start_view_rebuilding(
         &mut self,
         sender: Sender,
@@ -195,31 +197,36 @@ impl Replica {
             let (answers, ours) = (start.answers, self.incarnation);
             return self.ignore(kind, from, Ignored::OtherIncarnation { answers, ours }, ctx);
         }
-        if let Some(reason) = self.reason_to_keep_aim(sender.view, start) {
+        if let Some(reason) = self.reason_to_keep_target(sender.view, start) {
             return self.ignore(kind, from, reason, ctx);
         }
         self.rebuild.offer = Some((sender.view, Rc::clone(start)));
-        self.take_offer(ctx);
+        self.adopt_offer_if_confirmed(ctx);
     }
 
-    /// A newer view's log replaces the aim, or one whose checkpoint lies beyond our head.
-    fn reason_to_keep_aim(&self, view: View, start: &StartView) -> Option<Ignored> {
+    /// Returns why a StartView does not replace the rebuild's target. It does if it is from a newer
+    /// view, or if its checkpoint is beyond our head.
+    fn reason_to_keep_target(&self, view: View, start: &StartView) -> Option<Ignored> {
         let ours = self.view;
         if view < ours {
             return Some(Ignored::OlderView { view, ours });
         }
-        self.rebuild.aim.as_ref()?;
+        self.rebuild.target.as_ref()?;
         let (head, ours) = (start.checkpoint, self.log.head());
         (view == self.view && head <= ours).then_some(Ignored::NothingNew { head, ours })
     }
 
-    /// What a replica answered, unless it was wiped since: then it has forgotten what it recorded.
+    /// Returns a peer's response, unless that peer has since been wiped and has forgotten what it
+    /// recorded.
     fn answer_of(&self, replica: ReplicaId) -> Option<Answer> {
-        let place = usize::from(replica.0);
-        self.rebuild.answers[place].filter(|answer| answer.life >= self.lives[place])
+        let index = usize::from(replica.0);
+        self.rebuild.answers[index]
+            .filter(|answer| answer.incarnation >= self.min_incarnations[index])
     }
 
-    fn take_offer(&mut self, ctx: &mut Context<'_>) {
+    /// Adopts the offered log as the rebuild's target if enough peers have responded, none of them
+    /// reports a newer view, and its sender is an active primary.
+    fn adopt_offer_if_confirmed(&mut self, ctx: &mut Context<'_>) {
         let others = (0..self.roster.replica_count).map(ReplicaId);
         let answers = others.filter_map(|other| self.answer_of(other));
         let have = u8::try_from(answers.clone().count()).unwrap_or(u8::MAX);
@@ -229,10 +236,10 @@ impl Replica {
             return;
         };
         let primary = view.primary(self.roster.replica_count);
-        let led = self.answer_of(primary);
-        let leads = led.is_some_and(|answer| answer.leads && answer.view == view);
-        let is_sure = have >= need && view >= newest && leads;
-        if !is_sure {
+        let primary_answer = self.answer_of(primary);
+        let leads = primary_answer.is_some_and(|answer| answer.is_primary && answer.view == view);
+        let is_confirmed = have >= need && view >= newest && leads;
+        if !is_confirmed {
             self.rebuild.offer = Some((view, start));
             let reason = Ignored::RebuildUnsure { have, need };
             return self.ignore(MessageKind::RebuildAnswer, Some(primary), reason, ctx);
@@ -241,32 +248,33 @@ impl Replica {
             view,
             head: start.head(),
         });
-        self.rebuild.aim = Some(Rc::clone(&start));
-        self.have_word();
-        self.adopt(view, &start, ctx);
+        self.rebuild.target = Some(Rc::clone(&start));
+        self.mark_earlier_acks_covered();
+        self.adopt_view(view, &start, ctx);
         self.timers.start(Timer::Probe, self.knobs.probe_ticks);
         self.rebuild_step(ctx);
     }
 
-    /// Asks first, then repairs; done once all up to the aim is executed or held, and on disk.
+    /// Advances the rebuild: queries peers, then repairs the log, and finishes once the whole
+    /// target log is on disk.
     pub(in crate::vsr) fn rebuild_step(&mut self, ctx: &mut Context<'_>) {
         if self.status != Status::Rebuilding || !self.is_durable() {
             return;
         }
         self.timers.ensure(Timer::Probe, self.knobs.probe_ticks);
-        let Some(aim) = self.rebuild.aim.clone() else {
+        let Some(target) = self.rebuild.target.clone() else {
             if self.phase.probe_attempts == 0 {
-                self.ask_to_be_rebuilt(ctx);
+                self.send_request_rebuild(ctx);
             }
             return;
         };
         self.repair_step(ctx);
-        if !self.holds_all_up_to(aim.head()) {
+        if !self.is_on_disk_through(target.head()) {
             return;
         }
-        self.rebuild.rebuilt = self.rebuild.rebuilt.max(Some(self.log.head()));
+        self.rebuild.completed_head = self.rebuild.completed_head.max(Some(self.log.head()));
         self.rebuild.answers = Default::default();
-        self.rebuild.aim = None;
+        self.rebuild.target = None;
         self.status = Status::Normal;
         self.normal_since = self.timers.now();
         self.timers.stop(Timer::Probe);
@@ -279,13 +287,13 @@ impl Replica {
         });
         self.timers
             .start(Timer::HeartbeatWait, self.knobs.heartbeat_wait_ticks);
-        // A crash before this is durable rebuilds it once more, and loses nothing: a view entered
-        // meanwhile is durable only in a superblock that says so as well.
+        // A crash before this write completes only repeats the rebuild. Any view entered meanwhile
+        // becomes durable in a superblock that also records the end of the rebuild.
         self.write_superblock(ctx);
     }
 
-    fn holds_all_up_to(&self, head: Op) -> bool {
-        let is_safe = |op| match self.log.state(op) {
+    fn is_on_disk_through(&self, head: Op) -> bool {
+        let is_on_disk = |op| match self.log.state(op) {
             SlotState::Contained => true,
             SlotState::Held { synced } => synced,
             SlotState::Known | SlotState::Missing => false,
@@ -294,7 +302,7 @@ impl Replica {
         !self.needs_state()
             && self.has_state()
             && self.log.head() >= head
-            && (first.0..=head.0).map(Op).all(is_safe)
+            && (first.0..=head.0).map(Op).all(is_on_disk)
     }
 
     /// Whether a view change may be waiting for this wiped replica. An untrusted log can force the merge to
@@ -316,7 +324,7 @@ impl Replica {
             },
         });
         self.view = sender.view;
-        self.rebuild.aim = None;
+        self.rebuild.target = None;
         self.rebuild.offer = None;
         self.reset_phase();
         self.timers.start(Timer::Probe, self.knobs.probe_ticks);
@@ -328,52 +336,53 @@ impl Replica {
         self.is_rebuilding() && self.log_view < self.view
     }
 
-    // At the others.
+    // On the peers.
 
-    /// Records the asker's life, and answers once our disk holds it: a vote of a former life must be
-    /// void before its author can ack anything in this one.
+    /// Records a wiped peer's new incarnation, and responds once that is durable. The votes of its
+    /// earlier incarnations must be invalid before it can ack again.
     pub(in crate::vsr) fn on_request_rebuild(&mut self, sender: Sender, ctx: &mut Context<'_>) {
         let kind = MessageKind::RequestRebuild;
         let from = Some(sender.replica);
         if !self.can_vote() {
             return self.ignore(kind, from, Ignored::NoWitness, ctx);
         }
-        let place = usize::from(sender.replica.0);
-        let life = sender.incarnation;
-        let known = self.lives[place];
-        if life < known {
-            let (answers, ours) = (life, known);
+        let index = usize::from(sender.replica.0);
+        let incarnation = sender.incarnation;
+        let known = self.min_incarnations[index];
+        if incarnation < known {
+            let (answers, ours) = (incarnation, known);
             return self.ignore(kind, from, Ignored::OtherIncarnation { answers, ours }, ctx);
         }
-        self.rebuild.askers[place] = life;
-        if life > known {
-            self.lives[place] = life;
+        self.rebuild.pending_requests[index] = incarnation;
+        if incarnation > known {
+            self.min_incarnations[index] = incarnation;
             let of = sender.replica;
-            let incarnation = life;
+
             ctx.note(Note::LifeRecorded { of, incarnation });
             self.write_superblock(ctx);
         }
-        self.answer_rebuilders(ctx);
-        // A late one may be by the very life that was rebuilt and elected since.
-        if sender.replica == self.primary() && life > self.phase.primary_life {
+        self.answer_rebuild_requests(ctx);
+        // A delayed request may come from the same incarnation that has since been rebuilt and
+        // become primary.
+        if sender.replica == self.primary() && incarnation > self.phase.primary_incarnation {
             self.vote_to_leave(LeaveCause::PrimaryRestarted, ctx);
         }
     }
 
-    /// Answers those whose life is on our disk.
-    pub(in crate::vsr) fn answer_rebuilders(&mut self, ctx: &mut Context<'_>) {
+    /// Responds to each wiped peer whose new incarnation is now in our durable superblock.
+    pub(in crate::vsr) fn answer_rebuild_requests(&mut self, ctx: &mut Context<'_>) {
         if !self.can_vote() || self.durable.view != self.view {
             return;
         }
-        for place in 0..self.roster.replica_count {
-            let to = ReplicaId(place);
-            let life = self.rebuild.askers[usize::from(place)];
-            if life.0 == 0 || self.durable.lives[usize::from(place)] != life {
+        for index in 0..self.roster.replica_count {
+            let to = ReplicaId(index);
+            let incarnation = self.rebuild.pending_requests[usize::from(index)];
+            if incarnation.0 == 0 || self.durable.lives[usize::from(index)] != incarnation {
                 continue;
             }
-            self.rebuild.askers[usize::from(place)] = Incarnation(0);
+            self.rebuild.pending_requests[usize::from(index)] = Incarnation(0);
             let leads = self.is_primary() && self.status == Status::Normal && self.is_durable();
-            let answers = life;
+            let answers = incarnation;
             let lives = Rc::new(self.durable.lives);
             let answer = Message::RebuildAnswer {
                 answers,
@@ -382,46 +391,50 @@ impl Replica {
             };
             self.send(to, answer, ctx);
             if leads {
-                self.answer_probe(to, life, ctx);
+                self.answer_probe(to, incarnation, ctx);
             }
         }
     }
 
-    /// The lives that count, as far as any of those who voted, or we, have recorded them.
-    pub(in crate::vsr) fn lives_brought(&self) -> Lives {
-        let mut lives = self.lives;
-        for (_, dvc) in self.phase.brought.iter().flatten() {
-            learn(&mut lives, &dvc.lives);
+    /// Returns the oldest valid incarnation of each replica, combining our record with those in the
+    /// DoViewChange messages.
+    pub(in crate::vsr) fn merged_min_incarnations(&self) -> Lives {
+        let mut lives = self.min_incarnations;
+        for (_, dvc) in self.phase.do_view_changes.iter().flatten() {
+            merge_incarnations(&mut lives, &dvc.lives);
         }
         lives
     }
 
-    /// The logs that may be merged: none by a life that ended with its disk.
-    pub(in crate::vsr) fn brought_by_lives_that_count(
+    /// Returns the DoViewChange messages that may be merged, excluding those sent before their
+    /// sender's disk was wiped.
+    pub(in crate::vsr) fn valid_do_view_changes(
         &self,
         ctx: &mut Context<'_>,
     ) -> Vec<Rc<DoViewChange>> {
-        let lives = self.lives_brought();
-        let mut counting = Vec::new();
-        for (place, (brought, &counts)) in (0_u8..).zip(self.phase.brought.iter().zip(&lives)) {
-            let Some((voted, dvc)) = brought else {
+        let lives = self.merged_min_incarnations();
+        let mut valid = Vec::new();
+        for (index, (received, &counts)) in
+            (0_u8..).zip(self.phase.do_view_changes.iter().zip(&lives))
+        {
+            let Some((voted, dvc)) = received else {
                 continue;
             };
             if *voted < counts && !self.skips(Mutation::FormerLifeVotes, ctx) {
-                let (of, voted) = (ReplicaId(place), *voted);
+                let (of, voted) = (ReplicaId(index), *voted);
                 ctx.note(Note::VoteVoid { of, voted, counts });
             } else {
-                counting.push(Rc::clone(dvc));
+                valid.push(Rc::clone(dvc));
             }
         }
-        counting
+        valid
     }
 }
 
-/// Of two records the newer life counts.
-fn learn(lives: &mut Lives, recorded: &Lives) {
-    for (life, &recorded) in lives.iter_mut().zip(recorded) {
-        *life = recorded.max(*life);
+/// Merges two records of incarnations, keeping the higher one for each replica.
+fn merge_incarnations(lives: &mut Lives, recorded: &Lives) {
+    for (incarnation, &recorded) in lives.iter_mut().zip(recorded) {
+        *incarnation = recorded.max(*incarnation);
     }
 }
 

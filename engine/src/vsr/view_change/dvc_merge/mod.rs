@@ -10,42 +10,43 @@ use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, DvcEntry, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
 
-/// What was decided of one op above the commit point.
+/// The merge's decision on one op above the commit point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Decision {
-    /// The op.
     pub op: Op,
-    /// Kept, or the log ends before it.
+    /// Whether the op is kept. Otherwise the log is truncated before it.
     pub kept: bool,
-    /// Senders that hold its body.
+    /// The number of replicas that hold the op's body.
     pub copies: u8,
-    /// Senders that never journaled it.
+    /// The number of trusted replicas that nacked the op.
     pub nacks: u8,
 }
 
-/// The outcome of a merge.
+/// The result of merging DoViewChange messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Merge {
-    /// In one word, with operands.
+    /// Whether a log was chosen, or what the merge is waiting for.
     pub outcome: MergeOutcome,
-    /// What was decided on the way, in ascending order of op.
+    /// The decisions made so far, in ascending op order.
     pub decisions: Vec<Decision>,
-    /// Where chosen: headers `reported ..= head`, linked, from the largest commit point that a
-    /// sender reports.
+    /// If a log was chosen, its hash-chained headers from the highest reported commit point to the
+    /// head.
     pub suffix: Vec<Rc<Header>>,
 }
 
-/// A broken rule: canonical logs that disagree, or headers that do not link.
+/// A protocol violation found by the merge: logs of the latest view disagree, or their headers do
+/// not form a hash chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Conflict {
-    /// The op at which.
+    /// The op at which the conflict was found.
     pub op: Op,
 }
 
-/// Merges the logs of `senders` (distinct) of a cluster of `replica_count`.
+/// Merges DoViewChange messages from distinct replicas into the log of the new view.
 ///
 /// # Errors
-/// A conflict means that a rule of the protocol was broken earlier.
+/// Returns a conflict if the logs are inconsistent, which means that the protocol was violated
+/// earlier.
 pub fn merge(
     senders: &[&DoViewChange],
     replica_count: u8,
@@ -63,7 +64,8 @@ pub fn merge(
     let all_answered = senders.len() == usize::from(replica_count);
     let trusted = senders.iter().filter(|dvc| dvc.trusted).count();
     let trusted = u8::try_from(trusted).unwrap_or(u8::MAX);
-    // Every committed op has a trusted witness only where a view-change quorum of them speaks.
+    // Only a view-change quorum of trusted replicas is sure to include a witness of every committed
+    // op.
     let is_at_risk = trusted < quorums.view_change;
     if is_at_risk && !all_answered {
         return Ok(waiting(MergeOutcome::AwaitingTrust {
@@ -71,24 +73,25 @@ pub fn merge(
             need: quorums.view_change,
         }));
     }
-    let mut ballot = Ballot::of(senders, mutations);
-    if is_at_risk && let Some(header) = rollback_point(senders, ballot.commit_max) {
-        ballot.commit_max = header.op;
-        ballot.rolled_back_to = Some(header);
+    let mut input = MergeInput::of(senders, mutations);
+    if is_at_risk && let Some(header) = rollback_point(senders, input.commit_max) {
+        input.commit_max = header.op;
+        input.rolled_back_to = Some(header);
     }
-    let committed = ballot.commit_max;
-    if committed.0 > 0 && ballot.any_header(committed).is_none() {
-        // Somebody heard that it is committed, and whoever has it is not here.
+    let committed = input.commit_max;
+    if committed.0 > 0 && input.committed_header(committed).is_none() {
+        // A sender knows that this op is committed, but no log received so far has its header.
         let outcome = undecided(committed, 0, quorums.nack, all_answered);
         return Ok(waiting(outcome));
     }
     let drops_undecided = mutations.contains(Mutation::UndecidedIsDropped);
     let mut decisions = Vec::new();
-    let mut head = ballot.commit_max;
-    for op in (ballot.commit_max.0 + 1..=ballot.head_max.0).map(Op) {
-        let tally = ballot.tally(op)?;
+    let mut head = input.commit_max;
+    for op in (input.commit_max.0 + 1..=input.head_max.0).map(Op) {
+        let tally = input.tally(op)?;
         let has_copy = tally.copies > 0 && tally.header.is_some();
-        // Where all have answered and too few are trusted, what nobody has is lost.
+        // If all replicas have reported and too few are trusted, an op that none of them holds is
+        // lost.
         if tally.nacks >= quorums.nack || (is_at_risk && !has_copy) {
             decisions.push(tally.decided(op, false));
             break;
@@ -104,17 +107,18 @@ pub fn merge(
         decisions.push(tally.decided(op, true));
         head = op;
     }
-    let has_uncertain = ballot.senders.iter().any(|dvc| dvc.uncertain);
+    let has_uncertain = input.senders.iter().any(|dvc| dvc.uncertain);
     if !is_at_risk && has_uncertain && !drops_undecided {
-        // Damage may hide entries above some sender's head: the end of the log needs proof as well.
+        // Corruption may hide entries above a sender's head, so the op after the end needs a nack
+        // quorum too.
         let end = head.next();
-        let nacks = ballot.tally(end)?.nacks;
+        let nacks = input.tally(end)?.nacks;
         if nacks < quorums.nack {
             return Ok(waiting(undecided(end, nacks, quorums.nack, all_answered)));
         }
     }
-    let suffix = ballot.linked_suffix(head)?;
-    let commit_max = told_committed(ballot.commit_max, &suffix);
+    let suffix = input.linked_suffix(head)?;
+    let commit_max = highest_known_commit(input.commit_max, &suffix);
     let outcome = if is_at_risk {
         MergeOutcome::ChosenAtRisk { head, commit_max }
     } else {
@@ -127,12 +131,12 @@ pub fn merge(
     })
 }
 
-/// An entry tells how far its primary had committed, and what it names are its own ancestors. A crash
-/// may have taken that from every superblock: then the new primary would count as unacked more ops
-/// than a pipeline holds.
-fn told_committed(reported: Op, chosen: &[Rc<Header>]) -> Op {
-    let told = chosen.iter().map(|header| header.commit);
-    told.fold(reported, Op::max)
+/// Raises the reported commit number to the highest one recorded in the chosen headers, each of
+/// which refers to its own ancestors. A crash may have left every superblock with an older number,
+/// and the new primary would then have more uncommitted ops than its pipeline allows.
+fn highest_known_commit(reported: Op, chosen: &[Rc<Header>]) -> Op {
+    let commits = chosen.iter().map(|header| header.commit);
+    commits.fold(reported, Op::max)
 }
 
 fn waiting(outcome: MergeOutcome) -> Merge {
@@ -151,6 +155,7 @@ fn undecided(op: Op, nacks: u8, need: u8, all_answered: bool) -> MergeOutcome {
     }
 }
 
+/// The votes on one op.
 struct Tally {
     header: Option<Rc<Header>>,
     copies: u8,
@@ -168,8 +173,8 @@ impl Tally {
     }
 }
 
-/// The collected votes with what follows from all of them.
-struct Ballot<'a> {
+/// The DoViewChange messages being merged, and values derived from all of them.
+struct MergeInput<'a> {
     senders: &'a [&'a DoViewChange],
     log_view: View,
     commit_max: Op,
@@ -179,7 +184,7 @@ struct Ballot<'a> {
     mutations: Mutations,
 }
 
-impl<'a> Ballot<'a> {
+impl<'a> MergeInput<'a> {
     fn of(senders: &'a [&'a DoViewChange], mutations: Mutations) -> Self {
         let best = senders.iter().max_by_key(|dvc| {
             if mutations.contains(Mutation::LongestLogWins) {
@@ -207,6 +212,7 @@ impl<'a> Ballot<'a> {
         }
     }
 
+    /// The logs with the highest `log_view`.
     fn canonical(&self) -> impl Iterator<Item = &'a DoViewChange> {
         let log_view = self.log_view;
         self.senders
@@ -215,7 +221,8 @@ impl<'a> Ballot<'a> {
             .filter(move |dvc| dvc.log_view == log_view)
     }
 
-    /// The header that canonical logs have at an op; they must agree.
+    /// Returns the header that the logs of the latest view have at `op`, or a conflict if they
+    /// disagree.
     fn canonical_header(&self, op: Op) -> Result<Option<Rc<Header>>, Conflict> {
         let mut found: Option<Rc<Header>> = None;
         for dvc in self.canonical() {
@@ -231,9 +238,10 @@ impl<'a> Ballot<'a> {
         Ok(found)
     }
 
-    /// The identity wanted at an op: the canonical header's, or where all of them have a hole there,
-    /// the parent named by the canonical header above it.
-    fn wanted(&self, op: Op) -> Result<(Option<Rc<Header>>, Option<Checksum>), Conflict> {
+    /// Returns the header and checksum that the new log must have at `op`. If every log of the
+    /// latest view has a gap there, the checksum is the parent of the next header, and any log may
+    /// supply the matching header.
+    fn expected_entry(&self, op: Op) -> Result<(Option<Rc<Header>>, Option<Checksum>), Conflict> {
         if let Some(header) = self.canonical_header(op)? {
             let identity = header.checksum;
             return Ok((Some(header), Some(identity)));
@@ -246,9 +254,10 @@ impl<'a> Ballot<'a> {
         Ok((corroborated, parent))
     }
 
-    /// A head below the op is a nack, unless damage has made it unknown: then only a readable slot is,
-    /// because an op acked there would have raised the head. An older log also nacks everything above the
-    /// canonical head, which was prepared in a view that it never saw.
+    /// Returns a log's vote on an op above its head, which is normally a nack. If corruption has
+    /// made the head uncertain, only readable slots nack, because an op acked there would have
+    /// raised the head. A log from an older view also nacks every op above the latest view's head,
+    /// since it never saw that view.
     fn vote_above_head(&self, dvc: &DoViewChange, op: Op) -> Vote {
         if !dvc.uncertain || self.mutations.contains(Mutation::UncertainDenies) {
             return Vote::Nack;
@@ -259,7 +268,7 @@ impl<'a> Ballot<'a> {
         if let Some(listed) = entry(dvc, op) {
             return listed.vote;
         }
-        // It lists every slot up to the last one it cannot read; what lies beyond it could read.
+        // The log lists every slot up to its last corrupt one, so later slots are readable.
         let lists_above = dvc.entries.last().is_some_and(|last| last.op > dvc.head);
         if lists_above {
             Vote::Nack
@@ -269,7 +278,7 @@ impl<'a> Ballot<'a> {
     }
 
     fn tally(&self, op: Op) -> Result<Tally, Conflict> {
-        let (header, wanted) = self.wanted(op)?;
+        let (header, wanted) = self.expected_entry(op)?;
         let mut tally = Tally {
             header,
             copies: 0,
@@ -285,8 +294,8 @@ impl<'a> Ballot<'a> {
         Ok(tally)
     }
 
-    /// What one sender says of the wanted identity at an op. Ops at or below the largest commit point
-    /// are never asked about, so none of them is ever nacked.
+    /// Returns one log's vote on the entry with checksum `wanted` at `op`. It is only called for
+    /// ops above the commit point, so a committed op is never nacked.
     fn vote(&self, dvc: &DoViewChange, op: Op, wanted: Option<Checksum>) -> Vote {
         if op > dvc.head {
             return self.vote_above_head(dvc, op);
@@ -299,22 +308,22 @@ impl<'a> Ballot<'a> {
         };
         match wanted {
             Some(wanted) if wanted == header.checksum => listed.vote,
-            // Only an older log can hold another identity: then it never held the wanted one. Where no
-            // canonical header names the wanted one either, it was prepared in the canonical view
-            // itself, which an older log never saw.
+            // Only a log from an older view can have a different entry, and then it never held the
+            // wanted one. If the wanted checksum is unknown, the entry was prepared in the latest
+            // view, which an older log never saw.
             Some(_) | None if dvc.log_view < self.log_view => Vote::Nack,
             Some(_) | None => Vote::Abstain,
         }
     }
 
-    /// Headers `commit_max ..= head`, each the parent of the next.
+    /// Returns the headers `commit_max ..= head`, or a conflict if they do not form a hash chain.
     fn linked_suffix(&self, head: Op) -> Result<Vec<Rc<Header>>, Conflict> {
         let mut suffix: Vec<Rc<Header>> = Vec::new();
         for op in (self.commit_max.0.max(1)..=head.0).map(Op) {
             let (header, _) = if op == self.commit_max {
-                (self.any_header(op), None)
+                (self.committed_header(op), None)
             } else {
-                self.wanted(op)?
+                self.expected_entry(op)?
             };
             let Some(header) = header else {
                 return Err(Conflict { op });
@@ -330,8 +339,9 @@ impl<'a> Ballot<'a> {
         Ok(suffix)
     }
 
-    /// The header at the commit point, by whoever knows it: committed, it is the same everywhere.
-    fn any_header(&self, op: Op) -> Option<Rc<Header>> {
+    /// Returns the header at the commit point from any log that has it. A committed header is the
+    /// same everywhere.
+    fn committed_header(&self, op: Op) -> Option<Rc<Header>> {
         if self.rolled_back_to.is_some() {
             return self.rolled_back_to.clone();
         }
@@ -342,7 +352,7 @@ impl<'a> Ballot<'a> {
     }
 }
 
-/// The view in which the last entry that a log names was prepared.
+/// Returns the view in which the log's last listed entry was prepared.
 fn last_prepared_in(dvc: &DoViewChange) -> View {
     let mut headers = dvc
         .entries
@@ -352,7 +362,7 @@ fn last_prepared_in(dvc: &DoViewChange) -> View {
     headers.next().map_or(View(0), |header| header.view)
 }
 
-/// The entry of an op, which ascend without gaps from the first.
+/// Returns the entry for `op` in a DoViewChange, whose entries have consecutive ops.
 pub(super) fn entry(dvc: &DoViewChange, op: Op) -> Option<&DvcEntry> {
     let first = dvc.entries.first()?.op;
     let index = op.0.checked_sub(first.0)?;
