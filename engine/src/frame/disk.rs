@@ -80,7 +80,6 @@ pub struct BlockView {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum BlockState {
-    /// Never written.
     Empty,
     /// Readable and at the correct address.
     Whole,
@@ -90,7 +89,6 @@ pub enum BlockState {
     Astray,
 }
 
-/// One copy of the superblock.
 #[derive(Debug, Serialize)]
 pub struct CopyView {
     pub copy: u32,

@@ -23,15 +23,17 @@ pub const PINNED_MAX: usize = POLL_MAX as usize;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Command<'a> {
     /// Appends 1 to [`BATCH_MAX`] messages.
-    SendMessages { payloads: Payloads<'a> },
-    /// Stores a consumer's offset.
+    SendMessages {
+        payloads: Payloads<'a>,
+    },
     StoreOffset {
         consumer: u8,
         /// The offset of the last message that the consumer read.
         offset: u64,
     },
-    /// Deletes a consumer's stored offset.
-    DeleteOffset { consumer: u8 },
+    DeleteOffset {
+        consumer: u8,
+    },
     Poll {
         /// The first offset to read.
         from: u64,
@@ -40,8 +42,9 @@ pub enum Command<'a> {
     },
     /// Reads the latest [`PINNED_MAX`] pinned messages. The reply numbers them from 0.
     PollPinned,
-    /// Reads a consumer's stored offset.
-    GetOffset { consumer: u8 },
+    GetOffset {
+        consumer: u8,
+    },
     /// Stores a consumer's offset in the primary's memory only. It bypasses the log, so it is
     /// neither replicated nor durable.
     NoteOffset {
@@ -50,7 +53,9 @@ pub enum Command<'a> {
         offset: u64,
     },
     /// Reads a consumer's unreplicated offset from the primary's memory.
-    GetNotedOffset { consumer: u8 },
+    GetNotedOffset {
+        consumer: u8,
+    },
 }
 
 /// The result of a topic partition command.
@@ -59,30 +64,35 @@ pub enum Answer<'a> {
     /// The command was rejected and had no effect.
     Refused(Refusal),
     /// `count` messages were appended, starting at offset `first`.
-    Sent { first: u64, count: u32 },
-    /// The consumer's offset was stored.
+    Sent {
+        first: u64,
+        count: u32,
+    },
     Stored,
-    /// The consumer's offset was deleted.
     Deleted,
     /// The polled messages, starting at offset `first`. Empty if that offset is past the end.
-    Messages { first: u64, payloads: Payloads<'a> },
+    Messages {
+        first: u64,
+        payloads: Payloads<'a>,
+    },
     /// The consumer's stored offset, if any.
     Offset(Option<u64>),
     /// The consumer's unreplicated offset in the primary's memory, if any.
-    Noted { consumer: u8, offset: Option<u64> },
+    Noted {
+        consumer: u8,
+        offset: Option<u64>,
+    },
 }
 
 /// The reason that a command was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
-    /// The request body is not a valid command.
     Undecodable,
     /// No message has this offset yet.
     OutOfRange {
         /// The offset the next message will get.
         next: u64,
     },
-    /// The consumer has no stored offset.
     UnknownConsumer,
 }
 

@@ -104,7 +104,6 @@ impl Generator {
         self.asks_metadata = load.plane.asks_metadata();
     }
 
-    /// Whether the background workload is enabled.
     pub(crate) fn has_load(&self) -> bool {
         self.load.per_million > 0
     }

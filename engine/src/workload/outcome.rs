@@ -20,7 +20,6 @@ pub enum Outcome {
     Trimmed = 2,
     /// No message has this offset yet.
     OutOfRange = 3,
-    /// The consumer has no stored offset.
     UnknownConsumer = 4,
     StreamNotFound = 5,
     TopicNotFound = 6,
@@ -30,7 +29,6 @@ pub enum Outcome {
     NameTaken = 10,
     /// A token with this hash already exists.
     TokenTaken = 11,
-    /// The cluster has reached its stream limit.
     StreamsFull = 12,
     /// The stream has reached its topic limit.
     TopicsFull = 13,
@@ -38,13 +36,10 @@ pub enum Outcome {
     TopicFull = 14,
     /// The request would exceed the cluster-wide limit on topic partitions.
     PartitionsFull = 15,
-    /// The cluster has reached its user limit.
     UsersFull = 16,
-    /// The cluster has reached its token limit.
     TokensFull = 17,
     /// The topic has reached its consumer group limit.
     ConsumerGroupsFull = 18,
-    /// The consumer group has reached its member limit.
     MembersFull = 19,
     /// The topic has fewer partitions than the request would delete.
     TooFewPartitions = 20,
@@ -55,7 +50,6 @@ pub enum Outcome {
     Expired = 23,
     AlreadyMember = 24,
     NotAMember = 25,
-    /// The request body is not a valid command.
     Undecodable = 26,
 }
 
@@ -271,7 +265,6 @@ impl Coverage {
         self.counts.iter().flatten().sum()
     }
 
-    /// Adds the counts of `other` to these.
     pub fn add(&mut self, other: &Self) {
         for (ours, theirs) in self.counts.iter_mut().zip(&other.counts) {
             for (count, more) in ours.iter_mut().zip(theirs) {

@@ -25,14 +25,12 @@ pub enum Answer {
     PartitionsCreated(Vec<GroupId>),
     UserCreated(UserId),
     ConsumerGroupCreated(ConsumerGroupId),
-    /// The client joined the consumer group.
     Joined {
         /// The number of times that the consumer group has rebalanced.
         generation: u32,
         /// The partitions assigned to the client: bit n is the topic's partition n.
         partitions: u8,
     },
-    /// The client left the consumer group.
     Left {
         /// The number of times that the consumer group has rebalanced.
         generation: u32,
@@ -47,23 +45,16 @@ pub enum Answer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum Refusal {
-    /// The request body is not a valid command.
     Undecodable = 0,
-    /// No stream has this id.
     StreamNotFound = 1,
-    /// The stream has no topic with this id.
     TopicNotFound = 2,
-    /// No user has this id.
     UserNotFound = 3,
-    /// The user has no token with this name.
     TokenNotFound = 4,
-    /// The topic has no consumer group with this id.
     ConsumerGroupNotFound = 5,
     /// Another entity of the same kind already has this name.
     NameTaken = 6,
     /// A token with this hash already exists.
     TokenTaken = 7,
-    /// The cluster has reached its stream limit.
     StreamsFull = 8,
     /// The stream has reached its topic limit.
     TopicsFull = 9,
@@ -71,13 +62,10 @@ pub enum Refusal {
     TopicFull = 10,
     /// The command would exceed the cluster-wide limit on topic partitions.
     PartitionsFull = 11,
-    /// The cluster has reached its user limit.
     UsersFull = 12,
-    /// The cluster has reached its token limit.
     TokensFull = 13,
     /// The topic has reached its consumer group limit.
     ConsumerGroupsFull = 14,
-    /// The consumer group has reached its member limit.
     MembersFull = 15,
     /// The topic has fewer partitions than the command would delete.
     TooFewPartitions = 16,

@@ -10,7 +10,6 @@ use super::streams::{CONSUMER_GROUPS_OF_TOPIC_MAX, Topic};
 use crate::collections::VecSet;
 use crate::ids::{ClientId, ConsumerGroupId};
 
-/// Maximum number of members in one consumer group.
 pub const MEMBERS_MAX: usize = 3;
 
 #[derive(Clone, Debug)]

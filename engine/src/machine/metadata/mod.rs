@@ -33,7 +33,6 @@ use crate::vsr::io::{Durability, Malformed, StateMachine};
 use crate::vsr::message::{Operation, Prepare};
 use streams::Stream;
 
-/// The state of the metadata group.
 #[derive(Clone, Debug)]
 pub struct Metadata {
     streams: VecMap<StreamId, Stream>,
@@ -58,7 +57,6 @@ struct LastIds {
 pub struct Genesis {
     /// Number of partitions in the initial topic, from 1 to 8.
     pub partitions: u8,
-    /// Durability of the initial topic.
     pub durability: Durability,
     pub root_password: StoredPassword,
 }

@@ -95,7 +95,6 @@ impl User {
 }
 
 impl Metadata {
-    /// Looks up a user by name.
     #[must_use]
     pub fn user_named(&self, name: &str) -> Option<(UserId, &User)> {
         let mut users = self.users.iter();

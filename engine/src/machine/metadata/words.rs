@@ -68,7 +68,6 @@ pub fn describe_answer(result: &[u8]) -> String {
 }
 
 impl Answer {
-    /// Returns a short description of the result.
     #[must_use]
     pub fn words(&self) -> String {
         match self {
@@ -118,7 +117,6 @@ impl Answer {
 }
 
 impl Refusal {
-    /// Returns the error message.
     #[must_use]
     pub fn words(self) -> &'static str {
         match self {

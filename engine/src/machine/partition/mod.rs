@@ -20,7 +20,6 @@ pub const RETENTION_DEFAULT: u32 = 128;
 /// tab's memory.
 pub const RETENTION_MAX: u32 = 65_536;
 
-/// The state of one topic partition.
 #[derive(Clone, Debug)]
 pub struct Partition {
     /// Number of messages to retain. It must be the same on every replica for the whole run, or
@@ -254,7 +253,6 @@ impl Partition {
             .skip_while(|(offset, _)| *offset < self.first_offset())
     }
 
-    /// Returns the consumer's stored offset, if any.
     #[must_use]
     pub fn consumer_offset(&self, consumer: u8) -> Option<u64> {
         self.consumers.get(&consumer).copied()

@@ -48,7 +48,6 @@ pub enum AuditProperty {
 /// An invariant violation found in a reply, a committed entry or a replica's final state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuditFinding {
-    /// The violated invariant.
     pub property: AuditProperty,
     pub op: Op,
     pub client: Option<ClientId>,
@@ -120,7 +119,6 @@ impl Auditor {
         Self::new(sessions_max, Reference::Partition(model))
     }
 
-    /// Creates the auditor of the metadata group.
     #[must_use]
     pub fn of_metadata(sessions_max: u32, genesis: &Genesis) -> Self {
         let model = MetadataModel::new(genesis);

@@ -32,11 +32,9 @@ pub struct AuditorOptions {
     pub sessions_max: u32,
     /// Number of messages that a topic partition retains.
     pub retention: u32,
-    /// Parameters of the initial metadata.
     pub genesis: Genesis,
 }
 
-/// The auditors of all consensus groups.
 #[derive(Debug)]
 pub struct Auditors {
     options: AuditorOptions,
@@ -271,7 +269,6 @@ impl Auditors {
         auditors.any(|(&group, auditor)| self.is_alive(group) && auditor.can_compare_messages())
     }
 
-    /// Whether [`Auditors::take_findings`] would return anything.
     #[must_use]
     pub fn have_findings(&self) -> bool {
         !self.findings.is_empty()

@@ -152,7 +152,6 @@ impl Histories {
         self.groups.remove(&group).is_some()
     }
 
-    /// The groups that have a history.
     #[must_use]
     pub fn groups(&self) -> Vec<GroupId> {
         self.groups.keys().copied().collect()
