@@ -13,53 +13,45 @@ use crate::sim::client::round_trip::RoundTrip;
 use crate::trace::EventKind;
 use crate::vsr::message::{Frame, Message, Operation, Reply, Request};
 
-/// How long a lane waits for an answer before it asks the next replica.
+/// Default time that a client waits for a reply before it retries at the next replica.
 pub const REQUEST_TIMEOUT_TICKS: u32 = 200;
 
-/// What the caller must do, in order.
+/// An output of a client connection. The caller must perform these in order.
 #[derive(Clone, Debug)]
 pub enum LaneEffect {
-    /// Send a message to a replica.
     Send {
-        /// The receiver.
         to: ReplicaId,
-        /// In which group.
         group: GroupId,
-        /// The message.
         message: Message,
     },
-    /// Something happened: [`EventKind::Requested`] just before its send, [`EventKind::Replied`] or
+    /// An event to record: [`EventKind::Requested`] just before its send, [`EventKind::Replied`] or
     /// [`EventKind::SessionLost`].
     Event(EventKind),
 }
 
-/// What a lane is doing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum LaneState {
-    /// It has no session and asks for none; the next tick does.
+    /// No session. The connection registers one on its next tick.
     Idle,
-    /// It asked for a session.
+    /// A register request is in flight.
     Registering,
-    /// It has a session and asks nothing.
+    /// The connection has a session and no request in flight.
     Registered,
-    /// It waits for the answer to a request.
+    /// A request is in flight.
     Waiting,
 }
 
-/// Why a lane cannot take a request now.
+/// Why a connection cannot accept a request now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NotSubmitted {
-    /// It has no session yet.
+    /// The connection has not finished registering.
     NoSession,
-    /// Its last request is not answered.
+    /// The previous request is still in flight.
     Waiting {
-        /// That request.
         request: RequestNumber,
     },
-    /// The cluster has no such replica.
     NoSuchReplica {
-        /// The replica named.
         replica: ReplicaId,
     },
 }
@@ -79,25 +71,25 @@ impl fmt::Display for NotSubmitted {
     }
 }
 
-/// A request that has no answer yet.
+/// A request that awaits its reply.
 #[derive(Clone, Debug)]
 struct InFlight {
     request: Rc<Request>,
     first_sent: Tick,
     last_sent: Tick,
     sends: u32,
-    /// Whether the client has to log in before it is taken.
+    /// Whether the replica rejected the request until the client logs in.
     is_turned_away: bool,
 }
 
-/// A request to be sent as soon as there is a session.
+/// A request to send as soon as the session is registered.
 #[derive(Clone, Debug)]
 pub(in crate::sim) struct First {
     pub(in crate::sim) body: Rc<[u8]>,
     pub(in crate::sim) target: Option<ReplicaId>,
 }
 
-/// One client in one group.
+/// One client's session with one group.
 #[derive(Clone, Debug)]
 pub struct Lane {
     id: ClientId,
@@ -106,11 +98,11 @@ pub struct Lane {
     replica_count: u8,
     request_timeout_ticks: u32,
     session: Option<Op>,
-    /// The newest session it ever had: an answer to an old register must not bring one back.
+    /// The newest session so far. A stale register reply must not revive an older one.
     newest_session: Op,
     request: RequestNumber,
     in_flight: Option<InFlight>,
-    /// The newest view a replica answered from.
+    /// The highest view seen in a reply.
     view: View,
     target: ReplicaId,
     replies: u64,
@@ -118,7 +110,7 @@ pub struct Lane {
 }
 
 impl Lane {
-    /// A lane that has no session and takes the primary of view 0 for the leader.
+    /// Creates a connection with no session, targeting the primary of view 0.
     #[must_use]
     pub fn new(
         id: ClientId,
@@ -143,25 +135,25 @@ impl Lane {
         }
     }
 
-    /// Has it ask this as soon as it has a session.
-    pub(in crate::sim) fn begin_with(&mut self, first: First) {
-        self.first = Some(first);
+    /// Stores a request to send once the session is registered.
+    pub(in crate::sim) fn begin_with(&mut self, request: First) {
+        self.first = Some(request);
     }
 
-    /// Leaves its session for a new one, and asks this as soon as it has that.
+    /// Abandons the current session, registers a new one, and then sends `request`.
     pub(in crate::sim) fn reopen_with(
         &mut self,
         now: Tick,
-        first: First,
+        request: First,
         out: &mut Vec<LaneEffect>,
     ) {
         self.session = None;
         self.request = RequestNumber(0);
-        self.begin_with(first);
+        self.begin_with(request);
         self.register(now, out);
     }
 
-    /// Lets a tick pass: opens a session where there is none, sends again what waited too long.
+    /// Registers a session if there is none, or retries a timed-out request at the next replica.
     pub fn tick(&mut self, now: Tick, out: &mut Vec<LaneEffect>) {
         if self.state() == LaneState::Idle {
             self.register(now, out);
@@ -171,31 +163,32 @@ impl Lane {
         }
     }
 
-    /// A request was refused for want of a login.
+    /// Handles the rejection of a request because the client is not logged in.
     pub(in crate::sim) fn on_turned_away(&mut self, session: Op, request: RequestNumber) {
         if let Some(in_flight) = &mut self.in_flight {
-            let asked = &in_flight.request;
-            in_flight.is_turned_away |= (asked.session, asked.request) == (session, request);
+            let sent = &in_flight.request;
+            in_flight.is_turned_away |= (sent.session, sent.request) == (session, request);
         }
     }
 
-    /// A replica takes its requests from now on: what was sent there and refused is sent again.
+    /// Handles a successful login at `replica`, resending any request that it rejected for lack of
+    /// a login.
     pub(in crate::sim) fn on_let_in(
         &mut self,
         now: Tick,
-        by: ReplicaId,
+        replica: ReplicaId,
         out: &mut Vec<LaneEffect>,
     ) {
         let mut in_flight = self.in_flight.iter();
-        if self.target == by && in_flight.any(|in_flight| in_flight.is_turned_away) {
+        if self.target == replica && in_flight.any(|in_flight| in_flight.is_turned_away) {
             self.send(now, out);
         }
     }
 
-    /// Asks for `body` to be executed, at `target` or else at the replica taken for the primary.
+    /// Sends `body` to `target`, or by default to the last known primary.
     ///
     /// # Errors
-    /// If it has no session, waits for another answer, or the cluster has no such replica.
+    /// Fails if there is no session, a request is in flight, or `target` does not exist.
     pub fn submit(
         &mut self,
         now: Tick,
@@ -219,7 +212,7 @@ impl Lane {
         Ok(())
     }
 
-    /// Takes a frame. Whatever does not answer the request under way is late or a duplicate.
+    /// Handles a message from a replica. Ignores stale and duplicate replies.
     pub fn on_frame(&mut self, now: Tick, frame: &Frame, out: &mut Vec<LaneEffect>) {
         let Process::Replica(from) = frame.from else {
             return;
@@ -270,14 +263,14 @@ impl Lane {
         if reply.client != self.id {
             return;
         }
-        let answers = match self.state() {
+        let is_expected = match self.state() {
             LaneState::Registering => {
                 reply.request == RequestNumber(0) && reply.session > self.newest_session
             }
             LaneState::Waiting => self.awaits(reply.session, reply.request),
             LaneState::Idle | LaneState::Registered => false,
         };
-        if !answers {
+        if !is_expected {
             return;
         }
         let Some(in_flight) = self.in_flight.take() else {
@@ -302,20 +295,21 @@ impl Lane {
             latency_ticks,
         }));
         if let Some(First { body, target }) = self.first.take() {
-            // It has just got its session, and whoever asked made sure of the replica.
+            // Cannot fail: the session was just registered, and the caller validated the target.
             let _ = self.submit(now, body, target, out);
         }
     }
 
-    /// Whether a machine request of this session and number is under way. Any refusal of it ends the
-    /// session, also one for a number too old or used again: asking again could never succeed.
+    /// Whether the given state machine request is in flight. Any rejection of that request ends the
+    /// session, even for a stale or reused request number, because a retry could never succeed.
     fn awaits(&self, session: Op, request: RequestNumber) -> bool {
         self.state() == LaneState::Waiting
             && self.session == Some(session)
             && self.request == request
     }
 
-    /// The request under way may or may not be executed: it is never sent again.
+    /// Drops the session and registers again. The outcome of the request in flight is unknown, so
+    /// it is never retried.
     fn lose_session(&mut self, now: Tick, out: &mut Vec<LaneEffect>) {
         self.session = None;
         self.in_flight = None;
@@ -325,7 +319,7 @@ impl Lane {
         self.register(now, out);
     }
 
-    /// Remembers whom to ask first. A late answer from an older view tells nothing.
+    /// Updates the last known primary from a reply. Replies from older views are ignored.
     fn follow(&mut self, from: ReplicaId, view: View) {
         if view > self.view {
             self.view = view;
@@ -389,7 +383,7 @@ impl Lane {
         in_flight.sends += 1;
     }
 
-    /// The first tick in which [`Lane::tick`] does anything, as it stands.
+    /// Returns the next tick in which [`Lane::tick`] has work to do, assuming no other input.
     pub(in crate::sim) fn next_due(&self) -> Tick {
         let timeout = u64::from(self.request_timeout_ticks.max(1));
         match (&self.in_flight, self.state()) {
@@ -403,18 +397,17 @@ impl Lane {
         ReplicaId((replica.0 + 1) % self.replica_count)
     }
 
-    /// Changes the knob; it counts from the last send.
+    /// Sets the retry timeout. For a request in flight, it is measured from the last send.
     pub fn set_request_timeout_ticks(&mut self, ticks: u32) {
         self.request_timeout_ticks = ticks;
     }
 
-    /// Whether [`Lane::submit`] would be taken.
+    /// Whether [`Lane::submit`] would accept a request.
     #[must_use]
     pub fn is_ready(&self) -> bool {
         self.state() == LaneState::Registered
     }
 
-    /// What it is doing.
     #[must_use]
     pub fn state(&self) -> LaneState {
         match (self.session, &self.in_flight) {
@@ -425,55 +418,53 @@ impl Lane {
         }
     }
 
-    /// Whose it is.
     #[must_use]
     pub fn client(&self) -> ClientId {
         self.id
     }
 
-    /// In which group.
     #[must_use]
     pub fn group(&self) -> GroupId {
         self.group
     }
 
-    /// Its session epoch; zero where it has none.
+    /// Returns the session id (the op that registered it), or zero without a session.
     #[must_use]
     pub fn session(&self) -> Op {
         self.session.unwrap_or_default()
     }
 
-    /// The number of its last request in this session; zero where it made none.
+    /// Returns the number of the session's latest request, or zero before the first.
     #[must_use]
     pub fn request(&self) -> RequestNumber {
         self.request
     }
 
-    /// Whom it asks, or would ask next.
+    /// Returns the replica that the current or next request goes to.
     #[must_use]
     pub fn target(&self) -> ReplicaId {
         self.target
     }
 
-    /// When it first sent what it waits for.
+    /// Returns the tick at which the request in flight was first sent.
     #[must_use]
     pub fn since(&self) -> Option<Tick> {
         self.in_flight.as_ref().map(|flight| flight.first_sent)
     }
 
-    /// How long answers take on average; nothing before it had one.
+    /// Returns the smoothed reply latency, or `None` before the first sample.
     #[must_use]
     pub fn average_latency_ticks(&self) -> Option<u64> {
         self.round_trip.average_ticks()
     }
 
-    /// How often it sent what it waits for.
+    /// Returns how many times the request in flight has been sent.
     #[must_use]
     pub fn attempts(&self) -> u32 {
         self.in_flight.as_ref().map_or(0, |flight| flight.sends)
     }
 
-    /// The body of the machine request it waits for, or will make once it has its session.
+    /// Returns the body of the state machine request that is in flight or waiting for a session.
     #[must_use]
     pub fn waiting_for(&self) -> Option<&Rc<[u8]>> {
         if let Some(first) = &self.first {
@@ -483,7 +474,7 @@ impl Lane {
         (flight.request.operation == Operation::Machine).then_some(&flight.request.body)
     }
 
-    /// Answers it accepted, those to registers among them.
+    /// Returns the number of accepted replies, including those to register requests.
     #[must_use]
     pub fn replies(&self) -> u64 {
         self.replies

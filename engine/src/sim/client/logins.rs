@@ -8,12 +8,12 @@ use crate::sim::client::connection::LaneEffect;
 use crate::vsr::login::{Login, Proof};
 use crate::vsr::message::{Message, Rejection};
 
-/// How a client is known to one replica.
+/// A client's login state at one replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Door {
-    /// The login that has no answer yet.
+    /// The login that awaits a reply.
     asked: Option<Asked>,
-    /// The account it was last let in by, by its place among all it went by.
+    /// The account index of the last successful login.
     entered_by: Option<u32>,
 }
 
@@ -21,32 +21,32 @@ struct Door {
 struct Asked {
     number: u64,
     at: Tick,
-    /// The account; nothing where it only tries something out.
+    /// The account index, or `None` for a login that is expected to fail.
     by: Option<u32>,
 }
 
-/// The logins of one client.
+/// One client's account and its login state at each replica.
 #[derive(Clone, Debug)]
 pub(in crate::sim) struct Logins {
     client: ClientId,
-    /// The account it was given: one that is always there.
+    /// The account that the client started with, which always exists.
     given: Proof,
     account: Proof,
-    /// How many accounts it went by before.
+    /// Identifies the current account: the number of account switches so far.
     accounts: u32,
-    /// Logins so far.
+    /// Login requests sent so far.
     count: u64,
     retry_ticks: u32,
     doors: [Door; REPLICAS_MAX as usize],
 }
 
 impl Logins {
-    /// Known to nobody yet.
-    pub(in crate::sim) fn new(client: ClientId, given: Proof, retry_ticks: u32) -> Self {
+    /// Creates the state of a client that is not logged in anywhere.
+    pub(in crate::sim) fn new(client: ClientId, initial_account: Proof, retry_ticks: u32) -> Self {
         Self {
             client,
-            account: given.clone(),
-            given,
+            account: initial_account.clone(),
+            given: initial_account,
             accounts: 0,
             count: 0,
             retry_ticks,
@@ -58,7 +58,8 @@ impl Logins {
         self.retry_ticks = ticks;
     }
 
-    /// Goes by another account from now on: at `to`, and wherever it is known.
+    /// Switches to `account`, logging in at `to` and at every replica where the client is logged
+    /// in.
     pub(in crate::sim) fn switch(
         &mut self,
         now: Tick,
@@ -75,7 +76,7 @@ impl Logins {
         }
     }
 
-    /// Shows a replica something that should not let it in, and stays who it is.
+    /// Sends credentials that should be rejected, without changing the current account.
     pub(in crate::sim) fn try_out(
         &mut self,
         now: Tick,
@@ -86,10 +87,11 @@ impl Logins {
         self.ask(now, to, (proof, None), out);
     }
 
-    /// The account that a replica takes it for, or will once it has logged in there.
+    /// Returns the index of the account that the client is logged in with at a replica, or else of
+    /// the current account.
     pub(in crate::sim) fn known_as(&mut self, at: ReplicaId) -> u32 {
-        let accounts = self.accounts;
-        self.door(at).entered_by.unwrap_or(accounts)
+        let account_index = self.accounts;
+        self.door(at).entered_by.unwrap_or(account_index)
     }
 
     fn log_in(&mut self, now: Tick, to: ReplicaId, out: &mut Vec<LaneEffect>) {
@@ -112,7 +114,7 @@ impl Logins {
             number,
             proof,
         };
-        // Users are the metadata group's: so are logins.
+        // Logins go to the metadata group, which stores the users.
         out.push(LaneEffect::Send {
             to,
             group: GROUP_METADATA,
@@ -120,8 +122,9 @@ impl Logins {
         });
     }
 
-    /// A replica refused a request for want of a login, or for a session of another user. Whether the
-    /// session is past use: the replica knows the client rightly.
+    /// Handles a request rejected for a missing login or for using another user's session, and logs
+    /// in if needed. Returns `true` if the session is unusable: the client is already logged in
+    /// with the right account.
     pub(in crate::sim) fn on_turned_away(
         &mut self,
         now: Tick,
@@ -129,45 +132,45 @@ impl Logins {
         rejection: Rejection,
         out: &mut Vec<LaneEffect>,
     ) -> bool {
-        let (accounts, retry) = (self.accounts, u64::from(self.retry_ticks.max(1)));
-        let door = self.door(from);
-        if rejection == Rejection::SessionOfAnother && door.entered_by == Some(accounts) {
+        let (account_index, retry) = (self.accounts, u64::from(self.retry_ticks.max(1)));
+        let state = self.door(from);
+        if rejection == Rejection::SessionOfAnother && state.entered_by == Some(account_index) {
             return true;
         }
-        let is_fresh = |asked: Asked| now.0.saturating_sub(asked.at.0) < retry;
-        let is_asked = |asked: Asked| asked.by == Some(accounts) && is_fresh(asked);
-        if !door.asked.is_some_and(is_asked) {
+        let is_fresh = |pending: Asked| now.0.saturating_sub(pending.at.0) < retry;
+        let is_pending = |pending: Asked| pending.by == Some(account_index) && is_fresh(pending);
+        if !state.asked.is_some_and(is_pending) {
             self.log_in(now, from, out);
         }
         false
     }
 
-    /// A replica answered a login; whether it takes requests from now on. Whatever does not answer the
-    /// last login there is late or a duplicate.
+    /// Handles a login reply. Returns `true` if the client is now logged in with its current
+    /// account. Stale and duplicate replies are ignored.
     pub(in crate::sim) fn on_answer(
         &mut self,
         now: Tick,
         from: ReplicaId,
-        (number, is_let_in): (u64, bool),
+        (number, is_accepted): (u64, bool),
         out: &mut Vec<LaneEffect>,
     ) -> bool {
-        let accounts = self.accounts;
-        let door = self.door(from);
-        let Some(asked) = door.asked.filter(|asked| asked.number == number) else {
+        let account_index = self.accounts;
+        let state = self.door(from);
+        let Some(pending) = state.asked.filter(|pending| pending.number == number) else {
             return false;
         };
-        door.asked = None;
-        let is_own = asked.by == Some(accounts);
-        if is_let_in {
-            door.entered_by = asked.by;
+        state.asked = None;
+        let is_own = pending.by == Some(account_index);
+        if is_accepted {
+            state.entered_by = pending.by;
         }
-        match (is_let_in, is_own) {
-            // What was only tried out was right after all: it is known as somebody else.
+        match (is_accepted, is_own) {
+            // A login that was expected to fail succeeded, so log back in with the current account.
             (true, false) => self.log_in(now, from, out),
             (false, true) => self.switch(now, from, self.given.clone(), out),
             (true, true) | (false, false) => {}
         }
-        is_let_in && is_own
+        is_accepted && is_own
     }
 
     fn door(&mut self, replica: ReplicaId) -> &mut Door {
@@ -196,7 +199,7 @@ mod tests {
             }
         }
 
-        /// Logins sent since the last call: to whom, the number, and the name shown.
+        /// Returns the receiver, number and user name of each login sent since the last call.
         fn sent(&mut self) -> Vec<(ReplicaId, u64, String)> {
             let shown = |effect| match effect {
                 LaneEffect::Send {
@@ -218,8 +221,8 @@ mod tests {
                 .on_turned_away(now, by, rejection, &mut self.out)
         }
 
-        fn answer(&mut self, from: ReplicaId, number: u64, is_let_in: bool) -> bool {
-            let answer = (number, is_let_in);
+        fn answer(&mut self, from: ReplicaId, number: u64, is_accepted: bool) -> bool {
+            let answer = (number, is_accepted);
             self.logins.on_answer(Tick(9), from, answer, &mut self.out)
         }
 
@@ -241,67 +244,71 @@ mod tests {
     }
 
     #[test]
-    fn one_login_is_under_way_until_it_is_answered_or_taken_for_lost() {
-        let mut bench = Bench::new();
+    fn login_is_resent_only_after_its_timeout() {
+        let mut fixture = Bench::new();
         for now in [1, 200, 201] {
-            assert!(!bench.turned_away(now, THERE, Rejection::NotLoggedIn));
+            assert!(!fixture.turned_away(now, THERE, Rejection::NotLoggedIn));
         }
         let sent = [login(THERE, 1, "root"), login(THERE, 2, "root")];
-        assert_eq!(bench.sent(), sent);
-        assert!(!bench.answer(THERE, 1, true), "taken for lost");
-        assert!(bench.answer(THERE, 2, true));
-        assert!(!bench.answer(THERE, 2, true), "a duplicate");
+        assert_eq!(fixture.sent(), sent);
+        assert!(!fixture.answer(THERE, 1, true), "the first login timed out");
+        assert!(fixture.answer(THERE, 2, true));
+        assert!(!fixture.answer(THERE, 2, true), "a duplicate");
     }
 
     #[test]
-    fn another_account_is_shown_wherever_the_client_is_known() {
-        let mut bench = Bench::new();
-        bench.turned_away(1, ELSEWHERE, Rejection::NotLoggedIn);
-        bench.answer(ELSEWHERE, 1, true);
-        bench.sent();
-        bench.switch("ann");
+    fn account_switch_logs_in_again_at_every_logged_in_replica() {
+        let mut fixture = Bench::new();
+        fixture.turned_away(1, ELSEWHERE, Rejection::NotLoggedIn);
+        fixture.answer(ELSEWHERE, 1, true);
+        fixture.sent();
+        fixture.switch("ann");
         let sent = [login(THERE, 2, "ann"), login(ELSEWHERE, 3, "ann")];
-        assert_eq!(bench.sent(), sent);
-        assert_eq!(bench.logins.known_as(ELSEWHERE), 0, "until it is let in");
-        assert!(bench.answer(ELSEWHERE, 3, true));
-        assert_eq!(bench.logins.known_as(ELSEWHERE), 1);
+        assert_eq!(fixture.sent(), sent);
+        assert_eq!(
+            fixture.logins.known_as(ELSEWHERE),
+            0,
+            "unchanged until the login succeeds"
+        );
+        assert!(fixture.answer(ELSEWHERE, 3, true));
+        assert_eq!(fixture.logins.known_as(ELSEWHERE), 1);
     }
 
     #[test]
-    fn a_refused_account_gives_way_to_the_one_that_is_always_there() {
-        let mut bench = Bench::new();
-        bench.switch("ann");
-        assert!(!bench.answer(THERE, 1, false));
+    fn rejected_login_falls_back_to_the_initial_account() {
+        let mut fixture = Bench::new();
+        fixture.switch("ann");
+        assert!(!fixture.answer(THERE, 1, false));
         let sent = [login(THERE, 1, "ann"), login(THERE, 2, "root")];
-        assert_eq!(bench.sent(), sent);
+        assert_eq!(fixture.sent(), sent);
     }
 
     #[test]
-    fn what_is_tried_out_changes_nothing_for_long() {
-        let mut bench = Bench::new();
+    fn invalid_login_attempt_does_not_change_the_account() {
+        let mut fixture = Bench::new();
         for is_right in [false, true] {
-            let out = &mut bench.out;
-            bench.logins.try_out(Tick(1), THERE, password("ann"), out);
-            let number = bench.logins.count;
-            assert!(!bench.answer(THERE, number, is_right));
+            let out = &mut fixture.out;
+            fixture.logins.try_out(Tick(1), THERE, password("ann"), out);
+            let number = fixture.logins.count;
+            assert!(!fixture.answer(THERE, number, is_right));
         }
         let sent = [
             login(THERE, 1, "ann"),
             login(THERE, 2, "ann"),
             login(THERE, 3, "root"),
         ];
-        assert_eq!(bench.sent(), sent);
+        assert_eq!(fixture.sent(), sent);
     }
 
     #[test]
-    fn a_session_is_given_up_only_where_the_replica_knows_the_client_rightly() {
-        let mut bench = Bench::new();
-        bench.switch("ann");
-        bench.answer(THERE, 1, true);
-        assert!(bench.turned_away(10, THERE, Rejection::SessionOfAnother));
-        bench.sent();
-        // Another replica still takes it for who it was.
-        assert!(!bench.turned_away(10, ELSEWHERE, Rejection::SessionOfAnother));
-        assert_eq!(bench.sent(), [login(ELSEWHERE, 2, "ann")]);
+    fn session_is_dropped_only_if_logged_in_with_the_current_account() {
+        let mut fixture = Bench::new();
+        fixture.switch("ann");
+        fixture.answer(THERE, 1, true);
+        assert!(fixture.turned_away(10, THERE, Rejection::SessionOfAnother));
+        fixture.sent();
+        // The client has not logged in with the new account at this replica yet.
+        assert!(!fixture.turned_away(10, ELSEWHERE, Rejection::SessionOfAnother));
+        assert_eq!(fixture.sent(), [login(ELSEWHERE, 2, "ann")]);
     }
 }

@@ -17,24 +17,23 @@ use crate::sim::client::logins::Logins;
 use crate::vsr::login::Proof;
 use crate::vsr::message::{Frame, Message, Rejection};
 
-/// One client.
 #[derive(Clone, Debug)]
 pub struct Client {
     id: ClientId,
     replica_count: u8,
     request_timeout_ticks: u32,
-    /// By group, ascending: few, and looked at in every tick.
+    /// Sorted by group. A `Vec`, because there are few connections and every tick visits them all.
     lanes: Vec<(GroupId, Lane)>,
-    /// Requests that leave one by one as soon as their lane is free; no group without any.
+    /// Requests waiting for their group's connection to become free. Empty queues are removed.
     queues: VecMap<GroupId, VecDeque<Rc<[u8]>>>,
-    /// Nothing where replicas take anybody's requests.
+    /// `None` if the cluster requires no login.
     logins: Option<Logins>,
-    /// The account that opened each lane's session, by its place among all that the client went by.
+    /// For each group, the index of the account that opened the session (see `Logins::account_at`).
     opened_as: VecMap<GroupId, u32>,
 }
 
 impl Client {
-    /// A client that has dealt with no group yet.
+    /// Creates a client with no connections.
     #[must_use]
     pub fn new(id: ClientId, replica_count: u8, request_timeout_ticks: u32) -> Self {
         Self {
@@ -48,60 +47,66 @@ impl Client {
         }
     }
 
-    /// The same, with an account to log in by.
+    /// Sets the account that the client logs in with.
     #[must_use]
     pub fn with_account(mut self, account: Proof) -> Self {
         self.logins = Some(Logins::new(self.id, account, self.request_timeout_ticks));
         self
     }
 
-    /// Opens the lane of a group: the next tick asks for a session there.
+    /// Returns the connection to `group`, creating it if needed. A new connection registers a
+    /// session on its next tick.
     pub fn open(&mut self, group: GroupId) -> &mut Lane {
-        let place = self.lanes.partition_point(|(known, _)| *known < group);
+        let index = self.lanes.partition_point(|(known, _)| *known < group);
         if self
             .lanes
-            .get(place)
+            .get(index)
             .is_none_or(|(known, _)| *known != group)
         {
             let (count, timeout) = (self.replica_count, self.request_timeout_ticks);
-            let lane = Lane::new(self.id, group, count, timeout);
-            self.lanes.insert(place, (group, lane));
+            let connection = Lane::new(self.id, group, count, timeout);
+            self.lanes.insert(index, (group, connection));
         }
-        &mut self.lanes[place].1
+        &mut self.lanes[index].1
     }
 
     fn lane_mut(&mut self, group: GroupId) -> Option<&mut Lane> {
-        let mut lanes = self.lanes.iter_mut();
-        let found = lanes.find(|(known, _)| *known == group);
-        found.map(|(_, lane)| lane)
+        let mut connections = self.lanes.iter_mut();
+        let found = connections.find(|(known, _)| *known == group);
+        found.map(|(_, connection)| connection)
     }
 
-    /// Closes the lanes of groups that are no more: nobody is left to answer there.
+    /// Closes the connections to all groups not in `groups`, since a deleted group never replies.
     pub fn keep(&mut self, groups: &[GroupId]) {
         self.lanes.retain(|(group, _)| groups.contains(group));
         self.queues.retain(|group, _| groups.contains(group));
         self.opened_as.retain(|group, _| groups.contains(group));
     }
 
-    /// Lets a tick pass in every lane.
+    /// Advances every connection by one tick.
     pub fn tick(&mut self, now: Tick, out: &mut Vec<LaneEffect>) {
-        for (_, lane) in &mut self.lanes {
-            lane.tick(now, out);
+        for (_, connection) in &mut self.lanes {
+            connection.tick(now, out);
         }
     }
 
-    /// The first tick in which [`Client::tick`] does anything, as it stands.
+    /// Returns the next tick in which [`Client::tick`] has work to do, assuming no other input.
     #[must_use]
     pub fn next_due(&self) -> Tick {
-        let due = self.lanes.iter().map(|(_, lane)| lane.next_due()).min();
+        let due = self
+            .lanes
+            .iter()
+            .map(|(_, connection)| connection.next_due())
+            .min();
         due.unwrap_or(Tick(u64::MAX))
     }
 
-    /// Asks a group for `body` to be executed, at `target` or else at the replica taken for its
-    /// primary. A lane that was not open yet asks for its session first.
+    /// Sends `body` to `target`, or by default to the group's last known primary. A new connection
+    /// registers a session first.
     ///
     /// # Errors
-    /// If the lane has no session, waits for another answer, or the cluster has no such replica.
+    /// Fails if the connection is still registering or has a request in flight, or if `target` does
+    /// not exist.
     pub fn submit(
         &mut self,
         now: Tick,
@@ -111,24 +116,25 @@ impl Client {
         out: &mut Vec<LaneEffect>,
     ) -> Result<(), NotSubmitted> {
         if !self.must_reopen(group)
-            && let Some(lane) = self.lane_mut(group)
+            && let Some(connection) = self.lane_mut(group)
         {
-            return lane.submit(now, body, target, out);
+            return connection.submit(now, body, target, out);
         }
         if let Some(replica) = target.filter(|replica| replica.0 >= self.replica_count) {
             return Err(NotSubmitted::NoSuchReplica { replica });
         }
-        if let Some(lane) = self.lane_mut(group) {
-            lane.reopen_with(now, First { body, target }, out);
+        if let Some(connection) = self.lane_mut(group) {
+            connection.reopen_with(now, First { body, target }, out);
             return Ok(());
         }
-        let lane = self.open(group);
-        lane.begin_with(First { body, target });
-        lane.tick(now, out);
+        let connection = self.open(group);
+        connection.begin_with(First { body, target });
+        connection.tick(now, out);
         Ok(())
     }
 
-    /// Asks a group for `body` to be executed: now, or behind whatever is under way or queues there.
+    /// Sends `body` to the group now, or queues it behind the group's in-flight and queued
+    /// requests.
     pub fn enqueue(
         &mut self,
         now: Tick,
@@ -152,13 +158,14 @@ impl Client {
             self.queues.remove(&group);
         }
         if let Some(body) = next {
-            // The lane is free, and no replica is named.
+            // Cannot fail: the connection is free and no target is given.
             let _ = self.submit(now, group, body, None, out);
         }
     }
 
-    /// Whether an idle lane's session is of another account than the one that the replica it asks takes
-    /// the client for: the next will be of that.
+    /// Whether an idle connection needs a new session, because the client is logged in at the
+    /// target replica with a different account than the one that opened the session. Records that
+    /// account for the new session.
     fn must_reopen(&mut self, group: GroupId) -> bool {
         let Some(target) = self
             .lane(group)
@@ -170,22 +177,23 @@ impl Client {
         let Some(logins) = &mut self.logins else {
             return false;
         };
-        let known_as = logins.known_as(target);
-        self.opened_as.insert(group, known_as).unwrap_or(0) != known_as
+        let account = logins.known_as(target);
+        self.opened_as.insert(group, account).unwrap_or(0) != account
     }
 
-    /// Takes a frame.
+    /// Handles a message from a replica.
     pub fn on_frame(&mut self, now: Tick, frame: &Frame, out: &mut Vec<LaneEffect>) {
         if self.logins.is_some() && self.is_about_login(now, frame, out) {
             return;
         }
-        if let Some(lane) = self.lane_mut(frame.group) {
-            lane.on_frame(now, frame, out);
+        if let Some(connection) = self.lane_mut(frame.group) {
+            connection.on_frame(now, frame, out);
             self.submit_queued(now, frame.group, out);
         }
     }
 
-    /// Takes what a front says; false where it is for the lane.
+    /// Handles login replies and login-related rejections. Returns `false` if the connection should
+    /// handle the message instead.
     fn is_about_login(&mut self, now: Tick, frame: &Frame, out: &mut Vec<LaneEffect>) -> bool {
         let (Some(logins), Process::Replica(from)) = (&mut self.logins, frame.from) else {
             return false;
@@ -194,8 +202,8 @@ impl Client {
             Message::LoginReply { login, answer } => {
                 let answer = (*login, answer.is_ok());
                 if logins.on_answer(now, from, answer, out) {
-                    for (_, lane) in &mut self.lanes {
-                        lane.on_let_in(now, from, out);
+                    for (_, connection) in &mut self.lanes {
+                        connection.on_let_in(now, from, out);
                     }
                 }
                 true
@@ -208,8 +216,8 @@ impl Client {
                 if logins.on_turned_away(now, from, *rejection, out) {
                     return false;
                 }
-                if let Some(lane) = self.lane_mut(frame.group) {
-                    lane.on_turned_away(*session, *request);
+                if let Some(connection) = self.lane_mut(frame.group) {
+                    connection.on_turned_away(*session, *request);
                 }
                 true
             }
@@ -217,7 +225,7 @@ impl Client {
         }
     }
 
-    /// Goes by another account from now on, where replicas have a front.
+    /// Logs in with a different account from now on. Does nothing if the cluster requires no login.
     pub fn switch_account(&mut self, now: Tick, account: Proof, out: &mut Vec<LaneEffect>) {
         let to = self.asks_first();
         if let Some(logins) = &mut self.logins {
@@ -225,7 +233,7 @@ impl Client {
         }
     }
 
-    /// Tries to get in with something that should be refused.
+    /// Attempts a login with credentials that should be rejected.
     pub fn try_out(&mut self, now: Tick, proof: Proof, out: &mut Vec<LaneEffect>) {
         let to = self.asks_first();
         if let Some(logins) = &mut self.logins {
@@ -233,50 +241,51 @@ impl Client {
         }
     }
 
-    /// Whom it asks in the first group that it deals with.
+    /// Returns the replica to log in at: the target of the first connection, or else R0.
     fn asks_first(&self) -> ReplicaId {
         let first = self.lanes.first();
-        first.map_or(ReplicaId(0), |(_, lane)| lane.target())
+        first.map_or(ReplicaId(0), |(_, connection)| connection.target())
     }
 
-    /// Changes the knob; it counts from the last send.
+    /// Sets the retry timeout. For a request in flight, it is measured from the last send.
     pub fn set_request_timeout_ticks(&mut self, ticks: u32) {
         self.request_timeout_ticks = ticks;
         if let Some(logins) = &mut self.logins {
             logins.set_retry_ticks(ticks);
         }
-        for (_, lane) in &mut self.lanes {
-            lane.set_request_timeout_ticks(ticks);
+        for (_, connection) in &mut self.lanes {
+            connection.set_request_timeout_ticks(ticks);
         }
     }
 
-    /// Its name.
     #[must_use]
     pub fn id(&self) -> ClientId {
         self.id
     }
 
-    /// Its lane in a group, where it has used one.
+    /// Returns the connection to `group`, if one is open.
     #[must_use]
     pub fn lane(&self, group: GroupId) -> Option<&Lane> {
-        let mut lanes = self.lanes.iter();
-        let found = lanes.find(|(known, _)| *known == group);
-        found.map(|(_, lane)| lane)
+        let mut connections = self.lanes.iter();
+        let found = connections.find(|(known, _)| *known == group);
+        found.map(|(_, connection)| connection)
     }
 
-    /// How many requests queue for a group.
     #[must_use]
+    /// Returns the number of requests queued for `group`.
     pub fn queued(&self, group: GroupId) -> usize {
         self.queues.get(&group).map_or(0, VecDeque::len)
     }
 
-    /// Whether it waits for no group.
+    /// Whether every connection has a session and no request in flight.
     #[must_use]
     pub fn is_idle(&self) -> bool {
-        self.lanes.iter().all(|(_, lane)| lane.is_ready())
+        self.lanes
+            .iter()
+            .all(|(_, connection)| connection.is_ready())
     }
 
-    /// Whether [`Client::submit`] would be taken in a group.
+    /// Whether [`Client::submit`] would accept a request for `group`.
     #[must_use]
     pub fn is_ready(&self, group: GroupId) -> bool {
         self.lane(group).is_none_or(Lane::is_ready)
@@ -310,7 +319,7 @@ mod tests {
         }
     }
 
-    /// Group and operation of what was sent.
+    /// Drains `out` and returns the group and operation of each request sent.
     fn sent(out: &mut Vec<LaneEffect>) -> Vec<(GroupId, Operation)> {
         let sent = out.drain(..).filter_map(|effect| match effect {
             LaneEffect::Send {
@@ -324,11 +333,11 @@ mod tests {
     }
 
     #[test]
-    fn a_lane_opens_on_first_use_and_then_makes_its_first_request() {
+    fn first_request_opens_a_connection_and_registers_a_session() {
         let mut client = Client::new(ClientId(0), 3, 200);
         let mut out = Vec::new();
         client.tick(Tick(1), &mut out);
-        assert!(out.is_empty(), "no lane, no session");
+        assert!(out.is_empty(), "nothing is sent without a connection");
         let group = GROUP_METADATA;
         assert!(client.is_ready(group));
         let body: Rc<[u8]> = Rc::from([7]);
@@ -342,7 +351,7 @@ mod tests {
     }
 
     #[test]
-    fn lanes_know_nothing_of_each_other() {
+    fn each_group_has_its_own_session() {
         let mut client = Client::new(ClientId(0), 3, 200);
         let mut out = Vec::new();
         client.open(GROUP_METADATA);
@@ -357,7 +366,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lane_that_is_not_open_refuses_a_replica_that_is_not_there() {
+    fn unknown_target_is_rejected_without_opening_a_connection() {
         let mut client = Client::new(ClientId(0), 3, 200);
         let replica = ReplicaId(3);
         let refused = client.submit(
@@ -372,7 +381,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_enqueued_leaves_in_order_as_soon_as_the_lane_is_free() {
+    fn queued_requests_are_sent_in_order() {
         let mut client = Client::new(ClientId(0), 3, 200);
         let mut out = Vec::new();
         let group = GROUP_PARTITION_0;
@@ -385,8 +394,8 @@ mod tests {
         assert_eq!(client.queued(group), 2);
         for (request, body) in (0..).zip([Some(7), Some(8), None]) {
             client.on_frame(Tick(2), &answer(group, 5, request), &mut out);
-            let asked = client.lane(group).unwrap().waiting_for();
-            assert_eq!(asked.map(|body| body[0]), body);
+            let in_flight = client.lane(group).unwrap().waiting_for();
+            assert_eq!(in_flight.map(|body| body[0]), body);
         }
         assert_eq!((client.queued(group), client.is_ready(group)), (0, true));
         client.enqueue(Tick(3), group, Rc::from([9]), &mut out);
@@ -394,7 +403,7 @@ mod tests {
     }
 
     #[test]
-    fn a_client_that_is_turned_away_logs_in_and_sends_the_same_request_again() {
+    fn unauthenticated_client_logs_in_and_resends_the_request() {
         let account = Proof::Password {
             name: Rc::from("root"),
             password: Rc::from(*b"root"),

@@ -1,14 +1,14 @@
 //! Smoothed round-trip time: an exponentially weighted moving average, as in TCP (RFC 6298).
 
-/// The average of one client in one group.
+/// The smoothed round-trip time between one client and one group.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct RoundTrip {
     smoothed_eighths: u64,
 }
 
 impl RoundTrip {
-    /// An answer took this long. One to a request that was sent again must be left out: nobody can tell
-    /// which of them it answers.
+    /// Adds a latency sample. Omit retransmitted requests, because the reply could belong to any of
+    /// the sends (Karn's algorithm).
     pub fn observe(&mut self, ticks: u64) {
         self.smoothed_eighths = match self.smoothed_eighths {
             0 => 8 * ticks,
@@ -16,7 +16,7 @@ impl RoundTrip {
         };
     }
 
-    /// The average; nothing before the first answer.
+    /// Returns `None` before the first sample.
     #[must_use]
     pub fn average_ticks(&self) -> Option<u64> {
         (self.smoothed_eighths > 0).then_some(self.smoothed_eighths / 8)

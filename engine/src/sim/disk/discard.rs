@@ -7,9 +7,9 @@ use crate::collections::VecSet;
 use crate::sim::disk::sparse::Shelf;
 use crate::sim::disk::{Disk, State, Stored, Volatile};
 
-/// What one call freed.
+/// The blocks removed by one discard.
 pub(in crate::sim) struct Discarded<B> {
-    /// Its place among the writes that are done.
+    /// The discard's position in the sequence of completed writes.
     pub(in crate::sim) completed: u64,
     durable: Shelf<Stored<B>>,
     damaged: VecSet<u64>,
@@ -17,8 +17,8 @@ pub(in crate::sim) struct Discarded<B> {
 }
 
 impl<B: Clone> Disk<B> {
-    /// Frees the blocks in a range. It takes no time and no number of an operation, so that it moves no
-    /// other operation's luck.
+    /// Frees the blocks in a range. This takes no time and no operation number, so it does not
+    /// change the random draws of other operations.
     pub fn discard(&self, range: Range<u64>) {
         let state = &mut *self.state.borrow_mut();
         state.writes_completed += 1;
@@ -35,7 +35,7 @@ impl<B: Clone> Disk<B> {
         });
     }
 
-    /// Whether anything stands in a range, or would after a crash.
+    /// Whether the range holds any block, or would after a crash.
     #[must_use]
     pub fn holds_any(&self, range: &Range<u64>) -> bool {
         let state = self.state.borrow();
@@ -52,7 +52,7 @@ impl<B: Clone> Disk<B> {
 }
 
 impl<B> State<B> {
-    /// Power is lost before these were gone for good.
+    /// Undoes the discards that no fsync has made durable yet.
     pub(in crate::sim) fn bring_back_discarded(&mut self) {
         for freed in std::mem::take(&mut self.discarded) {
             self.durable.extend(freed.durable);

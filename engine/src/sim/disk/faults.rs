@@ -6,46 +6,42 @@ use crate::prng::{Draw, Purpose, Rng};
 use crate::sim::disk::sparse::Shelf;
 use crate::sim::disk::{Block, Disk, Operation, Standing, State, Stored, count};
 
-/// The dice of a disk. A chance of zero draws nothing.
+/// Probabilities of random disk faults, in ppm. A zero rate uses no random draw.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DiskDice {
-    /// Chance that a crash tears a write that is under way or not synced.
+    /// Probability that a crash tears a write that is in flight or not synced.
     pub tear_per_million: u32,
-    /// Chance that a written block rots.
+    /// Probability that a written block is corrupted.
     pub rot_per_million: u32,
-    /// Chance that a written block lands elsewhere in its zone.
+    /// Probability that a written block lands at another address in its zone.
     pub misdirect_per_million: u32,
 }
 
-/// What a disk's dice ask for, of a block that has just become durable.
+/// A random fault proposed for a block that has just become durable.
 #[derive(Clone, Debug)]
 pub enum Whim {
-    /// It rots.
-    Rot {
-        /// Where it stands.
-        address: u64,
-    },
-    /// It landed elsewhere.
+    /// Corrupt the block.
+    Rot { address: u64 },
+    /// Move the block to a wrong address.
     Misdirect {
-        /// Where it stands.
         address: u64,
-        /// Draws where it goes instead.
+        /// Picks the wrong address.
         rng: Rng,
     },
 }
 
-/// What a crash cost.
+/// The writes lost in a crash or process exit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Outage<B> {
-    /// Writes under way or not synced.
+    /// The number of writes that were in flight or not durable.
     pub writes_lost: u32,
-    /// The addresses of those that left a damaged sector behind, ascending.
+    /// The sorted addresses that torn writes left corrupt.
     pub torn: Vec<u64>,
-    /// What the disk had called durable and did not keep.
+    /// Lost writes that an ignored fsync had reported as durable.
     pub unkept: Vec<(u64, B)>,
 }
 
-/// The standing troubles of a disk.
+/// A disk's active faults and random fault rates.
 pub(in crate::sim) struct Troubles {
     pub(in crate::sim) dice: DiskDice,
     pub(in crate::sim) lies: bool,
@@ -71,25 +67,24 @@ impl Default for Troubles {
 }
 
 impl<B: Clone> Disk<B> {
-    /// Sets the dice for what is written, and crashes, from now on.
-    pub fn set_dice(&self, dice: DiskDice) {
-        self.state.borrow_mut().troubles.dice = dice;
+    /// Sets the random fault rates for future writes and crashes.
+    pub fn set_dice(&self, rates: DiskDice) {
+        self.state.borrow_mut().troubles.dice = rates;
     }
 
-    /// What the dice asked for since this was last called.
+    /// Returns and clears the random faults proposed since the last call.
     #[must_use]
     pub fn take_whims(&self) -> Vec<Whim> {
         std::mem::take(&mut self.state.borrow_mut().troubles.whims)
     }
 
-    /// Whether the dice asked for anything since then.
     #[must_use]
     pub fn has_whims(&self) -> bool {
         !self.state.borrow().troubles.whims.is_empty()
     }
 
-    /// What was last written durably at an address, damaged or not. Nobody but the world may ask: a
-    /// replica cannot read it.
+    /// Returns the last durable write to an address, even if it has since been corrupted. For the
+    /// simulator only: a replica must never see this.
     #[must_use]
     pub fn pristine(&self, address: u64) -> Option<B> {
         let state = self.state.borrow();
@@ -97,7 +92,7 @@ impl<B: Clone> Disk<B> {
         stored.map(|stored| stored.block.content.clone())
     }
 
-    /// What was last written at an address and is not durable yet.
+    /// Returns the newest cached, not yet durable write to an address.
     #[must_use]
     pub fn cached(&self, address: u64) -> Option<B> {
         let state = self.state.borrow();
@@ -108,12 +103,13 @@ impl<B: Clone> Disk<B> {
         newest.map(|entry| entry.block.content.clone())
     }
 
-    /// Bit rot: what is durable there cannot be read until it is written again. Whether that is news.
+    /// Corrupts the durable block at `address` until it is rewritten. Returns `false` if it was
+    /// already corrupt.
     pub fn damage(&self, address: u64) -> bool {
         self.state.borrow_mut().damaged.insert(address)
     }
 
-    /// An address is as if never written, the cache aside where it holds a younger write.
+    /// Resets an address to never written, but keeps any newer write in the cache.
     pub fn erase(&self, address: u64) {
         let mut state = self.state.borrow_mut();
         state.damaged.remove(&address);
@@ -124,7 +120,8 @@ impl<B: Clone> Disk<B> {
             .retain(|entry| entry.address != address || entry.block.write > write);
     }
 
-    /// Everything is as if never written. Only a disk without power is wiped: nothing is under way.
+    /// Erases the whole disk. Only call this while the replica is down, with no operation in
+    /// flight.
     pub fn wipe(&self) {
         let mut state = self.state.borrow_mut();
         state.durable = Shelf::default();
@@ -132,8 +129,8 @@ impl<B: Clone> Disk<B> {
         state.damaged.clear();
     }
 
-    /// What was last written at `from` has landed at `to`: the former holds what stood there before,
-    /// the latter a block that does not belong there. Whether there was something.
+    /// Misdirects the last durable write to `from`: `from` reverts to its previous contents, and
+    /// the block overwrites `to`. Returns `false` if `from` holds no block.
     pub fn misdirect(&self, from: u64, to: u64) -> bool {
         let mut state = self.state.borrow_mut();
         let Some(Stored { block, before }) = state.durable.remove(from) else {
@@ -159,56 +156,54 @@ impl<B: Clone> Disk<B> {
         true
     }
 
-    /// Whether the next crash tears every write that is not durable by then.
+    /// Sets whether the next crash tears every write that is not durable.
     pub fn set_tearing(&self, tears: bool) {
         self.state.borrow_mut().troubles.tears = tears;
     }
 
-    /// Whether the next crash tears everything.
+    /// Whether the next crash tears every write that is not durable.
     #[must_use]
     pub fn tears(&self) -> bool {
         self.state.borrow().troubles.tears
     }
 
-    /// A lying disk calls a sync done and keeps nothing of it through a crash. Honest again, its next
-    /// sync makes durable what is still in the cache.
-    pub fn set_lying(&self, lies: bool) {
-        self.state.borrow_mut().troubles.lies = lies;
+    /// Sets whether the disk ignores fsync: it reports success, but a crash loses the writes. Once
+    /// this is switched off, the next fsync persists everything still cached.
+    pub fn set_lying(&self, ignores: bool) {
+        self.state.borrow_mut().troubles.lies = ignores;
     }
 
-    /// Whether it lies.
     #[must_use]
     pub fn lies(&self) -> bool {
         self.state.borrow().troubles.lies
     }
 
-    /// Operations asked for from now on take so many times as long.
+    /// Multiplies the latency of future operations by `factor`.
     pub fn set_slow_factor(&self, factor: u32) {
         self.state.borrow_mut().troubles.slow_factor = factor;
     }
 
-    /// How many times as long operations take.
     #[must_use]
     pub fn slow_factor(&self) -> u32 {
         self.state.borrow().troubles.slow_factor
     }
 
-    /// Power is lost: operations under way never complete, what was not synced is gone, and where a
-    /// write is torn its sector can no longer be read.
+    /// Simulates power loss. In-flight operations never complete, unsynced writes are lost, and
+    /// torn writes leave their sectors corrupt.
     pub fn crash(&self) -> Outage<B> {
         let mut state = self.state.borrow_mut();
         state.troubles.crashes += 1;
         state.troubles.slow_until_micros = 0;
         state.bring_back_discarded();
-        let under_way = std::mem::take(&mut state.in_flight);
+        let in_flight = std::mem::take(&mut state.in_flight);
         let cached = std::mem::take(&mut state.volatile);
-        let under_way = under_way.iter().filter_map(|(number, operation)| {
+        let in_flight = in_flight.iter().filter_map(|(number, operation)| {
             let Operation::Write { address, .. } = operation else {
                 return None;
             };
             Some((*number, *address))
         });
-        let mut exposed: Vec<(u64, u64)> = under_way.collect();
+        let mut exposed: Vec<(u64, u64)> = in_flight.collect();
         let mut unkept = Vec::new();
         let mut writes_lost = count(exposed.len());
         for entry in cached {
@@ -216,7 +211,7 @@ impl<B: Clone> Disk<B> {
             match entry.standing {
                 Standing::Reported => unkept.push((entry.address, entry.block.content)),
                 Standing::Dirty => exposed.push((entry.block.write, entry.address)),
-                // Nobody was about to write it any more.
+                // The cache was no longer going to write this block, so it cannot be torn.
                 Standing::Forgotten => {}
             }
         }
@@ -246,18 +241,18 @@ impl<B> State<B> {
         Draw::keyed(self.seed, Purpose::Tear, key).chance(chance)
     }
 
-    /// Rolls what becomes of a write that is durable now.
+    /// Randomly proposes corruption or misdirection for a write that has just become durable.
     pub(in crate::sim) fn roll_whims(&mut self, address: u64, write: u64) {
-        let dice = self.troubles.dice;
+        let rates = self.troubles.dice;
         let key = [u64::from(self.replica), write];
-        if dice.rot_per_million > 0
-            && Draw::keyed(self.seed, Purpose::Rot, key).chance(dice.rot_per_million)
+        if rates.rot_per_million > 0
+            && Draw::keyed(self.seed, Purpose::Rot, key).chance(rates.rot_per_million)
         {
             self.troubles.whims.push(Whim::Rot { address });
         }
-        if dice.misdirect_per_million > 0 {
+        if rates.misdirect_per_million > 0 {
             let mut rng = Rng::keyed(self.seed, Purpose::Misdirect, key);
-            if rng.chance(dice.misdirect_per_million) {
+            if rng.chance(rates.misdirect_per_million) {
                 self.troubles.whims.push(Whim::Misdirect { address, rng });
             }
         }
@@ -265,7 +260,7 @@ impl<B> State<B> {
 }
 
 impl<B> Outage<B> {
-    /// Whether a block that was called durable is gone.
+    /// Whether any write that the disk had reported as durable was lost.
     pub fn broke_promises(&self) -> bool {
         !self.unkept.is_empty()
     }

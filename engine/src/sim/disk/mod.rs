@@ -25,7 +25,8 @@ use crate::sim::disk::sparse::Shelf;
 use crate::sim::runtime::oneshot::{Promise, Resolver, promise};
 use crate::sim::runtime::timer::{Alarm, Clock};
 
-/// How long operations take: an exponential draw of the mean, the minimum being a floor.
+/// Operation latencies. Each is exponentially distributed with the given mean, and clamped to the
+/// minimum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct DiskOptions {
     pub read_min_micros: u32,
@@ -36,46 +37,39 @@ pub struct DiskOptions {
     pub sync_mean_micros: u32,
 }
 
-/// A handle on one disk. Clones are the same disk.
+/// A shared handle to one simulated disk.
 #[derive(Clone)]
 pub struct Disk<B> {
     clock: Clock,
     pub(super) state: Rc<RefCell<State<B>>>,
 }
 
-/// An operation that is done.
+/// A completed disk operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Completion {
-    /// The disk's number for it, from 1.
+    /// The operation's sequence number on this disk, starting at 1.
     pub number: u64,
-    /// What it was.
     pub kind: CompletionKind,
 }
 
-/// What an operation did.
+/// The outcome of a disk operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CompletionKind {
-    /// A block can be read, and is lost with a crash.
+    /// A write reached the cache. It is readable, but not yet durable.
     Wrote {
-        /// Where.
         address: u64,
     },
-    /// Blocks became durable, or so the disk says.
+    /// An fsync reported success for `writes` writes.
     Synced {
-        /// How many writes.
         writes: u32,
     },
-    /// Blocks did not become durable, and never will.
+    /// An fsync failed. The `writes` writes that it covered will never become durable.
     SyncFailed {
-        /// How many writes.
         writes: u32,
     },
-    /// Blocks were read.
     Read {
-        /// How many addresses.
         blocks: u32,
     },
-    /// Nothing was read.
     ReadFailed,
 }
 
@@ -84,18 +78,18 @@ pub(super) struct State<B> {
     pub(super) replica: u16,
     options: DiskOptions,
     operations: u64,
-    /// Writes that are done, and discards: a sync covers those before it.
+    /// Counts completed writes and discards. An fsync covers those counted before it was issued.
     pub(super) writes_completed: u64,
-    /// By number, ascending. There are few at a time.
+    /// Sorted by operation number. Only a few are in flight at a time.
     pub(super) in_flight: Vec<(u64, Operation<B>)>,
-    /// Written and not synced, in order of completion. Old versions stay: a sync under way may
-    /// cover one whose address has been written again since.
+    /// The write cache, in completion order. Old versions are kept, because an fsync in flight may
+    /// cover a write whose address has since been overwritten.
     pub(super) volatile: Vec<Volatile<B>>,
     pub(super) durable: Shelf<Stored<B>>,
-    /// Addresses that cannot be read: an overlay, so that what was written is still known and costs
-    /// nothing. Writing there again mends it.
+    /// Corrupt addresses. This is an overlay, so the simulator still knows the original contents
+    /// without copying them. A durable rewrite clears the corruption.
     pub(super) damaged: VecSet<u64>,
-    /// What was freed and would be back after a crash.
+    /// Discarded blocks that a crash would restore.
     pub(super) discarded: Vec<Discarded<B>>,
     pub(super) troubles: Troubles,
     pub(super) failures: Failures,
@@ -108,7 +102,7 @@ pub(super) enum Operation<B> {
         resolver: Resolver<()>,
     },
     Sync {
-        /// It covers the writes that were complete when it was asked for.
+        /// The value of `writes_completed` when the fsync was issued.
         covers: u64,
         resolver: Resolver<Result<(), SyncFailed>>,
     },
@@ -125,34 +119,32 @@ pub(super) struct Volatile<B> {
     pub(super) block: Block<B>,
 }
 
-/// What syncs made of a write that is not durable.
+/// The fsync state of a cached write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Standing {
-    /// None covered it: the next one will.
+    /// No fsync has covered the write yet. The next one will.
     Dirty,
-    /// A lying one said that it is durable.
+    /// An ignored fsync reported the write as durable.
     Reported,
-    /// One failed on it: the cache takes it for written, and no other ever covers it.
+    /// A failed fsync marked the write clean, so no later fsync persists it.
     Forgotten,
 }
 
 #[derive(Clone)]
 pub(super) struct Block<B> {
-    /// The write it comes from: of two to one address the later asked for wins, whichever is done
-    /// first.
+    /// The write's operation number. Of two writes to one address, the one issued later wins,
+    /// regardless of completion order.
     pub(super) write: u64,
     pub(super) content: B,
 }
 
-/// What stands at an address, and what stood there before: that is what a write that lands elsewhere
-/// leaves behind.
+/// A durable block and its previous version, which reappears if the write is misdirected.
 pub(super) struct Stored<B> {
     pub(super) block: Block<B>,
     pub(super) before: Option<Block<B>>,
 }
 
 impl<B: Clone> Disk<B> {
-    /// An empty disk.
     #[must_use]
     pub fn new(clock: Clock, seed: u64, replica: u16, options: DiskOptions) -> Self {
         Self {
@@ -174,17 +166,17 @@ impl<B: Clone> Disk<B> {
         }
     }
 
-    /// Other dice for operations asked for from now on.
+    /// Reseeds the random draws of future operations.
     pub fn set_seed(&self, seed: u64) {
         self.state.borrow_mut().seed = seed;
     }
 
-    /// Changes latencies of operations asked for from now on.
+    /// Sets the latencies of future operations.
     pub fn set_options(&self, options: DiskOptions) {
         self.state.borrow_mut().options = options;
     }
 
-    /// Writes a block. Done, it can be read; durable it is after a sync asked for after that.
+    /// Writes a block. It is readable on completion, and durable after an fsync issued after that.
     #[must_use]
     pub fn write(&self, address: u64, content: B) -> Promise<()> {
         let (resolver, done) = promise();
@@ -197,7 +189,7 @@ impl<B: Clone> Disk<B> {
         done
     }
 
-    /// Makes durable what was written before it.
+    /// Issues an fsync, which makes all completed writes durable.
     #[must_use]
     pub fn sync(&self) -> Promise<Result<(), SyncFailed>> {
         let (resolver, done) = promise();
@@ -206,7 +198,7 @@ impl<B: Clone> Disk<B> {
         done
     }
 
-    /// Reads what stands at some addresses when the read is done.
+    /// Reads the given addresses, as of the time the read completes.
     #[must_use]
     pub fn read(&self, addresses: Vec<u64>) -> Promise<Result<Vec<Sector<B>>, ReadFailed>> {
         let (resolver, done) = promise();
@@ -240,13 +232,13 @@ impl<B: Clone> Disk<B> {
         self.clock.set_alarm(micros, Alarm { owner, number });
     }
 
-    /// Completes the operation whose alarm went off and wakes who waits for it. Nothing where a
-    /// crash was faster.
+    /// Completes the operation whose alarm fired, and wakes its task. Returns `None` if a crash
+    /// cancelled the operation.
     pub fn complete(&self, number: u64) -> Option<Completion> {
         let mut state = self.state.borrow_mut();
-        let mut under_way = state.in_flight.iter();
-        let place = under_way.position(|&(known, _)| known == number)?;
-        let (_, operation) = state.in_flight.remove(place);
+        let mut in_flight = state.in_flight.iter();
+        let index = in_flight.position(|&(known, _)| known == number)?;
+        let (_, operation) = state.in_flight.remove(index);
         let kind = match operation {
             Operation::Write {
                 address,
@@ -286,55 +278,56 @@ impl<B: Clone> Disk<B> {
         Some(Completion { number, kind })
     }
 
-    /// Puts a durable block there at once: how a disk comes out of the factory.
+    /// Stores a durable block instantly, as when formatting the disk.
     pub fn format(&self, address: u64, content: B) {
         let mut state = self.state.borrow_mut();
         let write = state.operations;
         state.store(address, Block { write, content });
     }
 
-    /// What is durable in a range of addresses, ascending, empty places left out: what a boot finds.
+    /// Returns the durable, non-empty sectors in a range, in address order. This is what a boot
+    /// would read.
     #[must_use]
     pub fn scan(&self, addresses: Range<u64>) -> Vec<(u64, Sector<B>)> {
-        let places = self.addresses(addresses);
+        let used = self.addresses(addresses);
         let state = self.state.borrow();
-        let sectors = places
+        let sectors = used
             .into_iter()
             .map(|address| (address, state.durable_sector(address)));
         sectors.collect()
     }
 
-    /// Where something durable stands in a range of addresses, readable or not, ascending.
+    /// Returns the sorted addresses in a range that hold a durable block, intact or corrupt.
     #[must_use]
     pub fn addresses(&self, range: Range<u64>) -> Vec<u64> {
         let state = self.state.borrow();
         let blocks = state.durable.range(range.clone());
-        let mut places: Vec<u64> = blocks.map(|(address, _)| address).collect();
+        let mut addresses: Vec<u64> = blocks.map(|(address, _)| address).collect();
         let torn = state.damaged.range(range);
-        places.extend(torn.filter(|&&address| state.durable.get(address).is_none()));
-        sort_by(&mut places, Ord::cmp);
-        places
+        addresses.extend(torn.filter(|&&address| state.durable.get(address).is_none()));
+        sort_by(&mut addresses, Ord::cmp);
+        addresses
     }
 
-    /// What is durable at an address.
+    /// Returns the durable contents of an address, bypassing the cache.
     #[must_use]
     pub fn durable(&self, address: u64) -> Sector<B> {
         self.state.borrow().durable_sector(address)
     }
 
-    /// What a read would find at an address now: what is written and not durable, too.
+    /// Returns what a read of `address` would return now, including cached writes.
     #[must_use]
     pub fn readable(&self, address: u64) -> Sector<B> {
         self.state.borrow().sector(address)
     }
 
-    /// Operations under way.
+    /// Returns the number of operations in flight.
     #[must_use]
     pub fn pending(&self) -> usize {
         self.state.borrow().in_flight.len()
     }
 
-    /// Writes that are done and not durable.
+    /// Returns the number of completed writes that are not durable.
     #[must_use]
     pub fn unsynced(&self) -> usize {
         self.state.borrow().volatile.len()
@@ -371,13 +364,13 @@ impl<B: Clone> State<B> {
             return self.report_durable(covers);
         }
         self.discarded.retain(|freed| freed.completed > covers);
-        let (mut writes, mut place) = (0, 0);
-        while let Some(entry) = self.volatile.get(place) {
+        let (mut writes, mut index) = (0, 0);
+        while let Some(entry) = self.volatile.get(index) {
             if entry.completed > covers || entry.standing == Standing::Forgotten {
-                place += 1;
+                index += 1;
                 continue;
             }
-            let Volatile { address, block, .. } = self.volatile.remove(place);
+            let Volatile { address, block, .. } = self.volatile.remove(index);
             self.roll_whims(address, block.write);
             self.store(address, block);
             writes += 1;
@@ -385,7 +378,8 @@ impl<B: Clone> State<B> {
         writes
     }
 
-    /// A lie: nothing moves. What a later write of the same lie replaced is let go.
+    /// Simulates an ignored fsync: marks the covered writes as synced without persisting them. Only
+    /// the newest marked write to each address stays in the cache.
     fn report_durable(&mut self, covers: u64) -> u32 {
         let mut writes = 0;
         for entry in &mut self.volatile {
@@ -406,18 +400,19 @@ impl<B: Clone> State<B> {
         writes
     }
 
-    /// Puts a block in its place, unless a later write was faster. It mends what was damaged there.
+    /// Persists a block and clears any corruption at its address, unless a newer write is already
+    /// stored there.
     fn store(&mut self, address: u64, block: Block<B>) {
-        let place = self.durable.place(address);
-        let before = match place {
+        let slot = self.durable.place(address);
+        let before = match slot {
             Some(stored) if stored.block.write > block.write => {
                 stored.before = Some(block);
                 return;
             }
-            Some(_) => place.take().map(|stored| stored.block),
+            Some(_) => slot.take().map(|stored| stored.block),
             None => None,
         };
-        *place = Some(Stored { block, before });
+        *slot = Some(Stored { block, before });
         self.damaged.remove(&address);
     }
 
@@ -452,7 +447,7 @@ pub(super) fn count(number: usize) -> u32 {
 }
 
 impl Default for DiskOptions {
-    /// A write and its sync take about a tick together.
+    /// A write and its fsync together take about one tick.
     fn default() -> Self {
         Self {
             read_min_micros: 500,

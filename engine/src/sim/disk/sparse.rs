@@ -5,12 +5,11 @@ use std::ops::Range;
 
 use crate::collections::VecMap;
 
-/// Addresses of a page.
+/// Addresses per page.
 const PAGE: u64 = 64;
 
-/// Values by address.
 pub(in crate::sim) struct Shelf<T> {
-    /// By number, none without a value.
+    /// Pages by page number. Empty pages are removed.
     pages: VecMap<u64, Vec<Option<T>>>,
 }
 
@@ -22,19 +21,17 @@ impl<T> Default for Shelf<T> {
 }
 
 impl<T> Shelf<T> {
-    /// What stands at an address.
     pub(in crate::sim) fn get(&self, address: u64) -> Option<&T> {
         self.pages.get(&(address / PAGE))?[within(address)].as_ref()
     }
 
-    /// The place of an address, to be filled where it is empty.
+    /// Returns the slot for `address`, allocating its page if needed.
     pub(in crate::sim) fn place(&mut self, address: u64) -> &mut Option<T> {
         let page = self.pages.entry(address / PAGE);
         let page = page.or_insert_with(|| (0..PAGE).map(|_| None).collect());
         &mut page[within(address)]
     }
 
-    /// Takes away what stands at an address.
     pub(in crate::sim) fn remove(&mut self, address: u64) -> Option<T> {
         let number = address / PAGE;
         let page = self.pages.get_mut(&number)?;
@@ -45,18 +42,18 @@ impl<T> Shelf<T> {
         value
     }
 
-    /// What stands in a range of addresses.
+    /// Iterates over the values in a range, in address order.
     pub(in crate::sim) fn range(&self, range: Range<u64>) -> impl Iterator<Item = (u64, &T)> {
         let pages = self
             .pages
             .range(range.start / PAGE..range.end.div_ceil(PAGE));
-        let places = pages.flat_map(|(&number, page)| (number * PAGE..).zip(page));
-        places
+        let slots = pages.flat_map(|(&number, page)| (number * PAGE..).zip(page));
+        slots
             .filter(move |(address, _)| range.contains(address))
             .filter_map(|(address, value)| Some((address, value.as_ref()?)))
     }
 
-    /// Takes away what stands in a range of addresses.
+    /// Removes and returns the values in a range.
     pub(in crate::sim) fn take_range(&mut self, range: Range<u64>) -> Self {
         let addresses: Vec<u64> = self.range(range).map(|(address, _)| address).collect();
         let mut taken = Self::default();
@@ -66,7 +63,7 @@ impl<T> Shelf<T> {
         taken
     }
 
-    /// Puts in all that another has.
+    /// Inserts all values of `other`, overwriting existing ones.
     pub(in crate::sim) fn extend(&mut self, other: Self) {
         for (number, page) in other.pages {
             for (address, value) in (number * PAGE..).zip(page) {
@@ -89,7 +86,7 @@ mod tests {
     use super::*;
     use crate::prng::{Purpose, Rng};
 
-    /// Addresses on both sides of the borders of pages, and far away.
+    /// Returns an address in the first few pages or, occasionally, a distant one.
     fn drawn(rng: &mut Rng) -> u64 {
         let near = u64::from(rng.below(200));
         if rng.chance(100_000) {
@@ -100,41 +97,41 @@ mod tests {
     }
 
     #[test]
-    fn it_holds_what_a_map_holds() {
+    fn sparse_array_behaves_like_a_btree_map() {
         let mut rng = Rng::keyed(1, Purpose::Disk, [0, 0]);
-        let (mut shelf, mut map) = (Shelf::default(), BTreeMap::new());
+        let (mut array, mut map) = (Shelf::default(), BTreeMap::new());
         for value in 0..20_000_u32 {
             let address = drawn(&mut rng);
             match rng.below(20) {
                 0 => {
                     let range = address..address + 90;
-                    let taken = shelf.take_range(range.clone());
+                    let taken = array.take_range(range.clone());
                     let expected: Vec<_> = map.extract_if(range.clone(), |_, _| true).collect();
                     let found = taken.range(0..u64::MAX);
                     let found: Vec<_> = found.map(|(address, &value)| (address, value)).collect();
                     assert_eq!(found, expected);
-                    assert!(shelf.range(range).next().is_none());
+                    assert!(array.range(range).next().is_none());
                     if value % 2 == 0 {
-                        shelf.extend(taken);
+                        array.extend(taken);
                         map.extend(expected);
                     }
                 }
-                1..8 => assert_eq!(shelf.remove(address), map.remove(&address)),
+                1..8 => assert_eq!(array.remove(address), map.remove(&address)),
                 _ => assert_eq!(
-                    shelf.place(address).replace(value),
+                    array.place(address).replace(value),
                     map.insert(address, value)
                 ),
             }
-            assert_eq!(shelf.get(address), map.get(&address));
+            assert_eq!(array.get(address), map.get(&address));
         }
         assert!(
-            shelf
+            array
                 .range(0..u64::MAX)
                 .eq(map.iter().map(|(&address, value)| (address, value)))
         );
         for address in map.into_keys() {
-            shelf.remove(address);
+            array.remove(address);
         }
-        assert!(shelf.pages.is_empty(), "nothing is left of it");
+        assert!(array.pages.is_empty(), "empty pages are removed");
     }
 }

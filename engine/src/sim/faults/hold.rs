@@ -7,7 +7,7 @@ use crate::sim::network::packet::Payload;
 use crate::sim::network::{Network, NetworkFault, link_index};
 use crate::vsr::kind::{KindSet, MessageKind};
 
-/// What may be held back.
+/// The message types that random holds can affect.
 const KINDS: [MessageKind; 8] = [
     MessageKind::Prepare,
     MessageKind::PrepareOk,
@@ -19,15 +19,16 @@ const KINDS: [MessageKind; 8] = [
     MessageKind::RepairPrepare,
 ];
 
-/// Share of the replicas that hear nobody, and are heard by nobody, until all links are drawn anew.
+/// Probability that a replica is isolated in both directions until the next redraw of all holds.
 const ALONE_PER_MILLION: u32 = 200_000;
-/// Share of the other links that hold anything back.
+/// Probability that a link between non-isolated replicas holds some message types.
 const BAD_LINK_PER_MILLION: u32 = 300_000;
-/// Share of the types that such a link holds back.
+/// Probability that a link with holds includes any given message type.
 const HELD_PER_MILLION: u32 = 300_000;
 
 impl<P: Payload> Network<P> {
-    /// In half of the cases a drawn link holds another type, in the others it lets go what it holds.
+    /// Draws this tick's hold fault, if any: a random link either holds one more message type or
+    /// releases all, with equal probability.
     pub(in crate::sim) fn roll_hold(&self, now: u64) -> Option<NetworkFault> {
         let count = u32::from(self.replica_count);
         if count < 2 {
@@ -41,7 +42,7 @@ impl<P: Payload> Network<P> {
         )?;
         let from = rng.below(count);
         let to = (from + 1 + rng.below(count - 1)) % count;
-        let [from, to] = [from, to].map(|place| replica(u8::try_from(place).unwrap_or_default()));
+        let [from, to] = [from, to].map(|index| replica(u8::try_from(index).unwrap_or_default()));
         let kinds = u32::try_from(KINDS.len()).unwrap_or_default();
         match KINDS.get(rng.below(2 * kinds) as usize) {
             Some(&kind) => {
@@ -55,31 +56,31 @@ impl<P: Payload> Network<P> {
         }
     }
 
-    /// Draws anew what every link between replicas holds back. Some replicas are alone for a while, as a whole; of
-    /// the other links some hold a few types. So each stretch of time has a network of its own, in which votes
-    /// may pass and prepares may not, and what was held comes a stretch late.
+    /// Occasionally redraws the holds on all links between replicas. Some replicas are isolated,
+    /// and some other links hold a few message types. Each period thus has its own connectivity
+    /// (votes may pass while Prepares do not), and held messages arrive one period late.
     pub(in crate::sim) fn roll_hold_all(&self, now: u64) -> Vec<NetworkFault> {
         let per_million = self.options.hold_all_per_million;
         let Some(mut rng) = Rng::strike(self.seed, Purpose::Hold, [now, 1], per_million) else {
             return Vec::new();
         };
         let replicas = 0..self.replica_count;
-        let alone: Vec<bool> = replicas
+        let isolated: Vec<bool> = replicas
             .clone()
             .map(|_| rng.chance(ALONE_PER_MILLION))
             .collect();
-        let is_alone = |replica: u8| alone[usize::from(replica)];
+        let is_alone = |replica: u8| isolated[usize::from(replica)];
         let pairs = replicas.clone().flat_map(|from| {
             let others = replicas.clone().filter(move |&to| to != from);
             others.map(move |to| (from, to))
         });
         let mut faults = Vec::new();
         for (from, to) in pairs {
-            let is_whole = is_alone(from) || is_alone(to);
+            let holds_all = is_alone(from) || is_alone(to);
             let is_bad = rng.chance(BAD_LINK_PER_MILLION);
             let held = KINDS
                 .into_iter()
-                .filter(|_| is_whole || is_bad && rng.chance(HELD_PER_MILLION));
+                .filter(|_| holds_all || is_bad && rng.chance(HELD_PER_MILLION));
             let kinds: KindSet = held.collect();
             let (from, to) = (replica(from), replica(to));
             if !self.links[link_index(from, to)].profile.held.is_empty() {
@@ -93,8 +94,8 @@ impl<P: Payload> Network<P> {
     }
 }
 
-fn replica(place: u8) -> Process {
-    Process::Replica(ReplicaId(place))
+fn replica(index: u8) -> Process {
+    Process::Replica(ReplicaId(index))
 }
 
 #[cfg(test)]
@@ -105,7 +106,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     #[test]
-    fn every_link_between_replicas_holds_every_type_now_and_then_and_lets_go() {
+    fn random_holds_cover_every_replica_link_and_message_type() {
         let options = NetworkOptions {
             hold_per_million: 500_000,
             ..NetworkOptions::none()
@@ -132,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn drawn_anew_some_links_hold_all_and_others_a_few_types_or_none() {
+    fn redrawn_links_hold_all_some_or_no_message_types() {
         let options = NetworkOptions {
             hold_all_per_million: 100_000,
             ..NetworkOptions::none()

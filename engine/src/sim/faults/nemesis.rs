@@ -1,62 +1,58 @@
-//! Decides random crashes and restarts: per replica, for one victim in the cluster, or for any half of it. It
-//! always leaves the configured minimum of replicas running. The caller applies its decisions.
+//! Decides random crashes and restarts: per replica, for one victim in the cluster, or for a random
+//! half of it. It always leaves the configured minimum of replicas running. The caller applies its
+//! decisions.
 
 use serde::Serialize;
 
 use crate::ids::ReplicaId;
 use crate::prng::{Purpose, Rng, Throw};
 
-/// Probabilities are integers per million and tick.
+/// Settings for random crashes and restarts. Probabilities are in ppm per tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct NemesisOptions {
-    /// Rolled for each replica.
+    /// Probabilities drawn separately for each replica.
     pub each: Chances,
-    /// Rolled once for the whole cluster, whatever its size.
+    /// Probabilities drawn once per tick for the whole cluster, regardless of its size.
     pub cluster: Chances,
-    /// Rolled once for the whole cluster: where it strikes, each replica crashes with one half.
+    /// Probability of a mass crash, in which each replica crashes with probability 1/2.
     pub half_crash_per_million: u32,
-    /// Whether primaries crash, too.
+    /// Whether random crashes may hit a primary.
     pub crash_primary: bool,
-    /// How long a crashed replica stays down at least.
+    /// Minimum downtime after a crash.
     pub crash_stability_ticks: u32,
-    /// How long a restarted replica is spared.
+    /// Minimum uptime between a restart and the next random crash.
     pub restart_stability_ticks: u32,
-    /// Replicas that are up and able to vote which a crash must leave: the view-change quorum.
+    /// Minimum number of running, voting replicas that a crash must leave. Defaults to the view
+    /// change quorum.
     pub survivors_min: u8,
 }
 
-/// How likely it is that something happens in a tick.
+/// Crash and restart probabilities, in ppm per tick.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Chances {
-    /// A crash.
     pub crash_per_million: u32,
-    /// A restart of what is down.
     pub restart_per_million: u32,
 }
 
-/// What the nemesis sees of a replica.
+/// The state of a replica that random crashes and restarts depend on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReplicaView {
-    /// It runs.
     pub up: bool,
-    /// It takes part in view changes: not while it recovers.
+    /// Whether the replica takes part in view changes. It does not while recovering.
     pub can_vote: bool,
-    /// It leads its view.
     pub is_primary: bool,
-    /// The tick of its last crash or restart; nothing where it never had one.
+    /// The tick of the replica's last crash or restart, if any.
     pub since_tick: Option<u64>,
 }
 
-/// What the nemesis wants done.
+/// A random crash or restart for the simulator to apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Decision {
-    /// Crash it.
     Crash(ReplicaId),
-    /// Restart it.
     Restart(ReplicaId),
 }
 
-/// The dice of the whole cluster. Their number names their stream, beyond any replica's.
+/// A cluster-wide random draw. The discriminant is its PRNG key, chosen above every replica id.
 #[derive(Clone, Copy)]
 enum ClusterDie {
     Crash = 1 << 8,
@@ -65,7 +61,7 @@ enum ClusterDie {
 }
 
 impl NemesisOptions {
-    /// No crashes, with the windows and the survivors that hold once there are.
+    /// Returns options with all rates zero, and the default minimum downtime and uptime.
     #[must_use]
     pub fn none(survivors_min: u8) -> Self {
         Self {
@@ -79,8 +75,9 @@ impl NemesisOptions {
         }
     }
 
-    /// Whether the dice of tick `now` may do anything, by who of the replicas is up, in the order of their ids:
-    /// mostly not, and to look at all that they are costs more than to roll.
+    /// A cheap precheck for [`Self::decide`]: `false` means that no replica crashes or restarts in
+    /// tick `now`. That is the common case, and it saves gathering each replica's full state. `up`
+    /// says which replicas are running, in id order.
     pub fn may_decide(&self, seed: u64, now: u64, up: impl Iterator<Item = bool>) -> bool {
         let throw = Throw::of(seed, Purpose::Crash, now);
         let of_cluster = [
@@ -96,10 +93,10 @@ impl NemesisOptions {
         replicas.any(|(id, up)| throw.strikes(id, each(up)))
             || of_cluster
                 .into_iter()
-                .any(|(die, per_million)| throw.strikes(die as u64, per_million))
+                .any(|(draw, per_million)| throw.strikes(draw as u64, per_million))
     }
 
-    /// Rolls for tick `now`: restarts first, then crashes. `replicas` in order of their ids.
+    /// Draws the restarts and then the crashes of tick `now`. `replicas` must be in id order.
     #[must_use]
     pub fn decide(&self, seed: u64, now: u64, replicas: &[ReplicaView]) -> Vec<Decision> {
         let mut decisions = Vec::new();
@@ -124,9 +121,9 @@ impl NemesisOptions {
     ) {
         let down = with_ids(replicas).filter(|(_, view)| !view.up);
         let stable = down.filter(|(_, view)| view.is_stable(now, self.crash_stability_ticks));
-        let mut left: Vec<ReplicaId> = stable.map(|(id, _)| id).collect();
+        let mut candidates: Vec<ReplicaId> = stable.map(|(id, _)| id).collect();
         if self.each.restart_per_million > 0 {
-            left.retain(|&id| {
+            candidates.retain(|&id| {
                 let is_hit = roll(seed, now, id, self.each.restart_per_million);
                 if is_hit {
                     decisions.push(Decision::Restart(id));
@@ -141,7 +138,7 @@ impl NemesisOptions {
             self.cluster.restart_per_million,
         );
         decisions.extend(
-            hit.and_then(|mut rng| pick(&left, &mut rng))
+            hit.and_then(|mut rng| pick(&candidates, &mut rng))
                 .map(Decision::Restart),
         );
     }
@@ -162,7 +159,7 @@ impl NemesisOptions {
                 && survivors >= usize::from(self.survivors_min)
                 && view.is_stable(now, self.restart_stability_ticks)
         };
-        let mut left = Vec::new();
+        let mut candidates = Vec::new();
         for (id, view) in with_ids(replicas) {
             if self.each.crash_per_million > 0
                 && may_crash(view, voters)
@@ -171,7 +168,7 @@ impl NemesisOptions {
                 voters -= usize::from(view.votes());
                 decisions.push(Decision::Crash(id));
             } else {
-                left.push((id, view));
+                candidates.push((id, view));
             }
         }
         if let Some(mut rng) = hit(
@@ -180,7 +177,7 @@ impl NemesisOptions {
             ClusterDie::HalfCrash,
             self.half_crash_per_million,
         ) {
-            left.retain(|(id, view)| {
+            candidates.retain(|(id, view)| {
                 let is_hit = rng.below(2) == 0 && may_crash(view, voters);
                 if is_hit {
                     voters -= usize::from(view.votes());
@@ -193,11 +190,13 @@ impl NemesisOptions {
         else {
             return;
         };
-        // Here a replica that never crashed counts from the start of the run.
+        // For this draw, the minimum uptime of a replica that never crashed counts from the start
+        // of the run.
         let is_warm = now >= u64::from(self.restart_stability_ticks);
-        left.retain(|(_, view)| may_crash(view, voters) && (is_warm || view.since_tick.is_some()));
-        let left: Vec<ReplicaId> = left.into_iter().map(|(id, _)| id).collect();
-        decisions.extend(pick(&left, &mut rng).map(Decision::Crash));
+        candidates
+            .retain(|(_, view)| may_crash(view, voters) && (is_warm || view.since_tick.is_some()));
+        let candidates: Vec<ReplicaId> = candidates.into_iter().map(|(id, _)| id).collect();
+        decisions.extend(pick(&candidates, &mut rng).map(Decision::Crash));
     }
 }
 
@@ -216,15 +215,16 @@ fn with_ids(replicas: &[ReplicaView]) -> impl Iterator<Item = (ReplicaId, &Repli
     (0..).map(ReplicaId).zip(replicas)
 }
 
-/// One roll a tick and replica: it is either up or down, so crash and restart never share one.
+/// Draws one replica's crash or restart. The two can share a key, because a replica is either up or
+/// down.
 fn roll(seed: u64, now: u64, replica: ReplicaId, per_million: u32) -> bool {
     let key = [now, u64::from(replica.0)];
     Rng::strike(seed, Purpose::Crash, key, per_million).is_some()
 }
 
-/// One roll a tick for the whole cluster. Where it hits, the stream goes on to pick the victim.
-fn hit(seed: u64, now: u64, die: ClusterDie, per_million: u32) -> Option<Rng> {
-    Rng::strike(seed, Purpose::Crash, [now, die as u64], per_million)
+/// Makes a cluster-wide draw. If the fault occurs, returns the PRNG for picking its victims.
+fn hit(seed: u64, now: u64, draw: ClusterDie, per_million: u32) -> Option<Rng> {
+    Rng::strike(seed, Purpose::Crash, [now, draw as u64], per_million)
 }
 
 fn pick(replicas: &[ReplicaId], rng: &mut Rng) -> Option<ReplicaId> {
@@ -291,7 +291,7 @@ mod tests {
     }
 
     #[test]
-    fn the_primary_is_spared_unless_asked() {
+    fn primary_crashes_only_if_enabled() {
         let primary = ReplicaView {
             is_primary: true,
             ..up()
@@ -299,16 +299,16 @@ mod tests {
         let replicas = [primary, up(), up()];
         let decided = certain().decide(1, 9, &replicas);
         assert_eq!(decided, [Decision::Crash(ReplicaId(1))]);
-        let asked = NemesisOptions {
+        let enabled = NemesisOptions {
             crash_primary: true,
             ..certain()
         };
-        let decided = asked.decide(1, 9, &replicas);
+        let decided = enabled.decide(1, 9, &replicas);
         assert_eq!(decided, [Decision::Crash(ReplicaId(0))]);
     }
 
     #[test]
-    fn windows_hold_for_each_replica_and_restarts_come_first() {
+    fn minimum_uptime_and_downtime_apply_and_restarts_precede_crashes() {
         let restarted = ReplicaView {
             since_tick: Some(100),
             ..up()
@@ -326,7 +326,7 @@ mod tests {
     }
 
     #[test]
-    fn rolls_happen_about_as_often_as_asked_and_are_keyed_by_replica() {
+    fn crashes_match_their_rate_and_are_independent_per_replica() {
         let options = NemesisOptions {
             each: Chances {
                 crash_per_million: 100_000,
@@ -344,7 +344,7 @@ mod tests {
             }
             let alone = options.decide(1, now, &[up()]);
             let both = options.decide(1, now, &[up(); 2]);
-            assert!(both.starts_with(&alone), "0's luck is its own");
+            assert!(both.starts_with(&alone), "R0's draws do not depend on R1");
         }
         assert!(
             crashes.iter().all(|count| (420..580).contains(count)),
@@ -353,14 +353,14 @@ mod tests {
     }
 
     #[test]
-    fn a_probability_of_zero_decides_nothing() {
+    fn zero_rates_cause_no_crash_or_restart() {
         let replicas = [up(), up(), up(), down(0)];
         let decided = (0..1_000).map(|now| NemesisOptions::none(0).decide(1, now, &replicas));
         assert_eq!(decided.map(|decisions| decisions.len()).sum::<usize>(), 0);
     }
 
     #[test]
-    fn the_cluster_has_one_victim_a_tick_and_everybody_takes_his_turn() {
+    fn cluster_wide_crash_picks_one_victim_uniformly() {
         let mut victims = [0; 5];
         for now in 500..1_500 {
             let decided = certain_of_cluster().decide(1, now, &[up(); 5]);
@@ -376,7 +376,7 @@ mod tests {
     }
 
     #[test]
-    fn the_cluster_crashes_as_often_whatever_its_size() {
+    fn cluster_wide_crash_rate_is_independent_of_cluster_size() {
         let options = NemesisOptions {
             cluster: Chances {
                 crash_per_million: 10_000,
@@ -394,13 +394,17 @@ mod tests {
     }
 
     #[test]
-    fn the_dice_of_the_cluster_keep_windows_survivors_and_the_primary() {
+    fn cluster_wide_crash_respects_uptime_survivors_and_the_primary() {
         let primary = ReplicaView {
             is_primary: true,
             ..up()
         };
         let decide = |now, replicas: &[ReplicaView]| certain_of_cluster().decide(1, now, replicas);
-        assert_eq!(decide(499, &[up(); 3]), [], "it counts from the start");
+        assert_eq!(
+            decide(499, &[up(); 3]),
+            [],
+            "uptime counts from the start of the run"
+        );
         assert_eq!(
             decide(500, &[primary, primary, up()]),
             [Decision::Crash(ReplicaId(2))]
@@ -417,12 +421,12 @@ mod tests {
     }
 
     #[test]
-    fn one_die_takes_any_half_of_the_cluster_as_far_as_it_may() {
+    fn mass_crash_picks_a_uniform_subset_and_leaves_enough_survivors() {
         let options = |survivors| NemesisOptions {
             half_crash_per_million: 1_000_000,
             ..NemesisOptions::none(survivors)
         };
-        let mut fallen = std::collections::BTreeMap::new();
+        let mut subsets = std::collections::BTreeMap::new();
         for now in 0..800 {
             let decided = options(0).decide(1, now, &[up(); 3]);
             let names = decided.iter().map(|decision| match decision {
@@ -430,18 +434,18 @@ mod tests {
                 Decision::Restart(_) => panic!("none is down"),
             });
             let names: Vec<u8> = names.collect();
-            *fallen.entry(names).or_insert(0) += 1;
+            *subsets.entry(names).or_insert(0) += 1;
             assert!(options(2).decide(1, now, &[up(); 3]).len() <= 1);
         }
-        assert_eq!(fallen.len(), 8, "{fallen:?}");
+        assert_eq!(subsets.len(), 8, "{subsets:?}");
         assert!(
-            fallen.values().all(|count| (60..140).contains(count)),
-            "{fallen:?}"
+            subsets.values().all(|count| (60..140).contains(count)),
+            "{subsets:?}"
         );
     }
 
     #[test]
-    fn whatever_is_decided_was_foreseen() {
+    fn precheck_never_misses_a_crash_or_restart() {
         let chances = Chances {
             crash_per_million: 20_000,
             restart_per_million: 30_000,

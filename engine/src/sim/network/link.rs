@@ -5,68 +5,68 @@ use crate::sim::network::sets::GroupKinds;
 use crate::trace::Fate;
 use crate::vsr::kind::KindSet;
 
-/// A clog until somebody heals it.
+/// The end tick of a clog that lasts until it is healed.
 pub const FOR_EVER: u64 = u64::MAX;
 
-/// Most packets that wait behind a clog or a hold. They lie outside the link's capacity, and yet
-/// memory must not grow with the length of a run.
+/// Maximum number of packets blocked by a clog or hold on one link. They do not count towards the
+/// link's capacity, so they need their own limit to bound memory.
 pub const WAITING_MAX: usize = 1_024;
 
-/// A directed link.
 #[derive(Clone, Debug)]
 pub(crate) struct Link<P> {
     pub(crate) user: UserLayer,
     pub(crate) profile: ProfileLayer,
     pub(crate) types: TypeLayer,
-    /// Packets numbered so far.
+    /// The number of packets sent so far, including duplicates.
     pub(crate) numbered: u64,
-    /// Originals submitted so far.
+    /// The number of packets sent so far, excluding duplicates.
     pub(crate) originals: u64,
     /// On an ordered link, the latest arrival tick drawn so far. Later packets queue behind it.
     pub(crate) ordered_until: u64,
-    /// On their way, by number.
+    /// Packets in transit, sorted by number.
     travelling: Vec<Packet<P>>,
-    /// Due and kept back, in the order they came to be.
+    /// Due packets blocked by a clog or hold, in the order they were blocked.
     waiting: Vec<Packet<P>>,
-    /// Earliest due tick among those that travel: an idle link is passed over for one comparison.
+    /// The earliest due tick of the packets in transit, cached so that an idle link costs one
+    /// comparison.
     due_tick: u64,
-    /// Types among those that wait, for the same reason.
+    /// The message types of the blocked packets, cached so that an idle link needs no scan.
     waiting_kinds: KindSet,
 }
 
-/// What the user set.
+/// Link faults set by actions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct UserLayer {
     pub(crate) cut: bool,
-    /// The first tick it flows again.
+    /// The tick at which delivery resumes.
     pub(crate) clogged_until: u64,
     pub(crate) extra_delay_ticks: u32,
-    /// In place of what is drawn.
+    /// Replaces the random delay.
     pub(crate) exact_delay_ticks: Option<u32>,
     pub(crate) loss_per_million: Option<u32>,
 }
 
-/// What the fault profile does.
+/// Link faults injected at random.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ProfileLayer {
     pub(crate) partitioned: bool,
-    /// The first tick it flows again.
+    /// The tick at which delivery resumes.
     pub(crate) clogged_until: u64,
-    /// Types that its dice hold back.
+    /// Message types that are held.
     pub(crate) held: KindSet,
 }
 
-/// What happens to types.
+/// Filters and holds that actions set on message types.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct TypeLayer {
     pub(crate) filtered: GroupKinds,
     pub(crate) held: GroupKinds,
 }
 
-/// A packet off the link, and why where it was not its turn.
+/// A packet removed from a link.
 pub(crate) struct Taken<P> {
     pub(crate) packet: Packet<P>,
-    /// Nothing, or `Evicted` where too many wait.
+    /// `Some(Evicted)` if the packet was dropped because too many are blocked.
     pub(crate) overflow: Option<Fate>,
 }
 
@@ -88,16 +88,17 @@ impl<P> Default for Link<P> {
 }
 
 impl<P: Payload> Link<P> {
-    /// Puts a packet on its way. Where that exceeds the capacity, `victim` picks the one to go.
+    /// Adds a packet. If the link is full, evicts and returns the packet at the index that `victim`
+    /// picks.
     pub(crate) fn push(
         &mut self,
         packet: Packet<P>,
         capacity: u32,
         victim: impl FnOnce(u32) -> u32,
     ) -> Option<Packet<P>> {
-        let travelling = u32::try_from(self.travelling.len()).unwrap_or(u32::MAX);
-        let evicted = if travelling > 0 && travelling >= capacity {
-            Some(self.travelling.remove(victim(travelling) as usize))
+        let in_transit = u32::try_from(self.travelling.len()).unwrap_or(u32::MAX);
+        let evicted = if in_transit > 0 && in_transit >= capacity {
+            Some(self.travelling.remove(victim(in_transit) as usize))
         } else {
             None
         };
@@ -109,27 +110,29 @@ impl<P: Payload> Link<P> {
         evicted
     }
 
-    /// Whether the link has nothing to hand over at `now`.
+    /// Whether the link has nothing to deliver at `now`.
     pub(crate) fn is_quiet(&self, now: u64) -> bool {
         self.due_tick > now && (self.holds_all_that_wait() || self.is_clogged(now))
     }
 
-    /// Whether no packet that waits is of a type that may pass. Held packets may be many, and stay for long.
+    /// Whether every blocked packet has a held type. This avoids scanning held packets, which can
+    /// be numerous and long-lived.
     fn holds_all_that_wait(&self) -> bool {
         let held = self.types.held.everywhere().union(self.profile.held);
         self.waiting_kinds.without(held).is_empty()
     }
 
-    /// Before which tick the link has nothing to hand over, once it has nothing more at `now`.
+    /// Returns the earliest tick at which the link may deliver again, after it has been drained at
+    /// `now`.
     pub(crate) fn next_ready(&self, now: u64) -> u64 {
-        let waiting = match self.holds_all_that_wait() {
+        let blocked = match self.holds_all_that_wait() {
             true => u64::MAX,
             false => self.clogged_until(),
         };
-        self.due_tick.min(waiting).max(now + 1)
+        self.due_tick.min(blocked).max(now + 1)
     }
 
-    /// Takes one packet that is ready at `now`; the others stay for the next call.
+    /// Removes the next packet that is deliverable at `now`.
     pub(crate) fn take_ready(&mut self, now: u64) -> Option<Taken<P>> {
         if self.is_quiet(now) {
             return None;
@@ -144,19 +147,19 @@ impl<P: Payload> Link<P> {
             });
         }
         let due = |packet: &Packet<P>| packet.due_tick <= now;
-        let travelling = first(&self.travelling, due);
-        let waiting = if clogged || self.holds_all_that_wait() {
+        let in_transit = first(&self.travelling, due);
+        let blocked = if clogged || self.holds_all_that_wait() {
             None
         } else {
             first(&self.waiting, |packet| !self.holds(packet))
         };
-        let packet = match (travelling, waiting) {
-            (Some((order, place)), other) if other.is_none_or(|(later, _)| order < later) => {
-                let packet = self.travelling.remove(place);
+        let packet = match (in_transit, blocked) {
+            (Some((order, index)), other) if other.is_none_or(|(later, _)| order < later) => {
+                let packet = self.travelling.remove(index);
                 self.note_due();
                 packet
             }
-            (_, Some((_, place))) => self.take_waiting(place),
+            (_, Some((_, index))) => self.take_waiting(index),
             (_, None) => return None,
         };
         Some(Taken {
@@ -165,20 +168,21 @@ impl<P: Payload> Link<P> {
         })
     }
 
-    /// Moves what is due and may not pass to those that wait; gives back one for which no room is.
+    /// Moves due packets that a clog or hold stops to the blocked list. Returns a packet that
+    /// exceeds the list's limit.
     fn keep_back(&mut self, now: u64, clogged: bool) -> Option<Packet<P>> {
         if self.due_tick > now {
             return None;
         }
-        let mut place = 0;
+        let mut index = 0;
         let mut overflow = None;
-        while let Some(packet) = self.travelling.get(place) {
+        while let Some(packet) = self.travelling.get(index) {
             let passes = packet.express || !(clogged || self.holds(packet));
             if packet.due_tick > now || passes {
-                place += 1;
+                index += 1;
                 continue;
             }
-            let packet = self.travelling.remove(place);
+            let packet = self.travelling.remove(index);
             if self.waiting.len() >= WAITING_MAX {
                 overflow = Some(packet);
                 break;
@@ -190,7 +194,7 @@ impl<P: Payload> Link<P> {
         overflow
     }
 
-    /// What stops a packet that is handed over now.
+    /// Returns the fault that would drop `packet` if it were delivered now.
     pub(crate) fn stops(&self, packet: &Packet<P>) -> Option<Fate> {
         if self.user.cut {
             Some(Fate::Cut)
@@ -207,12 +211,12 @@ impl<P: Payload> Link<P> {
         is_in(&self.types.held, packet) || self.profile.held.contains(packet.payload.kind())
     }
 
-    /// Whether it holds back any type of message, whoever wanted that.
+    /// Whether any message type is held, by an action or at random.
     pub(crate) fn holds_any(&self) -> bool {
         !self.types.held.is_empty() || !self.profile.held.is_empty()
     }
 
-    /// Whether anything gets through: neither cut nor clogged, whoever wanted that.
+    /// Whether the link is neither cut, partitioned nor clogged.
     pub(crate) fn is_open(&self, now: u64) -> bool {
         !self.user.cut && !self.profile.partitioned && !self.is_clogged(now)
     }
@@ -221,7 +225,7 @@ impl<P: Payload> Link<P> {
         self.clogged_until() > now
     }
 
-    /// The first tick at which no clog is on the link.
+    /// Returns the tick at which both manual and random clogs have ended.
     pub(crate) fn clogged_until(&self) -> u64 {
         self.user.clogged_until.max(self.profile.clogged_until)
     }
@@ -239,37 +243,37 @@ impl<P: Payload> Link<P> {
     }
 
     pub(crate) fn find(&mut self, number: u64) -> Option<&mut Packet<P>> {
-        let travelling = self.travelling.iter_mut();
-        let mut all = travelling.chain(&mut self.waiting);
+        let in_transit = self.travelling.iter_mut();
+        let mut all = in_transit.chain(&mut self.waiting);
         all.find(|packet| packet.number == number)
     }
 
-    /// Takes a packet off the link wherever it is.
+    /// Removes a packet by number, whether in transit or blocked.
     pub(crate) fn take(&mut self, number: u64) -> Option<Packet<P>> {
         let named = |packet: &Packet<P>| packet.number == number;
-        if let Some(place) = self.travelling.iter().position(named) {
-            let packet = self.travelling.remove(place);
+        if let Some(index) = self.travelling.iter().position(named) {
+            let packet = self.travelling.remove(index);
             self.note_due();
             return Some(packet);
         }
-        let place = self.waiting.iter().position(named)?;
-        Some(self.take_waiting(place))
+        let index = self.waiting.iter().position(named)?;
+        Some(self.take_waiting(index))
     }
 
-    /// Puts a packet that was taken before everything else at `now`.
+    /// Reinserts a removed packet for delivery at `now`, bypassing clogs, holds and random faults.
     pub(crate) fn hand_on(&mut self, now: u64, mut packet: Packet<P>) {
         packet.due_tick = now;
         packet.express = true;
         let number = packet.number;
-        let place = self
+        let index = self
             .travelling
             .partition_point(|other| other.number < number);
-        self.travelling.insert(place, packet);
+        self.travelling.insert(index, packet);
         self.note_due();
     }
 
-    fn take_waiting(&mut self, place: usize) -> Packet<P> {
-        let packet = self.waiting.remove(place);
+    fn take_waiting(&mut self, index: usize) -> Packet<P> {
+        let packet = self.waiting.remove(index);
         let kinds = self.waiting.iter().map(|packet| packet.payload.kind());
         self.waiting_kinds = kinds.collect();
         packet
@@ -287,15 +291,16 @@ fn is_in<P: Payload>(kinds: &GroupKinds, packet: &Packet<P>) -> bool {
     !kinds.is_empty() && kinds.contains(payload.kind(), payload.group(), payload.op())
 }
 
-/// The first by drawn order among those that may go: its order and its place.
+/// Returns the sort key and index of the eligible packet that comes first in the random delivery
+/// order.
 #[inline]
 fn first<P>(
     packets: &[Packet<P>],
     may_go: impl Fn(&Packet<P>) -> bool,
 ) -> Option<((u64, u64), usize)> {
-    let places = packets.iter().enumerate();
-    let ready = places.filter(|(_, packet)| may_go(packet));
+    let indexed = packets.iter().enumerate();
+    let ready = indexed.filter(|(_, packet)| may_go(packet));
     ready
-        .map(|(place, packet)| ((packet.order, packet.number), place))
+        .map(|(index, packet)| ((packet.order, packet.number), index))
         .min()
 }

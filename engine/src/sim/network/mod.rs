@@ -31,104 +31,91 @@ pub struct Network<P> {
     pub(super) seed: u64,
     pub(super) replica_count: u8,
     pub(crate) options: NetworkOptions,
-    /// A table over all processes: row sends, column receives.
+    /// A flat matrix over all possible processes, with a row per sender and a column per receiver.
     pub(crate) links: Vec<Link<P>>,
-    /// Indices of the links that this cluster has, ascending.
+    /// Sorted indices of the links that exist in this cluster.
     pub(crate) live: Vec<usize>,
-    /// Links with packets on them.
+    /// Links that carry at least one packet.
     pub(crate) busy: LinkSet,
     pub(crate) cursor: Cursor,
     pub(crate) partition: Option<Partition>,
-    /// The first tick that may change whether there is a partition.
+    /// The earliest tick at which a random network partition may begin or end.
     pub(crate) stable_until: u64,
-    /// Links that the profile clogs.
+    /// Indices of the links with a random clog.
     pub(crate) clogs: Vec<usize>,
-    /// No packet is ready before this tick, as long as nobody touches a link.
+    /// No packet is deliverable before this tick. Reset whenever a link's faults change.
     pub(crate) next_ready: u64,
-    /// The link that was the fullest since somebody asked, and how many packets were on their way there.
+    /// The link with the most packets in flight since the last `take_fullest`, and that count.
     fullest: Option<(usize, usize)>,
 }
 
-/// How far the deliveries of a tick have come, so that a caller may stop between any two.
+/// Progress through one tick's deliveries, so that the caller can pause between any two.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Cursor {
     tick: u64,
     pub(crate) link: usize,
 }
 
-/// A change that the fault profile makes.
+/// The start or end of a random network fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NetworkFault {
-    /// The replicas part.
     PartitionBegan(Partition),
-    /// They meet again.
     PartitionEnded(Partition),
-    /// A link clogs.
+    /// A link starts to queue all packets.
     ClogBegan {
-        /// Sender.
         from: Process,
-        /// Receiver.
         to: Process,
-        /// For so many ticks, the next being the first.
+        /// The duration, starting with the next tick.
         ticks: u64,
     },
-    /// A link flows again, from the next tick.
+    /// A clogged link resumes delivery in the next tick.
     ClogEnded {
-        /// Sender.
         from: Process,
-        /// Receiver.
         to: Process,
     },
-    /// A link between replicas holds messages of more types from now on.
+    /// A link between replicas starts to hold these message types, in addition to any already held.
     HoldBegan {
-        /// Sender.
         from: Process,
-        /// Receiver.
         to: Process,
-        /// The types.
         kinds: KindSet,
     },
-    /// It lets go all that it held.
+    /// A link releases all randomly held message types.
     HoldEnded {
-        /// Sender.
         from: Process,
-        /// Receiver.
         to: Process,
     },
 }
 
-/// A link, to look at.
+/// A snapshot of one link's faults and packet counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LinkView {
-    /// Sender.
     pub from: Process,
-    /// Receiver.
     pub to: Process,
-    /// The user cut it.
+    /// Whether an action cut the link.
     pub cut: bool,
-    /// A partition of the profile stands across it.
+    /// Whether a random network partition blocks the link.
     pub partitioned: bool,
-    /// Types that are dropped, of every group or of some.
+    /// Message types that are dropped in at least one group.
     pub filtered: KindSet,
-    /// Types that are held, of every group or of some.
+    /// Message types that are held in at least one group.
     pub held_kinds: KindSet,
-    /// The first tick it flows again, where it is clogged now; [`crate::sim::network::link::FOR_EVER`] until
-    /// healed.
+    /// If the link is clogged, the tick at which delivery resumes.
+    /// [`crate::sim::network::link::FOR_EVER`] means until healed.
     pub clogged_until: Option<u64>,
-    /// Delay that the user added.
+    /// Delay added by an action.
     pub extra_delay_ticks: u32,
-    /// Delay that the user set in place of what is drawn.
+    /// A fixed delay that replaces the random one.
     pub exact_delay_ticks: Option<u32>,
-    /// Loss that the user set in place of the profile's.
+    /// A loss rate that overrides the network-wide one.
     pub loss_per_million: Option<u32>,
-    /// Packets on their way.
+    /// The number of packets that are not due yet.
     pub travelling: u32,
-    /// Packets that are due and kept back.
+    /// The number of due packets blocked by a clog or hold.
     pub waiting: u32,
 }
 
 impl<P: Payload> Network<P> {
-    /// A network without packets or trouble.
+    /// Creates a network with no packets and no active faults.
     #[must_use]
     pub fn new(seed: u64, replica_count: u8, client_count: u8, options: NetworkOptions) -> Self {
         let replicas = (0..replica_count).map(|replica| Process::Replica(ReplicaId(replica)));
@@ -139,13 +126,13 @@ impl<P: Payload> Network<P> {
             let talks = processes.iter().filter(|&&to| have_link(from, to));
             live.extend(talks.map(|&to| link_index(from, to)));
         }
-        let places = usize::from(PROCESSES_MAX) * usize::from(PROCESSES_MAX);
+        let link_count = usize::from(PROCESSES_MAX) * usize::from(PROCESSES_MAX);
         Self {
             seed,
             replica_count,
             stable_until: u64::from(options.unpartition_stability_ticks),
             options,
-            links: (0..places).map(|_| Link::default()).collect(),
+            links: (0..link_count).map(|_| Link::default()).collect(),
             live,
             busy: LinkSet::default(),
             cursor: Cursor { tick: 0, link: 0 },
@@ -156,18 +143,17 @@ impl<P: Payload> Network<P> {
         }
     }
 
-    /// Other dice for all that is sent from here on.
+    /// Reseeds all future random draws.
     pub fn set_seed(&mut self, seed: u64) {
         self.seed = seed;
     }
 
-    /// The dice as they stand.
     #[must_use]
     pub fn options(&self) -> &NetworkOptions {
         &self.options
     }
 
-    /// Changes the dice from now on. What they did already stands.
+    /// Changes delays and fault rates from now on. Active faults remain.
     pub fn set_options(&mut self, options: NetworkOptions) {
         let delays = |options: &NetworkOptions| (options.delay_min_ticks, options.delay_mean_ticks);
         if delays(&options) != delays(&self.options) {
@@ -179,7 +165,7 @@ impl<P: Payload> Network<P> {
         self.options = options;
     }
 
-    /// Lets go what the dice had links hold back: who turns them off wants to see the end of what they did.
+    /// Releases all random holds, so that switching them off also ends their effects.
     pub fn end_holds(&mut self) {
         self.next_ready = 0;
         for &index in &self.live {
@@ -187,7 +173,7 @@ impl<P: Payload> Network<P> {
         }
     }
 
-    /// Puts a payload on its way. `cause` is the event that made the sender send it.
+    /// Sends a packet. `cause` is the number of the event that triggered the send.
     pub fn submit(
         &mut self,
         now: u64,
@@ -263,7 +249,7 @@ impl<P: Payload> Network<P> {
         }
     }
 
-    /// Sends a copy of a packet: a packet of its own, with a fresh delay.
+    /// Sends a duplicate of a packet, with its own number and delay.
     pub(crate) fn send_copy(
         &mut self,
         now: u64,
@@ -276,8 +262,8 @@ impl<P: Payload> Network<P> {
         self.enqueue(now, index, draw_key, original.payload.clone(), cause, true)
     }
 
-    /// The next packet that leaves its link at `now`, with its fate: links in fixed order, and on a
-    /// link in drawn order. Nothing once the tick has no more.
+    /// Returns the next packet to leave a link in tick `now`, or `None` when the tick has no more.
+    /// Links are visited in a fixed order, and the packets of one link in random order.
     pub fn next_due(&mut self, now: u64) -> Option<Arrival<P>> {
         if now < self.next_ready {
             return None;
@@ -336,19 +322,18 @@ impl<P: Payload> Network<P> {
         Rng::strike(self.seed, purpose, key, per_million).is_some()
     }
 
-    /// Rolls the profile's partitions and clogs at the end of a tick and lets them happen. What
-    /// comes back is what changed, for the record.
+    /// Draws and applies random faults at the end of a tick. Returns the changes, to be recorded.
     pub fn tick_faults(&mut self, now: u64) -> Vec<NetworkFault> {
         let mut faults = self.end_clogs(now);
-        let rolled = self.roll_faults(now);
-        for fault in &rolled {
+        let drawn = self.roll_faults(now);
+        for fault in &drawn {
             self.apply_fault(now, fault);
         }
-        faults.extend(rolled);
+        faults.extend(drawn);
         faults
     }
 
-    /// Clogs of the profile that are over with this tick.
+    /// Removes and returns the random clogs that expire with this tick.
     pub fn end_clogs(&mut self, now: u64) -> Vec<NetworkFault> {
         let Self { clogs, links, .. } = self;
         if clogs.is_empty() {
@@ -364,15 +349,15 @@ impl<P: Payload> Network<P> {
         faults.collect()
     }
 
-    /// Rolls without letting anything happen: for a caller that leaves some faults out.
+    /// Draws this tick's random faults without applying them, so that the caller can filter them.
     #[must_use]
     #[inline(never)]
     pub fn roll_faults(&self, now: u64) -> Vec<NetworkFault> {
         let partition = self.roll_partition(now);
         let mut faults: Vec<NetworkFault> = partition.into_iter().collect();
         if self.options.clog_per_million > 0 {
-            // One stream a tick, in which every link has its draw, clogged or not: a stream for each would
-            // cost more than all else that an idle link does.
+            // All links share one PRNG stream per tick, and each draws from it whether clogged or
+            // not. A stream per link would dominate the cost of an idle link.
             let mut rng = Rng::keyed(self.seed, Purpose::Clog, [now, 0]);
             for &link in &self.live {
                 if rng.chance(self.options.clog_per_million) {
@@ -385,22 +370,22 @@ impl<P: Payload> Network<P> {
         faults
     }
 
-    /// Whether no dice cut any link, clog it or have it hold anything, or end what they cut.
+    /// Whether no random partition, clog or hold can begin or end under the current options.
     #[must_use]
     pub fn do_dice_rest(&self) -> bool {
         let options = &self.options;
-        let may_part = match self.partition {
+        let may_partition = match self.partition {
             Some(_) => options.unpartition_per_million > 0,
             None => {
                 options.partition_mode != PartitionMode::None && options.partition_per_million > 0
             }
         };
-        let stops = [
+        let rates = [
             options.clog_per_million,
             options.hold_per_million,
             options.hold_all_per_million,
         ];
-        !may_part && stops == [0; 3] && self.clogs.is_empty()
+        !may_partition && rates == [0; 3] && self.clogs.is_empty()
     }
 
     fn roll_partition(&self, now: u64) -> Option<NetworkFault> {
@@ -414,28 +399,30 @@ impl<P: Payload> Network<P> {
             return None;
         }
         let mut rng = Rng::strike(self.seed, Purpose::Partition, [now, 0], per_million)?;
-        if let Some(standing) = self.partition {
-            return Some(NetworkFault::PartitionEnded(standing));
+        if let Some(active) = self.partition {
+            return Some(NetworkFault::PartitionEnded(active));
         }
         let (mode, symmetry) = (options.partition_mode, options.partition_symmetry);
         partition::draw(&mut rng, self.replica_count, mode, symmetry)
             .map(NetworkFault::PartitionBegan)
     }
 
-    /// Nothing where the link is clogged already: a clog cuts no earlier clog short.
+    /// Returns `None` if the link is already clogged, so that a new clog never shortens an earlier
+    /// one.
     #[inline(never)]
     fn begin_clog(&self, now: u64, index: usize) -> Option<NetworkFault> {
         if self.links[index].profile.clogged_until > now + 1 {
             return None;
         }
-        // No link has the number 0, which names the rolls: nobody talks to itself.
+        // Key 0 belongs to the shared per-tick stream. It cannot collide, because index 0 would be
+        // a link from a process to itself.
         let mut rng = Rng::keyed(self.seed, Purpose::Clog, [now, index as u64]);
         let (from, to) = ends(index);
         let ticks = rng.exponential(self.options.clog_mean_ticks).max(1);
         Some(NetworkFault::ClogBegan { from, to, ticks })
     }
 
-    /// Lets a rolled fault happen.
+    /// Applies a drawn fault.
     pub fn apply_fault(&mut self, now: u64, fault: &NetworkFault) {
         self.next_ready = 0;
         match *fault {
@@ -480,13 +467,14 @@ impl<P: Payload> Network<P> {
         self.stable_until = now + 1 + stable;
     }
 
-    /// The partition of the profile that stands.
+    /// Returns the active random network partition, if any.
     #[must_use]
     pub fn partition(&self) -> Option<&Partition> {
         self.partition.as_ref()
     }
 
-    /// Every packet on a link, by link; on a link first those that travel.
+    /// Iterates over all packets, link by link. Within a link, packets in transit precede blocked
+    /// ones.
     pub fn packets(&self) -> impl Iterator<Item = PacketView<'_, P>> {
         self.live.iter().flat_map(|&index| {
             let (from, to) = ends(index);
@@ -504,7 +492,7 @@ impl<P: Payload> Network<P> {
         })
     }
 
-    /// How many packets are on links.
+    /// Returns the number of packets on all links.
     #[must_use]
     pub fn packet_count(&self) -> usize {
         let links = self.live.iter().map(|&index| &self.links[index]);
@@ -513,20 +501,20 @@ impl<P: Payload> Network<P> {
             .sum()
     }
 
-    /// The link that had the most packets on their way at once since the last call, and how many those were;
-    /// kept-back ones aside. Nothing where none was sent.
+    /// Returns the link with the highest number of packets in transit since the last call, and that
+    /// number. Blocked packets do not count. Returns `None` if nothing was sent.
     pub fn take_fullest(&mut self) -> Option<(Process, Process, u32)> {
         let (index, count) = self.fullest.take()?;
         let (from, to) = ends(index);
         Some((from, to, u32::try_from(count).unwrap_or(u32::MAX)))
     }
 
-    /// Every link of the cluster, in fixed order, as it is in tick `now`.
+    /// Iterates over the cluster's links in a fixed order, as of tick `now`.
     pub fn links(&self, now: u64) -> impl Iterator<Item = LinkView> {
         self.live.iter().map(move |&index| self.view(now, index))
     }
 
-    /// One link, or nothing where the cluster has none from here to there.
+    /// Returns the link from `from` to `to`, or `None` if there is no such link.
     #[must_use]
     pub fn link(&self, now: u64, from: Process, to: Process) -> Option<LinkView> {
         let index = link_index(from, to);
@@ -534,8 +522,8 @@ impl<P: Payload> Network<P> {
         Some(self.view(now, index))
     }
 
-    /// Whether everything passes from one process to another, dice aside, and none of it later than a
-    /// packet that takes the mean delay may.
+    /// Whether a link is healthy: no cut, partition, clog, filter, hold, loss override or
+    /// above-average delay. Network-wide random loss still applies.
     #[must_use]
     pub fn is_free(&self, now: u64, from: Process, to: Process) -> bool {
         let link = &self.links[link_index(from, to)];
@@ -549,7 +537,7 @@ impl<P: Payload> Network<P> {
             && user.loss_per_million.is_none()
     }
 
-    /// Whether messages of one type and group get through, whatever becomes of others.
+    /// Whether the link delivers messages of the given type and group.
     #[must_use]
     pub fn passes(
         &self,
@@ -566,8 +554,9 @@ impl<P: Payload> Network<P> {
             && !link.profile.held.contains(kind)
     }
 
-    /// The packets in flight that flow control waits for. Those sent under a longer delay than the link has now do
-    /// not count, or they would block repair long after the link was healed.
+    /// Returns the number of packets in flight, for flow control. Packets sent under a longer delay
+    /// than the link has now do not count, or they would block repair long after the link was
+    /// healed.
     pub(super) fn backlog(&self, from: Process, to: Process) -> usize {
         /// No exponential draw exceeds this multiple of its mean.
         const MEANS_MAX: u64 = 23;
@@ -603,7 +592,6 @@ impl<P: Payload> Network<P> {
         }
     }
 
-    /// The processes of the cluster.
     #[must_use]
     pub fn processes(&self) -> ProcessSet {
         let both = self.live.iter().map(|&index| ends(index));
@@ -612,8 +600,8 @@ impl<P: Payload> Network<P> {
 }
 
 impl NetworkFault {
-    /// The act that would do the same, in the tick after. A clog's end needs none: its beginning
-    /// says how long it lasts.
+    /// Returns the script verb that has the same effect in the next tick. The end of a clog has
+    /// none, because the `clog` verb includes its duration.
     #[must_use]
     pub fn verb(&self) -> Option<Verb> {
         let sides = |partition: &Partition| Links {
@@ -641,7 +629,7 @@ impl NetworkFault {
     }
 }
 
-/// Clients do not talk to each other, and nobody to itself.
+/// Whether a link exists. There are none between two clients, or from a process to itself.
 fn have_link(from: Process, to: Process) -> bool {
     let both_clients = matches!((from, to), (Process::Client(_), Process::Client(_)));
     from != to && !both_clients
@@ -653,9 +641,9 @@ pub(crate) fn link_index(from: Process, to: Process) -> usize {
 
 fn ends(index: usize) -> (Process, Process) {
     let columns = usize::from(PROCESSES_MAX);
-    let process = |place: usize| {
-        let place = u8::try_from(place).ok();
-        place
+    let process = |position: usize| {
+        let position = u8::try_from(position).ok();
+        position
             .and_then(Process::from_index)
             .expect("the table has a row and a column for each process, no more")
     };

@@ -1,92 +1,82 @@
-//! A packet in flight, and reports of its fate. The network sees only a payload's type, group and checksum.
+//! A packet in flight, and reports of its outcome. The network sees only a payload's type, group,
+//! op and checksum.
 
 use crate::ids::{GroupId, Op, Process};
 use crate::trace::Fate;
 use crate::vsr::message::MessageKind;
 
-/// What the network needs to know of what it carries. A clone must be cheap.
+/// The parts of a message that the network inspects. Cloning must be cheap.
 pub trait Payload: Clone {
-    /// Its type, for filters and holds.
+    /// The message type, for filters and holds.
     fn kind(&self) -> MessageKind;
-    /// Its checksum, for the run hash.
+    /// The checksum, for the run hash.
     fn checksum(&self) -> u64;
-    /// Its group, for filters and holds of one.
+    /// The consensus group, for per-group filters and holds.
     fn group(&self) -> GroupId;
-    /// The op it is about, for filters and holds of one.
+    /// The op that the message refers to, for per-op filters and holds.
     fn op(&self) -> Option<Op>;
 }
 
-/// A packet. With its link, the number names it: `0to1.57`.
+/// A packet, identified by its link and number: `0to1.57`.
 #[derive(Clone, Debug)]
 pub struct Packet<P> {
-    /// From 1 on each link, copies included.
+    /// Sequence number on the link, starting at 1. Duplicates get their own.
     pub number: u64,
-    /// Names its draws: the count of originals on the link, or for a copy what its original and the
-    /// number of the copy mix to. Not the number, so that a copy made by hand moves no other
-    /// packet's luck.
+    /// Keys the packet's random draws. An original uses the link's count of originals, and a
+    /// duplicate mixes the original's key with its copy number. This is separate from `number`, so
+    /// that a manual duplicate does not change the draws of other packets.
     pub draw_key: u64,
-    /// The tick it was sent in.
     pub send_tick: u64,
-    /// The tick it is due in.
     pub due_tick: u64,
-    /// The event that caused it, as the sender says.
+    /// The number of the event that triggered the send.
     pub cause: u64,
-    /// What it carries.
     pub payload: P,
-    /// Place among packets that are ready together, drawn: reordering needs no draw of its own.
+    /// A random rank among packets due in the same tick, so that reordering needs no extra draw.
     pub(crate) order: u64,
-    /// Copies made of it.
+    /// The number of duplicates made of this packet.
     pub(crate) copies: u64,
-    /// Whether it is a copy; the dice copy no copy, so that a link always drains.
+    /// Duplicates are never randomly duplicated again, so a link always drains.
     pub(crate) is_copy: bool,
-    /// Handed on by the user: no clog, hold or dice stop it.
+    /// Set by the `deliver` action: the packet bypasses clogs, holds and random faults.
     pub(crate) express: bool,
 }
 
-/// Where a packet is.
+/// The state of a packet on a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Place {
-    /// On its way, not due yet.
+    /// Not due yet.
     Travelling,
-    /// Due, and kept back by a clog or a hold.
+    /// Due, but blocked by a clog or hold.
     Waiting,
 }
 
-/// What became of a submission.
+/// The result of sending a packet.
 #[derive(Clone, Debug)]
 pub struct SubmitReport<P> {
-    /// The packet's number on its link.
+    /// The packet's sequence number on its link.
     pub number: u64,
-    /// The tick it is due in.
     pub due_tick: u64,
-    /// The packet that a full link pushed out for it.
+    /// The packet that was evicted to make room, if the link was full.
     pub evicted: Option<Packet<P>>,
 }
 
-/// A packet that left its link.
+/// A packet that left its link, delivered or dropped.
 #[derive(Clone, Debug)]
 pub struct Arrival<P> {
-    /// Sender.
     pub from: Process,
-    /// Receiver.
     pub to: Process,
-    /// The packet.
     pub packet: Packet<P>,
-    /// `Delivered`, as far as the network is concerned, or why not.
+    /// `Delivered` if the network passed the packet on, or else the reason it was dropped.
     pub fate: Fate,
-    /// The copy that the dice sent after it.
+    /// The random duplicate of this packet, if one was sent.
     pub copy: Option<SubmitReport<P>>,
 }
 
-/// A packet on a link, to look at.
+/// A borrowed packet with its link, for inspection.
 #[derive(Debug)]
 pub struct PacketView<'a, P> {
-    /// Sender.
     pub from: Process,
-    /// Receiver.
     pub to: Process,
-    /// Where it is.
     pub place: Place,
-    /// The packet.
     pub packet: &'a Packet<P>,
 }

@@ -6,19 +6,18 @@ use crate::prng::Rng;
 use crate::process_set::ProcessSet;
 use crate::scenario::network::{PartitionMode, PartitionSymmetry};
 
-/// Two sides of the replicas. Clients are on neither: they reach every replica.
+/// A split of the replicas into two sides. Clients are on neither side, and reach every replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Partition {
-    /// Its packets do not reach the others.
+    /// The side whose packets do not reach `others`.
     pub muted: ProcessSet,
-    /// The other side.
     pub others: ProcessSet,
-    /// Whether the others' packets do not reach it either.
+    /// Whether packets from `others` to `muted` are dropped too.
     pub both_ways: bool,
 }
 
 impl Partition {
-    /// Whether it stops packets from one process to another.
+    /// Whether the partition drops packets from `from` to `to`.
     #[must_use]
     pub fn parts(&self, from: Process, to: Process) -> bool {
         let there = self.muted.contains(from) && self.others.contains(to);
@@ -27,7 +26,8 @@ impl Partition {
     }
 }
 
-/// Draws a partition; nothing where the mode has none or there are not two replicas.
+/// Draws a partition. Returns `None` if partitions are disabled or there are fewer than two
+/// replicas.
 pub(crate) fn draw(
     rng: &mut Rng,
     replica_count: u8,
@@ -62,7 +62,7 @@ pub(crate) fn draw(
     })
 }
 
-/// So many replicas, every choice equally likely.
+/// Returns a uniformly random set of `size` replicas.
 fn members(rng: &mut Rng, replica_count: u8, size: u32) -> ProcessSet {
     let mut missing = size;
     let mut left = u32::from(replica_count);
@@ -75,7 +75,8 @@ fn members(rng: &mut Rng, replica_count: u8, size: u32) -> ProcessSet {
     drawn.collect()
 }
 
-/// A coin for each; where all fall alike, a drawn one is turned over.
+/// Assigns each replica to a side by coin flip. If all land on one side, moves a random replica to
+/// the other.
 fn coins(rng: &mut Rng, replica_count: u8) -> ProcessSet {
     let side: ProcessSet = replicas(replica_count)
         .filter(|_| rng.below(2) == 1)
@@ -114,14 +115,17 @@ mod tests {
     }
 
     #[test]
-    fn both_sides_have_members_and_together_are_all() {
+    fn sides_are_nonempty_disjoint_and_cover_all_replicas() {
         let mut compared = 0;
         for mode in MODES {
             for (seed, count) in (0..200).flat_map(|seed| [(seed, 2), (seed, 3), (seed, 7)]) {
-                let parts = drawn(mode, PartitionSymmetry::Symmetric, seed, count);
-                assert!(!parts.muted.is_empty() && !parts.others.is_empty());
-                assert_eq!(parts.muted.len() + parts.others.len(), u32::from(count));
-                assert!(parts.muted.intersection(parts.others).is_empty());
+                let partition = drawn(mode, PartitionSymmetry::Symmetric, seed, count);
+                assert!(!partition.muted.is_empty() && !partition.others.is_empty());
+                assert_eq!(
+                    partition.muted.len() + partition.others.len(),
+                    u32::from(count)
+                );
+                assert!(partition.muted.intersection(partition.others).is_empty());
                 compared += 1;
             }
         }
@@ -129,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn every_replica_is_isolated_and_every_size_drawn() {
+    fn isolated_replica_and_partition_size_are_uniform() {
         let mut alone = [0; 5];
         let mut sizes = [0; 5];
         for seed in 0..1_000 {
@@ -156,25 +160,25 @@ mod tests {
     }
 
     #[test]
-    fn an_asymmetric_partition_is_one_way_and_either_way() {
+    fn asymmetric_partition_blocks_one_random_direction() {
         let (a, b) = (0, 1);
         let [a, b] = [a, b].map(|replica| Process::Replica(ReplicaId(replica)));
         let mut ways = [0; 2];
         for seed in 0..100 {
-            let parts = drawn(
+            let partition = drawn(
                 PartitionMode::IsolateSingle,
                 PartitionSymmetry::Asymmetric,
                 seed,
                 2,
             );
-            assert_ne!(parts.parts(a, b), parts.parts(b, a));
-            ways[usize::from(parts.parts(a, b))] += 1;
+            assert_ne!(partition.parts(a, b), partition.parts(b, a));
+            ways[usize::from(partition.parts(a, b))] += 1;
         }
         assert!(ways.iter().all(|&count| count > 30), "{ways:?}");
     }
 
     #[test]
-    fn one_replica_cannot_part_and_no_mode_never_does() {
+    fn no_partition_with_one_replica_or_when_disabled() {
         let mut rng = Rng::keyed(1, Purpose::Partition, [0, 0]);
         let symmetric = PartitionSymmetry::Symmetric;
         assert_eq!(

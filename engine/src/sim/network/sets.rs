@@ -3,7 +3,7 @@
 use crate::ids::{GroupId, Op};
 use crate::vsr::kind::{KindSet, MessageKind};
 
-/// Message types, in every group or in one, of all ops or of one.
+/// A set of message types, each applying to all groups, one group, or one op.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct GroupKinds {
     everywhere: KindSet,
@@ -11,12 +11,12 @@ pub(crate) struct GroupKinds {
     of_ops: Vec<(Option<GroupId>, Op, KindSet)>,
 }
 
-/// A set of links, by index, that finds its next member in a few instructions.
+/// A bitset of link indices.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct LinkSet([u64; 5]);
 
 impl GroupKinds {
-    /// Whether a message of this type is in it, in this group and about this op.
+    /// Whether the set matches a message with this type, group and op.
     pub(crate) fn contains(&self, kind: MessageKind, group: GroupId, op: Option<Op>) -> bool {
         let is_of_op = |&(in_group, of, kinds): &(Option<GroupId>, Op, KindSet)| {
             Some(of) == op
@@ -28,30 +28,30 @@ impl GroupKinds {
             || self.of_ops.iter().any(is_of_op)
     }
 
-    /// Whether nothing is in it.
     pub(crate) fn is_empty(&self) -> bool {
         self.everywhere.is_empty() && self.within.is_empty() && self.of_ops.is_empty()
     }
 
-    /// The types of a group alone.
+    /// Returns the types set specifically for `group`.
     fn within(&self, group: GroupId) -> KindSet {
         let known = self.within.iter().find(|&&(known, _)| known == group);
         known.map(|&(_, kinds)| kinds).unwrap_or_default()
     }
 
-    /// The types that are in it in every group.
+    /// Returns the types that apply to all groups.
     pub(crate) fn everywhere(&self) -> KindSet {
         self.everywhere
     }
 
-    /// The types that are in it in some group.
+    /// Returns the types that apply to at least one group or op.
     pub(crate) fn somewhere(&self) -> KindSet {
         let within = self.within.iter().map(|&(_, kinds)| kinds);
         let of_ops = self.of_ops.iter().map(|&(_, _, kinds)| kinds);
         within.chain(of_ops).fold(self.everywhere, KindSet::union)
     }
 
-    /// Puts these types, and no others, in: in one group, or in all and nothing in one alone.
+    /// Replaces the types of one group. With `None`, replaces the whole set, including per-group
+    /// and per-op entries.
     pub(crate) fn set(&mut self, kinds: KindSet, group: Option<GroupId>) {
         match group {
             None => {
@@ -69,7 +69,7 @@ impl GroupKinds {
         }
     }
 
-    /// Puts these types of one op, and no others of it, in; what is in of all ops stays.
+    /// Replaces the types for one op. Entries that apply to all ops are unchanged.
     pub(crate) fn set_of_op(&mut self, kinds: KindSet, group: Option<GroupId>, op: Op) {
         self.of_ops
             .retain(|&(in_group, of, _)| (in_group, of) != (group, op));
@@ -78,7 +78,7 @@ impl GroupKinds {
         }
     }
 
-    /// Puts these types in, too.
+    /// Adds types for one group, or for all groups with `None`.
     pub(crate) fn add(&mut self, kinds: KindSet, group: Option<GroupId>) {
         match group {
             None => self.everywhere = self.everywhere.union(kinds),
@@ -96,7 +96,7 @@ impl LinkSet {
         self.0[link / 64] &= !(1 << (link % 64));
     }
 
-    /// Its members, ascending.
+    /// Iterates over the link indices in ascending order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = usize> {
         let (mut word, mut bits) = (0, self.0[0]);
         std::iter::from_fn(move || {
@@ -104,13 +104,13 @@ impl LinkSet {
                 word += 1;
                 bits = *self.0.get(word)?;
             }
-            let place = bits.trailing_zeros() as usize;
+            let bit = bits.trailing_zeros() as usize;
             bits &= bits - 1;
-            Some(word * 64 + place)
+            Some(word * 64 + bit)
         })
     }
 
-    /// The first member at or after `from`.
+    /// Returns the lowest link index at or after `from`.
     pub(crate) fn next_from(&self, from: usize) -> Option<usize> {
         let mut word = from / 64;
         let mut bits = self.0.get(word)? & (u64::MAX << (from % 64));
@@ -127,7 +127,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn types_of_one_group_leave_the_others_alone() {
+    fn per_group_message_types_do_not_match_other_groups() {
         let (meta, first) = (GroupId(0), GroupId(1));
         let one = |kind| KindSet::from_iter([kind]);
         let mut set = GroupKinds::default();
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn types_of_one_op_leave_the_others_alone() {
+    fn per_op_message_types_do_not_match_other_ops() {
         let (meta, first) = (GroupId(0), GroupId(1));
         let prepare = KindSet::from_iter([MessageKind::Prepare]);
         let mut set = GroupKinds::default();
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn every_link_has_its_own_bit() {
+    fn link_set_iterates_across_word_boundaries() {
         let members = [0, 63, 64, 127, 288];
         let mut set = LinkSet::default();
         members.iter().for_each(|&link| set.insert(link));

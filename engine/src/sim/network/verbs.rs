@@ -1,5 +1,6 @@
-//! Network actions. Each changes the user's fault layer or one packet, or returns why it cannot. Only healing
-//! affects random faults, and the only random draw is the delay of a duplicate.
+//! Network actions. Each changes a link's manual faults or one packet, or returns why it cannot.
+//! Only healing and releasing affect random faults, and the only random draw is the delay of a
+//! duplicate.
 
 use thiserror::Error;
 
@@ -12,62 +13,34 @@ use crate::sim::network::{Network, link_index};
 use crate::trace::Fate;
 use crate::vsr::kind::KindSet;
 
-/// Why something cannot be done to the network now.
+/// Why a network action was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum NetworkRefusal {
-    /// There is no such link in this cluster.
     #[error("there is no link {from}to{to}")]
-    NoLink {
-        /// Sender.
-        from: Process,
-        /// Receiver.
-        to: Process,
-    },
-    /// No link leads from one side to the other.
+    NoLink { from: Process, to: Process },
     #[error("there is no link from {from} to {to}")]
-    NothingBetween {
-        /// One side.
-        from: ProcessSet,
-        /// The other.
-        to: ProcessSet,
-    },
-    /// A process stands on both sides.
+    NothingBetween { from: ProcessSet, to: ProcessSet },
     #[error("{0} is on both sides")]
     BothSides(ProcessSet),
-    /// It is cut already.
     #[error("those links are already cut")]
     CutAlready,
-    /// The user cut nothing there.
     #[error("none of those links is cut")]
     NotCut,
-    /// No type is held there.
     #[error("no messages are held on link {from}to{to}")]
-    NothingHeld {
-        /// Sender.
-        from: Process,
-        /// Receiver.
-        to: Process,
-    },
-    /// The packet has left the link, or never was on it.
+    NothingHeld { from: Process, to: Process },
+    /// The packet has already left the link, or never existed.
     #[error("packet {from}to{to}.{number} is not in flight")]
     NoPacket {
-        /// Sender.
         from: Process,
-        /// Receiver.
         to: Process,
-        /// Its number there.
         number: u64,
     },
-    /// Something would stop the packet, and it would be gone.
+    /// A cut, partition or filter would drop the packet.
     #[error("packet {from}to{to}.{number} cannot be delivered: {}", stopped_by(*.fate))]
     WouldBeStopped {
-        /// Sender.
         from: Process,
-        /// Receiver.
         to: Process,
-        /// Its number there.
         number: u64,
-        /// What would become of it.
         fate: Fate,
     },
 }
@@ -87,29 +60,29 @@ fn stopped_by(fate: Fate) -> &'static str {
 }
 
 impl<P: Payload> Network<P> {
-    /// Cuts every link between two sides, both ways.
+    /// Cuts every link between two sides, in both directions.
     ///
     /// # Errors
-    /// Where the sides overlap, no link is between them, or all are cut.
+    /// Fails if the sides overlap, have no links between them, or are already cut.
     pub fn cut(&mut self, a: ProcessSet, b: ProcessSet) -> Result<(), NetworkRefusal> {
         let mut links = self.between(a, b)?;
         links.extend(self.between(b, a)?);
         self.set_cut(&links, true)
     }
 
-    /// Cuts every link from one side to the other; the way back stays.
+    /// Cuts every link from `from` to `to`, leaving the reverse direction intact.
     ///
     /// # Errors
-    /// Where the sides overlap, no link leads there, or all are cut.
+    /// Fails if the sides overlap, have no links between them, or are already cut.
     pub fn mute(&mut self, from: ProcessSet, to: ProcessSet) -> Result<(), NetworkRefusal> {
         let links = self.between(from, to)?;
         self.set_cut(&links, true)
     }
 
-    /// Takes back cuts between two sides, both ways.
+    /// Restores the cut links between two sides, in both directions.
     ///
     /// # Errors
-    /// Where the sides overlap, no link is between them, or none is cut.
+    /// Fails if the sides overlap, have no links between them, or no link is cut.
     pub fn join(&mut self, a: ProcessSet, b: ProcessSet) -> Result<(), NetworkRefusal> {
         let mut links = self.between(a, b)?;
         links.extend(self.between(b, a)?);
@@ -146,11 +119,11 @@ impl<P: Payload> Network<P> {
         Ok(links)
     }
 
-    /// Clogs a link for so many ticks, this one being the first; zero ticks until it is healed. In
-    /// place of what the user clogged there before.
+    /// Clogs a link for `ticks` ticks starting at `now`, or until healed if `ticks` is zero.
+    /// Replaces any earlier manual clog.
     ///
     /// # Errors
-    /// Where there is no such link.
+    /// Fails if the link does not exist.
     pub fn clog(
         &mut self,
         now: u64,
@@ -166,10 +139,10 @@ impl<P: Payload> Network<P> {
         Ok(())
     }
 
-    /// Makes packets that are sent from now on slower; zero takes it back.
+    /// Adds a delay to future packets on a link. Zero removes it.
     ///
     /// # Errors
-    /// Where there is no such link.
+    /// Fails if the link does not exist.
     pub fn delay(
         &mut self,
         from: Process,
@@ -182,10 +155,10 @@ impl<P: Payload> Network<P> {
         Ok(())
     }
 
-    /// Has packets that are sent from now on take just so long, whatever is drawn.
+    /// Gives future packets on a link a fixed delay instead of a random one.
     ///
     /// # Errors
-    /// Where there is no such link.
+    /// Fails if the link does not exist.
     pub fn delay_exactly(
         &mut self,
         from: Process,
@@ -198,10 +171,10 @@ impl<P: Payload> Network<P> {
         Ok(())
     }
 
-    /// Sets a link's loss in place of the profile's; nothing takes it back.
+    /// Overrides a link's loss rate. `None` restores the network-wide rate.
     ///
     /// # Errors
-    /// Where there is no such link.
+    /// Fails if the link does not exist.
     pub fn set_loss(
         &mut self,
         from: Process,
@@ -212,11 +185,11 @@ impl<P: Payload> Network<P> {
         Ok(())
     }
 
-    /// Drops packets of these types, and these alone, when they are due; no types, no filter. In one
-    /// group, or in all; of one op, or of all.
+    /// Sets the message types that a link drops when they are due, optionally only for one group or
+    /// op. An empty set removes the filter.
     ///
     /// # Errors
-    /// Where there is no such link.
+    /// Fails if the link does not exist.
     pub fn filter(
         &mut self,
         from: Process,
@@ -232,11 +205,10 @@ impl<P: Payload> Network<P> {
         Ok(())
     }
 
-    /// Keeps packets of these types back, too, until they are released. In one group, or in all; of one op,
-    /// or of all.
+    /// Adds message types that a link holds until released, optionally only for one group or op.
     ///
     /// # Errors
-    /// Where there is no such link.
+    /// Fails if the link does not exist.
     pub fn hold(
         &mut self,
         from: Process,
@@ -252,10 +224,10 @@ impl<P: Payload> Network<P> {
         Ok(())
     }
 
-    /// Lets go what is held.
+    /// Releases all messages held on a link.
     ///
     /// # Errors
-    /// Where there is no such link, or nothing is held on it.
+    /// Fails if the link does not exist or holds no message type.
     pub fn release(&mut self, from: Process, to: Process) -> Result<(), NetworkRefusal> {
         let link = self.link_mut(from, to)?;
         if !link.holds_any() {
@@ -266,10 +238,10 @@ impl<P: Payload> Network<P> {
         Ok(())
     }
 
-    /// Takes a packet off its link.
+    /// Removes a packet from its link.
     ///
     /// # Errors
-    /// Where it is not on it.
+    /// Fails if the packet is not on the link.
     pub fn drop_packet(
         &mut self,
         from: Process,
@@ -285,10 +257,10 @@ impl<P: Payload> Network<P> {
         Ok(packet)
     }
 
-    /// Sends a copy of a packet after it, with a number and a delay of its own.
+    /// Sends a duplicate of a packet, with its own number and delay.
     ///
     /// # Errors
-    /// Where the packet is not on its link.
+    /// Fails if the packet is not on the link.
     pub fn duplicate_packet(
         &mut self,
         now: u64,
@@ -305,11 +277,11 @@ impl<P: Payload> Network<P> {
         Ok(self.send_copy(now, link_index(from, to), &mut original, cause))
     }
 
-    /// Hands a packet on with this tick's deliveries, past clogs, holds and dice.
+    /// Delivers a packet in this tick, bypassing clogs, holds and random faults.
     ///
     /// # Errors
-    /// Where it is not on its link, or a cut, a partition or a filter would stop it: better kept
-    /// than lost.
+    /// Fails if the packet is not on the link, or if a cut, partition or filter would drop it. The
+    /// packet then stays in flight.
     pub fn deliver_packet(
         &mut self,
         now: u64,
@@ -334,14 +306,13 @@ impl<P: Payload> Network<P> {
         Ok(())
     }
 
-    /// Lifts everything a user set, and the partition and clogs of the profile that stand. Answers
-    /// how many links that changed.
+    /// Clears all active faults, manual and random. Returns the number of links that changed.
     pub fn heal(&mut self, now: u64) -> u32 {
         let all = self.processes();
         self.heal_among(now, all)
     }
 
-    /// The same for the links between some processes alone; the rest stays as it is.
+    /// Like [`Self::heal`], but only for links between the given processes.
     pub fn heal_among(&mut self, now: u64, core: ProcessSet) -> u32 {
         self.next_ready = 0;
         let mut healed = 0;
@@ -354,8 +325,8 @@ impl<P: Payload> Network<P> {
         let Self { clogs, links, .. } = self;
         clogs.retain(|&index| links[index].profile.clogged_until > 0);
         let mut live = self.live.iter();
-        let stands = live.any(|&index| self.links[index].profile.partitioned);
-        if self.partition.is_some() && !stands {
+        let is_partitioned = live.any(|&index| self.links[index].profile.partitioned);
+        if self.partition.is_some() && !is_partitioned {
             self.end_partition(now);
         }
         healed
@@ -372,7 +343,7 @@ impl<P: Payload> Network<P> {
 }
 
 impl<P: Payload> Link<P> {
-    /// Whether there was anything to heal; a clog that is over is nothing.
+    /// Clears the link's faults and returns whether any was active. An expired clog does not count.
     fn heal(&mut self, now: u64) -> bool {
         let user = UserLayer {
             clogged_until: 0,

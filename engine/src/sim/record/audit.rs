@@ -33,7 +33,8 @@ impl Record {
         }
     }
 
-    /// Searches what clients saw for an order, where it was kept; nothing afterwards is.
+    /// Runs the linearizability checker on the client histories, if any were kept, and stops
+    /// keeping them.
     pub fn search_histories(&mut self) {
         if let Some(histories) = self.histories.take() {
             self.search(histories);

@@ -7,17 +7,17 @@ use crate::digest::checksum_bytes;
 use crate::trace::{Act, EventKind};
 use crate::vsr::events::note::Note;
 
-/// Room for the text of an act. Few take more, and random faults are frequent.
+/// Initial buffer size for an action's text. It fits most actions, which matters because random
+/// faults are frequent.
 const ACT_BYTES: usize = 64;
 
 impl Record {
-    /// The run hash.
     #[must_use]
     pub fn hash(&self) -> u64 {
         self.hash.value()
     }
 
-    /// Folds a word into the run hash.
+    /// Mixes a value into the run hash.
     pub fn fold(&mut self, word: u64) {
         self.hash.fold(word);
     }
@@ -36,7 +36,7 @@ impl Record {
         }
     }
 
-    /// The run hash takes acts as links spell them.
+    /// Mixes an action into the run hash, in its URL encoding.
     fn fold_act(&mut self, act: &Act) {
         let mut text = String::with_capacity(ACT_BYTES);
         write!(text, "{}", act.action).expect("a string takes any text");

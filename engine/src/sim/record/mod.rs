@@ -18,17 +18,17 @@ use crate::vsr::message::MessageKind;
 use crate::vsr::mutation::Mutation;
 use crate::workload::{Auditors, Histories};
 
-/// The record.
+/// The sink for a run's events. It owns the counters, the run hash, the checkers and the event log.
 pub struct Record {
     recorder: Recorder,
-    /// The oracles.
+    /// The invariant checkers.
     pub oracles: Oracles,
-    /// The auditors of what clients were told.
+    /// Compare the replies to clients with a reference model.
     pub auditors: Auditors,
     tallies: VecMap<GroupId, Tally>,
-    /// What clients sent and were told, where somebody wants it searched.
+    /// Client histories for the linearizability checker, if enabled.
     pub histories: Option<Histories>,
-    /// Counters, but for what oracles count.
+    /// All counters except those that the invariant checkers maintain.
     pub(super) counted: Totals,
     /// Messages delivered, by type.
     pub delivered: [u64; MessageKind::ALL.len()],
@@ -36,17 +36,17 @@ pub struct Record {
     pub dice_crashes: u64,
     /// Random restarts.
     pub dice_restarts: u64,
-    /// When somebody last entered, started or adopted a view.
+    /// The last tick in which any replica entered or started a view, or adopted its log.
     pub view_moved: Option<Tick>,
-    /// Decisions made otherwise for each mutation, by its place in [`Mutation::ALL`].
+    /// For each entry of [`Mutation::ALL`], the number of decisions that the mutation changed.
     pub mutation_hits: [u64; Mutation::ALL.len()],
-    /// Replicas whose rule broke, or whose disk is another's: they are to be halted.
+    /// Replicas to halt, after a failed assertion or a boot with the wrong cluster configuration.
     halted: Vec<ReplicaId>,
-    /// Replicas that end their process.
+    /// Replicas whose process must exit after a failed fsync.
     stopped: Vec<ReplicaId>,
     pub(crate) tracker: RequestTracker,
     hash: RunHash,
-    /// Violations that are events by now.
+    /// The number of violations already recorded as events.
     told: usize,
     last: u64,
     tick: Tick,
@@ -54,7 +54,6 @@ pub struct Record {
 }
 
 impl Record {
-    /// An empty record.
     #[must_use]
     pub fn new(recorder: Recorder, oracles: Oracles, auditors: Auditors) -> Self {
         Self {
@@ -80,55 +79,56 @@ impl Record {
         }
     }
 
-    /// Enters a tick.
+    /// Starts a tick and resets the step counter.
     pub fn enter_tick(&mut self, tick: Tick) {
         self.tick = tick;
         self.step = 0;
         self.recorder.at(tick, 1);
     }
 
-    /// A step of the tick is done, and the next begins.
+    /// Ends the current step of the tick and starts the next.
     pub fn next_step(&mut self) {
         self.step += 1;
         self.recorder.at(self.tick, self.step + 1);
     }
 
-    /// No more steps come in this tick.
+    /// Marks the end of this tick's steps.
     pub fn end_steps(&mut self) {
         self.recorder.end_steps(self.tick, self.step);
     }
 
-    /// The number of steps done in this tick.
+    /// Returns the number of steps completed in this tick.
     #[must_use]
     pub fn step(&self) -> u32 {
         self.step
     }
 
-    /// The number of the last event that is part of what happened: what comes next is caused by it.
+    /// Returns the number of the latest event other than a violation. It serves as the cause of the
+    /// next send.
     #[must_use]
     pub fn last_number(&self) -> u64 {
         self.last
     }
 
-    /// Whether any replica is to be halted, or ends its process.
+    /// Whether any replica must be halted or must exit.
     #[must_use]
     pub fn is_anybody_done_for(&self) -> bool {
         !self.halted.is_empty() || !self.stopped.is_empty()
     }
 
-    /// Replicas that are to be halted, and those that end their process, since this was last called.
+    /// Returns and clears the replicas that must be halted, and those whose process must exit.
     pub fn take_done_for(&mut self) -> (Vec<ReplicaId>, Vec<ReplicaId>) {
         let (halted, stopped) = (&mut self.halted, &mut self.stopped);
         (std::mem::take(halted), std::mem::take(stopped))
     }
 
-    /// What is kept to be read.
+    /// Returns the event log.
     #[must_use]
     pub fn recorder(&self) -> &Recorder {
         &self.recorder
     }
 
-    /// Records an event; its number.
+    /// Records an event and returns its number.
     pub fn push(&mut self, kind: EventKind) -> u64 {
         self.count(&kind);
         self.fold_event(&kind);
@@ -146,7 +146,7 @@ impl Record {
         number
     }
 
-    /// Makes an event of each violation found since the last, outside events too.
+    /// Records an event for each new violation, including those that no event triggered.
     pub fn tell_violations(&mut self) {
         self.take_findings();
         while let Some(violation) = self.oracles.violations().get(self.told) {
@@ -158,7 +158,7 @@ impl Record {
         }
     }
 
-    /// The groups of which anything is kept that would grow with their number, some more than once.
+    /// Iterates over the groups for which any state is retained, possibly with duplicates.
     pub fn groups(&self) -> impl Iterator<Item = GroupId> {
         let histories = self.histories.iter().flat_map(Histories::groups);
         let others = self.oracles.groups().chain(self.auditors.groups());
@@ -166,8 +166,8 @@ impl Record {
         histories.chain(others).chain(tallies)
     }
 
-    /// Lets go of a group that nobody can say anything of any more. What was counted and found in it
-    /// stays, and what clients saw of it is searched now.
+    /// Drops the state of a group that can produce no more events, after checking its history for
+    /// linearizability. Totals and violations are kept.
     pub fn let_go(&mut self, group: GroupId) {
         let history = self.histories.as_mut().map(|kept| kept.take(group));
         if let Some(history) = history {

@@ -14,19 +14,14 @@ use crate::vsr::message::Rejection;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(default)]
 pub struct Totals {
-    /// Ops committed.
     pub commits: u64,
-    /// Views started.
     pub view_changes: u64,
-    /// Crashes.
     pub crashes: u64,
-    /// Restarts.
     pub restarts: u64,
-    /// Bodies fetched by repair.
+    /// Op bodies fetched by log repair.
     pub repairs: u64,
     /// Replies accepted by clients, excluding session registrations.
     pub replies: u64,
-    /// Packets delivered.
     pub delivered: u64,
     /// Packets that were not delivered, for any reason.
     pub lost: u64,
@@ -40,13 +35,13 @@ pub struct Totals {
     pub ops_compared: u64,
     /// The part of `ops_compared` that belongs to the metadata group.
     pub metadata_ops_compared: u64,
-    /// Messages that two replicas or more held at the end, and that were compared with what was sent.
+    /// Topic messages that at least two replicas held at the end, and that were compared with those
+    /// sent.
     pub messages_compared: u64,
     /// Disk blocks that were corrupted, torn, erased, overwritten or never persisted.
     pub disk_faults: u64,
     /// Damaged ops that were repaired on disk.
     pub ops_mended: u64,
-    /// Disks that were wiped.
     pub wipes: u64,
     /// Groups rebuilt on a replica after a wipe.
     pub rebuilds: u64,
@@ -56,7 +51,7 @@ pub struct Totals {
     pub failed_syncs: u64,
     /// Reads that failed and were retried.
     pub failed_reads: u64,
-    /// Snapshots and groups that found no room on a full disk.
+    /// Snapshots and new groups that had to wait because the disk was full.
     pub waits_for_room: u64,
     /// Checkpoints that became durable.
     pub checkpoints: u64,
@@ -86,13 +81,13 @@ pub struct Totals {
     pub overflows: u64,
     /// Successful logins.
     pub logins: u64,
-    /// Logins refused, by the place of the reason in [`LoginRefusal::ALL`].
+    /// Rejected logins, indexed by the reason's position in [`LoginRefusal::ALL`].
     pub logins_refused: [u64; LoginRefusal::ALL.len()],
     /// Requests rejected because the client was not logged in.
     pub not_logged_in: u64,
     /// Requests refused because another user had opened their session.
     pub sessions_of_others: u64,
-    /// Acknowledged ops that `replicated` durability or faults outside the fault atlas lost.
+    /// Acknowledged ops lost to `replicated` durability or to faults outside the fault atlas.
     pub acked_ops_lost: u64,
     /// Expected stalls that ended once everything was healed.
     pub stalls_recovered: StallCounts,
@@ -100,21 +95,20 @@ pub struct Totals {
     pub stalls_permanent: StallCounts,
 }
 
-/// What has happened in one group, counted: what conditions ask for.
+/// Counters for one group, which story conditions test.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// Replies accepted by clients, registers not counted.
+    /// Replies accepted by clients, excluding session registrations.
     pub replies: u64,
-    /// Views started.
     pub views_started: u64,
-    /// The last op that anybody executed.
+    /// The highest op that any replica has executed.
     pub executed: Op,
-    /// Sessions that each client was given.
+    /// The number of sessions registered by each client.
     pub sessions: [u32; CLIENTS_MAX as usize],
 }
 
 impl Record {
-    /// What has happened, counted.
+    /// Returns the counters for the whole run.
     #[must_use]
     pub fn totals(&self) -> Totals {
         Totals {
@@ -126,13 +120,12 @@ impl Record {
         }
     }
 
-    /// What has happened in a group.
     #[must_use]
     pub fn tally(&self, group: GroupId) -> Tally {
         self.tallies.get(&group).copied().unwrap_or_default()
     }
 
-    /// How many sessions a client was given in a group.
+    /// Returns the number of sessions that a client has registered in a group.
     #[must_use]
     pub fn sessions_opened(&self, group: GroupId, client: ClientId) -> u32 {
         self.tally(group).sessions[usize::from(client.0)]

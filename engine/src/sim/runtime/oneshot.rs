@@ -6,13 +6,13 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
-/// The waiting end. It waits for ever where the other end is dropped: what a crash interrupts is
-/// never heard of again.
+/// The receiving end. It stays pending forever if the [`Resolver`] is dropped, like I/O interrupted
+/// by a crash.
 pub struct Promise<T> {
     cell: Rc<RefCell<Cell<T>>>,
 }
 
-/// The end that gives the value.
+/// The sending end.
 pub struct Resolver<T> {
     cell: Rc<RefCell<Cell<T>>>,
 }
@@ -22,7 +22,7 @@ struct Cell<T> {
     waker: Option<Waker>,
 }
 
-/// A promise and what resolves it.
+/// Creates a oneshot channel.
 #[must_use]
 pub fn promise<T>() -> (Resolver<T>, Promise<T>) {
     let cell = Rc::new(RefCell::new(Cell {
@@ -36,7 +36,7 @@ pub fn promise<T>() -> (Resolver<T>, Promise<T>) {
 }
 
 impl<T> Resolver<T> {
-    /// Whether this task awaits the promise.
+    /// Whether `task` is awaiting the promise.
     pub(in crate::sim) fn wakes(&self, task: &Waker) -> bool {
         self.cell
             .borrow()
@@ -45,7 +45,7 @@ impl<T> Resolver<T> {
             .is_some_and(|it| it.data() == task.data())
     }
 
-    /// Gives the value and wakes whoever waits.
+    /// Sends the value and wakes the waiting task.
     pub fn resolve(self, value: T) {
         let mut cell = self.cell.borrow_mut();
         cell.value = Some(value);
@@ -70,7 +70,7 @@ impl<T> Future for Promise<T> {
     }
 }
 
-/// Keeps the waker of the last poll; a clone only where it changed.
+/// Stores the waker of the latest poll, cloning it only if it changed.
 pub(crate) fn remember(kept: &mut Option<Waker>, waker: &Waker) {
     match kept {
         Some(known) if known.will_wake(waker) => {}
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn a_promise_whose_resolver_is_gone_waits_for_ever() {
+    fn promise_stays_pending_if_its_resolver_is_dropped() {
         let (resolver, mut promise) = promise::<u8>();
         drop(resolver);
         assert_eq!(poll(&mut promise), Poll::Pending);

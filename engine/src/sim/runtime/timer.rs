@@ -12,46 +12,47 @@ use std::task::{Context, Poll, Waker};
 use crate::scenario::Skew;
 use crate::sim::runtime::oneshot::remember;
 
-/// 2026-01-01T00:00:00Z in microseconds since 1970: when every run begins.
+/// The wall-clock time at which every run starts: 2026-01-01T00:00:00Z, in Unix microseconds.
 pub const EPOCH_REALTIME_MICROS: u64 = 1_767_225_600_000_000;
 
-/// Cancelled timers are swept once they are most of the heap and at least this many.
+/// Cancelled timers are purged once they make up most of the heap and reach this number.
 const SWEEP_MIN: usize = 64;
 
-/// A handle on the virtual clock. Clones are the same clock.
+/// A shared handle to the virtual clock.
 #[derive(Clone, Default)]
 pub struct Clock {
     inner: Rc<Inner>,
 }
 
-/// A wait whose deadline was fixed when it was made. Dropping it cancels it.
+/// A future that completes at a deadline fixed on creation. Dropping it cancels the timer.
 pub struct Sleep {
     clock: Rc<Inner>,
     cell: Rc<SleepCell>,
 }
 
-/// Names what an alarm is for, in the words of whoever set it: the clock only hands it back.
+/// A tag that identifies a timer to the code that set it. The clock returns it unchanged when the
+/// timer fires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Alarm {
-    /// Whose it is.
+    /// The replica that set the alarm.
     pub owner: u16,
-    /// The owner's number for it.
+    /// An id chosen by the owner, such as a disk operation's number.
     pub number: u64,
 }
 
 /// A timer that fired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fired {
-    /// Its number in the order timers were set.
+    /// The timer's position in creation order.
     pub sequence: u64,
-    /// When it was due, in microseconds since the start.
+    /// The deadline, in microseconds since the start of the run.
     pub deadline_micros: u64,
-    /// The alarm that went off; nothing where a sleeping task was woken.
+    /// The alarm's tag, or `None` if the timer woke a sleeping task.
     pub alarm: Option<Alarm>,
 }
 
-/// A replica's clock for timestamps: the world's, off by what was set, and drifting from there. It
-/// belongs to the machine: no crash sets it right. Timers do not know it.
+/// A replica's wall clock, used for timestamps: true time plus an offset and drift. The skew
+/// survives crashes and does not affect timers.
 #[derive(Clone)]
 pub struct ReplicaClock {
     clock: Clock,
@@ -66,7 +67,7 @@ struct ClockError {
 
 struct Inner {
     now_micros: Cell<u64>,
-    /// Deadline of the heap's top: an idle tick looks at this alone.
+    /// The earliest deadline, cached so that an idle tick need not touch the heap.
     next_micros: Cell<u64>,
     timers: RefCell<Timers>,
 }
@@ -102,7 +103,7 @@ enum SleepState {
 }
 
 impl Clock {
-    /// A clock at the start of a run.
+    /// Creates a clock at time zero.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -114,13 +115,14 @@ impl Clock {
         self.inner.now_micros.get()
     }
 
-    /// Microseconds since 1970, as nobody's clock is wrong.
+    /// Returns the true wall-clock time, without skew, in Unix microseconds.
     #[must_use]
     pub fn realtime_micros(&self) -> u64 {
         EPOCH_REALTIME_MICROS + self.now_micros()
     }
 
-    /// Waits for `duration_micros` from now, whenever it is first polled. Zero is ready at once.
+    /// Sleeps for `duration_micros` from this call, not from the first poll. A zero duration is
+    /// ready immediately.
     #[must_use]
     pub fn sleep(&self, duration_micros: u64) -> Sleep {
         let state = match duration_micros {
@@ -140,13 +142,13 @@ impl Clock {
         }
     }
 
-    /// Sets an alarm, which [`Clock::fire_next`] hands to its caller when it is due. It cannot be
-    /// taken back: whoever set it ignores what it no longer wants.
+    /// Sets an alarm, which [`Clock::fire_next`] returns when it is due. Alarms cannot be
+    /// cancelled, so the owner must ignore stale ones.
     pub fn set_alarm(&self, duration_micros: u64, alarm: Alarm) -> u64 {
         self.set(duration_micros, What::Alarm(alarm))
     }
 
-    fn set(&self, duration_micros: u64, what: What) -> u64 {
+    fn set(&self, duration_micros: u64, kind: What) -> u64 {
         let deadline_micros = self.now_micros().saturating_add(duration_micros);
         let mut timers = self.inner.timers.borrow_mut();
         let sequence = timers.set;
@@ -154,20 +156,20 @@ impl Clock {
         timers.heap.push(Timer {
             deadline_micros,
             sequence,
-            what,
+            what: kind,
         });
         let next = self.inner.next_micros.get().min(deadline_micros);
         self.inner.next_micros.set(next);
         sequence
     }
 
-    /// Moves time on. Nothing fires by itself: see [`Clock::fire_next`].
+    /// Advances time. Due timers fire only through [`Clock::fire_next`].
     pub fn advance(&self, micros: u64) {
         self.inner.now_micros.set(self.now_micros() + micros);
     }
 
-    /// Fires one due timer, the earliest by deadline and then by the order they were set, and wakes
-    /// its task. One at a time, so that a caller can stop between any two.
+    /// Fires the earliest due timer and wakes its task. Ties fire in creation order. Firing one at
+    /// a time lets the caller pause between any two.
     pub fn fire_next(&self) -> Option<Fired> {
         let now = self.now_micros();
         while self.inner.next_micros.get() <= now {
@@ -199,14 +201,16 @@ impl Clock {
         None
     }
 
-    /// When the next timer is due, in microseconds since the start. It may have been cancelled.
+    /// Returns the earliest deadline, in microseconds since the start of the run. Its timer may
+    /// have been cancelled.
     #[must_use]
     pub fn next_deadline_micros(&self) -> Option<u64> {
         let next = self.inner.next_micros.get();
         (next != u64::MAX).then_some(next)
     }
 
-    /// When a timer next wakes this task, in microseconds since the start.
+    /// Returns the earliest deadline of a timer that wakes `task`, in microseconds since the start
+    /// of the run.
     pub(in crate::sim) fn deadline_of(&self, task: &Waker) -> Option<u64> {
         let timers = self.inner.timers.borrow();
         let own = timers.heap.iter().filter(|timer| match &timer.what {
@@ -216,7 +220,7 @@ impl Clock {
         own.map(|timer| timer.deadline_micros).min()
     }
 
-    /// Timers set and neither fired nor swept.
+    /// Returns the number of timers in the heap, including cancelled ones not yet purged.
     #[must_use]
     pub fn timers(&self) -> usize {
         self.inner.timers.borrow().heap.len()
@@ -260,7 +264,7 @@ impl Timer {
     }
 }
 
-/// Reversed: the heap's largest is the timer that fires first.
+/// Reversed, so that the max-heap yields the earliest timer first.
 impl Ord for Timer {
     fn cmp(&self, other: &Self) -> Ordering {
         other.key().cmp(&self.key())
@@ -284,8 +288,8 @@ impl Eq for Timer {}
 impl Future for Sleep {
     type Output = ();
 
-    /// Ready once its timer has fired; that time has passed its deadline is not enough, or the order
-    /// of fires would not be the order of wakes.
+    /// Completes only after the timer has fired, not merely once its deadline has passed. Otherwise
+    /// tasks could wake in a different order than their timers fire.
     fn poll(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
         if self.cell.state.get() == SleepState::Fired {
             return Poll::Ready(());
@@ -310,7 +314,7 @@ impl Drop for Sleep {
 }
 
 impl ReplicaClock {
-    /// A replica's clock that is right.
+    /// Creates a replica clock with no skew.
     #[must_use]
     pub fn new(clock: Clock) -> Self {
         Self {
@@ -319,14 +323,14 @@ impl ReplicaClock {
         }
     }
 
-    /// Microseconds since 1970, as this replica believes.
+    /// Returns this replica's skewed wall-clock time, in Unix microseconds.
     #[must_use]
     pub fn realtime_micros(&self) -> u64 {
-        let world = self.clock.realtime_micros();
-        world.saturating_add_signed(self.offset_micros())
+        let true_time = self.clock.realtime_micros();
+        true_time.saturating_add_signed(self.offset_micros())
     }
 
-    /// How far it is off now.
+    /// Returns the current difference from true time, including accumulated drift.
     #[must_use]
     pub fn offset_micros(&self) -> i64 {
         let ClockError { skew, since_micros } = self.error.get();
@@ -336,13 +340,12 @@ impl ReplicaClock {
         i64::from(skew.offset_ms) * 1_000 + drifted.div_euclid(1_000_000)
     }
 
-    /// How fast it goes wrong, in millionths.
     #[must_use]
     pub fn drift_ppm(&self) -> i32 {
         self.error.get().skew.drift_ppm
     }
 
-    /// Sets how far it is off from now on, and how fast it goes wrong.
+    /// Sets the clock's offset and drift rate, discarding any accumulated drift.
     pub fn set_skew(&self, skew: Skew) {
         let since_micros = self.clock.now_micros();
         self.error.set(ClockError { skew, since_micros });

@@ -9,7 +9,8 @@ pub(in crate::sim) struct LiveTask {
     pub(in crate::sim) id: TaskId,
     pub(in crate::sim) owner: u16,
     pub(in crate::sim) kind: TaskKind,
-    /// Whatever holds a clone of this is what the task waits for.
+    /// The task is waiting for the timer, channel or I/O operation that holds a clone of this
+    /// waker.
     pub(in crate::sim) waker: Waker,
 }
 

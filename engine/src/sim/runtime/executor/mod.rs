@@ -18,64 +18,63 @@ use crate::prng::{Draw, Purpose};
 use crate::shard::TaskKind;
 pub(in crate::sim) use inspect::LiveTask;
 
-/// Most polls of a round. A round that needs more waits for something that will never come.
+/// The poll budget of one round, which runs tasks until none is ready. Exceeding it is a livelock.
 pub const POLLS_PER_ROUND_MAX: u32 = 100_000;
 
-/// Told apart from poll numbers, which count from 1 and never come near.
+/// Tags in the schedule hash. Poll numbers count from 1 and never reach these values.
 const MARK_TIMER: u64 = 0xFFFF_0000_0000_0001;
 const MARK_SPAWN: u64 = 0xFFFF_0000_0000_0002;
 
-/// Tasks that may be woken between two turns without a lock.
+/// The number of wakeups between two polls that can be queued without taking a lock.
 const ARRIVALS_UNLOCKED: usize = 64;
 
-/// A handle on the executor. Clones are the same executor; tasks may hold one and spawn through it.
-/// Tasks that hold one keep it alive: whoever made it ends it with [`Executor::abort_all`].
+/// A shared handle to the executor. Tasks may hold a clone to spawn others. That forms a reference
+/// cycle, which the creator must break with [`Executor::abort_all`].
 #[derive(Clone)]
 pub struct Executor {
     inner: Rc<Inner>,
 }
 
-/// Names a task. A slot is used again, a generation of a slot never.
+/// Identifies a task. Slots are reused, but a slot and generation together are unique.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TaskId {
-    /// Place in the slab.
+    /// Index in the task slab.
     pub slot: u32,
-    /// How many tasks had the place before.
+    /// The number of earlier tasks that used this slot.
     pub generation: u32,
 }
 
-/// What one call of [`Executor::poll_one`] did.
+/// The outcome of [`Executor::poll_one`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Turn {
-    /// Nothing was ready.
+    /// No task was ready.
     Idle,
-    /// One task was polled.
     Polled {
-        /// Which.
         task: TaskId,
-        /// Whose it is.
+        /// The replica that the task belongs to.
         owner: u16,
-        /// Whether that was its last poll.
+        /// Whether the task completed.
         finished: bool,
     },
 }
 
-/// Tasks kept waking each other without end.
+/// Tasks kept waking each other until the round's poll budget ran out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 #[error("executor livelock: tasks were still waking each other after {polls} polls in one round")]
 pub struct Livelock {
-    /// Polls of the round.
+    /// The number of polls in the round.
     pub polls: u32,
 }
 
-/// Draws which ready task runs: keyed by tick and by the number of the choice in it, so that one
-/// tick's choices move no other tick's.
+/// Picks the next ready task at random. Draws are keyed by tick and by position within the tick, so
+/// the choices of one tick never affect another's.
 #[derive(Clone, Debug)]
 pub struct ChoiceSource {
     seed: u64,
     tick: u64,
     choices: u64,
-    /// For this tick: a poll number, and the index in the ready set that replaces the draw.
+    /// This tick's `pick` actions: a poll number, and the index in the ready set that replaces the
+    /// draw.
     overrides: Vec<(u64, u32)>,
 }
 
@@ -84,13 +83,13 @@ struct Inner {
     state: RefCell<State>,
 }
 
-/// Tasks woken or spawned since the last turn, in that order. Outside `State` and `Sync`, because a
-/// `Waker` must be, and because tasks wake each other while they are polled. In truth one thread
-/// alone has it, so that a few places without a lock do for nearly all turns.
+/// Tasks woken or spawned since the last poll, in order. The queue is `Sync` because `Waker`
+/// requires it, and is outside `State` because tasks wake each other during a poll. Only one thread
+/// ever uses it, so a small lock-free array handles nearly all wakeups.
 struct Arrivals {
     places: [AtomicU64; ARRIVALS_UNLOCKED],
     count: AtomicUsize,
-    /// Those that came when all places were taken.
+    /// Wakeups that did not fit in the lock-free array.
     others: Mutex<Vec<TaskId>>,
 }
 
@@ -98,9 +97,9 @@ struct Arrivals {
 struct State {
     slots: Vec<Slot>,
     free: Vec<u32>,
-    /// In wake order.
+    /// Ready tasks, in wake order.
     ready: Vec<TaskId>,
-    /// Ready, but of a paused owner; in wake order.
+    /// Ready tasks of paused replicas, in wake order.
     parked: Vec<TaskId>,
     paused: Vec<u16>,
     running_owner: Option<u16>,
@@ -119,13 +118,13 @@ struct Task {
     owner: u16,
     kind: TaskKind,
     signal: Arc<Signal>,
-    /// Out of the slot while it is polled.
+    /// `None` while the task is being polled.
     body: Option<Body>,
 }
 
 struct Body {
     future: Pin<Box<dyn Future<Output = ()>>>,
-    /// Made once: a clone a poll would cost more than the poll.
+    /// Created once, because cloning a waker for each poll would cost more than the poll.
     waker: Waker,
 }
 
@@ -136,7 +135,6 @@ struct Signal {
 }
 
 impl Executor {
-    /// An executor without tasks.
     #[must_use]
     pub fn new() -> Self {
         Self {
@@ -147,7 +145,7 @@ impl Executor {
         }
     }
 
-    /// Stages a task; it joins the ready ones, in order of arrival, at the next turn.
+    /// Spawns a task. It joins the ready set, in wake order, before the next poll.
     pub fn spawn(&self, owner: u16, future: impl Future<Output = ()> + 'static) -> TaskId {
         self.spawn_as(owner, TaskKind::Unnamed, Box::pin(future))
     }
@@ -179,12 +177,12 @@ impl Executor {
         id
     }
 
-    /// Begins a round: the poll budget is whole again.
+    /// Starts a round and resets the poll budget.
     pub fn begin_round(&self) {
         self.inner.state.borrow_mut().polls_of_round = 0;
     }
 
-    /// Whether a task could be polled now.
+    /// Whether any task is ready to be polled.
     #[must_use]
     pub fn has_ready(&self) -> bool {
         let mut state = self.inner.state.borrow_mut();
@@ -192,10 +190,10 @@ impl Executor {
         !state.ready.is_empty()
     }
 
-    /// Polls one ready task, drawn uniformly.
+    /// Polls one ready task, chosen uniformly at random.
     ///
     /// # Errors
-    /// [`Livelock`] where the round has used up its polls and a task is ready still.
+    /// Returns [`Livelock`] if the round's poll budget is spent and a task is still ready.
     pub fn poll_one(&self, choices: &mut ChoiceSource) -> Result<Turn, Livelock> {
         let Some((id, owner, mut body)) = self.take_next(choices)? else {
             return Ok(Turn::Idle);
@@ -236,7 +234,7 @@ impl Executor {
             return Err(state.livelock());
         }
         let index = choices.pick(ready, state.polls + 1) as usize;
-        // The list is short, and `remove` would call out of wasm to move the rest.
+        // The list is short, and `remove` would call out of wasm to shift the elements.
         for next in index + 1..state.ready.len() {
             state.ready.swap(next - 1, next);
         }
@@ -249,25 +247,25 @@ impl Executor {
             .task
             .as_mut()
             .expect("a ready task is alive: abort takes it off the list");
-        // Before the poll, so that a wake during it counts.
+        // Clear the flag before polling, so that a wakeup during the poll is not lost.
         task.signal.queued.store(false, Ordering::Relaxed);
         state.running_owner = Some(task.owner);
         let body = task.body.take().expect("only a running task has no body");
         Ok(Some((id, task.owner, body)))
     }
 
-    /// Drops every task of an owner where it stands.
+    /// Drops every task of `owner` at its current await point.
     ///
     /// # Panics
-    /// If a task of that owner is being polled: it cannot be dropped under its own feet.
+    /// Panics if a task of `owner` is being polled, since a running task cannot be dropped.
     pub fn abort_owner(&self, owner: u16) {
         let running = self.inner.state.borrow().running_owner;
         assert!(running != Some(owner), "a task cannot abort its own owner");
         self.abort_where(|of| of == owner);
     }
 
-    /// Drops every task. Ends the cycle of tasks that hold their executor. Does not panic, since it
-    /// may run while a panic of a task unwinds.
+    /// Drops every task, which breaks the reference cycle with tasks that hold the executor. Never
+    /// panics, because it may run while a task's panic unwinds.
     pub fn abort_all(&self) {
         self.abort_where(|_| true);
     }
@@ -275,10 +273,10 @@ impl Executor {
     fn abort_where(&self, doomed: impl Fn(u16) -> bool) {
         let mut state = self.inner.state.borrow_mut();
         state.admit(&self.inner.arrivals);
-        let places = (0..).zip(&state.slots);
-        let doomed_slots: Vec<u32> = places
+        let indexed = (0..).zip(&state.slots);
+        let doomed_slots: Vec<u32> = indexed
             .filter(|(_, slot)| slot.task.as_ref().is_some_and(|task| doomed(task.owner)))
-            .map(|(place, _)| place)
+            .map(|(index, _)| index)
             .collect();
         let retired = doomed_slots.iter().map(|&slot| state.retire(slot));
         let dropped: Vec<Option<Task>> = retired.collect();
@@ -290,13 +288,13 @@ impl Executor {
         } = &mut *state;
         ready.retain(|id| is_current(slots, *id));
         parked.retain(|id| is_current(slots, *id));
-        // Futures may wake other tasks as they go.
+        // Dropping a future may wake other tasks.
         drop(state);
         drop(dropped);
     }
 
-    /// Pauses an owner or lets it go on. Its ready tasks stay ready, are not picked meanwhile, and
-    /// line up behind the others afterwards.
+    /// Pauses or resumes the tasks of `owner`. While paused, they are not polled. On resume, its
+    /// ready tasks join the back of the ready set.
     pub fn pause(&self, owner: u16, paused: bool) {
         let mut state = self.inner.state.borrow_mut();
         state.admit(&self.inner.arrivals);
@@ -317,38 +315,37 @@ impl Executor {
         }
     }
 
-    /// Whether an owner is paused.
     #[must_use]
     pub fn is_paused(&self, owner: u16) -> bool {
         self.inner.state.borrow().paused.contains(&owner)
     }
 
-    /// Folds a timer's fire into the schedule hash.
+    /// Mixes a fired timer into the schedule hash.
     pub fn note_timer(&self, sequence: u64) {
         let mut state = self.inner.state.borrow_mut();
         state.hash.fold(MARK_TIMER);
         state.hash.fold(sequence);
     }
 
-    /// The schedule hash: every poll, timer fire and spawn so far.
+    /// Returns a hash of every poll, fired timer and spawn so far.
     #[must_use]
     pub fn schedule_hash(&self) -> u64 {
         self.inner.state.borrow().hash.value()
     }
 
-    /// Polls so far.
+    /// Returns the total number of polls.
     #[must_use]
     pub fn polls(&self) -> u64 {
         self.inner.state.borrow().polls
     }
 
-    /// Tasks alive, of all owners.
+    /// Returns the number of live tasks.
     #[must_use]
     pub fn live(&self) -> usize {
         self.inner.state.borrow().live
     }
 
-    /// Tasks of one owner that are alive.
+    /// Returns the number of live tasks of `owner`.
     #[must_use]
     pub fn live_of(&self, owner: u16) -> usize {
         let state = self.inner.state.borrow();
@@ -364,7 +361,7 @@ impl Default for Executor {
 }
 
 impl ChoiceSource {
-    /// The choices below the executor's child seed, from tick 0.
+    /// Creates a picker at tick 0 from the seed of the `executor` stream.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         Self {
@@ -375,12 +372,12 @@ impl ChoiceSource {
         }
     }
 
-    /// Other choices from here on.
+    /// Reseeds all future choices.
     pub fn set_seed(&mut self, seed: u64) {
         self.seed = seed;
     }
 
-    /// Enters a tick: its choices count from 0.
+    /// Starts a tick: resets the choice counter and clears overrides.
     pub fn enter_tick(&mut self, tick: u64) {
         self.tick = tick;
         self.choices = 0;
@@ -392,7 +389,8 @@ impl ChoiceSource {
         self.overrides.push((poll, index));
     }
 
-    /// One of `ready` tasks. Draws nothing where there is no choice.
+    /// Returns the index of the task to poll among `ready` tasks. A single ready task needs no
+    /// draw.
     fn pick(&mut self, ready: u32, poll: u64) -> u32 {
         if ready == 1 {
             return 0;
@@ -430,31 +428,31 @@ impl State {
 
     /// Frees a slot. The caller drops the task once the state is no longer borrowed.
     fn retire(&mut self, slot: u32) -> Option<Task> {
-        let place = &mut self.slots[slot as usize];
-        let task = place.task.take();
-        place.generation = place.generation.wrapping_add(1);
+        let entry = &mut self.slots[slot as usize];
+        let task = entry.task.take();
+        entry.generation = entry.generation.wrapping_add(1);
         self.free.push(slot);
         self.live -= 1;
         task
     }
 
-    /// Moves what arrived to the ready tasks; wakes of tasks that are gone are forgotten.
+    /// Moves woken tasks to the ready set, ignoring those that have finished or been aborted.
     #[inline]
-    fn admit(&mut self, arrivals: &Arrivals) {
-        let count = arrivals.count.load(Ordering::Relaxed);
+    fn admit(&mut self, wake_queue: &Arrivals) {
+        let count = wake_queue.count.load(Ordering::Relaxed);
         if count > 0 {
-            self.admit_all(arrivals, count);
+            self.admit_all(wake_queue, count);
         }
     }
 
     #[inline(never)]
-    fn admit_all(&mut self, arrivals: &Arrivals, count: usize) {
-        arrivals.count.store(0, Ordering::Relaxed);
-        for place in arrivals.places.iter().take(count) {
-            self.admit_one(TaskId::of_word(place.load(Ordering::Relaxed)));
+    fn admit_all(&mut self, wake_queue: &Arrivals, count: usize) {
+        wake_queue.count.store(0, Ordering::Relaxed);
+        for slot in wake_queue.places.iter().take(count) {
+            self.admit_one(TaskId::of_word(slot.load(Ordering::Relaxed)));
         }
         if count > ARRIVALS_UNLOCKED {
-            let others = std::mem::take(&mut *arrivals.lock());
+            let others = std::mem::take(&mut *wake_queue.lock());
             others.into_iter().for_each(|id| self.admit_one(id));
         }
     }
@@ -506,7 +504,7 @@ impl Arrivals {
     fn push(&self, id: TaskId) {
         let count = self.count.load(Ordering::Relaxed);
         match self.places.get(count) {
-            Some(place) => place.store(id.word(), Ordering::Relaxed),
+            Some(slot) => slot.store(id.word(), Ordering::Relaxed),
             None => self.lock().push(id),
         }
         self.count.store(count + 1, Ordering::Relaxed);
