@@ -1,5 +1,5 @@
-//! Sorts events for the page: which class a row belongs to, and which rows are big enough for the
-//! timeline and the live region. Must never know words.
+//! Categorises events for the page, and selects the major ones that the timeline shows and screen
+//! readers announce.
 
 use serde::Serialize;
 
@@ -8,31 +8,31 @@ use crate::scenario::Verb;
 use crate::vsr::events::host_note::HostNote;
 use crate::vsr::events::note::{Note, StateNote};
 
-/// The class of a row, for filters and colours.
+/// An event's category, for filtering and colouring the event log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Class {
-    /// A packet left or ended.
+    /// A packet was sent, delivered or dropped.
     Packet,
-    /// Something was ignored, or became durable.
+    /// A replica's local decision, such as ignoring a message, or a superblock or checkpoint
+    /// update.
     Decision,
-    /// An op went on its way to being committed.
+    /// Progress of an op from prepare to execution.
     Replication,
-    /// A view is left, or starts.
+    /// A step of a view change.
     ViewChange,
-    /// A log is mended.
+    /// Log repair, state transfer or rebuilding after a wipe.
     Repair,
-    /// A client and its requests.
+    /// Client requests, replies, sessions and logins.
     Client,
-    /// Something was done to the world.
+    /// An action, injected fault, crash or restart.
     Fault,
-    /// A rule or a property did not hold.
+    /// A failed assertion or violated invariant.
     Violation,
-    /// A timer ran out.
+    /// A timer fired.
     Timer,
 }
 
-/// The class of an event.
 #[must_use]
 pub fn class_of(kind: &EventKind) -> Class {
     match kind {
@@ -124,12 +124,12 @@ fn class_of_state(note: &StateNote) -> Class {
     }
 }
 
-/// Whether an act changes the world so that a person should see it on the timeline. Crashes and restarts are
-/// events of their own, which say what came of them.
+/// Whether an action belongs on the timeline. Crash and restart actions do not, because each
+/// produces its own event.
 fn is_big_act(act: &Act) -> bool {
     match act.action.verb {
-        // A profile clogs some link at most ticks, and its clocks are wrong from the start; what is
-        // always so is no news.
+        // Random clogs occur in most ticks and random clock skew is always present, so both would
+        // only clutter the timeline.
         Verb::Clog(..) | Verb::Skew(..) => act.by != Actor::Nemesis,
         Verb::Crash(_)
         | Verb::Restart(_)
@@ -182,7 +182,7 @@ fn is_big_act(act: &Act) -> bool {
     }
 }
 
-/// Whether an event is big.
+/// Whether an event is important enough to show on the timeline and announce to screen readers.
 #[must_use]
 pub fn is_big(kind: &EventKind) -> bool {
     match kind {

@@ -1,4 +1,4 @@
-//! The closed event enum. Events are facts with their operands; words for them are made elsewhere.
+//! The events of a simulation. They carry only data, and the `text` module describes them.
 
 use std::rc::Rc;
 
@@ -11,73 +11,68 @@ use crate::scenario::Action;
 use crate::vsr::events::note::Note;
 use crate::vsr::message::{Frame, MessageKind, Reply};
 
-/// One event of a run.
 #[derive(Clone, Debug)]
 pub struct Event {
-    /// Its number in the run, from 0.
+    /// Sequence number in the run, starting at 0.
     pub number: u64,
-    /// The tick it happened in.
     pub tick: Tick,
-    /// The step within the tick, the n of `at=1234.n`. Zero for events at the end of the tick, such as sends.
+    /// The step within the tick: the n in a share URL's `at=1234.n`. Zero for events at the end of
+    /// the tick, such as sends.
     pub step: u32,
-    /// What happened.
     pub kind: EventKind,
 }
 
-/// What became of a packet.
+/// Whether a packet was delivered, or why it was dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[repr(u8)]
 pub enum Fate {
-    /// Handed to its target.
+    /// Delivered to the receiver.
     Delivered = 0,
-    /// Lost by the dice of the link.
+    /// Dropped by random packet loss.
     Lost = 1,
-    /// Stopped by a cut the user made.
+    /// Dropped because an action cut the link.
     Cut = 2,
-    /// Stopped by a partition of the fault profile.
+    /// Dropped by a random network partition.
     Partitioned = 3,
-    /// Stopped by a filter on its type.
+    /// Dropped by a filter on its message type.
     Filtered = 4,
-    /// Pushed out of a full link.
+    /// Evicted from a full link.
     Evicted = 5,
-    /// Its target was down.
+    /// Dropped because the receiver was down.
     TargetDown = 6,
-    /// Dropped by the user.
+    /// Dropped by a `drop` action.
     Dropped = 7,
-    /// The target's inbox was full.
+    /// Dropped because the receiver's inbox was full.
     InboxFull = 8,
 }
 
-/// Something done to the world.
+/// An action or injected fault, with its source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Act {
-    /// What.
     pub action: Action,
-    /// Who did it.
     pub by: Actor,
 }
 
-/// Who acts.
+/// The source of an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Actor {
-    /// The person, by a click or a link.
+    /// The user, through a click or a share URL.
     Person,
-    /// A story.
+    /// A story's script.
     Story,
-    /// The fault profile.
+    /// Random fault injection.
     Nemesis,
-    /// The end phase.
+    /// The quiesce phase.
     Settle,
 }
 
-/// Why an act that was possible to write could not be done when its time came.
+/// An action that was well-formed but did not apply when it came due.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Skipped {
-    /// The act.
     pub act: Act,
-    /// Why, in words: the replica was already down.
+    /// The reason, such as "R1 is already running".
     pub because: Rc<str>,
 }
 
@@ -107,39 +102,31 @@ impl EventKind {
 pub enum EventKind {
     /// A packet entered a network link.
     Sent {
-        /// The frame.
         frame: Rc<Frame>,
-        /// Its number on that link, from 1: the packet is `0to1.57`.
+        /// The packet's number on its link, starting at 1: the 57 in `0to1.57`.
         packet: u64,
-        /// The tick it is due.
+        /// The tick at which the packet is due to arrive.
         due: Tick,
-        /// The event that caused it.
+        /// The number of the event that triggered the send.
         cause: u64,
         /// Whether it is a duplicate made by the network.
         copy: bool,
     },
     /// A packet was delivered or dropped.
     Ended {
-        /// Sender.
         from: Process,
-        /// Receiver.
         to: Process,
-        /// Its number on that link.
+        /// The packet's number on its link.
         packet: u64,
-        /// Its group.
         group: GroupId,
-        /// Its message type.
         kind: MessageKind,
-        /// What became of it.
         fate: Fate,
     },
-    /// A replica took a protocol step, such as executing an op or starting a view.
+    /// A protocol event at a replica, such as executing an op or starting a view.
     Noted {
-        /// The replica.
         replica: ReplicaId,
-        /// In which group.
         group: GroupId,
-        /// The step, with its reason.
+        /// The protocol event, with its reason.
         note: Note,
     },
     /// An action or a random fault was applied.
@@ -148,7 +135,6 @@ pub enum EventKind {
     Skipped(Box<Skipped>),
     /// A replica lost power, and with it everything that was not durable.
     Crashed {
-        /// The replica.
         replica: ReplicaId,
         /// Writes lost because they were in flight or not fsynced.
         writes_lost: u32,
@@ -158,74 +144,58 @@ pub enum EventKind {
     /// A replica's process exited without power loss. Its disk keeps completed writes, except those that a
     /// failed fsync dropped.
     Stopped {
-        /// The replica.
         replica: ReplicaId,
         /// Writes that were in flight or dropped.
         writes_lost: u32,
-        /// How long its supervisor waits before it starts it again.
+        /// The delay before the supervisor restarts the replica.
         wait_ticks: u64,
     },
-    /// A replica begins to boot.
+    /// A replica began to boot.
     Restarted {
-        /// The replica.
         replica: ReplicaId,
-        /// Its new incarnation.
+        /// The replica's new incarnation number.
         incarnation: Incarnation,
     },
-    /// A client sent a request (again).
+    /// A client sent or resent a request.
     Requested {
-        /// The client.
         client: ClientId,
-        /// In which group.
         group: GroupId,
-        /// To which replica.
         to: ReplicaId,
-        /// Session epoch; zero for a register.
+        /// The session id, or zero for a register request.
         session: Op,
-        /// The request number.
         request: RequestNumber,
-        /// Sends before this one.
+        /// The number of earlier sends of this request.
         attempts: u32,
-        /// Body checksum.
         body_checksum: Checksum,
     },
-    /// A client accepted a reply: from here on the op must never be lost.
+    /// A client accepted a reply. From now on, the op must never be lost.
     Replied {
-        /// The client.
         client: ClientId,
-        /// Of which group.
         group: GroupId,
-        /// The reply.
         reply: Rc<Reply>,
-        /// The view of the replica that sent it.
+        /// The view of the replica that sent the reply.
         view: View,
-        /// Ticks since the first send.
+        /// Ticks since the request was first sent.
         latency_ticks: u64,
     },
-    /// A client's session is gone.
-    SessionLost {
-        /// The client.
-        client: ClientId,
-        /// In which group.
-        group: GroupId,
-    },
+    /// A client lost its session.
+    SessionLost { client: ClientId, group: GroupId },
     /// An invariant was violated. This follows the event that revealed it, and is not part of the run hash.
     Violated(Box<Violated>),
 }
 
-/// What an oracle or the auditor found, as far as a row tells it.
+/// An invariant violation, as the event log shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violated {
-    /// `I4`.
+    /// The invariant's id, such as `I4`.
     pub property: &'static str,
-    /// `Durability`.
+    /// The invariant's name, such as `Durability`.
     pub name: &'static str,
-    /// In which group.
     pub group: GroupId,
-    /// The replica concerned, where it is one alone.
+    /// The replica involved, if there is exactly one.
     pub replica: Option<ReplicaId>,
-    /// The op it is about, where it is about one.
+    /// The op involved, if any.
     pub op: Option<Op>,
-    /// One sentence in plain words.
+    /// A one-sentence description.
     pub text: Rc<str>,
 }

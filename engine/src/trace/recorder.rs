@@ -1,5 +1,5 @@
-//! Numbers every event of a run and keeps the last of them for the page. Numbers are the same
-//! whatever is kept, since links and causes name them. Must never know who reads it.
+//! Numbers every event of a run and retains the most recent ones. Numbering does not depend on what
+//! is retained, because share URLs and causal links refer to event numbers.
 
 use std::collections::VecDeque;
 
@@ -23,10 +23,10 @@ pub enum Recording {
     ActsOnly,
 }
 
-/// Events kept unless told otherwise.
+/// The default number of events to retain.
 pub const EVENTS_KEPT_DEFAULT: usize = 200_000;
 
-/// The events of a run.
+/// A run's event log, stored in a ring buffer.
 #[derive(Debug)]
 pub struct Recorder {
     recording: Recording,
@@ -40,7 +40,7 @@ pub struct Recorder {
 }
 
 impl Recorder {
-    /// A recorder that keeps at most `kept_max` events.
+    /// Creates a recorder that retains at most `kept_max` events.
     #[must_use]
     pub fn new(recording: Recording, kept_max: usize) -> Self {
         Self {
@@ -55,13 +55,14 @@ impl Recorder {
         }
     }
 
-    /// Where the run stands: events from here on happen then.
+    /// Sets the tick and step assigned to subsequent events.
     pub fn at(&mut self, tick: Tick, step: u32) {
         self.tick = tick;
         self.step = step;
     }
 
-    /// The tick has no more steps than these: what came after the last belongs to the tick as a whole.
+    /// Ends a tick that had `steps` steps. Events recorded after the last step get step 0, meaning
+    /// the end of the tick.
     pub fn end_steps(&mut self, tick: Tick, steps: u32) {
         let late = |event: &&mut Event| event.tick == tick && event.step > steps;
         for event in self.events.iter_mut().rev().take_while(late) {
@@ -70,7 +71,8 @@ impl Recorder {
         self.at(tick, 0);
     }
 
-    /// Numbers what happened. Oracles look at the event before it is kept or let go.
+    /// Assigns an event its number and position without storing it, so that checkers can see it
+    /// first.
     #[must_use]
     pub fn stamp(&mut self, kind: EventKind) -> Event {
         let event = Event {
@@ -83,7 +85,8 @@ impl Recorder {
         event
     }
 
-    /// Keeps an event, as far as it is asked to.
+    /// Stores an event if the recording mode includes it, evicting the oldest when the buffer is
+    /// full.
     pub fn keep(&mut self, event: Event) {
         let wanted = match self.recording {
             Recording::Everything => true,
@@ -104,13 +107,13 @@ impl Recorder {
         self.events.push_back(event);
     }
 
-    /// Second by second what arrived, also where its events have made room for others.
+    /// Returns per-second statistics, which also cover evicted events.
     #[must_use]
     pub fn series(&self) -> &Series {
         &self.series
     }
 
-    /// Numbers what happened and keeps it; answers its number.
+    /// Numbers and stores an event, and returns its number.
     pub fn push(&mut self, kind: EventKind) -> u64 {
         let event = self.stamp(kind);
         let number = event.number;
@@ -118,43 +121,43 @@ impl Recorder {
         number
     }
 
-    /// The number that the next event will have: how many there were.
+    /// Returns the next event's number, which equals the number of events so far.
     #[must_use]
     pub fn next_number(&self) -> u64 {
         self.next
     }
 
-    /// The number of the first event still kept; that of the next one where none is.
+    /// Returns the number of the oldest retained event, or of the next event if none is retained.
     #[must_use]
     pub fn first_kept(&self) -> u64 {
         self.events.front().map_or(self.next, |event| event.number)
     }
 
-    /// The events kept, in order.
+    /// Returns the retained events, oldest first.
     #[must_use]
     pub fn events(&self) -> &VecDeque<Event> {
         &self.events
     }
 
-    /// Up to `max` rows, from the first kept event whose number is at least `from`.
+    /// Returns up to `max` event log rows, starting at event number `from`.
     #[must_use]
     pub fn rows(&self, from: u64, max: usize, replica_count: u8) -> Vec<Row> {
         let first = self.first_from(from);
         let last = self.events.len().min(first.saturating_add(max));
         (first..last)
-            .map(|place| self.row(place, replica_count))
+            .map(|index| self.row(index, replica_count))
             .collect()
     }
 
-    /// The rows that a timeline paints: what is big, and replies. From the first kept event whose
-    /// number is at least `from`, up to `max`.
+    /// Returns up to `max` rows for the timeline (major events and replies), starting at event
+    /// number `from`.
     #[must_use]
     pub fn marks(&self, from: u64, max: usize, replica_count: u8) -> Vec<Row> {
         let is_mark = |kind: &EventKind| is_big(kind) || matches!(kind, EventKind::Replied { .. });
         (self.first_from(from)..self.events.len())
-            .filter(|&place| is_mark(&self.events[place].kind))
+            .filter(|&index| is_mark(&self.events[index].kind))
             .take(max)
-            .map(|place| self.row(place, replica_count))
+            .map(|index| self.row(index, replica_count))
             .collect()
     }
 
@@ -162,8 +165,8 @@ impl Recorder {
         self.events.partition_point(|event| event.number < from)
     }
 
-    fn row(&self, place: usize, replica_count: u8) -> Row {
-        let event = &self.events[place];
+    fn row(&self, index: usize, replica_count: u8) -> Row {
+        let event = &self.events[index];
         let own_count = match &event.kind {
             EventKind::Noted { replica, .. } => self.rosters.count_of(*replica, event.number),
             _ => None,
@@ -171,7 +174,7 @@ impl Recorder {
         let context = Context {
             replica_count: own_count.unwrap_or(replica_count),
             events: &self.events,
-            place,
+            place: index,
         };
         describe(event, &context)
     }
@@ -209,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_do_not_depend_on_what_is_kept() {
+    fn event_numbers_do_not_depend_on_the_recording_mode() {
         for (recording, kept) in [
             (Recording::Everything, 4),
             (Recording::NotesOnly, 2),
@@ -227,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn a_full_ring_lets_the_oldest_go_and_says_where_it_begins() {
+    fn full_buffer_evicts_the_oldest_events() {
         let mut recorder = Recorder::new(Recording::Everything, 3);
         assert_eq!(recorder.first_kept(), 0);
         for tick in 0..5 {
@@ -244,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn marks_are_what_is_big() {
+    fn timeline_lists_only_major_events() {
         let mut recorder = Recorder::new(Recording::Everything, 10);
         let crash = EventKind::Crashed {
             replica: ReplicaId(0),
@@ -264,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn rows_are_cut_by_number_and_by_length() {
+    fn rows_respect_the_start_number_and_limit() {
         let mut recorder = Recorder::new(Recording::NotesOnly, 10);
         for _ in 0..4 {
             recorder.push(packet());

@@ -1,15 +1,15 @@
-//! How many replicas each of them counts. One that was started as one of another number takes views and
-//! quorums by that, and so do the words for what it did. Must never know why it was started so.
+//! Tracks replicas that were booted with an explicit cluster size. Such a replica computes
+//! primaries and quorums from that size, so the descriptions of its events must do the same.
 
 use super::event::{Event, EventKind};
 use crate::ids::ReplicaId;
 use crate::scenario::Verb;
 
-/// Replicas that were started with a count of their own, and from which event on.
+/// The history of boots that overrode the cluster size.
 #[derive(Debug, Default)]
 pub(super) struct Rosters {
     started: Vec<Started>,
-    /// What the last act asked for, until the replica starts.
+    /// The replica and cluster size of the latest `boot` action, until that replica restarts.
     asked: Option<(ReplicaId, u8)>,
 }
 
@@ -17,12 +17,11 @@ pub(super) struct Rosters {
 struct Started {
     number: u64,
     replica: ReplicaId,
-    /// Nothing where it counts as the cluster does.
+    /// `None` if the replica booted with the real cluster size.
     count: Option<u8>,
 }
 
 impl Rosters {
-    /// Sees what happened.
     pub(super) fn observe(&mut self, event: &Event) {
         match &event.kind {
             EventKind::Acted(act) => {
@@ -32,13 +31,16 @@ impl Rosters {
                 };
             }
             EventKind::Restarted { replica, .. } => {
-                let asked = self.asked.take().filter(|(asked, _)| asked == replica);
-                let had_its_own = self.started.iter().any(|start| start.replica == *replica);
-                if asked.is_some() || had_its_own {
+                let requested = self
+                    .asked
+                    .take()
+                    .filter(|(requested, _)| requested == replica);
+                let was_overridden = self.started.iter().any(|start| start.replica == *replica);
+                if requested.is_some() || was_overridden {
                     self.started.push(Started {
                         number: event.number,
                         replica: *replica,
-                        count: asked.map(|(_, count)| count),
+                        count: requested.map(|(_, count)| count),
                     });
                 }
             }
@@ -46,7 +48,7 @@ impl Rosters {
         }
     }
 
-    /// How many replicas one of them counted at an event, where that was its own number.
+    /// Returns the overridden cluster size that `replica` was using at event `number`, if any.
     pub(super) fn count_of(&self, replica: ReplicaId, number: u64) -> Option<u8> {
         let mut before = self.started.iter().rev();
         before
@@ -63,8 +65,8 @@ mod tests {
     use crate::trace::{Act, Actor};
 
     #[test]
-    fn a_count_of_its_own_holds_from_one_start_to_the_next() {
-        let mut rosters = Rosters::default();
+    fn cluster_size_override_lasts_until_the_next_restart() {
+        let mut overrides = Rosters::default();
         let acted = |text| {
             EventKind::Acted(Box::new(Act {
                 action: Action::from_text(text).unwrap(),
@@ -85,16 +87,16 @@ mod tests {
         ];
         for (number, kind) in (0..).zip(happened) {
             let (tick, step) = (Tick(1), 1);
-            rosters.observe(&Event {
+            overrides.observe(&Event {
                 number,
                 tick,
                 step,
                 kind,
             });
         }
-        let counts = (0..7).map(|number| rosters.count_of(ReplicaId(1), number));
+        let counts = (0..7).map(|number| overrides.count_of(ReplicaId(1), number));
         let expected = [None, None, None, Some(5), Some(5), None, None];
         assert!(counts.eq(expected));
-        assert_eq!(rosters.count_of(ReplicaId(2), 4), None);
+        assert_eq!(overrides.count_of(ReplicaId(2), 4), None);
     }
 }

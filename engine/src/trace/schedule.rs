@@ -10,17 +10,17 @@ pub type TaskKey = (u32, u32);
 /// Everything that the executor did in one tick.
 #[derive(Clone, Debug, Serialize)]
 pub struct TickSchedule {
-    /// The tick.
     pub tick: Tick,
-    /// Shards per replica.
+    /// The number of shards per replica.
     pub shards: u8,
-    /// Polls allowed in one round.
+    /// The maximum number of polls in one round.
     pub budget: u32,
-    /// Polls of all earlier ticks.
+    /// The number of polls in all earlier ticks.
     pub polls_before: u64,
-    /// Polls of this tick. A tick with very many has moments for the first ones only.
+    /// The number of polls in this tick. If there are very many, `moments` lists only the first
+    /// ones.
     pub polls: u64,
-    /// The child seeds by name, as of the end of the tick.
+    /// The seed of each PRNG stream by name, as of the end of the tick.
     pub seeds: Vec<(&'static str, Checksum)>,
     /// The state before the tick, then after each poll and each phase without polls.
     pub moments: Vec<Moment>,
@@ -30,7 +30,7 @@ pub struct TickSchedule {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum TickPhase {
-    /// Nothing has happened yet.
+    /// Before any phase has run.
     Start,
     /// Actions and random faults apply, and clients submit requests.
     Faults,
@@ -46,37 +46,36 @@ pub enum TickPhase {
     Drain,
 }
 
-/// One poll or one phase, and the state after it.
+/// One poll or one tick phase, and the executor's state after it.
 #[derive(Clone, Debug, Serialize)]
 pub struct Moment {
-    /// Its phase.
     pub phase: TickPhase,
-    /// The poll, if it is one.
+    /// `None` for a phase without polls.
     pub poll: Option<TaskPoll>,
-    /// Polls that this moment summarises because the tick has too many.
+    /// The number of polls that this entry summarises because the tick has too many to list.
     pub omitted_polls: u64,
-    /// What it caused, in order.
+    /// The side effects of the poll or phase, in order.
     pub effects: Vec<ScheduleEffect>,
-    /// The numbers of its events in the event log.
+    /// The numbers of the events that the poll or phase added to the event log.
     pub events: std::ops::Range<u64>,
     /// Timeline steps completed in this tick.
     pub step: u32,
     /// Polls used in the latest round.
     pub budget_used: u32,
-    /// The schedule hash.
+    /// The schedule hash so far.
     pub hash: Checksum,
-    /// Tasks that are new or changed since the previous moment.
+    /// Tasks that are new or changed since the previous entry.
     pub changed: Vec<TaskView>,
     /// Tasks that finished or were dropped.
     pub ended: Vec<TaskKey>,
-    /// Queued items, by replica and shard.
+    /// Inbox lengths, by replica and shard.
     pub inboxes: Vec<Vec<usize>>,
 }
 
 /// One scheduling decision.
 #[derive(Clone, Debug, Serialize)]
 pub struct TaskPoll {
-    /// Its number in the tick, from 1.
+    /// The poll's number within the tick, starting at 1.
     pub number: u64,
     /// The task that ran, as it was before the poll.
     pub task: TaskView,
@@ -89,19 +88,16 @@ pub struct TaskPoll {
 /// A task between polls.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct TaskView {
-    /// Its identity.
     pub id: TaskKey,
-    /// Its replica.
     pub replica: ReplicaId,
-    /// Its shard.
     pub shard: ShardId,
     /// For example `pump` or `append g0 op 3`.
     pub name: String,
-    /// What it waits for; nothing if it is ready.
+    /// What the task is blocked on, or `None` if it is ready.
     pub waits_for: Option<String>,
 }
 
-/// Something that the event log does not show.
+/// A side effect of a poll or tick phase that the event log does not show.
 #[derive(Clone, Debug, Serialize)]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub enum ScheduleEffect {
@@ -109,7 +105,7 @@ pub enum ScheduleEffect {
     Timer { sequence: u64, disk: Option<u16> },
     /// A replica spawned a task.
     Spawn { replica: ReplicaId, name: String },
-    /// A packet entered the inbox of shard `entry`; shard `owner` has its group.
+    /// A packet entered the inbox of shard `entry`. Its group belongs to shard `owner`.
     Arrival {
         replica: ReplicaId,
         message: &'static str,

@@ -1,5 +1,5 @@
-//! What a run did, second by second: how many messages of each type arrived, how many clients had their answer, and
-//! how long they had waited for it; sessions are no answers. Must never know who draws it.
+//! Per-second statistics of a run: messages delivered by type, replies, and reply latency. Replies
+//! to session registrations are excluded.
 
 use serde::Serialize;
 
@@ -7,58 +7,55 @@ use super::event::{Event, EventKind, Fate};
 use crate::ids::{ClientId, GroupId, Op, RequestNumber, Tick};
 use crate::vsr::message::MessageKind;
 
-/// Ticks of a second.
 const SECOND_TICKS: u64 = 100;
 
-/// Of the slowest answers so many are kept.
+/// The number of slowest replies to keep.
 const SLOWEST_KEPT: usize = 6;
 
-/// A second.
+/// Raw samples for one second of virtual time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Second {
     delivered: [u32; MessageKind::ALL.len()],
-    /// How long the clients had waited that had an answer in it.
+    /// The latency, in ticks, of each reply accepted in this second.
     waits: Vec<u32>,
 }
 
-/// What is told of a second.
+/// Statistics for one second of virtual time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct SecondFrame {
-    /// Messages that arrived, in the order of [`MessageKind::ALL`].
+    /// Messages delivered, by type, in the order of [`MessageKind::ALL`].
     pub delivered: [u32; MessageKind::ALL.len()],
-    /// Clients that had their answer.
+    /// The number of replies that clients accepted.
     pub replies: u32,
-    /// How long half of them had waited at most.
+    /// Median (p50) reply latency.
     pub median_ticks: u32,
-    /// How long the last of them had waited.
+    /// Maximum reply latency.
     pub slowest_ticks: u32,
 }
 
-/// An answer that took long.
+/// One of the slowest replies of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct SlowReply {
-    /// When it came.
+    /// The tick in which the client accepted the reply.
     pub tick: Tick,
-    /// To whom.
     pub client: ClientId,
-    /// Of which group.
     pub group: GroupId,
-    /// The op that the request became; nothing where the primary answered by itself.
+    /// The request's op, or `None` if the primary replied without replicating it.
     pub op: Option<Op>,
-    /// How long it took.
+    /// The latency since the request was first sent.
     pub waited_ticks: u32,
 }
 
-/// Second by second.
+/// A run's message counts and latencies, bucketed by second.
 #[derive(Clone, Debug, Default)]
 pub struct Series {
     seconds: Vec<Second>,
-    /// The slowest first.
+    /// Sorted slowest first.
     slowest: Vec<SlowReply>,
 }
 
 impl Series {
-    /// Counts an event where it belongs.
+    /// Adds an event to the statistics of its second.
     pub(super) fn observe(&mut self, event: &Event) {
         match &event.kind {
             EventKind::Ended {
@@ -88,40 +85,40 @@ impl Series {
     }
 
     fn second_of(&mut self, tick: Tick) -> &mut Second {
-        let place = usize::try_from(tick.0 / SECOND_TICKS).unwrap_or(usize::MAX);
-        if self.seconds.len() <= place {
-            self.seconds.resize_with(place + 1, Second::default);
+        let index = usize::try_from(tick.0 / SECOND_TICKS).unwrap_or(usize::MAX);
+        if self.seconds.len() <= index {
+            self.seconds.resize_with(index + 1, Second::default);
         }
-        &mut self.seconds[place]
+        &mut self.seconds[index]
     }
 
     fn keep_if_slow(&mut self, reply: SlowReply) {
         let slower = |other: &SlowReply| other.waited_ticks >= reply.waited_ticks;
-        let place = self.slowest.partition_point(slower);
-        if place < SLOWEST_KEPT {
-            self.slowest.insert(place, reply);
+        let index = self.slowest.partition_point(slower);
+        if index < SLOWEST_KEPT {
+            self.slowest.insert(index, reply);
             self.slowest.truncate(SLOWEST_KEPT);
         }
     }
 
-    /// All seconds so far.
+    /// Returns the statistics of every second so far.
     #[must_use]
     pub fn seconds(&self) -> Vec<SecondFrame> {
-        let tell = |second: &Second| {
-            let mut waits = second.waits.clone();
-            waits.sort_unstable();
-            let middle = waits.len().saturating_sub(1) / 2;
+        let summarise = |second: &Second| {
+            let mut latencies = second.waits.clone();
+            latencies.sort_unstable();
+            let middle = latencies.len().saturating_sub(1) / 2;
             SecondFrame {
                 delivered: second.delivered,
-                replies: u32::try_from(waits.len()).unwrap_or(u32::MAX),
-                median_ticks: waits.get(middle).copied().unwrap_or_default(),
-                slowest_ticks: waits.last().copied().unwrap_or_default(),
+                replies: u32::try_from(latencies.len()).unwrap_or(u32::MAX),
+                median_ticks: latencies.get(middle).copied().unwrap_or_default(),
+                slowest_ticks: latencies.last().copied().unwrap_or_default(),
             }
         };
-        self.seconds.iter().map(tell).collect()
+        self.seconds.iter().map(summarise).collect()
     }
 
-    /// The answers that took longest.
+    /// Returns the slowest replies, slowest first.
     #[must_use]
     pub fn slowest(&self) -> &[SlowReply] {
         &self.slowest
@@ -134,7 +131,7 @@ mod tests {
     use crate::testing::played;
 
     #[test]
-    fn each_second_has_what_arrived_in_it() {
+    fn per_second_counts_add_up_to_the_run_totals() {
         let session = played("v=1&seed=7&clients=3&load=0.2&faults=light", 1_050);
         let record = session.simulator().world().record.borrow();
         let series = record.recorder().series();
@@ -142,9 +139,9 @@ mod tests {
         assert_eq!(seconds.len(), 11);
         let replies: u32 = seconds.iter().map(|second| second.replies).sum();
         assert_eq!(u64::from(replies), record.totals().replies);
-        for (place, kind) in MessageKind::ALL.into_iter().enumerate() {
-            let arrived: u32 = seconds.iter().map(|second| second.delivered[place]).sum();
-            assert_eq!(u64::from(arrived), session.delivered()[place], "{kind:?}");
+        for (index, kind) in MessageKind::ALL.into_iter().enumerate() {
+            let arrived: u32 = seconds.iter().map(|second| second.delivered[index]).sum();
+            assert_eq!(u64::from(arrived), session.delivered()[index], "{kind:?}");
         }
         let slowest = seconds.iter().map(|second| second.slowest_ticks).max();
         assert_eq!(Some(series.slowest()[0].waited_ticks), slowest);

@@ -5,26 +5,26 @@ use serde::Serialize;
 
 use crate::trace::text::Row;
 
-/// A line.
+/// One record of a JSON Lines trace.
 #[derive(Clone, Debug, Serialize)]
 #[serde(tag = "line", rename_all = "kebab-case")]
 pub enum Line {
-    /// The first: which run this is.
+    /// The first record, which identifies the run.
     Run {
-        /// The link that plays it.
+        /// The share URL that reproduces the run.
         link: String,
         /// The first tick of the trace.
         from: u64,
-        /// The last.
+        /// The last tick of the trace.
         to: u64,
     },
-    /// One event.
     Event(Box<Row>),
-    /// The last: how it ended.
+    /// The last record, with the final state of the run.
     End {
-        /// The last tick played.
+        /// The last tick simulated.
         tick: u64,
-        /// The run hash there, as text, since readers of JSON hold only 53 bits.
+        /// The final run hash. It is a string because many JSON parsers keep only 53 bits of a
+        /// number.
         hash: String,
     },
 }

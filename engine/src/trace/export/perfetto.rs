@@ -13,12 +13,12 @@ use crate::trace::schedule::TickSchedule;
 use crate::trace::text::Row;
 use crate::trace::text::labels::group;
 
-/// The one process of the trace; its threads are the tracks.
+/// The trace's only process id. Its threads are the tracks.
 const CLUSTER: u32 = 1;
-/// The track of acts and faults.
+/// The track for actions and injected faults.
 const WORLD: u32 = 0;
 
-/// One element of `traceEvents`.
+/// One element of `traceEvents` in the Chrome trace event format.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct TraceEvent {
     name: String,
@@ -30,16 +30,16 @@ pub struct TraceEvent {
     dur: Option<u64>,
     pid: u32,
     tid: u32,
-    /// Ties the two ends of an arrow.
+    /// Pairs the start and end of a flow arrow.
     #[serde(skip_serializing_if = "Option::is_none")]
     id: Option<u64>,
-    /// `e`: the arrow ends at the slice around it.
+    /// Binding point. `e` attaches the end of a flow arrow to the enclosing slice.
     #[serde(skip_serializing_if = "Option::is_none")]
     bp: Option<&'static str>,
     args: BTreeMap<&'static str, Value>,
 }
 
-/// A value of `args`.
+/// A value in a trace event's `args`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
 enum Value {
@@ -47,17 +47,18 @@ enum Value {
     Number(u64),
 }
 
-/// Turns events into elements, one after the other.
+/// Converts a stream of simulation events to Perfetto trace events.
 #[derive(Debug, Default)]
 pub struct Perfetto {
     tick: u64,
     in_tick: u64,
-    /// The number of the event that sent each packet on its way.
+    /// The number of the send event of each packet in flight, by sender, receiver and packet
+    /// number.
     sent: BTreeMap<(Process, Process, u64), u64>,
 }
 
 impl Perfetto {
-    /// The names of the tracks.
+    /// Returns the metadata events that name and order the tracks.
     #[must_use]
     pub fn tracks(replicas: u8, clients: u8) -> Vec<TraceEvent> {
         let mut tracks = vec![
@@ -83,7 +84,7 @@ impl Perfetto {
         tracks
     }
 
-    /// The names of the tracks that [`Perfetto::task_slices`] uses.
+    /// Returns the metadata events that name the tracks used by [`Perfetto::task_slices`].
     #[must_use]
     pub fn shard_tracks(replicas: u8, shards: u8) -> Vec<TraceEvent> {
         let all = (0..replicas).flat_map(|replica| (0..shards).map(move |shard| (replica, shard)));
@@ -121,7 +122,8 @@ impl Perfetto {
         slices.collect()
     }
 
-    /// The beginning, in a trace that starts at `tick`, of an outage that began before.
+    /// Returns the start of a "down" slice for a replica that is already down when the trace begins
+    /// at `tick`.
     #[must_use]
     pub fn down_already(replica: ReplicaId, tick: Tick) -> TraceEvent {
         TraceEvent {
@@ -138,7 +140,7 @@ impl Perfetto {
         }
     }
 
-    /// What an event becomes; `row` has its words.
+    /// Converts one event to trace events. `row` supplies its description.
     pub fn event(&mut self, event: &Event, row: &Row) -> Vec<TraceEvent> {
         let ts = self.place(event);
         let tid = owner(row).map_or(WORLD, track);
@@ -181,7 +183,8 @@ impl Perfetto {
             args: BTreeMap::new(),
             ..slice.clone()
         });
-        // An importer ends a slice with the one that it began in: the long one begins, and ends, first.
+        // Importers require slices to nest, so the long "down" slice must begin or end before this
+        // event's slice.
         [down, Some(slice), arrow].into_iter().flatten().collect()
     }
 
@@ -195,7 +198,8 @@ impl Perfetto {
         event.tick.0 * TICK_MICROS + self.in_tick.min(TICK_MICROS - 1)
     }
 
-    /// Which end of which arrow an event is.
+    /// Returns the flow phase (`s` for start, `f` for finish) and flow id of a packet's send or
+    /// delivery.
     fn arrow(&mut self, event: &Event) -> Option<(&'static str, u64)> {
         match &event.kind {
             EventKind::Sent { frame, packet, .. } => {
@@ -233,7 +237,7 @@ fn named(name: &str, tid: u32, key: &'static str, value: Value) -> TraceEvent {
     }
 }
 
-/// Above the tracks of all processes.
+/// Returns a shard's track id, which is higher than that of any process.
 fn shard_track(replica: ReplicaId, shard: ShardId) -> u32 {
     1_000 + 10 * u32::from(replica.0) + u32::from(shard.0)
 }
@@ -242,7 +246,7 @@ fn track(process: Process) -> u32 {
     u32::from(process.index()) + 1
 }
 
-/// The process that a row is said by; nobody where it is about the world.
+/// Returns the process that a row belongs to, or `None` for an event of the simulator itself.
 pub(in crate::trace) fn owner(row: &Row) -> Option<Process> {
     let replica = row.replica.map(Process::Replica);
     replica.or(row.client.map(Process::Client))
@@ -268,10 +272,10 @@ fn title(kind: &EventKind) -> String {
     }
 }
 
-/// A note by its variant's name.
+/// Returns a protocol event's variant name.
 fn note_title(note: &crate::vsr::events::note::Note) -> String {
     let text = format!("{note:?}");
-    let end = text.find(|letter: char| !letter.is_ascii_alphanumeric());
+    let end = text.find(|c: char| !c.is_ascii_alphanumeric());
     text[..end.unwrap_or(text.len())].to_owned()
 }
 

@@ -9,27 +9,29 @@ use crate::trace::event::{Event, EventKind, Fate};
 use crate::trace::text::Row;
 use crate::trace::text::labels::group;
 
-/// The first line of a log is the pattern of its entries; the second would divide executions.
+/// The ShiViz log header: a regex that parses entries, then an empty line in place of the execution
+/// delimiter.
 pub const HEADER: &str = "(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n";
 
-/// A host: a process, or the world.
+/// A ShiViz host: a replica or client, or `None` for the simulator.
 type Host = Option<Process>;
 type Vector = BTreeMap<Host, u64>;
 
-/// Turns events into entries, one after the other. Clocks begin with the first event that is given.
+/// Converts a stream of events to ShiViz log entries. Vector clocks start at the first event
+/// converted.
 #[derive(Debug, Default)]
 pub struct ShiViz {
     clocks: BTreeMap<Host, Vector>,
-    /// The clock that each packet carries.
+    /// The sender's vector clock for each packet in flight.
     sent: BTreeMap<(Process, Process, u64), Vector>,
-    /// The clock of the last act: what it does comes right behind it.
+    /// The vector clock of the latest action, which causes any crash or restart that follows it.
     acted: Vector,
 }
 
 impl ShiViz {
-    /// The two lines of an event, or nothing where nobody saw it.
+    /// Returns the two log lines for an event, or `None` for a dropped packet.
     pub fn entry(&mut self, event: &Event, row: &Row) -> Option<String> {
-        let heard = match &event.kind {
+        let received = match &event.kind {
             EventKind::Ended {
                 from,
                 to,
@@ -49,7 +51,7 @@ impl ShiViz {
             _ => None,
         };
         let host = owner(row);
-        let clock = self.tick(host, heard.as_ref());
+        let clock = self.tick(host, received.as_ref());
         let group = row.group.map(|id| format!("{} ", group(id)));
         let text = format!(
             "{}.{} {}{}\n{} {}\n",
@@ -70,10 +72,10 @@ impl ShiViz {
         Some(text)
     }
 
-    /// One more event of a host, that knows of what it heard.
-    fn tick(&mut self, host: Host, heard: Option<&Vector>) -> Vector {
+    /// Merges a received clock into the host's vector clock, increments it, and returns the result.
+    fn tick(&mut self, host: Host, received: Option<&Vector>) -> Vector {
         let clock = self.clocks.entry(host).or_default();
-        for (&other, &time) in heard.into_iter().flatten() {
+        for (&other, &time) in received.into_iter().flatten() {
             let known = clock.entry(other).or_default();
             *known = time.max(*known);
         }

@@ -29,7 +29,7 @@ fn ended(packet: u64, fate: Fate) -> EventKind {
     }
 }
 
-/// Two packets, of which one arrives, a crash by hand, a restart, a violation.
+/// A short trace: one delivered and one lost packet, a manual crash, a restart and a violation.
 fn short_run() -> Recorder {
     let mut recorder = Recorder::default();
     let message = || Message::RequestStartView {
@@ -87,7 +87,7 @@ fn pairs(recorder: &Recorder) -> Vec<(Event, Row)> {
 }
 
 #[test]
-fn text_has_a_row_a_line() {
+fn text_export_prints_one_line_per_event() {
     let lines: Vec<String> = pairs(&short_run())
         .iter()
         .map(|(_, row)| row.to_string())
@@ -109,7 +109,7 @@ fn text_has_a_row_a_line() {
 }
 
 #[test]
-fn json_lines_have_the_operands() {
+fn json_lines_export_includes_event_fields() {
     let lines: Vec<String> = pairs(&short_run())
         .into_iter()
         .map(|(_, row)| serde_json::to_string(&Line::Event(Box::new(row))).unwrap())
@@ -195,7 +195,7 @@ fn shiviz_has_vector_clocks() {
     .assert_eq(&text);
 }
 
-/// A real run with crashes and losses.
+/// Returns the events of a simulated run with crashes and packet loss.
 fn real_run() -> Vec<(Event, Row)> {
     let link = "v=1&seed=3&faults=light&clients=4&crash=0.01&restart=0.05&load=1";
     let session = played(link, 4_000);
@@ -204,7 +204,7 @@ fn real_run() -> Vec<(Event, Row)> {
 }
 
 #[test]
-fn every_arrow_of_perfetto_has_a_tail_and_tracks_run_forward() {
+fn perfetto_flows_have_a_start_and_timestamps_are_monotonic() {
     let mut export = Perfetto::default();
     let (mut tails, mut heads) = (BTreeSet::new(), 0);
     let mut last: BTreeMap<u64, u64> = BTreeMap::new();
@@ -227,13 +227,13 @@ fn every_arrow_of_perfetto_has_a_tail_and_tracks_run_forward() {
     assert!(heads > 500 && tails.len() > heads, "{heads}");
 }
 
-/// The rules of the format: a host's own time is 1 with its first event and rises by one, and no
-/// clock knows more of a host than that host itself.
+/// ShiViz requires that a host's own clock entry starts at 1 and increases by one per event, and
+/// that no other host's clock is ahead of it.
 #[test]
-fn clocks_of_shiviz_obey_its_rules() {
+fn shiviz_vector_clocks_are_valid() {
     let mut export = ShiViz::default();
     let mut times: BTreeMap<String, u64> = BTreeMap::new();
-    let (mut entries, mut heard) = (0, 0);
+    let (mut entries, mut merged) = (0, 0);
     for (event, row) in real_run() {
         let Some(entry) = export.entry(&event, &row) else {
             continue;
@@ -251,7 +251,7 @@ fn clocks_of_shiviz_obey_its_rules() {
             assert!(time.as_u64().unwrap() <= times[other], "{entry}");
         }
         entries += 1;
-        heard += usize::from(clock.len() > 1);
+        merged += usize::from(clock.len() > 1);
     }
-    assert!(entries > 2_000 && heard > 500, "{entries} {heard}");
+    assert!(entries > 2_000 && merged > 500, "{entries} {merged}");
 }

@@ -3,7 +3,7 @@
 use super::labels::{count, parts};
 use crate::vsr::events::note::{StateNote, TransferCause, TransferEnd};
 
-/// What a replica noted of states, as the rest of a sentence that begins with it.
+/// Describes a checkpoint or state transfer event, as a phrase whose subject is the replica.
 pub(in crate::trace) fn note(note: &StateNote) -> String {
     match note {
         StateNote::SnapshotTaken { op, bytes, .. } => {

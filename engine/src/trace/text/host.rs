@@ -1,11 +1,12 @@
-//! Event text for the host of a replica's groups.
+//! Event text for replica-level events: creating and deleting groups, routing messages to them, and
+//! disk errors.
 
 use crate::ids::ReplicaId;
 use crate::vsr::Roster;
 use crate::vsr::events::host_note::{HostNote, Newcomer};
 use crate::vsr::message::MessageKind;
 
-/// A note, as the replica itself would say it.
+/// Describes a replica-level event, as a phrase whose subject is the replica.
 pub(in crate::trace) fn told(note: HostNote) -> String {
     match note {
         HostNote::Founded => {
@@ -68,10 +69,10 @@ pub(in crate::trace) fn told(note: HostNote) -> String {
     }
 }
 
-fn place(roster: Roster) -> String {
+fn place(config: Roster) -> String {
     format!(
         "R{} in a cluster of {}",
-        roster.replica, roster.replica_count
+        config.replica, config.replica_count
     )
 }
 
@@ -94,9 +95,9 @@ mod tests {
     }
 
     #[test]
-    fn each_note_is_told_in_a_sentence_of_its_own() {
+    fn describes_every_host_event() {
         let (kind, from) = (MessageKind::Prepare, Some(ReplicaId(2)));
-        let told = [
+        let texts = [
             HostNote::Founded,
             HostNote::Removed,
             HostNote::OtherRoster {
@@ -125,7 +126,7 @@ mod tests {
         ]
         .map(told);
         assert_eq!(
-            told,
+            texts,
             [
                 "created this group locally, in view 0 with an empty log",
                 "deleted this group locally",

@@ -5,16 +5,17 @@ use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, RequestNumber}
 use crate::vsr::io::{Status, Timer};
 use crate::vsr::message::{Frame, Message, Operation, Rejection};
 
-/// `meta`, `g0` for the first partition a cluster is formatted with; later ones by their number.
+/// Formats a group as `meta`, as `g0`, `g1`, ... for the initial topic partitions, or as `#` and
+/// its id for later ones.
 pub(crate) fn group(id: GroupId) -> String {
     match id {
         GROUP_METADATA => "meta".to_string(),
-        GroupId(place @ 1..=255) => format!("g{}", place - 1),
+        GroupId(number @ 1..=255) => format!("g{}", number - 1),
         later => format!("#{later}"),
     }
 }
 
-/// `2`, `client 0`.
+/// Formats a process as `R2` or `C0`.
 pub(in crate::trace) fn process(process: Process) -> String {
     match process {
         Process::Replica(replica) => format!("R{replica}"),
@@ -22,7 +23,7 @@ pub(in crate::trace) fn process(process: Process) -> String {
     }
 }
 
-/// `one tick`, `3 ticks`.
+/// Formats a duration as `1 tick` or `3 ticks`.
 pub(in crate::trace) fn ticks(ticks: u64) -> String {
     match ticks {
         1 => "1 tick".to_string(),
@@ -30,7 +31,7 @@ pub(in crate::trace) fn ticks(ticks: u64) -> String {
     }
 }
 
-/// Small numbers as words, for sentences.
+/// Spells out numbers below ten, with `none` for zero.
 pub(in crate::trace) fn numeral(number: u8) -> String {
     const WORDS: [&str; 10] = [
         "none", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine",
@@ -39,13 +40,13 @@ pub(in crate::trace) fn numeral(number: u8) -> String {
     word.map_or(number.to_string(), ToString::to_string)
 }
 
-/// `1 vote`, `2 votes`.
+/// Formats a count with its noun: `1 vote`, `2 votes`.
 pub(in crate::trace) fn count(number: u64, thing: &str) -> String {
     let plural = if number == 1 { "" } else { "s" };
     format!("{number} {thing}{plural}")
 }
 
-/// `0`, `0 and 2`, `0, 1 and 2`.
+/// Formats replicas as `R0`, `R0 and R2` or `R0, R1 and R2`.
 pub(in crate::trace) fn list(replicas: &[ReplicaId]) -> String {
     let names: Vec<String> = replicas.iter().map(|id| format!("R{id}")).collect();
     joined(&names)
@@ -59,7 +60,7 @@ pub(in crate::trace) fn joined(names: &[String]) -> String {
     }
 }
 
-/// `op 3`, `ops 3 to 9`.
+/// Formats an op range as `op 3` or `ops 3 to 9`.
 pub(in crate::trace) fn ops(from: Op, through: Op) -> String {
     if from == through {
         format!("op {from}")
@@ -68,7 +69,7 @@ pub(in crate::trace) fn ops(from: Op, through: Op) -> String {
     }
 }
 
-/// A request by its number; a register has none.
+/// Formats a request as `request #3`, or as `session registration` for request number 0.
 pub(in crate::trace) fn request(request: RequestNumber) -> String {
     match request {
         RequestNumber(0) => "session registration".to_string(),
@@ -76,7 +77,7 @@ pub(in crate::trace) fn request(request: RequestNumber) -> String {
     }
 }
 
-/// How a replica is, in its own words.
+/// Describes a replica's status, as the reason it ignored a message.
 pub(in crate::trace) fn status(status: Status) -> &'static str {
     match status {
         Status::Normal => "this replica is in normal status",
@@ -87,7 +88,7 @@ pub(in crate::trace) fn status(status: Status) -> &'static str {
     }
 }
 
-/// What a replica does when a timer runs out.
+/// Describes a fired timer, as a phrase whose subject is the replica.
 pub(in crate::trace) fn timer(timer: Timer) -> &'static str {
     match timer {
         Timer::Heartbeat => "is due to send a heartbeat",
@@ -103,7 +104,7 @@ pub(in crate::trace) fn timer(timer: Timer) -> &'static str {
     }
 }
 
-/// Why a client is turned down, as the rest of *request 3 …*.
+/// Describes why a request was rejected.
 pub(in crate::trace) fn rejection(rejection: Rejection) -> &'static str {
     match rejection {
         Rejection::NoSession => "the client has no session",
@@ -115,7 +116,7 @@ pub(in crate::trace) fn rejection(rejection: Rejection) -> &'static str {
     }
 }
 
-/// A message, with the numbers that tell it from its like.
+/// Describes a message by its type and identifying numbers, such as op and view.
 pub(in crate::trace) fn message(frame: &Frame) -> String {
     let view = frame.view;
     match &frame.message {
@@ -191,7 +192,7 @@ pub(in crate::trace) fn message(frame: &Frame) -> String {
     }
 }
 
-/// Parts of a state, by number.
+/// Formats a range of snapshot chunks as `chunk 3` or `chunks 3 to 9`.
 pub(in crate::trace) fn parts(first: u32, many: u32) -> String {
     match many {
         0 | 1 => format!("chunk {first}"),

@@ -3,7 +3,7 @@
 use crate::ids::UserId;
 use crate::vsr::login::{Login, LoginJudged, LoginRefusal, Proof};
 
-/// What a client showed, as the rest of *Login 3 …*.
+/// Describes a login's credentials without revealing them, such as `as root with a password`.
 pub(in crate::trace) fn shown(login: &Login) -> String {
     match &login.proof {
         Proof::Password { name, .. } => format!("as {name} with a password"),
@@ -11,7 +11,7 @@ pub(in crate::trace) fn shown(login: &Login) -> String {
     }
 }
 
-/// Who was let in, or why nobody.
+/// Describes the result of a login: the user id, or the reason for rejection.
 pub(in crate::trace) fn answer(answer: Result<UserId, LoginRefusal>) -> String {
     match answer {
         Ok(user) => format!("logged in as user {user}"),
@@ -29,7 +29,7 @@ fn refusal(refusal: LoginRefusal) -> &'static str {
     }
 }
 
-/// A judgement, as the replica itself would say it.
+/// Describes a replica's decision on a login, as a phrase whose subject is the replica.
 pub(in crate::trace) fn told(judged: &LoginJudged) -> String {
     let client = judged.login.client;
     match judged.answer {
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn each_judgement_is_told_in_a_sentence_of_its_own_and_no_secret_is() {
+    fn login_results_are_described_without_secrets() {
         let secret: Rc<[u8]> = Rc::from(*b"hunter2");
         let password = || Proof::Password {
             name: Rc::from("root"),
@@ -76,14 +76,14 @@ mod tests {
         let token = || Proof::Token {
             token: Rc::clone(&secret),
         };
-        let mut told = vec![
+        let mut texts = vec![
             super::told(&judged(password(), Ok(UserId(1)))),
             super::told(&judged(token(), Ok(UserId(2)))),
         ];
         let refused = LoginRefusal::ALL.map(|refusal| super::told(&judged(token(), Err(refusal))));
-        told.extend(refused);
+        texts.extend(refused);
         assert_eq!(
-            told,
+            texts,
             [
                 "accepted C2's login as root with a password: user 1",
                 "accepted C2's login with an access token: user 2",
@@ -94,6 +94,6 @@ mod tests {
                 "rejected C2's login with an access token: the account changed during verification",
             ]
         );
-        assert!(told.iter().all(|text| !text.contains("hunter2")));
+        assert!(texts.iter().all(|text| !text.contains("hunter2")));
     }
 }

@@ -26,56 +26,54 @@ use labels::numeral;
 /// One row of the event log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Row {
-    /// The event's number.
+    /// The event's sequence number in the run.
     pub number: u64,
-    /// When it happened.
     pub tick: Tick,
-    /// In which step of the tick.
+    /// The step within the tick, or zero for the end of the tick.
     pub step: u32,
-    /// Its class.
     pub class: Class,
-    /// Whether the timeline paints it and the live region says it.
+    /// Whether this is a major event, which the timeline shows and screen readers announce.
     pub big: bool,
-    /// The replica that did it.
+    /// The replica at which the event occurred.
     pub replica: Option<ReplicaId>,
-    /// The client that did it, or that it is about.
+    /// The client at which the event occurred, or which it concerns.
     pub client: Option<ClientId>,
-    /// What happened, in plain words.
+    /// The event's description, without its subject.
     pub text: String,
-    /// The packet, as links name it: `0to1.57`.
+    /// The packet's name in scripts, such as `0to1.57`.
     pub packet: Option<String>,
-    /// What became of it.
+    /// Whether the packet was delivered, or why it was dropped.
     pub fate: Option<Fate>,
-    /// Its sender.
+    /// The packet's sender.
     pub from: Option<String>,
-    /// Its receiver.
+    /// The packet's receiver.
     pub to: Option<String>,
-    /// Its message type.
+    /// The message type.
     pub kind: Option<MessageKind>,
-    /// The number of the event that caused it.
+    /// The number of the event that caused this one.
     pub cause: Option<u64>,
-    /// The view it is about.
+    /// The view that the event concerns.
     pub view: Option<View>,
-    /// The op it is about.
+    /// The op that the event concerns.
     pub op: Option<Op>,
-    /// The group it belongs to; nothing where it is about all of them.
+    /// The event's consensus group, or `None` if it affects all groups.
     pub group: Option<GroupId>,
-    /// Who did it, where it is an act.
+    /// The source of the action, for an action event.
     pub by: Option<Actor>,
-    /// The act, as scripts write it, where one was done.
+    /// The applied action, in script syntax.
     pub act: Option<String>,
-    /// Why an act could not be done, where it could not.
+    /// The reason that an action was rejected.
     pub refused: Option<String>,
-    /// Whether its replica runs from here on, where that changes.
+    /// Whether the replica is now running. Set only when that changes.
     pub up: Option<bool>,
-    /// Up to which op its replica knows all to be committed from here on, where that changes.
+    /// The highest op that the replica now knows to be committed. Set only when that changes.
     pub commit: Option<Op>,
     /// How long the client waited for this reply.
     pub waited_ticks: Option<u64>,
 }
 
 impl Row {
-    /// What happened, with who did it: apart from the log a row needs to say so.
+    /// Returns the description with its subject (`R1 ...`), for use outside the event log.
     #[must_use]
     pub fn sentence(&self) -> String {
         match (self.replica, self.client) {
@@ -86,7 +84,7 @@ impl Row {
     }
 }
 
-/// A row as a line: when, who, what, and the event that caused it.
+/// Formats the row as one line: event number, time, process, group, packet and description.
 impl fmt::Display for Row {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let who = match (self.replica, self.client) {
@@ -94,9 +92,9 @@ impl fmt::Display for Row {
             (None, Some(client)) => format!("c{client}"),
             (None, None) => "-".into(),
         };
-        let place = format!("{}.{}", self.tick, self.step);
+        let time = format!("{}.{}", self.tick, self.step);
         let group = self.group.map_or("-".into(), labels::group);
-        write!(f, "#{:<7} {place:<9} {who:<3} {group:<4}", self.number)?;
+        write!(f, "#{:<7} {time:<9} {who:<3} {group:<4}", self.number)?;
         if let Some(packet) = &self.packet {
             write!(f, " [{packet}]")?;
         }
@@ -104,30 +102,31 @@ impl fmt::Display for Row {
     }
 }
 
-/// What a text may refer to besides its own event.
+/// The surrounding events and cluster size needed to describe an event.
 #[derive(Clone, Copy, Debug)]
 pub struct Context<'a> {
-    /// How many replicas there are, as whoever the row is about counts them.
+    /// The cluster size that the event's replica is configured with.
     pub replica_count: u8,
-    /// The events kept.
+    /// All retained events.
     pub events: &'a VecDeque<Event>,
-    /// Where the event stands among them.
+    /// The index in `events` of the event being described.
     pub place: usize,
 }
 
-/// How far back a text looks for what it refers to: far enough for a round trip, and bounded, since
-/// rows are made while a person scrolls.
+/// How many earlier events to search for related ones. It covers a round trip, and is bounded
+/// because rows are formatted while the user scrolls.
 const LOOK_BACK: usize = 2_000;
 
 impl<'a> Context<'a> {
-    /// The events before this one, the latest first.
+    /// Iterates over up to `LOOK_BACK` preceding events, newest first.
     fn earlier(&self) -> impl Iterator<Item = &'a Event> + use<'a> {
         let first = self.place.saturating_sub(LOOK_BACK);
         let last = self.place.min(self.events.len());
         self.events.range(first..last).rev()
     }
 
-    /// The frame of a packet, and what caused it.
+    /// Finds a packet's send event, and returns its frame and the number of the event that caused
+    /// it.
     fn frame(&self, link: (Process, Process), number: u64) -> Option<(&'a Frame, u64)> {
         self.earlier().find_map(|event| {
             let EventKind::Sent {
@@ -144,9 +143,9 @@ impl<'a> Context<'a> {
         })
     }
 
-    /// Who was counted as a holder of an op of a group by its primary.
+    /// Returns the replicas whose acks for `op` the primary has counted.
     fn holders(&self, primary: ReplicaId, group: GroupId, op: Op) -> Vec<ReplicaId> {
-        let mut holders: Vec<ReplicaId> = self
+        let mut ackers: Vec<ReplicaId> = self
             .earlier()
             .filter_map(|event| {
                 let EventKind::Noted {
@@ -167,13 +166,13 @@ impl<'a> Context<'a> {
                 same.then_some(*from)
             })
             .collect();
-        sort_by(&mut holders, Ord::cmp);
-        holders.dedup();
-        holders
+        sort_by(&mut ackers, Ord::cmp);
+        ackers.dedup();
+        ackers
     }
 }
 
-/// The row of an event.
+/// Formats an event as a row of the event log.
 #[must_use]
 pub fn describe(event: &Event, context: &Context) -> Row {
     let mut row = Row {
@@ -404,7 +403,7 @@ fn client_row(row: &mut Row, kind: &EventKind) {
             row.client = Some(*client);
             row.view = Some(*view);
             row.waited_ticks = Some(*latency_ticks);
-            // The primary may have answered by itself.
+            // Op 0 means that the primary replied without replicating the request.
             row.op = Some(reply.op).filter(|op| *op > Op(0));
             let what = labels::request(reply.request);
             let means = match row.op {
@@ -430,7 +429,7 @@ fn client_row(row: &mut Row, kind: &EventKind) {
     }
 }
 
-/// What a note is about, for filters and jumps.
+/// Sets the view, op and client that a protocol event concerns, for filtering and navigation.
 fn about(row: &mut Row, note: &Note) {
     let (view, op, client) = match note {
         Note::MessageIgnored { kind, .. } => {
@@ -496,18 +495,18 @@ fn about(row: &mut Row, note: &Note) {
 }
 
 fn committed((replica, group): (ReplicaId, GroupId), op: Op, context: &Context) -> String {
-    let holders = context.holders(replica, group, op);
+    let ackers = context.holders(replica, group, op);
     let quorum = crate::vsr::quorum::Quorums::of(context.replica_count).replication;
     let share = format!(
         "{} of {} is a quorum",
         numeral(quorum),
         numeral(context.replica_count)
     );
-    // Where the ring has let the acks go, the number alone is known.
-    if holders.len() < usize::from(quorum) {
+    // The acks may have been evicted from the event log, leaving only the op number.
+    if ackers.len() < usize::from(quorum) {
         return format!("committed op {op}");
     }
-    match holders.as_slice() {
+    match ackers.as_slice() {
         [one] => format!("committed op {op}: acked by R{one}; {share}"),
         many => format!(
             "committed op {op}: acked by {}; {share}",

@@ -12,7 +12,7 @@ use crate::vsr::io::Status;
 use crate::vsr::message::{Operation, Prepare, Vote};
 use crate::vsr::quorum::Quorums;
 
-/// What a replica noted, as the rest of a sentence that begins with it. One arm a note: a table.
+/// Describes a protocol event, as a phrase whose subject is the replica.
 pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String {
     match note {
         Note::MessageIgnored { kind, from, reason } => {
@@ -249,7 +249,8 @@ pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8)
     }
 }
 
-/// What an ack stands on, as it was: not what the rules ask for.
+/// Describes how durable an op really was when it was acked. With a rule disabled, this can be less
+/// than the protocol requires.
 fn backed_by(backing: Backing) -> &'static str {
     match backing {
         Backing::Disk => "it is durable, and every earlier op is recorded on disk",
@@ -468,15 +469,15 @@ fn merged(view: View, outcome: MergeOutcome) -> String {
     }
 }
 
-/// What became of an op in a merge. That replicas say they never journaled it is all that a merge
-/// knows; whether so many of them are proof depends on the quorum.
+/// Describes whether the view change's log merge kept an op. `is_proof` says whether the nacks
+/// reach the nack quorum, which proves that the op was never committed.
 fn decided(op: Op, (kept, is_proof): (bool, bool), (copies, nacks): (u8, u8), own: Vote) -> String {
     let copies = match copies {
         0 => "no copies".to_string(),
         1 => "1 copy".to_string(),
         many => format!("{many} copies"),
     };
-    let never = match nacks {
+    let nack_count = match nacks {
         1 => "1 nack".to_string(),
         many => format!("{many} nacks"),
     };
@@ -487,14 +488,14 @@ fn decided(op: Op, (kept, is_proof): (bool, bool), (copies, nacks): (u8, u8), ow
     };
     match (kept, is_proof) {
         (true, _) if nacks == 0 => format!("kept op {op} in the new view: {copies}; {own}"),
-        (true, _) => format!("kept op {op} in the new view: {copies}, {never}; {own}"),
+        (true, _) => format!("kept op {op} in the new view: {copies}, {nack_count}; {own}"),
         (false, true) => {
             format!(
-                "ended the new log before op {op}: with {never}, it counts as uncommitted; {own}"
+                "ended the new log before op {op}: with {nack_count}, it counts as uncommitted; {own}"
             )
         }
         (false, false) => format!(
-            "ended the new log before op {op}, although it may have been committed: {copies}, {never}; {own}"
+            "ended the new log before op {op}, although it may have been committed: {copies}, {nack_count}; {own}"
         ),
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::vsr::mutation::Mutation;
 
-/// A rule in brief, as it stands between quotes. One arm a rule: a table.
+/// Returns a short lowercase summary of the protocol rule that `mutation` disables.
 #[must_use]
 pub fn rule_in_brief(mutation: Mutation) -> &'static str {
     match mutation {
@@ -82,13 +82,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_rule_is_a_short_clause_of_its_own() {
+    fn rule_summaries_are_short_and_unique() {
         let briefs = Mutation::ALL.map(rule_in_brief);
-        for (place, brief) in briefs.into_iter().enumerate() {
+        for (index, brief) in briefs.into_iter().enumerate() {
             assert!(brief.split(' ').count() <= 16, "{brief}");
             assert!(brief.starts_with(char::is_lowercase), "{brief}");
             assert!(brief.ends_with(char::is_alphabetic), "{brief}");
-            assert!(!briefs[..place].contains(&brief), "{brief}");
+            assert!(!briefs[..index].contains(&brief), "{brief}");
         }
     }
 }

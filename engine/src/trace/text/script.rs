@@ -10,7 +10,7 @@ use crate::scenario::{
 };
 use crate::vsr::kind::KindSet;
 
-/// One action of a story, with what it waits for: `Once 1 leads view 1: c3 writes, to 1`.
+/// Describes a story action with its trigger: `When R1 is primary of view 1: C3 writes to R1`.
 #[must_use]
 pub fn step(action: &StoryAction) -> String {
     let what = act(action.action);
@@ -23,7 +23,7 @@ pub fn step(action: &StoryAction) -> String {
     }
 }
 
-/// An action in words, with what a mutation does.
+/// Describes an action. For one that disables a rule, also says what replicas do instead.
 pub(in crate::trace) fn act(action: Action) -> String {
     let what = act_in_brief(action);
     match action.verb {
@@ -34,7 +34,7 @@ pub(in crate::trace) fn act(action: Action) -> String {
     }
 }
 
-/// An action in few words, with its group where it names one: `crash 2`.
+/// Describes an action briefly, with its group if it names one: `crash R2`.
 #[must_use]
 pub fn act_in_brief(Action { verb, group }: Action) -> String {
     in_group(done(verb), group)
@@ -163,8 +163,8 @@ fn done(verb: Verb) -> String {
         Verb::Mutate(mutation, false) => {
             format!("enable rule {}", mutation.name())
         }
-        Verb::Luck(luck) => format!("reseed the PRNG with {luck}"),
-        Verb::Reseed(luck, stream) => format!("reseed the {} stream with {luck}", stream.name()),
+        Verb::Luck(seed) => format!("reseed the PRNG with {seed}"),
+        Verb::Reseed(seed, stream) => format!("reseed the {} stream with {seed}", stream.name()),
         Verb::Pick(poll, task) => format!("run ready task {task} at poll {poll}"),
         Verb::EndStory => "cancel the rest of the story".to_string(),
         Verb::Settle => "stop faults and wait for convergence".to_string(),
@@ -178,18 +178,18 @@ fn done(verb: Verb) -> String {
     }
 }
 
-/// `0 and 1`, `c0`.
+/// Formats a set of processes as `R0 and R1` or `C0`.
 fn side(set: ProcessSet) -> String {
     let names: Vec<String> = set.iter().map(labels::process).collect();
     joined(&names)
 }
 
-/// `0 to 1 and 2`.
+/// Formats links as `R0 to R1 and R2`.
 fn between(Links { from, to }: Links) -> String {
     format!("{} to {}", side(from), side(to))
 }
 
-/// `Prepare and Commit`, `Prepare of op 5`.
+/// Formats message types as `Prepare and Commit messages` or `Prepare messages for op 5`.
 fn packets(kinds: KindSet, op: Option<Op>) -> String {
     let kinds = kinds_text(kinds).replace('-', " and ") + " messages";
     match op {
@@ -198,7 +198,7 @@ fn packets(kinds: KindSet, op: Option<Op>) -> String {
     }
 }
 
-/// `500 ms behind, and gains 20 millionths`.
+/// Formats a clock skew as `500 ms behind, gaining 20 ppm`.
 fn skewed(skew: Skew) -> String {
     let offset_ms = skew.offset_ms.unsigned_abs();
     let is = match skew.offset_ms {
@@ -234,11 +234,11 @@ fn in_group(what: String, group: Option<GroupName>) -> String {
     match group {
         None => what,
         Some(GroupName::Metadata) => format!("{what} (metadata group)"),
-        Some(GroupName::Partition(place)) => format!("{what} (topic partition {place})"),
+        Some(GroupName::Partition(index)) => format!("{what} (topic partition {index})"),
     }
 }
 
-/// A condition, as a sentence that may be true.
+/// Describes a condition as a clause, such as `there is a primary`.
 fn condition(condition: Condition) -> String {
     let claim = claim(condition.claim);
     if condition.is_denied {
@@ -285,7 +285,7 @@ fn claim(claim: Claim) -> String {
 }
 
 fn about(replica: ReplicaId, ReplicaCondition { what, in_view }: ReplicaCondition) -> String {
-    let (is, place) = match what {
+    let (is, preposition) = match what {
         ReplicaWhat::Up => ("is up".to_string(), "in"),
         ReplicaWhat::Down => ("is down".to_string(), "in"),
         ReplicaWhat::Primary => ("is primary".to_string(), ""),
@@ -304,14 +304,14 @@ fn about(replica: ReplicaId, ReplicaCondition { what, in_view }: ReplicaConditio
             (format!("has executed C{client}'s {request}"), "in")
         }
     };
-    match (in_view, place) {
+    match (in_view, preposition) {
         (None, _) => format!("R{replica} {is}"),
         (Some(view), "") => format!("R{replica} {is} of view {view}"),
-        (Some(view), place) => format!("R{replica} {is} {place} view {view}"),
+        (Some(view), preposition) => format!("R{replica} {is} {preposition} view {view}"),
     }
 }
 
-/// `the ack of one other`, `the acks of 2 others`.
+/// Formats an ack count as `an ack from one backup` or `acks from two backups`.
 fn others(acks: u8) -> String {
     match acks {
         1 => "an ack from one backup".to_string(),
@@ -336,19 +336,19 @@ mod tests {
     use crate::scenario::{BUILT_IN, parse_story};
 
     #[test]
-    fn a_story_reads_as_a_person_would_tell_it() {
+    fn story_actions_are_described_with_their_triggers() {
         let script = "0.warm.1_a0.cut.0-12_a0.cut.c0c1c2-12_a0.write.c0.to0\
             _when-r1-primary-v1.write.c3.to1_a10.crash.1_a1.heal\
             _when-replied-c3-2.expect-r1-executed-c3-2_a1500.expect-view-0.0\
             _120.set.heartbeat-wait.100_when-r2-acks-1.write.c0.meta\
             _a0.expect-same-log-02.300_a0.corrupt.1.op5.prepare.g1";
-        let told: Vec<String> = parse_story("do", script)
+        let described: Vec<String> = parse_story("do", script)
             .unwrap()
             .iter()
             .map(step)
             .collect();
         assert_eq!(
-            told,
+            described,
             [
                 "At the start: every client registers and writes once",
                 "Then: partition R0 from R1 and R2",
@@ -368,7 +368,7 @@ mod tests {
     }
 
     #[test]
-    fn acts_read_as_people_say_them() {
+    fn actions_are_described_in_plain_english() {
         for (text, words) in [
             ("cut.01-2", "partition R0 and R1 from R2"),
             ("cut.c0c1-12", "partition C0 and C1 from R1 and R2"),
@@ -440,14 +440,14 @@ mod tests {
     }
 
     #[test]
-    fn no_built_in_story_shows_its_grammar() {
+    fn built_in_story_descriptions_contain_no_script_syntax() {
         for story in BUILT_IN {
             for action in story.run().story.actions() {
-                let told = step(action);
+                let described = step(action);
                 let raw = action.action.to_string();
                 assert!(
-                    !raw.contains('.') || !told.contains(&raw),
-                    "{}: {told}",
+                    !raw.contains('.') || !described.contains(&raw),
+                    "{}: {described}",
                     story.name
                 );
             }

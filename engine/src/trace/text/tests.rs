@@ -1,4 +1,5 @@
-//! Text snapshots of every message, packet fate, action and client event. Update with `UPDATE_EXPECT=1`.
+//! Text snapshots of every message, packet outcome, action and client event. Update with
+//! `UPDATE_EXPECT=1`.
 
 use std::rc::Rc;
 
@@ -85,7 +86,7 @@ pub(in crate::trace) fn sent(
     }
 }
 
-/// Records the events at tick 100 and lists their texts, each after whoever says it.
+/// Records the events at tick 100, and compares their class, subject and text with the snapshot.
 pub(in crate::trace) fn check(kinds: Vec<EventKind>, expected: &Expect) {
     let mut recorder = Recorder::new(Recording::Everything, 1_000);
     recorder.at(Tick(100), 0);
@@ -110,7 +111,7 @@ const R1: Process = Process::Replica(ReplicaId(1));
 const C0: Process = Process::Client(ClientId(0));
 
 #[test]
-fn every_message_reads_well() {
+fn describes_messages() {
     let vote = Rc::new(DoViewChange {
         log_view: View(0),
         commit_max: Op(5),
@@ -204,7 +205,7 @@ fn every_message_reads_well() {
 }
 
 #[test]
-fn every_fate_reads_well() {
+fn describes_every_packet_outcome() {
     let fates = [
         Fate::Delivered,
         Fate::Lost,
@@ -256,7 +257,7 @@ fn every_fate_reads_well() {
 }
 
 #[test]
-fn a_refusal_is_a_field_of_its_row() {
+fn row_of_a_rejected_action_includes_the_reason() {
     let act = Act {
         action: Action::from_text("crash.2").unwrap(),
         by: Actor::Person,
@@ -270,7 +271,7 @@ fn a_refusal_is_a_field_of_its_row() {
 }
 
 #[test]
-fn what_is_done_to_the_world_reads_well() {
+fn describes_actions_crashes_and_client_events() {
     let act = |text: &str, by| Act {
         action: Action::from_text(text).unwrap(),
         by,
@@ -351,7 +352,7 @@ fn what_is_done_to_the_world_reads_well() {
 }
 
 #[test]
-fn holders_in_another_group_do_not_make_a_quorum() {
+fn commit_description_ignores_acks_from_other_groups() {
     let counted = |group: u64, from| EventKind::Noted {
         replica: ReplicaId(0),
         group: GroupId(group),
@@ -377,7 +378,7 @@ fn holders_in_another_group_do_not_make_a_quorum() {
 }
 
 #[test]
-fn a_row_names_packet_cause_and_place() {
+fn packet_row_includes_link_cause_view_and_op() {
     let mut recorder = Recorder::default();
     recorder.push(noted(
         0,

@@ -1,4 +1,4 @@
-//! Text snapshots of every note and reason. Update with `UPDATE_EXPECT=1`.
+//! Text snapshots of protocol events and their reasons. Update with `UPDATE_EXPECT=1`.
 
 use std::rc::Rc;
 
@@ -17,9 +17,9 @@ fn notes(notes: impl IntoIterator<Item = Note>) -> Vec<EventKind> {
 }
 
 #[test]
-fn every_refusal_reads_well() {
+fn describes_ignored_messages_and_rejected_requests() {
     let (view, ours) = (View(0), View(1));
-    let life = Incarnation;
+    let incarnation = Incarnation;
     let op = Op(9);
     let reasons = [
         Ignored::OlderView { view, ours },
@@ -52,12 +52,12 @@ fn every_refusal_reads_well() {
             ours: Op(6),
         },
         Ignored::OtherIncarnation {
-            answers: life(0),
-            ours: life(3),
+            answers: incarnation(0),
+            ours: incarnation(3),
         },
         Ignored::OtherIncarnation {
-            answers: life(2),
-            ours: life(3),
+            answers: incarnation(2),
+            ours: incarnation(3),
         },
         Ignored::RecoveringNotPulled,
         Ignored::NotDurableYet,
@@ -152,7 +152,7 @@ fn every_refusal_reads_well() {
 }
 
 #[test]
-fn replication_reads_well() {
+fn describes_replication_events() {
     let (op, checksum, client) = (Op(7), CHECKSUM, ClientId(0));
     let counted = |from, have| Note::AckCounted {
         op,
@@ -240,7 +240,7 @@ fn replication_reads_well() {
 }
 
 #[test]
-fn view_changes_read_well() {
+fn describes_view_change_events() {
     let (view, op, head) = (View(1), Op(7), Op(7));
     let leave = |cause| Note::LeaveVoted {
         view: View(0),
@@ -361,7 +361,7 @@ fn view_changes_read_well() {
 }
 
 #[test]
-fn recovery_and_repair_read_well() {
+fn describes_recovery_and_repair_events() {
     let view = View(1);
     let to = ReplicaId(0);
     let (from, through) = (Op(3), Op(9));
