@@ -15,7 +15,6 @@ pub struct InputError {
 }
 
 impl InputError {
-    /// Builds an error out of the three parts of its sentence.
     #[must_use]
     pub fn new(
         what: impl Into<String>,

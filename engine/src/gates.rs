@@ -1,4 +1,5 @@
-//! What must have happened for a run to prove anything. Must never judge whether it went well.
+//! The minimum activity below which a run is vacuous, because too little happened for the checks to
+//! prove anything.
 
 use serde::{Deserialize, Serialize};
 
@@ -6,60 +7,62 @@ use crate::scenario::Run;
 use crate::sim::record::Record;
 use crate::workload::{Action, Outcome};
 
-/// What a run must show. Where nothing is said, one op must have been executed and one compared once the
-/// end phase is over, and before that nothing.
+/// The minimum activity that a run needs in order not to be vacuous. By default, one op must have
+/// been executed and one compared by the end of the quiesce phase, and nothing is required before
+/// then.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Gates {
-    /// Ops that somebody executed.
+    /// Ops executed by at least one replica.
     pub min_commits: Option<u64>,
-    /// Ops that two replicas or more executed and that were compared.
+    /// Ops executed by at least two replicas and compared between them.
     pub min_ops_compared: Option<u64>,
-    /// Those of the metadata group among them.
+    /// Like `min_ops_compared`, for the metadata group only.
     pub min_metadata_ops_compared: Option<u64>,
-    /// Messages that two replicas or more held at the end, where clients were told of any.
+    /// Messages compared between at least two replicas at the end of the run. Applies only if
+    /// clients had messages acknowledged.
     pub min_messages_compared: Option<u64>,
-    /// Answers to members of consumer groups about the partitions that are theirs.
+    /// Checked replies that assign topic partitions to a member of a consumer group.
     pub min_owners_compared: Option<u64>,
-    /// Polls that were answered with messages.
+    /// Checked replies to polls that returned messages.
     pub min_polls_compared: Option<u64>,
-    /// Some replica's contents were compared with the auditor's at the end.
+    /// Requires that some replica's final state was compared with the auditor's model.
     pub entity_oracle: bool,
-    /// Dice that had a chance to crash replicas did, and likewise those that restart them. What `swarm`
-    /// draws counts as no chance.
+    /// Requires at least one random crash if crashes are enabled, and likewise for restarts. Rates
+    /// chosen by a swarm profile do not count as enabled.
     pub faults: bool,
 }
 
 impl Gates {
-    /// What too little happened of, in one sentence; nothing where it is enough.
-    pub(crate) fn lacking(&self, run: &Run, record: &Record, is_settled: bool) -> Option<String> {
-        // Asked at every step of a run under way, where mostly nobody demands anything.
-        if !is_settled && *self == Self::default() {
+    /// Describes the first unmet minimum in one sentence, or returns `None` if all are met.
+    pub(crate) fn lacking(&self, run: &Run, record: &Record, is_quiesced: bool) -> Option<String> {
+        // Fast path: this is called at every step of a run, usually with no minimums set.
+        if !is_quiesced && *self == Self::default() {
             return None;
         }
         let totals = record.totals();
-        let min_commits = self.min_commits.unwrap_or(u64::from(is_settled));
+        let min_commits = self.min_commits.unwrap_or(u64::from(is_quiesced));
         if totals.commits < min_commits || (totals.replies == 0 && min_commits > 0) {
             let (commits, replies) = (totals.commits, totals.replies);
             return Some(format!(
                 "too little progress to check anything (ops committed: {commits}, replies: {replies})"
             ));
         }
-        if let Some((count, what)) = self.little_compared(run, record, is_settled) {
+        if let Some((count, what)) = self.little_compared(run, record, is_quiesced) {
             return Some(format!("too few {what}: {count}"));
         }
-        if self.entity_oracle && is_settled && totals.replicas_compared == 0 {
+        if self.entity_oracle && is_quiesced && totals.replicas_compared == 0 {
             return Some("no replica's state was compared with the replies to clients".into());
         }
         missing_fault(run, record).filter(|_| self.faults)
     }
 
-    /// What too little was compared of, and how much of it was.
+    /// Returns the first comparison count that is below its minimum, with its description.
     fn little_compared(
         &self,
         run: &Run,
         record: &Record,
-        is_settled: bool,
+        is_quiesced: bool,
     ) -> Option<(u64, &'static str)> {
         let totals = record.totals();
         let coverage = record.auditors.coverage();
@@ -67,11 +70,12 @@ impl Gates {
             let counts = outcomes.iter().map(|&outcome| coverage.of(action, outcome));
             counts.sum()
         };
-        // One replica has nobody to be compared with.
+        // A single replica has no peer to be compared with.
         let compares = run.cluster.replicas > 1;
-        // Contents are compared at the end, and only where the log tells what they must be.
-        let compares_messages = compares && is_settled && record.auditors.can_compare_messages();
-        let min_ops = self.min_ops_compared.or(is_settled.then_some(1));
+        // Messages are compared only at the end, and only if the log determines the expected
+        // contents.
+        let compares_messages = compares && is_quiesced && record.auditors.can_compare_messages();
+        let min_ops = self.min_ops_compared.or(is_quiesced.then_some(1));
         let counts = [
             (
                 min_ops.filter(|_| compares),
@@ -99,14 +103,14 @@ impl Gates {
                 "non-empty polls compared",
             ),
         ];
-        let little = |(min, count, what): (Option<u64>, u64, &'static str)| {
+        let below_minimum = |(min, count, what): (Option<u64>, u64, &'static str)| {
             min.filter(|&min| count < min).map(|_| (count, what))
         };
-        counts.into_iter().find_map(little)
+        counts.into_iter().find_map(below_minimum)
     }
 }
 
-/// The dice that had a chance and did nothing.
+/// Describes a random fault that was enabled but never occurred.
 fn missing_fault(run: &Run, record: &Record) -> Option<String> {
     let faults = &run.faults;
     if faults.asks_for_crashes() && record.dice_crashes == 0 {

@@ -31,14 +31,14 @@ id!(
     ClientId(u8)
 );
 id!(
-    /// A shard of a replica, 0 to 3.
+    /// A shard's index within its replica, 0 to 3.
     ShardId(u8)
 );
 id!(
     /// A consensus group, with its own log, views and primary.
     ///
-    /// The low eight bits number the groups created by one metadata op, and the rest is that op. Formatting
-    /// counts as op 0. Ids are never reused.
+    /// The high bits are the metadata op that created the group (0 for the initial groups), and the
+    /// low eight bits distinguish the groups created by that op. Ids are never reused.
     GroupId(u64)
 );
 id!(
@@ -54,37 +54,36 @@ id!(
     Tick(u64)
 );
 
-/// The last tick that a run can name: 115 days of virtual time. It keeps sums of ticks from
-/// overflowing and inside what JavaScript holds exactly.
+/// The highest tick allowed in a run: 115 days of virtual time. The limit keeps sums of ticks from
+/// overflowing, and exactly representable in JavaScript.
 pub const TICK_MAX: u64 = 1_000_000_000;
 
 id!(
-    /// The number a client gives to a request within its session; it only rises.
+    /// A client's sequence number for a request. It increases within a session.
     RequestNumber(u64)
 );
 id!(
-    /// How often a replica has booted from its disk; it tells one life from the next.
+    /// The number of times that a replica has booted from its disk. Identifies one lifetime of its
+    /// process.
     Incarnation(u32)
 );
 
 id!(
-    /// A stream: a name over topics.
+    /// A stream, which is a named collection of topics.
     StreamId(u32)
 );
 id!(
-    /// A topic: a name over partitions.
+    /// A topic, which is a named collection of partitions.
     TopicId(u32)
 );
-id!(
-    /// A user of the cluster.
-    UserId(u32)
-);
+id!(UserId(u32));
 id!(
     /// A consumer group: clients that share the partitions of a topic.
     ConsumerGroupId(u32)
 );
 
-/// A 64-bit checksum. Shown and serialised as 16 hex digits, since JavaScript holds only 53 bits.
+/// A 64-bit checksum. Displayed and serialised as 16 hex digits, since JavaScript numbers hold only
+/// 53 bits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Checksum(pub u64);
 
@@ -102,19 +101,20 @@ impl Serialize for Checksum {
 
 /// The metadata group, which tracks the other groups.
 pub const GROUP_METADATA: GroupId = GroupId(0);
-/// The first partition that a cluster is formatted with.
+/// The first topic partition of a newly formatted cluster.
 pub const GROUP_PARTITION_0: GroupId = GroupId(1);
 
 /// Length of a tick in microseconds of virtual time.
 pub const TICK_MICROS: u64 = 10_000;
 
-/// The groups that a cluster of so many partitions is formatted with, metadata first.
+/// Returns the groups of a newly formatted cluster with this many topic partitions, metadata group
+/// first.
 pub fn formatted_groups(partitions: u8) -> impl Iterator<Item = GroupId> {
     (0..=u64::from(partitions)).map(GroupId)
 }
 
 impl GroupId {
-    /// The metadata op that made the group; formatting counts as op 0.
+    /// Returns the metadata op that created the group, or op 0 for an initial group.
     #[must_use]
     pub fn made_by(self) -> Op {
         Op(self.0 >> 8)
@@ -122,13 +122,13 @@ impl GroupId {
 }
 
 impl Op {
-    /// The next position.
+    /// Returns the next op number.
     #[must_use]
     pub fn next(self) -> Self {
         Self(self.0 + 1)
     }
 
-    /// The previous position, saturating at 0.
+    /// Returns the previous op number, saturating at 0.
     #[must_use]
     pub fn previous(self) -> Self {
         Self(self.0.saturating_sub(1))
@@ -136,27 +136,24 @@ impl Op {
 }
 
 impl View {
-    /// The primary of this view among `replica_count` replicas.
+    /// Returns the primary of this view in a cluster of `replica_count` replicas.
     #[must_use]
     pub fn primary(self, replica_count: u8) -> ReplicaId {
-        let place = self.0 % u32::from(replica_count);
-        ReplicaId(u8::try_from(place).expect("a remainder of a u8 fits a u8"))
+        let index = self.0 % u32::from(replica_count);
+        ReplicaId(u8::try_from(index).expect("a remainder of a u8 fits a u8"))
     }
 
-    /// The next view.
     #[must_use]
     pub fn next(self) -> Self {
         Self(self.0 + 1)
     }
 }
 
-/// One end of a link: a replica or a client. Ordered replicas first.
+/// An endpoint of a network link: a replica or a client. Replicas sort before clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Process {
-    /// A replica.
     Replica(ReplicaId),
-    /// A client.
     Client(ClientId),
 }
 
@@ -172,17 +169,17 @@ impl From<ClientId> for Process {
     }
 }
 
-/// Most replicas in a cluster.
+/// The maximum number of replicas in a cluster.
 pub const REPLICAS_MAX: u8 = 9;
-/// Most clients of a cluster.
+/// The maximum number of clients of a cluster.
 pub const CLIENTS_MAX: u8 = 8;
-/// Most shards of a replica.
+/// The maximum number of shards per replica.
 pub const SHARDS_MAX: u8 = 4;
-/// Most partitions that a cluster is formatted with.
+/// The maximum initial number of topic partitions.
 pub const PARTITIONS_MAX: u8 = 8;
 
 impl Process {
-    /// A dense number, replicas first: 0..9 for replicas, 9..17 for clients. For tables and keys.
+    /// Returns a dense index for tables and PRNG keys: 0..9 for replicas, 9..17 for clients.
     #[must_use]
     pub fn index(self) -> u8 {
         match self {
@@ -191,7 +188,7 @@ impl Process {
         }
     }
 
-    /// The process of a dense number, or nothing where there is none.
+    /// The inverse of [`Self::index`]. Returns `None` if the index is out of range.
     #[must_use]
     pub fn from_index(index: u8) -> Option<Self> {
         if index < REPLICAS_MAX {
@@ -204,7 +201,7 @@ impl Process {
     }
 }
 
-/// `0` for a replica, `c0` for a client, as in scripts and links.
+/// Formats as in scripts and URLs: `0` for a replica, `c0` for a client.
 impl fmt::Display for Process {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

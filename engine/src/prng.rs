@@ -8,31 +8,32 @@ use rand_xoshiro::{SplitMix64, Xoshiro256PlusPlus};
 
 use crate::digest::mix;
 
-/// The child seeds, drawn in this order; new ones go at the end only, since the order is what makes
-/// a seed mean the same run tomorrow.
+/// The child seeds, one per subsystem, derived from the run's seed in this order. Append only:
+/// reordering them would change the run that every seed produces.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Seeds {
     /// Delays, losses, duplicates, partitions and clogs.
     pub network: u64,
-    /// What clients ask for, and when.
+    /// The content and timing of client requests.
     pub workload: u64,
     /// Which ready task runs next.
     pub executor: u64,
-    /// Which shard a packet lands on.
+    /// Which shard receives an incoming packet.
     pub entry_shard: u64,
     /// Crashes and restarts.
     pub faults: u64,
-    /// The configuration that `swarm` draws.
+    /// The settings that a swarm profile picks.
     pub swarm: u64,
-    /// Disk latencies and damage.
+    /// Disk latencies and faults.
     pub disk: u64,
     /// Clock offsets and drift.
     pub clock: u64,
-    /// Back-off jitter of replicas.
+    /// The jitter in replicas' retry backoff.
     pub jitter: u64,
 }
 
-/// A child seed that can be replaced during a run. The swarm seed cannot: it is used up before tick 0.
+/// A child seed that can be replaced during a run. The swarm seed is excluded, because it is only
+/// used before tick 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stream {
     Network,
@@ -58,7 +59,7 @@ impl Stream {
         Self::Jitter,
     ];
 
-    /// Its name in scripts.
+    /// Returns the stream's name in scripts.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -88,7 +89,7 @@ impl Seeds {
         }
     }
 
-    /// Derives the child seeds of a Run's seed.
+    /// Derives the child seeds from a run's seed.
     #[must_use]
     pub fn derive(seed: u64) -> Self {
         let mut parent = Xoshiro256PlusPlus::seed_from_u64(seed);
@@ -105,25 +106,26 @@ impl Seeds {
         }
     }
 
-    /// The same under another luck. What `swarm` drew stays: it is the run, and no luck in it.
+    /// Returns new child seeds, derived from these and `salt`. The swarm seed is kept, because it
+    /// determines the run's settings.
     #[must_use]
-    pub fn with_luck(self, luck: u32) -> Self {
-        let other = |child_seed| mix(child_seed, u64::from(luck));
+    pub fn with_luck(self, salt: u32) -> Self {
+        let reseed = |child_seed| mix(child_seed, u64::from(salt));
         Self {
-            network: other(self.network),
-            workload: other(self.workload),
-            executor: other(self.executor),
-            entry_shard: other(self.entry_shard),
-            faults: other(self.faults),
+            network: reseed(self.network),
+            workload: reseed(self.workload),
+            executor: reseed(self.executor),
+            entry_shard: reseed(self.entry_shard),
+            faults: reseed(self.faults),
             swarm: self.swarm,
-            disk: other(self.disk),
-            clock: other(self.clock),
-            jitter: other(self.jitter),
+            disk: reseed(self.disk),
+            clock: reseed(self.clock),
+            jitter: reseed(self.jitter),
         }
     }
 }
 
-/// What a keyed stream is for. Append only: the number is part of the key.
+/// The purpose of a keyed PRNG stream. Append only, because the number is part of the key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u64)]
 pub enum Purpose {
@@ -133,23 +135,23 @@ pub enum Purpose {
     Loss = 2,
     /// Duplication of the n-th packet on a link.
     Duplicate = 3,
-    /// Entry shard of the n-th packet on a link.
+    /// The shard that receives the n-th packet on a link.
     EntryShard = 4,
-    /// Which queued packet a full link evicts for its n-th packet.
+    /// Which queued packet a full link evicts to make room for its n-th packet.
     Evict = 5,
-    /// Partition rolls of a tick.
+    /// Whether a network partition starts or heals in a tick.
     Partition = 6,
-    /// Clog rolls of a tick, and the length of a clog by tick and link.
+    /// Whether a link clogs in a tick, and for how long.
     Clog = 7,
-    /// Crash and restart rolls of a tick and replica.
+    /// Whether a replica crashes or restarts in a tick.
     Crash = 8,
     /// The n-th operation on a replica's disk.
     Disk = 9,
-    /// The n-th choice of the executor in a tick.
+    /// The executor's n-th scheduling choice in a tick.
     Schedule = 10,
     /// The n-th request of a client.
     Workload = 11,
-    /// Back-off of a replica, group and incarnation.
+    /// Retry backoff, keyed by replica, group and incarnation.
     Jitter = 12,
     /// Clock offset and drift of a replica.
     Clock = 13,
@@ -157,29 +159,29 @@ pub enum Purpose {
     Pick = 14,
     /// Whether a replica's n-th crash tears its n-th write.
     Tear = 15,
-    /// Whether a replica's n-th write rots.
+    /// Whether a replica's n-th write is corrupted (bit rot).
     Rot = 16,
-    /// Whether a replica's n-th write lands elsewhere, and where.
+    /// Whether a replica's n-th write is misdirected, and to which slot.
     Misdirect = 17,
-    /// Whether a replica's disk begins to lie in a tick, and for how long.
+    /// Whether a replica's disk starts ignoring fsync in a tick, and for how long.
     Lie = 18,
     /// Whether a replica's disk becomes slow in a tick, how slow, and for how long.
     Slow = 19,
-    /// The n-th value that `swarm` draws.
+    /// The n-th parameter of a swarm configuration.
     Swarm = 20,
-    /// Whether a disk at rest is wiped in a tick.
+    /// Whether a crashed replica's disk is wiped in a tick.
     Wipe = 21,
-    /// The salt of a secret.
+    /// The salt for hashing a password or token.
     Salt = 22,
-    /// Whether a client logs in anew in a tick, and as whom.
+    /// Whether a client logs in again in a tick, and as which user.
     Login = 23,
-    /// Whether the next sync of a replica's disk is made to fail in a tick.
+    /// Whether a disk's next fsync is set to fail in a tick.
     SyncFail = 24,
-    /// Whether the next read of a replica's disk is made to fail in a tick.
+    /// Whether a disk's next read is set to fail in a tick.
     ReadFail = 25,
     /// Whether a replica's disk becomes full in a tick, and for how long.
     DiskFull = 26,
-    /// Which link holds which type of message from a tick on.
+    /// Which link starts holding back which message type in a tick.
     Hold = 27,
     /// Whether a crashed replica's snapshot is corrupted in a tick, and in which group.
     SnapshotRot = 28,
@@ -192,27 +194,29 @@ const _: () = assert!(
     "append only: a stream that gets another number moves every seed"
 );
 
-/// One small stream of draws.
+/// A PRNG stream for one purpose and key.
 #[derive(Clone, Debug)]
 pub struct Rng {
     generator: Xoshiro256PlusPlus,
 }
 
-/// One draw. Where a stream is asked for no second one, its first alone costs half of it.
+/// A single random value. If only one is needed, this costs half as much as creating an [`Rng`].
 #[derive(Clone, Copy, Debug)]
 pub struct Draw(u64);
 
 impl Draw {
-    /// The first draw of the stream of `purpose` and `key` below a child seed.
+    /// Returns the first value of the stream that [`Rng::keyed`] would create from the same
+    /// arguments.
     #[must_use]
     pub fn keyed(child_seed: u64, purpose: Purpose, key: [u64; 2]) -> Self {
         Self(first_draw(named(child_seed, purpose, key)))
     }
 
-    /// As a uniform draw from `0..bound`. The reduction is ours, so that a library upgrade moves no seed.
+    /// Maps the value uniformly to `0..bound`. The range reduction is implemented here, so that a
+    /// library upgrade cannot change a seed's run.
     ///
     /// # Panics
-    /// If `bound` is zero, which is a bug of the caller.
+    /// If `bound` is zero.
     #[must_use]
     pub fn below(self, bound: u32) -> u32 {
         assert!(bound > 0, "a draw below zero has no outcome");
@@ -220,15 +224,15 @@ impl Draw {
         u32::try_from(wide >> 32).expect("the high half of a 32 by 32 bit product fits 32 bits")
     }
 
-    /// Whether an event of probability `per_million` millionths happens. Callers skip the draw where
-    /// the probability is zero, so that a feature that is off draws nothing.
+    /// Returns true with probability `per_million` ppm. Callers skip the draw if the probability is
+    /// zero, so that a disabled feature draws nothing.
     #[must_use]
     pub fn chance(self, per_million: u32) -> bool {
         self.below(MILLION) < per_million
     }
 
-    /// As an exponential draw of the given mean, rounded down. `libm` gives the same bits on every
-    /// target; the standard library's logarithm does not.
+    /// Maps the value to an exponential distribution with the given mean, rounded down. Uses
+    /// `libm`, because the standard library's logarithm differs between targets.
     #[must_use]
     pub fn exponential(self, mean: u32) -> u64 {
         let drawn = -libm::log(self.unit()) * f64::from(mean);
@@ -241,8 +245,8 @@ impl Draw {
         floor
     }
 
-    /// The same, or `min` where that is more. It needs no logarithm for most of what lies below, since
-    /// -ln u is never more than (1 - u) / u.
+    /// Like [`Self::exponential`], but returns at least `min`. Most results below `min` skip the
+    /// logarithm, using the bound -ln u <= (1 - u) / u.
     #[must_use]
     pub fn exponential_from(self, min: u32, mean: u32) -> u64 {
         let unit = self.unit();
@@ -252,25 +256,25 @@ impl Draw {
         self.exponential(mean).max(u64::from(min))
     }
 
-    /// Above 0, and 1 at most.
+    /// Maps the value uniformly to (0, 1].
     fn unit(self) -> f64 {
         (f64::from(self.below(u32::MAX)) + 1.0) / f64::from(u32::MAX)
     }
 }
 
-/// All dice of one purpose in one tick, for who asks only whether any of them strikes: mostly none does. A die that
-/// does is the one whose stream [`Rng::strike`] gives, under the tick and its own key.
+/// The random trials of one purpose in one tick, for cheaply testing whether any fault fires.
+/// Usually none does. A trial fires exactly when `Rng::keyed_if_fires` returns a stream for `[tick,
+/// key]`.
 #[derive(Clone, Copy, Debug)]
 pub struct Throw(u64);
 
 impl Throw {
-    /// Those of a tick.
     #[must_use]
     pub fn of(child_seed: u64, purpose: Purpose, tick: u64) -> Self {
         Self(mix(mix(child_seed, purpose as u64), tick))
     }
 
-    /// Whether one of them strikes, with a probability of `per_million` millionths.
+    /// Whether the trial with this key fires, given a probability of `per_million` ppm.
     #[must_use]
     #[inline]
     pub fn strikes(self, key: u64, per_million: u32) -> bool {
@@ -279,7 +283,7 @@ impl Throw {
 }
 
 impl Rng {
-    /// The stream of `purpose` and `key` below a child seed.
+    /// Creates the stream for `purpose` and `key` from a child seed.
     #[must_use]
     pub fn keyed(child_seed: u64, purpose: Purpose, key: [u64; 2]) -> Self {
         Self {
@@ -287,9 +291,11 @@ impl Rng {
         }
     }
 
-    /// The same stream after its first draw, where that says that an event of probability `per_million`
-    /// millionths happens. Most dice strike seldom and draw once, and are asked for in every tick: here a die
-    /// that does not strike costs half a stream. A chance of zero draws nothing.
+    /// Runs a trial with probability `per_million` ppm. If it fires, returns the keyed stream,
+    /// positioned after that first draw.
+    ///
+    /// Most faults are tried every tick and rarely fire, and a miss costs half as much as creating
+    /// the stream. A probability of zero draws nothing.
     #[must_use]
     #[inline]
     pub fn strike(
@@ -312,44 +318,42 @@ impl Rng {
         key: [u64; 2],
         per_million: u32,
     ) -> Option<Self> {
-        let named = named(child_seed, purpose, key);
-        let strikes = Draw(first_draw(named)).chance(per_million);
-        strikes.then(|| {
-            let mut generator = seeded(named);
+        let seed = named(child_seed, purpose, key);
+        let fires = Draw(first_draw(seed)).chance(per_million);
+        fires.then(|| {
+            let mut generator = seeded(seed);
             generator.next_u64();
             Self { generator }
         })
     }
 
-    /// A uniform 64-bit draw.
     pub fn next_u64(&mut self) -> u64 {
         self.generator.next_u64()
     }
 
-    /// The next draw.
     pub fn draw(&mut self) -> Draw {
         Draw(self.next_u64())
     }
 
-    /// A uniform draw from `0..bound`.
+    /// Draws uniformly from `0..bound`.
     ///
     /// # Panics
-    /// If `bound` is zero, which is a bug of the caller.
+    /// If `bound` is zero.
     pub fn below(&mut self, bound: u32) -> u32 {
         self.draw().below(bound)
     }
 
-    /// A uniform draw from `low..=high`.
+    /// Draws uniformly from `low..=high`.
     pub fn between(&mut self, low: u32, high: u32) -> u32 {
         low + self.below(high - low + 1)
     }
 
-    /// Whether an event of probability `per_million` millionths happens.
+    /// Returns true with probability `per_million` ppm.
     pub fn chance(&mut self, per_million: u32) -> bool {
         self.draw().chance(per_million)
     }
 
-    /// An exponential draw of the given mean, rounded down.
+    /// Draws from an exponential distribution with the given mean, rounded down.
     pub fn exponential(&mut self, mean: u32) -> u64 {
         self.draw().exponential(mean)
     }
@@ -362,22 +366,22 @@ fn named(child_seed: u64, purpose: Purpose, key: [u64; 2]) -> u64 {
     mix(mix(mix(child_seed, purpose as u64), key[0]), key[1])
 }
 
-/// The first draw of a stream: two of its four words make it.
+/// Computes a stream's first output directly. It depends on only two of xoshiro's four state words.
 #[inline]
 fn first_draw(seed: u64) -> u64 {
-    let word = |place: u64| {
-        let before = seed.wrapping_add(place.wrapping_mul(SPLIT_MIX_STEP));
+    let word = |index: u64| {
+        let before = seed.wrapping_add(index.wrapping_mul(SPLIT_MIX_STEP));
         SplitMix64::from_seed(before.to_le_bytes()).next_u64()
     };
     let (first, last) = (word(0), word(3));
     first.wrapping_add(last).rotate_left(23).wrapping_add(first)
 }
 
-/// By how much SplitMix64 moves on between two words.
+/// The increment of SplitMix64's state per output.
 const SPLIT_MIX_STEP: u64 = 0x9E37_79B9_7F4A_7C15;
 
-/// What `seed_from_u64` gives, word by word: it fills a slice of bytes in pieces, and most streams
-/// are asked for one draw, so that seeding is their price.
+/// A faster equivalent of `seed_from_u64` that fills the state word by word. Most streams are used
+/// for a single draw, so seeding dominates their cost.
 fn seeded(seed: u64) -> Xoshiro256PlusPlus {
     let mut words = SplitMix64::from_seed(seed.to_le_bytes());
     let mut bytes = [0; 32];
@@ -393,22 +397,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn seeding_by_words_gives_the_streams_of_the_library() {
+    fn fast_seeding_matches_seed_from_u64() {
         for seed in (0..1_000).chain([u64::MAX, 1 << 63]) {
             assert_eq!(seeded(seed), Xoshiro256PlusPlus::seed_from_u64(seed));
         }
     }
 
     #[test]
-    fn a_die_strikes_where_its_stream_says_so_and_leaves_the_same_stream() {
+    fn fast_probability_trials_match_the_full_stream() {
         let mut strikes = 0;
         for key in 0..10_000 {
             let mut stream = Rng::keyed(3, Purpose::Lie, [key, 7]);
             let expected = stream.chance(250_000).then(|| stream.next_u64());
-            let struck = Rng::strike(3, Purpose::Lie, [key, 7], 250_000);
-            assert_eq!(struck.map(|mut rng| rng.next_u64()), expected, "{key}");
-            let throw = Throw::of(3, Purpose::Lie, key);
-            assert_eq!(throw.strikes(7, 250_000), expected.is_some(), "{key}");
+            let fired = Rng::strike(3, Purpose::Lie, [key, 7], 250_000);
+            assert_eq!(fired.map(|mut rng| rng.next_u64()), expected, "{key}");
+            let trials = Throw::of(3, Purpose::Lie, key);
+            assert_eq!(trials.strikes(7, 250_000), expected.is_some(), "{key}");
             strikes += u32::from(expected.is_some());
         }
         assert!((2_300..2_700).contains(&strikes), "{strikes}");
@@ -416,7 +420,7 @@ mod tests {
     }
 
     #[test]
-    fn one_draw_is_the_first_of_its_stream_and_a_floor_changes_no_draw_above_it() {
+    fn single_draw_and_clamped_exponential_match_the_full_stream() {
         for key in 0..10_000 {
             let mut stream = Rng::keyed(3, Purpose::Disk, [key, 7]);
             let draw = Draw::keyed(3, Purpose::Disk, [key, 7]);
@@ -441,7 +445,7 @@ mod tests {
     }
 
     #[test]
-    fn draws_below_a_bound_cover_it_and_stay_below() {
+    fn bounded_draws_cover_the_range_evenly() {
         let mut rng = Rng::keyed(7, Purpose::Schedule, [0, 0]);
         let mut seen = [0_u32; 5];
         for _ in 0..5_000 {
@@ -451,7 +455,7 @@ mod tests {
     }
 
     #[test]
-    fn exponential_draws_have_about_their_mean() {
+    fn exponential_draws_have_the_requested_mean() {
         let mut rng = Rng::keyed(7, Purpose::Delay, [0, 0]);
         let total: u64 = (0..20_000).map(|_| rng.exponential(50)).sum();
         let mean = total / 20_000;
@@ -459,7 +463,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pinned_seed_gives_pinned_draws() {
+    fn same_seed_gives_the_same_draws() {
         let seeds = Seeds::derive(211);
         let mut rng = Rng::keyed(seeds.network, Purpose::Delay, [3, 4]);
         let drawn: Vec<u64> = (0..4).map(|_| rng.exponential(1_000)).collect();

@@ -1,5 +1,5 @@
-//! Whole runs for tests: from a link to what came of it, and what was said on the way. Must never do
-//! anything to a run that a person could not.
+//! Helpers for tests that simulate a whole run from its URL and inspect the verdict and events.
+//! They only do to a run what a user could.
 
 use crate::ids::{GroupId, ReplicaId, Tick};
 use crate::run::{Session, VerdictKind};
@@ -14,7 +14,7 @@ fn recorder() -> Recorder {
     Recorder::new(Recording::Everything, 1 << 20)
 }
 
-/// The run of a link at tick 0.
+/// Creates the simulation of a URL's run, at tick 0.
 pub(crate) fn session(link: &str) -> Session {
     session_of(decode(link).unwrap())
 }
@@ -23,7 +23,7 @@ pub(crate) fn session_of(run: Run) -> Session {
     Session::new(run, recorder()).unwrap()
 }
 
-/// The simulator alone, for tests that reach further in than a session lets them.
+/// Creates a bare simulator, for tests that need internals that `Simulation` does not expose.
 pub(crate) fn simulator(link: &str) -> Simulator {
     Simulator::new(decode(link).unwrap(), recorder())
 }
@@ -34,14 +34,14 @@ pub(crate) fn go(simulator: &mut Simulator, ticks: u32) {
     }
 }
 
-/// The run of a link after so many ticks.
+/// Simulates a URL's run for `ticks` ticks.
 pub(crate) fn played(link: &str, ticks: u32) -> Session {
     let mut session = session(link);
     session.advance_ticks(ticks);
     session
 }
 
-/// The run of a link after so many ticks and its end phase; no property was violated.
+/// Simulates `ticks` ticks and the quiesce phase, and asserts that no invariant was violated.
 #[track_caller]
 pub(crate) fn ended(link: &str, ticks: u32) -> Session {
     let mut session = played(link, ticks);
@@ -50,7 +50,7 @@ pub(crate) fn ended(link: &str, ticks: u32) -> Session {
     session
 }
 
-/// The same, and the end phase converged.
+/// Simulates `ticks` ticks and the quiesce phase, and asserts convergence without violations.
 #[track_caller]
 pub(crate) fn converged(link: &str, ticks: u32) -> Session {
     let session = ended(link, ticks);
@@ -58,7 +58,7 @@ pub(crate) fn converged(link: &str, ticks: u32) -> Session {
     session
 }
 
-/// Plays the end phase, which must converge after a run that violated no property.
+/// Runs the quiesce phase, and asserts convergence without violations.
 #[track_caller]
 pub(crate) fn assert_converges(session: &mut Session) {
     session.settle();
@@ -73,31 +73,31 @@ pub(crate) fn assert_verdict(session: &Session, expected: VerdictKind) {
     assert_eq!(verdict.kind, expected, "{link}: {}", verdict.text);
 }
 
-/// Run hash and schedule hash: equal where everything happened alike.
+/// Returns the run hash and the schedule hash, which are equal for identical executions.
 pub(crate) fn hashes(session: &Session) -> (u64, u64) {
     (session.hash(), session.schedule_hash())
 }
 
-/// What a replica, which must be up, answers of its part in a group.
+/// Calls `inspect` on a running replica's protocol state for one group.
 #[track_caller]
 pub(crate) fn ask<T>(
     session: &Session,
     replica: ReplicaId,
     group: GroupId,
-    question: impl FnOnce(&Replica) -> T,
+    inspect: impl FnOnce(&Replica) -> T,
 ) -> T {
     let group = session.simulator().group(replica, group).unwrap();
     let group = group.borrow();
-    question(&group.replica)
+    inspect(&group.replica)
 }
 
-/// What is picked from the events so far, in their order.
+/// Applies `pick` to the events so far, and returns its `Some` results in order.
 pub(crate) fn picked<T>(session: &Session, pick: impl FnMut(&Event) -> Option<T>) -> Vec<T> {
     let record = session.simulator().world().record.borrow();
     record.recorder().events().iter().filter_map(pick).collect()
 }
 
-/// Something that a replica told of itself.
+/// A protocol event, with its tick and the replica that emitted it.
 pub(crate) struct Noted {
     pub(crate) tick: Tick,
     pub(crate) replica: ReplicaId,
@@ -117,13 +117,13 @@ pub(crate) fn notes(session: &Session) -> Vec<Noted> {
 
 pub(crate) fn count_notes(
     session: &Session,
-    mut is_it: impl FnMut(ReplicaId, &Note) -> bool,
+    mut predicate: impl FnMut(ReplicaId, &Note) -> bool,
 ) -> usize {
     let notes = notes(session).into_iter();
-    notes.filter(|it| is_it(it.replica, &it.note)).count()
+    notes.filter(|it| predicate(it.replica, &it.note)).count()
 }
 
-/// What was told of hosting, by whom and of which group.
+/// Returns the events about replicas hosting groups, each with its replica and group.
 pub(crate) fn hosting(session: &Session) -> Vec<(ReplicaId, GroupId, HostNote)> {
     picked(session, |event| match &event.kind {
         EventKind::Noted {
@@ -135,7 +135,7 @@ pub(crate) fn hosting(session: &Session) -> Vec<(ReplicaId, GroupId, HostNote)> 
     })
 }
 
-/// Why acts were not done.
+/// Returns the reason for each rejected action.
 pub(crate) fn refusals(session: &Session) -> Vec<String> {
     picked(session, |event| match &event.kind {
         EventKind::Skipped(skipped) => Some(skipped.because.to_string()),

@@ -1,7 +1,8 @@
 //! Ordered collections and sorting that compile to little code.
 //!
-//! The standard B-tree and sorts add 5 to 15 kB of wasm for each type they are used with. The engine's maps are small or
-//! grow at the end, so sorted vectors serve them as well. Use `BTreeMap` for a large map with random insertions.
+//! The standard B-tree and sorts add 5 to 15 kB of wasm for each type they are used with. The
+//! engine's maps are small or grow at the end, so sorted vectors perform just as well. Use
+//! `BTreeMap` for a large map with random insertions.
 
 mod map;
 mod set;
@@ -16,7 +17,7 @@ pub(crate) fn sort_by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
     sort_by(items, |a, b| key(a).cmp(&key(b)));
 }
 
-/// As [`sort_by_key`], with a comparison.
+/// Like [`sort_by_key`], but takes a comparison function.
 pub(crate) fn sort_by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> std::cmp::Ordering) {
     for (a, b) in swaps_to_sort(items.len(), &|a, b| compare(&items[a], &items[b])) {
         items.swap(a, b);

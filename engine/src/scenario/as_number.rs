@@ -1,15 +1,14 @@
-//! What a setting turns, as the whole number that links, scripts and flags have in common; and the words
-//! that stand for such numbers. Must never know which setting it is.
+//! Converts setting values to and from `u32`, the representation shared by URLs, scripts and flags.
+//! Also lists the keywords of enumerated settings.
 
 use super::network::{PartitionMode, PartitionSymmetry};
 use super::plane::Plane;
 use crate::vsr::io::Durability;
 
-/// A kind of value that a setting can turn.
+/// A type of setting value that can be represented as a `u32`.
 pub(super) trait AsNumber {
-    /// The number that stands for it.
     fn to_number(self) -> u32;
-    /// What a number within the setting's bounds stands for.
+    /// `number` must be within the setting's bounds.
     fn of_number(number: u32) -> Self;
 }
 
@@ -45,7 +44,7 @@ impl AsNumber for bool {
     }
 }
 
-/// The word for *no number given*, then the numbers.
+/// The keywords of `min-survivors`. `quorum` stands for `None`.
 pub(super) const SURVIVORS: &[&str] = &["quorum", "0", "1", "2", "3", "4", "5", "6", "7", "8", "9"];
 
 impl AsNumber for Option<u8> {
@@ -60,7 +59,8 @@ impl AsNumber for Option<u8> {
     }
 }
 
-/// The values of an enum, each with its number and its word. Append only: old links and scripts know them.
+/// Maps each enum variant to its number and keyword. Append only, because existing URLs and scripts
+/// depend on them.
 macro_rules! choices {
     ($($words:ident $choice:ident [$($number:literal $value:ident $word:literal),+];)+) => {$(
         pub(super) const $words: &[&str] = &[$($word),+];

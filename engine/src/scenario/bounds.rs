@@ -1,4 +1,4 @@
-//! Whether the values of a run are within their bounds and go together. Must never know the script.
+//! Validates a run's settings: each must be within its bounds, and no two may conflict.
 
 use super::network::PartitionMode;
 use super::setting::Setting;
@@ -8,7 +8,7 @@ use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
 use crate::vsr::knobs::SLOTS_PER_PIPELINE;
 
 impl Values {
-    /// Whether the cluster has a size that there is.
+    /// Checks that the replica, client, topic partition and survivor counts are in range.
     pub(super) fn validate_sizes(&self) -> Result<(), InputError> {
         let within = |key: &str, value: u8, low: u8, high: u8| {
             if (low..=high).contains(&value) {
@@ -26,7 +26,7 @@ impl Values {
         }
     }
 
-    /// Whether every value is within its bounds, and none contradicts another.
+    /// Checks that every setting is within its bounds and that no two conflict.
     pub(crate) fn validate_values(&self) -> Result<(), InputError> {
         for setting in Setting::ALL {
             setting
@@ -38,7 +38,7 @@ impl Values {
         })
     }
 
-    /// The first constraint between two settings that does not hold.
+    /// Returns the first violated constraint between two settings.
     pub(crate) fn conflict(&self) -> Option<Constraint> {
         let mut all = CONSTRAINTS
             .into_iter()
@@ -74,7 +74,7 @@ const CONSTRAINTS: [(Setting, Relation, Setting); 5] = [
 
 /// A requirement on one setting that depends on another.
 pub(crate) struct Constraint {
-    /// The setting that an error blames.
+    /// The setting that the error message names as invalid.
     pub(crate) setting: Setting,
     relation: Relation,
     other: Setting,
@@ -99,7 +99,7 @@ impl Constraint {
         }
     }
 
-    /// Describes the conflict. `name` spells a setting as a URL key or as a flag.
+    /// Describes the conflict. `name` formats a setting as a URL key or as a CLI flag.
     pub(crate) fn to_error(&self, values: &Values, name: &dyn Fn(Setting) -> String) -> InputError {
         let (other, bound) = (name(self.other), self.other.read(values));
         let expected = match self.relation {

@@ -1,13 +1,15 @@
-//! Epochs: builds of one epoch play every Run alike. Must never know how a run is played.
+//! Epochs, the versions of the engine's behaviour. All builds of one epoch execute a run
+//! identically.
 
-/// The behaviour of this build. It rises whenever a golden run hash moves; links carry it, so that a
-/// link of another build is told from a wrong one.
+/// The version of this build's behaviour, incremented whenever a golden run hash changes. URLs
+/// record it, so that a URL from another version can be distinguished from a corrupt one.
 pub const EPOCH: u32 = 3;
 
-/// `EPOCH COMMIT` for each epoch that was released before this one. `cargo xtask dist` reads it, too.
+/// One `EPOCH COMMIT` line for each earlier released epoch. `cargo xtask dist` also reads this
+/// file.
 const RELEASED: &str = include_str!("../../epochs.txt");
 
-/// The commit whose build plays an earlier epoch, where that was released.
+/// Returns the Git commit that released an earlier epoch, or `None` if there is none.
 #[must_use]
 pub fn commit_of_epoch(epoch: u32) -> Option<&'static str> {
     let mut lines = RELEASED.lines().filter_map(|line| line.split_once(' '));
@@ -21,9 +23,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_epoch_before_this_one_names_its_commit() {
+    fn every_earlier_epoch_has_a_release_commit() {
         for epoch in 1..EPOCH {
-            let commit = commit_of_epoch(epoch).expect("it was released");
+            let commit = commit_of_epoch(epoch).expect("the epoch was released");
             let is_hex = |byte: u8| byte.is_ascii_hexdigit();
             assert!(commit.len() == 40 && commit.bytes().all(is_hex), "{commit}");
         }

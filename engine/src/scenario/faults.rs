@@ -1,6 +1,5 @@
-//! What goes wrong without being asked: the profile, its network values, crash and restart rates,
-//! what disks do, how wrong clocks are.
-//! Must never know how a fault is injected.
+//! The settings of random fault injection: fault profiles, and the rates of crashes, restarts, disk
+//! faults and clock skew.
 
 use serde::Serialize;
 
@@ -15,11 +14,11 @@ use crate::prng::{Purpose, Rng};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Profile {
-    /// Delays only.
+    /// Latency only.
     None,
-    /// Some loss, a replica cut off now and then.
+    /// Some packet loss, and an occasionally isolated replica.
     Light,
-    /// Loss, long delays, partitions of any size, clogs.
+    /// Packet loss, high latency, network partitions of any size, and clogs.
     Heavy,
     /// Draws the cluster size, faults, load and timeouts from the seed. The draws are frozen, because URLs
     /// depend on them.
@@ -43,7 +42,7 @@ impl Profile {
         Self::Swarm3,
     ];
 
-    /// The name, as links and scripts spell it.
+    /// Returns the profile's name in URLs and scripts.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -56,7 +55,7 @@ impl Profile {
         }
     }
 
-    /// Whether it draws all values of a run from the seed.
+    /// Whether this is a swarm profile, which derives the settings of a run from its seed.
     #[must_use]
     pub fn is_drawn(self) -> bool {
         matches!(self, Self::Swarm | Self::Swarm2 | Self::Swarm3)
@@ -75,39 +74,38 @@ impl Profile {
     }
 }
 
-/// All faults of a Run.
+/// The random fault settings of a run. Probabilities are in ppm.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Faults {
-    /// The profile that `network` started from; single values may have been changed since.
+    /// The profile that `network` started from. Individual settings may override it.
     pub profile: Profile,
-    /// What the network does on its own.
     pub network: NetworkOptions,
-    /// Chance per tick that a replica is crashed.
+    /// Probability per tick that each running replica crashes.
     pub crash_per_million: u32,
-    /// Chance per tick that a crashed replica is restarted.
+    /// Probability per tick that each crashed replica restarts.
     pub restart_per_million: u32,
-    /// Chance per tick that one replica of the cluster is crashed.
+    /// Probability per tick of one crash in the whole cluster.
     pub cluster_crash_per_million: u32,
-    /// Chance per tick that one crashed replica of the cluster is restarted.
+    /// Probability per tick of one restart in the whole cluster.
     pub cluster_restart_per_million: u32,
-    /// Chance per tick, while a view is new, that replicas are crashed: each with one half.
+    /// Probability per tick, shortly after a view change, of a burst that crashes each replica with
+    /// probability 0.5.
     pub view_change_crash_per_million: u32,
-    /// How long dice leave a crashed replica down at least.
+    /// The minimum downtime after a random crash.
     pub crash_stability_ticks: u32,
-    /// How long dice spare a replica that was restarted.
+    /// The minimum uptime between a restart and a random crash.
     pub restart_stability_ticks: u32,
-    /// Whether the primary may be crashed.
+    /// Whether random crashes can hit the primary.
     pub crash_primary: bool,
-    /// Replicas able to vote that crashes leave alive; the view-change quorum where not given.
+    /// The minimum number of voting replicas that random crashes leave running. `None` means the
+    /// view change quorum.
     pub min_survivors: Option<u8>,
-    /// What disks do on their own.
     pub disk: DiskFaults,
-    /// How wrong clocks are.
     pub clock: ClockFaults,
 }
 
 impl Faults {
-    /// Whether no dice crash or restart anybody.
+    /// Whether all random crash and restart rates are zero.
     #[must_use]
     pub fn power_rests(&self) -> bool {
         let chances = [
@@ -121,48 +119,49 @@ impl Faults {
     }
 }
 
-/// How wrong clocks may be, drawn for each replica when the run starts: they stay so, whatever
-/// crashes. Zero draws nothing.
+/// The limits of random clock skew. Each replica's skew is drawn at the start of the run and
+/// survives crashes. A limit of zero disables the draw.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ClockFaults {
-    /// A clock is ahead or behind by at most so many milliseconds.
+    /// The maximum clock offset, in either direction.
     pub offset_max_ms: u32,
-    /// A clock gains or loses at most so many millionths.
+    /// The maximum clock drift, in either direction.
     pub drift_max_ppm: u32,
 }
 
-/// What disks do on their own.
+/// The rates of random disk faults, in ppm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct DiskFaults {
-    /// Chance that a crash tears a write that is not durable yet.
+    /// Probability that a crash tears a write that is not durable yet.
     pub tear_per_million: u32,
-    /// Chance that a written block rots.
+    /// Probability that a written block is corrupted (bit rot).
     pub rot_per_million: u32,
-    /// Chance that a written prepare lands in another slot.
+    /// Probability that a prepare is written to the wrong WAL slot.
     pub misdirect_per_million: u32,
-    /// Chance per tick that a replica's disk begins to lie about syncs for a while.
+    /// Probability per tick that a disk temporarily starts ignoring fsync.
     pub lie_per_million: u32,
-    /// Chance per tick that a replica's disk is slow for a while.
+    /// Probability per tick that a disk becomes temporarily slow.
     pub slow_per_million: u32,
-    /// Chance per tick that the disk of a replica that is down is wiped.
+    /// Probability per tick that a crashed replica's disk is wiped.
     pub wipe_per_million: u32,
-    /// Chance per tick that the next sync of a replica's disk is made to fail.
+    /// Probability per tick that a disk's next fsync is set to fail.
     pub sync_fail_per_million: u32,
-    /// Chance per tick that the next read of a replica's disk is made to fail.
+    /// Probability per tick that a disk's next read is set to fail.
     pub read_fail_per_million: u32,
-    /// Chance per tick that a replica's disk is full for a while.
+    /// Probability per tick that a disk becomes temporarily full.
     pub full_per_million: u32,
     /// Probability per tick that a snapshot of a crashed replica is corrupted.
     pub snapshot_rot_per_million: u32,
     /// Probability per tick that a superblock copy of a crashed replica is corrupted.
     pub superblock_rot_per_million: u32,
-    /// Whether damage stays within what a cluster must recover from: at most r - 1 replicas for one
-    /// op, each in a way that it can tell, and no lies. What people do is not held by it.
+    /// Whether the fault atlas limits random disk faults to those that the cluster must recover
+    /// from: each op is damaged on fewer replicas than a replication quorum, all damage is
+    /// detectable, and no disk ignores fsync. Scripted actions are not limited.
     pub atlas: bool,
 }
 
 impl DiskFaults {
-    /// Whether disks do nothing on their own.
+    /// Whether all disk fault rates are zero.
     #[must_use]
     pub fn are_none(&self) -> bool {
         let none = Self {
@@ -174,14 +173,14 @@ impl DiskFaults {
 }
 
 impl ClockFaults {
-    /// How wrong one replica's clock is. Offset and drift each have a stream of their own.
+    /// Draws one replica's clock skew. Offset and drift use separate PRNG streams.
     #[must_use]
     pub fn draw(self, seed: u64, replica: ReplicaId) -> Skew {
-        let signed = |place: u64, max: u32| {
+        let signed = |key: u64, max: u32| {
             if max == 0 {
                 return 0;
             }
-            let mut rng = Rng::keyed(seed, Purpose::Clock, [u64::from(replica.0), place]);
+            let mut rng = Rng::keyed(seed, Purpose::Clock, [u64::from(replica.0), key]);
             let drawn = i64::from(rng.between(0, 2 * max)) - i64::from(max);
             i32::try_from(drawn).expect("twice the largest skew fits an i32")
         };
@@ -212,7 +211,7 @@ impl Default for DiskFaults {
 }
 
 impl Faults {
-    /// Delays alone: the profile `none`, without crashes.
+    /// The `none` profile: network latency, but no faults.
     #[must_use]
     pub fn none() -> Self {
         Self {
@@ -232,19 +231,19 @@ impl Faults {
         }
     }
 
-    /// Whether somebody asked dice to crash replicas.
+    /// Whether the user explicitly enabled random crashes.
     #[must_use]
     pub fn asks_for_crashes(&self) -> bool {
         self.is_asked(self.cluster_crash_per_million, self.crash_per_million)
     }
 
-    /// Whether somebody asked dice to restart replicas.
+    /// Whether the user explicitly enabled random restarts.
     #[must_use]
     pub fn asks_for_restarts(&self) -> bool {
         self.is_asked(self.cluster_restart_per_million, self.restart_per_million)
     }
 
-    /// `swarm` draws dice for each replica, and those nobody asked for.
+    /// A swarm profile picks the per-replica rates itself, so they do not count as explicit.
     fn is_asked(&self, of_cluster_per_million: u32, of_each_per_million: u32) -> bool {
         of_cluster_per_million > 0 || (of_each_per_million > 0 && !self.profile.is_drawn())
     }

@@ -1,15 +1,13 @@
-//! The golden Runs: links whose run hash is pinned, so that native and wasm builds, browsers and
-//! later builds of one epoch are held to the same behaviour. Must never know the hashes: they are
-//! in the table of `cargo xtask golden`.
+//! The golden runs. Their hashes are pinned, so that native builds, wasm builds and later builds of
+//! one epoch must behave identically. `cargo xtask golden` compares them with `golden.json`.
 
-/// A Run whose hash is pinned.
+/// A run whose hash is pinned, to detect changes in behaviour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct GoldenRun {
-    /// Short name.
     pub name: &'static str,
-    /// The Run, or what stands behind the seed where there are several.
+    /// The run in URL syntax. If `seeds` is above 1, only the keys that follow the seed.
     pub link: &'static str,
-    /// How many Runs share the name, with the seeds from 1 on; their hashes are folded into one.
+    /// The number of seeds to run, starting from seed 1. Their hashes are combined into one.
     pub seeds: u32,
     /// The tick whose hash is pinned.
     pub ticks: u32,
@@ -25,7 +23,7 @@ const fn golden(name: &'static str, link: &'static str, ticks: u32) -> GoldenRun
 }
 
 impl GoldenRun {
-    /// The links of its Runs.
+    /// Returns the run in URL syntax, once for each seed.
     #[must_use]
     pub fn links(&self) -> Vec<String> {
         if self.seeds == 1 {
@@ -37,7 +35,8 @@ impl GoldenRun {
     }
 }
 
-/// All golden Runs: every size, number of clients, profile, with and without crashes, acts, stories.
+/// All golden runs. They cover every cluster size, and a range of client counts, fault profiles,
+/// crashes, actions and stories.
 pub const GOLDEN: &[GoldenRun] = &[
     golden("one-replica", "v=1&seed=1&replicas=1", 2_000),
     golden("two-replicas", "v=1&seed=2&replicas=2&clients=2", 2_000),

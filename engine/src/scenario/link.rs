@@ -1,8 +1,8 @@
-//! The link: a whole Run as the text behind the `#` of the page's address, which a person can read
-//! and write by hand. Decoding is strict, and needs no simulator.
+//! Encodes a run as the fragment of a share URL (the part after `#`), in a format that people can
+//! read and write. Decoding is strict.
 //!
-//! Keys stand in the order of [`keys`]; what equals the default, or the setup of the story named,
-//! is left out.
+//! Keys are written in the order of [`keys`]. Values equal to the default, or to the named story's
+//! settings, are omitted.
 
 use std::fmt::Write as _;
 
@@ -18,30 +18,30 @@ use super::suggest;
 use crate::error::InputError;
 use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX, TICK_MAX, Tick};
 
-/// Longest link that is read at all.
+/// The maximum length of an encoded run.
 pub const LINK_BYTES_MAX: usize = 16 * 1024;
 
-/// The form of links that this build reads and writes. Decoders of released forms stay for ever.
+/// The URL format version that this build reads and writes. Released versions must stay decodable.
 const FORM: &str = "1";
 
-/// Keys before those of the settings, and after.
+/// The URL keys that come before and after the settings.
 const KEYS_BEFORE: [&str; 6] = ["v", "seed", "replicas", "clients", "partitions", "faults"];
 const KEYS_AFTER: [&str; 7] = ["mutations", "story", "do", "act", "at", "epoch", "hash"];
 
-/// What is said where none of all keys is near.
+/// The hint for an unknown key that has no close match.
 const SOME_KEYS: &str =
     "v, seed, replicas, clients, faults, story, act, at, or a setting such as crash";
 
-/// All keys, in their order.
+/// Returns all URL keys in canonical order.
 pub(super) fn keys() -> impl Iterator<Item = &'static str> {
     let settings = Setting::ALL.into_iter().map(Setting::name);
     KEYS_BEFORE.into_iter().chain(settings).chain(KEYS_AFTER)
 }
 
-/// Reads a link; one `#` before it is tolerated.
+/// Decodes a run from a URL fragment. A leading `#` is allowed.
 ///
 /// # Errors
-/// The first thing that is wrong: the key, what stood there, what was expected.
+/// The first error, with its key, the invalid value and the expected value.
 pub fn decode(text: &str) -> Result<Run, InputError> {
     if text.len() > LINK_BYTES_MAX {
         let found = format!("{} bytes", text.len());
@@ -67,7 +67,7 @@ impl StoryScript {
     }
 }
 
-/// Writes a Run. Equal Runs give equal links; `decode` gives the Run back.
+/// Encodes a run as a URL fragment. Equal runs give equal text, and [`decode`] restores the run.
 #[must_use]
 pub fn encode(run: &Run) -> String {
     let (base, story_profile) = base_of(run);
@@ -116,7 +116,7 @@ pub fn encode(run: &Run) -> String {
     link
 }
 
-/// The Run that a Run is written relative to, and the profile that its story sets.
+/// Returns the run that supplies the defaults for omitted keys, and the fault profile of its story.
 fn base_of(run: &Run) -> (Run, Profile) {
     let mut base = run
         .story
@@ -137,8 +137,8 @@ fn check_alphabet(text: &str) -> Result<(), InputError> {
     let wrong = text
         .char_indices()
         .find(|&(_, character)| !u8::try_from(character).is_ok_and(allowed));
-    if let Some((place, character)) = wrong {
-        let found = format!("invalid character {character:?} at position {}", place + 1);
+    if let Some((index, character)) = wrong {
+        let found = format!("invalid character {character:?} at position {}", index + 1);
         return Err(InputError::new(
             "URL",
             found,
@@ -155,7 +155,7 @@ fn check_alphabet(text: &str) -> Result<(), InputError> {
     }
 }
 
-/// Keys and values as they stand, each key once.
+/// The unparsed `key=value` pairs of a URL. Keys are unique.
 struct Pairs<'a>(Vec<(&'a str, &'a str)>);
 
 impl<'a> Pairs<'a> {
@@ -183,7 +183,7 @@ impl<'a> Pairs<'a> {
         pair.map(|&(_, value)| value)
     }
 
-    /// Reads the value of a key where it is given.
+    /// Parses the value of `key`, if the key is present.
     fn read<T>(
         &self,
         key: &str,
@@ -252,7 +252,6 @@ fn read_run(pairs: &Pairs<'_>) -> Result<Run, InputError> {
     Ok(run)
 }
 
-/// Reads a seed.
 fn parse_seed(text: &str) -> Result<u64, Problem> {
     number(text, 0, u64::MAX).map_err(|problem| {
         Problem::new(
@@ -262,10 +261,10 @@ fn parse_seed(text: &str) -> Result<u64, Problem> {
     })
 }
 
-/// Reads a seed that somebody gave as `what`: a flag, a field of the page.
+/// Parses a seed. `what` names the input in errors.
 ///
 /// # Errors
-/// If it is no whole number below 2^64.
+/// If the text is not an integer below 2^64.
 pub fn seed_from_text(what: &str, text: &str) -> Result<u64, InputError> {
     parse_seed(text).map_err(|problem| problem.at(what))
 }

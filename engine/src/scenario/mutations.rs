@@ -1,5 +1,5 @@
-//! Mutations as text both ways: `M03` in the script, `M03-M09` in links. Must never know what a
-//! mutation does.
+//! Parses and formats the names of mutations (disabled protocol rules): `M03` in scripts, `M03-M09`
+//! in URLs.
 
 use super::problem::{Problem, shown};
 use crate::error::InputError;
@@ -25,17 +25,17 @@ pub(super) fn parse_mutations(text: &str) -> Result<Mutations, Problem> {
     Ok(mutations)
 }
 
-/// Writes a set of mutations, as links do; nothing for none.
+/// Formats mutations in URL syntax, such as `M03-M09`. An empty set gives an empty string.
 #[must_use]
 pub fn write_mutations(mutations: Mutations) -> String {
     let names: Vec<_> = mutations.iter().map(Mutation::name).collect();
     names.join("-")
 }
 
-/// Reads mutations that somebody gave as `what`: a flag, a field of the page.
+/// Parses a list of mutations, such as `M03-M09`. `what` names the input in errors.
 ///
 /// # Errors
-/// If it is no list of mutations, each once.
+/// If a mutation is unknown or repeated.
 pub fn mutations_from_text(what: &str, text: &str) -> Result<Mutations, InputError> {
     parse_mutations(text).map_err(|problem| problem.at(what))
 }

@@ -1,75 +1,76 @@
-//! The dice of the network, as plain data: what a fault profile, a link and a swarm draw set. Must
-//! never know the network that rolls them.
+//! The settings of random network faults, which come from a fault profile, a URL or a swarm
+//! configuration.
 
 use serde::Serialize;
 
-/// Probabilities are integers per million; times are ticks.
+/// Network latency and fault rates. Probabilities are in ppm, and times are in ticks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct NetworkOptions {
-    /// No packet is faster. At least 1, or a duplicate could arrive in the tick that made it.
+    /// The minimum latency. Must be at least 1, or a duplicate could arrive in the tick that
+    /// created it.
     pub delay_min_ticks: u32,
-    /// Mean of the exponential draw that the minimum is a floor of.
+    /// The mean of the exponential latency distribution, before the minimum is applied.
     pub delay_mean_ticks: u32,
-    /// Chance that a packet is lost when it is due.
+    /// Probability that a packet is lost when it is due for delivery.
     pub loss_per_million: u32,
-    /// Chance that a delivered packet travels once more.
+    /// Probability that a delivered packet is duplicated.
     pub replay_per_million: u32,
-    /// Most packets on the way on one link; one more pushes a drawn one out. What a clog or a hold
-    /// keeps back does not count.
+    /// The maximum number of packets in flight on one link. Exceeding it evicts a random packet.
+    /// Clogged and held packets do not count.
     pub link_capacity: u32,
-    /// Chance a tick that the replicas part.
+    /// Probability per tick that a network partition starts.
     pub partition_per_million: u32,
-    /// Chance a tick that they meet again.
+    /// Probability per tick that a network partition heals.
     pub unpartition_per_million: u32,
-    /// How long a partition stands at least.
+    /// The minimum duration of a network partition.
     pub partition_stability_ticks: u32,
-    /// How long the replicas stay together at least, also at the start.
+    /// The minimum time between network partitions, and before the first.
     pub unpartition_stability_ticks: u32,
-    /// How the sides are drawn.
+    /// How the two sides of a network partition are chosen.
     pub partition_mode: PartitionMode,
-    /// Whether both sides are deaf.
+    /// Whether a network partition blocks both directions or only one.
     pub partition_symmetry: PartitionSymmetry,
-    /// Chance a tick and link that it clogs.
+    /// Probability per tick that a link clogs, which delays all its packets.
     pub clog_per_million: u32,
-    /// Mean of the exponential draw of a clog's length.
+    /// The mean duration of a clog. Durations are exponentially distributed.
     pub clog_mean_ticks: u32,
-    /// Chance a tick that one link between replicas begins to hold back another type of message, or lets go
-    /// what it holds.
+    /// Probability per tick that one link between replicas starts holding back another message
+    /// type, or releases all held messages.
     pub hold_per_million: u32,
-    /// Chance a tick that it is drawn anew for all links between replicas which types of message they hold back.
+    /// Probability per tick that all links between replicas pick new message types to hold back.
     pub hold_all_per_million: u32,
     /// Whether each link delivers packets in the order they were sent, as a TCP connection does.
     pub ordered: bool,
 }
 
-/// How the two sides of a partition are drawn.
+/// How the two sides of a random network partition are chosen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum PartitionMode {
     /// No partitions.
     #[default]
     None,
-    /// A uniform size, then that many replicas.
+    /// Picks the size of one side uniformly, then that many random replicas.
     UniformSize,
-    /// A coin for each replica; both sides have one at least.
+    /// Assigns each replica to a side at random. Neither side is empty.
     UniformPartition,
-    /// One replica alone.
+    /// Isolates one replica.
     IsolateSingle,
 }
 
-/// Which way a partition cuts.
+/// Whether a network partition blocks both directions or only one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum PartitionSymmetry {
-    /// Neither side hears the other.
+    /// Drops packets in both directions.
     #[default]
     Symmetric,
-    /// One side, drawn, still reaches the other.
+    /// Drops packets in one direction, chosen at random.
     Asymmetric,
 }
 
 impl NetworkOptions {
-    /// Delays alone.
+    /// A network with latency but no faults.
     #[must_use]
     pub fn none() -> Self {
         Self {
@@ -92,7 +93,7 @@ impl NetworkOptions {
         }
     }
 
-    /// A network that is sometimes bad.
+    /// A network with occasional packet loss, clogs and isolated replicas.
     #[must_use]
     pub fn light() -> Self {
         Self {
@@ -110,7 +111,7 @@ impl NetworkOptions {
         }
     }
 
-    /// A network that is rarely good.
+    /// A network with high latency, and frequent packet loss, clogs and partitions.
     #[must_use]
     pub fn heavy() -> Self {
         Self {

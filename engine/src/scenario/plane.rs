@@ -1,30 +1,30 @@
-//! What clients ask for, by the name of a preset. Must never know how often they do what.
+//! The presets for the workload's mix of request types.
 
 use serde::Serialize;
 
-/// A preset: which plane the load is for.
+/// A preset mix of client requests, aimed at topic partitions, the metadata group or both.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Plane {
-    /// Messages and offsets alone.
+    /// Only requests for messages and consumer offsets.
     #[default]
     Partition,
-    /// Streams, users and consumer groups alone.
+    /// Only requests for streams, users and consumer groups.
     Metadata,
-    /// Mostly messages, some of the rest.
+    /// Mostly message requests, with some of every other type.
     Mixed,
-    /// Every action as often as any other.
+    /// All request types with equal probability.
     Uniform,
-    /// Messages and offsets, while topics and consumer groups come and go and clients join and leave.
+    /// Message and offset requests, while topics and consumer groups are created and deleted, and
+    /// clients join and leave the groups.
     Lifecycle,
     /// Mostly reads, while clients join and leave consumer groups.
     Consumer,
-    /// Messages alone, and nobody reads them.
+    /// Only message writes, with no reads.
     Producer,
 }
 
 impl Plane {
-    /// All presets.
     pub const ALL: [Self; 7] = [
         Self::Partition,
         Self::Metadata,

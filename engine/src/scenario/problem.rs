@@ -1,16 +1,15 @@
-//! The part of an input error that a piece of text knows about itself; who reads the piece adds
-//! where it stood. Must never know keys or verbs.
+//! Parse errors that do not yet have a location, and helpers for parsing integers.
 
 use std::ops::RangeInclusive;
 
 use crate::error::InputError;
 
-/// What stood there and what would have been right.
+/// A parse error without a location. [`Problem::at`] adds one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Problem {
-    /// What stood there.
+    /// The invalid input.
     pub(crate) found: String,
-    /// What would have been right.
+    /// A description of valid input.
     pub(crate) expected: String,
 }
 
@@ -22,13 +21,13 @@ impl Problem {
         }
     }
 
-    /// The whole error, once it is known where the text stood.
+    /// Converts to an [`InputError`] located at `what`, such as a URL key or flag.
     pub(crate) fn at(self, what: impl Into<String>) -> InputError {
         InputError::new(what, self.found, self.expected)
     }
 }
 
-/// Text as it is shown in a message: short, and never empty.
+/// Shortens input for quoting in an error message. Empty input becomes "nothing".
 pub(crate) fn shown(text: &str) -> String {
     const SHOWN_MAX: usize = 40;
     if text.is_empty() {
@@ -41,7 +40,8 @@ pub(crate) fn shown(text: &str) -> String {
     short
 }
 
-/// A decimal number from `low..=high`: digits only, so that there is one way to write it.
+/// Parses a decimal integer in `low..=high`. Only digits are accepted, so a number has no
+/// alternative spellings.
 pub(crate) fn number(text: &str, low: u64, high: u64) -> Result<u64, Problem> {
     let wrong = || Problem::new(shown(text), format!("a whole number from {low} to {high}"));
     if text.is_empty() || !text.bytes().all(|byte| byte.is_ascii_digit()) {
@@ -54,10 +54,10 @@ pub(crate) fn number(text: &str, low: u64, high: u64) -> Result<u64, Problem> {
     Ok(value)
 }
 
-/// Reads a whole number that somebody gave as `what`: a flag, a field.
+/// Parses a decimal integer. `what` names the input in errors.
 ///
 /// # Errors
-/// If it is none, or lies outside the range.
+/// If the text is not an integer within `range`.
 pub fn whole_number<T>(what: &str, text: &str, range: RangeInclusive<T>) -> Result<T, InputError>
 where
     T: Copy + Into<u64> + TryFrom<u64>,

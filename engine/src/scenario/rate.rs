@@ -1,22 +1,22 @@
-//! Probabilities as text both ways, exact to the millionth, which is what a link holds. No float is
-//! involved, so that `0.29` is never 289,999. Must never know what a probability is for.
+//! Parses and formats probabilities with the 1 ppm precision of URLs. No floats are used, so `0.29`
+//! never becomes 289,999 ppm.
 
 use super::problem::{Problem, number_u32, shown};
 
-/// Probability one, in millionths.
+/// A probability of 1, in ppm.
 pub const MILLION: u32 = 1_000_000;
 
-/// A probability that somebody typed.
+/// A parsed probability.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Rate {
-    /// The nearest whole number of millionths.
+    /// The value, rounded to the nearest ppm.
     pub(crate) per_million: u32,
-    /// Whether that is the very number.
+    /// Whether no rounding was needed.
     pub(crate) is_exact: bool,
 }
 
 impl Rate {
-    /// Reads a number as people and programs write it: `0.02`, `.02`, `1.`, `2e-2`, `2%`.
+    /// Parses a probability such as `0.02`, `.02`, `1.`, `2e-2` or `2%`.
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         Self::read(text).ok_or_else(|| {
             let expected = "a probability from 0 to 1, such as 0.02";
@@ -42,7 +42,7 @@ impl Rate {
         }
         let digits = digits.trim_start_matches('0');
         let length = |text: &str| i64::try_from(text.len()).ok();
-        // So many of its digits are whole millionths.
+        // The number of digits before the decimal point when the value is in ppm.
         let whole = length(digits)? - length(decimals)? + exponent - per_cent + DECIMALS;
         if digits.is_empty() || whole < 0 {
             let is_exact = digits.is_empty();
@@ -74,7 +74,7 @@ fn is_digits(text: &str) -> bool {
     text.bytes().all(|digit| digit.is_ascii_digit())
 }
 
-/// Reads a probability that is a whole number of millionths, as a link holds it.
+/// Parses a probability in URL syntax into ppm. Rejects values finer than 1 ppm.
 pub(crate) fn parse_millionths(text: &str) -> Result<u32, Problem> {
     let rate = Rate::parse(text)?;
     if rate.is_exact {
@@ -88,13 +88,13 @@ pub(crate) fn parse_millionths(text: &str) -> Result<u32, Problem> {
     ))
 }
 
-/// Reads a rate of an action: a whole number of millionths.
+/// Parses a rate in script syntax, which is an integer in ppm.
 pub(crate) fn parse_rate(text: &str) -> Result<u32, Problem> {
     number_u32(text, 0, MILLION)
         .map_err(|_| Problem::new(shown(text), "a rate in ppm, a whole number up to 1000000"))
 }
 
-/// Writes millionths as the shortest decimal.
+/// Formats a value in ppm as the shortest decimal, such as `0.02`.
 #[must_use]
 pub fn millionths_to_text(per_million: u32) -> String {
     let whole = per_million / MILLION;
@@ -111,7 +111,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn probabilities_are_read_exactly() {
+    fn probabilities_parse_exactly() {
         for (text, expected) in [
             ("0", 0),
             ("1", 1_000_000),
@@ -144,14 +144,14 @@ mod tests {
     }
 
     #[test]
-    fn every_millionth_round_trips() {
+    fn ppm_values_round_trip_through_text() {
         for value in (0..=MILLION).step_by(7).chain([MILLION]) {
             assert_eq!(parse_millionths(&millionths_to_text(value)), Ok(value));
         }
     }
 
     #[test]
-    fn what_is_finer_than_a_millionth_is_told_with_the_nearest() {
+    fn probability_finer_than_1_ppm_suggests_the_nearest_value() {
         for (text, nearest) in [
             ("0.0000001", "0"),
             ("0.0000005", "0.000001"),
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_probability_is_refused() {
+    fn invalid_probabilities_are_rejected() {
         for text in [
             "",
             ".",

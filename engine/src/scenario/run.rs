@@ -1,5 +1,5 @@
-//! The Run: all that decides what happens, as data. Everything the engine does is a function of a
-//! Run and the tick. Must never know how it is executed.
+//! [`Run`], the complete input of a simulation. The engine's state is a pure function of the run
+//! and the tick.
 
 use std::ops::{Deref, DerefMut};
 
@@ -13,17 +13,16 @@ use super::values::Values;
 use crate::error::InputError;
 use crate::ids::Tick;
 
-/// A place in a run: after the n-th event of a tick.
+/// A position in a run: a tick, and optionally an event within it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Cursor {
-    /// The tick.
     pub tick: Tick,
-    /// The event inside the tick after this one; zero is the end of the tick.
+    /// The 1-based event within the tick, or 0 for the end of the tick.
     pub step: u32,
 }
 
-/// The prepared part of a script: a built-in story by name, or one's own. The actions of a built-in
-/// story cannot be changed apart from its name, since the link carries only the name.
+/// A script whose actions run in sequence: a built-in story or a custom one. The actions of a
+/// built-in story are immutable, because its URL carries only its name.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Story {
     name: Option<&'static str>,
@@ -31,7 +30,7 @@ pub struct Story {
 }
 
 impl Story {
-    /// A story of one's own; without actions it is no story.
+    /// Creates a custom story. An empty list of actions means that the run has no story.
     #[must_use]
     pub fn own(actions: Vec<StoryAction>) -> Self {
         Self {
@@ -47,13 +46,13 @@ impl Story {
         }
     }
 
-    /// The name of a built-in story.
+    /// Returns the story's name if it is built in.
     #[must_use]
     pub fn name(&self) -> Option<&'static str> {
         self.name
     }
 
-    /// What happens, in order; each action waits for the one before.
+    /// Returns the actions in order. Each waits for the previous one to complete.
     #[must_use]
     pub fn actions(&self) -> &[StoryAction] {
         &self.actions
@@ -63,23 +62,23 @@ impl Story {
 /// Everything that determines a simulation: seed, settings and actions. A share URL encodes one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
-    /// The engine version that created it. Another epoch may execute it differently.
+    /// The engine version that created this run. Another epoch may execute it differently.
     pub epoch: u32,
-    /// All randomness comes from here.
+    /// The source of all randomness.
     pub seed: u64,
-    /// Cluster, load, faults, knobs, mutations.
+    /// The settings: cluster size, workload, faults, timeouts and disabled rules.
     pub values: Values,
-    /// The prepared script.
+    /// The script of the story, if there is one.
     pub story: Story,
     /// The user's actions, ordered by tick.
     pub acts: Vec<TimedAct>,
-    /// The position to seek to when it is opened.
+    /// The position to seek to when the run is opened.
     pub at: Option<Cursor>,
-    /// The run hash at `at`, as its author saw it.
+    /// The run hash at `at`, recorded when the URL was created.
     pub expected_hash: Option<u64>,
 }
 
-/// The page's default cluster: three replicas, one client asking now and then, no faults.
+/// The page's default cluster: three replicas, one client with a light load, and no faults.
 impl Default for Run {
     fn default() -> Self {
         Self {
@@ -94,7 +93,7 @@ impl Default for Run {
     }
 }
 
-/// Most of what is asked of a Run is one of its values.
+/// Gives direct access to the settings, as in `run.cluster`.
 impl Deref for Run {
     type Target = Values;
 
@@ -116,7 +115,7 @@ impl Run {
         if profile.is_drawn() {
             let (cluster, plane) = (self.cluster, self.workload.plane);
             swarm::draw_into(&mut self.values, profile, self.seed);
-            // The actions of a story name its cluster, and it says what its clients are about.
+            // A story's actions depend on its cluster size and request mix.
             if !self.story.actions().is_empty() {
                 self.cluster = cluster;
                 self.workload.plane = plane;
@@ -127,8 +126,8 @@ impl Run {
         }
     }
 
-    /// Adjusts the settings that a swarm profile drew so that they do not conflict with explicit ones. Call
-    /// it last.
+    /// Adjusts the settings that a swarm profile drew so that they do not conflict with explicit
+    /// ones. Call this after all other settings are applied.
     pub fn reconcile(&mut self) {
         if self.faults.profile.is_drawn() {
             let mut drawn = self.clone();
@@ -139,8 +138,8 @@ impl Run {
 
     /// Adds an action after any others at the same tick.
     pub fn add_act(&mut self, act: TimedAct) {
-        let place = self.acts.partition_point(|other| other.tick <= act.tick);
-        self.acts.insert(place, act);
+        let index = self.acts.partition_point(|other| other.tick <= act.tick);
+        self.acts.insert(index, act);
     }
 
     /// Checks sizes, settings, and the replicas and clients that actions name.

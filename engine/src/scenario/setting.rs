@@ -1,6 +1,5 @@
-//! Every single value of a run that a person can turn, one row each, under one name in links (`loss=0.02`)
-//! and in the script (`set.loss.20000`): rates, network values, knobs of the protocol. Must never know what
-//! a value does.
+//! The table of all settings: fault rates, network parameters, and protocol timeouts and limits. A
+//! setting has the same name in URLs (`loss=0.02`) and in scripts (`set.loss.20000`).
 
 use serde::Serialize;
 
@@ -18,36 +17,37 @@ use crate::ids::SHARDS_MAX;
 use crate::machine::RETENTION_MAX;
 use crate::machine::codec::BATCH_MAX;
 
-/// How a value is written. All are `u32` inside.
-enum Form {
-    /// Millionths: a decimal in links, an integer in actions.
+/// The text syntax of a setting's value. All values are `u32` internally.
+enum Syntax {
+    /// A probability in ppm, written as a decimal in URLs and as an integer in actions.
     Rate,
-    /// A whole number within bounds.
+    /// An integer within inclusive bounds.
     Number(u32, u32),
-    /// One of these words; the value is its place.
+    /// One of these keywords. The value is the keyword's index.
     Word(&'static [&'static str]),
 }
 
-/// What is peculiar to some settings.
+/// A flag that some settings have.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Mark {
-    /// It cannot change while the run goes on. Rings and tables are sized once, at the start, when clocks are
-    /// drawn, too, and shards made; checkpoints stand at the same ops on every replica; what a partition keeps
-    /// must be equal on every replica.
-    AtStart,
-    /// Its dice inject faults that a script has acts for. Loss, copies, delays and torn writes are drawn for
-    /// each packet and write instead, and fall the same in a script.
-    Injects,
+enum Flag {
+    /// The setting cannot change during a run. WAL rings, tables, clocks and shards are created
+    /// once at the start, and checkpoint positions and retention must be the same on every replica.
+    FixedAtStart,
+    /// The setting injects random faults that can also be written as script actions. Packet loss,
+    /// duplication, latency and torn writes do not count: they are drawn per packet or write, and
+    /// so recur unchanged in a scripted run.
+    InjectsFaults,
 }
 
-/// Waits double up to 16 times, and what doubles must stay a sane number of ticks.
+/// The maximum timeout. Backoff doubles a timeout up to 16 times, and the result must stay a
+/// reasonable number of ticks.
 const TICKS_HIGH: u32 = 100_000;
 
-/// A row: the name in this code, the key in links, the value of the run that it turns, how that is written,
-/// what is peculiar to it, and what it means, as docs/links.md has it.
+/// Defines [`Setting`]. Each row has the variant, the URL key, the field of [`Values`], the value
+/// syntax, optional flags, and the description from docs/links.md.
 macro_rules! settings {
     ($(
-        $setting:ident $key:literal $($field:ident).+: $form:ident $(($($bound:expr),+))? $([$($mark:ident),+])?
+        $setting:ident $key:literal $($field:ident).+: $syntax:ident $(($($bound:expr),+))? $([$($flag:ident),+])?
         $meaning:literal;
     )+) => {
         /// A fault rate, timeout or limit. Probabilities are in ppm.
@@ -58,30 +58,30 @@ macro_rules! settings {
         }
 
         impl Setting {
-            /// All settings, in the order of links.
+            /// All settings, in the order that URLs list them.
             pub const ALL: [Self; [$($key),+].len()] = [$(Self::$setting),+];
 
-            /// The name, as links and scripts spell it.
+            /// Returns the setting's name in URLs and scripts.
             #[must_use]
             pub fn name(self) -> &'static str {
                 match self { $(Self::$setting => $key,)+ }
             }
 
-            /// What it means, in a few words.
+            /// Returns a short description of the setting.
             #[must_use]
             pub fn meaning(self) -> &'static str {
                 match self { $(Self::$setting => $meaning,)+ }
             }
 
-            fn form(self) -> Form {
-                match self { $(Self::$setting => Form::$form $(($($bound),+))?,)+ }
+            fn syntax(self) -> Syntax {
+                match self { $(Self::$setting => Syntax::$syntax $(($($bound),+))?,)+ }
             }
 
-            fn marks(self) -> &'static [Mark] {
-                match self { $(Self::$setting => &[$($(Mark::$mark),+)?],)+ }
+            fn flags(self) -> &'static [Flag] {
+                match self { $(Self::$setting => &[$($(Flag::$flag),+)?],)+ }
             }
 
-            /// The value in a run.
+            /// Returns the setting's value in `values`.
             #[must_use]
             pub fn read(self, values: &Values) -> u32 {
                 match self { $(Self::$setting => values.$($field).+.to_number(),)+ }
@@ -95,9 +95,9 @@ macro_rules! settings {
 }
 
 settings! {
-    Crash "crash" faults.crash_per_million: Rate [Injects]
+    Crash "crash" faults.crash_per_million: Rate [InjectsFaults]
         "crash probability per replica per tick";
-    Restart "restart" faults.restart_per_million: Rate [Injects]
+    Restart "restart" faults.restart_per_million: Rate [InjectsFaults]
         "restart probability per crashed replica per tick";
     CrashPrimary "crash-primary" faults.crash_primary: Word(NO_YES)
         "whether random crashes can hit the primary";
@@ -111,11 +111,11 @@ settings! {
         "minimum network latency, in ticks";
     DelayMean "delay-mean" faults.network.delay_mean_ticks: Number(1, 10_000)
         "mean network latency, in ticks";
-    // A full link lets go of an earlier packet for the next. With room for one, whoever sends two in a row
-    // never gets the first across.
+    // A full link evicts an earlier packet. With a capacity of 1, the first of two consecutive
+    // packets would never arrive.
     Capacity "capacity" faults.network.link_capacity: Number(2, 1_024)
         "maximum packets in flight per link";
-    Partition "partition" faults.network.partition_per_million: Rate [Injects]
+    Partition "partition" faults.network.partition_per_million: Rate [InjectsFaults]
         "probability per tick that a network partition starts";
     Unpartition "unpartition" faults.network.unpartition_per_million: Rate
         "probability per tick that a network partition heals";
@@ -127,7 +127,7 @@ settings! {
         "how a network partition's sides are chosen: `uniform-size`, `uniform-partition`, `isolate-single`";
     PartitionSymmetry "partition-symmetry" faults.network.partition_symmetry: Word(PARTITION_SYMMETRIES)
         "whether network partitions block both directions or only one";
-    Clog "clog" faults.network.clog_per_million: Rate [Injects]
+    Clog "clog" faults.network.clog_per_million: Rate [InjectsFaults]
         "clog probability per link per tick";
     ClogMean "clog-mean" faults.network.clog_mean_ticks: Number(0, TICKS_HIGH)
         "mean clog duration, in ticks";
@@ -157,57 +157,57 @@ settings! {
         "repair request timeout, in ticks";
     RepairChunk "repair-chunk" knobs.repair_chunk_max: Number(1, 1_024)
         "maximum ops per repair request";
-    Pipeline "pipeline" knobs.pipeline_max: Number(1, 64) [AtStart]
+    Pipeline "pipeline" knobs.pipeline_max: Number(1, 64) [FixedAtStart]
         "maximum ops waiting for a quorum";
-    Slots "slots" knobs.journal_slots: Number(16, 1 << 20) [AtStart]
+    Slots "slots" knobs.journal_slots: Number(16, 1 << 20) [FixedAtStart]
         "number of WAL slots, at least three times the pipeline";
-    Sessions "sessions" knobs.sessions_max: Number(1, 1_024) [AtStart]
+    Sessions "sessions" knobs.sessions_max: Number(1, 1_024) [FixedAtStart]
         "maximum client sessions per group; the least recently used is evicted";
     Tear "tear" faults.disk.tear_per_million: Rate
         "probability that a crash tears a write that was not fsynced";
-    Rot "rot" faults.disk.rot_per_million: Rate [Injects]
+    Rot "rot" faults.disk.rot_per_million: Rate [InjectsFaults]
         "probability that a written block is corrupted (bit rot)";
-    Misdirect "misdirect" faults.disk.misdirect_per_million: Rate [Injects]
+    Misdirect "misdirect" faults.disk.misdirect_per_million: Rate [InjectsFaults]
         "probability that a prepare is written to the wrong WAL slot";
-    Lie "lie" faults.disk.lie_per_million: Rate [Injects]
+    Lie "lie" faults.disk.lie_per_million: Rate [InjectsFaults]
         "probability per tick that a disk starts ignoring fsync";
-    Slow "slow" faults.disk.slow_per_million: Rate [Injects]
+    Slow "slow" faults.disk.slow_per_million: Rate [InjectsFaults]
         "probability per tick that a disk becomes temporarily slow";
     Atlas "atlas" faults.disk.atlas: Word(NO_YES)
         "whether the fault atlas limits disk faults to recoverable ones";
-    ClockOffsetMax "clock-offset-max" faults.clock.offset_max_ms: Number(0, OFFSET_MS_MAX) [AtStart, Injects]
+    ClockOffsetMax "clock-offset-max" faults.clock.offset_max_ms: Number(0, OFFSET_MS_MAX) [FixedAtStart, InjectsFaults]
         "maximum clock offset, in milliseconds";
-    ClockDriftMax "clock-drift-max" faults.clock.drift_max_ppm: Number(0, DRIFT_PPM_MAX) [AtStart, Injects]
+    ClockDriftMax "clock-drift-max" faults.clock.drift_max_ppm: Number(0, DRIFT_PPM_MAX) [FixedAtStart, InjectsFaults]
         "maximum clock drift, in ppm";
     Plane "plane" workload.plane: Word(PLANES)
         "request mix: `partition`, `metadata`, `mixed`, `uniform`, `lifecycle`, `consumer`, `producer`";
     AckQuorumRatio "ack-quorum-ratio" workload.ack_quorum_ratio_per_million: Rate
         "fraction of new topics with persisted durability";
-    Shell "shell" workload.shell: Word(&["0", "1"]) [AtStart]
+    Shell "shell" workload.shell: Word(&["0", "1"]) [FixedAtStart]
         "whether clients log in";
-    Retention "retention" workload.retention: Number(1, RETENTION_MAX) [AtStart]
+    Retention "retention" workload.retention: Number(1, RETENTION_MAX) [FixedAtStart]
         "messages retained per topic partition";
     StateChunk "state-chunk" knobs.state_chunk_bytes: Number(16, 65_536)
         "state transfer chunk size, in bytes";
-    Shards "shards" shards.count: Number(1, SHARDS_MAX as u32) [AtStart]
+    Shards "shards" shards.count: Number(1, SHARDS_MAX as u32) [FixedAtStart]
         "shards per replica, 1 to 4";
-    Mesh "mesh" shards.channel_frames_max: Number(1, 8_192) [AtStart]
+    Mesh "mesh" shards.channel_frames_max: Number(1, 8_192) [FixedAtStart]
         "maximum frames queued for one shard";
-    Wipe "wipe" faults.disk.wipe_per_million: Rate [Injects]
+    Wipe "wipe" faults.disk.wipe_per_million: Rate [InjectsFaults]
         "probability per tick that a crashed replica's disk is wiped";
-    Durability "durability" workload.durability: Word(DURABILITIES) [AtStart]
+    Durability "durability" workload.durability: Word(DURABILITIES) [FixedAtStart]
         "whether the first topic acks after fsync or from memory: `persisted`, `replicated`";
-    ClusterCrash "cluster-crash" faults.cluster_crash_per_million: Rate [Injects]
+    ClusterCrash "cluster-crash" faults.cluster_crash_per_million: Rate [InjectsFaults]
         "probability per tick of one crash in the whole cluster";
-    ClusterRestart "cluster-restart" faults.cluster_restart_per_million: Rate [Injects]
+    ClusterRestart "cluster-restart" faults.cluster_restart_per_million: Rate [InjectsFaults]
         "probability per tick of one restart in the whole cluster";
     OffsetQuorum "offset-quorum" workload.offset_quorum_ratio_per_million: Rate
         "fraction of consumer offsets stored through the log; the rest stay in the primary's memory";
-    SyncFail "sync-fail" faults.disk.sync_fail_per_million: Rate [Injects]
+    SyncFail "sync-fail" faults.disk.sync_fail_per_million: Rate [InjectsFaults]
         "probability per tick that a disk's next fsync fails";
-    ReadFail "read-fail" faults.disk.read_fail_per_million: Rate [Injects]
+    ReadFail "read-fail" faults.disk.read_fail_per_million: Rate [InjectsFaults]
         "probability per tick that a disk's next read fails";
-    DiskFull "disk-full" faults.disk.full_per_million: Rate [Injects]
+    DiskFull "disk-full" faults.disk.full_per_million: Rate [InjectsFaults]
         "probability per tick that a disk becomes temporarily full";
     Serial "serial" workload.serial: Word(NO_YES)
         "whether a client has at most one request in flight across all groups";
@@ -219,23 +219,22 @@ settings! {
         "minimum downtime after a random crash, in ticks";
     RestartStability "restart-stability" faults.restart_stability_ticks: Number(0, TICKS_HIGH)
         "minimum uptime between a restart and a random crash, in ticks";
-    Hold "hold" faults.network.hold_per_million: Rate [Injects]
+    Hold "hold" faults.network.hold_per_million: Rate [InjectsFaults]
         "probability per tick that a replica link starts holding one message type, or releases all";
-    ViewChangeCrash "view-change-crash" faults.view_change_crash_per_million: Rate [Injects]
+    ViewChangeCrash "view-change-crash" faults.view_change_crash_per_million: Rate [InjectsFaults]
         "probability per tick, while a view is new, of a burst that crashes each replica with probability \
          0.5";
-    HoldAll "hold-all" faults.network.hold_all_per_million: Rate [Injects]
+    HoldAll "hold-all" faults.network.hold_all_per_million: Rate [InjectsFaults]
         "probability per tick that all replica links pick new message types to hold";
     Ordered "ordered" faults.network.ordered: Word(NO_YES)
         "whether each link delivers packets in the order they were sent, like TCP";
-    SnapshotRot "snapshot-rot" faults.disk.snapshot_rot_per_million: Rate [Injects]
+    SnapshotRot "snapshot-rot" faults.disk.snapshot_rot_per_million: Rate [InjectsFaults]
         "probability per tick that a snapshot of a crashed replica is corrupted";
-    SuperblockRot "superblock-rot" faults.disk.superblock_rot_per_million: Rate [Injects]
+    SuperblockRot "superblock-rot" faults.disk.superblock_rot_per_million: Rate [InjectsFaults]
         "probability per tick that a superblock copy of a crashed replica is corrupted";
 }
 
 impl Setting {
-    /// The setting of a name, or nothing.
     #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|setting| setting.name() == name)
@@ -255,29 +254,29 @@ impl Setting {
         Self::RepairRetry,
     ];
 
-    /// The values that it accepts.
+    /// Returns the range of valid values.
     pub(crate) fn range(self) -> std::ops::RangeInclusive<u32> {
-        match self.form() {
-            Form::Rate => 0..=MILLION,
-            Form::Number(low, high) => low..=high,
-            Form::Word(words) => 0..=u32::try_from(words.len()).unwrap_or(0).saturating_sub(1),
+        match self.syntax() {
+            Syntax::Rate => 0..=MILLION,
+            Syntax::Number(low, high) => low..=high,
+            Syntax::Word(words) => 0..=u32::try_from(words.len()).unwrap_or(0).saturating_sub(1),
         }
     }
 
-    /// Whether it may change while the run goes on.
+    /// Whether the setting can be changed during a run.
     #[must_use]
     pub fn changes_while_running(self) -> bool {
-        !self.marks().contains(&Mark::AtStart)
+        !self.flags().contains(&Flag::FixedAtStart)
     }
 
-    /// Whether it injects random faults that can also be written as actions.
+    /// Whether the setting injects random faults that can also be written as actions.
     #[must_use]
     pub fn injects_faults(self) -> bool {
-        self.marks().contains(&Mark::Injects)
+        self.flags().contains(&Flag::InjectsFaults)
     }
 
-    /// Changes the value in a run. A partition rate without a mode means partitions of any size, as
-    /// the rate alone would do nothing.
+    /// Sets the setting in `values`. A network partition rate does nothing without a partition
+    /// mode, so setting one selects `uniform-size` if the mode is `none`.
     pub fn write(self, value: u32, values: &mut Values) {
         self.put(value, values);
         let network = &mut values.faults.network;
@@ -286,7 +285,7 @@ impl Setting {
         }
     }
 
-    /// Whether a value lies within the bounds of its setting.
+    /// Checks that `value` is within the setting's bounds.
     pub(crate) fn check(self, value: u32) -> Result<(), Problem> {
         let (low, high) = self.range().into_inner();
         if (low..=high).contains(&value) {
@@ -296,12 +295,12 @@ impl Setting {
         Err(Problem::new(value.to_string(), expected))
     }
 
-    /// Reads the form of links: rates are probabilities.
+    /// Parses a value in URL syntax, where a rate is a decimal probability.
     pub(crate) fn parse_for_link(self, text: &str) -> Result<u32, Problem> {
-        match self.form() {
-            Form::Rate => parse_millionths(text),
-            Form::Number(low, high) => number_u32(text, low, high),
-            Form::Word(words) => parse_word(words, text),
+        match self.syntax() {
+            Syntax::Rate => parse_millionths(text),
+            Syntax::Number(low, high) => number_u32(text, low, high),
+            Syntax::Word(words) => parse_word(words, text),
         }
     }
 
@@ -311,46 +310,46 @@ impl Setting {
     /// # Errors
     /// If the text is not a valid value for this setting.
     pub fn value_from_text(self, what: &str, text: &str) -> Result<u32, InputError> {
-        let value = match self.form() {
-            Form::Rate => Rate::parse(text).map(|rate| rate.per_million),
+        let value = match self.syntax() {
+            Syntax::Rate => Rate::parse(text).map(|rate| rate.per_million),
             _ => self.parse_for_link(text),
         };
         value.map_err(|problem| problem.at(what))
     }
 
-    /// The rounded value, if the text is a probability finer than 1 ppm.
+    /// Returns the rounded value if `text` is a probability finer than 1 ppm.
     #[must_use]
     pub fn rounded(self, text: &str) -> Option<String> {
         let rate = Rate::parse(text).ok()?;
-        let is_rounded = matches!(self.form(), Form::Rate) && !rate.is_exact;
+        let is_rounded = matches!(self.syntax(), Syntax::Rate) && !rate.is_exact;
         is_rounded.then(|| millionths_to_text(rate.per_million))
     }
 
-    /// Reads the form of actions: rates are integers per million.
+    /// Parses a value in script syntax, where a rate is an integer in ppm.
     pub(crate) fn parse_for_action(self, text: &str) -> Result<u32, Problem> {
-        match self.form() {
-            Form::Rate => parse_rate(text),
-            Form::Number(low, high) => number_u32(text, low, high),
-            Form::Word(words) => parse_word(words, text),
+        match self.syntax() {
+            Syntax::Rate => parse_rate(text),
+            Syntax::Number(low, high) => number_u32(text, low, high),
+            Syntax::Word(words) => parse_word(words, text),
         }
     }
 
-    /// A value as links write it.
+    /// Formats a value in URL syntax.
     #[must_use]
     pub fn text_for_link(self, value: u32) -> String {
-        match self.form() {
-            Form::Rate => millionths_to_text(value),
-            Form::Number(..) => value.to_string(),
-            Form::Word(words) => word_at(words, value),
+        match self.syntax() {
+            Syntax::Rate => millionths_to_text(value),
+            Syntax::Number(..) => value.to_string(),
+            Syntax::Word(words) => word_at(words, value),
         }
     }
 
-    /// A value as actions write it.
+    /// Formats a value in script syntax.
     #[must_use]
     pub fn text_for_action(self, value: u32) -> String {
-        match self.form() {
-            Form::Rate | Form::Number(..) => value.to_string(),
-            Form::Word(words) => word_at(words, value),
+        match self.syntax() {
+            Syntax::Rate | Syntax::Number(..) => value.to_string(),
+            Syntax::Word(words) => word_at(words, value),
         }
     }
 }
@@ -359,7 +358,7 @@ fn parse_word(words: &[&'static str], text: &str) -> Result<u32, Problem> {
     words
         .iter()
         .position(|&word| word == text)
-        .and_then(|place| u32::try_from(place).ok())
+        .and_then(|index| u32::try_from(index).ok())
         .ok_or_else(|| {
             let all = format!("one of {}", words.join(", "));
             Problem::new(
@@ -372,6 +371,6 @@ fn parse_word(words: &[&'static str], text: &str) -> Result<u32, Problem> {
 fn word_at(words: &[&str], value: u32) -> String {
     usize::try_from(value)
         .ok()
-        .and_then(|place| words.get(place))
+        .and_then(|index| words.get(index))
         .map_or_else(|| value.to_string(), |&word| word.to_owned())
 }

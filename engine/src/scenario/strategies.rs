@@ -1,4 +1,4 @@
-//! Arbitrary Runs for property tests.
+//! Proptest strategies that generate arbitrary runs.
 
 use proptest::collection::vec;
 use proptest::option;
@@ -15,7 +15,7 @@ use crate::vsr::kind::KindSet;
 use crate::vsr::message::MessageKind;
 use crate::vsr::mutation::Mutation;
 
-/// All strategies draw within this cluster, so that every Run is valid.
+/// The cluster size that all strategies assume, so that every generated run is valid.
 const REPLICAS: u8 = 5;
 const CLIENTS: u8 = 3;
 
@@ -64,7 +64,7 @@ fn packet() -> impl Strategy<Value = PacketName> {
 
 fn kinds() -> impl Strategy<Value = KindSet> {
     vec(0..MessageKind::ALL.len(), 1..14)
-        .prop_map(|places| places.into_iter().map(|at| MessageKind::ALL[at]).collect())
+        .prop_map(|indices| indices.into_iter().map(|at| MessageKind::ALL[at]).collect())
 }
 
 fn request() -> impl Strategy<Value = (ClientId, RequestNumber)> {
@@ -138,8 +138,8 @@ fn claim() -> impl Strategy<Value = Claim> {
 }
 
 fn setting_value() -> impl Strategy<Value = (Setting, u32)> {
-    (0..Setting::ALL.len(), any::<u32>()).prop_map(|(place, draw)| {
-        let setting = Setting::ALL[place];
+    (0..Setting::ALL.len(), any::<u32>()).prop_map(|(index, draw)| {
+        let setting = Setting::ALL[index];
         let high = (0..21).rev().map(|bit| 1_u32 << bit);
         let value = high
             .map(|size| draw % size)
@@ -151,9 +151,9 @@ fn setting_value() -> impl Strategy<Value = (Setting, u32)> {
     })
 }
 
-/// A type whose messages are about one op each.
+/// Generates one message type that refers to a single op.
 fn op_kind() -> impl Strategy<Value = KindSet> {
-    (0..OP_KINDS.len()).prop_map(|place| KindSet::from_iter([OP_KINDS[place]]))
+    (0..OP_KINDS.len()).prop_map(|index| KindSet::from_iter([OP_KINDS[index]]))
 }
 
 fn verb() -> impl Strategy<Value = Verb> {
@@ -203,7 +203,7 @@ fn verb() -> impl Strategy<Value = Verb> {
         replica().prop_map(Verb::FailRead),
         (replica(), any::<bool>()).prop_map(|(at, on)| Verb::Fill(at, on)),
         (replica(), 0..9_u8).prop_map(|(at, more)| Verb::Boot(at, (at.0 + 1 + more).min(9))),
-        (replica(), any::<bool>()).prop_map(|(at, lies)| Verb::Lie(at, lies)),
+        (replica(), any::<bool>()).prop_map(|(at, ignores_fsync)| Verb::Lie(at, ignores_fsync)),
         (replica(), 1..=1_000_u32).prop_map(|(at, factor)| Verb::Slow(at, factor)),
         (replica(), -86_400_000..=86_400_000, -100_000..=100_000).prop_map(
             |(at, offset_ms, drift_ppm)| {
@@ -227,15 +227,15 @@ fn verb() -> impl Strategy<Value = Verb> {
         (1..=1_000_u32).prop_map(Verb::Warm),
         (0..=MILLION).prop_map(Verb::Load),
         set.prop_map(|(setting, value)| Verb::Set(setting, value)),
-        (0..4_usize).prop_map(|place| Verb::Profile(Profile::ALL[place])),
+        (0..4_usize).prop_map(|index| Verb::Profile(Profile::ALL[index])),
         (1..=u32::MAX).prop_map(Verb::Luck),
         (1..=u32::MAX, 0..Stream::ALL.len())
-            .prop_map(|(luck, place)| Verb::Reseed(luck, Stream::ALL[place])),
+            .prop_map(|(reseed, index)| Verb::Reseed(reseed, Stream::ALL[index])),
         (1..=u32::MAX, 1..=u32::MAX).prop_map(|(poll, task)| Verb::Pick(poll, task)),
         Just(Verb::Settle),
         Just(Verb::EndStory),
         (0..Mutation::ALL.len(), any::<bool>())
-            .prop_map(|(place, on)| Verb::Mutate(Mutation::ALL[place], on)),
+            .prop_map(|(index, on)| Verb::Mutate(Mutation::ALL[index], on)),
         (condition(), option::of(ticks())).prop_map(|(what, ticks)| Verb::Expect(what, ticks)),
         (condition(), any::<bool>()).prop_map(|(what, on)| Verb::Never(what, on)),
     ]
@@ -280,11 +280,11 @@ fn story() -> impl Strategy<Value = Run> {
             story: Story::own(actions),
             ..Run::default()
         }),
-        (0..BUILT_IN.len()).prop_map(|place| BUILT_IN[place].run()),
+        (0..BUILT_IN.len()).prop_map(|index| BUILT_IN[index].run()),
     ]
 }
 
-/// Any valid Run.
+/// Generates any valid run.
 pub(super) fn run() -> impl Strategy<Value = Run> {
     let settings = vec(setting_value(), 0..10);
     let place = option::of((0..=TICK_MAX, any::<u32>(), option::of(any::<u64>())));

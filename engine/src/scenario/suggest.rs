@@ -1,10 +1,10 @@
 //! "Did you mean" suggestions for mistyped names.
 
-/// How many candidates a message names at most.
+/// The maximum number of suggestions in one error message.
 const NAMED_MAX: usize = 3;
 
-/// What is said to have been expected in place of `word`: the word that was meant where one of the
-/// known is near, else `otherwise`.
+/// Returns the "expected" part of an error about `word`: the closest `known` words, or `otherwise`
+/// if none is close.
 pub(crate) fn expected(
     word: &str,
     known: impl IntoIterator<Item = &'static str>,
@@ -18,15 +18,16 @@ pub(crate) fn expected(
     }
 }
 
-/// What is said to have been expected in place of words joined by hyphens: the same with those put
-/// right that are near to a word of `all`, which names all that there is; else that.
+/// Corrects typos in the hyphen-separated words of `text`, using the words that occur in the help
+/// text `all`. Returns `all` if nothing was corrected.
 pub(crate) fn corrected(text: &str, all: &'static str) -> String {
     let words = all.split(|letter: char| !letter.is_ascii_alphabetic());
     let words: Vec<&str> = words.filter(|word| word.len() > 1).collect();
     corrected_with(text, &words, all)
 }
 
-/// The same with the words apart from what is said where none is near.
+/// Corrects typos in the hyphen-separated words of `text`, using `words`. Returns `otherwise` if
+/// nothing was corrected.
 pub(crate) fn corrected_with(text: &str, words: &[&'static str], otherwise: &str) -> String {
     let parts = text.split('-').map(|part| match near(part, words).first() {
         Some(known) if !words.contains(&part) => *known,
@@ -40,8 +41,8 @@ pub(crate) fn corrected_with(text: &str, words: &[&'static str], otherwise: &str
     }
 }
 
-/// The known words that are nearest, where any is near: by typing errors, or by parts that they share,
-/// as `crash-prob` and `crash` do.
+/// Returns the known words closest to `word`, by edit distance or by shared hyphen-separated parts,
+/// as in `crash-prob` and `crash`.
 fn near(word: &str, known: &[&'static str]) -> Vec<&'static str> {
     const LETTERS_MAX: usize = 40;
     let word = plain(word);
@@ -52,21 +53,21 @@ fn near(word: &str, known: &[&'static str]) -> Vec<&'static str> {
         .iter()
         .map(|&known| (known, mistakes(&word, &plain(known))))
         .collect();
-    let such = |is_such: &dyn Fn(&str, Option<usize>) -> bool| {
+    let matching = |predicate: &dyn Fn(&str, Option<usize>) -> bool| {
         let known = distances
             .iter()
-            .filter(|&&(known, distance)| is_such(known, distance));
+            .filter(|&&(known, distance)| predicate(known, distance));
         known.map(|&(known, _)| known).collect::<Vec<_>>()
     };
-    let ways = [
-        such(&|_, distance| distance == Some(0)),
-        such(&|_, distance| distance == Some(1)),
-        such(&|known, _| has_parts(known, &word)),
-        such(&|_, distance| distance == Some(2)),
-        such(&|_, distance| distance == Some(3)),
-        such(&|known, _| has_parts(&word, known)),
+    let tiers = [
+        matching(&|_, distance| distance == Some(0)),
+        matching(&|_, distance| distance == Some(1)),
+        matching(&|known, _| has_parts(known, &word)),
+        matching(&|_, distance| distance == Some(2)),
+        matching(&|_, distance| distance == Some(3)),
+        matching(&|known, _| has_parts(&word, known)),
     ];
-    let mut found = ways
+    let mut found = tiers
         .into_iter()
         .find(|found| !found.is_empty())
         .unwrap_or_default();
@@ -85,14 +86,14 @@ fn plain(word: &str) -> String {
     word.to_ascii_lowercase().replace('_', "-")
 }
 
-/// Whether every part of `inner`, between hyphens, is one of `outer`.
+/// Whether every hyphen-separated part of `inner` is also a part of `outer`.
 fn has_parts(outer: &str, inner: &str) -> bool {
     let has = |part: &str| part.len() > 1 && outer.split('-').any(|other| other == part);
     inner.split('-').all(has)
 }
 
-/// How many letters were left out, put in, exchanged or swapped, where that is few for the length. A
-/// number is never a typing error of another one: `a99` does not mean `a9`.
+/// Returns the edit distance between two words, if it is small for their length. Words with
+/// different digits never match: `a99` is not a typo for `a9`.
 fn mistakes(word: &str, known: &str) -> Option<usize> {
     let digits = |text: &str| text.bytes().filter(u8::is_ascii_digit).collect::<Vec<_>>();
     if digits(word) != digits(known) {
@@ -123,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn the_word_that_was_meant_is_found() {
+    fn typos_suggest_the_closest_known_word() {
         for (word, known) in [
             ("sede", "seed"),
             ("sed", "seed"),
@@ -145,13 +146,13 @@ mod tests {
     }
 
     #[test]
-    fn a_number_is_no_typing_error_of_another() {
+    fn different_digits_are_not_treated_as_typos() {
         assert_eq!(expected("a99", ["a9", "a39"], "none"), "none");
         assert_eq!(expected("A15", ["a15", "a5"], "none"), "a15");
     }
 
     #[test]
-    fn a_mistyped_word_among_others_is_put_right() {
+    fn typo_in_a_hyphenated_phrase_is_corrected() {
         let all = "a condition: primary, no-primary, same-log-02, r1- before up";
         assert_eq!(corrected("r2-primray", all), "r2-primary");
         assert_eq!(corrected("smae-log-12", all), "same-log-12");
@@ -164,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn every_setting_is_nearest_to_itself() {
+    fn exact_setting_name_suggests_itself() {
         for setting in Setting::ALL {
             assert_eq!(meant(setting.name()), setting.name());
         }

@@ -1,6 +1,7 @@
-//! The profile that draws everything: cluster, clients, network, crashes, load, knobs. Each value has
-//! a small stream of its own under the swarm seed, named by its place in [`Draw`], so that a value
-//! that joins later moves none of those before it. Must never know who overrides what it drew.
+//! Swarm testing: derives the cluster size, faults, workload and timeouts from the seed.
+//!
+//! Each parameter has its own PRNG stream, keyed by its number in [`Draw`], so adding a parameter
+//! does not change the others.
 
 use super::faults::{ClockFaults, DiskFaults, Faults, Profile};
 use super::network::{NetworkOptions, PartitionMode, PartitionSymmetry};
@@ -10,7 +11,7 @@ use crate::prng::{Purpose, Rng, Seeds};
 use crate::vsr::io::Durability;
 use crate::vsr::knobs::{Knobs, SLOTS_PER_PIPELINE};
 
-/// What is drawn. Append only: the number is the key of the stream.
+/// A randomized swarm parameter. Append only, because its number is the key of its PRNG stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u64)]
 enum Draw {
@@ -97,10 +98,10 @@ const _: () = assert!(
     "append only: a value that is drawn under another number moves every swarm seed"
 );
 
-/// Fewest slots that a Run may name.
+/// The minimum number of WAL slots in a valid run.
 const SLOTS_MIN: u32 = 16;
 
-/// Draws below one swarm seed.
+/// Draws swarm parameters from one swarm seed.
 struct Lots(u64);
 
 impl Lots {
@@ -112,7 +113,7 @@ impl Lots {
         self.rng(draw).between(low, high)
     }
 
-    /// A rate up to `high` tenths of a percent.
+    /// Draws `low..=high` tenths of a percent, and returns the rate in ppm.
     fn tenths(&self, draw: Draw, low: u32, high: u32) -> u32 {
         self.between(draw, low, high) * 1_000
     }
@@ -129,7 +130,7 @@ impl Lots {
 }
 
 impl Profile {
-    /// The network values of this profile; `swarm` draws them from the seed.
+    /// Returns the profile's network settings. Swarm profiles derive them from the seed.
     #[must_use]
     pub fn network(self, seed: u64) -> NetworkOptions {
         match self {
@@ -141,11 +142,11 @@ impl Profile {
     }
 }
 
-/// The network values that `swarm` draws for a seed.
+/// Derives a swarm profile's network settings from the seed.
 fn network(seed: u64) -> NetworkOptions {
-    let lots = Lots(Seeds::derive(seed).swarm);
-    let delay_min_ticks = lots.between(Draw::DelayMin, 1, 3);
-    let partition_mode = lots.one_of(
+    let rng = Lots(Seeds::derive(seed).swarm);
+    let delay_min_ticks = rng.between(Draw::DelayMin, 1, 3);
+    let partition_mode = rng.one_of(
         Draw::PartitionMode,
         [
             PartitionMode::None,
@@ -158,133 +159,134 @@ fn network(seed: u64) -> NetworkOptions {
         PartitionMode::None => 0,
         PartitionMode::UniformSize
         | PartitionMode::UniformPartition
-        | PartitionMode::IsolateSingle => lots.tenths(Draw::Partition, 0, 30),
+        | PartitionMode::IsolateSingle => rng.tenths(Draw::Partition, 0, 30),
     };
     let symmetries = [PartitionSymmetry::Symmetric, PartitionSymmetry::Asymmetric];
     NetworkOptions {
         delay_min_ticks,
-        delay_mean_ticks: lots.between(Draw::DelayMean, delay_min_ticks, 10),
-        loss_per_million: lots.between(Draw::Loss, 0, 15) * 10_000,
-        replay_per_million: lots.between(Draw::Replay, 0, 5) * 10_000,
-        link_capacity: lots.between(Draw::Capacity, 8, 64),
+        delay_mean_ticks: rng.between(Draw::DelayMean, delay_min_ticks, 10),
+        loss_per_million: rng.between(Draw::Loss, 0, 15) * 10_000,
+        replay_per_million: rng.between(Draw::Replay, 0, 5) * 10_000,
+        link_capacity: rng.between(Draw::Capacity, 8, 64),
         partition_per_million,
-        unpartition_per_million: lots.between(Draw::Unpartition, 1, 10) * 10_000,
-        partition_stability_ticks: lots.between(Draw::PartitionStability, 20, 80),
-        unpartition_stability_ticks: lots.between(Draw::UnpartitionStability, 0, 60),
+        unpartition_per_million: rng.between(Draw::Unpartition, 1, 10) * 10_000,
+        partition_stability_ticks: rng.between(Draw::PartitionStability, 20, 80),
+        unpartition_stability_ticks: rng.between(Draw::UnpartitionStability, 0, 60),
         partition_mode,
-        partition_symmetry: lots.one_of(Draw::PartitionSymmetry, symmetries),
-        clog_per_million: lots.tenths(Draw::Clog, 0, 15),
-        clog_mean_ticks: lots.between(Draw::ClogMean, 0, 40),
+        partition_symmetry: rng.one_of(Draw::PartitionSymmetry, symmetries),
+        clog_per_million: rng.tenths(Draw::Clog, 0, 15),
+        clog_mean_ticks: rng.between(Draw::ClogMean, 0, 40),
         hold_per_million: 0,
         hold_all_per_million: 0,
         ordered: false,
     }
 }
 
-/// Writes every drawn value over the others.
+/// Overwrites `values` with the settings that a swarm profile derives from the seed.
 pub(super) fn draw_into(values: &mut Values, profile: Profile, seed: u64) {
-    let lots = Lots(Seeds::derive(seed).swarm);
+    let rng = Lots(Seeds::derive(seed).swarm);
     values.cluster = Cluster {
-        replicas: lots.small(Draw::Replicas, 1, 9),
-        clients: lots.small(Draw::Clients, 1, 8),
-        partitions: lots.one_of(Draw::Partitions, [1, 1, 1, 2, 3]),
+        replicas: rng.small(Draw::Replicas, 1, 9),
+        clients: rng.small(Draw::Clients, 1, 8),
+        partitions: rng.one_of(Draw::Partitions, [1, 1, 1, 2, 3]),
     };
     values.faults = Faults {
         profile,
         network: network(seed),
-        crash_per_million: lots.tenths(Draw::Crash, 0, 20),
-        restart_per_million: lots.tenths(Draw::Restart, 5, 100),
-        crash_primary: lots.one_of(Draw::CrashPrimary, [false, true]),
-        // Some runs may lose all replicas at once: what only disks remember is all there is then.
-        min_survivors: lots.one_of(Draw::Survivors, [None, None, None, Some(0)]),
-        disk: disk(&lots, profile),
+        crash_per_million: rng.tenths(Draw::Crash, 0, 20),
+        restart_per_million: rng.tenths(Draw::Restart, 5, 100),
+        crash_primary: rng.one_of(Draw::CrashPrimary, [false, true]),
+        // Some runs let all replicas crash at once, so that only durable state survives.
+        min_survivors: rng.one_of(Draw::Survivors, [None, None, None, Some(0)]),
+        disk: disk(&rng, profile),
         clock: ClockFaults {
-            offset_max_ms: lots.one_of(Draw::ClockOffset, [0, 0, 100, 10_000, 3_600_000]),
-            drift_max_ppm: lots.one_of(Draw::ClockDrift, [0, 0, 50, 500, 10_000]),
+            offset_max_ms: rng.one_of(Draw::ClockOffset, [0, 0, 100, 10_000, 3_600_000]),
+            drift_max_ppm: rng.one_of(Draw::ClockDrift, [0, 0, 50, 500, 10_000]),
         },
         ..Faults::none()
     };
     values.workload = Workload {
-        load_per_million: lots.one_of(
+        load_per_million: rng.one_of(
             Draw::Load,
             [5_000, 10_000, 20_000, 50_000, 100_000, 300_000, 1_000_000],
         ),
-        retry_ticks: lots.between(Draw::Retry, 100, 300),
-        ack_quorum_ratio_per_million: lots.between(Draw::AckQuorumRatio, 0, 4) * 250_000,
-        retention: lots.one_of(Draw::Retention, [8, 32, 128, 128, 512]),
-        durability: lots.one_of(Draw::Durability, {
+        retry_ticks: rng.between(Draw::Retry, 100, 300),
+        ack_quorum_ratio_per_million: rng.between(Draw::AckQuorumRatio, 0, 4) * 250_000,
+        retention: rng.one_of(Draw::Retention, [8, 32, 128, 128, 512]),
+        durability: rng.one_of(Draw::Durability, {
             use Durability::{Persisted, Replicated};
             [
                 Persisted, Persisted, Persisted, Persisted, Persisted, Replicated,
             ]
         }),
-        shell: lots.one_of(Draw::Shell, [false, false, false, true]),
+        shell: rng.one_of(Draw::Shell, [false, false, false, true]),
         ..values.workload
     };
-    values.knobs = knobs(&lots, lots.one_of(Draw::Haste, [1, 1, 2, 4]));
+    values.knobs = knobs(&rng, rng.one_of(Draw::Haste, [1, 1, 2, 4]));
     if profile != Profile::Swarm {
-        values.knobs.jitter = lots.one_of(Draw::Jitter, [true, true, true, false]);
-        // Fewer than clients in some runs: who asks seldom loses its session to the others.
-        let few = lots.between(Draw::FewSessions, 1, 24);
+        values.knobs.jitter = rng.one_of(Draw::Jitter, [true, true, true, false]);
+        // Some runs have fewer session slots than clients, so that idle clients are evicted.
+        let few = rng.between(Draw::FewSessions, 1, 24);
         values.knobs.sessions_max = if few <= 8 {
             few
         } else {
             values.knobs.sessions_max
         };
-        values.workload.plane = lots.one_of(Draw::Plane, {
+        values.workload.plane = rng.one_of(Draw::Plane, {
             use Plane::{Lifecycle, Metadata, Partition, Uniform};
             [
                 Partition, Partition, Partition, Partition, Partition, Lifecycle, Metadata, Uniform,
             ]
         });
     }
-    if profile != Profile::Swarm && lots.one_of(Draw::Hurry, [true, true, true, false]) {
-        hurry(values, &lots);
+    if profile != Profile::Swarm && rng.one_of(Draw::Hurry, [true, true, true, false]) {
+        hurry(values, &rng);
     }
-    values.shards.count = lots.one_of(Draw::Shards, [1, 1, 2, 3, 4]);
-    values.shards.channel_frames_max = lots.one_of(Draw::Mesh, [2, 8, 64, 1_024]);
+    values.shards.count = rng.one_of(Draw::Shards, [1, 1, 2, 3, 4]);
+    values.shards.channel_frames_max = rng.one_of(Draw::Mesh, [2, 8, 64, 1_024]);
     if profile == Profile::Swarm3 {
         let Faults { network, disk, .. } = &mut values.faults;
-        network.ordered = lots.one_of(Draw::Ordered, [false, false, true]);
-        disk.snapshot_rot_per_million = lots.one_of(Draw::SnapshotRot, [0, 0, 2_000, 20_000]);
-        disk.superblock_rot_per_million = lots.one_of(Draw::SuperblockRot, [0, 0, 2_000, 20_000]);
+        network.ordered = rng.one_of(Draw::Ordered, [false, false, true]);
+        disk.snapshot_rot_per_million = rng.one_of(Draw::SnapshotRot, [0, 0, 2_000, 20_000]);
+        disk.superblock_rot_per_million = rng.one_of(Draw::SuperblockRot, [0, 0, 2_000, 20_000]);
     }
 }
 
-/// The highest chance of a crash where all replicas may be down at once: above it many runs commit nothing.
+/// The highest crash probability for runs in which all replicas may be down at once. Above it, many
+/// runs commit nothing.
 const RUINOUS_CRASH_PER_MILLION: u32 = 10_000;
 
-/// Makes a run small and quick. What breaks in a view change takes few replicas and many view changes, crashes
-/// and restarts: with three of them and short timers a second of work sees many times as many.
-fn hurry(values: &mut Values, lots: &Lots) {
+/// Makes the cluster small and its timeouts short. View change bugs need few replicas but many view
+/// changes, crashes and restarts, and such a run produces many times more of them per CPU second.
+fn hurry(values: &mut Values, rng: &Lots) {
     const TIMES: u32 = 8;
-    values.cluster.replicas = lots.one_of(Draw::FewReplicas, [3, 3, 3, 3, 4, 5]);
+    values.cluster.replicas = rng.one_of(Draw::FewReplicas, [3, 3, 3, 3, 4, 5]);
     values.cluster.clients = values.cluster.clients.min(3);
     let faults = &mut values.faults;
     faults.network.delay_min_ticks = 1;
     faults.network.delay_mean_ticks = faults.network.delay_mean_ticks.min(3);
-    faults.crash_per_million = lots.tenths(Draw::ManyCrashes, 0, 50);
-    faults.restart_per_million = lots.tenths(Draw::ManyRestarts, 50, 300);
-    faults.crash_stability_ticks = lots.one_of(Draw::CrashStability, [0, 0, 10, 50]);
-    faults.restart_stability_ticks = lots.one_of(Draw::RestartStability, [0, 20, 50, 100]);
-    if lots.one_of(Draw::Ruin, [true, false]) {
-        // Each of these alone leaves enough to go on with. What only shows where all come together would
-        // never be met if each had dice of its own.
+    faults.crash_per_million = rng.tenths(Draw::ManyCrashes, 0, 50);
+    faults.restart_per_million = rng.tenths(Draw::ManyRestarts, 50, 300);
+    faults.crash_stability_ticks = rng.one_of(Draw::CrashStability, [0, 0, 10, 50]);
+    faults.restart_stability_ticks = rng.one_of(Draw::RestartStability, [0, 20, 50, 100]);
+    if rng.one_of(Draw::Ruin, [true, false]) {
+        // Some bugs need all of these faults together, since the cluster tolerates each alone.
+        // Independent draws would almost never combine them.
         faults.min_survivors = Some(0);
         faults.crash_primary = true;
         faults.crash_per_million = RUINOUS_CRASH_PER_MILLION;
         faults.disk.tear_per_million = 1_000_000;
         faults.disk.rot_per_million = 20_000;
     }
-    if lots.one_of(Draw::Aim, [true, false]) {
-        aim(faults, lots);
+    if rng.one_of(Draw::Aim, [true, false]) {
+        aim(faults, rng);
     }
     if faults.min_survivors == Some(0) {
         let crash = &mut faults.crash_per_million;
         *crash = (*crash).min(RUINOUS_CRASH_PER_MILLION);
     }
     let workload = &mut values.workload;
-    if lots.one_of(Draw::OftenReplicated, [true, false, false]) {
+    if rng.one_of(Draw::OftenReplicated, [true, false, false]) {
         workload.durability = Durability::Replicated;
     }
     workload.load_per_million = workload.load_per_million.max(100_000);
@@ -293,23 +295,26 @@ fn hurry(values: &mut Values, lots: &Lots) {
     values.knobs = Knobs {
         sessions_max,
         jitter: values.knobs.jitter,
-        ..knobs(lots, TIMES)
+        ..knobs(rng, TIMES)
     };
-    if lots.one_of(Draw::Sort, [true, false, false]) {
-        sort_messages(&mut values.faults, lots);
-    } else if lots.one_of(Draw::Isolate, [true, true, false]) {
-        isolate(values, lots);
+    if rng.one_of(Draw::Sort, [true, false, false]) {
+        sort_messages(&mut values.faults, rng);
+    } else if rng.one_of(Draw::Isolate, [true, true, false]) {
+        isolate(values, rng);
     }
 }
 
-/// Cuts one replica off after the other, each for as long as the others need to notice and to go on without it.
-/// Logs come apart where a primary works on alone while others start a view, and worst where the next one is cut off
-/// as soon as it leads. That takes replicas that live.
-fn isolate(values: &mut Values, lots: &Lots) {
+/// Isolates one replica after another, each for long enough that the others detect it and continue
+/// without it.
+///
+/// Logs diverge when an isolated primary keeps working while the others start a new view, most of
+/// all if the next primary is isolated right after taking over. Crashes are kept rare, since this
+/// needs running replicas.
+fn isolate(values: &mut Values, rng: &Lots) {
     let faults = &mut values.faults;
     faults.crash_per_million = faults.crash_per_million.min(2_000);
-    let longer = lots.one_of(Draw::IsolateLonger, [5, 30, 100]);
-    let (per_million, pause_ticks) = lots.one_of(
+    let longer = rng.one_of(Draw::IsolateLonger, [5, 30, 100]);
+    let (per_million, pause_ticks) = rng.one_of(
         Draw::IsolatePause,
         [(30_000, 50), (100_000, 10), (500_000, 1)],
     );
@@ -321,39 +326,40 @@ fn isolate(values: &mut Values, lots: &Lots) {
     network.unpartition_stability_ticks = pause_ticks;
 }
 
-/// Has the network sort messages by their type, and does little else: a log is lost where some replicas learn of a new
-/// view and others of a new entry, and only a cluster that gets something done has anything to lose.
-fn sort_messages(faults: &mut Faults, lots: &Lots) {
+/// Makes the network hold back messages by type, and keeps other faults rare. Ops get lost when
+/// some replicas learn of a new view while others learn of a new op, and only a cluster that makes
+/// progress has ops to lose.
+fn sort_messages(faults: &mut Faults, rng: &Lots) {
     faults.crash_per_million = faults.crash_per_million.min(1_000);
     faults.view_change_crash_per_million = 0;
     let network = &mut faults.network;
     network.loss_per_million = network.loss_per_million.min(10_000);
-    network.hold_all_per_million = lots.one_of(Draw::SortOften, [5_000, 10_000, 20_000]);
+    network.hold_all_per_million = rng.one_of(Draw::SortOften, [5_000, 10_000, 20_000]);
 }
 
-/// Spares its faults for the moments that matter. A log is lost by one crash after a vote and another before the
-/// next view is known, or by a message that comes a view late; crashes at any time mostly hit replicas that have
-/// nothing to lose.
-fn aim(faults: &mut Faults, lots: &Lots) {
+/// Concentrates faults around view changes. Ops get lost through one crash after a vote and another
+/// before the next view is known, or through a message that arrives a view late. Crashes at random
+/// times mostly hit replicas with no state at risk.
+fn aim(faults: &mut Faults, rng: &Lots) {
     faults.min_survivors = Some(0);
     faults.crash_primary = true;
     faults.crash_per_million = faults.crash_per_million.min(3_000);
-    faults.view_change_crash_per_million = lots.one_of(Draw::ViewChangeCrash, [20_000, 50_000]);
-    faults.network.hold_per_million = lots.one_of(Draw::Hold, [0, 30_000]);
+    faults.view_change_crash_per_million = rng.one_of(Draw::ViewChangeCrash, [20_000, 50_000]);
+    faults.network.hold_per_million = rng.one_of(Draw::Hold, [0, 30_000]);
 }
 
-/// What disks do wrong, within what a cluster must recover from; no lies.
-fn disk(lots: &Lots, profile: Profile) -> DiskFaults {
+/// Draws disk faults that the cluster must be able to recover from. Disks never ignore fsync.
+fn disk(rng: &Lots, profile: Profile) -> DiskFaults {
     let since_2 = |draw, rates: [u32; 3]| match profile {
-        Profile::Swarm2 | Profile::Swarm3 => lots.one_of(draw, rates),
+        Profile::Swarm2 | Profile::Swarm3 => rng.one_of(draw, rates),
         Profile::None | Profile::Light | Profile::Heavy | Profile::Swarm => 0,
     };
     DiskFaults {
-        tear_per_million: lots.one_of(Draw::Tear, [0, 200_000, 1_000_000]),
-        rot_per_million: lots.one_of(Draw::Rot, [0, 0, 2_000, 20_000]),
-        misdirect_per_million: lots.one_of(Draw::Misdirect, [0, 0, 2_000, 20_000]),
-        slow_per_million: lots.one_of(Draw::Slow, [0, 0, 500]),
-        wipe_per_million: lots.one_of(Draw::Wipe, [0, 0, 500]),
+        tear_per_million: rng.one_of(Draw::Tear, [0, 200_000, 1_000_000]),
+        rot_per_million: rng.one_of(Draw::Rot, [0, 0, 2_000, 20_000]),
+        misdirect_per_million: rng.one_of(Draw::Misdirect, [0, 0, 2_000, 20_000]),
+        slow_per_million: rng.one_of(Draw::Slow, [0, 0, 500]),
+        wipe_per_million: rng.one_of(Draw::Wipe, [0, 0, 500]),
         sync_fail_per_million: since_2(Draw::SyncFail, [0, 0, 500]),
         read_fail_per_million: since_2(Draw::ReadFail, [0, 0, 2_000]),
         full_per_million: since_2(Draw::DiskFull, [0, 0, 500]),
@@ -361,36 +367,37 @@ fn disk(lots: &Lots, profile: Profile) -> DiskFaults {
     }
 }
 
-/// Timers shorter and longer than usual, in the proportions that protocol section 10 asks for; some runs
-/// have all of them several times as short, since what breaks in view changes needs many of them.
-fn knobs(lots: &Lots, haste: u32) -> Knobs {
-    let ticks = |draw, low, high| lots.between(draw, low, high).div_ceil(haste);
+/// Draws timeouts and limits, in the proportions that protocol section 10 requires. Timeouts are
+/// divided by `timeout_divisor`, since view change bugs need many view changes.
+fn knobs(rng: &Lots, timeout_divisor: u32) -> Knobs {
+    let ticks = |draw, low, high| rng.between(draw, low, high).div_ceil(timeout_divisor);
     let heartbeat_ticks = ticks(Draw::Heartbeat, 20, 80);
     let vote_resend_ticks = ticks(Draw::VoteResend, 20, 80);
-    let pipeline_max = lots.one_of(Draw::Pipeline, [1, 2, 4, 8, 16, 32]);
-    let pipelines = lots.one_of(Draw::SlotsPerPipeline, [3, 4, 4, 8, 32]);
+    let pipeline_max = rng.one_of(Draw::Pipeline, [1, 2, 4, 8, 16, 32]);
+    let pipelines = rng.one_of(Draw::SlotsPerPipeline, [3, 4, 4, 8, 32]);
     Knobs {
         heartbeat_ticks,
-        heartbeat_wait_ticks: heartbeat_ticks * lots.between(Draw::HeartbeatWait, 5, 12),
+        heartbeat_wait_ticks: heartbeat_ticks * rng.between(Draw::HeartbeatWait, 5, 12),
         view_change_wait_ticks: ticks(Draw::ViewChangeWait, 300, 700),
         vote_resend_ticks,
-        vote_expiry_ticks: vote_resend_ticks * lots.between(Draw::VoteExpiry, 5, 12),
+        vote_expiry_ticks: vote_resend_ticks * rng.between(Draw::VoteExpiry, 5, 12),
         prepare_resend_ticks: ticks(Draw::PrepareResend, 15, 50),
         abdicate_ticks: ticks(Draw::Abdicate, 500, 1_500),
         probe_ticks: ticks(Draw::Probe, 50, 150),
-        probe_attempts_max: lots.between(Draw::ProbeAttempts, 3, 8),
+        probe_attempts_max: rng.between(Draw::ProbeAttempts, 3, 8),
         repair_retry_ticks: ticks(Draw::RepairRetry, 50, 150),
-        repair_chunk_max: lots.one_of(Draw::RepairChunk, [1, 2, 4, 8, 16, 64, 128]),
+        repair_chunk_max: rng.one_of(Draw::RepairChunk, [1, 2, 4, 8, 16, 64, 128]),
         pipeline_max,
         journal_slots: (pipeline_max * pipelines).max(SLOTS_MIN),
-        state_chunk_bytes: lots.one_of(Draw::StateChunk, [32, 128, 256, 1_024]),
+        state_chunk_bytes: rng.one_of(Draw::StateChunk, [32, 128, 256, 1_024]),
         jitter: true,
-        sessions_max: lots.between(Draw::Sessions, 8, 64),
+        sessions_max: rng.between(Draw::Sessions, 8, 64),
     }
 }
 
-/// Brings drawn values in line with those that somebody gave in place of others: a given minimum
-/// lifts the mean that was drawn, and so on. What contradicts itself as given stays, to be refused.
+/// Adjusts randomly drawn settings to fit explicit ones. For example, an explicit minimum latency
+/// raises the drawn mean. Conflicts between two explicit settings remain, and validation rejects
+/// them.
 pub(super) fn reconcile(values: &mut Values, drawn: &Values) {
     let replicas = values.cluster.replicas;
     if replicas == drawn.cluster.replicas {
@@ -429,7 +436,8 @@ pub(super) fn reconcile(values: &mut Values, drawn: &Values) {
     );
 }
 
-/// Keeps one timer longer than another: the one that still is as it was drawn gives way.
+/// Keeps one timeout longer than another, by adjusting whichever was not set explicitly. Each pair
+/// is the current value and the randomly drawn value.
 fn make_room((longer, longer_was): (&mut u32, u32), (shorter, shorter_was): (&mut u32, u32)) {
     if *longer > *shorter {
         return;

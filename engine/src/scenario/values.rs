@@ -1,5 +1,5 @@
-//! The values of a run: how large the cluster is, what clients ask for, what goes wrong by itself, the
-//! protocol's timers and limits. Must never know the script nor how a value is written.
+//! The settings of a run: cluster size, workload, random faults, and the protocol's timeouts and
+//! limits.
 
 use serde::Serialize;
 
@@ -10,24 +10,21 @@ use crate::vsr::io::Durability;
 use crate::vsr::knobs::Knobs;
 use crate::vsr::mutation::Mutations;
 
-/// All that a run is played with apart from its seed and its script.
+/// All the settings of a run. Its seed and scripts are not included.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Values {
-    /// Sizes.
     pub cluster: Cluster,
-    /// How each replica's groups are shared out.
     pub shards: Shards,
-    /// What clients do on their own.
     pub workload: Workload,
-    /// What goes wrong on its own.
+    /// The rates of randomly injected faults.
     pub faults: Faults,
     /// Timers and limits of the protocol.
     pub knobs: Knobs,
-    /// Rules of the protocol that are off.
+    /// The disabled protocol rules.
     pub mutations: Mutations,
 }
 
-/// The page's default cluster: three replicas, one client asking now and then, no faults.
+/// The page's default cluster: three replicas, one client with a light load, and no faults.
 impl Default for Values {
     fn default() -> Self {
         Self {
@@ -45,40 +42,42 @@ impl Default for Values {
     }
 }
 
-/// How large the cluster is.
+/// The size of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Cluster {
-    /// Replicas, 1 to 9.
+    /// The number of replicas, 1 to 9.
     pub replicas: u8,
-    /// Clients, 1 to 8.
+    /// The number of clients, 1 to 8.
     pub clients: u8,
-    /// Partitions that it is formatted with, 1 to 8; each is a group beside the metadata group.
+    /// The initial number of topic partitions, 1 to 8. Each is a consensus group, in addition to
+    /// the metadata group.
     pub partitions: u8,
 }
 
-/// What clients do on their own.
+/// The settings of the clients' randomly generated requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Workload {
-    /// Chance per tick that an idle client asks.
+    /// Probability per tick that an idle client sends a request.
     pub load_per_million: u32,
-    /// How long a client waits for a reply before it asks the next replica.
+    /// How long a client waits for a reply before it retries on the next replica.
     pub retry_ticks: u32,
-    /// What clients ask for.
+    /// The mix of request types.
     pub plane: Plane,
-    /// Share of topics whose acknowledged messages are on the disks of a quorum; those of the others
-    /// are in a quorum's memory.
+    /// The fraction of new topics whose writes are acknowledged once a quorum has fsynced them.
+    /// Other topics acknowledge once a quorum has them in memory.
     pub ack_quorum_ratio_per_million: u32,
-    /// How often a client stores its offset through the log, and not at the primary alone.
+    /// The fraction of consumer offsets stored through the replicated log. The rest stay in the
+    /// primary's memory.
     pub offset_quorum_ratio_per_million: u32,
-    /// What acknowledged messages of the topic outlive that the cluster starts with.
+    /// Whether the initial topic acknowledges writes after fsync or from memory.
     pub durability: Durability,
-    /// Whether requests pass the request shell: login, session binding, access tokens.
+    /// Whether clients must log in. Enables logins, session binding and access tokens.
     pub shell: bool,
-    /// Messages that a partition keeps.
+    /// The number of messages that a topic partition retains.
     pub retention: u32,
-    /// Whether a client that waits for one group asks no other.
+    /// Whether a client has at most one request in flight across all groups.
     pub serial: bool,
-    /// Messages of a send; 0, where each has one to four.
+    /// The number of messages per write, or 0 to pick 1 to 4 at random.
     pub batch: u32,
 }
 
@@ -99,12 +98,12 @@ impl Default for Workload {
     }
 }
 
-/// How a replica's groups are shared out.
+/// The settings of a replica's shards, the event loops that divide its consensus groups among them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Shards {
-    /// Shards of each replica, 1 to 4.
+    /// The number of shards per replica, 1 to 4.
     pub count: u8,
-    /// Frames that may wait for one shard in the channel from the others.
+    /// The capacity of the channel on which a shard receives frames from the other shards.
     pub channel_frames_max: u32,
 }
 

@@ -10,7 +10,7 @@ use crate::scenario::problem::{Problem, shown};
 use crate::scenario::script::TimedAct;
 use crate::scenario::script::verb::Verb;
 
-/// What a budget counts.
+/// The unit that a challenge's budget is counted in.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Unit {

@@ -4,9 +4,9 @@ use super::*;
 
 const PAGE: &str = include_str!("../../../../docs/links.md");
 
-/// What stands in back quotes in the first cells of the tables below a heading.
+/// Returns the code spans in the first column of the tables under `heading`.
 fn examples(heading: &str) -> Vec<&'static str> {
-    let (_, section) = PAGE.split_once(heading).expect("the page has the heading");
+    let (_, section) = PAGE.split_once(heading).expect("the docs have the heading");
     let section = section.split("\n## ").next().unwrap_or_default();
     let cells = section.lines().filter(|line| line.starts_with("| `"));
     let cells = cells.filter_map(|line| line.split('|').nth(1));
@@ -16,7 +16,7 @@ fn examples(heading: &str) -> Vec<&'static str> {
 }
 
 #[test]
-fn the_page_shows_every_key_with_an_example_that_changes_the_run() {
+fn docs_have_a_working_example_of_every_url_key() {
     let pairs = [examples("## The run"), examples("## Settings")].concat();
     let shown = pairs.iter().map(|pair| {
         let key = pair
@@ -37,7 +37,7 @@ fn the_page_shows_every_key_with_an_example_that_changes_the_run() {
 }
 
 #[test]
-fn the_page_says_what_every_setting_means_and_its_default() {
+fn docs_list_every_setting_with_its_description_and_default() {
     for setting in Setting::ALL {
         let start = format!("| `{}=", setting.name());
         let line = PAGE.lines().find(|line| line.starts_with(&start));

@@ -5,19 +5,19 @@ use super::*;
 
 fn error_of(text: &str) -> String {
     match decode(text) {
-        Ok(run) => panic!("{text} was taken as {run:?}"),
+        Ok(run) => panic!("{text} decoded as {run:?}"),
         Err(error) => error.to_string(),
     }
 }
 
 #[test]
-fn a_link_by_hand_needs_its_form_alone() {
+fn url_needs_only_the_format_version() {
     assert_eq!(decode("v=1").unwrap(), Run::default());
     assert_eq!(decode("#v=1").unwrap(), Run::default());
 }
 
 #[test]
-fn the_example_of_the_design_means_what_it_says() {
+fn example_url_decodes_to_the_expected_fields() {
     let run = decode(
         "#v=1&seed=211&replicas=3&faults=heavy&crash=0.02&story=a15&act=731.heal&at=1234&epoch=7\
          &hash=9f3ac01277aa01de",
@@ -29,14 +29,14 @@ fn the_example_of_the_design_means_what_it_says() {
     assert_eq!(run.story.name(), Some("a15"));
     assert_eq!(run.acts.len(), 1);
     assert_eq!(run.acts[0].action.verb, Verb::Heal);
-    let place = run.at.unwrap();
-    assert_eq!((place.tick, place.step), (Tick(1_234), 0));
+    let cursor = run.at.unwrap();
+    assert_eq!((cursor.tick, cursor.step), (Tick(1_234), 0));
     assert_eq!(run.epoch, 7);
     assert_eq!(run.expected_hash, Some(0x9f3a_c012_77aa_01de));
 }
 
 #[test]
-fn defaults_are_left_out_and_keys_keep_their_order() {
+fn encoding_omits_defaults_and_orders_keys() {
     assert_eq!(encode(&Run::default()), "v=1&seed=211&epoch=3");
     let run = decode(
         "act=9.heal&hash=00000000000000ff&at=12.7&loss=0.5&delay-mean=3&clients=2&v=1&faults=light\
@@ -51,7 +51,7 @@ fn defaults_are_left_out_and_keys_keep_their_order() {
 }
 
 #[test]
-fn a_value_beside_a_story_overrides_its_setup_even_back_to_the_default() {
+fn url_setting_overrides_the_story_even_with_a_default_value() {
     let run = decode("v=1&story=a1&clients=5&load=0.02&retry=200").unwrap();
     assert_eq!(run.cluster.clients, 5);
     assert_eq!(run.workload, Run::default().workload);
@@ -59,7 +59,7 @@ fn a_value_beside_a_story_overrides_its_setup_even_back_to_the_default() {
 }
 
 #[test]
-fn acts_are_kept_by_tick_and_in_the_order_given_within_one() {
+fn actions_are_stably_sorted_by_tick() {
     let run = decode("v=1&act=20.heal_10.crash.1_20.crash.2_10.restart.1").unwrap();
     let acts: Vec<String> = run.acts.iter().map(ToString::to_string).collect();
     assert_eq!(
@@ -69,7 +69,7 @@ fn acts_are_kept_by_tick_and_in_the_order_given_within_one() {
 }
 
 #[test]
-fn mutations_stand_before_the_story_in_order_of_their_numbers() {
+fn mutations_are_encoded_sorted_and_before_the_story() {
     let run = decode("v=1&story=a3&act=9.mutate.M52_10.mutate.M52.off&mutations=M08-M03").unwrap();
     assert_eq!(
         encode(&run),
@@ -78,12 +78,13 @@ fn mutations_stand_before_the_story_in_order_of_their_numbers() {
 }
 
 #[test]
-fn a_partition_rate_alone_means_partitions_of_any_size() {
+fn partition_rate_implies_uniform_size_mode() {
     let run = decode("v=1&partition=0.01").unwrap();
     assert!(encode(&run).contains("&partition=0.01&partition-mode=uniform-size&"));
 }
 
-/// Each kind of mistake, the key that the message must name, what it must say was expected.
+/// Invalid URLs, each with the text that its error must quote and the text that it must give as
+/// expected.
 const MISTAKES: &[(&str, &str, &str)] = &[
     ("", "v: missing", "v=1"),
     ("seed=1", "v: missing", "v=1"),
@@ -413,7 +414,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
 ];
 
 #[test]
-fn each_mistake_is_named_with_what_was_expected() {
+fn url_errors_name_the_found_and_expected_value() {
     for (text, named, expected) in MISTAKES {
         let message = error_of(text);
         assert!(
@@ -431,7 +432,7 @@ fn each_mistake_is_named_with_what_was_expected() {
 }
 
 #[test]
-fn a_link_over_the_limit_is_refused_before_it_is_read() {
+fn oversized_url_is_rejected_before_parsing() {
     let text = format!("v=1&act={}", "9.heal_".repeat(3_000));
     let message = error_of(&text);
     assert_eq!(
@@ -441,7 +442,7 @@ fn a_link_over_the_limit_is_refused_before_it_is_read() {
 }
 
 #[test]
-fn a_link_cut_anywhere_is_taken_or_refused_in_words() {
+fn truncated_url_decodes_or_gives_a_clear_error() {
     let whole = encode(&BUILT_IN[1].run()) + "&hash=9f3ac01277aa01de";
     for end in 0..whole.len() {
         if let Err(error) = decode(&whole[..end]) {
@@ -460,7 +461,7 @@ mod properties {
 
     proptest! {
         #[test]
-        fn decoding_what_was_encoded_gives_the_run_back(run in strategies::run()) {
+        fn runs_round_trip_through_urls(run in strategies::run()) {
             let link = encode(&run);
             prop_assert!(link.ends_with(|last: char| last.is_ascii_alphanumeric()), "{}", link);
             let decoded = decode(&link);
@@ -481,7 +482,7 @@ mod properties {
         }
 
         #[test]
-        fn arbitrary_bytes_are_refused_without_a_panic(bytes in vec(any::<u8>(), 0..300)) {
+        fn parsers_never_panic_on_arbitrary_bytes(bytes in vec(any::<u8>(), 0..300)) {
             let text = String::from_utf8_lossy(&bytes);
             let _ = decode(&text);
             let _ = script::parse_story("do", &text);
@@ -489,7 +490,7 @@ mod properties {
         }
 
         #[test]
-        fn text_of_our_alphabet_is_refused_without_a_panic(
+        fn decode_never_panics_on_random_url_tokens(
             text in vec(prop::sample::select(ALPHABET), 0..120),
         ) {
             let text: String = text.concat();
@@ -536,7 +537,7 @@ mod properties {
     ];
 }
 
-/// Mistyped words, and what is said to have been meant.
+/// URLs with a typo, each with the expected suggestion.
 const MISTYPED: &[(&str, &str)] = &[
     ("v=1&sede=5", "seed"),
     ("v=1&crash-prob=0.1", "crash"),
@@ -554,14 +555,14 @@ const MISTYPED: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn a_mistyped_word_is_answered_with_the_one_that_was_meant() {
+fn typo_in_a_url_suggests_the_intended_word() {
     for (text, meant) in MISTYPED {
         let message = error_of(text);
         assert_eq!(message.split("; expected ").nth(1), Some(*meant), "{text}");
     }
 }
 
-/// What clicks on the page append, at ticks of a run of several minutes.
+/// Returns a run of several minutes with `count` actions typical of a user of the page.
 fn typical_acts(count: usize) -> Run {
     let acts = [
         "crash.0",
@@ -574,7 +575,7 @@ fn typical_acts(count: usize) -> Run {
         "set.loss.20000",
     ];
     let text: Vec<String> = (0..count)
-        .map(|place| format!("{}.{}", 120 + place * 97, acts[place % acts.len()]))
+        .map(|index| format!("{}.{}", 120 + index * 97, acts[index % acts.len()]))
         .collect();
     let mut run = Run {
         acts: parse_acts("act", &text.join("_")).unwrap(),
@@ -589,9 +590,9 @@ fn typical_acts(count: usize) -> Run {
 }
 
 #[test]
-fn links_keep_within_their_length_budget() {
+fn urls_stay_within_their_length_budget() {
     for (acts, budget) in [(20, 450), (100, 1_900), (250, 4_800)] {
         let length = encode(&typical_acts(acts)).len();
-        assert!(length <= budget, "{acts} acts make {length} characters");
+        assert!(length <= budget, "{acts} actions take {length} characters");
     }
 }

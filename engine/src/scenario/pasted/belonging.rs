@@ -1,14 +1,14 @@
-//! Whether a word behind white space belongs to a link that a program broke, or to the text around it.
-//! Must never know where either stands.
+//! Decides whether a word after whitespace continues a line-wrapped URL or belongs to the
+//! surrounding text.
 
 use super::keys::{begins_key, is_key};
 
-/// Whether a word belongs to a link before it.
+/// Whether a word continues the URL before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Belonging {
-    /// It has what only links have.
+    /// The word has syntax that only occurs in URLs.
     Surely,
-    /// It may be the rest of a value, or a word.
+    /// The word may be the rest of a value, or ordinary prose.
     Perhaps,
     No,
 }
@@ -26,9 +26,9 @@ impl Belonging {
             };
             return if is_key { Self::Surely } else { Self::No };
         };
-        let is_pair = |(place, pair): (usize, &&str)| match pair.split_once('=') {
+        let is_pair = |(index, pair): (usize, &&str)| match pair.split_once('=') {
             Some((key, _)) => is_key(key),
-            None => place + 1 == more.len() && begins_key(pair),
+            None => index + 1 == more.len() && begins_key(pair),
         };
         if first.contains('=') || !more.iter().enumerate().all(is_pair) {
             return Self::No;
@@ -41,8 +41,8 @@ impl Belonging {
     }
 }
 
-/// Whether a script that was broken goes on with a text: one that was broken at one of its marks, or
-/// that has a further action.
+/// Whether `text` clearly continues a line-wrapped script: it starts with script punctuation, or
+/// contains the start of another action.
 fn goes_on(script: &str, text: &str) -> bool {
     let mut letters = text.chars();
     let begins_with_mark = letters.next().is_some_and(|letter| "._-".contains(letter))
@@ -56,7 +56,7 @@ fn goes_on(script: &str, text: &str) -> bool {
         || (script.ends_with('_') && begins_action(first))
 }
 
-/// Whether a text begins as an action does: with a tick, a delay or a condition.
+/// Whether the text starts with a trigger: a tick, a delay or a condition.
 fn begins_action(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     let digits = text.strip_prefix('a').unwrap_or(&text);

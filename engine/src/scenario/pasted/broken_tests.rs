@@ -1,4 +1,4 @@
-//! Links that a mail program or a terminal broke anywhere, files saved in every way, and sizes.
+//! Tests URLs wrapped at any position, file encodings and size limits.
 
 use super::super::{BUILT_IN, encode};
 use super::*;
@@ -6,7 +6,7 @@ use super::*;
 const ADDRESS: &str = "https://example.org/vsr/";
 const LINK: &str = "v=1&seed=211&act=100.crash.1_200.heal&at=400";
 
-/// Links as the page writes them: they end with an epoch, or a hash.
+/// Returns URLs as the page generates them, which end with `epoch` or `hash`.
 fn printed() -> Vec<String> {
     let stories = BUILT_IN.iter().map(|story| encode(&story.run()));
     let own = [
@@ -19,11 +19,11 @@ fn printed() -> Vec<String> {
 }
 
 #[test]
-fn a_printed_link_may_be_broken_anywhere() {
+fn generated_url_survives_a_line_break_at_any_position() {
     for link in printed() {
         let expected = decode(&link).unwrap();
-        for place in 1..link.len() {
-            let (before, behind) = link.split_at(place);
+        for index in 1..link.len() {
+            let (before, behind) = link.split_at(index);
             for (begin, space, end) in [
                 ("", "\n", ""),
                 ("> ", " \r\n> ", "\r\n> thanks"),
@@ -39,7 +39,7 @@ fn a_printed_link_may_be_broken_anywhere() {
 }
 
 #[test]
-fn a_printed_link_may_be_broken_into_lines_of_any_length() {
+fn generated_url_survives_wrapping_at_any_width() {
     for link in printed() {
         let expected = decode(&link).unwrap();
         for columns in 8..100 {
@@ -60,7 +60,7 @@ fn a_printed_link_may_be_broken_into_lines_of_any_length() {
 }
 
 #[test]
-fn files_are_read_however_they_were_saved() {
+fn url_is_found_in_utf8_and_utf16_files() {
     let text = format!("{ADDRESS}#{LINK}\r\nA note.\r\n");
     let units = || text.encode_utf16();
     let little = || units().flat_map(u16::to_le_bytes);
@@ -74,17 +74,17 @@ fn files_are_read_however_they_were_saved() {
         big().collect(),
         [0xfe, 0xff].into_iter().chain(big()).collect(),
     ];
-    for (place, file) in files.iter().enumerate() {
+    for (index, file) in files.iter().enumerate() {
         let found = find_link(&text_from_bytes(file)).map(|found| found.run);
-        assert_eq!(found, decode(LINK), "file {place}");
+        assert_eq!(found, decode(LINK), "file {index}");
         // A browser reads every file as UTF-8.
         let found = find_link(&String::from_utf8_lossy(file)).map(|found| found.run);
-        assert_eq!(found, decode(LINK), "file {place} in a browser");
+        assert_eq!(found, decode(LINK), "file {index} in a browser");
     }
 }
 
 #[test]
-fn the_limit_counts_the_link_and_not_the_text_around_it() {
+fn url_length_limit_excludes_surrounding_text() {
     let prose = "The second crash comes too late. ".repeat(10_000);
     let found = find_link(&format!("{prose}\n{LINK}\n{prose}")).unwrap();
     assert_eq!(found.link, LINK);
@@ -103,7 +103,7 @@ mod properties {
 
     use super::*;
 
-    /// Whatever the reader looks for, and letters of several bytes beside it.
+    /// Tokens that the URL finder treats specially, and some multi-byte characters.
     const PARTS: &[&str] = &[
         "v=1",
         "V",
@@ -155,14 +155,14 @@ mod properties {
 
     proptest! {
         #[test]
-        fn no_text_is_too_much_for_the_reader(parts in vec(prop::sample::select(PARTS), 0..40)) {
+        fn any_found_url_decodes_to_the_returned_run(parts in vec(prop::sample::select(PARTS), 0..40)) {
             if let Ok(found) = find_link(&parts.concat()) {
                 prop_assert_eq!(decode(&found.link), Ok(found.run));
             }
         }
 
         #[test]
-        fn no_file_makes_the_search_for_a_link_panic(bytes in vec(any::<u8>(), 0..200)) {
+        fn url_search_never_panics_on_arbitrary_bytes(bytes in vec(any::<u8>(), 0..200)) {
             let _ = find_link(&text_from_bytes(&bytes));
         }
     }

@@ -1,13 +1,13 @@
-//! Undoes what programs do to a text on its way: codings of mail, of pages, of addresses and of source
-//! code, marks that nobody sees, letters that look like others. Must never know what a link is.
+//! Undoes the encodings that pasted text picks up: quoted-printable, HTML entities,
+//! percent-encoding, backslash escapes, invisible characters and lookalike characters.
 
-/// How often one coding may lie inside another: a redirector's address in a page in a mail.
+/// The maximum depth of nested encodings, such as a redirect URL in HTML in an email.
 const LAYERS_MAX: usize = 6;
 
-/// What stands for the end of an address that was itself a value in another address.
+/// Marks the end of a URL that was a query parameter of another URL.
 pub(super) const CLOSED: char = '"';
 
-/// The text of a file, whichever way it was saved.
+/// Decodes a file as UTF-8 or UTF-16, with or without a byte order mark.
 #[must_use]
 pub fn text_from_bytes(bytes: &[u8]) -> String {
     let utf16 = |bytes: &[u8], read: fn([u8; 2]) -> u16| {
@@ -20,26 +20,27 @@ pub fn text_from_bytes(bytes: &[u8]) -> String {
     match bytes {
         [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
         [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        // Without a mark, the zeros between Latin letters tell.
+        // Without a byte order mark, the zero bytes of ASCII characters reveal UTF-16 and its byte
+        // order.
         _ => match zeros(bytes) {
-            (before, behind) if behind > before => utf16(bytes, u16::from_le_bytes),
-            (before, behind) if before > behind => utf16(bytes, u16::from_be_bytes),
+            (even, odd) if odd > even => utf16(bytes, u16::from_le_bytes),
+            (even, odd) if even > odd => utf16(bytes, u16::from_be_bytes),
             _ => String::from_utf8_lossy(bytes).into_owned(),
         },
     }
 }
 
-/// How many zeros stand first, and how many second, in the pairs that a text begins with.
+/// Counts the zero bytes at even and at odd offsets near the start of `bytes`.
 fn zeros(bytes: &[u8]) -> (usize, usize) {
     const PAIRS: usize = 512;
-    let count = |place: usize| {
+    let count = |index: usize| {
         let pairs = bytes.chunks_exact(2).take(PAIRS);
-        pairs.filter(|pair| pair[place] == 0).count()
+        pairs.filter(|pair| pair[index] == 0).count()
     };
     (count(0), count(1))
 }
 
-/// The text as its author wrote it.
+/// Removes all layers of encoding and escaping from pasted text.
 pub(super) fn undone(text: &str) -> String {
     let mut text = if text.contains("v=3D") || text.contains("V=3D") {
         without_quoted_printable(text)
@@ -56,7 +57,7 @@ pub(super) fn undone(text: &str) -> String {
     text
 }
 
-/// The coding of mail bodies: `=3D` for `=`, and `=` at the end of a line that goes on.
+/// Decodes quoted-printable email text: `=3D` is `=`, and a trailing `=` continues the line.
 fn without_quoted_printable(text: &str) -> String {
     let bytes = text.as_bytes();
     let mut plain = Vec::with_capacity(bytes.len());
@@ -78,8 +79,8 @@ fn without_quoted_printable(text: &str) -> String {
     String::from_utf8_lossy(&plain).into_owned()
 }
 
-/// `%26` for `&`. Where a whole address is the value of another one's query, as redirectors have it,
-/// the other's next `&` ends it.
+/// Decodes percent-encoding, such as `%26` for `&`. If an encoded URL is a query parameter of a
+/// redirect URL, the next unencoded `&` ends it.
 pub(super) fn without_percent(text: &str) -> String {
     let bytes = text.as_bytes();
     let mut plain = Vec::with_capacity(bytes.len());
@@ -108,7 +109,7 @@ pub(super) fn without_percent(text: &str) -> String {
     String::from_utf8_lossy(&plain).into_owned()
 }
 
-/// Whether the first `=` of the pair that follows is coded, too.
+/// Whether the `=` of the next `key=value` pair is also percent-encoded.
 fn begins_with_coded_pair(rest: &[u8]) -> bool {
     let key = rest
         .iter()
@@ -117,7 +118,8 @@ fn begins_with_coded_pair(rest: &[u8]) -> bool {
     rest.starts_with(b"%3D") || rest.starts_with(b"%3d") || rest.starts_with(b"%25")
 }
 
-/// Entities of HTML, escapes of source code, of JSON, Markdown and shells, and single characters.
+/// Decodes HTML entities and the escapes of source code, JSON, Markdown and shells, and normalizes
+/// each character.
 fn without_escapes(text: &str) -> String {
     let mut plain = String::with_capacity(text.len());
     let mut rest = text;
@@ -126,7 +128,7 @@ fn without_escapes(text: &str) -> String {
         let (decoded, left) = match first {
             '&' => entity(after).unwrap_or((Some('&'), after)),
             '\\' => escape(after),
-            // Command lines of Windows.
+            // cmd.exe and PowerShell escape `&` this way.
             '^' | '`' if after.starts_with('&') => (None, after),
             '\r' if after.starts_with('\n') => (None, after),
             _ => (as_typed(first), after),
@@ -137,7 +139,7 @@ fn without_escapes(text: &str) -> String {
     plain
 }
 
-/// What stands for a character in HTML, behind its `&`.
+/// Decodes the HTML entity after a `&`. Returns its character and the remaining text.
 fn entity(rest: &str) -> Option<(Option<char>, &str)> {
     const NAME_MAX: usize = 16;
     let end = rest.bytes().take(NAME_MAX).position(|byte| byte == b';')?;
@@ -169,7 +171,7 @@ fn entity(rest: &str) -> Option<(Option<char>, &str)> {
     Some((as_typed(character), after))
 }
 
-/// What a backslash makes of what stands behind it.
+/// Decodes the escape after a backslash. Returns its character and the remaining text.
 fn escape(rest: &str) -> (Option<char>, &str) {
     let coded = |skipped: usize, digits: usize| {
         let digits = rest.as_bytes().get(skipped..skipped + digits)?;
@@ -182,23 +184,23 @@ fn escape(rest: &str) -> (Option<char>, &str) {
         Some('x') => coded(1, 2).unwrap_or(kept),
         Some('n' | 'r') => (Some('\n'), &rest[1..]),
         Some('t') => (Some(' '), &rest[1..]),
-        // A string of source code, or a command, that goes on in the next line.
+        // A line continuation in source code or a shell command.
         Some('\n' | '\r') => (None, rest.trim_start()),
         Some(mark) if mark.is_ascii_punctuation() => (Some(mark), &rest[1..]),
         _ => kept,
     }
 }
 
-/// A character as it was typed, before a program made it finer; nothing for one that nobody sees.
+/// Maps a typographic character to its plain equivalent. Returns `None` for an invisible character.
 pub(in crate::scenario) fn as_typed(character: char) -> Option<char> {
     match character {
-        // Text in two bytes a letter that was read as one byte each has the first two.
+        // NUL and U+FFFD appear when UTF-16 is decoded as UTF-8.
         '\0' | '\u{fffd}' | '\u{ad}' | '\u{34f}' | '\u{61c}' | '\u{180e}' | '\u{feff}' => None,
         '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' => None,
         '\u{fe00}'..='\u{fe0f}' => None,
         '\r' | '\u{85}' | '\u{2028}' | '\u{2029}' => Some('\n'),
         '\u{2010}'..='\u{2013}' | '\u{2212}' => Some('-'),
-        // Letters as wide as Chinese ones.
+        // Fullwidth forms of ASCII characters.
         '\u{ff01}'..='\u{ff5e}' => {
             let narrow = char::from_u32(u32::from(character) - 0xfee0);
             let is_ours =

@@ -1,8 +1,8 @@
-//! Which keys are ours, and which others hang on to links on their way. Must never know any value.
+//! Classifies URL keys: those that define the run, tracking parameters and display options.
 
 use crate::scenario::link::keys;
 
-/// What sites and mail programs add to links in order to follow who opens them, beside `utm_…`.
+/// Tracking parameters that websites and email programs append to URLs, in addition to `utm_*`.
 const FOLLOWING: [&str; 58] = [
     "_ga",
     "_gl",
@@ -64,8 +64,9 @@ const FOLLOWING: [&str; 58] = [
     "ysclid",
 ];
 
-/// Keys of the page's query: how a run is shown. People write them behind the `#`, too.
-/// `text` carries the cards of a custom story, and `challenge` names a built-in challenge.
+/// Keys that affect only how the page shows a run. Most belong in the query, but people also write
+/// them after the `#`. `text` carries the cards of a custom story, and `challenge` names a built-in
+/// challenge.
 const SHOWING: [&str; 8] = [
     "autoplay",
     "challenge",
@@ -77,12 +78,12 @@ const SHOWING: [&str; 8] = [
     "ui",
 ];
 
-/// The key of ours that a person wrote, in small letters or not.
+/// Returns the run key that matches `text`, ignoring case.
 pub(super) fn own_key(text: &str) -> Option<&'static str> {
     keys().find(|key| key.eq_ignore_ascii_case(text))
 }
 
-/// Whether it is a key that a link may have and that changes nothing of its run.
+/// Whether `text` is a tracking or display key, which does not affect the run.
 pub(super) fn is_passed_over(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     text.starts_with("utm_")
@@ -90,12 +91,12 @@ pub(super) fn is_passed_over(text: &str) -> bool {
         || SHOWING.contains(&text.as_str())
 }
 
-/// Whether it is one or the other.
+/// Whether `text` is a run, tracking or display key.
 pub(super) fn is_key(text: &str) -> bool {
     own_key(text).is_some() || is_passed_over(text)
 }
 
-/// Whether a key could begin so.
+/// Whether `text` is a prefix of a run or tracking key.
 pub(super) fn begins_key(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     let begins = |key: &str| key.starts_with(&text);

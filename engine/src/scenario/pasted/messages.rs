@@ -1,5 +1,5 @@
-//! Protects message text that was typed into a URL. URL repair would lowercase it, drop its spaces, or end the URL at
-//! its first non-ASCII letter.
+//! Protects the text of `send` actions that was typed into a URL. URL repair would lowercase it,
+//! drop its spaces, or end the URL at its first non-ASCII letter.
 
 use super::coding::without_percent;
 use crate::scenario::script::message_text::to_hex;
@@ -16,7 +16,7 @@ pub(super) fn with_hex_messages(text: &str) -> String {
     out
 }
 
-/// `part` starts at the client's digit.
+/// Hex-encodes one message if needed. `part` starts at the client's digit, right after `.send.c`.
 fn encoded(part: &str) -> Option<String> {
     let (client, rest) = part
         .split_once('.')

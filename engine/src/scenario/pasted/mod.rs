@@ -1,6 +1,6 @@
-//! Extracts a share URL from pasted text: prose, email, HTML, a command or a run's JSON. Repairs line
-//! wrapping, changed case and foreign query keys before strict decoding. Input that could mean two runs is an
-//! error.
+//! Extracts a share URL from pasted text: prose, email, HTML, a command or a run's JSON. Repairs
+//! line wrapping, changed case and tracking parameters before strict decoding. Input that could
+//! mean two different runs is an error.
 
 mod belonging;
 pub(super) mod coding;
@@ -17,27 +17,27 @@ pub use coding::text_from_bytes;
 use pairs::{Mended, mended};
 use place::{BYTES_MAX, Place, places};
 
-/// How many links are looked at; who saved more than that in one text means none of them.
+/// The maximum number of URLs examined in one text. A text with more does not single out one run.
 const PLACES_MAX: usize = 1_000;
 
-/// Longest text that is looked through. The link in it has a limit of its own.
+/// The maximum length of the text to search. The URL in it has a separate limit.
 pub const TEXT_BYTES_MAX: usize = 16 << 20;
 
-/// A link that was found in a text.
+/// A share URL found in a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FoundLink {
-    /// What it means.
+    /// The decoded run.
     pub run: Run,
-    /// Its text in the form that is decoded.
+    /// The repaired URL fragment that was decoded.
     pub link: String,
-    /// What was passed over in it, in a few words.
+    /// A notice that lists the ignored keys, such as "ignored fbclid".
     pub passed_over: Option<String>,
 }
 
-/// Finds the link in a text and reads it.
+/// Finds a share URL in a text and decodes it.
 ///
 /// # Errors
-/// If there is none, if it is wrong, or if the text holds several that mean different runs.
+/// If there is no URL, the URL is invalid, or several URLs encode different runs.
 pub fn find_link(text: &str) -> Result<FoundLink, InputError> {
     if text.len() > TEXT_BYTES_MAX {
         let found = format!("{} bytes of text", text.len());
@@ -47,10 +47,10 @@ pub fn find_link(text: &str) -> Result<FoundLink, InputError> {
     let text = coding::undone(&messages::with_hex_messages(text));
     let text = listed(&text).unwrap_or(text);
     let mut best: Option<Candidate> = None;
-    for place in places(&text).take(PLACES_MAX) {
+    for url_match in places(&text).take(PLACES_MAX) {
         let candidate = Candidate {
-            rank: Rank::of(&place),
-            link: read(&place),
+            rank: Rank::of(&url_match),
+            link: read(&url_match),
             is_clash: false,
         };
         let best = match &mut best {
@@ -64,16 +64,17 @@ pub fn find_link(text: &str) -> Result<FoundLink, InputError> {
     best.map_or_else(|| Err(none_in(&text)), |best| best.link)
 }
 
-/// What a text has shown so far.
+/// A possible result of the search for a URL.
 struct Candidate {
     rank: Rank,
     link: Result<FoundLink, InputError>,
-    /// Whether two links were equally likely.
+    /// Whether two URLs of this rank encode different runs.
     is_clash: bool,
 }
 
 impl Candidate {
-    /// Takes the other one where it is likelier.
+    /// Replaces `self` with `other` if that ranks higher, or has the same rank and is the only
+    /// valid one.
     fn or(&mut self, other: Self) -> &Self {
         match (&self.link, &other.link) {
             _ if other.rank > self.rank => *self = other,
@@ -89,53 +90,53 @@ impl Candidate {
     }
 }
 
-/// How likely it is that a place is meant, the likeliest last.
+/// How likely a match is to be the intended URL, from least to most likely.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
-    /// In the query of an address, where sites have their own versions.
+    /// In the query string of a URL, where `v=` may be another site's parameter.
     Query,
-    /// The key that all links have, and no other.
+    /// Only the `v=` key, with no other pairs.
     FormAlone,
-    /// The part of a link that a site shows.
+    /// A URL that was truncated with an ellipsis for display.
     Shortened,
-    /// A link.
+    /// A complete share URL.
     Link,
 }
 
 impl Rank {
-    fn of(place: &Place) -> Self {
-        match place.sure().contains('&') {
-            _ if place.is_query => Self::Query,
-            _ if place.is_shortened => Self::Shortened,
+    fn of(url_match: &Place) -> Self {
+        match url_match.sure().contains('&') {
+            _ if url_match.is_query => Self::Query,
+            _ if url_match.is_shortened => Self::Shortened,
             true => Self::Link,
             false => Self::FormAlone,
         }
     }
 }
 
-/// Reads the link at a place: the likeliest of its readings that is a run, else what is wrong with what
-/// surely belongs to it.
-fn read(place: &Place) -> Result<FoundLink, InputError> {
-    // These stand at the end of each link that a build writes.
-    let last = place.sure().rsplit('&').next().unwrap_or_default();
-    if place.is_shortened && !last.starts_with("epoch=") && !last.starts_with("hash=") {
+/// Decodes the most likely valid extent of a matched URL. If none is valid, returns the error for
+/// the part that certainly belongs to the URL.
+fn read(url_match: &Place) -> Result<FoundLink, InputError> {
+    // Generated URLs always end with one of these keys.
+    let last = url_match.sure().rsplit('&').next().unwrap_or_default();
+    if url_match.is_shortened && !last.starts_with("epoch=") && !last.starts_with("hash=") {
         let expected = "the full URL (this one looks truncated)";
         return Err(InputError::new("URL", "ends with an ellipsis", expected));
     }
-    let mut readings = place.readings().map(read_text);
+    let mut readings = url_match.readings().map(read_text);
     readings
         .find_map(Result::ok)
-        .map_or_else(|| read_text(place.sure()), Ok)
+        .map_or_else(|| read_text(url_match.sure()), Ok)
 }
 
-/// Reads text that consists only of `key=value` pairs joined by `&`.
+/// Decodes text that consists only of `key=value` pairs joined by `&`.
 pub(super) fn read_pairs(text: &str) -> Result<FoundLink, InputError> {
     read_text(&coding::undone(text))
 }
 
 fn read_text(text: &str) -> Result<FoundLink, InputError> {
     if text.len() > BYTES_MAX {
-        // Whatever is in it, it is refused for its length.
+        // Fails with the length error, without repairing the text first.
         decode(text)?;
     }
     let Mended { link, left_out } = mended(text)?;
@@ -146,7 +147,7 @@ fn read_text(text: &str) -> Result<FoundLink, InputError> {
     })
 }
 
-/// The link of a text that is nothing but a list of pairs, one a line for instance.
+/// If the text is only whitespace-separated `key=value` pairs, joins them with `&`.
 fn listed(text: &str) -> Option<String> {
     let is_pair = |word: &str| {
         let key = word.split_once('=').and_then(|(key, _)| keys::own_key(key));
@@ -162,7 +163,8 @@ fn two_links(one: &str, other: &str) -> InputError {
     InputError::new("URL", found, "only one")
 }
 
-/// What is said of a text without a link. Pairs alone lack their form.
+/// Builds the error for a text without a share URL. If the text has known keys, the error is that
+/// `v=` is missing.
 fn none_in(text: &str) -> InputError {
     let mut words = text.split(|letter: char| letter.is_whitespace() || "#\"'<>?".contains(letter));
     let pairs = words.find(|word| {

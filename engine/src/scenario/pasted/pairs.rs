@@ -1,5 +1,5 @@
-//! Puts the pairs of a found link right: capitals, keys that are not ours, keys given twice. Must never
-//! know the text around it.
+//! Repairs the `key=value` pairs of a pasted URL: fixes case, and drops tracking parameters and
+//! duplicates.
 
 use super::keys::{is_passed_over, own_key};
 use crate::collections::sort_by;
@@ -9,28 +9,29 @@ use crate::scenario::script::{parse_acts, parse_story};
 use crate::scenario::setting::Setting;
 use crate::vsr::message::MessageKind;
 
-/// A link in the one form that is decoded.
+/// A URL fragment that is ready for strict decoding.
 #[derive(Debug)]
 pub(super) struct Mended {
     pub(super) link: String,
-    /// Keys that were passed over.
+    /// The keys that were dropped.
     pub(super) left_out: Vec<String>,
 }
 
-/// Puts a link right. What cannot be mended stays as it is, for the decoder to name.
+/// Repairs a URL fragment. Anything that cannot be repaired is left for the decoder to report.
 ///
 /// # Errors
-/// If a key has two values.
+/// If a key has two different values.
 pub(super) fn mended(text: &str) -> Result<Mended, InputError> {
-    // At its end, these show that a link was cut off; other marks belong to the sentence.
+    // A trailing `&=_-%` is kept as evidence of truncation. Other punctuation belongs to the
+    // sentence.
     let is_of_link = |last: char| last.is_ascii_alphanumeric() || "&=_-%".contains(last);
     let text = text.trim_end_matches(|last| !is_of_link(last));
     let mut left_out: Vec<String> = Vec::new();
     let mut parts: Vec<String> = Vec::new();
     let mut given: Vec<(&str, String)> = Vec::new();
-    let is_cut = text.ends_with('&');
+    let is_truncated = text.ends_with('&');
     let pairs = text.split('&').filter(|part| !part.is_empty());
-    for part in pairs.chain(is_cut.then_some("")) {
+    for part in pairs.chain(is_truncated.then_some("")) {
         let pair = part.split_once('=');
         let Some((key, value)) = pair.and_then(|(key, value)| Some((own_key(key)?, value))) else {
             match part.split('=').next() {
@@ -71,7 +72,7 @@ fn mended_value(key: &str, value: &str) -> String {
         "mutations" => value.to_ascii_uppercase(),
         _ => {
             let value = value.to_ascii_lowercase();
-            // A link has no sign for per cent.
+            // The strict URL syntax has no percent sign.
             let setting = Setting::from_name(key).filter(|_| value.ends_with('%'));
             let number = setting.and_then(|setting| {
                 let number = setting.parse_for_link(&value).ok()?;
@@ -82,7 +83,8 @@ fn mended_value(key: &str, value: &str) -> String {
     }
 }
 
-/// An action in small letters, but for the names that have capitals.
+/// Lowercases an action, except for mutation, message type and invariant names, which get their
+/// canonical case.
 fn small_action(action: &str) -> String {
     let action = action.to_ascii_lowercase();
     let mut words: Vec<String> = Vec::new();
@@ -103,7 +105,7 @@ fn small_action(action: &str) -> String {
     words.join(".")
 }
 
-/// The name of a kind of message as it is written.
+/// Returns the canonical spelling of a message type, or `text` if it is not one.
 fn kind(text: &str) -> &str {
     let mut names = MessageKind::ALL.into_iter().map(MessageKind::name);
     let name = names.find(|name| name.eq_ignore_ascii_case(text));

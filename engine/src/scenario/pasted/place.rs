@@ -1,43 +1,43 @@
-//! Finds links in a text: where each begins, and how far it goes where a mail program or a terminal
-//! broke it. Must never know what the keys mean.
+//! Locates share URLs in a text, and rejoins those that an email program or terminal wrapped across
+//! lines.
 
 use super::belonging::Belonging;
 use super::keys::{is_key, own_key};
 
-/// Longest text of one link that is put together; what is read at all is shorter.
+/// The maximum length of a rejoined URL. The decoder's own limit is lower.
 pub(super) const BYTES_MAX: usize = 64 * 1024;
 
-/// How many lines may stand between two that surely belong to a link.
+/// The maximum number of uncertain lines between two lines that certainly belong to a URL.
 const DOUBTFUL_MAX: usize = 8;
 
-/// Programs that break lines break long ones.
+/// A line at least this long may have been wrapped automatically.
 const LONG_LINE: usize = 60;
 
-/// A link as it stands in a text.
+/// A URL found in a text. Its end may be uncertain because of line wrapping.
 #[derive(Debug)]
 pub(super) struct Place {
-    /// Its text, with all that may belong to it.
+    /// The URL, with all the text that may belong to it.
     text: String,
-    /// How long it is if only its first line belongs to it.
+    /// The length of the URL up to the first whitespace.
     own: usize,
-    /// How long it surely is.
+    /// The length of the prefix that certainly belongs to the URL.
     sure: usize,
-    /// How long it may be, by lines.
+    /// Longer possible lengths, one for each uncertain line.
     doubtful: Vec<usize>,
-    /// Whether the first of those lines looks like the rest of a broken one.
+    /// Whether the first uncertain line looks like the rest of a wrapped line.
     was_broken: bool,
-    /// Whether it stands in the query of an address, where other sites have theirs.
+    /// Whether the match is in a query string, where `v=` may be another site's parameter.
     pub(super) is_query: bool,
-    /// Whether three dots stand behind it, as sites write them that show a part of a link alone.
+    /// Whether an ellipsis follows the URL, as on sites that truncate URLs for display.
     pub(super) is_shortened: bool,
 }
 
 impl Place {
-    /// The texts that may be the link, the likeliest first.
+    /// Returns the possible extents of the URL, most likely first.
     pub(super) fn readings(&self) -> impl Iterator<Item = &str> {
         let longer = self.doubtful.iter().copied();
         let first = longer.clone().take(usize::from(self.was_broken));
-        // What holds a key of ours belongs to the link, whatever is wrong with it.
+        // A continuation that contains a run key belongs to the URL, even if it is invalid.
         let keys = self.text[self.own..self.sure].split('&');
         let is_foreign = !keys
             .filter_map(|pair| pair.split_once('='))
@@ -47,16 +47,16 @@ impl Place {
         lengths.map(|length| &self.text[..length])
     }
 
-    /// The text that surely belongs to it.
+    /// Returns the prefix that certainly belongs to the URL.
     pub(super) fn sure(&self) -> &str {
         &self.text[..self.sure]
     }
 }
 
-/// The places in a text at which a link stands, one after the other.
+/// Returns the URLs found in a text, in order.
 pub(super) fn places(text: &str) -> impl Iterator<Item = Place> {
     let mut from = 0;
-    // A text may be made so that every letter of it begins a long link.
+    // Bounds the work on adversarial text in which every character starts a long URL.
     let mut bytes_left = 8 * text.len() + BYTES_MAX;
     std::iter::from_fn(move || {
         while let Some(at) = text[from..].find(['v', 'V']).map(|at| from + at) {
@@ -64,26 +64,27 @@ pub(super) fn places(text: &str) -> impl Iterator<Item = Place> {
             let Some(begin) = beginning(text, at) else {
                 continue;
             };
-            let (place, end) = gather(text, begin);
-            bytes_left = bytes_left.checked_sub(place.text.len())?;
-            if begins_link(&place.text[at - begin..]) {
+            let (url, end) = gather(text, begin);
+            bytes_left = bytes_left.checked_sub(url.text.len())?;
+            if begins_link(&url.text[at - begin..]) {
                 from = end.max(from);
-                return Some(place);
+                return Some(url);
             }
         }
         None
     })
 }
 
-/// Whether a text begins with the one key that every link has.
+/// Whether the text starts with `v=` and a number, which every share URL contains.
 fn begins_link(text: &str) -> bool {
     let value = text.get(1..).and_then(|rest| rest.strip_prefix('='));
     let after = value.map(|value| value.trim_start_matches(|digit: char| digit.is_ascii_digit()));
-    // Other sites have a `v` of their own.
+    // Other sites also use a `v` parameter, as in `watch?v=3xY`.
     value != after && after.is_some_and(|after| !after.starts_with(char::is_alphanumeric))
 }
 
-/// Where the link begins whose `v` may stand at `at`: further on the left where other keys are.
+/// If `at` may be the `v` key of a URL, returns the URL's start, which is further left if other
+/// keys come first.
 fn beginning(text: &str, at: usize) -> Option<usize> {
     let rest = &text.as_bytes()[at + 1..];
     let is_key = match rest {
@@ -112,22 +113,23 @@ fn beginning(text: &str, at: usize) -> Option<usize> {
     }
 }
 
-/// What stands before a place, as far as a link may reach.
+/// Returns the bytes before `at`, up to the maximum length of a URL.
 fn before(text: &str, at: usize) -> &[u8] {
     &text.as_bytes()[at.saturating_sub(BYTES_MAX / 4)..at]
 }
 
-/// Characters that do not end a link where they stand. Those that no link has are told as mistakes.
+/// Whether a byte can be part of a pasted URL. This includes some invalid characters, so that the
+/// decoder reports them.
 fn is_inside(byte: u8) -> bool {
     byte.is_ascii_graphic() && !b"\"'<>()[]{}|`\\#".contains(&byte)
 }
 
-/// A word, up to what surely ends a link.
+/// A run of characters, up to one that certainly ends a URL.
 struct Word<'a> {
     text: &'a str,
-    /// Where it ends.
+    /// The offset after the word.
     end: usize,
-    /// Whether only white space follows.
+    /// Whether whitespace or the end of the text follows, so that the URL may continue.
     is_open: bool,
 }
 
@@ -146,11 +148,11 @@ fn word_at(text: &str, from: usize) -> Word<'_> {
         behind.get(key.len()) == Some(&b'=') && is_key(key)
     };
     let is_end = |(at, &byte): (usize, &u8)| match byte {
-        // Markdown's sign for bold letters; also within what sites hang on.
+        // `*` is Markdown emphasis, unless it is inside a tracking parameter.
         b'*' => !letter_follows(at),
-        // What a browser is to show of a page.
+        // `:~:` starts a browser's text fragment.
         b':' => rest.get(at + 1) == Some(&b'~'),
-        // A further key may have been hung on.
+        // `?` and `;` continue the URL only if another pair follows.
         b'?' | b';' => !has_pair(at),
         _ => !is_inside(byte),
     };
@@ -167,12 +169,13 @@ fn word_at(text: &str, from: usize) -> Word<'_> {
     }
 }
 
-/// What stands between two lines of a link: white space, and the marks of a quoted mail.
+/// Whether a character can separate two lines of a wrapped URL: whitespace, or an email quote
+/// marker.
 fn is_between(letter: char) -> bool {
     letter.is_whitespace() || ">|".contains(letter)
 }
 
-/// The word behind a place, and whether it stands in a line of its own.
+/// Returns the next word after offset `end`, and whether it is alone on its line.
 fn word_behind(text: &str, end: usize) -> Option<(Word<'_>, bool)> {
     let rest = text[end..].trim_start();
     let mut from = text.len() - rest.len();
@@ -189,7 +192,7 @@ fn word_behind(text: &str, end: usize) -> Option<(Word<'_>, bool)> {
     Some((word, is_alone))
 }
 
-/// Puts the link together that begins at a place; also tells where it ends.
+/// Joins the pieces of the URL that starts at `begin`. Also returns the URL's end offset.
 fn gather(text: &str, begin: usize) -> (Place, usize) {
     let first = word_at(text, begin);
     let before = before(text, begin);
@@ -199,7 +202,7 @@ fn gather(text: &str, begin: usize) -> (Place, usize) {
         .take(LONG_LINE)
         .take_while(|&&byte| byte != b'\n');
     let is_long = line.count() + first.text.len() >= LONG_LINE;
-    let mut place = Place {
+    let mut url = Place {
         text: and_signs(first.text),
         own: first.text.len(),
         sure: first.text.len(),
@@ -208,58 +211,60 @@ fn gather(text: &str, begin: usize) -> (Place, usize) {
         is_query: before.ends_with(b"?"),
         is_shortened: false,
     };
-    // Somebody wrote the pairs one by one, with spaces between them.
+    // The pairs may be separated by spaces instead of `&`.
     let is_list = !first.text.contains('&');
-    // Where the link ends, where its last whole pair does, and how far the text was read.
-    let (mut end, mut is_open) = (first.end, first.is_open);
-    let (mut whole, mut read) = ((place.sure, end), end);
-    while is_open && place.text.len() < BYTES_MAX {
+    // `end` is the end of the URL, `whole` the end of its last complete pair, and `read` the end of
+    // the scanned text.
+    let (mut end, mut may_continue) = (first.end, first.is_open);
+    let (mut whole, mut read) = ((url.sure, end), end);
+    while may_continue && url.text.len() < BYTES_MAX {
         let Some((word, is_alone)) = word_behind(text, read) else {
             break;
         };
-        let is_next_pair = is_list && is_own_pair(word.text) && ends_with_value(&place.text);
+        let is_next_pair = is_list && is_own_pair(word.text) && ends_with_value(&url.text);
         if is_next_pair {
-            place.text.truncate(place.text.trim_end_matches(',').len());
-            place.text.push('&');
+            url.text.truncate(url.text.trim_end_matches(',').len());
+            url.text.push('&');
         }
-        let belonging = Belonging::of(word.text, &place.text);
-        let is_first = place.doubtful.is_empty();
-        let may_follow = is_first || (is_alone && place.doubtful.len() < DOUBTFUL_MAX);
-        if belonging == Belonging::No || (belonging == Belonging::Perhaps && !may_follow) {
+        let continuation = Belonging::of(word.text, &url.text);
+        let is_first = url.doubtful.is_empty();
+        let may_follow = is_first || (is_alone && url.doubtful.len() < DOUBTFUL_MAX);
+        if continuation == Belonging::No || (continuation == Belonging::Perhaps && !may_follow) {
             break;
         }
-        place.text += &and_signs(word.text);
-        (read, is_open) = (word.end, word.is_open);
-        if belonging == Belonging::Surely {
-            place.sure = place.text.len();
-            place.doubtful.clear();
+        url.text += &and_signs(word.text);
+        (read, may_continue) = (word.end, word.is_open);
+        if continuation == Belonging::Surely {
+            url.sure = url.text.len();
+            url.doubtful.clear();
             end = read;
-            if ends_with_value(place.sure()) {
-                whole = (place.sure, end);
+            if ends_with_value(url.sure()) {
+                whole = (url.sure, end);
             }
         } else {
-            place.was_broken = if is_first {
+            url.was_broken = if is_first {
                 is_long && is_alone
             } else {
-                place.was_broken
+                url.was_broken
             };
-            place.doubtful.push(place.text.len());
-            // Behind a word of a sentence there are others.
-            is_open &= is_alone;
+            url.doubtful.push(url.text.len());
+            // An uncertain word with more words after it on its line is part of a sentence.
+            may_continue &= is_alone;
         }
     }
-    if place.sure > place.own && !ends_with_value(place.sure()) {
-        // It was the word of a sentence that looks like a key.
-        (place.sure, end) = whole;
-        place.doubtful.clear();
+    if url.sure > url.own && !ends_with_value(url.sure()) {
+        // The last word was prose that only looked like a key.
+        (url.sure, end) = whole;
+        url.doubtful.clear();
     }
-    place.is_shortened = text[end..].starts_with('…');
-    place.drop_italics(before);
-    (place, end)
+    url.is_shortened = text[end..].starts_with('…');
+    url.drop_italics(before);
+    (url, end)
 }
 
 impl Place {
-    /// Markdown has `_` around words in italics, mail filters `__` around addresses.
+    /// Strips the trailing `_` of Markdown italics, and the `__` that email filters put around
+    /// URLs.
     fn drop_italics(&mut self, before: &[u8]) {
         const ADDRESS_MAX: usize = 500;
         let before = &before[before.len().saturating_sub(ADDRESS_MAX)..];
@@ -272,12 +277,12 @@ impl Place {
     }
 }
 
-/// `?` and `;` between pairs mean what `&` does.
+/// Replaces `?` and `;` between pairs with `&`.
 fn and_signs(word: &str) -> String {
     word.replace(['?', ';'], "&")
 }
 
-/// Whether a word is one pair with a key of ours.
+/// Whether the word is a single `key=value` pair with a run key other than `v`.
 fn is_own_pair(word: &str) -> bool {
     let key = word.split_once('=').and_then(|(key, _)| own_key(key));
     key.is_some_and(|key| key != "v") && !word.contains('&')

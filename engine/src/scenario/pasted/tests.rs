@@ -1,13 +1,13 @@
-//! Every form in which links are pasted and saved, with the run that it must give.
+//! Tests the forms in which share URLs get pasted or saved, and the run that each must give.
 
 use super::*;
 
 const ADDRESS: &str = "https://example.org/vsr/";
 
-/// The run of the table below.
+/// The run that every entry of [`FORMS`] encodes.
 const LINK: &str = "v=1&seed=211&act=100.crash.1_200.heal&at=400";
 
-/// What people have when they meant [`LINK`]; `§` stands for the address.
+/// Named variants of [`LINK`] as users might paste it. `§` stands for the site's address.
 const FORMS: &[(&str, &str)] = &[
     (
         "the text alone",
@@ -139,7 +139,7 @@ const FORMS: &[(&str, &str)] = &[
         "<a href=\"§#v=1&amp;seed=211&amp;act=100.crash.1_200.heal&amp;at=400\">this run</a>",
     ),
     (
-        "in HTML, by numbers",
+        "in HTML, with numeric entities",
         "§#v=1&#38;seed&#61;211&#x26;act=100.crash.1&lowbar;200.heal&#38;at=400",
     ),
     (
@@ -155,31 +155,31 @@ const FORMS: &[(&str, &str)] = &[
         "<iframe src='§?embed#v=1&seed=211&act=100.crash.1_200.heal&at=400'></iframe>",
     ),
     (
-        "coded signs",
+        "percent-encoded ampersands",
         "§#v=1%26seed=211%26act=100.crash.1_200.heal%26at=400",
     ),
     (
-        "all signs coded",
+        "all separators encoded",
         "v%3D1%26seed%3D211%26act%3D100.crash.1_200.heal%26at%3D400",
     ),
     (
-        "coded in small letters",
+        "lowercase percent-encoding",
         "v%3d1%26seed%3d211%26act%3d100%2ecrash.1%5f200.heal%26at%3d400",
     ),
     (
-        "some signs coded",
+        "some separators encoded",
         "v%3D1&seed%3D211&act%3D100.crash.1_200.heal&at%3D400",
     ),
     (
-        "coded letters",
+        "encoded letters",
         "§#%76=1&%73eed=%3211&act=100.%63rash.1_200.heal&at=400%20",
     ),
     (
-        "a coded #",
+        "an encoded #",
         "§%23v=1&seed=211&act=100.crash.1_200.heal&at=400",
     ),
     (
-        "coded twice",
+        "encoded twice",
         "§%2523v%253D1%2526seed%253D211%2526act%253D100.crash.1_200.heal%2526at%253D400",
     ),
     (
@@ -216,7 +216,7 @@ const FORMS: &[(&str, &str)] = &[
         "$ workload-fuzz replay --link=v=1&seed=211&act=100.crash.1_200.heal&at=400",
     ),
     (
-        "a command of Windows",
+        "a Windows command",
         "workload-fuzz replay --link v=1^&seed=211^&act=100.crash.1_200.heal^&at=400",
     ),
     (
@@ -228,11 +228,11 @@ const FORMS: &[(&str, &str)] = &[
         "    let link = \"v=1&seed=211&\\\n        act=100.crash.1_200.heal&at=400\";\n    let run = decode(link)",
     ),
     (
-        "what a run prints",
+        "the output of a run",
         "wall time         0.003 s, 9 ticks/s\nlink              v=1&seed=211&act=100.crash.1_200.heal&at=400\n",
     ),
     (
-        "what a trace prints",
+        "the output of a trace",
         "# v=1&seed=211&act=100.crash.1_200.heal&at=400\n1 0 started view 0\n",
     ),
     (
@@ -248,37 +248,40 @@ const FORMS: &[(&str, &str)] = &[
         "v=1&seed=211&act=100.crash.1_200.heal&at=400\n3 of 5 replicas\n",
     ),
     (
-        "with a sign below",
+        "before an ampersand",
         "v=1&seed=211&act=100.crash.1_200.heal&at=400 & then it stops",
     ),
     (
         "with questions below",
         "v=1&seed=211&act=100.crash.1_200.heal&at=400\nQ&A tomorrow",
     ),
-    ("broken", "§#v=1&seed=211&act=100.crash.1_200.heal&\nat=400"),
     (
-        "broken, with spaces",
+        "wrapped",
+        "§#v=1&seed=211&act=100.crash.1_200.heal&\nat=400",
+    ),
+    (
+        "wrapped, with spaces",
         "§#v=1&seed=211&act=100.crash.1_ \r\n   200.heal&at=400",
     ),
     (
-        "broken to a space",
+        "wrapped with a space",
         "§#v=1&seed=211&act=100.crash.1_200.heal& at=400",
     ),
     (
-        "broken within a key",
+        "wrapped within a key",
         "§#v=1&se\ned=211&act=100.crash.1_200.heal&at=400",
     ),
     (
-        "broken within a value",
+        "wrapped within a value",
         "§#v=1&seed=2\n11&act=100.crash.1_200.heal&at=400",
     ),
     (
-        "broken often",
+        "wrapped often",
         "§#v=1&seed=2\n11&act=100.cr\nash.1_20\n0.heal&at\n=400",
     ),
     ("quoted", "> §#v=1&seed=211&act=100.crash.1_200.heal&at=400"),
     (
-        "quoted and broken",
+        "quoted and wrapped",
         "> Look:\n> §#v=1&seed=211&act=100.cra\n> sh.1_200.heal&at=400\n> and tell me",
     ),
     (
@@ -286,15 +289,15 @@ const FORMS: &[(&str, &str)] = &[
         ">> §#v=1&seed=211&act=100.cra\n>> sh.1_200.heal&at=400",
     ),
     (
-        "in brackets and broken",
+        "in brackets and wrapped",
         "<§#v=1&seed=211&act=100.crash.1_\n200.heal&at=400>",
     ),
     (
-        "a saved mail",
+        "a saved email",
         "§#v=3D1&seed=3D211&act=3D100.crash.=\r\n1_200.heal&at=3D400",
     ),
     (
-        "a saved mail of HTML",
+        "a saved HTML email",
         "<a href=3D\"§#v=3D1&amp;seed=3D211&amp;act=3D100.=\ncrash.1_200.heal&amp;at=3D400\">",
     ),
     (
@@ -306,7 +309,7 @@ const FORMS: &[(&str, &str)] = &[
         "With v=1, seed=211, act=100.crash.1_200.heal, at=400 it stops",
     ),
     (
-        "with words to show",
+        "with a text fragment",
         "§#v=1&seed=211&act=100.crash.1_200.heal&at=400:~:text=replica",
     ),
     (
@@ -319,7 +322,7 @@ const FORMS: &[(&str, &str)] = &[
         "V=1&Seed=211&Act=100.Crash.1_200.Heal&At=400",
     ),
     (
-        "with a mark of byte order",
+        "with a byte order mark",
         "\u{feff}v=1&seed=211&act=100.crash.1_200.heal&at=400",
     ),
     (
@@ -327,19 +330,19 @@ const FORMS: &[(&str, &str)] = &[
         "v=1&se\u{ad}ed=211&act=100.cra\u{ad}sh.1_200.heal&at=400",
     ),
     (
-        "spaces without width",
+        "zero-width spaces",
         "v=1&\u{200b}seed=211&\u{200b}act=100.crash.1_200.heal\u{2060}&at=400\u{200b}",
     ),
     (
-        "spaces that do not break",
+        "non-breaking spaces",
         "\u{a0}v=1&seed=211&act=100.crash.1_200.heal&at=400\u{a0}(here)",
     ),
     (
-        "directions",
+        "bidirectional marks",
         "\u{202a}v=1&seed=211&act=100.crash.1_200.heal&at=400\u{202c}",
     ),
     (
-        "wide letters",
+        "fullwidth letters",
         "ｖ＝１＆ｓｅｅｄ＝２１１＆act=100.crash.1_200.heal＆at=400",
     ),
     (
@@ -355,7 +358,7 @@ const FORMS: &[(&str, &str)] = &[
         "§#act=100.crash.1_200.heal&at=400&v=1&seed=211",
     ),
     (
-        "behind bold letters",
+        "after bold text",
         "**Note*&v=1&seed=211&act=100.crash.1_200.heal&at=400",
     ),
     (
@@ -367,12 +370,12 @@ const FORMS: &[(&str, &str)] = &[
         "https://example.com/?v=1&lang=en §#v=1&seed=211&act=100.crash.1_200.heal&at=400 https://video.example/watch?v=3xY",
     ),
     (
-        "beside its form",
+        "next to a bare version key",
         "Links begin with v=1: §#v=1&seed=211&act=100.crash.1_200.heal&at=400",
     ),
 ];
 
-/// What is told to have been passed over.
+/// URLs with ignored keys, each with the repaired URL and the notice.
 const PASSED_OVER: &[(&str, &str, &str)] = &[
     (
         "v=1&seed=5&fbclid=IwAR0x_-y",
@@ -409,7 +412,7 @@ const PASSED_OVER: &[(&str, &str, &str)] = &[
     ("v=1&_gl=1*b2*_ga*Mx..&seed=5", "v=1&seed=5", "ignored _gl"),
 ];
 
-/// What is put right within a value.
+/// URLs with a nonstandard value, each with the repaired URL.
 const VALUES: &[(&str, &str)] = &[
     ("v=1&faults=Light", "v=1&faults=light"),
     (
@@ -438,7 +441,7 @@ const VALUES: &[(&str, &str)] = &[
     ("v=1&crash‑primary=yes", "v=1&crash-primary=yes"),
 ];
 
-/// What no reader can decide, or read at all.
+/// Ambiguous or invalid inputs, each with its error message.
 const REFUSED: &[(&str, &str)] = &[
     (
         "v=1&seed=1 and v=1&seed=2",
@@ -500,7 +503,7 @@ fn of(text: &str) -> Result<FoundLink, String> {
 }
 
 #[test]
-fn every_form_in_which_people_have_a_link_gives_its_run() {
+fn every_pasted_variant_decodes_to_the_same_run() {
     let expected = decode(LINK).unwrap();
     let mut wrong = Vec::new();
     for (form, text) in FORMS {
@@ -518,7 +521,7 @@ fn every_form_in_which_people_have_a_link_gives_its_run() {
 }
 
 #[test]
-fn what_hung_on_to_a_link_is_passed_over_and_told() {
+fn tracking_parameters_are_ignored_with_a_notice() {
     for (text, link, passed_over) in PASSED_OVER {
         let found = of(text).unwrap();
         assert_eq!(
@@ -530,7 +533,7 @@ fn what_hung_on_to_a_link_is_passed_over_and_told() {
 }
 
 #[test]
-fn values_are_put_right_and_never_changed() {
+fn url_repair_normalizes_values_without_changing_them() {
     for (text, link) in VALUES {
         assert_eq!(
             of(text).map(|found| found.link),
@@ -541,7 +544,7 @@ fn values_are_put_right_and_never_changed() {
 }
 
 #[test]
-fn what_could_mean_two_runs_or_none_gets_one_message() {
+fn ambiguous_or_invalid_input_gives_one_error() {
     for (text, message) in REFUSED {
         assert_eq!(
             of(text).map(|found| found.link),

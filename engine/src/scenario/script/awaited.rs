@@ -9,21 +9,21 @@ use crate::ids::GroupId;
 use crate::scenario::problem::Problem;
 use crate::scenario::values::Cluster;
 
-/// `primary`, `primary.meta`: a condition, and in which group it is to hold.
+/// A condition and the consensus group to evaluate it in, such as `primary` or `primary.meta`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Awaited {
-    /// What.
     pub condition: Condition,
-    /// In which group; where not given, the first partition.
+    /// `None` means the first topic partition.
     pub group: Option<GroupName>,
 }
 
-/// What stood in each group when the waiting began, for conditions about what is new since.
+/// Each group's counters at the start of a wait, for conditions such as `new-view` and `reply`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Baseline(Vec<(GroupId, Since)>);
 
 impl Baseline {
-    /// Taken when a story's action was done, or when a person starts to run until something.
+    /// Records the baseline. Called when a story's action completes, or when the user starts a "run
+    /// until".
     #[must_use]
     pub fn of(observed: &impl Observed) -> Self {
         let groups = observed.groups().iter();
@@ -34,7 +34,7 @@ impl Baseline {
         )
     }
 
-    /// What stood in a group; nothing in one that was not there.
+    /// Returns a group's baseline, which is zero if the group did not exist then.
     #[must_use]
     pub fn since(&self, group: GroupId) -> Since {
         let known = self.0.iter().find(|&&(known, _)| known == group);
@@ -43,17 +43,17 @@ impl Baseline {
 }
 
 impl Awaited {
-    /// Whether it holds now; nothing holds in a group that is not there.
+    /// Whether the condition holds now. Always false if its group does not exist.
     pub fn holds(&self, now: &impl Observed, baseline: &Baseline) -> bool {
         let name = self.group.unwrap_or(GroupName::Partition(0));
         now.group(name)
             .is_some_and(|group| self.condition.holds(group, now, &baseline.since(group)))
     }
 
-    /// Reads a condition, and behind it a group if wanted.
+    /// Parses a condition with an optional group suffix.
     ///
     /// # Errors
-    /// If it is none; the message lists those there are.
+    /// If the text is not a condition. The message lists the valid conditions.
     pub fn from_text(text: &str) -> Result<Self, InputError> {
         Self::parse(text).map_err(|problem| problem.at("condition"))
     }
@@ -61,7 +61,7 @@ impl Awaited {
     /// Parses a condition that is safe to evaluate on this cluster.
     ///
     /// # Errors
-    /// If it is invalid, or names a replica or client that the cluster does not have.
+    /// If the condition is invalid, or names a replica or client that the cluster does not have.
     pub fn for_cluster(text: &str, cluster: Cluster) -> Result<Self, InputError> {
         let awaited = Self::from_text(text)?;
         awaited

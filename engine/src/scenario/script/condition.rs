@@ -15,72 +15,70 @@ use crate::scenario::suggest;
 use crate::scenario::values::Cluster;
 use crate::vsr::io::Status;
 
-/// What a condition sees of one replica.
+/// The state of one replica in one group, as needed to evaluate conditions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReplicaFacts {
-    /// Running; a paused replica is up.
+    /// Whether the replica is running. A paused replica counts as running.
     pub up: bool,
-    /// Status in the group.
     pub status: Status,
-    /// View.
     pub view: View,
-    /// The last view whose log it installed.
+    /// The last view whose log the replica installed.
     pub log_view: View,
-    /// Head of its log.
+    /// The last op in the replica's log.
     pub head: Op,
-    /// Identity of the entry at its head; of the root where the log is empty. Entries are chained, so
-    /// equal heads mean equal logs.
+    /// The checksum of the head op, or of the root if the log is empty. The log is a hash chain, so
+    /// equal heads imply equal logs.
     pub head_checksum: Checksum,
-    /// Executed here.
+    /// The highest op that the replica has executed.
     pub commit_min: Op,
-    /// Known committed here.
+    /// The highest op that the replica knows to be committed.
     pub commit_max: Op,
-    /// Normal, and the primary of its view.
+    /// Whether the replica is the primary of its view and has status normal.
     pub primary: bool,
-    /// The highest view for which a DoViewChange of this replica was ever sent, over all its lives.
+    /// The highest view for which the replica has sent a DoViewChange, in any incarnation.
     pub voted: View,
-    /// The most acks by *other* replicas counted for one op that still waits for a quorum.
+    /// The highest number of acks from backups for an op that still lacks a quorum.
     pub acks: u8,
 }
 
-/// What a condition sees of one client.
+/// The state of one client in one group, as needed to evaluate conditions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ClientFacts {
-    /// The highest request it accepted a reply for; zero before the first.
+    /// The highest request with an accepted reply, or 0 if there is none.
     pub replied: RequestNumber,
-    /// Whether it has a session, as far as it knows.
+    /// Whether the client believes that it has a session.
     pub has_session: bool,
-    /// Sessions that it was given so far.
+    /// The number of sessions that the client has had so far.
     pub sessions: u32,
 }
 
-/// A cluster as conditions see it. Cheap to ask: it is asked every tick.
+/// A read-only view of a cluster for evaluating conditions. The methods are called every tick, so
+/// they must be cheap.
 pub trait Observed {
-    /// Sizes.
+    /// Returns the size of the cluster.
     fn cluster(&self) -> Cluster;
-    /// All groups there are.
+    /// Returns all current consensus groups.
     fn groups(&self) -> &[GroupId];
-    /// The group of a name, where there is one now.
+    /// Resolves a group name, if that group currently exists.
     fn group(&self, name: GroupName) -> Option<GroupId>;
-    /// One replica in a group, up or down.
+    /// Returns a replica's state in a group, whether it is running or crashed.
     fn replica(&self, group: GroupId, replica: ReplicaId) -> ReplicaFacts;
-    /// One client in a group.
     fn client(&self, group: GroupId, client: ClientId) -> ClientFacts;
-    /// The highest request of this client that the replica executed with an effect.
+    /// Returns the client's highest request that the replica has executed with an effect.
     fn executed(&self, group: GroupId, replica: ReplicaId, client: ClientId) -> RequestNumber;
-    /// Whether a replica that runs has a session of this client in its table.
+    /// Whether the replica is running and its client table has a session for the client.
     fn remembers(&self, group: GroupId, replica: ReplicaId, client: ClientId) -> bool;
-    /// Whether a replica's disk holds an op, prepare and header.
+    /// Whether the replica's disk holds both the prepare and the header of `op`.
     fn is_on_disk(&self, group: GroupId, replica: ReplicaId, op: Op) -> bool;
-    /// Replies to requests accepted by all clients so far. Registers are not counted.
+    /// Returns the number of replies that all clients have accepted, excluding registrations.
     fn replies(&self, group: GroupId) -> u64;
-    /// Views started so far, the first one not counted.
+    /// Returns the number of views started after the initial one.
     fn views_started(&self, group: GroupId) -> u64;
-    /// Whether a property was violated, in whatever group; `None` asks for any.
-    fn violated(&self, property: Option<u8>) -> bool;
+    /// Whether the given invariant, or any invariant if `None`, was violated in any group.
+    fn violated(&self, invariant: Option<u8>) -> bool;
 }
 
-/// What stood in a group when the waiting began.
+/// A group's counters at the start of a wait, for conditions such as `new-view` and `reply`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Since {
     replies: u64,
@@ -98,12 +96,11 @@ impl Since {
     }
 }
 
-/// A condition on a cluster: a claim, or that it does not hold, `not-r1-primary`.
+/// A predicate on the cluster, optionally negated, such as `not-r1-primary`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Condition {
-    /// What is claimed.
     pub claim: Claim,
-    /// Whether it must not hold.
+    /// Whether the predicate is negated.
     pub is_denied: bool,
 }
 
@@ -115,7 +112,8 @@ impl From<Claim> for Condition {
 }
 
 impl Condition {
-    /// Whether it holds now in a group; `since` is when the waiting began.
+    /// Whether the condition holds in a group. `since` is the group's state at the start of the
+    /// wait.
     pub fn holds(&self, group: GroupId, now: &impl Observed, since: &Since) -> bool {
         self.claim.holds(group, now, since) != self.is_denied
     }
@@ -125,10 +123,10 @@ impl Condition {
     }
 
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
-        let denied = text.strip_prefix("not-");
+        let negated = text.strip_prefix("not-");
         Ok(Self {
-            claim: Claim::parse(denied.unwrap_or(text))?,
-            is_denied: denied.is_some(),
+            claim: Claim::parse(negated.unwrap_or(text))?,
+            is_denied: negated.is_some(),
         })
     }
 }
@@ -140,82 +138,85 @@ impl fmt::Display for Condition {
     }
 }
 
-/// What can be claimed of a cluster. *Up* replicas are meant where a claim names none.
+/// A predicate on the cluster. Unless it names replicas, it applies to the running replicas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Claim {
-    /// `primary`: some replica leads its view.
+    /// `primary`: some replica is the primary of its view.
     Primary,
-    /// `no-primary`: none does.
+    /// `no-primary`: no replica is the primary of its view.
     NoPrimary,
     /// `view-1`: every replica is in exactly this view.
     View(View),
-    /// `new-view`: a view started since the waiting began.
+    /// `new-view`: a view has started since the wait began.
     NewView,
-    /// `reply`: a client accepted a reply since the waiting began.
+    /// `reply`: a client has accepted a reply since the wait began.
     Reply,
-    /// `replies-5`: so many replies in all.
+    /// `replies-5`: clients have accepted at least this many replies in total.
     Replies(u64),
     /// `replied-c0-2`: this client accepted a reply to this request.
     Replied(ClientId, RequestNumber),
-    /// `executed-c0-2`, `executed-c0-2-02`: every replica executed this request; or these, which then must
-    /// be up.
+    /// `executed-c0-2`, `executed-c0-2-02`: every running replica, or each listed replica, has
+    /// executed this request. Listed replicas must be running.
     Executed(ClientId, RequestNumber, ProcessSet),
-    /// `session-c0`, `session-c0-2`: this client has a session; its second, or a later one.
+    /// `session-c0`, `session-c0-2`: this client has a session, and has had at least this many.
     Session(ClientId, u32),
-    /// `acks-1`: some primary counted so many acks of others for an op that waits for a quorum.
+    /// `acks-1`: some primary has at least this many backup acks for an op that still lacks a
+    /// quorum.
     Acks(u8),
-    /// `commit`: something was committed since the waiting began.
+    /// `commit`: an op has been committed since the wait began.
     Commit,
     /// `commit-5`: some replica knows this op to be committed.
     CommitAt(Op),
-    /// `same-log`, `same-log-02`: equal logs, executed to the end; of all, or of these, which then
-    /// must be up.
+    /// `same-log`, `same-log-02`: all running replicas, or the listed ones, have equal and fully
+    /// executed logs. Listed replicas must be running.
     SameLog(ProcessSet),
-    /// `violation`, `violation-I4`: a property was violated.
+    /// `violation`, `violation-I4`: any invariant, or the given one, was violated.
     Violation(Option<u8>),
-    /// `r1-…`: something about one replica.
+    /// `r1-…`: a condition on one replica.
     Replica(ReplicaId, ReplicaCondition),
 }
 
-/// A condition on one replica. All but `down` and `disk` want it up.
+/// A condition on one replica. All except `down` and `disk` require the replica to be running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReplicaCondition {
-    /// What is asked.
+    /// The predicate to test.
     pub what: ReplicaWhat,
-    /// `…-v1`: and it is in exactly this view.
+    /// The view that the replica must also be in, from a suffix such as `-v1`.
     pub in_view: Option<View>,
 }
 
-/// What a condition asks of one replica.
+/// A predicate on one replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReplicaWhat {
-    /// `up`: it runs.
+    /// `up`: the replica is running.
     Up,
-    /// `down`: it is crashed.
+    /// `down`: the replica is crashed.
     Down,
-    /// `primary`: it leads its view.
+    /// `primary`: the replica is the primary of its view.
     Primary,
-    /// `normal`: it takes part in its view.
+    /// `normal`: the replica has status normal.
     Normal,
-    /// `view-change`: it is between views.
+    /// `view-change`: the replica is in a view change.
     ViewChange,
-    /// `recovering`: it restarted and asks who leads.
+    /// `recovering`: the replica has restarted and is probing for the current view.
     Recovering,
-    /// `voted-v1`: it sent a DoViewChange for this view or a later one, in whatever life.
+    /// `voted-v1`: the replica has sent a DoViewChange for this view or a later one, in any
+    /// incarnation.
     Voted(View),
-    /// `view-1`: its view is at least this.
+    /// `view-1`: the replica is in this view or a later one.
     View(View),
-    /// `head-5`: its log reaches this op.
+    /// `head-5`: the replica's log reaches this op.
     Head(Op),
-    /// `disk-5`: its disk holds this op, prepare and header, whether it runs or not.
+    /// `disk-5`: the replica's disk holds this op's prepare and header. The replica may be crashed.
     Disk(Op),
-    /// `commit-5`: it executed this op.
+    /// `commit-5`: the replica has executed this op.
     Commit(Op),
-    /// `acks-1`: as primary it counted so many acks of others for one waiting op.
+    /// `acks-1`: the replica, as primary, has at least this many backup acks for an op that still
+    /// lacks a quorum.
     Acks(u8),
-    /// `executed-c0-2`: it executed this request.
+    /// `executed-c0-2`: the replica has executed this request.
     Executed(ClientId, RequestNumber),
-    /// `session-c0`: its table holds a session of this client.
+    /// `session-c0`: the replica's client table has a session for this client.
     Session(ClientId),
 }
 
@@ -245,7 +246,7 @@ impl Claim {
             Self::Commit => commit_max(now, group) > since.commit_max,
             Self::CommitAt(op) => commit_max(now, group) >= op,
             Self::SameLog(replicas) => same_log(now, group, replicas),
-            Self::Violation(property) => now.violated(property),
+            Self::Violation(invariant) => now.violated(invariant),
             Self::Replica(replica, condition) => condition.holds(group, replica, now),
         }
     }
@@ -253,16 +254,16 @@ impl Claim {
     fn check(&self, cluster: Cluster) -> Result<(), Problem> {
         let client = |client| check_process(Process::Client(client), cluster);
         match *self {
-            Self::Replied(asker, _) | Self::Session(asker, _) => client(asker),
-            Self::Executed(asker, _, replicas) => {
-                client(asker)?;
+            Self::Replied(id, _) | Self::Session(id, _) => client(id),
+            Self::Executed(id, _, replicas) => {
+                client(id)?;
                 check_processes(replicas, cluster)
             }
             Self::SameLog(replicas) => check_processes(replicas, cluster),
             Self::Replica(replica, condition) => {
                 check_process(Process::Replica(replica), cluster)?;
                 match condition.what {
-                    ReplicaWhat::Executed(asker, _) | ReplicaWhat::Session(asker) => client(asker),
+                    ReplicaWhat::Executed(id, _) | ReplicaWhat::Session(id) => client(id),
                     _ => Ok(()),
                 }
             }
@@ -297,7 +298,7 @@ impl Claim {
             ["same", "log"] => Ok(Self::SameLog(ProcessSet::default())),
             ["same", "log", replicas] => parse_replicas(replicas).map(Self::SameLog),
             ["violation"] => Ok(Self::Violation(None)),
-            ["violation", property] => parse_property(property).map(Self::Violation),
+            ["violation", invariant] => parse_property(invariant).map(Self::Violation),
             [replica, rest @ ..] if replica.starts_with('r') && !rest.is_empty() => {
                 let replica = parse_replica(&replica[1..]);
                 replica.and_then(|replica| {
@@ -417,7 +418,7 @@ impl fmt::Display for Claim {
             Self::SameLog(replicas) if replicas.is_empty() => f.write_str("same-log"),
             Self::SameLog(replicas) => write!(f, "same-log-{replicas}"),
             Self::Violation(None) => f.write_str("violation"),
-            Self::Violation(Some(property)) => write!(f, "violation-I{property}"),
+            Self::Violation(Some(invariant)) => write!(f, "violation-I{invariant}"),
             Self::Replica(replica, condition) => write!(f, "r{replica}-{condition}"),
         }
     }
@@ -454,7 +455,8 @@ fn up(now: &impl Observed, group: GroupId) -> impl Iterator<Item = (ReplicaId, R
         .filter(|(_, facts)| facts.up)
 }
 
-/// Every replica that is up, and there is one: that nothing happened never passes.
+/// Whether `holds` is true for every running replica. False if none is running, so that a condition
+/// never passes vacuously.
 fn every(
     now: &impl Observed,
     group: GroupId,
@@ -530,8 +532,8 @@ fn parse_property(text: &str) -> Result<Option<u8>, Problem> {
     let digits = text
         .strip_prefix('I')
         .ok_or_else(|| Problem::new(shown(text), "an invariant, such as I4"))?;
-    let property = number(digits, 0, 18)?;
-    Ok(u8::try_from(property).ok())
+    let invariant = number(digits, 0, 18)?;
+    Ok(u8::try_from(invariant).ok())
 }
 
 #[cfg(test)]

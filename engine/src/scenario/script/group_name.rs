@@ -4,24 +4,24 @@ use std::fmt;
 
 use crate::scenario::problem::number_u32;
 
-/// A group by its place: `meta` for metadata, `g0` for the first partition there is, in order of ids.
+/// A consensus group's name in scripts: `meta` for the metadata group, or `g0`, `g1`, ... for the
+/// existing topic partitions in order of their ids.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GroupName {
-    /// `meta`.
     Metadata,
-    /// `g0`.
+    /// The index among the existing topic partitions.
     Partition(u16),
 }
 
 impl GroupName {
-    /// Reads a name.
+    /// Parses `meta` or a name such as `g0`.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         if text == "meta" {
             return Some(Self::Metadata);
         }
-        let place = number_u32(text.strip_prefix('g')?, 0, 999).ok()?;
-        u16::try_from(place).ok().map(Self::Partition)
+        let index = number_u32(text.strip_prefix('g')?, 0, 999).ok()?;
+        u16::try_from(index).ok().map(Self::Partition)
     }
 }
 
@@ -29,7 +29,7 @@ impl fmt::Display for GroupName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Metadata => f.write_str("meta"),
-            Self::Partition(place) => write!(f, "g{place}"),
+            Self::Partition(index) => write!(f, "g{index}"),
         }
     }
 }

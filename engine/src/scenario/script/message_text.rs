@@ -5,7 +5,7 @@ use std::fmt;
 
 use crate::scenario::problem::{Problem, shown};
 
-/// Longest message, in UTF-8 bytes.
+/// The maximum length of a message, in bytes of UTF-8.
 pub const MESSAGE_BYTES_MAX: usize = 100;
 
 /// Non-empty Unicode text, stored inline so that actions stay `Copy`.
@@ -27,7 +27,6 @@ impl MessageText {
         Some(Self { length, bytes })
     }
 
-    /// The text itself.
     #[must_use]
     pub fn as_str(&self) -> &str {
         std::str::from_utf8(&self.bytes[..usize::from(self.length)]).unwrap_or_default()
@@ -63,7 +62,7 @@ pub(in crate::scenario) fn to_hex(text: &str) -> String {
         .collect()
 }
 
-/// The script form.
+/// Formats the text in script syntax.
 impl fmt::Display for MessageText {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let text = self.as_str();
@@ -100,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn any_text_survives_urls_and_their_repair() {
+    fn message_text_survives_url_encoding_and_mangling() {
         let longest = "🦀".repeat(MESSAGE_BYTES_MAX / 4);
         let words =
             "hello order-42 meta g0 hex mutate violation-i - a--b Hi 你好 '$(x)'&_.\"<b>%20\n\0";
@@ -124,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn typed_text_is_taken_literally() {
+    fn message_typed_into_a_url_keeps_case_and_unicode() {
         for (typed, text) in [
             ("Hello", "Hello"),
             ("grüße", "grüße"),

@@ -21,21 +21,18 @@ use group_name::GroupName;
 use trigger::Trigger;
 use verb::Action;
 
-/// An action of a story: it waits for the one before, then for its trigger.
+/// An action in a story. It waits for the previous action, then for its trigger.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StoryAction {
-    /// When.
     pub trigger: Trigger,
-    /// What.
     pub action: Action,
 }
 
-/// An act of a person: at a tick, whatever else is going on.
+/// A user's action, which runs at a fixed tick regardless of the story.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimedAct {
-    /// When; from 1, since the first tick is 1.
+    /// At least 1, which is the first tick.
     pub tick: Tick,
-    /// What.
     pub action: Action,
 }
 
@@ -58,15 +55,14 @@ impl fmt::Display for TimedAct {
     }
 }
 
-/// Reads a story. `what` is the key or file to name in the error.
+/// Parses a story's script. `what` names the URL key or file in errors.
 ///
 /// # Errors
-/// The first action that cannot be read.
+/// The first invalid action.
 pub fn parse_story(what: &str, text: &str) -> Result<Vec<StoryAction>, InputError> {
     parse_each(what, text, parse_story_action)
 }
 
-/// Reads one action of a story.
 pub(super) fn parse_story_action(text: &str) -> Result<StoryAction, Problem> {
     let (trigger, action) = split_trigger(text)?;
     Ok(StoryAction {
@@ -75,10 +71,10 @@ pub(super) fn parse_story_action(text: &str) -> Result<StoryAction, Problem> {
     })
 }
 
-/// Reads acts and puts them in order of their ticks; those of one tick keep theirs.
+/// Parses the user's actions and sorts them by tick. Actions of the same tick keep their order.
 ///
 /// # Errors
-/// The first act that cannot be read.
+/// The first invalid action.
 pub fn parse_acts(what: &str, text: &str) -> Result<Vec<TimedAct>, InputError> {
     let mut acts = parse_each(what, text, |part| {
         let (trigger, action) = split_trigger(part)?;
@@ -93,13 +89,13 @@ pub fn parse_acts(what: &str, text: &str) -> Result<Vec<TimedAct>, InputError> {
     Ok(acts)
 }
 
-/// Writes a story.
+/// Formats a story's actions in script syntax.
 #[must_use]
 pub fn write_story(actions: &[StoryAction]) -> String {
     joined(actions)
 }
 
-/// Writes acts.
+/// Formats the user's actions in script syntax.
 #[must_use]
 pub fn write_acts(acts: &[TimedAct]) -> String {
     joined(acts)
@@ -110,7 +106,8 @@ fn joined<T: fmt::Display>(parts: &[T]) -> String {
     parts.join("_")
 }
 
-/// A trigger's condition may name a group, which no verb is called: `when-primary.meta.crash.0`.
+/// Splits an action into its trigger and verb. A `when-` trigger may end in a group name, as in
+/// `when-primary.meta.crash.0`, which is unambiguous because no verb has such a name.
 fn split_trigger(part: &str) -> Result<(&str, &str), Problem> {
     let expected = "TRIGGER.VERB, such as 120.crash.2";
     let none = || Problem::new(shown(part), expected);
@@ -134,9 +131,9 @@ fn parse_each<T>(
 ) -> Result<Vec<T>, InputError> {
     text.split('_')
         .enumerate()
-        .map(|(place, part)| {
+        .map(|(index, part)| {
             parse(part).map_err(|problem| {
-                problem.at(format!("{what}, action {} ({})", place + 1, shown(part)))
+                problem.at(format!("{what}, action {} ({})", index + 1, shown(part)))
             })
         })
         .collect()

@@ -5,17 +5,17 @@ use std::fmt;
 
 use crate::scenario::problem::{Problem, number_u32, shown};
 
-/// A day.
+/// The maximum clock offset: one day.
 pub const OFFSET_MS_MAX: u32 = 86_400_000;
-/// A tenth.
+/// The maximum clock drift: 10%.
 pub const DRIFT_PPM_MAX: u32 = 100_000;
 
-/// How far a clock is off when it is set, and how fast it goes wrong from there.
+/// A clock's initial offset from true time, and its drift from then on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Skew {
-    /// Milliseconds ahead, or behind where negative.
+    /// Positive if the clock is ahead.
     pub offset_ms: i32,
-    /// Millionths that it gains, or loses where negative.
+    /// Positive if the clock runs fast.
     pub drift_ppm: i32,
 }
 
@@ -29,7 +29,7 @@ impl Skew {
             [offset, drift] => {
                 let wrong = || Problem::new(shown(drift), "a drift in ppm, such as d20 or dm20");
                 let drift_ppm = signed(drift.strip_prefix('d').ok_or_else(wrong)?, DRIFT_PPM_MAX)?;
-                // There is one way to write a skew.
+                // A drift of zero must be omitted, so that each skew has one spelling.
                 if drift_ppm == 0 {
                     return Err(wrong());
                 }
@@ -46,7 +46,7 @@ impl Skew {
     }
 }
 
-/// A whole number, `m` before it where it is negative.
+/// Parses an integer, with the prefix `m` if it is negative.
 fn signed(text: &str, high: u32) -> Result<i32, Problem> {
     let wrong = || {
         let expected = format!("a whole number up to {high}, prefixed with m if negative");
@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn a_skew_reads_both_ways() {
+    fn skew_round_trips_through_text() {
         for (text, offset_ms, drift_ppm) in [
             ("0", 0, 0),
             ("500", 500, 0),
@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_skew_is_refused() {
+    fn invalid_skew_is_rejected() {
         for text in [
             "",
             "m",

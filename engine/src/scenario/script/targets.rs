@@ -12,7 +12,7 @@ use crate::scenario::values::Cluster;
 use crate::vsr::kind::KindSet;
 use crate::vsr::message::MessageKind;
 
-/// A set of processes: `01`, `0c0`.
+/// Parses a set of replicas and clients, such as `01` or `0c0`.
 pub(crate) fn parse_processes(text: &str) -> Result<ProcessSet, Problem> {
     let wrong = || {
         Problem::new(
@@ -47,13 +47,12 @@ pub(crate) fn parse_processes(text: &str) -> Result<ProcessSet, Problem> {
     Ok(set)
 }
 
-/// Every process of a set exists in this cluster.
+/// Checks that every process in the set exists in the cluster.
 pub(crate) fn check_processes(set: ProcessSet, cluster: Cluster) -> Result<(), Problem> {
     set.iter()
         .try_for_each(|process| check_process(process, cluster))
 }
 
-/// The replicas of a set.
 pub(crate) fn replicas_of(set: ProcessSet) -> impl Iterator<Item = ReplicaId> {
     set.iter().filter_map(|process| match process {
         Process::Replica(replica) => Some(replica),
@@ -69,7 +68,7 @@ fn parse_client_number(digit: u8) -> Option<Process> {
     (digit < CLIENTS_MAX).then_some(Process::Client(ClientId(digit)))
 }
 
-/// A process exists in this cluster.
+/// Checks that the process exists in the cluster.
 pub(crate) fn check_process(process: Process, cluster: Cluster) -> Result<(), Problem> {
     let (kind, index, count, prefix) = match process {
         Process::Replica(ReplicaId(replica)) => ("replica", replica, cluster.replicas, ""),
@@ -85,7 +84,7 @@ pub(crate) fn check_process(process: Process, cluster: Cluster) -> Result<(), Pr
     Err(Problem::new(format!("{kind} {process}"), expected))
 }
 
-/// One replica: `2`.
+/// Parses a replica, such as `2`.
 pub(crate) fn parse_replica(text: &str) -> Result<ReplicaId, Problem> {
     let value = number(text, 0, u64::from(REPLICAS_MAX - 1))
         .ok()
@@ -95,7 +94,7 @@ pub(crate) fn parse_replica(text: &str) -> Result<ReplicaId, Problem> {
     Ok(ReplicaId(value))
 }
 
-/// One client: `c0`.
+/// Parses a client, such as `c0`.
 pub(crate) fn parse_client(text: &str) -> Result<ClientId, Problem> {
     match parse_processes(text).map(|set| set.iter().collect::<Vec<_>>()) {
         Ok(members) => match members.as_slice() {
@@ -106,7 +105,7 @@ pub(crate) fn parse_client(text: &str) -> Result<ClientId, Problem> {
     }
 }
 
-/// One op: `op5` as verbs write it, `5` as conditions do.
+/// Parses an op number, written as `op5` or `5`.
 pub(crate) fn parse_op(text: &str) -> Result<Op, Problem> {
     number(
         text.strip_prefix("op").unwrap_or(text),
@@ -118,19 +117,16 @@ pub(crate) fn parse_op(text: &str) -> Result<Op, Problem> {
     .ok_or_else(|| Problem::new(shown(text), "an op number of at least 1, such as op5"))
 }
 
-/// Which ring's block of an op is meant.
+/// The part of an op's WAL entry to corrupt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// The prepare.
     Prepare,
-    /// The redundant header.
+    /// The redundant copy of the header, which is stored apart from the prepare.
     Header,
-    /// Either.
     Both,
 }
 
 impl Part {
-    /// All parts.
     pub const ALL: [Self; 3] = [Self::Prepare, Self::Header, Self::Both];
 
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
@@ -158,14 +154,13 @@ impl fmt::Display for Part {
 /// A set of directed network links, from each sender to each receiver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Links {
-    /// The senders.
     pub from: ProcessSet,
-    /// The receivers.
     pub to: ProcessSet,
 }
 
 impl Links {
-    /// The links from each of `from` to each of `to`. Use [`Process`] to mix replicas and clients on one side.
+    /// Creates the links from each of `from` to each of `to`. Use [`Process`] to mix replicas and
+    /// clients on one side.
     ///
     /// # Errors
     /// If an id is too high for any cluster.
@@ -179,7 +174,7 @@ impl Links {
         })
     }
 
-    /// Each link once. There are no links from a process to itself or between clients.
+    /// Iterates over the links. There are none from a process to itself or between clients.
     pub fn iter(self) -> impl Iterator<Item = (Process, Process)> {
         self.from.iter().flat_map(move |from| {
             self.to
@@ -236,7 +231,7 @@ impl fmt::Display for Links {
     }
 }
 
-/// Two sides of a cut: `01-2`.
+/// Parses the two sides of a network partition, such as `01-2`.
 pub(crate) fn parse_sides(text: &str) -> Result<Links, Problem> {
     let wrong = || Problem::new(shown(text), "two sides that do not overlap, such as 01-2");
     let (from, to) = text.split_once('-').ok_or_else(wrong)?;
@@ -253,7 +248,7 @@ fn all_kinds() -> KindSet {
     MessageKind::ALL.into_iter().collect()
 }
 
-/// Those whose messages are about one op each.
+/// The message types that refer to a single op.
 pub(crate) const OP_KINDS: [MessageKind; 4] = [
     MessageKind::Prepare,
     MessageKind::PrepareOk,
@@ -261,7 +256,7 @@ pub(crate) const OP_KINDS: [MessageKind; 4] = [
     MessageKind::RepairPrepare,
 ];
 
-/// Kinds of message: `Prepare-Commit`, `all`, `none`.
+/// Parses a set of message types: `Prepare-Commit`, `all` or `none`.
 pub(crate) fn parse_kinds(text: &str) -> Result<KindSet, Problem> {
     match text {
         "none" => return Ok(KindSet::default()),
@@ -281,7 +276,7 @@ pub(crate) fn parse_kinds(text: &str) -> Result<KindSet, Problem> {
         })
 }
 
-/// The shortest text of a set of kinds.
+/// Formats a set of message types, using `all` for the full set.
 pub(crate) fn kinds_text(kinds: KindSet) -> String {
     if kinds == all_kinds() {
         "all".to_owned()
@@ -290,14 +285,12 @@ pub(crate) fn kinds_text(kinds: KindSet) -> String {
     }
 }
 
-/// One packet: the link it travels and its number there, from 1. `0to1.57`.
+/// Identifies a packet by its link and sequence number, such as `0to1.57`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PacketName {
-    /// The sender.
     pub from: Process,
-    /// The receiver.
     pub to: Process,
-    /// Its number on that link.
+    /// The packet's 1-based sequence number on the link.
     pub number: u64,
 }
 

@@ -6,9 +6,9 @@ use crate::scenario::{Action, Awaited};
 
 const PAGE: &str = include_str!("../../../../docs/scripts.md");
 
-/// What stands in back quotes in the first cells of the table below a heading.
+/// Returns the code spans in the first column of the table under `heading`.
 fn examples(heading: &str) -> Vec<&'static str> {
-    let (_, section) = PAGE.split_once(heading).expect("the page has the heading");
+    let (_, section) = PAGE.split_once(heading).expect("the docs have the heading");
     let section = section.split("\n## ").next().unwrap_or_default();
     let cells = section.lines().filter(|line| line.starts_with("| `"));
     let cells = cells.filter_map(|line| line.split('|').nth(1));
@@ -18,7 +18,7 @@ fn examples(heading: &str) -> Vec<&'static str> {
 }
 
 #[test]
-fn the_page_shows_every_verb_as_it_is_written() {
+fn docs_have_a_valid_example_of_every_verb() {
     let shown = examples("## Verbs");
     for action in &shown {
         Action::from_text(action).unwrap_or_else(|error| panic!("{error}"));
@@ -28,14 +28,14 @@ fn the_page_shows_every_verb_as_it_is_written() {
         let is_shown = |action: &&str| action.starts_with(usage.name);
         assert!(
             shown.iter().any(is_shown),
-            "{} is not on the page",
+            "{} is not in the docs",
             usage.name
         );
     }
 }
 
 #[test]
-fn every_example_of_a_verb_reads_back_as_it_is_written() {
+fn verb_examples_round_trip() {
     for usage in USAGES {
         for example in usage.examples {
             let action = Action::from_text(example).unwrap();
@@ -46,7 +46,7 @@ fn every_example_of_a_verb_reads_back_as_it_is_written() {
 }
 
 #[test]
-fn the_page_shows_every_trigger_and_condition() {
+fn docs_list_every_trigger_and_condition() {
     for story in examples("## Triggers") {
         assert_eq!(again(story), story);
     }
@@ -54,9 +54,9 @@ fn the_page_shows_every_trigger_and_condition() {
     for condition in &shown {
         Awaited::from_text(condition).unwrap_or_else(|error| panic!("{error}"));
     }
-    // The message that refuses a condition names them all.
-    let told = Awaited::from_text("?").unwrap_err().expected;
-    let (of_cluster, of_replica) = told
+    // The error for an invalid condition lists all valid ones.
+    let help = Awaited::from_text("?").unwrap_err().expected;
+    let (of_cluster, of_replica) = help
         .split_once("; or, for one replica, r1- followed by ")
         .unwrap();
     let of_replica = of_replica.split(" (append").next().unwrap();
@@ -69,7 +69,7 @@ fn the_page_shows_every_trigger_and_condition() {
     for known in known.chain(of_replica) {
         let word = known.trim_end_matches(|letter: char| letter.is_ascii_digit() || letter == '-');
         let is_shown = |shown: &&str| shown.starts_with(word);
-        assert!(shown.iter().any(is_shown), "{known} is not on the page");
+        assert!(shown.iter().any(is_shown), "{known} is not in the docs");
     }
 }
 
@@ -82,13 +82,13 @@ fn aliases_parse_as_the_verbs_that_the_docs_pair_them_with() {
     }
 }
 
-/// A story as it is written again.
+/// Parses a script and formats it again.
 fn again(script: &str) -> String {
     write_story(&parse_story("do", script).unwrap())
 }
 
 #[test]
-fn new_words_read_back_as_they_are_written() {
+fn scripts_with_optional_arguments_round_trip() {
     for script in [
         "when-not-r1-primary-v1.expect-not-same-log.100",
         "when-session-c0.expect-not-session-c1",
@@ -104,7 +104,7 @@ fn new_words_read_back_as_they_are_written() {
 }
 
 #[test]
-fn an_op_is_read_with_and_without_its_letters_and_written_as_ever() {
+fn op_prefix_is_optional_and_output_is_canonical() {
     let script = "a0.corrupt.1.5.both_a0.misdirect.1.5.op6_when-r1-head-op5.expect-commit-op5";
     assert_eq!(
         again(script),
@@ -113,7 +113,7 @@ fn an_op_is_read_with_and_without_its_letters_and_written_as_ever() {
 }
 
 #[test]
-fn what_is_wrong_is_told_with_what_was_expected() {
+fn script_errors_name_the_found_and_expected_value() {
     for (verb, found, expected) in [
         (
             "hold.0to1.Commit.op5",

@@ -7,12 +7,12 @@ use crate::ids::{TICK_MAX, Tick};
 use crate::scenario::problem::{Problem, number, number_u32, shown};
 use crate::scenario::values::Cluster;
 
-/// When an action of a story is due, once the one before it is done.
+/// When a story's action runs, once the previous action has completed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trigger {
-    /// `120`: at this tick; at once if it has passed.
+    /// `120`: at this tick, or immediately if it has passed.
     At(Tick),
-    /// `a10`: so many ticks after the action before; `a0` follows in the same tick.
+    /// `a10`: this many ticks after the previous action. `a0` runs in the same tick.
     After(u32),
     /// `when-reply`, `when-primary.meta`: as soon as the condition holds.
     When(Awaited),

@@ -24,28 +24,29 @@ use crate::scenario::values::Cluster;
 use crate::vsr::kind::KindSet;
 use crate::vsr::mutation::Mutation;
 
-/// How a verb is written, for whoever wrote it wrong.
+/// The syntax of a verb, for error messages.
 pub(in crate::scenario) struct Usage {
-    /// `crash`; what ends in a hyphen goes on with a condition.
+    /// The verb's name, such as `crash`. A name that ends in a hyphen is followed by a condition.
     pub(in crate::scenario) name: &'static str,
     pub(in crate::scenario) examples: &'static [&'static str],
-    /// What stands behind the name.
+    /// A description of the arguments.
     arguments: &'static str,
 }
 
-/// A row: what it does; its name, `group` if it can be about one group alone, examples, and what stands
-/// behind the name; then those words, the verb that they make, and how its values are written behind the name.
+/// Defines [`Verb`]. Each row has a doc comment, the name, `group` if the verb can target a single
+/// group, examples, and a description of the arguments. Then come the argument pattern, the variant
+/// with a parser for each field, and the format of the arguments.
 macro_rules! verbs {
     ($(
-        $(#[$does:meta])+
+        $(#[$doc:meta])+
         $name:literal $($group:ident)? [$($example:literal),+] $arguments:literal
-        $words:pat $(if $fits:expr)? => $verb:ident $(($($value:ident: $type:ty = $read:expr),+))?
+        $words:pat $(if $guard:expr)? => $verb:ident $(($($value:ident: $type:ty = $read:expr),+))?
         $(, $text:literal $(, $part:expr)*)?;
     )+) => {
         /// A fault to inject, a client request, or another change to a running cluster.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Verb {
-            $($(#[$does])+ $verb $(($($type),+))?,)+
+            $($(#[$doc])+ $verb $(($($type),+))?,)+
         }
 
         pub(in crate::scenario) const USAGES: &[Usage] = &[
@@ -55,7 +56,7 @@ macro_rules! verbs {
         impl Verb {
             fn read(name: &str, words: &[&str]) -> Result<Self, Problem> {
                 match (name, words) {
-                    $(($name, $words) $(if $fits)? => {
+                    $(($name, $words) $(if $guard)? => {
                         $($(let $value: $type = $read;)+)?
                         Ok(Self::$verb $(($($value),+))?)
                     })+
@@ -63,7 +64,8 @@ macro_rules! verbs {
                 }
             }
 
-            /// Builds the verb in one row of the table from a source of arguments. They may be out of range.
+            /// Builds the verb in the given row of the table, with arguments from `source`. The
+            /// arguments may be out of range.
             pub(crate) fn generate<S>(row: usize, source: &mut S) -> Option<Self>
             where
                 $($($(S: ArgumentSource<$type>,)+)?)+
@@ -74,7 +76,7 @@ macro_rules! verbs {
                 rows.get(row)?(source)
             }
 
-            /// The name of each row of the table.
+            /// Returns the verb name in each row of the table.
             pub(crate) fn row_names() -> impl Iterator<Item = &'static str> {
                 [$($name),+].into_iter()
             }
@@ -88,7 +90,7 @@ macro_rules! verbs {
                 }
             }
 
-            /// Whether it can be about one group alone.
+            /// Whether the verb can target a single consensus group.
             pub(crate) fn takes_group(&self) -> bool {
                 match self {
                     $(Self::$verb { .. } => is_given!($($group)?),)+
@@ -110,7 +112,7 @@ macro_rules! verbs {
     };
 }
 
-/// Supplies verb arguments of one type to the action fuzzer (`hunt/actions/arguments.rs`).
+/// Supplies verb arguments of one type to the action fuzzer.
 pub(crate) trait ArgumentSource<T> {
     fn argument(&mut self) -> Option<T>;
 }
@@ -172,8 +174,8 @@ verbs! {
         ticks: u32 = number_u32(ticks, 1, ACTION_TICKS_MAX)?
     ), ".{links}.{ticks}.exact";
 
-    /// Sets the message types that these links drop. An empty set clears the filter. With an op, adds a
-    /// filter for that op only.
+    /// Sets the message types that these links drop. An empty set clears the filter. If an op is
+    /// given, adds a filter for that op only.
     "filter" group ["filter.0to1.Prepare-Commit", "filter.0to1.Prepare.op5"]
     "links, message types and an optional op"
     [links, types, op @ ..] if op.len() <= 1 => Filter(
@@ -275,45 +277,46 @@ verbs! {
     "a replica, an offset in milliseconds (prefix m if negative) and an optional drift in ppm"
     [at, skew @ ..] if !skew.is_empty() => Skew(at: ReplicaId = parse_replica(at)?, skew: Skew = Skew::parse(skew)?), ".{at}.{skew}";
 
-    /// A client queues a write behind its pending requests.
+    /// Queues a write behind a client's pending requests.
     "write" group ["write.c0.queued"] "a client and queued, to wait until it is idle"
     [client, "queued"] => Enqueue(client: ClientId = parse_client(client)?), ".c{client}.queued";
 
-    /// An idle client sends a write, optionally to a specific replica.
+    /// Makes an idle client send a write, optionally to a specific replica.
     "write" group ["write.c0", "write.c0.to1"] "a client and an optional replica"
     [client, to @ ..] if to.len() <= 1 => Write(
         client: ClientId = parse_client(client)?,
         to: Option<ReplicaId> = parse_target(to)?
     ), ".c{client}{}", to_replica(to);
 
-    /// A client queues a write of this text, as a pinned message.
+    /// Queues a client write of this text. The message is pinned, so the retention limit does not
+    /// remove it.
     "send" group ["send.c0.hello", "send.c0.hex.486921"] "a client and a message"
     [client, text @ ..] if !text.is_empty() => Send(
         client: ClientId = parse_client(client)?,
         text: MessageText = MessageText::parse(text)?
     ), ".c{client}.{text}";
 
-    /// A client queues a read of the messages that `send` wrote.
+    /// Queues a client read of the messages that `send` wrote.
     "read-back" group ["read-back.c0"] "one client"
     [client] => ReadBack(client: ClientId = parse_client(client)?), ".c{client}";
 
-    /// An idle client sends a read, optionally to a specific replica.
+    /// Makes an idle client send a read, optionally to a specific replica.
     "read" group ["read.c0", "read.c0.to1"] "a client and an optional replica"
     [client, to @ ..] if to.len() <= 1 => Read(
         client: ClientId = parse_client(client)?,
         to: Option<ReplicaId> = parse_target(to)?
     ), ".c{client}{}", to_replica(to);
 
-    /// An idle client adds a partition to the first topic.
+    /// Makes an idle client add a partition to the first topic.
     "create" ["create.c0"] "one client"
     [client] => Create(client: ClientId = parse_client(client)?), ".c{client}";
 
-    /// An idle client deletes the last partition of the first topic.
+    /// Makes an idle client delete the last partition of the first topic.
     "delete" ["delete.c0"] "one client"
     [client] => Delete(client: ClientId = parse_client(client)?), ".c{client}";
 
-    /// Every client registers and sends this many writes. Completes when all have replies and every running
-    /// replica has executed them.
+    /// Makes every client register and send this many writes. Completes when all writes have
+    /// replies and every running replica has executed them.
     "warm" group ["warm.3"] "a number of writes"
     [writes] => Warm(writes: u32 = number_u32(writes, 1, 1_000)?), ".{writes}";
 
@@ -351,7 +354,8 @@ verbs! {
     "end-story" ["end-story"] "no arguments"
     [] => EndStory;
 
-    /// In a story, requires a condition within the given ticks. The default is five view-change timeouts.
+    /// Asserts that a condition becomes true within the given ticks, by default five view change
+    /// timeouts.
     "expect-" group ["expect-same-log", "expect-no-primary.0"]
     "a condition and an optional timeout in ticks"
     [condition, ticks @ ..] if ticks.len() <= 1 => Expect(
@@ -359,7 +363,7 @@ verbs! {
         ticks: Option<u32> = ticks.first().map(|ticks| parse_ticks(ticks)).transpose()?
     ), "{condition}{}", within(ticks);
 
-    /// Forbids a condition from now on (`true`) or allows it again (`false`).
+    /// Asserts that a condition stays false from now on (`true`), or ends that assertion (`false`).
     "never-" group ["never-new-view", "never-new-view.off"] "a condition, optionally followed by off"
     [condition, off @ ..] if is_off(off) => Never(
         condition: Condition = Condition::parse(condition)?,
@@ -373,7 +377,8 @@ verbs! {
         stream: Stream = parse_stream(stream)?
     ), ".{luck}.{}", stream.name();
 
-    /// Overrides the seed's choice at one poll of this tick. Polls and ready tasks count from 1.
+    /// Overrides which ready task the executor runs at one poll of this tick. Polls and ready tasks
+    /// are numbered from 1.
     "pick" ["pick.3.2"] "a poll of this tick and a position in its ready set"
     [poll, task] => Pick(
         poll: u32 = number_u32(poll, 1, u32::MAX)?,
@@ -381,7 +386,8 @@ verbs! {
     ), ".{poll}.{task}";
 }
 
-/// Other names that are accepted for a verb. Output always uses the verb's own name, which is part of the run hash.
+/// Pairs of an alias and its verb. Output always uses the verb's canonical name, which is part of
+/// the run hash.
 pub(in crate::scenario) const ALIASES: [(&str, &str); 10] = [
     ("reseed", "luck"),
     ("quiesce", "settle"),
@@ -395,14 +401,14 @@ pub(in crate::scenario) const ALIASES: [(&str, &str); 10] = [
     ("disable-rule", "mutate"),
 ];
 
-/// Longest wait, clog or delay that an action can name.
+/// The maximum timeout, clog duration or delay in an action.
 pub(crate) const ACTION_TICKS_MAX: u32 = 10_000_000;
 
-/// Slowest disk.
+/// The maximum disk latency multiplier.
 const SLOW_FACTOR_MAX: u32 = 1_000;
 
 impl Verb {
-    /// The examples of all verbs but assertions, under each of their names.
+    /// Returns the examples of every verb except assertions, under each of its aliases too.
     pub(crate) fn examples() -> Vec<String> {
         let mut examples = Vec::new();
         for usage in USAGES.iter().filter(|usage| !usage.name.ends_with('-')) {
@@ -476,7 +482,7 @@ fn wrong_verb(name: &str, words: &[&str]) -> Problem {
     Problem::new(found, usages.join("; "))
 }
 
-/// What a verb names must exist in the cluster; a plain value does everywhere.
+/// A verb argument that may refer to replicas or clients, which must exist in the cluster.
 trait Named {
     fn check_in(&self, _cluster: Cluster) -> Result<(), Problem> {
         Ok(())
@@ -566,15 +572,16 @@ fn parse_kinds_to_hold(links: Links, types: &str) -> Result<KindSet, Problem> {
     Ok(kinds)
 }
 
-/// Of one op alone only those can be meant that are about one.
+/// Parses the optional op of a filter or hold. An op is only valid with message types that refer to
+/// a single op.
 fn parse_op_of(types: &str, kinds: KindSet, op: &[&str]) -> Result<Option<Op>, Problem> {
     let &[op] = op else { return Ok(None) };
     let op = parse_op(op)?;
-    let about_one = KindSet::from_iter(OP_KINDS);
-    if kinds.without(about_one).is_empty() {
+    let single_op_kinds = KindSet::from_iter(OP_KINDS);
+    if kinds.without(single_op_kinds).is_empty() {
         return Ok(Some(op));
     }
-    let expected = format!("message types that refer to a single op: {about_one}");
+    let expected = format!("message types that refer to a single op: {single_op_kinds}");
     Err(Problem::new(shown(types), expected))
 }
 
@@ -587,7 +594,7 @@ fn parse_other_op(op: Op, text: &str) -> Result<Op, Problem> {
     Ok(other)
 }
 
-/// Who is one of so many has a place among them.
+/// Parses a cluster size, which must be large enough to include `replica`.
 fn parse_count(replica: ReplicaId, count: &str) -> Result<u8, Problem> {
     let count = number_u32(count, u32::from(replica.0) + 1, u32::from(REPLICAS_MAX))?;
     Ok(u8::try_from(count).unwrap_or(REPLICAS_MAX))
@@ -619,14 +626,13 @@ fn parse_setting(name: &str) -> Result<Setting, Problem> {
 /// A [`Verb`], optionally aimed at one consensus group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Action {
-    /// What to do.
     pub verb: Verb,
     /// The target group. `None` means the first topic partition, or every group for a network fault.
     pub group: Option<GroupName>,
 }
 
 impl Action {
-    /// A verb that names no group.
+    /// Creates an action with no target group.
     #[must_use]
     pub fn of(verb: Verb) -> Self {
         Self { verb, group: None }
@@ -640,10 +646,11 @@ impl Action {
         Self::parse(text).map_err(|problem| problem.at(format!("action {}", shown(text))))
     }
 
-    /// Checks that this cluster has what the action names.
+    /// Checks that the replicas and clients in the action exist in the cluster.
     ///
     /// # Errors
-    /// If it names a replica or client that does not exist. Groups come and go.
+    /// If one does not exist. Groups are not checked, since they are created and deleted during a
+    /// run.
     pub fn validate(&self, cluster: Cluster) -> Result<(), InputError> {
         self.check(cluster)
             .map_err(|problem| problem.at(format!("action {self}")))

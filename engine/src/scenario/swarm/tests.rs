@@ -5,7 +5,7 @@ use crate::scenario::{Run, Setting, decode, encode};
 
 const EDITIONS: [Profile; 3] = [Profile::Swarm, Profile::Swarm2, Profile::Swarm3];
 
-/// What only the second edition draws.
+/// Settings that `swarm-2` randomizes and `swarm` leaves off.
 const SINCE_2: [Setting; 6] = [
     Setting::SyncFail,
     Setting::ReadFail,
@@ -15,7 +15,7 @@ const SINCE_2: [Setting; 6] = [
     Setting::HoldAll,
 ];
 
-/// What both draw, each in its own way.
+/// Settings that `swarm` and `swarm-2` choose differently.
 const OTHERWISE: [Setting; 3] = [Setting::Jitter, Setting::Sessions, Setting::Plane];
 
 fn drawn_by(profile: Profile, seed: u64) -> Run {
@@ -32,7 +32,7 @@ fn drawn(seed: u64) -> Run {
 }
 
 #[test]
-fn every_drawn_run_is_valid_and_fits_a_short_link() {
+fn swarm_runs_are_valid_and_have_short_urls() {
     for (seed, profile) in (0..2_000).zip(EDITIONS.into_iter().cycle()) {
         let run = drawn_by(profile, seed);
         assert_eq!(run.validate(), Ok(()), "seed {seed}");
@@ -44,7 +44,7 @@ fn every_drawn_run_is_valid_and_fits_a_short_link() {
 }
 
 #[test]
-fn every_value_varies_and_every_size_and_mode_comes_up() {
+fn swarm_varies_settings_and_covers_all_cluster_sizes() {
     let runs: Vec<Run> = (0..500)
         .map(|seed| drawn_by(Profile::Swarm3, seed))
         .collect();
@@ -81,27 +81,24 @@ fn every_value_varies_and_every_size_and_mode_comes_up() {
 }
 
 #[test]
-fn the_second_edition_draws_what_the_first_does_and_more() {
-    let mut hurried = 0;
+fn swarm_2_extends_the_original_swarm_profile() {
+    let mut small_fast_runs = 0;
     for seed in 0..200 {
         let (first, second) = (drawn(seed), drawn_by(Profile::Swarm2, seed));
         for setting in SINCE_2 {
             let before = setting.read(&first);
-            assert_eq!(before, 0, "links of the first edition mean what they meant");
+            assert_eq!(before, 0, "`swarm` URLs must keep their meaning");
         }
         assert_eq!(Setting::Jitter.read(&first), 1);
         assert_eq!(Setting::Plane.read(&first), 0);
         let sessions = [&first, &second].map(|run| Setting::Sessions.read(run));
-        assert!(
-            sessions[0] >= 8,
-            "no client loses its session in the first edition"
-        );
+        assert!(sessions[0] >= 8, "`swarm` never evicts a client session");
         assert!(
             sessions[1] == sessions[0] || sessions[1] <= 8,
             "{sessions:?}"
         );
         if Setting::RestartStability.read(&second) < 500 {
-            hurried += 1;
+            small_fast_runs += 1;
             assert!((3..=5).contains(&second.cluster.replicas));
             assert!(second.knobs.view_change_wait_ticks < 100);
             let may_all_be_down = second.faults.min_survivors == Some(0);
@@ -119,11 +116,11 @@ fn the_second_edition_draws_what_the_first_does_and_more() {
             assert_eq!(before, now, "{}", setting.name());
         }
     }
-    assert!((130..170).contains(&hurried), "{hurried}");
+    assert!((130..170).contains(&small_fast_runs), "{small_fast_runs}");
 }
 
 #[test]
-fn given_values_override_drawn_ones_and_drawn_ones_make_room() {
+fn explicit_settings_override_and_adjust_swarm_settings() {
     for seed in 0..200 {
         let read = |rest: &str| decode(&format!("v=1&seed={seed}&faults=swarm&{rest}"));
         let run = read("replicas=5&loss=0&delay-min=50&heartbeat=90000").unwrap();
@@ -141,12 +138,12 @@ fn given_values_override_drawn_ones_and_drawn_ones_make_room() {
         let run = read("partition=0.01").unwrap();
         assert_ne!(run.faults.network.partition_mode, PartitionMode::None);
         let error = read("delay-min=20&delay-mean=15").unwrap_err();
-        assert_eq!(error.what, "delay-mean", "a contradiction stays one");
+        assert_eq!(error.what, "delay-mean", "explicit settings still conflict");
     }
 }
 
 #[test]
-fn the_order_of_keys_does_not_matter_and_a_story_keeps_its_cluster() {
+fn swarm_ignores_url_key_order_and_keeps_story_cluster_size() {
     let first = decode("v=1&seed=7&faults=swarm&replicas=5");
     assert_eq!(first, decode("replicas=5&faults=swarm&v=1&seed=7"));
     let run = decode("v=1&seed=7&faults=swarm&story=a9").unwrap();
@@ -156,7 +153,7 @@ fn the_order_of_keys_does_not_matter_and_a_story_keeps_its_cluster() {
 }
 
 #[test]
-fn draws_are_pinned() {
+fn swarm_settings_for_seed_211_do_not_change() {
     let run = drawn(211);
     let values: Vec<String> = Setting::ALL
         .into_iter()

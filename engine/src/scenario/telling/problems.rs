@@ -12,9 +12,9 @@ pub(super) const PROBLEMS_MAX: usize = 100;
 pub struct StoryProblem {
     /// The 1-based line number.
     pub line: u32,
-    /// What is wrong.
+    /// A description of the invalid text.
     pub found: String,
-    /// What to write instead.
+    /// A description of valid text.
     pub expected: String,
 }
 

@@ -6,7 +6,8 @@ use crate::scenario::{Awaited, Baseline};
 
 const GROUPS: [GroupId; 2] = [GROUP_METADATA, GROUP_PARTITION_0];
 
-/// Three replicas in view 1 that executed ops 1 to 5; 1 leads. One client with two replies.
+/// Three replicas in view 1 that have executed ops 1 to 5, with R1 as primary, and one client with
+/// two replies.
 struct Made {
     replicas: Vec<ReplicaFacts>,
     executed: u64,
@@ -134,7 +135,7 @@ impl Observed for Made {
 }
 
 #[test]
-fn a_healthy_cluster_shows_what_it_is() {
+fn conditions_evaluate_correctly_on_a_healthy_cluster() {
     Made::new().check(
         &[
             "primary",
@@ -183,29 +184,29 @@ fn a_healthy_cluster_shows_what_it_is() {
 }
 
 #[test]
-fn a_crashed_replica_counts_only_as_down() {
-    let mut made = Made::new();
-    made.replicas[1].up = false;
-    made.check(
+fn crashed_replica_satisfies_only_down() {
+    let mut cluster = Made::new();
+    cluster.replicas[1].up = false;
+    cluster.check(
         &["no-primary", "r1-down", "view-1", "same-log", "same-log-02"],
         &["primary", "r1-up", "r1-primary", "r1-head-1", "same-log-01"],
     );
 }
 
 #[test]
-fn nothing_holds_of_a_cluster_that_is_down_but_that_it_is() {
-    let mut made = Made::new();
-    for replica in &mut made.replicas {
+fn conditions_do_not_pass_vacuously_when_all_replicas_are_down() {
+    let mut cluster = Made::new();
+    for replica in &mut cluster.replicas {
         replica.up = false;
     }
-    made.check(
+    cluster.check(
         &["no-primary", "r0-down"],
         &["view-1", "same-log", "executed-c0-1", "commit-1", "primary"],
     );
 }
 
 #[test]
-fn logs_are_the_same_only_with_equal_heads_and_all_executed() {
+fn same_log_requires_equal_heads_and_full_execution() {
     let mut other_entry = Made::new();
     other_entry.replicas[2].head_checksum = Checksum(0x56);
     other_entry.check(&["same-log-01"], &["same-log", "same-log-12"]);
@@ -217,44 +218,44 @@ fn logs_are_the_same_only_with_equal_heads_and_all_executed() {
 }
 
 #[test]
-fn what_is_new_is_new_since_the_waiting_began() {
-    let mut made = Made::new();
-    let since = Baseline::of(&made);
+fn reply_new_view_and_commit_count_from_the_baseline() {
+    let mut cluster = Made::new();
+    let since = Baseline::of(&cluster);
     for text in ["reply", "new-view", "commit"] {
-        assert!(!made.holds_since(text, &since), "{text}");
+        assert!(!cluster.holds_since(text, &since), "{text}");
     }
-    made.replies += 1;
-    assert!(made.holds_since("reply", &since));
-    made.views_started += 1;
-    assert!(made.holds_since("new-view", &since));
-    made.replicas[2].commit_max = Op(6);
-    assert!(made.holds_since("commit", &since));
+    cluster.replies += 1;
+    assert!(cluster.holds_since("reply", &since));
+    cluster.views_started += 1;
+    assert!(cluster.holds_since("new-view", &since));
+    cluster.replicas[2].commit_max = Op(6);
+    assert!(cluster.holds_since("commit", &since));
 }
 
 #[test]
-fn acks_and_violations_are_seen() {
-    let mut made = Made::new();
-    made.replicas[1].acks = 2;
-    made.violated = Some(4);
-    made.check(
+fn ack_and_violation_conditions_match_the_cluster_state() {
+    let mut cluster = Made::new();
+    cluster.replicas[1].acks = 2;
+    cluster.violated = Some(4);
+    cluster.check(
         &["acks-1", "acks-2", "r1-acks-2", "violation", "violation-I4"],
         &["acks-3", "r0-acks-1", "violation-I5"],
     );
 }
 
 #[test]
-fn between_views_the_status_counts_with_its_view() {
-    let mut made = Made::new();
-    made.replicas[2].status = Status::ViewChange;
-    made.replicas[2].view = View(2);
-    made.check(
+fn view_change_condition_checks_status_and_view() {
+    let mut cluster = Made::new();
+    cluster.replicas[2].status = Status::ViewChange;
+    cluster.replicas[2].view = View(2);
+    cluster.check(
         &["r2-view-change", "r2-view-change-v2"],
         &["r2-view-change-v1", "r2-normal", "view-1", "view-2"],
     );
 }
 
 #[test]
-fn a_claim_can_be_denied_and_what_is_not_there_holds_neither_way() {
+fn negation_inverts_a_condition_unless_its_group_is_missing() {
     Made::new().check(
         &[
             "not-r0-primary",
@@ -273,23 +274,23 @@ fn a_claim_can_be_denied_and_what_is_not_there_holds_neither_way() {
 }
 
 #[test]
-fn requests_are_executed_by_all_or_by_those_that_are_named() {
-    let mut made = Made::new();
-    made.check(
+fn executed_condition_checks_running_or_listed_replicas() {
+    let mut cluster = Made::new();
+    cluster.check(
         &["executed-c0-2-02", "executed-c0-2-1"],
         &["executed-c0-3-02"],
     );
-    made.replicas[2].up = false;
-    made.check(
+    cluster.replicas[2].up = false;
+    cluster.check(
         &["executed-c0-2", "executed-c0-2-01"],
         &["executed-c0-2-02"],
     );
 }
 
 #[test]
-fn sessions_are_a_clients_and_a_replicas() {
-    let mut made = Made::new();
-    made.check(
+fn session_conditions_check_the_client_or_the_replica() {
+    let mut cluster = Made::new();
+    cluster.check(
         &[
             "session-c0",
             "session-c0-2",
@@ -298,14 +299,14 @@ fn sessions_are_a_clients_and_a_replicas() {
         ],
         &["session-c0-3"],
     );
-    made.sessions = 0;
-    made.check(&["not-session-c0"], &["session-c0", "r1-session-c0"]);
+    cluster.sessions = 0;
+    cluster.check(&["not-session-c0"], &["session-c0", "r1-session-c0"]);
 }
 
 #[test]
-fn what_is_on_a_disk_is_there_whether_its_replica_runs_or_not() {
-    let mut made = Made::new();
-    made.check(&["r2-disk-4", "r2-disk-op4"], &["r2-disk-5", "r1-disk-1"]);
-    made.replicas[2].up = false;
-    made.check(&["r2-disk-4"], &["r2-head-4"]);
+fn disk_condition_holds_for_a_crashed_replica() {
+    let mut cluster = Made::new();
+    cluster.check(&["r2-disk-4", "r2-disk-op4"], &["r2-disk-5", "r1-disk-1"]);
+    cluster.replicas[2].up = false;
+    cluster.check(&["r2-disk-4"], &["r2-head-4"]);
 }
