@@ -14,12 +14,12 @@ fn root() -> Header {
     Header::root(GROUP_PARTITION_0)
 }
 
-/// `length` linked entries of one view after the root.
+/// Builds a hash chain of `length` entries of one view, starting at op 1.
 fn chain(view: u32, length: u64) -> Vec<Rc<Prepare>> {
     chain_after(&root(), view, length)
 }
 
-/// A chain whose first ops are `shared`'s and the rest its own.
+/// Builds a chain of `length` entries that starts with `shared` and then diverges.
 fn fork(shared: &[Rc<Prepare>], view: u32, length: u64) -> Vec<Rc<Prepare>> {
     let parent = shared
         .last()
@@ -49,7 +49,7 @@ fn states(log: &Log) -> Vec<SlotState> {
 }
 
 #[test]
-fn an_appended_entry_is_held_and_synced_only_when_its_own_identity_is() {
+fn entry_is_marked_synced_only_if_its_checksum_matches() {
     let entries = chain(0, 2);
     let mut log = log_of(&entries[..1]);
     assert_eq!(states(&log), [HELD]);
@@ -62,7 +62,7 @@ fn an_appended_entry_is_held_and_synced_only_when_its_own_identity_is() {
 }
 
 #[test]
-fn installing_keeps_every_entry_that_the_suffix_names() {
+fn installing_a_log_keeps_matching_entries() {
     let entries = chain(0, 4);
     let mut log = log_of(&entries);
     log.mark_synced(Op(3), entries[2].header.checksum);
@@ -73,7 +73,7 @@ fn installing_keeps_every_entry_that_the_suffix_names() {
 }
 
 #[test]
-fn installing_makes_a_known_hole_of_what_the_suffix_contradicts() {
+fn installing_a_log_replaces_conflicting_entries_with_headers() {
     let ours = chain(0, 3);
     let theirs = fork(&ours[..1], 1, 3);
     let mut log = log_of(&ours);
@@ -89,7 +89,7 @@ fn installing_makes_a_known_hole_of_what_the_suffix_contradicts() {
 }
 
 #[test]
-fn installing_drops_leftovers_above_the_head() {
+fn installing_a_log_drops_entries_above_its_head() {
     let entries = chain(0, 5);
     let mut log = log_of(&entries);
     let dropped = log.install(&headers(&entries[1..3]), Op(3));
@@ -101,7 +101,7 @@ fn installing_drops_leftovers_above_the_head() {
 }
 
 #[test]
-fn installing_leaves_holes_for_what_it_does_not_name() {
+fn installing_a_log_leaves_gaps_for_unlisted_ops() {
     let entries = chain(0, 6);
     let mut log = log_of(&entries[..2]);
     log.install(&headers(&entries[4..]), Op(6));
@@ -119,7 +119,7 @@ fn installing_leaves_holes_for_what_it_does_not_name() {
 }
 
 #[test]
-fn proof_grows_downward_as_holes_fill() {
+fn hash_chain_is_verified_downward_as_gaps_fill() {
     let entries = chain(0, 6);
     let mut log = log_of(&entries[..2]);
     log.install(&headers(&entries[4..]), Op(6));
@@ -127,7 +127,7 @@ fn proof_grows_downward_as_holes_fill() {
     assert_eq!(log.proven_from(), Op(5), "op 4 is unknown");
     log.fill(&entries[2]).unwrap();
     log.prove(Op(0));
-    assert_eq!(log.proven_from(), Op(5), "op 3 does not reach the proof");
+    assert_eq!(log.proven_from(), Op(5), "op 4 is still missing");
     log.fill(&entries[3]).unwrap();
     log.prove(Op(0));
     assert_eq!(log.proven_from(), Op(1), "ops 1 to 4 link at once");
@@ -135,7 +135,7 @@ fn proof_grows_downward_as_holes_fill() {
 }
 
 #[test]
-fn proof_needs_no_bodies_but_ends_at_what_is_executed() {
+fn hash_chain_verification_needs_only_headers_and_stops_at_executed_ops() {
     let entries = chain(0, 4);
     let mut log = log_of(&entries);
     log.install(&headers(&entries[3..]), Op(4));
@@ -145,8 +145,9 @@ fn proof_needs_no_bodies_but_ends_at_what_is_executed() {
 }
 
 #[test]
-fn an_entry_that_does_not_link_becomes_a_hole_again() {
-    // Story a15: op 2 is the old primary's private prepare, and nobody names it until op 3 is filled.
+fn entry_that_breaks_the_hash_chain_is_dropped() {
+    // Story a15: op 2 is the old primary's unreplicated prepare. The conflict shows only once op 3
+    // arrives with a different parent checksum.
     let theirs = chain(1, 4);
     let stale = fork(&theirs[..1], 0, 2);
     let mut log = log_of(&stale);
@@ -165,11 +166,7 @@ fn an_entry_that_does_not_link_becomes_a_hole_again() {
     assert_eq!(dropped[0].header, stale[1].header);
     assert_eq!(log.state(Op(2)), SlotState::Missing);
     assert_eq!(log.proven_from(), Op(3));
-    assert_eq!(
-        log.held_through(),
-        Op(1),
-        "the cursor goes back to the hole"
-    );
+    assert_eq!(log.held_through(), Op(1), "repair restarts at the gap");
     assert_eq!(log.fill(&stale[1]), Err(Unfilled::OtherIdentity));
     log.fill(&theirs[1]).unwrap();
     log.prove(Op(0));
@@ -178,7 +175,7 @@ fn an_entry_that_does_not_link_becomes_a_hole_again() {
 }
 
 #[test]
-fn a_log_that_does_not_link_to_what_was_executed_is_noticed() {
+fn log_that_does_not_chain_to_the_executed_op_is_detected() {
     let ours = chain(0, 2);
     let theirs = chain(1, 4);
     let mut log = log_of(&ours);
@@ -189,7 +186,7 @@ fn a_log_that_does_not_link_to_what_was_executed_is_noticed() {
 }
 
 #[test]
-fn a_body_is_taken_only_where_its_identity_may_stand() {
+fn fill_rejects_duplicate_conflicting_and_above_head_entries() {
     let entries = chain(0, 3);
     let other = fork(&entries[..1], 1, 3);
     let mut log = log_of(&entries[..1]);
@@ -203,7 +200,7 @@ fn a_body_is_taken_only_where_its_identity_may_stand() {
 }
 
 #[test]
-fn the_op_below_the_proof_must_be_the_parent_of_the_lowest_proven_one() {
+fn fill_rejects_entry_that_is_not_the_parent_of_the_verified_chain() {
     let entries = chain(0, 3);
     let other = fork(&entries[..1], 1, 3);
     let mut log = Log::new(GROUP_PARTITION_0);
@@ -213,8 +210,9 @@ fn the_op_below_the_proof_must_be_the_parent_of_the_lowest_proven_one() {
 }
 
 #[test]
-fn the_cursor_follows_bodies_and_neither_proof_nor_commit() {
-    // A cursor tied to the proof asks for the same chunk for ever.
+fn repair_cursor_advances_over_unverified_entries() {
+    // If the repair cursor advanced only over verified entries, repair would request the same range
+    // forever.
     let entries = chain(0, 9);
     let mut log = Log::new(GROUP_PARTITION_0);
     log.install(&headers(&entries[8..]), Op(9));
@@ -230,7 +228,7 @@ fn the_cursor_follows_bodies_and_neither_proof_nor_commit() {
 }
 
 #[test]
-fn the_cursor_does_not_pass_a_hole_that_fills_out_of_order() {
+fn repair_cursor_stops_at_the_first_gap() {
     let entries = chain(0, 4);
     let mut log = Log::new(GROUP_PARTITION_0);
     log.install(&headers(&entries), Op(4));
@@ -241,7 +239,7 @@ fn the_cursor_does_not_pass_a_hole_that_fills_out_of_order() {
 }
 
 #[test]
-fn headers_end_at_the_first_hole_and_leave_the_root_out() {
+fn headers_from_stops_at_the_first_gap_and_omits_op_zero() {
     let entries = chain(0, 4);
     let mut log = log_of(&entries[..2]);
     log.rejoin(Rc::clone(&entries[3]));
@@ -252,7 +250,7 @@ fn headers_end_at_the_first_hole_and_leave_the_root_out() {
 }
 
 #[test]
-fn what_boot_found_rejoins_unproven_and_learned_headers_replace_nothing() {
+fn learned_headers_do_not_replace_entries_recovered_at_boot() {
     let entries = chain(0, 3);
     let other = fork(&entries[..1], 1, 3);
     let mut log = Log::new(GROUP_PARTITION_0);
@@ -265,7 +263,7 @@ fn what_boot_found_rejoins_unproven_and_learned_headers_replace_nothing() {
 }
 
 #[test]
-fn an_empty_log_installed_on_an_empty_log_is_proven_from_the_start() {
+fn installed_empty_log_is_fully_verified() {
     let mut log = Log::new(GROUP_PARTITION_0);
     assert_eq!(log.install(&[], Op(0)), []);
     assert_eq!(log.proven_from(), Op(1));
@@ -283,9 +281,9 @@ mod properties {
 
     #[derive(Clone, Copy, Debug)]
     enum Step {
-        /// A body of one of two logs arrives.
+        /// An entry arrives from one of the two diverging logs.
         Fill { theirs: bool, op: u64 },
-        /// A StartView of either log names some of it.
+        /// A StartView installs ops `from..=head` of one of the two logs.
         Install { theirs: bool, from: u64, head: u64 },
     }
 
@@ -300,7 +298,7 @@ mod properties {
 
     proptest! {
         #[test]
-        fn whatever_arrives_the_cursor_names_the_lowest_hole_and_the_proof_links(
+        fn repair_cursor_and_hash_chain_stay_consistent_under_random_input(
             shared in 0_usize..8,
             steps in vec(step(), 1..40),
         ) {
@@ -338,7 +336,7 @@ mod properties {
 }
 
 #[test]
-fn an_entry_in_one_ring_alone_is_written_again_once_and_only_when_it_is_proven() {
+fn half_written_entry_is_rewritten_once_after_it_is_verified() {
     let entries = chain(0, 3);
     let mut log = Log::new(GROUP_PARTITION_0);
     for entry in &entries {
@@ -347,17 +345,17 @@ fn an_entry_in_one_ring_alone_is_written_again_once_and_only_when_it_is_proven()
     log.mark_damaged(Op(2));
     assert_eq!(states(&log), [SYNCED, HELD, SYNCED]);
     log.set_proven_from(Op(3));
-    assert_eq!(log.take_settled(), [], "nothing names it yet");
+    assert_eq!(log.take_settled(), [], "op 2 is not verified yet");
     log.set_proven_from(Op(2));
     assert_eq!(log.take_settled(), [Rc::clone(&entries[1])]);
     assert_eq!(log.take_settled(), []);
-    assert!(log.is_damaged(Op(2)), "until it is written");
+    assert!(log.is_damaged(Op(2)), "the rewrite is not synced yet");
     assert!(log.mark_synced(Op(2), entries[1].header.checksum));
     assert!(!log.is_damaged(Op(2)));
 }
 
 #[test]
-fn skipped_entries_are_served_after_a_snapshot_lowers_the_floor() {
+fn skipped_entries_are_served_again_after_rebasing_on_an_earlier_snapshot() {
     let entries = chain(0, 12);
     let mut log = log_of(&entries[..6]);
     log.skip_to(Op(10));

@@ -12,7 +12,7 @@ use crate::vsr::message::Message;
 use crate::vsr::status::Status;
 use crate::vsr::testing::{Cluster, SMALL, entry_after, request};
 
-/// Three replicas with a session of client 0 at op 1.
+/// Returns three replicas with client 0 registered at op 1.
 fn three() -> Cluster {
     let mut cluster = Cluster::new(3);
     cluster.warm(0);
@@ -43,32 +43,32 @@ fn offer(prepare: &Rc<Prepare>, commit_max: u64) -> Message {
 }
 
 #[test]
-fn an_op_commits_only_once_the_primary_has_synced_it_too() {
+fn primary_counts_towards_the_quorum_only_after_its_fsync() {
     let mut cluster = three();
     cluster.slow_disk(0);
     cluster.isolate(2);
-    let asked = cluster.write(0, 0);
+    let write = cluster.write(0, 0);
     cluster.settle();
     assert_eq!(cluster.acks_sent(1), [1, 2]);
     assert_eq!(cluster.at(0).commit_max(), Op(1));
-    assert_eq!(cluster.replies(&asked), 0);
+    assert_eq!(cluster.replies(&write), 0);
     cluster.finish_op(0, 2);
     assert_eq!(cluster.at(0).commit_max(), Op(2));
-    assert_eq!(cluster.replies(&asked), 1);
+    assert_eq!(cluster.replies(&write), 1);
 }
 
 #[test]
 fn the_primary_alone_does_not_commit() {
     let mut cluster = three();
     cluster.isolate(0);
-    let asked = cluster.write(0, 0);
+    let write = cluster.write(0, 0);
     cluster.run(400);
     assert_eq!(cluster.at(0).commit_max(), Op(1));
-    assert_eq!(cluster.replies(&asked), 0);
+    assert_eq!(cluster.replies(&write), 0);
 }
 
 #[test]
-fn a_backup_acks_only_what_its_disk_holds() {
+fn backup_acks_only_after_fsync() {
     let mut cluster = three();
     cluster.slow_disk(1);
     cluster.write(0, 0);
@@ -79,8 +79,9 @@ fn a_backup_acks_only_what_its_disk_holds() {
 }
 
 #[test]
-fn a_backup_acks_in_the_order_of_ops_however_its_disk_finishes() {
-    // Story a56: each ack is true, and together they lie.
+fn backup_acks_in_op_order_when_writes_complete_out_of_order() {
+    // Story a56: after out-of-order acks, a crash leaves a gap that looks like an op never
+    // received.
     let mut cluster = three();
     cluster.slow_disk(1);
     for _ in 0..3 {
@@ -95,7 +96,7 @@ fn a_backup_acks_in_the_order_of_ops_however_its_disk_finishes() {
 }
 
 #[test]
-fn the_primary_counts_its_own_copies_in_the_order_of_ops() {
+fn primary_counts_its_own_acks_in_op_order() {
     let mut cluster = three();
     cluster.slow_disk(0);
     cluster.isolate(2);
@@ -115,7 +116,7 @@ fn the_primary_counts_its_own_copies_in_the_order_of_ops() {
 }
 
 #[test]
-fn an_op_with_a_quorum_waits_for_the_op_below_it() {
+fn op_with_a_quorum_commits_only_after_the_previous_op() {
     let mut cluster = three();
     cluster.isolate(0);
     cluster.write(0, 0);
@@ -131,8 +132,8 @@ fn an_op_with_a_quorum_waits_for_the_op_below_it() {
 }
 
 #[test]
-fn one_ack_echoed_is_one_holder() {
-    // Story a39: three copies of one voice.
+fn duplicate_acks_count_once() {
+    // Story a39: three copies of one backup's ack must not form a quorum.
     let mut cluster = Cluster::new(5);
     cluster.warm(0);
     cluster.isolate(0);
@@ -148,17 +149,17 @@ fn one_ack_echoed_is_one_holder() {
 }
 
 #[test]
-fn an_ack_counts_only_for_the_identity_it_names() {
-    // Story a38: an acknowledgement of a dead write.
+fn ack_with_the_wrong_checksum_does_not_count() {
+    // Story a38: a stale ack for an entry that has since been replaced at the same op.
     let mut cluster = three();
     cluster.isolate(0);
     cluster.write(0, 0);
     cluster.settle();
-    let dead = Message::PrepareOk {
+    let stale = Message::PrepareOk {
         op: Op(2),
         checksum: Checksum(666),
     };
-    cluster.inject(1, 0, 0, dead);
+    cluster.inject(1, 0, 0, stale);
     assert_eq!(cluster.at(0).commit_max(), Op(1));
     assert!(
         cluster
@@ -187,24 +188,24 @@ fn a_backup_ignores_a_prepare_beyond_the_next_op() {
 #[test]
 fn a_backup_ignores_a_prepare_with_another_parent() {
     let mut cluster = three();
-    let stranger = entry_after(
+    let unlinked = entry_after(
         &entry_after(&prepare_at(&cluster, 1, 1).header, 0, "a").header,
         0,
         "b",
     );
-    let mut header = stranger.header.as_ref().clone();
+    let mut header = unlinked.header.as_ref().clone();
     header.op = Op(2);
-    let stranger = Rc::new(Prepare {
+    let unlinked = Rc::new(Prepare {
         header: Rc::new(header.sealed()),
-        body: Rc::clone(&stranger.body),
+        body: Rc::clone(&unlinked.body),
     });
-    cluster.inject(0, 1, 0, offer(&stranger, 1));
+    cluster.inject(0, 1, 0, offer(&unlinked, 1));
     assert_eq!(cluster.at(1).log().head(), Op(1));
     assert_eq!(cluster.ignored(1), [Ignored::BrokenChain { op: Op(2) }]);
 }
 
 #[test]
-fn a_backup_takes_prepares_from_the_primary_of_its_view_alone() {
+fn backup_accepts_prepares_only_from_its_primary() {
     let mut cluster = three();
     let next = entry_after(&prepare_at(&cluster, 1, 1).header, 0, "next");
     cluster.inject(2, 1, 0, offer(&next, 2));
@@ -214,7 +215,7 @@ fn a_backup_takes_prepares_from_the_primary_of_its_view_alone() {
 }
 
 #[test]
-fn nothing_of_a_newer_view_is_adopted_from_a_prepare_or_a_heartbeat() {
+fn prepare_or_heartbeat_from_a_newer_view_only_triggers_request_start_view() {
     let mut cluster = three();
     let next = entry_after(&prepare_at(&cluster, 1, 1).header, 3, "next");
     let commit_max = Op(2);
@@ -227,14 +228,14 @@ fn nothing_of_a_newer_view_is_adopted_from_a_prepare_or_a_heartbeat() {
     assert_eq!(backup.log().head(), Op(1));
     assert_eq!(backup.commit_max(), Op(1));
     let probe = MessageKind::RequestStartView;
-    assert_eq!(cluster.count_sent(1, probe), 1, "it asks, once an interval");
+    assert_eq!(cluster.count_sent(1, probe), 1, "one probe per interval");
     cluster.tick_at(1, 100);
     cluster.inject(0, 1, 3, Message::Commit { commit_max });
     assert_eq!(cluster.count_sent(1, probe), 2);
 }
 
 #[test]
-fn what_comes_from_an_older_view_is_ignored() {
+fn message_from_an_older_view_is_ignored() {
     let mut cluster = three();
     cluster.inject(2, 1, 4, Message::StartViewChange);
     cluster.settle();
@@ -249,7 +250,7 @@ fn what_comes_from_an_older_view_is_ignored() {
 }
 
 #[test]
-fn a_duplicate_prepare_that_is_held_is_acked_again() {
+fn duplicate_of_a_synced_prepare_is_acked_again() {
     let mut cluster = three();
     cluster.write(0, 0);
     cluster.settle();
@@ -264,7 +265,7 @@ fn a_duplicate_prepare_that_is_held_is_acked_again() {
 }
 
 #[test]
-fn a_duplicate_prepare_whose_write_is_under_way_is_not_acked() {
+fn duplicate_prepare_is_not_acked_while_its_write_is_pending() {
     let mut cluster = three();
     cluster.slow_disk(1);
     cluster.write(0, 0);
@@ -275,7 +276,7 @@ fn a_duplicate_prepare_whose_write_is_under_way_is_not_acked() {
 }
 
 #[test]
-fn a_duplicate_is_not_acked_before_the_op_below_it_is_synced() {
+fn duplicate_prepare_is_not_acked_before_the_previous_op_is_synced() {
     let mut cluster = three();
     cluster.slow_disk(1);
     cluster.write(0, 0);
@@ -288,7 +289,7 @@ fn a_duplicate_is_not_acked_before_the_op_below_it_is_synced() {
 }
 
 #[test]
-fn unacked_prepares_are_sent_again_at_doubling_intervals_with_jitter() {
+fn unacked_prepares_are_resent_with_exponential_backoff_and_jitter() {
     let knobs = Knobs {
         abdicate_ticks: 1_000_000,
         ..Knobs::default()
@@ -306,7 +307,7 @@ fn unacked_prepares_are_sent_again_at_doubling_intervals_with_jitter() {
         waited += 1;
         let sent = cluster.count_sent(0, MessageKind::Prepare) - before;
         if sent > 0 {
-            assert_eq!(sent, 2, "to each that has not acked");
+            assert_eq!(sent, 2, "one to each backup that has not acked");
             intervals.push(waited);
             waited = 0;
         }
@@ -317,7 +318,7 @@ fn unacked_prepares_are_sent_again_at_doubling_intervals_with_jitter() {
 }
 
 #[test]
-fn prepares_are_sent_again_only_to_those_who_have_not_acked() {
+fn prepares_are_resent_only_to_backups_that_have_not_acked() {
     let mut cluster = Cluster::new(5);
     cluster.warm(0);
     for absent in 2..5 {
@@ -351,8 +352,8 @@ fn heartbeats_go_out_every_fifty_ticks_and_carry_the_commit_point() {
 }
 
 #[test]
-fn a_primary_whose_ops_find_no_quorum_stops_its_heartbeats() {
-    // Story a32: the deaf primary.
+fn primary_that_cannot_commit_stops_its_heartbeats() {
+    // Story a32: the primary can send but not receive.
     let mut cluster = three();
     cluster.mute(1, 0);
     cluster.mute(2, 0);
@@ -377,7 +378,7 @@ fn an_idle_primary_never_abdicates() {
 }
 
 #[test]
-fn after_an_abdication_ended_by_a_commit_the_rest_is_sent_again() {
+fn late_commit_cancels_abdication_and_resumes_retransmission() {
     let mut cluster = three();
     cluster.isolate(0);
     cluster.write(0, 0);
@@ -394,26 +395,29 @@ fn after_an_abdication_ended_by_a_commit_the_rest_is_sent_again() {
 }
 
 #[test]
-fn an_abdicated_primary_and_one_backup_are_quorum_enough_to_go_on() {
-    // n = 3 with one dead: after a cut the backup votes to leave, and vc is two.
+fn abdicated_primary_and_one_backup_resume_committing() {
+    // One of three replicas is down, so the view-change quorum of two needs both of the others.
     let mut cluster = three();
     cluster.crash(2);
     cluster.cut(0, 1);
-    let asked = cluster.write(0, 0);
+    let write = cluster.write(0, 0);
     cluster.run(2_000);
     assert!(cluster.at(0).has_abdicated());
     cluster.heal();
-    let goes_on = |cluster: &Cluster| {
+    let has_committed = |cluster: &Cluster| {
         cluster
             .leader()
             .is_some_and(|r| cluster.at(r).commit_max() >= Op(2) && !cluster.at(r).has_abdicated())
     };
-    assert!(cluster.run_until(5_000, goes_on), "stuck for ever");
-    assert_eq!(asked.request, RequestNumber(1));
+    assert!(
+        cluster.run_until(5_000, has_committed),
+        "the cluster stalled"
+    );
+    assert_eq!(write.request, RequestNumber(1));
 }
 
 #[test]
-fn a_duplicate_gets_its_cached_reply_through_a_full_pipeline() {
+fn retry_gets_its_cached_reply_even_if_the_pipeline_is_full() {
     let mut cluster = three();
     let first = cluster.write(0, 0);
     cluster.settle();
@@ -430,11 +434,11 @@ fn a_duplicate_gets_its_cached_reply_through_a_full_pipeline() {
 }
 
 #[test]
-fn a_request_under_way_is_not_prepared_twice() {
+fn in_flight_request_is_not_prepared_twice() {
     let mut cluster = three();
     cluster.isolate(0);
-    let asked = cluster.write(0, 0);
-    cluster.ask(0, &asked);
+    let write = cluster.write(0, 0);
+    cluster.ask(0, &write);
     assert_eq!(cluster.at(0).log().head(), Op(2));
     assert_eq!(cluster.dropped(), [RequestDropped::InFlight { op: Op(2) }]);
 }
@@ -461,7 +465,7 @@ fn a_write_prepared_for_a_session_evicted_meanwhile_has_no_effect() {
 }
 
 #[test]
-fn timestamps_rise_strictly_though_the_clock_stands_still() {
+fn timestamps_increase_even_if_the_clock_does_not() {
     let mut cluster = three();
     for _ in 0..3 {
         cluster.write(0, 0);
@@ -476,7 +480,7 @@ fn timestamps_rise_strictly_though_the_clock_stands_still() {
 }
 
 #[test]
-fn a_full_journal_takes_no_request_before_a_checkpoint() {
+fn primary_with_a_full_wal_drops_requests_until_it_checkpoints() {
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(0);
     cluster.slow_disk(0);
@@ -485,35 +489,35 @@ fn a_full_journal_takes_no_request_before_a_checkpoint() {
         cluster.settle();
     }
     assert_eq!(cluster.at(0).commit_min(), Op(6));
-    let asked = cluster.write(0, 0);
+    let write = cluster.write(0, 0);
     assert_eq!(
         cluster.dropped(),
         [RequestDropped::JournalFull { slots: 6 }]
     );
-    assert_eq!(cluster.replies(&asked), 0);
+    assert_eq!(cluster.replies(&write), 0);
     cluster.fast_disk(0);
-    cluster.ask(0, &asked);
+    cluster.ask(0, &write);
     cluster.settle();
-    assert_eq!(cluster.replies(&asked), 1);
+    assert_eq!(cluster.replies(&write), 1);
 }
 
 #[test]
-fn clients_are_answered_by_the_primary_alone_and_after_the_commit() {
+fn only_the_primary_replies_and_only_after_the_commit() {
     let mut cluster = three();
     cluster.slow_disk(1);
     cluster.slow_disk(2);
-    let asked = cluster.write(0, 0);
+    let write = cluster.write(0, 0);
     cluster.settle();
-    assert_eq!(cluster.replies(&asked), 0);
+    assert_eq!(cluster.replies(&write), 0);
     cluster.fast_disk(1);
     cluster.fast_disk(2);
     cluster.run(100);
-    assert_eq!(cluster.replies(&asked), 1);
-    assert!(cluster.told.iter().all(|(by, _, _)| *by == 0));
+    assert_eq!(cluster.replies(&write), 1);
+    assert!(cluster.told.iter().all(|(sender, _, _)| *sender == 0));
 }
 
 #[test]
-fn every_ack_counted_is_told_with_what_it_takes() {
+fn each_counted_ack_emits_an_event_with_quorum_progress() {
     let mut cluster = three();
     cluster.write(0, 0);
     cluster.settle();
@@ -529,7 +533,7 @@ fn every_ack_counted_is_told_with_what_it_takes() {
 }
 
 #[test]
-fn a_prepare_that_its_heartbeat_overtook_is_executed_when_it_comes() {
+fn prepare_that_arrives_after_its_commit_is_executed_on_arrival() {
     let mut cluster = Cluster::new(3);
     cluster.warm(1);
     cluster.hold(0, 2);

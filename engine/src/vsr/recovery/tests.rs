@@ -21,25 +21,32 @@ fn three(writes: u64) -> Cluster {
 }
 
 fn header_at(cluster: &Cluster, r: u8, op: u64) -> Rc<Header> {
-    Rc::clone(cluster.at(r).log().header(Op(op)).expect("is known"))
+    Rc::clone(
+        cluster
+            .at(r)
+            .log()
+            .header(Op(op))
+            .expect("the header is in the log"),
+    )
 }
 
-fn start_view(commit_max: u64, suffix: &[Rc<Header>], answers: u32) -> Message {
+fn start_view(commit_max: u64, suffix: &[Rc<Header>], incarnation: u32) -> Message {
     Message::StartView(Rc::new(StartView {
         commit_max: Op(commit_max),
         suffix: suffix.to_vec(),
-        answers: Incarnation(answers),
+        answers: Incarnation(incarnation),
         checkpoint: Op(0),
     }))
 }
 
 fn has_voted(cluster: &Cluster, r: u8) -> bool {
-    let voted = |(by, note): &(u8, Note)| *by == r && matches!(note, Note::LeaveVoted { .. });
+    let voted =
+        |(emitter, note): &(u8, Note)| *emitter == r && matches!(note, Note::LeaveVoted { .. });
     cluster.notes.iter().any(voted)
 }
 
 #[test]
-fn a_restarted_replica_asks_only_once_its_new_life_is_durable() {
+fn restarted_replica_probes_only_after_its_incarnation_is_durable() {
     let mut cluster = three(1);
     cluster.crash(2);
     cluster.slow_disk(2);
@@ -55,7 +62,7 @@ fn a_restarted_replica_asks_only_once_its_new_life_is_durable() {
 }
 
 #[test]
-fn a_recovering_replica_asks_every_hundred_ticks_and_votes_after_five_unanswered() {
+fn recovering_replica_probes_every_100_ticks_and_votes_after_five_attempts() {
     let mut cluster = three(1);
     cluster.crash(2);
     cluster.isolate(2);
@@ -76,8 +83,8 @@ fn a_recovering_replica_asks_every_hundred_ticks_and_votes_after_five_unanswered
 }
 
 #[test]
-fn a_recovering_replica_is_not_pulled_into_a_view_before_its_probes_went_unanswered() {
-    // Story a12: a node with a hole in its memory casts no ballot.
+fn recovering_replica_joins_a_view_change_only_after_its_probes_time_out() {
+    // Story a12: a replica does not vote until it has tried to find the current view.
     let mut cluster = three(1);
     cluster.crash(2);
     cluster.isolate(2);
@@ -93,7 +100,7 @@ fn a_recovering_replica_is_not_pulled_into_a_view_before_its_probes_went_unanswe
 }
 
 #[test]
-fn a_recovering_replica_follows_nobody_without_a_start_view() {
+fn recovering_replica_ignores_prepares_and_commits() {
     let mut cluster = three(1);
     cluster.crash(2);
     cluster.isolate(2);
@@ -118,8 +125,8 @@ fn a_recovering_replica_follows_nobody_without_a_start_view() {
 }
 
 #[test]
-fn a_letter_to_a_former_life_is_ignored() {
-    // It may not know what that life acked.
+fn start_view_for_an_earlier_incarnation_is_ignored() {
+    // The StartView may predate ops that the earlier incarnation acked.
     let mut cluster = three(1);
     let old = start_view(
         1,
@@ -146,7 +153,7 @@ fn a_letter_to_a_former_life_is_ignored() {
 }
 
 #[test]
-fn a_start_view_above_the_durable_view_is_taken_whoever_it_answers() {
+fn start_view_of_a_newer_view_is_accepted_for_any_incarnation() {
     let mut cluster = three(1);
     cluster.crash(2);
     cluster.isolate(2);
@@ -159,7 +166,7 @@ fn a_start_view_above_the_durable_view_is_taken_whoever_it_answers() {
 }
 
 #[test]
-fn the_answer_to_a_probe_names_the_life_that_asked() {
+fn start_view_echoes_the_incarnation_that_requested_it() {
     let mut cluster = three(1);
     cluster.crash(2);
     cluster.restart(2);
@@ -170,7 +177,7 @@ fn the_answer_to_a_probe_names_the_life_that_asked() {
 }
 
 #[test]
-fn a_restarted_primary_makes_its_receivers_vote_at_once_and_never_resumes_its_view() {
+fn restarted_primary_triggers_an_immediate_view_change() {
     let mut cluster = three(1);
     cluster.crash(0);
     cluster.restart(0);
@@ -184,15 +191,15 @@ fn a_restarted_primary_makes_its_receivers_vote_at_once_and_never_resumes_its_vi
                 .contains(&(r, Note::LeaveVoted { view, cause }))
         );
     }
-    let goes_on = |cluster: &Cluster| cluster.leader() == Some(1);
-    assert!(cluster.run_until(WAIT, goes_on), "without any timeout");
+    let has_primary = |cluster: &Cluster| cluster.leader() == Some(1);
+    assert!(cluster.run_until(WAIT, has_primary), "without any timeout");
     assert!(cluster.run_until(WAIT, |cluster| cluster.at(0).status() == Status::Normal));
     assert_eq!(cluster.at(0).view(), View(1));
 }
 
 #[test]
-fn a_cluster_whose_power_failed_resumes_from_its_disks() {
-    // Story a11: at commit 5, though nobody is normal.
+fn cluster_resumes_from_disk_after_power_loss() {
+    // Story a11: every replica is recovering, yet the cluster must resume with op 5 committed.
     let mut cluster = three(4);
     for r in 0..3 {
         cluster.crash(r);
@@ -200,8 +207,8 @@ fn a_cluster_whose_power_failed_resumes_from_its_disks() {
     for r in 0..3 {
         cluster.restart(r);
     }
-    let goes_on = |cluster: &Cluster| cluster.leader().is_some();
-    assert!(cluster.run_until(10 * WAIT, goes_on));
+    let has_primary = |cluster: &Cluster| cluster.leader().is_some();
+    assert!(cluster.run_until(10 * WAIT, has_primary));
     cluster.run(500);
     for r in 0..3 {
         assert_eq!(cluster.at(r).commit_min(), Op(5), "at replica {r}");
@@ -217,15 +224,15 @@ fn two_of_three_are_enough_to_resume_after_a_power_cut() {
     }
     cluster.restart(1);
     cluster.restart(2);
-    let goes_on = |cluster: &Cluster| cluster.leader().is_some();
-    assert!(cluster.run_until(10 * WAIT, goes_on));
+    let has_primary = |cluster: &Cluster| cluster.leader().is_some();
+    assert!(cluster.run_until(10 * WAIT, has_primary));
     cluster.run(500);
     assert_eq!(cluster.at(1).commit_min(), Op(3));
     cluster.assert_one_log();
 }
 
 #[test]
-fn a_lone_replica_resumes_by_itself() {
+fn single_replica_resumes_after_a_restart() {
     let mut cluster = Cluster::new(1);
     cluster.warm(2);
     cluster.crash(0);
@@ -238,15 +245,15 @@ fn a_lone_replica_resumes_by_itself() {
 }
 
 #[test]
-fn a_pair_resumes_when_both_are_back() {
+fn two_replica_cluster_resumes_only_when_both_are_up() {
     let mut cluster = Cluster::new(2);
     cluster.warm(2);
     cluster.crash(0);
     cluster.run(3 * WAIT);
-    assert_eq!(cluster.at(1).view(), View(0), "one of two decides nothing");
+    assert_eq!(cluster.at(1).view(), View(0), "one of two is not a quorum");
     cluster.restart(0);
-    let goes_on = |cluster: &Cluster| cluster.leader().is_some();
-    assert!(cluster.run_until(10 * WAIT, goes_on));
+    let has_primary = |cluster: &Cluster| cluster.leader().is_some();
+    assert!(cluster.run_until(10 * WAIT, has_primary));
     cluster.run(200);
     cluster.assert_one_log();
 }
@@ -264,7 +271,7 @@ fn boot_executes_nothing_beyond_the_durable_commit_point() {
 }
 
 #[test]
-fn boot_keeps_what_its_log_view_prepared_beyond_a_hole_and_brings_it() {
+fn boot_keeps_entries_after_a_gap_and_reports_them_in_do_view_change() {
     let mut cluster = three(3);
     cluster.crash(2);
     cluster.tamper(2, 3, None);
@@ -277,14 +284,14 @@ fn boot_keeps_what_its_log_view_prepared_beyond_a_hole_and_brings_it() {
     cluster.run(600);
     cluster.inject(1, 2, 1, Message::StartViewChange);
     cluster.settle();
-    let said = cluster.sent.iter().rev().map(|(_, _, _, message)| message);
-    let dvc = said
+    let messages = cluster.sent.iter().rev().map(|(_, _, _, message)| message);
+    let dvc = messages
         .filter_map(|message| match message {
             Message::DoViewChange(dvc) => Some(Rc::clone(dvc)),
             _ => None,
         })
         .next()
-        .expect("it brings its log");
+        .expect("R2 sends a DoViewChange");
     let known: Vec<bool> = dvc
         .entries
         .iter()
@@ -295,7 +302,7 @@ fn boot_keeps_what_its_log_view_prepared_beyond_a_hole_and_brings_it() {
 }
 
 #[test]
-fn boot_leaves_out_what_another_view_prepared_above_its_log() {
+fn boot_discards_entries_of_another_view_above_the_head() {
     let mut cluster = three(1);
     let stray = Rc::clone(&chain_after(&header_at(&cluster, 2, 2), 7, 1)[0]);
     cluster.crash(2);
@@ -306,8 +313,8 @@ fn boot_leaves_out_what_another_view_prepared_above_its_log() {
 }
 
 #[test]
-fn boot_takes_no_body_that_its_durable_suffix_contradicts() {
-    // The superblock was written, the slot still holds the entry of the older log.
+fn boot_discards_entries_that_conflict_with_the_superblock_headers() {
+    // The superblock has the new view's log, but the WAL slot still holds the old view's entry.
     let mut cluster = three(1);
     cluster.isolate(0);
     cluster.write(0, 0);
@@ -336,7 +343,7 @@ fn a_recovering_replica_acks_nothing() {
 }
 
 #[test]
-fn what_a_crash_took_from_a_disk_is_fetched_again() {
+fn entries_lost_in_a_crash_are_fetched_again() {
     let mut cluster = three(3);
     cluster.crash(2);
     for op in 2..=4 {
@@ -349,18 +356,18 @@ fn what_a_crash_took_from_a_disk_is_fetched_again() {
 }
 
 #[test]
-fn an_acked_op_survives_its_primary_and_the_restart_of_its_only_other_holder() {
+fn acked_op_survives_primary_crash_and_restart_of_its_only_other_holder() {
     let mut cluster = three(1);
     cluster.isolate(2);
-    let asked = cluster.write(0, 0);
+    let write = cluster.write(0, 0);
     cluster.settle();
-    assert_eq!(cluster.replies(&asked), 1);
+    assert_eq!(cluster.replies(&write), 1);
     cluster.crash(0);
     cluster.crash(1);
     cluster.heal();
     cluster.restart(1);
-    let goes_on = |cluster: &Cluster| cluster.leader().is_some();
-    assert!(cluster.run_until(10 * WAIT, goes_on));
+    let has_primary = |cluster: &Cluster| cluster.leader().is_some();
+    assert!(cluster.run_until(10 * WAIT, has_primary));
     cluster.run(300);
     for r in [1, 2] {
         assert_eq!(cluster.at(r).commit_min(), Op(3));
@@ -369,8 +376,8 @@ fn an_acked_op_survives_its_primary_and_the_restart_of_its_only_other_holder() {
 }
 
 #[test]
-fn a_view_survives_the_restart_of_those_who_voted_for_it() {
-    // Story a10: 2 remembers view 1 and acks nothing in view 0.
+fn restarted_replica_remembers_the_view_it_voted_for() {
+    // Story a10: R2 remembers view 1 and acks nothing in view 0.
     let mut cluster = three(1);
     cluster.isolate(0);
     cluster.block(2, 1, MessageKind::DoViewChange);
@@ -388,7 +395,7 @@ fn a_view_survives_the_restart_of_those_who_voted_for_it() {
 }
 
 #[test]
-fn a_replica_that_was_behind_asks_and_catches_up() {
+fn lagging_backup_catches_up_after_a_partition_heals() {
     let mut cluster = three(1);
     cluster.isolate(2);
     for _ in 0..4 {
@@ -403,8 +410,8 @@ fn a_replica_that_was_behind_asks_and_catches_up() {
 }
 
 #[test]
-fn a_lost_answer_is_asked_for_again() {
-    // M41: a newer view is noticed, and the first StartView is lost.
+fn lost_start_view_is_requested_again() {
+    // M41: R0 notices the newer view, but the first StartView is lost.
     let mut cluster = three(1);
     cluster.isolate(0);
     assert!(cluster.run_until(3 * WAIT, |cluster| cluster.leader() == Some(1)));

@@ -9,7 +9,7 @@ use crate::vsr::entry::{Header, Prepare};
 use crate::vsr::message::Rejection;
 use crate::vsr::testing::{Echo, request};
 
-/// A table with its machine, and the op that comes next.
+/// A session table with its state machine and the last executed op.
 struct Table {
     sessions: Sessions,
     machine: Echo,
@@ -25,34 +25,37 @@ impl Table {
         }
     }
 
-    /// Executes the next op: a register where the session is zero.
+    /// Executes a request as the next op. Session 0 makes it a registration.
     fn execute(&mut self, client: u8, session: Op, number: u64, body: &str) -> Executed {
         self.op += 1;
-        let asked = request(client, session, number, body);
+        let sent = request(client, session, number, body);
         let header = Header {
             op: Op(self.op),
-            client: asked.client,
+            client: sent.client,
             session,
-            request: asked.request,
-            operation: asked.operation,
-            body_checksum: asked.body_checksum,
+            request: sent.request,
+            operation: sent.operation,
+            body_checksum: sent.body_checksum,
             ..Header::root(GROUP_PARTITION_0)
         };
         let prepare = Prepare {
             header: Rc::new(header.sealed()),
-            body: Rc::clone(&asked.body),
+            body: Rc::clone(&sent.body),
         };
         self.sessions.execute(&prepare, false, &mut self.machine)
     }
 
     fn register(&mut self, client: u8) -> Op {
         let executed = self.execute(client, Op(0), 0, "");
-        executed.answer.expect("a register is answered").session
+        executed
+            .answer
+            .expect("a registration gets a reply")
+            .session
     }
 
     fn judge(&self, client: u8, session: Op, number: u64, body: &str) -> Verdict {
-        let asked = request(client, session, number, body);
-        self.sessions.judge(&asked, Op(self.op))
+        let sent = request(client, session, number, body);
+        self.sessions.judge(&sent, Op(self.op))
     }
 
     fn clients(&self) -> Vec<u8> {
@@ -61,11 +64,11 @@ impl Table {
 }
 
 #[test]
-fn the_op_of_the_register_is_the_session_epoch() {
+fn session_number_is_the_op_of_the_registration() {
     let mut table = Table::new(8);
     table.register(3);
-    let epoch = table.register(5);
-    assert_eq!(epoch, Op(2));
+    let session = table.register(5);
+    assert_eq!(session, Op(2));
     let open: Vec<_> = table.sessions.iter().collect();
     assert_eq!(open[1], (ClientId(5), Op(2), RequestNumber(0)));
 }
@@ -79,12 +82,13 @@ fn a_duplicate_gets_its_cached_reply_and_is_not_executed_again() {
     let again = table.execute(0, session, 1, "pay");
     assert_eq!(again.answer, Err(Rejection::RequestTooOld));
     assert!(!again.effect);
-    assert_eq!(table.machine.applied, [Op(2)], "paid once");
+    assert_eq!(table.machine.applied, [Op(2)], "executed once");
 }
 
 #[test]
 fn request_numbers_may_leave_gaps() {
-    // Contiguity would wedge a client whose primary crashed.
+    // Requiring consecutive numbers would block a client whose request was lost with a crashed
+    // primary.
     let mut table = Table::new(8);
     let session = table.register(0);
     assert_eq!(table.judge(0, session, 7, "b"), Verdict::New);
@@ -95,7 +99,7 @@ fn request_numbers_may_leave_gaps() {
 }
 
 #[test]
-fn a_number_used_again_for_another_body_is_refused() {
+fn request_number_reused_with_another_body_is_rejected() {
     let mut table = Table::new(8);
     let session = table.register(0);
     table.execute(0, session, 1, "pay ten");
@@ -104,7 +108,7 @@ fn a_number_used_again_for_another_body_is_refused() {
 }
 
 #[test]
-fn only_the_last_replies_are_kept_and_older_requests_are_refused() {
+fn request_older_than_the_cached_replies_is_rejected() {
     let mut table = Table::new(8);
     let session = table.register(0);
     let last = REPLIES_KEPT as u64 + 1;
@@ -115,14 +119,14 @@ fn only_the_last_replies_are_kept_and_older_requests_are_refused() {
     assert_eq!(oldest, Verdict::Rejected(Rejection::RequestTooOld));
     for number in 2..=last {
         let Verdict::Duplicate(reply) = table.judge(0, session, number, "x") else {
-            panic!("request {number} is still answered");
+            panic!("the reply to request {number} should be cached");
         };
         assert_eq!(reply.request, RequestNumber(number));
     }
 }
 
 #[test]
-fn a_full_table_evicts_the_session_whose_last_commit_is_lowest() {
+fn full_table_evicts_the_least_recently_used_session() {
     let mut table = Table::new(3);
     let sessions = [0, 1, 2].map(|client| table.register(client));
     table.execute(0, sessions[0], 1, "x");
@@ -138,7 +142,7 @@ fn a_full_table_evicts_the_session_whose_last_commit_is_lowest() {
 }
 
 #[test]
-fn registering_again_replaces_the_session_and_evicts_nobody() {
+fn registering_again_replaces_the_session_without_evicting_others() {
     let mut table = Table::new(2);
     let old = table.register(0);
     table.register(1);
@@ -151,7 +155,7 @@ fn registering_again_replaces_the_session_and_evicts_nobody() {
 }
 
 #[test]
-fn an_op_without_effect_does_not_save_its_session_from_eviction() {
+fn duplicate_request_does_not_delay_eviction_of_its_session() {
     let mut table = Table::new(2);
     let sessions = [0, 1].map(|client| table.register(client));
     table.execute(0, sessions[0], 1, "x");
@@ -178,7 +182,7 @@ fn the_session_is_checked_again_at_execution() {
 }
 
 #[test]
-fn a_session_whose_register_is_not_executed_yet_is_ahead_and_not_refused() {
+fn request_is_not_rejected_while_its_registration_awaits_execution() {
     let mut table = Table::new(8);
     table.register(0);
     assert_eq!(table.judge(1, Op(2), 1, "x"), Verdict::Ahead);
@@ -187,18 +191,18 @@ fn a_session_whose_register_is_not_executed_yet_is_ahead_and_not_refused() {
 }
 
 #[test]
-fn an_epoch_that_no_register_of_this_client_opened_is_refused() {
+fn session_number_that_the_client_never_registered_is_rejected() {
     let mut table = Table::new(8);
     let session = table.register(0);
     table.execute(0, session, 1, "x");
     let made_up = table.judge(0, Op(2), 1, "x");
     assert_eq!(made_up, Verdict::Rejected(Rejection::NoSession));
-    let nobody = table.judge(1, Op(1), 1, "x");
-    assert_eq!(nobody, Verdict::Rejected(Rejection::NoSession));
+    let other_client = table.judge(1, Op(1), 1, "x");
+    assert_eq!(other_client, Verdict::Rejected(Rejection::NoSession));
 }
 
 #[test]
-fn equal_entries_give_equal_digests_and_any_difference_shows() {
+fn digest_is_equal_only_for_equal_histories() {
     let run = |body: &str, again: bool| -> Checksum {
         let mut table = Table::new(1);
         let session = table.register(0);
@@ -210,11 +214,11 @@ fn equal_entries_give_equal_digests_and_any_difference_shows() {
     };
     assert_eq!(run("x", false), run("x", false));
     assert_ne!(run("x", false), run("y", false));
-    assert_ne!(run("x", false), run("x", true), "refusals are part of it");
+    assert_ne!(run("x", false), run("x", true), "rejections count too");
 }
 
 #[test]
-fn a_reply_answers_for_the_entry_that_was_executed() {
+fn reply_carries_the_op_session_request_number_and_result() {
     let mut table = Table::new(8);
     let session = table.register(0);
     let reply = table.execute(0, session, 4, "echo").answer.unwrap();

@@ -26,18 +26,18 @@ impl Node {
 }
 
 impl Cluster {
-    /// Keeps a replica's writes waiting until they are finished by hand.
+    /// Keeps the disk writes of replica `r` pending until the test completes them.
     pub(crate) fn slow_disk(&mut self, r: u8) {
         self.slow_disks.insert(r);
     }
 
-    /// Finishes everything that waits and goes back to writing at once.
+    /// Undoes `slow_disk`, then runs the cluster until it is idle.
     pub(crate) fn fast_disk(&mut self, r: u8) {
         self.slow_disks.remove(&r);
         self.settle();
     }
 
-    /// Finishes the write waiting longest; whether there was one.
+    /// Completes the oldest pending write. Returns false if there is none.
     pub(super) fn write_next(&mut self, r: u8) -> bool {
         let Some(write) = self.node(r).writes.pop_front() else {
             return false;
@@ -46,13 +46,13 @@ impl Cluster {
         true
     }
 
-    /// Finishes the waiting superblock.
+    /// Completes the pending superblock write.
     pub(crate) fn finish_superblock(&mut self, r: u8) {
         let is_superblock = |write: &Write| matches!(write, Write::Superblock(_));
         self.finish_where(r, is_superblock, "superblock");
     }
 
-    /// Finishes the waiting write of an op, out of turn where need be.
+    /// Completes the pending WAL write of `op`, even if earlier writes are still pending.
     pub(crate) fn finish_op(&mut self, r: u8, op: u64) {
         let is_op = |write: &Write| match write {
             Write::Prepare(prepare) => prepare.header.op == Op(op),
@@ -61,11 +61,11 @@ impl Cluster {
         self.finish_where(r, is_op, "prepare");
     }
 
-    fn finish_where(&mut self, r: u8, is_it: impl Fn(&Write) -> bool, what: &str) {
+    fn finish_where(&mut self, r: u8, predicate: impl Fn(&Write) -> bool, kind: &str) {
         let writes = &mut self.node(r).writes;
-        let place = writes.iter().position(is_it);
-        let place = place.unwrap_or_else(|| panic!("no {what} waits at {r}"));
-        let write = writes.remove(place).unwrap();
+        let index = writes.iter().position(predicate);
+        let index = index.unwrap_or_else(|| panic!("no {kind} write is pending at R{r}"));
+        let write = writes.remove(index).unwrap();
         self.finish(r, write);
     }
 
@@ -84,17 +84,17 @@ impl Cluster {
                 self.node(r).is_blank = false;
                 self.input(r, Input::SuperblockSynced { sequence });
             }
-            Write::Snapshot(place, snapshot) => {
+            Write::Snapshot(area, snapshot) => {
                 let (op, checksum) = (snapshot.op(), snapshot.checksum);
-                self.node(r).snapshots.insert(place, snapshot);
+                self.node(r).snapshots.insert(area, snapshot);
                 self.input(r, Input::SnapshotSynced { op, checksum });
             }
         }
     }
 
-    /// Puts an entry into a crashed replica's journal, or takes one out.
+    /// Overwrites the WAL slot of `op` on a crashed replica. `None` empties the slot.
     pub(crate) fn tamper(&mut self, r: u8, op: u64, entry: Option<Rc<Prepare>>) {
-        assert!(!self.is_up(r), "only a disk at rest is tampered with");
+        assert!(!self.is_up(r), "the replica must be down");
         let slot = self.slot(op);
         match entry {
             Some(entry) => self.node(r).slots.insert(slot, entry),
@@ -102,13 +102,13 @@ impl Cluster {
         };
     }
 
-    /// Makes the slot of an op on a crashed replica's disk unreadable.
+    /// Makes the WAL slot of `op` unreadable on a crashed replica.
     pub(crate) fn damage(&mut self, r: u8, op: u64) {
         self.tamper(r, op, None);
         self.node(r).damaged.insert(Op(op));
     }
 
-    /// Stops a replica; writes under way are lost.
+    /// Stops a replica and discards its pending writes.
     pub(crate) fn crash(&mut self, r: u8) {
         let node = self.node(r);
         node.replica = None;
@@ -117,16 +117,16 @@ impl Cluster {
 
     /// Erases a crashed replica's whole disk.
     pub(crate) fn wipe(&mut self, r: u8) {
-        assert!(!self.is_up(r), "only a disk at rest is wiped");
-        let place = roster(r, self.count());
+        assert!(!self.is_up(r), "the replica must be down");
+        let config = roster(r, self.count());
         let node = self.node(r);
-        node.superblock = Replica::format(place);
+        node.superblock = Replica::format(config);
         node.slots.clear();
         node.snapshots.clear();
         node.is_blank = true;
     }
 
-    /// Whether a replica's disk owes nobody a rebuilding.
+    /// Returns whether the replica's disk was never wiped, or has been rebuilt since.
     pub(crate) fn is_whole(&self, r: u8) -> bool {
         let node = &self.nodes[usize::from(r)];
         !node.is_blank && !node.superblock.rebuilding
@@ -143,11 +143,11 @@ impl Cluster {
         &mut self,
         r: u8,
         to: ReplicaId,
-        asked: (Op, Op, Op),
+        range: (Op, Op, Op),
         entries: &[(Op, Checksum)],
     ) {
         let view = self.at(r).view();
-        let (from, through, checkpoint) = asked;
+        let (from, through, checkpoint) = range;
         let mut has_first = false;
         for (op, checksum) in entries {
             let slot = self.slot(op.0);
@@ -165,22 +165,22 @@ impl Cluster {
         op % u64::from(self.knobs.journal_slots)
     }
 
-    /// What stands in a replica's ring, ascending by op.
+    /// Returns the prepares in a replica's on-disk WAL, in op order.
     pub(crate) fn ring(&self, r: u8) -> Vec<Rc<Prepare>> {
         let mut prepares: Vec<_> = self.nodes[usize::from(r)].slots.values().cloned().collect();
         prepares.sort_by_key(|prepare| prepare.header.op);
         prepares
     }
 
-    /// The snapshots on a replica's disk, by place.
+    /// Returns the snapshots on a replica's disk, as (storage area, op).
     pub(crate) fn snapshots(&self, r: u8) -> Vec<(u32, u64)> {
         let snapshots = self.nodes[usize::from(r)].snapshots.iter();
         snapshots
-            .map(|(&place, snapshot)| (place, snapshot.op().0))
+            .map(|(&area, snapshot)| (area, snapshot.op().0))
             .collect()
     }
 
-    /// A snapshot on a replica's disk.
+    /// Returns the snapshot taken at `op`, if it is on the replica's disk.
     pub(crate) fn snapshot_of(&self, r: u8, op: u64) -> Option<Rc<Snapshot>> {
         let mut snapshots = self.nodes[usize::from(r)].snapshots.values();
         snapshots.find(|snapshot| snapshot.op() == Op(op)).cloned()
@@ -188,11 +188,11 @@ impl Cluster {
 
     /// Makes every snapshot of a crashed replica unreadable.
     pub(crate) fn lose_snapshots(&mut self, r: u8) {
-        assert!(!self.is_up(r), "only a disk at rest is tampered with");
+        assert!(!self.is_up(r), "the replica must be down");
         self.node(r).snapshots.clear();
     }
 
-    /// What waits to be written, in order.
+    /// Describes a replica's pending disk writes, oldest first.
     pub(crate) fn waiting(&self, r: u8) -> Vec<String> {
         let writes = self.nodes[usize::from(r)].writes.iter();
         let name = |write: &Write| match write {
@@ -203,13 +203,13 @@ impl Cluster {
         writes.map(name).collect()
     }
 
-    /// Finishes the waiting snapshot.
+    /// Completes the pending snapshot write.
     pub(crate) fn finish_snapshot(&mut self, r: u8) {
         let is_snapshot = |write: &Write| matches!(write, Write::Snapshot(..));
         self.finish_where(r, is_snapshot, "snapshot");
     }
 
-    /// Finishes the waiting writes of prepares, in order.
+    /// Completes all pending WAL writes, in order.
     pub(crate) fn finish_prepares(&mut self, r: u8) {
         let is_prepare = |write: &Write| matches!(write, Write::Prepare(_));
         while self.node(r).writes.iter().any(is_prepare) {
@@ -217,17 +217,17 @@ impl Cluster {
         }
     }
 
-    /// Finishes one of the waiting writes that may be finished now: no prepare before a superblock
-    /// that was asked for earlier, nor before another one of its slot.
+    /// Completes one pending write, chosen by `pick`. A WAL write never overtakes an earlier
+    /// superblock write, or an earlier write to the same slot.
     pub(crate) fn finish_any(&mut self, r: u8, pick: u32) {
         let slots = u64::from(self.knobs.journal_slots);
         let writes = &self.nodes[usize::from(r)].writes;
-        let may_finish = |&place: &usize| {
-            let Write::Prepare(prepare) = &writes[place] else {
+        let may_finish = |&index: &usize| {
+            let Write::Prepare(prepare) = &writes[index] else {
                 return true;
             };
             let slot = prepare.header.op.0 % slots;
-            writes.iter().take(place).all(|earlier| match earlier {
+            writes.iter().take(index).all(|earlier| match earlier {
                 Write::Superblock(_) => false,
                 Write::Prepare(earlier) => earlier.header.op.0 % slots != slot,
                 Write::Snapshot(..) => true,
@@ -237,8 +237,8 @@ impl Cluster {
         if ready.is_empty() {
             return;
         }
-        let place = ready[pick as usize % ready.len()];
-        let write = self.node(r).writes.remove(place).unwrap();
+        let index = ready[pick as usize % ready.len()];
+        let write = self.node(r).writes.remove(index).unwrap();
         self.finish(r, write);
     }
 }

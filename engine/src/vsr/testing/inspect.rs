@@ -14,39 +14,42 @@ use crate::vsr::status::Status;
 
 impl Cluster {
     pub(crate) fn count_sent(&self, from: u8, kind: MessageKind) -> usize {
-        let is_it =
+        let is_match =
             |(r, _, _, message): &&(u8, u8, View, Message)| *r == from && message.kind() == kind;
-        self.sent.iter().filter(is_it).count()
+        self.sent.iter().filter(is_match).count()
     }
 
     pub(crate) fn ignored(&self, r: u8) -> Vec<Ignored> {
-        let said = self.notes.iter().filter(|(by, _)| *by == r);
-        said.filter_map(|(_, note)| match note {
-            Note::MessageIgnored { reason, .. } => Some(*reason),
-            _ => None,
-        })
-        .collect()
+        let events = self.notes.iter().filter(|(emitter, _)| *emitter == r);
+        events
+            .filter_map(|(_, note)| match note {
+                Note::MessageIgnored { reason, .. } => Some(*reason),
+                _ => None,
+            })
+            .collect()
     }
 
     pub(crate) fn dropped(&self) -> Vec<RequestDropped> {
-        let said = self.notes.iter();
-        said.filter_map(|(_, note)| match note {
-            Note::RequestDropped { reason, .. } => Some(*reason),
-            _ => None,
-        })
-        .collect()
+        let events = self.notes.iter();
+        events
+            .filter_map(|(_, note)| match note {
+                Note::RequestDropped { reason, .. } => Some(*reason),
+                _ => None,
+            })
+            .collect()
     }
 
     pub(crate) fn rejections(&self) -> Vec<Rejection> {
-        let said = self.notes.iter();
-        said.filter_map(|(_, note)| match note {
-            Note::RequestRejected { rejection, .. } => Some(*rejection),
-            _ => None,
-        })
-        .collect()
+        let events = self.notes.iter();
+        events
+            .filter_map(|(_, note)| match note {
+                Note::RequestRejected { rejection, .. } => Some(*rejection),
+                _ => None,
+            })
+            .collect()
     }
 
-    /// Ops acked by a backup since the cluster began, in the order of sending.
+    /// Returns the ops that a backup has acked, in the order of sending.
     pub(crate) fn acks_sent(&self, from: u8) -> Vec<u64> {
         let sent = self.sent.iter().filter(|(r, ..)| *r == from);
         sent.filter_map(|(_, _, _, message)| match message {
@@ -65,7 +68,7 @@ impl Cluster {
         .collect()
     }
 
-    /// The primary that is normal in the highest view, if any.
+    /// Returns the primary in normal status with the highest view, if any.
     pub(crate) fn leader(&self) -> Option<u8> {
         (0..self.count())
             .filter(|&r| self.is_up(r))
@@ -73,7 +76,7 @@ impl Cluster {
             .max_by_key(|&r| self.at(r).view())
     }
 
-    /// What was executed anywhere, by op.
+    /// Returns the header checksum of every op that any replica has executed.
     pub(crate) fn executed(&self) -> BTreeMap<Op, Checksum> {
         let notes = self.notes.iter();
         let executed = notes.filter_map(|(_, note)| match note {
@@ -83,8 +86,8 @@ impl Cluster {
         executed.collect()
     }
 
-    /// Fails unless everything executed anywhere is one log with one state, in order and without
-    /// gaps but for states that were handed over.
+    /// Asserts that all replicas executed the same entry and reached the same state at each op, and
+    /// that each replica applied its ops in ascending order.
     pub(crate) fn assert_one_log(&self) {
         let mut executed: BTreeMap<Op, (Checksum, Checksum)> = BTreeMap::new();
         for (r, note) in &self.notes {
@@ -103,28 +106,29 @@ impl Cluster {
         }
     }
 
-    /// Ticks since the cluster began.
+    /// Returns the number of ticks since the cluster was created.
     pub(crate) fn ticks(&self) -> u64 {
         self.ticks
     }
 
-    /// Forgets what was said and done so far.
+    /// Clears the recorded events and replica-to-replica messages.
     pub(crate) fn forget(&mut self) {
         self.notes.clear();
         self.sent.clear();
     }
 
-    /// What was noted of states at a replica, in order.
+    /// Returns a replica's checkpoint and state transfer events, in order.
     pub(crate) fn states(&self, r: u8) -> Vec<StateNote> {
-        let said = self.notes.iter().filter(|(by, _)| *by == r);
-        said.filter_map(|(_, note)| match note {
-            Note::State(note) => Some(*note),
-            _ => None,
-        })
-        .collect()
+        let events = self.notes.iter().filter(|(emitter, _)| *emitter == r);
+        events
+            .filter_map(|(_, note)| match note {
+                Note::State(note) => Some(*note),
+                _ => None,
+            })
+            .collect()
     }
 
-    /// The checkpoints whose state a replica took over from others.
+    /// Returns the op of each snapshot that a replica installed through state transfer.
     pub(crate) fn taken_over(&self, r: u8) -> Vec<u64> {
         let notes = self.states(r).into_iter();
         notes

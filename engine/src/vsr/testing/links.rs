@@ -7,31 +7,32 @@ use crate::vsr::kind::MessageKind;
 use crate::vsr::message::{Frame, Message};
 
 impl Cluster {
-    /// Cuts both ways between two replicas; what is under way there is lost.
+    /// Partitions two replicas in both directions, dropping the messages in flight between them.
     pub(crate) fn cut(&mut self, a: u8, b: u8) {
         self.mute(a, b);
         self.mute(b, a);
     }
 
-    /// Cuts one direction.
+    /// Partitions the link from `from` to `to` in that direction only.
     pub(crate) fn mute(&mut self, from: u8, to: u8) {
         self.cut.insert((from, to));
         self.links.remove(&(from, to));
     }
 
-    /// Cuts a replica off from all others.
+    /// Partitions replica `r` from all other replicas.
     pub(crate) fn isolate(&mut self, r: u8) {
         for other in (0..self.count()).filter(|&other| other != r) {
             self.cut(r, other);
         }
     }
 
-    /// Loses every message of a kind on a link from now on.
+    /// Drops every future message of this kind on a link.
     pub(crate) fn block(&mut self, from: u8, to: u8, kind: MessageKind) {
         self.blocked.insert((from, to, kind));
     }
 
-    /// Of a replica the others get its part in view changes from now on, and neither heartbeats nor entries.
+    /// Drops every future Commit, Prepare and RepairPrepare from `from`, so that it can take part
+    /// in view changes but cannot send heartbeats or entries.
     pub(crate) fn pass_votes_alone(&mut self, from: u8) {
         use MessageKind::{Commit, Prepare, RepairPrepare};
         for to in (0..self.count()).filter(|&to| to != from) {
@@ -41,19 +42,19 @@ impl Cluster {
         }
     }
 
-    /// Keeps what is sent on a link until it is delivered by hand or released.
+    /// Holds the messages on a link until the test delivers them or heals the network.
     pub(crate) fn hold(&mut self, from: u8, to: u8) {
         self.held.insert((from, to));
     }
 
-    /// Takes back every cut, block and hold.
+    /// Removes every partition, message filter and hold.
     pub(crate) fn heal(&mut self) {
         self.cut.clear();
         self.blocked.clear();
         self.held.clear();
     }
 
-    /// Delivers what waits on a link, in order; how many.
+    /// Delivers the messages queued on a link, in order, and returns their number.
     pub(crate) fn deliver_all(&mut self, from: u8, to: u8) -> usize {
         let waiting = self.links.remove(&(from, to)).unwrap_or_default();
         let count = waiting.len();
@@ -63,26 +64,26 @@ impl Cluster {
         count
     }
 
-    /// Takes the first waiting message of a kind off a link.
+    /// Removes and returns the first queued message of this kind on a link.
     pub(crate) fn take(&mut self, from: u8, to: u8, kind: MessageKind) -> Frame {
         let queue = self.links.entry((from, to)).or_default();
-        let place = queue.iter().position(|frame| frame.message.kind() == kind);
-        let place = place.unwrap_or_else(|| panic!("no {kind:?} waits from {from} to {to}"));
-        queue.remove(place).unwrap()
+        let index = queue.iter().position(|frame| frame.message.kind() == kind);
+        let index = index.unwrap_or_else(|| panic!("no {kind:?} is queued from {from} to {to}"));
+        queue.remove(index).unwrap()
     }
 
-    /// Delivers the first waiting message of a kind.
+    /// Delivers the first queued message of this kind on a link.
     pub(crate) fn deliver(&mut self, from: u8, to: u8, kind: MessageKind) {
         let frame = self.take(from, to, kind);
         self.input(to, Input::Frame(frame));
     }
 
-    /// Loses everything under way.
+    /// Drops every message in flight.
     pub(crate) fn lose_all(&mut self) {
         self.links.clear();
     }
 
-    /// Delivers a message that nobody sent.
+    /// Delivers a fabricated message to `to`, as if `from` had sent it.
     pub(crate) fn inject(&mut self, from: u8, to: u8, view: u32, message: Message) {
         let frame = Frame {
             group: GROUP_PARTITION_0,

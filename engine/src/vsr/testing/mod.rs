@@ -1,5 +1,6 @@
-//! A manually stepped cluster for protocol tests. Messages and disk writes stay pending until the test
-//! releases them. On every send, it asserts that the state which the message relies on is already durable.
+//! A manually stepped cluster for protocol tests. Messages and disk writes stay pending until the
+//! test releases them. Every send asserts that the state which the message relies on is already
+//! durable.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
@@ -26,7 +27,7 @@ mod links;
 
 use disk::Write;
 
-/// A state machine that answers with the body and remembers the order.
+/// A state machine that replies with the request body and records the order of the applied ops.
 #[derive(Debug, Default)]
 pub(crate) struct Echo {
     digest: u64,
@@ -64,23 +65,23 @@ impl StateMachine for Echo {
 
 /// One replica with its disk.
 struct Node {
-    /// Ticks that passed here, down or not.
+    /// Ticks elapsed on this node, including its downtime.
     ticks: u64,
     replica: Option<Replica>,
     machine: Echo,
     superblock: Superblock,
-    /// The ring, by slot.
+    /// The WAL's prepares, by slot index.
     slots: BTreeMap<u64, Rc<Prepare>>,
     /// Ops whose slot cannot be read.
     damaged: BTreeSet<Op>,
     snapshots: BTreeMap<u32, Rc<Snapshot>>,
     writes: VecDeque<Write>,
-    /// Counted by the machine, apart from the disk.
+    /// The number of boots so far. Unlike the superblock's incarnation, it survives a disk wipe.
     lives: u32,
     is_blank: bool,
 }
 
-/// The cluster.
+/// The replicas of one group, with the network between them.
 pub(crate) struct Cluster {
     nodes: Vec<Node>,
     knobs: Knobs,
@@ -89,12 +90,13 @@ pub(crate) struct Cluster {
     blocked: BTreeSet<(u8, u8, MessageKind)>,
     held: BTreeSet<(u8, u8)>,
     slow_disks: BTreeSet<u8>,
-    /// What clients were told, by whom, in order.
+    /// Every message sent to a client, in order, as (replica, client, message).
     pub(crate) told: Vec<(u8, ClientId, Message)>,
-    /// What replicas said about themselves, in order.
+    /// Every protocol event emitted, in order, with the replica that emitted it.
     pub(crate) notes: Vec<(u8, Note)>,
-    /// Every message ever sent, as (from, to, view, message).
+    /// Every message sent between replicas, as (from, to, view, message).
     pub(crate) sent: Vec<(u8, u8, View, Message)>,
+    /// Each client's session and latest request number.
     numbers: BTreeMap<ClientId, (Op, u64)>,
     ticks: u64,
 }
@@ -123,7 +125,7 @@ pub(crate) fn request(client: u8, session: Op, number: u64, body: &str) -> Rc<Re
     })
 }
 
-/// The entry after `parent`, prepared in `view`, with a body of its own.
+/// Builds the prepare that follows `parent` in the hash chain.
 pub(crate) fn entry_after(parent: &Header, view: u32, body: &str) -> Rc<Prepare> {
     let header = Header {
         op: parent.op.next(),
@@ -142,17 +144,17 @@ pub(crate) fn entry_after(parent: &Header, view: u32, body: &str) -> Rc<Prepare>
     })
 }
 
-/// `length` linked entries after `parent`, prepared in `view`.
+/// Builds a hash chain of `length` prepares that follows `parent`.
 pub(crate) fn chain_after(parent: &Header, view: u32, length: u64) -> Vec<Rc<Prepare>> {
     let mut chain: Vec<Rc<Prepare>> = Vec::new();
     for _ in 0..length {
-        let above = chain.last().map_or(parent, |prepare| &prepare.header);
-        chain.push(entry_after(above, view, "chain"));
+        let previous = chain.last().map_or(parent, |prepare| &prepare.header);
+        chain.push(entry_after(previous, view, "chain"));
     }
     chain
 }
 
-/// A ring of six slots, a pipeline of two, and so a checkpoint every other op.
+/// A WAL of six slots and a pipeline of two, which gives a checkpoint every second op.
 pub(crate) const SMALL: Knobs = Knobs {
     journal_slots: 6,
     pipeline_max: 2,
@@ -162,7 +164,8 @@ pub(crate) const SMALL: Knobs = Knobs {
     ..Knobs::DEFAULT
 };
 
-/// Three replicas of which 2 was cut off while the others used all their slots again, and is back.
+/// Returns three connected replicas, of which R2 needs a state transfer: it was partitioned while
+/// the WALs of the others wrapped around.
 pub(crate) fn laggard(knobs: Knobs) -> Cluster {
     let writes = 3 * u64::from(knobs.journal_slots);
     let mut cluster = Cluster::with_knobs(3, knobs);
@@ -185,7 +188,7 @@ impl Cluster {
         Self::of(replica_count, knobs, Durability::Persisted)
     }
 
-    /// A group that acknowledges from memory.
+    /// Creates a cluster with `replicated` durability, which acks ops before they are fsynced.
     pub(crate) fn replicated(replica_count: u8) -> Self {
         Self::of(replica_count, Knobs::default(), Durability::Replicated)
     }
@@ -238,9 +241,12 @@ impl Cluster {
         &mut self.nodes[usize::from(r)]
     }
 
-    /// A replica that runs.
+    /// Returns replica `r`. Panics if it is down.
     pub(crate) fn at(&self, r: u8) -> &Replica {
-        self.nodes[usize::from(r)].replica.as_ref().expect("runs")
+        self.nodes[usize::from(r)]
+            .replica
+            .as_ref()
+            .expect("the replica is up")
     }
 
     pub(crate) fn leave_votes(&self, r: u8) -> ReplicaSet {
@@ -263,15 +269,15 @@ impl Cluster {
     // Inputs.
 
     fn begin(&mut self, r: u8, is_boot: bool) {
-        let place = roster(r, self.count());
+        let config = roster(r, self.count());
         let knobs = self.knobs.clone();
         let now_micros = self.ticks * 10_000;
         let node = self.node(r);
         let now_ticks = node.ticks;
         let mut machine = Echo::default();
         let mut effects = Vec::new();
-        let life = u64::from(node.superblock.incarnation.0);
-        let jitter = Rng::keyed(7, Purpose::Jitter, [u64::from(r), life]);
+        let incarnation = u64::from(node.superblock.incarnation.0);
+        let jitter = Rng::keyed(7, Purpose::Jitter, [u64::from(r), incarnation]);
         let mut ctx = Context {
             now_ticks,
             now_micros,
@@ -280,9 +286,9 @@ impl Cluster {
         };
         let superblock = node.superblock.clone();
         let replica = if is_boot && node.is_blank {
-            let life = Incarnation(node.lives);
-            let blank = (life, superblock.durability);
-            Replica::boot_wiped(place, knobs, blank, jitter, &mut ctx)
+            let incarnation = Incarnation(node.lives);
+            let wiped = (incarnation, superblock.durability);
+            Replica::boot_wiped(config, knobs, wiped, jitter, &mut ctx)
         } else if is_boot {
             let mut prepares: Vec<_> = node.slots.values().cloned().collect();
             prepares.sort_by_key(|prepare| prepare.header.op);
@@ -293,16 +299,17 @@ impl Cluster {
                 prepares,
                 damaged: node.damaged_slots(),
             };
-            Replica::boot(place, knobs, recovered, jitter, &mut ctx)
+            Replica::boot(config, knobs, recovered, jitter, &mut ctx)
         } else {
-            Replica::start(place, knobs, superblock, jitter, &mut ctx)
+            Replica::start(config, knobs, superblock, jitter, &mut ctx)
         };
         node.replica = Some(replica);
         node.machine = machine;
         self.perform(r, effects);
     }
 
-    /// Lets something happen to a replica; what is down does not notice.
+    /// Passes an input to replica `r` and performs its effects. A crashed replica ignores the
+    /// input.
     pub(crate) fn input(&mut self, r: u8, input: Input) {
         let now_micros = self.ticks * 10_000;
         let node = self.node(r);
@@ -321,7 +328,8 @@ impl Cluster {
         self.perform(r, effects);
     }
 
-    /// Queues what a replica wants done; a broken rule fails the test where it stands.
+    /// Performs or queues the effects of replica `r`. Panics if it reports a failed internal
+    /// assertion.
     fn perform(&mut self, r: u8, effects: Vec<Effect>) {
         for effect in effects {
             match effect {
@@ -346,7 +354,7 @@ impl Cluster {
                 } => self.serve(r, to, (from, through, checkpoint), &entries),
                 Effect::Note(note) => {
                     if let Note::RuleBroken { rule, op } = &note {
-                        panic!("replica {r} breaks a rule at op {op}: {rule}");
+                        panic!("replica {r} failed an assertion at op {op}: {rule}");
                     }
                     self.notes.push((r, note));
                 }
@@ -380,8 +388,8 @@ impl Cluster {
             .map_or(node.superblock.incarnation, Replica::incarnation)
     }
 
-    /// Protocol section 2, *Sends*: nothing whose meaning depends on (view, log_view) leaves before
-    /// the superblock on disk holds them.
+    /// Asserts that a message which depends on `view` and `log_view` is sent only after the
+    /// superblock on disk holds them (protocol section 2).
     fn watch_promise(&self, r: u8, view: View, message: &Message) {
         let disk = &self.nodes[usize::from(r)].superblock;
         let log_view = match message {
@@ -409,7 +417,7 @@ impl Cluster {
         };
         assert!(
             disk.view == view && disk.log_view == log_view,
-            "replica {r} says {:?} for view {view}, log view {log_view}, but its disk holds view {}, log view {}",
+            "replica {r} sends {:?} for view {view}, log view {log_view}, but its disk holds view {}, log view {}",
             message.kind(),
             disk.view,
             disk.log_view,
@@ -418,7 +426,7 @@ impl Cluster {
 
     // Time.
 
-    /// Lets ticks pass everywhere without delivering anything.
+    /// Advances every replica's clock without delivering messages or completing writes.
     pub(crate) fn tick(&mut self, ticks: u64) {
         for _ in 0..ticks {
             self.ticks += 1;
@@ -428,14 +436,15 @@ impl Cluster {
         }
     }
 
-    /// Lets ticks pass at one replica alone.
+    /// Advances the clock of replica `r` only.
     pub(crate) fn tick_at(&mut self, r: u8, ticks: u64) {
         for _ in 0..ticks {
             self.input(r, Input::Tick);
         }
     }
 
-    /// Lets ticks pass, delivering and writing everything that is not held back after each.
+    /// Advances time. After each tick, delivers all messages and completes all writes that are not
+    /// held.
     pub(crate) fn run(&mut self, ticks: u64) {
         self.settle();
         for _ in 0..ticks {
@@ -444,20 +453,20 @@ impl Cluster {
         }
     }
 
-    /// Runs until a condition holds, for so many ticks at most; whether it came to hold.
-    pub(crate) fn run_until(&mut self, ticks: u64, is_so: impl Fn(&Self) -> bool) -> bool {
+    /// Runs until `condition` holds, for at most `ticks` ticks. Returns whether it holds.
+    pub(crate) fn run_until(&mut self, ticks: u64, condition: impl Fn(&Self) -> bool) -> bool {
         self.settle();
         for _ in 0..ticks {
-            if is_so(self) {
+            if condition(self) {
                 return true;
             }
             self.tick(1);
             self.settle();
         }
-        is_so(self)
+        condition(self)
     }
 
-    /// Delivers and writes until nothing is left that is not held back.
+    /// Delivers messages and completes writes until only held ones remain. Time does not advance.
     pub(crate) fn settle(&mut self) {
         loop {
             let before = self.sent.len() + self.notes.len();
@@ -481,7 +490,7 @@ impl Cluster {
 
     // Clients.
 
-    /// Hands a request to a replica.
+    /// Delivers a client request to replica `r`.
     pub(crate) fn ask(&mut self, r: u8, request: &Rc<Request>) {
         let frame = Frame {
             group: GROUP_PARTITION_0,
@@ -495,18 +504,21 @@ impl Cluster {
         self.input(r, Input::Frame(frame));
     }
 
-    /// Opens a session of a client at a primary that can commit.
+    /// Registers `client` at primary `r` and returns its session number. Panics if there is no
+    /// reply.
     pub(crate) fn open(&mut self, r: u8, client: u8) -> Op {
         self.ask(r, &request(client, Op(0), 0, ""));
         self.settle();
-        let reply = self.last_reply(client).expect("a register is answered");
+        let reply = self
+            .last_reply(client)
+            .expect("the registration gets a reply");
         assert_eq!(reply.request, RequestNumber(0));
         let session = reply.session;
         self.numbers.insert(ClientId(client), (session, 0));
         session
     }
 
-    /// Opens a session of a client, where the primary can commit; whether it could.
+    /// Tries to register `client` at primary `r`. Returns whether the client got a reply.
     pub(crate) fn try_open(&mut self, r: u8, client: u8) -> bool {
         self.ask(r, &request(client, Op(0), 0, ""));
         self.settle();
@@ -521,16 +533,21 @@ impl Cluster {
         self.knobs.journal_slots as usize
     }
 
-    /// Asks for the next operation of a client with an open session, and delivers nothing.
+    /// Sends the next write request of a registered client to replica `r`. The resulting messages
+    /// stay pending.
     pub(crate) fn write(&mut self, r: u8, client: u8) -> Rc<Request> {
-        let (session, number) = self.numbers.get_mut(&ClientId(client)).expect("is open");
+        let (session, number) = self
+            .numbers
+            .get_mut(&ClientId(client))
+            .expect("the client has a session");
         *number += 1;
         let next = request(client, *session, *number, &format!("write {number}"));
         self.ask(r, &next);
         next
     }
 
-    /// A session of client 0 and `writes` operations, committed and executed everywhere.
+    /// Registers client 0 (op 1), then commits `writes` more ops and executes them on every
+    /// replica.
     pub(crate) fn warm(&mut self, writes: u64) {
         self.open(0, 0);
         for _ in 0..writes {
@@ -552,12 +569,12 @@ impl Cluster {
         })
     }
 
-    pub(crate) fn replies(&self, asked: &Request) -> usize {
-        let is_it = |message: &Message| {
+    pub(crate) fn replies(&self, request: &Request) -> usize {
+        let is_reply = |message: &Message| {
             matches!(message, Message::Reply(reply)
-            if reply.client == asked.client && reply.request == asked.request)
+            if reply.client == request.client && reply.request == request.request)
         };
-        let told = self.told.iter();
-        told.filter(|(_, _, message)| is_it(message)).count()
+        let messages = self.told.iter();
+        messages.filter(|(_, _, message)| is_reply(message)).count()
     }
 }

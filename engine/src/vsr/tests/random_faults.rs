@@ -1,5 +1,5 @@
-//! Random partitions, packet loss, crashes and slow disks, after which the healed cluster must converge. A
-//! tiny WAL makes checkpoints, state transfers and forfeits frequent.
+//! Random partitions, packet loss, crashes and slow disks, after which the healed cluster must
+//! converge. A tiny WAL makes checkpoints, state transfers and forfeited views frequent.
 
 use std::collections::BTreeMap;
 
@@ -46,15 +46,16 @@ impl Storm {
         u8::try_from(self.rng.below(count)).unwrap()
     }
 
-    /// Clients open sessions and write, at whoever leads.
+    /// Sends the primary a write from a random client, or registers that client if it has no
+    /// session.
     fn ask(&mut self) {
-        let Some(leader) = self.cluster.leader() else {
+        let Some(primary) = self.cluster.leader() else {
             return;
         };
         let client = u8::try_from(self.rng.below(u32::from(CLIENTS))).unwrap();
         if self.open.contains(&client) {
-            self.cluster.write(leader, client);
-        } else if self.cluster.try_open(leader, client) {
+            self.cluster.write(primary, client);
+        } else if self.cluster.try_open(primary, client) {
             self.open.push(client);
         }
     }
@@ -107,15 +108,16 @@ impl Storm {
         }
     }
 
-    /// Wipes a disk at rest, unless another is still to be rebuilt or would be hit as well.
+    /// Crashes a random replica, wipes its disk and restarts it. Does nothing while an earlier wipe
+    /// is still being rebuilt.
     fn wipe_one(&mut self) {
         let r = self.replica();
-        let is_well = |other: u8| {
+        let is_intact = |other: u8| {
             let cluster = &self.cluster;
             cluster.is_whole(other)
                 && (!cluster.is_up(other) || cluster.at(other).status() != Status::Rebuilding)
         };
-        if (0..self.cluster.count()).all(is_well) {
+        if (0..self.cluster.count()).all(is_intact) {
             if self.cluster.is_up(r) {
                 self.cluster.crash(r);
             }
@@ -139,49 +141,49 @@ impl Storm {
 fn is_one(cluster: &Cluster) -> bool {
     let first = cluster.at(0);
     let same = |r: u8| {
-        let it = cluster.at(r);
-        it.status() == Status::Normal
-            && it.view() == first.view()
-            && it.log().head() == first.log().head()
-            && it.commit_min() == it.log().head()
+        let replica = cluster.at(r);
+        replica.status() == Status::Normal
+            && replica.view() == first.view()
+            && replica.log().head() == first.log().head()
+            && replica.commit_min() == replica.log().head()
     };
     (0..cluster.count()).all(same)
 }
 
 fn describe(cluster: &Cluster) -> String {
-    let one = |r: u8| {
-        let it = cluster.at(r);
+    let line = |r: u8| {
+        let replica = cluster.at(r);
         format!(
             "{r}: {:?} view {} log_view {} floor {} held {} head {} executed {} of {} checkpoint {} needs state {}\n",
-            it.status(),
-            it.view(),
-            it.log_view(),
-            it.log().floor(),
-            it.log().held_through(),
-            it.log().head(),
-            it.commit_min(),
-            it.commit_max(),
-            it.checkpoint(),
-            it.needs_state(),
+            replica.status(),
+            replica.view(),
+            replica.log_view(),
+            replica.log().floor(),
+            replica.log().held_through(),
+            replica.log().head(),
+            replica.commit_min(),
+            replica.commit_max(),
+            replica.checkpoint(),
+            replica.needs_state(),
         )
     };
-    (0..cluster.count()).map(one).collect()
+    (0..cluster.count()).map(line).collect()
 }
 
 #[test]
-fn whatever_happened_a_healed_cluster_comes_to_one_log() {
+fn healed_cluster_converges_after_random_faults() {
     let mut checkpoints = 0;
     let mut transfers = 0;
     let mut forfeits = 0;
     for seed in 0..SEEDS {
-        let mut storm = Storm::new(seed);
-        storm.rage(60);
-        let converged = storm.calm();
-        let cluster = &storm.cluster;
+        let mut faulty = Storm::new(seed);
+        faulty.rage(60);
+        let converged = faulty.calm();
+        let cluster = &faulty.cluster;
         cluster.assert_one_log();
         assert!(converged, "seed {seed}:\n{}", describe(cluster));
         for r in 0..cluster.count() {
-            let slots = storm.cluster.slots();
+            let slots = faulty.cluster.slots();
             assert!(cluster.at(r).log().len() <= slots, "seed {seed}");
         }
         for (_, note) in &cluster.notes {
@@ -193,33 +195,33 @@ fn whatever_happened_a_healed_cluster_comes_to_one_log() {
             }
         }
     }
-    let happened = [checkpoints, transfers, forfeits];
-    assert!(happened.iter().all(|&times| times > 0), "{happened:?}");
+    let counts = [checkpoints, transfers, forfeits];
+    assert!(counts.iter().all(|&times| times > 0), "{counts:?}");
 }
 
-/// What clients were told, by op; each must be in the log that all come to.
+/// Returns the op and header checksum of every reply that was sent to a client.
 fn told(cluster: &Cluster) -> Vec<(Op, Checksum)> {
     let replies = cluster.told.iter();
-    let told = replies.filter_map(|(_, _, message)| match message {
+    let ops = replies.filter_map(|(_, _, message)| match message {
         Message::Reply(reply) => Some((reply.op, reply.checksum)),
         _ => None,
     });
-    told.collect()
+    ops.collect()
 }
 
 #[test]
-fn disks_wiped_one_after_the_other_lose_nothing_that_a_client_was_told() {
+fn successive_disk_wipes_lose_no_acknowledged_op() {
     let (mut wipes, mut rebuilt) = (0, 0);
     for seed in 0..SEEDS {
-        let mut storm = Storm::new(seed);
+        let mut faulty = Storm::new(seed);
         let count = [3, 5, 7, 9][usize::try_from(seed % 4).unwrap()];
-        storm.cluster = Cluster::with_knobs(count, storm.cluster.knobs().clone());
+        faulty.cluster = Cluster::with_knobs(count, faulty.cluster.knobs().clone());
         for _ in 0..8 {
-            storm.rage(8);
-            storm.wipe_one();
+            faulty.rage(8);
+            faulty.wipe_one();
         }
-        let converged = storm.calm();
-        let cluster = &storm.cluster;
+        let converged = faulty.calm();
+        let cluster = &faulty.cluster;
         cluster.assert_one_log();
         assert!(converged, "seed {seed}:\n{}", describe(cluster));
         let executed: BTreeMap<Op, Checksum> = cluster.executed();

@@ -1,5 +1,6 @@
-//! Every reason that the core can report is produced by a test. The matches are exhaustive, so a new reason
-//! does not compile until it is listed here.
+//! Checks that a test triggers every reason that a replica can report for ignoring a message,
+//! refusing a request or ending a log merge. The matches are exhaustive, so a new reason does not
+//! compile until it is listed here.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -90,7 +91,7 @@ fn dropped(reason: RequestDropped) -> &'static str {
         RequestDropped::InFlight { .. } => DROPPED[3],
         RequestDropped::SessionAhead => DROPPED[4],
         RequestDropped::PipelineHalved { .. } => DROPPED[5],
-        RequestDropped::NumberMissing => "only where a rule is off",
+        RequestDropped::NumberMissing => "only with a mutation",
     }
 }
 
@@ -107,7 +108,9 @@ fn rejected(reason: Rejection) -> &'static str {
         Rejection::SessionTooOld => REJECTED[1],
         Rejection::RequestTooOld => REJECTED[2],
         Rejection::NumberReused => REJECTED[3],
-        Rejection::NotLoggedIn | Rejection::SessionOfAnother => "for the front to say",
+        Rejection::NotLoggedIn | Rejection::SessionOfAnother => {
+            "reported by the shard, not by the replica"
+        }
     }
 }
 
@@ -144,10 +147,16 @@ fn three() -> Cluster {
 }
 
 fn header_at(cluster: &Cluster, r: u8, op: u64) -> Rc<Header> {
-    Rc::clone(cluster.at(r).log().header(Op(op)).expect("is known"))
+    Rc::clone(
+        cluster
+            .at(r)
+            .log()
+            .header(Op(op))
+            .expect("the header is in the log"),
+    )
 }
 
-/// The log of a view, sent to the first life of somebody.
+/// Builds a StartView addressed to the receiver's first incarnation.
 fn start_view(commit_max: u64, suffix: &[Rc<Header>]) -> Message {
     Message::StartView(Rc::new(StartView {
         commit_max: Op(commit_max),
@@ -165,7 +174,7 @@ fn offer(prepare: Rc<crate::vsr::message::Prepare>) -> Message {
     }
 }
 
-/// A backup is told everything that it must not act on.
+/// Sends a backup the messages that it must ignore, and returns its reasons.
 fn at_a_backup() -> Vec<Ignored> {
     let mut cluster = three();
     let head = header_at(&cluster, 1, 3);
@@ -207,7 +216,7 @@ fn at_a_backup() -> Vec<Ignored> {
     cluster.ignored(1)
 }
 
-/// A primary, a primary-elect and a recovering replica are told the rest.
+/// Returns the reasons why a primary, a primary-elect and a recovering replica ignore messages.
 fn elsewhere() -> Vec<Ignored> {
     let mut cluster = three();
     let (op, checksum) = (Op(9), Checksum(1));
@@ -246,7 +255,7 @@ fn elsewhere() -> Vec<Ignored> {
     [cluster.ignored(0), cluster.ignored(1), cluster.ignored(2)].concat()
 }
 
-/// A backup whose disk is too slow for a checkpoint takes no more than its ring holds.
+/// Returns the ignore reasons of a backup whose WAL fills up because its checkpoint write is slow.
 fn with_a_full_journal() -> Vec<Ignored> {
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(0);
@@ -259,7 +268,8 @@ fn with_a_full_journal() -> Vec<Ignored> {
     cluster.ignored(1)
 }
 
-/// States and parts of them that nobody asked for, that are not what was offered, or gone.
+/// Returns the ignore reasons for state transfer messages that are unsolicited, do not match the
+/// offered snapshot, or name a snapshot that is gone.
 fn of_states() -> Vec<Ignored> {
     let mut cluster = laggard(SMALL);
     cluster.block(0, 2, MessageKind::StateChunk);
@@ -288,7 +298,8 @@ fn of_states() -> Vec<Ignored> {
     [cluster.ignored(0), cluster.ignored(1), cluster.ignored(2)].concat()
 }
 
-/// Two wiped disks: they are no witnesses for each other, and one answer is too few.
+/// Returns the ignore reasons of two wiped replicas. They cannot respond to each other's
+/// RequestRebuild, and the third replica's response is not enough.
 fn of_rebuilding() -> Vec<Ignored> {
     let mut cluster = three();
     for r in [1, 2] {
@@ -297,16 +308,17 @@ fn of_rebuilding() -> Vec<Ignored> {
         cluster.restart(r);
     }
     cluster.run(300);
-    let unasked = Message::RebuildAnswer {
+    let unsolicited = Message::RebuildAnswer {
         answers: Incarnation(9),
         leads: false,
         lives: Rc::default(),
     };
-    cluster.inject(0, 1, 0, unasked);
+    cluster.inject(0, 1, 0, unsolicited);
     [cluster.ignored(1), cluster.ignored(2)].concat()
 }
 
-/// A frame of a replica that was started as one of five.
+/// Returns the ignore reason for a message from a replica that was configured with another cluster
+/// size.
 fn of_another_roster() -> Vec<Ignored> {
     let mut cluster = three();
     cluster.input(
@@ -321,13 +333,17 @@ fn of_another_roster() -> Vec<Ignored> {
             message: Message::StartViewChange,
         }),
     );
-    assert_eq!(cluster.at(1).view(), View(0), "nobody is pulled by it");
+    assert_eq!(
+        cluster.at(1).view(),
+        View(0),
+        "the message does not change the view"
+    );
     cluster.ignored(1)
 }
 
 #[test]
-fn every_reason_to_ignore_a_message_is_given() {
-    let given: BTreeSet<&str> = at_a_backup()
+fn every_reason_to_ignore_a_message_is_triggered() {
+    let seen: BTreeSet<&str> = at_a_backup()
         .into_iter()
         .chain(elsewhere())
         .chain(with_a_full_journal())
@@ -336,11 +352,11 @@ fn every_reason_to_ignore_a_message_is_given() {
         .chain(of_another_roster())
         .map(ignored)
         .collect();
-    assert_eq!(given, all(&IGNORED));
+    assert_eq!(seen, all(&IGNORED));
 }
 
 #[test]
-fn every_reason_to_drop_a_request_is_given() {
+fn every_reason_to_drop_a_request_is_triggered() {
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(0);
     cluster.ask(1, &request(0, Op(1), 1, "to a backup"));
@@ -365,12 +381,12 @@ fn every_reason_to_drop_a_request_is_given() {
         cluster.write(0, 0);
         cluster.settle();
     }
-    let given: BTreeSet<&str> = cluster.dropped().into_iter().map(dropped).collect();
-    assert_eq!(given, all(&DROPPED));
+    let seen: BTreeSet<&str> = cluster.dropped().into_iter().map(dropped).collect();
+    assert_eq!(seen, all(&DROPPED));
 }
 
 #[test]
-fn every_rejection_is_given_and_told_to_the_client() {
+fn every_rejection_is_triggered_and_sent_to_the_client() {
     let mut cluster = three();
     for _ in 0..6 {
         cluster.write(0, 0);
@@ -382,19 +398,20 @@ fn every_rejection_is_given_and_told_to_the_client() {
     cluster.ask(0, &request(5, old, 1, "of nobody"));
     cluster.open(0, 0);
     cluster.ask(0, &request(0, old, 9, "of an older session"));
-    let given: BTreeSet<&str> = cluster.rejections().into_iter().map(rejected).collect();
-    assert_eq!(given, all(&REJECTED));
-    let told = cluster
+    let seen: BTreeSet<&str> = cluster.rejections().into_iter().map(rejected).collect();
+    assert_eq!(seen, all(&REJECTED));
+    let evictions = cluster
         .told
         .iter()
         .filter_map(|(_, _, message)| match message {
             Message::Eviction { rejection, .. } => Some(rejected(*rejection)),
             _ => None,
         });
-    assert_eq!(told.collect::<BTreeSet<&str>>(), all(&REJECTED));
+    assert_eq!(evictions.collect::<BTreeSet<&str>>(), all(&REJECTED));
 }
 
-/// Brings replica 1, which leads view 1, logs that name op 4 and do not hold it.
+/// Sends R1, the primary of view 1, two DoViewChanges that list the header of op 4 but cannot read
+/// its body.
 fn merge_of_damaged_logs() -> Cluster {
     use crate::vsr::message::{DvcEntry, Vote};
     let mut cluster = three();
@@ -428,35 +445,35 @@ fn merge_of_damaged_logs() -> Cluster {
 }
 
 #[test]
-fn every_outcome_of_a_merge_is_told() {
+fn every_log_merge_outcome_is_triggered() {
     let stuck = merge_of_damaged_logs();
-    let mut lucky = three();
-    lucky.crash(0);
-    lucky.run(1_000);
-    let mut forgetful = Cluster::replicated(3);
-    forgetful.warm(1);
+    let mut primary_crashed = three();
+    primary_crashed.crash(0);
+    primary_crashed.run(1_000);
+    let mut two_restarted = Cluster::replicated(3);
+    two_restarted.warm(1);
     for r in [0, 1] {
-        forgetful.crash(r);
-        forgetful.restart(r);
+        two_restarted.crash(r);
+        two_restarted.restart(r);
     }
-    forgetful.run(1_500);
-    let mut mute = three();
-    mute.pass_votes_alone(0);
-    mute.write(0, 0);
-    mute.run(5_000);
-    let told = [stuck, lucky, forgetful, mute].into_iter();
-    let notes = told.flat_map(|cluster| cluster.notes);
-    let given: BTreeSet<&str> = notes
+    two_restarted.run(1_500);
+    let mut prepares_blocked = three();
+    prepares_blocked.pass_votes_alone(0);
+    prepares_blocked.write(0, 0);
+    prepares_blocked.run(5_000);
+    let clusters = [stuck, primary_crashed, two_restarted, prepares_blocked].into_iter();
+    let notes = clusters.flat_map(|cluster| cluster.notes);
+    let seen: BTreeSet<&str> = notes
         .filter_map(|(_, note)| match note {
             Note::Merged { outcome, .. } => Some(merged(outcome)),
             _ => None,
         })
         .collect();
-    assert_eq!(given, all(&MERGED));
+    assert_eq!(seen, all(&MERGED));
 }
 
 #[test]
-fn a_frame_of_another_group_receiver_or_roster_is_foreign() {
+fn message_with_wrong_group_sender_or_receiver_is_ignored() {
     let mut cluster = three();
     let frame = |from: Process, to: Process, group: u64, message: Message| Frame {
         group: crate::ids::GroupId(group),
@@ -470,14 +487,14 @@ fn a_frame_of_another_group_receiver_or_roster_is_foreign() {
     let replica = |r: u8| Process::Replica(ReplicaId(r));
     let vote = Message::StartViewChange;
     let client = Process::Client(crate::ids::ClientId(0));
-    let asked = Message::Request(request(0, Op(1), 5, "from a replica"));
+    let client_request = Message::Request(request(0, Op(1), 5, "from a replica"));
     for foreign in [
         frame(replica(2), replica(1), 77, vote.clone()),
         frame(replica(2), replica(0), 1, vote.clone()),
         frame(replica(7), replica(1), 1, vote.clone()),
         frame(replica(1), replica(1), 1, vote.clone()),
         frame(client, replica(1), 1, vote),
-        frame(replica(2), replica(1), 1, asked),
+        frame(replica(2), replica(1), 1, client_request),
     ] {
         cluster.input(1, Input::Frame(foreign));
     }
@@ -486,7 +503,7 @@ fn a_frame_of_another_group_receiver_or_roster_is_foreign() {
 }
 
 #[test]
-fn all_kinds_of_messages_have_a_name_of_their_own() {
+fn message_kind_names_are_unique() {
     let names: BTreeSet<&str> = MessageKind::ALL.iter().map(|kind| kind.name()).collect();
     assert_eq!(names.len(), MessageKind::ALL.len());
 }

@@ -1,5 +1,5 @@
-//! Groups that ack from memory (protocol section 9). Their log merge is checked on every small history: an op
-//! acked by a quorum is never dropped silently.
+//! Tests of `replicated` groups, which ack ops before they are fsynced (protocol section 9). The
+//! log merge is checked on every small history: an op acked by a quorum is never dropped silently.
 
 use std::rc::Rc;
 
@@ -17,7 +17,7 @@ use crate::vsr::view_change::dvc_merge::merge;
 
 const WAIT: u64 = 500;
 
-/// Two ops before anything happens; the next write is op 3.
+/// Returns three replicas with ops 1 and 2 committed.
 fn three() -> Cluster {
     let mut cluster = Cluster::replicated(3);
     cluster.warm(1);
@@ -35,25 +35,27 @@ fn outcomes(cluster: &Cluster) -> Vec<MergeOutcome> {
 }
 
 fn has_regained(cluster: &Cluster, r: u8) -> bool {
-    let is_it = |(by, note): &(u8, Note)| *by == r && matches!(note, Note::TrustRegained { .. });
-    cluster.notes.iter().any(is_it)
+    let is_match =
+        |(emitter, note): &(u8, Note)| *emitter == r && matches!(note, Note::TrustRegained { .. });
+    cluster.notes.iter().any(is_match)
 }
 
-/// Op 3 is acknowledged by 0 and 1 and answered; 2 never heard of it, and 1 has it in memory alone.
+/// Returns a cluster in which R0 and R1 acked op 3 and the client got its reply. R1 has the op only
+/// in memory, and R2 never received it.
 fn answered_from_the_memory_of_one() -> Cluster {
     let mut cluster = three();
     cluster.block(0, 2, MessageKind::Prepare);
     cluster.slow_disk(1);
-    let asked = cluster.write(0, 0);
+    let write = cluster.write(0, 0);
     cluster.settle();
-    assert_eq!(cluster.replies(&asked), 1);
+    assert_eq!(cluster.replies(&write), 1);
     assert_eq!(cluster.at(0).commit_max(), Op(3));
     assert_eq!(cluster.at(2).log().head(), Op(2));
     cluster
 }
 
 #[test]
-fn an_ack_leaves_before_the_write_lands_only_where_the_group_says_so() {
+fn only_replicated_durability_acks_before_fsync() {
     for (mut cluster, acked) in [(Cluster::replicated(3), 1), (Cluster::new(3), 0)] {
         cluster.warm(1);
         cluster.slow_disk(1);
@@ -66,7 +68,7 @@ fn an_ack_leaves_before_the_write_lands_only_where_the_group_says_so() {
 }
 
 #[test]
-fn what_a_restarted_replica_lacks_counts_for_nothing() {
+fn nacks_of_restarted_replica_do_not_count() {
     let mut cluster = answered_from_the_memory_of_one();
     cluster.crash(1);
     cluster.crash(0);
@@ -78,7 +80,11 @@ fn what_a_restarted_replica_lacks_counts_for_nothing() {
         need: 2,
     };
     assert!(outcomes(&cluster).contains(&waits));
-    assert_eq!(cluster.leader(), None, "op 3 may be lost, so nobody leads");
+    assert_eq!(
+        cluster.leader(),
+        None,
+        "op 3 may be lost, so no view starts"
+    );
     cluster.heal();
     cluster.restart(0);
     assert!(cluster.run_until(40 * WAIT, |cluster| cluster.leader().is_some()));
@@ -89,14 +95,14 @@ fn what_a_restarted_replica_lacks_counts_for_nothing() {
 }
 
 #[test]
-fn a_loss_is_reported_and_the_group_goes_on() {
+fn lost_op_is_reported_and_a_new_view_starts() {
     let mut cluster = three();
     cluster.block(0, 2, MessageKind::Prepare);
     cluster.slow_disk(0);
     cluster.slow_disk(1);
-    let asked = cluster.write(0, 0);
+    let write = cluster.write(0, 0);
     cluster.settle();
-    assert_eq!(cluster.replies(&asked), 1);
+    assert_eq!(cluster.replies(&write), 1);
     for r in [0, 1] {
         cluster.crash(r);
         cluster.fast_disk(r);
@@ -109,8 +115,8 @@ fn a_loss_is_reported_and_the_group_goes_on() {
 }
 
 #[test]
-fn a_loss_below_what_somebody_knew_committed_is_reported_too() {
-    // 2 heard that op 3 is committed, and neither its header nor its body ever came.
+fn view_starts_after_losing_an_op_known_to_be_committed() {
+    // R2 learns that op 3 is committed, but never receives its header or body.
     let mut cluster = three();
     for kind in [MessageKind::Prepare, MessageKind::StartView] {
         cluster.block(0, 2, kind);
@@ -134,7 +140,7 @@ fn a_loss_below_what_somebody_knew_committed_is_reported_too() {
 }
 
 #[test]
-fn whoever_has_the_log_of_a_started_view_is_trusted_again() {
+fn restarted_replica_nacks_count_again_once_it_holds_the_current_log() {
     let mut cluster = answered_from_the_memory_of_one();
     cluster.crash(1);
     cluster.fast_disk(1);
@@ -151,7 +157,7 @@ fn whoever_has_the_log_of_a_started_view_is_trusted_again() {
 }
 
 #[test]
-fn a_log_with_a_hole_is_not_trusted_yet() {
+fn restarted_replica_stays_untrusted_while_its_log_has_a_gap() {
     let mut cluster = answered_from_the_memory_of_one();
     cluster.crash(1);
     cluster.fast_disk(1);
@@ -167,7 +173,7 @@ fn a_log_with_a_hole_is_not_trusted_yet() {
 }
 
 #[test]
-fn a_replica_alone_says_after_every_restart_that_something_may_be_lost() {
+fn single_replica_reports_possible_data_loss_after_restart() {
     let mut cluster = Cluster::replicated(1);
     cluster.warm(1);
     cluster.crash(0);
@@ -179,7 +185,7 @@ fn a_replica_alone_says_after_every_restart_that_something_may_be_lost() {
 }
 
 #[test]
-fn a_session_lost_with_the_memory_of_all_is_told_to_its_client() {
+fn client_is_evicted_when_a_crash_loses_its_session() {
     let mut cluster = Cluster::replicated(1);
     cluster.warm(1);
     cluster.slow_disk(0);
@@ -188,19 +194,27 @@ fn a_session_lost_with_the_memory_of_all_is_told_to_its_client() {
     cluster.fast_disk(0);
     cluster.restart(0);
     assert!(cluster.run_until(6 * WAIT, |cluster| cluster.leader() == Some(0)));
-    assert!(cluster.at(0).log().head() < session, "its op never landed");
-    let asked = cluster.write(0, 1);
+    assert!(
+        cluster.at(0).log().head() < session,
+        "the registration never reached the disk"
+    );
+    let write = cluster.write(0, 1);
     cluster.settle();
-    assert_eq!(cluster.replies(&asked), 0);
-    let is_told = |message: &Message| {
+    assert_eq!(cluster.replies(&write), 0);
+    let is_eviction = |message: &Message| {
         matches!(message, Message::Eviction { session: named, rejection, .. }
             if *named == session && *rejection == Rejection::NoSession)
     };
-    assert!(cluster.told.iter().any(|(_, _, message)| is_told(message)));
+    assert!(
+        cluster
+            .told
+            .iter()
+            .any(|(_, _, message)| is_eviction(message))
+    );
     assert!(cluster.open(0, 1) > session);
 }
 
-/// R2 is wiped and the primary restarts, which leaves R1 as the only trusted replica.
+/// Wipes R2 and restarts the primary. R1 is then the only replica that remembers all its acks.
 fn wipe_a_backup_and_restart_the_primary(cluster: &mut Cluster) {
     cluster.crash(2);
     cluster.wipe(2);
@@ -210,7 +224,7 @@ fn wipe_a_backup_and_restart_the_primary(cluster: &mut Cluster) {
 }
 
 #[test]
-fn a_view_change_that_needs_every_log_gets_one_from_a_wiped_replica() {
+fn wiped_replica_sends_its_log_when_the_view_change_needs_all_logs() {
     let mut cluster = answered_from_the_memory_of_one();
     cluster.fast_disk(1);
     cluster.heal();
@@ -237,7 +251,7 @@ fn a_wiped_replica_persists_the_view_before_it_sends_its_log() {
 }
 
 #[test]
-fn a_delayed_log_of_an_older_view_does_not_rebuild_a_replica_that_promised_a_newer_one() {
+fn wiped_replica_ignores_start_view_older_than_its_promised_view() {
     let mut cluster = three();
     cluster.crash(2);
     cluster.wipe(2);
@@ -245,7 +259,7 @@ fn a_delayed_log_of_an_older_view_does_not_rebuild_a_replica_that_promised_a_new
     cluster.restart(2);
     cluster.run(50);
     let (_, _, delayed) = cluster.start_views(0).pop().unwrap();
-    // R2 keeps the answers from view 0, and view 1 cannot start without its log.
+    // R2 keeps the rebuild responses from view 0, and view 1 cannot start without R2's log.
     cluster.mute(2, 0);
     cluster.mute(2, 1);
     cluster.crash(0);
@@ -278,11 +292,12 @@ fn wiped_replicas_do_not_count_towards_the_view_change_quorum() {
     );
 }
 
-/// What became of one replica's log in view 0.
+/// One replica's history in view 0.
 #[derive(Clone, Copy, Debug)]
 struct Past {
+    /// The replica acked ops 1 to `acked`.
     acked: u64,
-    /// Which of them its disk has, by bit; all of them where it never crashed.
+    /// A bit set of the acked ops that the replica still has: all of them, unless it restarted.
     landed: u64,
     has_restarted: bool,
 }
@@ -332,7 +347,7 @@ fn vote_of(past: Past, log: &[Rc<Header>]) -> DoViewChange {
     }
 }
 
-/// The last op that a replication quorum acknowledged.
+/// Returns the last op that a replication quorum acked.
 fn committed(pasts: &[Past], quorums: Quorums) -> u64 {
     let acked = |op: &u64| {
         let holders = pasts.iter().filter(|past| past.acked >= *op).count();
@@ -342,7 +357,7 @@ fn committed(pasts: &[Past], quorums: Quorums) -> u64 {
 }
 
 #[test]
-fn no_small_history_loses_an_acknowledged_op_without_saying_so() {
+fn merge_never_silently_drops_an_acknowledged_op() {
     let chain = chain_after(&Header::root(GROUP_PARTITION_0), 0, OPS);
     let log: Vec<Rc<Header>> = chain.iter().map(|p| Rc::clone(&p.header)).collect();
     let every = pasts();
@@ -361,12 +376,12 @@ fn no_small_history_loses_an_acknowledged_op_without_saying_so() {
             let heard = votes
                 .iter()
                 .enumerate()
-                .filter(|(place, _)| *place != silent);
+                .filter(|(index, _)| *index != silent);
             let heard: Vec<&DoViewChange> = heard.map(|(_, vote)| vote).collect();
             let merged = merge(&heard, 3, Mutations::NONE);
-            match merged.expect("no rule is broken").outcome {
+            match merged.expect("the logs do not conflict").outcome {
                 MergeOutcome::Chosen { head, .. } => {
-                    assert!(head.0 >= needed, "{history:?} but for {silent}");
+                    assert!(head.0 >= needed, "{history:?} without R{silent}");
                     kept += u32::from(needed > 0);
                 }
                 MergeOutcome::ChosenAtRisk { head, .. } => {

@@ -14,7 +14,7 @@ use crate::vsr::testing::{Cluster, entry_after, request};
 
 const WAIT: u64 = 500;
 
-/// Three replicas with ops 1 to 1 + `writes` committed everywhere.
+/// Returns three replicas that have all committed ops 1 to `writes + 1`.
 fn three(writes: u64) -> Cluster {
     let mut cluster = Cluster::new(3);
     cluster.warm(writes);
@@ -31,18 +31,24 @@ fn start_view(commit_max: u64, suffix: &[Rc<Header>]) -> Message {
 }
 
 fn header_at(cluster: &Cluster, r: u8, op: u64) -> Rc<Header> {
-    Rc::clone(cluster.at(r).log().header(Op(op)).expect("is known"))
+    Rc::clone(
+        cluster
+            .at(r)
+            .log()
+            .header(Op(op))
+            .expect("the header is in the log"),
+    )
 }
 
 fn is_led_by(r: u8) -> impl Fn(&Cluster) -> bool {
     move |cluster| cluster.leader() == Some(r)
 }
 
-// What must be durable first.
+// State that must be durable before a message is sent.
 
 #[test]
-fn no_do_view_change_leaves_before_the_superblock_of_its_view_is_durable() {
-    // Story a10: a vote outlives its author's memory.
+fn do_view_change_is_sent_only_after_its_view_is_durable() {
+    // Story a10: a replica must remember its vote after a crash.
     let mut cluster = three(1);
     cluster.crash(0);
     cluster.slow_disk(1);
@@ -57,20 +63,20 @@ fn no_do_view_change_leaves_before_the_superblock_of_its_view_is_durable() {
 }
 
 #[test]
-fn no_start_view_leaves_before_its_log_and_log_view_are_durable_in_one_write() {
-    // Story a20: promised before it was durable.
+fn start_view_is_sent_only_after_its_log_and_log_view_are_durable() {
+    // Story a20: a primary must not announce a log that a crash could make it forget.
     let mut cluster = three(1);
     cluster.crash(0);
     cluster.slow_disk(1);
     cluster.run(WAIT + 1);
     cluster.finish_superblock(1);
     cluster.settle();
-    assert_eq!(cluster.at(1).log_view(), View(1), "has merged");
+    assert_eq!(cluster.at(1).log_view(), View(1), "R1 has merged the logs");
     cluster.run(200);
     assert_eq!(cluster.count_sent(1, MessageKind::StartView), 0);
     assert!(
         cluster.ignored(1).contains(&Ignored::NotDurableYet),
-        "to probes"
+        "RequestStartView is ignored"
     );
     cluster.finish_superblock(1);
     let disk = cluster.disk_superblock(1);
@@ -80,7 +86,7 @@ fn no_start_view_leaves_before_its_log_and_log_view_are_durable_in_one_write() {
 }
 
 #[test]
-fn no_ack_leaves_for_an_adopted_log_before_it_is_durable() {
+fn backup_acks_an_adopted_log_only_after_it_is_durable() {
     let mut cluster = three(1);
     let prepare = entry_after(&header_at(&cluster, 2, 2), 0, "kept");
     let commit_max = Op(2);
@@ -105,13 +111,13 @@ fn no_ack_leaves_for_an_adopted_log_before_it_is_durable() {
     assert_eq!(
         cluster.sent.last().map(|sent| sent.1),
         Some(1),
-        "to the new primary"
+        "the ack goes to the new primary"
     );
 }
 
 #[test]
-fn a_new_primary_takes_no_request_before_its_view_is_durable() {
-    // A login inside the fsync.
+fn new_primary_drops_requests_until_its_view_is_durable() {
+    // A client registers while the superblock is being fsynced.
     let mut cluster = three(1);
     cluster.crash(0);
     cluster.slow_disk(1);
@@ -131,8 +137,8 @@ fn a_new_primary_takes_no_request_before_its_view_is_durable() {
 }
 
 #[test]
-fn a_replica_brings_the_commit_point_that_it_heard_of_also_above_its_head() {
-    // Else those who lack the entry would end the new log before it.
+fn do_view_change_reports_commit_max_even_above_the_head() {
+    // Otherwise the replicas that lack the committed op could truncate it.
     let mut cluster = three(1);
     let commit_max = Op(3);
     cluster.inject(0, 2, 0, Message::Commit { commit_max });
@@ -141,17 +147,17 @@ fn a_replica_brings_the_commit_point_that_it_heard_of_also_above_its_head() {
     cluster.crash(0);
     cluster.hold(2, 1);
     cluster.run(WAIT + 50);
-    let brought = cluster.take(2, 1, MessageKind::DoViewChange).message;
-    let Message::DoViewChange(brought) = brought else {
-        panic!("a DoViewChange was taken");
+    let dvc = cluster.take(2, 1, MessageKind::DoViewChange).message;
+    let Message::DoViewChange(dvc) = dvc else {
+        panic!("expected a DoViewChange");
     };
-    assert_eq!((brought.head, brought.commit_max), (Op(2), commit_max));
+    assert_eq!((dvc.head, dvc.commit_max), (Op(2), commit_max));
 }
 
-// Votes to leave.
+// Votes to leave a view (StartViewChange).
 
 #[test]
-fn leaving_takes_votes_of_distinct_senders_its_own_not_required() {
+fn view_change_needs_a_quorum_of_distinct_voters_not_its_own_vote() {
     let mut cluster = Cluster::new(5);
     for from in [1, 1, 1, 2, 2] {
         cluster.inject(from, 0, 0, Message::StartViewChange);
@@ -164,20 +170,19 @@ fn leaving_takes_votes_of_distinct_senders_its_own_not_required() {
 }
 
 #[test]
-fn a_vote_counts_for_five_hundred_ticks() {
+fn vote_expires_after_500_ticks() {
     let mut cluster = Cluster::new(3);
     cluster.inject(1, 0, 0, Message::StartViewChange);
     cluster.tick_at(0, WAIT);
     cluster.inject(2, 0, 0, Message::StartViewChange);
-    assert_eq!(cluster.at(0).view(), View(0), "the first has expired");
+    assert_eq!(cluster.at(0).view(), View(0), "the first vote has expired");
     cluster.tick_at(0, WAIT - 1);
     cluster.inject(1, 0, 0, Message::StartViewChange);
     assert_eq!(cluster.at(0).view(), View(1));
 }
 
 #[test]
-fn nobody_raises_a_number_alone() {
-    // The hermit.
+fn isolated_replica_does_not_increment_its_view() {
     let mut cluster = three(1);
     cluster.isolate(2);
     cluster.run(20 * WAIT);
@@ -190,7 +195,7 @@ fn nobody_raises_a_number_alone() {
 }
 
 #[test]
-fn a_vote_is_repeated_every_fifty_ticks_and_withdrawn_when_the_primary_is_heard() {
+fn vote_is_resent_every_50_ticks_and_withdrawn_on_a_heartbeat() {
     let mut cluster = three(0);
     cluster.mute(0, 2);
     cluster.run(WAIT + 200);
@@ -206,11 +211,11 @@ fn a_vote_is_repeated_every_fifty_ticks_and_withdrawn_when_the_primary_is_heard(
 }
 
 #[test]
-fn a_deaf_backup_does_not_topple_the_primary() {
-    // Story a31, and a33 where only one cable is dead.
-    for deaf_to in [&[0, 1][..], &[0]] {
+fn backup_that_cannot_receive_does_not_depose_the_primary() {
+    // R2 receives from no replica (story a31), or from all but the primary (story a33).
+    for cut_senders in [&[0, 1][..], &[0]] {
         let mut cluster = three(1);
-        for &from in deaf_to {
+        for &from in cut_senders {
             cluster.mute(from, 2);
         }
         for _ in 0..10 {
@@ -224,15 +229,15 @@ fn a_deaf_backup_does_not_topple_the_primary() {
 }
 
 #[test]
-fn a_vote_or_a_log_of_a_higher_view_pulls_into_that_view_and_never_beyond() {
+fn view_change_message_moves_the_receiver_to_exactly_its_view() {
     let mut cluster = three(0);
     for kind in [MessageKind::StartViewChange, MessageKind::DoViewChange] {
         let before = cluster.at(1).view();
         let view = before.0 + 4;
         let message = if kind == MessageKind::DoViewChange {
-            let said = cluster.sent.iter().rev().map(|(_, _, _, message)| message);
-            let mut logs = said.filter(|message| message.kind() == kind);
-            logs.next().cloned().expect("the first pull made some")
+            let messages = cluster.sent.iter().rev().map(|(_, _, _, message)| message);
+            let mut logs = messages.filter(|message| message.kind() == kind);
+            logs.next().cloned().expect("R1 has sent a DoViewChange")
         } else {
             Message::StartViewChange
         };
@@ -248,7 +253,7 @@ fn a_vote_or_a_log_of_a_higher_view_pulls_into_that_view_and_never_beyond() {
 }
 
 #[test]
-fn a_pulled_replica_sends_its_log_and_asks_who_leads_before_it_votes_to_leave() {
+fn replica_joining_a_view_change_sends_its_log_and_probes_before_timing_out() {
     let mut cluster = three(0);
     cluster.isolate(1);
     cluster.inject(2, 1, 3, Message::StartViewChange);
@@ -267,11 +272,15 @@ fn a_pulled_replica_sends_its_log_and_asks_who_leads_before_it_votes_to_leave() 
             .notes
             .contains(&(1, Note::LeaveVoted { view, cause }))
     );
-    assert_eq!(cluster.at(1).view(), View(3), "a vote is no leave");
+    assert_eq!(
+        cluster.at(1).view(),
+        View(3),
+        "voting does not change the view"
+    );
 }
 
 #[test]
-fn votes_and_logs_of_a_lower_view_are_ignored() {
+fn vote_from_an_older_view_is_ignored() {
     let mut cluster = three(0);
     cluster.inject(2, 1, 3, Message::StartViewChange);
     cluster.inject(0, 1, 2, Message::StartViewChange);
@@ -284,7 +293,7 @@ fn votes_and_logs_of_a_lower_view_are_ignored() {
 }
 
 #[test]
-fn every_replica_gets_its_turn_before_the_wait_doubles_and_sixteen_times_is_the_most() {
+fn view_change_timeout_doubles_every_n_failed_views_up_to_16x() {
     let mut cluster = three(0);
     cluster.crash(0);
     cluster.block(1, 2, MessageKind::DoViewChange);
@@ -306,8 +315,8 @@ fn every_replica_gets_its_turn_before_the_wait_doubles_and_sixteen_times_is_the_
 }
 
 #[test]
-fn two_views_with_live_replicas_in_both_come_together() {
-    // M53, n = 5: the StartView of view 1 reaches only 2; then 1 and 3 die.
+fn replicas_split_across_two_views_converge() {
+    // M53, with five replicas: the StartView of view 1 reaches only R2, then R1 and R3 crash.
     let mut cluster = Cluster::new(5);
     cluster.warm(1);
     cluster.isolate(0);
@@ -320,27 +329,27 @@ fn two_views_with_live_replicas_in_both_come_together() {
     cluster.crash(3);
     cluster.heal();
     assert_eq!(cluster.at(0).view(), View(0));
-    let goes_on = |cluster: &Cluster| cluster.leader().is_some_and(|r| r != 0);
-    assert!(cluster.run_until(10 * WAIT, goes_on));
-    let leader = cluster.leader().unwrap();
-    cluster.open(leader, 5);
+    let has_new_primary = |cluster: &Cluster| cluster.leader().is_some_and(|r| r != 0);
+    assert!(cluster.run_until(10 * WAIT, has_new_primary));
+    let primary = cluster.leader().unwrap();
+    cluster.open(primary, 5);
     cluster.run(100);
     cluster.assert_one_log();
 }
 
-// Choosing and starting.
+// Merging the logs and starting the view.
 
 #[test]
-fn what_was_answered_survives_the_primary_and_a_retry_gets_the_same_reply() {
-    // Story a45: paid twice.
+fn retry_after_primary_crash_gets_the_original_reply() {
+    // Story a45: a retried request must not be executed twice.
     let mut cluster = three(1);
     cluster.block(0, 1, MessageKind::Prepare);
-    let asked = cluster.write(0, 0);
+    let write = cluster.write(0, 0);
     cluster.settle();
     let first = cluster.last_reply(0).unwrap().checksum;
     cluster.crash(0);
     assert!(cluster.run_until(3 * WAIT, is_led_by(1)));
-    cluster.ask(1, &asked);
+    cluster.ask(1, &write);
     let again = cluster.last_reply(0).unwrap();
     assert_eq!((again.request, again.checksum), (RequestNumber(2), first));
     cluster.run(100);
@@ -349,8 +358,8 @@ fn what_was_answered_survives_the_primary_and_a_retry_gets_the_same_reply() {
 }
 
 #[test]
-fn the_next_primary_fetches_what_it_lacks_before_it_is_normal() {
-    // Story a3: it knows least.
+fn new_primary_fetches_missing_entries_before_entering_normal_status() {
+    // Story a3: the new primary is the replica with the shortest log.
     let mut cluster = three(1);
     cluster.block(0, 1, MessageKind::Prepare);
     cluster.write(0, 0);
@@ -366,7 +375,7 @@ fn the_next_primary_fetches_what_it_lacks_before_it_is_normal() {
     assert_eq!(
         cluster.at(2).log_view(),
         View(1),
-        "it is announced meanwhile"
+        "R2 has already adopted the new log"
     );
     cluster.heal();
     assert!(cluster.run_until(WAIT, is_led_by(1)));
@@ -377,8 +386,8 @@ fn the_next_primary_fetches_what_it_lacks_before_it_is_normal() {
 }
 
 #[test]
-fn a_log_of_a_higher_log_view_wins_over_a_longer_one() {
-    // Story a1: the longest log is lying.
+fn higher_log_view_wins_over_a_longer_log() {
+    // Story a1: the longest log holds only uncommitted writes of a deposed primary.
     let mut cluster = three(0);
     cluster.isolate(0);
     for _ in 0..3 {
@@ -392,13 +401,13 @@ fn a_log_of_a_higher_log_view_wins_over_a_longer_one() {
     assert!(cluster.run_until(6 * WAIT, is_led_by(2)));
     cluster.run(300);
     assert_eq!(cluster.at(0).commit_min(), Op(2));
-    assert_eq!(cluster.at(0).sessions().len(), 2, "the good one survived");
+    assert_eq!(cluster.at(0).sessions().len(), 2, "op 2 of view 1 survived");
     assert_eq!(cluster.applied(0), []);
     cluster.assert_one_log();
 }
 
 #[test]
-fn an_orphan_falls_and_its_op_is_used_again() {
+fn unreplicated_entry_of_deposed_primary_is_replaced() {
     let mut cluster = three(1);
     cluster.isolate(0);
     let orphan = cluster.write(0, 0);
@@ -434,7 +443,7 @@ fn a_minority_never_starts_a_view() {
 }
 
 #[test]
-fn a_merge_tells_what_it_waits_for() {
+fn merge_reports_that_it_awaits_a_quorum_of_logs() {
     let mut cluster = three(0);
     cluster.crash(0);
     cluster.block(2, 1, MessageKind::DoViewChange);
@@ -447,30 +456,30 @@ fn a_merge_tells_what_it_waits_for() {
 }
 
 #[test]
-fn a_log_that_comes_after_the_choice_changes_nothing() {
+fn do_view_change_after_the_merge_is_ignored() {
     let mut cluster = three(1);
     cluster.isolate(0);
     assert!(cluster.run_until(3 * WAIT, is_led_by(1)));
-    let said = cluster.sent.iter().map(|(_, _, _, message)| message);
-    let mut logs = said.filter(|message| message.kind() == MessageKind::DoViewChange);
+    let messages = cluster.sent.iter().map(|(_, _, _, message)| message);
+    let mut logs = messages.filter(|message| message.kind() == MessageKind::DoViewChange);
     let late = logs.next().cloned().unwrap();
     cluster.inject(0, 1, 1, late);
     assert_eq!(cluster.at(1).status(), Status::Normal);
     assert!(cluster.ignored(1).contains(&Ignored::AlreadyChosen));
 }
 
-// Who can be heard, and hands nothing over.
+// A replica that can vote but cannot send entries.
 
 #[test]
-fn an_op_that_nobody_can_fetch_holds_up_each_primary_once() {
+fn unfetchable_op_fails_at_most_one_view_change_per_primary() {
     let mut cluster = three(1);
     cluster.pass_votes_alone(0);
     let first = cluster.at(0).log().head().next();
     cluster.write(0, 0);
     cluster.settle();
     assert_eq!(cluster.at(0).log().head(), first);
-    let others_lead = |cluster: &Cluster| matches!(cluster.leader(), Some(1 | 2));
-    assert!(cluster.run_until(10 * WAIT, others_lead));
+    let has_new_primary = |cluster: &Cluster| matches!(cluster.leader(), Some(1 | 2));
+    assert!(cluster.run_until(10 * WAIT, has_new_primary));
     assert!(cluster.at(1).view() <= View(5), "{}", cluster.at(1).view());
     let waited = |(_, note): &(_, Note)| {
         let rest = |outcome| matches!(outcome, MergeOutcome::AwaitingRest { .. });

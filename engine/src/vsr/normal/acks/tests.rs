@@ -11,8 +11,8 @@ fn has_counted_itself(cluster: &Cluster, op: u64) -> bool {
     acks.any(|(at, holders)| at == Op(op) && holders.contains(ReplicaId(0)))
 }
 
-/// At `r`, with 2 away: op 3 is not on the disk, op 4 is, and the checkpoint's superblock, which names
-/// both, is on its way there.
+/// Returns a cluster with R2 partitioned, in which replica `r` has synced op 4 but not op 3. A
+/// pending superblock write holds the headers of both ops.
 fn with_a_gap(r: u8) -> Cluster {
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(0);
@@ -31,28 +31,28 @@ fn with_a_gap(r: u8) -> Cluster {
 }
 
 #[test]
-fn a_backup_acks_once_the_superblock_names_what_lies_between() {
+fn backup_acks_past_an_unsynced_op_once_its_header_is_in_the_superblock() {
     let mut cluster = with_a_gap(1);
     assert_eq!(cluster.acks_sent(1), [1, 2]);
     cluster.finish_superblock(1);
     assert_eq!(cluster.acks_sent(1), [1, 2, 4]);
     cluster.finish_op(1, 3);
-    assert_eq!(cluster.acks_sent(1), [1, 2, 4, 3], "each once");
+    assert_eq!(cluster.acks_sent(1), [1, 2, 4, 3], "each op is acked once");
 }
 
 #[test]
-fn a_primary_counts_itself_once_the_superblock_names_what_lies_between() {
+fn primary_acks_past_an_unsynced_op_once_its_header_is_in_the_superblock() {
     let mut cluster = with_a_gap(0);
     assert!(!has_counted_itself(&cluster, 4));
     cluster.finish_superblock(0);
     assert!(has_counted_itself(&cluster, 4));
     assert!(!has_counted_itself(&cluster, 3));
     cluster.finish_op(0, 3);
-    assert_eq!(cluster.at(0).commit_max(), Op(4), "nobody else is needed");
+    assert_eq!(cluster.at(0).commit_max(), Op(4), "R0 and R1 are a quorum");
 }
 
 #[test]
-fn whoever_is_handed_the_state_of_its_checkpoint_acks_what_that_contains() {
+fn checkpointed_ops_are_acked_once_the_lost_snapshot_is_fetched() {
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(3);
     cluster.crash(2);
@@ -64,7 +64,7 @@ fn whoever_is_handed_the_state_of_its_checkpoint_acks_what_that_contains() {
     cluster.settle();
     assert_eq!(cluster.at(2).checkpoint(), Op(4));
     assert!(!cluster.at(2).has_state());
-    // The next primary knows less committed than the checkpoint contains.
+    // The new primary's `commit_max` (op 3) is below R2's checkpoint (op 4).
     let header = |op| Rc::clone(cluster.at(1).log().header(Op(op)).unwrap());
     let start = StartView {
         commit_max: Op(3),

@@ -22,15 +22,16 @@ const VIEWS: u8 = 5;
 /// How a wiped replica takes part in a view change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Design {
-    /// Not at all.
+    /// The wiped replica does not take part.
     Silent,
-    /// The new primary counts its RequestRebuild as an empty log.
+    /// The new primary counts the wiped replica's RequestRebuild as an empty log.
     CountRequest,
-    /// It sends a DoViewChange, but may still be rebuilt in an older view.
+    /// The wiped replica sends a DoViewChange, but may still be rebuilt in an older view.
     NoPromise,
-    /// It promises the view, but forgets the promise when it restarts.
+    /// The wiped replica promises to reject older views, but forgets the promise when it restarts.
     VolatilePromise,
-    /// It persists the view before it sends a DoViewChange. This is the implemented design.
+    /// The wiped replica persists the view before it sends a DoViewChange. This is the implemented
+    /// design.
     DurablePromise,
 }
 
@@ -42,18 +43,20 @@ enum Failure {
     UnreportedLoss,
     /// A view dropped the committed op although a replica still holds it.
     DroppedSurvivingOp,
-    /// A primary was rebuilt in a view below one that it had started, and could start that again.
+    /// A primary was rebuilt in a view below one that it had started, so it could start that view
+    /// twice.
     ForgottenView,
 }
 
-/// What a replica reports in a DoViewChange.
+/// The contents of a replica's DoViewChange.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Log {
     log_view: u8,
     has_op: bool,
     untrusted: bool,
     rebuilding: bool,
-    /// It has persisted the new incarnation of the wiped replica, or is that incarnation.
+    /// Whether the sender has persisted the wiped replica's new incarnation, or is that
+    /// incarnation.
     knows_wipe: bool,
 }
 
@@ -105,7 +108,8 @@ struct State {
     committed_in: Option<u8>,
     /// DoViewChange messages in flight, by view and sender.
     logs: [[Option<Log>; REPLICAS as usize]; VIEWS as usize],
-    /// The view in each replica's first RebuildAnswer. Later answers only restrict the rebuild further.
+    /// The view in each replica's first RebuildAnswer. Later responses only restrict the rebuild
+    /// further.
     answers: [Option<u8>; REPLICAS as usize],
     /// Other messages in flight. Sorted, without duplicates.
     network: Vec<Message>,
@@ -150,7 +154,7 @@ impl State {
         }
     }
 
-    /// Drops the messages that nobody will read, so that equivalent states compare equal.
+    /// Drops the messages that no replica will read, so that equivalent states compare equal.
     fn prune(&mut self) {
         for view in 1..VIEWS {
             let id = view % REPLICAS;
@@ -186,7 +190,8 @@ impl State {
         }
     }
 
-    /// Whether both peers have answered the wiped replica without reporting a newer view.
+    /// Returns whether the wiped replica may adopt the log of `view`: both peers have responded
+    /// without reporting a newer view.
     fn may_rebuild_in(&self, id: u8, view: u8) -> bool {
         let answered =
             |peer: u8| self.answers[usize::from(peer)].is_some_and(|reported| reported <= view);
@@ -272,7 +277,7 @@ impl Model {
         Ok(seen.len())
     }
 
-    /// Whether a fresh view starts once faults stop and every message is delivered.
+    /// Returns whether a new view starts once faults stop and every message is delivered.
     fn can_start_a_view(&self, state: &State) -> bool {
         let is_voter = |id: &u8| !state.node(id % REPLICAS).log.rebuilding;
         let view = (self.view_max + 1..VIEWS).find(is_voter).unwrap();
@@ -394,7 +399,8 @@ impl Model {
         }
     }
 
-    /// Every way in which `id` can start its view, from any subset of the logs sent to it.
+    /// Returns every state in which replica `id` has started its view from some subset of the logs
+    /// sent to it.
     fn merges(&self, state: &State, id: u8) -> Vec<State> {
         let Node { view, log, .. } = state.node(id);
         if view % REPLICAS != id || view == log.log_view || log.rebuilding {
@@ -423,7 +429,8 @@ impl Model {
         subsets.filter_map(start).collect()
     }
 
-    /// What a new primary may have received from a peer. `None` means that nothing has arrived.
+    /// Returns the logs that a new primary may have received from `peer`. `None` means that none
+    /// has arrived.
     fn logs_from(&self, state: &State, peer: u8, view: u8) -> Vec<Option<(u8, Log)>> {
         let sent = state.logs[usize::from(view)][usize::from(peer)].into_iter();
         let counts_request = self.design == Design::CountRequest && state.wiped == Some(peer);

@@ -1,5 +1,5 @@
-//! Rebuilding after a wipe: which peers are queried, when votes and acks resume, and how old votes are
-//! voided.
+//! Tests of rebuilding after a disk wipe: which peers must respond, when the replica resumes voting
+//! and acking, and how its earlier votes are invalidated.
 
 use std::rc::Rc;
 
@@ -31,7 +31,7 @@ fn is_normal(cluster: &Cluster, r: u8) -> bool {
 }
 
 #[test]
-fn a_wiped_backup_is_rebuilt_while_writes_go_on_and_acks_again() {
+fn wiped_backup_rebuilds_under_load_and_acks_again() {
     let mut cluster = Cluster::new(3);
     cluster.warm(5);
     wiped(&mut cluster, 2);
@@ -50,7 +50,7 @@ fn a_wiped_backup_is_rebuilt_while_writes_go_on_and_acks_again() {
 }
 
 #[test]
-fn nothing_is_acked_or_voted_before_the_aim_is_reached() {
+fn wiped_replica_neither_acks_nor_votes_until_rebuilt() {
     let mut cluster = Cluster::new(3);
     cluster.warm(5);
     cluster.crash(2);
@@ -70,11 +70,11 @@ fn nothing_is_acked_or_voted_before_the_aim_is_reached() {
         *from == 2 && matches!(message, Message::DoViewChange(_) | Message::StartViewChange)
     };
     assert!(!cluster.sent.iter().any(voted));
-    assert_eq!(cluster.at(1).view(), View(0), "one vote is no quorum");
+    assert_eq!(cluster.at(1).view(), View(0), "one vote is not a quorum");
 }
 
 #[test]
-fn one_answer_is_not_enough_and_the_primary_must_be_among_them() {
+fn rebuild_needs_more_responses_than_the_primary_alone() {
     let mut cluster = Cluster::new(3);
     cluster.warm(2);
     cluster.crash(2);
@@ -96,7 +96,7 @@ fn one_answer_is_not_enough_and_the_primary_must_be_among_them() {
 }
 
 #[test]
-fn a_life_is_on_disk_before_it_is_answered() {
+fn peer_persists_the_new_incarnation_before_responding_to_a_rebuild() {
     let mut cluster = Cluster::new(3);
     cluster.warm(1);
     cluster.slow_disk(0);
@@ -115,10 +115,10 @@ fn a_life_is_on_disk_before_it_is_answered() {
 }
 
 #[test]
-fn a_vote_of_the_former_life_is_void() {
+fn vote_sent_before_a_wipe_is_discarded() {
     let mut cluster = Cluster::new(3);
     cluster.warm(1);
-    // 2 votes for view 1 to nobody but 1, who gets it late.
+    // R2's DoViewChange for view 1 reaches only R1, and arrives late.
     cluster.hold(2, 1);
     cluster.mute(2, 0);
     cluster.crash(0);
@@ -155,22 +155,22 @@ fn a_wiped_primary_of_three_is_replaced_and_rebuilt() {
 }
 
 #[test]
-fn two_wiped_of_three_a_wiped_primary_of_two_and_one_alone_stall() {
-    for (count, who) in [(3, &[1_u8, 2][..]), (2, &[0]), (1, &[0])] {
+fn rebuild_stalls_without_enough_intact_peers() {
+    for (count, victims) in [(3, &[1_u8, 2][..]), (2, &[0]), (1, &[0])] {
         let mut cluster = Cluster::new(count);
         cluster.warm(2);
-        for &r in who {
+        for &r in victims {
             wiped(&mut cluster, r);
         }
         cluster.run(5_000);
-        for &r in who {
+        for &r in victims {
             assert_eq!(cluster.at(r).status(), Status::Rebuilding, "{count}");
         }
     }
 }
 
 #[test]
-fn a_rebuilding_that_is_cut_short_begins_again_and_a_second_wipe_takes_a_newer_life() {
+fn rebuild_restarts_with_a_newer_incarnation_after_a_crash_or_second_wipe() {
     let mut cluster = Cluster::new(3);
     cluster.warm(4);
     cluster.crash(2);
@@ -190,7 +190,7 @@ fn a_rebuilding_that_is_cut_short_begins_again_and_a_second_wipe_takes_a_newer_l
 }
 
 #[test]
-fn what_has_left_the_rings_comes_with_a_state() {
+fn rebuild_uses_state_transfer_for_overwritten_ops() {
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(3 * u64::from(SMALL.journal_slots));
     wiped(&mut cluster, 2);
@@ -199,8 +199,8 @@ fn what_has_left_the_rings_comes_with_a_state() {
     cluster.assert_one_log();
 }
 
-/// The last replica has left view 0 alone, its log is on its way to 1, and it is down with its disk
-/// wiped.
+/// Makes only the last replica enter view 1, then crashes and wipes it. Returns the cluster and
+/// that replica's undelivered DoViewChange to R1.
 fn with_a_late_vote(count: u8) -> (Cluster, Frame) {
     let mut cluster = Cluster::new(count);
     cluster.warm(1);
@@ -229,7 +229,7 @@ fn with_a_late_vote(count: u8) -> (Cluster, Frame) {
     (cluster, vote)
 }
 
-/// Rebuilds a wiped replica by these alone.
+/// Rebuilds the wiped replica `r` while it can reach only the peers in `answering`.
 fn rebuilt_by(cluster: &mut Cluster, r: u8, answering: &[u8]) {
     for other in (0..cluster.count()).filter(|other| *other != r && !answering.contains(other)) {
         cluster.cut(r, other);
@@ -240,10 +240,11 @@ fn rebuilt_by(cluster: &mut Cluster, r: u8, answering: &[u8]) {
     cluster.heal();
 }
 
-/// The last is rebuilt by as few as may be, 1 among them; then 1 by as few others of those as may be.
-/// The op that a client is told of is held by the first alone.
+/// The last replica is rebuilt from the fewest possible peers, including R1. R1 is then wiped and
+/// rebuilt likewise. The delayed DoViewChange must not count, or it could truncate an op that only
+/// a minimal quorum holds.
 #[test]
-fn a_former_vote_is_void_to_one_that_recorded_the_life_and_was_wiped_itself() {
+fn vote_sent_before_a_wipe_is_discarded_even_if_its_receiver_is_wiped_too() {
     for count in [3, 5, 7, 9] {
         let (mut cluster, vote) = with_a_late_vote(count);
         let last = count - 1;
@@ -261,9 +262,9 @@ fn a_former_vote_is_void_to_one_that_recorded_the_life_and_was_wiped_itself() {
                 cluster.cut(r, *holder);
             }
         }
-        let asked = cluster.write(0, 0);
+        let write = cluster.write(0, 0);
         cluster.settle();
-        assert_eq!(cluster.replies(&asked), 1, "{count}");
+        assert_eq!(cluster.replies(&write), 1, "{count}");
         cluster.input(1, Input::Frame(vote));
         cluster.run(300);
         cluster.heal();
@@ -280,7 +281,7 @@ fn a_former_vote_is_void_to_one_that_recorded_the_life_and_was_wiped_itself() {
 }
 
 #[test]
-fn a_new_primary_takes_over_the_lives_that_it_was_brought() {
+fn new_primary_persists_the_incarnations_reported_in_do_view_changes() {
     let mut cluster = Cluster::new(5);
     cluster.warm(1);
     cluster.crash(4);
@@ -295,7 +296,7 @@ fn a_new_primary_takes_over_the_lives_that_it_was_brought() {
 }
 
 #[test]
-fn an_answer_does_not_count_once_its_author_was_wiped_too() {
+fn rebuild_response_is_discarded_if_its_sender_was_wiped_since() {
     let mut cluster = Cluster::new(5);
     cluster.warm(1);
     cluster.crash(4);
@@ -320,7 +321,7 @@ fn an_answer_does_not_count_once_its_author_was_wiped_too() {
 }
 
 #[test]
-fn a_late_question_of_a_wiped_replica_topples_nobody_once_it_leads() {
+fn delayed_request_rebuild_does_not_depose_its_sender_once_primary() {
     let mut cluster = Cluster::new(3);
     cluster.warm(2);
     wiped(&mut cluster, 1);

@@ -9,24 +9,24 @@ use crate::vsr::io::Malformed;
 use crate::vsr::sessions::{REPLIES_KEPT, Sessions, Verdict};
 use crate::vsr::testing::{Echo, request};
 
-/// A table after some registers and more requests than replies are kept.
+/// Returns a table with two sessions, one of which has overflowed its reply cache.
 fn table() -> Sessions {
     let mut sessions = Sessions::new(3);
     let mut machine = Echo::default();
     let mut execute = |op: u64, client: u8, session: u64, number: u64| {
-        let asked = request(client, Op(session), number, &"x".repeat(op as usize));
+        let sent = request(client, Op(session), number, &"x".repeat(op as usize));
         let header = Header {
             op: Op(op),
-            client: asked.client,
-            session: asked.session,
-            request: asked.request,
-            operation: asked.operation,
-            body_checksum: asked.body_checksum,
+            client: sent.client,
+            session: sent.session,
+            request: sent.request,
+            operation: sent.operation,
+            body_checksum: sent.body_checksum,
             ..Header::root(GROUP_PARTITION_0)
         };
         let prepare = Prepare {
             header: Rc::new(header.sealed()),
-            body: Rc::clone(&asked.body),
+            body: Rc::clone(&sent.body),
         };
         sessions.execute(&prepare, false, &mut machine);
     };
@@ -39,7 +39,7 @@ fn table() -> Sessions {
 }
 
 #[test]
-fn what_was_written_comes_back_and_answers_alike() {
+fn session_table_round_trips_with_its_cached_replies() {
     let before = table();
     let bytes = before.encode();
     let after = Sessions::new(3).decode(&bytes).unwrap();
@@ -53,7 +53,7 @@ fn what_was_written_comes_back_and_answers_alike() {
 }
 
 #[test]
-fn who_opened_a_session_comes_back() {
+fn session_owner_round_trips() {
     let body: Rc<[u8]> = Rc::from(*b"ann");
     let header = Header {
         op: Op(1),
@@ -76,18 +76,18 @@ fn who_opened_a_session_comes_back() {
 }
 
 #[test]
-fn an_empty_table_comes_back_empty() {
+fn empty_table_round_trips() {
     let empty = Sessions::new(3);
     let after = empty.decode(&empty.encode()).unwrap();
     assert!(after.is_empty());
 }
 
 #[test]
-fn bytes_that_no_table_gives_are_refused() {
+fn malformed_encoding_is_rejected() {
     let bytes = table().encode();
     let empty = Sessions::new(3);
     for cut in 1..bytes.len() {
-        // A cut between two sessions leaves a table of one.
+        // Truncating at a session boundary leaves a valid, shorter table.
         if let Ok(shorter) = empty.decode(&bytes[..cut]) {
             assert_eq!(*shorter.encode(), bytes[..cut], "{cut}");
         }
@@ -95,7 +95,7 @@ fn bytes_that_no_table_gives_are_refused() {
     assert!(matches!(empty.decode(&[]), Err(Malformed)));
     assert!(empty.decode(&[&*bytes, &[0]].concat()).is_err());
     let twice = [&bytes[..], &bytes[8..]].concat();
-    assert!(empty.decode(&twice).is_err(), "clients ascend");
+    assert!(empty.decode(&twice).is_err(), "client ids must ascend");
 }
 
 #[cfg(not(target_arch = "wasm32"))]
@@ -106,7 +106,7 @@ mod properties {
 
     proptest! {
         #[test]
-        fn any_bytes_are_a_table_or_refused(mut bytes in proptest::collection::vec(any::<u8>(), 0..256), at in 0_usize..512) {
+        fn arbitrary_bytes_round_trip_or_are_rejected(mut bytes in proptest::collection::vec(any::<u8>(), 0..256), at in 0_usize..512) {
             let empty = Sessions::new(3);
             let _ = empty.decode(&bytes);
             let whole = table().encode();

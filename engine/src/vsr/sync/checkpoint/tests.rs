@@ -19,7 +19,7 @@ fn small(count: u8) -> Cluster {
     cluster
 }
 
-/// Writes so many ops, one after the other, wherever they get.
+/// Sends `ops` writes to R0, and runs the cluster until it is idle after each.
 fn write(cluster: &mut Cluster, ops: u64) {
     for _ in 0..ops {
         cluster.write(0, 0);
@@ -38,7 +38,7 @@ fn snapshots_taken(cluster: &Cluster, r: u8) -> Vec<(u64, Checksum)> {
 }
 
 fn executed(cluster: &Cluster, r: u8) -> Vec<u64> {
-    let notes = cluster.notes.iter().filter(|(by, _)| *by == r);
+    let notes = cluster.notes.iter().filter(|(emitter, _)| *emitter == r);
     notes
         .filter_map(|(_, note)| match note {
             Note::Executed { prepare, .. } => Some(prepare.header.op.0),
@@ -61,7 +61,7 @@ fn every_replica_takes_the_same_snapshot_at_the_same_ops() {
 }
 
 #[test]
-fn slots_are_free_once_the_superblock_names_the_checkpoint_and_not_before() {
+fn wal_slots_are_freed_only_after_the_checkpoint_is_in_the_superblock() {
     let mut cluster = small(3);
     cluster.slow_disk(1);
     write(&mut cluster, 2);
@@ -77,11 +77,11 @@ fn slots_are_free_once_the_superblock_names_the_checkpoint_and_not_before() {
     assert_eq!(cluster.disk_superblock(1).checkpoint.op(), Op(2));
     assert_eq!(cluster.at(1).journal_limit(), Op(8));
     assert_eq!(cluster.at(1).log().floor(), Op(2));
-    assert_eq!(cluster.at(1).log().len(), 1, "op 3 alone");
+    assert_eq!(cluster.at(1).log().len(), 1, "only op 3 remains");
 }
 
 #[test]
-fn the_superblock_names_a_checkpoint_only_when_its_snapshot_is_durable() {
+fn superblock_is_written_only_after_its_snapshot_is_durable() {
     let mut cluster = small(3);
     cluster.slow_disk(1);
     write(&mut cluster, 1);
@@ -92,7 +92,7 @@ fn the_superblock_names_a_checkpoint_only_when_its_snapshot_is_durable() {
 }
 
 #[test]
-fn a_backup_journals_nothing_that_has_no_slot_before_its_checkpoint() {
+fn backup_with_a_full_wal_appends_nothing_until_it_checkpoints() {
     let mut cluster = small(3);
     cluster.slow_disk(1);
     write(&mut cluster, 9);
@@ -101,11 +101,11 @@ fn a_backup_journals_nothing_that_has_no_slot_before_its_checkpoint() {
     cluster.fast_disk(1);
     cluster.run(200);
     assert_eq!(cluster.at(1).commit_min(), Op(10));
-    assert!(cluster.taken_over(1).is_empty(), "rings were long enough");
+    assert!(cluster.taken_over(1).is_empty(), "log repair was enough");
 }
 
 #[test]
-fn acks_beyond_a_pipeline_after_the_next_checkpoint_wait_for_it() {
+fn acks_more_than_a_pipeline_past_the_next_checkpoint_wait_until_it_is_durable() {
     let mut cluster = small(3);
     cluster.slow_disk(1);
     write(&mut cluster, 5);
@@ -128,7 +128,7 @@ fn acks_beyond_a_pipeline_after_the_next_checkpoint_wait_for_it() {
 }
 
 #[test]
-fn a_resent_prepare_is_not_acked_before_the_checkpoint_either() {
+fn resent_prepare_does_not_release_an_ack_that_awaits_a_checkpoint() {
     let mut cluster = small(3);
     cluster.slow_disk(1);
     write(&mut cluster, 4);
@@ -143,8 +143,9 @@ fn a_resent_prepare_is_not_acked_before_the_checkpoint_either() {
 }
 
 #[test]
-fn what_commits_beyond_that_proves_a_quorum_with_the_checkpoint() {
-    // The primary with its own checkpoint and one backup without are no quorum of checkpoints.
+fn commits_stall_until_a_quorum_has_the_checkpoint() {
+    // Only the primary has the checkpoint on disk, so R1 withholds the acks that would form a
+    // quorum.
     let mut cluster = small(3);
     cluster.isolate(2);
     cluster.slow_disk(1);
@@ -163,7 +164,7 @@ fn what_commits_beyond_that_proves_a_quorum_with_the_checkpoint() {
 }
 
 #[test]
-fn a_primary_withholds_its_own_acks_as_well() {
+fn primary_withholds_its_own_acks_until_its_checkpoint_is_durable() {
     let mut cluster = small(3);
     cluster.isolate(2);
     cluster.slow_disk(0);
@@ -180,7 +181,7 @@ fn a_primary_withholds_its_own_acks_as_well() {
 }
 
 #[test]
-fn one_replica_alone_waits_for_its_own_checkpoint() {
+fn single_replica_waits_for_its_own_checkpoint() {
     let mut cluster = small(1);
     cluster.slow_disk(0);
     for _ in 0..4 {
@@ -193,7 +194,7 @@ fn one_replica_alone_waits_for_its_own_checkpoint() {
 }
 
 #[test]
-fn snapshots_are_written_into_two_places_in_turn_one_at_a_time() {
+fn snapshots_alternate_between_two_areas_one_write_at_a_time() {
     let mut cluster = small(3);
     write(&mut cluster, 5);
     cluster.run(100);
@@ -213,7 +214,7 @@ fn snapshots_are_written_into_two_places_in_turn_one_at_a_time() {
     assert_eq!(
         cluster.waiting(1),
         ["superblock"],
-        "and the only one until then"
+        "snapshot 6 is kept until the superblock is written"
     );
     cluster.finish_superblock(1);
     assert_eq!(cluster.waiting(1), ["snapshot 10"]);
@@ -222,7 +223,7 @@ fn snapshots_are_written_into_two_places_in_turn_one_at_a_time() {
 }
 
 #[test]
-fn a_crash_between_snapshot_and_superblock_boots_from_the_checkpoint_before() {
+fn crash_between_snapshot_and_superblock_boots_from_the_previous_checkpoint() {
     let mut cluster = small(3);
     write(&mut cluster, 5);
     cluster.run(100);
@@ -241,7 +242,7 @@ fn a_crash_between_snapshot_and_superblock_boots_from_the_checkpoint_before() {
 }
 
 #[test]
-fn boot_loads_the_checkpoint_and_executes_only_what_stands_above() {
+fn boot_loads_the_checkpoint_and_executes_only_later_ops() {
     let mut cluster = small(3);
     write(&mut cluster, 6);
     cluster.run(100);
@@ -251,12 +252,12 @@ fn boot_loads_the_checkpoint_and_executes_only_what_stands_above() {
     cluster.run(200);
     assert_eq!(cluster.at(1).restored(), Op(6));
     assert_eq!(executed(&cluster, 1)[before..], [7]);
-    assert_eq!(cluster.applied(1).len(), 6, "the machine has what it had");
+    assert_eq!(cluster.applied(1).len(), 6, "the state is fully restored");
     cluster.assert_one_log();
 }
 
 #[test]
-fn a_cluster_whose_power_failed_goes_on_from_its_checkpoints() {
+fn cluster_resumes_from_its_checkpoints_after_power_loss() {
     let mut cluster = small(3);
     write(&mut cluster, 8);
     for r in 0..3 {
@@ -266,10 +267,10 @@ fn a_cluster_whose_power_failed_goes_on_from_its_checkpoints() {
         cluster.restart(r);
     }
     assert!(cluster.run_until(5_000, |cluster| cluster.leader().is_some()));
-    let leader = cluster.leader().unwrap();
-    let asked = cluster.write(leader, 0);
+    let primary = cluster.leader().unwrap();
+    let retried = cluster.write(primary, 0);
     cluster.run(200);
-    assert_eq!(cluster.replies(&asked), 1);
+    assert_eq!(cluster.replies(&retried), 1);
     for r in 0..3 {
         assert_eq!(cluster.at(r).commit_min(), Op(10));
         assert!(cluster.taken_over(r).is_empty());
@@ -278,7 +279,7 @@ fn a_cluster_whose_power_failed_goes_on_from_its_checkpoints() {
 }
 
 #[test]
-fn without_its_snapshot_a_replica_has_its_log_and_fetches_the_state() {
+fn replica_with_a_lost_snapshot_keeps_its_log_and_fetches_the_snapshot() {
     let mut cluster = small(3);
     write(&mut cluster, 6);
     cluster.run(100);
@@ -301,11 +302,15 @@ fn without_its_snapshot_a_replica_has_its_log_and_fetches_the_state() {
     cluster.assert_one_log();
     cluster.crash(1);
     cluster.restart(1);
-    assert_eq!(cluster.at(1).restored(), Op(6), "it is on its own disk now");
+    assert_eq!(
+        cluster.at(1).restored(),
+        Op(6),
+        "the fetched snapshot is on disk"
+    );
 }
 
 #[test]
-fn without_its_state_a_replica_votes_with_its_log_and_acks_nothing_that_it_had() {
+fn replica_with_a_lost_snapshot_votes_but_does_not_ack_checkpointed_ops() {
     let mut cluster = small(3);
     write(&mut cluster, 6);
     cluster.run(100);
@@ -331,7 +336,7 @@ fn without_its_state_a_replica_votes_with_its_log_and_acks_nothing_that_it_had()
 }
 
 #[test]
-fn one_replica_that_lost_its_state_stalls_honestly() {
+fn single_replica_with_a_lost_snapshot_stalls() {
     let mut cluster = small(1);
     write(&mut cluster, 3);
     cluster.crash(0);
@@ -343,8 +348,8 @@ fn one_replica_that_lost_its_state_stalls_honestly() {
 }
 
 #[test]
-fn what_the_checkpoint_contains_is_acked_for_a_view_that_knows_less_committed() {
-    // M54: else nobody acks it, and the view starves.
+fn checkpointed_ops_are_acked_to_a_new_primary_that_has_not_committed_them() {
+    // M54: otherwise the ops never get a quorum of acks, and the view stalls.
     let mut cluster = Cluster::with_knobs(3, SMALL);
     for r in [1, 2] {
         cluster.block(0, r, MessageKind::Commit);
@@ -367,7 +372,7 @@ fn what_the_checkpoint_contains_is_acked_for_a_view_that_knows_less_committed() 
 }
 
 #[test]
-fn a_resent_prepare_that_the_checkpoint_contains_is_acked_again() {
+fn resent_prepare_below_the_checkpoint_is_acked_again() {
     let mut cluster = small(3);
     write(&mut cluster, 1);
     let second = Rc::clone(cluster.at(0).log().header(Op(2)).unwrap());
@@ -388,7 +393,7 @@ fn a_resent_prepare_that_the_checkpoint_contains_is_acked_again() {
 }
 
 #[test]
-fn memory_holds_no_more_than_the_ring_however_long_the_run() {
+fn in_memory_log_never_exceeds_the_wal_size() {
     let knobs = Knobs {
         journal_slots: 32,
         pipeline_max: 8,
@@ -411,7 +416,7 @@ fn memory_holds_no_more_than_the_ring_however_long_the_run() {
 }
 
 #[test]
-fn ops_that_are_still_in_the_ring_are_served_from_below_the_checkpoint() {
+fn repair_serves_checkpointed_ops_that_are_still_in_the_wal() {
     let mut cluster = small(3);
     cluster.isolate(2);
     write(&mut cluster, 4);
@@ -424,7 +429,7 @@ fn ops_that_are_still_in_the_ring_are_served_from_below_the_checkpoint() {
 }
 
 #[test]
-fn what_has_left_the_ring_is_said_to_be_had_with_the_checkpoint() {
+fn repair_done_names_the_checkpoint_if_the_op_was_overwritten() {
     let mut cluster = small(3);
     write(&mut cluster, 8);
     cluster.run(100);
@@ -435,17 +440,17 @@ fn what_has_left_the_ring_is_said_to_be_had_with_the_checkpoint() {
     };
     cluster.inject(1, 0, 0, ask(3, 4));
     cluster.inject(1, 0, 0, ask(4, 5));
-    let told = |cluster: &mut Cluster| match cluster.take(0, 1, MessageKind::RepairDone).message {
+    let next = |cluster: &mut Cluster| match cluster.take(0, 1, MessageKind::RepairDone).message {
         Message::RepairDone { evicted, .. } => evicted,
         other => panic!("{other:?}"),
     };
-    assert_eq!(told(&mut cluster), Some(Op(8)), "op 9 has the slot of op 3");
-    assert_eq!(told(&mut cluster), None, "op 4 is there");
+    assert_eq!(next(&mut cluster), Some(Op(8)), "op 9 overwrote op 3");
+    assert_eq!(next(&mut cluster), None, "op 4 is still in the WAL");
 }
 
 #[test]
-fn rot_above_the_checkpoint_is_repaired_though_all_of_it_was_executed() {
-    // M55: the cursor goes over (checkpoint, head].
+fn lost_entry_above_the_checkpoint_is_repaired_even_if_already_executed() {
+    // M55: repair covers every op in (checkpoint, head].
     let mut cluster = small(3);
     write(&mut cluster, 6);
     cluster.run(100);
@@ -465,7 +470,7 @@ fn rot_above_the_checkpoint_is_repaired_though_all_of_it_was_executed() {
 #[test]
 fn sessions_and_their_replies_are_part_of_the_checkpoint() {
     let mut cluster = small(3);
-    let asked = cluster.write(0, 0);
+    let retried = cluster.write(0, 0);
     cluster.settle();
     write(&mut cluster, 4);
     cluster.run(100);
@@ -476,13 +481,9 @@ fn sessions_and_their_replies_are_part_of_the_checkpoint() {
         cluster.restart(r);
     }
     assert!(cluster.run_until(5_000, |cluster| cluster.leader().is_some()));
-    let leader = cluster.leader().unwrap();
-    cluster.ask(leader, &asked);
-    assert_eq!(
-        cluster.replies(&asked),
-        2,
-        "the answer it had, not another execution"
-    );
+    let primary = cluster.leader().unwrap();
+    cluster.ask(primary, &retried);
+    assert_eq!(cluster.replies(&retried), 2, "the cached reply is resent");
     assert!(!cluster.rejections().contains(&Rejection::NoSession));
     cluster.assert_one_log();
 }

@@ -21,7 +21,7 @@ fn small(repair_chunk_max: u32) -> Knobs {
     }
 }
 
-/// Replica 2 missed `missed` committed ops and just adopted a log that names only the last ones.
+/// Returns three replicas, of which R2 is still partitioned and has missed `missed` committed ops.
 fn lagging(knobs: Knobs, missed: u64) -> Cluster {
     let mut cluster = Cluster::with_knobs(3, knobs);
     cluster.warm(0);
@@ -35,11 +35,11 @@ fn lagging(knobs: Knobs, missed: u64) -> Cluster {
 }
 
 fn requests(cluster: &Cluster) -> Vec<(u8, u64, u64)> {
-    let asked = cluster.notes.iter().filter_map(|(_, note)| match note {
+    let sent = cluster.notes.iter().filter_map(|(_, note)| match note {
         Note::RepairRequested { to, from, through } => Some((to.0, from.0, through.0)),
         _ => None,
     });
-    asked.collect()
+    sent.collect()
 }
 
 fn prepare_at(cluster: &Cluster, r: u8, op: u64) -> Rc<Prepare> {
@@ -47,8 +47,8 @@ fn prepare_at(cluster: &Cluster, r: u8, op: u64) -> Rc<Prepare> {
 }
 
 #[test]
-fn repair_goes_on_after_each_chunk_though_nothing_is_proven_meanwhile() {
-    // A cursor tied to commit or proof asks for 2 to 5 for ever.
+fn repair_requests_the_next_chunk_before_earlier_ones_are_verified() {
+    // If repair advanced only over executed or verified ops, it would request ops 2 to 5 forever.
     let mut cluster = lagging(small(4), 10);
     cluster.heal();
     cluster.run(200);
@@ -57,7 +57,8 @@ fn repair_goes_on_after_each_chunk_though_nothing_is_proven_meanwhile() {
     cluster.assert_one_log();
 }
 
-/// A laggard that has asked 0 for its first chunk, of which ops 2 and 3 came alone.
+/// Returns a cluster in which the lagging R2 requested ops 2 to 5 from R0, and has received only
+/// ops 2 and 3.
 fn with_half_an_answer() -> Cluster {
     let mut cluster = lagging(small(4), 10);
     cluster.heal();
@@ -73,7 +74,7 @@ fn with_half_an_answer() -> Cluster {
 }
 
 #[test]
-fn a_chunk_served_in_part_is_continued_where_serving_stopped() {
+fn repair_resumes_after_the_last_op_of_a_partial_response() {
     let mut cluster = with_half_an_answer();
     let (from, through) = (Op(2), Op(3));
     cluster.inject(0, 2, 0, Message::repair_done(from, through, Op(0), true));
@@ -81,7 +82,7 @@ fn a_chunk_served_in_part_is_continued_where_serving_stopped() {
 }
 
 #[test]
-fn what_was_served_is_not_asked_for_again_before_it_had_time_to_come() {
+fn entries_in_flight_are_not_requested_again_before_the_timeout() {
     let mut cluster = with_half_an_answer();
     let (from, through) = (Op(2), Op(5));
     cluster.inject(0, 2, 0, Message::repair_done(from, through, Op(0), true));
@@ -92,13 +93,13 @@ fn what_was_served_is_not_asked_for_again_before_it_had_time_to_come() {
     assert_eq!(requests(&cluster).len(), 2);
     cluster.heal();
     cluster.run(400);
-    let asked = requests(&cluster);
-    assert_eq!(asked[2].1, 5, "it was lost: {asked:?}");
+    let sent = requests(&cluster);
+    assert_eq!(sent[2].1, 5, "op 5 is requested again: {sent:?}");
     assert_eq!(cluster.at(2).commit_min(), Op(11));
 }
 
 #[test]
-fn a_stream_of_bodies_is_waited_for_however_long_it_takes() {
+fn repair_does_not_time_out_while_entries_keep_arriving() {
     let mut cluster = lagging(small(128), 10);
     cluster.heal();
     for r in [0, 1] {
@@ -117,19 +118,19 @@ fn a_stream_of_bodies_is_waited_for_however_long_it_takes() {
 }
 
 #[test]
-fn another_peer_is_asked_when_one_gives_nothing() {
+fn repair_tries_the_next_peer_when_one_does_not_respond() {
     let mut cluster = lagging(small(128), 3);
     cluster.heal();
     cluster.block(0, 2, MessageKind::RepairPrepare);
     cluster.block(0, 2, MessageKind::RepairDone);
     cluster.run(1_500);
-    let asked: Vec<u8> = requests(&cluster).iter().map(|asked| asked.0).collect();
-    assert_eq!(asked[..2], [0, 1]);
+    let sent: Vec<u8> = requests(&cluster).iter().map(|sent| sent.0).collect();
+    assert_eq!(sent[..2], [0, 1]);
     assert_eq!(cluster.at(2).commit_min(), Op(4));
 }
 
 #[test]
-fn a_request_without_an_answer_is_repeated_after_a_hundred_ticks_with_jitter() {
+fn repair_request_is_retried_after_100_ticks_plus_jitter() {
     let mut cluster = lagging(small(128), 3);
     cluster.heal();
     for from in [0, 1] {
@@ -153,7 +154,7 @@ fn a_request_without_an_answer_is_repeated_after_a_hundred_ticks_with_jitter() {
 }
 
 #[test]
-fn only_what_is_synced_is_served() {
+fn repair_serves_only_synced_entries() {
     let mut cluster = Cluster::new(3);
     cluster.warm(1);
     cluster.slow_disk(0);
@@ -182,7 +183,7 @@ fn only_what_is_synced_is_served() {
 }
 
 #[test]
-fn a_slot_found_damaged_is_written_again_from_memory() {
+fn corrupt_slot_is_rewritten_from_memory() {
     let mut cluster = Cluster::new(3);
     cluster.warm(3);
     let checksum = prepare_at(&cluster, 0, 2).header.checksum;
@@ -197,14 +198,14 @@ fn a_slot_found_damaged_is_written_again_from_memory() {
     let again = (0, Note::WrittenAgain { op });
     assert!(
         !cluster.notes.contains(&again),
-        "another entry was asked for"
+        "the checksum belongs to a different entry"
     );
     cluster.input(0, Input::PrepareLost { op, checksum });
     assert!(cluster.notes.contains(&again));
 }
 
 #[test]
-fn an_answer_without_bodies_still_says_where_it_ends() {
+fn empty_repair_response_still_ends_with_repair_done() {
     let mut cluster = Cluster::new(3);
     cluster.warm(1);
     let (from, to) = (Op(7), Op(9));
@@ -214,7 +215,7 @@ fn an_answer_without_bodies_still_says_where_it_ends() {
 }
 
 #[test]
-fn a_server_gives_one_chunk_at_most() {
+fn repair_response_is_limited_to_one_chunk() {
     let mut cluster = Cluster::with_knobs(3, small(4));
     cluster.warm(9);
     let (from, to) = (Op(1), Op(u64::MAX));
@@ -223,8 +224,8 @@ fn a_server_gives_one_chunk_at_most() {
 }
 
 #[test]
-fn a_body_of_another_identity_is_refused_where_the_identity_is_known() {
-    // Whoever serves may be wrong; the asker checks.
+fn repaired_entry_with_the_wrong_checksum_is_rejected() {
+    // The serving peer may hold a stale entry, so the requester verifies the checksum.
     let mut cluster = lagging(small(128), 2);
     cluster.heal();
     cluster.block(0, 2, MessageKind::RepairPrepare);
@@ -248,8 +249,8 @@ fn a_body_of_another_identity_is_refused_where_the_identity_is_known() {
 }
 
 #[test]
-fn a_resent_prepare_fills_a_hole_whose_identity_is_known() {
-    // The one message that would mend the log is no old news.
+fn resent_prepare_fills_a_gap_whose_header_is_known() {
+    // A Prepare at or below the head is not a duplicate if its body is missing.
     let mut cluster = lagging(small(128), 2);
     cluster.heal();
     cluster.block(0, 2, MessageKind::RepairPrepare);
@@ -282,7 +283,7 @@ fn a_resent_prepare_fills_a_hole_whose_identity_is_known() {
 }
 
 #[test]
-fn what_repair_brings_is_journaled_before_it_is_acked() {
+fn repaired_entry_is_synced_before_it_is_acked() {
     let mut cluster = Cluster::new(3);
     cluster.warm(0);
     cluster.isolate(2);
@@ -316,7 +317,7 @@ fn what_repair_brings_is_journaled_before_it_is_acked() {
 }
 
 #[test]
-fn nothing_is_fetched_for_a_log_that_is_not_the_views() {
+fn backup_does_not_repair_during_a_view_change() {
     let mut cluster = lagging(small(128), 2);
     cluster.inject(1, 2, 4, Message::StartViewChange);
     cluster.settle();
@@ -332,7 +333,7 @@ fn nothing_is_fetched_for_a_log_that_is_not_the_views() {
 }
 
 #[test]
-fn stray_ends_of_answers_are_ignored() {
+fn unsolicited_repair_done_is_ignored() {
     let mut cluster = lagging(small(128), 3);
     let (from, through) = (Op(2), Op(3));
     cluster.inject(0, 2, 0, Message::repair_done(from, through, Op(0), true));

@@ -14,7 +14,7 @@ use crate::vsr::testing::{Cluster, SMALL, laggard};
 
 const PARTS: MessageKind = MessageKind::StateChunk;
 
-/// Lets parts of states get nowhere.
+/// Drops all snapshot chunks on every link.
 fn block_parts(cluster: &mut Cluster) {
     for from in 0..cluster.count() {
         for to in 0..cluster.count() {
@@ -28,13 +28,14 @@ fn is_fetching(cluster: &Cluster, r: u8) -> bool {
 }
 
 fn caught_up(cluster: &Cluster, r: u8) -> bool {
-    let leader = cluster
+    let primary = cluster
         .leader()
-        .map(|leader| cluster.at(leader).log().head());
-    cluster.at(r).status() == Status::Normal && Some(cluster.at(r).commit_min()) == leader
+        .map(|primary| cluster.at(primary).log().head());
+    cluster.at(r).status() == Status::Normal && Some(cluster.at(r).commit_min()) == primary
 }
 
-/// A laggard that has chosen its target and gets no part of it.
+/// Returns a cluster in which the lagging R2 has started to fetch a snapshot, but receives no
+/// chunks.
 fn starved(knobs: Knobs) -> Cluster {
     let mut cluster = laggard(knobs);
     block_parts(&mut cluster);
@@ -42,6 +43,7 @@ fn starved(knobs: Knobs) -> Cluster {
     cluster
 }
 
+/// Returns each snapshot that replica `r` chose to fetch, as (op, sender, chunks reused).
 fn pinned(cluster: &Cluster, r: u8) -> Vec<(u64, u8, u32)> {
     let notes = cluster.states(r).into_iter();
     notes
@@ -53,7 +55,7 @@ fn pinned(cluster: &Cluster, r: u8) -> Vec<(u64, u8, u32)> {
 }
 
 #[test]
-fn a_replica_whose_window_has_left_the_rings_is_handed_a_state() {
+fn replica_fetches_a_snapshot_when_peers_have_overwritten_its_missing_ops() {
     let mut cluster = laggard(SMALL);
     assert!(cluster.run_until(400, |cluster| caught_up(cluster, 2)));
     assert_eq!(cluster.taken_over(2).len(), 1);
@@ -62,15 +64,15 @@ fn a_replica_whose_window_has_left_the_rings_is_handed_a_state() {
     assert_eq!(cluster.at(2).checkpoint(), cluster.at(0).checkpoint());
     assert_eq!(cluster.applied(2), cluster.applied(0));
     cluster.assert_one_log();
-    let asked = cluster.write(0, 0);
+    let write = cluster.write(0, 0);
     cluster.settle();
-    assert_eq!(cluster.replies(&asked), 1);
+    assert_eq!(cluster.replies(&write), 1);
     cluster.run(100);
     cluster.assert_one_log();
 }
 
 #[test]
-fn its_own_entries_stay_until_the_state_is_durable() {
+fn replica_keeps_its_entries_until_the_fetched_snapshot_is_durable() {
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(0);
     cluster.write(0, 0);
@@ -102,7 +104,7 @@ fn its_own_entries_stay_until_the_state_is_durable() {
     }
     assert_eq!(cluster.ring(2), held);
     cluster.finish_snapshot(2);
-    assert_eq!(cluster.ring(2), held, "the superblock does not name it yet");
+    assert_eq!(cluster.ring(2), held, "the superblock is not written yet");
     cluster.crash(2);
     cluster.restart(2);
     assert!(cluster.at(2).restored() < Op(14));
@@ -112,7 +114,7 @@ fn its_own_entries_stay_until_the_state_is_durable() {
 }
 
 #[test]
-fn a_replica_without_the_state_acks_nothing_and_is_loyal_all_the_same() {
+fn replica_in_state_transfer_neither_acks_nor_starts_a_view_change() {
     let mut cluster = starved(SMALL);
     let acks = cluster.acks_sent(2).len();
     for _ in 0..4 {
@@ -122,12 +124,12 @@ fn a_replica_without_the_state_acks_nothing_and_is_loyal_all_the_same() {
     cluster.run(1_500);
     assert_eq!(cluster.acks_sent(2).len(), acks);
     assert_eq!(cluster.at(2).status(), Status::Normal);
-    assert_eq!(cluster.at(0).view(), View(0), "nobody leaves");
+    assert_eq!(cluster.at(0).view(), View(0), "no view change happens");
     assert!(cluster.at(2).log().len() <= 12);
 }
 
 #[test]
-fn without_the_state_it_votes_with_the_log_that_its_disk_names() {
+fn replica_in_state_transfer_votes_with_its_durable_log() {
     let mut cluster = starved(SMALL);
     let head = cluster.at(0).log().head();
     cluster.crash(0);
@@ -140,7 +142,7 @@ fn without_the_state_it_votes_with_the_log_that_its_disk_names() {
 }
 
 #[test]
-fn a_crash_on_the_way_begins_anew_from_the_log_it_had() {
+fn state_transfer_restarts_after_a_crash() {
     let mut cluster = starved(SMALL);
     cluster.crash(2);
     cluster.restart(2);
@@ -153,8 +155,7 @@ fn a_crash_on_the_way_begins_anew_from_the_log_it_had() {
 }
 
 #[test]
-fn the_target_is_pinned_while_others_take_new_checkpoints() {
-    // The finish line stands.
+fn sender_pins_the_snapshot_while_it_takes_new_checkpoints() {
     let mut cluster = starved(SMALL);
     let [(target, from, 0)] = pinned(&cluster, 2)[..] else {
         panic!("one target: {:?}", pinned(&cluster, 2));
@@ -166,7 +167,7 @@ fn the_target_is_pinned_while_others_take_new_checkpoints() {
     assert!(cluster.at(from).checkpoint() >= Op(target + 4));
     assert!(
         cluster.snapshot_of(from, target).is_none(),
-        "not on disk any more"
+        "the snapshot is no longer on disk"
     );
     cluster.heal();
     assert!(cluster.run_until(400, |cluster| caught_up(cluster, 2)));
@@ -176,7 +177,7 @@ fn the_target_is_pinned_while_others_take_new_checkpoints() {
 }
 
 #[test]
-fn another_source_with_the_same_state_goes_on_where_the_first_left() {
+fn transfer_continues_from_another_peer_with_the_same_snapshot() {
     let mut cluster = laggard(SMALL);
     cluster.block(0, 2, PARTS);
     assert!(cluster.run_until(400, |cluster| is_fetching(cluster, 2)));
@@ -186,23 +187,23 @@ fn another_source_with_the_same_state_goes_on_where_the_first_left() {
 }
 
 #[test]
-fn if_the_target_leaves_the_newest_is_next_and_equal_parts_are_kept() {
+fn transfer_switches_to_a_newer_snapshot_and_reuses_identical_chunks() {
     let mut cluster = laggard(SMALL);
     cluster.hold(0, 2);
     cluster.hold(1, 2);
-    let some = |cluster: &Cluster| {
+    let has_six_chunks = |cluster: &Cluster| {
         let progress = cluster.at(2).transfer_progress();
         progress.is_some_and(|(_, have, _)| have >= 6)
     };
     for _ in 0..400 {
-        if some(&cluster) {
+        if has_six_chunks(&cluster) {
             break;
         }
         cluster.deliver_all(0, 2);
         cluster.deliver_all(1, 2);
         cluster.run(1);
     }
-    assert!(some(&cluster));
+    assert!(has_six_chunks(&cluster));
     cluster.lose_all();
     cluster.heal();
     block_parts(&mut cluster);
@@ -210,7 +211,7 @@ fn if_the_target_leaves_the_newest_is_next_and_equal_parts_are_kept() {
         cluster.write(0, 0);
         cluster.settle();
     }
-    // What they had pinned for 2 goes with their lives.
+    // Restarting R0 and R1 discards the snapshot that they had pinned for R2.
     for r in [0, 1] {
         cluster.crash(r);
         cluster.restart(r);
@@ -231,7 +232,7 @@ fn if_the_target_leaves_the_newest_is_next_and_equal_parts_are_kept() {
 }
 
 #[test]
-fn parts_that_are_lost_are_asked_for_again() {
+fn lost_snapshot_chunks_are_requested_again() {
     let mut cluster = starved(SMALL);
     cluster.run(1_000);
     let asked = cluster.count_sent(2, MessageKind::RequestStateChunk);
@@ -241,7 +242,7 @@ fn parts_that_are_lost_are_asked_for_again() {
 }
 
 #[test]
-fn a_replica_that_gets_there_without_gives_the_state_up() {
+fn state_transfer_is_abandoned_when_repair_catches_up() {
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(0);
     cluster.isolate(2);
@@ -274,7 +275,7 @@ fn a_replica_that_gets_there_without_gives_the_state_up() {
             .ring(0)
             .into_iter()
             .find(|held| held.header.op == Op(op));
-        let prepare = prepare.expect("is in the ring");
+        let prepare = prepare.expect("the op is in the WAL");
         cluster.inject(0, 2, 0, Message::RepairPrepare { prepare });
     }
     cluster.settle();
@@ -287,7 +288,7 @@ fn a_replica_that_gets_there_without_gives_the_state_up() {
 }
 
 #[test]
-fn a_prepare_that_makes_a_state_needless_has_the_other_bodies_asked_for() {
+fn repair_resumes_when_a_late_prepare_makes_state_transfer_unnecessary() {
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(0);
     let chain = crate::vsr::testing::chain_after(cluster.at(2).log().header(Op(1)).unwrap(), 1, 3);
@@ -322,7 +323,7 @@ fn a_prepare_that_makes_a_state_needless_has_the_other_bodies_asked_for() {
 }
 
 #[test]
-fn while_a_peer_is_handed_a_state_half_as_many_prepares_may_wait() {
+fn primary_halves_its_pipeline_during_a_state_transfer() {
     let knobs = Knobs {
         pipeline_max: 4,
         journal_slots: 12,
@@ -349,14 +350,14 @@ fn while_a_peer_is_handed_a_state_half_as_many_prepares_may_wait() {
         Some(crate::ids::ReplicaId(2))
     );
     cluster.tick(400);
-    assert_eq!(cluster.at(0).peer_in_transfer(), None, "not heard for long");
+    assert_eq!(cluster.at(0).peer_in_transfer(), None, "R2 has timed out");
     cluster.write(0, 0);
     assert_eq!(cluster.at(0).log().head(), Op(4));
 }
 
 #[test]
-fn a_laggard_catches_up_under_load() {
-    // A saturated primary and a narrow window.
+fn lagging_replica_catches_up_under_load() {
+    // The primary is saturated, and its small WAL wraps around quickly.
     let mut cluster = laggard(SMALL);
     let mut writes = 0;
     for _ in 0..600 {
@@ -379,8 +380,8 @@ fn a_laggard_catches_up_under_load() {
 }
 
 #[test]
-fn a_replica_that_was_handed_a_state_answers_what_was_asked_before() {
-    // M24: the session table comes along.
+fn state_transfer_preserves_cached_replies() {
+    // M24: the snapshot includes the session table.
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(0);
     cluster.isolate(1);
@@ -398,13 +399,13 @@ fn a_replica_that_was_handed_a_state_answers_what_was_asked_before() {
     cluster.ask(1, &last);
     cluster.run(100);
     assert_eq!(cluster.replies(&last), 2);
-    let twice = cluster.applied(1).len();
-    assert_eq!(twice, 19, "executed once");
+    let applied_count = cluster.applied(1).len();
+    assert_eq!(applied_count, 19, "executed once");
     cluster.assert_one_log();
 }
 
 #[test]
-fn the_memory_of_a_laggard_is_bounded_however_far_the_others_went() {
+fn in_memory_log_stays_bounded_however_far_a_replica_lags() {
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(0);
     cluster.isolate(2);
@@ -423,8 +424,8 @@ fn the_memory_of_a_laggard_is_bounded_however_far_the_others_went() {
 }
 
 #[test]
-fn a_laggard_out_of_whose_ring_the_views_log_lies_wants_a_state_though_its_primary_has_none() {
-    // A primary that has just chosen a log may be behind itself.
+fn log_beyond_wal_capacity_needs_state_transfer_even_if_the_primary_has_no_checkpoint() {
+    // A primary that has just merged the logs may itself be lagging.
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(0);
     let chain = crate::vsr::testing::chain_after(cluster.at(2).log().header(Op(1)).unwrap(), 1, 8);
@@ -443,14 +444,16 @@ fn a_laggard_out_of_whose_ring_the_views_log_lies_wants_a_state_though_its_prima
     assert!(cluster.at(2).needs_state());
 }
 
-// Passing one's turn.
+// Forfeiting a view.
 
 fn forfeited(cluster: &Cluster, r: u8) -> usize {
-    let is_it = |(by, note): &&(u8, Note)| *by == r && matches!(note, Note::Forfeited { .. });
-    cluster.notes.iter().filter(is_it).count()
+    let is_forfeit =
+        |(emitter, note): &&(u8, Note)| *emitter == r && matches!(note, Note::Forfeited { .. });
+    cluster.notes.iter().filter(is_forfeit).count()
 }
 
-/// Replica 1 was cut off for as long as the ring lasts, and is back when 0 dies.
+/// Returns a cluster whose primary has crashed. The next primary, R1, was partitioned while the
+/// WALs of the others wrapped around.
 fn behind_to_lead() -> Cluster {
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(0);
@@ -465,8 +468,8 @@ fn behind_to_lead() -> Cluster {
 }
 
 #[test]
-fn a_next_primary_a_checkpoint_behind_passes_its_turn() {
-    // 2 leads at once, and 1 catches up.
+fn next_primary_forfeits_its_view_if_it_needs_state_transfer() {
+    // R2 becomes primary immediately, and R1 catches up as a backup.
     let mut cluster = behind_to_lead();
     assert!(cluster.run_until(3_000, |cluster| cluster.leader() == Some(2)));
     assert_eq!(forfeited(&cluster, 1), 1);
@@ -486,7 +489,7 @@ fn a_next_primary_a_checkpoint_behind_passes_its_turn() {
 }
 
 #[test]
-fn who_holds_all_that_the_checkpoint_contains_leads_though_it_executed_less() {
+fn next_primary_does_not_forfeit_if_its_log_reaches_the_checkpoint() {
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(0);
     cluster.block(0, 1, MessageKind::Commit);
@@ -505,7 +508,7 @@ fn who_holds_all_that_the_checkpoint_contains_leads_though_it_executed_less() {
 }
 
 #[test]
-fn after_a_round_in_which_nobody_led_the_one_behind_leads_and_is_handed_the_state() {
+fn lagging_replica_stops_forfeiting_after_n_failed_views() {
     let mut cluster = behind_to_lead();
     cluster.block(1, 2, MessageKind::DoViewChange);
     assert!(cluster.run_until(20_000, |cluster| cluster.leader() == Some(1)));
@@ -519,7 +522,7 @@ fn after_a_round_in_which_nobody_led_the_one_behind_leads_and_is_handed_the_stat
 }
 
 #[test]
-fn a_snapshot_of_its_own_that_a_state_from_others_overtook_is_not_written() {
+fn local_snapshot_older_than_the_fetched_one_is_not_written() {
     let mut cluster = Cluster::with_knobs(3, SMALL);
     cluster.warm(0);
     cluster.isolate(2);
@@ -549,7 +552,7 @@ fn a_snapshot_of_its_own_that_a_state_from_others_overtook_is_not_written() {
     assert_eq!(
         cluster.at(2).commit_min(),
         Op(5),
-        "it took a snapshot of op 4 meanwhile"
+        "R2 took a snapshot of op 4 meanwhile"
     );
     cluster.finish_snapshot(2);
     while cluster.at(2).checkpoint() < Op(6) {

@@ -12,18 +12,18 @@ use crate::vsr::mutation::Mutations;
 use crate::vsr::quorum::Quorums;
 use crate::vsr::testing::entry_after;
 
-/// What a replica's slot came to.
+/// The state of one WAL slot on a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Slot {
-    /// Header and body.
+    /// The header and the body are both readable.
     Whole,
-    /// The header is known, the body was never written.
+    /// The header is known, but the body was never written.
     HeaderOnly,
-    /// Readable and empty: lost before it was synced.
+    /// The slot is readable and empty: the entry was lost before it was synced.
     Empty,
-    /// The body is unreadable, the header is known.
+    /// The header is known, but the body is unreadable.
     Rotten,
-    /// Both are unreadable.
+    /// The header and the body are both unreadable.
     Unreadable,
 }
 
@@ -35,7 +35,7 @@ const SLOTS: [Slot; 5] = [
     Slot::Unreadable,
 ];
 
-/// A voter: the view of its log, what it knows committed, its slots from op 1 to its head.
+/// The sender of a DoViewChange. `slots` covers op 1 to its head.
 #[derive(Clone, Debug)]
 struct Voter {
     log_view: usize,
@@ -54,10 +54,12 @@ impl Voter {
     }
 }
 
-/// The logs of views 0, 1, … : each shares a prefix with the one before and goes its own way after.
+/// The true log of every view, starting at view 0. Each log shares a prefix with the previous one
+/// and then diverges.
 #[derive(Debug)]
 struct Universe {
     logs: Vec<Vec<Rc<Header>>>,
+    /// `shared[v]` is the length of the common prefix of the logs of views `v` and `v + 1`.
     shared: Vec<u64>,
 }
 
@@ -65,8 +67,8 @@ impl Universe {
     fn new(shared: &[u64], length: u64) -> Self {
         let mut logs: Vec<Vec<Rc<Header>>> = Vec::new();
         for view in 0..=u32::try_from(shared.len()).unwrap() {
-            let place = usize::try_from(view).unwrap();
-            let mut log: Vec<Rc<Header>> = match place.checked_sub(1) {
+            let index = usize::try_from(view).unwrap();
+            let mut log: Vec<Rc<Header>> = match index.checked_sub(1) {
                 Some(before) => logs[before][..usize::try_from(shared[before]).unwrap()].to_vec(),
                 None => Vec::new(),
             };
@@ -87,21 +89,22 @@ impl Universe {
         &self.logs[log_view][usize::try_from(op).unwrap() - 1]
     }
 
-    /// How far the log of a view is what earlier views prepared: its superblock names that much.
+    /// Returns how many ops the log of `log_view` inherited from earlier views. The superblock
+    /// holds their headers.
     fn inherited(&self, log_view: usize) -> u64 {
         log_view
             .checked_sub(1)
-            .map_or(0, |place| self.shared[place])
+            .map_or(0, |index| self.shared[index])
     }
 
-    /// How far this log and the next one agree: nothing beyond can be known committed by a log view
-    /// that a later one cut short.
+    /// Returns how many ops of this view's log survive in all later views. No op beyond them can
+    /// have been committed.
     fn lasts(&self, log_view: usize) -> u64 {
         let later = self.shared[log_view..].iter().copied().min();
         later.unwrap_or(u64::MAX)
     }
 
-    /// Whether a voter like this can exist.
+    /// Returns whether the protocol can produce a voter in this state.
     fn allows(&self, voter: &Voter) -> bool {
         let is_committed_kept = voter.commit_max <= self.lasts(voter.log_view);
         let committed = (1..=voter.commit_max).all(|op| voter.slot(op) == Slot::Whole);
@@ -143,7 +146,8 @@ impl Universe {
         }
     }
 
-    /// What a voter can swear about op `op` of the canonical log, of which the voters know `highest` ops.
+    /// Returns the voter's evidence about `op` of the canonical log, whose highest reported op is
+    /// `highest`.
     fn oath(&self, voter: &Voter, (canonical, highest): (usize, u64), op: u64) -> Oath {
         if op > voter.head() {
             let is_of_a_later_view = voter.log_view < canonical && op > highest;
@@ -162,7 +166,7 @@ impl Universe {
         }
     }
 
-    /// The whole of protocol section 5, steps 1 and 2, word by word.
+    /// Computes the expected merge outcome by following protocol section 5 literally.
     fn decide(&self, voters: &[Voter], replica_count: u8) -> MergeOutcome {
         let quorums = Quorums::of(replica_count);
         let have = u8::try_from(voters.len()).unwrap();
@@ -174,10 +178,10 @@ impl Universe {
         let commit_max = voters.iter().map(|voter| voter.commit_max).max().unwrap();
         let heads = voters.iter().filter(|voter| voter.log_view == canonical);
         let highest = heads.map(Voter::head).max().unwrap();
-        let count = |op, oath| {
+        let count = |op, kind| {
             let known = (canonical, highest);
-            let swear = voters.iter().map(|voter| self.oath(voter, known, op));
-            u8::try_from(swear.filter(|sworn| *sworn == oath).count()).unwrap()
+            let reports = voters.iter().map(|voter| self.oath(voter, known, op));
+            u8::try_from(reports.filter(|report| *report == kind).count()).unwrap()
         };
         let wait = |op| {
             if have == replica_count {
@@ -207,7 +211,8 @@ impl Universe {
         }
     }
 
-    /// The merge and the model agree, and what is chosen is a piece of the canonical log.
+    /// Checks that the merge agrees with the model, and that the chosen headers come from the
+    /// canonical log.
     fn check(&self, voters: &[Voter], replica_count: u8) -> Result<MergeOutcome, String> {
         let votes: Vec<DoViewChange> = voters.iter().map(|voter| self.vote(voter)).collect();
         let senders: Vec<&DoViewChange> = votes.iter().collect();
@@ -232,17 +237,17 @@ impl Universe {
         Ok(merged.outcome)
     }
 
-    /// Whether a replication quorum may hold an op of the canonical log: then it may be committed,
-    /// and no outcome may end before it. Who did not vote may hold anything.
+    /// Returns whether a replication quorum may hold `op` of the canonical log, in which case the
+    /// merge must not truncate it. A replica that did not vote may hold any op.
     fn may_be_committed(&self, voters: &[Voter], replica_count: u8, op: u64) -> bool {
         let canonical = voters.iter().map(|voter| voter.log_view).max().unwrap();
-        // What the canonical view prepared itself no older log can have held.
-        let is_its_own = op > self.inherited(canonical);
-        let deny = voters.iter().filter(|voter| {
-            is_its_own && voter.log_view < canonical
+        // No older log can have held an op that was prepared in the canonical view.
+        let is_from_canonical_view = op > self.inherited(canonical);
+        let nacks = voters.iter().filter(|voter| {
+            is_from_canonical_view && voter.log_view < canonical
                 || !voter.uncertain && self.oath(voter, (canonical, 0), op) == Oath::NeverHeld
         });
-        let others = replica_count - u8::try_from(deny.count()).unwrap();
+        let others = replica_count - u8::try_from(nacks.count()).unwrap();
         others >= Quorums::of(replica_count).replication
     }
 }
@@ -254,8 +259,8 @@ enum Oath {
     Nothing,
 }
 
-/// Every voter that `universe` allows, with logs up to `length` ops.
-fn every_voter(universe: &Universe, length: u32) -> Vec<Voter> {
+/// Returns every possible voter whose log has at most `length` ops.
+fn every_voter(view_logs: &Universe, length: u32) -> Vec<Voter> {
     let mut logs: Vec<Vec<Slot>> = vec![Vec::new()];
     let mut longest = logs.clone();
     for _ in 0..length {
@@ -266,7 +271,7 @@ fn every_voter(universe: &Universe, length: u32) -> Vec<Voter> {
         logs.extend(longest.iter().cloned());
     }
     let mut voters = Vec::new();
-    for log_view in 0..universe.logs.len() {
+    for log_view in 0..view_logs.logs.len() {
         for slots in &logs {
             for commit_max in 0..=slots.len() as u64 {
                 let voter = Voter {
@@ -275,7 +280,7 @@ fn every_voter(universe: &Universe, length: u32) -> Vec<Voter> {
                     slots: slots.clone(),
                     uncertain: false,
                 };
-                if universe.allows(&voter) {
+                if view_logs.allows(&voter) {
                     voters.push(voter);
                 }
             }
@@ -284,7 +289,7 @@ fn every_voter(universe: &Universe, length: u32) -> Vec<Voter> {
     voters
 }
 
-/// Calls `check` with every set of `size` voters; the order of senders says nothing.
+/// Calls `check` with every multiset of `size` voters. The order of the senders is irrelevant.
 fn every_set(voters: &[Voter], size: usize, check: &mut impl FnMut(&[Voter])) {
     fn grow(
         voters: &[Voter],
@@ -296,9 +301,9 @@ fn every_set(voters: &[Voter], size: usize, check: &mut impl FnMut(&[Voter])) {
         if set.len() == size {
             return check(set);
         }
-        for place in from..voters.len() {
-            set.push(voters[place].clone());
-            grow(voters, place, size, set, check);
+        for index in from..voters.len() {
+            set.push(voters[index].clone());
+            grow(voters, index, size, set, check);
             set.pop();
         }
     }
@@ -306,14 +311,16 @@ fn every_set(voters: &[Voter], size: usize, check: &mut impl FnMut(&[Voter])) {
 }
 
 #[test]
-fn every_small_vote_set_of_three_replicas_is_decided_as_the_model_decides_it() {
+fn merge_matches_the_model_for_three_replicas() {
     let mut seen = [0_u32; 4];
     for shared in 0..=2 {
-        let universe = Universe::new(&[shared], 3);
-        let voters = every_voter(&universe, if shared == 2 { 3 } else { 2 });
+        let view_logs = Universe::new(&[shared], 3);
+        let voters = every_voter(&view_logs, if shared == 2 { 3 } else { 2 });
         for size in 1..=3 {
             every_set(&voters, size, &mut |set| {
-                let outcome = universe.check(set, 3).unwrap_or_else(|why| panic!("{why}"));
+                let outcome = view_logs
+                    .check(set, 3)
+                    .unwrap_or_else(|why| panic!("{why}"));
                 seen[place(outcome)] += 1;
             });
         }
@@ -322,14 +329,14 @@ fn every_small_vote_set_of_three_replicas_is_decided_as_the_model_decides_it() {
 }
 
 #[test]
-fn every_small_vote_set_of_four_and_five_replicas_is_decided_as_the_model_decides_it() {
+fn merge_matches_the_model_for_four_and_five_replicas() {
     for (shared, length) in [(0, 1), (1, 1), (1, 2)] {
-        let universe = Universe::new(&[shared], 3);
-        let voters = every_voter(&universe, length);
+        let view_logs = Universe::new(&[shared], 3);
+        let voters = every_voter(&view_logs, length);
         for replica_count in 4..=5 {
             for size in 1..=usize::from(replica_count) {
                 every_set(&voters, size, &mut |set| {
-                    let checked = universe.check(set, replica_count);
+                    let checked = view_logs.check(set, replica_count);
                     checked.unwrap_or_else(|why| panic!("{why}"));
                 });
             }
@@ -338,17 +345,17 @@ fn every_small_vote_set_of_four_and_five_replicas_is_decided_as_the_model_decide
 }
 
 #[test]
-fn no_small_vote_set_drops_an_op_that_a_replication_quorum_may_hold() {
+fn merge_never_drops_an_op_that_a_replication_quorum_may_hold() {
     for shared in 0..=2 {
-        let universe = Universe::new(&[shared], 3);
-        let voters = every_voter(&universe, 2);
+        let view_logs = Universe::new(&[shared], 3);
+        let voters = every_voter(&view_logs, 2);
         every_set(&voters, 2, &mut |set| {
-            if let Ok(MergeOutcome::Chosen { head, .. }) = universe.check(set, 3) {
+            if let Ok(MergeOutcome::Chosen { head, .. }) = view_logs.check(set, 3) {
                 let canonical = set.iter().map(|voter| voter.log_view).max();
                 let heads = set.iter().filter(|voter| Some(voter.log_view) == canonical);
                 let highest = heads.map(Voter::head).max().unwrap();
                 if head.0 < highest {
-                    assert!(!universe.may_be_committed(set, 3, head.0 + 1), "{set:?}");
+                    assert!(!view_logs.may_be_committed(set, 3, head.0 + 1), "{set:?}");
                 }
             }
         });
@@ -364,7 +371,9 @@ fn place(outcome: MergeOutcome) -> usize {
         MergeOutcome::AwaitingTrust { .. } | MergeOutcome::ChosenAtRisk { .. } => {
             unreachable!("every voter of this model is trusted")
         }
-        MergeOutcome::AwaitingRest { .. } => unreachable!("a merge knows no earlier view"),
+        MergeOutcome::AwaitingRest { .. } => {
+            unreachable!("only the caller of the merge reports this")
+        }
     }
 }
 
@@ -377,9 +386,9 @@ mod properties {
 
     const LENGTH: u64 = 5;
 
-    fn voter(universe: &Universe, drawn: &(usize, u64, Vec<usize>, bool)) -> Voter {
+    fn voter(view_logs: &Universe, drawn: &(usize, u64, Vec<usize>, bool)) -> Voter {
         let (log_view, commit_max, slots, uncertain) = drawn;
-        let log_view = log_view % universe.logs.len();
+        let log_view = log_view % view_logs.logs.len();
         let slots = slots.iter().map(|&slot| SLOTS[slot % SLOTS.len()]);
         let mut voter = Voter {
             log_view,
@@ -387,15 +396,15 @@ mod properties {
             slots: slots.collect(),
             uncertain: *uncertain,
         };
-        mend(universe, &mut voter, *commit_max);
+        mend(view_logs, &mut voter, *commit_max);
         voter
     }
 
-    /// Makes a drawn voter one that can exist.
-    fn mend(universe: &Universe, voter: &mut Voter, commit_max: u64) {
-        let lasts = universe.lasts(voter.log_view);
+    /// Adjusts a randomly generated voter to a state that the protocol can produce.
+    fn mend(view_logs: &Universe, voter: &mut Voter, commit_max: u64) {
+        let lasts = view_logs.lasts(voter.log_view);
         voter.commit_max = commit_max.min(lasts).min(voter.head());
-        let inherited = universe.inherited(voter.log_view);
+        let inherited = view_logs.inherited(voter.log_view);
         while voter.head() < inherited {
             voter.slots.push(super::Slot::HeaderOnly);
         }
@@ -417,7 +426,7 @@ mod properties {
         #![proptest_config(ProptestConfig::with_cases(4_000))]
 
         #[test]
-        fn drawn_vote_sets_are_decided_as_the_model_decides_them(
+        fn merge_matches_the_model_for_random_voters(
             replica_count in 3_u8..=5,
             shared in vec(0..LENGTH, 0..3),
             drawn in vec((0_usize..3, 0..LENGTH, vec(0_usize..5, 0..5), prop::bool::weighted(0.1)), 1..=5),

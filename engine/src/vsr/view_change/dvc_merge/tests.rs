@@ -1,5 +1,5 @@
-//! Table tests of the merge, one per rule of protocol section 5. `model.rs` checks all small inputs against a
-//! brute-force model.
+//! Tests of the DoViewChange merge, one per rule of protocol section 5. `model.rs` checks all small
+//! inputs against a brute-force model.
 
 use std::rc::Rc;
 
@@ -27,7 +27,7 @@ fn header(prepare: &Rc<Prepare>) -> Rc<Header> {
     Rc::clone(&prepare.header)
 }
 
-/// The vote of a replica whose log is `entries`, of which it holds every body.
+/// Builds the DoViewChange of a replica whose log is `entries` and which holds every body.
 fn holds(log_view: u32, commit_max: u64, entries: &[Rc<Header>]) -> Rc<DoViewChange> {
     let head = entries.last().map_or(Op(0), |header| header.op);
     let first = commit_max.max(1);
@@ -52,7 +52,7 @@ fn holds(log_view: u32, commit_max: u64, entries: &[Rc<Header>]) -> Rc<DoViewCha
     })
 }
 
-/// The same vote but for one entry.
+/// Returns a copy of `dvc` with `change` applied to the entry of `op`.
 fn with_entry(dvc: &DoViewChange, op: u64, change: impl Fn(&mut DvcEntry)) -> Rc<DoViewChange> {
     let mut entries = dvc.entries.clone();
     let listed = entries.iter_mut().find(|entry| entry.op == Op(op));
@@ -64,12 +64,12 @@ fn with_entry(dvc: &DoViewChange, op: u64, change: impl Fn(&mut DvcEntry)) -> Rc
     })
 }
 
-/// The same with another vote at one op.
+/// Returns a copy of `dvc` that reports `vote` for `op`.
 fn says(dvc: Rc<DoViewChange>, op: u64, vote: Vote) -> Rc<DoViewChange> {
     with_entry(&dvc, op, |entry| entry.vote = vote)
 }
 
-/// The same without a header at one op.
+/// Returns a copy of `dvc` that nacks `op` and lacks its header.
 fn hole(dvc: Rc<DoViewChange>, op: u64) -> Rc<DoViewChange> {
     with_entry(&dvc, op, |entry| {
         entry.header = None;
@@ -95,7 +95,7 @@ fn merged(votes: &[Rc<DoViewChange>], replica_count: u8) -> Result<Merge, Confli
 
 fn outcome(votes: &[Rc<DoViewChange>], replica_count: u8) -> MergeOutcome {
     merged(votes, replica_count)
-        .expect("no rule is broken")
+        .expect("the logs do not conflict")
         .outcome
 }
 
@@ -107,8 +107,8 @@ fn chosen(head: u64, commit_max: u64) -> MergeOutcome {
 }
 
 #[test]
-fn an_op_known_committed_that_nobody_here_has_is_waited_for() {
-    // 1 heard a heartbeat, and the entry never came.
+fn merge_waits_for_a_committed_op_that_no_log_contains() {
+    // One sender learned from a heartbeat that op 3 is committed, but never received the entry.
     let log = headers(0, 2);
     let heard = DoViewChange {
         commit_max: Op(3),
@@ -140,11 +140,11 @@ fn no_log_is_chosen_without_a_view_change_quorum() {
 
 #[test]
 fn the_highest_log_view_wins_over_the_longest_log() {
-    // Story a1: an isolated primary hoards three writes nobody else saw.
+    // Story a1: an isolated primary has three writes that no other replica received.
     let shared = chain_after(&root(), 0, 1);
-    let hoard = chain_after(&shared[0].header, 0, 3);
+    let unreplicated = chain_after(&shared[0].header, 0, 3);
     let good = entry_after(&shared[0].header, 1, "good");
-    let long: Vec<_> = shared.iter().chain(&hoard).map(header).collect();
+    let long: Vec<_> = shared.iter().chain(&unreplicated).map(header).collect();
     let short = vec![header(&shared[0]), header(&good)];
     let votes = [holds(0, 1, &long), holds(1, 1, &short)];
     let merged = merged(&votes, 3).unwrap();
@@ -153,8 +153,8 @@ fn the_highest_log_view_wins_over_the_longest_log() {
 }
 
 #[test]
-fn a_canonical_log_is_ranked_by_its_log_view_not_by_its_last_entrys_view() {
-    // Story a2: the canonical log of view 3 ends in an entry of view 0; an entry of view 2 is no match.
+fn logs_are_ranked_by_log_view_not_by_the_view_of_their_last_entry() {
+    // Story a2: the log of view 3 ends in an entry of view 0, and still beats an entry of view 2.
     let shared = chain_after(&root(), 0, 1);
     let lone = entry_after(&shared[0].header, 2, "lone");
     let votes = [
@@ -166,8 +166,8 @@ fn a_canonical_log_is_ranked_by_its_log_view_not_by_its_last_entrys_view() {
 }
 
 #[test]
-fn an_op_falls_only_to_a_nack_quorum() {
-    // M03, n = 5: two that never had it do not outvote one copy; three do.
+fn op_is_truncated_only_by_a_nack_quorum() {
+    // M03, with five replicas: two nacks do not truncate an op that has one copy, but three do.
     let log = headers(0, 2);
     let holder = holds(0, 1, &log);
     let without = holds(0, 1, &log[..1]);
@@ -178,8 +178,8 @@ fn an_op_falls_only_to_a_nack_quorum() {
 }
 
 #[test]
-fn six_replicas_need_four_nacks_since_three_may_be_the_whole_quorum() {
-    // Replication 3, nack 4.
+fn six_replicas_need_four_nacks_to_truncate() {
+    // With only three nacks, the other three replicas could form a replication quorum.
     let log = headers(0, 2);
     let without = holds(0, 1, &log[..1]);
     let damaged = says(holds(0, 1, &log), 2, Vote::Abstain);
@@ -197,15 +197,15 @@ fn six_replicas_need_four_nacks_since_three_may_be_the_whole_quorum() {
 
 #[test]
 fn a_header_whose_body_was_never_journaled_is_a_nack() {
-    // Both survivors know the header, neither ever wrote the body.
+    // Both survivors know the header, but neither wrote the body.
     let log = headers(0, 2);
     let vote = says(holds(0, 1, &log), 2, Vote::Nack);
     assert_eq!(outcome(&[vote.clone(), vote], 3), chosen(1, 1));
 }
 
 #[test]
-fn damage_and_silence_are_no_nacks() {
-    // Story a21: an unreadable slot abstains, so does an op that is not listed.
+fn unreadable_or_unlisted_op_is_not_a_nack() {
+    // Story a21: the sender abstains on an unreadable slot, and on an op that it does not list.
     let log = headers(0, 2);
     let without = holds(0, 1, &log[..1]);
     let waits = MergeOutcome::AwaitingCopy {
@@ -224,8 +224,8 @@ fn damage_and_silence_are_no_nacks() {
 }
 
 #[test]
-fn when_all_have_answered_and_nothing_decides_the_merge_says_so() {
-    // Two of three rotten.
+fn merge_is_undecidable_if_all_logs_give_neither_a_copy_nor_a_nack_quorum() {
+    // Op 2 is corrupt on two of the three replicas.
     let log = headers(1, 2);
     let damaged = says(holds(1, 1, &log), 2, Vote::Abstain);
     let older = holds(0, 1, &headers(1, 1));
@@ -234,7 +234,7 @@ fn when_all_have_answered_and_nothing_decides_the_merge_says_so() {
 }
 
 #[test]
-fn the_parent_named_above_a_hole_lets_an_older_log_bring_the_body() {
+fn older_log_fills_a_gap_if_the_parent_checksum_matches() {
     let log = headers(0, 3);
     let canonical = hole(holds(2, 1, &log), 2);
     let older = holds(1, 1, &log[..2]);
@@ -245,7 +245,7 @@ fn the_parent_named_above_a_hole_lets_an_older_log_bring_the_body() {
 }
 
 #[test]
-fn an_entry_that_the_parent_above_a_hole_contradicts_is_a_nack() {
+fn older_entry_at_a_gap_is_a_nack_if_the_parent_checksum_differs() {
     let log = headers(1, 3);
     let stale = headers(0, 2);
     let canonical = hole(holds(1, 0, &log), 2);
@@ -254,9 +254,9 @@ fn an_entry_that_the_parent_above_a_hole_contradicts_is_a_nack() {
 }
 
 #[test]
-fn what_an_older_log_holds_at_an_unnamed_hole_is_a_nack() {
-    // Above its suffix a canonical log holds only what its own view prepared, and no older log can
-    // hold that. Ops 2 and 3 were lost with the crash that kept op 4.
+fn older_entry_at_a_gap_with_unknown_checksum_is_a_nack() {
+    // Above its durable suffix, a canonical log holds only entries prepared in its own view, which
+    // no older log can have. Here a crash lost ops 2 and 3 but kept op 4.
     let log = headers(1, 4);
     let stale = headers(0, 2);
     let canonical = hole(hole(holds(1, 0, &log), 2), 3);
@@ -265,8 +265,8 @@ fn what_an_older_log_holds_at_an_unnamed_hole_is_a_nack() {
 }
 
 #[test]
-fn a_copy_in_an_older_log_counts_where_the_canonical_header_is_the_same() {
-    // The primary-elect merged the header and died before it fetched the body.
+fn copy_in_an_older_log_counts_if_its_header_matches() {
+    // The primary of view 1 merged the header, but crashed before it fetched the body.
     let log = headers(0, 2);
     let elect = says(holds(1, 1, &log), 2, Vote::Nack);
     let holder = holds(0, 1, &log);
@@ -283,8 +283,8 @@ fn a_copy_in_an_older_log_counts_where_the_canonical_header_is_the_same() {
 }
 
 #[test]
-fn the_commit_point_may_come_from_a_log_that_is_not_canonical() {
-    // It is never nacked away, though the canonical sender knows less of what is committed.
+fn commit_max_may_come_from_an_older_log() {
+    // The sender with the highest `log_view` reports a lower `commit_max` than the other sender.
     let log = headers(0, 3);
     let canonical = holds(1, 0, &log);
     let older = holds(0, 2, &log);
@@ -295,7 +295,7 @@ fn the_commit_point_may_come_from_a_log_that_is_not_canonical() {
 }
 
 #[test]
-fn an_op_at_or_below_the_commit_point_is_never_asked_about() {
+fn nacks_do_not_truncate_ops_up_to_commit_max() {
     let log = headers(0, 3);
     let forgetful = says(says(holds(0, 0, &log), 1, Vote::Nack), 2, Vote::Nack);
     let knowing = says(holds(0, 2, &log), 2, Vote::Nack);
@@ -304,17 +304,18 @@ fn an_op_at_or_below_the_commit_point_is_never_asked_about() {
 }
 
 #[test]
-fn a_chosen_entry_tells_what_no_superblock_remembers_as_committed() {
-    // All restarted, and the new primary's pipeline was longer than allowed.
+fn commit_number_in_a_kept_header_raises_commit_max() {
+    // All replicas restarted with a stale `commit_max`. Without the commit number in the header,
+    // the new primary could start with more uncommitted ops than its pipeline allows.
     let mut log = headers(0, 2);
     let parent = log[1].checksum;
-    let told = Header {
+    let third = Header {
         op: Op(3),
         parent,
         commit: Op(2),
         ..log[1].as_ref().clone()
     };
-    log.push(Rc::new(told.sealed()));
+    log.push(Rc::new(third.sealed()));
     let votes = [holds(0, 0, &log), holds(0, 0, &log)];
     assert_eq!(outcome(&votes, 3), chosen(3, 2));
     let cut = [
@@ -324,12 +325,12 @@ fn a_chosen_entry_tells_what_no_superblock_remembers_as_committed() {
     assert_eq!(
         outcome(&cut, 3),
         chosen(2, 0),
-        "an op that falls tells nothing"
+        "the commit number in a truncated header is ignored"
     );
 }
 
 #[test]
-fn an_uncertain_sender_needs_the_end_of_the_log_to_be_proven() {
+fn uncertain_head_requires_a_nack_quorum_for_the_next_op() {
     let log = headers(0, 1);
     let certain = holds(0, 1, &log);
     let unsure = uncertain(&certain);
@@ -346,8 +347,8 @@ fn an_uncertain_sender_needs_the_end_of_the_log_to_be_proven() {
 }
 
 #[test]
-fn nacks_of_the_op_after_the_head_prove_the_end_for_an_uncertain_sender_too() {
-    // Two of three never journaled op 2, though one of them knows its header.
+fn nack_quorum_ends_the_log_despite_an_uncertain_head() {
+    // Two of the three senders never wrote op 2, although one of them knows its header.
     let log = headers(0, 2);
     let knows_header = says(holds(0, 1, &log), 2, Vote::Nack);
     let without = holds(0, 1, &log[..1]);
@@ -356,7 +357,7 @@ fn nacks_of_the_op_after_the_head_prove_the_end_for_an_uncertain_sender_too() {
 }
 
 #[test]
-fn an_uncertain_sender_does_not_nack_what_lies_above_its_head() {
+fn sender_unsure_of_its_head_does_not_nack_ops_above_it() {
     let log = headers(0, 2);
     let damaged = says(holds(0, 1, &log), 2, Vote::Abstain);
     let unsure = uncertain(&holds(0, 1, &log[..1]));
@@ -366,12 +367,13 @@ fn an_uncertain_sender_does_not_nack_what_lies_above_its_head() {
 }
 
 #[test]
-fn an_uncertain_sender_of_an_older_log_never_had_what_lies_above_the_canonical_one() {
+fn older_log_with_uncertain_head_still_nacks_ops_above_the_newest_log() {
     let log = headers(0, 1);
     let canonical = holds(1, 1, &log);
     let older = uncertain(&holds(0, 1, &log));
     assert_eq!(outcome(&[canonical.clone(), older], 3), chosen(1, 1));
-    // What the canonical log names it may have had before.
+    // The older sender may once have held an op that the canonical log lists, so it abstains on
+    // that op.
     let two = headers(0, 2);
     let damaged = says(holds(1, 1, &two), 2, Vote::Abstain);
     let older = uncertain(&holds(0, 1, &two[..1]));
@@ -384,7 +386,7 @@ fn an_uncertain_sender_of_an_older_log_never_had_what_lies_above_the_canonical_o
 }
 
 #[test]
-fn an_uncertain_sender_of_an_older_log_nacks_only_its_readable_slots() {
+fn older_log_with_uncertain_head_nacks_only_readable_slots() {
     let log = headers(0, 3);
     let corrupt = says(holds(1, 2, &log), 3, Vote::Abstain);
     let without = says(holds(1, 2, &log), 3, Vote::Nack);
@@ -412,7 +414,7 @@ fn an_uncertain_sender_of_an_older_log_nacks_only_its_readable_slots() {
 }
 
 #[test]
-fn two_canonical_logs_that_disagree_are_a_broken_rule() {
+fn different_headers_with_the_same_log_view_are_a_conflict() {
     let shared = chain_after(&root(), 0, 1);
     let one = entry_after(&shared[0].header, 1, "one");
     let other = entry_after(&shared[0].header, 1, "other");
@@ -422,7 +424,7 @@ fn two_canonical_logs_that_disagree_are_a_broken_rule() {
 }
 
 #[test]
-fn chosen_headers_that_do_not_link_are_a_broken_rule() {
+fn broken_hash_chain_in_the_merged_log_is_a_conflict() {
     let mut log = headers(0, 2);
     log[1] = Rc::new(
         Header {
@@ -439,8 +441,8 @@ fn chosen_headers_that_do_not_link_are_a_broken_rule() {
 }
 
 #[test]
-fn the_log_ends_at_the_first_op_that_falls_even_if_later_ones_have_copies() {
-    // Story a14: only the second of two prepares of a view reached anybody.
+fn truncating_an_op_also_drops_later_ops_that_have_copies() {
+    // Story a14: of the two uncommitted prepares, only the second reached a backup.
     let log = headers(0, 3);
     let gapped = hole(holds(0, 1, &log), 2);
     let without = holds(0, 1, &log[..1]);

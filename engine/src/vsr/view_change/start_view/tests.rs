@@ -13,7 +13,7 @@ use crate::vsr::testing::{Cluster, chain_after, entry_after, request};
 
 const WAIT: u64 = 500;
 
-/// Three replicas with ops 1 to 1 + `writes` committed everywhere.
+/// Returns three replicas that have all committed ops 1 to `writes + 1`.
 fn three(writes: u64) -> Cluster {
     let mut cluster = Cluster::new(3);
     cluster.warm(writes);
@@ -30,10 +30,16 @@ fn start_view(commit_max: u64, suffix: &[Rc<Header>]) -> Message {
 }
 
 fn header_at(cluster: &Cluster, r: u8, op: u64) -> Rc<Header> {
-    Rc::clone(cluster.at(r).log().header(Op(op)).expect("is known"))
+    Rc::clone(
+        cluster
+            .at(r)
+            .log()
+            .header(Op(op))
+            .expect("the header is in the log"),
+    )
 }
 
-/// Headers of new ops after a replica's head, prepared in `view`.
+/// Builds `length` headers of `view` that chain onto `op` in the log of replica `r`.
 fn headers_after(cluster: &Cluster, r: u8, op: u64, view: u32, length: u64) -> Vec<Rc<Header>> {
     let chain = chain_after(&header_at(cluster, r, op), view, length);
     chain
@@ -47,7 +53,7 @@ fn is_led_by(r: u8) -> impl Fn(&Cluster) -> bool {
 }
 
 #[test]
-fn adopting_keeps_what_the_suffix_names_and_makes_holes_of_what_it_contradicts() {
+fn start_view_keeps_matching_entries_and_discards_conflicting_ones() {
     let mut cluster = three(2);
     cluster.isolate(2);
     let ours = headers_after(&cluster, 2, 3, 0, 2);
@@ -82,12 +88,12 @@ fn adopting_keeps_what_the_suffix_names_and_makes_holes_of_what_it_contradicts()
     assert_eq!(
         cluster.acks_sent(2).last(),
         Some(&4),
-        "what it holds synced"
+        "R2 acks only the synced entries"
     );
 }
 
 #[test]
-fn adopting_drops_older_leftovers_above_the_head() {
+fn start_view_drops_older_entries_above_its_head() {
     let mut cluster = three(1);
     for prepare in chain_after(&header_at(&cluster, 2, 2), 0, 3) {
         let commit_max = Op(2);
@@ -108,8 +114,9 @@ fn adopting_drops_older_leftovers_above_the_head() {
 }
 
 #[test]
-fn what_is_not_proven_is_never_executed() {
-    // Story a15: the old primary's private prepare lies below the suffix it adopts.
+fn entry_is_not_executed_until_the_hash_chain_verifies_it() {
+    // Story a15: the deposed primary's unreplicated prepare lies below the headers in the
+    // StartView.
     let mut cluster = three(1);
     cluster.isolate(0);
     let stale = cluster.write(0, 0);
@@ -125,7 +132,7 @@ fn what_is_not_proven_is_never_executed() {
     cluster.inject(1, 0, 1, start_view(6, &suffix));
     cluster.settle();
     let held = cluster.at(0).log().prepare(Op(3)).is_some();
-    assert!(held, "still there, but nothing vouches for it");
+    assert!(held, "the stale op 3 is still in the log, unverified");
     assert_eq!(cluster.at(0).commit_max(), Op(6));
     assert_eq!(cluster.at(0).commit_min(), Op(2));
     cluster.heal();
@@ -153,7 +160,7 @@ fn an_old_start_view_does_not_rewind_a_replica() {
 }
 
 #[test]
-fn a_followers_word_on_its_views_log_is_as_good_as_its_primarys_but_not_to_that_primary() {
+fn relayed_start_view_is_accepted_except_by_the_primary_of_that_view() {
     let mut cluster = three(1);
     let suffix = [header_at(&cluster, 2, 2)];
     cluster.inject(0, 1, 1, start_view(2, &suffix));
@@ -165,7 +172,7 @@ fn a_followers_word_on_its_views_log_is_as_good_as_its_primarys_but_not_to_that_
 }
 
 #[test]
-fn a_start_view_of_a_view_followed_already_is_taken_only_if_its_head_is_higher() {
+fn start_view_for_the_current_view_is_accepted_only_with_a_higher_head() {
     let mut cluster = three(2);
     let suffix = [header_at(&cluster, 2, 1), header_at(&cluster, 2, 2)];
     cluster.inject(0, 2, 0, start_view(1, &suffix));
@@ -183,9 +190,9 @@ fn a_start_view_of_a_view_followed_already_is_taken_only_if_its_head_is_higher()
 }
 
 #[test]
-fn a_late_start_view_below_a_commit_point_heard_since_breaks_no_rule() {
-    // The backup lags at op 2, asks, hears that op 5 is committed, and only then gets an answer that
-    // was sent when the head was 3.
+fn delayed_start_view_below_commit_max_does_not_halt_the_replica() {
+    // The backup lags at op 2 and learns that op 5 is committed. Only then does it receive a
+    // StartView that was sent when the head was op 3.
     let mut cluster = three(1);
     cluster.isolate(2);
     for _ in 0..3 {
@@ -203,8 +210,8 @@ fn a_late_start_view_below_a_commit_point_heard_since_breaks_no_rule() {
 }
 
 #[test]
-fn an_adopter_acks_every_op_of_the_suffix_that_it_holds_synced() {
-    // M54: it knows more committed than the new primary, which needs those acks to get there.
+fn backup_acks_every_synced_op_listed_in_a_start_view() {
+    // M54: R0's commit number is ahead of the new primary's, which needs these acks to catch up.
     let mut cluster = three(0);
     for _ in 0..4 {
         cluster.write(0, 0);
@@ -214,7 +221,7 @@ fn an_adopter_acks_every_op_of_the_suffix_that_it_holds_synced() {
     assert_eq!(
         cluster.at(1).commit_max(),
         Op(4),
-        "its heartbeat is still to come"
+        "R1 has not received the next heartbeat"
     );
     cluster.isolate(0);
     assert!(cluster.run_until(3 * WAIT, |cluster| cluster.at(1).log_view() == View(1)));
@@ -225,10 +232,10 @@ fn an_adopter_acks_every_op_of_the_suffix_that_it_holds_synced() {
     assert!(cluster.acks_sent(0)[before..].ends_with(&[2, 3, 4, 5]));
 }
 
-// Whom the primary does not reach.
+// Backups that the primary cannot reach.
 
 #[test]
-fn whoever_does_not_hear_the_primary_keeps_up_through_those_who_do() {
+fn backup_cut_off_from_the_primary_catches_up_from_another_backup() {
     let mut cluster = three(1);
     cluster.mute(0, 2);
     for _ in 0..3 {
@@ -239,17 +246,17 @@ fn whoever_does_not_hear_the_primary_keeps_up_through_those_who_do() {
     assert_eq!(
         cluster.at(2).log().head(),
         Op(2),
-        "it waits for the primary"
+        "R2 still waits for the primary"
     );
     cluster.run(WAIT);
     assert_eq!(cluster.at(2).commit_min(), Op(5));
-    assert_eq!(cluster.leader(), Some(0), "1 hears it and stays");
+    assert_eq!(cluster.leader(), Some(0), "R1 hears R0 and does not vote");
     assert_eq!(cluster.at(2).view(), View(0));
     cluster.assert_one_log();
 }
 
 #[test]
-fn a_follower_tells_its_log_only_where_the_primary_did_not_answer() {
+fn backup_relays_start_view_only_if_the_primary_does_not_respond() {
     let mut cluster = three(1);
     cluster.crash(2);
     cluster.restart(2);
@@ -263,14 +270,15 @@ fn a_follower_tells_its_log_only_where_the_primary_did_not_answer() {
     assert_eq!(cluster.at(2).status(), Status::Normal);
 }
 
-/// Op 3 is committed by 0 and 2, and 1 only knows that. 2 is down, and 0 does not reach it any more.
+/// Commits op 3 on R0 and R2, while R1 learns only the commit number. Then crashes R2 and cuts the
+/// link from R0 to R2.
 fn with_an_op_that_only_the_restarted_one_has(mut cluster: Cluster) -> Cluster {
     cluster.warm(1);
     cluster.block(0, 1, MessageKind::Prepare);
     cluster.block(0, 1, MessageKind::StartView);
-    let asked = cluster.write(0, 0);
+    let write = cluster.write(0, 0);
     cluster.run(60);
-    assert_eq!(cluster.replies(&asked), 1);
+    assert_eq!(cluster.replies(&write), 1);
     assert_eq!(cluster.at(1).log().head(), Op(2));
     cluster.crash(2);
     cluster.mute(0, 2);
@@ -278,36 +286,37 @@ fn with_an_op_that_only_the_restarted_one_has(mut cluster: Cluster) -> Cluster {
 }
 
 #[test]
-fn a_log_that_is_passed_on_holds_all_that_it_calls_committed() {
+fn relayed_start_view_caps_commit_max_at_its_head() {
     let cluster = with_an_op_that_only_the_restarted_one_has(Cluster::new(3));
-    assert_eq!(cluster.at(1).commit_max, Op(3), "it has heard of it");
+    assert_eq!(cluster.at(1).commit_max, Op(3), "R1 knows of the commit");
     let start = cluster.at(1).start_view(Incarnation(0));
     assert_eq!((start.head(), start.commit_max), (Op(2), Op(2)));
 }
 
 #[test]
-fn a_restarted_follower_loses_nothing_to_one_that_has_less() {
+fn shorter_relayed_start_view_does_not_truncate_a_restarted_backup() {
     let cluster = with_an_op_that_only_the_restarted_one_has(Cluster::new(3));
     let mut cluster = cluster;
     cluster.restart(2);
     cluster.run(150);
     assert_eq!(cluster.at(2).status(), Status::Normal);
-    assert_eq!(cluster.at(2).log().head(), Op(3), "it had acked that");
+    assert_eq!(cluster.at(2).log().head(), Op(3), "R2 acked op 3");
     cluster.run(300);
-    assert_eq!(cluster.at(1).commit_min(), Op(3), "which it passes on");
+    assert_eq!(cluster.at(1).commit_min(), Op(3), "R1 fetched op 3 from R2");
     cluster.crash(0);
     assert!(cluster.run_until(3 * WAIT, |cluster| cluster.leader() == Some(1)));
     assert_eq!(cluster.at(1).log().head(), Op(3));
     cluster.assert_one_log();
 }
 
-/// 0 goes down, and 1 and 2 decide nothing without it: op 3 was committed, and 1 never had it. `knows` says
-/// whether 2 has its primary's word by then.
-fn survives_only_with_its_primary(mut cluster: Cluster, knows: fn(&Cluster) -> bool) {
+/// Crashes R0 and asserts that R1 and R2 start no view until it returns, because neither has the
+/// committed op 3. `nacks_count` returns whether R2's nacks count, which requires a StartView from
+/// the primary.
+fn survives_only_with_its_primary(mut cluster: Cluster, nacks_count: fn(&Cluster) -> bool) {
     cluster.run(350);
     assert_eq!(cluster.at(2).status(), Status::Normal);
     assert_eq!(cluster.at(2).log().head(), Op(2));
-    assert!(!knows(&cluster));
+    assert!(!nacks_count(&cluster));
     cluster.crash(0);
     cluster.run(5 * WAIT);
     assert_eq!(cluster.leader(), None);
@@ -318,12 +327,12 @@ fn survives_only_with_its_primary(mut cluster: Cluster, knows: fn(&Cluster) -> b
     for r in 0..3 {
         assert_eq!(cluster.at(r).commit_min(), Op(3), "at replica {r}");
     }
-    assert!(knows(&cluster));
+    assert!(nacks_count(&cluster));
     cluster.assert_one_log();
 }
 
 #[test]
-fn who_cannot_read_what_it_may_have_acked_follows_and_denies_nothing() {
+fn corrupt_backup_rejoins_without_nacking() {
     let cluster = with_an_op_that_only_the_restarted_one_has(Cluster::new(3));
     let mut cluster = cluster;
     cluster.damage(2, 3);
@@ -332,7 +341,7 @@ fn who_cannot_read_what_it_may_have_acked_follows_and_denies_nothing() {
 }
 
 #[test]
-fn who_acknowledged_from_memory_follows_and_denies_nothing() {
+fn backup_that_acked_before_fsync_rejoins_without_nacking() {
     let cluster = with_an_op_that_only_the_restarted_one_has(Cluster::replicated(3));
     let mut cluster = cluster;
     cluster.damage(2, 3);
@@ -341,7 +350,7 @@ fn who_acknowledged_from_memory_follows_and_denies_nothing() {
 }
 
 #[test]
-fn its_primarys_word_comes_as_soon_as_they_hear_each_other() {
+fn restarted_backup_is_trusted_once_the_primary_reaches_it() {
     let cluster = with_an_op_that_only_the_restarted_one_has(Cluster::replicated(3));
     let mut cluster = cluster;
     cluster.restart(2);
@@ -354,7 +363,7 @@ fn its_primarys_word_comes_as_soon_as_they_hear_each_other() {
 }
 
 #[test]
-fn a_follower_that_knows_less_than_is_committed_here_is_not_followed() {
+fn relayed_start_view_below_the_local_commit_number_is_ignored() {
     let mut cluster = three(3);
     let suffix = [header_at(&cluster, 2, 2)];
     cluster.inject(0, 2, 1, start_view(2, &suffix));
