@@ -1,5 +1,4 @@
-//! What stands in a log: entries, each chained to the one before it by its header. Pure data: must never know
-//! how it got there.
+//! Log entries. Each header holds the checksum of the previous one, which forms a hash chain.
 
 use std::rc::Rc;
 
@@ -8,58 +7,54 @@ use serde::Serialize;
 use crate::digest::{checksum_bytes, mix};
 use crate::ids::{Checksum, ClientId, GroupId, Op, RequestNumber, View};
 
-/// What a log entry asks of the group.
+/// The type of a log entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[repr(u8)]
 pub enum Operation {
-    /// The root before op 1; never sent.
+    /// The placeholder at op 0. It is never sent.
     Root = 0,
-    /// Opens a session; its op is the session epoch (protocol section 8).
+    /// Opens a client session, whose number is the op of this entry (protocol section 8).
     Register = 1,
-    /// An operation of the group's state machine; the body says which.
+    /// A state machine command, encoded in the body.
     Machine = 2,
 }
 
-/// The header of a prepare. It never changes once sealed: the sender's own view travels in the
-/// frame, so nothing is ever re-stamped.
+/// The header of a log entry. It is immutable once its checksum is set: the sender's current view
+/// travels in the frame, so a view change never rewrites a header.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Header {
-    /// The group whose log it stands in.
     pub group: GroupId,
-    /// Its position there.
+    /// The position in the log.
     pub op: Op,
-    /// Identity of the op before it: the hash chain.
+    /// The checksum of the previous op's header.
     pub parent: Checksum,
-    /// The view in which it was prepared.
+    /// The view in which the op was prepared.
     pub view: View,
     /// The primary's `commit_max` when it prepared this op.
     pub commit: Op,
-    /// Virtual time at the primary, in microseconds; strictly rising along the log.
+    /// The primary's virtual time. It increases strictly along the log.
     pub timestamp_micros: u64,
-    /// Who asked.
     pub client: ClientId,
-    /// The session epoch the client asked under; zero for a register.
+    /// The client's session number, or zero for a registration.
     pub session: Op,
-    /// The client's number for the request; zero for a register.
+    /// The request number within the session, or zero for a registration.
     pub request: RequestNumber,
-    /// What is asked.
     pub operation: Operation,
-    /// Checksum of the body.
     pub body_checksum: Checksum,
-    /// Its identity: the checksum of all of the above.
+    /// The checksum of all the other fields, which identifies the entry.
     pub checksum: Checksum,
 }
 
 impl Header {
-    /// Fills in the identity.
+    /// Returns the header with its `checksum` field set.
     #[must_use]
     pub fn sealed(mut self) -> Self {
         self.checksum = self.identity();
         self
     }
 
-    /// The identity computed anew; differs from `checksum` only if the header is damaged.
+    /// Recomputes the checksum. It differs from `checksum` only if the header is corrupt.
     #[must_use]
     pub fn identity(&self) -> Checksum {
         let words = [
@@ -82,7 +77,7 @@ impl Header {
         )
     }
 
-    /// The root of a group's log: op 0, the same on every replica.
+    /// Returns the header of op 0, which is the same on every replica.
     #[must_use]
     pub fn root(group: GroupId) -> Self {
         Self {
@@ -103,11 +98,10 @@ impl Header {
     }
 }
 
-/// A log entry: header and body. Shared, never copied.
+/// A log entry: a header and a body, both shared by reference counting.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Prepare {
-    /// The header.
     pub header: Rc<Header>,
-    /// The body, opaque here; the state machine reads it.
+    /// The state machine command, which is opaque to the protocol.
     pub body: Rc<[u8]>,
 }

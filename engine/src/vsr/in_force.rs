@@ -1,5 +1,4 @@
-//! The rules in force at a replica: what a mutation switches off, at the places that more than one rule shares.
-//! Must never decide what a rule says.
+//! Helpers that apply a replica's mutations (disabled rules) to logic that several rules share.
 
 use std::rc::Rc;
 
@@ -13,38 +12,41 @@ use crate::vsr::replica::{Context, Replica};
 use crate::vsr::view_change::dvc_merge::{self, Conflict, Merge};
 
 impl Replica {
-    /// Whether a rule is off, at a place where that makes a difference.
+    /// Returns whether `mutation` is enabled, and if so emits a `Mutated` event. Call this only
+    /// where the mutation changes the outcome.
     pub(super) fn skips(&self, mutation: Mutation, ctx: &mut Context<'_>) -> bool {
-        let is_off = self.mutations.contains(mutation);
-        if is_off {
+        let is_enabled = self.mutations.contains(mutation);
+        if is_enabled {
             ctx.note(Note::Mutated { mutation });
         }
-        is_off
+        is_enabled
     }
 
-    /// The quorums, with those of rules that are off.
+    /// Returns the quorum sizes, as changed by any enabled mutations.
     pub(super) fn quorums_in_force(&self) -> Quorums {
         self.mutations.quorums(self.roster.replica_count)
     }
 
-    /// The merge by the rules in force. One that is off is told of where it changes the outcome.
+    /// Merges DoViewChange logs with the enabled mutations, and emits an event for each mutation
+    /// that changes the result.
     pub(super) fn merge_logs(
         &self,
         senders: &[&DoViewChange],
         ctx: &mut Context<'_>,
     ) -> Result<Merge, Conflict> {
         let count = self.roster.replica_count;
-        let by = |mutations: Mutations| dvc_merge::merge(senders, count, mutations);
-        let merged = by(self.mutations);
+        let merge_with = |mutations: Mutations| dvc_merge::merge(senders, count, mutations);
+        let merged = merge_with(self.mutations);
         for mutation in self.mutations.iter() {
-            if merged != by(self.mutations.with(mutation, false)) {
+            if merged != merge_with(self.mutations.with(mutation, false)) {
                 self.skips(mutation, ctx);
             }
         }
         merged
     }
 
-    /// Our own log up to its first hole, in the form of a merged one.
+    /// Returns this replica's log up to its first gap in the form of a merge result: (headers,
+    /// head, `commit_max`).
     pub(super) fn own_log(&self) -> (Vec<Rc<Header>>, Op, Op) {
         let suffix = self.suffix().to_vec();
         let head = suffix.last().map_or(self.commit_max, |header| header.op);

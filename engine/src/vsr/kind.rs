@@ -1,10 +1,10 @@
-//! The types of messages, by number and by name, and sets of them. Must never know what a message holds.
+//! Message types and sets of them.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// The type of a message alone: for filters, counters, colours.
+/// The type of a message without its payload, for filters, counters and colours.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[repr(u8)]
 pub enum MessageKind {
@@ -32,7 +32,7 @@ pub enum MessageKind {
 }
 
 impl MessageKind {
-    /// All kinds, in order of their numbers.
+    /// All message types, in numeric order.
     pub const ALL: [Self; 21] = [
         Self::Request,
         Self::Prepare,
@@ -57,7 +57,7 @@ impl MessageKind {
         Self::LoginReply,
     ];
 
-    /// The name, as the paper and the links spell it.
+    /// Returns the name used in the VSR paper and in share URLs.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -85,7 +85,7 @@ impl MessageKind {
         }
     }
 
-    /// The kind of a name, or nothing.
+    /// Parses a name returned by [`MessageKind::name`].
     #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|kind| kind.name() == name)
@@ -97,36 +97,32 @@ impl MessageKind {
 pub struct KindSet(u32);
 
 impl KindSet {
-    /// Whether a type is in it.
     #[must_use]
     pub fn contains(self, kind: MessageKind) -> bool {
         self.0 & (1 << kind as u8) != 0
     }
 
-    /// Puts a type in.
     pub fn insert(&mut self, kind: MessageKind) {
         self.0 |= 1 << kind as u8;
     }
 
-    /// Whether nothing is in it.
     #[must_use]
     pub fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// What is in either.
     #[must_use]
     pub fn union(self, other: Self) -> Self {
         Self(self.0 | other.0)
     }
 
-    /// What is in this one alone.
+    /// Returns the set difference: the types in `self` that are not in `other`.
     #[must_use]
     pub fn without(self, other: Self) -> Self {
         Self(self.0 & !other.0)
     }
 
-    /// Its members, in order of their numbers.
+    /// Iterates over the types in numeric order.
     pub fn iter(self) -> impl Iterator<Item = MessageKind> {
         let all = MessageKind::ALL.into_iter();
         all.filter(move |&kind| self.contains(kind))
@@ -143,14 +139,14 @@ impl FromIterator<MessageKind> for KindSet {
     }
 }
 
-/// `Prepare-Commit`, as scripts spell it; `none` where it is empty.
+/// Formats the set in script syntax, such as `Prepare-Commit`, or `none` if it is empty.
 impl fmt::Display for KindSet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.is_empty() {
             return f.write_str("none");
         }
-        for (place, kind) in self.iter().enumerate() {
-            if place > 0 {
+        for (index, kind) in self.iter().enumerate() {
+            if index > 0 {
                 f.write_str("-")?;
             }
             f.write_str(kind.name())?;
@@ -164,7 +160,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_set_reads_as_scripts_spell_it() {
+    fn kind_set_is_formatted_in_script_syntax() {
         let kinds: KindSet = [MessageKind::Commit, MessageKind::Prepare]
             .into_iter()
             .collect();
@@ -173,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn every_kind_has_its_own_bit() {
+    fn kind_set_can_hold_every_message_kind() {
         let all: KindSet = MessageKind::ALL.into_iter().collect();
         assert!(all.iter().eq(MessageKind::ALL));
     }

@@ -1,55 +1,56 @@
-//! Knobs of the protocol: values under which every property must hold (protocol section 10).
-//! Must never hold a switch that weakens a rule; that would be a mutation.
+//! The protocol's timeouts and limits (protocol section 10). The invariants must hold for any
+//! values, so a switch that weakens a rule belongs in `mutation.rs` instead.
 
 use serde::Serialize;
 
-/// The fewest slots for each place in the pipeline: one pipeline waits for a quorum, one commits while
-/// the quorum of a checkpoint forms, and one lies between two checkpoints.
+/// The minimum WAL size, in pipelines: one for ops that await a quorum, one for ops that commit
+/// while a quorum writes a checkpoint, and one between two checkpoints.
 pub const SLOTS_PER_PIPELINE: u32 = 3;
 
-/// The interval of prepares that are sent again doubles at most this often: 16×.
+/// The Prepare retransmission timeout doubles at most this many times, to 16×.
 pub(super) const RESEND_DOUBLINGS_MAX: u32 = 4;
 
-/// All knobs of one group. Ticks are 10 ms.
+/// The timeouts and limits of one group. A tick is 10 ms.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Knobs {
     /// The primary's heartbeat interval.
     pub heartbeat_ticks: u32,
-    /// How long a backup hears nothing before it votes to leave the view.
+    /// How long a backup waits for a message from the primary before it votes to leave the view.
     pub heartbeat_wait_ticks: u32,
-    /// How long a view change may take before its replica votes to leave it; doubles, at most 16×.
+    /// How long a view change may take before the replica votes to leave that view too. Backs off
+    /// to 16×.
     pub view_change_wait_ticks: u32,
-    /// Interval at which StartViewChange and DoViewChange are sent again.
+    /// The retransmission interval of StartViewChange and DoViewChange.
     pub vote_resend_ticks: u32,
-    /// How long a vote to leave counts.
+    /// How long a StartViewChange vote stays valid.
     pub vote_expiry_ticks: u32,
-    /// First interval at which unacked prepares are sent again; doubles, at most 16×, plus jitter.
+    /// The initial retransmission timeout of a Prepare. Backs off to 16×, plus jitter.
     pub prepare_resend_ticks: u32,
-    /// How long a primary with unacked prepares goes without a commit before it stops heartbeats.
+    /// How long a primary with pending prepares may go without a commit before it stops its
+    /// heartbeats.
     pub abdicate_ticks: u32,
-    /// Interval of RequestStartView.
+    /// The interval between RequestStartView probes.
     pub probe_ticks: u32,
-    /// Unanswered probes after which a recovering replica votes.
+    /// The number of unanswered probes after which a recovering replica votes for a view change.
     pub probe_attempts_max: u32,
-    /// How long a repair request waits for an answer, before jitter.
+    /// The timeout of a repair request, before jitter.
     pub repair_retry_ticks: u32,
-    /// Most ops asked for in one repair request.
+    /// The maximum number of ops in one repair request.
     pub repair_chunk_max: u32,
-    /// Most prepares that wait for a quorum.
+    /// The maximum number of prepares that are waiting for a quorum.
     pub pipeline_max: u32,
-    /// Slots of the journal's rings, at least three pipelines. A slot is free again only behind a
-    /// checkpoint.
+    /// The number of WAL slots, at least three times `pipeline_max`. A slot is reused only after a
+    /// checkpoint covers it.
     pub journal_slots: u32,
-    /// Most client sessions of a group.
+    /// The maximum number of client sessions per group.
     pub sessions_max: u32,
-    /// Bytes of one part of a state under way from one replica to another.
+    /// The chunk size for state transfer.
     pub state_chunk_bytes: u32,
-    /// Whether what is sent or asked for again waits up to as long again, at random.
+    /// Whether retries wait for up to 100% longer, at random.
     pub jitter: bool,
 }
 
 impl Knobs {
-    /// What a Run has that says nothing else.
     pub const DEFAULT: Self = Self {
         heartbeat_ticks: 50,
         heartbeat_wait_ticks: 500,
@@ -69,7 +70,7 @@ impl Knobs {
         jitter: true,
     };
 
-    /// The longest that anybody waits for one thing, but for a view change.
+    /// Returns the longest timeout, including backoff but excluding the view-change timeout.
     #[must_use]
     pub fn timer_ticks_max(&self) -> u64 {
         let timers = [
@@ -85,15 +86,16 @@ impl Knobs {
         timers.fold(resend.max(probes), u64::max)
     }
 
-    /// The longest time between two sendings of a prepare, jitter included.
+    /// Returns the longest interval between two transmissions of a Prepare, including jitter.
     #[must_use]
     pub fn resend_ticks_max(&self) -> u32 {
         let intervals = 2 << RESEND_DOUBLINGS_MAX;
         self.prepare_resend_ticks.saturating_mul(intervals)
     }
 
-    /// Ops between two checkpoints. Two pipelines less than the ring holds: one for what is prepared
-    /// while the quorum of a checkpoint forms, one for what commits meanwhile.
+    /// Returns the number of ops between checkpoints. This is the WAL size minus two pipelines: one
+    /// for the ops that are prepared while a quorum writes the checkpoint, and one for those that
+    /// commit meanwhile.
     #[must_use]
     pub fn checkpoint_interval(&self) -> u64 {
         let interval =

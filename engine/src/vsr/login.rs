@@ -1,5 +1,5 @@
-//! What passes between a client and the request shell in front of a replica: who wants in, with what,
-//! and whether it may. Pure data: must never know a group's log, nor how a secret is checked.
+//! The login messages that a client exchanges with a replica. `shard::auth` checks the
+//! credentials.
 
 use std::rc::Rc;
 
@@ -8,32 +8,21 @@ use serde::Serialize;
 use crate::digest::{checksum_bytes, mix};
 use crate::ids::{ClientId, Op, UserId};
 
-/// A client wants to be known to a replica as a user.
+/// A client's request to authenticate to a replica as a user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Login {
-    /// Who asks.
     pub client: ClientId,
-    /// How many times it has asked any replica, this one included.
+    /// The sequence number of this attempt among the client's logins at all replicas.
     pub number: u64,
-    /// What it shows.
     pub proof: Proof,
 }
 
-/// What a client shows. Secrets are plain here and nowhere else: no log and no state holds them.
+/// The credentials in a login. They are in plaintext, and must never reach the log or a state
+/// machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Proof {
-    /// A user's name and password.
-    Password {
-        /// The name.
-        name: Rc<str>,
-        /// The password.
-        password: Rc<[u8]>,
-    },
-    /// An access token.
-    Token {
-        /// The token.
-        token: Rc<[u8]>,
-    },
+    Password { name: Rc<str>, password: Rc<[u8]> },
+    Token { token: Rc<[u8]> },
 }
 
 /// Why a login is refused.
@@ -43,18 +32,17 @@ pub enum Proof {
 pub enum LoginRefusal {
     /// No user has this name.
     UnknownUser = 0,
-    /// The password is another.
     WrongPassword = 1,
-    /// No user has this token.
+    /// No user has this access token.
     UnknownToken = 2,
-    /// The token's time has passed.
+    /// The access token has expired.
     ExpiredToken = 3,
-    /// The user, the password or the token changed while the secret was checked.
+    /// The user, password or token changed while the credentials were being checked.
     Changed = 4,
 }
 
 impl LoginRefusal {
-    /// All, in order of their numbers.
+    /// All refusal reasons, in numeric order.
     pub const ALL: [Self; 5] = [
         Self::UnknownUser,
         Self::WrongPassword,
@@ -63,25 +51,25 @@ impl LoginRefusal {
         Self::Changed,
     ];
 
-    /// Its place in [`LoginRefusal::ALL`].
+    /// Returns the position in [`LoginRefusal::ALL`].
     #[must_use]
     pub const fn place(self) -> usize {
         self as usize
     }
 }
 
-/// How a login was judged, with all that it was judged by, so that anybody can do so again.
+/// The outcome of a login with all the inputs of the decision, so that the auditor can repeat it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LoginJudged {
-    /// The login.
     pub login: Rc<Login>,
-    /// The last metadata op that was executed here when the user was looked up.
+    /// The last executed metadata op at the first lookup of the user.
     pub since: Op,
-    /// The same, when the secret was checked and the user looked up again.
+    /// The last executed metadata op when the credentials were checked and the user was looked up
+    /// again.
     pub at: Op,
-    /// The time of day that the replica believed it was then.
+    /// The replica's wall-clock time at the check.
     pub now_micros: u64,
-    /// Who was let in, or why nobody.
+    /// The authenticated user, or the reason for the refusal.
     pub answer: Result<UserId, LoginRefusal>,
 }
 
@@ -101,7 +89,7 @@ impl Login {
     }
 }
 
-/// A word for an answer, to be folded.
+/// Encodes a login result as one word, for hashing.
 pub(super) fn answer_word(answer: Result<UserId, LoginRefusal>) -> u64 {
     match answer {
         Ok(user) => u64::from(user.0) << 8,

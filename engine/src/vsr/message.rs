@@ -1,5 +1,4 @@
-//! What replicas and clients say to each other. Pure data: must never know
-//! who handles it or how it travels.
+//! The messages that replicas and clients exchange.
 
 use std::rc::Rc;
 
@@ -15,136 +14,131 @@ pub use crate::vsr::kind::MessageKind;
 use crate::vsr::login::{Login, LoginRefusal, answer_word};
 use crate::vsr::sync::snapshot::StateTarget;
 
-/// The oldest life of each replica that counts, by its place; zero where its disk was never wiped.
+/// For each replica, by index, the oldest incarnation whose votes still count. It is zero if that
+/// replica's disk was never wiped.
 pub type Lives = [Incarnation; REPLICAS_MAX as usize];
 
-/// What a client asks for.
+/// A client request.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Request {
-    /// Who asks.
     pub client: ClientId,
-    /// Under which session; zero to register.
+    /// The session number, or zero for a registration.
     pub session: Op,
-    /// The client's number for it; zero to register.
+    /// The request number within the session, or zero for a registration.
     pub request: RequestNumber,
-    /// Register or machine.
     pub operation: Operation,
-    /// Checksum of the body.
     pub body_checksum: Checksum,
-    /// The body.
     pub body: Rc<[u8]>,
 }
 
-/// The answer to a committed request, equal on every replica.
+/// The reply to a committed request. Every replica computes the same reply.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Reply {
-    /// Who asked.
     pub client: ClientId,
-    /// The session epoch; for a register the new one.
+    /// The session number. For a registration, this is the new session.
     pub session: Op,
-    /// The client's number.
     pub request: RequestNumber,
-    /// Where it stands in the log.
+    /// The op at which the request was executed.
     pub op: Op,
-    /// Identity of that entry.
+    /// The header checksum of that op.
     pub checksum: Checksum,
-    /// The state machine's answer, opaque here.
+    /// The state machine's result, which is opaque to the protocol.
     pub result: Rc<[u8]>,
 }
 
-/// Why a client's request is turned down.
+/// Why a client request is permanently rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Rejection {
-    /// No session for this client, or it was evicted.
+    /// The client has no such session, or it was evicted.
     NoSession,
     /// A newer session of the same client exists.
     SessionTooOld,
-    /// Older than the replies that are kept.
+    /// The request is older than the session's cached replies.
     RequestTooOld,
-    /// The number was used before, for another body.
+    /// The request number was already used with a different body.
     NumberReused,
-    /// The client has to log in at this replica first.
+    /// The client must first log in at this replica.
     NotLoggedIn,
-    /// The session was opened as another user than the one the client is logged in as.
+    /// The session belongs to a different user than the one who is logged in.
     SessionOfAnother,
 }
 
-/// What a voter says of one op in a [`DoViewChange`].
+/// A replica's report on one op in a [`DoViewChange`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Vote {
-    /// The body is held.
+    /// The replica holds the body.
     Present,
-    /// The slot is readable and this body was never journaled.
+    /// The slot is readable, and this body was never written to it.
     Nack,
-    /// Neither can be said.
+    /// The replica lacks the body, but cannot rule out that it acked the op.
     Abstain,
 }
 
-/// One op of a [`DoViewChange`], in ascending order of op.
+/// One op in a [`DoViewChange`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DvcEntry {
-    /// The position.
     pub op: Op,
-    /// The header, where one is known.
+    /// The header, if the sender knows it.
     pub header: Option<Rc<Header>>,
-    /// What is said of it.
     pub vote: Vote,
 }
 
-/// The log that a replica brings to a view change (protocol section 5).
+/// A replica's description of its log for a view change (protocol section 5).
 #[derive(Debug, PartialEq, Eq)]
 pub struct DoViewChange {
-    /// The last view whose log this replica installed.
+    /// The last view whose log the sender installed.
     pub log_view: View,
-    /// The largest op known committed.
+    /// The highest op that the sender knows to be committed.
     pub commit_max: Op,
-    /// The head of its log.
     pub head: Op,
-    /// `commit_max + 1 ..= head`, and the entry at `commit_max` itself where a header is known.
+    /// Ops `commit_max + 1..=head` in ascending order, preceded by `commit_max` itself if its
+    /// header is known.
     pub entries: Vec<DvcEntry>,
-    /// Damage may hide entries above `head`.
+    /// Whether corruption may hide entries above `head`.
     pub uncertain: bool,
-    /// What it lacks it never acknowledged; otherwise its nacks count for nothing (protocol section 9).
+    /// Whether the sender's nacks count. False if it may have acked ops that it has since lost
+    /// (protocol section 9).
     pub trusted: bool,
     /// The sender's disk was wiped and is not rebuilt yet. It counts towards "every replica has
     /// reported", but never towards a quorum (protocol section 9).
     pub rebuilding: bool,
-    /// The newest checkpoint whose state this replica has.
+    /// The newest checkpoint whose snapshot the sender has.
     pub checkpoint: Op,
-    /// The oldest life of each replica that counts, as the sender's disk knows.
+    /// The oldest valid incarnation of each replica, from the sender's superblock.
     pub lives: Lives,
     /// Sent in `replicated` groups, where crashes can destroy every copy of a committed op.
     pub inventory: Option<Inventory>,
 }
 
-/// Which committed ops a replica can still supply (protocol section 9).
+/// The committed ops that a replica can still supply (protocol section 9).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Inventory {
-    /// The last op that it has executed or checkpointed.
+    /// The last op that the replica has executed or checkpointed.
     pub executed: Op,
-    /// That op's header, unless the log has skipped ahead for a state transfer.
+    /// The header of `executed`, unless the log has skipped ahead for a state transfer.
     pub header: Option<Rc<Header>>,
-    /// The later ops up to its commit point for which it holds a body.
+    /// The ops after `executed`, up to `commit_max`, whose bodies the replica holds.
     pub bodies: Vec<Op>,
 }
 
-/// The log of a view that has started.
+/// Announces the log of a view that has started.
 #[derive(Debug, PartialEq, Eq)]
 pub struct StartView {
-    /// The largest op known committed.
+    /// The highest op that the sender knows to be committed.
     pub commit_max: Op,
-    /// Headers `commit_max ..= head`, linked; the first may be missing only where it is the root.
+    /// The hash-chained headers of ops `commit_max..=head`. The first may be omitted only if it is
+    /// op 0.
     pub suffix: Vec<Rc<Header>>,
-    /// The incarnation of the asker it answers; zero where nobody asked.
+    /// The incarnation of the replica that requested this message, or zero if it is unsolicited.
     pub answers: Incarnation,
-    /// The newest checkpoint whose state the sender has.
+    /// The newest checkpoint whose snapshot the sender has.
     pub checkpoint: Op,
 }
 
 impl StartView {
-    /// The head it announces.
+    /// Returns the last op of the announced log.
     #[must_use]
     pub fn head(&self) -> Op {
         self.suffix
@@ -163,129 +157,111 @@ impl StartView {
     }
 }
 
-/// Everything that travels. Names are the paper's.
+/// A message between replicas, or between a replica and a client. The names follow the VSR paper.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Message {
-    /// A client asks.
     Request(Rc<Request>),
-    /// The primary offers an op; `commit_max` is what it knows committed now.
+    /// The primary replicates an op to a backup, along with its current commit number.
     Prepare {
-        /// The entry.
         prepare: Rc<Prepare>,
-        /// The sender's `commit_max`.
         commit_max: Op,
     },
-    /// A backup holds an op, and every op before it that matters, durably.
+    /// A backup acks the op with this header checksum. It is sent only once that op and the earlier
+    /// ones are durable (protocol section 2).
     PrepareOk {
-        /// The op.
         op: Op,
-        /// Its identity.
         checksum: Checksum,
     },
-    /// The answer to a client.
     Reply(Rc<Reply>),
-    /// A refusal to a client.
+    /// Tells a client that its request is permanently rejected.
     Eviction {
-        /// The session it was asked under.
         session: Op,
-        /// The request it was.
         request: RequestNumber,
-        /// Why.
         rejection: Rejection,
     },
-    /// The primary's heartbeat.
+    /// The primary's heartbeat, which carries its commit number.
     Commit {
-        /// The sender's `commit_max`.
         commit_max: Op,
     },
-    /// A vote to leave the frame's view.
+    /// A vote to leave the sender's current view.
     StartViewChange,
-    /// The log brought to the frame's view.
+    /// The sender's log, for the primary of the new view to merge.
     DoViewChange(Rc<DoViewChange>),
-    /// The log of the frame's view.
+    /// The log of the sender's view.
     StartView(Rc<StartView>),
-    /// Asks who leads and with which log.
+    /// Asks for the current view and its log.
     RequestStartView {
-        /// Whether the asker restarted and has not found its place yet.
+        /// Whether the requester has restarted and not yet rejoined a view.
         recovering: bool,
-        /// Whether its primary did not answer, so that any follower may.
+        /// Whether backups may respond too, because the primary has not.
         anyone: bool,
     },
-    /// Asks for the bodies of `from ..= to`.
+    /// Requests the prepares `from..=to`, to repair the sender's log.
     RequestPrepares {
-        /// First op wanted.
         from: Op,
-        /// Last op wanted.
         to: Op,
     },
-    /// A stored prepare, as asked.
+    /// One prepare in response to `RequestPrepares`.
     RepairPrepare {
-        /// The entry.
         prepare: Rc<Prepare>,
     },
-    /// The end of an answer to `RequestPrepares`.
+    /// Ends the response to `RequestPrepares`.
     RepairDone {
-        /// First op asked for.
+        /// The first op requested.
         from: Op,
-        /// Last op served or skipped; the asker goes on after it.
+        /// The last op served or skipped. The requester continues after it.
         through: Op,
-        /// The sender's checkpoint, where the first op asked for can be had only with it: it has left
-        /// the ring.
+        /// The sender's checkpoint, if op `from` is gone from its WAL and the requester needs a
+        /// state transfer.
         evicted: Option<Op>,
     },
-    /// Asks for the state of a checkpoint.
+    /// Requests a snapshot for state transfer.
     RequestStateTransfer {
-        /// The lowest checkpoint that would do.
+        /// The oldest acceptable checkpoint.
         wanted: Op,
-        /// The snapshot of which parts have come already.
+        /// The checksum of the snapshot that the requester has partly fetched, if any.
         pinned: Option<Checksum>,
     },
-    /// Offers the state of a checkpoint, which the sender keeps for the asker.
+    /// Offers a snapshot, which the sender pins for the requester.
     StateTransferTarget(Rc<StateTarget>),
-    /// Asks for parts of a state.
+    /// Requests `count` chunks of a snapshot, starting at index `first`.
     RequestStateChunk {
-        /// The snapshot.
+        /// The snapshot's checksum.
         snapshot: Checksum,
-        /// Length of a part.
         chunk_bytes: u32,
-        /// The first part wanted.
         first: u32,
-        /// How many.
         count: u32,
     },
-    /// A part of a state.
+    /// One chunk of a snapshot.
     StateChunk {
-        /// The snapshot.
+        /// The snapshot's checksum.
         snapshot: Checksum,
-        /// Which part.
         index: u32,
-        /// The part.
         bytes: Rc<[u8]>,
     },
-    /// The asker's disk was wiped: record its life, then say where the group stands.
+    /// Sent by a replica whose disk was wiped. The receiver persists the sender's new incarnation,
+    /// then reports its own view.
     RequestRebuild,
-    /// The asker's life is recorded durably.
+    /// Confirms that the incarnation in a `RequestRebuild` is persisted.
     RebuildAnswer {
-        /// The life.
+        /// The requester's incarnation.
         answers: Incarnation,
-        /// Whether the sender leads its view; then its StartView comes as well.
+        /// Whether the sender is the primary of its view, in which case it also sends a StartView.
         leads: bool,
-        /// The oldest life of each replica that counts, as the sender's disk knows.
+        /// The oldest valid incarnation of each replica, from the sender's superblock.
         lives: Rc<Lives>,
     },
-    /// A client wants to be known to a replica as a user.
+    /// A client authenticates to a replica as a user.
     Login(Rc<Login>),
-    /// The answer to that.
     LoginReply {
-        /// The number of the login.
+        /// The [`Login::number`] of the attempt.
         login: u64,
-        /// Who was let in, or why nobody.
+        /// The authenticated user, or the reason for the refusal.
         answer: Result<UserId, LoginRefusal>,
     },
 }
 
 impl Message {
-    /// Its type.
     #[must_use]
     pub fn kind(&self) -> MessageKind {
         match self {
@@ -313,7 +289,7 @@ impl Message {
         }
     }
 
-    /// The op it is about, where it is about one.
+    /// Returns the op that the message refers to, if any.
     #[must_use]
     pub fn op(&self) -> Option<Op> {
         match self {
@@ -342,8 +318,8 @@ impl Message {
         }
     }
 
-    /// The end of an answer to a request for bodies: where the first one asked for was not to be had
-    /// and a checkpoint contains it, the asker is told to fetch that.
+    /// Builds the RepairDone that ends a repair response. If the first requested op was unavailable
+    /// and `checkpoint` covers it, the message directs the requester to state transfer.
     #[must_use]
     pub fn repair_done(from: Op, through: Op, checkpoint: Op, has_first: bool) -> Self {
         Self::RepairDone {
@@ -455,37 +431,39 @@ impl DoViewChange {
     }
 }
 
-/// Where nobody was ever wiped there is nothing to fold.
-fn fold_lives(lives: &Lives, hash: u64) -> u64 {
-    let lives = (1_u64..).zip(lives).filter(|(_, life)| life.0 > 0);
-    lives.fold(hash, |hash, (place, life)| {
-        mix(mix(hash, place), u64::from(life.0))
+/// Mixes the incarnations of wiped replicas into `hash`. If no disk was ever wiped, the hash is
+/// unchanged.
+fn fold_lives(incarnations: &Lives, hash: u64) -> u64 {
+    let incarnations = (1_u64..)
+        .zip(incarnations)
+        .filter(|(_, incarnation)| incarnation.0 > 0);
+    incarnations.fold(hash, |hash, (replica, incarnation)| {
+        mix(mix(hash, replica), u64::from(incarnation.0))
     })
 }
 
-/// A message under way: who says it to whom, in which group, and in which view and life of the
-/// sender.
+/// A message with its envelope: the group, sender and receiver, and the sender's view and
+/// incarnation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Frame {
-    /// The group it belongs to. A frame of a dead group cannot be taken for a new one's.
+    /// The consensus group. Group ids are never reused, so a deleted group's messages cannot reach
+    /// a new group.
     pub group: GroupId,
-    /// The sender.
     pub from: Process,
-    /// The receiver.
     pub to: Process,
-    /// Of how many replicas the sender takes the cluster to be.
+    /// The cluster size that the sender was started with.
     pub replica_count: u8,
-    /// The sender's view; zero from clients.
+    /// The sender's view, or zero for a client.
     pub view: View,
-    /// The sender's life; zero from clients.
+    /// The sender's incarnation, or zero for a client.
     pub incarnation: Incarnation,
-    /// What is said.
     pub message: Message,
 }
 
 impl Frame {
-    /// The checksum that a delivery folds into the run hash. The count of replicas is no part of it: the
-    /// acts of a run say who was started with another than the run's own.
+    /// Returns the checksum that delivering this frame mixes into the run hash. It omits
+    /// `replica_count`, because the run's actions already record any replica that was started with
+    /// a wrong cluster size.
     #[must_use]
     pub fn checksum(&self) -> Checksum {
         let envelope = [

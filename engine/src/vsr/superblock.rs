@@ -1,5 +1,5 @@
-//! The superblock: what a replica makes durable about itself in one group. Pure data: must never know where its
-//! copies are.
+//! The contents of the superblock, which holds a replica's durable protocol state. `journal`
+//! manages its copies on disk.
 
 use std::rc::Rc;
 
@@ -8,43 +8,38 @@ use serde::Serialize;
 use crate::ids::{Checksum, GroupId, Incarnation, Op, REPLICAS_MAX, ReplicaId, View};
 use crate::vsr::entry::Header;
 
-/// What a replica makes durable about itself, one a group (protocol section 2). Its four copies are
-/// the journal's business.
+/// A replica's durable protocol state for one group (protocol section 2).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Superblock {
-    /// Which write this is; rises by one.
+    /// The version number, which increases by one with each write.
     pub sequence: u64,
-    /// Whose it is.
     pub replica: ReplicaId,
-    /// Of how many.
     pub replica_count: u8,
-    /// Of which group.
     pub group: GroupId,
-    /// What an acknowledged op of the group outlives.
     pub durability: Durability,
-    /// The life that wrote it.
+    /// The incarnation that wrote this superblock.
     pub incarnation: Incarnation,
-    /// The view.
     pub view: View,
-    /// The last view whose log was installed.
+    /// The last view whose log the replica installed.
     pub log_view: View,
-    /// The largest op known committed.
+    /// The highest op known to be committed.
     pub commit_max: Op,
-    /// The checkpoint: ops up to it are in its snapshot, and their slots are free.
+    /// The latest checkpoint. Its snapshot covers all ops up to it, so their WAL slots are free.
     pub checkpoint: Checkpoint,
-    /// The oldest life of each replica that counts, where its disk was wiped; zero where it never
-    /// was. A vote of an older one is void.
+    /// For each replica, the oldest incarnation whose votes still count, or zero if that replica's
+    /// disk was never wiped.
     pub lives: [Incarnation; REPLICAS_MAX as usize],
-    /// Whether its disk was wiped and it is not rebuilt yet.
+    /// Whether this replica's disk was wiped and is not rebuilt yet.
     pub rebuilding: bool,
-    /// The head it was rebuilt to, if it ever was: a former life may have acked up to there.
+    /// The head of the log to which the replica was rebuilt after a wipe, if any. An earlier
+    /// incarnation may have acked ops up to it.
     pub rebuilt: Option<Op>,
-    /// Headers `commit_max ..= head` of the log that `log_view` names.
+    /// The headers of ops `commit_max..=head` in the log of `log_view`.
     pub suffix: Rc<[Rc<Header>]>,
 }
 
 impl Superblock {
-    /// The head of the log it vouches for.
+    /// Returns the last op of the log that this superblock records.
     #[must_use]
     pub fn head(&self) -> Op {
         self.suffix
@@ -53,22 +48,24 @@ impl Superblock {
     }
 }
 
-/// Places for snapshots on disk, used in turn.
+/// The number of snapshot areas on disk. They are written alternately.
 pub const SNAPSHOT_PLACES: u32 = 2;
 
-/// The checkpoint that a superblock names.
+/// A superblock's reference to a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Checkpoint {
-    /// The header at its op, the parent of what stands above it; the root before the first one.
+    /// The header of the last op in the snapshot, to which the next entry chains. Before the first
+    /// checkpoint, this is op 0.
     pub header: Rc<Header>,
-    /// Checksum of its snapshot.
+    /// The snapshot's checksum.
     pub snapshot: Checksum,
-    /// Which of the two places holds the snapshot.
+    /// Which of the two snapshot areas on disk holds the snapshot.
     pub place: u32,
 }
 
 impl Checkpoint {
-    /// What a formatted disk begins with: the state before op 1, which needs no snapshot.
+    /// Returns the checkpoint of a newly formatted disk: the state before op 1, which needs no
+    /// snapshot.
     #[must_use]
     pub fn root(group: GroupId) -> Self {
         Self {
@@ -78,20 +75,23 @@ impl Checkpoint {
         }
     }
 
-    /// The op whose state it is.
+    /// Returns the last op that the checkpoint covers.
     #[must_use]
     pub fn op(&self) -> Op {
         self.header.op
     }
 }
 
-/// What an acknowledged op of a group outlives (protocol section 9). A topic's property.
+/// A topic's durability level, which decides the failures that an acknowledged op survives
+/// (protocol section 9).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Durability {
-    /// A quorum has it on disk before the client has its answer: power cuts of all replicas at once.
+    /// A quorum fsyncs the op before the client gets its reply. It survives a simultaneous power
+    /// loss on all replicas.
     #[default]
     Persisted,
-    /// A quorum has it in memory: any failure that leaves a replication quorum running.
+    /// A quorum holds the op in memory. It survives any failure that leaves a replication quorum
+    /// running.
     Replicated,
 }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use crate::vsr::io::Malformed;
 
-/// What is left to be read.
+/// A cursor over the unread bytes.
 pub(crate) struct Reader<'a> {
     rest: &'a [u8],
 }
@@ -51,13 +51,13 @@ impl<'a> Reader<'a> {
         Ok(taken)
     }
 
-    /// Bytes behind one that counts them.
-    pub(crate) fn counted(&mut self, most: usize) -> Result<&'a [u8], Malformed> {
-        let length = within(usize::from(self.u8()?), 0, most)?;
+    /// Reads a one-byte length, which must not exceed `max_len`, and then that many bytes.
+    pub(crate) fn counted(&mut self, max_len: usize) -> Result<&'a [u8], Malformed> {
+        let length = within(usize::from(self.u8()?), 0, max_len)?;
         self.bytes(length)
     }
 
-    /// So many as a byte counts, each read by `read`.
+    /// Reads a one-byte count, and then that many items with `read`.
     pub(crate) fn list<T>(
         &mut self,
         mut read: impl FnMut(&mut Self) -> Result<T, Malformed>,
@@ -66,7 +66,7 @@ impl<'a> Reader<'a> {
         (0..count).map(|_| read(self)).collect()
     }
 
-    /// The bytes that `read` goes over.
+    /// Runs `read` and returns the bytes that it consumed.
     pub(crate) fn spanned(
         &mut self,
         read: impl FnOnce(&mut Self) -> Result<(), Malformed>,
@@ -80,7 +80,7 @@ impl<'a> Reader<'a> {
         self.rest.is_empty()
     }
 
-    /// Nothing may be left.
+    /// Fails if any bytes are left unread.
     pub(crate) fn finish(self) -> Result<(), Malformed> {
         if self.rest.is_empty() {
             Ok(())
@@ -90,7 +90,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// A value inside its bounds, or a refusal.
+/// Returns `value` if it lies in `low..=high`.
 pub(crate) fn within<T: PartialOrd>(value: T, low: T, high: T) -> Result<T, Malformed> {
     if low <= value && value <= high {
         Ok(value)
@@ -99,14 +99,14 @@ pub(crate) fn within<T: PartialOrd>(value: T, low: T, high: T) -> Result<T, Malf
     }
 }
 
-/// What is written so far; each call adds one value.
+/// A builder that appends one value per call.
 #[derive(Default)]
 pub(crate) struct Writer {
     out: Vec<u8>,
 }
 
 impl Writer {
-    /// Bytes that begin with a tag.
+    /// Starts a buffer with a one-byte tag.
     pub(crate) fn tagged(tag: u8) -> Self {
         Self::default().u8(tag)
     }
@@ -139,12 +139,12 @@ impl Writer {
         self
     }
 
-    /// Bytes behind one that counts them; what a byte cannot count is the writer's bug.
+    /// Writes a one-byte length and then the bytes. Panics if there are more than 255.
     pub(crate) fn counted(self, bytes: &[u8]) -> Self {
         self.count(bytes.len()).raw(bytes)
     }
 
-    /// A list behind a byte that counts it.
+    /// Writes a one-byte count and then each item.
     pub(crate) fn list<T>(
         self,
         items: impl ExactSizeIterator<Item = T>,

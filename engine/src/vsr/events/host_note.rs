@@ -1,81 +1,70 @@
-//! Events that a replica's host emits about one of its groups. They share the stream and format of protocol
-//! events.
+//! Events that a shard emits about the consensus groups that it hosts. They share the stream and
+//! format of protocol events.
 
 use crate::ids::{Op, ReplicaId, ShardId};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::roster::Roster;
 
-/// A group comes, goes, or is spoken to while it is not there.
+/// An event of the shard layer: a group was created or deleted, a message could not be routed, or a
+/// disk operation failed. `from` is `None` for a message from a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HostNote {
-    /// Its creation was executed here: the disk is formatted for it, and it starts in view 0, however
-    /// late that is.
+    /// The replica executed the group's creation and formatted its storage. The group starts in
+    /// view 0, however late this happens.
     Founded,
-    /// The disk was formatted for another roster than the replica is started with: it does not start.
-    /// Nothing was written, so that the right one may still.
+    /// The replica refuses to start, because the disk was formatted for a different cluster
+    /// configuration. Nothing is written, so it can still start with the right configuration.
     OtherRoster {
-        /// Whose disk it is.
+        /// The configuration in the superblock.
         disk: Roster,
-        /// As whom the replica was started.
+        /// The configuration that the replica was started with.
         started: Roster,
     },
-    /// Its deletion was executed here: it is hosted no more.
+    /// The replica executed the group's deletion and stopped hosting it.
     Removed,
-    /// It is not hosted yet; the frame waits for it.
+    /// A message was queued because its group is not hosted yet.
     Parked {
-        /// The frame's type.
         kind: MessageKind,
-        /// The sender, where it is a replica.
         from: Option<ReplicaId>,
     },
-    /// It is not hosted yet, and too many frames wait for it already.
+    /// A message was dropped because its group is not hosted yet and the group's queue is full.
     ParkingFull {
-        /// The frame's type.
         kind: MessageKind,
-        /// The sender, where it is a replica.
         from: Option<ReplicaId>,
     },
-    /// The channel to the shard that owns it is full: the frame goes nowhere.
+    /// A message was dropped because the channel to the shard that owns its group is full.
     Overflow {
-        /// The frame's type.
         kind: MessageKind,
-        /// The sender, where it is a replica.
         from: Option<ReplicaId>,
-        /// The shard where the frame landed.
+        /// The shard at which the message arrived.
         entry: ShardId,
         /// The shard that owns the group.
         owner: ShardId,
-        /// The most frames that may wait in the channel.
+        /// The channel's capacity, in messages.
         room: u32,
     },
-    /// It was deleted: the frame goes nowhere.
+    /// A message was dropped because its group has been deleted.
     Gone {
-        /// The frame's type.
         kind: MessageKind,
-        /// The sender, where it is a replica.
         from: Option<ReplicaId>,
     },
-    /// A durable checkpoint contains its deletion: its place on disk is free.
+    /// The deleted group's disk space was freed, because a durable metadata checkpoint covers the
+    /// deletion.
     Freed,
-    /// A sync failed: the replica ends its process, since its cache cannot be trusted any more.
+    /// An fsync failed. The replica exits, because it can no longer trust the page cache.
     SyncFailed,
-    /// A read failed, and is asked for again.
+    /// A disk read failed and will be retried.
     ReadFailed,
-    /// The disk is full: something new waits for room.
-    NoRoom {
-        /// What waits.
-        newcomer: Newcomer,
-    },
+    /// A write is waiting for space on a full disk.
+    NoRoom { newcomer: Newcomer },
 }
 
-/// What needs new room on a disk. Rings and superblocks have theirs from when the disk was formatted.
+/// A write that needs new disk space. A group's WAL and superblock are preallocated when it is
+/// formatted, so they need none afterwards.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Newcomer {
-    /// The snapshot of the state after an op, its own or from others.
-    Snapshot {
-        /// The op.
-        op: Op,
-    },
-    /// Rings and superblock of a group that the disk holds nothing of.
+    /// The snapshot at `op`, taken locally or received by state transfer.
+    Snapshot { op: Op },
+    /// The WAL and superblock of a group that is not on this disk yet.
     Group,
 }

@@ -1,4 +1,5 @@
-//! Protocol events: each decision of a replica, with its inputs. `trace/text/` formats them.
+//! Protocol events, which record each decision of a replica and its inputs. `trace/text/` formats
+//! them.
 
 use std::rc::Rc;
 
@@ -16,366 +17,245 @@ use crate::vsr::message::{Rejection, Vote};
 use crate::vsr::mutation::Mutation;
 use crate::vsr::timeout::Timer;
 
-/// Everything a replica tells about itself. Each carries the operands of the decision, so that no
-/// reader has to guess. Replica and group are added by the shard.
+/// An event that a replica emits. Each carries the values on which the decision was based. The
+/// shard adds the replica and group ids.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Note {
-    /// A message was ignored.
+    /// The replica ignored a message.
     MessageIgnored {
-        /// Its type.
         kind: MessageKind,
-        /// The sender, where it is a replica.
+        /// The sender, or `None` for a client.
         from: Option<ReplicaId>,
-        /// Why.
         reason: Ignored,
     },
-    /// A client's request was not prepared.
+    /// The replica dropped a client request without preparing it. The client may retry.
     RequestDropped {
-        /// Who asked.
         client: ClientId,
-        /// Its number.
         request: RequestNumber,
-        /// Why.
         reason: RequestDropped,
     },
-    /// A client's request was refused for good.
+    /// The replica permanently rejected a client request.
     RequestRejected {
-        /// Who asked.
         client: ClientId,
-        /// Its number.
         request: RequestNumber,
-        /// Why.
         rejection: Rejection,
     },
-    /// A duplicate got its cached reply.
+    /// The replica resent the cached reply to a duplicate request.
     ReplyRepeated {
-        /// Who asked.
         client: ClientId,
-        /// Its number.
         request: RequestNumber,
-        /// Where it was executed.
+        /// The op at which the request was executed.
         op: Op,
     },
-    /// The primary gave a request its place in the log.
+    /// The primary assigned an op to a client request.
     Prepared {
-        /// The place.
         op: Op,
-        /// Identity.
         checksum: Checksum,
-        /// Who asked.
         client: ClientId,
     },
-    /// A backup appended a prepare.
-    Appended {
-        /// The op.
-        op: Op,
-        /// Identity.
-        checksum: Checksum,
-    },
-    /// A damaged slot of its own is written again, from memory.
-    WrittenAgain {
-        /// The op.
-        op: Op,
-    },
-    /// A known header got its body.
+    /// A backup appended a prepare to its log.
+    Appended { op: Op, checksum: Checksum },
+    /// The replica is rewriting a corrupt WAL slot from its in-memory copy.
+    WrittenAgain { op: Op },
+    /// The replica received the body of an entry that was missing from its log.
     Filled {
-        /// The op.
         op: Op,
-        /// Identity.
         checksum: Checksum,
-        /// By repair, or by a resent prepare.
+        /// True if the body came through log repair, false if it came in a resent Prepare.
         repair: bool,
     },
-    /// A prepare is durable in both rings.
-    Journaled {
-        /// The op.
-        op: Op,
-        /// Identity.
-        checksum: Checksum,
-    },
-    /// An ack left.
+    /// A prepare and its redundant header are both fsynced in the WAL.
+    Journaled { op: Op, checksum: Checksum },
+    /// The replica acked an op.
     Acked {
-        /// The op.
         op: Op,
-        /// Identity.
         checksum: Checksum,
-        /// The primary.
         to: ReplicaId,
-        /// What it stands on.
+        /// How durable the op was when it was acked.
         backing: Backing,
     },
     /// The primary counted an ack.
     AckCounted {
-        /// The op.
         op: Op,
-        /// The sender.
         from: ReplicaId,
-        /// Holders so far.
+        /// The number of replicas that have acked so far.
         have: u8,
-        /// Holders it takes.
+        /// The replication quorum.
         need: u8,
     },
-    /// The primary's commit point moved: a quorum holds every op up to here.
-    CommitAdvanced {
-        /// The new commit point.
-        commit_max: Op,
-    },
-    /// An op was executed here.
+    /// The primary advanced its commit number: a quorum has acked every op up to `commit_max`.
+    CommitAdvanced { commit_max: Op },
+    /// The replica executed a committed op.
     Executed {
-        /// The entry.
         prepare: Rc<Prepare>,
-        /// Whether it had an effect: its session was alive and the request new.
+        /// False if the op was a no-op, because its session had ended or its request was a
+        /// duplicate.
         effect: bool,
-        /// Digest of machine, sessions and replies afterwards.
+        /// The digest of the state machine and the session table after this op.
         digest: Checksum,
     },
-    /// A vote to leave a view was cast.
-    LeaveVoted {
-        /// The view to leave.
-        view: View,
-        /// Why.
-        cause: LeaveCause,
-    },
-    /// Own vote was withdrawn: the primary was heard.
-    VoteWithdrawn {
-        /// The view that stays.
-        view: View,
-    },
-    /// Votes to leave, counted.
+    /// The replica voted to leave `view` (StartViewChange).
+    LeaveVoted { view: View, cause: LeaveCause },
+    /// The replica withdrew its vote to leave `view`, because it heard from the primary.
+    VoteWithdrawn { view: View },
+    /// The replica counted a vote to leave `view`.
     LeaveCounted {
-        /// The view to leave.
         view: View,
-        /// The sender.
         from: ReplicaId,
-        /// Votes so far.
+        /// The number of votes so far.
         have: u8,
-        /// Votes it takes.
+        /// The view-change quorum.
         need: u8,
     },
-    /// A view change began here.
+    /// The replica left view `from` and began the view change to `view`.
     ViewEntered {
-        /// The view left.
         from: View,
-        /// The view entered.
         view: View,
-        /// By votes, or pulled.
         cause: EnterCause,
     },
-    /// The primary-elect looked at the logs it was brought.
-    Merged {
-        /// The view.
-        view: View,
-        /// What came of it.
-        outcome: MergeOutcome,
-    },
-    /// What the merge did with one op above the commit point.
+    /// The new primary tried to merge the DoViewChange logs that it has received.
+    Merged { view: View, outcome: MergeOutcome },
+    /// The log merge decided whether to keep an uncommitted op.
     OpDecided {
-        /// The op.
         op: Op,
-        /// Kept, or the log ends before it.
+        /// False if the log is truncated before this op.
         kept: bool,
-        /// Copies seen.
+        /// The number of senders that hold the op's body.
         copies: u8,
-        /// Nacks seen.
         nacks: u8,
-        /// What this replica itself said.
+        /// The new primary's own vote on the op.
         own: Vote,
     },
-    /// A view's log is chosen and durable at its primary, which announces it.
+    /// The new primary persisted the merged log and broadcast StartView.
     ViewStarted {
-        /// The view.
         view: View,
-        /// Head of its log.
         head: Op,
-        /// Largest op known committed.
         commit_max: Op,
-        /// Headers `commit_max ..= head`.
+        /// The headers of ops `commit_max..=head`.
         suffix: Rc<[Rc<Header>]>,
     },
-    /// This replica takes part in the view from now on.
+    /// The replica entered normal status in `view`.
     BecameNormal {
-        /// The view.
         view: View,
-        /// Head of its log.
         head: Op,
-        /// Whether it leads.
+        /// Whether the replica is the view's primary.
         primary: bool,
     },
-    /// A backup adopted a StartView.
+    /// A backup adopted the log in a StartView.
     LogAdopted {
-        /// The view.
         view: View,
-        /// The head it had.
         head_before: Op,
-        /// The head it has.
         head: Op,
     },
-    /// An entry was dropped: the adopted log contradicts it or ends before it.
+    /// The replica dropped an entry that conflicts with the adopted log or lies beyond its head.
     EntryDropped {
-        /// The op.
         op: Op,
-        /// The identity dropped.
         checksum: Checksum,
-        /// The view it had been prepared in.
+        /// The view in which the entry was prepared.
         view: View,
     },
-    /// Proof reached further down: these entries link to the head.
-    Proven {
-        /// The lowest op that links to the head.
-        from: Op,
-    },
-    /// Asked who leads.
+    /// The replica verified its hash chain from the head down to op `from`.
+    Proven { from: Op },
+    /// The replica sent RequestStartView to find the current view.
     Probed {
-        /// Our view.
+        /// The last view that the replica knows of.
         view: View,
-        /// Unanswered attempts before this one.
+        /// The number of earlier probes that got no response.
         attempts: u32,
     },
-    /// Answered who leads.
-    ProbeAnswered {
-        /// The asker.
-        to: ReplicaId,
-        /// The head sent.
-        head: Op,
-    },
-    /// Bodies were asked for.
+    /// The replica responded to a RequestStartView with a log that ends at `head`.
+    ProbeAnswered { to: ReplicaId, head: Op },
+    /// The replica requested the prepares `from..=through` from a peer.
     RepairRequested {
-        /// The peer.
         to: ReplicaId,
-        /// First op.
         from: Op,
-        /// Last op.
         through: Op,
     },
-    /// Bodies are served.
+    /// The replica served a peer's request for the prepares `from..=through`.
     RepairServed {
-        /// The asker.
         to: ReplicaId,
-        /// First op.
         from: Op,
-        /// Last op.
         through: Op,
-        /// How many of them are held.
+        /// How many of the requested prepares the replica holds.
         held: u32,
     },
-    /// The primary stopped its heartbeats, since nothing commits.
+    /// The primary stopped its heartbeats because it cannot commit.
     Abdicated {
-        /// Its view.
         view: View,
-        /// The op that waits.
+        /// The op that is waiting to commit.
         op: Op,
     },
-    /// The superblock is durable.
+    /// A superblock with these values became durable.
     SuperblockDurable {
-        /// Its view.
         view: View,
-        /// Its log_view.
         log_view: View,
-        /// Its commit_max.
         commit_max: Op,
-        /// Its head.
         head: Op,
     },
-    /// Booted from disk.
+    /// The replica booted from its disk. `view` and `log_view` come from the superblock.
     Booted {
-        /// This life.
         incarnation: Incarnation,
-        /// The durable view.
         view: View,
-        /// The durable log_view.
         log_view: View,
-        /// The head found.
         head: Op,
-        /// Entries found that nothing vouches for yet.
+        /// The number of recovered entries that the hash chain has not verified yet.
         unproven: u32,
     },
-    /// A client's session was opened.
-    SessionOpened {
-        /// Whose.
-        client: ClientId,
-        /// Its epoch.
-        session: Op,
-    },
-    /// A session was dropped, since the table was full.
-    SessionEvicted {
-        /// Whose.
-        client: ClientId,
-        /// Its epoch.
-        session: Op,
-    },
-    /// A timer ran out and something followed.
-    TimerFired {
-        /// Which.
-        timer: Timer,
-    },
-    /// An internal rule did not hold: violation I0. The replica halts.
+    /// A client registered. `session` is the op of its registration.
+    SessionOpened { client: ClientId, session: Op },
+    /// A session was evicted because the session table was full.
+    SessionEvicted { client: ClientId, session: Op },
+    /// A timer expired and had an effect.
+    TimerFired { timer: Timer },
+    /// An internal assertion failed, which violates I0. The replica halts.
     RuleBroken {
-        /// The rule, in words.
+        /// The text of the assertion.
         rule: &'static str,
-        /// The op it is about; zero where none.
+        /// The op concerned, or zero if there is none.
         op: Op,
     },
-    /// A rule that is off would have decided otherwise here.
-    Mutated {
-        /// Which.
-        mutation: Mutation,
-    },
-    /// Something about checkpoints, or about states on their way between replicas.
+    /// A mutation changed a decision: the disabled rule would have decided differently.
+    Mutated { mutation: Mutation },
+    /// A checkpoint or state transfer event.
     State(StateNote),
-    /// We are the next primary and pass our turn, a checkpoint behind.
+    /// The next primary forfeited `view`, because its log does not reach a peer's checkpoint.
     Forfeited {
-        /// The view that somebody else should have.
         view: View,
-        /// How far we have everything.
+        /// The op up to which this replica has every entry.
         ours: Op,
-        /// The checkpoint that somebody has.
+        /// The peer's checkpoint.
         theirs: Op,
-        /// Who.
+        /// The peer that reported the checkpoint.
         by: ReplicaId,
     },
-    /// A disk was found wiped, or its rebuilding was cut short: neither votes nor acks.
-    RebuildBegan {
-        /// This life.
-        incarnation: Incarnation,
-    },
-    /// A wiped replica's new life is on its way to our disk: votes of older ones are void.
+    /// The replica found its disk wiped or its rebuild unfinished. It neither votes nor acks until
+    /// it is rebuilt.
+    RebuildBegan { incarnation: Incarnation },
+    /// The replica is persisting the new incarnation of the wiped peer `of`, which invalidates that
+    /// peer's earlier votes.
     LifeRecorded {
-        /// Whose.
         of: ReplicaId,
-        /// The life.
         incarnation: Incarnation,
     },
-    /// A vote of a life that ended with a wiped disk does not count.
+    /// The replica discarded a vote that its sender cast before a disk wipe.
     VoteVoid {
-        /// Whose.
+        /// The vote's sender.
         of: ReplicaId,
-        /// The life that voted.
+        /// The incarnation that cast the vote.
         voted: Incarnation,
-        /// The oldest one that counts.
+        /// The oldest incarnation whose votes still count.
         counts: Incarnation,
     },
-    /// A wiped replica knows up to where it has to be rebuilt.
-    RebuildAimed {
-        /// The view whose primary said so.
-        view: View,
-        /// Up to here.
-        head: Op,
-    },
-    /// A wiped replica holds all that its former lives may have acked: it votes and acks again.
-    Rebuilt {
-        /// Its view.
-        view: View,
-        /// The head it was rebuilt to.
-        head: Op,
-    },
-    /// The group comes, goes, or is spoken to while it is not hosted.
+    /// A wiped replica learned from the primary of `view` that it must fetch the log up to `head`.
+    RebuildAimed { view: View, head: Op },
+    /// A wiped replica holds every op that its earlier incarnations may have acked, up to `head`.
+    /// It resumes voting and acking.
+    Rebuilt { view: View, head: Op },
+    /// An event of the shard that hosts the group.
     Hosting(HostNote),
-    /// A client was let in as a user, or was not.
+    /// The replica accepted or refused a client's login.
     LoginJudged(Rc<LoginJudged>),
-    /// Restarted in a group that acknowledges from memory, it has the whole log of a started view:
-    /// its nacks count again.
-    TrustRegained {
-        /// The head of that log.
-        head: Op,
-    },
+    /// A restarted replica of a `replicated` group holds the complete log of a started view, so its
+    /// nacks count again.
+    TrustRegained { head: Op },
 }

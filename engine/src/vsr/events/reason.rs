@@ -6,270 +6,175 @@ use crate::ids::{Incarnation, Op, ReplicaId, View};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::status::Status;
 
-/// What an ack stands on: what the replica had of the op when it said so.
+/// How durable an op was on a replica when that replica acked it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Backing {
-    /// The entry is on disk, and the disk knows every op before it.
+    /// The entry is fsynced, and every earlier op is recorded on disk.
     Disk,
-    /// The durable checkpoint contains it.
+    /// The durable checkpoint covers the op.
     Checkpoint,
-    /// Memory, which is all that the group asks for.
+    /// The entry is in memory, which is enough for a `replicated` group.
     Memory,
-    /// A write that has only begun, where the rule that waits for it is off.
+    /// The write has started but is not fsynced. Only a mutation acks in this state.
     Writing,
-    /// The entry is on disk and one before it is not, where the rule of their order is off.
+    /// The entry is fsynced, but an earlier one is not. Only a mutation acks in this state.
     Gap,
-    /// The entry is on disk, which does not know yet whose log it is, where that rule is off.
+    /// The entry is fsynced, but the current `log_view` is not. Only a mutation acks in this state.
     OtherLog,
 }
 
-/// Why a message, or a part of it, has no effect.
+/// Why a replica ignored a message or a part of one. `ours` is always the receiver's own value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "because", rename_all = "kebab-case")]
 pub enum Ignored {
-    /// The sender's view is older than ours.
-    OlderView {
-        /// Its view.
-        view: View,
-        /// Ours.
-        ours: View,
-    },
-    /// The sender's view is newer; nothing of it is adopted, we ask for its log.
-    NewerView {
-        /// Its view.
-        view: View,
-        /// Ours.
-        ours: View,
-    },
-    /// Only the primary of the view may say this.
+    /// The sender's view is older than the receiver's.
+    OlderView { view: View, ours: View },
+    /// The sender's view is newer. The receiver adopts nothing from the message, and requests a
+    /// StartView.
+    NewerView { view: View, ours: View },
+    /// Only the view's primary may send this message.
     NotFromPrimary,
-    /// Only the primary of the view may act on this.
-    NotPrimary {
-        /// Who is.
-        primary: ReplicaId,
-    },
-    /// Our status does not allow it.
-    WrongStatus {
-        /// The status.
-        status: Status,
-    },
-    /// The group or the sender's identity is not of this cluster.
+    /// Only the view's primary handles this message.
+    NotPrimary { primary: ReplicaId },
+    /// The receiver does not handle this message in its current status.
+    WrongStatus { status: Status },
+    /// The message's group, sender or receiver does not match this replica's cluster.
     Foreign,
-    /// The sender was started with another roster: its quorums are not ours.
+    /// The sender was started with a different cluster size, so its quorums may not intersect the
+    /// receiver's.
     OtherRoster {
-        /// How many replicas it counts.
+        /// The sender's cluster size.
         theirs: u8,
-        /// How many we count.
         ours: u8,
     },
-    /// The op is not the next one after our head.
-    Gap {
-        /// Its op.
-        op: Op,
-        /// Our head.
-        head: Op,
-    },
-    /// The parent is not our head's identity.
-    BrokenChain {
-        /// Its op.
-        op: Op,
-    },
-    /// The identity differs from the one we know at this op.
-    OtherIdentity {
-        /// The op.
-        op: Op,
-    },
-    /// Already held.
-    Duplicate {
-        /// The op.
-        op: Op,
-    },
-    /// The ack names an op or identity that is not waiting for a quorum.
-    StaleAck {
-        /// The op.
-        op: Op,
-    },
-    /// A StartView whose head is not above ours, in a log we already have.
-    NothingNew {
-        /// Its head.
-        head: Op,
-        /// Ours.
-        ours: Op,
-    },
-    /// A StartView that does not answer this life of ours and is not above our durable view.
+    /// The prepare's op is beyond the op that follows the receiver's head.
+    Gap { op: Op, head: Op },
+    /// The prepare's parent checksum does not match the receiver's head.
+    BrokenChain { op: Op },
+    /// The prepare's checksum differs from the one that the receiver expects at this op.
+    OtherIdentity { op: Op },
+    /// The receiver already holds this op.
+    Duplicate { op: Op },
+    /// The ack's op and checksum match no prepare that is waiting for a quorum.
+    StaleAck { op: Op },
+    /// The StartView's log ends at an op that the receiver already has.
+    NothingNew { head: Op, ours: Op },
+    /// The StartView is addressed to another incarnation, and its view is not above the receiver's
+    /// durable view.
     OtherIncarnation {
-        /// The life it answers.
+        /// The incarnation to which the StartView is addressed.
         answers: Incarnation,
-        /// Ours.
         ours: Incarnation,
     },
-    /// Recovering replicas are not pulled into a view.
+    /// A recovering replica does not join a view change until its probes go unanswered.
     RecoveringNotPulled,
-    /// What we would say is not durable yet; it goes out once it is.
+    /// The state needed for the response is not durable yet. The response is sent once it is.
     NotDurableYet,
-    /// The view's log is chosen; a later DoViewChange changes nothing.
+    /// The DoViewChange arrived after the view's log was chosen.
     AlreadyChosen,
-    /// Nothing asked for is held.
+    /// The receiver holds none of the requested data.
     NothingToServe,
-    /// The journal has no free slot: none is reused before a checkpoint.
-    JournalFull {
-        /// The slots.
-        slots: u32,
-    },
-    /// Our checkpoint contains the op.
-    Contained {
-        /// The op.
-        op: Op,
-        /// The checkpoint.
-        checkpoint: Op,
-    },
-    /// We asked for no such state, or have it.
+    /// The WAL is full until the next checkpoint frees its slots.
+    JournalFull { slots: u32 },
+    /// The receiver's checkpoint already covers the op.
+    Contained { op: Op, checkpoint: Op },
+    /// The receiver did not request this snapshot, or already has it.
     StateUnasked,
-    /// The part is not what was offered.
-    OtherPart {
-        /// Which part.
-        index: u32,
-    },
-    /// The state asked for is not here any more.
+    /// The chunk does not match the offered snapshot.
+    OtherPart { index: u32 },
+    /// The requested snapshot is no longer available.
     TargetGone,
-    /// Our own disk was wiped: we are no witness of what was acked.
+    /// The receiver cannot vouch for the group yet, as when its own disk was wiped.
     NoWitness,
-    /// We are not being rebuilt, or it answers another life.
+    /// The receiver is not rebuilding, or the response is addressed to another incarnation.
     RebuildUnasked,
-    /// Too few have answered, or the primary of the newest view has not.
-    RebuildUnsure {
-        /// Answers so far.
-        have: u8,
-        /// Answers it takes.
-        need: u8,
-    },
+    /// The rebuild has too few responses, or none from the primary of the newest view.
+    RebuildUnsure { have: u8, need: u8 },
 }
 
-/// Why a client's request is not prepared now.
+/// Why a replica dropped a client request, which the client may retry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "because", rename_all = "kebab-case")]
 pub enum RequestDropped {
-    /// We do not lead, or not yet.
+    /// The replica is not a primary in normal status.
     NotPrimary {
-        /// Who leads, as far as we know.
+        /// The primary of the replica's current view.
         primary: ReplicaId,
-        /// Our status.
         status: Status,
     },
-    /// Too many prepares wait for a quorum.
-    PipelineFull {
-        /// How many.
-        waiting: u32,
-    },
-    /// The journal has no free slot: none is reused before a checkpoint.
-    JournalFull {
-        /// The slots.
-        slots: u32,
-    },
-    /// The same request is prepared and waits for a quorum.
-    InFlight {
-        /// Where it stands.
-        op: Op,
-    },
-    /// Names an epoch we have not executed yet.
+    /// Too many prepares are waiting for a quorum.
+    PipelineFull { waiting: u32 },
+    /// The WAL is full until the next checkpoint frees its slots.
+    JournalFull { slots: u32 },
+    /// The same request is already prepared at `op` and is waiting for a quorum.
+    InFlight { op: Op },
+    /// The primary has not yet executed the registration of the request's session.
     SessionAhead,
-    /// Its number does not follow the last one, where the rule that allows gaps is off.
+    /// The request number skips ahead of the last one. Only a mutation refuses such a gap.
     NumberMissing,
-    /// A replica is being handed a state: half as many prepares may wait, so that it can catch up.
+    /// The pipeline is halved, so that `peer` can catch up by state transfer, and it is full.
     PipelineHalved {
-        /// How many wait.
+        /// The number of prepares that are waiting for a quorum.
         waiting: u32,
-        /// The replica.
         peer: ReplicaId,
     },
 }
 
-/// Why a view change cannot choose a log yet, or how it chose.
+/// The result of merging DoViewChange logs: the chosen log, or the reason why none can be chosen
+/// yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "is", rename_all = "kebab-case")]
 pub enum MergeOutcome {
-    /// Fewer than vc DoViewChanges.
-    AwaitingVotes {
-        /// How many there are.
-        have: u8,
-        /// How many it takes.
-        need: u8,
-    },
-    /// An op has neither enough nacks nor a copy, and some replica has not answered.
+    /// Fewer than a view-change quorum of DoViewChanges have arrived.
+    AwaitingVotes { have: u8, need: u8 },
+    /// `op` has neither a copy nor a nack quorum, and some replicas have not reported yet.
     AwaitingCopy {
-        /// The op.
         op: Op,
-        /// Nacks so far.
         nacks: u8,
-        /// Nacks that would let it go.
+        /// The nack quorum.
         need: u8,
     },
-    /// An op is in a log that was brought, and its body is not here. Those who have not answered may still deny it.
+    /// The merge would keep `op`, but the new primary lacks its body and earlier view changes have
+    /// failed. It waits for the remaining logs, which may nack the op.
     AwaitingRest {
-        /// The op.
         op: Op,
-        /// Senders that never journaled it.
         nacks: u8,
-        /// How many it takes to drop it.
+        /// The nack quorum.
         need: u8,
     },
-    /// The same, and all have answered: the only right answer is to stop.
-    Undecidable {
-        /// The op.
-        op: Op,
-    },
+    /// Every replica has reported, and `op` has neither a copy nor a nack quorum. The group stalls
+    /// rather than risk losing a committed op.
+    Undecidable { op: Op },
     /// A log was chosen.
-    Chosen {
-        /// Its head.
-        head: Op,
-        /// The largest op known committed.
-        commit_max: Op,
-    },
-    /// Too many of those who answered restarted in a group that acknowledges from memory, and some
-    /// replica has not answered (protocol section 9).
+    Chosen { head: Op, commit_max: Op },
+    /// In a `replicated` group, too many senders have restarted and may have lost acked ops, and
+    /// some replicas have not reported yet (protocol section 9).
     AwaitingTrust {
-        /// How many answered that lost nothing.
+        /// The number of senders that remember all their acks.
         trusted: u8,
-        /// How many it takes.
+        /// The view-change quorum.
         need: u8,
     },
-    /// All have answered, and too few of them lost nothing: the longest log was chosen, and what was
-    /// acknowledged above its head is lost.
-    ChosenAtRisk {
-        /// Its head.
-        head: Op,
-        /// The largest op known committed.
-        commit_max: Op,
-    },
+    /// Every replica has reported, but too few remember all their acks. The surviving ops were
+    /// chosen, and any acknowledged op above `head` is lost.
+    ChosenAtRisk { head: Op, commit_max: Op },
 }
 
 /// Why a replica votes to leave its view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "is", rename_all = "kebab-case")]
 pub enum LeaveCause {
-    /// Nothing came from the primary.
-    PrimarySilent {
-        /// For how long.
-        ticks: u32,
-    },
-    /// The view change took too long.
-    ViewChangeTooLong {
-        /// How long.
-        ticks: u32,
-    },
-    /// The primary of the view itself asks who leads: it restarted.
+    /// No message has arrived from the primary for `ticks` ticks.
+    PrimarySilent { ticks: u32 },
+    /// The view change has not finished after `ticks` ticks.
+    ViewChangeTooLong { ticks: u32 },
+    /// The view's primary sent RequestStartView, which shows that it has restarted.
     PrimaryRestarted,
-    /// We lead, and what we prepared finds no quorum: we have stopped our heartbeats.
-    NothingCommits {
-        /// For how long.
-        ticks: u32,
-    },
-    /// Nobody answered our probes.
-    ProbesUnanswered {
-        /// How many.
-        attempts: u32,
-    },
+    /// This replica is the primary, and has abdicated after `ticks` ticks without a commit.
+    NothingCommits { ticks: u32 },
+    /// No peer responded to the recovering replica's probes.
+    ProbesUnanswered { attempts: u32 },
     /// The primary has lost ops that it committed in this view.
     PrimaryBehind {
         /// An op that a backup has executed and the primary does not report as committed.
@@ -277,58 +182,43 @@ pub enum LeaveCause {
     },
 }
 
-/// How a replica came into a view change.
+/// Why a replica began a view change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "is", rename_all = "kebab-case")]
 pub enum EnterCause {
-    /// A quorum of votes to leave.
-    Votes {
-        /// Votes counted.
-        have: u8,
-        /// Votes it takes.
-        need: u8,
-    },
-    /// A vote or a log of a higher view.
-    Pulled {
-        /// Whose.
-        by: ReplicaId,
-        /// Which message.
-        kind: MessageKind,
-    },
-    /// We were the next primary, a checkpoint behind.
+    /// A view-change quorum voted to leave the previous view.
+    Votes { have: u8, need: u8 },
+    /// Replica `by` sent a StartViewChange or DoViewChange from a higher view.
+    Pulled { by: ReplicaId, kind: MessageKind },
+    /// The replica was the next primary, but its log does not reach a peer's checkpoint.
     Forfeit,
 }
 
-/// Why a replica needs a state from others.
+/// Why a replica needs a state transfer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "is", rename_all = "kebab-case")]
 pub enum TransferCause {
-    /// What is missing here has left a peer's ring.
-    Evicted {
-        /// The peer.
-        by: ReplicaId,
-        /// The op.
-        op: Op,
-    },
-    /// The view's log lies beyond what our ring can hold before we have a newer checkpoint.
+    /// Peer `by` has overwritten the missing `op` in its WAL.
+    Evicted { by: ReplicaId, op: Op },
+    /// The head of the view's log is too far ahead to fit in the local WAL without a newer
+    /// checkpoint.
     LogAhead {
-        /// Its head.
         head: Op,
-        /// The checkpoint it begins above.
+        /// The checkpoint on which the view's log builds.
         checkpoint: Op,
     },
-    /// Our own snapshot cannot be read.
+    /// The replica's own snapshot is unreadable.
     Unreadable,
 }
 
-/// Why a state is not fetched any further.
+/// Why a replica abandoned a state transfer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum TransferEnd {
-    /// Nobody has it any more.
+    /// No peer has the snapshot any more.
     TargetGone,
-    /// Its parts do not make what was offered.
+    /// The received chunks do not match the offered snapshot.
     OtherContent,
-    /// We got there without it.
+    /// The replica caught up without the snapshot.
     Unneeded,
 }

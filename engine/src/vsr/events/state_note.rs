@@ -3,103 +3,83 @@
 use crate::ids::{Checksum, Op, ReplicaId};
 use crate::vsr::events::reason::{TransferCause, TransferEnd};
 
-/// Everything a replica tells about states.
+/// A checkpoint or state transfer event. Unless stated otherwise, `op` is the op at which the
+/// snapshot was taken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StateNote {
-    /// The state after an op was copied, to be written.
+    /// The replica took a snapshot in memory, which it will write to disk.
     SnapshotTaken {
-        /// The op.
         op: Op,
-        /// The snapshot.
         checksum: Checksum,
-        /// Its length.
         bytes: u64,
     },
-    /// A snapshot is durable; the superblock does not name it yet.
+    /// A snapshot is durable, but the superblock does not reference it yet.
     SnapshotWritten {
-        /// The op it is of.
         op: Op,
-        /// In which of the two places.
+        /// Which of the two snapshot areas on disk holds it.
         place: u32,
     },
-    /// A checkpoint is durable: the slots of what it contains are free.
+    /// A checkpoint is durable, so the WAL slots that it covers are free.
     Checkpointed {
-        /// Its op.
         op: Op,
-        /// The highest op that has a slot now.
+        /// The highest op that now fits in the WAL.
         limit: Op,
     },
-    /// An ack has to wait, so that what commits from here on proves that a quorum has the next
-    /// checkpoint.
+    /// The replica withholds its ack for `op`, so that a commit of that op implies that a quorum
+    /// has the next checkpoint.
     AckWithheld {
-        /// The op.
         op: Op,
         /// The checkpoint that must be durable first.
         until: Op,
     },
-    /// The snapshot that the superblock names cannot be read: the log is here, the state is not.
-    StateUnreadable {
-        /// The checkpoint.
-        checkpoint: Op,
-    },
-    /// The state of a checkpoint is needed from others.
+    /// The snapshot that the superblock references is unreadable. The replica still has its log.
+    StateUnreadable { checkpoint: Op },
+    /// The replica needs a snapshot from a peer.
     TransferStarted {
-        /// The lowest checkpoint that would do.
+        /// The oldest acceptable checkpoint.
         wanted: Op,
-        /// Why.
         cause: TransferCause,
     },
-    /// A state to fetch was chosen.
+    /// The replica chose the snapshot to fetch.
     TransferPinned {
-        /// The checkpoint.
         op: Op,
-        /// Who offered it.
+        /// The peer that offered the snapshot.
         from: ReplicaId,
-        /// Its parts.
+        /// The total number of chunks.
         chunks: u32,
-        /// Those among them that an earlier target had as well.
+        /// The number of chunks reused from an earlier snapshot.
         kept: u32,
     },
-    /// A part of a state came.
+    /// The replica received a chunk of the snapshot.
     TransferChunk {
-        /// The checkpoint.
         op: Op,
-        /// Which part.
         index: u32,
-        /// Parts so far.
+        /// The number of chunks received so far.
         have: u32,
-        /// Parts it takes.
+        /// The total number of chunks.
         of: u32,
     },
-    /// A state, or parts of it, are handed over.
+    /// The replica offered a snapshot to a peer, or sent chunks of it.
     TransferServed {
-        /// The asker.
         to: ReplicaId,
-        /// The checkpoint.
         op: Op,
-        /// The first part.
+        /// The index of the first chunk sent.
         first: u32,
-        /// How many parts; none where the state was only offered.
+        /// The number of chunks sent, or zero for an offer.
         count: u32,
     },
-    /// A target was given up.
-    TransferAbandoned {
-        /// The checkpoint.
-        op: Op,
-        /// Why.
-        because: TransferEnd,
-    },
-    /// A state that was fetched is in force: execution goes on after it.
+    /// The replica stopped fetching a snapshot.
+    TransferAbandoned { op: Op, because: TransferEnd },
+    /// The replica installed a fetched snapshot, and resumes execution after its op.
     TransferFinished {
-        /// The checkpoint.
         op: Op,
-        /// What was executed before.
+        /// The last op that the replica had executed before.
         executed: Op,
     },
 }
 
 impl StateNote {
-    /// The op whose state it is about, or whose ack.
+    /// Returns the op of the snapshot, or of the withheld ack.
     #[must_use]
     pub fn op(&self) -> Op {
         match *self {

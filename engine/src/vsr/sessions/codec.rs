@@ -13,7 +13,6 @@ use crate::vsr::message::Reply;
 use crate::vsr::wire::{Reader, Writer};
 
 impl Sessions {
-    /// The table as bytes.
     #[must_use]
     pub fn encode(&self) -> Rc<[u8]> {
         let mut out = Writer::default().u64(self.digest);
@@ -24,7 +23,7 @@ impl Sessions {
                 .u64(session.watermark.0)
                 .u64(session.commit_last.0);
             let opened_by = &session.opened_by;
-            // Two lengths in a word: sessions that nobody is named for cost nothing more.
+            // Both lengths share one word, so a session without an owner takes no extra space.
             out = out
                 .u64((opened_by.len() as u64) << 32 | session.replies.len() as u64)
                 .raw(opened_by);
@@ -41,7 +40,7 @@ impl Sessions {
         out.finish()
     }
 
-    /// The table that was written; of how many clients it may be stays as it is here.
+    /// Decodes a table, taking its capacity from `self`.
     ///
     /// # Errors
     /// If the bytes are not exactly what [`Sessions::encode`] writes.

@@ -13,44 +13,49 @@ use crate::vsr::message::{Rejection, Reply, Request};
 
 mod codec;
 
-/// Replies kept for each session.
+/// The number of replies cached per session.
 pub const REPLIES_KEPT: usize = 5;
 
 #[derive(Debug)]
 struct Session {
+    /// The session number: the op of the registration.
     epoch: Op,
-    /// The body of its register, opaque here: who opened it, where the shell in front says so.
+    /// The body of the registration, which is opaque here. With logins enabled, it holds the user's
+    /// id.
     opened_by: Rc<[u8]>,
+    /// The highest request number executed so far.
     watermark: RequestNumber,
+    /// The last op that took effect in this session. The session with the lowest is evicted first.
     commit_last: Op,
+    /// The cached replies, oldest first, each with the checksum of its request's body.
     replies: VecDeque<(Checksum, Rc<Reply>)>,
 }
 
-/// What the session table says of a request.
+/// The session table's classification of an incoming request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// To be prepared.
+    /// The request is new and should be prepared.
     New,
-    /// Executed before; this is the answer.
+    /// The request was already executed, with this cached reply.
     Duplicate(Rc<Reply>),
-    /// Refused for good.
+    /// The request is permanently rejected.
     Rejected(Rejection),
-    /// Its epoch is not executed here yet.
+    /// This replica has not yet executed the registration of the request's session.
     Ahead,
 }
 
-/// What executing an entry came to.
+/// The result of executing a log entry through the session table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Executed {
-    /// The answer, or the eviction that every replica gives alike.
+    /// The reply or the rejection, which is the same on every replica.
     pub answer: Result<Rc<Reply>, Rejection>,
-    /// Whether it had an effect.
+    /// Whether the entry changed the session table or the state machine.
     pub effect: bool,
-    /// The session that had to go for a new one.
+    /// The client and session that were evicted to make space for a new session.
     pub evicted: Option<(ClientId, Op)>,
 }
 
-/// The table.
+/// The session table, which ensures that a retried request executes only once.
 #[derive(Debug)]
 pub struct Sessions {
     sessions: VecMap<ClientId, Session>,
@@ -59,7 +64,7 @@ pub struct Sessions {
 }
 
 impl Sessions {
-    /// An empty table for at most `sessions_max` clients.
+    /// Creates an empty table for at most `sessions_max` clients.
     #[must_use]
     pub fn new(sessions_max: u32) -> Self {
         Self {
@@ -69,13 +74,14 @@ impl Sessions {
         }
     }
 
-    /// Judges a request before it is prepared, by what is executed up to `executed`.
+    /// Classifies a request before it is prepared. `executed` is the last op that this replica has
+    /// executed.
     #[must_use]
     pub fn judge(&self, request: &Request, executed: Op) -> Verdict {
         if request.operation == Operation::Register {
             return Verdict::New;
         }
-        // Its register may stand uncommitted in the log of a view that has just started.
+        // The registration may still be uncommitted in the log of a view that has just started.
         if request.session > executed {
             return Verdict::Ahead;
         }
@@ -91,11 +97,11 @@ impl Sessions {
         if request.request > session.watermark {
             return Verdict::New;
         }
-        let kept = session
+        let cached = session
             .replies
             .iter()
             .find(|(_, reply)| reply.request == request.request);
-        match kept {
+        match cached {
             None => Verdict::Rejected(Rejection::RequestTooOld),
             Some((body, _)) if *body != request.body_checksum => {
                 Verdict::Rejected(Rejection::NumberReused)
@@ -104,14 +110,16 @@ impl Sessions {
         }
     }
 
-    /// Whether a client left out numbers between the last request of it that took effect and this one.
+    /// Returns whether the client skipped request numbers between its last executed request and
+    /// this one.
     #[must_use]
     pub fn has_gap_before(&self, request: &Request) -> bool {
         let session = self.sessions.get(&request.client);
         session.is_some_and(|session| request.request.0 > session.watermark.0 + 1)
     }
 
-    /// Whether a committed entry is a request that took effect before, or is older than one that did.
+    /// Returns whether the entry's request, or a later one of the same session, has already been
+    /// executed.
     #[must_use]
     pub fn has_executed(&self, header: &Header) -> bool {
         header.operation == Operation::Machine
@@ -120,12 +128,13 @@ impl Sessions {
             })
     }
 
-    /// Executes a committed entry: the session is checked again, since it may have gone or moved on
-    /// between prepare and commit. `repeats`: a request takes effect even if it did before.
+    /// Executes a committed entry. The session is validated again, because it may have been evicted
+    /// or replaced since the entry was prepared. `execute_duplicates` turns deduplication off, for
+    /// a mutation.
     pub fn execute(
         &mut self,
         prepare: &Prepare,
-        repeats: bool,
+        execute_duplicates: bool,
         machine: &mut dyn StateMachine,
     ) -> Executed {
         let executed = match prepare.header.operation {
@@ -135,7 +144,7 @@ impl Sessions {
                 evicted: None,
             },
             Operation::Register => self.register(prepare),
-            Operation::Machine => self.run(prepare, repeats, machine),
+            Operation::Machine => self.run(prepare, execute_duplicates, machine),
         };
         let answer = match &executed.answer {
             Ok(reply) => checksum_bytes(&reply.result).0,
@@ -176,7 +185,8 @@ impl Sessions {
         }
     }
 
-    /// Drops the session whose last commit is lowest; ties cannot be, since an op has one client.
+    /// Evicts the session whose last op is oldest. There are no ties, because each op belongs to
+    /// one client.
     fn evict(&mut self) -> Option<(ClientId, Op)> {
         let (&client, session) = self
             .sessions
@@ -190,7 +200,7 @@ impl Sessions {
     fn run(
         &mut self,
         prepare: &Prepare,
-        repeats: bool,
+        execute_duplicates: bool,
         machine: &mut dyn StateMachine,
     ) -> Executed {
         let header = &prepare.header;
@@ -205,7 +215,7 @@ impl Sessions {
         if session.epoch != header.session {
             return no_effect(Rejection::SessionTooOld);
         }
-        if header.request <= session.watermark && !repeats {
+        if header.request <= session.watermark && !execute_duplicates {
             return no_effect(Rejection::RequestTooOld);
         }
         let reply = Rc::new(Reply {
@@ -231,34 +241,32 @@ impl Sessions {
         }
     }
 
-    /// A digest of everything executed through the table.
+    /// Returns a digest of every entry executed through the table, and of its result.
     #[must_use]
     pub fn digest(&self) -> Checksum {
         Checksum(self.digest)
     }
 
-    /// Sessions as (client, epoch, watermark), by client.
+    /// Iterates over (client, session number, highest executed request number), ordered by client.
     pub fn iter(&self) -> impl Iterator<Item = (ClientId, Op, RequestNumber)> + '_ {
         self.sessions
             .iter()
             .map(|(&client, session)| (client, session.epoch, session.watermark))
     }
 
-    /// What the register of a client's session said of who opens it; nothing where the client has no
-    /// such session.
+    /// Returns the body of a session's registration, which identifies its user, or `None` if the
+    /// client has no such session.
     #[must_use]
     pub fn opened_by(&self, client: ClientId, epoch: Op) -> Option<&[u8]> {
         let session = self.sessions.get(&client)?;
         (session.epoch == epoch).then_some(&session.opened_by)
     }
 
-    /// How many sessions are open.
     #[must_use]
     pub fn len(&self) -> usize {
         self.sessions.len()
     }
 
-    /// Whether none is.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.sessions.is_empty()
