@@ -14,33 +14,32 @@ use crate::vsr::io::Superblock;
 use crate::vsr::message::{Header, Prepare};
 use crate::vsr::sync::snapshot::Snapshot;
 
-/// The content of one block. Bodies are shared with memory, never copied.
+/// The contents of one disk block. Payloads are shared with memory, never copied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Block {
-    /// A slot of the prepare ring.
+    /// A slot of the WAL's prepare ring.
     Prepare(Rc<Prepare>),
-    /// A slot of the header ring.
+    /// A slot of the WAL's redundant header ring.
     Header(Rc<Header>),
-    /// A copy of the superblock.
+    /// One of the four superblock copies.
     Superblock(Rc<Superblock>),
-    /// A snapshot, in one of its two places.
+    /// One of the two snapshot areas.
     Snapshot(Rc<Snapshot>),
 }
 
-/// What a read finds at an address. Damage is always told, as a checksum tells it: what is rotten or
-/// torn never passes for good.
+/// The result of reading a disk address. Checksums are modelled as perfect, so a corrupt or torn
+/// block always reads as `Damaged`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sector<B> {
-    /// Nothing was ever written there.
+    /// Nothing was ever written at this address.
     Empty,
-    /// A whole block; whether it belongs there is for its reader to check.
+    /// An intact block. The reader must still check that it belongs at this address.
     Block(B),
-    /// Something that no longer matches its checksum.
+    /// A block that fails its checksum.
     Damaged,
 }
 
 impl Block {
-    /// A prepare.
     #[must_use]
     pub fn prepare(self) -> Option<Rc<Prepare>> {
         match self {
@@ -49,7 +48,6 @@ impl Block {
         }
     }
 
-    /// A redundant header.
     #[must_use]
     pub fn header(self) -> Option<Rc<Header>> {
         match self {
@@ -58,7 +56,6 @@ impl Block {
         }
     }
 
-    /// A copy of the superblock.
     #[must_use]
     pub fn superblock(self) -> Option<Rc<Superblock>> {
         match self {
@@ -67,7 +64,6 @@ impl Block {
         }
     }
 
-    /// A snapshot.
     #[must_use]
     pub fn snapshot(self) -> Option<Rc<Snapshot>> {
         match self {
@@ -76,13 +72,13 @@ impl Block {
         }
     }
 
-    /// The op of an entry of the rings.
+    /// Returns the op if this is a WAL block.
     #[must_use]
     pub fn op(&self) -> Option<Op> {
         self.entry().map(|header| header.op)
     }
 
-    /// The header of an entry of the rings, from either.
+    /// Returns the header if this is a WAL block, from either ring.
     #[must_use]
     pub fn entry(&self) -> Option<&Header> {
         match self {
@@ -94,7 +90,7 @@ impl Block {
 }
 
 impl<B> Sector<B> {
-    /// The block, where there is one that can be read.
+    /// Returns the block if it is readable.
     #[must_use]
     pub fn block(self) -> Option<B> {
         match self {
@@ -103,7 +99,6 @@ impl<B> Sector<B> {
         }
     }
 
-    /// The same, borrowed.
     #[must_use]
     pub fn as_ref(&self) -> Sector<&B> {
         match self {
@@ -113,80 +108,82 @@ impl<B> Sector<B> {
         }
     }
 
-    /// The same of a part of the block; nothing of that kind in a block is damage.
+    /// Maps a readable block with `convert`. If that returns `None`, as for a block of the wrong
+    /// type, the result is `Damaged`.
     #[must_use]
-    pub fn and_then<C>(self, part: impl FnOnce(B) -> Option<C>) -> Sector<C> {
+    pub fn and_then<C>(self, convert: impl FnOnce(B) -> Option<C>) -> Sector<C> {
         match self {
             Self::Empty => Sector::Empty,
             Self::Damaged => Sector::Damaged,
-            Self::Block(block) => part(block).map_or(Sector::Damaged, Sector::Block),
+            Self::Block(block) => convert(block).map_or(Sector::Damaged, Sector::Block),
         }
     }
 }
 
-/// The zones of a group on disk.
+/// The regions of a group's storage on disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u64)]
 pub enum Zone {
-    /// The copies of the superblock.
+    /// The four superblock copies.
     Superblock = 0,
-    /// The ring of prepares.
+    /// The WAL's ring buffer of prepares.
     Prepares = 1,
-    /// The ring of redundant headers.
+    /// The WAL's ring buffer of redundant headers.
     Headers = 2,
-    /// The two places for snapshots.
+    /// The two snapshot areas.
     Snapshots = 3,
 }
 
-/// Addresses that agree above these bits lie in one zone.
+/// A disk address holds, from its high bits to its low bits, a group id, a 2-bit zone and a 32-bit
+/// block index.
 const ZONE_SHIFT: u32 = 32;
 const GROUP_SHIFT: u32 = 34;
 
-/// The address of a place in a zone of a group: groups, then zones, then places.
+/// Returns the disk address of block `index` in one of a group's zones.
 #[must_use]
-pub fn address(group: GroupId, zone: Zone, place: u32) -> u64 {
-    group.0 << GROUP_SHIFT | (zone as u64) << ZONE_SHIFT | u64::from(place)
+pub fn address(group: GroupId, zone: Zone, index: u32) -> u64 {
+    group.0 << GROUP_SHIFT | (zone as u64) << ZONE_SHIFT | u64::from(index)
 }
 
-/// The addresses of a whole zone.
+/// Returns the address range of a zone.
 #[must_use]
 pub fn zone(group: GroupId, zone: Zone) -> std::ops::Range<u64> {
     address(group, zone, 0)..address(group, zone, u32::MAX)
 }
 
-/// The addresses of all zones of a group.
+/// Returns the address range that spans all zones of a group.
 #[must_use]
 pub fn everything_of(group: GroupId) -> std::ops::Range<u64> {
     group.0 << GROUP_SHIFT..(group.0 + 1) << GROUP_SHIFT
 }
 
-/// The group that an address belongs to.
+/// Returns the group to which an address belongs.
 #[must_use]
 pub fn group(address: u64) -> GroupId {
     GroupId(address >> GROUP_SHIFT)
 }
 
-/// Whether a copy of a superblock stands at an address.
+/// Returns whether an address lies in a superblock zone.
 #[must_use]
 pub fn is_superblock(address: u64) -> bool {
     zone(group(address), Zone::Superblock).contains(&address)
 }
 
-/// The place of an address in its zone.
+/// Returns the block index of an address within its zone.
 ///
 /// # Panics
-/// Never: it is masked to 32 bits.
+/// Never, because the index is masked to 32 bits.
 #[must_use]
 pub fn place(address: u64) -> u32 {
     u32::try_from(address & u64::from(u32::MAX)).expect("masked to 32 bits")
 }
 
-/// The slot of an op in both rings.
+/// Returns the WAL slot of an op, which is the same in both rings.
 ///
 /// # Panics
-/// If the ring has no slots, which the knobs rule out.
+/// If `journal_slots` is zero, which the settings do not allow.
 #[must_use]
 pub fn slot(op: Op, journal_slots: u32) -> u32 {
-    let place = op.0 % u64::from(journal_slots);
-    u32::try_from(place).expect("a remainder of a u32 fits a u32")
+    let index = op.0 % u64::from(journal_slots);
+    u32::try_from(index).expect("a remainder of a u32 fits a u32")
 }

@@ -1,6 +1,6 @@
-//! What boot makes of the two rings: sixteen cases of what a slot's header and prepare look like, and
-//! one decision for each (protocol section 6; TigerBeetle's recovery table, with the changes that
-//! follow from acking nothing before both rings are synced). Must never know the log.
+//! WAL recovery at boot. Each slot's redundant header and prepare are classified into one of
+//! sixteen cases, and each case has a decision (protocol section 6). This is TigerBeetle's recovery
+//! table, adapted to a replica that acks an op only after both rings are fsynced.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -10,7 +10,7 @@ use crate::ids::Op;
 use crate::journal::{Sector, slot};
 use crate::vsr::message::{Header, Prepare};
 
-/// The cases, by the letters of the table.
+/// The cases of the WAL recovery table. [`case`] defines each letter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Case {
     A,
@@ -31,89 +31,91 @@ pub enum Case {
     P,
 }
 
-/// What is done with a slot.
+/// How recovery treats a WAL slot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Decision {
-    /// The prepare is good.
+    /// The header and the prepare are intact and agree.
     Keep,
-    /// The prepare is good, its header is written again.
+    /// The prepare is intact, and its redundant header must be rewritten.
     Heal,
-    /// The prepare is good, and nothing is said of the entry that the header names: whichever of the two
-    /// is older, the other may have been acked. Both stay as they are until a view's log names one,
-    /// or the next boot would find no trace of the other.
+    /// Both are intact but belong to different entries, and either entry may have been acked. The
+    /// replica keeps the prepare and abstains on the header's entry. Neither is overwritten until a
+    /// view's log confirms one, because the next boot would find no trace of the other.
     KeepAndAbstain,
-    /// Something that was acked may have stood here: it is fetched, and nothing is said of it.
+    /// The slot may have held an acked entry. The replica fetches it from a peer, and abstains on
+    /// it until then.
     Fetch,
-    /// An append that was never acked: as if it had never been.
+    /// The slot holds an append that was never acked, which is discarded.
     Cut,
-    /// Nothing was ever here.
+    /// The slot was never written.
     Empty,
 }
 
-/// The ops that the rings may hold: those after the checkpoint that have a slot.
+/// The range of ops that the WAL can hold: the `slots` ops after the durable checkpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Window {
-    /// The durable checkpoint.
     pub checkpoint: Op,
-    /// Slots of the rings.
     pub slots: u32,
 }
 
 impl Window {
-    /// The highest op that may be journaled.
+    /// Returns the highest op that may be written to the WAL.
     #[must_use]
     pub fn limit(self) -> Op {
         Op(self.checkpoint.0 + u64::from(self.slots))
     }
 
-    /// The one op of the window that belongs into a slot.
+    /// Returns the op in this range that maps to slot `index`.
     #[must_use]
-    pub fn op_at(self, place: u32) -> Op {
+    pub fn op_at(self, index: u32) -> Op {
         let first = self.checkpoint.0 + 1;
         let slots = u64::from(self.slots);
-        let ahead = (u64::from(place) + slots - first % slots) % slots;
+        let ahead = (u64::from(index) + slots - first % slots) % slots;
         Op(first + ahead)
     }
 }
 
-/// What one ring shows for a slot.
+/// The state of a slot in one of the two rings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Look {
+    /// The block is corrupt, torn or misdirected.
     Bad,
     Empty,
     Real(Op),
 }
 
-/// The case of a slot. Blocks that stand in a foreign slot are bad ones.
+/// Classifies a WAL slot. A block whose op maps to a different slot counts as corrupt. `op_max` is
+/// the highest op with a valid prepare.
 #[must_use]
 pub fn case(
     header: &Sector<Rc<Header>>,
     prepare: &Sector<Rc<Prepare>>,
-    place: u32,
+    index: u32,
     window: Window,
     op_max: Op,
 ) -> Case {
     let limit = window.limit();
-    let header_look = look_at_header(header, place, window.slots);
-    let prepare_look = look_at_prepare(prepare, place, window.slots);
-    match (header_look, prepare_look) {
-        // A prepare that this checkpoint could not have taken.
+    let header_state = look_at_header(header, index, window.slots);
+    let prepare_state = look_at_prepare(prepare, index, window.slots);
+    match (header_state, prepare_state) {
+        // The op lies beyond the range that the WAL can hold at this checkpoint.
         (_, Look::Real(op)) if op > limit => Case::H,
         (Look::Real(op), Look::Real(_)) if op > limit => Case::I,
         (Look::Real(op), Look::Empty) if op > limit => Case::J,
-        // Nothing can be read.
+        // Neither ring is readable.
         (Look::Bad, Look::Bad) => Case::A,
-        // The prepare of an append was torn before its first header.
+        // An append was torn before the slot's first header was written.
         (Look::Empty, Look::Bad) => Case::B,
         (Look::Real(_), Look::Bad) => Case::C,
         (Look::Bad, Look::Empty) => Case::D,
         (Look::Bad, Look::Real(op)) if op < op_max => Case::E,
         (Look::Bad, Look::Real(_)) => Case::F,
-        // The crash came between prepare and header.
+        // The replica crashed between writing the prepare and its header.
         (Look::Empty, Look::Real(_)) => Case::G,
         (Look::Real(_), Look::Empty) => Case::K,
         (Look::Empty, Look::Empty) => Case::L,
-        // The same, over an entry of an earlier wrap.
+        // The replica crashed before the header write, leaving the header from an earlier pass
+        // around the ring.
         (Look::Real(old), Look::Real(new)) if old < new => Case::M,
         (Look::Real(new), Look::Real(old)) if old < new => Case::N,
         (Look::Real(_), Look::Real(_)) if differ(header, prepare) => Case::O,
@@ -121,13 +123,15 @@ pub fn case(
     }
 }
 
-/// The decision for a case; `header_op` where a header is readable.
+/// Returns the recovery decision for a case. `header_op` is the op in the redundant header, if that
+/// is valid.
 #[must_use]
 pub fn decide(case: Case, header_op: Option<Op>, checkpoint: Op) -> Decision {
     match case {
         Case::A | Case::D | Case::K | Case::N => Decision::Fetch,
-        // Since nothing is acked before both rings are synced, a torn prepare over what the
-        // checkpoint contains was an append that nobody counts on, wherever it stands.
+        // An op is acked only after both rings are fsynced. If the header still belongs to a
+        // checkpointed op, the torn prepare was therefore never acked, whatever its position in the
+        // log.
         Case::C if header_op.is_some_and(|op| op <= checkpoint) => Decision::Cut,
         Case::C => Decision::Fetch,
         Case::B | Case::H | Case::I | Case::J => Decision::Cut,
@@ -138,25 +142,25 @@ pub fn decide(case: Case, header_op: Option<Op>, checkpoint: Op) -> Decision {
     }
 }
 
-fn look_at_header(header: &Sector<Rc<Header>>, place: u32, slots: u32) -> Look {
+fn look_at_header(header: &Sector<Rc<Header>>, index: u32, slots: u32) -> Look {
     match header {
         Sector::Empty => Look::Empty,
         Sector::Damaged => Look::Bad,
-        Sector::Block(header) => look(header, place, slots),
+        Sector::Block(header) => look(header, index, slots),
     }
 }
 
-fn look_at_prepare(prepare: &Sector<Rc<Prepare>>, place: u32, slots: u32) -> Look {
+fn look_at_prepare(prepare: &Sector<Rc<Prepare>>, index: u32, slots: u32) -> Look {
     match prepare {
         Sector::Empty => Look::Empty,
         Sector::Damaged => Look::Bad,
-        Sector::Block(prepare) => look(&prepare.header, place, slots),
+        Sector::Block(prepare) => look(&prepare.header, index, slots),
     }
 }
 
-/// Identity is slot, op and checksum together.
-fn look(header: &Header, place: u32, slots: u32) -> Look {
-    let is_in_place = header.op > Op(0) && slot(header.op, slots) == place;
+/// A header is valid if its checksum matches and its op maps to this slot.
+fn look(header: &Header, index: u32, slots: u32) -> Look {
+    let is_in_place = header.op > Op(0) && slot(header.op, slots) == index;
     if is_in_place && header.identity() == header.checksum {
         Look::Real(header.op)
     } else {
@@ -173,29 +177,29 @@ fn differ(header: &Sector<Rc<Header>>, prepare: &Sector<Rc<Prepare>>) -> bool {
     }
 }
 
-/// A slot whose prepare cannot be read.
+/// A WAL slot that may have held an acked entry that is now unreadable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unreadable {
-    /// The op that belongs there.
+    /// The op that belongs in the slot.
     pub op: Op,
-    /// The header of what was there, where the header ring still tells.
+    /// The lost entry's header, if the redundant header ring still has it.
     pub header: Option<Rc<Header>>,
 }
 
-/// What the rings gave back.
+/// The result of WAL recovery.
 #[derive(Debug, Default)]
 pub struct Rings {
-    /// Every readable prepare, ascending by op.
+    /// Every readable prepare, in op order.
     pub prepares: Vec<Rc<Prepare>>,
-    /// Those whose header must be written again before they may be acknowledged.
+    /// The prepares whose redundant headers must be rewritten before they may be acked.
     pub to_heal: Vec<Rc<Prepare>>,
-    /// Slots of which nothing may be said, ascending by op.
+    /// The slots on which the replica must abstain in a view change, in op order.
     pub unreadable: Vec<Unreadable>,
-    /// How many appends were cut.
+    /// The number of unacked appends that were discarded.
     pub cut: u32,
 }
 
-/// Reads the rings, slot by slot.
+/// Applies the recovery table to every slot of the two WAL rings.
 #[must_use]
 pub fn recover_rings(
     headers: &BTreeMap<u32, Sector<Rc<Header>>>,
@@ -214,13 +218,13 @@ pub(crate) fn recover_slots(
 ) -> Rings {
     let mut rings = Rings::default();
     let op_max = highest(prepares, window);
-    let mut places: Vec<u32> = headers.keys().chain(prepares.keys()).copied().collect();
-    sort_by(&mut places, Ord::cmp);
-    places.dedup();
-    for place in places {
-        let header = headers.get(&place).unwrap_or(&Sector::Empty);
-        let prepare = prepares.get(&place).unwrap_or(&Sector::Empty);
-        rings.take(header, prepare, place, window, op_max);
+    let mut indexes: Vec<u32> = headers.keys().chain(prepares.keys()).copied().collect();
+    sort_by(&mut indexes, Ord::cmp);
+    indexes.dedup();
+    for index in indexes {
+        let header = headers.get(&index).unwrap_or(&Sector::Empty);
+        let prepare = prepares.get(&index).unwrap_or(&Sector::Empty);
+        rings.take(header, prepare, index, window, op_max);
     }
     sort_by_key(&mut rings.prepares, |prepare| prepare.header.op);
     sort_by_key(&mut rings.unreadable, |slot| slot.op);
@@ -228,8 +232,8 @@ pub(crate) fn recover_slots(
 }
 
 fn highest(prepares: &VecMap<u32, Sector<Rc<Prepare>>>, window: Window) -> Op {
-    let ops = prepares.iter().filter_map(|(&place, prepare)| {
-        match look_at_prepare(prepare, place, window.slots) {
+    let ops = prepares.iter().filter_map(|(&index, prepare)| {
+        match look_at_prepare(prepare, index, window.slots) {
             Look::Real(op) => Some(op),
             Look::Bad | Look::Empty => None,
         }
@@ -242,12 +246,12 @@ impl Rings {
         &mut self,
         header: &Sector<Rc<Header>>,
         prepare: &Sector<Rc<Prepare>>,
-        place: u32,
+        index: u32,
         window: Window,
         op_max: Op,
     ) {
-        let case = case(header, prepare, place, window, op_max);
-        let known = match look_at_header(header, place, window.slots) {
+        let case = case(header, prepare, index, window, op_max);
+        let known = match look_at_header(header, index, window.slots) {
             Look::Real(_) => header.clone().block(),
             Look::Bad | Look::Empty => None,
         };
@@ -258,9 +262,9 @@ impl Rings {
             (Decision::Heal, Some(prepare)) => self.heal(prepare),
             (Decision::KeepAndAbstain, Some(prepare)) => {
                 self.prepares.push(prepare);
-                self.abstain(known, place, window);
+                self.abstain(known, index, window);
             }
-            (Decision::Fetch, _) => self.abstain(known, place, window),
+            (Decision::Fetch, _) => self.abstain(known, index, window),
             (Decision::Cut, _) => self.cut += 1,
             (Decision::Empty | Decision::Keep | Decision::Heal | Decision::KeepAndAbstain, _) => {}
         }
@@ -271,10 +275,10 @@ impl Rings {
         self.prepares.push(prepare);
     }
 
-    fn abstain(&mut self, header: Option<Rc<Header>>, place: u32, window: Window) {
+    fn abstain(&mut self, header: Option<Rc<Header>>, index: u32, window: Window) {
         let op = header
             .as_ref()
-            .map_or(window.op_at(place), |header| header.op);
+            .map_or(window.op_at(index), |header| header.op);
         self.unreadable.push(Unreadable { op, header });
     }
 }

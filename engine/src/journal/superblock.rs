@@ -1,5 +1,5 @@
-//! Opening the superblock: four copies, of which a write needs three and an open two (protocol
-//! section 2). Must never know how copies are read.
+//! Chooses among the four copies of the superblock at boot, and orders their writes so that two
+//! copies always agree (protocol section 2).
 
 use std::rc::Rc;
 
@@ -7,25 +7,26 @@ use crate::collections::sort_by_key;
 use crate::journal::Sector;
 use crate::vsr::io::Superblock;
 
-/// Copies on disk.
+/// The number of superblock copies on disk.
 pub const COPIES: u32 = 4;
 
-/// Copies of one sequence that an open needs.
+/// The number of identical copies needed to open a superblock.
 const OPEN_QUORUM: usize = 2;
 
 /// Why a superblock cannot be opened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unopenable {
-    /// No copy at all: the disk was never formatted, or was wiped.
+    /// No copy exists: the disk was never formatted, or was wiped.
     NotFound,
-    /// No sequence has two copies.
+    /// No two readable copies agree.
     QuorumLost,
 }
 
-/// The superblock of the highest sequence of which two copies agree.
+/// Returns the newest superblock of which at least two copies are identical.
 ///
 /// # Errors
-/// Where there is none. A copy that cannot be read was written once: such a disk was not wiped.
+/// Fails if there is none. An unreadable copy gives `QuorumLost` rather than `NotFound`, because it
+/// shows that the disk was not wiped.
 pub fn open_superblock(copies: &[Sector<Rc<Superblock>>]) -> Result<Rc<Superblock>, Unopenable> {
     if copies.iter().all(|copy| *copy == Sector::Empty) {
         return Err(Unopenable::NotFound);
@@ -43,21 +44,21 @@ fn equal_copies(copies: &[Sector<Rc<Superblock>>], superblock: &Superblock) -> u
     readable.filter(|copy| copy.as_ref() == superblock).count()
 }
 
-/// The order in which copies are written next to such a disk: those that do not hold the superblock
-/// it opened with come first. The first half is synced before the second is touched, so that two
-/// copies agree whenever a crash tears what is being written.
+/// Returns the order in which to overwrite the superblock copies: those that differ from `opened`
+/// come first. The first two are fsynced before the others are written, so two copies still agree
+/// if a crash tears a write.
 #[must_use]
 pub fn write_order(
     copies: &[Sector<Rc<Superblock>>],
     opened: &Superblock,
 ) -> [u32; COPIES as usize] {
     let holds = |copy: u32| {
-        let place = usize::try_from(copy).ok();
-        let found = place.and_then(|place| copies.get(place)?.as_ref().block());
+        let index = usize::try_from(copy).ok();
+        let found = index.and_then(|index| copies.get(index)?.as_ref().block());
         found.is_some_and(|found| found.as_ref() == opened)
     };
     let mut order: [u32; COPIES as usize] =
-        std::array::from_fn(|place| u32::try_from(place).unwrap_or(u32::MAX));
+        std::array::from_fn(|index| u32::try_from(index).unwrap_or(u32::MAX));
     sort_by_key(&mut order, |&copy| holds(copy));
     order
 }
@@ -87,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn the_newest_sequence_with_two_copies_opens() {
+    fn newest_superblock_with_two_matching_copies_is_opened() {
         assert_eq!(opened(&[copy(2), copy(2), copy(2), copy(2)]), Ok(2));
         assert_eq!(opened(&[copy(3), copy(3), copy(2), copy(2)]), Ok(3));
         assert_eq!(opened(&[copy(3), copy(2), copy(2), copy(2)]), Ok(2));
@@ -96,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn without_two_equal_copies_nothing_opens() {
+    fn open_fails_without_two_matching_copies() {
         assert_eq!(
             opened(&[copy(1), copy(2), copy(3), copy(4)]),
             Err(Unopenable::QuorumLost)
@@ -108,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_disk_without_any_trace_of_a_copy_was_wiped() {
+    fn disk_counts_as_wiped_only_if_all_copies_are_empty() {
         assert_eq!(opened(&[]), Err(Unopenable::NotFound));
         let empty = || Sector::Empty;
         assert_eq!(
@@ -122,9 +123,9 @@ mod tests {
     }
 
     #[test]
-    fn two_copies_agree_wherever_a_write_is_torn_and_however_often() {
-        // Every disk that four writes in a row can leave, each cut short somewhere: a copy that was
-        // under way is new, torn or as before.
+    fn two_copies_still_agree_after_repeated_torn_writes() {
+        // Enumerates every disk state after four consecutive writes, each interrupted by a crash. A
+        // copy that was being written ends up new, torn or unchanged.
         let mut disks = BTreeSet::from([[1, 1, 1, 1]]);
         for sequence in 2..6 {
             let before = std::mem::take(&mut disks);

@@ -1,5 +1,5 @@
-//! Bringing up a group of a replica: from its disk, read the superblock and both rings and let the core decide;
-//! or formatted, or rebuilt; then host it. Must never decide what a block is worth.
+//! Opens one group on a replica. It recovers the group from its superblock, WAL and snapshot,
+//! formats it if it is new, or starts a rebuild if the disk was wiped.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -26,60 +26,61 @@ use crate::vsr::mutation::{Mutation, Rules};
 use crate::vsr::sync::snapshot::Snapshot;
 use crate::vsr::{Context, DamagedSlot, Recovered, Replica, Roster};
 
-// A path of an earlier release.
+// Keeps an import path of an earlier release.
 #[doc(hidden)]
 pub use super::start::{boot_and_run, start_pumps};
 
-/// What a replica boots with.
+/// The configuration and shared state of one incarnation of a replica.
 pub struct Boot<B: MessageBus> {
-    /// Whose part it is in the metadata group; in the others it is the same but for the group.
+    /// The replica's configuration in the metadata group. In other groups, only the group id
+    /// differs.
     pub roster: Roster,
-    /// Knobs, and rules that are off; acts change them while the replica runs.
+    /// The timeouts, limits and mutations. Actions can change them while the replica runs.
     pub rules: RefCell<Rules>,
-    /// The seed of back-off jitter.
+    /// The seed for retry backoff jitter.
     pub jitter_seed: Cell<u64>,
-    /// Its new life.
+    /// The incarnation that is booting.
     pub life: Incarnation,
-    /// What the metadata group's log begins with.
+    /// The initial state of the metadata group.
     pub genesis: Genesis,
-    /// Messages that a partition keeps.
+    /// The number of messages that a topic partition retains.
     pub retention: u32,
-    /// Its shards, and the lanes into each one's pump.
+    /// The mailboxes of the replica's shards.
     pub mesh: Rc<Mesh>,
-    /// Where groups are put once they are up.
+    /// The registry to which groups are added once they are open.
     pub host: Rc<Host<B>>,
-    /// Who of the clients is let in; nothing where all are.
+    /// The authenticator, or `None` if clients need not log in.
     pub front: Option<Rc<Front>>,
 }
 
-/// The back-off jitter of a replica in a group for one life.
+/// Returns the PRNG for backoff jitter, keyed by group, replica and incarnation.
 #[must_use]
-pub fn jitter(seed: u64, roster: Roster, life: Incarnation) -> Rng {
+pub fn jitter(seed: u64, roster: Roster, incarnation: Incarnation) -> Rng {
     let key = [
         roster.group.0 << 8 | u64::from(roster.replica.0),
-        u64::from(life.0),
+        u64::from(incarnation.0),
     ];
     Rng::keyed(seed, Purpose::Jitter, key)
 }
 
-/// Why a group does not come up from its disk.
+/// Why a group cannot boot from disk.
 #[derive(Clone, Copy, Debug)]
 enum NotBooted {
     /// No superblock can be opened.
     Unopenable(Unopenable),
-    /// The superblock is another roster's.
+    /// The superblock was written for a different replica id, cluster size or group.
     OtherRoster { disk: Roster, started: Roster },
 }
 
 impl From<Unopenable> for NotBooted {
-    fn from(unopenable: Unopenable) -> Self {
-        Self::Unopenable(unopenable)
+    fn from(error: Unopenable) -> Self {
+        Self::Unopenable(error)
     }
 }
 
-/// Hosts a group, unless it is hosted, on its way or deleted: from its disk, or where that holds nothing of it,
-/// formatted as the catalogue says; what a disk does not tell and no catalogue told yet has to wait
-/// for it. Whether nothing is wrong with the disk.
+/// Opens a group, unless it is already hosted, being opened or deleted. A group with data on disk
+/// is recovered. Otherwise it is formatted or rebuilt with the durability in `catalogued`, or left
+/// for later if the catalogue does not list it yet. Returns false if the disk is unusable.
 pub async fn bring_up<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
@@ -90,22 +91,22 @@ pub async fn bring_up<B: MessageBus>(
         return true;
     }
     let outcome = boot_group(bus, boot, id).await;
-    let is_well = match outcome {
+    let is_disk_usable = match outcome {
         Ok(()) => true,
-        // An operator's mistake, and no fault of the replica: it stays down.
+        // This is an operator error rather than a bug, so the replica just stays down.
         Err(NotBooted::OtherRoster { disk, started }) => {
             let note = HostNote::OtherRoster { disk, started };
             bus.note(id, Note::Hosting(note));
             false
         }
-        // The metadata group is formatted before its replica ever starts: its disk was wiped, perhaps
-        // by a crash in the middle of the first write after that.
+        // The metadata group is formatted before the replica first starts, so its disk must have
+        // been wiped. A crash may also have torn the first superblock write after the wipe.
         Err(NotBooted::Unopenable(_)) if id == GROUP_METADATA && is_blank(bus, id) => {
             rebuild_group(bus, boot, id, Durability::Persisted).await;
             true
         }
-        // A crash may have torn the format: nothing was said in the group's name before that was
-        // durable. What the disk does not tell the catalogue will.
+        // A crash may have torn the format. That is safe, because the group sends nothing until its
+        // format is durable. The catalogue supplies the durability level.
         Err(NotBooted::Unopenable(_)) if id != GROUP_METADATA && is_blank(bus, id) => {
             match catalogued {
                 Some(durability) if may_have_served(boot, id) => {
@@ -116,38 +117,39 @@ pub async fn bring_up<B: MessageBus>(
             }
             true
         }
-        Err(NotBooted::Unopenable(unopenable)) => {
-            not_found(bus, id, unopenable);
+        Err(NotBooted::Unopenable(error)) => {
+            not_found(bus, id, error);
             false
         }
     };
     boot.host.end(id);
     boot.mesh.mailbox_of(id).push_news();
-    is_well
+    is_disk_usable
 }
 
-/// Whether nothing was ever journaled for a group.
+/// Returns whether the group has no WAL entries or snapshots on disk.
 fn is_blank<B: MessageBus>(bus: &B, group: GroupId) -> bool {
     let zones = [Zone::Prepares, Zone::Headers, Zone::Snapshots];
     let mut zones = zones.into_iter().map(|zone| journal::zone(group, zone));
     zones.all(|zone| bus.addresses(zone).is_empty())
 }
 
-/// Whether a life that ended with its disk may have served a group: as long as the metadata group is
-/// not rebuilt, and afterwards if the group was made by an op up to the head that it was rebuilt to.
-/// That life executed none but committed ops, and that head lies at or above all of those.
+/// Returns whether this replica may have served the group before its disk was wiped. That is
+/// possible while the metadata group is rebuilding, and afterwards if the group was created at or
+/// before the op to which the metadata was rebuilt. The earlier incarnation executed only committed
+/// ops, none of which is later than that op.
 fn may_have_served<B: MessageBus>(boot: &Boot<B>, id: GroupId) -> bool {
     let Some(metadata) = boot.host.get(GROUP_METADATA) else {
         return true;
     };
     let group = metadata.group().borrow();
     let replica = &group.replica;
-    let is_of_then = |rebuilt| id.made_by() <= rebuilt;
-    replica.is_rebuilding() || replica.rebuilt().is_some_and(is_of_then)
+    let is_created_by = |rebuilt| id.made_by() <= rebuilt;
+    replica.is_rebuilding() || replica.rebuilt().is_some_and(is_created_by)
 }
 
-/// Claims room for the rings and superblock of a group that the disk holds nothing of. Whether there is
-/// some: a group that is deleted meanwhile waits no longer.
+/// Reserves disk space for a new group's WAL and superblock, waiting while the disk is full.
+/// Returns false if the group is deleted meanwhile.
 async fn make_room_for<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId) -> bool {
     let is_needed = || {
         let catalogue = boot.host.catalogue();
@@ -157,8 +159,8 @@ async fn make_room_for<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId) -> b
     storage::make_room(bus, id, range, Newcomer::Group, is_needed).await
 }
 
-/// Hosts a group of which a wiped disk holds nothing: others must give it back. A group made on the
-/// way is no exception, since a former life may have acked in it.
+/// Starts rebuilding a group from peers after a disk wipe. This includes groups created at runtime,
+/// because an earlier incarnation may have acked ops in them.
 async fn rebuild_group<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
@@ -179,8 +181,8 @@ async fn rebuild_group<B: MessageBus>(
     host_group(bus, boot, id, group);
 }
 
-/// Formats the disk for a group that was created while the cluster runs, and starts it: in view 0,
-/// with log_view 0, however late its creation was learnt of. Its log is the floor, not a canonical one.
+/// Formats and starts a group that was created at runtime. Its `view` and `log_view` are 0, however
+/// late the replica learns of it, so its empty log never takes precedence in a view change.
 async fn found_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId, durability: Durability) {
     if !make_room_for(bus, boot, id).await {
         return;
@@ -190,8 +192,8 @@ async fn found_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId, durabi
         ..boot.roster
     };
     let mutation = Mutation::FreshLogIsCurrent;
-    let is_off = boot.rules.borrow().mutations.contains(mutation);
-    let metadata = boot.host.get(GROUP_METADATA).filter(|_| is_off);
+    let is_mutated = boot.rules.borrow().mutations.contains(mutation);
+    let metadata = boot.host.get(GROUP_METADATA).filter(|_| is_mutated);
     let view = metadata.map_or(View(0), |metadata| metadata.group().borrow().replica.view());
     if view > View(0) {
         bus.note(id, Note::Mutated { mutation });
@@ -217,7 +219,7 @@ async fn found_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId, durabi
     start_group(bus, boot, roster, superblock);
 }
 
-/// Hosts a group whose disk was just formatted.
+/// Starts hosting a newly formatted group.
 pub fn start_group<B: MessageBus>(bus: &B, boot: &Boot<B>, roster: Roster, superblock: Superblock) {
     let group = make_group(bus, boot, roster, |jitter, context| {
         let rules = boot.rules.borrow().clone();
@@ -226,7 +228,7 @@ pub fn start_group<B: MessageBus>(bus: &B, boot: &Boot<B>, roster: Roster, super
     host_group(bus, boot, roster.group, group);
 }
 
-/// A group's replica and machine, with what the former had to say as it came up.
+/// Creates a group's state machine and replica, and collects the replica's startup effects.
 fn make_group<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
@@ -254,8 +256,8 @@ fn host_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId, group: Group)
     boot.host.add(GroupHandle::new(group, mailbox, bus.clone()));
 }
 
-fn not_found<B: MessageBus>(bus: &B, group: GroupId, unopenable: Unopenable) {
-    let rule = match unopenable {
+fn not_found<B: MessageBus>(bus: &B, group: GroupId, error: Unopenable) {
+    let rule = match error {
         Unopenable::NotFound => "the disk must have a superblock",
         Unopenable::QuorumLost => "two superblock copies must agree",
     };
@@ -276,7 +278,8 @@ async fn boot_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId) -> Resu
     Ok(())
 }
 
-/// What the disk gives back, and the order in which copies of the superblock are written from now on.
+/// Recovers a group's durable state. Also returns the order in which to overwrite the superblock
+/// copies.
 async fn read_disk<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
@@ -284,26 +287,26 @@ async fn read_disk<B: MessageBus>(
 ) -> Result<(Recovered, [u32; COPIES as usize]), NotBooted> {
     let group = roster.group;
     let copies = read_zone(bus, group, Zone::Superblock).await;
-    let mut by_place: [Sector<Rc<Superblock>>; COPIES as usize] =
+    let mut by_index: [Sector<Rc<Superblock>>; COPIES as usize] =
         std::array::from_fn(|_| Sector::Empty);
-    for (place, sector) in copies {
-        if let Some(copy) = by_place.get_mut(place as usize) {
+    for (index, sector) in copies {
+        if let Some(copy) = by_index.get_mut(index as usize) {
             *copy = sector.and_then(Block::superblock);
         }
     }
-    let superblock = open_superblock(&by_place)?;
+    let superblock = open_superblock(&by_index)?;
     check_roster(bus, boot, &superblock, roster)?;
     let journal_slots = boot.rules.borrow().knobs.journal_slots;
-    let order = write_order(&by_place, &superblock);
+    let order = write_order(&by_index, &superblock);
     let prepares = read_zone(bus, group, Zone::Prepares).await;
     let headers = read_zone(bus, group, Zone::Headers).await;
     let prepares: VecMap<u32, Sector<Rc<Prepare>>> = prepares
         .into_iter()
-        .map(|(place, sector)| (place, sector.and_then(Block::prepare)))
+        .map(|(index, sector)| (index, sector.and_then(Block::prepare)))
         .collect();
     let headers: VecMap<u32, Sector<Rc<Header>>> = headers
         .into_iter()
-        .map(|(place, sector)| (place, sector.and_then(Block::header)))
+        .map(|(index, sector)| (index, sector.and_then(Block::header)))
         .collect();
     let window = Window {
         checkpoint: superblock.checkpoint.op(),
@@ -325,7 +328,7 @@ async fn read_disk<B: MessageBus>(
     Ok((recovered, order))
 }
 
-/// The slots of which nothing may be said, by the rules in force.
+/// Returns the WAL slots on which the replica must abstain, except those that a mutation ignores.
 fn unreadable<'a, B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
@@ -334,11 +337,11 @@ fn unreadable<'a, B: MessageBus>(
 ) -> impl Iterator<Item = &'a Unreadable> {
     let mutations = boot.rules.borrow().mutations;
     let skips = move |mutation, applies: bool| {
-        let is_off = applies && mutations.contains(mutation);
-        if is_off {
+        let is_mutated = applies && mutations.contains(mutation);
+        if is_mutated {
             bus.note(group, Note::Mutated { mutation });
         }
-        is_off
+        is_mutated
     };
     let readable = move |op: Op| rings.prepares.iter().any(|prepare| prepare.header.op == op);
     let last = rings
@@ -351,7 +354,8 @@ fn unreadable<'a, B: MessageBus>(
         .filter(move |slot| !skips(Mutation::TornTailIsCut, slot.op > last))
 }
 
-/// Before anything else is read, let alone written: a disk is nobody's but its own roster's.
+/// Checks that the superblock matches the configuration that the replica was started with. This
+/// runs before anything else is read or written.
 fn check_roster<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
@@ -370,7 +374,8 @@ fn check_roster<B: MessageBus>(
     Err(NotBooted::OtherRoster { disk, started })
 }
 
-/// What stands in the place that a checkpoint names, where that can be read.
+/// Reads the snapshot that a checkpoint references. Returns `None` if there is none or it is
+/// unreadable.
 async fn read_snapshot<B: MessageBus>(
     bus: &B,
     group: GroupId,
@@ -384,7 +389,8 @@ async fn read_snapshot<B: MessageBus>(
     found.block()?.snapshot()
 }
 
-/// Writes again the headers that a crash took: an entry counts as synced only in both rings.
+/// Rewrites missing or corrupt redundant headers, because an entry counts as synced only if it is
+/// in both WAL rings.
 async fn heal_headers<B: MessageBus>(
     bus: &B,
     group: GroupId,
@@ -397,8 +403,8 @@ async fn heal_headers<B: MessageBus>(
     let writes: Vec<_> = to_heal
         .iter()
         .map(|prepare| {
-            let place = journal::slot(prepare.header.op, journal_slots);
-            let address = journal::address(group, Zone::Headers, place);
+            let index = journal::slot(prepare.header.op, journal_slots);
+            let address = journal::address(group, Zone::Headers, index);
             bus.write(address, Block::Header(Rc::clone(&prepare.header)))
         })
         .collect();
@@ -408,7 +414,7 @@ async fn heal_headers<B: MessageBus>(
     storage::sync(bus, group).await;
 }
 
-/// What stands in a zone, by place; places where nothing was ever written are left out.
+/// Reads every block that was ever written in a zone, with its index.
 async fn read_zone<B: MessageBus>(
     bus: &B,
     group: GroupId,
@@ -416,6 +422,6 @@ async fn read_zone<B: MessageBus>(
 ) -> Vec<(u32, Sector<Block>)> {
     let addresses = bus.addresses(journal::zone(group, zone));
     let sectors = storage::read(bus, group, addresses.clone()).await;
-    let places = addresses.into_iter().map(journal::place);
-    places.zip(sectors).collect()
+    let indexes = addresses.into_iter().map(journal::place);
+    indexes.zip(sectors).collect()
 }

@@ -1,5 +1,5 @@
-//! The one seam between a shard and the world: time, tasks, frames, disk. Must never know which
-//! world is behind it.
+//! The interface through which a shard reaches time, tasks, the network and the disk. The simulator
+//! implements it.
 
 use std::future::Future;
 use std::ops::Range;
@@ -11,95 +11,91 @@ use crate::shard::task::TaskKind;
 use crate::vsr::events::note::Note;
 use crate::vsr::message::{Frame, MessageKind};
 
-/// A task that runs beside the pump.
+/// A task that runs concurrently with a shard's event loop.
 pub type Task = Pin<Box<dyn Future<Output = ()>>>;
 
-/// Something the shard did that a person can step to.
+/// A unit of work that a shard has finished. Single-stepping pauses after each one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// It handled a frame.
+    /// The shard handled a message.
     Frame,
-    /// It handled the end of a disk operation.
+    /// The shard handled a disk completion.
     Disk {
-        /// Of which group.
         group: GroupId,
-        /// The op of a prepare, or the sequence of a superblock.
+        /// The op of a prepare or snapshot, or the sequence number of a superblock.
         number: u64,
     },
-    /// A timer ran out and had an effect.
+    /// A timer expired and had an effect.
     Timer,
 }
 
-/// A sync failed. The disk says so once: the cache calls clean what it was to make durable, still shows
-/// it, and later syncs succeed without it.
+/// An fsync failed. The disk reports this only once: it marks the affected pages clean and still
+/// serves them from its cache, and later fsyncs succeed without writing them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SyncFailed;
 
-/// A read failed, and nothing is known of what stands there: asked again, it may well succeed. What is
-/// damaged for good is read, and told by its checksum.
+/// A transient read error, which says nothing about the block's contents. A retry may succeed.
+/// Corruption is different: the read succeeds and the checksum fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadFailed;
 
-/// The disk has no room for anything new.
+/// The disk has no space for a new allocation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DiskFull;
 
-/// What a shard asks of the world. Every wait goes through here.
+/// A shard's interface to its environment. Every wait and all I/O go through it.
 pub trait MessageBus: Clone + 'static {
-    /// A wait.
     type Sleep: Future<Output = ()> + Unpin + 'static;
-    /// A write under way.
     type Written: Future<Output = ()> + 'static;
-    /// A sync under way.
     type Synced: Future<Output = Result<(), SyncFailed>> + 'static;
-    /// A read under way; it answers what stands at each address.
+    /// A pending read, which yields one sector per address.
     type Read: Future<Output = Result<Vec<Sector<Block>>, ReadFailed>> + 'static;
 
-    /// Ticks since the world began. No clock that is wrong moves them.
+    /// Returns the ticks since the simulation began. Clock skew does not affect them.
     fn ticks(&self) -> u64;
-    /// Waits for a time; the deadline is fixed now.
+    /// Sleeps for a duration, measured from this call rather than from the first poll.
     fn sleep(&self, duration_micros: u64) -> Self::Sleep;
-    /// Runs a task beside the pump, until it ends or the replica crashes.
+    /// Spawns a task that runs until it finishes or the replica crashes.
     fn spawn(&self, task: Task);
-    /// Like `spawn`, and tells observers what the task is for.
+    /// Like `spawn`, but labels the task for observers.
     fn spawn_as(&self, _kind: TaskKind, task: Task) {
         self.spawn(task);
     }
-    /// The time of day as this replica believes, in microseconds since 1970.
+    /// Returns this replica's wall-clock time, in microseconds since the Unix epoch.
     fn realtime_micros(&self) -> u64;
-    /// Sends a frame to a replica.
     fn send_to_replica(&self, frame: Frame);
-    /// Sends a frame to a client.
     fn send_to_client(&self, frame: Frame);
-    /// Claims room for something new in a range. What was claimed before, or written there, has its room.
+    /// Reserves disk space for an address range. Addresses that are already reserved or written
+    /// need no more.
     ///
     /// # Errors
-    /// Where the disk is full.
+    /// Fails if the disk is full.
     fn allocate(&self, range: Range<u64>) -> Result<(), DiskFull>;
-    /// Begins a write into claimed room; volatile until synced.
+    /// Starts a write to reserved space. The write is not durable until it is synced.
     fn write(&self, address: u64, block: Block) -> Self::Written;
-    /// Begins a sync: what was written before it is durable after it.
+    /// Starts an fsync, which makes all earlier writes durable.
     fn sync(&self) -> Self::Synced;
-    /// Whether a sync has failed in this life, though the task that waits for it may still have to hear of
-    /// it: ends of operations are known in the order in which they came, and tasks run in any.
+    /// Returns whether any fsync has failed since this replica booted, even if the task that issued
+    /// it has not seen the error yet. Disk operations complete in order, but their tasks may run in
+    /// any order.
     fn has_sync_failed(&self) -> bool;
-    /// Frees the blocks in a range, all or none: they cannot be read from now on, and are gone for good
-    /// with the next sync. A crash before that brings every one back. Nothing may be under way there.
+    /// Atomically frees the blocks in a range. They are unreadable at once, but a crash before the
+    /// next fsync restores all of them. No I/O may be in flight in the range.
     fn discard(&self, range: Range<u64>);
-    /// Reads the blocks at some addresses.
+    /// Reads the blocks at `addresses`.
     fn read(&self, addresses: Vec<u64>) -> Self::Read;
-    /// The addresses in a range where something durable stands, readable or not.
+    /// Returns the addresses in a range that hold a durable block, whether or not it is readable.
     fn addresses(&self, range: Range<u64>) -> Vec<u64>;
-    /// Tells that a group took something in: what it shows of itself may have changed.
+    /// Notifies observers that a group has handled an input, so its state may have changed.
     fn changed(&self);
-    /// Tells what was decided, refused or done.
+    /// Emits a protocol event.
     fn note(&self, group: GroupId, note: Note);
-    /// Tells that a shard forwarded a frame to another.
+    /// Notifies observers that a shard forwarded a message to another shard.
     fn hopped(&self);
-    /// Like `hopped`, and tells observers what went where.
+    /// Like `hopped`, and also reports the destination shard and the message type.
     fn hopped_to(&self, _owner: ShardId, _kind: MessageKind) {
         self.hopped();
     }
-    /// Tells that something was done to its end.
+    /// Notifies observers that a unit of work has finished.
     fn step(&self, step: Step);
 }

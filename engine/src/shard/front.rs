@@ -1,11 +1,10 @@
-//! The front of a replica, shared by its shards: which client is known as which user, for one life. It
-//! judges logins by the metadata group's users and tokens as they are here, and lets a request pass
-//! only from a client that is known, under a session that the same user opened. Must never know the
-//! world, nor keep a secret.
+//! Authentication and authorization for one replica, shared by its shards. Logins are checked
+//! against the local copy of the metadata group's users and tokens, and are forgotten in a crash. A
+//! request is admitted only if its client is logged in as the user who opened its session.
 //!
-//! Shard 0 owns the metadata group: it alone lets clients in, and puts out those whose user or token is
-//! gone. The others read what it wrote, as they do with the catalogue, and see for themselves what has
-//! expired.
+//! Only shard 0, which owns the metadata group, logs clients in, and it logs them out when their
+//! user or token is deleted. The other shards read the same table, and check token expiry
+//! themselves.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -20,30 +19,29 @@ use crate::vsr::login::{Login, LoginRefusal, Proof};
 use crate::vsr::message::{Operation, Rejection, Request};
 use crate::vsr::sessions::Sessions;
 
-/// Who is let in.
+/// Tracks the user as whom each client is logged in at this replica.
 #[derive(Debug)]
 pub struct Front {
     secrets: Secrets,
     known: RefCell<VecMap<ClientId, Known>>,
 }
 
-/// A client that is let in.
+/// A client's current login.
 #[derive(Debug)]
 struct Known {
-    /// The number of the login.
+    /// The [`Login::number`] of the attempt that succeeded.
     number: u64,
-    as_whom: Account,
+    account: Account,
 }
 
-/// What a client that logs in asks to be known by, as the metadata group has it.
+/// The user that a login names, with the stored credential to check it against.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Account {
-    /// The user.
     pub user: UserId,
-    kept: Kept,
+    credential: Kept,
 }
 
-/// What is kept of a secret.
+/// A hashed password or token from the metadata group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Kept {
     Password(StoredPassword),
@@ -51,7 +49,7 @@ enum Kept {
 }
 
 impl Front {
-    /// Nobody is let in yet.
+    /// Creates an authenticator with no client logged in.
     #[must_use]
     pub fn new(secrets: Secrets) -> Self {
         Self {
@@ -60,28 +58,28 @@ impl Front {
         }
     }
 
-    /// What a login names, where there is such a thing.
+    /// Returns the account that the credentials name, without verifying a password.
     #[must_use]
-    pub fn look_up(&self, proof: &Proof, metadata: &Metadata) -> Option<Account> {
-        match proof {
+    pub fn look_up(&self, credentials: &Proof, metadata: &Metadata) -> Option<Account> {
+        match credentials {
             Proof::Password { name, .. } => {
                 let (user, found) = metadata.user_named(name)?;
-                let kept = Kept::Password(found.password().clone());
-                Some(Account { user, kept })
+                let credential = Kept::Password(found.password().clone());
+                Some(Account { user, credential })
             }
             Proof::Token { token } => {
                 let (user, found) = metadata.token_of(&self.secrets.of_token(token))?;
-                let kept = Kept::Token(found.clone());
-                Some(Account { user, kept })
+                let credential = Kept::Token(found.clone());
+                Some(Account { user, credential })
             }
         }
     }
 
-    /// Judges a login and lets its client in, where that is right. Checking a secret takes time: what
-    /// was looked up before must still stand `now`.
+    /// Verifies a login and, on success, logs the client in. Verification takes time, so the
+    /// account must still equal `before`, the result of the lookup when the login arrived.
     ///
     /// # Errors
-    /// Where the client may not come in; whoever it was known as before, it stays.
+    /// Fails if the login is refused. Any earlier login of the client stays valid.
     pub fn judge(
         &self,
         login: &Login,
@@ -99,25 +97,26 @@ impl Front {
         Ok(user)
     }
 
-    /// A login that was overtaken by a later one of the same client changes nothing.
-    fn let_in(&self, login: &Login, as_whom: Account) {
+    /// Records a successful login, unless a later login of the same client has already been
+    /// recorded.
+    fn let_in(&self, login: &Login, account: Account) {
         let mut known = self.known.borrow_mut();
         let latest = known.get(&login.client).map_or(0, |known| known.number);
         if login.number >= latest {
             let entered = Known {
                 number: login.number,
-                as_whom,
+                account,
             };
             known.insert(login.client, entered);
         }
     }
 
-    /// Puts out every client whose user or token is gone. Who changes a password leaves those in who
-    /// came by the old one.
+    /// Logs out every client whose user or token has been deleted. A password change keeps existing
+    /// logins.
     pub fn follow(&self, metadata: &Metadata) {
         self.known.borrow_mut().retain(|_, known| {
-            let user = known.as_whom.user;
-            match &known.as_whom.kept {
+            let user = known.account.user;
+            match &known.account.credential {
                 Kept::Password(_) => metadata.has_user(user),
                 Kept::Token(token) => metadata
                     .token_of(&token.hash)
@@ -126,24 +125,25 @@ impl Front {
         });
     }
 
-    /// Who a client is known as. A token whose time has passed is good for nothing more.
+    /// Returns the user as whom a client is logged in. Logs the client out if its token has
+    /// expired.
     #[must_use]
     pub fn user_of(&self, client: ClientId, now_micros: u64) -> Option<UserId> {
         let mut known = self.known.borrow_mut();
-        let as_whom = &known.get(&client)?.as_whom;
-        let user = as_whom.user;
-        if matches!(&as_whom.kept, Kept::Token(token) if token.is_expired(now_micros)) {
+        let account = &known.get(&client)?.account;
+        let user = account.user;
+        if matches!(&account.credential, Kept::Token(token) if token.is_expired(now_micros)) {
             known.remove(&client);
             return None;
         }
         Some(user)
     }
 
-    /// What the group gets of a request: a register says who opens the session, and there are hashes in
-    /// the place of secrets.
+    /// Authorizes a request and returns the version to replicate. A registration gets the user's id
+    /// as its body, and secrets in any other request are replaced by hashes.
     ///
     /// # Errors
-    /// Where the client is not let in, or its session was opened by another user.
+    /// Fails if the client is not logged in, or if another user opened its session.
     pub fn admit(
         &self,
         request: &Rc<Request>,
@@ -169,21 +169,21 @@ impl Front {
     }
 }
 
-/// Whether a login shows what it must.
+/// Checks credentials against the account that was found for them.
 fn is_right(
-    proof: &Proof,
+    credentials: &Proof,
     found: Option<Account>,
     now_micros: u64,
 ) -> Result<Account, LoginRefusal> {
-    match (proof, found) {
+    match (credentials, found) {
         (Proof::Password { .. }, None) => Err(LoginRefusal::UnknownUser),
         (Proof::Token { .. }, None) => Err(LoginRefusal::UnknownToken),
-        (Proof::Password { password, .. }, Some(account)) => match &account.kept {
+        (Proof::Password { password, .. }, Some(account)) => match &account.credential {
             Kept::Password(stored) if is_password(password, stored) => Ok(account),
             Kept::Password(_) | Kept::Token(_) => Err(LoginRefusal::WrongPassword),
         },
-        (Proof::Token { .. }, Some(account)) => match &account.kept {
-            // It was found by its hash.
+        (Proof::Token { .. }, Some(account)) => match &account.credential {
+            // The token was looked up by its hash, so only its expiry is left to check.
             Kept::Token(token) if !token.is_expired(now_micros) => Ok(account),
             Kept::Token(_) | Kept::Password(_) => Err(LoginRefusal::ExpiredToken),
         },

@@ -1,6 +1,5 @@
-//! What a shard does with a client's frame where there is a front to pass: requests go on to their group
-//! or are refused on the spot, a login is judged by a task of its own, since checking a secret takes
-//! time. Must never decide who is let in.
+//! Handles client messages when logins are enabled. A request is passed to its group or rejected at
+//! once. A login runs in its own task, because checking a password takes time.
 
 use std::rc::Rc;
 
@@ -17,11 +16,11 @@ use crate::vsr::io::Input;
 use crate::vsr::login::{Login, LoginJudged};
 use crate::vsr::message::{Frame, Message, Rejection, Request};
 
-/// Virtual time that it takes to check a secret, whether there is anything to check it by or not: how
-/// long an answer takes must not tell who is there.
+/// The virtual time that a login check takes. It is the same for unknown users, so that latency
+/// does not reveal which users exist.
 const CHECK_MICROS: u64 = 20_000;
 
-/// Where a client's frame goes.
+/// Authenticates and authorizes the client messages that a shard receives.
 pub(super) struct Gate<'a, B: MessageBus> {
     pub(super) bus: &'a B,
     pub(super) host: &'a Rc<Host<B>>,
@@ -29,7 +28,7 @@ pub(super) struct Gate<'a, B: MessageBus> {
 }
 
 impl<B: MessageBus> Gate<'_, B> {
-    /// Takes a client's frame for a group that this shard owns.
+    /// Handles a client's message for a group that this shard owns.
     pub(super) fn on_client(&self, client: ClientId, group: &GroupHandle<B>, frame: Frame) {
         match &frame.message {
             Message::Login(login) if group.id() == GROUP_METADATA && login.client == client => {
@@ -38,7 +37,7 @@ impl<B: MessageBus> Gate<'_, B> {
             Message::Request(request) if request.client == client => {
                 self.on_request(group, Rc::clone(request), frame);
             }
-            // What is nobody's the group tells.
+            // The replica rejects any other message.
             _ => {
                 group.handle(Input::Frame(frame));
             }
@@ -122,7 +121,7 @@ fn end_login<B: MessageBus>(
     bus.step(Step::Timer);
 }
 
-/// Reads the metadata group as it is now: up to which op, and what that made.
+/// Calls `read` with the metadata group, its last executed op and its current state.
 fn with_metadata<B: MessageBus, T>(
     host: &Host<B>,
     read: impl FnOnce(&Group, Op, &Metadata) -> T,

@@ -1,7 +1,9 @@
-//! One group on a shard: the protocol core with its state machine, and the tasks that perform its
-//! effects. It decides nothing but the order of writes: one at a time into a slot, and none while a
-//! superblock is under way, so that no entry of a new log overwrites one of the old before the disk
-//! knows the new log's view.
+//! One consensus group on a shard: the protocol core, its state machine, and the tasks that perform
+//! its effects.
+//!
+//! This module decides only the order of writes. Each WAL slot has at most one write in flight, and
+//! no WAL write starts during a superblock write. An entry of a new view's log therefore never
+//! overwrites an old one before that view is durable.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -23,36 +25,36 @@ use crate::vsr::mutation::Mutation;
 use crate::vsr::sync::snapshot::Snapshot;
 use crate::vsr::{Context, Replica};
 
-/// The state of a group. Borrowed for the length of one input, never across an await.
+/// The state of one consensus group. It is borrowed while one input is handled, never across an
+/// await.
 pub struct Group {
-    /// The protocol core.
     pub replica: Replica,
-    /// The state machine.
     pub machine: Machine,
-    /// What it remembers of consumers outside the log.
+    /// The consumer offsets that are kept outside the log.
     pub(super) notes: Notes,
-    /// Whether anything may have changed since somebody last looked.
+    /// Whether the group has handled an input since the last call to `take_changed`.
     has_changed: bool,
     writes: Writes,
     superblock_order: [u32; COPIES as usize],
     effects: Vec<Effect>,
 }
 
-/// Prepare writes under way and waiting.
+/// A group's in-flight and queued disk writes.
 #[derive(Default)]
 struct Writes {
-    /// By slot.
+    /// The in-flight WAL writes, by slot index.
     slots: VecMap<u32, SlotWrite>,
-    /// Snapshots under way.
+    /// The number of snapshot writes in flight.
     snapshots: u32,
-    /// Superblocks under way.
+    /// The number of superblock writes in flight.
     superblocks: u32,
-    /// Prepares that wait for a superblock.
+    /// The prepares whose writes are queued until no superblock write is in flight.
     waiting: Vec<Rc<Prepare>>,
 }
 
 impl Writes {
-    /// Drops the queued write to a slot. If it were left, it could be issued after a newer one and overwrite it.
+    /// Drops any queued write to a slot, which could otherwise be issued after a newer write and
+    /// overwrite it.
     fn cancel_queued(&mut self, slot: u32, slot_count: u32) {
         self.waiting
             .retain(|queued| journal::slot(queued.header.op, slot_count) != slot);
@@ -62,15 +64,14 @@ impl Writes {
     }
 }
 
-/// A write into a slot.
+/// The in-flight write to one WAL slot.
 struct SlotWrite {
-    /// What is under way.
     op: Op,
-    /// What waits for the same slot.
+    /// The next prepare to write to the same slot.
     next: Option<Rc<Prepare>>,
 }
 
-/// A group shared between the pump and those who look at it.
+/// A shared handle to a hosted group, used by its shard and by observers.
 pub struct GroupHandle<B: MessageBus> {
     id: GroupId,
     group: Rc<RefCell<Group>>,
@@ -80,22 +81,22 @@ pub struct GroupHandle<B: MessageBus> {
     writers: Leases,
 }
 
-/// Counts the tasks that rely on something to stay.
+/// Counts the tasks that need a resource to stay alive.
 #[derive(Clone, Debug, Default)]
 pub struct Leases(Rc<Cell<u32>>);
 
-/// Held by a task for as long as it relies on something.
+/// A guard that keeps a resource alive until it is dropped.
 pub struct Lease(Leases);
 
 impl Leases {
-    /// One more, until it is dropped.
+    /// Acquires a lease, which is released when it is dropped.
     #[must_use]
     pub fn take(&self) -> Lease {
         self.0.set(self.0.get() + 1);
         Lease(self.clone())
     }
 
-    /// Whether some task holds one.
+    /// Returns whether any lease is outstanding.
     #[must_use]
     pub fn are_out(&self) -> bool {
         self.0.get() > 0
@@ -110,7 +111,8 @@ impl Drop for Lease {
 }
 
 impl Group {
-    /// A group around a replica that was just started or booted, whose first effects wait.
+    /// Wraps a newly started replica. `effects` are its startup effects, which have not been
+    /// performed yet.
     #[must_use]
     pub fn new(replica: Replica, machine: Machine, effects: Vec<Effect>) -> Self {
         Self {
@@ -124,14 +126,14 @@ impl Group {
         }
     }
 
-    /// The order in which copies of the superblock are written, half by half.
+    /// Sets the order in which the superblock copies are overwritten, two at a time.
     #[must_use]
     pub fn with_superblock_order(mut self, order: [u32; COPIES as usize]) -> Self {
         self.superblock_order = order;
         self
     }
 
-    /// A frame of this replica, in the name of its group.
+    /// Builds a frame from this replica to a client.
     pub(super) fn to_client(&self, client: ClientId, message: Message) -> Frame {
         let roster = self.replica.roster();
         Frame {
@@ -145,23 +147,22 @@ impl Group {
         }
     }
 
-    /// Whether anything may have changed since the last call.
+    /// Returns whether the group's state may have changed since the last call.
     pub fn take_changed(&mut self) -> bool {
         std::mem::take(&mut self.has_changed)
     }
 
-    /// Ops whose prepares are not on disk yet, as far as the pump knows, though the core handed them over:
-    /// what a power cut takes now.
+    /// Returns the ops whose WAL writes are queued or in flight, which a power loss could lose now.
     pub fn unwritten(&self) -> impl Iterator<Item = Op> + '_ {
         let of = |prepare: &Rc<Prepare>| prepare.header.op;
         let slots = self.writes.slots.values();
-        let under_way = slots.flat_map(move |it| [Some(it.op), it.next.as_ref().map(of)]);
-        under_way
+        let in_flight = slots.flat_map(move |it| [Some(it.op), it.next.as_ref().map(of)]);
+        in_flight
             .flatten()
             .chain(self.writes.waiting.iter().map(of))
     }
 
-    /// Writes under way or waiting.
+    /// Returns the number of queued and in-flight disk writes.
     #[must_use]
     pub fn writes_pending(&self) -> usize {
         let writes = &self.writes;
@@ -171,7 +172,7 @@ impl Group {
 }
 
 impl<B: MessageBus> GroupHandle<B> {
-    /// Hosts a group and performs its first effects.
+    /// Creates a handle and performs the group's startup effects.
     #[must_use]
     pub fn new(group: Rc<RefCell<Group>>, mailbox: Rc<Mailbox>, bus: B) -> Self {
         let id = group.borrow().replica.roster().group;
@@ -188,37 +189,37 @@ impl<B: MessageBus> GroupHandle<B> {
         handle
     }
 
-    /// Its id.
     #[must_use]
     pub fn id(&self) -> GroupId {
         self.id
     }
 
-    /// Keeps the group where it is until the lease is dropped: for a task that comes back to it.
+    /// Prevents the group's removal until the lease is dropped. A task takes one if it uses the
+    /// group after an await.
     #[must_use]
     pub fn lease(&self) -> Lease {
         self.leases.take()
     }
 
-    /// Whether some task holds it.
+    /// Returns whether a task holds a lease on the group.
     #[must_use]
     pub fn is_held(&self) -> bool {
         self.leases.are_out()
     }
 
-    /// The tasks that write its disk. They outlive its being hosted.
+    /// Returns the leases of the tasks that write to the group's storage. They may outlive the
+    /// group's removal.
     #[must_use]
     pub fn writers(&self) -> &Leases {
         &self.writers
     }
 
-    /// The group.
     #[must_use]
     pub fn group(&self) -> &Rc<RefCell<Group>> {
         &self.group
     }
 
-    /// No timer of the group is due before this tick.
+    /// Returns a tick before which none of the group's timers is due.
     #[must_use]
     pub fn next_due(&self) -> u64 {
         let replica = &self.group.borrow().replica;
@@ -228,7 +229,8 @@ impl<B: MessageBus> GroupHandle<B> {
         replica.timers().next_due()
     }
 
-    /// Hands one input to the core and performs what follows; whether anything did.
+    /// Passes one input to the protocol core and performs its effects. Returns whether there were
+    /// any.
     pub fn handle(&self, input: Input) -> bool {
         self.bus.changed();
         {
@@ -249,14 +251,15 @@ impl<B: MessageBus> GroupHandle<B> {
         true
     }
 
-    /// The end of a write: what waited for it goes on, then the core hears of it.
+    /// Handles a disk completion: reports it to the protocol core, and starts the writes that were
+    /// queued behind it.
     pub fn complete(&self, completion: Completion) {
         match completion {
             Completion::Prepare { op, checksum, .. } => {
                 let next = {
                     let group = &mut *self.group.borrow_mut();
-                    let place = journal::slot(op, group.replica.knobs().journal_slots);
-                    let written = group.writes.slots.remove(&place);
+                    let slot = journal::slot(op, group.replica.knobs().journal_slots);
+                    let written = group.writes.slots.remove(&slot);
                     written.and_then(|written| written.next)
                 };
                 if let Some(next) = next {
@@ -310,7 +313,7 @@ impl<B: MessageBus> GroupHandle<B> {
         for effect in effects.drain(..) {
             self.perform_one(effect, sender);
         }
-        // The emptied buffer goes back, so that an input allocates nothing.
+        // Reuses the emptied buffer, so that handling an input does not allocate.
         self.group.borrow_mut().effects = effects;
     }
 
@@ -327,7 +330,10 @@ impl<B: MessageBus> GroupHandle<B> {
             }
             Effect::WritePrepare(prepare) => self.write_prepare(prepare),
             Effect::WriteSuperblock(superblock) => self.write_superblock(superblock),
-            Effect::WriteSnapshot { place, snapshot } => self.write_snapshot(place, snapshot),
+            Effect::WriteSnapshot {
+                place: area,
+                snapshot,
+            } => self.write_snapshot(area, snapshot),
             Effect::ServePrepares {
                 to,
                 from,
@@ -340,32 +346,32 @@ impl<B: MessageBus> GroupHandle<B> {
 
     fn write_prepare(&self, prepare: Rc<Prepare>) {
         let op = prepare.header.op;
-        let place = {
+        let slot = {
             let group = &mut *self.group.borrow_mut();
             let slots = group.replica.knobs().journal_slots;
-            let place = journal::slot(op, slots);
-            group.writes.cancel_queued(place, slots);
+            let slot = journal::slot(op, slots);
+            group.writes.cancel_queued(slot, slots);
             if group.writes.superblocks > 0 {
                 group.writes.waiting.push(prepare);
                 return;
             }
-            if let Some(write) = group.writes.slots.get_mut(&place) {
+            if let Some(write) = group.writes.slots.get_mut(&slot) {
                 write.next = Some(prepare);
                 return;
             }
             group
                 .writes
                 .slots
-                .insert(place, SlotWrite { op, next: None });
-            place
+                .insert(slot, SlotWrite { op, next: None });
+            slot
         };
         let (bus, mailbox, group) = (self.bus.clone(), Rc::clone(&self.mailbox), self.id);
         let writing = self.writers.take();
         let task = Box::pin(async move {
             let checksum = prepare.header.checksum;
             let header = Rc::clone(&prepare.header);
-            let prepares = journal::address(group, Zone::Prepares, place);
-            let headers = journal::address(group, Zone::Headers, place);
+            let prepares = journal::address(group, Zone::Prepares, slot);
+            let headers = journal::address(group, Zone::Headers, slot);
             bus.write(prepares, Block::Prepare(prepare)).await;
             storage::sync(&bus, group).await;
             bus.write(headers, Block::Header(header)).await;
@@ -393,19 +399,20 @@ impl<B: MessageBus> GroupHandle<B> {
         self.bus.spawn_as(TaskKind::Append(self.id, op), task);
     }
 
-    /// Each snapshot needs room of its own. On a full disk it waits for that, and with it the checkpoint and
-    /// the slots that this would free; a group that is deleted meanwhile needs none any more.
-    fn write_snapshot(&self, place: u32, snapshot: Rc<Snapshot>) {
+    /// Writes a snapshot, which needs newly allocated space. On a full disk it waits, which delays
+    /// the checkpoint and the WAL slots that the checkpoint would free. It gives up if the group is
+    /// deleted meanwhile.
+    fn write_snapshot(&self, area: u32, snapshot: Rc<Snapshot>) {
         self.group.borrow_mut().writes.snapshots += 1;
         let (bus, mailbox, group) = (self.bus.clone(), Rc::clone(&self.mailbox), self.id);
         let hosted = Rc::downgrade(&self.group);
         let writing = self.writers.take();
         let task = Box::pin(async move {
             let (op, checksum) = (snapshot.op(), snapshot.checksum);
-            let address = journal::address(group, Zone::Snapshots, place);
-            let newcomer = Newcomer::Snapshot { op };
+            let address = journal::address(group, Zone::Snapshots, area);
+            let allocation = Newcomer::Snapshot { op };
             let is_needed = || hosted.strong_count() > 0;
-            if !storage::make_room(&bus, group, address..address + 1, newcomer, is_needed).await {
+            if !storage::make_room(&bus, group, address..address + 1, allocation, is_needed).await {
                 return;
             }
             bus.write(address, Block::Snapshot(snapshot)).await;
@@ -420,8 +427,8 @@ impl<B: MessageBus> GroupHandle<B> {
         self.bus.spawn_as(TaskKind::Snapshot(group), task);
     }
 
-    /// Half of the copies are synced before the others are touched: a crash may tear what is being
-    /// written, and two that agree must be left.
+    /// Writes the superblock copies in two halves, with an fsync after each. Two copies then still
+    /// agree if a crash tears the write.
     fn write_superblock(&self, superblock: Rc<Superblock>) {
         let mutation = Mutation::SuperblockAtOnce;
         let (order, is_at_once) = {
@@ -459,7 +466,8 @@ impl<B: MessageBus> GroupHandle<B> {
         self.bus.spawn_as(TaskKind::Superblock(group), task);
     }
 
-    /// Reads what was asked for from the journal, sends what is still there, and ends the answer.
+    /// Reads the requested prepares from the WAL, sends those that are still intact, and ends with
+    /// a RepairDone.
     fn serve(
         &self,
         sender: Sender,
@@ -489,7 +497,8 @@ impl<B: MessageBus> GroupHandle<B> {
                         let message = Message::RepairPrepare { prepare };
                         bus.send_to_replica(sender.frame(receiver, view, message));
                     }
-                    // The asker turns to others, and then perhaps to us again.
+                    // The core may rewrite the slot from memory, since the requester tries other
+                    // peers and may then ask again.
                     Sector::Block(_) | Sector::Empty | Sector::Damaged => {
                         mailbox.push_completion(Completion::PrepareLost {
                             group,
@@ -507,7 +516,7 @@ impl<B: MessageBus> GroupHandle<B> {
     }
 }
 
-/// Who a group's frames come from.
+/// The envelope fields that all of a group's outgoing frames share.
 #[derive(Clone, Copy)]
 struct Sender {
     group: GroupId,

@@ -1,4 +1,4 @@
-//! Whole runs of several groups: planes side by side, views apart, boots cut short.
+//! Simulations with several consensus groups, which change views and boot independently.
 
 use crate::frame::{PACKET_STRIDE, frame, packets};
 use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0, GroupId, Process, ReplicaId, Tick, View};
@@ -30,9 +30,9 @@ fn all_groups_converge_under_heavy_faults() {
         );
         let session = converged(&link, 3_000);
         let record = session.simulator().world().record.borrow();
-        for (place, &group) in session.simulator().group_ids().iter().enumerate() {
-            replies[place] += record.tally(group).replies;
-            views[place] += record.tally(group).views_started;
+        for (index, &group) in session.simulator().group_ids().iter().enumerate() {
+            replies[index] += record.tally(group).replies;
+            views[index] += record.tally(group).views_started;
         }
     }
     assert!(replies[1..].iter().all(|&count| count > 20), "{replies:?}");
@@ -40,7 +40,7 @@ fn all_groups_converge_under_heavy_faults() {
 }
 
 #[test]
-fn dice_damage_every_group_and_say_which() {
+fn random_disk_faults_hit_every_partition_and_name_its_group() {
     let link = "v=1&seed=2&clients=3&partitions=2&load=1&rot=0.1&misdirect=0.1";
     let session = played(link, 1_000);
     let hits = picked(&session, |event| match &event.kind {
@@ -54,8 +54,8 @@ fn dice_damage_every_group_and_say_which() {
 }
 
 #[test]
-fn a_disk_that_lied_about_one_group_is_not_believed_in_that_group() {
-    // Only the second partition is written to while the disk lies.
+fn writes_lost_to_an_ignored_fsync_are_excused_in_the_affected_group() {
+    // Only the second topic partition is written to while the disk ignores fsync.
     let writes = "1.warm.2.g1_when-r1-commit-3.g1.lie.1_a1.warm.4.g1_a1.crash.1_a50.restart.1";
     let session = played(&format!("v=1&load=0&partitions=2&do={writes}"), 3_000);
     assert_eq!(session.simulator().story_done(), 5);
@@ -65,7 +65,7 @@ fn a_disk_that_lied_about_one_group_is_not_believed_in_that_group() {
 }
 
 #[test]
-fn a_filter_in_one_group_moves_the_views_of_that_group_alone() {
+fn dropping_one_groups_heartbeats_changes_only_its_view() {
     for (name, moved, still) in [
         ("meta", GROUP_METADATA, GROUP_PARTITION_0),
         ("g0", GROUP_PARTITION_0, GROUP_METADATA),
@@ -80,7 +80,7 @@ fn a_filter_in_one_group_moves_the_views_of_that_group_alone() {
 }
 
 #[test]
-fn conditions_are_asked_of_their_group() {
+fn script_conditions_are_evaluated_in_the_named_group() {
     let story = "do=10.filter.0to12.Commit.meta_when-new-view.meta.crash.0_a0.expect-view-0.0";
     let mut session = session(&format!("v=1&load=0&{story}"));
     until(&mut session, "r1-normal-v1.meta", 3_000);
@@ -91,7 +91,7 @@ fn conditions_are_asked_of_their_group() {
 }
 
 #[test]
-fn a_lane_opens_where_a_person_writes_first_and_groups_that_are_not_there_refuse() {
+fn first_scripted_write_opens_a_session_and_unknown_groups_are_refused() {
     let mut session =
         session("v=1&load=0&partitions=2&act=5.write.c0.g1_6.write.c0.g1_9.write.c0.g2");
     until(&mut session, "replied-c0-1.g1", 400);
@@ -105,7 +105,7 @@ fn a_lane_opens_where_a_person_writes_first_and_groups_that_are_not_there_refuse
 }
 
 #[test]
-fn a_crash_between_the_boots_of_two_groups_is_survived() {
+fn replica_survives_a_crash_between_booting_two_groups() {
     let mut session = session("v=1&partitions=4&load=0.2&act=300.crash.1_400.restart.1");
     let booted = |session: &Session| {
         let groups = session.simulator().group_ids().iter();
@@ -120,7 +120,7 @@ fn a_crash_between_the_boots_of_two_groups_is_survived() {
     assert_eq!(booted(&session), 1, "metadata, and no partition yet");
     session.act("crash.1").unwrap();
     session.advance_ticks(50);
-    let lives = |session: &Session| {
+    let incarnations = |session: &Session| {
         let groups = session.simulator().group_ids().iter();
         let superblocks =
             groups.map(|&group| session.simulator().superblock_of(ReplicaId(1), group));
@@ -129,18 +129,18 @@ fn a_crash_between_the_boots_of_two_groups_is_survived() {
             .collect::<Vec<u32>>()
     };
     assert!(
-        lives(&session).ends_with(&[1, 1, 1]),
+        incarnations(&session).ends_with(&[1, 1, 1]),
         "{:?}",
-        lives(&session)
+        incarnations(&session)
     );
     session.act("restart.1").unwrap();
     session.advance_ticks(500);
     assert_converges(&mut session);
-    assert!(lives(&session).iter().all(|&life| life >= 2));
+    assert!(incarnations(&session).iter().all(|&number| number >= 2));
 }
 
 #[test]
-fn metadata_boots_first_and_frames_wait_for_the_others_from_then_on() {
+fn metadata_boots_first_and_messages_queue_until_their_group_boots() {
     let timers = "heartbeat=1&heartbeat-wait=300&delay-min=1&delay-mean=2";
     let link = format!("v=1&partitions=3&load=0.2&{timers}&act=200.crash.2_300.restart.2");
     let session = played(&link, 400);
@@ -188,7 +188,7 @@ fn metadata_boots_first_and_frames_wait_for_the_others_from_then_on() {
 }
 
 #[test]
-fn the_end_phase_waits_for_every_group() {
+fn quiesce_phase_waits_for_every_group() {
     let mut session = session("v=1&load=0&act=10.filter.0to12.Commit.meta");
     until(&mut session, "r1-view-change.meta", 3_000);
     session.act("settle").unwrap();
@@ -205,12 +205,12 @@ fn the_end_phase_waits_for_every_group() {
 }
 
 #[test]
-fn answers_of_every_partition_are_audited() {
+fn replies_of_every_partition_are_audited() {
     let session = played("v=1&clients=2&partitions=3&load=1", 500);
     let record = session.simulator().world().record.borrow();
     for &group in &session.simulator().group_ids()[1..] {
         let auditor = record.auditors.of(group).unwrap();
-        // Those to registers among them.
+        // The auditor also compares the replies to registrations.
         assert!(
             auditor.answers_compared() > record.tally(group).replies,
             "{group}"
@@ -220,7 +220,7 @@ fn answers_of_every_partition_are_audited() {
 }
 
 #[test]
-fn looking_at_another_group_changes_the_picture_and_nothing_else() {
+fn selecting_a_group_changes_the_display_but_not_the_run_hash() {
     let link = "v=1&partitions=2&load=0.5";
     let (mut watched, mut other) = (session(link), session(link));
     watched.select_group("meta").unwrap();
@@ -251,7 +251,7 @@ fn looking_at_another_group_changes_the_picture_and_nothing_else() {
 }
 
 #[test]
-fn packets_end_with_their_group() {
+fn last_field_of_a_displayed_packet_is_its_group() {
     let session = played("v=1&partitions=2&load=0", 52);
     let packets = packets(&session);
     let mut groups: Vec<u32> = packets
@@ -260,5 +260,5 @@ fn packets_end_with_their_group() {
         .collect();
     groups.sort_unstable();
     groups.dedup();
-    assert_eq!(groups, [0, 1, 2], "heartbeats of all");
+    assert_eq!(groups, [0, 1, 2], "every group sends heartbeats");
 }

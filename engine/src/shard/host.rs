@@ -1,16 +1,15 @@
-//! The groups that a replica hosts, and those that it is to host as shard 0 last read them from the
-//! metadata group. Shared by its shards, the tasks that boot groups, and those who look at them. Each
-//! shard's pump works on its own groups alone. Must never know what a group does.
+//! The registry of the consensus groups that a replica hosts, and the catalogue of those that it
+//! should host, which shard 0 reads from the metadata group. Shards, boot tasks and observers share
+//! the registry, but each shard works only on its own groups.
 //!
-//! The catalogue is shared rather than sent: shard 0 puts a new one in place of the old, whole, and
-//! tells the others that there is one. Each compares it with what it last saw after each thing it does,
-//! so it learns of a change when the scheduler next lets it do something. Until then it parks frames for
-//! a group that shard 0 knows of, and serves one that shard 0 knows deleted, as if a message were on its
-//! way.
+//! Shard 0 replaces the shared catalogue as a whole, and then wakes the other shards. Each shard
+//! checks it after every unit of work, so it sees a change only when it is next scheduled. Until
+//! then it queues messages for a new group and keeps serving a deleted one, just as if the
+//! catalogue were a message in flight.
 //!
-//! A deleted group is hosted no more, and its disk stays until a durable checkpoint of the metadata group
-//! contains the deletion. Before that a crash makes the replica execute creation and deletion again, and it
-//! must find what it promised; from then on it can execute neither.
+//! A deleted group's data stays on disk until a durable checkpoint of the metadata group covers the
+//! deletion. Before that, a crash makes the replica replay both the creation and the deletion, and
+//! the recreated group must still find its votes and acks.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -22,45 +21,46 @@ use crate::shard::bus::MessageBus;
 use crate::shard::group::{GroupHandle, Leases};
 use crate::vsr::io::Durability;
 
-/// The groups of one life of a replica. A crash takes it along.
+/// The groups hosted by one incarnation of a replica. This in-memory state is lost in a crash.
 pub struct Host<B: MessageBus> {
-    /// Ascending. They are few, and asked for all the time.
+    /// Sorted by id. A vector suffices, because groups are few and lookups are frequent.
     groups: RefCell<Vec<Rc<GroupHandle<B>>>>,
-    /// Groups whose disks are being read or formatted.
+    /// The groups that are being read from disk or formatted.
     coming: RefCell<VecSet<GroupId>>,
-    /// Groups that have something on disk, hosted or not.
+    /// The groups that have data on disk, whether or not they are hosted.
     stored: RefCell<VecMap<GroupId, Stored>>,
     changes: Cell<u64>,
     catalogue: RefCell<Option<Rc<Catalogue>>>,
 }
 
-/// What is known of a group on disk.
+/// Tracks when a group's disk space can be freed.
 #[derive(Default)]
 struct Stored {
-    /// Tasks that write there.
+    /// The tasks that are writing to the group's storage.
     writers: Leases,
-    /// The first catalogue that listed it no more: the deletion is that op or an earlier one.
+    /// The op of the first catalogue that no longer listed the group. The deletion is at or before
+    /// this op.
     gone_by: Option<Op>,
 }
 
-/// The partitions that there are once an op of the metadata group is executed.
+/// The topic partitions that exist after a given op of the metadata group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Catalogue {
-    /// The op.
+    /// The last executed metadata op.
     pub op: Op,
-    /// The partitions.
+    /// The existing topic partitions, with their durability levels.
     pub alive: BTreeMap<GroupId, Durability>,
 }
 
 impl Catalogue {
-    /// Whether a group once was there and is no more.
+    /// Returns whether the group was created at or before `self.op` and has since been deleted.
     #[must_use]
     pub fn is_gone(&self, id: GroupId) -> bool {
         id != GROUP_METADATA && !self.alive.contains_key(&id) && id.made_by() <= self.op
     }
 }
 
-/// A task holds the group: it cannot be taken away under it.
+/// The group cannot be removed, because a task still holds a lease on it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StillHeld;
 
@@ -77,19 +77,19 @@ impl<B: MessageBus> Default for Host<B> {
 }
 
 impl<B: MessageBus> Host<B> {
-    /// Takes a group in.
+    /// Starts hosting a group, replacing any hosted group with the same id.
     pub fn add(&self, group: GroupHandle<B>) {
         let mut stored = self.stored.borrow_mut();
         stored.entry(group.id()).or_default().writers = group.writers().clone();
         drop(stored);
         let mut groups = self.groups.borrow_mut();
         groups.retain(|known| known.id() != group.id());
-        let place = groups.partition_point(|known| known.id() < group.id());
-        groups.insert(place, Rc::new(group));
+        let index = groups.partition_point(|known| known.id() < group.id());
+        groups.insert(index, Rc::new(group));
         self.changes.set(self.changes.get() + 1);
     }
 
-    /// Says which groups a boot found on disk, whether or not they can be opened.
+    /// Records the groups that were found on disk at boot, whether or not they can be opened.
     pub fn found(&self, groups: &[GroupId]) {
         let mut stored = self.stored.borrow_mut();
         for &id in groups {
@@ -97,44 +97,47 @@ impl<B: MessageBus> Host<B> {
         }
     }
 
-    /// Says that a task brings a group up; false where it is hosted, another task is at it, or it was
-    /// deleted: that a disk still holds it is no reason to serve it again.
+    /// Marks a group as being opened. Returns false if it is already hosted, another task is
+    /// opening it, or it was deleted. A deleted group must not be served again just because its
+    /// data is still on disk.
     pub fn begin(&self, id: GroupId) -> bool {
         let is_gone = self.catalogue().is_some_and(|known| known.is_gone(id));
         !is_gone && !self.hosts(id) && self.coming.borrow_mut().insert(id)
     }
 
-    /// Says that the task is done. Where it found nothing to host, somebody who knows more of the group may
-    /// have been turned away meanwhile, and has to look again.
+    /// Marks the opening of a group as finished. This counts as a change even if the group is not
+    /// hosted, so that a shard whose own attempt was refused meanwhile tries again.
     pub fn end(&self, id: GroupId) {
         self.coming.borrow_mut().remove(&id);
         self.changes.set(self.changes.get() + 1);
     }
 
-    /// Takes a group away.
+    /// Stops hosting a group.
     ///
     /// # Errors
-    /// Where a task holds it across an await: who removes must have waited for that.
+    /// Fails if a task holds a lease on the group. The caller must wait until all leases are
+    /// dropped.
     pub fn remove(&self, id: GroupId) -> Result<(), StillHeld> {
         let mut groups = self.groups.borrow_mut();
-        let Some(place) = groups.iter().position(|group| group.id() == id) else {
+        let Some(index) = groups.iter().position(|group| group.id() == id) else {
             return Ok(());
         };
-        if groups[place].is_held() {
+        if groups[index].is_held() {
             return Err(StillHeld);
         }
-        groups.remove(place);
+        groups.remove(index);
         self.changes.set(self.changes.get() + 1);
         Ok(())
     }
 
-    /// The deleted groups whose disks nobody needs, once the metadata group's `checkpoint` is durable;
-    /// they are taken for free. And whether others are only waited for.
+    /// Removes and returns the deleted groups whose disk space can be freed, given the metadata
+    /// group's durable `checkpoint`. The flag is true if further groups qualify but are still in
+    /// use.
     pub fn take_free(&self, checkpoint: Op) -> (Vec<GroupId>, bool) {
         let Some(catalogue) = self.catalogue() else {
             return (Vec::new(), false);
         };
-        let mut is_awaited = false;
+        let mut has_pending = false;
         let mut free = Vec::new();
         self.stored.borrow_mut().retain(|&id, stored| {
             if !catalogue.is_gone(id) {
@@ -145,53 +148,53 @@ impl<B: MessageBus> Host<B> {
             }
             let is_used = self.hosts(id) || self.coming.borrow().contains(&id);
             if is_used || stored.writers.are_out() {
-                is_awaited = true;
+                has_pending = true;
                 return true;
             }
             free.push(id);
             false
         });
-        (free, is_awaited)
+        (free, has_pending)
     }
 
-    /// What shard 0 last read, if it has.
+    /// Returns the catalogue that shard 0 last published, if any.
     #[must_use]
     pub fn catalogue(&self) -> Option<Rc<Catalogue>> {
         self.catalogue.borrow().clone()
     }
 
-    /// Puts what shard 0 reads now in place of what it read before.
+    /// Replaces the catalogue. Only shard 0 calls this.
     pub fn publish(&self, catalogue: Catalogue) {
         *self.catalogue.borrow_mut() = Some(Rc::new(catalogue));
     }
 
-    /// A group, where it is hosted.
+    /// Returns the group if it is hosted.
     #[must_use]
     pub fn get(&self, id: GroupId) -> Option<Rc<GroupHandle<B>>> {
         let groups = self.groups.borrow();
         groups.iter().find(|group| group.id() == id).cloned()
     }
 
-    /// What is seen of a group, where it is hosted.
-    pub fn look_at<T>(&self, id: GroupId, look: impl FnOnce(&GroupHandle<B>) -> T) -> Option<T> {
+    /// Calls `inspect` on the group if it is hosted.
+    pub fn look_at<T>(&self, id: GroupId, inspect: impl FnOnce(&GroupHandle<B>) -> T) -> Option<T> {
         let groups = self.groups.borrow();
         let found = groups.iter().find(|group| group.id() == id);
-        found.map(|group| look(group))
+        found.map(|group| inspect(group))
     }
 
-    /// Whether a group is hosted.
     #[must_use]
     pub fn hosts(&self, id: GroupId) -> bool {
         self.groups.borrow().iter().any(|group| group.id() == id)
     }
 
-    /// The groups hosted, ascending: metadata first.
+    /// Returns the hosted groups in id order, so the metadata group comes first.
     #[must_use]
     pub fn all(&self) -> Vec<Rc<GroupHandle<B>>> {
         self.groups.borrow().clone()
     }
 
-    /// How often the groups changed: who keeps a list of them asks again when this has moved.
+    /// Returns a counter that increases whenever the set of groups may have changed. Callers use it
+    /// to invalidate cached lists.
     #[must_use]
     pub fn changes(&self) -> u64 {
         self.changes.get()

@@ -1,5 +1,5 @@
-//! Whole runs of clients that log in: nothing that the state machines do depends on it, every login is
-//! explained, and each refusal comes up.
+//! Simulations with logins enabled. Logins do not affect the state machines, the auditor agrees
+//! with every login's outcome, and every refusal reason occurs.
 
 use crate::ids::{ClientId, GROUP_METADATA, GroupId, ReplicaId, Tick};
 use crate::machine::metadata::{Catalogue, Command};
@@ -10,11 +10,11 @@ use crate::vsr::events::note::Note;
 use crate::vsr::login::LoginRefusal;
 use crate::vsr::message::{Message, Operation, Rejection};
 
-/// A partition's messages.
+/// A topic partition and its messages.
 type Messages = (GroupId, Vec<Vec<u8>>);
 
-/// What a run did that no lost packet, no login and no retry may change: what there is, and every
-/// partition's messages.
+/// Returns the final metadata and every topic partition's messages. Packet loss, logins and retries
+/// must not affect them.
 fn meaning(session: &Session) -> (Catalogue, Vec<Messages>) {
     let simulator = session.simulator();
     let group = |id| simulator.group(ReplicaId(0), id).unwrap();
@@ -30,9 +30,9 @@ fn meaning(session: &Session) -> (Catalogue, Vec<Messages>) {
 }
 
 #[test]
-fn state_machines_do_the_same_with_logins_and_without() {
-    // One client that asks when it is told to, so that what is asked does not depend on when answers
-    // come; the group made on the way is named by its op, which logins do not move.
+fn final_state_is_the_same_with_and_without_logins() {
+    // One scripted client, so that the requests do not depend on when replies arrive. The new
+    // group's id derives from its metadata op, which logins do not change.
     let link = "v=1&seed=5&partitions=3&load=0&shards=2&act=50.write.c0.g0_200.write.c0.g1\
                 _350.write.c0.g2_500.create.c0_900.write.c0.g0_1100.write.c0.g1_1200.crash.0\
                 _1300.restart.0_3000.write.c0.g3";
@@ -49,7 +49,7 @@ fn state_machines_do_the_same_with_logins_and_without() {
 }
 
 #[test]
-fn planes_shards_crashes_and_logins_converge_and_repeat() {
+fn runs_with_logins_shards_and_crashes_converge_deterministically() {
     let mut replies = 0;
     for (seed, plane) in (0..).zip(["partition", "metadata", "mixed", "uniform", "mixed"]) {
         let link = format!(
@@ -69,7 +69,7 @@ fn planes_shards_crashes_and_logins_converge_and_repeat() {
 }
 
 #[test]
-fn every_refusal_is_provoked_and_every_login_is_judged_again() {
+fn every_login_refusal_occurs_and_logins_are_audited() {
     let mut refused = [0; LoginRefusal::ALL.len()];
     let (mut logins, mut judged, mut of_others) = (0, 0, 0);
     for seed in 0..6 {
@@ -101,33 +101,36 @@ fn every_refusal_is_provoked_and_every_login_is_judged_again() {
     assert!(of_others > 0);
 }
 
-/// When a replica turned a client away, in order, and for what.
+/// Returns the requests that replica `by` rejected, in order, as (tick, client, reason).
 fn turned_away(session: &Session, by: ReplicaId) -> Vec<(Tick, ClientId, Rejection)> {
     let notes = notes(session).into_iter().filter(|it| it.replica == by);
-    let away = notes.filter_map(|it| match it.note {
+    let rejected = notes.filter_map(|it| match it.note {
         Note::RequestRejected {
             client, rejection, ..
         } => Some((it.tick, client, rejection)),
         _ => None,
     });
-    away.collect()
+    rejected.collect()
 }
 
 #[test]
-fn a_restart_forgets_who_was_let_in() {
+fn restart_logs_out_all_clients() {
     let link = "v=1&seed=3&shell=1&load=0&replicas=1&act=50.write.c0_300.write.c0_500.crash.0\
                 _520.restart.0_900.write.c0_1200.write.c0";
     let mut session = played(link, 2_000);
-    let away = turned_away(&session, ReplicaId(0));
-    let reasons: Vec<Rejection> = away.iter().map(|it| it.2).collect();
+    let rejected = turned_away(&session, ReplicaId(0));
+    let reasons: Vec<Rejection> = rejected.iter().map(|it| it.2).collect();
     assert_eq!(reasons, [Rejection::NotLoggedIn; 2]);
-    assert!(away[0].0 < Tick(50) && away[1].0 > Tick(900), "{away:?}");
+    assert!(
+        rejected[0].0 < Tick(50) && rejected[1].0 > Tick(900),
+        "{rejected:?}"
+    );
     assert_eq!((session.totals().logins, session.totals().replies), (2, 4));
     assert_converges(&mut session);
 }
 
 #[test]
-fn the_log_names_who_opens_a_session_and_holds_no_password() {
+fn log_records_session_owners_but_no_plaintext_password() {
     let link = "v=1&seed=2&shell=1&clients=4&load=1&plane=metadata";
     let session = played(link, 3_000);
     let record = session.simulator().world().record.borrow();

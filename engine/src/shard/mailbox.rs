@@ -1,5 +1,5 @@
-//! What waits for a shard's pump: ends of disk operations, frames from the network, frames that other
-//! shards forward, and news of the replica's groups. Must never know what is done with them.
+//! A shard's input queues: disk completions, messages from the network, messages forwarded by other
+//! shards, and a flag for changes to the set of groups.
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -8,47 +8,33 @@ use std::task::Waker;
 use crate::ids::{Checksum, GroupId, Op};
 use crate::vsr::message::Frame;
 
-/// A disk operation that ended.
+/// A finished disk operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Completion {
-    /// A prepare is in both rings.
+    /// A prepare and its redundant header are both fsynced.
     Prepare {
-        /// Of which group.
         group: GroupId,
-        /// Its op.
         op: Op,
-        /// Its identity.
         checksum: Checksum,
     },
-    /// A prepare's slot did not hold it when somebody asked for it: its disk lost it, or it was replaced.
+    /// A prepare that a peer requested was not in its WAL slot, because the disk lost it or it was
+    /// overwritten.
     PrepareLost {
-        /// Of which group.
         group: GroupId,
-        /// Its op.
         op: Op,
-        /// Its identity.
         checksum: Checksum,
     },
     /// A superblock is durable.
-    Superblock {
-        /// Of which group.
-        group: GroupId,
-        /// Its sequence.
-        sequence: u64,
-    },
+    Superblock { group: GroupId, sequence: u64 },
     /// A snapshot is durable.
     Snapshot {
-        /// Of which group.
         group: GroupId,
-        /// The op it is of.
         op: Op,
-        /// Its checksum.
         checksum: Checksum,
     },
 }
 
 impl Completion {
-    /// Of which group it is.
     #[must_use]
     pub fn group(&self) -> GroupId {
         match self {
@@ -59,7 +45,7 @@ impl Completion {
         }
     }
 
-    /// The op of a prepare or snapshot, or the sequence of a superblock.
+    /// Returns the op of a prepare or snapshot, or the sequence number of a superblock.
     #[must_use]
     pub fn number(&self) -> u64 {
         match self {
@@ -71,38 +57,36 @@ impl Completion {
     }
 }
 
-/// One thing for the pump to do.
+/// An item taken from a shard's mailbox.
 #[derive(Debug)]
 pub enum Item {
-    /// A disk operation ended.
     Completion(Completion),
-    /// A frame arrived.
     Frame(Frame),
 }
 
-/// How much fits a shard's lanes.
+/// The capacities of a shard's message queues.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Room {
-    /// Frames from the network.
+    /// The maximum number of queued messages from the network.
     pub inbox_frames: usize,
-    /// Frames from the other shards.
+    /// The maximum number of queued messages from other shards.
     pub channel_frames: usize,
 }
 
-/// The lanes into a pump. Every push wakes it.
+/// The input queues of one shard. Every successful push wakes the shard's event loop.
 #[derive(Debug)]
 pub struct Mailbox {
     frames: Lane,
     /// The channel from the other shards.
     forwarded: Lane,
     completions: RefCell<VecDeque<Completion>>,
-    /// The replica's groups, or the list of those it is to host, changed.
+    /// Set when the hosted groups or the catalogue have changed.
     has_news: Cell<bool>,
     waker: RefCell<Option<Waker>>,
     room: Room,
 }
 
-/// Frames in the order they came.
+/// A bounded FIFO queue of messages that records its peak length.
 #[derive(Debug, Default)]
 struct Lane {
     frames: RefCell<VecDeque<Frame>>,
@@ -130,7 +114,6 @@ impl Lane {
 }
 
 impl Mailbox {
-    /// An empty mailbox.
     #[must_use]
     pub fn new(room: Room) -> Self {
         Self {
@@ -143,13 +126,13 @@ impl Mailbox {
         }
     }
 
-    /// How much fits.
     #[must_use]
     pub fn room(&self) -> Room {
         self.room
     }
 
-    /// Puts a frame in; whether there was room.
+    /// Queues a message from the network. Returns false, dropping the message, if the inbox is
+    /// full.
     pub fn push_frame(&self, frame: Frame) -> bool {
         let fits = self.frames.push(frame, self.room.inbox_frames);
         if fits {
@@ -158,7 +141,8 @@ impl Mailbox {
         fits
     }
 
-    /// Puts in a frame that another shard forwards; whether there was room.
+    /// Queues a message from another shard. Returns false, dropping the message, if the channel is
+    /// full.
     pub fn push_forwarded(&self, frame: Frame) -> bool {
         let fits = self.forwarded.push(frame, self.room.channel_frames);
         if fits {
@@ -167,25 +151,26 @@ impl Mailbox {
         fits
     }
 
-    /// Puts the end of a disk operation in.
+    /// Queues a disk completion. This queue is unbounded.
     pub fn push_completion(&self, completion: Completion) {
         self.completions.borrow_mut().push_back(completion);
         self.wake();
     }
 
-    /// Tells the pump to look at the replica's groups again.
+    /// Notifies the shard that the hosted groups or the catalogue have changed.
     pub fn push_news(&self) {
         if !self.has_news.replace(true) {
             self.wake();
         }
     }
 
-    /// Whether there were news, which are old from now on.
+    /// Returns whether the groups have changed since the last call.
     pub fn take_news(&self) -> bool {
         self.has_news.replace(false)
     }
 
-    /// Takes the next item: disk first, since it frees acks; then what has waited in an inbox before.
+    /// Takes the next item. Disk completions come first, because they release acks. Forwarded
+    /// messages come next, because they have already waited in another shard's inbox.
     pub fn pop(&self) -> Option<Item> {
         if let Some(completion) = self.completions.borrow_mut().pop_front() {
             return Some(Item::Completion(completion));
@@ -194,30 +179,31 @@ impl Mailbox {
         frame.map(Item::Frame)
     }
 
-    /// Whether nothing waits.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.inbox_len() + self.channel_len() == 0
     }
 
-    /// How much waits, the channel aside.
+    /// Returns the number of queued network messages and disk completions, excluding forwarded
+    /// messages.
     #[must_use]
     pub fn inbox_len(&self) -> usize {
         self.frames.len() + self.completions.borrow().len()
     }
 
-    /// How many frames wait in the channel.
+    /// Returns the number of queued messages from other shards.
     #[must_use]
     pub fn channel_len(&self) -> usize {
         self.forwarded.len()
     }
 
-    /// The most frames that waited at once in the inbox, and in the channel, since the last call.
+    /// Returns the peak lengths of the network inbox and of the channel from other shards, and
+    /// resets both.
     pub fn take_highs(&self) -> (usize, usize) {
         (self.frames.high.replace(0), self.forwarded.high.replace(0))
     }
 
-    /// Whom to wake.
+    /// Sets the task that a push wakes.
     pub fn set_waker(&self, waker: &Waker) {
         let mut held = self.waker.borrow_mut();
         match &mut *held {
@@ -226,7 +212,7 @@ impl Mailbox {
         }
     }
 
-    /// Whether a push wakes this task.
+    /// Returns whether a push would wake `task`.
     pub(crate) fn wakes(&self, task: &Waker) -> bool {
         self.waker
             .borrow()

@@ -1,6 +1,6 @@
-//! The shards of one life of a replica, joined by bounded channels: which shard owns a group, and the
-//! way there for a frame that landed elsewhere. A send never waits: a full channel drops the frame,
-//! as a network might have. Must never know what is in a frame but its group.
+//! Assigns groups to a replica's shards, and forwards a message that arrives at the wrong shard
+//! through a bounded channel. Sending never blocks: a full channel drops the message, as the
+//! network might.
 
 use std::rc::Rc;
 
@@ -12,41 +12,41 @@ use crate::vsr::message::Frame;
 /// The shard that owns the metadata group.
 pub const METADATA_SHARD: ShardId = ShardId(0);
 
-/// Makes owners differ from other uses of the same mix.
+/// Separates the group-to-shard hash from other uses of `mix`.
 const OWNER_SALT: u64 = 0x5AAD;
 
 /// The channel to a shard is full.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Overflow {
-    /// Whose channel.
+    /// The shard whose channel is full.
     pub owner: ShardId,
-    /// The most frames that may wait in it.
+    /// The channel's capacity, in messages.
     pub room: usize,
 }
 
-/// What waits for the shards of a replica.
+/// The queue depths of a replica's shards.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Fill {
-    /// Frames and ends of disk operations in all inboxes.
+    /// The number of messages and disk completions in all inboxes.
     pub inbox: usize,
-    /// Frames in all channels.
+    /// The number of messages in all channels between shards.
     pub between: usize,
-    /// The most frames that waited at once in one inbox.
+    /// The peak number of messages in any one inbox.
     pub inbox_high: usize,
-    /// The most frames that waited at once in one channel.
+    /// The peak number of messages in any one channel.
     pub between_high: usize,
 }
 
-/// The shards of a replica. A crash takes them along.
+/// The mailboxes of a replica's shards. Their contents are lost in a crash.
 #[derive(Debug)]
 pub struct Mesh {
-    /// One mailbox a shard; its channel takes what the others forward.
+    /// Indexed by shard id.
     mailboxes: Vec<Rc<Mailbox>>,
 }
 
-/// The shard that owns a group: the metadata group is always on shard 0, and a partition's is its id,
-/// mixed, modulo the number of shards. So it is the same on every replica and in every life, and a
-/// group's place depends on no other group.
+/// Returns the shard that owns a group. The metadata group is always on shard 0, and a topic
+/// partition is assigned by a hash of its id. The assignment is therefore the same on every replica
+/// and after every restart, and does not depend on other groups.
 #[must_use]
 pub fn owner(group: GroupId, shards: u8) -> ShardId {
     if group == GROUP_METADATA {
@@ -57,46 +57,45 @@ pub fn owner(group: GroupId, shards: u8) -> ShardId {
 }
 
 impl Mesh {
-    /// Shards whose lanes are empty.
+    /// Creates an empty mailbox for each of `shards` shards.
     #[must_use]
-    pub fn new(shards: u8, room: Room) -> Self {
-        let mailboxes = (0..shards.max(1)).map(|_| Rc::new(Mailbox::new(room)));
+    pub fn new(shards: u8, capacity: Room) -> Self {
+        let mailboxes = (0..shards.max(1)).map(|_| Rc::new(Mailbox::new(capacity)));
         Self {
             mailboxes: mailboxes.collect(),
         }
     }
 
-    /// The shards, ascending.
+    /// Iterates over the shard ids in ascending order.
     pub fn shards(&self) -> impl Iterator<Item = ShardId> + use<> {
         (0..self.count()).map(ShardId)
     }
 
-    /// How many shards.
+    /// Returns the number of shards.
     #[must_use]
     pub fn count(&self) -> u8 {
         u8::try_from(self.mailboxes.len()).unwrap_or(u8::MAX)
     }
 
-    /// The shard that owns a group.
+    /// Returns the shard that owns a group.
     #[must_use]
     pub fn owner(&self, group: GroupId) -> ShardId {
         owner(group, self.count())
     }
 
-    /// The lanes into a shard.
     #[must_use]
     pub fn mailbox(&self, shard: ShardId) -> &Rc<Mailbox> {
         let last = self.mailboxes.len() - 1;
         &self.mailboxes[usize::from(shard.0).min(last)]
     }
 
-    /// The lanes into the shard that owns a group.
+    /// Returns the mailbox of the shard that owns a group.
     #[must_use]
     pub fn mailbox_of(&self, group: GroupId) -> &Rc<Mailbox> {
         self.mailbox(self.owner(group))
     }
 
-    /// The metadata group's shard tells the others that the list of groups to host changed.
+    /// Notifies every shard except shard 0 that the catalogue of groups has changed.
     pub fn push_news(&self) {
         for mailbox in &self.mailboxes[1..] {
             mailbox.push_news();
@@ -106,18 +105,22 @@ impl Mesh {
     /// Forwards a frame to the shard that owns its group.
     ///
     /// # Errors
-    /// Where the channel is full: the frame is gone.
+    /// Fails if the channel is full, in which case the frame is dropped.
     pub fn forward(&self, frame: Frame) -> Result<(), Overflow> {
         let owner = self.owner(frame.group);
         let mailbox = self.mailbox(owner);
         if mailbox.push_forwarded(frame) {
             return Ok(());
         }
-        let room = mailbox.room().channel_frames;
-        Err(Overflow { owner, room })
+        let capacity = mailbox.room().channel_frames;
+        Err(Overflow {
+            owner,
+            room: capacity,
+        })
     }
 
-    /// Frames and ends of disk operations that wait in all mailboxes, channels aside.
+    /// Returns the number of messages and disk completions in all inboxes, excluding the channels
+    /// between shards.
     #[must_use]
     pub fn inbox_len(&self) -> usize {
         self.mailboxes
@@ -126,7 +129,7 @@ impl Mesh {
             .sum()
     }
 
-    /// Frames that wait in all channels.
+    /// Returns the number of messages in all channels between shards.
     #[must_use]
     pub fn channel_len(&self) -> usize {
         self.mailboxes
@@ -135,7 +138,7 @@ impl Mesh {
             .sum()
     }
 
-    /// How full the lanes are, and were at most since the last call.
+    /// Returns the current queue depths and their peaks since the last call, and resets the peaks.
     pub fn take_fill(&self) -> Fill {
         let mut fill = Fill::default();
         for mailbox in &self.mailboxes {
@@ -187,8 +190,9 @@ mod tests {
     }
 
     #[test]
-    fn owners_are_pinned() {
-        // Where a group lives decides what a seed does: a change here moves every run with shards.
+    fn group_to_shard_assignment_is_stable() {
+        // The assignment affects scheduling, so changing it changes the hash of every run with
+        // several shards.
         let owners = (0..=8).map(|group| owner(GroupId(group), 4).0);
         assert_eq!(owners.collect::<Vec<u8>>(), PINNED);
     }

@@ -1,5 +1,6 @@
-//! Runs the protocol on a replica's shards, each with a message pump and short-lived tasks. It performs the
-//! effects that `vsr` returns, makes no protocol decisions, and does all I/O through the `MessageBus` trait.
+//! Runs the protocol on a replica's shards. Each shard has an event loop (its pump) and short-lived
+//! tasks. This module performs the effects that `vsr` returns, makes no protocol decisions, and
+//! does all I/O through the `MessageBus` trait.
 
 pub mod boot;
 pub mod bus;

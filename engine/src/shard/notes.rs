@@ -1,6 +1,6 @@
-//! What a primary remembers of consumers outside the log: a client may ask it to note an offset itself,
-//! which takes one way there and back, and is lost with its memory. Must never ask others, nor let a
-//! request that says so into the log.
+//! Consumer offsets that a primary keeps only in memory. A client can store one in a single round
+//! trip, without replication, at the price of losing it in a crash. Such requests must never enter
+//! the log.
 
 use std::rc::Rc;
 
@@ -9,23 +9,23 @@ use crate::ids::{ClientId, Op, RequestNumber};
 use crate::machine::codec::{Answer, Command};
 use crate::vsr::message::Request;
 
-/// The notes of one group in one life of a replica.
+/// The unreplicated consumer offsets of one group. They are lost in a crash.
 #[derive(Debug, Default)]
 pub struct Notes {
     offsets: VecMap<u8, u64>,
-    /// The last request of each client that was answered from here.
+    /// Each client's latest request served here, as (session, request number).
     last: VecMap<ClientId, (Op, RequestNumber)>,
 }
 
 impl Notes {
-    /// The answer to a request that is for the primary alone; nothing of any other. A late copy of an
-    /// earlier request changes nothing: its client has gone on.
+    /// Serves a request that reads or writes a volatile offset, and returns `None` for any other
+    /// request. A delayed duplicate of an older write does not change the offset.
     pub(super) fn answer(&mut self, request: &Request) -> Option<Rc<[u8]>> {
-        let name = (request.session, request.request);
+        let request_id = (request.session, request.request);
         let (consumer, offset) = match Command::decode(&request.body).ok()? {
             Command::NoteOffset { consumer, offset } => {
                 let last = self.last.get(&request.client);
-                if last.is_none_or(|last| *last <= name) {
+                if last.is_none_or(|last| *last <= request_id) {
                     self.offsets.insert(consumer, offset);
                 }
                 (consumer, Some(offset))
@@ -40,8 +40,8 @@ impl Notes {
             | Command::PollPinned
             | Command::GetOffset { .. } => return None,
         };
-        let last = self.last.entry(request.client).or_insert(name);
-        *last = name.max(*last);
+        let last = self.last.entry(request.client).or_insert(request_id);
+        *last = request_id.max(*last);
         Some(Answer::Noted { consumer, offset }.encode())
     }
 }
@@ -65,8 +65,8 @@ mod tests {
     }
 
     #[test]
-    fn the_last_offset_stays_noted_whatever_copies_come_late() {
-        let mut notes = Notes::default();
+    fn delayed_duplicate_does_not_overwrite_a_newer_offset() {
+        let mut offsets = Notes::default();
         let note = |offset| Command::NoteOffset {
             consumer: 2,
             offset,
@@ -76,12 +76,12 @@ mod tests {
             Some(Answer::Noted { consumer, offset }.encode())
         };
         let get = Command::GetNotedOffset { consumer: 2 };
-        assert_eq!(notes.answer(&request(1, 1, get)), noted(None));
-        assert_eq!(notes.answer(&request(0, 1, note(7))), noted(Some(7)));
-        assert_eq!(notes.answer(&request(0, 2, note(9))), noted(Some(9)));
-        assert_eq!(notes.answer(&request(0, 1, note(7))), noted(Some(7)));
-        assert_eq!(notes.answer(&request(1, 2, get)), noted(Some(9)));
+        assert_eq!(offsets.answer(&request(1, 1, get)), noted(None));
+        assert_eq!(offsets.answer(&request(0, 1, note(7))), noted(Some(7)));
+        assert_eq!(offsets.answer(&request(0, 2, note(9))), noted(Some(9)));
+        assert_eq!(offsets.answer(&request(0, 1, note(7))), noted(Some(7)));
+        assert_eq!(offsets.answer(&request(1, 2, get)), noted(Some(9)));
         let logged = Command::GetOffset { consumer: 2 };
-        assert_eq!(notes.answer(&request(0, 3, logged)), None);
+        assert_eq!(offsets.answer(&request(0, 3, logged)), None);
     }
 }

@@ -1,22 +1,21 @@
-//! Frames for groups that are not hosted yet, as a peer may have created a group before us. Bounded:
-//! what does not fit is dropped, as a network might have dropped it. Must never know what is in a
-//! frame.
+//! Queues messages for groups that are not hosted yet, because a peer may create a group before
+//! this replica does. The queues are bounded and drop any excess, as the network might.
 
 use crate::collections::VecMap;
 use crate::ids::GroupId;
 use crate::vsr::message::Frame;
 
-/// Frames that may wait for one group.
+/// The maximum number of messages queued for one group that is not hosted yet.
 pub const PARKED_FRAMES_MAX: usize = 128;
 
-/// The frames that wait, by group, in the order they came.
+/// The queued messages of each group, in arrival order.
 #[derive(Debug, Default)]
 pub struct Parked {
     frames: VecMap<GroupId, Vec<Frame>>,
 }
 
 impl Parked {
-    /// Lets a frame wait; whether there was room.
+    /// Queues a frame. Returns false, dropping the frame, if its group's queue is full.
     pub fn park(&mut self, frame: Frame) -> bool {
         let waiting = self.frames.entry(frame.group).or_default();
         if waiting.len() >= PARKED_FRAMES_MAX {
@@ -26,13 +25,14 @@ impl Parked {
         true
     }
 
-    /// Frames for groups that pass, in order; they wait no more.
-    pub fn take(&mut self, mut passes: impl FnMut(GroupId) -> bool) -> Vec<Frame> {
+    /// Removes and returns the queued frames of every group that matches `predicate`, in arrival
+    /// order within each group.
+    pub fn take(&mut self, mut predicate: impl FnMut(GroupId) -> bool) -> Vec<Frame> {
         let groups: Vec<GroupId> = self
             .frames
             .keys()
             .copied()
-            .filter(|&id| passes(id))
+            .filter(|&id| predicate(id))
             .collect();
         groups
             .iter()
@@ -61,7 +61,7 @@ mod tests {
     }
 
     #[test]
-    fn frames_wait_in_order_for_their_group_alone() {
+    fn messages_are_queued_per_group_in_arrival_order() {
         let mut parked = Parked::default();
         for (group, view) in [(513, 0), (514, 1), (513, 2)] {
             assert!(parked.park(frame(group, view)));
@@ -74,12 +74,12 @@ mod tests {
     }
 
     #[test]
-    fn no_more_frames_wait_for_a_group_than_fit() {
+    fn full_queue_drops_messages_for_that_group_only() {
         let mut parked = Parked::default();
         for view in 0..128 {
             assert!(parked.park(frame(513, view)));
         }
         assert!(!parked.park(frame(513, 128)));
-        assert!(parked.park(frame(514, 0)), "each group has its own room");
+        assert!(parked.park(frame(514, 0)), "each group has its own limit");
     }
 }

@@ -1,8 +1,10 @@
-//! The pump: one loop a shard, with a biased select of timers, then news of its groups, then disk, then
-//! frames, one item a poll, so that the scheduler may run another task between any two. It sleeps until
-//! the first timer of its groups is due. A frame for a group of another
-//! shard is forwarded. It hosts those of its own groups that the metadata group's catalogue lists;
-//! frames for one that is still to come wait. Must never hold a group across an await.
+//! A shard's event loop, called its pump. In order of priority, it handles timers, changes to the
+//! set of groups, disk completions and messages. It handles one item per poll, so the scheduler may
+//! run another task between any two, and sleeps until the next timer is due.
+//!
+//! A shard hosts the groups in the metadata catalogue that are assigned to it. It forwards a
+//! message for another shard's group, and queues one for a group that it does not host yet. It must
+//! not borrow a group's state across an await.
 
 use std::future::Future;
 use std::pin::Pin;
@@ -27,7 +29,7 @@ use crate::vsr::io::Input;
 use crate::vsr::message::Frame;
 use crate::vsr::mutation::Mutation;
 
-/// A shard of a replica: its mailbox and the groups it owns.
+/// One of a replica's event loops, with its mailbox and the consensus groups that it owns.
 pub struct Shard<B: MessageBus> {
     id: ShardId,
     bus: B,
@@ -35,19 +37,22 @@ pub struct Shard<B: MessageBus> {
     mesh: Rc<Mesh>,
     mailbox: Rc<Mailbox>,
     host: Rc<Host<B>>,
-    /// Those of the host's groups that it owns, as they were after so many changes.
+    /// A cache of the hosted groups that this shard owns. It is valid while `changes` equals
+    /// [`Host::changes`].
     groups: Vec<Rc<GroupHandle<B>>>,
     changes: u64,
-    /// What the catalogue listed when it last looked.
+    /// The last catalogue that this shard applied.
     catalogue: Option<Rc<Catalogue>>,
-    /// The host's changes when that was looked at; none where it is to be looked at again.
+    /// The value of [`Host::changes`] when the catalogue was last applied, or `None` if it must be
+    /// applied again.
     looked_at: Option<u64>,
-    /// On shard 0: what the disk was last freed after.
+    /// On shard 0, the metadata progress at which the storage of deleted groups was last fully
+    /// reclaimed.
     freed_after: Option<Metadata>,
     parked: Parked,
 }
 
-/// How far the metadata group is, and how often the host's groups had changed by then.
+/// The progress of the metadata group, together with the value of [`Host::changes`] at that time.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Metadata {
     executed: Op,
@@ -62,7 +67,7 @@ enum Work {
 }
 
 impl<B: MessageBus> Shard<B> {
-    /// A shard that owns its part of a host's groups, now and later.
+    /// Creates shard `id`, which owns its share of the current and future groups.
     #[must_use]
     pub fn new(bus: B, boot: Rc<Boot<B>>, id: ShardId) -> Self {
         let (mesh, host) = (Rc::clone(&boot.mesh), Rc::clone(&boot.host));
@@ -84,7 +89,7 @@ impl<B: MessageBus> Shard<B> {
         }
     }
 
-    /// Runs until the replica crashes.
+    /// Runs the event loop until the replica crashes.
     pub async fn pump(mut self) {
         let mut alarm = Alarm::off();
         loop {
@@ -108,6 +113,8 @@ impl<B: MessageBus> Shard<B> {
         }
     }
 
+    /// Refreshes the cached group list if it is stale, and requeues the messages that were waiting
+    /// for newly hosted groups.
     fn follow_host(&mut self) {
         if self.changes != self.host.changes() {
             self.groups = owned(&self.host, &self.mesh, self.id);
@@ -122,8 +129,8 @@ impl<B: MessageBus> Shard<B> {
         }
     }
 
-    /// A packet lands on any shard: what is not its own goes to the owner, and is no step of a person
-    /// before that has handled it.
+    /// Handles a message, or forwards it if another shard owns its group. Forwarding does not count
+    /// as a step, because the owner reports one when it handles the message.
     fn on_frame(&mut self, frame: Frame) {
         let owner = self.mesh.owner(frame.group);
         if owner != self.id {
@@ -137,7 +144,8 @@ impl<B: MessageBus> Shard<B> {
         self.bus.step(Step::Frame);
     }
 
-    /// Clients have to pass the front, where there is one.
+    /// Passes a message to its group. If logins are enabled, a client's message is authorized
+    /// first.
     fn let_through(&self, group: &GroupHandle<B>, frame: Frame) {
         match (&self.boot.front, frame.from) {
             (Some(front), Process::Client(client)) => {
@@ -178,7 +186,7 @@ impl<B: MessageBus> Shard<B> {
         }
     }
 
-    /// A frame of a group that is not hosted waits, unless the group was deleted.
+    /// Queues a message for a group that is not hosted yet, or drops it if the group was deleted.
     fn park(&mut self, frame: Frame) {
         let (id, kind, from) = (frame.group, frame.message.kind(), sender(&frame));
         let note = if self.is_gone(id) {
@@ -191,14 +199,15 @@ impl<B: MessageBus> Shard<B> {
         self.bus.note(id, Note::Hosting(note));
     }
 
-    /// Whether the catalogue once listed a group and does so no more.
+    /// Returns whether this shard's catalogue shows that the group was deleted.
     fn is_gone(&self, id: GroupId) -> bool {
         self.catalogue
             .as_ref()
             .is_some_and(|catalogue| catalogue.is_gone(id))
     }
 
-    /// Hosts its part of what the metadata group's catalogue lists, and nothing that it lists no more.
+    /// Opens this shard's groups that the catalogue lists but that are not hosted yet, and removes
+    /// those that were deleted.
     fn follow_catalogue(&mut self) {
         if self.id == METADATA_SHARD {
             self.follow_metadata();
@@ -226,13 +235,15 @@ impl<B: MessageBus> Shard<B> {
         self.remove_gone();
     }
 
+    /// On shard 0, publishes the catalogue and frees the storage of deleted groups as the metadata
+    /// group advances.
     fn follow_metadata(&mut self) {
         let Some(metadata) = self.host.get(GROUP_METADATA) else {
             return;
         };
         let group = metadata.group().borrow();
-        // Where its snapshot cannot be read it is back at the start of the log, and would found again what
-        // the checkpoint knows deleted.
+        // Without a readable snapshot, the metadata state machine is back at its initial state, and
+        // would recreate groups that were deleted before the checkpoint.
         if !group.replica.has_state() {
             return;
         }
@@ -248,7 +259,8 @@ impl<B: MessageBus> Shard<B> {
         }
     }
 
-    /// Shows all shards what the metadata group has executed, where that is more than they know.
+    /// Publishes a new catalogue to all shards if the metadata group has executed more ops since
+    /// the last one.
     fn publish_catalogue(&self, group: &Group) {
         let op = group.replica.commit_min();
         let known = self.host.catalogue();
@@ -261,39 +273,41 @@ impl<B: MessageBus> Shard<B> {
         if let Some(front) = &self.boot.front {
             front.follow(machine);
         }
-        // `collect` would compile a sort for this type.
+        // `collect` would add a sort for this type to the wasm binary.
         let mut alive = std::collections::BTreeMap::new();
         alive.extend(machine.groups().iter().map(|it| (it.group, it.durability)));
         self.host.publish(Catalogue { op, alive });
         self.mesh.push_news();
     }
 
-    /// Frees the disk of groups whose deletion lies in a durable `checkpoint`, whoever owned them: they
-    /// are no shard's any more, and shard 0 alone sees the checkpoint. Whether none is left to be freed
-    /// soon; if one is, this pump is back with the next timer of the metadata group at the latest.
+    /// Frees the storage of every group whose deletion the durable `checkpoint` covers. Shard 0
+    /// does this for all shards, because only it sees the metadata checkpoint. Returns false if
+    /// such a group is still in use, in which case the call is repeated by the metadata group's
+    /// next timer at the latest.
     fn free_deleted(&self, checkpoint: Op) -> bool {
-        let (free, is_awaited) = self.host.take_free(checkpoint);
+        let (free, has_pending) = self.host.take_free(checkpoint);
         for id in free {
             self.bus.discard(journal::everything_of(id));
             self.bus.note(id, Note::Hosting(HostNote::Freed));
         }
-        !is_awaited
+        !has_pending
     }
 
-    /// Takes deleted groups away. Their disks stay as they are for now.
+    /// Stops hosting deleted groups. Their storage is freed later.
     fn remove_gone(&mut self) {
         let hosted = owned(&self.host, &self.mesh, self.id);
         let gone = hosted.iter().map(|group| group.id());
         let gone: Vec<GroupId> = gone.filter(|&id| self.is_gone(id)).collect();
         if let Some(catalogue) = &self.catalogue {
-            // Also for groups that came and went before they were hosted here.
+            // Also drops the messages for groups that were deleted before this shard ever hosted
+            // them.
             drop(self.parked.take(|id| catalogue.is_gone(id)));
         }
         for id in gone {
             if self.host.get(id).is_some_and(|group| group.is_held()) {
                 let mutation = Mutation::BorrowAcrossAwait;
                 if !self.boot.rules.borrow().mutations.contains(mutation) {
-                    // A task comes back to it: look again soon.
+                    // A task still holds a lease on the group, so retry on the next tick.
                     self.looked_at = None;
                     continue;
                 }
@@ -317,7 +331,8 @@ impl<B: MessageBus> Shard<B> {
         found.map(Rc::as_ref)
     }
 
-    /// When it has something to do by itself: a timer is due, or a group that a task held is to go.
+    /// Returns the tick at which the shard must wake without any input: for a timer, or to retry
+    /// the removal of a leased group.
     fn next_due(&self) -> u64 {
         if self.catalogue.is_some() && self.looked_at.is_none() {
             return self.bus.ticks() + 1;
@@ -326,7 +341,8 @@ impl<B: MessageBus> Shard<B> {
         due.min().unwrap_or(u64::MAX)
     }
 
-    /// A poll does no more than one thing that a person can step to.
+    /// Fires the due timers of each group. Yields between groups, so that one poll performs at most
+    /// one step.
     async fn on_timers(&self) {
         let mut has_stepped = false;
         let now = self.bus.ticks();
@@ -350,7 +366,7 @@ impl<B: MessageBus> Shard<B> {
     }
 }
 
-/// Those of a host's groups that a shard owns, ascending.
+/// Returns the hosted groups that shard `id` owns, in id order.
 fn owned<B: MessageBus>(host: &Host<B>, mesh: &Mesh, id: ShardId) -> Vec<Rc<GroupHandle<B>>> {
     let mut groups = host.all();
     groups.retain(|group| mesh.owner(group.id()) == id);
@@ -364,7 +380,7 @@ fn sender(frame: &Frame) -> Option<ReplicaId> {
     }
 }
 
-/// Wakes the pump at a tick.
+/// A timer that wakes the shard's event loop at a given tick.
 struct Alarm<S> {
     due: u64,
     sleep: Option<S>,
@@ -378,9 +394,9 @@ impl<S: Future<Output = ()> + Unpin> Alarm<S> {
         }
     }
 
-    /// Goes off at `due` or earlier: most timers are put off before they run out, and to be woken once
-    /// for nothing costs less than to set the alarm anew each time. Never in this tick again, whose
-    /// timers have all fired.
+    /// Arms the alarm to fire no later than `due`. An earlier deadline is kept: most timers are
+    /// reset before they expire, and a spurious wakeup is cheaper than rearming each time. The
+    /// alarm never fires in the current tick, whose timers have already run.
     fn set<B: MessageBus<Sleep = S>>(&mut self, bus: &B, due: u64) {
         let now = bus.ticks();
         if due < self.due {
@@ -391,15 +407,16 @@ impl<S: Future<Output = ()> + Unpin> Alarm<S> {
 
     fn has_rung(&mut self, context: &mut Context<'_>) -> bool {
         let sleep = self.sleep.as_mut();
-        let has_rung = sleep.is_some_and(|sleep| Pin::new(sleep).poll(context).is_ready());
-        if has_rung {
+        let has_expired = sleep.is_some_and(|sleep| Pin::new(sleep).poll(context).is_ready());
+        if has_expired {
             *self = Self::off();
         }
-        has_rung
+        has_expired
     }
 }
 
-/// The biased select.
+/// A future that yields the next unit of work, preferring timers, then group changes, then the
+/// mailbox.
 struct Next<'a, S> {
     alarm: &'a mut Alarm<S>,
     mailbox: &'a Mailbox,
@@ -423,7 +440,7 @@ impl<S: Future<Output = ()> + Unpin> Future for Next<'_, S> {
     }
 }
 
-/// Lets the scheduler choose again.
+/// A future that yields to the scheduler once.
 #[derive(Default)]
 struct Yield {
     has_yielded: bool,

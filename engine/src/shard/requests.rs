@@ -1,5 +1,5 @@
-//! Where a client's request goes that was let in: answered from the primary's notes, or on to its group. Must
-//! never know what the notes hold.
+//! Routes an authorized client request: either the primary serves it from its volatile consumer
+//! offsets, or it goes through consensus.
 
 use std::rc::Rc;
 
@@ -11,7 +11,8 @@ use crate::vsr::io::Input;
 use crate::vsr::message::{Frame, Message, Rejection, Reply, Request};
 use crate::vsr::sessions::Verdict;
 
-/// Answers a client's request from the notes where it is for them, or hands it to the group.
+/// Replies directly to a request for a volatile consumer offset, and passes any other frame to the
+/// replica.
 pub(super) fn take_in<B: MessageBus>(bus: &B, group: &GroupHandle<B>, frame: Frame) {
     let answer = match &frame.message {
         Message::Request(request) => answer(&mut group.group().borrow_mut(), request),
@@ -25,16 +26,18 @@ pub(super) fn take_in<B: MessageBus>(bus: &B, group: &GroupHandle<B>, frame: Fra
     }
 }
 
-/// The core refuses what comes to another than the primary, and whoever has no session.
+/// Returns the reply to a request for a volatile consumer offset. Returns `None` for any other
+/// request, and also if this replica is not the primary or the session is invalid, which leaves the
+/// refusal to the protocol core.
 fn answer(group: &mut Group, request: &Request) -> Option<Frame> {
     let replica = &group.replica;
-    let is_known = match replica.sessions().judge(request, replica.commit_min()) {
+    let has_session = match replica.sessions().judge(request, replica.commit_min()) {
         Verdict::New
         | Verdict::Duplicate(_)
         | Verdict::Rejected(Rejection::RequestTooOld | Rejection::NumberReused) => true,
         Verdict::Ahead | Verdict::Rejected(_) => false,
     };
-    if !is_known || !replica.takes_requests() {
+    if !has_session || !replica.takes_requests() {
         return None;
     }
     let result = group.notes.answer(request)?;
@@ -42,7 +45,7 @@ fn answer(group: &mut Group, request: &Request) -> Option<Frame> {
         client: request.client,
         session: request.session,
         request: request.request,
-        // It stands at no op, and nobody has to keep it.
+        // The request bypasses the log, so it has no op and its reply is not cached.
         op: Op(0),
         checksum: checksum_bytes(&result),
         result,

@@ -1,6 +1,6 @@
-//! Secrets and what is kept of them: Argon2id with parameters small enough for a run of thousands of
-//! logins. A salt follows from the seed and the secret alone, so that a request sent twice is hashed to
-//! the same bytes, whichever replica does it. Must never keep a secret.
+//! Hashes passwords and access tokens with Argon2id, using parameters cheap enough to simulate
+//! thousands of logins. A salt depends only on the seed and the secret, so a retried request hashes
+//! to the same bytes on every replica.
 
 use std::rc::Rc;
 
@@ -10,50 +10,49 @@ use crate::digest::checksum_bytes;
 use crate::machine::metadata::{Command, Password, StoredPassword};
 use crate::prng::{Purpose, Rng};
 
-/// Memory that a hash takes, in KiB: the least there is for one lane.
+/// Argon2's memory cost in KiB: the minimum for one lane.
 const MEMORY_KIB: u32 = Params::MIN_M_COST;
 const PASSES: u32 = 1;
 const LANES: u32 = 1;
 const HASH_BYTES: usize = 16;
 const SALT_BYTES: usize = 16;
 
-/// Whatever tokens there are, they share this key of a salt: one is found by its hash alone.
+/// The PRNG key of the salt that all tokens share, so that a token can be looked up by its hash
+/// alone.
 const TOKENS: [u64; 2] = [1, 0];
-/// Sets the salts of passwords apart.
+/// The first word of the PRNG key for password salts, which separates them from the token salt.
 const PASSWORDS: u64 = 2;
 
-/// Hashes secrets. Every replica of a cluster does it alike.
+/// Hashes passwords and tokens, with the same results on every replica.
 #[derive(Clone, Copy, Debug)]
 pub struct Secrets {
     seed: u64,
 }
 
-/// A request's body with hashes in the place of its secrets.
+/// A request body in which plaintext secrets have been replaced by hashes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sealed {
-    /// The body, as the log holds it.
+    /// The body to store in the log.
     pub body: Rc<[u8]>,
-    /// The secrets that it has hashes of.
+    /// The new secrets that were hashed, each with its hash.
     pub hashed: Vec<Hashed>,
 }
 
-/// A secret and its hash.
+/// A plaintext secret and its hash.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hashed {
-    /// The secret.
     pub secret: Rc<[u8]>,
-    /// Its hash.
     pub hash: Rc<[u8]>,
 }
 
 impl Secrets {
-    /// `seed` gives the salts.
+    /// Creates a hasher whose salts are derived from `seed`.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         Self { seed }
     }
 
-    /// What is kept of a new password.
+    /// Returns the salt and hash to store for a new password.
     #[must_use]
     pub fn of_password(self, password: &[u8]) -> StoredPassword {
         let salt = self.salt([PASSWORDS, checksum_bytes(password).0]);
@@ -63,15 +62,15 @@ impl Secrets {
         }
     }
 
-    /// What is kept of a token.
+    /// Returns the hash to store for an access token.
     #[must_use]
     pub fn of_token(self, token: &[u8]) -> Rc<[u8]> {
         hash_salted(token, &self.salt(TOKENS))
     }
 
-    /// Puts hashes in the place of the secrets that a client sends in a command for the metadata group:
-    /// no log holds a secret. Nothing, where it sends none. A salt is ours to choose: one that a client
-    /// sends is not looked at.
+    /// Replaces the plaintext secrets in a metadata command with hashes, so that they never reach
+    /// the log. Any salt that the client sent is ignored. Returns `None` if the command has no
+    /// secrets.
     #[must_use]
     pub fn seal(self, body: &[u8]) -> Option<Sealed> {
         let mut hashed = Vec::new();
@@ -143,15 +142,16 @@ impl Secrets {
     }
 }
 
-/// Whether a password is the one that something is kept of. Whoever asks sees virtual time alone, and
-/// that tells nothing of where two hashes differ.
+/// Returns whether `password` matches the stored hash. The comparison need not be constant-time,
+/// because clients observe only virtual time.
 #[must_use]
 pub fn is_password(password: &[u8], stored: &StoredPassword) -> bool {
     hash(password, &stored.salt).is_ok_and(|given| given[..] == *stored.hash)
 }
 
 /// # Errors
-/// Where the salt is shorter than Argon2 allows: it was not made here.
+/// Fails if the salt is shorter than Argon2 allows, which means that this module did not generate
+/// it.
 fn hash(secret: &[u8], salt: &[u8]) -> Result<[u8; HASH_BYTES], argon2::Error> {
     let params = Params::new(MEMORY_KIB, PASSES, LANES, Some(HASH_BYTES))?;
     let argon2 = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
@@ -161,7 +161,7 @@ fn hash(secret: &[u8], salt: &[u8]) -> Result<[u8; HASH_BYTES], argon2::Error> {
     Ok(out)
 }
 
-/// A salt that was made here is long enough.
+/// Like `hash`, but infallible, because a generated salt is always long enough.
 fn hash_salted(secret: &[u8], salt: &[u8; SALT_BYTES]) -> Rc<[u8]> {
     Rc::from(hash(secret, salt).expect("constant parameters and a salt of 16 bytes"))
 }
@@ -181,7 +181,7 @@ mod tests {
     const SECRETS: Secrets = Secrets { seed: 9 };
 
     #[test]
-    fn a_password_is_known_by_its_hash_and_no_other_is() {
+    fn only_the_right_password_matches_its_hash() {
         let stored = SECRETS.of_password(b"root");
         assert!(is_password(b"root", &stored));
         assert!(!is_password(b"toor", &stored));
@@ -190,8 +190,8 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_the_password_of_a_user_who_has_none() {
-        // Without the shell the user root has neither hash nor salt.
+    fn empty_password_does_not_match_a_user_without_one() {
+        // With logins disabled, the root user has neither a hash nor a salt.
         assert!(!is_password(b"", &StoredPassword::default()));
     }
 
@@ -205,7 +205,7 @@ mod tests {
     const PINNED: &str = "2c9189c921cd25c087c8788a2d354a6f";
 
     #[test]
-    fn a_request_sent_twice_is_sealed_alike_and_a_seed_salts_its_own_way() {
+    fn request_hashing_is_repeatable_and_depends_on_the_seed() {
         let plain = Command::CreateUser {
             name: "ann",
             password: Password {
@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn no_secret_of_any_command_is_left_in_a_sealed_body() {
+    fn hashed_request_contains_no_plaintext_secret() {
         let password = Password {
             hash: b"new-secret",
             salt: b"",

@@ -1,5 +1,5 @@
-//! Whole runs of replicas with several shards: each group on its own, a hop in between, and the same
-//! outcome as with one.
+//! Simulations with several shards per replica. Messages are forwarded to the shard that owns their
+//! group, and the outcome is the same as with one shard.
 
 use super::late_groups_tests::assert_served_from_parked;
 use crate::frame::frame;
@@ -10,7 +10,7 @@ use crate::testing::{ask, assert_converges, hashes, hosting, played, session};
 use crate::vsr::Replica;
 use crate::vsr::events::host_note::HostNote;
 
-/// Where every replica stands in every group.
+/// Returns the last executed op and the state digest of every replica in every group.
 fn state(session: &Session) -> Vec<(GroupId, Op, Checksum)> {
     let simulator = session.simulator();
     let groups = simulator.group_ids().iter();
@@ -25,12 +25,12 @@ fn state(session: &Session) -> Vec<(GroupId, Op, Checksum)> {
     of.collect()
 }
 
-/// One client that asks when it is told to, so that what is asked does not depend on when answers come.
+/// A run with one scripted client, so that the requests do not depend on when replies arrive.
 const ORDERED: &str = "v=1&seed=5&partitions=3&load=0&act=50.write.c0.g0_200.write.c0.g1\
                        _350.write.c0.g2_500.create.c0_900.write.c0.g0_1100.write.c0.g1_1300.write.c0.g3";
 
 #[test]
-fn a_faultless_run_ends_alike_with_any_number_of_shards() {
+fn fault_free_run_ends_in_the_same_state_with_any_shard_count() {
     let mut ends = Vec::new();
     for shards in 1..=4 {
         let mut session = played(&format!("{ORDERED}&shards={shards}"), 2_500);
@@ -42,13 +42,13 @@ fn a_faultless_run_ends_alike_with_any_number_of_shards() {
         assert_converges(&mut session);
     }
     assert!(ends[0].iter().any(|&(_, op, _)| op > Op(1)));
-    for (place, end) in ends.iter().enumerate() {
-        assert_eq!(*end, ends[0], "{} shards", place + 1);
+    for (index, end) in ends.iter().enumerate() {
+        assert_eq!(*end, ends[0], "{} shards", index + 1);
     }
 }
 
 #[test]
-fn the_frame_says_where_groups_live() {
+fn display_frame_reports_each_groups_shard() {
     let session = session("v=1&seed=1&partitions=8&shards=4");
     let frame = frame(&session);
     assert_eq!(frame.shards.count, 4);
@@ -66,9 +66,9 @@ fn a_channel_that_overflows_drops_frames_and_the_run_converges() {
     let overflows = session.totals().overflows;
     assert!(overflows > 50, "{overflows}");
     assert!(session.totals().commits > 50);
-    let told = hosting(&session);
+    let events = hosting(&session);
     let mut count = 0;
-    for (_, group, note) in told {
+    for (_, group, note) in events {
         if let HostNote::Overflow {
             entry,
             owner: to,
@@ -86,9 +86,9 @@ fn a_channel_that_overflows_drops_frames_and_the_run_converges() {
 }
 
 #[test]
-fn a_group_founded_after_its_frames_came_is_served_from_where_they_waited() {
-    // The metadata group's messages to 2 are late; those of the new group are not, and it lives on
-    // another shard than the metadata group.
+fn messages_are_queued_on_the_owning_shard_until_the_group_is_created() {
+    // The metadata group's messages to R2 are dropped for a while, but the new group's messages
+    // arrive. The two groups are on different shards.
     let mut session = session(
         "v=1&seed=5&plane=metadata&load=0&shards=4&act=50.filter.01to2.Prepare-Commit.meta\
          _60.create.c0_200.write.c0.g1_260.filter.01to2.none.meta",
@@ -103,7 +103,7 @@ fn a_group_founded_after_its_frames_came_is_served_from_where_they_waited() {
 }
 
 #[test]
-fn crashes_and_pauses_take_all_shards_along() {
+fn crash_and_pause_stop_every_shard() {
     let mut session = session(
         "v=1&seed=3&partitions=4&clients=2&load=0.5&shards=4\
          &act=300.crash.1_500.restart.1_700.pause.2_900.resume.2",
@@ -132,7 +132,7 @@ fn crashes_and_pauses_take_all_shards_along() {
 }
 
 #[test]
-fn faults_and_shards_together_converge_and_repeat() {
+fn sharded_runs_with_faults_converge_deterministically() {
     for seed in 0..6 {
         let shards = 2 + seed % 3;
         let link = format!(
@@ -148,7 +148,7 @@ fn faults_and_shards_together_converge_and_repeat() {
 }
 
 #[test]
-fn a_copy_made_by_hand_moves_no_other_packet_to_another_shard() {
+fn duplicating_a_packet_does_not_change_which_shard_other_packets_reach() {
     let link = "v=1&seed=6&shards=4&partitions=4&clients=2&load=1";
     let (mut plain, mut copied) = (played(link, 300), played(link, 300));
     let ends = (

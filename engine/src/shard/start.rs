@@ -1,5 +1,4 @@
-//! Starting a replica: a pump for each of its shards, and every group that its disk holds. Must never know
-//! how a group comes up.
+//! Replica startup: spawns each shard's event loop, and boots every group found on disk.
 
 use std::rc::Rc;
 
@@ -11,7 +10,7 @@ use crate::shard::mesh::METADATA_SHARD;
 use crate::shard::pump::Shard;
 use crate::shard::task::TaskKind;
 
-/// Starts a pump a shard.
+/// Spawns the event loop (pump) of every shard.
 pub fn start_pumps<B: MessageBus>(bus: &B, boot: &Rc<Boot<B>>) {
     for id in boot.mesh.shards() {
         let shard = Shard::new(bus.clone(), Rc::clone(boot), id);
@@ -19,8 +18,9 @@ pub fn start_pumps<B: MessageBus>(bus: &B, boot: &Rc<Boot<B>>) {
     }
 }
 
-/// Starts the pumps, then boots every group that the disk holds: the metadata group first, then each
-/// shard its own, one after the other. A group works while the others are read.
+/// Spawns the shards' event loops, then boots every group on disk. The metadata group comes first,
+/// and then each shard boots its own groups one at a time. A booted group runs while the others are
+/// still being read.
 pub async fn boot_and_run<B: MessageBus>(bus: B, boot: Rc<Boot<B>>) {
     start_pumps(&bus, &boot);
     let found = groups_on(&bus);
@@ -47,7 +47,8 @@ fn owned<B: MessageBus>(boot: &Boot<B>, groups: &[GroupId], shard: ShardId) -> V
         .collect()
 }
 
-/// Up to the first whose disk is past use: the replica halts for it.
+/// Opens the groups in order. Stops at the first whose storage is unusable, which halts the
+/// replica.
 async fn bring_up_all<B: MessageBus>(bus: &B, boot: &Boot<B>, groups: Vec<GroupId>) {
     for id in groups {
         if !bring_up(bus, boot, id, None).await {
@@ -56,7 +57,7 @@ async fn bring_up_all<B: MessageBus>(bus: &B, boot: &Boot<B>, groups: Vec<GroupI
     }
 }
 
-/// The groups whose superblocks a disk holds, ascending.
+/// Returns the groups that have a superblock on disk, in id order.
 fn groups_on<B: MessageBus>(bus: &B) -> Vec<GroupId> {
     let addresses = bus.addresses(0..u64::MAX).into_iter();
     let mut groups: Vec<GroupId> = addresses

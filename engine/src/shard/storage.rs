@@ -1,8 +1,7 @@
-//! How a replica uses a disk whose operations may fail. A read that fails is asked for again, since it
-//! tells nothing of what stands there. Where there is no room, something new waits for it. After a sync
-//! that failed the replica stops: the disk says so once, the cache calls clean what it did not keep, and
-//! every later sync would succeed without it, so that the disk alone, read anew, can tell what is there.
-//! Must never take a failure for damage.
+//! Disk error handling. A failed read is retried, and never treated as corruption. An allocation on
+//! a full disk waits for space. A failed fsync stops the replica: the page cache marks the lost
+//! pages clean and later fsyncs succeed without them, so only rereading the disk after a restart
+//! shows what is durable.
 
 use std::future::pending;
 use std::ops::Range;
@@ -13,13 +12,13 @@ use crate::shard::bus::{MessageBus, ReadFailed};
 use crate::vsr::events::host_note::{HostNote, Newcomer};
 use crate::vsr::events::note::Note;
 
-/// How long it waits before it reads again, and before it looks for room again.
+/// The retry intervals after a failed read and after a failed allocation.
 const READ_AGAIN_MICROS: u64 = TICK_MICROS;
 const ROOM_AGAIN_MICROS: u64 = 100 * TICK_MICROS;
 
-/// Makes durable what was written before, for a group. Where that is not certain it never returns, and
-/// the note that tells why ends the replica's process. A sync that succeeds after one that failed proves
-/// nothing, whichever task hears first.
+/// Fsyncs all earlier writes. If this or any earlier fsync has failed, it never returns, and the
+/// `SyncFailed` event ends the replica's process. A success after a failure proves nothing, even if
+/// its task runs first.
 pub(super) async fn sync<B: MessageBus>(bus: &B, group: GroupId) {
     let synced = bus.sync().await;
     if synced.is_ok() && !bus.has_sync_failed() {
@@ -31,7 +30,7 @@ pub(super) async fn sync<B: MessageBus>(bus: &B, group: GroupId) {
     pending().await
 }
 
-/// Reads the blocks at some addresses of a group, however often that takes.
+/// Reads the blocks at `addresses`, retrying until the read succeeds.
 pub(super) async fn read<B: MessageBus>(
     bus: &B,
     group: GroupId,
@@ -48,19 +47,24 @@ pub(super) async fn read<B: MessageBus>(
     }
 }
 
-/// Claims room in a range for something new of a group, and waits until there is some, or nobody needs it
-/// any more. Whether there is. Where there is room at once it takes no time.
+/// Reserves disk space for `range`, retrying while the disk is full. Returns false if `is_needed`
+/// turns false while it waits. Completes without yielding if space is available.
 pub(super) async fn make_room<B: MessageBus>(
     bus: &B,
     group: GroupId,
     range: Range<u64>,
-    newcomer: Newcomer,
+    allocation: Newcomer,
     is_needed: impl Fn() -> bool,
 ) -> bool {
-    let mut is_told = false;
+    let mut is_reported = false;
     while bus.allocate(range.clone()).is_err() {
-        if !std::mem::replace(&mut is_told, true) {
-            bus.note(group, Note::Hosting(HostNote::NoRoom { newcomer }));
+        if !std::mem::replace(&mut is_reported, true) {
+            bus.note(
+                group,
+                Note::Hosting(HostNote::NoRoom {
+                    newcomer: allocation,
+                }),
+            );
         }
         bus.sleep(ROOM_AGAIN_MICROS).await;
         if !is_needed() {

@@ -1,4 +1,4 @@
-//! What each task is for, and the two mutations that make a task misbehave.
+//! Labels for the tasks that a shard spawns, and two task wrappers that implement mutations.
 
 use std::future::poll_fn;
 
@@ -6,16 +6,16 @@ use crate::ids::{GroupId, Op, ShardId};
 use crate::shard::bus::Task;
 use crate::shard::group::Lease;
 
-/// Describes a task to observers. The executor never schedules by it.
+/// Describes a task to observers. It has no effect on scheduling.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TaskKind {
     /// Spawned without a description.
     Unnamed,
-    /// A shard's message loop.
+    /// A shard's event loop.
     Pump(ShardId),
     /// Recovers a shard's groups from disk after a restart.
     Boot(ShardId),
-    /// Opens or formats a group that the catalogue lists.
+    /// Opens or formats a group that the metadata catalogue lists.
     Open(GroupId),
     /// Writes one op to the WAL.
     Append(GroupId, Op),
@@ -29,7 +29,7 @@ pub enum TaskKind {
     Login,
 }
 
-/// Makes a task wake itself whenever it would sleep.
+/// Wraps a task so that it spins: it wakes itself whenever it would sleep.
 pub(super) fn busy_waiting(mut task: Task) -> Task {
     Box::pin(poll_fn(move |context| {
         context.waker().wake_by_ref();
@@ -37,7 +37,7 @@ pub(super) fn busy_waiting(mut task: Task) -> Task {
     }))
 }
 
-/// Makes a task keep a group borrowed across all of its awaits.
+/// Wraps a task so that it holds a lease on its group across all of its awaits.
 pub(super) fn borrowing(lease: Lease, task: Task) -> Task {
     Box::pin(async move {
         task.await;

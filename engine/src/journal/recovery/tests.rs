@@ -8,7 +8,7 @@ const WINDOW: Window = Window {
     checkpoint: Op(8),
     slots: 8,
 };
-/// The slot of ops 2, 10 and 18: behind the checkpoint, within the window, beyond it.
+/// The slot shared by op 2 (checkpointed), op 10 (within the WAL's range) and op 18 (beyond it).
 const PLACE: u32 = 2;
 
 fn entry(op: u64, timestamp_micros: u64) -> Rc<Prepare> {
@@ -30,12 +30,12 @@ fn rotten(op: u64) -> Rc<Prepare> {
     })
 }
 
-/// Everything a block of the slot can be: unreadable in three ways, empty, and real entries of three
-/// wraps, one of them with two identities.
+/// Returns every state of the slot: invalid in three ways, empty, or a valid entry from one of
+/// three passes around the ring. The current pass has two different entries.
 fn looks() -> Vec<(&'static str, Sector<Rc<Prepare>>)> {
     vec![
         ("damaged", Sector::Damaged),
-        ("rotten", Sector::Block(rotten(10))),
+        ("bad checksum", Sector::Block(rotten(10))),
         ("misplaced", Sector::Block(entry(11, 1))),
         ("empty", Sector::Empty),
         ("old", Sector::Block(entry(2, 1))),
@@ -54,9 +54,10 @@ fn header_of(sector: &Sector<Rc<Prepare>>) -> Sector<Rc<Header>> {
 }
 
 #[test]
-fn the_whole_space_of_looks_falls_into_sixteen_cases_as_the_table_says() {
+fn every_header_and_prepare_pair_maps_to_its_recovery_case() {
     use Case::{A, B, C, D, E, F, G, H, I, J, K, L, M, N, O, P};
-    // Rows: header; columns: prepare; in the order of `looks`, `E` and `F` by the highest op.
+    // Rows are headers and columns are prepares, both in the order of `slot_states`. `E` and `F`
+    // differ in whether the prepare has the highest op.
     let table: [[Case; 8]; 8] = [
         [A, A, A, D, E, F, F, H],
         [A, A, A, D, E, F, F, H],
@@ -80,11 +81,11 @@ fn the_whole_space_of_looks_falls_into_sixteen_cases_as_the_table_says() {
     }
     seen.sort_unstable();
     seen.dedup();
-    assert_eq!(seen.len(), 16, "every case was met: {seen:?}");
+    assert_eq!(seen.len(), 16, "every case occurs: {seen:?}");
 }
 
 #[test]
-fn each_case_has_its_decision() {
+fn each_recovery_case_has_the_expected_decision() {
     use Case::{A, B, C, D, E, F, G, H, I, J, K, L, M, N, O, P};
     use Decision::{Cut, Empty, Fetch, Heal, Keep, KeepAndAbstain};
     let table = [
@@ -107,23 +108,25 @@ fn each_case_has_its_decision() {
     ];
     for (case, decision) in table {
         assert_eq!(decide(case, Some(Op(10)), WINDOW.checkpoint), decision);
-        // The header tells only what a torn prepare was to replace.
+        // The header's op matters only in case C, where it shows which entry the torn prepare was
+        // overwriting.
         let contained = if case == C { Cut } else { decision };
         assert_eq!(decide(case, Some(Op(8)), WINDOW.checkpoint), contained);
     }
 }
 
 #[test]
-fn a_slot_that_may_have_been_acked_is_never_cut_nor_said_to_be_empty() {
-    // Acked means: both rings held this very entry, within the window. Rot may have hit either.
+fn possibly_acked_slot_is_never_truncated_or_treated_as_empty() {
+    // An acked entry was intact in both rings and within the WAL's range. Either copy may since
+    // have been corrupted.
     let acked = entry(10, 1);
-    let rings_then = [
+    let states = [
         Sector::Block(Rc::clone(&acked)),
         Sector::Damaged,
         Sector::Block(rotten(10)),
     ];
-    for header in &rings_then {
-        for prepare in &rings_then {
+    for header in &states {
+        for prepare in &states {
             let case = case(&header_of(header), prepare, PLACE, WINDOW, Op(10));
             let header_op =
                 matches!(header, Sector::Block(block) if *block == acked).then_some(Op(10));
@@ -137,7 +140,7 @@ fn a_slot_that_may_have_been_acked_is_never_cut_nor_said_to_be_empty() {
 }
 
 #[test]
-fn a_torn_append_is_cut_whether_its_slot_was_new_or_used_before() {
+fn torn_append_is_truncated_in_a_new_or_reused_slot() {
     let used = Sector::Block(Rc::clone(&entry(2, 1).header));
     for header in [Sector::Empty, used] {
         let case = case(&header, &Sector::Damaged, PLACE, WINDOW, Op(9));
@@ -147,16 +150,16 @@ fn a_torn_append_is_cut_whether_its_slot_was_new_or_used_before() {
 }
 
 #[test]
-fn the_window_knows_the_op_of_every_slot() {
-    for place in 0..WINDOW.slots {
-        let op = WINDOW.op_at(place);
+fn each_slot_maps_to_one_op_after_the_checkpoint() {
+    for index in 0..WINDOW.slots {
+        let op = WINDOW.op_at(index);
         assert!(op > WINDOW.checkpoint && op <= WINDOW.limit());
-        assert_eq!(slot(op, WINDOW.slots), place);
+        assert_eq!(slot(op, WINDOW.slots), index);
     }
 }
 
 #[test]
-fn rings_come_back_sorted_with_what_to_heal_and_what_to_abstain_from() {
+fn recovery_lists_prepares_header_rewrites_and_unreadable_slots_in_op_order() {
     let prepares: BTreeMap<u32, Sector<Rc<Prepare>>> = [
         (1, Sector::Block(entry(9, 1))),
         (2, Sector::Block(entry(10, 2))),

@@ -1,4 +1,4 @@
-//! Unit tests of login, logout and request authorisation.
+//! Unit tests of login, logout and request authorization.
 
 use super::*;
 use crate::ids::{GROUP_PARTITION_0, Op, RequestNumber};
@@ -10,7 +10,8 @@ use crate::vsr::message::{Header, Prepare};
 const ANN: ClientId = ClientId(1);
 const NOW: u64 = 1_000;
 
-/// A front, and the metadata group behind it: commands reach it as the front lets them through.
+/// An authenticator with a metadata state machine. Secrets in commands are hashed first, as in a
+/// real replica.
 struct Door {
     front: Front,
     secrets: Secrets,
@@ -70,30 +71,30 @@ impl Door {
         assert_eq!(answer, Answer::Done);
     }
 
-    fn login(&mut self, proof: Proof) -> Login {
+    fn login(&mut self, credentials: Proof) -> Login {
         self.number += 1;
         Login {
             client: ANN,
             number: self.number,
-            proof,
+            proof: credentials,
         }
     }
 
-    /// Logs in, while `meanwhile` happens to the metadata group.
+    /// Logs in, and runs `meanwhile` between the account lookup and the credential check.
     fn log_in_while(
         &mut self,
-        proof: Proof,
+        credentials: Proof,
         meanwhile: impl FnOnce(&mut Self),
     ) -> Result<UserId, LoginRefusal> {
-        let before = self.front.look_up(&proof, &self.bench.metadata);
+        let before = self.front.look_up(&credentials, &self.bench.metadata);
         meanwhile(self);
-        let login = self.login(proof);
+        let login = self.login(credentials);
         self.front
             .judge(&login, before.as_ref(), &self.bench.metadata, NOW)
     }
 
-    fn log_in(&mut self, proof: Proof) -> Result<UserId, LoginRefusal> {
-        self.log_in_while(proof, |_| {})
+    fn log_in(&mut self, credentials: Proof) -> Result<UserId, LoginRefusal> {
+        self.log_in_while(credentials, |_| {})
     }
 
     fn user(&self) -> Option<UserId> {
@@ -115,58 +116,62 @@ fn token(token: &[u8]) -> Proof {
 }
 
 #[test]
-fn a_client_is_let_in_by_the_right_password_alone() {
-    let mut door = Door::new();
-    let ann = door.create_user("ann", b"secret");
-    assert_eq!(door.user(), None);
+fn login_requires_the_right_password() {
+    let mut auth = Door::new();
+    let ann = auth.create_user("ann", b"secret");
+    assert_eq!(auth.user(), None);
     let wrong = [
         (password("ann", b"root"), LoginRefusal::WrongPassword),
         (password("root", b"secret"), LoginRefusal::WrongPassword),
         (password("bob", b"secret"), LoginRefusal::UnknownUser),
         (token(b"secret"), LoginRefusal::UnknownToken),
     ];
-    for (proof, refusal) in wrong {
-        assert_eq!(door.log_in(proof), Err(refusal));
-        assert_eq!(door.user(), None);
+    for (credentials, refusal) in wrong {
+        assert_eq!(auth.log_in(credentials), Err(refusal));
+        assert_eq!(auth.user(), None);
     }
-    assert_eq!(door.log_in(password("ann", b"secret")), Ok(ann));
-    assert_eq!(door.user(), Some(ann));
-    let refused = door.log_in(password("root", b"?"));
+    assert_eq!(auth.log_in(password("ann", b"secret")), Ok(ann));
+    assert_eq!(auth.user(), Some(ann));
+    let refused = auth.log_in(password("root", b"?"));
     assert_eq!(refused, Err(LoginRefusal::WrongPassword));
-    assert_eq!(door.user(), Some(ann), "it stays who it is");
+    assert_eq!(auth.user(), Some(ann), "the earlier login stays valid");
 }
 
 #[test]
-fn a_token_lets_in_until_its_time_has_passed() {
-    let mut door = Door::new();
-    let ann = door.create_user("ann", b"secret");
-    door.create_token(ann, b"token", Some(NOW + 1));
-    assert_eq!(door.log_in(token(b"token")), Ok(ann));
-    assert_eq!(door.front.user_of(ANN, NOW), Some(ann));
-    assert_eq!(door.front.user_of(ANN, NOW + 1), None);
-    assert_eq!(door.front.user_of(ANN, NOW), None, "it does not come back");
-    let login = door.login(token(b"token"));
-    let found = door.front.look_up(&login.proof, &door.bench.metadata);
-    let metadata = &door.bench.metadata;
-    let late = door.front.judge(&login, found.as_ref(), metadata, NOW + 1);
+fn token_is_valid_until_it_expires() {
+    let mut auth = Door::new();
+    let ann = auth.create_user("ann", b"secret");
+    auth.create_token(ann, b"token", Some(NOW + 1));
+    assert_eq!(auth.log_in(token(b"token")), Ok(ann));
+    assert_eq!(auth.front.user_of(ANN, NOW), Some(ann));
+    assert_eq!(auth.front.user_of(ANN, NOW + 1), None);
+    assert_eq!(
+        auth.front.user_of(ANN, NOW),
+        None,
+        "the logout is permanent"
+    );
+    let login = auth.login(token(b"token"));
+    let found = auth.front.look_up(&login.proof, &auth.bench.metadata);
+    let metadata = &auth.bench.metadata;
+    let late = auth.front.judge(&login, found.as_ref(), metadata, NOW + 1);
     assert_eq!(late, Err(LoginRefusal::ExpiredToken));
 }
 
 #[test]
-fn who_is_deleted_while_the_secret_is_checked_is_not_let_in() {
-    let mut door = Door::new();
-    let ann = door.create_user("ann", b"secret");
-    door.create_token(ann, b"token", None);
+fn login_fails_if_the_account_changes_during_the_check() {
+    let mut auth = Door::new();
+    let ann = auth.create_user("ann", b"secret");
+    auth.create_token(ann, b"token", None);
     let changed = Err(LoginRefusal::Changed);
-    let answer = door.log_in_while(token(b"token"), |door| {
-        door.ask(Command::DeleteToken {
+    let answer = auth.log_in_while(token(b"token"), |auth| {
+        auth.ask(Command::DeleteToken {
             user: ann,
             name: "key",
         });
     });
     assert_eq!(answer, changed);
-    let answer = door.log_in_while(password("ann", b"secret"), |door| {
-        door.ask(Command::ChangePassword {
+    let answer = auth.log_in_while(password("ann", b"secret"), |auth| {
+        auth.ask(Command::ChangePassword {
             user: ann,
             current_hash: b"secret",
             password: Password {
@@ -176,50 +181,50 @@ fn who_is_deleted_while_the_secret_is_checked_is_not_let_in() {
         });
     });
     assert_eq!(answer, changed);
-    let answer = door.log_in_while(password("ann", b"other"), |door| {
-        door.ask(Command::DeleteUser { user: ann });
+    let answer = auth.log_in_while(password("ann", b"other"), |auth| {
+        auth.ask(Command::DeleteUser { user: ann });
     });
     assert_eq!(answer, changed);
-    let answer = door.log_in_while(password("ann", b"other"), |door| {
-        door.create_user("ann", b"other");
+    let answer = auth.log_in_while(password("ann", b"other"), |auth| {
+        auth.create_user("ann", b"other");
     });
     assert_eq!(answer, changed);
-    assert_eq!(door.user(), None);
+    assert_eq!(auth.user(), None);
 }
 
 #[test]
-fn a_user_or_token_that_is_gone_takes_its_clients_along() {
-    let mut door = Door::new();
-    let ann = door.create_user("ann", b"secret");
-    door.create_token(ann, b"token", None);
-    door.log_in(token(b"token")).unwrap();
-    door.ask(Command::UpdateUser {
+fn deleting_a_user_or_token_logs_its_clients_out() {
+    let mut auth = Door::new();
+    let ann = auth.create_user("ann", b"secret");
+    auth.create_token(ann, b"token", None);
+    auth.log_in(token(b"token")).unwrap();
+    auth.ask(Command::UpdateUser {
         user: ann,
         name: "anna",
         permissions: 1,
     });
-    assert_eq!(door.user(), Some(ann));
-    door.ask(Command::DeleteToken {
+    assert_eq!(auth.user(), Some(ann));
+    auth.ask(Command::DeleteToken {
         user: ann,
         name: "key",
     });
-    assert_eq!(door.user(), None);
-    door.log_in(password("anna", b"secret")).unwrap();
-    door.ask(Command::DeleteUser { user: ann });
-    assert_eq!(door.user(), None);
+    assert_eq!(auth.user(), None);
+    auth.log_in(password("anna", b"secret")).unwrap();
+    auth.ask(Command::DeleteUser { user: ann });
+    assert_eq!(auth.user(), None);
 }
 
 #[test]
-fn a_login_that_comes_late_does_not_undo_a_later_one() {
-    let mut door = Door::new();
-    let ann = door.create_user("ann", b"secret");
-    let early = door.login(password("root", b"root"));
-    door.log_in(password("ann", b"secret")).unwrap();
-    let found = door.front.look_up(&early.proof, &door.bench.metadata);
-    let metadata = &door.bench.metadata;
-    let answer = door.front.judge(&early, found.as_ref(), metadata, NOW);
+fn delayed_login_does_not_replace_a_newer_one() {
+    let mut auth = Door::new();
+    let ann = auth.create_user("ann", b"secret");
+    let early = auth.login(password("root", b"root"));
+    auth.log_in(password("ann", b"secret")).unwrap();
+    let found = auth.front.look_up(&early.proof, &auth.bench.metadata);
+    let metadata = &auth.bench.metadata;
+    let answer = auth.front.judge(&early, found.as_ref(), metadata, NOW);
     assert_eq!(answer, Ok(UserId(1)));
-    assert_eq!(door.user(), Some(ann));
+    assert_eq!(auth.user(), Some(ann));
 }
 
 fn request(session: u64, operation: Operation, body: Rc<[u8]>) -> Rc<Request> {
@@ -233,7 +238,7 @@ fn request(session: u64, operation: Operation, body: Rc<[u8]>) -> Rc<Request> {
     })
 }
 
-/// Sessions after a register was executed as op 1.
+/// Returns a session table that has executed `register` as op 1.
 fn opened_by(register: &Request) -> Sessions {
     let header = Header {
         op: Op(1),
@@ -252,33 +257,33 @@ fn opened_by(register: &Request) -> Sessions {
 }
 
 #[test]
-fn requests_pass_for_the_user_who_opened_the_session() {
-    let mut door = Door::new();
-    door.create_user("ann", b"secret");
+fn only_the_session_owner_may_send_requests() {
+    let mut auth = Door::new();
+    auth.create_user("ann", b"secret");
     let register = request(0, Operation::Register, Rc::from([]));
-    let ask = request(1, Operation::Machine, Rc::from([1, 2, 3]));
+    let write = request(1, Operation::Machine, Rc::from([1, 2, 3]));
     let none = Sessions::new(8);
-    for request in [&register, &ask] {
-        let refused = door.front.admit(request, &none, NOW);
+    for request in [&register, &write] {
+        let refused = auth.front.admit(request, &none, NOW);
         assert_eq!(refused, Err(Rejection::NotLoggedIn));
     }
-    door.log_in(password("ann", b"secret")).unwrap();
-    let register = door.front.admit(&register, &none, NOW).unwrap();
+    auth.log_in(password("ann", b"secret")).unwrap();
+    let register = auth.front.admit(&register, &none, NOW).unwrap();
     assert_eq!(register.body_checksum, checksum_bytes(&register.body));
     let sessions = opened_by(&register);
-    let admitted = door.front.admit(&ask, &sessions, NOW);
-    assert_eq!(admitted.as_ref(), Ok(&ask), "it goes on as it is");
-    door.log_in(password("root", b"root")).unwrap();
-    let refused = door.front.admit(&ask, &sessions, NOW);
+    let admitted = auth.front.admit(&write, &sessions, NOW);
+    assert_eq!(admitted.as_ref(), Ok(&write), "the request is unchanged");
+    auth.log_in(password("root", b"root")).unwrap();
+    let refused = auth.front.admit(&write, &sessions, NOW);
     assert_eq!(refused, Err(Rejection::SessionOfAnother));
-    // The group knows best what to say of a session that is not there.
-    assert_eq!(door.front.admit(&ask, &none, NOW), Ok(ask));
+    // A request for an unknown session is admitted, because the replica decides how to reject it.
+    assert_eq!(auth.front.admit(&write, &none, NOW), Ok(write));
 }
 
 #[test]
-fn secrets_go_no_further_than_the_front() {
-    let mut door = Door::new();
-    door.log_in(password("root", b"root")).unwrap();
+fn secrets_are_hashed_before_a_request_is_replicated() {
+    let mut auth = Door::new();
+    auth.log_in(password("root", b"root")).unwrap();
     let command = Command::CreateUser {
         name: "ann",
         password: Password {
@@ -287,11 +292,11 @@ fn secrets_go_no_further_than_the_front() {
         },
         permissions: 0,
     };
-    let ask = request(1, Operation::Machine, command.encode());
-    let first = door.front.admit(&ask, &Sessions::new(8), NOW).unwrap();
-    let again = door.front.admit(&ask, &Sessions::new(8), NOW).unwrap();
+    let write = request(1, Operation::Machine, command.encode());
+    let first = auth.front.admit(&write, &Sessions::new(8), NOW).unwrap();
+    let again = auth.front.admit(&write, &Sessions::new(8), NOW).unwrap();
     assert_eq!(first, again, "a retry is the same request");
-    assert_eq!(first.body, door.secrets.seal(&ask.body).unwrap().body);
+    assert_eq!(first.body, auth.secrets.seal(&write.body).unwrap().body);
     assert_eq!(first.body_checksum, checksum_bytes(&first.body));
-    assert_ne!(first.body, ask.body);
+    assert_ne!(first.body, write.body);
 }

@@ -16,18 +16,18 @@ use crate::vsr::events::note::{Note, StateNote};
 
 const ONE: ReplicaId = ReplicaId(1);
 
-/// When something happened for the first time from a tick on.
-fn first(session: &Session, since: Tick, is_it: impl Fn(&EventKind) -> bool) -> Option<Tick> {
+/// Returns the tick of the first event at or after `since` that matches `predicate`.
+fn first(session: &Session, since: Tick, predicate: impl Fn(&EventKind) -> bool) -> Option<Tick> {
     let ticks = picked(session, |event| {
-        (event.tick >= since && is_it(&event.kind)).then_some(event.tick)
+        (event.tick >= since && predicate(&event.kind)).then_some(event.tick)
     });
     ticks.first().copied()
 }
 
-// A sync that fails.
+// Failed fsyncs.
 
 #[test]
-fn a_replica_whose_sync_failed_stops_and_is_back_after_a_second_with_what_its_disk_holds() {
+fn failed_fsync_stops_the_replica_and_it_restarts_after_100_ticks() {
     let session = converged("v=1&load=0.5&act=300.fail-sync.1", 1_000);
     let failed = |kind: &EventKind| {
         matches!(
@@ -53,8 +53,8 @@ fn a_replica_whose_sync_failed_stops_and_is_back_after_a_second_with_what_its_di
 }
 
 #[test]
-fn what_is_acknowledged_after_a_failed_sync_outlives_a_power_cut() {
-    // A cache that is trusted again shows what it was worth at the power cut.
+fn ops_acked_after_a_failed_fsync_survive_power_loss() {
+    // If the replica kept trusting its page cache, the power loss would expose the lost writes.
     let mut failed = 0;
     for seed in 1..=8 {
         let script = "300.fail-sync.1_330.crash.1_340.restart.1";
@@ -65,7 +65,7 @@ fn what_is_acknowledged_after_a_failed_sync_outlives_a_power_cut() {
 }
 
 #[test]
-fn a_sync_that_succeeds_after_a_failed_one_proves_nothing_whoever_hears_first() {
+fn successful_fsync_after_a_failed_one_never_returns() {
     let session = session("v=1&load=0");
     let simulator = session.simulator();
     let (bus, world) = (simulator.bus(ONE), simulator.world());
@@ -78,7 +78,7 @@ fn a_sync_that_succeeds_after_a_failed_one_proves_nothing_whoever_hears_first() 
             .map(|sync| sync.as_mut().poll(&mut context));
         polls.all(|poll| poll.is_pending())
     };
-    assert!(are_pending(), "they have begun");
+    assert!(are_pending(), "both fsyncs have started");
     world.clock.advance(10_000_000);
     while let Some(fired) = world.clock.fire_next() {
         if let Some(alarm) = fired.alarm {
@@ -90,7 +90,7 @@ fn a_sync_that_succeeds_after_a_failed_one_proves_nothing_whoever_hears_first() 
 }
 
 #[test]
-fn a_story_can_wait_for_the_supervisor() {
+fn script_can_wait_for_the_restart_after_a_failed_fsync() {
     let script = "0.warm.1_a0.fail-sync.1_a0.write.c0_when-r1-down.write.c1\
                   _when-r1-normal.write.c2_a0.expect-same-log";
     let session = played(&format!("v=1&clients=3&load=0&do={script}"), 600);
@@ -100,7 +100,7 @@ fn a_story_can_wait_for_the_supervisor() {
 }
 
 #[test]
-fn a_boot_whose_sync_fails_is_begun_anew() {
+fn failed_fsync_during_boot_restarts_the_boot() {
     let script = "300.crash.1_310.fail-sync.1_320.restart.1";
     let session = converged(&format!("v=1&load=0.5&act={script}"), 1_000);
     let totals = session.totals();
@@ -108,7 +108,7 @@ fn a_boot_whose_sync_fails_is_begun_anew() {
 }
 
 #[test]
-fn the_end_phase_starts_those_that_wait_for_their_supervisors() {
+fn quiesce_phase_restarts_replicas_stopped_by_a_failed_fsync() {
     for seed in 1..=10 {
         let script = "300.fail-sync.0_300.fail-sync.1_300.fail-sync.2_310.settle";
         converged(&format!("v=1&seed={seed}&load=1&act={script}"), 320);
@@ -116,7 +116,7 @@ fn the_end_phase_starts_those_that_wait_for_their_supervisors() {
 }
 
 #[test]
-fn stopping_after_each_event_moves_no_end_of_a_process() {
+fn single_stepping_through_failed_fsyncs_keeps_the_run_hash() {
     let link = "v=1&partitions=3&clients=4&load=1&act=200.fail-sync.0_400.fail-sync.1";
     let whole = played(link, 800);
     let mut stepped = session(link);
@@ -128,11 +128,11 @@ fn stopping_after_each_event_moves_no_end_of_a_process() {
     assert_eq!(hashes(&stepped), hashes(&whole));
 }
 
-// A read that fails.
+// Failed reads.
 
 #[test]
-fn a_boot_reads_again_what_it_could_not_read() {
-    // The snapshot is read last. Taken for damage, it would have to come from others.
+fn boot_retries_failed_reads() {
+    // The snapshot is read last. Treating a failed read as corruption would cause a state transfer.
     let mut failed = 0;
     for wait in 0..12 {
         let script = format!("2000.crash.1_2010.restart.1_{}.fail-read.1", 2010 + wait);
@@ -150,7 +150,7 @@ fn is_unreadable(_: ReplicaId, note: &Note) -> bool {
 }
 
 #[test]
-fn who_serves_repair_reads_again_and_the_asker_need_not() {
+fn repair_server_retries_a_failed_read_without_a_second_request() {
     let script = "100.crash.1_400.crash.2_400.fail-read.0_410.restart.1";
     let session = converged(&format!("v=1&load=0.3&delay-mean=1&act={script}"), 1_500);
     let is_asking =
@@ -159,14 +159,14 @@ fn who_serves_repair_reads_again_and_the_asker_need_not() {
     assert_eq!(count_notes(&session, is_asking), 1);
 }
 
-// A disk that is full.
+// Full disks.
 
 fn checkpoint(session: &Session, replica: ReplicaId) -> u64 {
     ask(session, replica, GROUP_PARTITION_0, Replica::checkpoint).0
 }
 
 #[test]
-fn a_full_disk_takes_no_checkpoint_and_all_of_them_once_there_is_room() {
+fn full_disk_blocks_checkpoints_until_space_is_freed() {
     let mut session = played(
         "v=1&load=1&delay-mean=1&act=200.fill.1_4000.fill.1.off",
         200,
@@ -176,7 +176,7 @@ fn a_full_disk_takes_no_checkpoint_and_all_of_them_once_there_is_room() {
     assert_eq!(checkpoint(&session, ONE), before);
     assert!(
         checkpoint(&session, ReplicaId(2)) > before + 100,
-        "others go on"
+        "the other replicas keep checkpointing"
     );
     let is_waiting = |replica, note: &Note| {
         let newcomer = match note {
@@ -188,7 +188,7 @@ fn a_full_disk_takes_no_checkpoint_and_all_of_them_once_there_is_room() {
     assert_eq!(
         count_notes(&session, is_waiting),
         1,
-        "it waits, and does not try and try"
+        "the full disk is reported once"
     );
     session.advance_ticks(1_000);
     let behind = checkpoint(&session, ReplicaId(2)) - checkpoint(&session, ONE);
@@ -197,7 +197,7 @@ fn a_full_disk_takes_no_checkpoint_and_all_of_them_once_there_is_room() {
 }
 
 #[test]
-fn a_primary_without_room_gives_way_to_one_that_has_some() {
+fn primary_with_a_full_disk_is_replaced() {
     let mut session = played("v=1&load=1&delay-mean=1&act=200.fill.0", 4_000);
     assert!(ask(&session, ONE, GROUP_PARTITION_0, Replica::is_primary));
     let replies = session.totals().replies;
@@ -207,10 +207,10 @@ fn a_primary_without_room_gives_way_to_one_that_has_some() {
 }
 
 #[test]
-fn a_cluster_without_room_stands_still_and_goes_on_once_there_is_some() {
+fn cluster_with_full_disks_stalls_until_space_is_freed() {
     let fill = "200.fill.0_200.fill.1_200.fill.2";
-    let room = "6000.fill.0.off_6000.fill.1.off_6000.fill.2.off";
-    let link = format!("v=1&load=1&delay-mean=1&act={fill}_{room}");
+    let free = "6000.fill.0.off_6000.fill.1.off_6000.fill.2.off";
+    let link = format!("v=1&load=1&delay-mean=1&act={fill}_{free}");
     let mut session = played(&link, 3_000);
     let replies = session.totals().replies;
     session.advance_ticks(2_900);
@@ -221,7 +221,7 @@ fn a_cluster_without_room_stands_still_and_goes_on_once_there_is_some() {
 }
 
 #[test]
-fn a_wiped_disk_without_room_is_rebuilt_once_there_is_some() {
+fn rebuild_on_a_full_disk_waits_until_space_is_freed() {
     let script = "300.crash.1_301.wipe.1_302.fill.1_303.restart.1";
     let link = format!("v=1&load=0.5&partitions=2&act={script}_2000.fill.1.off");
     let mut session = played(&link, 1_999);
