@@ -1,51 +1,50 @@
-//! What the simulator did to disks: the entries that a replica can no longer be expected to have on
-//! its disk, through no fault of its own. Must never know an entry, only its op.
+//! Tracks injected disk damage by replica and op, so that checkers do not blame a replica for a
+//! missing entry.
 //!
-//! A fault is over once the replica journaled the op again and its disk holds it at the end of the
-//! tick: damage may hit between a write and the note of it.
+//! An op counts as repaired once the replica has journaled it again and it is on disk at the end of
+//! that tick. The second condition matters because new damage can strike between the write and its
+//! event.
 
 use super::view::{Logs, MemberView};
 use crate::collections::VecMap;
 use crate::ids::{Op, ReplicaId};
 
-/// Faults of one replica that are remembered, the highest ops: many more than acknowledged ops are.
+/// Damaged ops kept per replica, the highest ones. Far more than the acks that I11 keeps.
 const FAULTS_KEPT: usize = 1_024;
 
-/// Faults by replica and op, each with whether the op was journaled since.
+/// The damaged ops of each replica. The flag is set if the op was journaled again in this tick.
 #[derive(Debug, Default)]
 pub(super) struct Faults {
     by_replica: Vec<VecMap<Op, bool>>,
     journaled: u32,
-    /// Faults that are over.
+    /// Number of damaged ops that have been repaired.
     mended: u64,
 }
 
 impl Faults {
-    /// A replica's disk lost an op, or cannot read it.
+    /// Records that a replica's disk lost `op` or cannot read it.
     pub(super) fn hit(&mut self, replica: ReplicaId, op: Op) {
-        let place = usize::from(replica.0);
-        if self.by_replica.len() <= place {
-            self.by_replica.resize_with(place + 1, VecMap::new);
+        let index = usize::from(replica.0);
+        if self.by_replica.len() <= index {
+            self.by_replica.resize_with(index + 1, VecMap::new);
         }
-        let faults = &mut self.by_replica[place];
+        let faults = &mut self.by_replica[index];
         faults.insert(op, false);
         if faults.len() > FAULTS_KEPT {
             faults.pop_first();
         }
     }
 
-    /// Whether a fault of this op stands.
+    /// Whether `op` is damaged on the replica's disk and not yet repaired.
     pub(super) fn contains(&self, replica: ReplicaId, op: Op) -> bool {
         let faults = self.by_replica.get(usize::from(replica.0));
         faults.is_some_and(|faults| faults.contains_key(&op))
     }
 
-    /// Ops whose damage was mended: the disk holds them again.
     pub(super) fn mended(&self) -> u64 {
         self.mended
     }
 
-    /// A replica journaled an op.
     pub(super) fn journaled(&mut self, replica: ReplicaId, op: Op) {
         let faults = self.by_replica.get_mut(usize::from(replica.0));
         if let Some(journaled) = faults.and_then(|faults| faults.get_mut(&op)) {
@@ -54,7 +53,7 @@ impl Faults {
         }
     }
 
-    /// Looks at the disks for what was journaled again in this tick.
+    /// Marks as repaired the damaged ops that were journaled in this tick and are now on disk.
     pub(super) fn settle(&mut self, members: &[MemberView], logs: &dyn Logs) {
         if self.journaled == 0 {
             return;
@@ -66,11 +65,11 @@ impl Faults {
             };
             let before = faults.len();
             faults.retain(|&op, journaled| {
-                let is_whole = std::mem::take(journaled)
+                let is_repaired = std::mem::take(journaled)
                     && logs
                         .durable_checksum(member.replica, member.group, op)
                         .is_some();
-                !is_whole
+                !is_repaired
             });
             self.mended += (before - faults.len()) as u64;
         }
@@ -85,27 +84,30 @@ mod tests {
     const ONE: ReplicaId = ReplicaId(1);
 
     #[test]
-    fn a_fault_is_over_once_the_disk_holds_the_op_again() {
+    fn damage_clears_once_the_op_is_rewritten_to_disk() {
         let world = World::new(3);
         let mut logs = FakeLogs::default();
         let mut faults = Faults::default();
         faults.hit(ONE, Op(2));
         faults.settle(&world.members, &logs);
         assert!(faults.contains(ONE, Op(2)));
-        // Journaled, and damaged before the tick was over.
+        // Journaled, but damaged again before the end of the tick.
         faults.journaled(ONE, Op(2));
         faults.settle(&world.members, &logs);
         assert!(faults.contains(ONE, Op(2)));
         logs.put(1, &chain(2)[1]);
         faults.settle(&world.members, &logs);
-        assert!(faults.contains(ONE, Op(2)), "nobody journaled it");
+        assert!(
+            faults.contains(ONE, Op(2)),
+            "the op was not journaled again"
+        );
         faults.journaled(ONE, Op(2));
         faults.settle(&world.members, &logs);
         assert!(!faults.contains(ONE, Op(2)));
     }
 
     #[test]
-    fn only_so_many_faults_are_remembered() {
+    fn damaged_ops_per_replica_are_bounded() {
         let mut faults = Faults::default();
         for op in 1..=5_000 {
             faults.hit(ONE, Op(op));

@@ -1,5 +1,4 @@
-//! The oracles of one group, and which of them each event concerns. Must never know what an oracle
-//! does with it.
+//! Holds the checkers of one consensus group, and routes each event to the checkers that need it.
 
 use super::canon::Canon;
 use super::faults::Faults;
@@ -31,22 +30,21 @@ use crate::vsr::events::host_note::HostNote;
 use crate::vsr::events::note::{Ignored, MergeOutcome, Note, StateNote};
 use crate::vsr::message::{Frame, Message, MessageKind, Prepare, Reply};
 
-/// Logs chosen at risk that are remembered until their views start.
+/// How many logs chosen despite possible data loss are remembered until their views start.
 const AT_RISK_KEPT: usize = 8;
 
-/// Everything that is remembered of one group.
+/// The checkers of one consensus group, and their shared state.
 #[derive(Debug)]
 pub(super) struct Group {
     pub(super) id: GroupId,
     pub(super) canon: Canon,
-    /// Each replica's view, as its notes tell: a note does not name the view it was made in.
+    /// Each replica's current view. Tracked here because most protocol events do not carry one.
     views: Vec<View>,
-    /// Each replica as it was when it last changed.
+    /// Each replica's state as of its last change.
     seen: Vec<Option<MemberView>>,
     agreement: Agreement,
     commits_rise: CommitsRise,
     pub(super) durability: Durability,
-    /// What disks suffered.
     pub(super) faults: Faults,
     exactly_once: ExactlyOnce,
     pub(super) views_rise: ViewsRise,
@@ -56,7 +54,7 @@ pub(super) struct Group {
     no_lost_wakeup: NoLostWakeup,
     bounded_queues: BoundedQueues,
     honest_stall: HonestStall,
-    /// Logs that were chosen though they may lack what was acknowledged: view and head.
+    /// The view and head of each log that was chosen although it may lack acknowledged ops.
     at_risk: Vec<(View, Op)>,
     repair_progress: RepairProgress,
     pub(super) availability: Availability,
@@ -65,8 +63,8 @@ pub(super) struct Group {
 }
 
 impl Group {
-    pub(super) fn new(id: GroupId, roster: &Roster) -> Self {
-        let replicas = usize::from(roster.replica_count);
+    pub(super) fn new(id: GroupId, config: &Roster) -> Self {
+        let replicas = usize::from(config.replica_count);
         Self {
             id,
             canon: Canon::new(id),
@@ -74,25 +72,24 @@ impl Group {
             seen: vec![None; replicas],
             agreement: Agreement::default(),
             commits_rise: CommitsRise::default(),
-            durability: Durability::new(roster.quorums.replication),
+            durability: Durability::new(config.quorums.replication),
             faults: Faults::default(),
             exactly_once: ExactlyOnce::default(),
             views_rise: ViewsRise::default(),
-            one_log_per_view: OneLogPerView::new(roster.replica_count),
+            one_log_per_view: OneLogPerView::new(config.replica_count),
             no_gaps: NoGaps::default(),
             honest_acks: HonestAcks::default(),
-            no_lost_wakeup: NoLostWakeup::new(roster.replica_count),
-            bounded_queues: BoundedQueues::new(roster.bounds),
-            honest_stall: HonestStall::new(roster.replica_count, roster.quorums),
+            no_lost_wakeup: NoLostWakeup::new(config.replica_count),
+            bounded_queues: BoundedQueues::new(config.bounds),
+            honest_stall: HonestStall::new(config.replica_count, config.quorums),
             at_risk: Vec::new(),
-            repair_progress: RepairProgress::new(roster.replica_count),
-            availability: Availability::new(roster),
+            repair_progress: RepairProgress::new(config.replica_count),
+            availability: Availability::new(config),
             sane_storage: SaneStorage::default(),
-            no_needless_view: NoNeedlessView::new(roster),
+            no_needless_view: NoNeedlessView::new(config),
         }
     }
 
-    /// A replica sent a frame.
     pub(super) fn sent(&mut self, replica: ReplicaId, frame: &Frame, report: &mut Report) {
         self.views_rise
             .sent(replica, &frame.message, frame.view, report);
@@ -104,7 +101,7 @@ impl Group {
         }
     }
 
-    /// A client accepted a reply.
+    /// Called when a client accepts a reply.
     pub(super) fn replied(
         &mut self,
         client: ClientId,
@@ -116,14 +113,14 @@ impl Group {
         self.availability.replied(client, report.tick);
     }
 
-    /// Why a core has not come together, in words, by what was last seen of it.
+    /// Explains why the replicas in `core` have not converged, from their last observed state.
     pub(super) fn apart(&self, core: Replicas) -> String {
         let seen = self.seen.iter().flatten();
         let members = seen.filter(|member| core.contains(member.replica));
         convergence::apart(&members.collect::<Vec<_>>())
     }
 
-    /// A replica went down or begins to boot.
+    /// Called when a replica crashes, stops or begins to boot.
     pub(super) fn booting(&mut self, replica: ReplicaId) {
         self.honest_acks.booting(replica);
         self.commits_rise.booting(replica);
@@ -143,7 +140,6 @@ impl Group {
         known.copied().unwrap_or_default()
     }
 
-    /// A replica noted something.
     pub(super) fn noted(&mut self, replica: ReplicaId, note: &Note, report: &mut Report) {
         match note {
             Note::RuleBroken { rule, op } => assertions::broken(replica, rule, *op, report),
@@ -249,7 +245,7 @@ impl Group {
                 self.no_gaps.booted(replica);
                 self.honest_acks.booted(replica);
             }
-            // Such a disk vouches for nothing yet; what is executed is counted from there.
+            // A wiped replica starts from scratch, so treat this like a boot.
             Note::RebuildBegan { .. } => self.no_gaps.booted(replica),
             Note::Rebuilt { .. } => self.views_rise.rebuilt(replica),
             Note::SessionEvicted { client, session } => {
@@ -285,8 +281,8 @@ impl Group {
         }
     }
 
-    /// A view starts with a log that may lack what a quorum acknowledged from memory. That is allowed
-    /// where so many have forgotten it that no view-change quorum of voters can speak for all acks.
+    /// Handles a view that starts with a log that may lack ops acked from memory. This is allowed
+    /// only if too few voters kept all their acks to form a view change quorum.
     fn lost_above(&mut self, by: ReplicaId, view: View, head: Op, report: &mut Report) {
         report.compared(Property::Durability);
         if let Some(trusted) = self.honest_stall.quorum_that_forgot_nothing(view) {
@@ -338,12 +334,12 @@ impl Group {
         }
     }
 
-    /// A tick ends. Only who `moved` is looked at.
+    /// Runs the end-of-tick checks. The per-replica checks cover only the replicas in `changed`.
     pub(super) fn end_of_tick(
         &mut self,
         members: &[MemberView],
-        moved: Replicas,
-        (view, lookout): (&ClusterView, &Lookout),
+        changed: Replicas,
+        (view, connectivity): (&ClusterView, &Lookout),
         report: &mut Report,
     ) {
         self.no_gaps.settle(members, report);
@@ -351,8 +347,8 @@ impl Group {
         self.honest_acks
             .settle(members, &self.faults, view.logs, report);
         let mut checkpoint_moved = false;
-        let moved = members.iter().filter(|it| moved.contains(it.replica));
-        for member in moved {
+        let changed = members.iter().filter(|it| changed.contains(it.replica));
+        for member in changed {
             let Some(seen) = self.seen.get_mut(usize::from(member.replica.0)) else {
                 continue;
             };
@@ -367,20 +363,20 @@ impl Group {
         }
         self.repair_progress
             .look(members, &self.canon, view, report);
-        let above = (view, lookout);
-        self.availability.look(members, above, report);
-        self.no_needless_view.look(members, above, report);
+        let cluster = (view, connectivity);
+        self.availability.look(members, cluster, report);
+        self.no_needless_view.look(members, cluster, report);
         if checkpoint_moved {
             self.fold(members);
         }
     }
 
-    /// Whether anybody waits for something that may take too long.
+    /// Whether a client or replica is waiting for progress that a liveness checker is timing.
     pub(super) fn is_waiting(&self) -> bool {
         self.availability.is_waiting() || self.repair_progress.is_waiting()
     }
 
-    /// One op of one replica, in rotation: in its log, and on its disk.
+    /// Advances the background scans by one op of one replica, checking both its log and its disk.
     pub(super) fn walk(&mut self, members: &[MemberView], view: &ClusterView, report: &mut Report) {
         self.agreement.walk(members, &self.canon, view.logs, report);
         self.no_gaps.walk(members, &self.faults, view.logs, report);
@@ -407,8 +403,8 @@ impl Group {
         }
     }
 
-    /// Forgets what every disk has in a checkpoint. The checkpoint's own record stays: the next op
-    /// names it as its parent.
+    /// Drops the ops that every replica has checkpointed. The checkpoint's own record is kept,
+    /// because the next op refers to it as its parent.
     fn fold(&mut self, members: &[MemberView]) {
         let lowest = members.iter().map(|member| member.checkpoint).min();
         let lowest = lowest.unwrap_or_default();
@@ -416,7 +412,7 @@ impl Group {
         self.durability.fold_below(lowest);
     }
 
-    /// The cluster is at rest and has one log.
+    /// Runs the full durability and storage checks after the cluster has converged.
     pub(super) fn at_rest(
         &mut self,
         members: &[MemberView],

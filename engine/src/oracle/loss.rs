@@ -8,9 +8,8 @@ use crate::ids::Op;
 /// Acknowledged ops that no longer exist.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Loss {
-    /// How many ops.
     pub count: u64,
-    /// The lowest and the highest of them.
+    /// The lowest and highest lost op.
     span: Option<(Op, Op)>,
 }
 

@@ -4,8 +4,9 @@
 //! amortised constant time, keep their state across crashes and continue after a violation. They must not
 //! depend on the simulator, shard or journal.
 //!
-//! `group` holds the checkers of one consensus group, and `canon` the executed log that they share. Each
-//! violation has a precise description and a plain one, for which `explain` supplies the context.
+//! `group` holds the checkers of one consensus group, and `canonical_log` the executed log that
+//! they share. Each violation has a precise description and a plain-language summary, for which
+//! `explain` supplies the context.
 
 mod canon;
 mod explain;
@@ -52,65 +53,60 @@ use group::Group;
 use liveness::active_faults::{self, Lookout};
 use violation::Report;
 
-/// One line of the checks panel.
+/// The status of one invariant, as shown in the page's list of invariants.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Check {
-    /// `I4`.
+    /// The invariant's code, such as `I4`.
     pub id: &'static str,
-    /// Its name.
     pub name: &'static str,
-    /// Whether it held so far.
     pub state: CheckState,
-    /// How often it was put to the test.
+    /// How many times the invariant was checked.
     pub compared: u64,
-    /// How often it was found broken.
+    /// How many violations were found.
     pub found: u64,
-    /// What it demands; once violated, the first violation's sentence.
+    /// The invariant's definition or, once violated, the description of the first violation.
     pub text: String,
 }
 
-/// Whether a property held so far.
+/// Whether an invariant has held so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CheckState {
-    /// It did.
     Holds,
-    /// It did not.
     Violated,
 }
 
-/// All oracles of a run.
+/// The invariant checkers of a run.
 #[derive(Debug)]
 pub struct Oracles {
     roster: Roster,
     groups: Vec<Group>,
-    /// Of each group, at the same place.
+    /// Indexed like `groups`.
     people: Vec<People>,
     causes: Causes,
-    /// What the auditor looks at, if anything.
+    /// The latest event, if it is of a kind that the auditor checks.
     latest: Option<Latest>,
-    /// The place of the group that was last written to.
+    /// Index of the most recently used group, which saves a lookup.
     last: usize,
-    /// How often the cluster was looked at.
+    /// Number of calls to `end_of_tick`.
     looks: usize,
-    /// Nobody waits for anything, and nothing but heartbeats happened since that was seen.
+    /// Whether only heartbeats have happened since a periodic check found nothing waiting.
     is_calm: bool,
-    /// Ops compared in groups that were let go.
+    /// Ops compared in groups that have been removed.
     past_shared: u64,
-    /// Damaged ops that were repaired in them.
+    /// Damaged ops repaired in groups that have been removed.
     past_mended: u64,
-    /// Acknowledged ops that they lost.
+    /// Acknowledged ops lost by groups that have been removed.
     past_losses: Vec<(GroupId, Loss)>,
     book: Book,
 }
 
 impl Oracles {
-    /// Oracles that have seen nothing yet.
     #[must_use]
-    pub fn new(roster: Roster) -> Self {
+    pub fn new(config: Roster) -> Self {
         Self {
-            roster,
-            groups: vec![Group::new(GROUP_PARTITION_0, &roster)],
+            roster: config,
+            groups: vec![Group::new(GROUP_PARTITION_0, &config)],
             people: vec![People::default()],
             causes: Causes::default(),
             latest: None,
@@ -124,7 +120,7 @@ impl Oracles {
         }
     }
 
-    /// Sets the rules that are disabled from the start, which violations name.
+    /// Sets the rules that are disabled from the start, so that violations can name them.
     #[must_use]
     pub fn with_mutations(mut self, mutations: Mutations) -> Self {
         for mutation in mutations.iter() {
@@ -133,7 +129,7 @@ impl Oracles {
         self
     }
 
-    /// Looks at one event. All events of the run come here, in order.
+    /// Checks one event. Must be called for every event of the run, in order.
     pub fn observe(&mut self, event: &Event) {
         self.is_calm &= is_routine(&event.kind);
         self.remember(&event.kind);
@@ -184,7 +180,7 @@ impl Oracles {
         }
     }
 
-    /// Remembers what it takes to say a violation in words.
+    /// Records the requests and disabled rules that violation summaries refer to.
     fn remember(&mut self, event: &EventKind) {
         self.latest = Latest::of(event);
         match event {
@@ -207,14 +203,14 @@ impl Oracles {
         }
     }
 
-    /// Whether they look at the end of a tick though nobody changed: now and then they ask whether something
-    /// lasts too long, and seldom where nobody waits.
+    /// Whether a periodic check is due at the end of `tick`, even if no replica changed. Periodic
+    /// checks detect liveness timeouts, and are less frequent while the cluster is idle.
     #[must_use]
     pub fn look_in(&self, tick: Tick) -> bool {
         tick.0.is_multiple_of(self.look_every())
     }
 
-    /// The next tick at whose end they look, whoever moved.
+    /// Returns the tick of the next periodic check.
     #[must_use]
     pub fn next_look(&self, after: Tick) -> Tick {
         Tick((after.0 + 1).next_multiple_of(self.look_every()))
@@ -228,29 +224,30 @@ impl Oracles {
         }
     }
 
-    /// Looks at the cluster when a tick is over. What changed is looked at in every group; what stands is
-    /// walked over in one group a look, in turn, since few bugs change what stands.
+    /// Runs the end-of-tick checks. Changed replicas are checked in every group. The background log
+    /// scan advances in only one group per call, round-robin, because few bugs alter existing
+    /// entries.
     pub fn end_of_tick(&mut self, view: &ClusterView) {
         self.looks += 1;
-        let walked = self.looks % view.moved.len().max(1);
-        let is_round = view.tick.0.is_multiple_of(active_faults::LOOK_EVERY);
-        let lookout = Lookout::new(view.weather, self.roster.replica_count);
-        for (place, (members, moved)) in view.groups().enumerate() {
-            let has_news = !moved.is_empty() || is_round;
-            if !has_news && place != walked {
+        let scanned = self.looks % view.moved.len().max(1);
+        let is_periodic_check = view.tick.0.is_multiple_of(active_faults::LOOK_EVERY);
+        let connectivity = Lookout::new(view.weather, self.roster.replica_count);
+        for (index, (members, changed)) in view.groups().enumerate() {
+            let needs_check = !changed.is_empty() || is_periodic_check;
+            if !needs_check && index != scanned {
                 continue;
             }
             let (group, mut report) = self.at(view.tick, members[0].group);
-            if has_news {
-                group.end_of_tick(members, moved, (view, &lookout), &mut report);
+            if needs_check {
+                group.end_of_tick(members, changed, (view, &connectivity), &mut report);
             }
-            if place == walked {
+            if index == scanned {
                 group.walk(members, view, &mut report);
-                let (folded, _) = group.canon.range();
-                self.people_of(members[0].group).fold_below(folded);
+                let (first_kept, _) = group.canon.range();
+                self.people_of(members[0].group).fold_below(first_kept);
             }
         }
-        self.is_calm = is_round && !self.groups.iter().any(Group::is_waiting);
+        self.is_calm = is_periodic_check && !self.groups.iter().any(Group::is_waiting);
         if let Some(fullest) = &view.fullest_link {
             let bounds = self.roster.bounds;
             let (_, mut report) = self.at(view.tick, GROUP_PARTITION_0);
@@ -258,7 +255,7 @@ impl Oracles {
         }
     }
 
-    /// Looks at everything that clients rely on, once, when the cluster has converged.
+    /// Runs the full durability and storage checks, once, after the cluster has converged.
     pub fn at_rest(&mut self, view: &ClusterView) {
         let replica_count = self.roster.replica_count;
         for members in view.members.chunk_by(|one, other| one.group == other.group) {
@@ -267,8 +264,9 @@ impl Oracles {
         }
     }
 
-    /// Checks that every acknowledged op above the newest snapshot has a copy, or that faults destroyed all of them.
-    /// `checkpoints` are the newest one with an intact snapshot, and the newest of all.
+    /// Checks that every acknowledged op above the newest snapshot has a copy, unless faults
+    /// destroyed all copies. `checkpoints` holds the newest checkpoint with an intact snapshot,
+    /// then the newest overall.
     pub fn audit_durability(
         &mut self,
         tick: Tick,
@@ -282,7 +280,7 @@ impl Oracles {
             .audit(checkpoints, has_copy, &group.faults, &mut report);
     }
 
-    /// The groups that lost acknowledged ops without a violation.
+    /// Returns the groups that lost acknowledged ops in a way that is not a violation.
     pub fn losses(&self) -> impl Iterator<Item = (GroupId, Loss)> {
         let live = self
             .groups
@@ -297,7 +295,7 @@ impl Oracles {
         self.causes.assumptions.record(tick, fault);
     }
 
-    /// Appends those faults to the description of a failure.
+    /// Appends the recorded faults outside the fault atlas to the description of a failure.
     pub(crate) fn with_broken_assumptions(&self, text: String) -> String {
         self.causes.with_assumptions(text)
     }
@@ -311,28 +309,29 @@ impl Oracles {
         self.roster.bounds.link = packets;
     }
 
-    /// A core had its time and did not converge, and no proof excuses it.
+    /// Reports a violation of I12: the core (the replicas healed for the quiesce phase) missed its
+    /// deadline to converge, and the stall is not an expected one.
     pub fn stuck(&mut self, tick: Tick, group: GroupId, core: Replicas, why: &Unconverged) {
         let (known, mut report) = self.at(tick, group);
         let text = format!("the core ({core}) did not converge: {}", why.text);
-        let apart = known.apart(core);
-        report.violated(Property::Convergence, None, core, text, |_| apart);
+        let summary = known.apart(core);
+        report.violated(Property::Convergence, None, core, text, |_| summary);
     }
 
-    /// A core converged.
+    /// Counts a successful convergence check (I12).
     pub fn converged(&mut self, tick: Tick, group: GroupId) {
         let (_, mut report) = self.at(tick, group);
         report.compared(Property::Convergence);
     }
 
-    /// A replica's disk can no longer be expected to give back an op: it rotted, was torn, went
-    /// elsewhere, was punched out. Such damage may stall a cluster and must never lose what was
-    /// committed, so it excuses the replica alone.
+    /// Records that an injected fault (corruption, a torn or misdirected write, a punched hole)
+    /// damaged `op` on a replica's disk. Such damage may stall the cluster but must not lose
+    /// committed ops, so only this replica is exempt from having the op.
     pub fn fault(&mut self, replica: ReplicaId, group: GroupId, op: Op) {
         self.at(Tick(0), group).0.faults.hit(replica, op);
     }
 
-    /// Whether damage excuses a replica for lacking an op on its disk.
+    /// Whether injected damage explains why `op` is missing from the replica's disk.
     #[must_use]
     pub fn is_excused(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool {
         let known = self.groups.iter().find(|known| known.id == group);
@@ -346,21 +345,20 @@ impl Oracles {
         known.is_some_and(|known| known.durability.was_wiped(op))
     }
 
-    /// A replica's disk reported an entry durable and kept nothing: it counts as no copy.
+    /// Records that a disk ignored fsync and lost `op`, so it no longer counts as a copy.
     pub fn disk_lied(&mut self, replica: ReplicaId, group: GroupId, op: Op) {
         let (group, _) = self.at(Tick(0), group);
         group.faults.hit(replica, op);
         group.durability.lied(replica, op);
     }
 
-    /// A replica's disk reported a superblock durable and did not keep it: its views fall back, and
-    /// it knows nothing of what it promised.
+    /// Records that an ignored fsync lost a superblock write, so the replica's view may regress.
     pub fn superblock_lost(&mut self, replica: ReplicaId, group: GroupId) {
         self.at(Tick(0), group).0.views_rise.forget(replica);
     }
 
-    /// A replica's disk was wiped: it knows nothing of what it acknowledged and promised. What it held
-    /// must survive all the same.
+    /// Records a disk wipe. The replica is released from its past acks and views, but acknowledged
+    /// ops must still survive in the cluster.
     pub fn disk_wiped(&mut self, replica: ReplicaId) {
         for group in &mut self.groups {
             group.durability.wiped(replica);
@@ -369,69 +367,67 @@ impl Oracles {
         }
     }
 
-    /// Takes in what somebody else found: the auditor of what clients were told.
+    /// Records a violation found by an external checker, such as the auditor of client replies.
     pub fn report(&mut self, mut violation: Violation) {
         let executed = self.executed_max(violation.group);
-        let nobody = People::default();
-        let place = self.place_of(violation.group);
-        let people = place.map_or(&nobody, |place| &self.people[place]);
-        let (property, latest) = (violation.property, self.latest.as_ref());
-        let words = explain::audit_findings::words(&violation, latest, executed, people);
+        let no_owners = People::default();
+        let index = self.place_of(violation.group);
+        let owners = index.map_or(&no_owners, |index| &self.people[index]);
+        let (invariant, latest) = (violation.property, self.latest.as_ref());
+        let summary = explain::audit_findings::words(&violation, latest, executed, owners);
         violation.text = self.causes.with_assumptions(violation.text);
         self.book
-            .report(violation, || self.causes.sentence(property, &words));
+            .report(violation, || self.causes.sentence(invariant, &summary));
     }
 
-    /// Counts tests of a property that somebody else made: the auditor, who holds answers against the
-    /// log.
-    pub fn compared(&mut self, property: Property, times: u64) {
-        self.book.count(property, times);
+    /// Adds to an invariant's check count for an external checker, such as the reply auditor.
+    pub fn compared(&mut self, invariant: Property, times: u64) {
+        self.book.count(invariant, times);
     }
 
-    /// The violations, in the order they were found; of each property the first few.
+    /// Returns the first few violations of each invariant, in the order they were found.
     #[must_use]
     pub fn violations(&self) -> &[Violation] {
         self.book.kept()
     }
 
-    /// What each of them means to people who know neither codes nor hashes, in the same order: whose request was
-    /// concerned, what became of it, and which rule that is out made the difference.
+    /// Returns a plain-language summary of each violation, in the same order: the affected request,
+    /// what happened to it, and the disabled rules that may have caused it.
     #[must_use]
     pub fn words(&self) -> &[Rc<str>] {
         self.book.words()
     }
 
-    /// How often each property was tested and found broken.
+    /// Returns the violations, and the check and violation counts of each invariant.
     #[must_use]
     pub fn book(&self) -> &Book {
         &self.book
     }
 
-    /// Ops that two replicas or more executed, and executed alike.
+    /// Returns the number of ops that at least two replicas executed with the same result.
     #[must_use]
     pub fn ops_compared(&self) -> u64 {
         let known = self.groups.iter().map(|group| group.canon.shared());
         self.past_shared + known.sum::<u64>()
     }
 
-    /// The same, of one group.
+    /// Like [`Self::ops_compared`], for one group.
     #[must_use]
     pub fn ops_compared_in(&self, group: GroupId) -> u64 {
         let known = self.groups.iter().find(|known| known.id == group);
         known.map_or(0, |known| known.canon.shared())
     }
 
-    /// The groups of which anything is remembered, ascending.
+    /// Returns the ids of the tracked groups, in ascending order.
     pub fn groups(&self) -> impl Iterator<Item = GroupId> {
         self.groups.iter().map(|group| group.id)
     }
 
-    /// Forgets a group that no replica can have anything of any more. What was found and counted in it
-    /// stays.
+    /// Stops tracking a group that no replica has any more. Its violations and counts are kept.
     pub fn let_go(&mut self, id: GroupId) {
-        if let Ok(place) = self.place_of(id) {
-            self.people.remove(place);
-            let gone = self.groups.remove(place);
+        if let Ok(index) = self.place_of(id) {
+            self.people.remove(index);
+            let gone = self.groups.remove(index);
             self.past_shared += gone.canon.shared();
             self.past_mended += gone.faults.mended();
             let loss = gone.durability.loss();
@@ -440,49 +436,49 @@ impl Oracles {
         }
     }
 
-    /// Damaged ops that their disks hold again.
+    /// Returns the number of damaged ops that have been repaired on disk.
     #[must_use]
     pub fn ops_mended(&self) -> u64 {
         let known = self.groups.iter().map(|group| group.faults.mended());
         self.past_mended + known.sum::<u64>()
     }
 
-    /// Whether a group lost what a client was told, as it may where disks lied or a quorum forgot what it
-    /// had acknowledged from memory.
+    /// Whether a group lost acknowledged ops in a permitted way: disks ignored fsync, or a quorum
+    /// lost ops that it had acked from memory.
     #[must_use]
     pub fn may_have_lost(&self, group: GroupId) -> bool {
         let known = self.groups.iter().find(|known| known.id == group);
         known.is_some_and(|known| known.durability.has_excused())
     }
 
-    /// The last op that anybody executed in a group.
+    /// Returns the highest op that any replica of the group has executed.
     #[must_use]
     pub fn executed_max(&self, group: GroupId) -> Op {
         let known = self.groups.iter().find(|known| known.id == group);
         known.map_or(Op(0), |known| known.canon.range().1)
     }
 
-    /// The lines of the checks panel.
+    /// Returns the status of every invariant.
     #[must_use]
     pub fn checks(&self) -> Vec<Check> {
         Property::CHECKED
             .into_iter()
-            .map(|property| {
+            .map(|invariant| {
                 let first = self
                     .violations()
                     .iter()
-                    .find(|violation| violation.property == property);
+                    .find(|violation| violation.property == invariant);
                 Check {
-                    id: property.id(),
-                    name: property.name(),
+                    id: invariant.id(),
+                    name: invariant.name(),
                     state: match first {
                         Some(_) => CheckState::Violated,
                         None => CheckState::Holds,
                     },
-                    compared: self.book.compared(property),
-                    found: self.book.found(property),
+                    compared: self.book.compared(invariant),
+                    found: self.book.found(invariant),
                     text: first.map_or_else(
-                        || property.meaning().to_string(),
+                        || invariant.meaning().to_string(),
                         |violation| violation.text.clone(),
                     ),
                 }
@@ -494,7 +490,7 @@ impl Oracles {
         self.groups.binary_search_by_key(&id, |group| group.id)
     }
 
-    /// The place of a group, which is made when it is first heard of. Mostly it is that of the last time.
+    /// Returns the index of a group, adding the group on first use. Caches the last result.
     #[inline]
     fn place(&mut self, id: GroupId) -> usize {
         let last = self.groups.get(self.last);
@@ -506,33 +502,33 @@ impl Oracles {
 
     #[inline(never)]
     fn place_or_new(&mut self, id: GroupId) -> usize {
-        self.place_of(id).unwrap_or_else(|place| {
-            self.groups.insert(place, Group::new(id, &self.roster));
-            self.people.insert(place, People::default());
-            place
+        self.place_of(id).unwrap_or_else(|index| {
+            self.groups.insert(index, Group::new(id, &self.roster));
+            self.people.insert(index, People::default());
+            index
         })
     }
 
     fn people_of(&mut self, id: GroupId) -> &mut People {
-        let place = self.place(id);
-        &mut self.people[place]
+        let index = self.place(id);
+        &mut self.people[index]
     }
 
-    /// A group's oracles, and where they write.
+    /// Returns a group's checkers, and a `Report` that records their results at `tick`.
     fn at(&mut self, tick: Tick, id: GroupId) -> (&mut Group, Report<'_>) {
-        let place = self.place(id);
+        let index = self.place(id);
         let report = Report {
             tick,
             group: id,
             book: &mut self.book,
-            people: &self.people[place],
+            people: &self.people[index],
             causes: &self.causes,
         };
-        (&mut self.groups[place], report)
+        (&mut self.groups[index], report)
     }
 }
 
-/// Whether it happens in a cluster in which nothing happens: heartbeats, and the timers that send them.
+/// Whether the event also occurs in an idle cluster: network traffic and heartbeat timers.
 fn is_routine(event: &EventKind) -> bool {
     match event {
         EventKind::Sent { .. } | EventKind::Ended { .. } => true,

@@ -1,10 +1,10 @@
-//! A slow walk over all that is executed: one op of one replica a tick, round and round. It gives the
-//! oracles that look into logs a constant price. Must never know what is looked for.
+//! A round-robin scan over executed ops, one op of one replica per call, so that checkers can
+//! inspect logs at constant cost per tick.
 
 use super::view::MemberView;
 use crate::ids::Op;
 
-/// Where the walk stands.
+/// The position of a background scan over the replicas' executed ops.
 #[derive(Debug, Default)]
 pub(super) struct Patrol {
     member: usize,
@@ -12,7 +12,8 @@ pub(super) struct Patrol {
 }
 
 impl Patrol {
-    /// The next replica and op to look at, among those executed by running replicas from `base` on.
+    /// Returns the next replica and op to check, among the ops from `base` on that running replicas
+    /// have executed. Returns `None` when moving on to the next replica.
     pub(super) fn next<'a>(
         &mut self,
         members: &'a [MemberView],
@@ -39,13 +40,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_comes_by_every_executed_op_of_every_running_replica() {
+    fn scan_visits_every_executed_op_of_running_replicas() {
         let mut world = World::new(3);
         world.execute_everywhere(3);
         world.members[1].up = false;
-        let mut patrol = Patrol::default();
+        let mut scanner = Patrol::default();
         let mut seen: Vec<(u8, u64)> = (0..12)
-            .filter_map(|_| patrol.next(&world.members, Op(1)))
+            .filter_map(|_| scanner.next(&world.members, Op(1)))
             .map(|(member, op)| (member.replica.0, op.0))
             .collect();
         seen.sort_unstable();

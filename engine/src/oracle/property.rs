@@ -2,9 +2,9 @@
 
 use serde::{Serialize, Serializer};
 
-/// A row: the code in links and output, the name in this code, a heading, and what the property demands in
-/// one plain sentence.
-macro_rules! properties {
+/// Defines `Invariant`. Each row has the code used in URLs and output, the variant, the display
+/// name and a one-sentence definition.
+macro_rules! invariants {
     ($($code:ident $property:ident $name:literal $meaning:literal;)+) => {
         /// The safety and liveness invariants that every run is checked against.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,19 +25,19 @@ macro_rules! properties {
                 pub const $code: Self = Self::$property;
             )+
 
-            /// Its code, `I4`.
+            /// Returns the invariant's code, such as `I4`.
             #[must_use]
             pub fn id(self) -> &'static str {
                 match self { $(Self::$property => stringify!($code),)+ }
             }
 
-            /// Its name, as a heading.
+            /// Returns the invariant's display name.
             #[must_use]
             pub fn name(self) -> &'static str {
                 match self { $(Self::$property => $name,)+ }
             }
 
-            /// What it requires, in one sentence.
+            /// Returns a one-sentence definition.
             #[must_use]
             pub fn meaning(self) -> &'static str {
                 match self { $(Self::$property => $meaning,)+ }
@@ -46,7 +46,7 @@ macro_rules! properties {
     };
 }
 
-properties! {
+invariants! {
     I0 BrokenRule "Assertions"
         "No internal assertion of a replica fails.";
     I1 Agreement "Agreement"
@@ -91,7 +91,7 @@ properties! {
         "A healthy primary that is connected to a healthy quorum is not deposed.";
 }
 
-// The released name.
+// The name in earlier releases.
 pub use Invariant as Property;
 
 impl Serialize for Invariant {
@@ -116,11 +116,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_property_has_its_place_for_a_code() {
-        for (place, property) in Invariant::CHECKED.into_iter().enumerate() {
-            assert_eq!(property as usize, place);
-            assert_eq!(property.id(), format!("I{place}"));
-            assert!(property.meaning().ends_with('.'));
+    fn invariant_codes_match_their_indices() {
+        for (index, invariant) in Invariant::CHECKED.into_iter().enumerate() {
+            assert_eq!(invariant as usize, index);
+            assert_eq!(invariant.id(), format!("I{index}"));
+            assert!(invariant.meaning().ends_with('.'));
         }
     }
 }

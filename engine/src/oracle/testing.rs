@@ -1,4 +1,4 @@
-//! A make-believe world for the oracles' tests: headers, events and views made by hand.
+//! A fake cluster for testing the checkers with synthetic headers, events and replica states.
 
 use std::rc::Rc;
 
@@ -20,7 +20,8 @@ use crate::vsr::quorum::Quorums;
 
 pub(super) const GROUP: GroupId = GROUP_PARTITION_0;
 
-/// The header after `before`: a register where the session is zero, else a machine operation.
+/// Returns the header that follows `before`: a session registration if `session` is zero, otherwise
+/// a state machine operation.
 pub(super) fn next(before: Option<&Header>, session: u64, request: u64) -> Header {
     let root = Header::root(GROUP);
     let before = before.unwrap_or(&root);
@@ -41,7 +42,7 @@ pub(super) fn next(before: Option<&Header>, session: u64, request: u64) -> Heade
     .sealed()
 }
 
-/// Ops 1 to `length`: a register and its client's requests.
+/// Returns ops 1 to `length`: a session registration followed by that client's requests.
 pub(super) fn chain(length: u64) -> Vec<Header> {
     let mut headers: Vec<Header> = Vec::new();
     for request in 0..length {
@@ -51,7 +52,7 @@ pub(super) fn chain(length: u64) -> Vec<Header> {
     headers
 }
 
-/// Another entry at the same place.
+/// Returns a conflicting entry at the same op.
 pub(super) fn fork(header: &Header) -> Header {
     Header {
         view: header.view.next(),
@@ -60,13 +61,13 @@ pub(super) fn fork(header: &Header) -> Header {
     .sealed()
 }
 
-/// Logs and disks, one and the same here unless said otherwise: identities by replica and op.
+/// Entry checksums by replica and op. Memory and disk agree unless a test overrides one of them.
 #[derive(Default)]
 pub(super) struct FakeLogs {
     entries: Vec<Vec<Option<Checksum>>>,
-    /// Where a read of the disk finds something else.
+    /// Overrides for what a disk read returns.
     stored: Vec<(u8, Op, Option<Checksum>)>,
-    /// What the log in memory minds no more, though the disk has it.
+    /// Entries that are on disk but no longer in the in-memory log.
     forgotten: Vec<(u8, Op)>,
 }
 
@@ -107,8 +108,8 @@ impl FakeLogs {
 
 impl Logs for FakeLogs {
     fn checksum_at(&self, replica: ReplicaId, _: GroupId, op: Op) -> Option<Checksum> {
-        let is_minded = !self.forgotten.contains(&(replica.0, op));
-        self.entry(replica, op).filter(|_| is_minded)
+        let is_in_memory = !self.forgotten.contains(&(replica.0, op));
+        self.entry(replica, op).filter(|_| is_in_memory)
     }
 
     fn durable_checksum(&self, replica: ReplicaId, _: GroupId, op: Op) -> Option<Checksum> {
@@ -138,7 +139,7 @@ pub(super) struct World {
 
 impl World {
     pub(super) fn new(replica_count: u8) -> Self {
-        let roster = Roster {
+        let config = Roster {
             replica_count,
             quorums: Quorums::of(replica_count),
             bounds: Bounds {
@@ -150,8 +151,8 @@ impl World {
             },
         };
         Self {
-            oracles: Oracles::new(roster),
-            roster,
+            oracles: Oracles::new(config),
+            roster: config,
             members: (0..replica_count).map(member).collect(),
             logs: FakeLogs::default(),
             weather: Fair::default(),
@@ -185,7 +186,7 @@ impl World {
         self.carry(replica, view, message, false);
     }
 
-    /// A frame leaves its sender, or the network makes another of it.
+    /// Emits a `Sent` event. `copy` marks a duplicate made by the network.
     pub(super) fn carry(&mut self, replica: u8, view: u32, message: Message, copy: bool) {
         self.event(EventKind::Sent {
             frame: Rc::new(Frame {
@@ -254,7 +255,7 @@ impl World {
         });
     }
 
-    /// The primary of a view starts it with these ops, of which those above `commit_max` are decided.
+    /// Starts a view on its primary with the log `headers`. The suffix begins at `commit_max`.
     pub(super) fn start_view(&mut self, view: u32, headers: &[Header], commit_max: u64) {
         let primary = View(view).primary(self.roster.replica_count);
         let suffix: Rc<[Rc<Header>]> = headers
@@ -349,17 +350,17 @@ impl World {
         self.oracles.violations()
     }
 
-    pub(super) fn found(&self, property: Property) -> u64 {
-        self.oracles.book().found(property)
+    pub(super) fn found(&self, invariant: Property) -> u64 {
+        self.oracles.book().found(invariant)
     }
 
-    pub(super) fn compared(&self, property: Property) -> u64 {
-        self.oracles.book().compared(property)
+    pub(super) fn compared(&self, invariant: Property) -> u64 {
+        self.oracles.book().compared(invariant)
     }
 }
 
 fn member(replica: u8) -> MemberView {
-    let leads = replica == 0;
+    let is_primary = replica == 0;
     MemberView {
         trusted: true,
         replica: ReplicaId(replica),
@@ -380,7 +381,7 @@ fn member(replica: u8) -> MemberView {
         checkpoint: Op(0),
         restored: Op(0),
         digest: Checksum(0),
-        timers: if leads {
+        timers: if is_primary {
             Timers::default().with(Timer::Heartbeat)
         } else {
             Timers::default().with(Timer::HeartbeatWait)

@@ -1,4 +1,4 @@
-//! Tests of the oracles together: groups apart, checks, folding, and a stuck core.
+//! Tests of the combined checkers: independent groups, status reports, compaction and convergence.
 
 use super::testing::{GROUP, World, chain, fork};
 use super::*;
@@ -6,7 +6,7 @@ use crate::ids::Checksum;
 use crate::vsr::events::note::Note;
 
 #[test]
-fn groups_are_judged_apart() {
+fn groups_are_checked_independently() {
     let mut world = World::new(3);
     world.execute(0, &chain(1)[0], 1);
     let other = GroupId(GROUP.0 + 1);
@@ -31,7 +31,7 @@ fn groups_are_judged_apart() {
 }
 
 #[test]
-fn checks_name_every_property_and_the_first_violation() {
+fn checks_list_every_invariant_and_its_first_violation() {
     let mut world = World::new(3);
     world.execute(0, &chain(1)[0], 1);
     world.execute(1, &fork(&chain(1)[0]), 1);
@@ -48,7 +48,7 @@ fn checks_name_every_property_and_the_first_violation() {
 }
 
 #[test]
-fn what_every_disk_has_in_a_checkpoint_is_folded() {
+fn ops_checkpointed_on_every_replica_are_compacted() {
     let mut world = World::new(3);
     world.execute_everywhere(9);
     world.tick();
@@ -67,7 +67,7 @@ fn what_every_disk_has_in_a_checkpoint_is_folded() {
 }
 
 #[test]
-fn a_stuck_core_is_a_violation_with_its_reason() {
+fn failure_to_converge_is_reported_with_its_reason() {
     let mut world = World::new(3);
     let why = Unconverged {
         text: "1 is down".to_string(),

@@ -1,5 +1,5 @@
-//! What oracles may look at, once a tick: plain data that the simulator copies out, and look-ups into
-//! logs and disks that cannot change anything. Must never know the simulator that fills it in.
+//! The read-only view of the cluster that checkers get once per tick: plain data copied from the
+//! simulator, and lookups into logs and disks.
 
 use serde::Serialize;
 
@@ -14,13 +14,11 @@ use crate::vsr::quorum::Quorums;
 pub struct Timers(u16);
 
 impl Timers {
-    /// This set and one more.
     #[must_use]
     pub fn with(self, timer: Timer) -> Self {
         Self(self.0 | 1 << timer as u16)
     }
 
-    /// Whether a timer is in it.
     #[must_use]
     pub fn contains(self, timer: Timer) -> bool {
         self.0 & (1 << timer as u16) != 0
@@ -33,77 +31,72 @@ impl FromIterator<Timer> for Timers {
     }
 }
 
-/// One replica in one group, at the end of a tick.
+/// The state of one replica in one consensus group at the end of a tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MemberView {
-    /// Which replica.
     pub replica: ReplicaId,
-    /// In which group.
     pub group: GroupId,
-    /// Whether it runs. If not, only the durable fields mean anything.
+    /// Whether the replica is running. If not, only the durable fields are meaningful.
     pub up: bool,
-    /// Whether it is paused: it runs, yet nothing moves in it.
+    /// Whether the replica is up but frozen, processing nothing.
     pub paused: bool,
-    /// Its life.
     pub incarnation: Incarnation,
-    /// Its status.
     pub status: Status,
-    /// Its view.
     pub view: View,
-    /// The last view whose log it installed.
+    /// The last view whose log the replica installed.
     pub log_view: View,
-    /// The view its superblock holds.
+    /// The view in the superblock.
     pub durable_view: View,
-    /// The log_view its superblock holds.
+    /// The log_view in the superblock.
     pub durable_log_view: View,
-    /// The last op of its log.
+    /// The highest op in the log.
     pub head: Op,
-    /// It holds every body up to here.
+    /// The replica has the body of every entry up to this op.
     pub held: Op,
-    /// How long it waits for a view change, back-off included.
+    /// The view change timeout in ticks, including backoff.
     pub view_change_wait: u32,
-    /// The last op it executed.
+    /// The last executed op.
     pub commit_min: Op,
-    /// The largest op it knows committed.
+    /// The highest op known to be committed.
     pub commit_max: Op,
-    /// Its durable checkpoint.
+    /// The op of the durable checkpoint.
     pub checkpoint: Op,
-    /// The checkpoint its state machine was last loaded from, at boot or by state transfer: it
-    /// executes from the next op on.
+    /// The checkpoint that the state machine was last loaded from, at boot or by state transfer.
+    /// Execution resumes at the next op.
     pub restored: Op,
-    /// Digest of its state after `commit_min`.
+    /// Digest of the state after executing `commit_min`.
     pub digest: Checksum,
-    /// Which of its timers run.
+    /// The timers that are running.
     pub timers: Timers,
-    /// Whether it leads and has stopped its heartbeats on purpose.
+    /// Whether the replica is a primary that has deliberately stopped sending heartbeats.
     pub abdicated: bool,
-    /// Whether what it lacks was never acknowledged by it: not so after a restart where acks leave
-    /// before writes land.
+    /// Whether the replica still has every op that it acked. False after a restart if acks are sent
+    /// before writes are durable.
     pub trusted: bool,
-    /// Whether an op of (checkpoint, head] lacks its body.
+    /// Whether an op in (checkpoint, head] is missing its body.
     pub holes: bool,
-    /// Whether one of them has a slot, so that it can be fetched.
+    /// Whether one of the missing bodies has a WAL slot available, so that repair can fetch it.
     pub fetchable: bool,
-    /// Whether what it lacks can be had only with a state from others.
+    /// Whether the replica can catch up only by state transfer.
     pub needs_state: bool,
-    /// Disk writes under way.
+    /// Disk writes in flight.
     pub writes_pending: u32,
-    /// Prepares that wait for a quorum.
+    /// Prepares waiting for a quorum of acks.
     pub pipeline: u32,
-    /// Sessions in its table.
+    /// Sessions in the client table.
     pub sessions: u32,
-    /// Frames in the inboxes of its shards now.
+    /// Frames currently in the inboxes of the replica's shards.
     pub inbox: u32,
-    /// Most frames in any of them at any moment of this tick, where they were more than fit.
+    /// The peak length of any inbox during this tick, if it exceeded the limit.
     pub inbox_high: u32,
-    /// Frames in the channels between its shards now.
+    /// Frames currently in the channels between the replica's shards.
     pub between: u32,
-    /// Most frames in any of them at any moment of this tick, where they were more than fit.
+    /// The peak length of any inter-shard channel during this tick, if it exceeded the limit.
     pub between_high: u32,
 }
 
 impl MemberView {
-    /// A replica that does not run.
+    /// Returns the state of a replica that is not running.
     #[must_use]
     pub fn down(replica: ReplicaId, group: GroupId) -> Self {
         Self {
@@ -142,73 +135,69 @@ impl MemberView {
     }
 }
 
-/// The configured maxima.
+/// The configured size limits of queues and tables.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Bounds {
-    /// Packets on one directed link; held ones lie outside it.
+    /// Packets on one directed link, excluding those stopped by a `hold` action.
     pub link: u32,
     /// Frames in one inbox.
     pub inbox: u32,
     /// Frames in the channel to one shard.
     pub channel: u32,
-    /// Prepares that wait for a quorum.
+    /// Prepares waiting for a quorum of acks.
     pub pipeline: u32,
     /// Sessions of one group.
     pub sessions: u32,
 }
 
-/// The fullest directed link of a tick.
+/// The directed link with the most packets in flight during a tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FullestLink {
-    /// Sender.
     pub from: Process,
-    /// Receiver.
     pub to: Process,
-    /// Most packets in flight at any moment of this tick, held ones aside.
+    /// The peak number of packets in flight, excluding those stopped by a `hold` action.
     pub in_flight: u32,
 }
 
-/// Look-ups into logs and disks.
+/// Read-only lookups into the replicas' logs and disks.
 pub trait Logs {
-    /// Identity of the entry whose body a running replica holds at an op above its checkpoint, in
-    /// memory; on disk, where it fetches a state and its log in memory begins higher.
+    /// Returns the checksum of the entry at `op` in a running replica's in-memory log, if the replica
+    /// has its body and `op` is above the checkpoint.
     fn checksum_at(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum>;
 
-    /// Identity of the entry that a replica's disk holds at an op, synced in both rings and
-    /// readable, whether the replica runs or not.
+    /// Returns the checksum of the entry at `op` on the replica's disk, if it is readable and
+    /// fsynced in both WAL rings. The replica need not be running.
     fn durable_checksum(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum>;
 
-    /// The same as a read would find it now: with what is written and not durable, or reported durable
-    /// by a liar.
+    /// Returns the checksum that a disk read would find now, including writes that are not yet
+    /// durable or whose fsync was ignored.
     fn stored_checksum(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum>;
 }
 
 /// The cluster at the end of a tick.
 #[derive(Clone, Copy)]
 pub struct ClusterView<'a> {
-    /// The tick that ends.
     pub tick: Tick,
-    /// Every replica in every group it has: group by group, replicas ascending within.
+    /// The state of every replica in every group, ordered by group and then by replica.
     pub members: &'a [MemberView],
-    /// In each group, in their order, who changed in this tick: the others are as they were.
+    /// For each group, the replicas whose state changed in this tick.
     pub moved: &'a [Replicas],
     /// The fullest link, if a packet moved in this tick.
     pub fullest_link: Option<FullestLink>,
-    /// Logs and disks.
     pub logs: &'a dyn Logs,
-    /// What the world does to replicas and links.
+    /// The faults currently affecting replicas and links.
     pub weather: &'a dyn Weather,
 }
 
 impl<'a> ClusterView<'a> {
-    /// Each group's members, with those of them that changed.
+    /// Returns each group's members, with the set of those that changed in this tick.
     pub(super) fn groups(&self) -> impl Iterator<Item = (&'a [MemberView], Replicas)> + use<'a> {
         let count = self.members.len() / self.moved.len().max(1);
         let members = self.members.chunks(count.max(1));
         members.zip(self.moved.iter().copied())
     }
 
-    /// One replica in one group.
+    /// Returns the state of one replica in one group.
     #[must_use]
     pub fn member(&self, replica: ReplicaId, group: GroupId) -> Option<&MemberView> {
         self.members
@@ -217,13 +206,10 @@ impl<'a> ClusterView<'a> {
     }
 }
 
-/// What oracles know of a cluster from its start.
+/// The cluster configuration that the checkers start with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Roster {
-    /// How many replicas.
     pub replica_count: u8,
-    /// Their quorums.
     pub quorums: Quorums,
-    /// The configured maxima.
     pub bounds: Bounds,
 }

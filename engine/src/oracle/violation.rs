@@ -1,5 +1,4 @@
-//! What an oracle says when a property is broken, and the book that keeps it. Must never know how a
-//! property is checked.
+//! Invariant violations, and the log that collects them.
 
 use std::rc::Rc;
 
@@ -12,65 +11,55 @@ use crate::ids::{GroupId, Op, ReplicaId, TICK_MICROS, Tick};
 use crate::process_set::members;
 use crate::trace::Violated;
 
-/// A small set of replicas. Written as a list.
+/// A small set of replicas, serialized as a list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Replicas(u16);
 
 impl Replicas {
-    /// Nobody.
     pub const NONE: Self = Self(0);
-    /// Everybody.
     pub const ALL: Self = Self(u16::MAX);
 
-    /// One replica.
     #[must_use]
     pub fn one(replica: ReplicaId) -> Self {
         Self(1 << replica.0)
     }
 
-    /// This set and one more.
     #[must_use]
     pub fn with(self, replica: ReplicaId) -> Self {
         Self(self.0 | 1 << replica.0)
     }
 
-    /// Those of this set and those of another.
     #[must_use]
     pub fn and(self, others: Self) -> Self {
         Self(self.0 | others.0)
     }
 
-    /// This set but for another.
     #[must_use]
     pub fn without(self, others: Self) -> Self {
         Self(self.0 & !others.0)
     }
 
-    /// Those of this set that are in another, too.
     #[must_use]
     pub fn within(self, others: Self) -> Self {
         Self(self.0 & others.0)
     }
 
-    /// Whether a replica is in it.
     #[must_use]
     pub fn contains(self, replica: ReplicaId) -> bool {
         self.0 & (1 << replica.0) != 0
     }
 
-    /// Whether nobody is in it.
     #[must_use]
     pub fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// How many are in it.
     #[must_use]
     pub fn count(self) -> u8 {
         u8::try_from(self.0.count_ones()).expect("sixteen bits have at most sixteen ones")
     }
 
-    /// Its members, ascending.
+    /// Iterates in ascending order.
     pub fn iter(self) -> impl Iterator<Item = ReplicaId> {
         members(u32::from(self.0)).map(ReplicaId)
     }
@@ -88,17 +77,17 @@ impl Serialize for Replicas {
     }
 }
 
-/// Reads `R0`, `R0 and R2`, `R0, R1 and R2`.
+/// Formats as `R0`, `R0 and R2` or `R0, R1 and R2`.
 impl std::fmt::Display for Replicas {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let last = self.count().saturating_sub(1);
-        for (place, replica) in (0_u8..).zip(self.iter()) {
-            let glue = match place {
+        for (index, replica) in (0_u8..).zip(self.iter()) {
+            let separator = match index {
                 0 => "",
-                place if place == last => " and ",
+                index if index == last => " and ",
                 _ => ", ",
             };
-            write!(f, "{glue}R{replica}")?;
+            write!(f, "{separator}R{replica}")?;
         }
         Ok(())
     }
@@ -107,17 +96,15 @@ impl std::fmt::Display for Replicas {
 /// A violation of an invariant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Violation {
-    /// The invariant.
     pub property: Invariant,
-    /// When it was detected.
+    /// When the violation was detected.
     pub tick: Tick,
-    /// The consensus group.
     pub group: GroupId,
     /// The affected op, if there is one.
     pub op: Option<Op>,
     /// The replicas involved.
     pub replicas: Replicas,
-    /// A description.
+    /// A precise description, with op and view numbers.
     pub text: String,
 }
 
@@ -135,7 +122,7 @@ impl std::fmt::Display for Violation {
 impl std::error::Error for Violation {}
 
 impl Violation {
-    /// The payload of its event.
+    /// Converts the violation to the payload of a trace event.
     #[must_use]
     pub fn told(&self) -> Violated {
         let alone = self.replicas.count() == 1;
@@ -150,89 +137,88 @@ impl Violation {
     }
 }
 
-/// Violations kept of each property: one broken op breaks all after it, and the first ones explain.
+/// Violations kept per invariant. One bad op fails all later ops, so only the first few matter.
 const KEPT_PER_PROPERTY: u64 = 16;
 
-/// All that was found: the first violations of each property in order, how many there were, and how
-/// often each property was put to the test.
+/// The first violations of each invariant, in order, with counts of all violations and checks.
 #[derive(Debug, Default)]
 pub struct Book {
     kept: Vec<Violation>,
-    /// What each of them means to people who know neither codes nor hashes.
+    /// A plain-language summary of each kept violation.
     words: Vec<Rc<str>>,
     found: [u64; PROPERTIES],
     compared: [u64; PROPERTIES],
 }
 
 impl Book {
-    /// Writes one down, with what it means to people. Those words are made only where they are kept.
-    pub fn report(&mut self, violation: Violation, words: impl FnOnce() -> String) {
+    /// Records a violation. `summary` is called only if the violation is kept.
+    pub fn report(&mut self, violation: Violation, summary: impl FnOnce() -> String) {
         let found = &mut self.found[violation.property as usize];
         *found += 1;
         if *found <= KEPT_PER_PROPERTY {
             self.kept.push(violation);
-            self.words.push(Rc::from(words()));
+            self.words.push(Rc::from(summary()));
         }
     }
 
-    /// The violations kept, in the order they were found.
+    /// Returns the kept violations, in the order they were found.
     #[must_use]
     pub fn kept(&self) -> &[Violation] {
         &self.kept
     }
 
-    /// What each of them means to people, in the same order.
+    /// Returns a plain-language summary of each kept violation, in the same order.
     #[must_use]
     pub fn words(&self) -> &[Rc<str>] {
         &self.words
     }
 
-    /// How often a property was found broken.
+    /// Returns how many times an invariant was violated, including violations that were not kept.
     #[must_use]
-    pub fn found(&self, property: Invariant) -> u64 {
-        self.found[property as usize]
+    pub fn found(&self, invariant: Invariant) -> u64 {
+        self.found[invariant as usize]
     }
 
-    /// Writes down that a property was put to the test so often.
-    pub fn count(&mut self, property: Invariant, times: u64) {
-        self.compared[property as usize] += times;
+    /// Adds `times` to an invariant's check count.
+    pub fn count(&mut self, invariant: Invariant, times: u64) {
+        self.compared[invariant as usize] += times;
     }
 
-    /// How often a property was put to the test: a zero makes a green run vacuous.
+    /// Returns how many times an invariant was checked. Zero means that the run did not test it.
     #[must_use]
-    pub fn compared(&self, property: Invariant) -> u64 {
-        self.compared[property as usize]
+    pub fn compared(&self, invariant: Invariant) -> u64 {
+        self.compared[invariant as usize]
     }
 }
 
-/// Where an oracle writes, with the moment already filled in.
+/// Lets a checker record checks and violations for the current tick and group.
 pub(super) struct Report<'a> {
     pub(super) tick: Tick,
     pub(super) group: GroupId,
     pub(super) book: &'a mut Book,
-    /// To say it in words.
+    /// Names the affected requests in summaries.
     pub(super) people: &'a People,
     pub(super) causes: &'a Causes,
 }
 
 impl Report<'_> {
-    pub(super) fn compared(&mut self, property: Invariant) {
-        self.book.count(property, 1);
+    pub(super) fn compared(&mut self, invariant: Invariant) {
+        self.book.count(invariant, 1);
     }
 
-    /// Writes down a violation: `text` for who knows the protocol, with every number, and `words` for people who
-    /// do not. What made the difference, and the full stop, come after the words by themselves.
+    /// Records a violation. `text` is the precise description, and `summary` builds the
+    /// plain-language one, to which a full stop and the disabled rules are appended.
     pub(super) fn violated(
         &mut self,
-        property: Invariant,
+        invariant: Invariant,
         op: Option<Op>,
         replicas: Replicas,
         text: String,
-        words: impl FnOnce(&People) -> String,
+        summary: impl FnOnce(&People) -> String,
     ) {
-        let (people, causes) = (self.people, self.causes);
+        let (owners, causes) = (self.people, self.causes);
         let violation = Violation {
-            property,
+            property: invariant,
             tick: self.tick,
             group: self.group,
             op,
@@ -240,11 +226,11 @@ impl Report<'_> {
             text: causes.with_assumptions(text),
         };
         self.book
-            .report(violation, || causes.sentence(property, &words(people)));
+            .report(violation, || causes.sentence(invariant, &summary(owners)));
     }
 }
 
-/// How long something took, as people say it.
+/// Formats a number of ticks as seconds, with one decimal below 10 seconds.
 pub(super) fn seconds(ticks: u64) -> String {
     let tenths = ticks * TICK_MICROS / 100_000;
     match (tenths / 10, tenths % 10) {
@@ -260,7 +246,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sets_of_replicas_read_as_people_write_them() {
+    fn replica_sets_format_as_english_lists() {
         let set = |ids: &[u8]| ids.iter().copied().map(ReplicaId).collect::<Replicas>();
         let read: Vec<String> = [&[][..], &[2], &[0, 2], &[3, 0, 1]]
             .iter()
@@ -270,10 +256,10 @@ mod tests {
     }
 
     #[test]
-    fn the_book_keeps_the_first_of_each_property_and_counts_the_rest() {
-        let mut book = Book::default();
+    fn log_keeps_the_first_16_violations_and_counts_the_rest() {
+        let mut log = Book::default();
         for op in 0..40 {
-            book.report(
+            log.report(
                 Violation {
                     property: Invariant::EqualState,
                     tick: Tick(op),
@@ -285,15 +271,15 @@ mod tests {
                 || format!("{op}"),
             );
         }
-        assert_eq!(book.kept().len(), 16);
-        assert_eq!(book.found(Invariant::EqualState), 40);
-        assert_eq!(book.kept()[15].op, Some(Op(15)));
-        assert_eq!(book.words().len(), 16);
-        assert_eq!(&*book.words()[15], "15");
+        assert_eq!(log.kept().len(), 16);
+        assert_eq!(log.found(Invariant::EqualState), 40);
+        assert_eq!(log.kept()[15].op, Some(Op(15)));
+        assert_eq!(log.words().len(), 16);
+        assert_eq!(&*log.words()[15], "15");
     }
 
     #[test]
-    fn ticks_read_as_people_count_them() {
+    fn ticks_format_as_seconds() {
         let read = [20, 100, 130, 900, 1_270, 5_123].map(seconds);
         let expected = [
             "0.2 seconds",
@@ -307,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn an_event_names_the_replica_where_it_is_one_alone() {
+    fn event_names_a_replica_only_if_exactly_one_is_involved() {
         let mut violation = Violation {
             property: Invariant::Durability,
             tick: Tick(731),
@@ -316,9 +302,9 @@ mod tests {
             replicas: Replicas::one(ReplicaId(2)),
             text: "op 7 is gone".to_string(),
         };
-        let told = violation.told();
-        assert_eq!((told.property, told.name), ("I4", "Durability"));
-        assert_eq!(told.replica, Some(ReplicaId(2)));
+        let event = violation.told();
+        assert_eq!((event.property, event.name), ("I4", "Durability"));
+        assert_eq!(event.replica, Some(ReplicaId(2)));
         violation.replicas = violation.replicas.with(ReplicaId(0));
         assert_eq!(violation.told().replica, None);
     }

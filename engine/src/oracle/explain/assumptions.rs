@@ -1,15 +1,15 @@
-//! Injected faults that break the protocol's assumptions. Later violations name them, so that nobody mistakes
-//! their consequences for a protocol bug. They never suppress a violation.
+//! Injected faults that break the protocol's assumptions. Later violations name them, so that their
+//! consequences are not mistaken for a protocol bug. They never suppress a violation.
 
 use std::fmt;
 
 use crate::ids::{ReplicaId, Tick};
 use crate::scenario::Action;
 
-/// Further faults are only counted.
+/// At most this many damaging actions are listed in a violation. The rest are only counted.
 const NAMED_MAX: usize = 3;
 
-/// A fault outside the fault atlas.
+/// A fault outside the fault atlas, that is, beyond what the protocol is designed to survive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BrokenAssumption {
     /// A crash lost writes that this replica's disk had reported as durable.
@@ -26,7 +26,7 @@ pub(in crate::oracle) struct BrokenAssumptions {
 }
 
 impl BrokenAssumptions {
-    /// Keeps every lying disk, the first damage and the most recent damage.
+    /// Records a fault. Keeps all ignored fsyncs, but only the first and latest damaging actions.
     pub(in crate::oracle) fn record(&mut self, tick: Tick, fault: BrokenAssumption) {
         if self.named.iter().any(|&(_, known)| known == fault) {
             return;
@@ -40,7 +40,7 @@ impl BrokenAssumptions {
         }
     }
 
-    /// A sentence without its full stop, or nothing while all assumptions hold.
+    /// Lists the faults in a sentence without a full stop. Returns `None` if there are none.
     pub(in crate::oracle) fn sentence(&self) -> Option<String> {
         let named = self
             .named

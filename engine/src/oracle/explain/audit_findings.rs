@@ -11,19 +11,19 @@ use crate::trace::EventKind;
 use crate::vsr::events::note::Note;
 use crate::vsr::message::{Prepare, Reply};
 
-/// The last event, where it is one that the auditor judges.
+/// An event that the auditor checks, kept to describe a violation that it may cause.
 #[derive(Debug)]
 pub(in crate::oracle) enum Latest {
-    /// A client accepted an answer.
-    Answered { client: ClientId, reply: Rc<Reply> },
-    /// An entry was executed, with an effect or without.
+    /// A client accepted a reply.
+    Replied { client: ClientId, reply: Rc<Reply> },
+    /// An entry was executed. `effect` is false if its request was skipped.
     Executed { prepare: Rc<Prepare>, effect: bool },
 }
 
 impl Latest {
     pub(in crate::oracle) fn of(event: &EventKind) -> Option<Self> {
         match event {
-            EventKind::Replied { client, reply, .. } => Some(Self::Answered {
+            EventKind::Replied { client, reply, .. } => Some(Self::Replied {
                 client: *client,
                 reply: Rc::clone(reply),
             }),
@@ -42,25 +42,25 @@ impl Latest {
 
     fn op(&self) -> Op {
         match self {
-            Self::Answered { reply, .. } => reply.op,
+            Self::Replied { reply, .. } => reply.op,
             Self::Executed { prepare, .. } => prepare.header.op,
         }
     }
 }
 
-/// What a finding means to people: no more than is known for certain. `executed` is the last op that anybody
-/// executed.
+/// Summarizes an auditor's violation in plain language, stating only what is certain. `executed` is
+/// the highest op that any replica has executed.
 pub(in crate::oracle) fn words(
     violation: &Violation,
     latest: Option<&Latest>,
     executed: Op,
-    people: &People,
+    owners: &People,
 ) -> String {
     let latest = latest.filter(|latest| violation.op == Some(latest.op()));
     match (violation.property, latest) {
-        (Property::Durability, Some(Latest::Answered { reply, .. })) if reply.op > executed => {
-            let promise = people.promise(reply.op, reply.checksum);
-            format!("{promise} before any replica had executed it")
+        (Property::Durability, Some(Latest::Replied { reply, .. })) if reply.op > executed => {
+            let acknowledged = owners.promise(reply.op, reply.checksum);
+            format!("{acknowledged} before any replica had executed it")
         }
         (Property::Durability, _) => {
             "a replica is missing messages that were acknowledged to clients".to_string()
@@ -75,7 +75,7 @@ pub(in crate::oracle) fn words(
                 format!("{request} was skipped although it was new and its session was open")
             }
         }
-        (Property::Linearizability, Some(Latest::Answered { client, reply })) => {
+        (Property::Linearizability, Some(Latest::Replied { client, reply })) => {
             let what = match reply.request.0 {
                 0 => "to its session registration".to_string(),
                 number => format!("to request #{number}"),
@@ -95,12 +95,12 @@ pub(in crate::oracle) fn words(
             request_owners::entry(prepare)
         ),
         (Property::EqualState, _) => "a replica's state does not match its log".to_string(),
-        (property, _) => plain(property),
+        (invariant, _) => plain(invariant),
     }
 }
 
-/// All that is left to say where nothing else is known.
-fn plain(property: Property) -> String {
-    let meaning = property.meaning().trim_end_matches('.');
+/// The fallback summary, which just quotes the invariant's definition.
+fn plain(invariant: Property) -> String {
+    let meaning = invariant.meaning().trim_end_matches('.');
     format!("this invariant was violated: {meaning}")
 }

@@ -6,7 +6,7 @@ use crate::oracle::property::Property;
 use crate::trace::rule_in_brief;
 use crate::vsr::mutation::{Mutation, Mutations};
 
-/// Further rules are named by their code only.
+/// At most this many disabled rules are named in full. The rest appear as codes.
 const SPELLED_OUT_MAX: usize = 3;
 
 #[derive(Debug, Default)]
@@ -18,7 +18,7 @@ pub(in crate::oracle) struct Causes {
 }
 
 impl Causes {
-    /// A disabled rule changed a decision.
+    /// Records that a disabled rule changed a decision.
     pub(in crate::oracle) fn followed(&mut self, mutation: Mutation) {
         self.triggered = self.triggered.with(mutation, true);
     }
@@ -28,13 +28,17 @@ impl Causes {
     }
 
     /// Turns a clause about a violation into a sentence, followed by the disabled rules.
-    pub(in crate::oracle) fn sentence(&self, property: Property, words: &str) -> String {
+    pub(in crate::oracle) fn sentence(&self, invariant: Property, clause: &str) -> String {
         // Clauses start in ASCII, and the Unicode case tables are large.
-        let mut begun = words.to_owned();
-        if let Some(first) = begun.get_mut(..1) {
+        let mut capitalized = clause.to_owned();
+        if let Some(first) = capitalized.get_mut(..1) {
             first.make_ascii_uppercase();
         }
-        format!("{}.{}", self.with_assumptions(begun), self.rules(property))
+        format!(
+            "{}.{}",
+            self.with_assumptions(capitalized),
+            self.rules(invariant)
+        )
     }
 
     /// Appends the faults that broke the protocol's assumptions, if there were any.
@@ -46,10 +50,10 @@ impl Causes {
     }
 
     /// Lists every disabled rule, the likely causes first.
-    fn rules(&self, property: Property) -> String {
+    fn rules(&self, invariant: Property) -> String {
         let mut rules: Vec<Mutation> = self.disabled.iter().collect();
         sort_by_key(&mut rules, |&rule| {
-            let protects = rule.oracles().contains(&property.id());
+            let protects = rule.oracles().contains(&invariant.id());
             (!self.triggered.contains(rule), !protects)
         });
         let names = rules.iter().enumerate().map(|(index, &rule)| {

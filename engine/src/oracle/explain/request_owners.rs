@@ -8,18 +8,18 @@ use crate::machine::codec::{pinned_text, quoted};
 use crate::machine::{self, Command};
 use crate::vsr::message::{Operation, Prepare};
 
-/// See the same bound on the canon: a wild op number reserves no memory.
+/// A bigger jump in op numbers comes from a faulty replica, so no memory is reserved for it.
 const GAP_MAX: u64 = 1 << 17;
-/// Entries remembered that stood where another one stands.
+/// How many entries are kept that conflict with the first entry seen at their op.
 const RIVALS_KEPT: usize = 64;
 
-/// What is remembered of one group.
+/// The log entries seen in one group, so that a violation can name an op's client and request.
 #[derive(Debug)]
 pub(in crate::oracle) struct People {
     base: Op,
     /// The first entry that was seen at each op.
     entries: VecDeque<Option<Rc<Prepare>>>,
-    /// Other entries at the same ops, the oldest first.
+    /// Entries that conflict with the first one seen at their op, oldest first.
     rivals: VecDeque<Rc<Prepare>>,
 }
 
@@ -34,22 +34,22 @@ impl Default for People {
 }
 
 impl People {
-    /// An entry was sent or executed.
+    /// Records an entry that was sent or executed.
     pub(in crate::oracle) fn saw(&mut self, prepare: &Rc<Prepare>) {
         let (op, checksum) = (prepare.header.op, prepare.header.checksum);
-        let Some(place) = op.0.checked_sub(self.base.0) else {
+        let Some(index) = op.0.checked_sub(self.base.0) else {
             return;
         };
-        if place > self.entries.len() as u64 + GAP_MAX {
+        if index > self.entries.len() as u64 + GAP_MAX {
             return;
         }
-        let Ok(place) = usize::try_from(place) else {
+        let Ok(index) = usize::try_from(index) else {
             return;
         };
-        if place >= self.entries.len() {
-            self.entries.resize(place + 1, None);
+        if index >= self.entries.len() {
+            self.entries.resize(index + 1, None);
         }
-        match &mut self.entries[place] {
+        match &mut self.entries[index] {
             Some(known) if known.header.checksum == checksum => {}
             Some(_) => self.saw_rival(prepare),
             empty => *empty = Some(Rc::clone(prepare)),
@@ -68,7 +68,7 @@ impl People {
         self.rivals.push_back(Rc::clone(prepare));
     }
 
-    /// Forgets the entries below `op`, as the canon does.
+    /// Drops the entries below `op`, in step with the canonical log.
     pub(in crate::oracle) fn fold_below(&mut self, op: Op) {
         while self.base < op && self.entries.pop_front().is_some() {
             self.base = self.base.next();
@@ -76,23 +76,23 @@ impl People {
     }
 
     fn find(&self, op: Op, checksum: Checksum) -> Option<&Prepare> {
-        let place = usize::try_from(op.0.checked_sub(self.base.0)?).ok()?;
-        let first = self.entries.get(place).and_then(Option::as_ref);
+        let index = usize::try_from(op.0.checked_sub(self.base.0)?).ok()?;
+        let first = self.entries.get(index).and_then(Option::as_ref);
         let mut all = first.into_iter().chain(&self.rivals);
         all.find(|known| known.header.checksum == checksum)
             .map(Rc::as_ref)
     }
 
-    /// The identity of the only entry that was ever seen at an op.
+    /// Returns the checksum of the entry at `op`, if exactly one entry was ever seen there.
     pub(in crate::oracle) fn only_entry(&self, op: Op) -> Option<Checksum> {
-        let place = usize::try_from(op.0.checked_sub(self.base.0)?).ok()?;
-        let entry = self.entries.get(place)?.as_ref()?;
-        let mut rivals = self.rivals.iter();
-        let is_alone = !rivals.any(|rival| rival.header.op == op);
+        let index = usize::try_from(op.0.checked_sub(self.base.0)?).ok()?;
+        let entry = self.entries.get(index)?.as_ref()?;
+        let mut conflicts = self.rivals.iter();
+        let is_alone = !conflicts.any(|other| other.header.op == op);
         is_alone.then_some(entry.header.checksum)
     }
 
-    /// Names an entry by its op, as the log does: `op 3 (C0's write, request #2)`.
+    /// Describes an entry like the event log does: `op 3 (C0's write, request #2)`.
     pub(in crate::oracle) fn entry(&self, op: Op, checksum: Checksum) -> String {
         match self.find(op, checksum) {
             Some(prepare) => entry(prepare),
@@ -100,7 +100,7 @@ impl People {
         }
     }
 
-    /// The same, where all that is known is its place.
+    /// Describes the entry at `op` when its checksum is unknown.
     pub(in crate::oracle) fn entry_at(&self, op: Op) -> String {
         match self.only_entry(op) {
             Some(checksum) => self.entry(op, checksum),
@@ -108,18 +108,18 @@ impl People {
         }
     }
 
-    /// A clause that says that a client has the reply for an entry.
+    /// Returns the clause "op N (...) was acknowledged".
     pub(in crate::oracle) fn promise(&self, op: Op, checksum: Checksum) -> String {
         format!("{} was acknowledged", self.entry(op, checksum))
     }
 
-    /// The same, as a noun phrase.
+    /// Returns the phrase "the acknowledged op N (...)".
     pub(in crate::oracle) fn promised(&self, op: Op, checksum: Checksum) -> String {
         format!("the acknowledged {}", self.entry(op, checksum))
     }
 }
 
-/// Names an entry by its op. The client and request number distinguish two entries at one op.
+/// Describes an entry by op, client and request number, to distinguish conflicting entries.
 pub(in crate::oracle) fn entry(prepare: &Prepare) -> String {
     let header = &prepare.header;
     let (op, client, request) = (header.op, header.client, header.request);

@@ -6,38 +6,38 @@ use std::cell::OnceCell;
 use crate::ids::{GroupId, Process, REPLICAS_MAX, ReplicaId};
 use crate::oracle::violation::Replicas;
 
-/// How long things take in this run, and whether packets are lost by dice.
+/// The run's timeouts and network conditions, from which liveness deadlines are derived.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pace {
-    /// How often a primary says that it still leads.
+    /// The interval between a primary's heartbeats.
     pub heartbeat_ticks: u32,
-    /// How long a backup hears nothing before it votes.
+    /// How long a backup waits without a heartbeat before it votes for a view change.
     pub heartbeat_wait_ticks: u32,
-    /// How long a vote to leave a view counts.
+    /// How long a StartViewChange vote stays valid.
     pub vote_expiry_ticks: u32,
-    /// The longest time between two sendings of a prepare, jitter included.
+    /// The longest interval between retransmissions of a Prepare, including jitter.
     pub resend_ticks_max: u32,
-    /// How long a view change may take, without back-off.
+    /// The view change timeout, without backoff.
     pub view_change_wait_ticks: u32,
-    /// How long a primary waits for a commit.
+    /// How long a primary waits for a commit before it abdicates.
     pub abdicate_ticks: u32,
-    /// Interval of probes.
+    /// The interval between a recovering replica's probes for the current view.
     pub probe_ticks: u32,
-    /// Unanswered probes after which a recovering replica votes.
+    /// The number of unanswered probes after which a recovering replica votes for a view change.
     pub probe_attempts_max: u32,
-    /// How long a repair request waits, before jitter.
+    /// The retry timeout of a repair request, without jitter.
     pub repair_retry_ticks: u32,
-    /// How long a client waits before it asks the next replica.
+    /// How long a client waits before it retries at the next replica.
     pub client_retry_ticks: u32,
     /// Mean one-way delay.
     pub delay_mean_ticks: u32,
-    /// Whether packets are lost by dice, or pushed out of small links.
+    /// Whether packets are dropped, at random or by links with a small capacity.
     pub lossy: bool,
 }
 
 impl Pace {
-    /// Whether a packet is there long before somebody has waited for it long enough to do something
-    /// about it. Delays are drawn, and ten times the mean is seldom passed.
+    /// Whether network latency is far below the timeouts that trigger a view change. Delays are
+    /// random, but rarely exceed ten times the mean.
     #[must_use]
     pub fn is_prompt(&self) -> bool {
         let silence = self
@@ -49,8 +49,8 @@ impl Pace {
         self.delay_mean_ticks.saturating_mul(20) <= shortest
     }
 
-    /// Whether a view is given the time to start: a lost body is asked for again, and who probes gives
-    /// up and votes, before many views have passed.
+    /// Whether the view change timeout is long enough for a view to start: repair requests are
+    /// retried within one timeout, and a probing replica gives up and votes within five.
     #[must_use]
     pub fn lets_views_start(&self) -> bool {
         let probing = self.probe_ticks.saturating_mul(self.probe_attempts_max);
@@ -59,64 +59,62 @@ impl Pace {
     }
 }
 
-/// The weather. All of it is asked for a few times in a tick at most.
+/// The faults now affecting replicas and links. Methods are called at most a few times per tick.
 pub trait Weather {
-    /// How long things take.
+    /// Returns the current timeouts and network conditions.
     fn pace(&self) -> Pace;
 
-    /// Whether a replica runs, is not paused, and has a disk that is neither slow nor full nor a liar.
+    /// Whether a replica is running, not paused, and its disk is not slow, full or ignoring fsync.
     fn is_hale(&self, replica: ReplicaId) -> bool;
 
-    /// Whether everything passes a directed link, dice aside.
+    /// Whether a directed link delivers every message, apart from random packet loss.
     fn is_free(&self, from: Process, to: Process) -> bool;
 
-    /// The proof that these replicas can do nothing but wait, from what their disks hold; nothing where
-    /// they could decide. Expensive: for the moment before a verdict.
+    /// Returns a proof, from the contents of their disks, that the replicas in `core` cannot make
+    /// progress, or `None` if they can. Expensive: call it only just before reporting a violation.
     fn proven_stall(&self, group: GroupId, core: &[ReplicaId]) -> Option<String>;
 }
 
-/// Who could work with whom in the weather of a tick, whatever they do in a group.
+/// Which replicas are healthy and connected in one tick. The same for all consensus groups.
 #[derive(Debug)]
 pub(in crate::oracle) struct Sky {
-    /// How long things take.
     pub(in crate::oracle) pace: Pace,
-    /// Those that are hale.
     pub(in crate::oracle) hale: Replicas,
-    /// Of each replica, those that it reaches and that reach it, itself included.
+    /// For each replica, the replicas connected to it in both directions, including itself.
     meets: [Replicas; REPLICAS_MAX as usize],
 }
 
 impl Sky {
-    fn over(weather: &dyn Weather, replica_count: u8) -> Self {
-        let mut meets = [Replicas::NONE; REPLICAS_MAX as usize];
+    fn over(faults: &dyn Weather, replica_count: u8) -> Self {
+        let mut connected = [Replicas::NONE; REPLICAS_MAX as usize];
         for one in (0..replica_count).map(ReplicaId) {
-            let met = &mut meets[usize::from(one.0)];
-            *met = met.with(one);
+            let peers = &mut connected[usize::from(one.0)];
+            *peers = peers.with(one);
             for other in (0..one.0).map(ReplicaId) {
                 let (from, to) = (Process::Replica(one), Process::Replica(other));
-                if weather.is_free(from, to) && weather.is_free(to, from) {
+                if faults.is_free(from, to) && faults.is_free(to, from) {
                     for (from, to) in [(one, other), (other, one)] {
-                        let met = &mut meets[usize::from(from.0)];
-                        *met = met.with(to);
+                        let peers = &mut connected[usize::from(from.0)];
+                        *peers = peers.with(to);
                     }
                 }
             }
         }
         let replicas = (0..replica_count).map(ReplicaId);
         Self {
-            pace: weather.pace(),
-            hale: replicas.filter(|&it| weather.is_hale(it)).collect(),
-            meets,
+            pace: faults.pace(),
+            hale: replicas.filter(|&it| faults.is_hale(it)).collect(),
+            meets: connected,
         }
     }
 
-    /// Whom a replica reaches and hears, itself included.
+    /// Returns the replicas connected to `replica` in both directions, including itself.
     pub(in crate::oracle) fn met_by(&self, replica: ReplicaId) -> Replicas {
         self.meets[usize::from(replica.0)]
     }
 }
 
-/// Looks up when the first group asks, and once for all of them.
+/// Computes a tick's `Connectivity` on first use, and shares it among all groups.
 pub(in crate::oracle) struct Lookout<'a> {
     weather: &'a dyn Weather,
     replica_count: u8,
@@ -124,29 +122,28 @@ pub(in crate::oracle) struct Lookout<'a> {
 }
 
 impl<'a> Lookout<'a> {
-    pub(in crate::oracle) fn new(weather: &'a dyn Weather, replica_count: u8) -> Self {
+    pub(in crate::oracle) fn new(faults: &'a dyn Weather, replica_count: u8) -> Self {
         Self {
-            weather,
+            weather: faults,
             replica_count,
             sky: OnceCell::new(),
         }
     }
 
-    /// The sky of this tick.
     pub(in crate::oracle) fn sky(&self) -> &Sky {
-        let look = || Sky::over(self.weather, self.replica_count);
-        self.sky.get_or_init(look)
+        let compute = || Sky::over(self.weather, self.replica_count);
+        self.sky.get_or_init(compute)
     }
 }
 
-/// Ticks between two looks at the weather: many links are looked at, and what lasts shorter does no
-/// harm to demands of thousands of ticks.
+/// Ticks between periodic liveness checks. Each one inspects many links, and a shorter fault hardly
+/// affects deadlines of thousands of ticks.
 pub(in crate::oracle) const LOOK_EVERY: u64 = 16;
 
-/// The same while nobody waits for anything and nobody does anything: a multiple of the other.
+/// Ticks between liveness checks of an idle cluster. Must be a multiple of `CHECK_INTERVAL`.
 pub(in crate::oracle) const LOOK_EVERY_CALM: u64 = 16 * LOOK_EVERY;
 
-/// Good weather, for tests.
+/// Active faults that tests set by hand. The default has none.
 #[cfg(test)]
 #[derive(Debug)]
 pub(in crate::oracle) struct Fair {

@@ -29,22 +29,23 @@ use crate::oracle::view::{ClusterView, MemberView, Roster};
 use crate::oracle::violation::{Replicas, Report, seconds};
 use crate::vsr::io::Status;
 
-/// Waits of a view change in which views are counted.
+/// The window in which view changes are counted, in view change timeouts.
 const VIEW_WINDOW: u64 = 10;
 
-/// View-change timeouts between two tries of the costly proof of a stall. Shorter than any deadline.
+/// The interval between attempts to prove an expected stall, in view change timeouts. The proof is
+/// costly. This interval is shorter than any deadline.
 const PROOF_INTERVAL: u64 = 4;
 
-/// One client.
+/// How long one client has been waiting for a reply.
 #[derive(Clone, Copy, Debug, Default)]
 struct Waiting {
-    /// Since when it waits for an answer.
+    /// When the pending request was first sent.
     asked: Option<Tick>,
-    /// Since when it reaches all that run.
+    /// Since when the client has been connected to every running replica.
     free: Option<Tick>,
 }
 
-/// Views that began close to each other.
+/// Many view changes in a short time.
 #[derive(Clone, Copy, Debug)]
 struct Crowd {
     views: usize,
@@ -52,7 +53,7 @@ struct Crowd {
     newest: View,
 }
 
-/// One group.
+/// Checks that a healthy quorum replies to clients in time, without excessive view changes (I16).
 #[derive(Debug)]
 pub(in crate::oracle) struct Availability {
     replica_count: u8,
@@ -62,28 +63,29 @@ pub(in crate::oracle) struct Availability {
     chunks: Option<[u32; REPLICAS_MAX as usize]>,
     clients: [Waiting; CLIENTS_MAX as usize],
     last_reply: Tick,
-    /// When the proof of a stall was last tried, and whether it held.
+    /// When a proof of an expected stall was last attempted, and whether it succeeded.
     last_proof: (Tick, bool),
     /// When the last expected stall was found to be over.
     stall_end: Tick,
+    /// The healthy, mutually connected replicas, or none if they are too few for a quorum.
     core: Replicas,
     core_since: Tick,
     pace: Option<Pace>,
     newest: View,
-    /// When the newest views were entered first, the oldest in front.
+    /// When each recent view was first entered, oldest first.
     entered: VecDeque<Tick>,
-    /// So many views in so short a time that it needs an excuse, which the next look asks for.
+    /// A burst of view changes, reported at the next periodic check unless the stall is expected.
     crowd: Option<Crowd>,
     told_slow: bool,
     told_views: bool,
 }
 
 impl Availability {
-    pub(in crate::oracle) fn new(roster: &Roster) -> Self {
+    pub(in crate::oracle) fn new(config: &Roster) -> Self {
         Self {
-            replica_count: roster.replica_count,
-            view_change: roster.quorums.view_change,
-            replication: roster.quorums.replication,
+            replica_count: config.replica_count,
+            view_change: config.quorums.view_change,
+            replication: config.quorums.replication,
             chunks: None,
             clients: [Waiting::default(); CLIENTS_MAX as usize],
             last_reply: Tick(0),
@@ -100,14 +102,13 @@ impl Availability {
         }
     }
 
-    /// A client asks for something, perhaps again.
+    /// Called when a client sends or retries a request.
     pub(in crate::oracle) fn requested(&mut self, client: ClientId, tick: Tick) {
         if let Some(waiting) = self.clients.get_mut(usize::from(client.0)) {
             waiting.asked.get_or_insert(tick);
         }
     }
 
-    /// A client has its answer.
     pub(in crate::oracle) fn replied(&mut self, client: ClientId, tick: Tick) {
         if let Some(waiting) = self.clients.get_mut(usize::from(client.0)) {
             waiting.asked = None;
@@ -116,7 +117,8 @@ impl Availability {
         self.told_slow = false;
     }
 
-    /// A replica received a snapshot chunk, and now has `have` of them.
+    /// Called when a replica receives a snapshot chunk, and now has `have` of them. Extends the
+    /// deadline if commits depend on this state transfer.
     pub(in crate::oracle) fn transferred(&mut self, replica: ReplicaId, have: u32, tick: Tick) {
         let Some(chunks) = self.chunks.as_mut().filter(|_| self.core.contains(replica)) else {
             return;
@@ -129,7 +131,7 @@ impl Availability {
         }
     }
 
-    /// A replica entered a view.
+    /// Records that a replica entered `view`, and detects bursts of view changes.
     pub(in crate::oracle) fn entered(&mut self, view: View, tick: Tick) {
         if view <= self.newest {
             return;
@@ -143,14 +145,14 @@ impl Availability {
         let Some(first) = self.entered.pop_front() else {
             return;
         };
-        let counts = |pace: &Pace| !pace.lossy && pace.lets_views_start();
-        let Some(pace) = self.pace.filter(counts) else {
+        let counts = |timing: &Pace| !timing.lossy && timing.lets_views_start();
+        let Some(timing) = self.pace.filter(counts) else {
             return;
         };
-        let window = VIEW_WINDOW * u64::from(pace.view_change_wait_ticks);
-        let is_calm = !self.core.is_empty() && self.core_since <= first;
+        let window = VIEW_WINDOW * u64::from(timing.view_change_wait_ticks);
+        let was_healthy = !self.core.is_empty() && self.core_since <= first;
         let ticks = tick.0 - first.0;
-        if is_calm && ticks < window && !self.told_views {
+        if was_healthy && ticks < window && !self.told_views {
             self.crowd = Some(Crowd {
                 views: views_max + 1,
                 ticks,
@@ -159,10 +161,9 @@ impl Availability {
         }
     }
 
-    /// Views follow each other with good reason where those that could work together cannot decide on a
-    /// log.
+    /// Reports a burst of view changes, unless the healthy replicas provably cannot choose a log.
     fn judge_crowd(&mut self, view: &ClusterView, report: &mut Report) {
-        let Some(crowd) = self.crowd.take().filter(|_| !self.core.is_empty()) else {
+        let Some(burst) = self.crowd.take().filter(|_| !self.core.is_empty()) else {
             return;
         };
         if self.is_excused(view, report) {
@@ -173,7 +174,7 @@ impl Availability {
             views,
             ticks,
             newest,
-        } = crowd;
+        } = burst;
         let text = format!(
             "{views} views started within {ticks} ticks, up to view {newest}, despite a healthy quorum ({})",
             self.core
@@ -192,30 +193,30 @@ impl Availability {
         view.weather.proven_stall(report.group, &core).is_some()
     }
 
-    /// Whether a client waits, or many views are to be judged.
+    /// Whether a client is waiting for a reply, or a burst of view changes is still to be checked.
     pub(in crate::oracle) fn is_waiting(&self) -> bool {
         self.crowd.is_some() || self.clients.iter().any(|client| client.asked.is_some())
     }
 
-    /// Looks at the weather and at who waits, now and then.
+    /// Every `CHECK_INTERVAL` ticks, updates the healthy quorum and checks the reply deadline.
     pub(in crate::oracle) fn look(
         &mut self,
         members: &[MemberView],
-        (view, lookout): (&ClusterView, &Lookout),
+        (view, lazy): (&ClusterView, &Lookout),
         report: &mut Report,
     ) {
         if !view.tick.0.is_multiple_of(LOOK_EVERY) {
             return;
         }
-        let sky = lookout.sky();
-        let pace = sky.pace;
-        let same_pace = self.pace.replace(pace) == Some(pace);
-        let core = if pace.is_prompt() {
-            self.find_core(members, sky)
+        let connectivity = lazy.sky();
+        let timing = connectivity.pace;
+        let same_timing = self.pace.replace(timing) == Some(timing);
+        let core = if timing.is_prompt() {
+            self.find_core(members, connectivity)
         } else {
             Replicas::NONE
         };
-        if core != self.core || core.is_empty() || !same_pace {
+        if core != self.core || core.is_empty() || !same_timing {
             self.core = core;
             self.core_since = view.tick;
             self.told_views = false;
@@ -234,10 +235,10 @@ impl Availability {
         }
         report.compared(Property::Availability);
         let since = since.max(self.core_since).max(self.last_reply);
-        let allowed = patience(&pace, self.replica_count, self.core, members);
+        let allowed = patience(&timing, self.replica_count, self.core, members);
         let (tried, was_stalled) = self.last_proof;
         if view.tick.0 - since.max(tried).0
-            > PROOF_INTERVAL * u64::from(pace.view_change_wait_ticks)
+            > PROOF_INTERVAL * u64::from(timing.view_change_wait_ticks)
         {
             let is_stalled = self.is_excused(view, report);
             self.last_proof = (view.tick, is_stalled);
@@ -275,16 +276,16 @@ impl Availability {
         );
     }
 
-    /// Of the clients that wait and reach all that run, the one that has done so for longest.
+    /// Returns the longest-waiting client that can reach every running replica, and its start tick.
     fn longest_wait(
         &mut self,
         members: &[MemberView],
         view: &ClusterView,
     ) -> Option<(ClientId, Tick)> {
         let mut longest: Option<(ClientId, Tick)> = None;
-        for (place, waiting) in (0_u8..).zip(&mut self.clients) {
-            let client = ClientId(place);
-            let Some(asked) = waiting.asked else {
+        for (index, waiting) in (0_u8..).zip(&mut self.clients) {
+            let client = ClientId(index);
+            let Some(requested_at) = waiting.asked else {
                 waiting.free = None;
                 continue;
             };
@@ -292,8 +293,8 @@ impl Availability {
                 waiting.free = None;
                 continue;
             }
-            let free = *waiting.free.get_or_insert(view.tick);
-            let since = asked.max(free);
+            let connected_since = *waiting.free.get_or_insert(view.tick);
+            let since = requested_at.max(connected_since);
             if longest.is_none_or(|(_, other)| since < other) {
                 longest = Some((client, since));
             }
@@ -301,33 +302,34 @@ impl Availability {
         longest
     }
 
-    /// The core of last time while it holds; else the largest there is, the lowest among equals.
-    fn find_core(&self, members: &[MemberView], sky: &Sky) -> Replicas {
+    /// Returns a quorum of healthy, mutually connected replicas: the previous one if it still
+    /// qualifies, otherwise the largest, preferring lower ids.
+    fn find_core(&self, members: &[MemberView], connectivity: &Sky) -> Replicas {
         let voters = members.iter().filter(|member| votes(member));
         let voters: Replicas = voters.map(|member| member.replica).collect();
-        let fit = voters.within(sky.hale);
-        if fit.count() < self.view_change {
+        let healthy = voters.within(connectivity.hale);
+        if healthy.count() < self.view_change {
             return Replicas::NONE;
         }
         let trusted = members.iter().filter(|member| member.trusted);
         let trusted: Replicas = trusted.map(|member| member.replica).collect();
         let can_choose = |core: Replicas| {
-            let forgetful = core.without(trusted);
-            forgetful.is_empty()
+            let untrusted = core.without(trusted);
+            untrusted.is_empty()
                 || core.count() == self.replica_count
-                || core.without(forgetful).count() >= self.view_change
+                || core.without(untrusted).count() >= self.view_change
         };
         let holds = |core: Replicas| {
             can_choose(core)
-                && core.without(fit).is_empty()
+                && core.without(healthy).is_empty()
                 && core
                     .iter()
-                    .all(|one| core.without(sky.met_by(one)).is_empty())
+                    .all(|one| core.without(connectivity.met_by(one)).is_empty())
         };
         if !self.core.is_empty() && holds(self.core) {
             return self.core;
         }
-        subsets(fit)
+        subsets(healthy)
             .filter(|core| core.count() >= self.view_change && holds(*core))
             .fold(Replicas::NONE, |best, core| {
                 if core.count() > best.count() {
@@ -339,15 +341,15 @@ impl Availability {
     }
 }
 
-fn reaches_all(client: ClientId, members: &[MemberView], weather: &dyn Weather) -> bool {
+fn reaches_all(client: ClientId, members: &[MemberView], faults: &dyn Weather) -> bool {
     let client = Process::Client(client);
     members.iter().filter(|member| member.up).all(|member| {
         let replica = Process::Replica(member.replica);
-        weather.is_free(client, replica) && weather.is_free(replica, client)
+        faults.is_free(client, replica) && faults.is_free(replica, client)
     })
 }
 
-/// Whether a replica votes, or will once its probes went unanswered.
+/// Whether a replica can vote in a view change, now or after its recovery probes time out.
 fn votes(member: &MemberView) -> bool {
     match member.status {
         Status::Normal | Status::ViewChange | Status::Recovering | Status::RecoveringHead => {
@@ -357,33 +359,33 @@ fn votes(member: &MemberView) -> bool {
     }
 }
 
-/// All sets of some replicas; there are 512 at most.
+/// Returns every subset of `all`. There are at most 512.
 fn subsets(all: Replicas) -> impl Iterator<Item = Replicas> {
     let members: Vec<ReplicaId> = all.iter().collect();
     (0..1_u32 << members.len()).map(move |chosen| {
-        let places = members.iter().enumerate();
-        places
-            .filter(|(place, _)| chosen & 1 << place != 0)
+        let indexed = members.iter().enumerate();
+        indexed
+            .filter(|(index, _)| chosen & 1 << index != 0)
             .map(|(_, &replica)| replica)
             .collect()
     })
 }
 
-/// How long it may take until somebody has a reply.
-fn patience(pace: &Pace, replica_count: u8, core: Replicas, members: &[MemberView]) -> u64 {
+/// Returns the number of ticks within which some client must get a reply.
+fn patience(timing: &Pace, replica_count: u8, core: Replicas, members: &[MemberView]) -> u64 {
     let waits = members
         .iter()
         .filter(|member| core.contains(member.replica));
     let wait = waits.map(|member| member.view_change_wait).max();
-    let wait = u64::from(wait.unwrap_or(0).max(pace.view_change_wait_ticks));
+    let wait = u64::from(wait.unwrap_or(0).max(timing.view_change_wait_ticks));
     let turns = u64::from(replica_count) + 2;
-    let probing = u64::from(pace.probe_ticks) * (u64::from(pace.probe_attempts_max) + 2);
+    let probing = u64::from(timing.probe_ticks) * (u64::from(timing.probe_attempts_max) + 2);
     let allowed = 2 * wait * turns
-        + 2 * u64::from(pace.heartbeat_wait_ticks)
-        + u64::from(pace.abdicate_ticks)
+        + 2 * u64::from(timing.heartbeat_wait_ticks)
+        + u64::from(timing.abdicate_ticks)
         + probing
-        + turns * u64::from(pace.client_retry_ticks);
-    if pace.lossy { 4 * allowed } else { allowed }
+        + turns * u64::from(timing.client_retry_ticks);
+    if timing.lossy { 4 * allowed } else { allowed }
 }
 
 #[cfg(test)]

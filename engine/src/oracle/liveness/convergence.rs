@@ -8,39 +8,39 @@ use crate::ids::{GroupId, ReplicaId};
 use crate::oracle::view::{ClusterView, MemberView, Roster};
 use crate::vsr::io::Status;
 
-/// What still keeps a core from having converged.
+/// The reason why the healed replicas have not converged yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unconverged {
-    /// One sentence in plain words.
+    /// A one-sentence description.
     pub text: String,
 }
 
-/// Whether the core of a group has converged, or the first thing that says it has not.
+/// Checks whether the replicas in `core` have converged on one view and one fully executed log.
 ///
 /// # Errors
-/// The first replica, in order, that is not where it should be, and how.
+/// Describes the first replica that has not converged.
 pub fn converged(
     view: &ClusterView,
     group: GroupId,
     core: &[ReplicaId],
-    roster: &Roster,
+    config: &Roster,
 ) -> Result<(), Unconverged> {
     let members: Vec<&MemberView> = core
         .iter()
         .filter_map(|&replica| view.member(replica, group))
         .collect();
-    let fault = members
+    let problem = members
         .iter()
         .find_map(|member| alone(member))
         .or_else(|| together(&members))
-        .or_else(|| unled(view, group, &members, roster));
-    match fault {
+        .or_else(|| unled(view, group, &members, config));
+    match problem {
         Some(text) => Err(Unconverged { text }),
         None => Ok(()),
     }
 }
 
-/// Why a core has not come together, in words: who is left behind, or not at work yet.
+/// Summarizes a failure to converge, naming a replica that is in an older view or not normal.
 pub(in crate::oracle) fn apart(members: &[&MemberView]) -> String {
     let newest = members.iter().map(|member| member.view).max();
     let behind = members.iter().find(|member| Some(member.view) < newest);
@@ -62,7 +62,7 @@ pub(in crate::oracle) fn apart(members: &[&MemberView]) -> String {
     format!("the replicas did not converge after faults stopped: {why}")
 }
 
-/// What is wrong with one replica by itself.
+/// Describes why a replica, considered alone, has not converged.
 fn alone(member: &MemberView) -> Option<String> {
     let replica = member.replica;
     if !member.up {
@@ -100,7 +100,7 @@ fn alone(member: &MemberView) -> Option<String> {
     })
 }
 
-/// In what two replicas differ.
+/// Describes the first difference between two replicas in view, head or state.
 fn together(members: &[&MemberView]) -> Option<String> {
     let first = members.first()?;
     for member in members {
@@ -127,20 +127,20 @@ fn together(members: &[&MemberView]) -> Option<String> {
     None
 }
 
-/// Whether nobody leads the view they agree on. The primary may lie outside the core, as long as it
-/// runs and leads.
+/// Returns a description if the replicas' common view has no active primary. The primary need not
+/// be in `members`, as long as it is running and in normal status in that view.
 fn unled(
     view: &ClusterView,
     group: GroupId,
     members: &[&MemberView],
-    roster: &Roster,
+    config: &Roster,
 ) -> Option<String> {
     let first = members.first()?;
-    let primary = first.view.primary(roster.replica_count);
-    let leads = view.member(primary, group).is_some_and(|member| {
+    let primary = first.view.primary(config.replica_count);
+    let is_active = view.member(primary, group).is_some_and(|member| {
         member.up && !member.paused && member.status == Status::Normal && member.view == first.view
     });
-    (!leads).then(|| {
+    (!is_active).then(|| {
         format!(
             "the primary of view {} is R{primary}, which has not started it",
             first.view
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn a_core_that_agrees_has_converged_whatever_the_rest_does() {
+    fn quorum_can_converge_while_another_replica_is_down() {
         let mut world = World::new(3);
         world.execute_everywhere(3);
         world.members[2].up = false;
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn whatever_still_differs_is_named() {
+    fn each_reason_for_not_converging_is_described() {
         type Change = fn(&mut World);
         let cases: [(Change, &str); 8] = [
             (|w| w.members[1].up = false, "R1 is down"),

@@ -18,10 +18,11 @@ use crate::oracle::view::MemberView;
 use crate::oracle::violation::{Replicas, Report};
 use crate::vsr::io::{Status, Timer};
 
-/// Which replicas were last seen stuck: a wait is reported once, not every tick.
+/// Checks that every queued message has a wakeup pending and every wait has a timeout (I14).
 #[derive(Debug)]
 pub(in crate::oracle) struct NoLostWakeup {
     replica_count: u8,
+    /// Replicas already reported as stuck, so that each lost wakeup is reported only once.
     stuck: Replicas,
 }
 
@@ -33,7 +34,7 @@ impl NoLostWakeup {
         }
     }
 
-    /// A replica changed.
+    /// Checks a replica for a lost wakeup after its state changed.
     pub(in crate::oracle) fn moved(&mut self, member: &MemberView, report: &mut Report) {
         let one = Replicas::one(member.replica);
         report.compared(Property::NoLostWakeup);
@@ -81,12 +82,12 @@ impl NoLostWakeup {
         })
     }
 
-    /// What a replica waits for first of all, and the timer that must end it.
+    /// Returns the timer that the replica's current state requires, and a description of the state.
     fn wait(&self, member: &MemberView) -> Option<(Timer, &'static str)> {
         if self.replica_count == 1 {
             return None;
         }
-        let leads = leads(member.view, self.replica_count, member);
+        let primary = leads(member.view, self.replica_count, member);
         let missing = |timer: Timer| !member.timers.contains(timer);
         let has_voted = !missing(Timer::StartViewChangeResend);
         match member.status {
@@ -107,7 +108,7 @@ impl NoLostWakeup {
             {
                 Some((Timer::RepairRetry, "is missing entries"))
             }
-            Status::Normal if !leads => Some((Timer::HeartbeatWait, "is a backup")),
+            Status::Normal if !primary => Some((Timer::HeartbeatWait, "is a backup")),
             Status::Normal if !member.abdicated && missing(Timer::Heartbeat) => {
                 Some((Timer::Heartbeat, "leads"))
             }
@@ -121,7 +122,7 @@ impl NoLostWakeup {
     }
 }
 
-/// The same fault, for people.
+/// Summarizes a lost wakeup in plain language.
 fn said(member: &MemberView) -> String {
     let replica = member.replica;
     match member.inbox + member.between {
@@ -171,7 +172,7 @@ mod tests {
     type Change = fn(&mut MemberView);
 
     #[test]
-    fn each_wait_without_its_timer_is_a_violation_once() {
+    fn each_missing_timer_or_wakeup_is_reported_once() {
         let cases: [(u8, Change, &str); 9] = [
             (1, |m| m.between = 3, "a shard channel of length 3 on R1"),
             (1, |m| m.inbox = 2, "an inbox of length 2 on R1"),
@@ -201,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn who_has_a_reason_to_stand_still_lost_no_wakeup() {
+    fn legitimate_waits_are_not_lost_wakeups() {
         let cases: [(u8, Change); 7] = [
             (1, |m| {
                 m.paused = true;
@@ -244,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn a_committed_op_that_is_held_and_not_executed_is_a_violation() {
+    fn unexecuted_committed_op_in_the_log_is_a_violation() {
         let mut world = World::new(3);
         world.execute_everywhere(3);
         world.members[1].commit_max = Op(5);
@@ -256,7 +257,7 @@ mod tests {
         assert_eq!(
             world.found(Property::NoLostWakeup),
             0,
-            "its entry is not there yet"
+            "the entry has not arrived yet"
         );
         world.members[1].holes = false;
         world.tick();
@@ -269,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn a_wait_that_ends_and_comes_back_is_reported_again() {
+    fn recurring_lost_wakeup_is_reported_again() {
         let mut world = World::new(3);
         for inbox in [1, 0, 1] {
             world.members[2].inbox = inbox;

@@ -1,7 +1,7 @@
-//! I19, no needless view change: a running primary with a healthy disk is not replaced while it stays
-//! connected to a replication quorum in both directions. The remaining replicas are too few to vote it out,
-//! so a connected one must have voted without cause (Viewstamped Replication Revisited, section 4.2). A
-//! voter's stated reason is used only in the report.
+//! I19, stable primary: a running primary with a healthy disk is not replaced while it stays
+//! connected to a replication quorum in both directions. The remaining replicas are too few to vote
+//! it out, so a connected one must have voted without cause (Viewstamped Replication Revisited,
+//! section 4.2). A voter's stated reason is used only in the report.
 //!
 //! Exceptions:
 //!
@@ -21,40 +21,40 @@ use crate::oracle::violation::{Replicas, Report};
 use crate::vsr::events::note::{EnterCause, LeaveCause};
 use crate::vsr::io::Status;
 
-/// A view that was left for the next one.
+/// A view that ended in a view change, and the first replica to leave it.
 #[derive(Clone, Copy, Debug)]
 struct Left {
     view: View,
     by: ReplicaId,
 }
 
-/// One group.
+/// Checks that a healthy primary connected to a quorum is not deposed (I19).
 #[derive(Debug)]
 pub(in crate::oracle) struct NoNeedlessView {
     replica_count: u8,
     replication: u8,
     pace: Option<Pace>,
-    /// Since when two replicas could work together, by the places of both, the lower one first; of one
-    /// replica twice, since when it is in order.
+    /// For each pair of replicas (see `pair_index`), since when both have been healthy and
+    /// connected. A replica paired with itself gives the time since it became healthy.
     since: Vec<Option<Tick>>,
-    /// The highest view that anybody entered.
+    /// The highest view that any replica has entered.
     newest: View,
-    /// The highest view of which a primary took the lead.
+    /// The highest view whose primary reached normal status.
     led: Option<View>,
-    /// What each replica gave as its reason when it last voted to leave a view.
+    /// The view that each replica last voted to leave, and its stated reason.
     votes: Vec<Option<(View, LeaveCause)>>,
     /// When each replica last sent a StartViewChange.
     vote_sent: Vec<Tick>,
-    /// To be judged when the tick is over.
+    /// A view change to check at the end of the tick.
     left: Option<Left>,
 }
 
 impl NoNeedlessView {
-    pub(in crate::oracle) fn new(roster: &Roster) -> Self {
-        let count = usize::from(roster.replica_count);
+    pub(in crate::oracle) fn new(config: &Roster) -> Self {
+        let count = usize::from(config.replica_count);
         Self {
-            replica_count: roster.replica_count,
-            replication: roster.quorums.replication,
+            replica_count: config.replica_count,
+            replication: config.quorums.replication,
             pace: None,
             since: vec![None; count * count],
             newest: View(0),
@@ -65,14 +65,14 @@ impl NoNeedlessView {
         }
     }
 
-    /// A primary took the lead of its view. While it fetched the bodies of its log it was silent, and votes
-    /// that others cast meanwhile may still stand.
+    /// Called when the primary of `view` reaches normal status. Restarts its healthy period,
+    /// because it was silent while repairing its log and votes cast meanwhile may still be valid.
     pub(in crate::oracle) fn leads(&mut self, view: View) {
         self.led = self.led.max(Some(view));
         self.disturbed(view.primary(self.replica_count));
     }
 
-    /// A replica votes to leave its view.
+    /// Records a replica's reason for voting to leave `view`.
     pub(in crate::oracle) fn voted(&mut self, by: ReplicaId, view: View, cause: LeaveCause) {
         if let Some(vote) = self.votes.get_mut(usize::from(by.0)) {
             *vote = Some((view, cause));
@@ -83,18 +83,19 @@ impl NoNeedlessView {
         self.vote_sent[usize::from(by.0)] = now;
     }
 
-    /// A vote that a clog, a hold or a pause delayed may have had a good reason when it was sent.
+    /// Restarts the sender's healthy period if its vote was delayed by a clog, a hold or a pause,
+    /// since the vote may have been justified when it was sent.
     pub(in crate::oracle) fn vote_received(&mut self, from: ReplicaId, now: Tick) {
         let age = now.0 - self.vote_sent[usize::from(from.0)].0;
         if self
             .pace
-            .is_some_and(|pace| age > 20 * u64::from(pace.delay_mean_ticks))
+            .is_some_and(|timing| age > 20 * u64::from(timing.delay_mean_ticks))
         {
             self.disturbed(from);
         }
     }
 
-    /// A replica left a view for a higher one. Only who enters that first had to have a cause.
+    /// Called when a replica enters a higher view. Only the first to enter it needs a cause.
     pub(in crate::oracle) fn entered(
         &mut self,
         by: ReplicaId,
@@ -111,11 +112,11 @@ impl NoNeedlessView {
         }
     }
 
-    /// Something happened to a replica between two looks at the weather.
+    /// Restarts a replica's healthy period, for a disruption that the periodic check could miss.
     pub(in crate::oracle) fn disturbed(&mut self, replica: ReplicaId) {
         for other in (0..self.replica_count).map(ReplicaId) {
-            let place = self.place(replica, other);
-            self.since[place] = None;
+            let index = self.place(replica, other);
+            self.since[index] = None;
         }
     }
 
@@ -124,68 +125,68 @@ impl NoNeedlessView {
         usize::from(low.0) * usize::from(self.replica_count) + usize::from(high.0)
     }
 
-    /// Looks at the weather now and then, and at once where a view was left.
+    /// Updates the replicas' health periodically, and checks each view change in the same tick.
     pub(in crate::oracle) fn look(
         &mut self,
         members: &[MemberView],
-        (view, lookout): (&ClusterView, &Lookout),
+        (view, connectivity): (&ClusterView, &Lookout),
         report: &mut Report,
     ) {
         if self.left.is_none() && !view.tick.0.is_multiple_of(LOOK_EVERY) {
             return;
         }
-        self.follow_weather(members, view.tick, lookout.sky());
-        let (left, Some(pace)) = (self.left.take(), self.pace) else {
+        self.follow_weather(members, view.tick, connectivity.sky());
+        let (exit, Some(timing)) = (self.left.take(), self.pace) else {
             return;
         };
-        let Some(led) = left.map(|left| left.view).or(self.led) else {
+        let Some(active_view) = exit.map(|exit| exit.view).or(self.led) else {
             return;
         };
-        let leader = led.primary(self.replica_count);
-        let (loyal, since) = self.work_with(leader, view.tick, patience(&pace));
-        if loyal.count() < self.replication {
+        let primary = active_view.primary(self.replica_count);
+        let (quorum, since) = self.work_with(primary, view.tick, patience(&timing));
+        if quorum.count() < self.replication {
             return;
         }
         report.compared(Property::NoNeedlessView);
-        let Some(left) = left else {
+        let Some(exit) = exit else {
             return;
         };
-        let core: Vec<ReplicaId> = loyal.iter().collect();
+        let core: Vec<ReplicaId> = quorum.iter().collect();
         if view.weather.proven_stall(report.group, &core).is_none() {
-            self.tell(left, leader, (loyal, since), report);
+            self.tell(exit, primary, (quorum, since), report);
         }
     }
 
-    fn follow_weather(&mut self, members: &[MemberView], now: Tick, sky: &Sky) {
-        let pace = sky.pace;
-        let before = self.pace.replace(pace);
-        let is_same = before.is_none_or(|before| before == pace);
-        if !is_same || pace.lossy || !pace.is_prompt() {
+    fn follow_weather(&mut self, members: &[MemberView], now: Tick, connectivity: &Sky) {
+        let timing = connectivity.pace;
+        let before = self.pace.replace(timing);
+        let is_same = before.is_none_or(|before| before == timing);
+        if !is_same || timing.lossy || !timing.is_prompt() {
             self.since.fill(None);
             return;
         }
         let able = members.iter().filter(|member| can_work(member));
         let able: Replicas = able.map(|member| member.replica).collect();
-        let in_order = able.within(sky.hale);
+        let healthy = able.within(connectivity.hale);
         for one in (0..self.replica_count).map(ReplicaId) {
-            let partners = match in_order.contains(one) {
-                true => in_order.within(sky.met_by(one)),
+            let partners = match healthy.contains(one) {
+                true => healthy.within(connectivity.met_by(one)),
                 false => Replicas::NONE,
             };
             for other in (one.0..self.replica_count).map(ReplicaId) {
-                let place = self.place(one, other);
-                let since = &mut self.since[place];
+                let index = self.place(one, other);
+                let since = &mut self.since[index];
                 *since = partners.contains(other).then(|| since.unwrap_or(now));
             }
         }
     }
 
-    /// Who has worked with a replica for at least so long, itself included, and since when all of them
-    /// have.
-    fn work_with(&self, leader: ReplicaId, now: Tick, ticks: u64) -> (Replicas, Tick) {
+    /// Returns the replicas that have been healthy and connected to `primary` for at least `ticks`,
+    /// including the primary itself, and since when that has been true of all of them.
+    fn work_with(&self, primary: ReplicaId, now: Tick, ticks: u64) -> (Replicas, Tick) {
         let others = (0..self.replica_count).map(ReplicaId);
         let since =
-            others.filter_map(|other| Some((other, self.since[self.place(leader, other)]?)));
+            others.filter_map(|other| Some((other, self.since[self.place(primary, other)]?)));
         let for_long = since.filter(|(_, since)| since.0 + ticks <= now.0);
         for_long.fold(
             (Replicas::NONE, Tick(0)),
@@ -195,51 +196,53 @@ impl NoNeedlessView {
 
     fn tell(
         &self,
-        left: Left,
-        leader: ReplicaId,
-        (loyal, since): (Replicas, Tick),
+        exit: Left,
+        primary: ReplicaId,
+        (quorum, since): (Replicas, Tick),
         report: &mut Report,
     ) {
         let reasons = (0_u8..).map(ReplicaId).zip(&self.votes);
         let reasons = reasons.filter_map(|(by, vote)| match vote {
-            Some((view, cause)) if *view == left.view => Some(format!("R{by} {}", say(*cause))),
+            Some((view, cause)) if *view == exit.view => Some(format!("R{by} {}", say(*cause))),
             _ => None,
         });
-        let others = loyal.without(Replicas::one(leader));
+        let others = quorum.without(Replicas::one(primary));
         let text = format!(
-            "R{} left view {}, although its primary R{leader} had been working with {} for {} ticks: {}",
-            left.by,
-            left.view,
-            if others.is_empty() { loyal } else { others },
+            "R{} left view {}, although its primary R{primary} had been working with {} for {} ticks: {}",
+            exit.by,
+            exit.view,
+            if others.is_empty() { quorum } else { others },
             report.tick.0 - since.0,
             reasons.collect::<Vec<_>>().join(", ")
         );
-        report.violated(Property::NoNeedlessView, None, loyal, text, |_| {
-            format!("R{leader} was deposed although it was a healthy primary connected to {others}")
+        report.violated(Property::NoNeedlessView, None, quorum, text, |_| {
+            format!(
+                "R{primary} was deposed although it was a healthy primary connected to {others}"
+            )
         });
     }
 }
 
-/// Whether a replica can do what its view asks of it.
+/// Whether a replica is able to ack Prepares or take part in a view change.
 fn can_work(member: &MemberView) -> bool {
     let takes_part = matches!(member.status, Status::Normal | Status::ViewChange);
     member.up && takes_part && !member.needs_state
 }
 
-/// How long trouble that is over may still make somebody leave a view: until an unacked prepare is sent
-/// again, by when its primary may have given up; until the others have waited for that; and until their
-/// votes count no more.
-fn patience(pace: &Pace) -> u64 {
+/// Returns how long after a fault ends it can still cause a view change: the time to resend an
+/// unacked Prepare (by when the primary may have abdicated), plus the backups' heartbeat timeout,
+/// plus the lifetime of their votes.
+fn patience(timing: &Pace) -> u64 {
     let waits = [
-        pace.resend_ticks_max,
-        pace.heartbeat_wait_ticks,
-        pace.vote_expiry_ticks,
-        2 * pace.heartbeat_ticks,
+        timing.resend_ticks_max,
+        timing.heartbeat_wait_ticks,
+        timing.vote_expiry_ticks,
+        2 * timing.heartbeat_ticks,
     ];
     waits.into_iter().map(u64::from).sum()
 }
 
-/// What a voter gave as its reason, said of itself.
+/// Describes a replica's reason for voting, as a phrase that follows its name.
 fn say(cause: LeaveCause) -> String {
     match cause {
         LeaveCause::PrimarySilent { ticks } => format!("had no heartbeat for {ticks} ticks"),

@@ -22,34 +22,34 @@ use crate::oracle::view::{ClusterView, MemberView};
 use crate::oracle::violation::{Replicas, Report, seconds};
 use crate::vsr::io::Status;
 
-/// How often a body that came may be asked for again.
+/// How many times a replica may request an entry again after receiving it.
 const REPEATS_MAX: u32 = 3;
 
-/// How many states may be begun before one is whole.
+/// How many state transfers a replica may start without completing one.
 const STATES_MAX: u32 = 4;
 
-/// How often each peer has its turn before a helper must have helped; more often where packets are
-/// lost: with one of six lost either way, a turn fails in one of four.
+/// How many rounds of repair requests to every peer the deadline allows. More with packet loss: if
+/// one packet in six is lost in each direction, about one request in four fails.
 const TURNS: u64 = 4;
 const TURNS_LOSSY: u64 = 16;
 
-/// What one replica asks for and gets.
+/// One replica's progress in log repair and state transfer.
 #[derive(Debug, Default)]
 struct Asker {
-    /// The first op of its last request.
+    /// The first op of the latest repair request.
     asked: Option<Op>,
-    /// How often that op's body came since it was first asked for.
+    /// How many times that op's body has arrived since it was first requested.
     came: u32,
-    /// Bodies that came in all.
+    /// The total number of new bodies and snapshot chunks received.
     bodies: u64,
-    /// States that it began to fetch since it last had one whole.
+    /// State transfers started since the last one completed.
     states: u32,
     wait: Option<Wait>,
     told_repeat: bool,
     told_wait: bool,
 }
 
-/// A wait for any body at all.
+/// A period in which a replica is missing an entry and has made no repair progress.
 #[derive(Clone, Copy, Debug)]
 struct Wait {
     since: Tick,
@@ -58,7 +58,7 @@ struct Wait {
     pace: Pace,
 }
 
-/// All replicas of a group.
+/// Checks that a lagging replica catches up when a reachable peer can help (I13).
 #[derive(Debug)]
 pub(in crate::oracle) struct RepairProgress {
     askers: Vec<Asker>,
@@ -66,9 +66,9 @@ pub(in crate::oracle) struct RepairProgress {
 
 impl RepairProgress {
     pub(in crate::oracle) fn new(replica_count: u8) -> Self {
-        let askers = (0..replica_count).map(|_| Asker::default());
+        let states = (0..replica_count).map(|_| Asker::default());
         Self {
-            askers: askers.collect(),
+            askers: states.collect(),
         }
     }
 
@@ -76,112 +76,109 @@ impl RepairProgress {
         self.askers.get_mut(usize::from(replica.0))
     }
 
-    /// A replica asks for bodies from an op on.
+    /// Checks that a replica does not keep requesting op `from` after its body has arrived.
     pub(in crate::oracle) fn requested(
         &mut self,
         replica: ReplicaId,
         from: Op,
         report: &mut Report,
     ) {
-        let Some(asker) = self.of(replica) else {
+        let Some(state) = self.of(replica) else {
             return;
         };
         report.compared(Property::RepairProgress);
-        if asker.asked != Some(from) {
-            asker.asked = Some(from);
-            asker.came = 0;
+        if state.asked != Some(from) {
+            state.asked = Some(from);
+            state.came = 0;
             return;
         }
-        let came = asker.came;
-        if came > REPEATS_MAX && !std::mem::replace(&mut asker.told_repeat, true) {
+        let received = state.came;
+        if received > REPEATS_MAX && !std::mem::replace(&mut state.told_repeat, true) {
             report.violated(
                 Property::RepairProgress,
                 Some(from),
                 Replicas::one(replica),
                 format!(
-                    "R{replica} requests repair from op {from} again, although it received that op {came} \
+                    "R{replica} requests repair from op {from} again, although it received that op {received} \
                      times"
                 ),
-                |people| {
-                    let entry = people.entry_at(from);
+                |owners| {
+                    let entry = owners.entry_at(from);
                     format!(
                         "R{replica} keeps requesting repair from {entry}, although it received that op \
-                         {came} times"
+                         {received} times"
                     )
                 },
             );
         }
     }
 
-    /// A body that was asked for, or one already held, came.
+    /// Records the arrival of an entry's body. `is_new` is false for a duplicate.
     pub(in crate::oracle) fn came(&mut self, replica: ReplicaId, op: Op, is_new: bool) {
-        let Some(asker) = self.of(replica) else {
+        let Some(state) = self.of(replica) else {
             return;
         };
-        asker.bodies += u64::from(is_new);
-        if asker.asked == Some(op) {
-            asker.came += 1;
+        state.bodies += u64::from(is_new);
+        if state.asked == Some(op) {
+            state.came += 1;
         }
     }
 
-    /// A part of a state transfer came.
     pub(in crate::oracle) fn transferred(&mut self, replica: ReplicaId) {
-        if let Some(asker) = self.of(replica) {
-            asker.bodies += 1;
+        if let Some(state) = self.of(replica) {
+            state.bodies += 1;
         }
     }
 
-    /// A replica begins to fetch a state.
     pub(in crate::oracle) fn began(&mut self, replica: ReplicaId) {
-        if let Some(asker) = self.of(replica) {
-            asker.states += 1;
+        if let Some(state) = self.of(replica) {
+            state.states += 1;
         }
     }
 
-    /// A replica has a state whole.
     pub(in crate::oracle) fn finished(&mut self, replica: ReplicaId) {
-        if let Some(asker) = self.of(replica) {
-            asker.states = 0;
+        if let Some(state) = self.of(replica) {
+            state.states = 0;
         }
     }
 
-    /// Somebody went down or boots.
+    /// Resets every replica's count of state transfer attempts. Called when any replica goes down
+    /// or boots, because its pinned snapshots are lost.
     pub(in crate::oracle) fn disturbed(&mut self) {
-        for asker in &mut self.askers {
-            asker.states = 0;
+        for state in &mut self.askers {
+            state.states = 0;
         }
     }
 
-    /// A replica dropped an entry.
     pub(in crate::oracle) fn dropped(&mut self, replica: ReplicaId, op: Op) {
-        if let Some(asker) = self.of(replica)
-            && asker.asked == Some(op)
+        if let Some(state) = self.of(replica)
+            && state.asked == Some(op)
         {
-            asker.asked = None;
+            state.asked = None;
         }
     }
 
-    /// A replica installed another log, or began another life.
+    /// Resets a replica's repair tracking after it installs a new log or restarts.
     pub(in crate::oracle) fn renewed(&mut self, replica: ReplicaId) {
-        if let Some(asker) = self.of(replica) {
-            asker.asked = None;
-            asker.wait = None;
-            asker.states = 0;
-            asker.told_repeat = false;
-            asker.told_wait = false;
+        if let Some(state) = self.of(replica) {
+            state.asked = None;
+            state.wait = None;
+            state.states = 0;
+            state.told_repeat = false;
+            state.told_wait = false;
         }
     }
 
-    /// Whether a replica waits for bodies or for a state that somebody could give it.
+    /// Whether a replica is waiting for entries or a snapshot that a reachable peer has.
     pub(in crate::oracle) fn is_waiting(&self) -> bool {
-        self.askers.iter().any(|asker| asker.wait.is_some())
+        self.askers.iter().any(|state| state.wait.is_some())
     }
 
-    /// Looks at those that lack bodies, now and then.
+    /// Every `CHECK_INTERVAL` ticks, checks the lagging replicas against their repair deadline.
     pub(in crate::oracle) fn look(
         &mut self,
         members: &[MemberView],
-        canon: &Canon,
+        canonical: &Canon,
         view: &ClusterView,
         report: &mut Report,
     ) {
@@ -189,8 +186,8 @@ impl RepairProgress {
             return;
         }
         for member in members {
-            if let Some(asker) = self.of(member.replica) {
-                asker.look(member, members, canon, view, report);
+            if let Some(state) = self.of(member.replica) {
+                state.look(member, members, canonical, view, report);
             }
         }
     }
@@ -201,7 +198,7 @@ impl Asker {
         &mut self,
         member: &MemberView,
         members: &[MemberView],
-        canon: &Canon,
+        canonical: &Canon,
         view: &ClusterView,
         report: &mut Report,
     ) {
@@ -210,20 +207,22 @@ impl Asker {
         } else {
             member.held.next()
         };
-        let helper = lacks(member).then(|| helper(member, hole, members, canon, view));
-        let Some(helper) = helper.flatten() else {
+        let source = lacks(member).then(|| helper(member, hole, members, canonical, view));
+        let Some(source) = source.flatten() else {
             self.wait = None;
             self.states = 0;
             return;
         };
-        let pace = view.weather.pace();
-        if pace.lossy {
+        let timing = view.weather.pace();
+        if timing.lossy {
             self.states = 0;
         } else if self.states > STATES_MAX {
             self.tell_of_states(member.replica, report);
         }
         let wait = match self.wait {
-            Some(wait) if wait.bodies == self.bodies && wait.hole == hole && wait.pace == pace => {
+            Some(wait)
+                if wait.bodies == self.bodies && wait.hole == hole && wait.pace == timing =>
+            {
                 wait
             }
             _ => {
@@ -232,14 +231,14 @@ impl Asker {
                     since: view.tick,
                     bodies: self.bodies,
                     hole,
-                    pace,
+                    pace: timing,
                 });
                 return;
             }
         };
         report.compared(Property::RepairProgress);
-        let (waited, patience) = (view.tick.0 - wait.since.0, patience(&pace, members.len()));
-        if waited > patience && !std::mem::replace(&mut self.told_wait, true) {
+        let (waited, deadline) = (view.tick.0 - wait.since.0, patience(&timing, members.len()));
+        if waited > deadline && !std::mem::replace(&mut self.told_wait, true) {
             let replica = member.replica;
             report.violated(
                 Property::RepairProgress,
@@ -247,18 +246,18 @@ impl Asker {
                 Replicas::one(replica),
                 format!(
                     "R{replica} has been missing {} for {waited} ticks with no repair progress, although \
-                     R{helper} has it and is reachable",
+                     R{source} has it and is reachable",
                     what(member, hole)
                 ),
-                |people| {
+                |owners| {
                     let what = if member.needs_state {
                         "a snapshot".to_string()
                     } else {
-                        people.entry_at(hole)
+                        owners.entry_at(hole)
                     };
                     let waited = seconds(waited);
                     format!(
-                        "R{replica} has been missing {what} for {waited}, although R{helper} has it and \
+                        "R{replica} has been missing {what} for {waited}, although R{source} has it and \
                          is reachable"
                     )
                 },
@@ -294,44 +293,44 @@ fn what(member: &MemberView, hole: Op) -> String {
     }
 }
 
-/// Whether a replica lacks bodies or a state and may ask for them.
+/// Whether a replica is missing entries or a snapshot, and is in a state to request them.
 fn lacks(member: &MemberView) -> bool {
-    let asks = match member.status {
+    let can_request = match member.status {
         Status::Normal | Status::ViewChange => member.log_view == member.view,
-        // A wiped one may have no log to repair yet: its asking is what must go on (I14).
+        // A wiped replica may have no log to repair yet. I14 checks that it keeps probing.
         Status::Recovering | Status::RecoveringHead | Status::Rebuilding => false,
     };
     let waits_for_disk = member.needs_state && member.writes_pending > 0;
-    let lacks = member.needs_state || member.fetchable;
-    member.up && lacks && asks && !waits_for_disk
+    let is_missing_data = member.needs_state || member.fetchable;
+    member.up && is_missing_data && can_request && !waits_for_disk
 }
 
-/// A peer that could give the body of a committed op, or a state that reaches the log, right away.
+/// Returns a healthy, connected peer with the committed op `hole`, or a snapshot that covers it.
 fn helper(
     member: &MemberView,
     hole: Op,
     members: &[MemberView],
-    canon: &Canon,
+    canonical: &Canon,
     view: &ClusterView,
 ) -> Option<ReplicaId> {
-    let committed = canon.checksum(hole);
+    let committed = canonical.checksum(hole);
     if committed.is_none() && !member.needs_state {
         return None;
     }
-    let (weather, logs) = (view.weather, view.logs);
-    if !weather.pace().is_prompt() || !weather.is_hale(member.replica) {
+    let (faults, logs) = (view.weather, view.logs);
+    if !faults.pace().is_prompt() || !faults.is_hale(member.replica) {
         return None;
     }
-    let asker = Process::Replica(member.replica);
-    let helps = |peer: &&MemberView| {
+    let requester = Process::Replica(member.replica);
+    let can_serve = |peer: &&MemberView| {
         let (replica, group) = (peer.replica, peer.group);
         let other = Process::Replica(replica);
         replica != member.replica
             && peer.up
             && peer.status == Status::Normal
-            && weather.is_hale(replica)
-            && weather.is_free(asker, other)
-            && weather.is_free(other, asker)
+            && faults.is_hale(replica)
+            && faults.is_free(requester, other)
+            && faults.is_free(other, requester)
             && if member.needs_state {
                 peer.checkpoint >= hole
                     && peer.commit_min >= peer.checkpoint
@@ -341,14 +340,15 @@ fn helper(
                     && logs.durable_checksum(replica, group, hole) == committed
             }
     };
-    members.iter().find(helps).map(|peer| peer.replica)
+    members.iter().find(can_serve).map(|peer| peer.replica)
 }
 
-/// How long it may take until a helper has had its turns.
-fn patience(pace: &Pace, members: usize) -> u64 {
-    let turns = if pace.lossy { TURNS_LOSSY } else { TURNS };
-    let turn = 2 * u64::from(pace.repair_retry_ticks) + 10 * u64::from(pace.delay_mean_ticks);
-    turns * turn * members as u64
+/// Returns the ticks within which repair must make progress, allowing several requests per peer.
+fn patience(timing: &Pace, members: usize) -> u64 {
+    let rounds = if timing.lossy { TURNS_LOSSY } else { TURNS };
+    let attempt =
+        2 * u64::from(timing.repair_retry_ticks) + 10 * u64::from(timing.delay_mean_ticks);
+    rounds * attempt * members as u64
 }
 
 #[cfg(test)]

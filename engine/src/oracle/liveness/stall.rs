@@ -16,131 +16,123 @@ use crate::vsr::quorum::Quorums;
 /// What a disk slot holds for one op.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Slot {
-    /// It cannot be read.
+    /// The slot is unreadable.
     Damaged,
-    /// It can be read, and nothing was journaled there for this op.
+    /// The slot is readable, and this op was never journaled in it.
     Empty,
     /// A header whose body was never written.
     HeaderOnly(Checksum),
-    /// A whole entry.
+    /// A complete entry.
     Body {
-        /// Its identity.
+        /// The entry's checksum.
         checksum: Checksum,
-        /// Its parent's.
+        /// The checksum of the previous entry.
         parent: Checksum,
     },
 }
 
-/// What a replica's disk says of one op.
+/// The on-disk state of one op on one replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SlotFact {
-    /// The op.
     pub op: Op,
-    /// Identity and parent of the header that the replica's log_view vouches for here: from the
-    /// superblock's suffix, or above it of an entry prepared in that very view.
+    /// The checksum and parent checksum of the entry that belongs at this op in the replica's
+    /// log_view. They come from the superblock's suffix or, above that, from an entry prepared in
+    /// that view.
     pub vouched: Option<(Checksum, Checksum)>,
-    /// The slot.
     pub slot: Slot,
 }
 
-/// What a replica of the core holds durably.
+/// The durable state of one replica, used to prove that a stall is expected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DiskFacts {
-    /// Whose disk.
     pub replica: ReplicaId,
-    /// What it lacks it never acknowledged; not so after a restart where acks leave before writes
-    /// land (protocol section 9).
+    /// Whether the replica still has every op that it acked. False after a restart if acks are sent
+    /// before writes are durable (protocol section 9).
     pub trusted: bool,
-    /// The last view whose log it installed.
+    /// The last view whose log the replica installed.
     pub log_view: View,
-    /// The largest op it knows committed.
+    /// The highest op known to be committed.
     pub commit_max: Op,
-    /// Its checkpoint.
+    /// The op of the durable checkpoint.
     pub checkpoint: Op,
-    /// Whether it has the state of that checkpoint. False if its snapshot was corrupt at boot.
+    /// Whether the checkpoint's snapshot is usable. False if it was corrupt at boot.
     pub has_snapshot: bool,
-    /// The head of its log.
+    /// The highest op in the log.
     pub head: Op,
-    /// The highest slot that cannot be read, where that lies above the head: what it acknowledged may
-    /// have stood there.
+    /// The highest unreadable slot above the head, if any. It may have held an acked op.
     pub hidden: Op,
-    /// Its slots, ascending in op; an op without one is empty.
+    /// The WAL slots in ascending op order. An op that is not listed has an empty slot.
     pub slots: Vec<SlotFact>,
 }
 
 impl DiskFacts {
     fn fact(&self, op: Op) -> Option<&SlotFact> {
-        let place = self.slots.binary_search_by_key(&op, |fact| fact.op).ok()?;
-        self.slots.get(place)
+        let index = self.slots.binary_search_by_key(&op, |fact| fact.op).ok()?;
+        self.slots.get(index)
     }
 
     fn slot(&self, op: Op) -> Slot {
         self.fact(op).map_or(Slot::Empty, |fact| fact.slot)
     }
 
-    /// Whether this replica may have acknowledged an entry, as far as its disk tells.
-    fn may_have_acked(&self, op: Op, identity: Option<Checksum>) -> bool {
+    /// Whether the disk leaves open the possibility that this replica acked the entry.
+    fn may_have_acked(&self, op: Op, expected: Option<Checksum>) -> bool {
         match self.slot(op) {
             _ if !self.trusted => true,
             Slot::Damaged => true,
             Slot::Empty => op <= self.checkpoint,
             Slot::HeaderOnly(_) => false,
-            Slot::Body { checksum, .. } => identity.is_none_or(|identity| identity == checksum),
+            Slot::Body { checksum, .. } => expected.is_none_or(|expected| expected == checksum),
         }
     }
 
-    fn holds(&self, op: Op, identity: Option<Checksum>) -> bool {
+    fn holds(&self, op: Op, expected: Option<Checksum>) -> bool {
         match self.slot(op) {
-            Slot::Body { checksum, .. } => Some(checksum) == identity,
+            Slot::Body { checksum, .. } => Some(checksum) == expected,
             Slot::Damaged | Slot::Empty | Slot::HeaderOnly(_) => false,
         }
     }
 }
 
-/// Why a core can do nothing but wait. Each carries its proof.
+/// Why the connected replicas provably cannot make progress. Each variant carries the evidence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "stall", rename_all = "kebab-case")]
 pub enum Stall {
     /// Too few replicas can vote.
     TooFewVoters {
-        /// How many can.
+        /// The replicas that can vote.
         have: u8,
-        /// How many it takes.
+        /// The view change quorum.
         need: u8,
     },
-    /// Too many lost what they acknowledged from memory, and not all can be asked what they have left.
+    /// Too many replicas lost ops that they acked from memory, and some replica is unreachable.
     TooFewTrusted {
-        /// How many lost nothing.
+        /// The replicas that lost no acked op.
         have: u8,
-        /// How many it takes.
+        /// The view change quorum.
         need: u8,
     },
-    /// An op may have been committed, and nobody here can say what it is or has its body.
+    /// An op may have been committed, but no reachable replica has its header and body.
     Undecidable {
-        /// The op.
         op: Op,
-        /// Members of the core that may have acknowledged it.
+        /// Reachable replicas that may have acked the op.
         may_have: Replicas,
-        /// Members of the core that never journaled it.
+        /// Reachable replicas that never journaled the op.
         never: Replicas,
-        /// Replicas outside the core, which cannot be asked.
+        /// The number of unreachable replicas.
         outside: u8,
-        /// How many acknowledgements make a commit.
+        /// The replication quorum.
         need: u8,
     },
-    /// An op is in the log and nobody here has its body.
-    BodyLost {
-        /// The op.
-        op: Op,
-    },
-    /// Every replica of the core that has reached the newest checkpoint has lost its snapshot.
+    /// An op is in the log, but no reachable replica has its body.
+    BodyLost { op: Op },
+    /// Every reachable replica that has the newest checkpoint has lost its snapshot.
     SnapshotLost {
-        /// The checkpoint.
+        /// The checkpoint's op.
         op: Op,
     },
 }
 
-/// The proof in words.
 impl std::fmt::Display for Stall {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
@@ -190,8 +182,8 @@ impl std::fmt::Display for Stall {
     }
 }
 
-/// Proves that the core cannot decide on a log, or finds that it could. `core` are the disks of the
-/// replicas that run, reach each other and may vote.
+/// Returns a proof that a view change cannot choose a log, or `None` if it can. `core` has the
+/// disks of the replicas that are running, connected and able to vote.
 #[must_use]
 pub fn undecidable(core: &[DiskFacts], replica_count: u8, quorums: Quorums) -> Option<Stall> {
     let have = u8::try_from(core.len()).unwrap_or(u8::MAX);
@@ -211,19 +203,19 @@ pub fn undecidable(core: &[DiskFacts], replica_count: u8, quorums: Quorums) -> O
                 need: quorums.view_change,
             });
         }
-        // With the answers of all, the longest log is taken as it is.
+        // When every replica votes, the longest log is adopted without truncation.
         return body_lost(core, &log, log.head);
     }
     let outside = replica_count.saturating_sub(have);
     let mut head = log.head;
     for op in (log.commit_max.0 + 1..=log.head.max(log.hidden).0).map(Op) {
-        let identity = log.identity(op);
-        let (may_have, never) = split(core, op, identity);
+        let expected = log.identity(op);
+        let (may_have, never) = split(core, op, expected);
         if may_have.count() + outside < quorums.replication {
             head = op.previous().min(log.head);
             break;
         }
-        if !core.iter().any(|disk| disk.holds(op, identity)) {
+        if !core.iter().any(|disk| disk.holds(op, expected)) {
             return Some(Stall::Undecidable {
                 op,
                 may_have,
@@ -236,16 +228,17 @@ pub fn undecidable(core: &[DiskFacts], replica_count: u8, quorums: Quorums) -> O
     body_lost(core, &log, head)
 }
 
-/// Proves that nobody in the core has the body of an op that its log names: no primary can give that
-/// back, however well it leads.
+/// Returns a proof that no replica in `core` has the body of some op in the log, so that even a
+/// healthy primary cannot repair it.
 #[must_use]
 pub fn lost_body(core: &[DiskFacts]) -> Option<Stall> {
     let log = Log::of(core);
     body_lost(core, &log, log.head)
 }
 
-/// The last op of a log, above the newest checkpoint, that nobody has a body of: what stood before it is
-/// named by that body alone. Up to the checkpoint, the snapshot stands in for the bodies.
+/// Finds the highest op above the newest checkpoint whose body no replica has. Lower entries cannot
+/// be identified without that body's parent checksum. Up to the checkpoint, a snapshot is required
+/// instead of bodies.
 fn body_lost(core: &[DiskFacts], log: &Log, head: Op) -> Option<Stall> {
     let floor = core
         .iter()
@@ -261,26 +254,26 @@ fn body_lost(core: &[DiskFacts], log: &Log, head: Op) -> Option<Stall> {
     }
     let ops = (floor.0 + 1..=head.0).map(Op);
     let lost = ops.rev().find(|&op| {
-        let identity = log.identity(op);
-        !core.iter().any(|disk| disk.holds(op, identity))
+        let expected = log.identity(op);
+        !core.iter().any(|disk| disk.holds(op, expected))
     });
     lost.map(|op| Stall::BodyLost { op })
 }
 
-/// Who may have acknowledged an op, and who has not.
-fn split(core: &[DiskFacts], op: Op, identity: Option<Checksum>) -> (Replicas, Replicas) {
-    let may = |disk: &&DiskFacts| disk.may_have_acked(op, identity);
+/// Returns the replicas that may have acked `op`, and those that certainly did not.
+fn split(core: &[DiskFacts], op: Op, expected: Option<Checksum>) -> (Replicas, Replicas) {
+    let may = |disk: &&DiskFacts| disk.may_have_acked(op, expected);
     let may_have: Replicas = core.iter().filter(may).map(|disk| disk.replica).collect();
     let all: Replicas = core.iter().map(|disk| disk.replica).collect();
     (may_have, all.without(may_have))
 }
 
-/// The log that the core's disks speak for: that of the highest log_view.
+/// The log of the highest log_view, reconstructed from the disks of the reachable replicas.
 struct Log {
     commit_max: Op,
     head: Op,
     hidden: Op,
-    /// Identities from op 1 to the head, found from the head down along vouched headers and parents.
+    /// The checksums of ops 1 to `head`, found by following the hash chain down from the head.
     identities: Vec<Option<Checksum>>,
 }
 
@@ -297,23 +290,23 @@ impl Log {
         let head = heads.max().unwrap_or_default().max(commit_max);
         let hidden = canonical.iter().map(|disk| disk.hidden).max();
         let length = usize::try_from(head.0).expect("a log that a disk holds fits memory");
-        let mut identities = vec![None; length];
+        let mut checksums = vec![None; length];
         let mut parent = None;
         for op in (1..=head.0).rev().map(Op) {
             let vouched = canonical
                 .iter()
                 .find_map(|disk| disk.fact(op).and_then(|fact| fact.vouched));
-            let identity = vouched.map(|(checksum, _)| checksum).or(parent);
-            identities[Self::place(op)] = identity;
+            let expected = vouched.map(|(checksum, _)| checksum).or(parent);
+            checksums[Self::place(op)] = expected;
             parent = vouched
                 .map(|(_, parent)| parent)
-                .or_else(|| parent_of(core, op, identity));
+                .or_else(|| parent_of(core, op, expected));
         }
         Self {
             commit_max,
             head,
             hidden: hidden.unwrap_or_default(),
-            identities,
+            identities: checksums,
         }
     }
 
@@ -326,10 +319,10 @@ impl Log {
     }
 }
 
-/// The parent that any copy of an entry names.
-fn parent_of(core: &[DiskFacts], op: Op, identity: Option<Checksum>) -> Option<Checksum> {
+/// Returns the parent checksum of an entry, from any replica that has its body.
+fn parent_of(core: &[DiskFacts], op: Op, expected: Option<Checksum>) -> Option<Checksum> {
     core.iter().find_map(|disk| match disk.slot(op) {
-        Slot::Body { checksum, parent } if Some(checksum) == identity => Some(parent),
+        Slot::Body { checksum, parent } if Some(checksum) == expected => Some(parent),
         Slot::Body { .. } | Slot::Damaged | Slot::Empty | Slot::HeaderOnly(_) => None,
     })
 }
@@ -338,15 +331,16 @@ fn parent_of(core: &[DiskFacts], op: Op, identity: Option<Checksum>) -> Option<C
 mod tests {
     use super::*;
 
-    /// A disk with one letter an op: `b` body and vouched, `o` body of another view not vouched, `h`
-    /// header only and vouched, `x` damaged, `v` damaged and vouched, `.` empty.
+    /// Builds a disk from one character per op: `b` complete entry, `h` header only, `v` damaged
+    /// with a known header, `x` damaged, `o` entry from another view, `.` empty. Only `b`, `h` and
+    /// `v` set `vouched`.
     fn disk(replica: u8, log_view: u32, commit_max: u64, slots: &str) -> DiskFacts {
         let slots: Vec<SlotFact> = (1_u64..)
             .zip(slots.chars())
-            .map(|(op, letter)| {
+            .map(|(op, symbol)| {
                 let (own, parent) = (Checksum(op), Checksum(op - 1));
                 let other = Checksum(op + 1_000);
-                let slot = match letter {
+                let slot = match symbol {
                     'b' => Slot::Body {
                         checksum: own,
                         parent,
@@ -359,7 +353,7 @@ mod tests {
                     'x' | 'v' => Slot::Damaged,
                     _ => Slot::Empty,
                 };
-                let vouched = "bhv".contains(letter).then_some((own, parent));
+                let vouched = "bhv".contains(symbol).then_some((own, parent));
                 SlotFact {
                     op: Op(op),
                     vouched,
@@ -394,19 +388,19 @@ mod tests {
     }
 
     #[test]
-    fn too_few_that_forgot_nothing_decide_only_where_all_can_be_asked() {
+    fn view_change_needs_all_replicas_without_a_quorum_of_intact_logs() {
         let mut core = vec![disk(0, 0, 1, "b"), disk(1, 0, 1, "b")];
         core[0].trusted = false;
         let stall = Stall::TooFewTrusted { have: 1, need: 2 };
         assert_eq!(judge(&core, 3), Some(stall));
         core.push(disk(2, 0, 1, "b"));
-        assert_eq!(judge(&core, 3), None, "two of three forgot nothing");
+        assert_eq!(judge(&core, 3), None, "two of three logs are intact");
         core[1].trusted = false;
-        assert_eq!(judge(&core, 3), None, "all can be asked");
+        assert_eq!(judge(&core, 3), None, "every replica is reachable");
     }
 
     #[test]
-    fn an_op_that_all_forgot_in_the_middle_of_their_logs_stalls_them() {
+    fn mid_log_body_missing_on_every_replica_stalls() {
         let mut core = [0, 1, 2].map(|replica| disk(replica, 0, 3, "bhb"));
         for disk in &mut core {
             disk.trusted = false;
@@ -417,7 +411,7 @@ mod tests {
     }
 
     #[test]
-    fn healthy_disks_decide() {
+    fn healthy_disks_do_not_stall() {
         let core = [
             disk(0, 0, 2, "bbb"),
             disk(1, 0, 1, "bb"),
@@ -428,8 +422,8 @@ mod tests {
     }
 
     #[test]
-    fn too_few_voters_are_an_excuse() {
-        let stall = judge(&[disk(0, 0, 0, "b")], 3).expect("one of three cannot vote a view in");
+    fn too_few_voters_is_an_expected_stall() {
+        let stall = judge(&[disk(0, 0, 0, "b")], 3).expect("one of three is not a quorum");
         assert_eq!(
             stall.to_string(),
             "a view change needs 2 replicas, but only 1 can vote"
@@ -437,8 +431,8 @@ mod tests {
     }
 
     #[test]
-    fn rot_is_not_absence() {
-        // Story a21: ops 2 and 3 acked by 0 and 1, 1's op 2 rots, 0 is gone.
+    fn corrupt_slot_does_not_count_as_a_nack() {
+        // Story a21: R0 and R1 acked ops 2 and 3, R1's copy of op 2 is corrupt, and R0 is down.
         let core = [disk(1, 0, 1, "bvb"), disk(2, 0, 1, "b")];
         let stall = judge(&core, 3).expect("op 2 cannot be decided");
         assert_eq!(
@@ -451,7 +445,7 @@ mod tests {
     }
 
     #[test]
-    fn two_of_three_rotten_is_undecidable() {
+    fn op_corrupt_on_both_holders_stalls_the_view_change() {
         let core = [
             disk(0, 0, 1, "b"),
             disk(1, 1, 1, "bvb"),
@@ -461,20 +455,28 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_read_above_the_head_may_have_been_committed() {
+    fn unreadable_slot_above_the_head_may_have_been_committed() {
         let mut core = [disk(0, 7, 1, "bbbx"), disk(2, 6, 1, "bbb")];
         (core[0].head, core[0].hidden) = (Op(3), Op(4));
-        assert_eq!(op_of(judge(&core, 3)), Some(4), "with 1, who is away");
+        assert_eq!(
+            op_of(judge(&core, 3)),
+            Some(4),
+            "the unreachable R1 may have acked it too"
+        );
         let older = [disk(0, 7, 1, "bbb"), disk(2, 6, 1, "bbb")].map(|mut disk| {
             disk.hidden = Op(if disk.log_view == View(6) { 4 } else { 0 });
             disk
         });
-        assert_eq!(judge(&older, 3), None, "view 7 had its log from others");
+        assert_eq!(
+            judge(&older, 3),
+            None,
+            "damage in an older log_view is irrelevant"
+        );
     }
 
     #[test]
-    fn a_body_that_was_provably_never_journaled_is_let_go() {
-        // Header known on 1, body nowhere, 0 gone.
+    fn op_never_journaled_by_a_quorum_can_be_truncated() {
+        // R1 has only the header, R2 has nothing, and R0 is down.
         let core = [disk(1, 0, 1, "bh"), disk(2, 0, 1, "b")];
         assert_eq!(judge(&core, 3), None);
     }
@@ -489,7 +491,7 @@ mod tests {
     }
 
     #[test]
-    fn a_body_that_only_those_outside_hold_is_lost_though_a_primary_leads() {
+    fn body_missing_on_all_reachable_replicas_stalls_repair() {
         let mut core = [disk(0, 0, 3, "bxb"), disk(1, 0, 3, "bhb")];
         assert_eq!(lost_body(&core), Some(Stall::BodyLost { op: Op(2) }));
         core[1] = disk(1, 0, 3, "bbb");
@@ -497,13 +499,13 @@ mod tests {
     }
 
     #[test]
-    fn the_highest_log_view_speaks_and_an_older_body_is_no_copy() {
+    fn entry_from_an_older_log_view_is_not_a_copy() {
         let core = [
             disk(0, 0, 1, "bo"),
             disk(1, 2, 1, "bv"),
             disk(2, 2, 1, "bh"),
         ];
-        // Only 1 may have acknowledged op 2 of view 2: it can be let go.
+        // Only R1 may have acked op 2 of view 2, so it can be truncated.
         assert_eq!(judge(&core, 3), None);
         let core = [
             disk(1, 2, 1, "bv"),
@@ -514,19 +516,19 @@ mod tests {
     }
 
     #[test]
-    fn an_identity_is_found_by_the_parent_of_the_entry_above() {
+    fn entry_is_identified_by_the_next_entrys_parent_checksum() {
         let core = [
             disk(0, 0, 0, ".bb"),
             disk(1, 0, 0, "xbb"),
             disk(2, 0, 0, "..."),
         ];
-        assert_eq!(judge(&core, 3), None, "op 1 was acked by 1 at most");
+        assert_eq!(judge(&core, 3), None, "only R1 may have acked op 1");
         let core = [disk(0, 0, 0, "xbb"), disk(1, 0, 0, "xbb")];
         assert_eq!(op_of(judge(&core, 3)), Some(1));
     }
 
     #[test]
-    fn counting_acks_gives_what_counting_nacks_gives_in_every_size() {
+    fn ack_and_nack_counting_agree_for_every_cluster_size() {
         for n in 1..=9_u8 {
             let quorums = Quorums::of(n);
             for never in 0..=n {

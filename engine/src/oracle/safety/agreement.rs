@@ -14,7 +14,7 @@ use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::{Replicas, Report};
 use crate::vsr::message::Header;
 
-/// Compares one execution with the first one at that op; says whether they agree.
+/// Compares an executed entry with the first one executed at that op. Returns whether they match.
 pub(in crate::oracle) fn executed(
     record: &Record,
     header: &Header,
@@ -29,41 +29,41 @@ pub(in crate::oracle) fn executed(
     agree
 }
 
-/// Compares a log with what was executed, where a commit point moved and where the patrol stands.
+/// Checks that the replicas' logs still contain the entries that were executed (I1).
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct Agreement {
     patrol: Patrol,
 }
 
 impl Agreement {
-    /// A commit point moved.
+    /// Checks the last executed entry after a replica's commit point moves.
     pub(in crate::oracle) fn moved(
         member: &MemberView,
-        canon: &Canon,
+        canonical: &Canon,
         logs: &dyn Logs,
         report: &mut Report,
     ) {
         if member.commit_min > member.restored {
-            compare(member, member.commit_min, canon, logs, report);
+            compare(member, member.commit_min, canonical, logs, report);
         }
     }
 
-    /// One op of one replica, in rotation.
+    /// Checks the next op of the round-robin background scan.
     pub(in crate::oracle) fn walk(
         &mut self,
         members: &[MemberView],
-        canon: &Canon,
+        canonical: &Canon,
         logs: &dyn Logs,
         report: &mut Report,
     ) {
-        if let Some((member, op)) = self.patrol.next(members, canon.range().0) {
-            compare(member, op, canon, logs, report);
+        if let Some((member, op)) = self.patrol.next(members, canonical.range().0) {
+            compare(member, op, canonical, logs, report);
         }
     }
 }
 
-fn compare(member: &MemberView, op: Op, canon: &Canon, logs: &dyn Logs, report: &mut Report) {
-    let Some(record) = canon.get(op) else {
+fn compare(member: &MemberView, op: Op, canonical: &Canon, logs: &dyn Logs, report: &mut Report) {
+    let Some(record) = canonical.get(op) else {
         return;
     };
     let Some(held) = logs.checksum_at(member.replica, member.group, op) else {
@@ -88,10 +88,10 @@ fn differ(op: Op, held: Checksum, replica: ReplicaId, record: &Record, report: &
             record.checksum
         )
     };
-    let concerned = others.with(replica);
-    let carried_out = record.checksum;
-    report.violated(Property::Agreement, Some(op), concerned, text, |people| {
-        let (ours, theirs) = (people.entry(op, held), people.entry(op, carried_out));
+    let involved = others.with(replica);
+    let executed = record.checksum;
+    report.violated(Property::Agreement, Some(op), involved, text, |owners| {
+        let (ours, theirs) = (owners.entry(op, held), owners.entry(op, executed));
         let who = if others.is_empty() {
             "it previously".to_string()
         } else {
@@ -111,7 +111,7 @@ mod tests {
     use crate::oracle::testing::{World, chain, fork};
 
     #[test]
-    fn the_same_entries_everywhere_agree() {
+    fn identical_logs_satisfy_agreement() {
         let mut world = World::new(3);
         world.execute_everywhere(5);
         world.tick();
@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn another_entry_at_an_executed_op_is_a_violation() {
+    fn different_entries_at_one_op_violate_agreement() {
         let mut world = World::new(3);
         world.execute(0, &chain(1)[0], 1);
         world.execute(1, &fork(&chain(1)[0]), 1);
@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_that_changes_after_it_was_executed_is_found_by_the_patrol() {
+    fn scan_finds_an_entry_changed_after_execution() {
         let mut world = World::new(3);
         world.execute_everywhere(4);
         world.tick();
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn what_stands_below_a_state_that_was_handed_over_was_not_executed() {
+    fn entries_below_a_transferred_snapshot_are_not_compared() {
         let mut world = World::new(3);
         for header in chain(4) {
             world.execute(0, &header, 1);
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replica_that_boots_is_walked_again() {
+    fn log_replay_after_restart_is_checked() {
         let mut world = World::new(3);
         world.execute_everywhere(2);
         world.restart(2);

@@ -5,18 +5,18 @@ use crate::ids::{Op, ReplicaId};
 use crate::oracle::property::Property;
 use crate::oracle::violation::{Replicas, Report};
 
-/// Writes down a rule that a replica found broken in itself. Every event that is not one counts as
-/// nothing: what was put to the test are the replica's own assertions.
+/// Reports a replica's failed assertion as a violation of I0. Passing assertions emit no event, so
+/// they are not counted as checks.
 pub(in crate::oracle) fn broken(replica: ReplicaId, rule: &str, op: Op, report: &mut Report) {
     let op = (op != Op(0)).then_some(op);
-    let place = op.map_or(String::new(), |op| format!(" at op {op}"));
+    let location = op.map_or(String::new(), |op| format!(" at op {op}"));
     report.violated(
         Property::BrokenRule,
         op,
         Replicas::one(replica),
-        format!("assertion failed on R{replica}{place}: {rule}"),
-        |people| {
-            let with = op.map_or(String::new(), |op| format!(" at {}", people.entry_at(op)));
+        format!("assertion failed on R{replica}{location}: {rule}"),
+        |owners| {
+            let with = op.map_or(String::new(), |op| format!(" at {}", owners.entry_at(op)));
             format!("R{replica} halted on a failed assertion{with}")
         },
     );
@@ -29,7 +29,7 @@ mod tests {
     use crate::vsr::events::note::Note;
 
     #[test]
-    fn a_broken_rule_is_a_violation_of_its_replica() {
+    fn failed_assertion_is_reported_with_its_replica() {
         let mut world = World::new(3);
         world.note(
             1,
@@ -48,7 +48,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_that_breaks_no_rule_holds() {
+    fn run_without_failed_assertions_passes() {
         let mut world = World::new(3);
         world.execute_everywhere(3);
         assert_eq!(world.found(Property::BrokenRule), 0);

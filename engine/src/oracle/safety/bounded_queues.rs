@@ -8,10 +8,11 @@ use crate::oracle::property::Property;
 use crate::oracle::view::{Bounds, FullestLink, MemberView};
 use crate::oracle::violation::{Replicas, Report};
 
-/// Which queues were last seen over their bound: reported once, not every tick.
+/// Checks that each replica's queues stay within their limits (I15).
 #[derive(Debug)]
 pub(in crate::oracle) struct BoundedQueues {
     bounds: Bounds,
+    /// Replicas already reported as over a limit, so that an overflow is reported only once.
     over: Replicas,
 }
 
@@ -23,7 +24,7 @@ impl BoundedQueues {
         }
     }
 
-    /// A replica changed.
+    /// Checks a replica's queue lengths after its state changed.
     pub(in crate::oracle) fn moved(&mut self, member: &MemberView, report: &mut Report) {
         report.compared(Property::BoundedQueues);
         let one = Replicas::one(member.replica);
@@ -52,22 +53,25 @@ impl BoundedQueues {
                 self.bounds.sessions,
             ),
         ];
-        let over = queues.into_iter().find(|&(_, have, most)| have > most);
-        let Some(((what, said), have, most)) = over else {
+        let over = queues.into_iter().find(|&(_, len, limit)| len > limit);
+        let Some(((what, plain), len, limit)) = over else {
             self.over = self.over.without(one);
             return;
         };
         if member.up && !self.over.contains(member.replica) {
             self.over = self.over.with(member.replica);
-            let text = format!("R{} has {have} {what}; the limit is {most}", member.replica);
+            let text = format!("R{} has {len} {what}; the limit is {limit}", member.replica);
             report.violated(Property::BoundedQueues, None, one, text, |_| {
-                format!("R{} has {have} {said}; the limit is {most}", member.replica)
+                format!(
+                    "R{} has {len} {plain}; the limit is {limit}",
+                    member.replica
+                )
             });
         }
     }
 }
 
-/// A packet moved: the fullest link is within its capacity.
+/// Checks that the fullest link of this tick is within its capacity.
 pub(in crate::oracle) fn links(fullest: &FullestLink, bounds: &Bounds, report: &mut Report) {
     report.compared(Property::BoundedQueues);
     if fullest.in_flight > bounds.link {
@@ -100,7 +104,7 @@ mod tests {
     use crate::oracle::testing::World;
 
     #[test]
-    fn full_is_fine_and_one_more_is_a_violation() {
+    fn queue_may_reach_but_not_exceed_its_limit() {
         type Change = fn(&mut MemberView, &Bounds, u32);
         let cases: [Change; 4] = [
             |m, b, more| m.between_high = b.channel + more,

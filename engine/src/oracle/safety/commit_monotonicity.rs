@@ -17,46 +17,46 @@ use crate::oracle::property::Property;
 use crate::oracle::view::MemberView;
 use crate::oracle::violation::{Replicas, Report};
 
-/// Views with commits that are remembered. A view that starts later than so many younger ones is
-/// not judged.
+/// How many views' commit points are kept. A view that starts after this many newer views have
+/// committed is not checked.
 const VIEWS_KEPT: usize = 64;
 
-/// What each replica executed, and how far each view committed.
+/// Checks that commits are never rolled back, within a replica or across views (I3).
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct CommitsRise {
     executed: Vec<(Incarnation, Op)>,
-    /// Views in which the commit point rose above all lower views', ascending in view and op.
+    /// The commit points of the views that committed more than all earlier ones, ascending.
     committed: VecDeque<(View, Op)>,
 }
 
 impl CommitsRise {
-    /// A primary's commit point moved in its view.
+    /// Records that the commit point of `view` advanced.
     pub(in crate::oracle) fn committed(&mut self, view: View, commit_max: Op) {
-        let place = self.committed.partition_point(|&(v, _)| v < view);
-        let below = place
+        let index = self.committed.partition_point(|&(v, _)| v < view);
+        let below = index
             .checked_sub(1)
             .map_or(Op(0), |before| self.committed[before].1);
         if commit_max <= below {
             return;
         }
-        match self.committed.get_mut(place) {
+        match self.committed.get_mut(index) {
             Some((v, op)) if *v == view => *op = commit_max.max(*op),
-            Some(_) | None => self.committed.insert(place, (view, commit_max)),
+            Some(_) | None => self.committed.insert(index, (view, commit_max)),
         }
-        let reached = self.committed[place].1;
+        let reached = self.committed[index].1;
         while self
             .committed
-            .get(place + 1)
+            .get(index + 1)
             .is_some_and(|&(_, op)| op <= reached)
         {
-            self.committed.remove(place + 1);
+            self.committed.remove(index + 1);
         }
         if self.committed.len() > VIEWS_KEPT {
             self.committed.pop_front();
         }
     }
 
-    /// A view started with a log that ends at `head`.
+    /// Checks that a new view's log, ending at `head`, covers every op committed in earlier views.
     pub(in crate::oracle) fn started(
         &self,
         view: View,
@@ -65,8 +65,8 @@ impl CommitsRise {
         durability: &Durability,
         report: &mut Report,
     ) {
-        let place = self.committed.partition_point(|&(v, _)| v < view);
-        let Some(&(lower, op)) = place
+        let index = self.committed.partition_point(|&(v, _)| v < view);
+        let Some(&(lower, op)) = index
             .checked_sub(1)
             .and_then(|before| self.committed.get(before))
         else {
@@ -82,10 +82,10 @@ impl CommitsRise {
                     "R{by} started view {view} with its head at op {head}, but view {lower} committed op \
                      {op}"
                 ),
-                |people| {
+                |owners| {
                     let lost = match durability.replied_at(op) {
-                        Some(checksum) => people.promised(op, checksum),
-                        None => format!("{}, which was committed", people.entry_at(op)),
+                        Some(checksum) => owners.promised(op, checksum),
+                        None => format!("{}, which was committed", owners.entry_at(op)),
                     };
                     format!("R{by} started view {view} without {lost}")
                 },
@@ -93,29 +93,29 @@ impl CommitsRise {
         }
     }
 
-    /// The group lost all above `head`, as it may, and said so.
+    /// Lowers the recorded commit points to `head` after a permitted data loss.
     pub(in crate::oracle) fn cut_above(&mut self, head: Op) {
         for (_, op) in &mut self.committed {
             *op = head.min(*op);
         }
     }
 
-    /// A replica went down or begins to boot: a life ends, even where a lying disk makes the next one
-    /// take the same number.
+    /// Resets a replica's executed op when it goes down or begins to boot. Comparing incarnations
+    /// is not enough, because an ignored fsync can make the next incarnation reuse the number.
     pub(in crate::oracle) fn booting(&mut self, replica: ReplicaId) {
         if let Some(executed) = self.executed.get_mut(usize::from(replica.0)) {
             *executed = Default::default();
         }
     }
 
-    /// A running replica changed.
+    /// Checks that a running replica's executed op has not decreased.
     pub(in crate::oracle) fn moved(&mut self, member: &MemberView, report: &mut Report) {
-        let place = usize::from(member.replica.0);
-        if self.executed.len() <= place {
-            self.executed.resize(place + 1, Default::default());
+        let index = usize::from(member.replica.0);
+        if self.executed.len() <= index {
+            self.executed.resize(index + 1, Default::default());
         }
-        let (incarnation, before) = self.executed[place];
-        self.executed[place] = (member.incarnation, member.commit_min);
+        let (incarnation, before) = self.executed[index];
+        self.executed[index] = (member.incarnation, member.commit_min);
         if incarnation != member.incarnation {
             return;
         }
@@ -129,8 +129,8 @@ impl CommitsRise {
                     "R{} had executed op {before} and went back to op {} without a restart",
                     member.replica, member.commit_min
                 ),
-                |people| {
-                    let entry = people.entry_at(before);
+                |owners| {
+                    let entry = owners.entry_at(before);
                     format!(
                         "R{} executed {entry} and then rolled it back",
                         member.replica
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn a_life_ends_with_a_crash_even_if_the_next_takes_its_number() {
+    fn restart_is_detected_despite_a_reused_incarnation_number() {
         let mut world = World::new(3);
         world.execute_everywhere(3);
         world.tick();
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn a_commit_point_that_falls_within_a_life_is_a_violation() {
+    fn commit_rollback_without_restart_is_a_violation() {
         let mut world = World::new(3);
         world.execute_everywhere(5);
         world.tick();
@@ -177,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn a_restart_may_lower_a_commit() {
+    fn restart_may_lower_the_commit_point() {
         let mut world = World::new(3);
         world.execute_everywhere(5);
         world.tick();
@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn a_view_that_starts_below_a_lower_views_commit_is_a_violation() {
+    fn new_view_missing_a_committed_op_is_a_violation() {
         let mut world = World::new(3);
         commit(&mut world, 0, 3);
         world.start_view(1, &chain(2), 2);
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn a_view_that_holds_every_commit_may_start_and_so_may_an_older_one_late() {
+    fn view_needs_only_the_commits_of_lower_views() {
         let mut world = World::new(3);
         commit(&mut world, 0, 3);
         world.start_view(2, &chain(4), 3);
@@ -212,17 +212,17 @@ mod tests {
     }
 
     #[test]
-    fn views_are_remembered_by_the_highest_commit_below_them() {
-        let mut rise = CommitsRise::default();
-        rise.committed(View(0), Op(3));
-        rise.committed(View(4), Op(9));
-        rise.committed(View(2), Op(5));
-        rise.committed(View(3), Op(4));
-        rise.committed(View(1), Op(9));
+    fn only_views_that_raise_the_commit_point_are_kept() {
+        let mut checker = CommitsRise::default();
+        checker.committed(View(0), Op(3));
+        checker.committed(View(4), Op(9));
+        checker.committed(View(2), Op(5));
+        checker.committed(View(3), Op(4));
+        checker.committed(View(1), Op(9));
         assert_eq!(
-            rise.committed,
+            checker.committed,
             [(View(0), Op(3)), (View(1), Op(9))],
-            "what an earlier view reached says more than the same from a later one"
+            "an earlier view's commit point subsumes the same one in a later view"
         );
     }
 }

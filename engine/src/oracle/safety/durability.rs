@@ -27,28 +27,28 @@ use crate::oracle::violation::{Replicas, Report};
 use crate::vsr::io::Status;
 use crate::vsr::message::{Header, Reply};
 
-/// Started views that are remembered for replies that arrive after them.
+/// How many started views are kept, to check replies that arrive after a view change.
 const STARTED_KEPT: usize = 32;
-/// See the same bound on the canon: a wild op number reserves no memory.
+/// A bigger jump in op numbers comes from a faulty replica, so no memory is reserved for it.
 const GAP_MAX: u64 = 1 << 17;
 /// Marks an op that no client has a reply for.
 const NOT_REPLIED: View = View(u32::MAX);
 
-/// What is known of one op.
+/// The copies of one op's entry across the replicas, and whether a client has its reply.
 #[derive(Clone, Copy, Debug)]
 struct Copies {
     checksum: Checksum,
-    /// The view it was replied from.
+    /// The lowest view in which the op was acknowledged to a client, or `NOT_REPLIED`.
     view: View,
-    /// Whose disk holds it, as they say, or held it before it was wiped.
+    /// Replicas that reported the entry as journaled or acked it, even if they were wiped since.
     holders: Replicas,
-    /// Those whose disk was wiped while it held it, until they have it again.
+    /// Holders whose disk was wiped and that have not rewritten the entry.
     wiped: Replicas,
-    /// Those whose disk lied about it, until they have it again.
+    /// Replicas that lost the entry to an ignored fsync and have not rewritten it.
     liars: Replicas,
-    /// Whether there ever was one.
+    /// Whether any copy was ever lost to an ignored fsync.
     was_lied_about: bool,
-    /// A view started without it, which lies excused: it is gone.
+    /// A view was permitted to start without this op, so it is no longer required.
     is_gone: bool,
 }
 
@@ -71,11 +71,11 @@ impl Copies {
         self.view != NOT_REPLIED
     }
 
-    /// Only lies excuse: an op that too few replicas ever held is a broken rule of the protocol, and
-    /// just what this property is for.
+    /// Whether later views must contain the op. Only ignored fsyncs can exempt it: an op that too
+    /// few replicas ever held is exactly the protocol bug that I4 detects.
     fn must_survive(&self, replication: u8) -> bool {
-        let honest = self.holders.without(self.liars).count();
-        !self.is_gone && (self.liars.is_empty() || honest >= replication)
+        let real_copies = self.holders.without(self.liars).count();
+        !self.is_gone && (self.liars.is_empty() || real_copies >= replication)
     }
 }
 
@@ -88,14 +88,14 @@ struct Started {
 }
 
 impl Started {
-    /// What is wrong with its log at an op, where something is.
+    /// Returns how this view's log fails to contain the given entry, if it does.
     fn fault(&self, op: Op, checksum: Checksum) -> Option<Fault> {
         if op > self.head {
             return Some(Fault::EndsAt(self.head));
         }
         let first = self.suffix.first()?.op;
-        let place = usize::try_from(op.0.checked_sub(first.0)?).ok()?;
-        let header = self.suffix.get(place)?;
+        let index = usize::try_from(op.0.checked_sub(first.0)?).ok()?;
+        let header = self.suffix.get(index)?;
         (header.checksum != checksum).then_some(Fault::Other {
             view: header.view,
             checksum: header.checksum,
@@ -103,12 +103,12 @@ impl Started {
     }
 }
 
-/// What a log has where an op should stand.
+/// How a log fails to contain an expected entry.
 #[derive(Clone, Copy, Debug)]
 enum Fault {
-    /// Nothing: it ends before.
+    /// The log ends before the expected op.
     EndsAt(Op),
-    /// Another entry.
+    /// The log has a different entry at that op.
     Other { view: View, checksum: Checksum },
 }
 
@@ -126,23 +126,23 @@ impl fmt::Display for Fault {
     }
 }
 
-/// The ops that clients rely on.
+/// Checks that ops acknowledged to clients are never lost (I4).
 #[derive(Debug)]
 pub(in crate::oracle) struct Durability {
     replication: u8,
     base: Op,
     copies: VecDeque<Copies>,
-    /// The largest op that a client has a reply for.
+    /// The highest op that a client has a reply for.
     replied_max: Op,
     started: VecDeque<Started>,
     /// Acknowledged ops that a view was allowed to drop.
     dropped: Loss,
     /// Acknowledged ops whose copies were all destroyed, as of the last audit.
     destroyed: Loss,
-    /// Acknowledged ops below `base`.
+    /// Number of acknowledged ops below `base`.
     folded_replies: u64,
-    /// The last view that started with a log that may lack what was acknowledged, and that log's
-    /// head: a reply from before may still be under way.
+    /// The view and head of the last log that started with possible data loss. Replies for ops
+    /// above that head may still be in flight.
     cut: Option<(View, Op)>,
 }
 
@@ -161,7 +161,7 @@ impl Durability {
         }
     }
 
-    /// Whether what a client was told was lost without anybody's fault.
+    /// Whether a view was permitted to drop an acknowledged op.
     pub(in crate::oracle) fn has_excused(&self) -> bool {
         self.dropped.count > 0
     }
@@ -171,23 +171,23 @@ impl Durability {
     }
 
     fn get(&self, op: Op) -> Option<&Copies> {
-        let place = op.0.checked_sub(self.base.0)?;
-        self.copies.get(usize::try_from(place).ok()?)
+        let index = op.0.checked_sub(self.base.0)?;
+        self.copies.get(usize::try_from(index).ok()?)
     }
 
     fn entry(&mut self, op: Op) -> Option<&mut Copies> {
-        let place = op.0.checked_sub(self.base.0)?;
-        if place > self.copies.len() as u64 + GAP_MAX {
+        let index = op.0.checked_sub(self.base.0)?;
+        if index > self.copies.len() as u64 + GAP_MAX {
             return None;
         }
-        let place = usize::try_from(place).ok()?;
-        if place >= self.copies.len() {
-            self.copies.resize(place + 1, Copies::default());
+        let index = usize::try_from(index).ok()?;
+        if index >= self.copies.len() {
+            self.copies.resize(index + 1, Copies::default());
         }
-        self.copies.get_mut(place)
+        self.copies.get_mut(index)
     }
 
-    /// A replica says that its disk holds an entry.
+    /// Records that a replica reported an entry as journaled or acked it.
     pub(in crate::oracle) fn held(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
         let Some(copies) = self.entry(op) else {
             return;
@@ -206,7 +206,7 @@ impl Durability {
         copies.wiped = copies.wiped.without(Replicas::one(replica));
     }
 
-    /// A replica's disk was wiped: others have what it held, or nobody has.
+    /// Marks the replica's copies as wiped. The ops are still required to survive.
     pub(in crate::oracle) fn wiped(&mut self, replica: ReplicaId) {
         let held = self.copies.iter_mut();
         for copies in held.filter(|copies| copies.holders.contains(replica)) {
@@ -214,12 +214,12 @@ impl Durability {
         }
     }
 
-    /// Whether a disk that held an op was wiped, and does not hold it again.
+    /// Whether a disk that held `op` was wiped and has not rewritten it.
     pub(in crate::oracle) fn was_wiped(&self, op: Op) -> bool {
         self.get(op).is_some_and(|copies| !copies.wiped.is_empty())
     }
 
-    /// A replica's disk had called an op durable and did not keep it.
+    /// Records that a replica's disk ignored fsync and lost `op`.
     pub(in crate::oracle) fn lied(&mut self, replica: ReplicaId, op: Op) {
         if let Some(copies) = self.entry(op) {
             copies.liars = copies.liars.with(replica);
@@ -227,9 +227,9 @@ impl Durability {
         }
     }
 
-    /// A view starts with a log that ends at `head` and may lack what was acknowledged from the memory
-    /// of a quorum, which it says; the group's durability allows that. Whether no later view has
-    /// started: an older one is nobody's.
+    /// Drops the ops above `head` when `view` starts with possible loss of ops acked from memory,
+    /// as the group's durability mode allows. Returns false and does nothing if a later view has
+    /// already started, since `view` is then obsolete.
     pub(in crate::oracle) fn cut_above(&mut self, view: View, head: Op) -> bool {
         if self.started.iter().any(|started| started.view > view) {
             return false;
@@ -242,25 +242,24 @@ impl Durability {
         true
     }
 
-    /// The identity of an op that a client has the reply for.
+    /// Returns the checksum of the entry at `op`, if a client has its reply.
     pub(in crate::oracle) fn replied_at(&self, op: Op) -> Option<Checksum> {
         let copies = self.get(op).filter(|copies| copies.is_replied());
         copies.map(|copies| copies.checksum)
     }
 
-    /// Whether an op must survive.
     fn is_armed(&self, op: Op) -> bool {
         self.get(op)
             .is_none_or(|copies| copies.must_survive(self.replication))
     }
 
-    /// Whether a log may end at `head`, though later ops were committed: lies lost the next one, and
-    /// nothing stands without what came before it.
+    /// Whether a log may end at `head` although later ops were committed. True if ignored fsyncs
+    /// lost the next op, because every later op depends on it.
     pub(in crate::oracle) fn may_end_at(&self, head: Op) -> bool {
         !self.is_armed(head.next())
     }
 
-    /// A client accepted a reply.
+    /// Records a reply, and checks that the later views that have already started contain its op.
     pub(in crate::oracle) fn replied(
         &mut self,
         client: ClientId,
@@ -289,11 +288,11 @@ impl Durability {
                     Some(op),
                     Replicas::NONE,
                     text,
-                    |people| {
-                        let other = people.entry(op, before);
+                    |owners| {
+                        let other = owners.entry(op, before);
                         format!(
                             "{}, but so was {other}, at the same log position",
-                            people.promise(op, checksum)
+                            owners.promise(op, checksum)
                         )
                     },
                 );
@@ -305,21 +304,21 @@ impl Durability {
             };
         }
         copies.view = copies.view.min(view);
-        let is_gone = copies.is_gone;
+        let is_dropped = copies.is_gone;
         self.replied_max = self.replied_max.max(op);
-        if is_gone {
+        if is_dropped {
             self.dropped.add(op);
             return;
         }
         for started in self.started.iter().filter(|started| started.view > view) {
             report.compared(Property::Durability);
-            if let Some(fault) = started.fault(op, checksum) {
-                lose((op, checksum), view, started, fault, report);
+            if let Some(mismatch) = started.fault(op, checksum) {
+                lose((op, checksum), view, started, mismatch, report);
             }
         }
     }
 
-    /// A view started.
+    /// Checks that a new view's log contains every op acknowledged in an earlier view.
     pub(in crate::oracle) fn started(
         &mut self,
         view: View,
@@ -344,15 +343,21 @@ impl Durability {
             let Some(copies) = self.get(op).copied() else {
                 continue;
             };
-            // Votes for a late view may be older than the repair of what lies had lost.
-            let is_excused = is_late && copies.was_lied_about || !self.is_armed(op);
-            if copies.view >= view || is_excused {
+            // A late view's votes may predate the repair of a copy lost to an ignored fsync.
+            let is_exempt = is_late && copies.was_lied_about || !self.is_armed(op);
+            if copies.view >= view || is_exempt {
                 continue;
             }
             report.compared(Property::Durability);
-            if let Some(fault) = started.fault(op, copies.checksum) {
-                // The first op lost takes all after it along; one sentence says enough.
-                lose((op, copies.checksum), copies.view, &started, fault, report);
+            if let Some(mismatch) = started.fault(op, copies.checksum) {
+                // All later ops are lost too, so one violation is enough.
+                lose(
+                    (op, copies.checksum),
+                    copies.view,
+                    &started,
+                    mismatch,
+                    report,
+                );
                 break;
             }
         }
@@ -362,7 +367,7 @@ impl Durability {
         }
     }
 
-    /// A view goes on without the ops above `head`, which lying disks or lost memory allow.
+    /// Marks the ops above `head` as lost, where ignored fsyncs or acks from memory permit that.
     fn let_go_above(&mut self, head: Op) {
         self.destroyed = Loss::default();
         let ops = (self.base.0..).map(Op).zip(&mut self.copies);
@@ -373,7 +378,8 @@ impl Durability {
         }
     }
 
-    /// Every acknowledged op is in a snapshot or has a copy, unless injected faults hit each replica that held it.
+    /// Checks that every acknowledged op is in a snapshot or has a copy, unless injected faults hit
+    /// every replica that held it.
     pub(in crate::oracle) fn audit(
         &mut self,
         (snapshot, checkpoint): (Op, Op),
@@ -381,9 +387,12 @@ impl Durability {
         faults: &Faults,
         report: &mut Report,
     ) {
-        let folded = self.base.previous();
-        let uncovered = folded.0.saturating_sub(snapshot.0).min(self.folded_replies);
-        self.destroyed = Loss::between(snapshot.next(), folded, uncovered);
+        let last_compacted = self.base.previous();
+        let uncovered = last_compacted
+            .0
+            .saturating_sub(snapshot.0)
+            .min(self.folded_replies);
+        self.destroyed = Loss::between(snapshot.next(), last_compacted, uncovered);
         for (op, copies) in (self.base.0..).map(Op).zip(&self.copies) {
             if op <= snapshot || !copies.is_replied() || copies.is_gone {
                 continue;
@@ -402,23 +411,23 @@ impl Durability {
                 self.destroyed.add(op);
                 continue;
             }
-            // One lost op takes the later ones along, and a view change may have reported it already.
+            // Report only once: later ops are lost too, and a view change may have reported it.
             if report.book.found(Property::Durability) == 0 {
                 let text = format!(
                     "op {op} was acknowledged in view {}, but no replica has it",
                     copies.view
                 );
-                report.violated(Property::Durability, Some(op), intact, text, |people| {
+                report.violated(Property::Durability, Some(op), intact, text, |owners| {
                     format!(
                         "{}, but no replica has it",
-                        people.promise(op, copies.checksum)
+                        owners.promise(op, copies.checksum)
                     )
                 });
             }
         }
     }
 
-    /// The cluster is at rest: the log of its highest view holds every op that a client relies on.
+    /// Checks that the primary of the highest view has every acknowledged op.
     pub(in crate::oracle) fn at_rest(
         &self,
         members: &[MemberView],
@@ -426,42 +435,42 @@ impl Durability {
         replica_count: u8,
         report: &mut Report,
     ) {
-        let leader = members
+        let primary = members
             .iter()
             .filter(|member| member.up && member.status == Status::Normal)
             .filter(|member| member.view.primary(replica_count) == member.replica)
             .max_by_key(|member| member.view);
-        let Some(leader) = leader else {
+        let Some(primary) = primary else {
             return;
         };
-        let floor = self.base.max(leader.checkpoint.next());
+        let floor = self.base.max(primary.checkpoint.next());
         for op in (floor.0..=self.replied_max.0).map(Op) {
             let Some(copies) = self.get(op) else {
                 continue;
             };
-            if copies.view > leader.view || !self.is_armed(op) {
+            if copies.view > primary.view || !self.is_armed(op) {
                 continue;
             }
             report.compared(Property::Durability);
-            let held = view.logs.checksum_at(leader.replica, leader.group, op);
+            let held = view.logs.checksum_at(primary.replica, primary.group, op);
             if held != Some(copies.checksum) {
                 let what = held.map_or("nothing".to_string(), |other| format!("{other}"));
                 report.violated(
                     Property::Durability,
                     Some(op),
-                    Replicas::one(leader.replica),
+                    Replicas::one(primary.replica),
                     format!(
                         "op {op} was acknowledged in view {}, but R{}, the primary of view {}, has {what} \
                          there",
-                        copies.view, leader.replica, leader.view
+                        copies.view, primary.replica, primary.view
                     ),
-                    |people| {
-                        let promise = people.promise(op, copies.checksum);
+                    |owners| {
+                        let acknowledged = owners.promise(op, copies.checksum);
                         let instead = match held {
-                            Some(other) => format!("has {} instead", people.entry(op, other)),
+                            Some(other) => format!("has {} instead", owners.entry(op, other)),
                             None => "does not have it".to_string(),
                         };
-                        format!("{promise}, but the current primary, R{}, {instead}", leader.replica)
+                        format!("{acknowledged}, but the current primary, R{}, {instead}", primary.replica)
                     },
                 );
                 return;
@@ -469,7 +478,7 @@ impl Durability {
         }
     }
 
-    /// Forgets the ops below `op`: every disk has them in a checkpoint.
+    /// Drops the ops below `op`, which every replica has checkpointed.
     pub(in crate::oracle) fn fold_below(&mut self, op: Op) {
         while self.base < op
             && let Some(copies) = self.copies.pop_front()
@@ -484,7 +493,7 @@ fn lose(
     (op, checksum): (Op, Checksum),
     replied_in: View,
     started: &Started,
-    fault: Fault,
+    mismatch: Fault,
     report: &mut Report,
 ) {
     let Started { by, view, .. } = *started;
@@ -494,17 +503,17 @@ fn lose(
         Replicas::one(by),
         format!(
             "op {op} was acknowledged in view {replied_in}, but R{by} started view {view} without it: \
-             {fault}"
+             {mismatch}"
         ),
-        |people| {
-            let how = match fault {
+        |owners| {
+            let how = match mismatch {
                 Fault::EndsAt(_) => "without it".to_string(),
                 Fault::Other { checksum, .. } => {
-                    format!("with {} instead", people.entry(op, checksum))
+                    format!("with {} instead", owners.entry(op, checksum))
                 }
             };
-            let promise = people.promise(op, checksum);
-            format!("{promise} and then lost: R{by} started view {view} {how}")
+            let acknowledged = owners.promise(op, checksum);
+            format!("{acknowledged} and then lost: R{by} started view {view} {how}")
         },
     );
 }

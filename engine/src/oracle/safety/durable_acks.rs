@@ -16,10 +16,10 @@ use crate::oracle::property::Property;
 use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::{Replicas, Report};
 
-/// Acknowledged ops that are remembered at or below what the replica executed.
+/// Acks of executed ops are discarded once a replica has more than this many recorded.
 const ACKS_KEPT: usize = 64;
 
-/// What a replica acknowledged, ascending in op.
+/// The entries that one replica acked, in ascending op order.
 #[derive(Debug, Default)]
 struct Acks {
     entries: VecDeque<(Op, Checksum)>,
@@ -28,7 +28,7 @@ struct Acks {
     check: bool,
 }
 
-/// Acknowledgements by replica.
+/// Checks that acked entries are still on a replica's disk after a restart (I11).
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct HonestAcks {
     acks: Vec<Acks>,
@@ -37,19 +37,18 @@ pub(in crate::oracle) struct HonestAcks {
 
 impl HonestAcks {
     fn of(&mut self, replica: ReplicaId) -> &mut Acks {
-        let place = usize::from(replica.0);
-        if self.acks.len() <= place {
-            self.acks.resize_with(place + 1, Acks::default);
+        let index = usize::from(replica.0);
+        if self.acks.len() <= index {
+            self.acks.resize_with(index + 1, Acks::default);
         }
-        &mut self.acks[place]
+        &mut self.acks[index]
     }
 
-    /// A replica acknowledged an entry.
     pub(in crate::oracle) fn acked(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
         let acks = self.of(replica);
         match acks.entries.binary_search_by_key(&op, |&(op, _)| op) {
-            Ok(place) => acks.entries[place].1 = checksum,
-            Err(place) => acks.entries.insert(place, (op, checksum)),
+            Ok(index) => acks.entries[index].1 = checksum,
+            Err(index) => acks.entries.insert(index, (op, checksum)),
         }
         while acks.entries.len() > ACKS_KEPT
             && acks
@@ -61,17 +60,16 @@ impl HonestAcks {
         }
     }
 
-    /// A replica executed an op.
     pub(in crate::oracle) fn executed(&mut self, replica: ReplicaId, op: Op) {
         self.of(replica).executed = op;
     }
 
-    /// A replica gives an op's place to an entry.
+    /// Called when a replica puts an entry at `op`. Releases its ack of a different entry there.
     pub(in crate::oracle) fn placed(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
         self.forget(replica, op, |acked| acked != checksum);
     }
 
-    /// A replica dropped an entry.
+    /// Releases the ack of an entry that a replica dropped, unless boot recovery dropped it.
     pub(in crate::oracle) fn dropped(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
         if !self.of(replica).booting {
             self.forget(replica, op, |acked| acked == checksum);
@@ -83,24 +81,23 @@ impl HonestAcks {
         if acks.entries.back().is_none_or(|&(last, _)| last < op) {
             return;
         }
-        if let Ok(place) = acks.entries.binary_search_by_key(&op, |&(op, _)| op)
-            && which(acks.entries[place].1)
+        if let Ok(index) = acks.entries.binary_search_by_key(&op, |&(op, _)| op)
+            && which(acks.entries[index].1)
         {
-            acks.entries.remove(place);
+            acks.entries.remove(index);
         }
     }
 
-    /// A replica's disk was wiped: it acknowledged in a life of which it knows nothing.
+    /// Releases all acks of a replica whose disk was wiped.
     pub(in crate::oracle) fn wiped(&mut self, replica: ReplicaId) {
         self.of(replica).entries.clear();
     }
 
-    /// A replica went down or begins to boot.
     pub(in crate::oracle) fn booting(&mut self, replica: ReplicaId) {
         self.of(replica).booting = true;
     }
 
-    /// A replica booted: its disk is looked at when the tick ends.
+    /// Schedules a check of the replica's disk for the end of the tick.
     pub(in crate::oracle) fn booted(&mut self, replica: ReplicaId) {
         let acks = self.of(replica);
         acks.booting = false;
@@ -109,7 +106,7 @@ impl HonestAcks {
         self.checks += 1;
     }
 
-    /// Looks at the disks of those that booted in this tick.
+    /// Checks the disks of the replicas that booted in this tick.
     pub(in crate::oracle) fn settle(
         &mut self,
         members: &[MemberView],
@@ -140,7 +137,7 @@ impl HonestAcks {
                     return false;
                 }
                 lost += 1;
-                // What follows the first lost op is seldom another fault.
+                // Report only the first lost op: the others usually have the same cause.
                 if lost == 1 {
                     let what = found.map_or("nothing".to_string(), |other| format!("{other}"));
                     report.violated(
@@ -151,11 +148,11 @@ impl HonestAcks {
                             "R{} acked op {op} as {checksum}, but restarted with {what} in that WAL slot",
                             member.replica
                         ),
-                        |people| {
+                        |owners| {
                             let replica = member.replica;
-                            let entry = people.entry(op, checksum);
+                            let entry = owners.entry(op, checksum);
                             let instead = match found {
-                                Some(other) => format!("has {} instead", people.entry(op, other)),
+                                Some(other) => format!("has {} instead", owners.entry(op, other)),
                                 None => "does not have it".to_string(),
                             };
                             format!(
@@ -191,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn an_acknowledged_entry_on_disk_holds() {
+    fn acked_entries_that_survive_a_restart_pass() {
         let mut world = World::new(3);
         world.execute_everywhere(3);
         for op in 1..=3 {
@@ -204,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn an_acknowledged_entry_that_the_disk_lost_is_a_violation() {
+    fn acked_entry_missing_after_restart_is_a_violation() {
         let mut world = World::new(3);
         ack(&mut world, 1);
         world.restart(1);
@@ -218,12 +215,12 @@ mod tests {
     }
 
     #[test]
-    fn a_recorded_fault_excuses_the_replica_until_it_journaled_the_op_again() {
+    fn damaged_op_is_exempt_until_journaled_again() {
         let mut world = World::new(3);
         let header = chain(1).remove(0);
         ack(&mut world, 1);
         world.oracles.fault(ReplicaId(1), GROUP, Op(1));
-        // A duplicate is acknowledged from memory, and promises nothing new of the disk.
+        // Re-acking a duplicate Prepare writes nothing, so the op stays damaged.
         ack(&mut world, 1);
         world.restart(1);
         world.tick();
@@ -244,12 +241,12 @@ mod tests {
         assert_eq!(
             world.found(Property::HonestAcks),
             1,
-            "this time nobody else did it"
+            "no injected fault explains this loss"
         );
     }
 
     #[test]
-    fn a_lie_of_the_disk_excuses_its_replica() {
+    fn acked_entry_lost_to_ignored_fsync_is_exempt() {
         let mut world = World::new(3);
         ack(&mut world, 1);
         world.oracles.disk_lied(ReplicaId(1), GROUP, Op(1));
@@ -259,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn a_dropped_or_replaced_entry_is_promised_no_more() {
+    fn dropped_or_replaced_entry_need_not_stay_on_disk() {
         let mut world = World::new(3);
         ack(&mut world, 1);
         ack(&mut world, 2);
@@ -285,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn what_boot_cuts_was_promised_all_the_same() {
+    fn acked_entry_truncated_by_recovery_is_a_violation() {
         let mut world = World::new(3);
         ack(&mut world, 1);
         world.crash(1);
@@ -303,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn the_window_is_bounded_below_what_is_executed_and_open_above() {
+    fn only_acks_of_executed_ops_are_discarded() {
         let mut acks = HonestAcks::default();
         for op in 1..=500 {
             acks.acked(ReplicaId(0), Op(op), Checksum(op));

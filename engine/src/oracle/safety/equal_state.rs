@@ -1,6 +1,6 @@
-//! I9, digest equality: replicas that executed the same op have the same digest of state machine, sessions
-//! and replies (TigerBeetle's storage checker does the same for bytes). Each execution is compared with the
-//! first.
+//! I9, equal state: replicas that executed the same op have the same digest of state machine,
+//! sessions and replies (TigerBeetle's storage checker does the same for bytes). Each execution is
+//! compared with the first.
 //!
 //! Exception: if the entries themselves differ, I1 reports it.
 
@@ -9,7 +9,7 @@ use crate::oracle::canon::Record;
 use crate::oracle::property::Property;
 use crate::oracle::violation::{Replicas, Report};
 
-/// Compares the state after an execution with the first one at that op; says whether they agree.
+/// Compares a state digest with the first one recorded at that op. Returns whether they match.
 pub(in crate::oracle) fn executed(
     record: &Record,
     op: Op,
@@ -35,8 +35,8 @@ pub(in crate::oracle) fn executed(
             "after op {op}, R{replica} has state {digest} but {whose} had {}",
             record.digest
         ),
-        |people| {
-            let entry = people.entry(op, record.checksum);
+        |owners| {
+            let entry = owners.entry(op, record.checksum);
             if others.is_empty() {
                 return format!(
                     "R{replica} replayed {entry} after a restart and reached a different state"
@@ -55,7 +55,7 @@ mod tests {
     use crate::oracle::testing::{World, chain, fork};
 
     #[test]
-    fn equal_digests_hold() {
+    fn equal_state_digests_pass() {
         let mut world = World::new(3);
         world.execute_everywhere(3);
         assert_eq!(world.found(Property::EqualState), 0);
@@ -63,7 +63,7 @@ mod tests {
     }
 
     #[test]
-    fn another_state_after_the_same_entry_is_a_violation() {
+    fn different_states_after_the_same_entry_are_a_violation() {
         let mut world = World::new(3);
         world.execute(0, &chain(1)[0], 7);
         world.execute(2, &chain(1)[0], 8);
@@ -76,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn another_state_after_another_entry_is_agreements_business() {
+    fn different_entries_violate_agreement_not_equal_state() {
         let mut world = World::new(3);
         world.execute(0, &chain(1)[0], 7);
         world.execute(1, &fork(&chain(1)[0]), 8);

@@ -16,27 +16,27 @@ use crate::vsr::message::{Header, Operation};
 /// A client's newest session.
 #[derive(Clone, Copy, Debug, Default)]
 struct Session {
-    /// Its epoch; zero where there was never one.
+    /// The op that registered the session, or zero if the client never had one.
     epoch: Op,
-    /// The highest number that took effect.
+    /// The highest request number that took effect.
     request: RequestNumber,
     evicted: bool,
-    /// The group lost ops, as it may: which session it is, and how far it came, the next request says.
+    /// Set after a permitted data loss. The client's next request then resets the tracked session.
     is_unknown: bool,
 }
 
-/// Sessions by client.
+/// Checks that each request takes effect at most once (I5), by tracking every client's session.
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct ExactlyOnce {
     sessions: Vec<Session>,
 }
 
 impl ExactlyOnce {
-    /// The group lost executed ops above `head`, as one may that acknowledges from memory, and said so.
+    /// Handles the permitted loss of executed ops above `head` in a group that acks from memory.
     pub(in crate::oracle) fn lost_above(&mut self, head: Op) {
         for session in &mut self.sessions {
             session.is_unknown = true;
-            // What is lost was no session at all.
+            // The session's registration was lost too.
             if session.epoch > head {
                 session.epoch = Op(0);
             }
@@ -44,20 +44,20 @@ impl ExactlyOnce {
     }
 
     fn session(&mut self, client: ClientId) -> &mut Session {
-        let place = usize::from(client.0);
-        if self.sessions.len() <= place {
-            self.sessions.resize(place + 1, Session::default());
+        let index = usize::from(client.0);
+        if self.sessions.len() <= index {
+            self.sessions.resize(index + 1, Session::default());
         }
-        &mut self.sessions[place]
+        &mut self.sessions[index]
     }
 
-    /// A full table evicted a session.
+    /// Records that a session was evicted from a full client table.
     pub(in crate::oracle) fn evicted(&mut self, client: ClientId, epoch: Op) {
         let session = self.session(client);
         session.evicted |= session.epoch == epoch;
     }
 
-    /// An op was executed for the first time.
+    /// Checks a request against its client's session when its op is first executed.
     pub(in crate::oracle) fn appended(
         &mut self,
         header: &Header,
@@ -117,8 +117,8 @@ impl ExactlyOnce {
             Some(op),
             Replicas::one(replica),
             text,
-            |people| {
-                let entry = people.entry(op, header.checksum);
+            |owners| {
+                let entry = owners.entry(op, header.checksum);
                 if is_over {
                     format!("{entry} took effect after its session had ended")
                 } else if request == last {
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn rising_numbers_with_gaps_hold() {
+    fn request_numbers_may_increase_with_gaps() {
         let mut world = World::new(3);
         ask(&mut world, 0, 0, true);
         for request in [1, 2, 5] {
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn an_effect_under_an_older_session_is_a_violation() {
+    fn request_applied_in_a_replaced_session_is_a_violation() {
         let mut world = World::new(3);
         ask(&mut world, 0, 0, true);
         ask(&mut world, 0, 0, true);
@@ -183,32 +183,36 @@ mod tests {
     }
 
     #[test]
-    fn after_ops_were_lost_the_next_request_says_where_a_session_stands() {
+    fn next_request_after_data_loss_resets_the_session_watermark() {
         let mut exactly_once = ExactlyOnce::default();
-        let mut book = Book::default();
-        let (people, causes) = (People::default(), Causes::default());
+        let mut log = Book::default();
+        let (owners, causes) = (People::default(), Causes::default());
         let mut ask = |exactly_once: &mut ExactlyOnce, session, request| {
             let mut report = Report {
                 tick: Tick(0),
                 group: GROUP,
-                book: &mut book,
-                people: &people,
+                book: &mut log,
+                people: &owners,
                 causes: &causes,
             };
             let header = next(None, session, request);
             exactly_once.appended(&header, true, ReplicaId(0), &mut report);
-            book.found(Property::ExactlyOnce)
+            log.found(Property::ExactlyOnce)
         };
         ask(&mut exactly_once, 0, 0);
         ask(&mut exactly_once, 1, 7);
         exactly_once.lost_above(Op(1));
-        assert_eq!(ask(&mut exactly_once, 1, 5), 0, "5 to 7 were lost");
+        assert_eq!(ask(&mut exactly_once, 1, 5), 0, "requests 5 to 7 were lost");
         assert_eq!(ask(&mut exactly_once, 1, 6), 0);
-        assert_eq!(ask(&mut exactly_once, 1, 6), 1, "this one was not");
+        assert_eq!(
+            ask(&mut exactly_once, 1, 6),
+            1,
+            "request 6 ran twice after the loss"
+        );
     }
 
     #[test]
-    fn an_effect_under_an_evicted_session_is_a_violation_and_none_is_fine() {
+    fn request_of_an_evicted_session_must_not_take_effect() {
         let mut world = World::new(3);
         ask(&mut world, 0, 0, true);
         world.note(

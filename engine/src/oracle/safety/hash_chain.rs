@@ -1,6 +1,6 @@
-//! I2, hash chain: an executed entry's parent is the previously executed entry, its identity is its header
-//! checksum, and its timestamp exceeds its parent's despite clock skew (protocol sections 1 and 3;
-//! TigerBeetle's state checker; story a44).
+//! I2, hash chain: an executed entry's parent is the previously executed entry, its checksum
+//! matches its header, and its timestamp exceeds its parent's despite clock skew (protocol sections
+//! 1 and 3; TigerBeetle's state checker; story a44).
 //!
 //! Each op is checked at its first execution. There are no exceptions: an op skipped by state transfer is not
 //! executed, so there is nothing to compare.
@@ -11,11 +11,11 @@ use crate::oracle::property::Property;
 use crate::oracle::violation::{Replicas, Report};
 use crate::vsr::message::Header;
 
-/// An op was executed for the first time.
+/// Checks an entry's checksum, parent and timestamp when its op is first executed.
 pub(in crate::oracle) fn appended(
     header: &Header,
     replica: ReplicaId,
-    canon: &Canon,
+    canonical: &Canon,
     report: &mut Report,
 ) {
     let op = header.op;
@@ -29,13 +29,13 @@ pub(in crate::oracle) fn appended(
                 header.checksum,
                 header.identity()
             ),
-            |people| {
-                let entry = people.entry(op, header.checksum);
+            |owners| {
+                let entry = owners.entry(op, header.checksum);
                 format!("R{replica} executed {entry} with an invalid checksum")
             },
         );
     }
-    let Some(before) = canon.checksum(op.previous()) else {
+    let Some(before) = canonical.checksum(op.previous()) else {
         return;
     };
     report.compared(Property::HashChain);
@@ -49,10 +49,10 @@ pub(in crate::oracle) fn appended(
                 header.parent,
                 op.previous()
             ),
-            |people| {
+            |owners| {
                 let (entry, before) = (
-                    people.entry(op, header.checksum),
-                    people.entry(op.previous(), before),
+                    owners.entry(op, header.checksum),
+                    owners.entry(op.previous(), before),
                 );
                 format!(
                     "R{replica} executed {entry} after {before}, which is not its parent in the hash chain"
@@ -60,10 +60,11 @@ pub(in crate::oracle) fn appended(
             },
         );
     }
-    let stamped = canon
+    let parent_timestamp = canonical
         .get(op.previous())
         .map(|record| record.timestamp_micros);
-    if stamped.is_some_and(|stamped| header.timestamp_micros <= stamped) {
+    if parent_timestamp.is_some_and(|parent_timestamp| header.timestamp_micros <= parent_timestamp)
+    {
         report.violated(
             Property::HashChain,
             Some(op),
@@ -72,12 +73,12 @@ pub(in crate::oracle) fn appended(
                 "op {op} has timestamp {}, but op {} before it has {}",
                 header.timestamp_micros,
                 op.previous(),
-                stamped.unwrap_or_default()
+                parent_timestamp.unwrap_or_default()
             ),
-            |people| {
+            |owners| {
                 let (entry, before) = (
-                    people.entry(op, header.checksum),
-                    people.entry(op.previous(), before),
+                    owners.entry(op, header.checksum),
+                    owners.entry(op.previous(), before),
                 );
                 format!("{entry} follows {before} but does not have a later timestamp")
             },
@@ -91,7 +92,7 @@ mod tests {
     use crate::oracle::testing::{World, chain, fork};
 
     #[test]
-    fn a_linked_history_holds() {
+    fn valid_hash_chain_passes() {
         let mut world = World::new(3);
         world.execute_everywhere(4);
         assert_eq!(world.found(Property::HashChain), 0);
@@ -109,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn a_timestamp_that_does_not_rise_is_a_violation() {
+    fn non_increasing_timestamp_is_a_violation() {
         let mut world = World::new(3);
         let mut headers = chain(2);
         headers[1].timestamp_micros = headers[0].timestamp_micros;
@@ -121,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn an_identity_that_is_not_the_headers_checksum_is_a_violation() {
+    fn wrong_header_checksum_is_a_violation() {
         let mut world = World::new(3);
         let mut header = chain(1)[0].clone();
         header.timestamp_micros += 1;

@@ -18,154 +18,156 @@ use crate::collections::{sort_by, sort_by_key};
 use crate::digest::mix;
 use crate::ids::{ClientId, Op};
 
-/// One operation of one client. Moments are numbers of one clock: events of a run, for instance.
+/// One client operation in a history. All times share one clock, such as a run's event numbers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Operation {
-    /// Whose.
     pub client: ClientId,
-    /// When it was sent for the first time.
+    /// When the request was first sent.
     pub invoked: u64,
-    /// What was asked.
+    /// The encoded request.
     pub body: Rc<[u8]>,
-    /// When the answer was accepted, and the answer.
+    /// When the client accepted the reply, and the reply's result.
     pub answered: Option<(u64, Rc<[u8]>)>,
-    /// The place that the answer gives it; zero where it has none.
+    /// The log position in the reply, or zero if none. Only a hint for the search order.
     pub said: Op,
-    /// From when on one without an answer can no longer take effect, where that is known.
+    /// If known, the time after which an operation without a reply can no longer take effect.
     pub void_from: Option<u64>,
 }
 
 impl Operation {
-    /// When it is over, one way or the other.
+    /// Returns when the operation completed or could no longer take effect.
     fn end(&self) -> Option<u64> {
         let answered = self.answered.as_ref().map(|(at, _)| *at);
         answered.or(self.void_from)
     }
 }
 
-/// The object, as it would be if one operation came after the other.
+/// A sequential model of the object whose history is being checked.
 pub trait Sequential {
-    /// How to take an operation back.
+    /// The data needed to undo an operation.
     type Undo;
-    /// Does an operation, where its answer, if it has one, is the right one now.
+    /// Applies an operation, or returns `None` and changes nothing if its reply is wrong.
     fn apply(&mut self, operation: &Operation) -> Option<Self::Undo>;
-    /// Takes back the last operation done.
+    /// Undoes the most recently applied operation.
     fn take_back(&mut self, undo: Self::Undo);
-    /// Equal for equal states.
+    /// Returns a hash of the state, for memoisation.
     fn digest(&self) -> u64;
 }
 
-/// What came of a search.
+/// The result of a linearizability search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Searched {
-    /// An order was found.
+    /// The history is linearizable.
     Fits,
-    /// There is none. The order that came furthest did so many operations, and could do none that
-    /// would let this one, by its place in the history, have its answer in time.
+    /// The history is not linearizable.
     FitsNot {
-        /// Operations in that order.
+        /// The length of the longest valid partial order.
         longest: usize,
-        /// The place of the first operation that was to end next.
+        /// The index in the history of the next operation to complete, which that partial order
+        /// could not be extended to include.
         blocked: usize,
     },
-    /// No order was found in this many steps.
-    GaveUp {
-        /// The steps.
-        steps: u64,
-    },
+    /// The search reached its step limit without a result.
+    GaveUp { steps: u64 },
 }
 
-/// Looks for an order of a history, in at most so many steps: operations tried.
+/// Searches for a linearization of `history`, trying at most `steps_max` operations.
 #[must_use]
 pub fn search<S: Sequential>(history: &[Operation], object: &mut S, steps_max: u64) -> Searched {
-    let mut left = Left::new(history);
-    // Where an order came to that led no further; none comes twice to where it is now.
-    let mut dead = BTreeSet::new();
+    let mut remaining = Left::new(history);
+    // Memoised dead ends, as (set of linearized operations, state digest). Only dead ends need
+    // storing, because a path never revisits its own states.
+    let mut dead_ends = BTreeSet::new();
     let mut done: u128 = 0;
     let mut stack: Vec<Done<S::Undo>> = Vec::new();
     let mut furthest: Option<(usize, usize)> = None;
     let mut steps = 0;
-    let mut candidates = left.candidates(history);
+    let mut candidates = remaining.candidates(history);
     loop {
-        let Some(ending) = left.next_to_end() else {
+        let Some(ending) = remaining.next_to_end() else {
             return Searched::Fits;
         };
         if furthest.is_none_or(|(longest, _)| stack.len() > longest) {
             furthest = Some((stack.len(), ending));
         }
-        let mut went_on = false;
-        while let Some(Choice { place, happens }) = candidates.pop() {
+        let mut advanced = false;
+        while let Some(Choice {
+            place: index,
+            happens,
+        }) = candidates.pop()
+        {
             if steps == steps_max {
                 return Searched::GaveUp { steps };
             }
             steps += 1;
-            let undo = happens.then(|| object.apply(&history[place]));
+            let undo = happens.then(|| object.apply(&history[index]));
             if undo.as_ref().is_some_and(Option::is_none) {
                 continue;
             }
             let undo = undo.flatten();
-            let after = done ^ name(place);
-            if !dead.is_empty() && dead.contains(&(after, object.digest())) {
+            let after = done ^ name(index);
+            if !dead_ends.is_empty() && dead_ends.contains(&(after, object.digest())) {
                 if let Some(undo) = undo {
                     object.take_back(undo);
                 }
                 continue;
             }
             done = after;
-            left.take(place);
+            remaining.take(index);
             stack.push(Done {
-                place,
+                place: index,
                 undo,
                 others: std::mem::take(&mut candidates),
             });
-            candidates = left.candidates(history);
-            went_on = true;
+            candidates = remaining.candidates(history);
+            advanced = true;
             break;
         }
-        if went_on {
+        if advanced {
             continue;
         }
         let Some(last) = stack.pop() else {
             let (longest, blocked) = furthest.unwrap_or_default();
             return Searched::FitsNot { longest, blocked };
         };
-        dead.insert((done, object.digest()));
+        dead_ends.insert((done, object.digest()));
         if let Some(undo) = last.undo {
             object.take_back(undo);
         }
-        left.put_back(last.place);
+        remaining.put_back(last.place);
         done ^= name(last.place);
         candidates = last.others;
     }
 }
 
-/// What may come next: an operation, or that one which has no answer never happened.
+/// A search step: linearize an operation, or decide that one without a reply had no effect.
 #[derive(Clone, Copy)]
 struct Choice {
     place: usize,
     happens: bool,
 }
 
-/// A choice made, and what else could have been.
+/// An entry of the backtracking stack: the choice made, and the alternatives not yet tried.
 struct Done<U> {
     place: usize,
     undo: Option<U>,
     others: Vec<Choice>,
 }
 
-/// A set of operations is the sum of its members' names, wide enough that no two sets meet.
-fn name(place: usize) -> u128 {
-    let place = place as u64;
-    let half = |salt: u64| u128::from(mix(salt, place));
+/// Hashes an operation's index. A set of operations is represented by the XOR of these hashes, and
+/// 128 bits make collisions negligible.
+fn name(index: usize) -> u128 {
+    let index = index as u64;
+    let half = |salt: u64| u128::from(mix(salt, index));
     half(0x6c69_6e65) << 64 | half(0x6172_697a)
 }
 
-/// The beginnings and ends that are left, in order, as a list that gives members back in the reverse
-/// of the order they were taken in.
+/// The invocations and completions not yet linearized, as a doubly linked list in time order.
+/// Operations must be restored in the reverse order of their removal.
 struct Left {
-    /// Beginnings and ends by time; the last is the head of the ring.
+    /// The nodes of the circular list, by time. The last element is the sentinel.
     moments: Vec<Moment>,
-    /// Where each operation begins and ends.
+    /// The node of each operation's invocation. `end` has the node of its completion.
     begin: Vec<usize>,
     end: Vec<Option<usize>>,
 }
@@ -181,96 +183,97 @@ struct Moment {
 impl Left {
     fn new(history: &[Operation]) -> Self {
         let mut times: Vec<(u64, bool, usize)> = Vec::with_capacity(2 * history.len());
-        for (place, operation) in history.iter().enumerate() {
-            times.push((operation.invoked, false, place));
+        for (index, operation) in history.iter().enumerate() {
+            times.push((operation.invoked, false, index));
             let end = operation.end();
-            times.extend(end.map(|at| (at, true, place)));
+            times.extend(end.map(|at| (at, true, index)));
         }
         sort_by(&mut times, Ord::cmp);
         let head = times.len();
-        let mut left = Self {
+        let mut list = Self {
             moments: Vec::with_capacity(head + 1),
             begin: vec![0; history.len()],
             end: vec![None; history.len()],
         };
-        for (at, &(_, ends, place)) in times.iter().enumerate() {
+        for (at, &(_, ends, index)) in times.iter().enumerate() {
             if ends {
-                left.end[place] = Some(at);
+                list.end[index] = Some(at);
             } else {
-                left.begin[place] = at;
+                list.begin[index] = at;
             }
-            left.moments.push(Moment {
-                place,
+            list.moments.push(Moment {
+                place: index,
                 ends,
                 before: if at == 0 { head } else { at - 1 },
                 after: at + 1,
             });
         }
-        left.moments.push(Moment {
+        list.moments.push(Moment {
             place: usize::MAX,
             ends: false,
             before: head.saturating_sub(1),
             after: 0,
         });
-        left
+        list
     }
 
     fn head(&self) -> usize {
         self.moments.len() - 1
     }
 
-    /// The operation that is over next; nothing where all that ever were are done.
+    /// Returns the remaining operation that ends first, if any of them has an end time.
     fn next_to_end(&self) -> Option<usize> {
-        let ends = self.walk().find(|moment| moment.ends);
-        ends.map(|moment| moment.place)
+        let ends = self.walk().find(|node| node.ends);
+        ends.map(|node| node.place)
     }
 
     fn walk(&self) -> impl Iterator<Item = &Moment> {
         let head = self.head();
         let mut at = self.moments[head].after;
         std::iter::from_fn(move || {
-            let moment = (at != head).then(|| &self.moments[at])?;
-            at = moment.after;
-            Some(moment)
+            let node = (at != head).then(|| &self.moments[at])?;
+            at = node.after;
+            Some(node)
         })
     }
 
-    /// What may come next, the most likely last: those with an answer by the place that it gives them, and by
-    /// the order of their ends, since an answer is soon after its effect; before them those of which nobody
-    /// knows. One whose time is up and that has no answer mostly never happened.
+    /// Returns the possible next steps, the most likely last. Operations with a reply are tried by
+    /// log position and then by reply time, since a reply closely follows its effect. Those without
+    /// a reply are tried after them. If the next operation to end has no reply, it most likely
+    /// never took effect, so that is tried first.
     fn candidates(&self, history: &[Operation]) -> Vec<Choice> {
-        let begun = self.walk().take_while(|moment| !moment.ends);
-        let mut places: Vec<usize> = begun.map(|moment| moment.place).collect();
-        sort_by_key(&mut places, |&place| {
-            let operation = &history[place];
+        let begun = self.walk().take_while(|node| !node.ends);
+        let mut indices: Vec<usize> = begun.map(|node| node.place).collect();
+        sort_by_key(&mut indices, |&index| {
+            let operation = &history[index];
             let answered = operation.answered.as_ref();
             std::cmp::Reverse(answered.map_or((Op(u64::MAX), 0), |(at, _)| (operation.said, *at)))
         });
-        let happen = places.into_iter().map(|place| Choice {
-            place,
+        let happen = indices.into_iter().map(|index| Choice {
+            place: index,
             happens: true,
         });
         let over = self.next_to_end();
-        let void = over.filter(|&place| history[place].answered.is_none());
-        let never = void.map(|place| Choice {
-            place,
+        let expired = over.filter(|&index| history[index].answered.is_none());
+        let never = expired.map(|index| Choice {
+            place: index,
             happens: false,
         });
         happen.chain(never).collect()
     }
 
-    fn take(&mut self, place: usize) {
-        let ends = self.end[place];
-        for at in std::iter::once(self.begin[place]).chain(ends) {
+    fn take(&mut self, index: usize) {
+        let ends = self.end[index];
+        for at in std::iter::once(self.begin[index]).chain(ends) {
             let Moment { before, after, .. } = self.moments[at];
             self.moments[before].after = after;
             self.moments[after].before = before;
         }
     }
 
-    fn put_back(&mut self, place: usize) {
-        let ends = self.end[place];
-        for at in ends.into_iter().chain([self.begin[place]]) {
+    fn put_back(&mut self, index: usize) {
+        let ends = self.end[index];
+        for at in ends.into_iter().chain([self.begin[index]]) {
             let Moment { before, after, .. } = self.moments[at];
             self.moments[before].after = at;
             self.moments[after].before = at;

@@ -1,6 +1,6 @@
-//! I10, contiguity: within an incarnation, a replica executes each op once and in order, and executed ops
-//! stay in its log (protocol section 1). Order is checked at every execution. Presence is checked when a
-//! commit point moves, and for one op per tick in rotation.
+//! I10, no gaps: within an incarnation, a replica executes each op once and in order, and executed
+//! ops stay in its log (protocol section 1). Order is checked at every execution. Presence is
+//! checked when a commit point moves, and for one op per tick in rotation.
 //!
 //! Exceptions:
 //!
@@ -17,7 +17,7 @@ use crate::oracle::property::Property;
 use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::{Replicas, Report};
 
-/// An execution that did not follow the one before: right only after a checkpoint was loaded.
+/// An op executed out of sequence, which is legal only right after loading a checkpoint.
 #[derive(Debug)]
 struct Jump {
     replica: ReplicaId,
@@ -25,7 +25,7 @@ struct Jump {
     op: Op,
 }
 
-/// What each replica executed last in this life.
+/// Checks that replicas execute ops in sequence and keep them in their logs (I10).
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct NoGaps {
     last: Vec<Option<Op>>,
@@ -35,21 +35,21 @@ pub(in crate::oracle) struct NoGaps {
 
 impl NoGaps {
     fn last(&mut self, replica: ReplicaId) -> &mut Option<Op> {
-        let place = usize::from(replica.0);
-        if self.last.len() <= place {
-            self.last.resize(place + 1, None);
+        let index = usize::from(replica.0);
+        if self.last.len() <= index {
+            self.last.resize(index + 1, None);
         }
-        &mut self.last[place]
+        &mut self.last[index]
     }
 
-    /// A new life begins.
+    /// Resets a replica's state at the start of a new incarnation.
     pub(in crate::oracle) fn booted(&mut self, replica: ReplicaId) {
         *self.last(replica) = None;
-        // A jump can only be judged by the checkpoint of the incarnation that made it.
+        // A jump can only be checked against the checkpoint of the incarnation that made it.
         self.jumps.retain(|jump| jump.replica != replica);
     }
 
-    /// A replica executed an op.
+    /// Records an execution. An out-of-sequence op is checked at the end of the tick.
     pub(in crate::oracle) fn executed(&mut self, replica: ReplicaId, op: Op, report: &mut Report) {
         report.compared(Property::NoGaps);
         let last = self.last(replica);
@@ -63,8 +63,8 @@ impl NoGaps {
         }
     }
 
-    /// Judges the jumps of this tick by the checkpoint that the replica was loaded from. A replica
-    /// that is down by now took the answer with it.
+    /// Checks that each out-of-sequence op of this tick directly follows a loaded checkpoint. Skips
+    /// replicas that have since gone down, because their loaded checkpoint is no longer known.
     pub(in crate::oracle) fn settle(&mut self, members: &[MemberView], report: &mut Report) {
         for jump in self.jumps.drain(..) {
             let member = members
@@ -90,10 +90,10 @@ impl NoGaps {
                 Some(jump.op),
                 Replicas::one(jump.replica),
                 format!("R{} executed op {} {after}", jump.replica, jump.op),
-                |people| {
+                |owners| {
                     let Jump { replica, op, .. } = jump;
                     let due = jump.before.unwrap_or(member.restored).next();
-                    let (entry, due_entry) = (people.entry_at(op), people.entry_at(due));
+                    let (entry, due_entry) = (owners.entry_at(op), owners.entry_at(due));
                     if op > due {
                         format!("R{replica} executed {entry} but skipped {due_entry}")
                     } else {
@@ -104,7 +104,7 @@ impl NoGaps {
         }
     }
 
-    /// A commit point moved: what was executed last is there.
+    /// Checks that the last executed op is in the log after a replica's commit point moves.
     pub(in crate::oracle) fn moved(
         member: &MemberView,
         faults: &Faults,
@@ -116,7 +116,7 @@ impl NoGaps {
         }
     }
 
-    /// One op of one replica, in rotation.
+    /// Checks the next op of the round-robin background scan.
     pub(in crate::oracle) fn walk(
         &mut self,
         members: &[MemberView],
@@ -135,7 +135,8 @@ fn present(member: &MemberView, op: Op, faults: &Faults, logs: &dyn Logs, report
     if op <= member.checkpoint || op <= member.restored || faults.contains(replica, op) {
         return;
     }
-    // What is on its way to the disk a log that begins ahead no longer knows.
+    // While a replica waits for state transfer, an entry that is still being written may be neither
+    // in its in-memory log nor durable.
     if member.needs_state && member.writes_pending > 0 {
         return;
     }
@@ -152,8 +153,8 @@ fn present(member: &MemberView, op: Op, faults: &Faults, logs: &dyn Logs, report
                 "R{replica} executed up to op {} but has no entry at op {op}",
                 member.commit_min
             ),
-            |people| {
-                let entry = people.entry_at(op);
+            |owners| {
+                let entry = owners.entry_at(op);
                 format!("R{replica} executed past {entry} but does not have that entry")
             },
         );
@@ -166,7 +167,7 @@ mod tests {
     use crate::oracle::testing::{GROUP, World, chain};
 
     #[test]
-    fn one_op_after_the_other_holds_in_every_life() {
+    fn sequential_execution_passes_across_restarts() {
         let mut world = World::new(3);
         world.execute_everywhere(3);
         world.tick();
@@ -196,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn execution_goes_on_after_a_loaded_checkpoint() {
+    fn execution_may_resume_after_a_loaded_checkpoint() {
         let mut world = World::new(3);
         for header in &chain(6) {
             world.execute(0, header, header.op.0);
@@ -211,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_disk_lost_through_a_recorded_fault_is_excused() {
+    fn entry_lost_to_injected_damage_is_exempt() {
         let mut world = World::new(3);
         world.execute_everywhere(3);
         world.tick();
@@ -224,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn an_old_entry_on_disk_is_enough_while_a_state_is_awaited() {
+    fn entry_only_on_disk_suffices_during_state_transfer() {
         let mut world = World::new(3);
         world.execute_everywhere(3);
         world.tick();
@@ -242,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_slow_disk_still_writes_is_no_gap_while_a_state_is_awaited() {
+    fn pending_write_is_not_a_gap_during_state_transfer() {
         let mut world = World::new(3);
         world.execute_everywhere(3);
         world.tick();

@@ -11,7 +11,7 @@ use std::rc::Rc;
 use crate::ids::{Checksum, Op, ReplicaId, View};
 use crate::vsr::message::Header;
 
-/// Started views that are remembered.
+/// How many started views are kept for comparison.
 const VIEWS_KEPT: usize = 64;
 
 #[derive(Debug)]
@@ -19,11 +19,11 @@ struct Start {
     view: View,
     by: ReplicaId,
     head: Op,
-    /// Identity of the head; unknown where the suffix came without headers.
+    /// The checksum of the head entry, or `None` if the view started without suffix headers.
     checksum: Option<Checksum>,
 }
 
-/// With which head each view started.
+/// Checks that each view has one primary and starts with one log (I8).
 #[derive(Debug)]
 pub(in crate::oracle) struct OneLogPerView {
     replica_count: u8,
@@ -38,7 +38,7 @@ impl OneLogPerView {
         }
     }
 
-    /// A replica leads a view from now on.
+    /// Checks that a replica acting as primary is the designated primary of `view`.
     pub(in crate::oracle) fn leads(&self, replica: ReplicaId, view: View, report: &mut Report) {
         report.compared(Property::OneLogPerView);
         let primary = view.primary(self.replica_count);
@@ -54,7 +54,7 @@ impl OneLogPerView {
         }
     }
 
-    /// A replica announced a view's log.
+    /// Checks that a view is started by its primary, and always with the same log.
     pub(in crate::oracle) fn started(
         &mut self,
         replica: ReplicaId,
@@ -109,7 +109,7 @@ mod tests {
     use crate::vsr::events::note::Note;
 
     #[test]
-    fn the_ring_decides_who_leads() {
+    fn primary_must_be_view_mod_replica_count() {
         let mut world = World::new(3);
         let lead = |view, primary| Note::BecameNormal {
             view: View(view),
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn a_view_that_starts_twice_alike_holds() {
+    fn view_may_start_twice_with_the_same_log() {
         let mut world = World::new(3);
         world.start_view(1, &chain(3), 1);
         world.start_view(1, &chain(3), 2);

@@ -16,7 +16,8 @@ use crate::oracle::property::Property;
 use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::{Replicas, Report};
 
-/// Where the walk stands.
+/// Checks that each idle replica's in-memory log matches its disk (I18). `member` and `op` are the
+/// position of the background scan.
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct SaneStorage {
     member: usize,
@@ -25,7 +26,7 @@ pub(in crate::oracle) struct SaneStorage {
 }
 
 impl SaneStorage {
-    /// One op of one replica.
+    /// Checks the next op of the round-robin background scan.
     pub(in crate::oracle) fn walk(
         &mut self,
         members: &[MemberView],
@@ -47,7 +48,7 @@ impl SaneStorage {
         }
     }
 
-    /// Everything, once.
+    /// Checks every op above the checkpoint on every idle replica.
     pub(in crate::oracle) fn at_rest(
         &mut self,
         members: &[MemberView],
@@ -79,20 +80,20 @@ impl SaneStorage {
         if stored == Some(held) || faults.contains(replica, op) || self.told.contains(replica) {
             return;
         }
-        // One finding a replica: where its journal is wrong, much of it is.
+        // Report each replica once: a journal bug usually affects many entries.
         self.told = self.told.with(replica);
-        let stands = stored.map_or("nothing".to_owned(), |other| other.to_string());
+        let on_disk = stored.map_or("nothing".to_owned(), |other| other.to_string());
         report.violated(
             Property::SaneStorage,
             Some(op),
             Replicas::one(replica),
             format!(
-                "R{replica} has op {op} as {held} with no write in flight, but its disk has {stands} there"
+                "R{replica} has op {op} as {held} with no write in flight, but its disk has {on_disk} there"
             ),
-            |people| {
-                let entry = people.entry(op, held);
+            |owners| {
+                let entry = owners.entry(op, held);
                 let instead = match stored {
-                    Some(other) => format!("has {} instead", people.entry(op, other)),
+                    Some(other) => format!("has {} instead", owners.entry(op, other)),
                     None => "does not have it".to_string(),
                 };
                 format!("R{replica} considers {entry} durable, but its disk {instead}")
@@ -118,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn memory_and_disk_that_agree_hold() {
+    fn matching_memory_and_disk_pass() {
         let mut world = World::new(3);
         world.execute_everywhere(5);
         walk(&mut world);
@@ -127,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_that_is_not_on_disk_or_is_another_there_is_found_once() {
+    fn missing_or_different_disk_entry_is_reported_once() {
         for other in [None, Some(fork(&chain(3)[2]))] {
             let mut world = World::new(3);
             world.execute_everywhere(5);
@@ -143,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn all_is_looked_at_once_the_cluster_is_at_rest() {
+    fn every_entry_is_checked_after_convergence() {
         let mut world = World::new(3);
         world.execute_everywhere(5);
         world.logs.stored(2, Op(5), None);
@@ -153,20 +154,20 @@ mod tests {
     }
 
     #[test]
-    fn writes_under_way_checkpoints_and_recorded_faults_are_excuses() {
+    fn pending_writes_checkpoints_and_injected_damage_are_exempt() {
         type Change = fn(&mut World);
-        let excuses: [Change; 5] = [
+        let exemptions: [Change; 5] = [
             |world| world.members[1].writes_pending = 1,
             |world| world.members[1].paused = true,
             |world| world.members[1].up = false,
             |world| world.members[1].checkpoint = Op(3),
             |world| world.oracles.fault(ReplicaId(1), GROUP, Op(3)),
         ];
-        for excuse in excuses {
+        for exempt in exemptions {
             let mut world = World::new(3);
             world.execute_everywhere(5);
             world.logs.stored(1, Op(3), None);
-            excuse(&mut world);
+            exempt(&mut world);
             walk(&mut world);
             assert_eq!(world.found(Property::SaneStorage), 0);
         }

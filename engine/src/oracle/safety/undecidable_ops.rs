@@ -17,21 +17,22 @@ use crate::oracle::violation::{Replicas, Report};
 use crate::vsr::message::{DoViewChange, DvcEntry, Vote};
 use crate::vsr::quorum::Quorums;
 
-/// Differing votes of one replica that are remembered for a view.
+/// How many distinct DoViewChange messages are kept per replica and view.
 const VERSIONS_KEPT: usize = 8;
 
-/// View changes of one replica that are remembered: it may be on to the next ones while the primary's
-/// disk is still to learn of the log chosen.
+/// How many views' DoViewChange messages are kept per replica. A voter may move on to later views
+/// while the primary is still persisting the chosen log.
 const VIEWS_KEPT: usize = 4;
 
-/// What one replica brought to a view change, in all versions it sent.
+/// The distinct DoViewChange messages that one replica sent for one view.
 #[derive(Debug)]
 struct Brought {
     view: View,
     votes: VecDeque<Rc<DoViewChange>>,
 }
 
-/// One voter's whole testimony: what any of its votes said, taken in favour of the primary.
+/// One replica's DoViewChange messages for a view. Where they differ, the version that best
+/// justifies the primary's decision counts.
 struct Voter<'a> {
     replica: ReplicaId,
     votes: &'a VecDeque<Rc<DoViewChange>>,
@@ -60,30 +61,32 @@ impl Voter<'_> {
             .find_map(|entry| entry.header.as_ref().map(|header| header.checksum))
     }
 
-    fn has_copy(&self, op: Op, identity: Option<Checksum>) -> bool {
+    fn has_copy(&self, op: Op, checksum: Option<Checksum>) -> bool {
         self.entries(op).flatten().any(|entry| {
-            let same = entry.header.as_ref().map(|header| header.checksum) == identity;
+            let same = entry.header.as_ref().map(|header| header.checksum) == checksum;
             same && entry.vote == Vote::Present
         })
     }
 
-    /// Whether it can have said that it never journaled the op, in any of its votes.
-    fn denies(&self, op: Op, identity: Option<Checksum>, canonical: View) -> bool {
+    /// Whether any of this replica's DoViewChange messages counts as a nack of `op`.
+    fn denies(&self, op: Op, checksum: Option<Checksum>, canonical: View) -> bool {
         self.votes.iter().any(|vote| {
             let entry = vote.entries.iter().find(|entry| entry.op == op);
             if op <= vote.commit_max {
                 return false;
             }
             match entry.map(|entry| (entry.vote, entry.header.as_ref())) {
-                // What it acknowledged from memory is gone: it denies nothing.
+                // A replica that may have lost ops acked from memory cannot nack.
                 _ if !vote.trusted => false,
                 Some((Vote::Nack, _)) => true,
-                // An older log that names another entry never had this one, whatever became of its slot.
+                // An older log with a different entry at this op never had the canonical one, even
+                // if the slot is damaged.
                 Some((Vote::Present | Vote::Abstain, Some(header))) => {
-                    vote.log_view < canonical && Some(header.checksum) != identity
+                    vote.log_view < canonical && Some(header.checksum) != checksum
                 }
                 Some((Vote::Present | Vote::Abstain, None)) => false,
-                // With damage above its head it lists every slot up to the last that it cannot read.
+                // A replica with damage above its head lists every slot up to the last unreadable
+                // one, so it nacks the ops beyond that list.
                 None => {
                     let last = vote.entries.last().map(|entry| entry.op);
                     vote.head < op && (!vote.uncertain || last > Some(vote.head))
@@ -93,11 +96,11 @@ impl Voter<'_> {
     }
 }
 
-/// The votes of a group's running view changes.
+/// Checks that a view change never truncates an op that may have been committed (I17).
 #[derive(Debug)]
 pub(in crate::oracle) struct HonestStall {
     quorums: Quorums,
-    /// By replica, the latest view last.
+    /// The recent DoViewChange messages of each replica, latest view last.
     brought: Vec<VecDeque<Brought>>,
 }
 
@@ -109,7 +112,7 @@ impl HonestStall {
         }
     }
 
-    /// A replica sent its log to a view change.
+    /// Records a DoViewChange that a replica sent.
     pub(in crate::oracle) fn voted(
         &mut self,
         replica: ReplicaId,
@@ -128,34 +131,33 @@ impl HonestStall {
                 views.pop_front();
             }
         }
-        let Some(brought) = views.back_mut() else {
+        let Some(sent) = views.back_mut() else {
             return;
         };
-        // Sent to all and again and again: mostly the very same vote.
-        let known = brought
+        // A DoViewChange is broadcast and retransmitted, so most are duplicates.
+        let known = sent
             .votes
             .iter()
             .any(|known| Rc::ptr_eq(known, vote) || known == vote);
         if !known {
-            brought.votes.push_back(Rc::clone(vote));
-            if brought.votes.len() > VERSIONS_KEPT {
-                brought.votes.pop_front();
+            sent.votes.push_back(Rc::clone(vote));
+            if sent.votes.len() > VERSIONS_KEPT {
+                sent.votes.pop_front();
             }
         }
     }
 
-    /// Those who brought a log to a view and had never forgotten what they acknowledged from memory, where
-    /// they are enough to choose.
+    /// Returns the voters in `view` that lost no acked op, if they form a view change quorum.
     pub(in crate::oracle) fn quorum_that_forgot_nothing(&self, view: View) -> Option<Replicas> {
         let trusted = (0_u8..).zip(&self.brought).filter(|(_, views)| {
-            let brought = views.iter().rfind(|brought| brought.view == view);
-            brought.is_some_and(|brought| brought.votes.iter().all(|vote| vote.trusted))
+            let sent = views.iter().rfind(|sent| sent.view == view);
+            sent.is_some_and(|sent| sent.votes.iter().all(|vote| vote.trusted))
         });
         let trusted: Replicas = trusted.map(|(replica, _)| ReplicaId(replica)).collect();
         (trusted.count() >= self.quorums.view_change).then_some(trusted)
     }
 
-    /// A view started with a log that ends at `head`.
+    /// Checks that the votes justify ending the new view's log at `head`.
     pub(in crate::oracle) fn started(
         &self,
         by: ReplicaId,
@@ -166,10 +168,10 @@ impl HonestStall {
         let voters: Vec<Voter> = (0_u8..)
             .zip(&self.brought)
             .filter_map(|(replica, views)| {
-                let brought = views.iter().rfind(|brought| brought.view == view)?;
+                let sent = views.iter().rfind(|sent| sent.view == view)?;
                 Some(Voter {
                     replica: ReplicaId(replica),
-                    votes: &brought.votes,
+                    votes: &sent.votes,
                 })
             })
             .collect();
@@ -183,43 +185,44 @@ impl HonestStall {
         if op > all.head {
             return;
         }
-        let identity = all.identity(&voters, op);
-        let copies = voters.iter().any(|voter| voter.has_copy(op, identity));
+        let checksum = all.identity(&voters, op);
+        let copies = voters.iter().any(|voter| voter.has_copy(op, checksum));
         if copies || self.some_set_denies(&voters, by, op) {
             return;
         }
-        let deniers: Replicas = voters
+        let nackers: Replicas = voters
             .iter()
-            .filter(|voter| voter.denies(op, identity, all.log_view))
+            .filter(|voter| voter.denies(op, checksum, all.log_view))
             .map(|voter| voter.replica)
             .collect();
         let text = format!(
             "R{by} started view {view} without op {op}, although only {} of the required {} could nack it{}",
-            deniers.count(),
+            nackers.count(),
             self.quorums.nack,
-            if deniers.is_empty() {
+            if nackers.is_empty() {
                 String::new()
             } else {
-                format!(": {deniers}")
+                format!(": {nackers}")
             },
         );
         let by = Replicas::one(by);
-        report.violated(Property::HonestStall, Some(op), by, text, |people| {
-            let entry = identity.map_or_else(
-                || people.entry_at(op),
-                |identity| people.entry(op, identity),
+        report.violated(Property::HonestStall, Some(op), by, text, |owners| {
+            let entry = checksum.map_or_else(
+                || owners.entry_at(op),
+                |checksum| owners.entry(op, checksum),
             );
             format!("{by} started view {view} without {entry}, which might have been committed")
         });
     }
 
-    /// Whether any set of the votes, large enough and with the primary's own, lets the log end before
-    /// an op. Nine voters make 512 sets, and only a view that cut an undecidable op comes here.
+    /// Whether some view change quorum of `voters` that includes the primary justifies truncating
+    /// `op`. Trying every subset is affordable: there are at most 512, and this runs only if an op
+    /// without a known copy was truncated.
     fn some_set_denies(&self, voters: &[Voter], by: ReplicaId, op: Op) -> bool {
         (0_u32..1 << voters.len()).any(|set| {
             let chosen: Vec<&Voter> = (0..voters.len())
-                .filter(|&place| set & (1 << place) != 0)
-                .map(|place| &voters[place])
+                .filter(|&index| set & (1 << index) != 0)
+                .map(|index| &voters[index])
                 .collect();
             if chosen.len() < usize::from(self.quorums.view_change)
                 || !chosen.iter().any(|voter| voter.replica == by)
@@ -230,17 +233,17 @@ impl HonestStall {
             if canonical.head < op {
                 return true;
             }
-            let identity = canonical.identity(chosen.iter().copied(), op);
-            let denials = chosen
+            let checksum = canonical.identity(chosen.iter().copied(), op);
+            let nacks = chosen
                 .iter()
-                .filter(|voter| voter.denies(op, identity, canonical.log_view))
+                .filter(|voter| voter.denies(op, checksum, canonical.log_view))
                 .count();
-            denials >= usize::from(self.quorums.nack)
+            nacks >= usize::from(self.quorums.nack)
         })
     }
 }
 
-/// The logs that count among a set of voters: those of the highest log_view.
+/// The highest log_view among a set of voters, and the highest head within that log_view.
 struct Canonical {
     log_view: View,
     head: Op,

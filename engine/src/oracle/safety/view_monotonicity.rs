@@ -18,7 +18,7 @@ use crate::oracle::view::MemberView;
 use crate::oracle::violation::{Replicas, Report};
 use crate::vsr::message::{Message, MessageKind};
 
-/// The highest promise of a replica, and what was last seen of its views.
+/// The highest view that a replica's messages have bound it to, and its last observed views.
 #[derive(Clone, Copy, Debug)]
 struct Promise {
     view: View,
@@ -27,7 +27,7 @@ struct Promise {
     seen: View,
     durable: View,
     durable_log: View,
-    /// Its disk was wiped, and nobody has rebuilt it yet.
+    /// The replica's disk was wiped and has not been rebuilt yet.
     must_be_silent: bool,
 }
 
@@ -45,13 +45,13 @@ impl Default for Promise {
     }
 }
 
-/// Promises by replica.
+/// Checks that no replica returns to an older view (I7).
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct ViewsRise {
     promises: Vec<Promise>,
 }
 
-/// Whether a message of this kind promises its view.
+/// Whether sending a message of this kind binds the sender to the message's view.
 fn promises(kind: MessageKind) -> bool {
     match kind {
         MessageKind::Prepare
@@ -80,30 +80,28 @@ fn promises(kind: MessageKind) -> bool {
 
 impl ViewsRise {
     fn promise(&mut self, replica: ReplicaId) -> &mut Promise {
-        let place = usize::from(replica.0);
-        if self.promises.len() <= place {
-            self.promises.resize(place + 1, Promise::default());
+        let index = usize::from(replica.0);
+        if self.promises.len() <= index {
+            self.promises.resize(index + 1, Promise::default());
         }
-        &mut self.promises[place]
+        &mut self.promises[index]
     }
 
-    /// A replica's disk lied about a superblock: what it promised cannot be asked of it.
+    /// Resets a replica's recorded views, after its disk lost the superblock.
     pub(in crate::oracle) fn forget(&mut self, replica: ReplicaId) {
         *self.promise(replica) = Promise::default();
     }
 
-    /// A replica's disk was wiped.
     pub(in crate::oracle) fn wiped(&mut self, replica: ReplicaId) {
         self.forget(replica);
         self.promise(replica).must_be_silent = true;
     }
 
-    /// Others have given a wiped replica back what it had.
     pub(in crate::oracle) fn rebuilt(&mut self, replica: ReplicaId) {
         self.promise(replica).must_be_silent = false;
     }
 
-    /// A replica sent a message.
+    /// Checks that a binding message is not from an older view or a replica awaiting its rebuild.
     pub(in crate::oracle) fn sent(
         &mut self,
         replica: ReplicaId,
@@ -116,10 +114,10 @@ impl ViewsRise {
             return;
         }
         report.compared(Property::ViewsRise);
-        let promise = self.promise(replica);
+        let state = self.promise(replica);
         let is_non_voting =
             matches!(message, Message::DoViewChange(dvc) if dvc.rebuilding && !dvc.trusted);
-        if promise.must_be_silent && !is_non_voting {
+        if state.must_be_silent && !is_non_voting {
             let text = format!(
                 "R{replica} sent a {} in view {view} before its wiped disk was rebuilt",
                 kind.name()
@@ -130,42 +128,42 @@ impl ViewsRise {
             });
             return;
         }
-        if view >= promise.view {
-            if view > promise.view {
-                promise.view = view;
-                promise.by = kind;
+        if view >= state.view {
+            if view > state.view {
+                state.view = view;
+                state.by = kind;
             }
             return;
         }
         let text = format!(
             "R{replica} sent a {} in view {view} after joining view {} with a {}",
             kind.name(),
-            promise.view,
-            promise.by.name()
+            state.view,
+            state.by.name()
         );
-        let (one, promised) = (Replicas::one(replica), promise.view);
+        let (one, joined) = (Replicas::one(replica), state.view);
         report.violated(Property::ViewsRise, None, one, text, |_| {
-            format!("R{replica} had joined view {promised} but went back to view {view}")
+            format!("R{replica} had joined view {joined} but went back to view {view}")
         });
     }
 
-    /// A replica changed.
+    /// Checks that a replica's view, durable view and durable log_view have not decreased.
     pub(in crate::oracle) fn moved(&mut self, member: &MemberView, report: &mut Report) {
         let replica = member.replica;
-        let promise = self.promise(replica);
-        let before = *promise;
-        let same_life = member.up && before.incarnation == member.incarnation;
+        let state = self.promise(replica);
+        let before = *state;
+        let same_incarnation = member.up && before.incarnation == member.incarnation;
         if member.up {
-            promise.incarnation = member.incarnation;
-            promise.seen = member.view;
+            state.incarnation = member.incarnation;
+            state.seen = member.view;
         } else {
-            // Its next life has the same number where this one's never got to the disk.
-            promise.incarnation = Incarnation(0);
+            // The next incarnation reuses this one's number if that number was never persisted.
+            state.incarnation = Incarnation(0);
         }
-        promise.durable = member.durable_view;
-        promise.durable_log = member.durable_log_view;
-        let falls = [
-            (same_life, ("view", ""), before.seen, member.view),
+        state.durable = member.durable_view;
+        state.durable_log = member.durable_log_view;
+        let comparisons = [
+            (same_incarnation, ("view", ""), before.seen, member.view),
             (
                 true,
                 ("durable view", " on its disk"),
@@ -179,14 +177,14 @@ impl ViewsRise {
                 member.durable_log_view,
             ),
         ];
-        for (looked_at, (what, place), from, to) in falls {
-            if looked_at && to < from {
+        for (applies, (what, location), from, to) in comparisons {
+            if applies && to < from {
                 report.violated(
                     Property::ViewsRise,
                     None,
                     Replicas::one(replica),
                     format!("the {what} of R{replica} decreased from {from} to {to}"),
-                    |_| format!("R{replica} went back from view {from} to view {to}{place}"),
+                    |_| format!("R{replica} went back from view {from} to view {to}{location}"),
                 );
             }
         }
@@ -209,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_below_a_promise_is_a_violation_across_a_restart() {
+    fn ack_in_an_older_view_after_restart_is_a_violation() {
         let mut world = World::new(3);
         world.send(2, 1, Message::Commit { commit_max: Op(0) });
         world.restart(2);
@@ -221,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn a_superblock_that_the_disk_lied_about_excuses_its_replica() {
+    fn view_may_decrease_after_an_ignored_superblock_fsync() {
         let mut world = World::new(3);
         world.send(2, 1, Message::Commit { commit_max: Op(0) });
         world.members[2].durable_view = View(1);
@@ -236,7 +234,7 @@ mod tests {
     }
 
     #[test]
-    fn who_was_wiped_says_nothing_before_it_is_rebuilt_and_then_may_begin_lower() {
+    fn wiped_replica_may_ack_only_after_it_is_rebuilt() {
         let mut world = World::new(3);
         world.send(2, 1, Message::Commit { commit_max: Op(0) });
         world.crash(2);
@@ -256,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn a_life_that_never_got_to_the_disk_may_be_followed_by_one_of_its_number() {
+    fn restart_is_detected_despite_a_reused_incarnation_number() {
         let mut world = World::new(3);
         world.members[1].view = View(4);
         world.tick();
@@ -271,12 +269,12 @@ mod tests {
         assert_eq!(
             world.found(Property::ViewsRise),
             1,
-            "it was up all the time"
+            "the view decreased without a restart"
         );
     }
 
     #[test]
-    fn a_packet_that_the_network_copies_is_not_said_again() {
+    fn network_duplicate_from_an_older_view_is_ignored() {
         let mut world = World::new(3);
         world.send(2, 0, ack());
         world.send(2, 1, Message::Commit { commit_max: Op(0) });
@@ -287,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn rising_views_and_votes_that_promise_nothing_hold() {
+    fn start_view_change_for_an_older_view_is_allowed() {
         let mut world = World::new(3);
         world.send(2, 1, ack());
         world.send(2, 0, Message::StartViewChange);
@@ -298,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn a_durable_view_that_falls_is_a_violation_and_a_view_may_fall_with_a_life() {
+    fn restart_may_lower_the_view_but_not_the_durable_view() {
         let mut world = World::new(3);
         world.members[1].view = View(5);
         world.members[1].durable_view = View(3);

@@ -38,16 +38,16 @@ fn enter(world: &mut World, view: u32) {
     );
 }
 
-/// One way that is blocked.
+/// Blocks the link in one direction.
 fn block(world: &mut World, from: u8, to: u8) {
-    let way = [from, to].map(|replica| Process::Replica(ReplicaId(replica)));
-    world.weather.blocked.push((way[0], way[1]));
+    let ends = [from, to].map(|replica| Process::Replica(ReplicaId(replica)));
+    world.weather.blocked.push((ends[0], ends[1]));
 }
 
 const LONG: u64 = 20_000;
 
 #[test]
-fn looks_are_seldom_until_somebody_waits_or_acts() {
+fn periodic_checks_are_less_frequent_while_idle() {
     let mut world = World::new(3);
     world.tick();
     let mut ticks = 0;
@@ -83,7 +83,7 @@ fn looks_are_seldom_until_somebody_waits_or_acts() {
 }
 
 #[test]
-fn a_client_that_nobody_answers_is_found_once() {
+fn unanswered_request_is_reported_once() {
     let mut world = World::new(3);
     ask(&mut world);
     wait(&mut world, LONG);
@@ -94,7 +94,7 @@ fn a_client_that_nobody_answers_is_found_once() {
 }
 
 #[test]
-fn replies_in_time_hold_and_nobody_waiting_is_nothing_wrong() {
+fn idle_cluster_and_timely_replies_pass() {
     let mut world = World::new(3);
     wait(&mut world, LONG);
     for header in &chain(4) {
@@ -106,8 +106,8 @@ fn replies_in_time_hold_and_nobody_waiting_is_nothing_wrong() {
 }
 
 #[test]
-fn outsiders_that_half_hear_are_no_excuse() {
-    // Story a31: 2 hears nothing and says what it likes.
+fn quorum_must_reply_despite_a_one_way_partition() {
+    // Story a31: R2 can send messages but receives none.
     let mut world = World::new(3);
     block(&mut world, 0, 2);
     block(&mut world, 1, 2);
@@ -117,38 +117,38 @@ fn outsiders_that_half_hear_are_no_excuse() {
 }
 
 #[test]
-fn whatever_excuses_a_cluster_excuses_it() {
+fn no_reply_is_required_under_exempt_conditions() {
     type Change = fn(&mut World);
-    let excuses: [(&str, Change); 7] = [
+    let exemptions: [(&str, Change); 7] = [
         ("no quorum runs", |world| {
             world.members[1].up = false;
             world.members[2].up = false;
         }),
-        ("no quorum is hale", |world| {
+        ("no quorum is healthy", |world| {
             world.weather.sick = vec![ReplicaId(0), ReplicaId(2)];
         }),
-        ("no two meet", |world| {
+        ("no two replicas are connected both ways", |world| {
             for (from, to) in [(0, 1), (1, 2), (2, 0)] {
                 block(world, from, to);
             }
         }),
-        ("the client does not reach all that run", |world| {
+        ("the client does not reach every running replica", |world| {
             let (client, replica) = (Process::Client(ClientId(0)), Process::Replica(ReplicaId(2)));
             world.weather.blocked = vec![(client, replica)];
         }),
-        ("packets are as slow as waits", |world| {
+        ("latency is close to the timeouts", |world| {
             world.weather.pace.delay_mean_ticks = 26;
         }),
-        ("a proof", |world| {
+        ("an expected stall", |world| {
             world.weather.stall = Some("op 2 may have been committed".to_owned());
         }),
-        ("a wait that has grown", |world| {
+        ("a backed-off view change timeout", |world| {
             world.members[1].view_change_wait = 8_000;
         }),
     ];
-    for (name, excuse) in excuses {
+    for (name, exempt) in exemptions {
         let mut world = World::new(3);
-        excuse(&mut world);
+        exempt(&mut world);
         ask(&mut world);
         wait(&mut world, LONG);
         assert_eq!(world.found(Property::Availability), 0, "{name}");
@@ -156,7 +156,7 @@ fn whatever_excuses_a_cluster_excuses_it() {
 }
 
 #[test]
-fn trouble_now_and_then_starts_the_wait_anew() {
+fn intermittent_faults_restart_the_reply_deadline() {
     let mut world = World::new(3);
     ask(&mut world);
     for _ in 0..10 {
@@ -169,26 +169,26 @@ fn trouble_now_and_then_starts_the_wait_anew() {
 }
 
 #[test]
-fn a_core_is_kept_while_it_holds_and_is_the_largest_there_is() {
+fn healthy_quorum_is_the_previous_one_or_else_the_largest() {
     let world = World::new(5);
     let find = |availability: &Availability, world: &World| {
-        let lookout = Lookout::new(&world.weather, world.roster.replica_count);
-        let core = availability.find_core(&world.members, lookout.sky());
+        let connectivity = Lookout::new(&world.weather, world.roster.replica_count);
+        let core = availability.find_core(&world.members, connectivity.sky());
         core.iter().map(|replica| replica.0).collect::<Vec<_>>()
     };
     let mut availability = Availability::new(&world.roster);
     assert_eq!(find(&availability, &world), [0, 1, 2, 3, 4]);
-    // 0 reaches 1 to 3, who do not all reach 4.
-    let mut parted = World::new(5);
-    block(&mut parted, 0, 4);
-    block(&mut parted, 4, 1);
-    assert_eq!(find(&availability, &parted), [0, 1, 2, 3]);
+    // R0 to R3 are fully connected, but R4 is not connected to R0 or R1.
+    let mut partitioned = World::new(5);
+    block(&mut partitioned, 0, 4);
+    block(&mut partitioned, 4, 1);
+    assert_eq!(find(&availability, &partitioned), [0, 1, 2, 3]);
     availability.core = [2, 3, 4].map(ReplicaId).into_iter().collect();
-    assert_eq!(find(&availability, &parted), [2, 3, 4]);
+    assert_eq!(find(&availability, &partitioned), [2, 3, 4]);
 }
 
 #[test]
-fn too_many_views_in_a_calm_cluster_are_found() {
+fn frequent_view_changes_in_a_healthy_cluster_are_a_violation() {
     let mut world = World::new(3);
     wait(&mut world, 100);
     for view in 1..=7 {
@@ -204,7 +204,7 @@ fn too_many_views_in_a_calm_cluster_are_found() {
 }
 
 #[test]
-fn views_of_a_core_that_cannot_decide_are_excused() {
+fn view_changes_during_an_expected_stall_are_allowed() {
     let mut world = World::new(3);
     world.weather.stall = Some("op 2 may have been committed".to_owned());
     wait(&mut world, 100);
@@ -216,11 +216,11 @@ fn views_of_a_core_that_cannot_decide_are_excused() {
 }
 
 #[test]
-fn views_are_not_counted_where_waits_leave_them_no_time_to_start() {
+fn view_changes_are_not_counted_under_unworkable_timeouts() {
     let slow: [fn(&mut Pace); 3] = [
-        |pace| pace.repair_retry_ticks = 3_000,
-        |pace| pace.probe_attempts_max = 200,
-        |pace| pace.heartbeat_ticks = 499,
+        |timing| timing.repair_retry_ticks = 3_000,
+        |timing| timing.probe_attempts_max = 200,
+        |timing| timing.heartbeat_ticks = 499,
     ];
     for slow in slow {
         let mut world = World::new(3);
@@ -235,7 +235,7 @@ fn views_are_not_counted_where_waits_leave_them_no_time_to_start() {
 }
 
 #[test]
-fn views_are_not_counted_where_packets_are_lost_nor_from_before_it_was_calm() {
+fn view_changes_are_not_counted_under_packet_loss_or_partition() {
     let mut world = World::new(3);
     world.weather.pace.lossy = true;
     wait(&mut world, 100);
@@ -256,7 +256,7 @@ fn views_are_not_counted_where_packets_are_lost_nor_from_before_it_was_calm() {
     wait(&mut world, 100);
     enter(&mut world, 7);
     assert_eq!(world.found(Property::Availability), 0);
-    // Few views in a long time are fine.
+    // Infrequent view changes are allowed.
     let mut world = World::new(3);
     wait(&mut world, 100);
     for view in 1..=20 {
@@ -267,7 +267,7 @@ fn views_are_not_counted_where_packets_are_lost_nor_from_before_it_was_calm() {
 }
 
 #[test]
-fn only_progress_of_a_transfer_that_commits_depend_on_extends_the_limits() {
+fn state_transfer_progress_extends_deadlines_only_if_commits_need_it() {
     let violations = |fetching: &[usize], starts_over_at: u32| {
         let mut world = World::new(3);
         for &replica in fetching {

@@ -5,7 +5,7 @@ use crate::ids::Process;
 use crate::oracle::testing::World;
 use crate::vsr::events::note::Note;
 
-/// Longer than any past trouble can still be felt.
+/// Longer than the period in which a past fault can justify a view change.
 const LONG: u64 = 3_000;
 
 fn wait(world: &mut World, ticks: u64) {
@@ -34,7 +34,7 @@ fn block(world: &mut World, from: u8, to: u8) {
 }
 
 #[test]
-fn a_primary_that_is_left_without_a_cause_is_found() {
+fn deposing_a_healthy_primary_is_a_violation() {
     let mut world = World::new(3);
     wait(&mut world, LONG);
     assert!(world.compared(Property::NoNeedlessView) > 50);
@@ -45,7 +45,7 @@ fn a_primary_that_is_left_without_a_cause_is_found() {
         "R1 left view 0, although its primary R0 had been working with R1 and R2 for 3000 ticks: R1 \
              had no heartbeat for 500 ticks"
     );
-    // The others follow into that view, and nobody led the next one.
+    // No further violation: R2 only follows into view 1, which never had an active primary.
     enter(&mut world, 2, 0, 1, EnterCause::Votes { have: 2, need: 2 });
     world.tick();
     leave(&mut world, 2, 1);
@@ -53,7 +53,7 @@ fn a_primary_that_is_left_without_a_cause_is_found() {
 }
 
 #[test]
-fn a_quorum_is_enough_and_whoever_is_outside_may_be_in_any_trouble() {
+fn faults_outside_the_quorum_do_not_justify_a_view_change() {
     let mut world = World::new(5);
     world.members[3].up = false;
     block(&mut world, 4, 0);
@@ -64,19 +64,19 @@ fn a_quorum_is_enough_and_whoever_is_outside_may_be_in_any_trouble() {
 }
 
 #[test]
-fn every_cause_excuses_those_who_leave() {
+fn view_change_with_a_valid_cause_is_allowed() {
     type Change = fn(&mut World);
     let causes: [(&str, Change); 10] = [
         ("the primary is down", |world| world.members[0].up = false),
-        ("the primary cannot be heard", |world| {
+        ("the primary cannot send", |world| {
             block(world, 0, 1);
             block(world, 0, 2);
         }),
-        ("the primary hears nobody", |world| {
+        ("the primary cannot receive", |world| {
             block(world, 1, 0);
             block(world, 2, 0);
         }),
-        ("its disk is slow", |world| {
+        ("the primary's disk is slow", |world| {
             world.weather.sick = vec![ReplicaId(0)];
         }),
         ("the others are down", |world| {
@@ -87,12 +87,12 @@ fn every_cause_excuses_those_who_leave() {
             world.members[1].status = Status::Recovering;
             world.members[2].status = Status::Rebuilding;
         }),
-        ("the others have a state to fetch", |world| {
+        ("the others need state transfer", |world| {
             world.members[1].needs_state = true;
             world.members[2].needs_state = true;
         }),
         ("packets are lost", |world| world.weather.pace.lossy = true),
-        ("packets are as slow as waits", |world| {
+        ("latency is close to the timeouts", |world| {
             world.weather.pace.delay_mean_ticks = 26;
         }),
         ("a committed body is lost", |world| {
@@ -109,10 +109,10 @@ fn every_cause_excuses_those_who_leave() {
 }
 
 #[test]
-fn a_cause_may_lie_as_far_back_as_waits_take() {
-    let patience = patience(&World::new(3).weather.pace);
-    assert_eq!(patience, 800 + 500 + 500 + 100);
-    for (since, found) in [(patience - 2 * LOOK_EVERY, 0), (patience + LOOK_EVERY, 1)] {
+fn past_fault_justifies_a_view_change_only_within_the_grace_period() {
+    let grace = patience(&World::new(3).weather.pace);
+    assert_eq!(grace, 800 + 500 + 500 + 100);
+    for (since, found) in [(grace - 2 * LOOK_EVERY, 0), (grace + LOOK_EVERY, 1)] {
         let mut world = World::new(3);
         wait(&mut world, LONG);
         world.weather.sick = vec![ReplicaId(0)];
@@ -129,11 +129,11 @@ fn a_cause_may_lie_as_far_back_as_waits_take() {
 }
 
 #[test]
-fn what_happens_between_two_looks_is_seen_as_well() {
+fn disruption_between_periodic_checks_justifies_a_view_change() {
     type Change = fn(&mut World);
     let changes: [(&str, Change); 2] = [
         ("the primary restarts", |world| world.restart(0)),
-        ("somebody shortens the waits", |world| {
+        ("a timeout is shortened", |world| {
             world.weather.pace.heartbeat_wait_ticks = 400;
         }),
     ];
@@ -147,7 +147,7 @@ fn what_happens_between_two_looks_is_seen_as_well() {
 }
 
 #[test]
-fn a_restart_hides_no_trouble_of_the_others() {
+fn backup_restart_does_not_mask_a_fault_on_the_primary() {
     let mut world = World::new(3);
     wait(&mut world, LONG);
     world.restart(2);
@@ -160,7 +160,7 @@ fn a_restart_hides_no_trouble_of_the_others() {
 }
 
 #[test]
-fn only_a_view_that_somebody_has_led_for_long_is_needlessly_left() {
+fn only_an_established_primary_must_not_be_deposed() {
     for (since, found) in [(0, 0), (LONG, 1)] {
         let mut world = World::new(3);
         wait(&mut world, LONG);
@@ -169,7 +169,7 @@ fn only_a_view_that_somebody_has_led_for_long_is_needlessly_left() {
         assert_eq!(
             world.found(Property::NoNeedlessView),
             0,
-            "nobody led view 1"
+            "view 1 never had an active primary"
         );
         let (view, head, primary) = (View(2), crate::ids::Op(0), true);
         world.note(

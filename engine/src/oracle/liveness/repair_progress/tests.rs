@@ -39,7 +39,7 @@ fn duplicate(world: &mut World, op: u64) {
     );
 }
 
-/// 0 and 2 executed nine ops; 1 holds three, knows nine and lacks op 4.
+/// R0 and R2 have executed nine ops. R1 knows of nine but has only the first three bodies.
 fn lagging() -> World {
     let mut world = World::new(3);
     for header in &chain(9) {
@@ -63,16 +63,16 @@ fn wait(world: &mut World, ticks: u64) {
 }
 
 #[test]
-fn who_lacks_what_another_has_is_looked_at_soon() {
+fn lagging_replica_keeps_periodic_checks_frequent() {
     let mut world = lagging();
     wait(&mut world, LOOK_EVERY + 1);
-    let next_look = world.oracles.next_look(Tick(LOOK_EVERY));
-    assert_eq!(next_look, Tick(2 * LOOK_EVERY));
+    let next_check = world.oracles.next_look(Tick(LOOK_EVERY));
+    assert_eq!(next_check, Tick(2 * LOOK_EVERY));
 }
 
 #[test]
-fn the_livelock_of_chunk_and_fence_is_found() {
-    // Iggy's pull request 4433: the same chunk is fetched for ever, since commits stand still.
+fn refetching_the_same_ops_forever_is_a_violation() {
+    // The livelock of apache/iggy#4433: commits stall, so the same range is fetched forever.
     let mut world = World::new(3);
     for _ in 0..10 {
         ask(&mut world, 1, 4);
@@ -91,7 +91,7 @@ fn the_livelock_of_chunk_and_fence_is_found() {
 }
 
 #[test]
-fn asking_on_and_asking_for_what_was_dropped_is_fine() {
+fn requesting_new_or_dropped_ops_is_not_a_livelock() {
     let mut world = World::new(3);
     for from in 1..20 {
         ask(&mut world, from, from);
@@ -109,7 +109,7 @@ fn asking_on_and_asking_for_what_was_dropped_is_fine() {
             },
         );
     }
-    // What never comes may be asked for without end; a lone duplicate or two are no fault.
+    // An op that never arrives may be requested indefinitely, and a few duplicates are allowed.
     for _ in 0..50 {
         ask(&mut world, 21, 21);
     }
@@ -122,7 +122,7 @@ fn asking_on_and_asking_for_what_was_dropped_is_fine() {
 }
 
 #[test]
-fn a_replica_that_gets_nothing_though_it_could_be_helped_is_found_once() {
+fn stalled_repair_is_reported_once() {
     let mut world = lagging();
     wait(&mut world, 20_000);
     assert_eq!(world.found(Property::RepairProgress), 1);
@@ -135,7 +135,7 @@ fn a_replica_that_gets_nothing_though_it_could_be_helped_is_found_once() {
 }
 
 #[test]
-fn any_body_starts_the_wait_anew() {
+fn any_repaired_entry_restarts_the_deadline() {
     let mut world = lagging();
     for op in 5..=9 {
         wait(&mut world, 2_000);
@@ -146,7 +146,7 @@ fn any_body_starts_the_wait_anew() {
     assert_eq!(world.found(Property::RepairProgress), 1);
 }
 
-/// 1 executed three ops and needs a state, which 0 and 2 have.
+/// R1 has executed three ops and needs a snapshot, which R0 and R2 have.
 fn without_its_state() -> World {
     let mut world = lagging();
     for replica in [0, 2] {
@@ -161,7 +161,7 @@ fn without_its_state() -> World {
 }
 
 #[test]
-fn a_replica_that_gets_no_part_of_a_state_though_peers_have_it_is_found() {
+fn stalled_state_transfer_is_a_violation() {
     let mut world = without_its_state();
     wait(&mut world, 20_000);
     assert_eq!(world.found(Property::RepairProgress), 1);
@@ -175,7 +175,7 @@ fn a_replica_that_gets_no_part_of_a_state_though_peers_have_it_is_found() {
 }
 
 #[test]
-fn parts_of_a_state_and_a_disk_that_writes_it_are_progress() {
+fn snapshot_chunks_and_disk_writes_count_as_progress() {
     let mut world = without_its_state();
     for index in 0..10 {
         wait(&mut world, 2_000);
@@ -194,7 +194,7 @@ fn parts_of_a_state_and_a_disk_that_writes_it_are_progress() {
 }
 
 #[test]
-fn nobody_is_blamed_for_a_state_that_nobody_has() {
+fn state_transfer_may_stall_if_no_peer_has_a_snapshot() {
     let mut world = without_its_state();
     world.members[0].checkpoint = Op(0);
     world.members[2].commit_min = Op(7);
@@ -203,57 +203,57 @@ fn nobody_is_blamed_for_a_state_that_nobody_has() {
 }
 
 #[test]
-fn whatever_excuses_a_replica_excuses_it() {
+fn no_repair_progress_is_required_under_exempt_conditions() {
     type Change = fn(&mut World);
-    let excuses: [(&str, Change); 10] = [
+    let exemptions: [(&str, Change); 10] = [
         ("down", |world| world.members[1].up = false),
         ("recovering", |world| {
             world.members[1].status = Status::Recovering;
         }),
-        ("another log", |world| {
+        ("has not installed its view's log", |world| {
             world.members[1].view = crate::ids::View(1);
         }),
         ("paused or slow", |world| {
             world.weather.sick = vec![ReplicaId(1)];
         }),
-        ("the helpers paused or slow", |world| {
+        ("the peers are paused or slow", |world| {
             world.weather.sick = vec![ReplicaId(0), ReplicaId(2)];
         }),
-        ("deaf", |world| {
+        ("receives no messages", |world| {
             let from = [0, 2].map(|replica| Process::Replica(ReplicaId(replica)));
             let to = Process::Replica(ReplicaId(1));
             world.weather.blocked = from.map(|from| (from, to)).into();
         }),
-        ("damaged at the helpers", |world| {
+        ("damaged on the peers", |world| {
             world.logs.remove(0, 4);
             world.logs.remove(2, 4);
         }),
-        ("another identity at the helpers", |world| {
+        ("the peers have a different entry", |world| {
             for replica in [0, 2] {
                 world.logs.put(replica, &fork(&chain(4)[3]));
             }
         }),
         ("not committed", |world| world.members[1].held = Op(9)),
-        ("slow packets", |world| {
+        ("high latency", |world| {
             world.weather.pace.delay_mean_ticks = 40;
         }),
     ];
-    for (name, excuse) in excuses {
+    for (name, exempt) in exemptions {
         let mut world = lagging();
-        excuse(&mut world);
+        exempt(&mut world);
         wait(&mut world, 20_000);
         assert_eq!(world.found(Property::RepairProgress), 0, "{name}");
     }
-    // One helper of two is enough, and one way that is blocked is not.
+    // With one peer unreachable, the other must still serve the repair.
     let mut world = lagging();
-    let way = [0, 1].map(|replica| Process::Replica(ReplicaId(replica)));
-    world.weather.blocked = vec![(way[0], way[1])];
+    let ends = [0, 1].map(|replica| Process::Replica(ReplicaId(replica)));
+    world.weather.blocked = vec![(ends[0], ends[1])];
     wait(&mut world, 20_000);
     assert!(world.kept()[0].text.contains("although R2 has it"));
 }
 
 #[test]
-fn trouble_now_and_then_starts_the_wait_anew() {
+fn intermittent_faults_restart_the_repair_deadline() {
     let mut world = lagging();
     for _ in 0..20 {
         wait(&mut world, 2_000);
@@ -265,7 +265,7 @@ fn trouble_now_and_then_starts_the_wait_anew() {
 }
 
 #[test]
-fn where_dice_lose_packets_the_wait_is_longer() {
+fn packet_loss_extends_the_repair_deadline() {
     let mut world = lagging();
     world.weather.pace.lossy = true;
     wait(&mut world, 10_000);

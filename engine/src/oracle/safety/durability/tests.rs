@@ -6,7 +6,7 @@ use crate::vsr::events::note::{MergeOutcome, Note};
 use crate::vsr::message::{DoViewChange, Message};
 
 #[test]
-fn a_view_that_starts_without_a_replied_op_is_a_violation() {
+fn new_view_missing_an_acknowledged_op_is_a_violation() {
     let mut world = World::new(3);
     world.reply(&chain(3)[2], 0);
     world.start_view(1, &chain(2), 1);
@@ -18,7 +18,7 @@ fn a_view_that_starts_without_a_replied_op_is_a_violation() {
 }
 
 #[test]
-fn a_view_that_starts_with_another_entry_there_is_a_violation() {
+fn new_view_replacing_an_acknowledged_op_is_a_violation() {
     let mut world = World::new(3);
     let mut headers = chain(3);
     world.reply(&headers[2], 0);
@@ -29,7 +29,7 @@ fn a_view_that_starts_with_another_entry_there_is_a_violation() {
 }
 
 #[test]
-fn a_view_that_holds_every_replied_op_is_none() {
+fn new_view_with_every_acknowledged_op_passes() {
     let mut world = World::new(3);
     for header in &chain(3) {
         world.reply(header, 0);
@@ -40,7 +40,7 @@ fn a_view_that_holds_every_replied_op_is_none() {
 }
 
 #[test]
-fn an_older_view_may_start_late_and_an_unreplied_op_may_vanish() {
+fn late_view_may_lack_ops_acknowledged_in_a_newer_view() {
     let mut world = World::new(3);
     world.reply(&chain(3)[2], 2);
     world.start_view(1, &chain(2), 1);
@@ -48,7 +48,7 @@ fn an_older_view_may_start_late_and_an_unreplied_op_may_vanish() {
 }
 
 #[test]
-fn a_reply_that_arrives_after_a_view_started_without_its_op_is_a_violation() {
+fn late_reply_for_a_truncated_op_is_a_violation() {
     let mut world = World::new(3);
     world.start_view(1, &chain(2), 1);
     world.reply(&chain(3)[2], 0);
@@ -57,7 +57,7 @@ fn a_reply_that_arrives_after_a_view_started_without_its_op_is_a_violation() {
     assert_eq!(world.found(Property::Durability), 1);
 }
 
-/// Three replicas execute and journal three ops, and a client has the replies of the first two.
+/// Returns three replicas that each journaled three ops. A client has replies for the first two.
 fn replied_on_all_disks() -> World {
     let mut world = World::new(3);
     for header in &chain(3) {
@@ -77,21 +77,25 @@ fn journal(world: &mut World, replica: u8, header: &Header) {
 }
 
 #[test]
-fn a_lie_excuses_a_loss_only_where_honest_holders_fall_below_the_quorum() {
-    for (liars, expected) in [(&[0][..], 1), (&[0, 1], 0)] {
+fn ignored_fsync_permits_loss_only_below_a_quorum_of_copies() {
+    for (faulty_disks, expected) in [(&[0][..], 1), (&[0, 1], 0)] {
         let mut world = replied_on_all_disks();
-        for &replica in liars {
+        for &replica in faulty_disks {
             world.oracles.disk_lied(ReplicaId(replica), GROUP, Op(2));
         }
         assert!(!world.oracles.may_have_lost(GROUP), "nothing is lost yet");
         world.start_view(1, &chain(1), 1);
-        assert_eq!(world.found(Property::Durability), expected, "{liars:?}");
+        assert_eq!(
+            world.found(Property::Durability),
+            expected,
+            "{faulty_disks:?}"
+        );
         assert_eq!(world.oracles.may_have_lost(GROUP), expected == 0);
     }
 }
 
 #[test]
-fn wiped_disks_excuse_no_loss_however_many() {
+fn wiped_disks_never_permit_losing_an_op() {
     let mut world = replied_on_all_disks();
     for replica in 0..3 {
         world.oracles.disk_wiped(ReplicaId(replica));
@@ -102,7 +106,7 @@ fn wiped_disks_excuse_no_loss_however_many() {
 }
 
 #[test]
-fn who_has_an_op_again_after_a_lie_counts_again() {
+fn copy_rewritten_after_ignored_fsync_counts_again() {
     let mut world = replied_on_all_disks();
     for replica in [0, 1] {
         world.oracles.disk_lied(ReplicaId(replica), GROUP, Op(2));
@@ -113,7 +117,7 @@ fn who_has_an_op_again_after_a_lie_counts_again() {
 }
 
 #[test]
-fn a_view_that_starts_late_may_rest_on_votes_from_before_a_lie_was_mended() {
+fn late_view_may_lack_an_op_repaired_after_ignored_fsync() {
     let mut world = replied_on_all_disks();
     for replica in [0, 1] {
         world.oracles.disk_lied(ReplicaId(replica), GROUP, Op(2));
@@ -125,7 +129,7 @@ fn a_view_that_starts_late_may_rest_on_votes_from_before_a_lie_was_mended() {
 }
 
 #[test]
-fn what_lies_lost_takes_all_after_it_along_and_its_place_is_free() {
+fn op_numbers_lost_to_ignored_fsync_may_be_reused() {
     let mut world = replied_on_all_disks();
     world.reply(&chain(3)[2], 0);
     for replica in [0, 1] {
@@ -142,12 +146,12 @@ fn what_lies_lost_takes_all_after_it_along_and_its_place_is_free() {
     assert_eq!(
         world.found(Property::Durability),
         1,
-        "the new history is demanded"
+        "the replacement op must survive"
     );
 }
 
 #[test]
-fn at_rest_the_leader_holds_everything_replied() {
+fn converged_primary_must_have_every_acknowledged_op() {
     let mut world = World::new(3);
     world.execute_everywhere(3);
     for header in &chain(3) {
@@ -162,7 +166,7 @@ fn at_rest_the_leader_holds_everything_replied() {
 }
 
 #[test]
-fn folded_ops_are_no_longer_demanded() {
+fn compacted_ops_are_no_longer_tracked() {
     let mut durability = Durability::new(2);
     for header in &chain(5) {
         durability.held(ReplicaId(0), header.op, header.checksum);
@@ -172,9 +176,9 @@ fn folded_ops_are_no_longer_demanded() {
     assert!(durability.get(Op(4)).is_some());
 }
 
-/// All three bring their logs to view 2, some of which forgot what they had acknowledged; it starts with a
-/// log that ends at op 1, and says why.
-fn start_at_risk(world: &mut World, forgetful: &[u8]) {
+/// Acknowledges three ops, then starts view 2 with only op 1, reporting possible data loss. All
+/// three replicas vote, and those in `untrusted` have lost ops that they acked from memory.
+fn start_at_risk(world: &mut World, untrusted: &[u8]) {
     for header in &chain(3) {
         world.execute(0, header, header.op.0);
         world.reply(header, 0);
@@ -186,7 +190,7 @@ fn start_at_risk(world: &mut World, forgetful: &[u8]) {
             head: Op(1),
             entries: Vec::new(),
             uncertain: false,
-            trusted: !forgetful.contains(&replica),
+            trusted: !untrusted.contains(&replica),
             rebuilding: false,
             inventory: None,
             checkpoint: Op(0),
@@ -204,11 +208,11 @@ fn start_at_risk(world: &mut World, forgetful: &[u8]) {
 }
 
 #[test]
-fn a_group_that_acknowledges_from_memory_may_lose_what_two_of_three_forgot() {
+fn ops_acked_from_memory_may_be_lost_if_a_majority_loses_them() {
     let mut world = World::new(3);
     start_at_risk(&mut world, &[0, 1]);
     assert!(world.oracles.may_have_lost(GROUP));
-    // A reply from before is still under way, and another history begins.
+    // A reply from the old view is still in flight while a different history begins.
     world.reply(&chain(3)[2], 0);
     let other = fork(&chain(2)[1]);
     world.execute(2, &chain(1)[0], 1);
@@ -218,7 +222,7 @@ fn a_group_that_acknowledges_from_memory_may_lose_what_two_of_three_forgot() {
 }
 
 #[test]
-fn what_was_answered_after_such_a_start_is_demanded_again() {
+fn ops_acknowledged_after_a_permitted_loss_must_survive() {
     let mut world = World::new(3);
     start_at_risk(&mut world, &[0, 1]);
     let other = fork(&chain(2)[1]);
@@ -228,7 +232,7 @@ fn what_was_answered_after_such_a_start_is_demanded_again() {
 }
 
 #[test]
-fn nobody_may_call_a_log_at_risk_where_a_quorum_forgot_nothing() {
+fn data_loss_is_a_violation_if_a_quorum_has_intact_logs() {
     let mut world = World::new(3);
     start_at_risk(&mut world, &[0]);
     assert!(world.found(Property::Durability) > 0);

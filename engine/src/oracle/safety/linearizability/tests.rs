@@ -4,7 +4,7 @@
 use super::*;
 use crate::prng::{Purpose, Rng};
 
-/// Bodies: `[0]` reads, `[1, n]` writes n, `[2, n]` adds n and answers the sum.
+/// A register. Request `[0]` reads, `[1, n]` writes n, and `[2, n]` adds n and returns the sum.
 #[derive(Default)]
 struct Cell(u8);
 
@@ -13,13 +13,13 @@ impl Sequential for Cell {
 
     fn apply(&mut self, operation: &Operation) -> Option<u8> {
         let before = self.0;
-        let (after, answer) = match *operation.body {
+        let (after, reply) = match *operation.body {
             [1, n] => (n, 0),
             [2, n] => (before.wrapping_add(n), before.wrapping_add(n)),
             _ => (before, before),
         };
         let fits = match &operation.answered {
-            Some((_, given)) => **given == [answer],
+            Some((_, given)) => **given == [reply],
             None => true,
         };
         if fits {
@@ -42,7 +42,7 @@ fn operation(client: u8, body: &[u8], invoked: u64, answered: Option<(u64, u8)>)
         client: ClientId(client),
         invoked,
         body: Rc::from(body),
-        answered: answered.map(|(at, answer)| (at, Rc::from([answer]))),
+        answered: answered.map(|(at, reply)| (at, Rc::from([reply]))),
         void_from: None,
         said: Op(0),
     }
@@ -52,34 +52,34 @@ fn judge(history: &[Operation]) -> Searched {
     search(history, &mut Cell::default(), 1_000_000)
 }
 
-/// Tries every order of every choice of those without an answer.
+/// Checks linearizability by trying every order, with every subset of the unanswered operations.
 fn brute(history: &[Operation], done: &mut Vec<usize>, object: &mut Cell) -> bool {
     let left = |done: &[usize]| -> Vec<usize> {
         (0..history.len())
-            .filter(|place| !done.contains(place))
+            .filter(|index| !done.contains(index))
             .collect()
     };
     let rest = left(done);
-    if rest.iter().all(|&place| history[place].answered.is_none()) {
+    if rest.iter().all(|&index| history[index].answered.is_none()) {
         return true;
     }
-    rest.iter().any(|&place| {
-        let begins = history[place].invoked;
+    rest.iter().any(|&index| {
+        let begins = history[index].invoked;
         let is_late = rest.iter().any(|&other| {
             history[other]
                 .answered
                 .as_ref()
                 .is_some_and(|&(end, _)| end < begins)
         });
-        let end = history[place].void_from.unwrap_or(u64::MAX);
+        let end = history[index].void_from.unwrap_or(u64::MAX);
         let is_void = done.iter().any(|&other| history[other].invoked > end);
         if is_late || is_void {
             return false;
         }
-        let Some(undo) = object.apply(&history[place]) else {
+        let Some(undo) = object.apply(&history[index]) else {
             return false;
         };
-        done.push(place);
+        done.push(index);
         let fits = brute(history, done, object);
         done.pop();
         object.take_back(undo);
@@ -87,8 +87,8 @@ fn brute(history: &[Operation], done: &mut Vec<usize>, object: &mut Cell) -> boo
     })
 }
 
-/// A history with operations that overlap at random, most of them with the answers of a real order,
-/// some spoilt.
+/// Generates a history of randomly overlapping operations. Most replies come from a real order, and
+/// some are corrupted.
 fn drawn(seed: u64) -> Vec<Operation> {
     let mut rng = Rng::keyed(seed, Purpose::Workload, [1, 2]);
     let count = rng.between(1, 7);
@@ -101,7 +101,7 @@ fn drawn(seed: u64) -> Vec<Operation> {
             1 => vec![1, small(&mut rng)],
             _ => vec![2, small(&mut rng)],
         };
-        // Its effect is at 100 n; it may begin well before and end well after.
+        // Operation n takes effect at time 1000 + 100n, somewhere between its start and end.
         let effect = 1_000 + 100 * u64::from(n);
         let begin = effect - u64::from(rng.below(250));
         let end = effect + u64::from(rng.below(250));
@@ -116,12 +116,12 @@ fn drawn(seed: u64) -> Vec<Operation> {
             2 => object.0,
             _ => before,
         };
-        let answer = if rng.below(3) == 0 {
+        let reply = if rng.below(3) == 0 {
             small(&mut rng)
         } else {
             right
         };
-        let answered = (happens && rng.below(8) > 0).then_some((end, answer));
+        let answered = (happens && rng.below(8) > 0).then_some((end, reply));
         let void_from = answered.is_none() && rng.below(2) == 0;
         history.push(Operation {
             void_from: void_from.then_some(end),
@@ -132,7 +132,7 @@ fn drawn(seed: u64) -> Vec<Operation> {
 }
 
 #[test]
-fn the_search_agrees_with_trying_every_order() {
+fn search_agrees_with_brute_force() {
     let (mut fit, mut unfit) = (0, 0);
     for seed in 0..2_000 {
         let history = drawn(seed);
@@ -150,7 +150,7 @@ fn the_search_agrees_with_trying_every_order() {
 }
 
 #[test]
-fn a_stale_read_fits_no_order_and_is_named() {
+fn stale_read_is_reported_as_not_linearizable() {
     let history = [
         operation(0, &[1, 7], 1, Some((2, 0))),
         operation(1, &[1, 8], 3, Some((4, 0))),
@@ -165,11 +165,11 @@ fn a_stale_read_fits_no_order_and_is_named() {
 }
 
 #[test]
-fn what_has_no_answer_may_happen_late_or_never() {
+fn operation_without_reply_may_take_effect_late_or_never() {
     let lost = operation(0, &[1, 9], 1, None);
-    let read = |answer| operation(1, &[0], 50, Some((51, answer)));
-    for answer in [0, 9] {
-        assert_eq!(judge(&[lost.clone(), read(answer)]), Searched::Fits);
+    let read = |reply| operation(1, &[0], 50, Some((51, reply)));
+    for reply in [0, 9] {
+        assert_eq!(judge(&[lost.clone(), read(reply)]), Searched::Fits);
     }
     let twice = [
         lost.clone(),
@@ -186,8 +186,8 @@ fn what_has_no_answer_may_happen_late_or_never() {
 }
 
 #[test]
-fn what_is_void_by_now_happened_before_or_never() {
-    let read = |at, answer| operation(1, &[0], at, Some((at + 1, answer)));
+fn operation_cannot_take_effect_after_it_expires() {
+    let read = |at, reply| operation(1, &[0], at, Some((at + 1, reply)));
     let lost = |void_from| Operation {
         void_from,
         ..operation(0, &[1, 9], 1, None)
@@ -200,7 +200,7 @@ fn what_is_void_by_now_happened_before_or_never() {
 }
 
 #[test]
-fn many_that_are_void_by_now_take_few_steps() {
+fn many_expired_operations_take_few_search_steps() {
     let mut history = Vec::new();
     let mut sum = 0_u8;
     for n in 0..1_000_u64 {
@@ -217,14 +217,14 @@ fn many_that_are_void_by_now_take_few_steps() {
 }
 
 #[test]
-fn nothing_fits_and_nothing_begun_is_nothing_wrong() {
+fn history_without_replies_is_linearizable() {
     assert_eq!(judge(&[]), Searched::Fits);
     assert_eq!(judge(&[operation(0, &[0], 1, None)]), Searched::Fits);
 }
 
 #[test]
-fn it_gives_up_after_its_steps_and_says_so() {
-    // Twelve writes that nobody heard of, and a read of what none of them wrote.
+fn search_gives_up_at_its_step_limit() {
+    // Twelve additions without a reply, then a write whose reply no order can explain.
     let mut history: Vec<Operation> = (0..12)
         .map(|n| operation(n, &[2, 1 << (n % 8)], 1, None))
         .collect();
@@ -235,12 +235,12 @@ fn it_gives_up_after_its_steps_and_says_so() {
 }
 
 #[test]
-fn a_long_history_takes_few_steps() {
+fn long_history_takes_few_search_steps() {
     let mut history = Vec::new();
     let mut sum = 0_u8;
     for n in 0..4_000_u64 {
         sum = sum.wrapping_add(1);
-        // Eight at a time.
+        // Eight operations overlap at any time.
         let (begin, end) = (n * 10, n * 10 + 75);
         history.push(operation(0, &[2, 1], begin + 1, Some((end, sum))));
     }

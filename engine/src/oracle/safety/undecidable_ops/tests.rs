@@ -4,7 +4,7 @@ use super::*;
 use crate::oracle::testing::{World, chain, fork};
 use crate::vsr::message::Message;
 
-/// A vote with one testimony for each of the first ops.
+/// Builds a DoViewChange with one vote per op, from op 1. `forked` selects conflicting headers.
 fn vote(log_view: u32, votes: &[Vote], forked: bool) -> Rc<DoViewChange> {
     let headers = chain(votes.len() as u64);
     let entries: Vec<DvcEntry> = headers
@@ -39,7 +39,7 @@ fn bring(world: &mut World, replica: u8, vote: &Rc<DoViewChange>) {
 }
 
 #[test]
-fn cutting_an_op_that_nobody_can_read_is_a_violation() {
+fn truncating_an_op_without_a_nack_quorum_is_a_violation() {
     let mut world = World::new(3);
     bring(
         &mut world,
@@ -56,7 +56,7 @@ fn cutting_an_op_that_nobody_can_read_is_a_violation() {
 }
 
 #[test]
-fn cutting_an_op_that_a_quorum_never_had_is_right() {
+fn truncating_an_op_with_a_nack_quorum_passes() {
     let mut world = World::new(3);
     bring(&mut world, 1, &vote(0, &[Vote::Present, Vote::Nack], false));
     bring(&mut world, 2, &vote(0, &[Vote::Present], false));
@@ -66,7 +66,7 @@ fn cutting_an_op_that_a_quorum_never_had_is_right() {
 }
 
 #[test]
-fn an_older_log_that_names_another_entry_denies_even_with_a_damaged_slot() {
+fn conflicting_entry_in_older_log_is_a_nack_even_if_damaged() {
     let mut world = World::new(3);
     let canonical = vote(1, &[Vote::Present, Vote::Nack], false);
     let older = vote(0, &[Vote::Present, Vote::Abstain], true);
@@ -78,13 +78,13 @@ fn an_older_log_that_names_another_entry_denies_even_with_a_damaged_slot() {
 }
 
 #[test]
-fn damage_above_a_head_hides_nothing_beyond_the_last_slot_listed() {
+fn replica_with_uncertain_head_nacks_beyond_its_listed_slots() {
     for (listed, expected) in [(2, 0), (1, 1)] {
         let mut world = World::new(3);
         let slots = [Vote::Present, Vote::Abstain, Vote::Abstain];
         bring(&mut world, 0, &vote(0, &slots, false));
-        let denial = [Vote::Present, Vote::Present, Vote::Nack];
-        bring(&mut world, 1, &vote(0, &denial, false));
+        let nack = [Vote::Present, Vote::Present, Vote::Nack];
+        bring(&mut world, 1, &vote(0, &nack, false));
         let unsure = vote(0, &[Vote::Present, Vote::Present][..listed], false);
         let mut unsure = Rc::into_inner(unsure).unwrap();
         (unsure.head, unsure.uncertain) = (Op(1), true);
@@ -99,24 +99,24 @@ fn damage_above_a_head_hides_nothing_beyond_the_last_slot_listed() {
 }
 
 #[test]
-fn a_vote_counts_though_its_sender_went_on_to_the_next_view() {
+fn vote_counts_after_its_sender_moves_to_the_next_view() {
     let mut world = World::new(3);
     bring(
         &mut world,
         0,
         &vote(0, &[Vote::Present, Vote::Abstain], false),
     );
-    let denial = vote(0, &[Vote::Present], false);
-    bring(&mut world, 1, &denial);
-    bring(&mut world, 2, &denial);
-    world.send(2, 2, Message::DoViewChange(denial));
+    let nack = vote(0, &[Vote::Present], false);
+    bring(&mut world, 1, &nack);
+    bring(&mut world, 2, &nack);
+    world.send(2, 2, Message::DoViewChange(nack));
     world.start_view(1, &chain(1), 0);
     assert_eq!(world.found(Property::HonestStall), 0);
     assert_eq!(world.compared(Property::HonestStall), 1);
 }
 
 #[test]
-fn a_set_of_votes_without_the_damaged_log_may_decide_alone() {
+fn quorum_excluding_the_damaged_log_may_truncate() {
     let mut world = World::new(3);
     bring(
         &mut world,
@@ -130,7 +130,7 @@ fn a_set_of_votes_without_the_damaged_log_may_decide_alone() {
 }
 
 #[test]
-fn a_later_vote_that_denies_counts() {
+fn nack_in_a_resent_vote_counts() {
     let mut world = World::new(3);
     bring(
         &mut world,
@@ -144,7 +144,7 @@ fn a_later_vote_that_denies_counts() {
 }
 
 #[test]
-fn losing_a_copy_is_not_this_propertys_business() {
+fn truncating_an_op_with_a_copy_is_left_to_other_invariants() {
     let mut world = World::new(3);
     bring(
         &mut world,
@@ -157,7 +157,7 @@ fn losing_a_copy_is_not_this_propertys_business() {
 }
 
 #[test]
-fn a_primary_that_nobody_heard_is_not_judged() {
+fn view_is_not_checked_without_the_primarys_vote() {
     let mut world = World::new(3);
     bring(
         &mut world,
@@ -170,7 +170,7 @@ fn a_primary_that_nobody_heard_is_not_judged() {
 }
 
 #[test]
-fn votes_of_an_older_view_are_forgotten() {
+fn votes_of_an_older_view_are_ignored() {
     let mut world = World::new(3);
     let abstains = vote(0, &[Vote::Present, Vote::Abstain], false);
     bring(&mut world, 1, &abstains);
