@@ -1,31 +1,31 @@
-//! A Rust test that asserts that a run does not break the property that it broke. What it calls must never depend
-//! on how the run is simulated: only on the engine's one door.
+//! Generates a Rust regression test from a failing run. The generated code must use only the
+//! engine's public API, not the simulator's internals.
 
 use crate::oracle::Property;
 use crate::scenario::{Run, encode};
 
-/// Widest line of the link.
+/// The maximum width of a line of the URL in the generated test.
 const LINK_COLUMNS: usize = 84;
 
-/// A name that says what the test is for.
+/// Returns a default name for the generated test, from the invariant and the seed.
 #[must_use]
-pub fn test_name(run: &Run, property: Property) -> String {
-    let id = property.id().to_lowercase();
+pub fn test_name(run: &Run, invariant: Property) -> String {
+    let id = invariant.id().to_lowercase();
     format!("{id}_holds_with_seed_{}", run.seed)
 }
 
-/// The text of a test that plays the run for so many ticks, and fails where the property breaks.
+/// Returns the source of a test that runs for `ticks` ticks and fails if `invariant` is violated.
 #[must_use]
-pub fn test_source(run: &Run, property: Property, name: &str, ticks: u64) -> String {
+pub fn test_source(run: &Run, invariant: Property, name: &str, ticks: u64) -> String {
     let plain = Run {
         at: None,
         expected_hash: None,
         ..run.clone()
     };
     let link = wrapped(&encode(&plain));
-    let (id, title, meaning) = (property.id(), property.name(), property.meaning());
-    // What clients saw is searched for this one alone.
-    let (keep, search) = match property {
+    let (id, title, meaning) = (invariant.id(), invariant.name(), invariant.meaning());
+    // Only linearizability needs a search of the client history.
+    let (keep, search) = match invariant {
         Property::Linearizability => (
             "\n    session.keep_histories();",
             "\n    session.search_histories();",
@@ -58,7 +58,7 @@ fn {name}() {{
     )
 }
 
-/// The link over several lines of a string, parted before a key or an act.
+/// Wraps the URL over several lines of a string literal, breaking before a key or an action.
 fn wrapped(link: &str) -> String {
     let mut lines = vec![String::new()];
     for part in link.split_inclusive(['&', '_']) {

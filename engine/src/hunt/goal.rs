@@ -1,30 +1,30 @@
-//! What a hunt looks for in a run. Must never know how the run came about.
+//! Goals: the failure or condition that a run must reach, and that shrinking preserves.
 
 use crate::oracle::Property;
 use crate::run::Session;
 use crate::scenario::{Awaited, Baseline, Claim};
 
-/// Something that a run may show. It is asked at the end of every tick.
+/// A condition to look for in a run. It is evaluated at the end of every tick.
 pub trait Goal {
-    /// What is looked for, as a person reads it.
+    /// Returns a human-readable description of the goal.
     fn name(&self) -> String;
-    /// Whether the run shows it now.
+    /// Whether the simulation currently meets the goal.
     fn is_met(&self, session: &Session) -> bool;
-    /// Whether it may show in what clients saw alone, which is searched once the run is over.
+    /// Whether the goal needs the linearizability search over client histories after the run.
     fn needs_histories(&self) -> bool {
         false
     }
 }
 
-/// The run reaches a condition: a violation of one property, or anything else that conditions say.
+/// The goal that a script condition holds, such as the violation of an invariant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reaches(pub Awaited);
 
 impl Reaches {
-    /// The property is violated.
+    /// Returns the goal that `invariant` is violated.
     #[must_use]
-    pub fn violation_of(property: Property) -> Self {
-        Self(Claim::Violation(Some(property as u8)).into())
+    pub fn violation_of(invariant: Property) -> Self {
+        Self(Claim::Violation(Some(invariant as u8)).into())
     }
 }
 
@@ -35,7 +35,7 @@ impl Goal for Reaches {
 
     fn is_met(&self, session: &Session) -> bool {
         let simulator = session.simulator();
-        // A smaller cluster may lack what the condition names.
+        // A shrunk cluster may no longer have the replica or client that the condition names.
         self.0.check(simulator.values().cluster).is_ok()
             && self.0.holds(simulator, &Baseline::default())
     }
@@ -47,7 +47,7 @@ impl Goal for Reaches {
     }
 }
 
-/// The engine itself fails: tasks that never come to rest.
+/// The goal that the simulator itself fails, with tasks that never become idle (a livelock).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EngineFails;
 

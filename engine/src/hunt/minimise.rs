@@ -1,11 +1,12 @@
-//! Delta debugging: the fewest of a list that still do it. Must never know what the parts are.
+//! Delta debugging: reduces a list to a minimal sublist that still reproduces a failure.
 
-/// Drops parts of a list, big pieces first, as long as `does_it` says yes to what is left. Stops at
-/// `enough` parts, else where no single part can be spared, or at once where it says nothing.
+/// Removes chunks of `parts`, largest first, as long as `reproduces` returns `Some(true)` for the
+/// remainder. Stops when at most `enough` parts remain, when no single part can be removed, or as
+/// soon as `reproduces` returns `None`.
 pub(super) fn fewest<T: Clone>(
     mut parts: Vec<T>,
     enough: usize,
-    mut does_it: impl FnMut(&[T]) -> Option<bool>,
+    mut reproduces: impl FnMut(&[T]) -> Option<bool>,
 ) -> Vec<T> {
     let mut size = parts.len();
     while size > 0 && parts.len() > enough {
@@ -13,11 +14,11 @@ pub(super) fn fewest<T: Clone>(
         let mut end = parts.len();
         while end > 0 && parts.len() > enough {
             let begin = end.saturating_sub(size);
-            let mut left = parts.clone();
-            left.drain(begin..end);
-            match does_it(&left) {
+            let mut remaining = parts.clone();
+            remaining.drain(begin..end);
+            match reproduces(&remaining) {
                 Some(true) => {
-                    parts = left;
+                    parts = remaining;
                     has_dropped = true;
                 }
                 Some(false) => {}
@@ -39,39 +40,42 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_needed_stays_and_nothing_else() {
+    fn keeps_exactly_the_required_elements() {
         for needed in [vec![], vec![0], vec![99], vec![3, 50, 51], vec![1, 2, 97]] {
             let mut calls = 0;
-            let left = fewest((0..100).collect(), 0, |parts: &[i32]| {
+            let remaining = fewest((0..100).collect(), 0, |parts: &[i32]| {
                 calls += 1;
                 Some(needed.iter().all(|part| parts.contains(part)))
             });
-            assert_eq!(left, needed);
+            assert_eq!(remaining, needed);
             assert!(calls < 120, "{calls} calls for {needed:?}");
         }
     }
 
     #[test]
-    fn a_pair_of_which_either_will_do_loses_one() {
+    fn keeps_one_of_two_interchangeable_elements() {
         let either = |parts: &[i32]| Some(parts.contains(&4) || parts.contains(&60));
         assert_eq!(fewest((0..100).collect(), 0, either).len(), 1);
     }
 
     #[test]
-    fn it_stops_at_once_where_nothing_is_said() {
+    fn stops_when_the_predicate_returns_none() {
         let mut calls = 0;
-        let left = fewest((0..100).collect(), 0, |_: &[i32]| {
+        let remaining = fewest((0..100).collect(), 0, |_: &[i32]| {
             calls += 1;
             (calls < 3).then_some(calls == 2)
         });
-        assert_eq!((calls, left.len()), (3, 50));
+        assert_eq!((calls, remaining.len()), (3, 50));
     }
 
     #[test]
-    fn the_search_stops_where_few_are_left() {
-        let left = fewest((0..100).collect(), 10, |parts: &[i32]| {
+    fn stops_when_the_list_is_short_enough() {
+        let remaining = fewest((0..100).collect(), 10, |parts: &[i32]| {
             Some(parts.contains(&7))
         });
-        assert!(left.len() <= 10 && left.contains(&7), "{left:?}");
+        assert!(
+            remaining.len() <= 10 && remaining.contains(&7),
+            "{remaining:?}"
+        );
     }
 }

@@ -1,10 +1,10 @@
 //! Fuzzing and shrinking: finds failing runs and reduces them to short scripts.
 //!
-//! `storm` executes a run as a sweep does, and `actions` fuzzes script actions. To shrink a failure, `goal`
-//! identifies it, `probe` tests whether a candidate reproduces it, `rewrite` turns random faults into
-//! explicit actions, and `shrink` applies the reductions in `moves` and `weaken`. `mutants` pairs each
-//! mutation with a schedule that exposes it, `shown` finds a run's first failure, and `odds` estimates
-//! failure probability over time.
+//! `fuzz_run` executes a run as a sweep does, and `actions` fuzzes script actions. To shrink a
+//! failure, `goal` identifies it, `probe` tests whether a candidate reproduces it, `rewrite` turns
+//! random faults into explicit actions, and `shrink` applies the reductions in `candidates` and
+//! `weaken`. `mutants` pairs each mutation with a story that exposes it, `first_failure` finds a
+//! run's first failure, and `odds` estimates failure probability over time.
 
 mod actions;
 mod as_test;

@@ -1,22 +1,21 @@
-//! Ways to make a script smaller besides dropping acts: default values, no story, acts sooner after
-//! one another, fewer clients and replicas. Each gives candidates; who asks tries them. Must never
-//! play a run.
+//! Shrinking candidates other than removing user actions: default settings, a shorter story,
+//! earlier actions, a smaller cluster. The shrinker tests which of them still fail.
 
 use crate::ids::Tick;
 use crate::scenario::{Cluster, Run, Setting, Story, Workload};
 
-/// The same with one value as it is by default, for each that differs; all of them at once first.
+/// Returns candidates with settings reset to their defaults: first all at once, then one at a time.
 pub(super) fn defaults(run: &Run) -> Vec<Run> {
-    let plain = Run::default();
+    let defaults = Run::default();
     let changed: Vec<Setting> = Setting::ALL
         .into_iter()
-        .filter(|setting| setting.read(run) != setting.read(&plain))
+        .filter(|setting| setting.read(run) != setting.read(&defaults))
         .filter(|&setting| setting != Setting::Load || run.workload.load_per_million > 0)
         .collect();
     let reset = |settings: &[Setting]| {
         let mut candidate = run.clone();
         for setting in settings {
-            setting.write(setting.read(&plain), &mut candidate);
+            setting.write(setting.read(&defaults), &mut candidate);
         }
         candidate
     };
@@ -28,7 +27,7 @@ pub(super) fn defaults(run: &Run) -> Vec<Run> {
     candidates
 }
 
-/// The same without its story, or without one action of it.
+/// Returns candidates without the story, and then without one of its actions.
 pub(super) fn shorter_stories(run: &Run) -> Vec<Run> {
     let actions = run.story.actions();
     if actions.is_empty() {
@@ -39,29 +38,29 @@ pub(super) fn shorter_stories(run: &Run) -> Vec<Run> {
         ..run.clone()
     };
     let mut candidates = vec![with(Story::default())];
-    for place in (0..actions.len()).rev() {
-        let mut left = actions.to_vec();
-        left.remove(place);
-        candidates.push(with(Story::own(left)));
+    for index in (0..actions.len()).rev() {
+        let mut remaining = actions.to_vec();
+        remaining.remove(index);
+        candidates.push(with(Story::own(remaining)));
     }
     candidates
 }
 
-/// The same with all acts from one on sooner: the quiet before it is shorter.
+/// Returns candidates that each move one action, and all later ones, to an earlier tick.
 pub(super) fn sooner(run: &Run) -> Vec<Run> {
     let mut candidates = Vec::new();
-    for place in 0..run.acts.len() {
-        let before = place
+    for index in 0..run.acts.len() {
+        let before = index
             .checked_sub(1)
             .map_or(Tick(0), |before| run.acts[before].tick);
-        let quiet = run.acts[place].tick.0 - before.0;
-        for less in [quiet.saturating_sub(1), quiet / 2, quiet / 4, quiet / 16] {
+        let gap = run.acts[index].tick.0 - before.0;
+        for less in [gap.saturating_sub(1), gap / 2, gap / 4, gap / 16] {
             if less == 0 {
                 continue;
             }
             let mut candidate = run.clone();
-            for act in &mut candidate.acts[place..] {
-                act.tick = Tick(act.tick.0 - less);
+            for action in &mut candidate.acts[index..] {
+                action.tick = Tick(action.tick.0 - less);
             }
             candidates.push(candidate);
         }
@@ -69,8 +68,8 @@ pub(super) fn sooner(run: &Run) -> Vec<Run> {
     candidates
 }
 
-/// The same with a smaller cluster, the smallest first. What its acts name may be gone with it; such
-/// a Run is refused when it is played.
+/// Returns candidates with fewer topic partitions, clients or replicas, smallest first. A candidate
+/// whose actions refer to a removed one fails validation when it is run.
 pub(super) fn smaller_clusters(run: &Run) -> Vec<Run> {
     let cluster = run.cluster;
     let of = |cluster: Cluster| {
@@ -94,7 +93,7 @@ pub(super) fn smaller_clusters(run: &Run) -> Vec<Run> {
         .collect()
 }
 
-/// The same with fewer shards, one first.
+/// Returns candidates with fewer shards, starting with one.
 pub(super) fn fewer_shards(run: &Run) -> Vec<Run> {
     let fewer = (1..run.shards.count).map(|count| {
         let mut candidate = run.clone();
@@ -104,7 +103,7 @@ pub(super) fn fewer_shards(run: &Run) -> Vec<Run> {
     fewer.collect()
 }
 
-/// The same with one more rule in force.
+/// Returns candidates that each re-enable one disabled rule.
 pub(super) fn fewer_mutations(run: &Run) -> Vec<Run> {
     let fewer = run.mutations.iter().map(|mutation| {
         let mut candidate = run.clone();
@@ -114,7 +113,7 @@ pub(super) fn fewer_mutations(run: &Run) -> Vec<Run> {
     fewer.collect()
 }
 
-/// The same with less to do for its clients.
+/// Returns candidates with a lower client request rate.
 pub(super) fn less_work(run: &Run) -> Vec<Run> {
     let load = run.workload.load_per_million;
     [0, load / 4]

@@ -1,5 +1,5 @@
-//! Which schedule shows what each mutation breaks, and how a random run shows it: the proof that the
-//! oracles see what they are for. Must never know who prints the table.
+//! Mutation tests of the checkers: for each disabled protocol rule, a story that exposes it and the
+//! invariants that it must violate. A mutation can also be tried on random runs.
 
 use crate::ids::Tick;
 use crate::oracle::{Property, Violation};
@@ -8,22 +8,22 @@ use crate::scenario::{Profile, Run, StoryScript};
 use crate::trace::{Recorder, Recording};
 use crate::vsr::mutation::{Mutation, Mutations};
 
-/// Ticks that a schedule has to its end, and a mutated one to its violations.
+/// Ticks allowed for a story to finish or, with its mutation, to cause the expected violations.
 const SCHEDULE_TICKS: u32 = 10_000;
 
-/// Ticks of a random run's storm.
+/// The length of the fault phase of a random run.
 const STORM_TICKS: u32 = 10_000;
 
-/// A row of the table.
+/// A mutation test: a disabled rule, a story that exposes it, and the invariants it must violate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Mutant {
-    /// The mutation.
+    /// The rule to disable.
     pub mutation: Mutation,
-    /// What has to be off as well: another rule alone would hide it.
+    /// Other rules that must be disabled too, because they would mask the mutation.
     pub beside: &'static [Mutation],
-    /// The built-in story that shows it.
+    /// The id of the built-in story that exposes the mutation.
     pub story: &'static str,
-    /// The properties that must break there.
+    /// The invariants that the story must violate.
     pub breaks: &'static [Property],
 }
 
@@ -36,18 +36,20 @@ const fn mutant(mutation: Mutation, story: &'static str, breaks: &'static [Prope
     }
 }
 
-/// The table. Where a rule is off alone and another one makes up for it, that is off beside it:
+/// The mutation tests. Some rules are masked by a second rule, which is then disabled too:
 ///
-/// - M44: a next primary that is behind fetches what it lacks before it begins, so that its turn costs time
-///   alone.
-/// - M48 and M53: a view's log comes to those whom its votes did not reach, and the other way round.
-/// - M50: no entry has other parents, as long as nobody listens to a former primary.
-/// - M52: acks out of order lose nothing as long as a replica that boots keeps, and speaks for, what stands
-///   beyond a missing entry. Each committed op is then held by a replication quorum on its own, whatever
-///   stands below it, and a merge asks op by op.
-/// - M57: who does not ask for a newer view when it hears of one does so when its own falls silent.
-/// - M68: what a primary takes a second time, since it has not executed the first, is judged again when it is
-///   executed.
+/// - M44: a lagging candidate primary fetches its missing entries before it starts the view, so the
+///   mutation alone only costs time.
+/// - M48 and M53: a replica that missed a view's votes still learns of it from its log, and vice
+///   versa.
+/// - M50: no entry has a wrong parent as long as replicas ignore former primaries.
+/// - M52: out-of-order acks lose nothing as long as a restarting replica keeps and reports the
+///   entries beyond a hole. Each committed op then has its own replication quorum, regardless of
+///   earlier ops, and the log merge decides op by op.
+/// - M57: a replica that does not request a newer view on hearing of it still does so when its own
+///   view times out.
+/// - M68: a duplicate request that the primary accepts before executing the original is checked
+///   again at execution.
 pub const MUTANTS: &[Mutant] = &[
     mutant(Mutation::CommitAlone, "m01", &[Property::Durability]),
     mutant(Mutation::SmallViewQuorum, "a9", &[Property::Durability]),
@@ -219,30 +221,30 @@ pub const MUTANTS: &[Mutant] = &[
     ),
 ];
 
-/// What came of a schedule without and with its mutation.
+/// The result of running a story with and without its mutation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Trial {
-    /// The verdict of the protocol as it is.
+    /// The verdict without the mutation.
     pub clean: Verdict,
-    /// The first violation of each property that broke with the mutation.
+    /// The first violation of each invariant with the mutation.
     pub fired: Vec<Violation>,
-    /// Decisions that were made otherwise for it.
+    /// How many decisions the mutation changed.
     pub hits: u64,
-    /// Whether the protocol as it is kept its promise, and the mutation broke what it must.
+    /// Whether the story passed without the mutation, and had every expected violation with it.
     pub passed: bool,
 }
 
 impl Mutant {
-    /// The rules that are off.
+    /// Returns all the rules that this test disables.
     #[must_use]
     pub fn mutations(&self) -> Mutations {
         self.beside.iter().copied().chain([self.mutation]).collect()
     }
 
-    /// The schedule with these rules off.
+    /// Returns the story's run with `mutations` applied.
     ///
     /// # Panics
-    /// If the table names no built-in story, which a test rules out.
+    /// If the story is not built in. A test checks that it is.
     #[must_use]
     pub fn schedule(&self, mutations: Mutations) -> Run {
         let run = StoryScript::find(self.story).map(StoryScript::run);
@@ -251,19 +253,19 @@ impl Mutant {
         run
     }
 
-    /// Plays the schedule, off and on.
+    /// Runs the story with and without the mutation.
     #[must_use]
     pub fn try_schedule(&self) -> Trial {
         let clean = verdict_of(self.schedule(Mutations::NONE));
         let mut session = start(self.schedule(self.mutations()));
-        let has_broken = |session: &Session, property: &Property| {
+        let has_broken = |session: &Session, invariant: &Property| {
             let violations = session.violations();
-            violations.iter().any(|found| found.property == *property)
+            violations.iter().any(|found| found.property == *invariant)
         };
         let breaks_all = |session: &Session| {
             self.breaks
                 .iter()
-                .all(|property| has_broken(session, property))
+                .all(|invariant| has_broken(session, invariant))
         };
         while !breaks_all(&session) && session.cursor().tick < Tick(u64::from(SCHEDULE_TICKS)) {
             session.advance_ticks(1);
@@ -272,7 +274,7 @@ impl Mutant {
             }
         }
         if !breaks_all(&session) {
-            // Some rules are for what comes after all faults.
+            // Some violations appear only in the quiesce phase.
             session.settle();
         }
         let hits = session.mutations()[self.mutation.place()].hits;
@@ -284,7 +286,7 @@ impl Mutant {
         }
     }
 
-    /// What a random run of `swarm` breaks with the mutation and keeps without, where it does.
+    /// Returns the first violation of a swarm run with the mutation, if the seed passes without it.
     #[must_use]
     pub fn try_seed(&self, seed: u64) -> Option<Violation> {
         let run = |mutations| {
@@ -297,8 +299,8 @@ impl Mutant {
             run
         };
         let found = storm(run(self.mutations()))?;
-        let is_its_work = storm(run(Mutations::NONE)).is_none();
-        is_its_work.then_some(found)
+        let is_caused_by_mutation = storm(run(Mutations::NONE)).is_none();
+        is_caused_by_mutation.then_some(found)
     }
 }
 
@@ -307,7 +309,7 @@ fn start(run: Run) -> Session {
     Session::new(run, recorder).expect("a run of the table is valid")
 }
 
-/// Plays a schedule to its end and through the end phase.
+/// Runs a story to its end, followed by the quiesce phase.
 fn verdict_of(run: Run) -> Verdict {
     let mut session = start(run);
     session.advance_ticks(SCHEDULE_TICKS);
@@ -315,12 +317,12 @@ fn verdict_of(run: Run) -> Verdict {
     session.verdict()
 }
 
-/// Excused: the schedule ends with an honest stall.
+/// Whether the run passed: it converged, or ended in an expected stall.
 fn is_clean(verdict: &Verdict) -> bool {
     matches!(verdict.kind, VerdictKind::Converged | VerdictKind::Excused)
 }
 
-/// The first violation of each property, in the order they were found.
+/// Returns the first violation of each invariant, in the order they were found.
 fn firsts(violations: Vec<Violation>) -> Vec<Violation> {
     let mut firsts: Vec<Violation> = Vec::new();
     for violation in violations {
@@ -334,7 +336,7 @@ fn firsts(violations: Vec<Violation>) -> Vec<Violation> {
     firsts
 }
 
-/// The first violation of a random run, in its storm or its end phase.
+/// Simulates the fault and quiesce phases of a random run, and returns its first violation.
 fn storm(run: Run) -> Option<Violation> {
     let mut session = start(run);
     for _ in 0..STORM_TICKS / 100 {

@@ -1,6 +1,5 @@
-//! Was it bound to happen? From many moments of a run futures are played in which nobody does anything more and
-//! luck is another; where the share of those that come to the same jumps, something made the difference.
-//! Must never know who plays them, nor how many at a time.
+//! Failure probability over time. The run is forked at many ticks, and each fork is reseeded and
+//! gets no further actions. A jump in the forks' failure rate shows when failure became inevitable.
 
 use serde::Serialize;
 
@@ -12,63 +11,64 @@ use crate::run::Session;
 use crate::scenario::{Awaited, Baseline, Claim, Cursor, Run};
 use crate::trace::{Class, Recorder, Recording, Row};
 
-/// Stretches between the first moments that are asked.
+/// The number of equal intervals between the ticks that are sampled first.
 const STRETCHES: u64 = 16;
 
-/// A jump that is spread over more known moments than these is as sharp as it gets: luck itself is spread there.
+/// A jump that spans more sample intervals than this is not refined further, because the
+/// probability really changes gradually there.
 const INSIDE_MAX: usize = 3;
 
-/// View-change waits that a future has: stories wait as long.
+/// The default length of a reseeded run, in view change timeouts. Stories wait equally long.
 const WAITS: u32 = 5;
 
-/// How often an estimate of 95 % lies farther off, in deviations of a normal one.
+/// The z-score of a 95% confidence interval.
 const DEVIATIONS: f64 = 1.96;
 
-/// Events of a stretch that are kept, and how many of them are told.
+/// How many events are recorded during a jump in probability, and how many of them are shown.
 const EVENTS_KEPT: usize = 1 << 14;
 const EVENTS_TOLD: usize = 3;
 
-/// What is asked of each future.
+/// The outcome whose probability is estimated: a condition, and a time limit for reaching it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Question {
     awaited: Awaited,
-    /// Whether it counts that it never comes.
+    /// Whether the outcome is that the condition never holds.
     is_denied: bool,
     within_ticks: u32,
 }
 
 impl Question {
-    /// Reads a condition as scripts write it, `violation-I4`; `never-reply` asks whether it never holds. Without a
-    /// number of ticks a future of the run has as long as a story waits.
+    /// Parses a script condition such as `violation-I4`. A `never-` prefix, as in `never-reply`,
+    /// negates it. `within_ticks` defaults to five view change timeouts.
     ///
     /// # Errors
-    /// If it is no condition.
+    /// If `text` is not a valid condition.
     pub fn read(text: &str, run: &Run, within_ticks: Option<u32>) -> Result<Self, InputError> {
-        let denied = text.strip_prefix("never-");
+        let negated = text.strip_prefix("never-");
         let usual = run.knobs.view_change_wait_ticks.saturating_mul(WAITS);
         Ok(Self {
-            awaited: Awaited::for_cluster(denied.unwrap_or(text), run.cluster)?,
-            is_denied: denied.is_some(),
+            awaited: Awaited::for_cluster(negated.unwrap_or(text), run.cluster)?,
+            is_denied: negated.is_some(),
             within_ticks: within_ticks.unwrap_or(usual),
         })
     }
 
-    /// How long a future has.
+    /// Returns how many ticks a reseeded run has to reach the condition.
     #[must_use]
     pub fn within_ticks(&self) -> u32 {
         self.within_ticks
     }
 
-    /// What is waited for.
+    /// Returns the condition, without any `never-` prefix.
     #[must_use]
     pub fn awaited(&self) -> &Awaited {
         &self.awaited
     }
 
-    /// Whether a run comes to it that nobody touches any more. What is lost may show only once all that is broken
-    /// is mended: a violation has that long.
-    pub fn is_met(&self, future: &mut Session) -> bool {
-        self.is_met_unless(future, &|| false) == Some(true)
+    /// Simulates a reseeded run and returns whether it has the outcome. A violation also counts if
+    /// it appears after the cluster is healed, because data loss may be invisible until then.
+    pub fn is_met(&self, fork: &mut Session) -> bool {
+        self.is_met_unless(fork, &|| false) == Some(true)
     }
 
     /// Reseeds a run after a tick and tests the outcome. Abandons a long run and returns `None` once
@@ -95,27 +95,27 @@ impl Question {
         Ok(self.is_met_unless(&mut session, stop))
     }
 
-    fn is_met_unless(&self, future: &mut Session, stop: &dyn Fn() -> bool) -> Option<bool> {
-        let baseline = Baseline::of(future.simulator());
+    fn is_met_unless(&self, fork: &mut Session, stop: &dyn Fn() -> bool) -> Option<bool> {
+        let baseline = Baseline::of(fork.simulator());
         let mut holds = false;
         for _ in 0..self.within_ticks {
-            if should_stop(future, stop) {
+            if should_stop(fork, stop) {
                 return None;
             }
-            future.advance_ticks(1);
-            holds = self.awaited.holds(future.simulator(), &baseline);
-            if holds || future.has_failed() {
+            fork.advance_ticks(1);
+            holds = self.awaited.holds(fork.simulator(), &baseline);
+            if holds || fork.has_failed() {
                 break;
             }
         }
-        let came = holds
+        let reached = holds
             || self.is_of_violation() && {
-                future.heal();
-                future.settle();
-                let simulator = future.simulator();
+                fork.heal();
+                fork.settle();
+                let simulator = fork.simulator();
                 self.awaited.holds(simulator, &Baseline::default())
             };
-        Some(came != self.is_denied)
+        Some(reached != self.is_denied)
     }
 
     fn is_of_violation(&self) -> bool {
@@ -123,42 +123,42 @@ impl Question {
     }
 }
 
-/// A run as it goes on from the end of a tick, when nobody does anything more and luck is another.
+/// Simulates a run to the end of tick `after`, then drops its remaining actions and reseeds it.
 ///
 /// # Errors
-/// If the run contradicts itself.
-pub fn future_of(run: &Run, after: Tick, luck: u32) -> Result<Session, InputError> {
+/// If the run is invalid.
+pub fn future_of(run: &Run, after: Tick, seed: u32) -> Result<Session, InputError> {
     let mut session = Session::new(run.clone(), Recorder::new(Recording::Nothing, 0))?;
     session.advance_ticks(u32::try_from(after.0).unwrap_or(u32::MAX));
-    session.leave_alone(luck);
+    session.leave_alone(seed);
     Ok(session)
 }
 
-/// The futures of one moment that were played.
+/// The outcomes of the reseeded runs forked at one tick.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Moment {
-    /// They part at the end of this tick.
+    /// The runs are forked at the end of this tick.
     pub tick: Tick,
-    /// How many.
+    /// The number of reseeded runs.
     pub futures: u32,
-    /// The lucks of those that came to what was asked.
+    /// The seeds of the runs that had the outcome.
     pub came: Vec<u32>,
 }
 
 impl Moment {
-    /// Of how many futures in one it comes.
+    /// Returns the fraction of reseeded runs that had the outcome.
     #[must_use]
     pub fn share(&self) -> f64 {
         self.came_count() / f64::from(self.futures.max(1))
     }
 
-    /// Between which shares the true one lies, in 95 of 100 cases: Wilson's interval.
+    /// Returns the 95% confidence interval of the probability (Wilson score interval).
     #[must_use]
     pub fn interval(&self) -> [f64; 2] {
         let count = f64::from(self.futures.max(1));
-        let (share, square) = (self.share(), DEVIATIONS * DEVIATIONS);
-        let middle = share + square / (2.0 * count);
-        let spread = share * (1.0 - share) / count + square / (4.0 * count * count);
+        let (p, square) = (self.share(), DEVIATIONS * DEVIATIONS);
+        let middle = p + square / (2.0 * count);
+        let spread = p * (1.0 - p) / count + square / (4.0 * count * count);
         let half = DEVIATIONS * spread.sqrt();
         let whole = 1.0 + square / count;
         [(middle - half) / whole, (middle + half) / whole].map(|end| end.clamp(0.0, 1.0))
@@ -168,14 +168,15 @@ impl Moment {
         f64::from(u32::try_from(self.came.len()).unwrap_or(u32::MAX))
     }
 
-    /// Whether chance alone hardly explains that the shares differ.
+    /// Whether the probabilities differ significantly: their confidence intervals do not overlap.
     fn differs_from(&self, other: &Self) -> bool {
         let ([low, high], [other_low, other_high]) = (self.interval(), other.interval());
         high < other_low || other_high < low
     }
 }
 
-/// The narrowest stretches over which the share changes by more than chance explains: places in `known` of their ends.
+/// Returns the narrowest disjoint intervals over which the probability changes significantly, as
+/// pairs of indices into `known`.
 fn steps(known: &[Moment]) -> Vec<[usize; 2]> {
     let narrowest = |last: usize| {
         let mut before = (0..last).rev();
@@ -186,29 +187,29 @@ fn steps(known: &[Moment]) -> Vec<[usize; 2]> {
     sort_by_key(&mut found, |&[first, last]| {
         known[last].tick.0 - known[first].tick.0
     });
-    let mut apart: Vec<[usize; 2]> = Vec::new();
+    let mut disjoint: Vec<[usize; 2]> = Vec::new();
     for step in found {
-        if apart
+        if disjoint
             .iter()
             .all(|other| step[1] <= other[0] || other[1] <= step[0])
         {
-            apart.push(step);
+            disjoint.push(step);
         }
     }
-    apart
+    disjoint
 }
 
-/// The moments of a run that are asked one after the other, until each jump is found.
+/// Chooses the ticks to sample, bisecting until each jump in probability is located.
 #[derive(Clone, Debug)]
 pub struct Inquiry {
     end: Tick,
     known: Vec<Moment>,
-    /// To be asked now, the first at the end.
+    /// The ticks still to sample in this round, in reverse order.
     wanted: Vec<Tick>,
 }
 
 impl Inquiry {
-    /// Asks up to the end of a tick.
+    /// Starts a search over the ticks up to `end`.
     #[must_use]
     pub fn up_to(end: Tick) -> Self {
         Self {
@@ -218,7 +219,7 @@ impl Inquiry {
         }
     }
 
-    /// The moment to ask next; nothing once all that can be known is.
+    /// Returns the next tick to sample, or `None` when the search is complete.
     pub fn next_moment(&mut self) -> Option<Tick> {
         if self.wanted.is_empty() {
             self.wanted = next_moments(&self.known, self.end);
@@ -227,34 +228,34 @@ impl Inquiry {
         self.wanted.pop()
     }
 
-    /// Takes in what came of a moment.
-    pub fn learn(&mut self, moment: Moment) {
-        let place = self.known.partition_point(|other| other.tick < moment.tick);
-        self.known.insert(place, moment);
+    /// Records the result of sampling a tick.
+    pub fn learn(&mut self, sample: Moment) {
+        let index = self.known.partition_point(|other| other.tick < sample.tick);
+        self.known.insert(index, sample);
     }
 
-    /// The moments that were asked, in order.
+    /// Returns the samples so far, in tick order.
     #[must_use]
     pub fn known(&self) -> &[Moment] {
         &self.known
     }
 }
 
-/// Which moments to ask next, given those that were, in their order: first some that are evenly spread up to the end,
-/// then the middles of stretches over which the share jumps, until each jump lies in one tick or grows no sharper.
+/// Returns the ticks to sample next. The first round is evenly spaced up to `end`. Later rounds
+/// bisect each jump in probability, until it is one tick wide or cannot be narrowed.
 fn next_moments(known: &[Moment], end: Tick) -> Vec<Tick> {
     if known.is_empty() {
         let mut ticks: Vec<Tick> = (0..=STRETCHES)
-            .map(|place| Tick(end.0 * place / STRETCHES))
+            .map(|index| Tick(end.0 * index / STRETCHES))
             .collect();
         ticks.dedup();
         return ticks;
     }
     let steps = steps(known);
-    let blunt = steps
+    let refinable = steps
         .into_iter()
         .filter(|[first, last]| last - first <= INSIDE_MAX);
-    blunt
+    refinable
         .filter_map(|[first, last]| {
             let gaps = known[first..=last].windows(2);
             let ticks = gaps.map(|pair| (pair[0].tick.0, pair[1].tick.0));
@@ -264,21 +265,21 @@ fn next_moments(known: &[Moment], end: Tick) -> Vec<Tick> {
         .collect()
 }
 
-/// A place where the share jumps.
+/// An interval in which the probability changes significantly.
 #[derive(Clone, Debug, Serialize)]
 pub struct Jump {
-    /// The last moment before.
+    /// The last sampled tick before the jump.
     pub before: Tick,
-    /// The first moment after.
+    /// The first sampled tick after the jump.
     pub after: Tick,
-    /// What happened between them: what is big, else what was decided.
+    /// The most notable events during the jump: actions and major events first.
     pub events: Vec<Row>,
 }
 
-/// Where the share jumps, the largest jump first, with what happened there.
+/// Returns the jumps in probability, largest first, each with the events that happened during it.
 ///
 /// # Errors
-/// If the run contradicts itself.
+/// If the run is invalid.
 pub fn jumps(run: &Run, known: &[Moment]) -> Result<Vec<Jump>, InputError> {
     let mut steps = steps(known);
     let height = |&[first, last]: &[usize; 2]| (known[last].share() - known[first].share()).abs();
@@ -311,7 +312,7 @@ fn events_between(run: &Run, before: Tick, after: Tick) -> Result<Vec<Row>, Inpu
         .into_iter()
         .partition(|row| row.big || row.by.is_some());
     others.retain(|row| !matches!(row.class, Class::Timer | Class::Packet));
-    // What somebody did is the cause of what it came to.
+    // List actions first, since they cause the other events.
     sort_by_key(&mut big, |row| row.by.is_none());
     big.extend(others);
     big.truncate(EVENTS_TOLD);

@@ -1,5 +1,4 @@
-//! Plays a Run until it shows what is looked for, and writes down which faults the dice injected on
-//! the way. Must never judge whether what it found is worth keeping.
+//! Simulates a run until it meets a goal, and records the random faults injected along the way.
 
 use crate::error::InputError;
 use crate::hunt::Goal;
@@ -8,44 +7,44 @@ use crate::run::Session;
 use crate::scenario::{Run, TimedAct};
 use crate::trace::{Actor, EventKind, Recorder, Recording};
 
-/// How far a Run is played at most.
+/// When to stop simulating a run that has not met its goal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Limit {
-    /// To the end of this tick.
+    /// Stop at the end of this tick.
     At(Tick),
-    /// Until its end phase is over; that must begin by this tick.
+    /// Stop when the quiesce phase ends, or at this tick if it has not begun by then.
     Settled(Tick),
 }
 
-/// Where a Run showed what is looked for.
+/// The point at which a run first met its goal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Found {
-    /// At the end of this tick for the first time.
+    /// The first tick at whose end the goal was met.
     pub tick: Tick,
-    /// The run hash there.
+    /// The run hash at that tick.
     pub hash: u64,
 }
 
-/// What came of playing a Run.
+/// The result of simulating a run in search of a goal.
 #[derive(Clone, Debug)]
 pub struct Probe {
-    /// Where it showed what is looked for; nothing where it never did.
+    /// Where the goal was met, or `None` if it never was.
     pub found: Option<Found>,
-    /// The faults that the dice injected up to there, as the acts that do the same.
+    /// The random faults injected up to that point, as equivalent script actions.
     pub injected: Vec<TimedAct>,
 }
 
 /// Ticks between two checks of a time limit.
 pub(super) const POLL_TICKS: u64 = 1_000;
 
-/// Events of one tick that are kept; a tick has some thousands at most.
+/// The capacity of the event buffer. It must hold one tick's events, a few thousand at most.
 const EVENTS_KEPT: usize = 1 << 16;
 
-/// Plays a Run until the goal is met, at most to the limit. With `kept`, dice inject nothing but
-/// these faults.
+/// Simulates a run until it meets `goal` or reaches `limit`. If `kept` is given, all random faults
+/// other than those are suppressed.
 ///
 /// # Errors
-/// If the Run contradicts itself.
+/// If the run is invalid.
 pub fn play(
     run: &Run,
     kept: Option<&[TimedAct]>,
@@ -117,7 +116,8 @@ fn is_over(session: &Session, limit: Limit) -> bool {
         }
 }
 
-/// Takes over the faults among the events from a number on; the number to go on from.
+/// Appends the random faults among the events from number `next` on to `injected`. Returns the
+/// event number to continue from.
 fn gather(session: &Session, next: u64, injected: &mut Vec<TimedAct>) -> u64 {
     let record = session.simulator().world().record.borrow();
     let recorder = record.recorder();

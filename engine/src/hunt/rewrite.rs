@@ -1,10 +1,11 @@
-//! A random run as a script: the dice that injected faults are stilled, and the faults stand as acts
-//! at their ticks. Delays, torn writes, and at first loss and duplication, stay dice: their draws are
-//! keyed by packet and by write, so they fall the same. Must never play a run.
+//! Converts a run with random faults into a script: fault injection is disabled, and each injected
+//! fault becomes an action at its tick. Delays, torn writes and (initially) packet loss and
+//! duplication stay random. Their draws are keyed by packet and by write, so they come out the
+//! same.
 //!
-//! The script's run hashes are those of the random run at every tick, unless a person worked on the
-//! same links: the script's faults lie in the person's own layer of a link, since that is all that a
-//! script can reach.
+//! The script has the same run hash as the random run at every tick, unless user actions affected
+//! the same links. A link keeps user faults and random faults in separate layers, and a script can
+//! change only the user's.
 
 use crate::error::InputError;
 use crate::ids::{Process, Tick};
@@ -16,7 +17,7 @@ use crate::scenario::{
 };
 use crate::trace::{EventKind, Fate, Recorder, Recording};
 
-/// Writes a random run as a script: `injected` are the faults that its dice injected.
+/// Converts a run into a script, replacing its random faults with the actions in `injected`.
 #[must_use]
 pub fn rewrite(run: &Run, injected: &[TimedAct]) -> Run {
     let mut script = run.clone();
@@ -55,15 +56,15 @@ fn still_dice(run: &mut Run) {
     };
 }
 
-/// What wakes the dice while the run goes on is followed by what stills them again.
+/// After each action that enables random faults mid-run, inserts actions that disable them again.
 fn keep_stilled(run: &mut Run) {
     let acts = std::mem::take(&mut run.acts);
     for act in acts {
         run.acts.push(act);
         let tick = act.tick;
-        let stills = stills(act.action.verb);
+        let disabling = stills(act.action.verb);
         run.acts
-            .extend(stills.map(|action| TimedAct { tick, action }));
+            .extend(disabling.map(|action| TimedAct { tick, action }));
     }
     let actions = run.story.actions();
     if !actions
@@ -72,14 +73,14 @@ fn keep_stilled(run: &mut Run) {
     {
         return;
     }
-    let mut stilled = Vec::new();
+    let mut rewritten = Vec::new();
     for &action in actions {
-        stilled.push(action);
+        rewritten.push(action);
         let trigger = Trigger::After(0);
-        let stills = stills(action.action.verb);
-        stilled.extend(stills.map(|action| StoryAction { trigger, action }));
+        let disabling = stills(action.action.verb);
+        rewritten.extend(disabling.map(|action| StoryAction { trigger, action }));
     }
-    run.story = Story::own(stilled);
+    run.story = Story::own(rewritten);
 }
 
 fn stills(verb: Verb) -> impl Iterator<Item = Action> {
@@ -97,11 +98,11 @@ fn stills(verb: Verb) -> impl Iterator<Item = Action> {
         })
 }
 
-/// Writes loss and duplication as acts on single packets, too, up to a tick: the run that comes of it
-/// delivers the same, at the same ticks.
+/// Converts random packet loss and duplication up to `until` into actions on individual packets.
+/// The resulting run delivers the same packets at the same ticks.
 ///
 /// # Errors
-/// If the Run contradicts itself.
+/// If the run is invalid.
 pub fn spell_out_packets(script: &Run, until: Tick) -> Result<Run, InputError> {
     let recorder = Recorder::new(Recording::Everything, 1 << 16);
     let mut session = Session::new(script.clone(), recorder)?;
@@ -114,21 +115,21 @@ pub fn spell_out_packets(script: &Run, until: Tick) -> Result<Run, InputError> {
         acts.extend(packet_acts(recorder, next));
         next = recorder.next_number();
     }
-    let mut spelt = script.clone();
-    spelt.faults.network.loss_per_million = 0;
-    spelt.faults.network.replay_per_million = 0;
+    let mut scripted = script.clone();
+    scripted.faults.network.loss_per_million = 0;
+    scripted.faults.network.replay_per_million = 0;
     for act in acts {
-        spelt.add_act(act);
+        scripted.add_act(act);
     }
-    Ok(spelt)
+    Ok(scripted)
 }
 
-/// The acts that lose and copy the packets that dice lost and copied, from an event on.
+/// Returns a `drop` or `dup` action for each packet lost or duplicated since event number `from`.
 fn packet_acts(recorder: &Recorder, from: u64) -> Vec<TimedAct> {
     let events = recorder.events();
     let first = events.partition_point(|event| event.number < from);
     let mut acts = Vec::new();
-    // The copy of a packet is recorded right behind the packet's own end.
+    // A duplicate is recorded directly after the `Ended` event of its original.
     let mut ended: Option<(Process, Process, u64)> = None;
     for event in events.range(first..) {
         let verb = match &event.kind {

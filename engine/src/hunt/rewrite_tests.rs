@@ -20,13 +20,13 @@ impl Goal for Never {
     }
 }
 
-/// The script of a run, and how many faults it has.
+/// Returns the run converted to a script, and the number of faults that it injected.
 fn script(run: &Run) -> (Run, usize) {
     let probe = play(run, None, &Never, Limit::At(Tick(TICKS))).unwrap();
     (rewrite(run, &probe.injected), probe.injected.len())
 }
 
-/// Plays both side by side; the hashes seen.
+/// Simulates both runs in lockstep and asserts that their hashes match at every tick.
 fn assert_equal_at_every_tick(random: &Run, script: &Run) {
     let (mut random, mut script) = (session_of(random.clone()), session_of(script.clone()));
     for tick in 1..=TICKS {
@@ -66,11 +66,11 @@ fn assert_rewrites(seeds: std::ops::Range<u64>) {
             format!("replicas=3&partitions=4&shards=3&mesh=2&{heavy}&{disks}"),
             format!("replicas=4&{heavy}&{acts}"),
         ];
-        for (place, shape) in shapes.iter().enumerate() {
+        for (index, shape) in shapes.iter().enumerate() {
             let random = decode(&format!("v=1&seed={seed}&{shape}")).unwrap();
             let (script, injected) = script(&random);
-            faults[place] += injected;
-            if place < 5 {
+            faults[index] += injected;
+            if index < 5 {
                 assert_equal_at_every_tick(&random, &script);
             } else {
                 assert_ends_alike(&random, &script);
@@ -80,37 +80,37 @@ fn assert_rewrites(seeds: std::ops::Range<u64>) {
     assert!(faults.iter().all(|&count| count > 100), "{faults:?}");
 }
 
-/// Where an act wakes dice, the script has one more that stills them again, which the run hash tells;
-/// all else is the same.
+/// Compares totals and schedules but not run hashes. When an action enables random faults, the
+/// script has an extra action to disable them, which changes the run hash.
 fn assert_ends_alike(random: &Run, script: &Run) {
     let (mut random, mut script) = (session_of(random.clone()), session_of(script.clone()));
     random.advance_ticks(u32::try_from(TICKS).unwrap());
     script.advance_ticks(u32::try_from(TICKS).unwrap());
     let (mut one, mut other) = (random.totals(), script.totals());
     (one.acts, other.acts) = (0, 0);
-    // What dice inject in one is written down in the other.
+    // The faults that one run injects at random are scripted in the other.
     (one.injected, other.injected) = (0, 0);
     assert_eq!(one, other, "{}", random.link());
     assert_eq!(random.schedule_hash(), script.schedule_hash());
 }
 
-// A hundred seeds in all; in two halves, so that two cores share them.
+// A hundred seeds, split into two tests so that they run in parallel.
 
 #[test]
-fn random_runs_and_their_scripts_have_equal_hashes_at_every_tick() {
+fn scripted_faults_preserve_run_hashes_for_seeds_0_to_49() {
     assert_rewrites(0..50);
 }
 
 #[test]
-fn other_random_runs_and_their_scripts_have_equal_hashes_at_every_tick() {
+fn scripted_faults_preserve_run_hashes_for_seeds_50_to_99() {
     assert_rewrites(50..100);
 }
 
 #[test]
-fn a_setting_injects_faults_exactly_where_its_dice_alone_act() {
+fn injects_faults_is_accurate_for_every_setting() {
     for setting in Setting::ALL {
-        // Requests give disks writes and reads to spoil, the crash a replica to restart or wipe, and a new
-        // view. The small WAL forces a snapshot before the crash.
+        // The requests cause disk I/O that can fail. The crash provides a replica to restart or
+        // wipe, and a new view. The small WAL forces a snapshot before the crash.
         let link = "v=1&seed=3&replicas=5&clients=3&pipeline=5&slots=16&load=1&atlas=no&heartbeat-wait=100&act=100.crash.0";
         let quiet = decode(link).unwrap();
         let mut runs = [1_000_000, 100, 1].into_iter().filter_map(|value| {
@@ -119,29 +119,35 @@ fn a_setting_injects_faults_exactly_where_its_dice_alone_act() {
             setting.write(value, &mut run);
             run.validate().ok().map(|()| run)
         });
-        let run = runs.next().expect("a value that suits the others");
+        let run = runs
+            .next()
+            .expect("a value compatible with the other settings");
         let (_, injected) = script(&run);
         assert_eq!(injected > 0, setting.injects_faults(), "{}", setting.name());
     }
 }
 
 #[test]
-fn lost_and_copied_packets_spelt_out_deliver_the_same() {
-    let mut spelt_out = 0;
+fn scripted_packet_loss_and_duplication_deliver_the_same_packets() {
+    let mut action_count = 0;
     for seed in 0..10 {
         let link = format!("v=1&seed={seed}&loss=0.1&replay=0.05&clients=2&load=1");
-        let dice = decode(&link).unwrap();
-        let spelt = spell_out_packets(&dice, Tick(TICKS)).unwrap();
-        spelt_out += spelt.acts.len();
-        let (mut dice, mut spelt) = (session_of(dice), session_of(spelt));
+        let random = decode(&link).unwrap();
+        let scripted = spell_out_packets(&random, Tick(TICKS)).unwrap();
+        action_count += scripted.acts.len();
+        let (mut random, mut scripted) = (session_of(random), session_of(scripted));
         for tick in 1..=TICKS {
-            dice.advance_ticks(1);
-            spelt.advance_ticks(1);
-            assert_eq!(dice.schedule_hash(), spelt.schedule_hash(), "tick {tick}");
-            let (one, other) = (dice.totals(), spelt.totals());
+            random.advance_ticks(1);
+            scripted.advance_ticks(1);
+            assert_eq!(
+                random.schedule_hash(),
+                scripted.schedule_hash(),
+                "tick {tick}"
+            );
+            let (one, other) = (random.totals(), scripted.totals());
             assert_eq!(one.delivered, other.delivered, "tick {tick}");
             assert_eq!(one.replies, other.replies, "tick {tick}");
         }
     }
-    assert!(spelt_out > 300, "{spelt_out}");
+    assert!(action_count > 300, "{action_count}");
 }

@@ -1,4 +1,4 @@
-//! What a run shows first: which property it breaks, or that the engine fails. Must never know who asks.
+//! Finds the first failure of a run: an invariant violation or an engine fault.
 
 use std::cell::Cell;
 
@@ -9,22 +9,22 @@ use crate::oracle::Property;
 use crate::run::Session;
 use crate::scenario::{Claim, Run};
 
-/// What a run shows.
+/// The first failure of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Shown {
-    /// A violation of this property before all others.
+    /// This invariant was the first to be violated.
     Broken(Property),
-    /// The engine fails.
+    /// The simulator itself failed.
     EngineFault,
-    /// Nothing.
+    /// The run did not fail.
     Nothing,
 }
 
 impl Shown {
-    /// What a run shows first up to a limit.
+    /// Simulates a run up to `limit` and returns its first failure.
     ///
     /// # Errors
-    /// If the run contradicts itself.
+    /// If the run is invalid.
     pub fn first_of(run: &Run, limit: Limit) -> Result<Self, InputError> {
         Ok(Self::first_unless(run, limit, &|| false)?.unwrap_or(Self::Nothing))
     }
@@ -43,7 +43,7 @@ impl Shown {
     }
 }
 
-/// Met by any failure, and remembers which one.
+/// A goal that any failure meets. It records which failure that was.
 struct AnyTrouble(Cell<Shown>);
 
 impl Goal for AnyTrouble {

@@ -1,6 +1,7 @@
-//! Shrinking: first the run keeps its seed and its dice, and recorded faults are masked; once few are
-//! left they become acts, with the same run hash; then the script is made smaller until no act can be
-//! spared. Must never accept a run that does not meet the goal.
+//! Shrinks a failing run in three stages. First the run keeps its seed and random fault injection,
+//! and individual faults are suppressed. The few that remain are then converted to script actions,
+//! which preserves the run hash. Finally the script is reduced until no action can be removed.
+//! Every accepted candidate still meets the goal.
 
 use crate::error::InputError;
 use crate::hunt::minimise::fewest;
@@ -10,84 +11,86 @@ use crate::hunt::{Goal, moves, weaken};
 use crate::ids::Tick;
 use crate::scenario::{Cursor, EPOCH, Run, TimedAct};
 
-/// Faults that are few enough to go on with as acts.
+/// Suppressing random faults stops once this few remain, and they become script actions.
 const FEW_FAULTS: usize = 12;
 
-/// A candidate may meet the goal this much later than the run it came from.
+/// A candidate may meet the goal this many ticks later than the best run so far.
 const SLACK_TICKS: u64 = 500;
 
-/// Lost and copied packets that are spelt out as acts; more are left to the dice.
+/// The most packet drops and duplications to convert to actions. With more, they stay random.
 const PACKET_ACTS_MAX: usize = 20_000;
 
-/// What is to be shrunk.
+/// The input to [`shrink`]: a failing run and the failure to preserve.
 pub struct Hunt<'a> {
-    /// The run.
+    /// The run to shrink.
     pub run: &'a Run,
-    /// What it shows.
+    /// The failure or condition that the shrunk run must still reach.
     pub goal: &'a dyn Goal,
-    /// Where it is given up if it does not.
+    /// How long the original run is given to meet the goal.
     pub limit: Limit,
-    /// Asked before each run and during long ones: whether to end with the smallest so far.
+    /// Polled before each candidate and during long runs. When it returns true, shrinking ends with
+    /// the smallest run so far.
     pub is_over: &'a dyn Fn() -> bool,
 }
 
-/// How far shrinking has come.
+/// A progress report from [`shrink`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Progress {
-    /// What is being done, in a few words.
+    /// A short description of the current stage.
     pub stage: &'static str,
-    /// Runs played so far.
+    /// The number of runs simulated so far.
     pub runs: u64,
-    /// Faults and acts left.
+    /// The number of faults or actions that remain.
     pub left: usize,
-    /// Where the goal is met.
+    /// The tick at which the smallest run so far meets the goal.
     pub tick: Tick,
 }
 
-/// The small script.
+/// The result of shrinking.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shrunk {
-    /// It, with the place where the goal is met and the hash there.
+    /// The shrunk run, including the tick at which it meets the goal and the run hash at that tick.
     pub run: Run,
-    /// Faults that the dice had injected up to the goal.
+    /// The number of random faults that the original run injected before it met the goal.
     pub faults: usize,
-    /// Runs played.
+    /// The number of runs simulated.
     pub runs: u64,
-    /// Whether the dice's faults, written as acts, gave the same run hash: not where a person's acts
-    /// and the faults fell on the same links.
+    /// Whether converting the random faults to actions preserved the run hash. It may not if user
+    /// actions and random faults affected the same links.
     pub is_exact: bool,
-    /// Whether nothing more can be spared: not where it was ended before.
+    /// Whether shrinking ran to completion. False if it was stopped early.
     pub is_minimal: bool,
 }
 
-/// Why there is nothing to shrink.
+/// Why a run could not be shrunk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NotFound {
-    /// The run contradicts itself.
+    /// The run is invalid.
     Refused(InputError),
-    /// It does not meet the goal.
+    /// The run never meets the goal.
     Never,
-    /// It does, but not once its faults are acts.
+    /// The run meets the goal, but not after its random faults are converted to actions.
     NotAsScript,
     /// The time limit or a signal came before the original run met the goal.
     Stopped,
 }
 
-/// Makes a run that meets a goal as small as it goes; `watch` is told how it goes.
+/// Reduces a run to a minimal script that still meets the goal, and reports progress to
+/// `on_progress`.
 ///
 /// # Errors
-/// Where the run does not meet the goal in the first place.
-pub fn shrink(hunt: &Hunt<'_>, watch: &mut dyn FnMut(Progress)) -> Result<Shrunk, NotFound> {
-    let first = play_unless(hunt.run, None, hunt.goal, hunt.limit, hunt.is_over);
+/// If the run is invalid or does not meet the goal, or shrinking is stopped before it does.
+pub fn shrink(input: &Hunt<'_>, on_progress: &mut dyn FnMut(Progress)) -> Result<Shrunk, NotFound> {
+    let first = play_unless(input.run, None, input.goal, input.limit, input.is_over);
     let first = first.map_err(NotFound::Refused)?.ok_or(NotFound::Stopped)?;
     let found = first.found.ok_or(NotFound::Never)?;
     let mut shrinker = Shrinker {
-        goal: hunt.goal,
-        run: hunt.run.clone(),
+        goal: input.goal,
+        run: input.run.clone(),
         found,
         runs: 1,
-        watch,
-        is_over: hunt.is_over,
+        watch: on_progress,
+        is_over: input.is_over,
         was_ended: false,
     };
     let faults = first.injected.len();
@@ -120,7 +123,7 @@ struct Shrinker<'a> {
     goal: &'a dyn Goal,
     /// The smallest run so far.
     run: Run,
-    /// Where it meets the goal.
+    /// The tick and hash at which `run` meets the goal.
     found: Found,
     runs: u64,
     watch: &'a mut dyn FnMut(Progress),
@@ -142,7 +145,7 @@ impl Shrinker<'_> {
         });
     }
 
-    /// Plays a candidate, unless time is up: from then on none is any good.
+    /// Runs a candidate. Returns `None` if it does not meet the goal, or if time is up.
     fn probe(&mut self, run: &Run, kept: Option<&[TimedAct]>) -> Option<Probe> {
         self.was_ended = self.was_ended || (self.is_over)();
         if self.was_ended {
@@ -151,12 +154,12 @@ impl Shrinker<'_> {
         self.probe_unless(run, kept, self.is_over)
     }
 
-    /// What became of a candidate, or nothing once time is up and no other will be played.
+    /// Converts a candidate's outcome for `delta_debug`: `None` ends the search once time is up.
     fn unless_ended(&self, accepted: bool) -> Option<bool> {
         (accepted || !self.was_ended).then_some(accepted)
     }
 
-    /// Plays a candidate that contradicts itself, perhaps: then it is none.
+    /// Runs a candidate. Returns `None` if it is invalid, misses the goal or is ended by `stop`.
     fn probe_unless(
         &mut self,
         run: &Run,
@@ -169,7 +172,7 @@ impl Shrinker<'_> {
         probe.filter(|probe| probe.found.is_some())
     }
 
-    /// Takes a candidate over if it meets the goal.
+    /// Makes a candidate the new best run if it meets the goal.
     fn accept(&mut self, candidate: Run) -> bool {
         let probe = self.probe(&candidate, None);
         self.take_over(candidate, probe)
@@ -186,16 +189,16 @@ impl Shrinker<'_> {
         true
     }
 
-    /// The first of some candidates that meets the goal.
+    /// Accepts the first candidate that meets the goal. Returns whether there was one.
     fn accept_any(&mut self, candidates: Vec<Run>) -> bool {
         candidates
             .into_iter()
             .any(|candidate| self.accept(candidate))
     }
 
-    // The dice.
+    // Reducing the random faults.
 
-    /// Masks faults until few are left; what the masked run injects.
+    /// Suppresses random faults until few remain. Returns the result of the run with the fewest.
     fn mask(&mut self, first: &Probe) -> Probe {
         let run = self.run.clone();
         let mut best = first.clone();
@@ -214,8 +217,8 @@ impl Shrinker<'_> {
         best
     }
 
-    /// Writes the masked run as a script, however late it is: without one there is no result. Whether
-    /// that has the same run hash.
+    /// Converts the remaining random faults to script actions. Ignores the time limit, because
+    /// there is no result without a script. Returns whether the run hash is unchanged.
     fn emit(&mut self, masked: &Probe) -> Result<bool, NotFound> {
         let before = self.found;
         let mut script = rewrite(&self.run, &masked.injected);
@@ -228,7 +231,7 @@ impl Shrinker<'_> {
         Ok(self.found == before)
     }
 
-    // The script.
+    // Reducing the script.
 
     fn simplify(&mut self) {
         let steps: [fn(&mut Self); 8] = [
@@ -245,7 +248,7 @@ impl Shrinker<'_> {
         loop {
             let before = self.run.clone();
             for step in steps {
-                // Candidates of a long script take a while to make, even if none is played.
+                // Generating the candidates of a long script is slow, even if none of them is run.
                 if self.was_ended {
                     return;
                 }
@@ -279,24 +282,24 @@ impl Shrinker<'_> {
         }
     }
 
-    /// Without loss and duplication, or with those that matter as acts.
+    /// Disables random packet loss and duplication, or scripts them if the goal depends on them.
     fn still_packets(&mut self) {
         let network = &self.run.faults.network;
         if network.loss_per_million == 0 && network.replay_per_million == 0 {
             return;
         }
         self.say("disabling packet loss and duplication", self.run.acts.len());
-        let mut still = self.run.clone();
-        still.faults.network.loss_per_million = 0;
-        still.faults.network.replay_per_million = 0;
-        if self.accept(still) {
+        let mut reliable = self.run.clone();
+        reliable.faults.network.loss_per_million = 0;
+        reliable.faults.network.replay_per_million = 0;
+        if self.accept(reliable) {
             return;
         }
-        let spelt = spell_out_packets(&self.run, self.found.tick);
-        if let Ok(spelt) = spelt
-            && spelt.acts.len() <= PACKET_ACTS_MAX
+        let scripted = spell_out_packets(&self.run, self.found.tick);
+        if let Ok(scripted) = scripted
+            && scripted.acts.len() <= PACKET_ACTS_MAX
         {
-            self.accept(spelt);
+            self.accept(scripted);
         }
     }
 
@@ -315,28 +318,28 @@ impl Shrinker<'_> {
 
     fn weaken_acts(&mut self) {
         self.say("simplifying actions", self.run.acts.len());
-        let mut place = 0;
+        let mut index = 0;
         while !self.was_ended
-            && let Some(act) = self.run.acts.get(place)
+            && let Some(act) = self.run.acts.get(index)
         {
             let milder = weaken::milder(act.action).into_iter().map(|action| {
                 let mut candidate = self.run.clone();
-                candidate.acts[place].action = action;
+                candidate.acts[index].action = action;
                 candidate
             });
             if !self.accept_any(milder.collect()) {
-                place += 1;
+                index += 1;
             }
         }
     }
 
-    /// Acts sooner after one another, as long as the goal is met sooner, too.
+    /// Moves actions closer together, as long as that also meets the goal earlier.
     fn shorten(&mut self) {
         self.say("shortening", self.run.acts.len());
         loop {
-            let sooner = moves::sooner(&self.run);
+            let candidates = moves::sooner(&self.run);
             let (run, found) = (self.run.clone(), self.found);
-            if !self.accept_any(sooner) {
+            if !self.accept_any(candidates) {
                 return;
             }
             if self.found.tick >= found.tick {

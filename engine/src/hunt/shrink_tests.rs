@@ -1,5 +1,4 @@
-//! Shrinking towards something that heavy faults bring about: few acts are left, none of which can
-//! be spared, and the link says where.
+//! Shrinks runs with heavy faults, and checks that the results are minimal and reproducible.
 
 use std::cell::Cell;
 
@@ -10,37 +9,40 @@ use crate::scenario::{Awaited, Run, decode, encode};
 use crate::sim::record::Totals;
 
 fn shrunk(link: &str, goal: &dyn Goal, ticks: u64) -> Shrunk {
-    let hunt = Hunt {
+    let input = Hunt {
         run: &decode(link).unwrap(),
         goal,
         limit: Limit::At(Tick(ticks)),
         is_over: &|| false,
     };
-    shrink(&hunt, &mut |_| ()).unwrap()
+    shrink(&input, &mut |_| ()).unwrap()
 }
 
-/// Not one act can go, and the place and hash are where the goal is met.
+/// Asserts that the run meets the goal at its recorded tick and hash, and needs every action.
 fn assert_minimal(shrunk: &Shrunk, goal: &dyn Goal) {
     let run = decode(&encode(&shrunk.run)).unwrap();
-    assert_eq!(run, shrunk.run, "the link carries it whole");
+    assert_eq!(
+        run, shrunk.run,
+        "the run survives a round trip through its URL"
+    );
     let at = run.at.unwrap().tick;
     let found = play(&run, None, goal, Limit::At(at))
         .unwrap()
         .found
         .unwrap();
     assert_eq!((found.tick, Some(found.hash)), (at, run.expected_hash));
-    for place in 0..run.acts.len() {
+    for index in 0..run.acts.len() {
         let mut fewer = run.clone();
-        fewer.acts.remove(place);
+        fewer.acts.remove(index);
         let probe = play(&fewer, None, goal, Limit::At(at)).unwrap();
-        assert_eq!(probe.found, None, "act {place} of {}", encode(&run));
+        assert_eq!(probe.found, None, "action {index} of {}", encode(&run));
     }
 }
 
 const HEAVY: &str = "faults=heavy&crash=0.01&restart=0.02&crash-primary=yes&clients=4&replicas=5";
 
 #[test]
-fn a_heavy_run_shrinks_to_the_few_acts_that_matter() {
+fn run_with_heavy_faults_shrinks_to_a_few_actions() {
     for (seed, condition) in [
         (7, "r2-primary-v2"),
         (2, "r1-primary-v1"),
@@ -57,7 +59,7 @@ fn a_heavy_run_shrinks_to_the_few_acts_that_matter() {
     }
 }
 
-/// A planted violation: a replica was crashed twice while a link of another was clogged.
+/// A synthetic failure: a link is clogged after at least three crashes and one restart.
 struct Planted;
 
 impl Goal for Planted {
@@ -76,7 +78,7 @@ impl Goal for Planted {
 }
 
 #[test]
-fn a_planted_goal_keeps_just_what_it_asks_for() {
+fn shrinking_keeps_only_the_actions_that_the_goal_needs() {
     let shrunk = shrunk(&format!("v=1&seed=7&{HEAVY}"), &Planted, 10_000);
     let acts: Vec<String> = shrunk.run.acts.iter().map(ToString::to_string).collect();
     let count = |verb: &str| acts.iter().filter(|act| act.contains(verb)).count();
@@ -92,22 +94,22 @@ fn a_planted_goal_keeps_just_what_it_asks_for() {
 }
 
 #[test]
-fn ended_at_any_time_the_best_so_far_still_meets_the_goal() {
+fn interrupted_shrink_still_meets_the_goal() {
     let goal = Reaches(Awaited::from_text("r1-primary-v1").unwrap());
     let run = decode(&format!("v=1&seed=2&{HEAVY}")).unwrap();
     let mut sizes = Vec::new();
     for runs in [0, 10, 30] {
-        let asked = Cell::new(0);
-        let is_over = || asked.replace(asked.get() + 1) >= runs;
-        let hunt = Hunt {
+        let polls = Cell::new(0);
+        let is_over = || polls.replace(polls.get() + 1) >= runs;
+        let input = Hunt {
             run: &run,
             goal: &goal,
             limit: Limit::At(Tick(10_000)),
             is_over: &is_over,
         };
-        let shrunk = shrink(&hunt, &mut |_| ()).unwrap();
+        let shrunk = shrink(&input, &mut |_| ()).unwrap();
         assert!(!shrunk.is_minimal);
-        // The first run, and the one that proves the script.
+        // Two more: the original run, and the one that verifies the script.
         assert_eq!(shrunk.runs, runs + 2);
         let limit = Limit::At(shrunk.run.at.unwrap().tick);
         let found = play(&shrunk.run, None, &goal, limit).unwrap().found;
@@ -118,15 +120,15 @@ fn ended_at_any_time_the_best_so_far_still_meets_the_goal() {
 }
 
 #[test]
-fn what_never_happens_is_not_shrunk() {
+fn shrinking_fails_if_the_goal_is_never_met() {
     let goal = Reaches(Awaited::from_text("r1-primary-v9").unwrap());
     let run = Run::default();
     let limit = Limit::At(Tick(200));
-    let hunt = Hunt {
+    let input = Hunt {
         run: &run,
         goal: &goal,
         limit,
         is_over: &|| false,
     };
-    assert_eq!(shrink(&hunt, &mut |_| ()), Err(NotFound::Never));
+    assert_eq!(shrink(&input, &mut |_| ()), Err(NotFound::Never));
 }

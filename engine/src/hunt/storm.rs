@@ -1,5 +1,5 @@
-//! How a sweep plays a run: for a time its faults rage, then a core of it has to converge. In slices, so that
-//! whoever waits for many runs can say how far they are. Must never know how the run was chosen.
+//! Executes one fuzzing run: a fault phase, then a quiesce phase in which a healed quorum must
+//! converge. The run advances in slices, so that the caller can report progress.
 
 use super::actions::{ActionFuzzer, Strategy};
 use crate::error::InputError;
@@ -8,23 +8,23 @@ use crate::run::Session;
 use crate::scenario::Run;
 use crate::trace::Recorder;
 
-/// Ticks of a slice: some milliseconds.
+/// Ticks per slice, which take a few milliseconds of real time.
 const SLICE_TICKS: u32 = 1_000;
 
-/// How long the faults last, what comes after them, and what all of it must show.
+/// The phases of a fuzzing run, and the minimum activity required of it.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Storm {
-    /// How long they last.
+    /// The length of the fault phase.
     pub ticks: u32,
-    /// Whether convergence is demanded afterwards.
+    /// Whether a quiesce phase follows, in which the cluster must converge.
     pub settle: bool,
-    /// Whether everything is healed before.
+    /// Whether all faults are healed before the quiesce phase.
     pub heal: bool,
-    /// What must have happened.
+    /// The minimum activity, below which the verdict is vacuous.
     pub gates: Gates,
 }
 
-/// A run on its way through its storm.
+/// A fuzzing run in progress.
 pub struct Storming {
     session: Session,
     storm: Storm,
@@ -34,18 +34,18 @@ pub struct Storming {
 }
 
 impl Storming {
-    /// At its first tick.
+    /// Starts a run at its first tick.
     ///
     /// # Errors
-    /// If the run contradicts itself.
-    pub fn begin(run: Run, storm: Storm, recorder: Recorder) -> Result<Self, InputError> {
-        let mut session = Session::new(run, recorder)?;
-        session.set_gates(storm.gates);
-        session.keep_histories();
+    /// If the run is invalid.
+    pub fn begin(run: Run, options: Storm, recorder: Recorder) -> Result<Self, InputError> {
+        let mut simulation = Session::new(run, recorder)?;
+        simulation.set_gates(options.gates);
+        simulation.keep_histories();
         Ok(Self {
-            session,
-            storm,
-            left: storm.ticks,
+            session: simulation,
+            storm: options,
+            left: options.ticks,
             fuzzer: None,
             is_over: false,
         })
@@ -56,13 +56,13 @@ impl Storming {
         self.fuzzer = Some(ActionFuzzer::new(strategy, self.session.run(), self.left));
     }
 
-    /// Whether its faults last on.
+    /// Whether the fault phase is still running.
     #[must_use]
     pub fn rages(&self) -> bool {
         self.left > 0
     }
 
-    /// Plays a slice. Whether all is over, and the run can be judged.
+    /// Advances by one slice of ticks. Returns true once the run has finished.
     pub fn go_on(&mut self) -> bool {
         if self.left > 0 {
             let slice = self.left.min(SLICE_TICKS);
@@ -87,7 +87,7 @@ impl Storming {
         self.is_over
     }
 
-    /// The run, where it stands.
+    /// Returns the simulation in its current state.
     #[must_use]
     pub fn session(&self) -> &Session {
         &self.session

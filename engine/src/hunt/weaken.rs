@@ -1,11 +1,11 @@
-//! Milder forms of an act: a shorter clog, a cut one way alone, one between fewer. Must never know
-//! whether they will do.
+//! Milder variants of an action for the shrinker to try, such as a shorter clog, a one-way
+//! partition or a partition between fewer processes.
 
 use crate::ids::Process;
 use crate::process_set::ProcessSet;
 use crate::scenario::{Action, Links, Part, Skew, Verb};
 
-/// Milder forms, the mildest first where there is an order.
+/// Returns milder variants of an action, mildest first where they can be ordered.
 pub(super) fn milder(action: Action) -> Vec<Action> {
     let verbs = match action.verb {
         Verb::Clog(links, ticks) => {
@@ -53,7 +53,7 @@ pub(super) fn milder(action: Action) -> Vec<Action> {
         .collect()
 }
 
-/// Without one half of it, then nearer to the right time.
+/// Returns the clock skew without its drift, without its offset, and with both divided by ten.
 fn milder_skews(skew: Skew) -> impl Iterator<Item = Skew> {
     let Skew {
         offset_ms,
@@ -72,7 +72,7 @@ fn milder_skews(skew: Skew) -> impl Iterator<Item = Skew> {
     .filter(move |&milder| milder != skew && milder != Skew::default())
 }
 
-/// 1, then ever larger parts of a number.
+/// Returns smaller positive values in ascending order: 1, then growing fractions of `ticks`.
 fn shorter(ticks: u32) -> Vec<u32> {
     let mut shorter: Vec<u32> = [1, ticks / 8, ticks / 4, ticks / 2, ticks - ticks / 4]
         .into_iter()
@@ -82,7 +82,7 @@ fn shorter(ticks: u32) -> Vec<u32> {
     shorter
 }
 
-/// The same with one process fewer on either side.
+/// Returns the link sets that result from removing one process from either side.
 fn fewer(links: Links) -> Vec<Links> {
     let without = |set: ProcessSet, one: Process| -> ProcessSet {
         set.iter().filter(|&process| process != one).collect()
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn milder_forms_are_valid_and_smaller() {
+    fn milder_action_variants_are_valid_and_smaller() {
         assert_eq!(
             of("clog.0to1.40"),
             [

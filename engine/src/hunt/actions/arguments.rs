@@ -141,7 +141,7 @@ impl Arguments<'_> {
         })
     }
 
-    /// Mostly an op near the commit point, where damage matters most.
+    /// Draws an op, usually near the commit point, where damage matters most.
     fn op(&mut self) -> Op {
         let executed = self
             .simulator

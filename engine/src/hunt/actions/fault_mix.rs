@@ -14,9 +14,9 @@ pub(super) enum Fault {
     IsolateAny,
     /// Drop these message types on all links.
     Drop(&'static [MessageKind]),
-    /// Keep new entries from one backup.
+    /// Drop Prepares sent to one backup, so that it falls behind.
     Lag,
-    /// Let the target hear of entries, but not of commits or views.
+    /// Deliver Prepares to the target replica, but drop its Commit and view change messages.
     Uninformed,
     CrashPrimary,
     /// Crash the primary or the target, and restart it at once.
@@ -33,13 +33,13 @@ pub(super) enum Fault {
     LateVotes,
 }
 
-/// What ends a round.
+/// The protocol step that ends a round of fault injection.
 #[derive(Clone, Copy)]
 pub(super) enum Step {
     ViewEntered,
     ViewStarted,
     Reply,
-    /// A few ticks.
+    /// A few ticks pass.
     Moment,
 }
 

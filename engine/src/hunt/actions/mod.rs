@@ -85,7 +85,7 @@ impl ActionFuzzer {
         }
     }
 
-    /// Plays up to `ticks` ticks. Returns false once the URL has no room for more actions.
+    /// Simulates up to `ticks` ticks, adding random actions. Returns false once the URL is full.
     pub(super) fn advance(&mut self, session: &mut Session, ticks: u32) -> bool {
         for _ in 0..ticks {
             if self.script_bytes > SCRIPT_BYTES_MAX {

@@ -8,7 +8,7 @@ use crate::scenario::{Action, Run, Setting, Verb};
 use crate::sim::Simulator;
 use crate::vsr::kind::KindSet;
 
-/// `set` is a single row of the verb table, but stands for dozens of controls.
+/// The extra weight of `set`, which is one verb but covers dozens of settings.
 const SET_WEIGHT: usize = 8;
 
 /// Draws the cluster size and the settings that cannot change during a run.
@@ -73,7 +73,8 @@ impl RandomActions {
         }
     }
 
-    /// At most one action per tick: the fault atlas judges each against the state that the last one left.
+    /// Returns at most one action per tick, because the fault atlas must check each action against
+    /// the state that the previous one left.
     pub(super) fn next(&mut self, simulator: &Simulator, sampler: &mut Sampler) -> Option<Action> {
         let now = simulator.tick().0;
         if let Some(due) = self.undos.iter().position(|&(tick, _)| tick <= now) {

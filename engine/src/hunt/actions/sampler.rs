@@ -45,7 +45,7 @@ impl Sampler {
         }
     }
 
-    /// One of the items, or nothing if there are none.
+    /// Returns a random item, or `None` if there are none.
     pub(super) fn pick<T>(&mut self, items: impl IntoIterator<Item = T>) -> Option<T> {
         let mut items = Vec::from_iter(items);
         let count = u32::try_from(items.len()).ok().filter(|&count| count > 0)?;

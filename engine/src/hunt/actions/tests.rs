@@ -12,20 +12,20 @@ use crate::trace::{Recorder, Recording};
 use crate::vsr::mutation::Mutation;
 
 fn fuzzed(strategy: Strategy, run: Run) -> Storming {
-    let storm = Storm {
+    let options = Storm {
         ticks: 1_000,
         settle: true,
         heal: run.seed.is_multiple_of(2),
         ..Storm::default()
     };
-    let mut storming = Storming::begin(run, storm, Recorder::new(Recording::Nothing, 0)).unwrap();
-    storming.fuzz_actions(strategy);
-    while !storming.go_on() {}
-    storming
+    let mut fuzz_run = Storming::begin(run, options, Recorder::new(Recording::Nothing, 0)).unwrap();
+    fuzz_run.fuzz_actions(strategy);
+    while !fuzz_run.go_on() {}
+    fuzz_run
 }
 
 #[test]
-fn runs_within_the_atlas_converge() {
+fn fuzzed_runs_within_the_fault_model_converge() {
     for (strategy, seeds) in [(Strategy::Random, 100), (Strategy::ViewChange, 20)] {
         for seed in 1..=seeds {
             let run = fuzzed(strategy, strategy.initial_run(seed));
@@ -41,7 +41,7 @@ fn runs_within_the_atlas_converge() {
 }
 
 #[test]
-fn failures_outside_the_atlas_name_the_fault() {
+fn failures_outside_the_fault_model_name_the_fault() {
     let failures = (1..=2_000).filter_map(|seed| {
         let mut run = Strategy::Random.initial_run(seed);
         run.faults.disk.atlas = false;
@@ -111,12 +111,12 @@ fn finds_and_shrinks_a_log_selection_bug() {
             .filter(|(_, first)| first.tick.0 < 300)
     });
     let (run, violation) = found.unwrap();
-    let hunt = Hunt {
+    let input = Hunt {
         run: &run,
         goal: &Reaches::violation_of(violation.property),
         limit: Limit::At(violation.tick),
         is_over: &|| false,
     };
-    let shrunk = shrink(&hunt, &mut |_| {}).unwrap();
+    let shrunk = shrink(&input, &mut |_| {}).unwrap();
     assert!(shrunk.run.acts.len() * 3 < run.acts.len());
 }

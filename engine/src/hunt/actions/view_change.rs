@@ -39,7 +39,7 @@ pub(super) struct ViewChangeAttack {
     round: u32,
     round_began: u64,
     round_ends: u64,
-    /// The step that ends this round early, and its counter when the round began.
+    /// The protocol step that ends this round early, and its counter's value when the round began.
     awaited: Option<(Step, u64)>,
     /// Actions of this round, each with its tick.
     scheduled: Vec<(u64, Verb)>,
@@ -208,7 +208,7 @@ impl ViewChangeAttack {
     }
 }
 
-/// A number that changes when the step happens.
+/// Returns a counter that changes whenever the given protocol step happens.
 fn counter(step: Step, simulator: &Simulator) -> u64 {
     match step {
         Step::ViewEntered => u64::from(newest_voter(simulator).1.0),
@@ -222,7 +222,7 @@ fn any_replica(count: u8, sampler: &mut Sampler) -> ReplicaId {
     ReplicaId(sampler.pick(0..count).unwrap_or(0))
 }
 
-/// The first replica that is in the highest view, and that view.
+/// Returns the first replica in the highest view, and that view.
 fn newest_voter(simulator: &Simulator) -> (ReplicaId, View) {
     let replicas = (0..simulator.values().cluster.replicas).map(ReplicaId);
     let views = replicas.filter_map(|replica| {

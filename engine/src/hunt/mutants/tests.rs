@@ -1,10 +1,10 @@
-//! Each schedule fails with its mutation and passes without it.
+//! Each story fails with its mutation and passes without it.
 
 use super::*;
 use crate::scenario::parse_acts;
 
 #[test]
-fn every_mutation_is_caught_by_its_schedule_which_is_clean_without_it() {
+fn each_story_fails_with_its_mutation_and_passes_without() {
     for mutant in MUTANTS {
         let trial = mutant.try_schedule();
         assert!(trial.passed, "{mutant:?}: {trial:#?}");
@@ -12,23 +12,23 @@ fn every_mutation_is_caught_by_its_schedule_which_is_clean_without_it() {
 }
 
 #[test]
-fn the_table_has_a_row_for_each_but_the_one_that_stands_beside() {
+fn every_standalone_mutation_has_a_test() {
     let rows = MUTANTS.iter().map(|mutant| mutant.mutation);
     let all = Mutation::ALL.into_iter();
     assert!(rows.eq(all.filter(|&mutation| mutation != Mutation::CutAtHole)));
     for mutant in MUTANTS {
-        for property in mutant.breaks {
+        for invariant in mutant.breaks {
             assert!(
-                mutant.mutation.oracles().contains(&property.id()),
+                mutant.mutation.oracles().contains(&invariant.id()),
                 "{mutant:?}"
             );
         }
     }
 }
 
-/// The two guards hide each other: either alone is enough, and at least one has something to do.
+/// Paired rules mask each other: either one keeps the run correct. At least one must be exercised.
 #[test]
-fn of_a_pair_either_alone_is_harmless() {
+fn disabling_one_of_two_redundant_rules_is_harmless() {
     for mutant in MUTANTS.iter().filter(|mutant| !mutant.beside.is_empty()) {
         let mut hits = 0;
         for alone in mutant.mutations().iter() {
@@ -43,15 +43,15 @@ fn of_a_pair_either_alone_is_harmless() {
     }
 }
 
-/// A rule that is off must end in a violation at most, never in a panic or a task that spins.
+/// A disabled rule may cause a violation, but never a panic or a livelocked task.
 #[test]
 fn random_runs_with_any_mutation_end_without_an_engine_fault() {
     let all: Mutations = Mutation::ALL.into_iter().collect();
     let each = Mutation::ALL
         .into_iter()
         .map(|one| [one].into_iter().collect());
-    for (place, mutations) in (0..).zip(each.chain([all, all])) {
-        for seed in [2 * place, 2 * place + 1] {
+    for (index, mutations) in (0..).zip(each.chain([all, all])) {
+        for seed in [2 * index, 2 * index + 1] {
             let mut run = Run {
                 seed,
                 ..Run::default()
@@ -66,9 +66,9 @@ fn random_runs_with_any_mutation_end_without_an_engine_fault() {
     }
 }
 
-/// The only place where a run takes up a mutation is its values, whoever writes them.
+/// Replicas read mutations only from the run's current settings, so a script action can toggle one.
 #[test]
-fn an_act_switches_a_rule_off_at_every_replica_and_on_again() {
+fn mutate_action_disables_and_reenables_a_rule() {
     let mutant = MUTANTS
         .iter()
         .find(|mutant| mutant.mutation == Mutation::LogBeforeView)
@@ -94,10 +94,9 @@ fn an_act_switches_a_rule_off_at_every_replica_and_on_again() {
     assert_eq!(off.totals().mutated, 0);
 }
 
-/// 0 and 2 are told of a log that lacks what they executed: they halt as crashed, and the run goes
-/// on to its end.
+/// R0 and R2 receive a log that lacks ops they executed. They halt, and the run continues.
 #[test]
-fn a_rule_that_breaks_because_of_a_mutation_halts_its_replica_alone() {
+fn failed_assertion_halts_only_its_replica() {
     let mutant = MUTANTS
         .iter()
         .find(|mutant| mutant.mutation == Mutation::LogBeforeView)
@@ -108,7 +107,7 @@ fn a_rule_that_breaks_because_of_a_mutation_halts_its_replica_alone() {
     let halted = broken
         .iter()
         .find(|found| found.property == Property::BrokenRule);
-    let halted = halted.expect("a replica cannot take back what it executed");
+    let halted = halted.expect("a replica cannot roll back an executed op");
     let replica = halted.replicas.iter().next().unwrap();
     assert!(!session.simulator().places()[usize::from(replica.0)].up);
     assert!(session.simulator().places()[1].up);

@@ -6,24 +6,24 @@ use crate::scenario::decode;
 const FUTURES: u32 = 12;
 
 fn ask(run: &Run, question: &Question, tick: Tick) -> Moment {
-    let comes = |&luck: &u32| question.is_met(&mut future_of(run, tick, luck).unwrap());
+    let has_outcome = |&seed: &u32| question.is_met(&mut future_of(run, tick, seed).unwrap());
     Moment {
         tick,
         futures: FUTURES,
-        came: (1..=FUTURES).filter(comes).collect(),
+        came: (1..=FUTURES).filter(has_outcome).collect(),
     }
 }
 
 fn ask_all(run: &Run, question: &Question, end: Tick) -> Vec<Moment> {
-    let mut inquiry = Inquiry::up_to(end);
-    while let Some(tick) = inquiry.next_moment() {
-        inquiry.learn(ask(run, question, tick));
+    let mut search = Inquiry::up_to(end);
+    while let Some(tick) = search.next_moment() {
+        search.learn(ask(run, question, tick));
     }
-    inquiry.known().to_vec()
+    search.known().to_vec()
 }
 
 #[test]
-fn a_write_is_doomed_from_the_act_on_that_the_story_is_about() {
+fn failure_probability_jumps_at_the_network_partition() {
     let run = decode("v=1&story=a9&mutations=M02").unwrap();
     let question = Question::read("violation", &run, None).unwrap();
     let known = ask_all(&run, &question, Tick(1_600));
@@ -41,7 +41,7 @@ fn a_write_is_doomed_from_the_act_on_that_the_story_is_about() {
 }
 
 #[test]
-fn what_nobody_can_change_any_more_comes_in_every_future() {
+fn certain_outcome_has_probability_one() {
     let run = decode("v=1&seed=7&load=0.2").unwrap();
     let question = |text| Question::read(text, &run, Some(500)).unwrap();
     assert_eq!(ask(&run, &question("reply"), Tick(90)).share(), 1.0);
@@ -49,19 +49,19 @@ fn what_nobody_can_change_any_more_comes_in_every_future() {
 }
 
 #[test]
-fn a_future_is_a_run_of_its_own_with_a_link_that_replays_it() {
+fn reseeded_run_replays_from_its_url() {
     let run = decode("v=1&story=a9&mutations=M02&act=400.crash.2").unwrap();
-    let mut future = future_of(&run, Tick(300), 5).unwrap();
-    future.advance_ticks(400);
-    let again = decode(&future.link()).unwrap();
-    assert_eq!(again.acts.len(), 1, "what was to come is left out");
+    let mut fork = future_of(&run, Tick(300), 5).unwrap();
+    fork.advance_ticks(400);
+    let again = decode(&fork.link()).unwrap();
+    assert_eq!(again.acts.len(), 1, "actions after the fork are dropped");
     let mut replay = Session::new(again, Recorder::default()).unwrap();
     replay.advance_ticks(700);
-    assert_eq!(replay.hash(), future.hash());
+    assert_eq!(replay.hash(), fork.hash());
 }
 
 #[test]
-fn a_share_that_rises_slowly_is_told_by_the_narrowest_stretch_that_chance_does_not_explain() {
+fn gradual_rise_yields_the_narrowest_significant_interval() {
     let of = |tick: u64, came: u32| Moment {
         tick: Tick(tick),
         futures: 16,
@@ -83,7 +83,7 @@ fn a_share_that_rises_slowly_is_told_by_the_narrowest_stretch_that_chance_does_n
 }
 
 #[test]
-fn the_interval_is_honest_about_few_futures() {
+fn confidence_interval_is_wide_for_few_samples() {
     let of = |futures, came: u32| Moment {
         tick: Tick(0),
         futures,
