@@ -1,7 +1,10 @@
 //! Tests of the crate as a dependency. The `printed_at_*` files are the unchanged output of `workload-fuzz test`
 //! at each release.
 
+#![allow(deprecated, reason = "frozen programs use the names of their release")]
+
 mod printed_at_ad4e525;
 mod printed_at_ec2b105;
+mod program_at_74866c6;
 mod released_paths;
 mod simulation;

@@ -2,6 +2,7 @@
 
 use super::node_tests::{self, judge};
 use super::schedule::cores;
+use crate::api;
 use crate::cargo;
 use crate::counts;
 use crate::epochs;
@@ -18,13 +19,12 @@ use crate::tally::Tally;
 use crate::tidy;
 use std::process::Command;
 
-/// What a step did: its counts, and what went wrong if it could not be counted.
+/// A step's test counts, or the error that kept it from running.
 pub(crate) type Outcome = Result<Tally, Failure>;
 
-/// One step of `test`.
 pub(crate) struct Step {
     pub(crate) name: &'static str,
-    /// Under which word its counts are shown.
+    /// The row of the report that its counts are added to.
     pub(crate) kind: &'static str,
     pub(crate) needs: Needs,
     /// The steps whose output it uses.
@@ -72,7 +72,7 @@ const BROWSER_AND_TRUNK: Needs = Needs {
     ..BROWSER
 };
 
-/// Installs the tools of all chosen steps at once, which is all that it does.
+/// A pseudo-step that installs the tools of all chosen steps at once.
 pub(crate) const SETUP: Step = step("set-up", "checks", NOTHING, |_, _| Ok(Tally::default()));
 
 /// The steps that the name `build` selects.
@@ -80,7 +80,7 @@ pub(crate) const BUILD: &[&str] = &["site", "cli", "epochs"];
 
 /// In order of priority: quick checks for early feedback, then the long builds, then short steps that fill the gaps.
 /// `lints`, `docs` and `native` take the same cargo lock, so they are kept apart.
-pub(crate) const STEPS: [Step; 15] = [
+pub(crate) const STEPS: [Step; 16] = [
     step("format", "checks", NOTHING, format),
     step("tidy", "checks", NOTHING, tidy_rules),
     step("lints", "checks", NOTHING, lints),
@@ -91,6 +91,7 @@ pub(crate) const STEPS: [Step; 15] = [
     step("site", "checks", Needs::PAGE, build_site),
     step("native", "native tests", NOTHING, native),
     step("epochs", "checks", Needs::PAGE, build_epochs),
+    step("api", "checks", NOTHING, |project, _| api::check(project)),
     step("script", "JavaScript tests", NPM, script).after(BUILD),
     step("golden", "golden runs", BROWSER, golden_table).after(&["site", "cli"]),
     step("stories", "stories", NPM, story_table).after(&["site", "cli"]),
@@ -258,7 +259,7 @@ fn golden_table(project: &Project, ready: &Ready) -> Outcome {
     golden::compare(project, ready)
 }
 
-/// Says what became slower or faster. Nothing fails for it.
+/// Reports changes in instruction counts. A regression does not fail the step.
 fn count_instructions(project: &Project, _: &Ready) -> Outcome {
     match counts::count(project)? {
         Some(counted) => counts::report(project, &counted)?

@@ -1,0 +1,95 @@
+//! Checks that code written against the last release still compiles.
+//!
+//! `web/tools/api/` turns the release's rustdoc JSON into a crate that uses every public item with
+//! its released signature, and this module compiles that crate against the working tree.
+
+use crate::cache;
+use crate::cargo;
+use crate::failure::Failure;
+use crate::files::{self, unusable};
+use crate::process;
+use crate::program;
+use crate::project::Project;
+use crate::tally::Tally;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+const RELEASE: &str = "74866c6";
+const RUSTDOC_FILES: [&str; 2] = ["engine.json", "sim_wasm.json"];
+
+pub(crate) fn check(project: &Project) -> Result<Tally, Failure> {
+    let Some(commit) = program::commit_of(project, RELEASE) else {
+        println!("skipped: the API check needs commit {RELEASE}: run `git fetch --unshallow`");
+        return Ok(Tally::ONE_SKIPPED);
+    };
+    let is_complete = |folder: &Path| RUSTDOC_FILES.iter().all(|it| folder.join(it).is_file());
+    let rustdoc = cache::folder("api", &commit, is_complete, |source| {
+        document(project, &commit, source)
+    })?;
+
+    let probes = project.scratch().join("api");
+    write_manifest(project, &probes)?;
+    let mut generate = Command::new("node");
+    generate.arg(project.web().join("tools/api/probes.mjs"));
+    generate.arg(probes.join("probes.rs"));
+    generate.args(RUSTDOC_FILES.map(|file| rustdoc.join(file)));
+    process::run("generating the API probes", &mut generate)?;
+    process::run(
+        &format!("compiling against the API of {RELEASE}"),
+        cargo_in(project, &probes).args(["check", "--quiet"]),
+    )?;
+    Ok(Tally::ONE_PASSED)
+}
+
+/// The release and the probes share a target directory, so their dependencies are checked once.
+fn cargo_in(project: &Project, folder: &Path) -> Command {
+    let mut command = cargo::elsewhere(folder);
+    command.env("CARGO_TARGET_DIR", target(project));
+    command.env("CARGO_PROFILE_DEV_OPT_LEVEL", "0");
+    command.env("CARGO_PROFILE_DEV_DEBUG", "false");
+    command
+}
+
+fn target(project: &Project) -> PathBuf {
+    project.scratch().join("api/target")
+}
+
+/// Exports `commit` into `source`, and returns the folder that holds its rustdoc JSON.
+fn document(project: &Project, commit: &str, source: &Path) -> Result<PathBuf, Failure> {
+    program::export(project, commit, source)?;
+    let mut command = cargo_in(project, source);
+    command.args(["doc", "--quiet", "--no-deps", "-pengine", "-psim-wasm"]);
+    // JSON output is unstable, but the release's own toolchain file pins its format.
+    command.env_remove("RUSTUP_TOOLCHAIN");
+    command.env("RUSTC_BOOTSTRAP", "engine,sim_wasm");
+    command.env(
+        "RUSTDOCFLAGS",
+        "-Zunstable-options --output-format=json --document-hidden-items",
+    );
+    process::run(&format!("documenting {RELEASE}"), &mut command)?;
+    let kept = source.join("rustdoc");
+    files::copy(&target(project).join("doc"), &kept)?;
+    Ok(kept)
+}
+
+fn write_manifest(project: &Project, folder: &Path) -> Result<(), Failure> {
+    let [engine, sim_wasm] = ["engine", "sim-wasm"].map(|name| project.root().join(name));
+    let manifest = format!(
+        r#"
+        package = {{ name = "api-probes", edition = "2024" }}
+        lib.path = "probes.rs"
+        [workspace]
+        [dependencies]
+        engine.path = {engine:?}
+        sim-wasm.path = {sim_wasm:?}
+        serde = {{ version = "1", default-features = false }}
+        wasm-bindgen = "0.2"
+        "#
+    );
+    files::make(folder)?;
+    fs::write(folder.join("Cargo.toml"), manifest)
+        .and_then(|()| fs::copy(project.root().join("Cargo.lock"), folder.join("Cargo.lock")))
+        .map(drop)
+        .map_err(|error| unusable("write", folder, &error))
+}
