@@ -1,8 +1,6 @@
-//! The builds of earlier epochs: links of an epoch are replayed exactly by the page of its time, at `v/<epoch>/`.
+//! Builds the sites of earlier epochs, which replay their share URLs exactly, into `dist/v/<epoch>/`.
 //!
-//! Each is made once, from the commit that `engine/epochs.txt` names and by that commit's own `cargo xtask dist`, and
-//! kept in the user's cache folder. This module must never know how a page is built, but for the one tool that takes
-//! longer to build than the page.
+//! Each site is built once, from the commit in `engine/epochs.txt` by that commit's own `cargo xtask dist`, and cached.
 
 use crate::cache;
 use crate::cargo;
@@ -19,7 +17,7 @@ use std::iter;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// A released epoch and the commit that plays its links.
+/// A released epoch and the commit that replays its URLs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Epoch {
     number: u32,
@@ -44,7 +42,7 @@ const QUICK_PROFILE: [(&str, &str); 3] = [
 /// Why there is no build of an epoch.
 #[derive(Debug)]
 enum Missing {
-    /// This copy of the source lacks the commit; the sentence says how to get it.
+    /// This copy of the source lacks the commit. The message says how to fetch it.
     History(String),
     Broken(Failure),
 }
@@ -64,7 +62,7 @@ impl From<Missing> for Failure {
     }
 }
 
-/// The epochs that were released before today's, as `engine/epochs.txt` lists them.
+/// The earlier epochs, as listed in `engine/epochs.txt`.
 fn released(project: &Project) -> Result<Vec<Epoch>, Failure> {
     let path = project.root().join("engine/epochs.txt");
     let text = fs::read_to_string(&path).map_err(|error| unusable("read", &path, &error))?;
@@ -73,8 +71,8 @@ fn released(project: &Project) -> Result<Vec<Epoch>, Failure> {
     })
 }
 
-/// Puts the builds of all earlier epochs under `dist/v/`, and prints a sentence for each that this copy of the source
-/// cannot make.
+/// Puts the builds of all earlier epochs under `dist/v/`, and prints a notice for each whose commit
+/// is missing from this clone.
 pub(crate) fn publish_all(project: &Project, dist: &Path, kind: Build) -> Result<(), Failure> {
     for epoch in released(project)? {
         match publish(project, &epoch, dist, kind) {
@@ -118,7 +116,7 @@ fn cached_site(project: &Project, epoch: &Epoch, kind: Build) -> Result<PathBuf,
     })
 }
 
-/// Copies the site so that it is there whole or not at all.
+/// Copies the epoch's site into `dist` atomically.
 fn publish(project: &Project, epoch: &Epoch, dist: &Path, kind: Build) -> Result<(), Missing> {
     let site = cached_site(project, epoch, kind)?;
     let folder = dist.join(EPOCHS);
@@ -130,7 +128,7 @@ fn publish(project: &Project, epoch: &Epoch, dist: &Path, kind: Build) -> Result
     Ok(())
 }
 
-/// Builds the site of `epoch` in the folder `source`, by the commands of that time, and returns where it is.
+/// Builds the site of `epoch` in the folder `source`, with that commit's own commands, and returns its path.
 fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result<PathBuf, Failure> {
     let number = epoch.number;
     program::export(project, &epoch.commit, source)?;
@@ -144,7 +142,7 @@ fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result
         // Epochs share their dependencies. Their own crates are rebuilt, since exported files have new timestamps.
         command.env("CARGO_TARGET_DIR", project.scratch().join("epochs"));
     }
-    // Its own file names its toolchain.
+    // Use that commit's rust-toolchain.toml.
     command.env_remove("RUSTUP_TOOLCHAIN");
     // Epoch 1 builds with Trunk, which must not inherit the settings of a Trunk that called this.
     for (name, _) in env::vars_os() {
@@ -166,7 +164,7 @@ fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result
         &log,
     )?;
     let site = source.join("dist");
-    // The epochs before it have places of their own.
+    // Drop its copies of still earlier epochs, which are published separately.
     files::remove(&site.join(EPOCHS))?;
     Ok(site)
 }
@@ -216,7 +214,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_list_of_the_repository_is_read() {
+    fn epochs_file_parses() {
         let epochs = read_list(include_str!("../../engine/epochs.txt")).expect("it is well formed");
         assert_eq!(epochs[0].number, 1);
         assert!(epochs[0].commit.starts_with("ad4e525c"));

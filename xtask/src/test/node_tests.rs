@@ -13,8 +13,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-/// A page that hangs must end in a report. Node 20 gives this time to a file as a whole, and it must do for the slowest
-/// machine.
+/// Turns a hung page into a test failure. Node 20 applies the timeout to a whole file, so it must suit the slowest machine.
 const TIMEOUT_MS: u32 = 1_200_000;
 
 /// Files that take much longer than their size suggests.
@@ -90,7 +89,7 @@ fn run_file(project: &Project, ready: &Ready, file: &Path) -> Result<Tally, Fail
     status.map_or_else(|failure| judge(Err(failure), tally), |()| Ok(tally))
 }
 
-/// A run that failed must show in its counts, and a run that counted nothing has tested nothing.
+/// Fails if the runner failed without counting a failed test, or ran no test at all.
 pub(crate) fn judge(outcome: Result<(), Failure>, tally: Tally) -> Result<Tally, Failure> {
     match outcome {
         Err(failure) if tally.failed == 0 => Err(failure),

@@ -119,10 +119,10 @@ pub(super) fn check_text(source: &Source<'_>) -> Vec<Finding> {
         findings.extend(map_is_the_list(
             source,
             "engine/src/",
-            "engine rooms",
+            "engine layers",
             &ENGINE_ROOMS,
         ));
-        findings.extend(map_is_the_list(source, "web/", "page rooms", &PAGE_ROOMS));
+        findings.extend(map_is_the_list(source, "web/", "page layers", &PAGE_ROOMS));
     }
     if source.path.ends_with("package-lock.json") {
         findings.extend(lock_names_no_host(source));
@@ -205,7 +205,7 @@ fn engine_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
     };
     let Some(own) = rank(source.path.trim_end_matches(".rs")) else {
         let detail = format!("it is in none of {}", ENGINE_ROOMS.join(", "));
-        return vec![source.finding(1, "engine rooms", detail, reason)];
+        return vec![source.finding(1, "engine layers", detail, reason)];
     };
     let code = source.code();
     // `mod.rs` is the module of its folder; any other file lies one module deeper.
@@ -218,7 +218,12 @@ fn engine_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
             // A re-export at the crate root would hide which layer a type comes from.
             let is_reexport = root == "crate::" && name.starts_with(char::is_uppercase);
             if is_reexport || rank(&format!("{ROOT}{name}")).is_some_and(|other| other > own) {
-                findings.push(source.finding(line, "engine rooms", format!("uses {path}"), reason));
+                findings.push(source.finding(
+                    line,
+                    "engine layers",
+                    format!("uses {path}"),
+                    reason,
+                ));
             }
         }
     }
@@ -239,12 +244,12 @@ fn engine_knows_no_world(source: &Source<'_>) -> Vec<Finding> {
             .nth(1)
             .is_some_and(|module| WORLD.contains(&module))
         {
-            findings.push(source.finding(line, "no world in engine", format!("`{path}`"), reason));
+            findings.push(source.finding(line, "no I/O in engine", format!("`{path}`"), reason));
         }
     }
     for print in PRINTS {
         for line in lines_with_word(&code, print) {
-            findings.push(source.finding(line, "no world in engine", format!("`{print}`"), reason));
+            findings.push(source.finding(line, "no I/O in engine", format!("`{print}`"), reason));
         }
     }
     findings
@@ -277,7 +282,7 @@ fn page_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
     let rank = |path: &str| PAGE_ROOMS.iter().position(|layer| is_in(path, layer));
     let Some(own) = rank(source.path) else {
         let detail = format!("it is in none of {}", PAGE_ROOMS.join(", "));
-        return vec![source.finding(1, "page rooms", detail, reason)];
+        return vec![source.finding(1, "page layers", detail, reason)];
     };
     let mut findings = Vec::new();
     for Reference { line, path } in script_imports(&source.code()) {
@@ -289,7 +294,7 @@ fn page_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
         let bypasses_store = is_in(source.path, "web/panels") && is_in(&target, "web/sim");
         if !is_below || bypasses_store {
             let detail = format!("imports {target}");
-            findings.push(source.finding(line, "page rooms", detail, reason));
+            findings.push(source.finding(line, "page layers", detail, reason));
         }
     }
     findings
@@ -336,7 +341,7 @@ fn one_module_loads_wasm(source: &Source<'_>) -> Vec<Finding> {
         .map(|line| {
             let reason =
                 "web/sim/engine.js alone loads wasm, so that there is one place that knows the boundary";
-            source.finding(line, "one door to wasm", "names the wasm module", reason)
+            source.finding(line, "single wasm entry point", "names the wasm module", reason)
         })
         .collect()
 }

@@ -51,7 +51,7 @@ fn files_over_300_kib_are_rejected() {
 #[test]
 fn engine_layers_import_only_lower_layers() {
     let uses = |path, code: &str| broken(path, &core(code));
-    let up = ("engine rooms", 2);
+    let up = ("engine layers", 2);
     let repair = "engine/src/vsr/repair.rs";
     let below = "use crate::ids::{Op, View};\nuse crate::vsr::log::Log;\nuse super::io;";
     assert_eq!(uses(repair, below), []);
@@ -71,13 +71,13 @@ fn engine_layers_import_only_lower_layers() {
         uses("engine/src/gates.rs", "use crate::run::Session;"),
         [up]
     );
-    assert_eq!(uses("engine/src/words.rs", ""), [("engine rooms", 1)]);
+    assert_eq!(uses("engine/src/words.rs", ""), [("engine layers", 1)]);
 }
 
 #[test]
 fn super_paths_cannot_bypass_layering() {
     let uses = |path, code: &str| broken(path, &core(code));
-    let up = [("engine rooms", 2)];
+    let up = [("engine layers", 2)];
     assert_eq!(uses("engine/src/vsr/log.rs", "use super::super::sim;"), up);
     assert_eq!(uses("engine/src/vsr/mod.rs", "use super::sim;"), up);
     let merge = "engine/src/vsr/dvc/merge.rs";
@@ -91,7 +91,7 @@ fn only_tests_outside_vsr_may_import_any_layer() {
     assert_eq!(broken("engine/src/testing.rs", &session), []);
     assert_eq!(
         broken("engine/src/vsr/log_tests.rs", &session),
-        [("engine rooms", 2)]
+        [("engine layers", 2)]
     );
 }
 
@@ -107,15 +107,15 @@ fn engine_may_not_use_clocks_threads_or_io() {
     );
     assert_eq!(
         broken(path, &core("use std::{cmp, time::Instant};")),
-        [("no world in engine", 2)]
+        [("no I/O in engine", 2)]
     );
     assert_eq!(
         broken(path, &core("fn f() { std::thread::yield_now() }")),
-        [("no world in engine", 2)]
+        [("no I/O in engine", 2)]
     );
     assert_eq!(
         broken(path, &core("fn f() { println!() }")),
-        [("no world in engine", 2)]
+        [("no I/O in engine", 2)]
     );
     assert_eq!(
         broken("cli/src/main.rs", &core("fn f() { println!() }")),
@@ -126,7 +126,7 @@ fn engine_may_not_use_clocks_threads_or_io() {
 #[test]
 fn web_layers_import_only_lower_layers() {
     let imports = |path, address: &str| broken(path, &page(&format!("import \"{address}\";")));
-    let up = [("page rooms", 2)];
+    let up = [("page layers", 2)];
     assert_eq!(imports("web/panels/stage.js", "../state/store.js"), []);
     assert_eq!(imports("web/panels/stage.js", "../sim/engine.js"), up);
     assert_eq!(imports("web/panels/stage.js", "lit"), []);
@@ -137,21 +137,21 @@ fn web_layers_import_only_lower_layers() {
     assert_eq!(imports("web/app.js", "./panels/stage.js"), []);
     let dynamic = page("await import('../state/store.js');");
     assert_eq!(broken("web/sim/engine.js", &dynamic), up);
-    assert_eq!(broken("web/words.js", &page("")), [("page rooms", 1)]);
+    assert_eq!(broken("web/words.js", &page("")), [("page layers", 1)]);
 }
 
 #[test]
 fn architecture_doc_must_list_layers_in_order() {
-    let map = |rooms: &str| format!("Inside `web/`, the same rule:\n\n```\n{rooms}```\n");
-    let rooms = "pure/ words\n  of pure\nsim/ wasm\nstate/ store\nbrowser/\npanels/\nembed/\nmanual/\napp.js in\n";
-    assert_eq!(broken("ARCHITECTURE.md", &map(rooms)), []);
-    let swapped = rooms.replace("sim/", "state/");
+    let map = |layers: &str| format!("Inside `web/`, the same rule:\n\n```\n{layers}```\n");
+    let layers = "pure/ words\n  of pure\nsim/ wasm\nstate/ store\nbrowser/\npanels/\nembed/\nmanual/\napp.js in\n";
+    assert_eq!(broken("ARCHITECTURE.md", &map(layers)), []);
+    let swapped = layers.replace("sim/", "state/");
     assert_eq!(
         broken("ARCHITECTURE.md", &map(&swapped)),
-        [("page rooms", 1)]
+        [("page layers", 1)]
     );
     let engine = "Inside `engine/src/`:\n\n```\nids.rs names\nvsr/ core\n```\n";
-    assert_eq!(broken("ARCHITECTURE.md", engine), [("engine rooms", 1)]);
+    assert_eq!(broken("ARCHITECTURE.md", engine), [("engine layers", 1)]);
 }
 
 #[test]
@@ -160,7 +160,7 @@ fn only_engine_js_may_load_wasm() {
     assert_eq!(broken("web/sim/engine.js", &text), []);
     assert_eq!(
         broken("web/panels/hunt.js", &text),
-        [("one door to wasm", 2)]
+        [("single wasm entry point", 2)]
     );
     assert_eq!(broken("web/tools/golden.mjs", &text), []);
 }
@@ -268,6 +268,6 @@ fn a_layer_cannot_import_upwards_through_the_crate_root() {
     let text = core("use crate::Simulation;");
     assert_eq!(
         broken("engine/src/vsr/log.rs", &text),
-        [("engine rooms", 2)]
+        [("engine layers", 2)]
     );
 }
