@@ -48,7 +48,9 @@ fn the_rules_page_matches_the_table() {
             let links = links.collect::<Vec<_>>().join(", ");
             writeln!(page, "\n### {code}\n\n**{title}.** {rule}\n").unwrap();
             writeln!(page, "- When disabled: {instead}\n- Protects: {links}").unwrap();
-            if let Some(mutant) = crate::hunt::MUTANTS.iter().find(|it| it.mutation == *id) {
+            let mut mutants = crate::hunt::MUTANTS.iter();
+            let own = mutants.clone().find(|it| it.mutation == *id);
+            if let Some(mutant) = own.or_else(|| mutants.find(|it| it.beside.contains(id))) {
                 let disabled = crate::scenario::write_mutations(mutant.mutations());
                 writeln!(
                     page,
