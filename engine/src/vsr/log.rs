@@ -515,6 +515,14 @@ impl Log {
         }
     }
 
+    /// Whether every header is at its own op, and `held_through` ends at the first missing body.
+    pub(super) fn has_consistent_slots(&self) -> bool {
+        let mut ops = (self.floor.0 + 1..=self.head().0).map(Op);
+        let held = ops.clone().take_while(|&op| self.prepare(op).is_some());
+        held.last().unwrap_or(self.floor) == self.held_through
+            && ops.all(|op| self.header(op).is_none_or(|header| header.op == op))
+    }
+
     fn advance_held(&mut self) {
         while matches!(self.slot(self.held_through.next()), Some(Slot::Held { .. })) {
             self.held_through = self.held_through.next();

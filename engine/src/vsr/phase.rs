@@ -14,7 +14,7 @@ use crate::vsr::view_change::lagging_primary::PrimaryLag;
 pub(super) struct Phase {
     // Voting to leave the view.
     pub(super) leave_votes: LeaveVotes,
-    pub(super) has_voted: bool,
+    pub(super) own_vote: OwnVote,
     /// The incarnation in which the current primary last sent us a Prepare or heartbeat.
     pub(super) primary_incarnation: Incarnation,
     pub(super) primary_lag: Option<PrimaryLag>,
@@ -22,10 +22,7 @@ pub(super) struct Phase {
     // Choosing the log of a new view.
     /// The latest DoViewChange from each replica, with its sender's incarnation.
     pub(super) do_view_changes: Vec<Option<(Incarnation, Rc<DoViewChange>)>>,
-    /// Votes were sent again since the view was entered: whose log is not here may be down.
-    pub(super) has_waited: bool,
-    pub(super) is_chosen: bool,
-    pub(super) is_announced: bool,
+    pub(super) stage: ViewChangeStage,
 
     // Probing for the current view.
     pub(super) probe_attempts: u32,
@@ -40,7 +37,6 @@ pub(super) struct Phase {
     /// On the primary, the replicas that have acked each op above `commit_max`.
     pub(super) acks: VecDeque<ReplicaSet>,
     pub(super) resend_attempts: u32,
-    pub(super) has_abdicated: bool,
 }
 
 impl Phase {
@@ -49,6 +45,36 @@ impl Phase {
             do_view_changes: vec![None; usize::from(replica_count)],
             ..Self::default()
         }
+    }
+}
+
+/// This replica's own vote to leave the current view.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum OwnVote {
+    #[default]
+    NotCast,
+    Cast,
+    /// Cast by a primary that has also stopped its heartbeats.
+    Abdicated,
+}
+
+/// How far a new primary has come in starting its view. A backup never gets past collecting.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum ViewChangeStage {
+    /// Collecting DoViewChange messages.
+    #[default]
+    Collecting,
+    /// Still collecting after a retransmission interval, so the silent replicas may be down.
+    CollectingOverdue,
+    /// The merged log is installed, and is being persisted.
+    LogChosen,
+    /// The log is durable, and StartView has been broadcast.
+    Announced,
+}
+
+impl ViewChangeStage {
+    pub(super) fn has_chosen_log(self) -> bool {
+        matches!(self, Self::LogChosen | Self::Announced)
     }
 }
 

@@ -1,6 +1,9 @@
 //! A replica's state in one consensus group, the dispatch of its inputs, and superblock writes
 //! (protocol section 2). The handlers of each protocol phase are in the sibling modules.
 
+pub(super) mod assertions;
+mod transitions;
+
 use std::rc::Rc;
 
 use crate::digest::mix;
@@ -17,6 +20,7 @@ use crate::vsr::message::{Frame, Message};
 use crate::vsr::mutation::{Mutation, Mutations, Rules};
 use crate::vsr::phase::Phase;
 use crate::vsr::quorum::Quorums;
+use crate::vsr::recovery::earlier_acks::EarlierAcks;
 use crate::vsr::recovery::rebuilding::Rebuild;
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::roster::Roster;
@@ -58,7 +62,8 @@ pub struct Replica {
     pub(super) knobs: Knobs,
     pub(super) mutations: Mutations,
     pub(super) incarnation: Incarnation,
-    pub(super) status: Status,
+    /// Changed only in `transitions`.
+    status: Status,
     pub(super) view: View,
     pub(super) log_view: View,
     pub(super) commit_min: Op,
@@ -82,10 +87,7 @@ pub struct Replica {
     /// Consecutive view changes that failed to start a view. It drives the timeout's backoff.
     pub(super) failed_views: u32,
     pub(super) phase: Phase,
-    /// Damage may hide entries above the head that were acknowledged.
-    pub(super) is_head_uncertain: bool,
-    /// A former life may have acknowledged more of the view's log than it has.
-    pub(super) awaits_word: bool,
+    pub(super) earlier_acks: EarlierAcks,
     /// The tick of the last RequestStartView that a message from a newer view triggered.
     pub(super) newer_view_requested_at: Option<u64>,
     /// A peer that has sent a heartbeat or vote from an older view since our primary's last
@@ -94,9 +96,6 @@ pub struct Replica {
 
     /// Every op from the head of the durable suffix up to this one is stored, so it can be acked.
     pub(super) stored_through: Op,
-    /// Whether what it lacks was never acknowledged by it: not so after a restart in a group that
-    /// acknowledges from memory, until it has a started view's log.
-    pub(super) is_trusted: bool,
     /// The tick at which the replica last entered normal status.
     pub(super) normal_since: u64,
 
@@ -109,6 +108,8 @@ pub struct Replica {
     pub(super) min_incarnations: [Incarnation; REPLICAS_MAX as usize],
     pub(super) rebuild: Rebuild,
     is_halted: bool,
+    /// Whether any mutation has been active in this incarnation.
+    was_mutated: bool,
 }
 
 impl Replica {
@@ -134,12 +135,11 @@ impl Replica {
             superblock_dirty: false,
             failed_views: 0,
             phase: Phase::new(roster.replica_count),
-            is_head_uncertain: false,
-            awaits_word: false,
+            earlier_acks: EarlierAcks::Covered,
             newer_view_requested_at: None,
             peer_in_older_view: None,
             stored_through: superblock.head(),
-            is_trusted: true,
+
             normal_since: 0,
             repair: Repair::default(),
             snapshots: Snapshots::default(),
@@ -148,6 +148,7 @@ impl Replica {
             min_incarnations: superblock.lives,
             rebuild: Rebuild::of(&superblock),
             is_halted: false,
+            was_mutated: !mutations.is_empty(),
             durable: Rc::new(superblock),
             knobs,
             mutations,
@@ -175,6 +176,7 @@ impl Replica {
         }
         self.send_ready_acks(ctx);
         self.trust_nacks_if_caught_up(ctx);
+        self.assert_invariants(ctx);
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<'_>) {
@@ -341,6 +343,7 @@ impl Replica {
             self.write_superblock(ctx);
         }
         self.resume_after_superblock_write(ctx);
+        self.debug_assert_log(ctx);
     }
 
     /// Whether the current `view`, `log_view` and incarnation are all in the durable superblock.
@@ -359,7 +362,7 @@ impl Replica {
         }
         match self.status {
             Status::Normal => {}
-            Status::ViewChange if self.phase.is_chosen => self.announce_view(ctx),
+            Status::ViewChange if self.phase.stage.has_chosen_log() => self.announce_view(ctx),
             Status::ViewChange => self.send_do_view_change(ctx),
             Status::Recovering | Status::RecoveringHead => self.begin_probing(ctx),
             Status::Rebuilding => {
@@ -408,13 +411,6 @@ impl Replica {
         }
     }
 
-    /// Reports a failed assertion as a violation of I0. The replica halts as if it had crashed, and
-    /// the run continues.
-    pub(super) fn fail_assertion(&mut self, rule: &'static str, op: Op, ctx: &mut Context<'_>) {
-        self.is_halted = true;
-        ctx.note(Note::RuleBroken { rule, op });
-    }
-
     /// The primary of the current view.
     #[must_use]
     pub fn primary(&self) -> ReplicaId {
@@ -425,6 +421,14 @@ impl Replica {
     #[must_use]
     pub fn is_primary(&self) -> bool {
         self.primary() == self.roster.replica
+    }
+
+    pub(super) fn is_normal_primary(&self) -> bool {
+        self.status == Status::Normal && self.is_primary()
+    }
+
+    pub(super) fn is_normal_backup(&self) -> bool {
+        self.status == Status::Normal && !self.is_primary()
     }
 
     /// Whether a failed assertion has stopped this replica.
@@ -536,7 +540,7 @@ impl Replica {
     /// have lost ops acked from memory (protocol section 9).
     #[must_use]
     pub fn is_trusted(&self) -> bool {
-        self.is_trusted
+        self.earlier_acks.nacks_count()
     }
 
     #[must_use]
@@ -568,6 +572,7 @@ impl Replica {
     /// Replaces the set of disabled protocol rules, starting with the next input.
     pub fn set_mutations(&mut self, mutations: Mutations) {
         self.mutations = mutations;
+        self.was_mutated |= !mutations.is_empty();
     }
 
     /// The replicas whose StartViewChange vote for the current view has not expired at `now_ticks`.

@@ -15,6 +15,7 @@ use crate::vsr::events::reason::Backing;
 use crate::vsr::events::state_note::StateNote;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutation;
+use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica};
 use crate::vsr::status::Status;
 use crate::vsr::superblock::Durability;
@@ -69,7 +70,7 @@ impl Replica {
 
     /// Whether this replica's status forbids it to ack.
     pub(in crate::vsr) fn withholds_acks(&self) -> bool {
-        self.is_recovering() || self.status == Status::Rebuilding
+        self.is_recovering() || self.is_rebuilding()
     }
 
     /// Whether an entry is stored well enough to ack: fsynced in the WAL, or in memory if the group
@@ -123,7 +124,7 @@ impl Replica {
         }
         self.advance_stored_through();
         let looks_once = self.mutations.contains(Mutation::LateWriteForgotten)
-            && self.status == Status::Normal
+            && self.status() == Status::Normal
             && self.is_primary();
         let in_order = !looks_once && !self.mutations.contains(Mutation::AckOutOfOrder);
         let mut index = 0;
@@ -161,6 +162,12 @@ impl Replica {
     }
 
     pub(in crate::vsr) fn send_ack(&mut self, op: Op, checksum: Checksum, ctx: &mut Context<'_>) {
+        precondition!(
+            self,
+            ctx,
+            self.is_durable(),
+            "a view must be durable before its ops are acked"
+        );
         if !self.is_in_view_log(op) {
             return;
         }
@@ -179,7 +186,7 @@ impl Replica {
             }
             return;
         }
-        if self.status == Status::Normal {
+        if self.status() == Status::Normal {
             ctx.note(acked);
             self.send(primary, Message::PrepareOk { op, checksum }, ctx);
         }

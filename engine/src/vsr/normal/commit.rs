@@ -8,6 +8,7 @@ use crate::vsr::events::note::Note;
 use crate::vsr::io::Effect;
 use crate::vsr::message::{Message, Rejection};
 use crate::vsr::mutation::Mutation;
+use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica};
 use crate::vsr::status::Status;
 
@@ -59,7 +60,7 @@ impl Replica {
     }
 
     fn execute_ready(&mut self, ctx: &mut Context<'_>) {
-        let sends_reply = self.status == Status::Normal && self.is_primary();
+        let sends_reply = self.is_normal_primary();
         while self.commit_min < self.commit_max {
             let next = self.commit_min.next();
             let Some(prepare) = self.next_entry_to_execute(next, ctx) else {
@@ -74,7 +75,7 @@ impl Replica {
             self.snapshot_if_due(&prepare.header, ctx);
         }
         let stable_ticks = u64::from(self.knobs.view_change_wait_ticks);
-        if self.status == Status::Normal && self.timers.now() > self.normal_since + stable_ticks {
+        if self.status() == Status::Normal && self.timers.now() > self.normal_since + stable_ticks {
             self.failed_views = 0;
         }
     }
@@ -94,6 +95,12 @@ impl Replica {
     }
 
     fn execute_one(&mut self, prepare: &Rc<Prepare>, sends_reply: bool, ctx: &mut Context<'_>) {
+        precondition!(
+            self,
+            ctx,
+            (self.log.proven_from()..=self.commit_max).contains(&prepare.header.op),
+            "only a proven, committed op may be executed"
+        );
         let header = &prepare.header;
         let execute_duplicate =
             self.sessions.has_executed(header) && self.skips(Mutation::ExecuteAgain, ctx);

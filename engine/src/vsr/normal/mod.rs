@@ -16,6 +16,8 @@ use crate::vsr::knobs::RESEND_DOUBLINGS_MAX;
 use crate::vsr::log::{SlotState, Unfilled};
 use crate::vsr::message::{Message, Rejection, Reply, Request};
 use crate::vsr::mutation::Mutation;
+use crate::vsr::phase::OwnVote;
+use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::sessions::Verdict;
@@ -29,7 +31,7 @@ impl Replica {
         if !self.takes_requests() && !self.accepts_requests_early(ctx) {
             let reason = RequestDropped::NotPrimary {
                 primary: self.primary(),
-                status: self.status,
+                status: self.status(),
             };
             return Self::drop_request(request, reason, ctx);
         }
@@ -63,13 +65,12 @@ impl Replica {
     /// Whether this replica is a primary that currently accepts client requests.
     #[must_use]
     pub fn takes_requests(&self) -> bool {
-        self.status == Status::Normal && self.is_primary() && self.is_durable()
+        self.is_normal_primary() && self.is_durable()
     }
 
     /// Mutation M68: whether a new primary accepts requests before its view has finished starting.
     fn accepts_requests_early(&self, ctx: &mut Context<'_>) -> bool {
-        let is_starting = self.status == Status::ViewChange && self.phase.is_announced;
-        is_starting && self.is_durable() && self.skips(Mutation::TakenEarly, ctx)
+        self.is_starting_view() && self.skips(Mutation::TakenEarly, ctx)
     }
 
     /// Mutation M69: whether a request is dropped because its client skipped a request number.
@@ -194,7 +195,25 @@ impl Replica {
 
     /// Assigns the next op to a request, writes it to the WAL and broadcasts it.
     fn prepare(&mut self, request: &Rc<Request>, ctx: &mut Context<'_>) {
+        precondition!(
+            self,
+            ctx,
+            self.takes_requests(),
+            "only the primary of a started view may prepare a request"
+        );
+        precondition!(
+            self,
+            ctx,
+            self.phase.acks.len() < self.knobs.pipeline_max as usize,
+            "a full pipeline must not accept a request"
+        );
         let head = self.log.head();
+        precondition!(
+            self,
+            ctx,
+            head < self.journal_limit(),
+            "a new op must fit in the WAL"
+        );
         let Some(parent) = self.log.header(head).map(Rc::clone) else {
             return self.fail_assertion(
                 "a primary in normal status must have its head entry",
@@ -286,6 +305,12 @@ impl Replica {
     }
 
     pub(super) fn count_ack(&mut self, op: Op, from: ReplicaId, ctx: &mut Context<'_>) {
+        precondition!(
+            self,
+            ctx,
+            self.is_primary() && op > self.commit_max,
+            "only a primary may count acks, and only for uncommitted ops"
+        );
         let index = usize::try_from(op.0 - self.commit_max.0 - 1).unwrap_or(usize::MAX);
         let Some(&known) = self.phase.acks.get(index) else {
             return;
@@ -316,6 +341,12 @@ impl Replica {
 
     /// Commits ops in order, for as long as the next one has a replication quorum of acks.
     pub(super) fn advance_commit(&mut self, ctx: &mut Context<'_>) {
+        precondition!(
+            self,
+            ctx,
+            self.is_primary(),
+            "only a primary may commit an op"
+        );
         let before = self.commit_max;
         while let Some(ackers) = self.phase.acks.front().copied()
             && self.has_commit_quorum(ackers.len(), ctx)
@@ -329,8 +360,8 @@ impl Replica {
         ctx.note(Note::CommitAdvanced {
             commit_max: self.commit_max,
         });
-        if self.phase.has_abdicated {
-            self.phase.has_abdicated = false;
+        if self.has_abdicated() {
+            self.phase.own_vote = OwnVote::Cast;
             self.withdraw_vote(ctx);
         }
         self.phase.resend_attempts = 0;
@@ -357,10 +388,10 @@ impl Replica {
     }
 
     pub(super) fn on_prepare_resend_due(&mut self, ctx: &mut Context<'_>) {
-        if self.status != Status::Normal || !self.is_primary() || self.phase.acks.is_empty() {
+        if !self.is_normal_primary() || self.phase.acks.is_empty() {
             return;
         }
-        if self.phase.has_abdicated {
+        if self.has_abdicated() {
             return;
         }
         ctx.note(Note::TimerFired {
@@ -399,12 +430,12 @@ impl Replica {
     }
 
     pub(super) fn on_heartbeat_due(&mut self, ctx: &mut Context<'_>) {
-        if self.status != Status::Normal || !self.is_primary() {
+        if !self.is_normal_primary() {
             return;
         }
         self.timers
             .start(Timer::Heartbeat, self.knobs.heartbeat_ticks);
-        if self.phase.has_abdicated || !self.is_durable() {
+        if self.has_abdicated() || !self.is_durable() {
             return;
         }
         ctx.note(Note::TimerFired {
@@ -423,24 +454,21 @@ impl Replica {
     /// space for a checkpoint.
     pub(super) fn on_abdicate_due(&mut self, ctx: &mut Context<'_>) {
         let is_idle = self.phase.acks.is_empty() && self.log.head() < self.journal_limit();
-        let gives_up = self.status == Status::Normal && self.is_primary() && !is_idle;
+        let gives_up = self.is_normal_primary() && !is_idle;
         if gives_up && !self.skips(Mutation::NeverAbdicates, ctx) {
-            self.phase.has_abdicated = true;
             ctx.note(Note::Abdicated {
                 view: self.view,
                 op: self.commit_max.next(),
             });
-            // The view-change quorum may need the primary's own vote, as with three replicas of
-            // which one is down.
             let ticks = self.knobs.abdicate_ticks;
-            self.vote_to_leave(LeaveCause::NothingCommits { ticks }, ctx);
+            self.abdicate(LeaveCause::NothingCommits { ticks }, ctx);
         }
     }
 
     /// Whether this replica is a primary that has stopped its heartbeats because it cannot commit.
     #[must_use]
     pub fn has_abdicated(&self) -> bool {
-        self.phase.has_abdicated
+        self.phase.own_vote == OwnVote::Abdicated
     }
 
     /// On the primary, iterates over the uncommitted ops and the replicas that have acked each.
@@ -482,6 +510,12 @@ impl Replica {
     }
 
     fn append(&mut self, sender: Sender, prepare: &Rc<Prepare>, ctx: &mut Context<'_>) {
+        precondition!(
+            self,
+            ctx,
+            self.is_normal_backup(),
+            "only a backup in normal status may append a Prepare"
+        );
         if prepare.header.op > self.journal_limit() {
             let slots = self.knobs.journal_slots;
             let reason = Ignored::JournalFull { slots };
@@ -514,7 +548,7 @@ impl Replica {
         if !has_slot {
             self.skips(Mutation::SlotsFreeAtCommit, ctx);
         }
-        if self.status == Status::Normal && self.skips(Mutation::AckBeforeSync, ctx) {
+        if self.status() == Status::Normal && self.skips(Mutation::AckBeforeSync, ctx) {
             self.send_ack(prepare.header.op, prepare.header.checksum, ctx);
         }
     }
@@ -628,8 +662,7 @@ impl Replica {
     ) -> bool {
         let from = Some(sender.replica);
         if sender.view < self.view {
-            let may_append =
-                kind == MessageKind::Prepare && self.status == Status::Normal && !self.is_primary();
+            let may_append = kind == MessageKind::Prepare && self.is_normal_backup();
             if may_append && self.skips(Mutation::OldPrimaryHeard, ctx) {
                 return true;
             }
@@ -648,22 +681,27 @@ impl Replica {
             self.ignore(kind, from, Ignored::NotFromPrimary, ctx);
             return false;
         }
-        if self.status != Status::Normal {
+        if self.status() != Status::Normal {
             let reason = Ignored::WrongStatus {
-                status: self.status,
+                status: self.status(),
             };
             self.ignore(kind, from, reason, ctx);
             return false;
         }
         self.phase.primary_incarnation = sender.incarnation;
-        self.timers
-            .start(Timer::HeartbeatWait, self.knobs.heartbeat_wait_ticks);
+        self.reset_heartbeat_timeout();
         self.watch_primary_commit(commit_max, ctx);
         // Our vote may have completed a quorum.
-        self.status == Status::Normal
+        self.status() == Status::Normal
     }
 
     pub(super) fn learn_commit(&mut self, commit_max: Op, ctx: &mut Context<'_>) {
+        precondition!(
+            self,
+            ctx,
+            self.is_normal_backup(),
+            "only a backup in normal status may take a commit number from a peer"
+        );
         self.commit_max = self.commit_max.max(commit_max);
         // Execute even if `commit_max` is unchanged, because an entry can arrive after its commit.
         self.execute(ctx);

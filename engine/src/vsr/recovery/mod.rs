@@ -2,6 +2,7 @@
 //! execute or discard an entry whose status is unverified.
 
 mod backoff;
+pub(super) mod earlier_acks;
 pub(super) mod identity;
 pub(super) mod rebuilding;
 
@@ -15,6 +16,8 @@ use crate::vsr::events::reason::{Ignored, LeaveCause, TransferCause};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::{Message, StartView};
 use crate::vsr::mutation::{Mutation, Rules};
+use crate::vsr::recovery::earlier_acks::EarlierAcks;
+use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::roster::Roster;
 use crate::vsr::status::Status;
@@ -77,21 +80,7 @@ impl Replica {
     ) -> Self {
         let mut replica = Self::new(roster, rules.into(), superblock, jitter);
         replica.timers.enter(ctx.now_ticks);
-        replica.status = Status::Normal;
-        ctx.note(Note::BecameNormal {
-            view: View(0),
-            head: Op(0),
-            primary: replica.is_primary(),
-        });
-        if replica.is_primary() {
-            replica
-                .timers
-                .start(Timer::Heartbeat, replica.knobs.heartbeat_ticks);
-        } else {
-            replica
-                .timers
-                .start(Timer::HeartbeatWait, replica.knobs.heartbeat_wait_ticks);
-        }
+        replica.transition_to_normal_from_format(ctx);
         replica
     }
 
@@ -110,11 +99,19 @@ impl Replica {
         replica.timers.enter(ctx.now_ticks);
         replica.incarnation = incarnation;
         // Ops acked from memory are gone, and the replica cannot tell how many there were.
-        replica.is_trusted =
-            !replica.acks_from_memory() || replica.skips(Mutation::ForgottenAcksDeny, ctx);
-        replica.awaits_word = true;
+        let lost_memory =
+            replica.acks_from_memory() && !replica.skips(Mutation::ForgottenAcksDeny, ctx);
         if replica.recover_log(&recovered.prepares, &recovered.damaged) {
             replica.skips(Mutation::CutAtHole, ctx);
+        }
+        // Corruption above the head may hide entries that were acked.
+        let is_head_uncertain = replica.log.damaged_max() > Some(replica.log.head());
+        replica.earlier_acks = EarlierAcks::Unconfirmed {
+            lost_memory,
+            is_head_uncertain,
+        };
+        if is_head_uncertain {
+            replica.transition_to_recovering_head(ctx);
         }
         let lowest = replica.log.floor().0 + 1;
         let unproven = replica.log.proven_from().0.saturating_sub(lowest);
@@ -134,7 +131,7 @@ impl Replica {
             replica.require_snapshot(wanted, TransferCause::LogAhead { head, checkpoint }, ctx);
         }
         if replica.durable.rebuilding {
-            replica.begin_rebuilding(ctx);
+            replica.transition_to_rebuilding(ctx);
         }
         replica.execute(ctx);
         replica.write_superblock(ctx);
@@ -189,15 +186,6 @@ impl Replica {
                 self.log.learn(header);
             }
         }
-        // Corruption above the head may hide entries that were acked.
-        if self
-            .log
-            .damaged_max()
-            .is_some_and(|op| op > self.log.head())
-        {
-            self.is_head_uncertain = true;
-            self.status = Status::RecoveringHead;
-        }
         self.log.set_proven_from(self.log.head());
         // Entries that contradict the hash chain become gaps. No events are emitted for them during
         // boot.
@@ -228,12 +216,12 @@ impl Replica {
     /// view, as confirmed by the primary. Its earlier incarnation can only have acked ops in that
     /// log, or in an older log that this one supersedes.
     pub(super) fn trust_nacks_if_caught_up(&mut self, ctx: &mut Context<'_>) {
-        let has_whole_log = self.status == Status::Normal
-            && !self.awaits_word
+        if self.earlier_acks == EarlierAcks::Refetching
+            && self.status() == Status::Normal
             && !self.needs_state()
-            && self.log.held_through() >= self.log.head();
-        if !self.is_trusted && has_whole_log {
-            self.is_trusted = true;
+            && self.log.held_through() >= self.log.head()
+        {
+            self.earlier_acks = EarlierAcks::Covered;
             let head = self.log.head();
             ctx.note(Note::TrustRegained { head });
         }
@@ -255,15 +243,15 @@ impl Replica {
     }
 
     pub(super) fn on_probe_due(&mut self, ctx: &mut Context<'_>) {
-        match self.status {
+        match self.status() {
             Status::Recovering | Status::RecoveringHead => self.probe_all(ctx),
             Status::Rebuilding => self.send_request_rebuild(ctx),
             Status::ViewChange if !self.is_primary() => self.probe_view(ctx),
             // A longer log is useless while the replica is waiting for a snapshot.
             Status::Normal
                 if (self.phase.known_view_head > self.log.head()
-                    || self.phase.has_voted
-                    || self.awaits_word)
+                    || self.has_voted()
+                    || self.earlier_acks.is_unconfirmed())
                     && !self.is_primary()
                     && !self.needs_state() =>
             {
@@ -302,7 +290,7 @@ impl Replica {
         self.schedule_next_probe();
         let is_behind =
             self.phase.known_view_head > self.log.head() && self.phase.probe_attempts > 0;
-        let anyone = self.phase.has_voted || self.status == Status::Normal && is_behind;
+        let anyone = self.has_voted() || self.status() == Status::Normal && is_behind;
         let message = Message::RequestStartView {
             recovering: false,
             anyone,
@@ -331,7 +319,7 @@ impl Replica {
         if self.skips(Mutation::NewerViewIgnored, ctx) {
             return;
         }
-        let may_drop = kind == MessageKind::Prepare && self.status == Status::Normal;
+        let may_drop = kind == MessageKind::Prepare && self.status() == Status::Normal;
         if may_drop && self.skips(Mutation::DropFirst, ctx) {
             let start = StartView {
                 commit_max: self.commit_max,
@@ -395,7 +383,7 @@ impl Replica {
         }
         if self.log_view != self.view || self.withholds_acks() {
             let reason = Ignored::WrongStatus {
-                status: self.status,
+                status: self.status(),
             };
             return self.ignore(kind, from, reason, ctx);
         }
@@ -411,6 +399,12 @@ impl Replica {
         incarnation: Incarnation,
         ctx: &mut Context<'_>,
     ) {
+        precondition!(
+            self,
+            ctx,
+            self.log_view == self.view && self.is_durable(),
+            "a view's log must be durable before it is shared"
+        );
         ctx.note(Note::ProbeAnswered {
             to,
             head: self.log.head(),

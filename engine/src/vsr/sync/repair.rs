@@ -13,7 +13,6 @@ use crate::vsr::kind::MessageKind;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::replica::{Context, Replica, Sender};
-use crate::vsr::status::Status;
 use crate::vsr::timeout::Timer;
 
 /// The minimum time to wait for the reordered remainder of a repair response.
@@ -142,7 +141,7 @@ impl Replica {
     /// Whether the replica knows the current view's log, which log repair and state transfer
     /// require.
     pub(in crate::vsr) fn may_repair(&self) -> bool {
-        let knows_log = self.status != Status::Rebuilding || self.rebuild.has_target();
+        let knows_log = !self.is_rebuilding() || self.rebuild.has_target();
         self.log_view == self.view && !self.is_recovering() && knows_log
     }
 
@@ -207,7 +206,7 @@ impl Replica {
         let from = Some(sender.replica);
         if !self.may_repair() {
             let reason = Ignored::WrongStatus {
-                status: self.status,
+                status: self.status(),
             };
             return self.ignore(kind, from, reason, ctx);
         }

@@ -17,7 +17,6 @@ use crate::vsr::kind::MessageKind;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::replica::{Context, Replica, Sender};
-use crate::vsr::status::Status;
 use crate::vsr::sync::snapshot::{Snapshot, StateTarget};
 use crate::vsr::timeout::Timer;
 
@@ -534,7 +533,7 @@ impl Replica {
         self.transfer = Transfer::default();
         ctx.note_state(StateNote::TransferFinished { op, executed });
         self.rebuild_step(ctx);
-        if self.status == Status::Normal && !self.is_primary() {
+        if self.is_normal_backup() {
             self.phase.known_view_head = self.phase.known_view_head.max(self.commit_max);
             self.on_probe_due(ctx);
         }

@@ -19,7 +19,7 @@ impl Replica {
         checkpoint: Op,
         ctx: &mut Context<'_>,
     ) -> bool {
-        let is_candidate = self.status == Status::ViewChange && self.is_primary();
+        let is_candidate = self.status() == Status::ViewChange && self.is_primary();
         let full_round_failed = self.failed_views >= u32::from(self.roster.replica_count);
         let ours = self.executable_through();
         let is_behind = is_candidate && !full_round_failed && checkpoint > ours;
@@ -33,7 +33,7 @@ impl Replica {
             by,
         });
         let next = self.view.next();
-        self.enter_view(next, EnterCause::Forfeit, ctx);
+        self.transition_to_view_change(next, EnterCause::Forfeit, ctx);
         true
     }
 }

@@ -7,7 +7,6 @@ use crate::ids::Op;
 use crate::vsr::events::reason::LeaveCause;
 use crate::vsr::message::Message;
 use crate::vsr::replica::{Context, Replica, Sender};
-use crate::vsr::status::Status;
 
 /// Records that the primary reported a commit number below an op that it had already committed.
 #[derive(Clone, Copy, Debug)]
@@ -61,11 +60,9 @@ impl Replica {
         committed: Op,
         ctx: &mut Context<'_>,
     ) {
-        let is_active_primary =
-            sender.view == self.view && self.is_primary() && self.status == Status::Normal;
+        let is_active_primary = sender.view == self.view && self.is_normal_primary();
         if is_active_primary && committed > self.log.head() {
-            self.phase.has_abdicated = true;
-            self.vote_to_leave(LeaveCause::PrimaryBehind { committed }, ctx);
+            self.abdicate(LeaveCause::PrimaryBehind { committed }, ctx);
         }
     }
 }

@@ -9,7 +9,7 @@ pub(super) mod start_view;
 
 use std::rc::Rc;
 
-use crate::ids::{Incarnation, Op, ReplicaId, View};
+use crate::ids::{Incarnation, Op, ReplicaId};
 use crate::vsr::entry::Header;
 use crate::vsr::events::note::Note;
 use crate::vsr::events::reason::{EnterCause, Ignored, LeaveCause, MergeOutcome};
@@ -18,7 +18,8 @@ use crate::vsr::log::SlotState;
 use crate::vsr::message::{DoViewChange, DvcEntry, Message, StartView, Vote};
 use crate::vsr::mutation::Mutation;
 use crate::vsr::normal::acks::PendingAcks;
-use crate::vsr::phase::{LeaveVotes, Phase};
+use crate::vsr::phase::{OwnVote, ViewChangeStage};
+use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::status::Status;
@@ -32,7 +33,7 @@ impl Replica {
     // Voting to leave a view.
 
     pub(super) fn on_heartbeat_timeout(&mut self, ctx: &mut Context<'_>) {
-        if self.status == Status::Normal && !self.is_primary() {
+        if self.is_normal_backup() {
             let ticks = self.knobs.heartbeat_wait_ticks;
             self.vote_to_leave(LeaveCause::PrimarySilent { ticks }, ctx);
             // The primary may still reach other replicas, which then make progress without us.
@@ -43,7 +44,7 @@ impl Replica {
     }
 
     pub(super) fn on_view_change_timeout(&mut self, ctx: &mut Context<'_>) {
-        if self.status == Status::ViewChange {
+        if self.status() == Status::ViewChange {
             let ticks = self.view_change_wait();
             self.vote_to_leave(LeaveCause::ViewChangeTooLong { ticks }, ctx);
         }
@@ -61,10 +62,32 @@ impl Replica {
     }
 
     pub(super) fn vote_to_leave(&mut self, cause: LeaveCause, ctx: &mut Context<'_>) {
-        if self.phase.has_voted {
-            return;
+        if !self.has_voted() {
+            self.phase.own_vote = OwnVote::Cast;
+            self.announce_vote(cause, ctx);
         }
-        self.phase.has_voted = true;
+    }
+
+    /// Stops this primary's heartbeats and votes to leave its view. The view-change quorum may need
+    /// that vote, as with three replicas of which one is down.
+    pub(super) fn abdicate(&mut self, cause: LeaveCause, ctx: &mut Context<'_>) {
+        if std::mem::replace(&mut self.phase.own_vote, OwnVote::Abdicated) == OwnVote::NotCast {
+            self.announce_vote(cause, ctx);
+        }
+    }
+
+    /// Whether this replica has voted to leave its current view.
+    pub(super) fn has_voted(&self) -> bool {
+        self.phase.own_vote != OwnVote::NotCast
+    }
+
+    fn announce_vote(&mut self, cause: LeaveCause, ctx: &mut Context<'_>) {
+        precondition!(
+            self,
+            ctx,
+            self.can_vote(),
+            "only a voting replica may vote to leave a view"
+        );
         ctx.note(Note::LeaveVoted {
             view: self.view,
             cause,
@@ -74,8 +97,8 @@ impl Replica {
     }
 
     pub(super) fn withdraw_vote(&mut self, ctx: &mut Context<'_>) {
-        if self.phase.has_voted && !self.skips(Mutation::VoteStands, ctx) {
-            self.phase.has_voted = false;
+        if self.has_voted() && !self.skips(Mutation::VoteStands, ctx) {
+            self.phase.own_vote = OwnVote::NotCast;
             self.phase.leave_votes.withdraw(self.roster.replica);
             self.timers.stop(Timer::StartViewChangeResend);
             ctx.note(Note::VoteWithdrawn { view: self.view });
@@ -86,7 +109,7 @@ impl Replica {
     /// retransmission. The vote is sent only if the view number is durable, and it promises
     /// nothing.
     pub(super) fn send_start_view_change(&mut self, ctx: &mut Context<'_>) {
-        if !self.phase.has_voted {
+        if !self.has_voted() {
             return;
         }
         self.phase
@@ -139,7 +162,7 @@ impl Replica {
             || self.skips(Mutation::VotesStay, ctx);
         if is_enough && is_fresh {
             let next = self.view.next();
-            self.enter_view(next, EnterCause::Votes { have, need }, ctx);
+            self.transition_to_view_change(next, EnterCause::Votes { have, need }, ctx);
         }
     }
 
@@ -179,56 +202,9 @@ impl Replica {
             if self.skips(rule, ctx) {
                 return false;
             }
-            self.enter_view(sender.view, EnterCause::Pulled { by, kind }, ctx);
+            self.transition_to_view_change(sender.view, EnterCause::Pulled { by, kind }, ctx);
         }
         true
-    }
-
-    pub(super) fn enter_view(&mut self, view: View, cause: EnterCause, ctx: &mut Context<'_>) {
-        ctx.note(Note::ViewEntered {
-            from: self.view,
-            view,
-            cause,
-        });
-        if self.status == Status::ViewChange {
-            self.failed_views = self.failed_views.saturating_add(1);
-            if self.failed_views >= u32::from(self.roster.replica_count) {
-                self.skips(Mutation::NoBackOff, ctx);
-            }
-        }
-        self.status = Status::ViewChange;
-        self.view = view;
-        self.reset_phase();
-        self.timers
-            .start(Timer::ViewChangeWait, self.view_change_wait());
-        self.timers
-            .start(Timer::DoViewChangeResend, self.knobs.vote_resend_ticks);
-        if !self.is_primary() {
-            self.timers.start(Timer::Probe, self.knobs.probe_ticks);
-        }
-        self.write_superblock(ctx);
-        if self.mutations.contains(Mutation::LogBeforeView) {
-            self.send_do_view_change(ctx);
-        }
-    }
-
-    /// Stops the timers and clears the state of the current view and status.
-    pub(super) fn reset_phase(&mut self) {
-        for timer in [
-            Timer::Heartbeat,
-            Timer::HeartbeatWait,
-            Timer::ViewChangeWait,
-            Timer::StartViewChangeResend,
-            Timer::DoViewChangeResend,
-            Timer::PrepareResend,
-            Timer::Abdicate,
-            Timer::Probe,
-        ] {
-            self.timers.stop(timer);
-        }
-        self.cancel_repair();
-        self.pause_transfer();
-        self.phase = Phase::new(self.roster.replica_count);
     }
 
     // Collecting and merging DoViewChange messages.
@@ -237,22 +213,19 @@ impl Replica {
     /// remaining logs merges without them.
     pub(super) fn on_do_view_change_resend_due(&mut self, ctx: &mut Context<'_>) {
         self.send_do_view_change(ctx);
-        let is_first = !std::mem::replace(&mut self.phase.has_waited, true);
-        let own = usize::from(self.roster.replica.0);
-        let may_have_waited = self.failed_views > 0 && !self.phase.is_chosen;
-        if is_first
-            && may_have_waited
-            && self.is_primary()
-            && self.phase.do_view_changes[own].is_some()
-        {
+        if self.phase.stage != ViewChangeStage::Collecting {
+            return;
+        }
+        self.phase.stage = ViewChangeStage::CollectingOverdue;
+        if self.failed_views > 0 && self.is_primary() {
             self.merge(ctx);
         }
     }
 
     /// Broadcasts our DoViewChange once the view is durable, and schedules its retransmission.
     pub(super) fn send_do_view_change(&mut self, ctx: &mut Context<'_>) {
-        let is_changing = self.status == Status::ViewChange || self.has_promised_view();
-        if !is_changing || self.phase.is_chosen {
+        let is_changing = self.status() == Status::ViewChange || self.has_promised_view();
+        if !is_changing || self.phase.stage.has_chosen_log() {
             return;
         }
         self.timers
@@ -291,7 +264,7 @@ impl Replica {
         let first = commit_max.0.max(1);
         // If the head is uncertain, also list every slot up to the last corrupt one.
         let hidden = self.log.damaged_max().filter(|&damaged| damaged > head);
-        let hidden = hidden.filter(|_| self.is_head_uncertain);
+        let hidden = hidden.filter(|_| self.earlier_acks.is_head_uncertain());
         let last = hidden.unwrap_or(head);
         let entries = (first..=last.0).map(Op).map(|op| DvcEntry {
             op,
@@ -304,7 +277,7 @@ impl Replica {
             head,
             entries: entries.collect(),
             uncertain: hidden.is_some(),
-            trusted: self.is_trusted && !self.is_rebuilding(),
+            trusted: self.is_trusted() && !self.is_rebuilding(),
             rebuilding: self.is_rebuilding(),
             checkpoint: self.servable_checkpoint(),
             lives: self.durable.lives,
@@ -348,7 +321,7 @@ impl Replica {
             let primary = self.primary();
             return self.ignore(kind, from, Ignored::NotPrimary { primary }, ctx);
         }
-        if self.status != Status::ViewChange || self.phase.is_chosen {
+        if self.status() != Status::ViewChange || self.phase.stage.has_chosen_log() {
             return self.ignore(kind, from, Ignored::AlreadyChosen, ctx);
         }
         self.record_do_view_change(sender.replica, sender.incarnation, dvc, ctx);
@@ -363,6 +336,12 @@ impl Replica {
         dvc: Rc<DoViewChange>,
         ctx: &mut Context<'_>,
     ) {
+        precondition!(
+            self,
+            ctx,
+            self.is_primary() && !self.phase.stage.has_chosen_log(),
+            "only a primary that has not chosen a log may collect logs"
+        );
         let Some(slot) = self.phase.do_view_changes.get_mut(usize::from(from.0)) else {
             return;
         };
@@ -377,13 +356,14 @@ impl Replica {
         if self.forfeit_if_behind(from, checkpoint, ctx) {
             return;
         }
-        let own = usize::from(self.roster.replica.0);
-        if self.phase.do_view_changes[own].is_some() {
-            self.merge(ctx);
-        }
+        self.merge(ctx);
     }
 
+    /// Tries to choose the view's log from the DoViewChange messages, once they include our own.
     fn merge(&mut self, ctx: &mut Context<'_>) {
+        if self.phase.do_view_changes[usize::from(self.roster.replica.0)].is_none() {
+            return;
+        }
         let logs = self.valid_do_view_changes(ctx);
         let senders: Vec<&DoViewChange> = logs.iter().map(Rc::as_ref).collect();
         let merge = match self.merge_logs(&senders, ctx) {
@@ -423,7 +403,8 @@ impl Replica {
     fn reason_to_await_all_logs(&self, merge: &Merge, logs: usize) -> Option<MergeOutcome> {
         let has_all_logs = logs == usize::from(self.roster.replica_count);
         let is_chosen = matches!(merge.outcome, MergeOutcome::Chosen { .. });
-        if !is_chosen || self.failed_views == 0 || self.phase.has_waited || has_all_logs {
+        let is_overdue = self.phase.stage == ViewChangeStage::CollectingOverdue;
+        if !is_chosen || self.failed_views == 0 || is_overdue || has_all_logs {
             return None;
         }
         let mut kept = merge.decisions.iter().filter(|decision| decision.kept);
@@ -451,8 +432,14 @@ impl Replica {
         } else {
             merged
         };
-        self.phase.is_chosen = true;
-        self.mark_earlier_acks_covered();
+        precondition!(
+            self,
+            ctx,
+            self.status() == Status::ViewChange && self.is_primary(),
+            "only a new primary may choose a view's log"
+        );
+        self.phase.stage = ViewChangeStage::LogChosen;
+        self.earlier_acks.confirm();
         self.min_incarnations = self.merged_min_incarnations();
         self.timers.stop(Timer::DoViewChangeResend);
         let checkpoints = self
@@ -526,8 +513,14 @@ impl Replica {
 
     /// Broadcasts StartView once the chosen log is durable, and fetches the missing bodies.
     pub(super) fn announce_view(&mut self, ctx: &mut Context<'_>) {
-        if !self.phase.is_announced {
-            self.phase.is_announced = true;
+        precondition!(
+            self,
+            ctx,
+            self.phase.stage.has_chosen_log() && self.is_durable(),
+            "a view's log must be durable before it is announced"
+        );
+        if self.phase.stage == ViewChangeStage::LogChosen {
+            self.phase.stage = ViewChangeStage::Announced;
             ctx.note(Note::ViewStarted {
                 view: self.view,
                 head: self.log.head(),
@@ -554,30 +547,18 @@ impl Replica {
     /// Moves a new primary to normal status once it holds every body and has executed every
     /// committed op.
     pub(super) fn finish_view_start(&mut self, ctx: &mut Context<'_>) {
-        let is_starting =
-            self.status == Status::ViewChange && self.phase.is_announced && self.is_durable();
-        let has_all =
+        let is_caught_up =
             self.log.held_through() >= self.log.head() && self.commit_min == self.commit_max;
-        if !is_starting || !has_all {
-            return;
+        if self.is_starting_view() && is_caught_up {
+            self.transition_to_normal_from_view_change(ctx);
         }
-        self.status = Status::Normal;
-        self.normal_since = self.timers.now();
-        self.phase.has_voted = false;
-        self.phase.leave_votes = LeaveVotes::default();
-        self.timers.stop(Timer::ViewChangeWait);
-        self.timers.stop(Timer::StartViewChangeResend);
-        ctx.note(Note::BecameNormal {
-            view: self.view,
-            head: self.log.head(),
-            primary: true,
-        });
-        self.on_heartbeat_due(ctx);
-        if !self.phase.acks.is_empty() {
-            self.start_prepare_resend_timer();
-            self.timers
-                .start(Timer::Abdicate, self.knobs.abdicate_ticks);
-        }
+    }
+
+    /// Whether this is a new primary that has broadcast StartView but is not yet in normal status.
+    pub(super) fn is_starting_view(&self) -> bool {
+        self.status() == Status::ViewChange
+            && self.phase.stage == ViewChangeStage::Announced
+            && self.is_durable()
     }
 }
 

@@ -22,6 +22,7 @@ use crate::vsr::kind::MessageKind;
 use crate::vsr::message::StartView;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::normal::acks::PendingAcks;
+use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::status::Status;
 use crate::vsr::timeout::Timer;
@@ -33,7 +34,7 @@ impl Replica {
         start: &Rc<StartView>,
         ctx: &mut Context<'_>,
     ) {
-        if self.status == Status::Rebuilding {
+        if self.is_rebuilding() {
             return self.on_start_view_rebuilding(sender, start, ctx);
         }
         let refused = self.reason_to_reject_start_view(sender, start);
@@ -45,10 +46,10 @@ impl Replica {
                 self.skips(Mutation::OldLetterCounts, ctx);
             }
         }
-        let is_current_view = self.status == Status::Normal && self.view == sender.view;
+        let is_current_view = self.status() == Status::Normal && self.view == sender.view;
         let is_useful = refused.is_none() || is_current_view && !self.is_primary();
         if is_useful && self.covers_all_acked(sender.view, start) {
-            self.mark_earlier_acks_covered();
+            self.earlier_acks.confirm();
         }
         let Some(reason) = refused else {
             return self.adopt_view(sender.view, start, ctx);
@@ -80,7 +81,7 @@ impl Replica {
         if is_new && may_be_outdated && start.head() < self.commit_max {
             return Some(nothing_new(self.commit_max));
         }
-        match self.status {
+        match self.status() {
             Status::Recovering | Status::RecoveringHead => {
                 // A StartView sent to an earlier incarnation may omit ops that this incarnation
                 // acked afterwards.
@@ -117,30 +118,34 @@ impl Replica {
         is_new || is_for_this_incarnation || is_on_disk
     }
 
-    /// Records that the log covers every op that an earlier incarnation acked.
-    pub(in crate::vsr) fn mark_earlier_acks_covered(&mut self) {
-        self.awaits_word = false;
-        self.is_head_uncertain = false;
-    }
-
-    /// Joins `view` as a backup and installs the log from its StartView.
+    /// Joins `view` as a backup and installs the log from its StartView. A wiped replica stays in
+    /// rebuilding status.
     pub(in crate::vsr) fn adopt_view(
         &mut self,
         view: View,
         start: &StartView,
         ctx: &mut Context<'_>,
     ) {
+        precondition!(
+            self,
+            ctx,
+            view >= self.view,
+            "a replica must not adopt an older view"
+        );
+        precondition!(
+            self,
+            ctx,
+            view.primary(self.roster.replica_count) != self.roster.replica,
+            "a primary must not adopt a StartView for its own view"
+        );
         let head_before = self.log.head();
-        let was_in_view = self.status == Status::Normal && self.view == view;
-        let is_rebuilding = self.status == Status::Rebuilding;
+        let was_in_view = self.status() == Status::Normal && self.view == view;
         let own_log_is_longer = self.log_view == view && start.head() < head_before;
-        self.view = view;
-        self.reset_phase();
-        self.status = if is_rebuilding {
-            Status::Rebuilding
+        if self.is_rebuilding() {
+            self.reset_for_view(view);
         } else {
-            Status::Normal
-        };
+            self.transition_to_normal_from_start_view(view, ctx);
+        }
         let head = if own_log_is_longer {
             head_before
         } else {
@@ -163,17 +168,8 @@ impl Replica {
         if self.is_halted() {
             return;
         }
-        if !was_in_view && !is_rebuilding {
-            self.normal_since = self.timers.now();
-            ctx.note(Note::BecameNormal {
-                view,
-                head: self.log.head(),
-                primary: false,
-            });
-        }
-        if !is_rebuilding {
-            self.timers
-                .start(Timer::HeartbeatWait, self.knobs.heartbeat_wait_ticks);
+        if !was_in_view && !self.is_rebuilding() {
+            self.emit_became_normal(ctx);
         }
         self.persist_log_view(ctx);
         self.execute(ctx);
@@ -181,7 +177,7 @@ impl Replica {
         if self.commit_max > self.log.head() {
             self.record_lag(self.commit_max);
         }
-        if self.awaits_word {
+        if self.earlier_acks.is_unconfirmed() {
             self.timers.ensure(Timer::Probe, self.knobs.probe_ticks);
         }
     }
@@ -218,7 +214,7 @@ impl Replica {
     /// Whether this backup can relay the view's log: the log is durable here, and its head entry is
     /// known.
     fn can_relay_start_view(&self) -> bool {
-        let follows = self.status == Status::Normal && self.log_view == self.view;
+        let follows = self.status() == Status::Normal && self.log_view == self.view;
         let head = self.log.head();
         follows && self.is_durable() && (head.0 == 0 || self.log.identity(head).is_some())
     }
@@ -231,7 +227,7 @@ impl Replica {
             self.answer_probe(to, Incarnation(0), ctx);
         } else {
             let kind = MessageKind::RequestStartView;
-            let status = self.status;
+            let status = self.status();
             self.ignore(kind, Some(to), Ignored::WrongStatus { status }, ctx);
         }
     }

@@ -33,6 +33,7 @@ use crate::vsr::kind::MessageKind;
 use crate::vsr::log::SlotState;
 use crate::vsr::message::{DoViewChange, Lives, Message, StartView};
 use crate::vsr::mutation::{Mutation, Rules};
+use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::roster::Roster;
 use crate::vsr::status::Status;
@@ -80,6 +81,12 @@ impl Rebuild {
     pub(in crate::vsr) fn has_target(&self) -> bool {
         self.target.is_some()
     }
+
+    pub(in crate::vsr) fn finish(&mut self, head: Op) {
+        self.completed_head = self.completed_head.max(Some(head));
+        self.answers = Default::default();
+        self.target = None;
+    }
 }
 
 impl Replica {
@@ -110,7 +117,7 @@ impl Replica {
             head: replica.log.head(),
             unproven: 0,
         });
-        replica.begin_rebuilding(ctx);
+        replica.transition_to_rebuilding(ctx);
         replica.write_superblock(ctx);
         replica
     }
@@ -118,7 +125,7 @@ impl Replica {
     /// Whether this replica's disk was wiped and has not been rebuilt yet.
     #[must_use]
     pub fn is_rebuilding(&self) -> bool {
-        self.status == Status::Rebuilding
+        self.status() == Status::Rebuilding
     }
 
     /// The head at the end of the last rebuild, if the disk was ever wiped. An earlier incarnation
@@ -126,16 +133,6 @@ impl Replica {
     #[must_use]
     pub fn rebuilt(&self) -> Option<Op> {
         self.rebuild.completed_head
-    }
-
-    pub(in crate::vsr) fn begin_rebuilding(&mut self, ctx: &mut Context<'_>) {
-        if self.skips(Mutation::WipedIsEmpty, ctx) {
-            return;
-        }
-        self.status = Status::Rebuilding;
-        ctx.note(Note::RebuildBegan {
-            incarnation: self.incarnation,
-        });
     }
 
     /// Broadcasts RequestRebuild. It repeats even after a target log is adopted, because views and
@@ -158,7 +155,7 @@ impl Replica {
         lives: &Lives,
         ctx: &mut Context<'_>,
     ) {
-        if self.status != Status::Rebuilding || answers != self.incarnation {
+        if !self.is_rebuilding() || answers != self.incarnation {
             let reason = Ignored::RebuildUnasked;
             return self.ignore(
                 MessageKind::RebuildAnswer,
@@ -249,7 +246,7 @@ impl Replica {
             head: start.head(),
         });
         self.rebuild.target = Some(Rc::clone(&start));
-        self.mark_earlier_acks_covered();
+        self.earlier_acks.confirm();
         self.adopt_view(view, &start, ctx);
         self.timers.start(Timer::Probe, self.knobs.probe_ticks);
         self.rebuild_step(ctx);
@@ -258,7 +255,7 @@ impl Replica {
     /// Advances the rebuild: queries peers, then repairs the log, and finishes once the whole
     /// target log is on disk.
     pub(in crate::vsr) fn rebuild_step(&mut self, ctx: &mut Context<'_>) {
-        if self.status != Status::Rebuilding || !self.is_durable() {
+        if !self.is_rebuilding() || !self.is_durable() {
             return;
         }
         self.timers.ensure(Timer::Probe, self.knobs.probe_ticks);
@@ -269,27 +266,9 @@ impl Replica {
             return;
         };
         self.repair_step(ctx);
-        if !self.is_on_disk_through(target.head()) {
-            return;
+        if self.is_on_disk_through(target.head()) {
+            self.transition_to_normal_from_rebuilding(ctx);
         }
-        self.rebuild.completed_head = self.rebuild.completed_head.max(Some(self.log.head()));
-        self.rebuild.answers = Default::default();
-        self.rebuild.target = None;
-        self.status = Status::Normal;
-        self.normal_since = self.timers.now();
-        self.timers.stop(Timer::Probe);
-        let (view, head) = (self.view, self.log.head());
-        ctx.note(Note::Rebuilt { view, head });
-        ctx.note(Note::BecameNormal {
-            view,
-            head,
-            primary: false,
-        });
-        self.timers
-            .start(Timer::HeartbeatWait, self.knobs.heartbeat_wait_ticks);
-        // A crash before this write completes only repeats the rebuild. Any view entered meanwhile
-        // becomes durable in a superblock that also records the end of the rebuild.
-        self.write_superblock(ctx);
     }
 
     fn is_on_disk_through(&self, head: Op) -> bool {
@@ -315,6 +294,12 @@ impl Replica {
     /// Abandons any rebuild in an older view, and persists the sender's view. Our log is sent once that is
     /// durable, so it cannot be outdated by anything that we fetch or ack later.
     pub(in crate::vsr) fn promise_view(&mut self, sender: Sender, ctx: &mut Context<'_>) {
+        precondition!(
+            self,
+            ctx,
+            self.is_rebuilding() && sender.view > self.view,
+            "only a wiped replica may promise a view, and only a higher one"
+        );
         ctx.note(Note::ViewEntered {
             from: self.view,
             view: sender.view,
@@ -323,10 +308,10 @@ impl Replica {
                 kind: MessageKind::DoViewChange,
             },
         });
-        self.view = sender.view;
+
         self.rebuild.target = None;
         self.rebuild.offer = None;
-        self.reset_phase();
+        self.reset_for_view(sender.view);
         self.timers.start(Timer::Probe, self.knobs.probe_ticks);
         self.write_superblock(ctx);
     }
@@ -381,7 +366,7 @@ impl Replica {
                 continue;
             }
             self.rebuild.pending_requests[usize::from(index)] = Incarnation(0);
-            let leads = self.is_primary() && self.status == Status::Normal && self.is_durable();
+            let leads = self.is_normal_primary() && self.is_durable();
             let answers = incarnation;
             let lives = Rc::new(self.durable.lives);
             let answer = Message::RebuildAnswer {

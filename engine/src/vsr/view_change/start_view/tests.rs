@@ -337,7 +337,9 @@ fn corrupt_backup_rejoins_without_nacking() {
     let mut cluster = cluster;
     cluster.damage(2, 3);
     cluster.restart(2);
-    survives_only_with_its_primary(cluster, |cluster| !cluster.at(2).awaits_word);
+    survives_only_with_its_primary(cluster, |cluster| {
+        !cluster.at(2).earlier_acks.is_unconfirmed()
+    });
 }
 
 #[test]

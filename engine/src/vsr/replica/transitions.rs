@@ -1,0 +1,212 @@
+//! Every change of a replica's [`Status`]. Each transition asserts the status that it starts from.
+//!
+//! | From | To | When |
+//! |---|---|---|
+//! | recovering | normal | The disk is freshly formatted |
+//! | recovering | recovering head | Corruption may hide the end of the log |
+//! | recovering, recovering head | rebuilding | The disk was wiped |
+//! | any but rebuilding | view change | The replica enters a higher view |
+//! | view change | normal | The new primary has the whole log |
+//! | any but rebuilding | normal | A backup adopts a StartView |
+//! | rebuilding | normal | The whole target log is on disk |
+
+use super::assertions::precondition;
+use super::{Context, Replica};
+use crate::ids::{Op, View};
+use crate::vsr::events::note::Note;
+use crate::vsr::events::reason::EnterCause;
+use crate::vsr::mutation::Mutation;
+use crate::vsr::phase::{LeaveVotes, OwnVote, Phase};
+use crate::vsr::status::Status;
+use crate::vsr::timeout::Timer;
+
+impl Replica {
+    pub(in crate::vsr) fn transition_to_normal_from_format(&mut self, ctx: &mut Context<'_>) {
+        precondition!(
+            self,
+            ctx,
+            self.status == Status::Recovering,
+            "only a booting replica may start on a formatted disk"
+        );
+        self.status = Status::Normal;
+        ctx.note(Note::BecameNormal {
+            view: View(0),
+            head: Op(0),
+            primary: self.is_primary(),
+        });
+        if self.is_primary() {
+            self.timers
+                .start(Timer::Heartbeat, self.knobs.heartbeat_ticks);
+        } else {
+            self.reset_heartbeat_timeout();
+        }
+    }
+
+    pub(in crate::vsr) fn transition_to_recovering_head(&mut self, ctx: &mut Context<'_>) {
+        precondition!(
+            self,
+            ctx,
+            self.status == Status::Recovering,
+            "only a booting replica may become unsure of its head"
+        );
+        self.status = Status::RecoveringHead;
+    }
+
+    pub(in crate::vsr) fn transition_to_rebuilding(&mut self, ctx: &mut Context<'_>) {
+        precondition!(
+            self,
+            ctx,
+            self.is_recovering(),
+            "only a booting replica may start a rebuild"
+        );
+        if self.skips(Mutation::WipedIsEmpty, ctx) {
+            return;
+        }
+        self.status = Status::Rebuilding;
+        ctx.note(Note::RebuildBegan {
+            incarnation: self.incarnation,
+        });
+    }
+
+    /// Enters a higher view and persists it. The DoViewChange is sent when that write completes.
+    pub(in crate::vsr) fn transition_to_view_change(
+        &mut self,
+        view: View,
+        cause: EnterCause,
+        ctx: &mut Context<'_>,
+    ) {
+        precondition!(
+            self,
+            ctx,
+            self.can_vote(),
+            "only a voting replica may enter a view change"
+        );
+        precondition!(
+            self,
+            ctx,
+            view > self.view,
+            "a view change must increase the view"
+        );
+        ctx.note(Note::ViewEntered {
+            from: self.view,
+            view,
+            cause,
+        });
+        if self.status == Status::ViewChange {
+            self.failed_views = self.failed_views.saturating_add(1);
+            if self.failed_views >= u32::from(self.roster.replica_count) {
+                self.skips(Mutation::NoBackOff, ctx);
+            }
+        }
+        self.status = Status::ViewChange;
+        self.reset_for_view(view);
+        self.timers
+            .start(Timer::ViewChangeWait, self.view_change_wait());
+        self.timers
+            .start(Timer::DoViewChangeResend, self.knobs.vote_resend_ticks);
+        if !self.is_primary() {
+            self.timers.start(Timer::Probe, self.knobs.probe_ticks);
+        }
+        self.write_superblock(ctx);
+        if self.mutations.contains(Mutation::LogBeforeView) {
+            self.send_do_view_change(ctx);
+        }
+    }
+
+    /// Starts serving as the primary of a new view.
+    pub(in crate::vsr) fn transition_to_normal_from_view_change(&mut self, ctx: &mut Context<'_>) {
+        precondition!(
+            self,
+            ctx,
+            self.is_starting_view(),
+            "a new primary must persist and announce its log before it serves requests"
+        );
+        self.status = Status::Normal;
+        self.normal_since = self.timers.now();
+        self.phase.own_vote = OwnVote::NotCast;
+        self.phase.leave_votes = LeaveVotes::default();
+        self.timers.stop(Timer::ViewChangeWait);
+        self.timers.stop(Timer::StartViewChangeResend);
+        self.emit_became_normal(ctx);
+        self.on_heartbeat_due(ctx);
+        if !self.phase.acks.is_empty() {
+            self.start_prepare_resend_timer();
+            self.timers
+                .start(Timer::Abdicate, self.knobs.abdicate_ticks);
+        }
+    }
+
+    /// Joins `view` as a backup. The caller installs the view's log.
+    pub(in crate::vsr) fn transition_to_normal_from_start_view(
+        &mut self,
+        view: View,
+        ctx: &mut Context<'_>,
+    ) {
+        precondition!(
+            self,
+            ctx,
+            !self.is_rebuilding(),
+            "a wiped replica must be rebuilt before it joins a view"
+        );
+        if self.status != Status::Normal || view != self.view {
+            self.normal_since = self.timers.now();
+        }
+        self.status = Status::Normal;
+        self.reset_for_view(view);
+        self.reset_heartbeat_timeout();
+    }
+
+    /// Rejoins as a backup after a disk wipe.
+    pub(in crate::vsr) fn transition_to_normal_from_rebuilding(&mut self, ctx: &mut Context<'_>) {
+        precondition!(
+            self,
+            ctx,
+            self.is_rebuilding() && self.rebuild.has_target(),
+            "only a rebuild that has adopted a log may finish"
+        );
+        let (view, head) = (self.view, self.log.head());
+        self.rebuild.finish(head);
+        self.status = Status::Normal;
+        self.normal_since = self.timers.now();
+        self.timers.stop(Timer::Probe);
+        ctx.note(Note::Rebuilt { view, head });
+        self.emit_became_normal(ctx);
+        self.reset_heartbeat_timeout();
+        // A crash before this write completes only repeats the rebuild. Any view entered meanwhile
+        // becomes durable in a superblock that also records the end of the rebuild.
+        self.write_superblock(ctx);
+    }
+
+    /// Sets the view, stops the timers of the previous phase and clears its state.
+    pub(in crate::vsr) fn reset_for_view(&mut self, view: View) {
+        self.view = view;
+        for timer in [
+            Timer::Heartbeat,
+            Timer::HeartbeatWait,
+            Timer::ViewChangeWait,
+            Timer::StartViewChangeResend,
+            Timer::DoViewChangeResend,
+            Timer::PrepareResend,
+            Timer::Abdicate,
+            Timer::Probe,
+        ] {
+            self.timers.stop(timer);
+        }
+        self.cancel_repair();
+        self.pause_transfer();
+        self.phase = Phase::new(self.roster.replica_count);
+    }
+
+    pub(in crate::vsr) fn emit_became_normal(&self, ctx: &mut Context<'_>) {
+        ctx.note(Note::BecameNormal {
+            view: self.view,
+            head: self.log.head(),
+            primary: self.is_primary(),
+        });
+    }
+
+    pub(in crate::vsr) fn reset_heartbeat_timeout(&mut self) {
+        self.timers
+            .start(Timer::HeartbeatWait, self.knobs.heartbeat_wait_ticks);
+    }
+}
