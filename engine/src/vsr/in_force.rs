@@ -12,14 +12,19 @@ use crate::vsr::replica::{Context, Replica};
 use crate::vsr::view_change::dvc_merge::{self, Conflict, Merge};
 
 impl Replica {
-    /// Returns whether `mutation` is enabled, and if so emits a `Mutated` event. Call this only
-    /// where the mutation changes the outcome.
+    /// Returns whether `mutation` is enabled, and if so records a hit. Call this only where the
+    /// mutation changes the outcome.
+    #[must_use]
     pub(super) fn skips(&self, mutation: Mutation, ctx: &mut Context<'_>) -> bool {
-        let is_enabled = self.mutations.contains(mutation);
-        if is_enabled {
+        self.record_mutation_hit(mutation, ctx);
+        self.mutations.contains(mutation)
+    }
+
+    /// Emits a `Mutated` event if `mutation` is enabled, to record that it has changed an outcome.
+    pub(super) fn record_mutation_hit(&self, mutation: Mutation, ctx: &mut Context<'_>) {
+        if self.mutations.contains(mutation) {
             ctx.note(Note::Mutated { mutation });
         }
-        is_enabled
     }
 
     /// Returns the quorum sizes, as changed by any enabled mutations.
@@ -39,7 +44,7 @@ impl Replica {
         let merged = merge_with(self.mutations);
         for mutation in self.mutations.iter() {
             if merged != merge_with(self.mutations.with(mutation, false)) {
-                self.skips(mutation, ctx);
+                self.record_mutation_hit(mutation, ctx);
             }
         }
         merged

@@ -299,15 +299,15 @@ impl Replica {
 
     /// Persists a newly installed log. Messages that depend on the log wait for this write.
     pub(super) fn persist_log_view(&mut self, ctx: &mut Context<'_>) {
-        let knows_view_alone = self.durable.view == self.view
+        let only_log_view_changed = self.durable.view == self.view
             && self.durable.log_view != self.log_view
             && self.durable.incarnation == self.incarnation
             && self.superblock_in_flight.is_none();
-        if !knows_view_alone || !self.skips(Mutation::LogViewLate, ctx) {
-            return self.write_superblock(ctx);
+        if only_log_view_changed && self.skips(Mutation::LogViewLate, ctx) {
+            self.reset_stored_through();
+            return self.resume_after_superblock_write(ctx);
         }
-        self.reset_stored_through();
-        self.resume_after_superblock_write(ctx);
+        self.write_superblock(ctx);
     }
 
     /// Returns the headers `commit_max ..= head`, up to the first gap. Recovery recognizes the

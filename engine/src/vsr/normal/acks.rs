@@ -112,8 +112,8 @@ impl Replica {
         if op <= self.durable.head() {
             return self.is_stored(op);
         }
-        let may_jump_the_queue = self.mutations.contains(Mutation::AckOutOfOrder);
-        op <= self.stored_through || (may_jump_the_queue && self.is_stored(op))
+        let ignores_order = self.mutations.contains(Mutation::AckOutOfOrder);
+        op <= self.stored_through || (ignores_order && self.is_stored(op))
     }
 
     /// Sends every pending ack that is now allowed. It runs once after every input.
@@ -123,24 +123,24 @@ impl Replica {
             return;
         }
         self.advance_stored_through();
-        let looks_once = self.mutations.contains(Mutation::LateWriteForgotten)
+        let drops_delayed_ack = self.mutations.contains(Mutation::LateWriteForgotten)
             && self.status() == Status::Normal
             && self.is_primary();
-        let in_order = !looks_once && !self.mutations.contains(Mutation::AckOutOfOrder);
+        let in_order = !drops_delayed_ack && !self.mutations.contains(Mutation::AckOutOfOrder);
         let mut index = 0;
         while let Some(&(op, checksum)) = self.phase.pending_acks.entries.get(index) {
             let is_out_of_order = op > self.stored_through;
             if op <= self.checkpoint() {
-                self.skips(Mutation::CheckpointNotAcked, ctx);
+                self.record_mutation_hit(Mutation::CheckpointNotAcked, ctx);
             }
             if self.may_ack(op) {
                 if is_out_of_order {
-                    self.skips(Mutation::AckOutOfOrder, ctx);
+                    self.record_mutation_hit(Mutation::AckOutOfOrder, ctx);
                 }
                 self.phase.pending_acks.entries.remove(index);
                 self.send_ack(op, checksum, ctx);
-            } else if looks_once && self.log.is_synced(op) {
-                self.skips(Mutation::LateWriteForgotten, ctx);
+            } else if drops_delayed_ack && self.log.is_synced(op) {
+                self.record_mutation_hit(Mutation::LateWriteForgotten, ctx);
                 self.phase.pending_acks.entries.remove(index);
             } else if is_out_of_order && in_order {
                 // No later op can be acked either.

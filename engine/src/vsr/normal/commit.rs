@@ -67,7 +67,9 @@ impl Replica {
                 return;
             };
             let op = prepare.header.op;
-            if op < self.log.proven_from() && !self.skips(Mutation::ExecuteUnproven, ctx) {
+            let may_execute =
+                op >= self.log.proven_from() || self.skips(Mutation::ExecuteUnproven, ctx);
+            if !may_execute {
                 return;
             }
             self.commit_min = op;

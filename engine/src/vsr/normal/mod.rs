@@ -28,7 +28,9 @@ impl Replica {
     // Primary.
 
     pub(super) fn on_request(&mut self, request: &Rc<Request>, ctx: &mut Context<'_>) {
-        if !self.takes_requests() && !self.accepts_requests_early(ctx) {
+        let accepts = self.takes_requests()
+            || (self.is_starting_view() && self.skips(Mutation::TakenEarly, ctx));
+        if !accepts {
             let reason = RequestDropped::NotPrimary {
                 primary: self.primary(),
                 status: self.status(),
@@ -68,11 +70,6 @@ impl Replica {
         self.is_normal_primary() && self.is_durable()
     }
 
-    /// Mutation M68: whether a new primary accepts requests before its view has finished starting.
-    fn accepts_requests_early(&self, ctx: &mut Context<'_>) -> bool {
-        self.is_starting_view() && self.skips(Mutation::TakenEarly, ctx)
-    }
-
     /// Mutation M69: whether a request is dropped because its client skipped a request number.
     fn rejects_request_number_gap(&self, request: &Request, ctx: &mut Context<'_>) -> bool {
         self.sessions.has_gap_before(request) && self.skips(Mutation::GapsRefused, ctx)
@@ -81,12 +78,14 @@ impl Replica {
     /// Mutation M26: serves a read from the local state, bypassing the log. Returns whether it did.
     /// The reply carries the last executed op.
     fn serve_local_read(&self, request: &Request, ctx: &mut Context<'_>) -> bool {
-        let is_off = self.mutations.contains(Mutation::ReadAlone);
-        let result = is_off.then(|| ctx.machine.read(&request.body)).flatten();
+        let is_enabled = self.mutations.contains(Mutation::ReadAlone);
+        let result = is_enabled
+            .then(|| ctx.machine.read(&request.body))
+            .flatten();
         let (Some(result), Some(checksum)) = (result, self.log.identity(self.commit_min)) else {
             return false;
         };
-        self.skips(Mutation::ReadAlone, ctx);
+        self.record_mutation_hit(Mutation::ReadAlone, ctx);
         let reply = Reply {
             client: request.client,
             session: request.session,
@@ -221,13 +220,10 @@ impl Replica {
                 ctx,
             );
         };
-        let after_parent = parent.timestamp_micros + 1;
-        let is_behind = ctx.now_micros < after_parent;
-        let timestamp_micros = if is_behind && !self.skips(Mutation::ClockAlone, ctx) {
-            after_parent
-        } else {
-            ctx.now_micros
-        };
+        let mut timestamp_micros = ctx.now_micros.max(parent.timestamp_micros + 1);
+        if timestamp_micros > ctx.now_micros && self.skips(Mutation::ClockAlone, ctx) {
+            timestamp_micros = ctx.now_micros;
+        }
         let header = Header {
             group: self.roster.group,
             op: head.next(),
@@ -280,8 +276,7 @@ impl Replica {
     ) {
         let kind = MessageKind::PrepareOk;
         let from = Some(sender.replica);
-        let counts_anything = self.mutations.contains(Mutation::StaleAckCounts);
-        if sender.view < self.view && !counts_anything {
+        if sender.view < self.view && !self.mutations.contains(Mutation::StaleAckCounts) {
             let reason = Ignored::OlderView {
                 view: sender.view,
                 ours: self.view,
@@ -297,7 +292,8 @@ impl Replica {
         }
         let is_uncommitted = op > self.commit_max && op <= self.log.head();
         let matches_entry = sender.view == self.view && self.log.identity(op) == Some(checksum);
-        if !is_uncommitted || (!matches_entry && !self.skips(Mutation::StaleAckCounts, ctx)) {
+        let counts = is_uncommitted && (matches_entry || self.skips(Mutation::StaleAckCounts, ctx));
+        if !counts {
             return self.ignore(kind, from, Ignored::StaleAck { op }, ctx);
         }
         self.count_ack(op, sender.replica, ctx);
@@ -454,15 +450,15 @@ impl Replica {
     /// space for a checkpoint.
     pub(super) fn on_abdicate_due(&mut self, ctx: &mut Context<'_>) {
         let is_idle = self.phase.acks.is_empty() && self.log.head() < self.journal_limit();
-        let gives_up = self.is_normal_primary() && !is_idle;
-        if gives_up && !self.skips(Mutation::NeverAbdicates, ctx) {
-            ctx.note(Note::Abdicated {
-                view: self.view,
-                op: self.commit_max.next(),
-            });
-            let ticks = self.knobs.abdicate_ticks;
-            self.abdicate(LeaveCause::NothingCommits { ticks }, ctx);
+        if !self.is_normal_primary() || is_idle || self.skips(Mutation::NeverAbdicates, ctx) {
+            return;
         }
+        ctx.note(Note::Abdicated {
+            view: self.view,
+            op: self.commit_max.next(),
+        });
+        let ticks = self.knobs.abdicate_ticks;
+        self.abdicate(LeaveCause::NothingCommits { ticks }, ctx);
     }
 
     /// Whether this replica is a primary that has stopped its heartbeats because it cannot commit.
@@ -546,7 +542,7 @@ impl Replica {
         let has_slot =
             prepare.header.op.0 <= self.checkpoint().0 + u64::from(self.knobs.journal_slots);
         if !has_slot {
-            self.skips(Mutation::SlotsFreeAtCommit, ctx);
+            self.record_mutation_hit(Mutation::SlotsFreeAtCommit, ctx);
         }
         if self.status() == Status::Normal && self.skips(Mutation::AckBeforeSync, ctx) {
             self.send_ack(prepare.header.op, prepare.header.checksum, ctx);
@@ -644,10 +640,11 @@ impl Replica {
         let Some(to) = self.peer_in_older_view.take() else {
             return;
         };
-        if self.is_durable() && !self.skips(Mutation::HeartbeatNotPassedOn, ctx) {
-            let commit_max = self.commit_max;
-            self.send(to, Message::Commit { commit_max }, ctx);
+        if !self.is_durable() || self.skips(Mutation::HeartbeatNotPassedOn, ctx) {
+            return;
         }
+        let commit_max = self.commit_max;
+        self.send(to, Message::Commit { commit_max }, ctx);
     }
 
     /// Returns whether a message is from the primary of our view and we are in normal status. If

@@ -52,7 +52,8 @@ impl Replica {
             return None;
         }
         let (theirs, ours) = (frame.replica_count, self.roster.replica_count);
-        if theirs != ours && !self.skips(Mutation::AnyRoster, ctx) {
+        let accepts_size = theirs == ours || self.skips(Mutation::AnyRoster, ctx);
+        if !accepts_size {
             self.ignore(kind, from, Ignored::OtherRoster { theirs, ours }, ctx);
             return None;
         }

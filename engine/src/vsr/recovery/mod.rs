@@ -99,10 +99,12 @@ impl Replica {
         replica.timers.enter(ctx.now_ticks);
         replica.incarnation = incarnation;
         // Ops acked from memory are gone, and the replica cannot tell how many there were.
-        let lost_memory =
-            replica.acks_from_memory() && !replica.skips(Mutation::ForgottenAcksDeny, ctx);
+        let mut lost_memory = replica.acks_from_memory();
+        if lost_memory && replica.skips(Mutation::ForgottenAcksDeny, ctx) {
+            lost_memory = false;
+        }
         if replica.recover_log(&recovered.prepares, &recovered.damaged) {
-            replica.skips(Mutation::CutAtHole, ctx);
+            replica.record_mutation_hit(Mutation::CutAtHole, ctx);
         }
         // Corruption above the head may hide entries that were acked.
         let is_head_uncertain = replica.log.damaged_max() > Some(replica.log.head());
@@ -276,7 +278,7 @@ impl Replica {
             let attempts = self.phase.probe_attempts - 1;
             self.vote_to_leave(LeaveCause::ProbesUnanswered { attempts }, ctx);
         } else if self.phase.probe_attempts > self.knobs.probe_attempts_max {
-            self.skips(Mutation::RecoveringNeverVotes, ctx);
+            self.record_mutation_hit(Mutation::RecoveringNeverVotes, ctx);
         }
     }
 

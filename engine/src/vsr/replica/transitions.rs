@@ -95,7 +95,7 @@ impl Replica {
         if self.status == Status::ViewChange {
             self.failed_views = self.failed_views.saturating_add(1);
             if self.failed_views >= u32::from(self.roster.replica_count) {
-                self.skips(Mutation::NoBackOff, ctx);
+                self.record_mutation_hit(Mutation::NoBackOff, ctx);
             }
         }
         self.status = Status::ViewChange;

@@ -242,12 +242,14 @@ impl Replica {
         if ctx.machine.restore(&snapshot.machine).is_err() {
             return false;
         }
-        if !self.skips(Mutation::StateWithoutSessions, ctx) {
-            self.sessions = sessions;
-        }
+
         self.commit_min = snapshot.op();
         self.commit_max = self.commit_max.max(snapshot.op());
         self.restored_checkpoint = snapshot.op();
+        if self.skips(Mutation::StateWithoutSessions, ctx) {
+            return true;
+        }
+        self.sessions = sessions;
         true
     }
 }

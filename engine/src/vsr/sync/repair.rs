@@ -293,10 +293,11 @@ impl Replica {
         let Some(prepare) = held.filter(|held| held.header.checksum == checksum) else {
             return;
         };
-        if self.log.is_synced(op) && !self.skips(Mutation::DamageStays, ctx) {
-            ctx.note(Note::WrittenAgain { op });
-            ctx.effects.push(Effect::WritePrepare(prepare));
+        if !self.log.is_synced(op) || self.skips(Mutation::DamageStays, ctx) {
+            return;
         }
+        ctx.note(Note::WrittenAgain { op });
+        ctx.effects.push(Effect::WritePrepare(prepare));
     }
 
     /// Serves every requested body that is on disk, executed or not. The requester verifies the

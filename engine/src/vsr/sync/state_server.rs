@@ -77,7 +77,10 @@ impl Replica {
             return Some(Rc::clone(kept));
         }
         let pinned = self.state_server.find(checksum)?;
-        (!self.skips(Mutation::FinishLineMoves, ctx)).then(|| Rc::clone(pinned))
+        if self.skips(Mutation::FinishLineMoves, ctx) {
+            return None;
+        }
+        Some(Rc::clone(pinned))
     }
 
     fn track_receiver(&mut self, replica: ReplicaId, pinned: Option<Rc<Snapshot>>) {

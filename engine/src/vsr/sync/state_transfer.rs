@@ -406,7 +406,7 @@ impl Replica {
 
     fn pin(&mut self, from: ReplicaId, target: Rc<StateTarget>, ctx: &mut Context<'_>) {
         self.pause_transfer();
-        let before = self.transfer.pinned.take();
+        let mut before = self.transfer.pinned.take();
         if let Some(before) = &before {
             let abandoned = self.transfer.abandoned.replace(before.target.checksum);
             self.transfer.reversals += u32::from(abandoned == Some(target.checksum));
@@ -415,9 +415,8 @@ impl Replica {
                 because: TransferEnd::TargetGone,
             });
         }
-        let kept =
-            before.filter(|before| before.have == 0 || !self.skips(Mutation::FinishLineMoves, ctx));
-        let pinned = Download::new(target, kept);
+        before.take_if(|it| it.have > 0 && self.skips(Mutation::FinishLineMoves, ctx));
+        let pinned = Download::new(target, before);
         ctx.note_state(StateNote::TransferPinned {
             op: pinned.target.op(),
             from,

@@ -33,14 +33,16 @@ impl Replica {
     // Voting to leave a view.
 
     pub(super) fn on_heartbeat_timeout(&mut self, ctx: &mut Context<'_>) {
-        if self.is_normal_backup() {
-            let ticks = self.knobs.heartbeat_wait_ticks;
-            self.vote_to_leave(LeaveCause::PrimarySilent { ticks }, ctx);
-            // The primary may still reach other replicas, which then make progress without us.
-            if !self.skips(Mutation::SilenceIsBorne, ctx) {
-                self.timers.ensure(Timer::Probe, self.knobs.probe_ticks);
-            }
+        if !self.is_normal_backup() {
+            return;
         }
+        let ticks = self.knobs.heartbeat_wait_ticks;
+        self.vote_to_leave(LeaveCause::PrimarySilent { ticks }, ctx);
+        if self.skips(Mutation::SilenceIsBorne, ctx) {
+            return;
+        }
+        // The primary may still reach other replicas, which then make progress without us.
+        self.timers.ensure(Timer::Probe, self.knobs.probe_ticks);
     }
 
     pub(super) fn on_view_change_timeout(&mut self, ctx: &mut Context<'_>) {
@@ -97,12 +99,13 @@ impl Replica {
     }
 
     pub(super) fn withdraw_vote(&mut self, ctx: &mut Context<'_>) {
-        if self.has_voted() && !self.skips(Mutation::VoteStands, ctx) {
-            self.phase.own_vote = OwnVote::NotCast;
-            self.phase.leave_votes.withdraw(self.roster.replica);
-            self.timers.stop(Timer::StartViewChangeResend);
-            ctx.note(Note::VoteWithdrawn { view: self.view });
+        if !self.has_voted() || self.skips(Mutation::VoteStands, ctx) {
+            return;
         }
+        self.phase.own_vote = OwnVote::NotCast;
+        self.phase.leave_votes.withdraw(self.roster.replica);
+        self.timers.stop(Timer::StartViewChangeResend);
+        ctx.note(Note::VoteWithdrawn { view: self.view });
     }
 
     /// Broadcasts our vote to leave the view, if we have cast one, and schedules its
@@ -146,24 +149,26 @@ impl Replica {
     fn leave_if_quorum(&mut self, ctx: &mut Context<'_>) {
         let now = self.timers.now();
         let have = self.leave_votes(now).len();
-        let need = if self.mutations.contains(Mutation::OneVoteLeaves) {
-            1
-        } else {
-            self.quorums_in_force().view_change
-        };
-        if have < need {
+        let need = self.votes_needed_to_leave();
+        let has_quorum = have >= self.quorums.view_change
+            || (have >= need && self.skips(Mutation::OneVoteLeaves, ctx))
+            || (have >= need && self.skips(Mutation::SmallViewQuorum, ctx));
+        if !has_quorum {
             return;
         }
-        let is_enough = have >= self.quorums.view_change
-            || self.skips(Mutation::OneVoteLeaves, ctx)
-            || self.skips(Mutation::SmallViewQuorum, ctx);
-        let expiry = self.knobs.vote_expiry_ticks;
-        let is_fresh = self.phase.leave_votes.unexpired(now, expiry).len() >= need
-            || self.skips(Mutation::VotesStay, ctx);
-        if is_enough && is_fresh {
-            let next = self.view.next();
-            self.transition_to_view_change(next, EnterCause::Votes { have, need }, ctx);
+        let expiry_ticks = self.knobs.vote_expiry_ticks;
+        if self.phase.leave_votes.unexpired(now, expiry_ticks).len() < need {
+            self.record_mutation_hit(Mutation::VotesStay, ctx);
         }
+        self.transition_to_view_change(self.view.next(), EnterCause::Votes { have, need }, ctx);
+    }
+
+    /// The view-change quorum, unless a mutation lowers it.
+    fn votes_needed_to_leave(&self) -> u8 {
+        if self.mutations.contains(Mutation::OneVoteLeaves) {
+            return 1;
+        }
+        self.quorums_in_force().view_change
     }
 
     /// Enters the sender's view if a StartViewChange or DoViewChange comes from a higher one.
@@ -194,12 +199,12 @@ impl Replica {
         }
         if sender.view > self.view {
             let by = sender.replica;
-            let rule = if kind == MessageKind::DoViewChange {
+            let mutation = if kind == MessageKind::DoViewChange {
                 Mutation::LogDoesNotPull
             } else {
                 Mutation::VoteDoesNotPull
             };
-            if self.skips(rule, ctx) {
+            if self.skips(mutation, ctx) {
                 return false;
             }
             self.transition_to_view_change(sender.view, EnterCause::Pulled { by, kind }, ctx);
@@ -230,7 +235,8 @@ impl Replica {
         }
         self.timers
             .start(Timer::DoViewChangeResend, self.knobs.vote_resend_ticks);
-        if !self.is_durable() && !self.skips(Mutation::LogBeforeView, ctx) {
+        let may_send = self.is_durable() || self.skips(Mutation::LogBeforeView, ctx);
+        if !may_send {
             return;
         }
         let (head, executed) = (self.log.head(), self.commit_min);
@@ -240,16 +246,7 @@ impl Replica {
             self.build_do_view_change(head, self.reported_commit())
         };
         let dvc = Rc::new(dvc);
-        let denies_damage =
-            |entry: &DvcEntry| entry.vote == Vote::Nack && self.log.is_damaged(entry.op);
-        if dvc.entries.iter().any(denies_damage) {
-            self.skips(Mutation::RotIsAbsence, ctx);
-        }
-        let hides_denial =
-            |entry: &DvcEntry| entry.vote == Vote::Abstain && !self.log.is_damaged(entry.op);
-        if dvc.entries.iter().any(hides_denial) {
-            self.skips(Mutation::NameAloneAbstains, ctx);
-        }
+        self.record_vote_mutations(&dvc, ctx);
         self.broadcast(&Message::DoViewChange(Rc::clone(&dvc)), ctx);
         if self.is_primary() {
             self.record_do_view_change(self.roster.replica, self.incarnation, dvc, ctx);
@@ -300,6 +297,20 @@ impl Replica {
             }
             // The slot is readable, and this body was never written to it.
             SlotState::Known | SlotState::Missing => Vote::Nack,
+        }
+    }
+
+    /// Records a hit for each mutation that changed one of our votes in `dvc`.
+    fn record_vote_mutations(&self, dvc: &DoViewChange, ctx: &mut Context<'_>) {
+        let has_vote = |vote, is_corrupt| {
+            let mut entries = dvc.entries.iter();
+            entries.any(|it| it.vote == vote && self.log.is_damaged(it.op) == is_corrupt)
+        };
+        if has_vote(Vote::Nack, true) {
+            self.record_mutation_hit(Mutation::RotIsAbsence, ctx);
+        }
+        if has_vote(Vote::Abstain, false) {
+            self.record_mutation_hit(Mutation::NameAloneAbstains, ctx);
         }
     }
 

@@ -37,21 +37,21 @@ impl Replica {
         if self.is_rebuilding() {
             return self.on_start_view_rebuilding(sender, start, ctx);
         }
-        let refused = self.reason_to_reject_start_view(sender, start);
-        if refused.is_none() {
+        let rejection = self.reason_to_reject_start_view(sender, start);
+        if rejection.is_none() {
             if sender.view < self.view {
-                self.skips(Mutation::OlderViewInstalled, ctx);
+                self.record_mutation_hit(Mutation::OlderViewInstalled, ctx);
             }
             if self.is_recovering() && !self.covers_earlier_acks(sender.view, start) {
-                self.skips(Mutation::OldLetterCounts, ctx);
+                self.record_mutation_hit(Mutation::OldLetterCounts, ctx);
             }
         }
         let is_current_view = self.status() == Status::Normal && self.view == sender.view;
-        let is_useful = refused.is_none() || is_current_view && !self.is_primary();
+        let is_useful = rejection.is_none() || is_current_view && !self.is_primary();
         if is_useful && self.covers_all_acked(sender.view, start) {
             self.earlier_acks.confirm();
         }
-        let Some(reason) = refused else {
+        let Some(reason) = rejection else {
             return self.adopt_view(sender.view, start, ctx);
         };
         self.ignore(MessageKind::StartView, Some(sender.replica), reason, ctx);

@@ -405,11 +405,11 @@ impl Replica {
             let Some((voted, dvc)) = received else {
                 continue;
             };
-            if *voted < counts && !self.skips(Mutation::FormerLifeVotes, ctx) {
+            if *voted >= counts || self.skips(Mutation::FormerLifeVotes, ctx) {
+                valid.push(Rc::clone(dvc));
+            } else {
                 let (of, voted) = (ReplicaId(index), *voted);
                 ctx.note(Note::VoteVoid { of, voted, counts });
-            } else {
-                valid.push(Rc::clone(dvc));
             }
         }
         valid
