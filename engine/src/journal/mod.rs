@@ -6,8 +6,12 @@ mod superblock;
 use std::rc::Rc;
 
 pub(crate) use recovery::recover_slots;
-pub use recovery::{Case, Decision, Rings, Unreadable, Window, case, decide, recover_rings};
+pub use recovery::{Case, Decision, Rings, Window, case, decide, recover_rings};
 pub use superblock::{COPIES, Unopenable, open_superblock, write_order};
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use crate::vsr::DamagedSlot as Unreadable;
 
 use crate::ids::{GroupId, Op};
 use crate::vsr::io::Superblock;

@@ -8,6 +8,7 @@ use std::rc::Rc;
 use crate::collections::{VecMap, sort_by, sort_by_key};
 use crate::ids::Op;
 use crate::journal::{Sector, slot};
+use crate::vsr::DamagedSlot;
 use crate::vsr::message::{Header, Prepare};
 
 /// The cases of the WAL recovery table. [`case`] defines each letter.
@@ -177,15 +178,6 @@ fn differ(header: &Sector<Rc<Header>>, prepare: &Sector<Rc<Prepare>>) -> bool {
     }
 }
 
-/// A WAL slot that may have held an acked entry that is now unreadable.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Unreadable {
-    /// The op that belongs in the slot.
-    pub op: Op,
-    /// The lost entry's header, if the redundant header ring still has it.
-    pub header: Option<Rc<Header>>,
-}
-
 /// The result of WAL recovery.
 #[derive(Debug, Default)]
 pub struct Rings {
@@ -194,7 +186,7 @@ pub struct Rings {
     /// The prepares whose redundant headers must be rewritten before they may be acked.
     pub to_heal: Vec<Rc<Prepare>>,
     /// The slots on which the replica must abstain in a view change, in op order.
-    pub unreadable: Vec<Unreadable>,
+    pub unreadable: Vec<DamagedSlot>,
     /// The number of unacked appends that were discarded.
     pub cut: u32,
 }
@@ -279,7 +271,7 @@ impl Rings {
         let op = header
             .as_ref()
             .map_or(window.op_at(index), |header| header.op);
-        self.unreadable.push(Unreadable { op, header });
+        self.unreadable.push(DamagedSlot { op, header });
     }
 }
 

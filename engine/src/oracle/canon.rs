@@ -4,9 +4,9 @@
 
 use std::collections::VecDeque;
 
-use super::violation::Replicas;
 use crate::digest::mix;
 use crate::ids::{Checksum, GroupId, Op, ReplicaId};
+use crate::vsr::ReplicaSet;
 use crate::vsr::message::Header;
 
 /// No memory is reserved for a jump in op numbers above this limit, which exceeds any WAL's size.
@@ -22,7 +22,7 @@ pub(super) struct Record {
     /// The timestamp that the primary assigned from its own clock.
     pub(super) timestamp_micros: u64,
     /// The replicas that executed this entry with this result. Empty if the op was skipped.
-    pub(super) executed_by: Replicas,
+    pub(super) executed_by: ReplicaSet,
 }
 
 /// The executed entries from `base` on. Earlier entries are compacted into one checksum.
@@ -88,7 +88,7 @@ impl Canon {
                 checksum: header.checksum,
                 digest,
                 timestamp_micros: header.timestamp_micros,
-                executed_by: Replicas::one(replica),
+                executed_by: ReplicaSet::one(replica),
             };
         }
     }
@@ -98,7 +98,7 @@ impl Canon {
         let Some(record) = self.place(op).and_then(|index| self.records.get_mut(index)) else {
             return;
         };
-        if record.executed_by.count() == 1 && !record.executed_by.contains(replica) {
+        if record.executed_by.len() == 1 && !record.executed_by.contains(replica) {
             self.shared += 1;
         }
         record.executed_by = record.executed_by.with(replica);

@@ -24,8 +24,9 @@ use super::safety::storage_consistency::SaneStorage;
 use super::safety::undecidable_ops::HonestStall;
 use super::safety::view_monotonicity::ViewsRise;
 use super::view::{ClusterView, MemberView, Roster};
-use super::violation::{Replicas, Report};
+use super::violation::Report;
 use crate::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, View};
+use crate::vsr::ReplicaSet;
 use crate::vsr::events::host_note::HostNote;
 use crate::vsr::events::note::{Ignored, MergeOutcome, Note, StateNote};
 use crate::vsr::message::{Frame, Message, MessageKind, Prepare, Reply};
@@ -114,7 +115,7 @@ impl Group {
     }
 
     /// Explains why the replicas in `core` have not converged, from their last observed state.
-    pub(super) fn apart(&self, core: Replicas) -> String {
+    pub(super) fn apart(&self, core: ReplicaSet) -> String {
         let seen = self.seen.iter().flatten();
         let members = seen.filter(|member| core.contains(member.replica));
         convergence::apart(&members.collect::<Vec<_>>())
@@ -290,7 +291,7 @@ impl Group {
                 "R{by} started view {view} accepting possible data loss, although {trusted} voted with \
                  intact logs"
             );
-            let by = Replicas::one(by);
+            let by = ReplicaSet::one(by);
             report.violated(Property::Durability, Some(head), by, text, |_| {
                 format!(
                     "{by} started view {view} accepting possible data loss, although {trusted} had intact logs"
@@ -338,7 +339,7 @@ impl Group {
     pub(super) fn end_of_tick(
         &mut self,
         members: &[MemberView],
-        changed: Replicas,
+        changed: ReplicaSet,
         (view, connectivity): (&ClusterView, &Lookout),
         report: &mut Report,
     ) {

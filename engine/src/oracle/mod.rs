@@ -32,7 +32,11 @@ pub use property::Property;
 pub use property::{Invariant, PROPERTIES};
 pub use safety::linearizability::{Operation, Searched, Sequential, search};
 pub use view::{Bounds, ClusterView, FullestLink, Logs, MemberView, Roster, Timers};
-pub use violation::{Book, Replicas, Violation};
+pub use violation::{Book, Violation};
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use crate::vsr::ReplicaSet as Replicas;
 
 use std::rc::Rc;
 
@@ -41,6 +45,7 @@ use serde::Serialize;
 use crate::ids::{Checksum, GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId, Tick};
 use crate::scenario::Verb;
 use crate::trace::{Event, EventKind};
+use crate::vsr::ReplicaSet;
 use crate::vsr::events::note::Note;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutations;
@@ -311,7 +316,7 @@ impl Oracles {
 
     /// Reports a violation of I12: the core (the replicas healed for the quiesce phase) missed its
     /// deadline to converge, and the stall is not an expected one.
-    pub fn stuck(&mut self, tick: Tick, group: GroupId, core: Replicas, why: &Unconverged) {
+    pub fn stuck(&mut self, tick: Tick, group: GroupId, core: ReplicaSet, why: &Unconverged) {
         let (known, mut report) = self.at(tick, group);
         let text = format!("the core ({core}) did not converge: {}", why.text);
         let summary = known.apart(core);

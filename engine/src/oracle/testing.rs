@@ -6,13 +6,14 @@ use super::Oracles;
 use super::liveness::active_faults::Fair;
 use super::property::Property;
 use super::view::{Bounds, ClusterView, FullestLink, Logs, MemberView, Roster, Timers};
-use super::violation::{Replicas, Violation};
+use super::violation::Violation;
 use crate::digest::checksum_bytes;
 use crate::ids::{
     Checksum, ClientId, GROUP_PARTITION_0, GroupId, Incarnation, Op, Process, ReplicaId,
     RequestNumber, Tick, View,
 };
 use crate::trace::{Event, EventKind};
+use crate::vsr::ReplicaSet;
 use crate::vsr::events::note::Note;
 use crate::vsr::io::{Status, Timer};
 use crate::vsr::message::{Frame, Header, Message, Operation, Prepare, Reply};
@@ -314,7 +315,7 @@ impl World {
 
     pub(super) fn view(&self) -> ClusterView<'_> {
         ClusterView {
-            moved: &[Replicas::ALL],
+            moved: &[ReplicaSet::ALL],
             tick: self.tick,
             members: &self.members,
             fullest_link: self.fullest_link,
@@ -325,7 +326,7 @@ impl World {
 
     pub(super) fn tick(&mut self) {
         self.oracles.end_of_tick(&ClusterView {
-            moved: &[Replicas::ALL],
+            moved: &[ReplicaSet::ALL],
             tick: self.tick,
             members: &self.members,
             fullest_link: self.fullest_link,
@@ -337,7 +338,7 @@ impl World {
 
     pub(super) fn at_rest(&mut self) {
         self.oracles.at_rest(&ClusterView {
-            moved: &[Replicas::ALL],
+            moved: &[ReplicaSet::ALL],
             tick: self.tick,
             members: &self.members,
             fullest_link: None,

@@ -4,8 +4,8 @@
 use serde::Serialize;
 
 use super::liveness::active_faults::Weather;
-use super::violation::Replicas;
 use crate::ids::{Checksum, GroupId, Incarnation, Op, Process, ReplicaId, Tick, View};
+use crate::vsr::ReplicaSet;
 use crate::vsr::io::{Status, Timer};
 use crate::vsr::quorum::Quorums;
 
@@ -181,7 +181,7 @@ pub struct ClusterView<'a> {
     /// The state of every replica in every group, ordered by group and then by replica.
     pub members: &'a [MemberView],
     /// For each group, the replicas whose state changed in this tick.
-    pub moved: &'a [Replicas],
+    pub moved: &'a [ReplicaSet],
     /// The fullest link, if a packet moved in this tick.
     pub fullest_link: Option<FullestLink>,
     pub logs: &'a dyn Logs,
@@ -191,7 +191,7 @@ pub struct ClusterView<'a> {
 
 impl<'a> ClusterView<'a> {
     /// Returns each group's members, with the set of those that changed in this tick.
-    pub(super) fn groups(&self) -> impl Iterator<Item = (&'a [MemberView], Replicas)> + use<'a> {
+    pub(super) fn groups(&self) -> impl Iterator<Item = (&'a [MemberView], ReplicaSet)> + use<'a> {
         let count = self.members.len() / self.moved.len().max(1);
         let members = self.members.chunks(count.max(1));
         members.zip(self.moved.iter().copied())

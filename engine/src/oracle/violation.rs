@@ -2,96 +2,14 @@
 
 use std::rc::Rc;
 
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 use super::explain::causes::Causes;
 use super::explain::request_owners::People;
 use super::property::{Invariant, PROPERTIES};
-use crate::ids::{GroupId, Op, ReplicaId, TICK_MICROS, Tick};
-use crate::process_set::members;
+use crate::ids::{GroupId, Op, TICK_MICROS, Tick};
 use crate::trace::Violated;
-
-/// A small set of replicas, serialized as a list.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Replicas(u16);
-
-impl Replicas {
-    pub const NONE: Self = Self(0);
-    pub const ALL: Self = Self(u16::MAX);
-
-    #[must_use]
-    pub fn one(replica: ReplicaId) -> Self {
-        Self(1 << replica.0)
-    }
-
-    #[must_use]
-    pub fn with(self, replica: ReplicaId) -> Self {
-        Self(self.0 | 1 << replica.0)
-    }
-
-    #[must_use]
-    pub fn and(self, others: Self) -> Self {
-        Self(self.0 | others.0)
-    }
-
-    #[must_use]
-    pub fn without(self, others: Self) -> Self {
-        Self(self.0 & !others.0)
-    }
-
-    #[must_use]
-    pub fn within(self, others: Self) -> Self {
-        Self(self.0 & others.0)
-    }
-
-    #[must_use]
-    pub fn contains(self, replica: ReplicaId) -> bool {
-        self.0 & (1 << replica.0) != 0
-    }
-
-    #[must_use]
-    pub fn is_empty(self) -> bool {
-        self.0 == 0
-    }
-
-    #[must_use]
-    pub fn count(self) -> u8 {
-        u8::try_from(self.0.count_ones()).expect("sixteen bits have at most sixteen ones")
-    }
-
-    /// Iterates in ascending order.
-    pub fn iter(self) -> impl Iterator<Item = ReplicaId> {
-        members(u32::from(self.0)).map(ReplicaId)
-    }
-}
-
-impl FromIterator<ReplicaId> for Replicas {
-    fn from_iter<I: IntoIterator<Item = ReplicaId>>(replicas: I) -> Self {
-        replicas.into_iter().fold(Self::NONE, Self::with)
-    }
-}
-
-impl Serialize for Replicas {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_seq(self.iter())
-    }
-}
-
-/// Formats as `R0`, `R0 and R2` or `R0, R1 and R2`.
-impl std::fmt::Display for Replicas {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let last = self.count().saturating_sub(1);
-        for (index, replica) in (0_u8..).zip(self.iter()) {
-            let separator = match index {
-                0 => "",
-                index if index == last => " and ",
-                _ => ", ",
-            };
-            write!(f, "{separator}R{replica}")?;
-        }
-        Ok(())
-    }
-}
+use crate::vsr::ReplicaSet;
 
 /// A violation of an invariant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -103,7 +21,7 @@ pub struct Violation {
     /// The affected op, if there is one.
     pub op: Option<Op>,
     /// The replicas involved.
-    pub replicas: Replicas,
+    pub replicas: ReplicaSet,
     /// A precise description, with op and view numbers.
     pub text: String,
 }
@@ -125,7 +43,7 @@ impl Violation {
     /// Converts the violation to the payload of a trace event.
     #[must_use]
     pub fn told(&self) -> Violated {
-        let alone = self.replicas.count() == 1;
+        let alone = self.replicas.len() == 1;
         Violated {
             property: self.property.id(),
             name: self.property.name(),
@@ -212,7 +130,7 @@ impl Report<'_> {
         &mut self,
         invariant: Invariant,
         op: Option<Op>,
-        replicas: Replicas,
+        replicas: ReplicaSet,
         text: String,
         summary: impl FnOnce(&People) -> String,
     ) {
@@ -244,16 +162,7 @@ pub(super) fn seconds(ticks: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn replica_sets_format_as_english_lists() {
-        let set = |ids: &[u8]| ids.iter().copied().map(ReplicaId).collect::<Replicas>();
-        let read: Vec<String> = [&[][..], &[2], &[0, 2], &[3, 0, 1]]
-            .iter()
-            .map(|ids| set(ids).to_string())
-            .collect();
-        assert_eq!(read, ["", "R2", "R0 and R2", "R0, R1 and R3"]);
-    }
+    use crate::ids::ReplicaId;
 
     #[test]
     fn log_keeps_the_first_16_violations_and_counts_the_rest() {
@@ -265,7 +174,7 @@ mod tests {
                     tick: Tick(op),
                     group: GroupId(1),
                     op: Some(Op(op)),
-                    replicas: Replicas::NONE,
+                    replicas: ReplicaSet::NONE,
                     text: String::new(),
                 },
                 || format!("{op}"),
@@ -299,7 +208,7 @@ mod tests {
             tick: Tick(731),
             group: GroupId(1),
             op: Some(Op(7)),
-            replicas: Replicas::one(ReplicaId(2)),
+            replicas: ReplicaSet::one(ReplicaId(2)),
             text: "op 7 is gone".to_string(),
         };
         let event = violation.told();

@@ -7,8 +7,7 @@ use std::rc::Rc;
 use crate::collections::VecMap;
 use crate::ids::{GROUP_METADATA, GroupId, Incarnation, Op, View};
 use crate::journal::{
-    self, Block, COPIES, Rings, Sector, Unopenable, Unreadable, Window, Zone, open_superblock,
-    write_order,
+    self, Block, COPIES, Rings, Sector, Unopenable, Window, Zone, open_superblock, write_order,
 };
 use crate::machine::{Genesis, Machine};
 use crate::prng::{Purpose, Rng};
@@ -314,11 +313,7 @@ async fn read_disk<B: MessageBus>(
     };
     let rings = journal::recover_slots(&headers, &prepares, window);
     heal_headers(bus, group, journal_slots, &rings.to_heal).await;
-    let unreadable = unreadable(bus, boot, group, &rings);
-    let damaged = unreadable.map(|slot| DamagedSlot {
-        op: slot.op,
-        header: slot.header.clone(),
-    });
+    let damaged = unreadable(bus, boot, group, &rings).cloned();
     let recovered = Recovered {
         superblock: superblock.as_ref().clone(),
         damaged: damaged.collect(),
@@ -334,7 +329,7 @@ fn unreadable<'a, B: MessageBus>(
     boot: &Boot<B>,
     group: GroupId,
     rings: &'a Rings,
-) -> impl Iterator<Item = &'a Unreadable> {
+) -> impl Iterator<Item = &'a DamagedSlot> {
     let mutations = boot.rules.borrow().mutations;
     let skips = move |mutation, applies: bool| {
         let is_mutated = applies && mutations.contains(mutation);

@@ -38,7 +38,7 @@ impl Simulator {
                 .collect();
             self.moved = Replicas::ALL;
         }
-        let moved = self.moved.within(replicas.collect());
+        let moved = self.moved.intersection(replicas.collect());
         let mut changed = std::mem::take(&mut self.changed);
         changed.clear();
         let groups = members.chunks_mut(usize::from(self.run.cluster.replicas));

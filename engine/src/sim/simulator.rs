@@ -460,7 +460,7 @@ impl Simulator {
 
     /// Oracles look at the end of a tick, where there may be something to see.
     fn look(&mut self) {
-        self.moved = self.moved.and(self.world.take_moved());
+        self.moved = self.moved.union(self.world.take_moved());
         if self.moved.is_empty() {
             self.changed.fill(Replicas::NONE);
         } else {

@@ -1,4 +1,4 @@
-//! Paths of earlier releases.
+//! Paths and names of earlier releases.
 
 pub use super::events::host_note;
 pub use super::events::note;
@@ -36,4 +36,25 @@ impl super::mutation::Mutation {
     pub const M49: Self = Self::AnyRoster;
     pub const M52: Self = Self::AckOutOfOrder;
     pub const M56: Self = Self::CutAtHole;
+}
+
+#[doc(hidden)]
+impl super::ReplicaSet {
+    #[deprecated = "use `union`"]
+    #[must_use]
+    pub fn and(self, others: Self) -> Self {
+        self.union(others)
+    }
+
+    #[deprecated = "use `intersection`"]
+    #[must_use]
+    pub fn within(self, others: Self) -> Self {
+        self.intersection(others)
+    }
+
+    #[deprecated = "use `len`"]
+    #[must_use]
+    pub fn count(self) -> u8 {
+        self.len()
+    }
 }

@@ -39,6 +39,7 @@ mod testing;
 pub use io::{Effect, Input, StateMachine};
 pub use recovery::{DamagedSlot, Recovered};
 pub use replica::{Context, Replica};
+pub use replica_set::ReplicaSet;
 pub use roster::Roster;
 
 #[doc(hidden)]

@@ -589,13 +589,10 @@ impl Replica {
     /// The replicas whose DoViewChange this replica has received for the current view.
     #[must_use]
     pub fn log_votes(&self) -> ReplicaSet {
-        let mut set = ReplicaSet::default();
-        for (index, dvc) in (0_u8..).zip(&self.phase.do_view_changes) {
-            if dvc.is_some() {
-                set.insert(ReplicaId(index));
-            }
-        }
-        set
+        let slots = (0_u8..).map(ReplicaId).zip(&self.phase.do_view_changes);
+        slots
+            .filter_map(|(replica, dvc)| dvc.as_ref().map(|_| replica))
+            .collect()
     }
 }
 

@@ -1,18 +1,48 @@
 //! A set of replicas.
 
-use crate::ids::ReplicaId;
+use serde::{Serialize, Serializer};
 
-/// A set of replicas, stored as a bitmask.
+use crate::ids::ReplicaId;
+use crate::process_set::members;
+
+/// A set of replicas, stored as a bitmask and serialized as a list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ReplicaSet(u16);
 
 impl ReplicaSet {
+    pub const NONE: Self = Self(0);
+    pub const ALL: Self = Self(u16::MAX);
+
+    #[must_use]
+    pub fn one(replica: ReplicaId) -> Self {
+        Self(1 << replica.0)
+    }
+
+    #[must_use]
+    pub fn with(self, replica: ReplicaId) -> Self {
+        Self(self.0 | 1 << replica.0)
+    }
+
     /// Adds a replica, and returns whether it was absent.
     pub fn insert(&mut self, replica: ReplicaId) -> bool {
-        let bit = 1 << replica.0;
-        let is_new = self.0 & bit == 0;
-        self.0 |= bit;
+        let is_new = !self.contains(replica);
+        *self = self.with(replica);
         is_new
+    }
+
+    #[must_use]
+    pub fn union(self, others: Self) -> Self {
+        Self(self.0 | others.0)
+    }
+
+    #[must_use]
+    pub fn without(self, others: Self) -> Self {
+        Self(self.0 & !others.0)
+    }
+
+    #[must_use]
+    pub fn intersection(self, others: Self) -> Self {
+        Self(self.0 & others.0)
     }
 
     #[must_use]
@@ -21,17 +51,60 @@ impl ReplicaSet {
     }
 
     #[must_use]
-    pub fn len(self) -> u8 {
-        u8::try_from(self.0.count_ones()).expect("16 bits at most")
-    }
-
-    #[must_use]
     pub fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// Iterates over the members in ascending order.
+    #[must_use]
+    pub fn len(self) -> u8 {
+        u8::try_from(self.0.count_ones()).expect("sixteen bits have at most sixteen ones")
+    }
+
+    /// Iterates in ascending order.
     pub fn iter(self) -> impl Iterator<Item = ReplicaId> {
-        (0..16).map(ReplicaId).filter(move |&r| self.contains(r))
+        members(u32::from(self.0)).map(ReplicaId)
+    }
+}
+
+impl FromIterator<ReplicaId> for ReplicaSet {
+    fn from_iter<I: IntoIterator<Item = ReplicaId>>(replicas: I) -> Self {
+        replicas.into_iter().fold(Self::NONE, Self::with)
+    }
+}
+
+impl Serialize for ReplicaSet {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(self.iter())
+    }
+}
+
+/// Formats as `R0`, `R0 and R2` or `R0, R1 and R2`.
+impl std::fmt::Display for ReplicaSet {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let last = self.len().saturating_sub(1);
+        for (index, replica) in (0_u8..).zip(self.iter()) {
+            let separator = match index {
+                0 => "",
+                index if index == last => " and ",
+                _ => ", ",
+            };
+            write!(f, "{separator}R{replica}")?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn replica_sets_format_as_english_lists() {
+        let set = |ids: &[u8]| ids.iter().copied().map(ReplicaId).collect::<ReplicaSet>();
+        let read: Vec<String> = [&[][..], &[2], &[0, 2], &[3, 0, 1]]
+            .iter()
+            .map(|ids| set(ids).to_string())
+            .collect();
+        assert_eq!(read, ["", "R2", "R0 and R2", "R0, R1 and R3"]);
     }
 }

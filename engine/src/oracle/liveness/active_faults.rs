@@ -4,7 +4,7 @@
 use std::cell::OnceCell;
 
 use crate::ids::{GroupId, Process, REPLICAS_MAX, ReplicaId};
-use crate::oracle::violation::Replicas;
+use crate::vsr::ReplicaSet;
 
 /// The run's timeouts and network conditions, from which liveness deadlines are derived.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,14 +79,14 @@ pub trait Weather {
 #[derive(Debug)]
 pub(in crate::oracle) struct Sky {
     pub(in crate::oracle) pace: Pace,
-    pub(in crate::oracle) hale: Replicas,
+    pub(in crate::oracle) hale: ReplicaSet,
     /// For each replica, the replicas connected to it in both directions, including itself.
-    meets: [Replicas; REPLICAS_MAX as usize],
+    meets: [ReplicaSet; REPLICAS_MAX as usize],
 }
 
 impl Sky {
     fn over(faults: &dyn Weather, replica_count: u8) -> Self {
-        let mut connected = [Replicas::NONE; REPLICAS_MAX as usize];
+        let mut connected = [ReplicaSet::NONE; REPLICAS_MAX as usize];
         for one in (0..replica_count).map(ReplicaId) {
             let peers = &mut connected[usize::from(one.0)];
             *peers = peers.with(one);
@@ -109,7 +109,7 @@ impl Sky {
     }
 
     /// Returns the replicas connected to `replica` in both directions, including itself.
-    pub(in crate::oracle) fn met_by(&self, replica: ReplicaId) -> Replicas {
+    pub(in crate::oracle) fn met_by(&self, replica: ReplicaId) -> ReplicaSet {
         self.meets[usize::from(replica.0)]
     }
 }

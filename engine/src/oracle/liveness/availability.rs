@@ -26,7 +26,8 @@ use super::active_faults::{LOOK_EVERY, Lookout, Pace, Sky, Weather};
 use crate::ids::{CLIENTS_MAX, ClientId, Process, REPLICAS_MAX, ReplicaId, Tick, View};
 use crate::oracle::property::Property;
 use crate::oracle::view::{ClusterView, MemberView, Roster};
-use crate::oracle::violation::{Replicas, Report, seconds};
+use crate::oracle::violation::{Report, seconds};
+use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 
 /// The window in which view changes are counted, in view change timeouts.
@@ -68,7 +69,7 @@ pub(in crate::oracle) struct Availability {
     /// When the last expected stall was found to be over.
     stall_end: Tick,
     /// The healthy, mutually connected replicas, or none if they are too few for a quorum.
-    core: Replicas,
+    core: ReplicaSet,
     core_since: Tick,
     pace: Option<Pace>,
     newest: View,
@@ -91,7 +92,7 @@ impl Availability {
             last_reply: Tick(0),
             last_proof: (Tick(0), false),
             stall_end: Tick(0),
-            core: Replicas::NONE,
+            core: ReplicaSet::NONE,
             core_since: Tick(0),
             pace: None,
             newest: View(0),
@@ -214,7 +215,7 @@ impl Availability {
         let core = if timing.is_prompt() {
             self.find_core(members, connectivity)
         } else {
-            Replicas::NONE
+            ReplicaSet::NONE
         };
         if core != self.core || core.is_empty() || !same_timing {
             self.core = core;
@@ -304,22 +305,22 @@ impl Availability {
 
     /// Returns a quorum of healthy, mutually connected replicas: the previous one if it still
     /// qualifies, otherwise the largest, preferring lower ids.
-    fn find_core(&self, members: &[MemberView], connectivity: &Sky) -> Replicas {
+    fn find_core(&self, members: &[MemberView], connectivity: &Sky) -> ReplicaSet {
         let voters = members.iter().filter(|member| votes(member));
-        let voters: Replicas = voters.map(|member| member.replica).collect();
-        let healthy = voters.within(connectivity.hale);
-        if healthy.count() < self.view_change {
-            return Replicas::NONE;
+        let voters: ReplicaSet = voters.map(|member| member.replica).collect();
+        let healthy = voters.intersection(connectivity.hale);
+        if healthy.len() < self.view_change {
+            return ReplicaSet::NONE;
         }
         let trusted = members.iter().filter(|member| member.trusted);
-        let trusted: Replicas = trusted.map(|member| member.replica).collect();
-        let can_choose = |core: Replicas| {
+        let trusted: ReplicaSet = trusted.map(|member| member.replica).collect();
+        let can_choose = |core: ReplicaSet| {
             let untrusted = core.without(trusted);
             untrusted.is_empty()
-                || core.count() == self.replica_count
-                || core.without(untrusted).count() >= self.view_change
+                || core.len() == self.replica_count
+                || core.without(untrusted).len() >= self.view_change
         };
-        let holds = |core: Replicas| {
+        let holds = |core: ReplicaSet| {
             can_choose(core)
                 && core.without(healthy).is_empty()
                 && core
@@ -330,13 +331,9 @@ impl Availability {
             return self.core;
         }
         subsets(healthy)
-            .filter(|core| core.count() >= self.view_change && holds(*core))
-            .fold(Replicas::NONE, |best, core| {
-                if core.count() > best.count() {
-                    core
-                } else {
-                    best
-                }
+            .filter(|core| core.len() >= self.view_change && holds(*core))
+            .fold(ReplicaSet::NONE, |best, core| {
+                if core.len() > best.len() { core } else { best }
             })
     }
 }
@@ -360,7 +357,7 @@ fn votes(member: &MemberView) -> bool {
 }
 
 /// Returns every subset of `all`. There are at most 512.
-fn subsets(all: Replicas) -> impl Iterator<Item = Replicas> {
+fn subsets(all: ReplicaSet) -> impl Iterator<Item = ReplicaSet> {
     let members: Vec<ReplicaId> = all.iter().collect();
     (0..1_u32 << members.len()).map(move |chosen| {
         let indexed = members.iter().enumerate();
@@ -372,7 +369,7 @@ fn subsets(all: Replicas) -> impl Iterator<Item = Replicas> {
 }
 
 /// Returns the number of ticks within which some client must get a reply.
-fn patience(timing: &Pace, replica_count: u8, core: Replicas, members: &[MemberView]) -> u64 {
+fn patience(timing: &Pace, replica_count: u8, core: ReplicaSet, members: &[MemberView]) -> u64 {
     let waits = members
         .iter()
         .filter(|member| core.contains(member.replica));

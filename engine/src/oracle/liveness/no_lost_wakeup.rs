@@ -15,7 +15,8 @@
 use crate::ids::View;
 use crate::oracle::property::Property;
 use crate::oracle::view::MemberView;
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 use crate::vsr::io::{Status, Timer};
 
 /// Checks that every queued message has a wakeup pending and every wait has a timeout (I14).
@@ -23,20 +24,20 @@ use crate::vsr::io::{Status, Timer};
 pub(in crate::oracle) struct NoLostWakeup {
     replica_count: u8,
     /// Replicas already reported as stuck, so that each lost wakeup is reported only once.
-    stuck: Replicas,
+    stuck: ReplicaSet,
 }
 
 impl NoLostWakeup {
     pub(in crate::oracle) fn new(replica_count: u8) -> Self {
         Self {
             replica_count,
-            stuck: Replicas::NONE,
+            stuck: ReplicaSet::NONE,
         }
     }
 
     /// Checks a replica for a lost wakeup after its state changed.
     pub(in crate::oracle) fn moved(&mut self, member: &MemberView, report: &mut Report) {
-        let one = Replicas::one(member.replica);
+        let one = ReplicaSet::one(member.replica);
         report.compared(Property::NoLostWakeup);
         let Some(text) = self.fault(member) else {
             self.stuck = self.stuck.without(one);

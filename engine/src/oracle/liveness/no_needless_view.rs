@@ -17,7 +17,8 @@ use super::active_faults::{LOOK_EVERY, Lookout, Pace, Sky};
 use crate::ids::{ReplicaId, Tick, View};
 use crate::oracle::property::Property;
 use crate::oracle::view::{ClusterView, MemberView, Roster};
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 use crate::vsr::events::note::{EnterCause, LeaveCause};
 use crate::vsr::io::Status;
 
@@ -144,7 +145,7 @@ impl NoNeedlessView {
         };
         let primary = active_view.primary(self.replica_count);
         let (quorum, since) = self.work_with(primary, view.tick, patience(&timing));
-        if quorum.count() < self.replication {
+        if quorum.len() < self.replication {
             return;
         }
         report.compared(Property::NoNeedlessView);
@@ -166,12 +167,12 @@ impl NoNeedlessView {
             return;
         }
         let able = members.iter().filter(|member| can_work(member));
-        let able: Replicas = able.map(|member| member.replica).collect();
-        let healthy = able.within(connectivity.hale);
+        let able: ReplicaSet = able.map(|member| member.replica).collect();
+        let healthy = able.intersection(connectivity.hale);
         for one in (0..self.replica_count).map(ReplicaId) {
             let partners = match healthy.contains(one) {
-                true => healthy.within(connectivity.met_by(one)),
-                false => Replicas::NONE,
+                true => healthy.intersection(connectivity.met_by(one)),
+                false => ReplicaSet::NONE,
             };
             for other in (one.0..self.replica_count).map(ReplicaId) {
                 let index = self.place(one, other);
@@ -183,13 +184,13 @@ impl NoNeedlessView {
 
     /// Returns the replicas that have been healthy and connected to `primary` for at least `ticks`,
     /// including the primary itself, and since when that has been true of all of them.
-    fn work_with(&self, primary: ReplicaId, now: Tick, ticks: u64) -> (Replicas, Tick) {
+    fn work_with(&self, primary: ReplicaId, now: Tick, ticks: u64) -> (ReplicaSet, Tick) {
         let others = (0..self.replica_count).map(ReplicaId);
         let since =
             others.filter_map(|other| Some((other, self.since[self.place(primary, other)]?)));
         let for_long = since.filter(|(_, since)| since.0 + ticks <= now.0);
         for_long.fold(
-            (Replicas::NONE, Tick(0)),
+            (ReplicaSet::NONE, Tick(0)),
             |(all, latest), (other, since)| (all.with(other), latest.max(since)),
         )
     }
@@ -198,7 +199,7 @@ impl NoNeedlessView {
         &self,
         exit: Left,
         primary: ReplicaId,
-        (quorum, since): (Replicas, Tick),
+        (quorum, since): (ReplicaSet, Tick),
         report: &mut Report,
     ) {
         let reasons = (0_u8..).map(ReplicaId).zip(&self.votes);
@@ -206,7 +207,7 @@ impl NoNeedlessView {
             Some((view, cause)) if *view == exit.view => Some(format!("R{by} {}", say(*cause))),
             _ => None,
         });
-        let others = quorum.without(Replicas::one(primary));
+        let others = quorum.without(ReplicaSet::one(primary));
         let text = format!(
             "R{} left view {}, although its primary R{primary} had been working with {} for {} ticks: {}",
             exit.by,

@@ -19,7 +19,8 @@ use crate::ids::{Op, Process, ReplicaId, Tick};
 use crate::oracle::canon::Canon;
 use crate::oracle::property::Property;
 use crate::oracle::view::{ClusterView, MemberView};
-use crate::oracle::violation::{Replicas, Report, seconds};
+use crate::oracle::violation::{Report, seconds};
+use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 
 /// How many times a replica may request an entry again after receiving it.
@@ -97,7 +98,7 @@ impl RepairProgress {
             report.violated(
                 Property::RepairProgress,
                 Some(from),
-                Replicas::one(replica),
+                ReplicaSet::one(replica),
                 format!(
                     "R{replica} requests repair from op {from} again, although it received that op {received} \
                      times"
@@ -243,7 +244,7 @@ impl Asker {
             report.violated(
                 Property::RepairProgress,
                 Some(hole),
-                Replicas::one(replica),
+                ReplicaSet::one(replica),
                 format!(
                     "R{replica} has been missing {} for {waited} ticks with no repair progress, although \
                      R{source} has it and is reachable",
@@ -270,7 +271,7 @@ impl Asker {
         report.violated(
             Property::RepairProgress,
             None,
-            Replicas::one(replica),
+            ReplicaSet::one(replica),
             format!(
                 "R{replica} started state transfer {begun} times and never finished: newer snapshots kept \
                  replacing the target"

@@ -10,7 +10,7 @@
 use serde::Serialize;
 
 use crate::ids::{Checksum, Op, ReplicaId, View};
-use crate::oracle::violation::Replicas;
+use crate::vsr::ReplicaSet;
 use crate::vsr::quorum::Quorums;
 
 /// What a disk slot holds for one op.
@@ -116,9 +116,9 @@ pub enum Stall {
     Undecidable {
         op: Op,
         /// Reachable replicas that may have acked the op.
-        may_have: Replicas,
+        may_have: ReplicaSet,
         /// Reachable replicas that never journaled the op.
-        never: Replicas,
+        never: ReplicaSet,
         /// The number of unreachable replicas.
         outside: u8,
         /// The replication quorum.
@@ -211,7 +211,7 @@ pub fn undecidable(core: &[DiskFacts], replica_count: u8, quorums: Quorums) -> O
     for op in (log.commit_max.0 + 1..=log.head.max(log.hidden).0).map(Op) {
         let expected = log.identity(op);
         let (may_have, never) = split(core, op, expected);
-        if may_have.count() + outside < quorums.replication {
+        if may_have.len() + outside < quorums.replication {
             head = op.previous().min(log.head);
             break;
         }
@@ -261,10 +261,10 @@ fn body_lost(core: &[DiskFacts], log: &Log, head: Op) -> Option<Stall> {
 }
 
 /// Returns the replicas that may have acked `op`, and those that certainly did not.
-fn split(core: &[DiskFacts], op: Op, expected: Option<Checksum>) -> (Replicas, Replicas) {
+fn split(core: &[DiskFacts], op: Op, expected: Option<Checksum>) -> (ReplicaSet, ReplicaSet) {
     let may = |disk: &&DiskFacts| disk.may_have_acked(op, expected);
-    let may_have: Replicas = core.iter().filter(may).map(|disk| disk.replica).collect();
-    let all: Replicas = core.iter().map(|disk| disk.replica).collect();
+    let may_have: ReplicaSet = core.iter().filter(may).map(|disk| disk.replica).collect();
+    let all: ReplicaSet = core.iter().map(|disk| disk.replica).collect();
     (may_have, all.without(may_have))
 }
 

@@ -11,7 +11,8 @@ use crate::oracle::canon::{Canon, Record};
 use crate::oracle::patrol::Patrol;
 use crate::oracle::property::Property;
 use crate::oracle::view::{Logs, MemberView};
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 use crate::vsr::message::Header;
 
 /// Compares an executed entry with the first one executed at that op. Returns whether they match.
@@ -76,7 +77,7 @@ fn compare(member: &MemberView, op: Op, canonical: &Canon, logs: &dyn Logs, repo
 }
 
 fn differ(op: Op, held: Checksum, replica: ReplicaId, record: &Record, report: &mut Report) {
-    let others = record.executed_by.without(Replicas::one(replica));
+    let others = record.executed_by.without(ReplicaSet::one(replica));
     let text = if others.is_empty() {
         format!(
             "R{replica} executed {} at op {op} but now has {held} there",

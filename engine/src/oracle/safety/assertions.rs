@@ -3,7 +3,8 @@
 
 use crate::ids::{Op, ReplicaId};
 use crate::oracle::property::Property;
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 
 /// Reports a replica's failed assertion as a violation of I0. Passing assertions emit no event, so
 /// they are not counted as checks.
@@ -13,7 +14,7 @@ pub(in crate::oracle) fn broken(replica: ReplicaId, rule: &str, op: Op, report: 
     report.violated(
         Property::BrokenRule,
         op,
-        Replicas::one(replica),
+        ReplicaSet::one(replica),
         format!("assertion failed on R{replica}{location}: {rule}"),
         |owners| {
             let with = op.map_or(String::new(), |op| format!(" at {}", owners.entry_at(op)));
@@ -40,7 +41,7 @@ mod tests {
         );
         let found = &world.kept()[0];
         assert_eq!(found.property, Property::BrokenRule);
-        assert_eq!(found.replicas, Replicas::one(ReplicaId(1)));
+        assert_eq!(found.replicas, ReplicaSet::one(ReplicaId(1)));
         assert_eq!(
             found.text,
             "assertion failed on R1 at op 7: the pipeline ends at the head"

@@ -6,28 +6,29 @@
 use crate::ids::{Process, ReplicaId};
 use crate::oracle::property::Property;
 use crate::oracle::view::{Bounds, FullestLink, MemberView};
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 
 /// Checks that each replica's queues stay within their limits (I15).
 #[derive(Debug)]
 pub(in crate::oracle) struct BoundedQueues {
     bounds: Bounds,
     /// Replicas already reported as over a limit, so that an overflow is reported only once.
-    over: Replicas,
+    over: ReplicaSet,
 }
 
 impl BoundedQueues {
     pub(in crate::oracle) fn new(bounds: Bounds) -> Self {
         Self {
             bounds,
-            over: Replicas::NONE,
+            over: ReplicaSet::NONE,
         }
     }
 
     /// Checks a replica's queue lengths after its state changed.
     pub(in crate::oracle) fn moved(&mut self, member: &MemberView, report: &mut Report) {
         report.compared(Property::BoundedQueues);
-        let one = Replicas::one(member.replica);
+        let one = ReplicaSet::one(member.replica);
         let queues = [
             (
                 ("frames in an inbox", "messages in its inbox"),
@@ -139,7 +140,7 @@ mod tests {
         link.in_flight += 1;
         world.fullest_link = Some(link);
         world.tick();
-        assert_eq!(world.kept()[0].replicas, Replicas::one(ReplicaId(2)));
+        assert_eq!(world.kept()[0].replicas, ReplicaSet::one(ReplicaId(2)));
         assert!(world.kept()[0].text.contains("link c0to2"));
     }
 }

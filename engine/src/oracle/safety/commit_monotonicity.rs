@@ -15,7 +15,8 @@ use super::durability::Durability;
 use crate::ids::{Incarnation, Op, ReplicaId, View};
 use crate::oracle::property::Property;
 use crate::oracle::view::MemberView;
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 
 /// How many views' commit points are kept. A view that starts after this many newer views have
 /// committed is not checked.
@@ -77,7 +78,7 @@ impl CommitsRise {
             report.violated(
                 Property::CommitsRise,
                 Some(op),
-                Replicas::one(by),
+                ReplicaSet::one(by),
                 format!(
                     "R{by} started view {view} with its head at op {head}, but view {lower} committed op \
                      {op}"
@@ -124,7 +125,7 @@ impl CommitsRise {
             report.violated(
                 Property::CommitsRise,
                 Some(before),
-                Replicas::one(member.replica),
+                ReplicaSet::one(member.replica),
                 format!(
                     "R{} had executed op {before} and went back to op {} without a restart",
                     member.replica, member.commit_min

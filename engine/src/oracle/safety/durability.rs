@@ -23,7 +23,8 @@ use crate::oracle::faults::Faults;
 use crate::oracle::loss::Loss;
 use crate::oracle::property::Property;
 use crate::oracle::view::{ClusterView, MemberView};
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 use crate::vsr::message::{Header, Reply};
 
@@ -41,11 +42,11 @@ struct Copies {
     /// The lowest view in which the op was acknowledged to a client, or `NOT_REPLIED`.
     view: View,
     /// Replicas that reported the entry as journaled or acked it, even if they were wiped since.
-    holders: Replicas,
+    holders: ReplicaSet,
     /// Holders whose disk was wiped and that have not rewritten the entry.
-    wiped: Replicas,
+    wiped: ReplicaSet,
     /// Replicas that lost the entry to an ignored fsync and have not rewritten it.
-    liars: Replicas,
+    liars: ReplicaSet,
     /// Whether any copy was ever lost to an ignored fsync.
     was_lied_about: bool,
     /// A view was permitted to start without this op, so it is no longer required.
@@ -57,9 +58,9 @@ impl Default for Copies {
         Self {
             checksum: Checksum(0),
             view: NOT_REPLIED,
-            holders: Replicas::NONE,
-            wiped: Replicas::NONE,
-            liars: Replicas::NONE,
+            holders: ReplicaSet::NONE,
+            wiped: ReplicaSet::NONE,
+            liars: ReplicaSet::NONE,
             was_lied_about: false,
             is_gone: false,
         }
@@ -74,7 +75,7 @@ impl Copies {
     /// Whether later views must contain the op. Only ignored fsyncs can exempt it: an op that too
     /// few replicas ever held is exactly the protocol bug that I4 detects.
     fn must_survive(&self, replication: u8) -> bool {
-        let real_copies = self.holders.without(self.liars).count();
+        let real_copies = self.holders.without(self.liars).len();
         !self.is_gone && (self.liars.is_empty() || real_copies >= replication)
     }
 }
@@ -202,8 +203,8 @@ impl Durability {
             };
         }
         copies.holders = copies.holders.with(replica);
-        copies.liars = copies.liars.without(Replicas::one(replica));
-        copies.wiped = copies.wiped.without(Replicas::one(replica));
+        copies.liars = copies.liars.without(ReplicaSet::one(replica));
+        copies.wiped = copies.wiped.without(ReplicaSet::one(replica));
     }
 
     /// Marks the replica's copies as wiped. The ops are still required to survive.
@@ -286,7 +287,7 @@ impl Durability {
                 report.violated(
                     Property::Durability,
                     Some(op),
-                    Replicas::NONE,
+                    ReplicaSet::NONE,
                     text,
                     |owners| {
                         let other = owners.entry(op, before);
@@ -403,9 +404,9 @@ impl Durability {
             }
             let holders = copies
                 .holders
-                .without(copies.wiped.and(copies.liars))
+                .without(copies.wiped.union(copies.liars))
                 .iter();
-            let intact: Replicas = holders.filter(|&it| !faults.contains(it, op)).collect();
+            let intact: ReplicaSet = holders.filter(|&it| !faults.contains(it, op)).collect();
             let is_in_corrupt_snapshot = op <= checkpoint;
             if is_in_corrupt_snapshot || intact.is_empty() && !copies.holders.is_empty() {
                 self.destroyed.add(op);
@@ -458,7 +459,7 @@ impl Durability {
                 report.violated(
                     Property::Durability,
                     Some(op),
-                    Replicas::one(primary.replica),
+                    ReplicaSet::one(primary.replica),
                     format!(
                         "op {op} was acknowledged in view {}, but R{}, the primary of view {}, has {what} \
                          there",
@@ -500,7 +501,7 @@ fn lose(
     report.violated(
         Property::Durability,
         Some(op),
-        Replicas::one(by),
+        ReplicaSet::one(by),
         format!(
             "op {op} was acknowledged in view {replied_in}, but R{by} started view {view} without it: \
              {mismatch}"

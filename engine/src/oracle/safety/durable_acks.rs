@@ -14,7 +14,8 @@ use crate::ids::{Checksum, Op, ReplicaId};
 use crate::oracle::faults::Faults;
 use crate::oracle::property::Property;
 use crate::oracle::view::{Logs, MemberView};
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 
 /// Acks of executed ops are discarded once a replica has more than this many recorded.
 const ACKS_KEPT: usize = 64;
@@ -143,7 +144,7 @@ impl HonestAcks {
                     report.violated(
                         Property::HonestAcks,
                         Some(op),
-                        Replicas::one(member.replica),
+                        ReplicaSet::one(member.replica),
                         format!(
                             "R{} acked op {op} as {checksum}, but restarted with {what} in that WAL slot",
                             member.replica

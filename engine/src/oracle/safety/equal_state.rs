@@ -7,7 +7,8 @@
 use crate::ids::{Checksum, Op, ReplicaId};
 use crate::oracle::canon::Record;
 use crate::oracle::property::Property;
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 
 /// Compares a state digest with the first one recorded at that op. Returns whether they match.
 pub(in crate::oracle) fn executed(
@@ -21,7 +22,7 @@ pub(in crate::oracle) fn executed(
     if record.digest == digest {
         return true;
     }
-    let others = record.executed_by.without(Replicas::one(replica));
+    let others = record.executed_by.without(ReplicaSet::one(replica));
     let whose = if others.is_empty() {
         "its previous incarnation".to_string()
     } else {

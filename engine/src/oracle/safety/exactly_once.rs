@@ -10,7 +10,8 @@
 
 use crate::ids::{ClientId, Op, ReplicaId, RequestNumber};
 use crate::oracle::property::Property;
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 use crate::vsr::message::{Header, Operation};
 
 /// A client's newest session.
@@ -115,7 +116,7 @@ impl ExactlyOnce {
         report.violated(
             Property::ExactlyOnce,
             Some(op),
-            Replicas::one(replica),
+            ReplicaSet::one(replica),
             text,
             |owners| {
                 let entry = owners.entry(op, header.checksum);

@@ -8,7 +8,8 @@
 use crate::ids::ReplicaId;
 use crate::oracle::canon::Canon;
 use crate::oracle::property::Property;
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 use crate::vsr::message::Header;
 
 /// Checks an entry's checksum, parent and timestamp when its op is first executed.
@@ -23,7 +24,7 @@ pub(in crate::oracle) fn appended(
         report.violated(
             Property::HashChain,
             Some(op),
-            Replicas::one(replica),
+            ReplicaSet::one(replica),
             format!(
                 "R{replica} executed op {op} with checksum {}, but its header hashes to {}",
                 header.checksum,
@@ -43,7 +44,7 @@ pub(in crate::oracle) fn appended(
         report.violated(
             Property::HashChain,
             Some(op),
-            Replicas::one(replica),
+            ReplicaSet::one(replica),
             format!(
                 "R{replica} executed op {op} with parent {}, but op {} has checksum {before}",
                 header.parent,
@@ -68,7 +69,7 @@ pub(in crate::oracle) fn appended(
         report.violated(
             Property::HashChain,
             Some(op),
-            Replicas::one(replica),
+            ReplicaSet::one(replica),
             format!(
                 "op {op} has timestamp {}, but op {} before it has {}",
                 header.timestamp_micros,

@@ -15,7 +15,8 @@ use crate::oracle::faults::Faults;
 use crate::oracle::patrol::Patrol;
 use crate::oracle::property::Property;
 use crate::oracle::view::{Logs, MemberView};
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 
 /// An op executed out of sequence, which is legal only right after loading a checkpoint.
 #[derive(Debug)]
@@ -88,7 +89,7 @@ impl NoGaps {
             report.violated(
                 Property::NoGaps,
                 Some(jump.op),
-                Replicas::one(jump.replica),
+                ReplicaSet::one(jump.replica),
                 format!("R{} executed op {} {after}", jump.replica, jump.op),
                 |owners| {
                     let Jump { replica, op, .. } = jump;
@@ -148,7 +149,7 @@ fn present(member: &MemberView, op: Op, faults: &Faults, logs: &dyn Logs, report
         report.violated(
             Property::NoGaps,
             Some(op),
-            Replicas::one(replica),
+            ReplicaSet::one(replica),
             format!(
                 "R{replica} executed up to op {} but has no entry at op {op}",
                 member.commit_min

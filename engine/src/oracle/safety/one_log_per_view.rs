@@ -5,7 +5,8 @@
 use std::collections::VecDeque;
 
 use crate::oracle::property::Property;
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 use std::rc::Rc;
 
 use crate::ids::{Checksum, Op, ReplicaId, View};
@@ -47,7 +48,7 @@ impl OneLogPerView {
                 "R{replica} acts as primary of view {view}, which belongs to R{primary} ({view} mod {})",
                 self.replica_count
             );
-            let one = Replicas::one(replica);
+            let one = ReplicaSet::one(replica);
             report.violated(Property::OneLogPerView, None, one, text, |_| {
                 format!("R{replica} acts as primary of view {view}, which belongs to R{primary}")
             });
@@ -89,7 +90,7 @@ impl OneLogPerView {
                 if before.head == head { "another" } else { "a" },
                 before.head
             );
-            let both = Replicas::one(replica).with(before.by);
+            let both = ReplicaSet::one(replica).with(before.by);
             let first = before.by;
             report.violated(Property::OneLogPerView, Some(head), both, text, |_| {
                 if first == replica {

@@ -14,7 +14,8 @@ use crate::ids::Op;
 use crate::oracle::faults::Faults;
 use crate::oracle::property::Property;
 use crate::oracle::view::{Logs, MemberView};
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 
 /// Checks that each idle replica's in-memory log matches its disk (I18). `member` and `op` are the
 /// position of the background scan.
@@ -22,7 +23,7 @@ use crate::oracle::violation::{Replicas, Report};
 pub(in crate::oracle) struct SaneStorage {
     member: usize,
     op: Op,
-    told: Replicas,
+    told: ReplicaSet,
 }
 
 impl SaneStorage {
@@ -86,7 +87,7 @@ impl SaneStorage {
         report.violated(
             Property::SaneStorage,
             Some(op),
-            Replicas::one(replica),
+            ReplicaSet::one(replica),
             format!(
                 "R{replica} has op {op} as {held} with no write in flight, but its disk has {on_disk} there"
             ),

@@ -13,7 +13,8 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, Op, ReplicaId, View};
 use crate::oracle::property::Property;
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 use crate::vsr::message::{DoViewChange, DvcEntry, Vote};
 use crate::vsr::quorum::Quorums;
 
@@ -148,13 +149,13 @@ impl HonestStall {
     }
 
     /// Returns the voters in `view` that lost no acked op, if they form a view change quorum.
-    pub(in crate::oracle) fn quorum_that_forgot_nothing(&self, view: View) -> Option<Replicas> {
+    pub(in crate::oracle) fn quorum_that_forgot_nothing(&self, view: View) -> Option<ReplicaSet> {
         let trusted = (0_u8..).zip(&self.brought).filter(|(_, views)| {
             let sent = views.iter().rfind(|sent| sent.view == view);
             sent.is_some_and(|sent| sent.votes.iter().all(|vote| vote.trusted))
         });
-        let trusted: Replicas = trusted.map(|(replica, _)| ReplicaId(replica)).collect();
-        (trusted.count() >= self.quorums.view_change).then_some(trusted)
+        let trusted: ReplicaSet = trusted.map(|(replica, _)| ReplicaId(replica)).collect();
+        (trusted.len() >= self.quorums.view_change).then_some(trusted)
     }
 
     /// Checks that the votes justify ending the new view's log at `head`.
@@ -190,14 +191,14 @@ impl HonestStall {
         if copies || self.some_set_denies(&voters, by, op) {
             return;
         }
-        let nackers: Replicas = voters
+        let nackers: ReplicaSet = voters
             .iter()
             .filter(|voter| voter.denies(op, checksum, all.log_view))
             .map(|voter| voter.replica)
             .collect();
         let text = format!(
             "R{by} started view {view} without op {op}, although only {} of the required {} could nack it{}",
-            nackers.count(),
+            nackers.len(),
             self.quorums.nack,
             if nackers.is_empty() {
                 String::new()
@@ -205,7 +206,7 @@ impl HonestStall {
                 format!(": {nackers}")
             },
         );
-        let by = Replicas::one(by);
+        let by = ReplicaSet::one(by);
         report.violated(Property::HonestStall, Some(op), by, text, |owners| {
             let entry = checksum.map_or_else(
                 || owners.entry_at(op),

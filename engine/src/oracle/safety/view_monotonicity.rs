@@ -15,7 +15,8 @@
 use crate::ids::{Incarnation, ReplicaId, View};
 use crate::oracle::property::Property;
 use crate::oracle::view::MemberView;
-use crate::oracle::violation::{Replicas, Report};
+use crate::oracle::violation::Report;
+use crate::vsr::ReplicaSet;
 use crate::vsr::message::{Message, MessageKind};
 
 /// The highest view that a replica's messages have bound it to, and its last observed views.
@@ -122,7 +123,7 @@ impl ViewsRise {
                 "R{replica} sent a {} in view {view} before its wiped disk was rebuilt",
                 kind.name()
             );
-            let one = Replicas::one(replica);
+            let one = ReplicaSet::one(replica);
             report.violated(Property::ViewsRise, None, one, text, |_| {
                 format!("R{replica} took part in view {view} before its wiped disk was rebuilt")
             });
@@ -141,7 +142,7 @@ impl ViewsRise {
             state.view,
             state.by.name()
         );
-        let (one, joined) = (Replicas::one(replica), state.view);
+        let (one, joined) = (ReplicaSet::one(replica), state.view);
         report.violated(Property::ViewsRise, None, one, text, |_| {
             format!("R{replica} had joined view {joined} but went back to view {view}")
         });
@@ -182,7 +183,7 @@ impl ViewsRise {
                 report.violated(
                     Property::ViewsRise,
                     None,
-                    Replicas::one(replica),
+                    ReplicaSet::one(replica),
                     format!("the {what} of R{replica} decreased from {from} to {to}"),
                     |_| format!("R{replica} went back from view {from} to view {to}{location}"),
                 );

@@ -38,7 +38,7 @@ pub struct Recovered {
 }
 
 /// A WAL slot whose prepare is unreadable or disagrees with its redundant header.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DamagedSlot {
     /// The op that maps to the slot.
     pub op: Op,

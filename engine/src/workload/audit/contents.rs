@@ -87,7 +87,7 @@ impl Auditor {
     #[must_use]
     pub fn messages_compared(&self) -> u64 {
         let holders = self.holders.values();
-        holders.filter(|holders| holders.count() > 1).count() as u64
+        holders.filter(|holders| holders.len() > 1).count() as u64
     }
 
     /// Whether there are acknowledged messages that replicas can be checked against.
