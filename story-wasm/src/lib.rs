@@ -47,9 +47,26 @@ struct Story<'a> {
     sources: &'a [String],
     #[serde(skip_serializing_if = "<[Field]>::is_empty")]
     challenge_fields: &'a [Field],
-    problems: &'a [StoryProblem],
+    problems: Vec<Problem>,
     cards: &'a [Card],
     formatted: &'a [Formatted],
+}
+
+#[derive(Serialize)]
+struct Problem {
+    #[serde(flatten)]
+    problem: StoryProblem,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    warning: bool,
+}
+
+/// The errors, then the warnings.
+fn problems(story: &Telling) -> Vec<Problem> {
+    let errors = story.problems.iter().map(|error| (error.clone(), false));
+    let warnings = story.warnings().into_iter().map(|warning| (warning, true));
+    let all = errors.chain(warnings);
+    all.map(|(problem, warning)| Problem { problem, warning })
+        .collect()
 }
 
 impl<'a> Story<'a> {
@@ -65,7 +82,7 @@ impl<'a> Story<'a> {
             rules: story.rules.iter().map(|rule| rule.name()).collect(),
             sources: &story.sources,
             challenge_fields: &story.challenge_fields,
-            problems: &story.problems,
+            problems: problems(story),
             cards: &story.cards,
             formatted: &story.formatted,
         }

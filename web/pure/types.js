@@ -102,7 +102,7 @@
 
 /** @typedef {{ text: string, is_right: boolean }} StoryAnswer */
 /** @typedef {{ title: string, text: string, answers: StoryAnswer[], invites?: { text: string, act: string }[], line?: number, after_actions: number }} StoryCard after_actions: how many actions of the story are done when it comes */
-/** @typedef {{ line: number, found: string, expected: string }} StoryProblem */
+/** @typedef {{ line: number, found: string, expected: string, warning?: boolean }} StoryProblem */
 /** @typedef {{ text: string, styles: ("em" | "strong" | "del" | "code")[], url: string | null }} Span */
 /** @typedef {Pick<Telling, "name" | "title" | "shelf" | "level" | "rules" | "link" | "tags"> & Partial<Telling>} StoryEntry a story whose cards may not be loaded yet */
 

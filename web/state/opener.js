@@ -77,7 +77,7 @@ export class Opener {
         const isStill = isCalm && (telling === null || this.#store.state.isCalm);
         await this.#begin(sim, link, { isCalm: isStill, name, isForeign: epoch !== null, telling, reusesBranch });
         if (!isLast()) return;
-        this.#store.change({ epoch, problems: words === null ? (telling?.problems ?? []) : [] });
+        this.#store.change({ epoch, problems: words === null ? (telling?.problems.filter(({ warning }) => !warning) ?? []) : [] });
         if (warning !== null) this.#store.notify(warning, "warn");
         for (const note of notes) this.#store.notify(`Note: ${note}.`);
       } catch (error) {

@@ -105,6 +105,10 @@ fn tell(name: &str, story: &Telling) -> Result<u8, InputError> {
     for problem in &story.problems {
         complain(name, problem);
     }
+    for mut warning in story.warnings() {
+        warning.found.insert_str(0, "warning: ");
+        complain(name, &warning);
+    }
     if !story.challenge_fields.is_empty() {
         challenge::print_terms(&challenge::checked(name, story)?);
         return Ok(0);

@@ -164,6 +164,7 @@ mod tests {
         for story in BUILT_IN {
             let parsed = story.telling();
             assert_eq!(parsed.problems, [], "{}", story.name);
+            assert_eq!(parsed.warnings(), [], "{}", story.name);
             let required = [parsed.hook, parsed.shelf, parsed.sources.join("")];
             assert!(!required.contains(&String::new()), "{}", story.name);
             assert!(parsed.level.is_some(), "{} has no level", story.name);

@@ -14,6 +14,7 @@ use super::problem::shown;
 use super::run::Run;
 use crate::error::InputError;
 pub use coding::text_from_bytes;
+pub(super) use pairs::small_action;
 use pairs::{Mended, mended};
 use place::{BYTES_MAX, Place, places};
 

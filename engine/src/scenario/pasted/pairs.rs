@@ -85,7 +85,7 @@ fn mended_value(key: &str, value: &str) -> String {
 
 /// Lowercases an action, except for mutation, message type and invariant names, which get their
 /// canonical case.
-fn small_action(action: &str) -> String {
+pub(in crate::scenario) fn small_action(action: &str) -> String {
     let action = action.to_ascii_lowercase();
     let mut words: Vec<String> = Vec::new();
     for word in action.split('.') {

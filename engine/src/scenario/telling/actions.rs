@@ -1,6 +1,7 @@
 //! Recognises script actions in code, in prose and as link targets.
 
 use super::values::typed;
+use crate::scenario::pasted::small_action;
 use crate::scenario::problem::Problem;
 use crate::scenario::script::verb::{ALIASES, Action, Verb};
 use crate::scenario::script::{StoryAction, parse_story_action};
@@ -19,6 +20,19 @@ pub(super) fn words(line: &str) -> Vec<String> {
 /// action. The first action of a card runs a tick later, so that the previous card still matches
 /// the cluster.
 pub(super) fn parse(word: &str, begins_card: bool) -> Result<StoryAction, Problem> {
+    in_any_case(word, |word| parse_exact(word, begins_card))
+}
+
+pub(super) fn parse_button(target: &str) -> Result<Action, Problem> {
+    in_any_case(target, Action::parse)
+}
+
+/// Accepts the same capitalisation as a pasted URL, such as `100.Cut.0-12`.
+fn in_any_case<T>(word: &str, parse: impl Fn(&str) -> Result<T, Problem>) -> Result<T, Problem> {
+    parse(word).or_else(|problem| parse(&small_action(word)).map_err(|_| problem))
+}
+
+fn parse_exact(word: &str, begins_card: bool) -> Result<StoryAction, Problem> {
     let trigger = match (has_trigger(word), begins_card) {
         (true, _) => "",
         (false, true) => "a1.",

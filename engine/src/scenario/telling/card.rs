@@ -2,8 +2,11 @@
 
 use serde::Serialize;
 
-/// The word limit of a card's narration. It is low because readers watch the cluster at the same
-/// time.
+use super::fields::Name;
+use super::problems::StoryProblem;
+
+/// A card with more narration than this gets a warning, because readers watch the cluster at the
+/// same time.
 pub const CARD_WORDS_MAX: usize = 30;
 
 /// One step of a story. Its strings are plain text; see [`Formatted`] for emphasis and links.
@@ -20,6 +23,28 @@ pub struct Card {
     pub invites: Vec<Invite>,
     /// The number of script actions that have run when the card appears.
     pub after_actions: usize,
+}
+
+impl Card {
+    /// Warns of narration that is longer than [`CARD_WORDS_MAX`]. Citations do not count.
+    pub(super) fn length_warning(&self) -> Option<StoryProblem> {
+        let is_citation = |paragraph: &str| {
+            let label = paragraph.split_once([':', '：']);
+            label.is_some_and(|(label, _)| Name::parse(label) == Some(Name::Source))
+        };
+        let narration = self.text.lines().filter(|text| !is_citation(text));
+        let words: usize = narration.map(count_words).sum();
+        let note = if self.text.split_whitespace().count() >= words {
+            ""
+        } else {
+            " (two Chinese characters or three kana count as a word)"
+        };
+        (words > CARD_WORDS_MAX).then(|| StoryProblem {
+            line: self.line,
+            found: format!("a card of {words} words"),
+            expected: format!("at most {CARD_WORDS_MAX} words per card{note}"),
+        })
+    }
 }
 
 /// One choice of a quiz.
@@ -59,7 +84,7 @@ pub struct Span {
 
 /// Counts words. Languages written without spaces are counted by character, weighted by reading
 /// time. The page's `countWords` uses the same weights.
-pub(super) fn count_words(text: &str) -> usize {
+fn count_words(text: &str) -> usize {
     const WORD: usize = 6;
     let weight = |character| match character {
         // Han

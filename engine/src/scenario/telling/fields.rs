@@ -4,12 +4,16 @@
 use serde::Serialize;
 
 use super::inline::{Inline, is_web_url};
+use super::misspelled::Misspelled;
 use super::values::{is_rule_list, is_url_key, level, starts_with_rule, starts_with_setting};
+use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
+use crate::scenario::challenge::Challenge;
+use crate::scenario::values::Cluster;
 
 /// The fields of a story, as documented.
 pub const STORY_FIELDS: [&str; 6] = ["Topic", "Level", "Tags", "Settings", "Rules", "Source"];
 
-const CHALLENGE_FIELDS: [&str; 7] = [
+pub(super) const CHALLENGE_FIELDS: [&str; 7] = [
     "goal",
     "tools",
     "budget",
@@ -19,7 +23,7 @@ const CHALLENGE_FIELDS: [&str; 7] = [
     "explanation",
 ];
 const SENTENCE_ENDS: [char; 5] = ['.', '!', '?', '。', '？'];
-const NAME_CHARS_MAX: usize = 14;
+const NAME_CHARS_MAX: usize = 18;
 /// Only this much of a value is examined to tell a field from prose, which keeps the scan linear.
 const LOOKAHEAD_BYTES: usize = 160;
 /// A line shorter than this ends in a deliberate line break, not in word wrap.
@@ -60,9 +64,13 @@ impl Name {
             "settings" => Self::Settings,
             "rule" | "rules" => Self::Rules,
             "source" | "sources" => Self::Source,
-            "hints" => Self::Challenge("hint"),
-            other => Self::Challenge(CHALLENGE_FIELDS.into_iter().find(|&name| name == other)?),
+            other => Self::Challenge(challenge_field(other)?),
         })
+    }
+
+    /// Whether this is a hint or an explanation, which the page hides at first.
+    pub(super) fn is_hidden(self) -> bool {
+        matches!(self, Self::Challenge("hint" | "explanation"))
     }
 
     /// Returns a field value as text. Link targets are kept only for settings and sources.
@@ -87,6 +95,16 @@ impl Name {
                 .and_then(level)
                 .is_some(),
             Self::Source => value.runs().any(|run| run.link().is_some_and(is_web_url)),
+            Self::Challenge(name) => {
+                let line = value.text.lines().next().unwrap_or_default();
+                // Another field may follow on the same line.
+                let next_field = line
+                    .match_indices(' ')
+                    .map(|(at, _)| at + 1)
+                    .find(|&at| label(value.slice(at..line.len())).is_some());
+                let own = &line[..next_field.unwrap_or(line.len())];
+                is_valid_term(name, own.trim_end_matches([' ', '|', '·']))
+            }
             _ => false,
         }
     }
@@ -101,6 +119,9 @@ impl Name {
                 && whole.ends_with(SENTENCE_ENDS)
                 && !ends_with_url(whole)
         };
+        if Misspelled::find(0, next).is_some_and(|line| line.is_certain) && !self.is_hidden() {
+            return false;
+        }
         previous.ends_with([',', '&'])
             || match self {
                 Self::Settings => {
@@ -116,6 +137,31 @@ impl Name {
     }
 }
 
+/// Resolves a lowercase label such as `tool`, `time-limit` or `hint 2`.
+fn challenge_field(label: &str) -> Option<&'static str> {
+    let unnumbered = label.trim_end_matches(|c: char| c.is_ascii_digit() || " #".contains(c));
+    let label = if unnumbered == "hint" {
+        unnumbered
+    } else {
+        label
+    };
+    let label = label.replace([' ', '-', '_', '\u{a0}'], "");
+    let label = label.strip_prefix("allowed").unwrap_or(&label);
+    CHALLENGE_FIELDS
+        .into_iter()
+        .find(|name| name.replace(' ', "").trim_end_matches('s') == label.trim_end_matches('s'))
+}
+
+/// Whether `value` is a valid goal, tool list, budget or duration for some cluster.
+pub(super) fn is_valid_term(name: &'static str, value: &str) -> bool {
+    let largest = Cluster {
+        replicas: REPLICAS_MAX,
+        clients: CLIENTS_MAX,
+        partitions: PARTITIONS_MAX,
+    };
+    !Name::Challenge(name).is_hidden() && Challenge::default().set(name, value, largest).is_ok()
+}
+
 /// A field with one value, or one for each item of its list.
 #[derive(Clone)]
 pub(super) struct RawField {
@@ -124,11 +170,16 @@ pub(super) struct RawField {
     pub(super) values: Vec<String>,
 }
 
-/// The part of the story that a paragraph is in, which decides the fields allowed in it.
+/// Where a paragraph is, which decides the fields allowed in it.
+#[derive(Clone, Copy)]
+pub(super) struct Scope {
+    pub(super) region: Region,
+    pub(super) is_challenge: bool,
+}
+
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Scope {
+pub(super) enum Region {
     Header,
-    ChallengeHeader,
     Card,
     /// The end of the last card, where an author may also put the story's fields.
     Footer,
@@ -136,13 +187,16 @@ pub(super) enum Scope {
 
 impl Scope {
     pub(super) fn allows(self, name: Name, value: Inline<'_>) -> bool {
-        match (self, name) {
-            (_, Name::Challenge(_)) => self == Self::ChallengeHeader,
-            (Self::Card | Self::Footer, Name::Settings) => {
+        match (self.region, name) {
+            (region, Name::Challenge(_)) => {
+                self.is_challenge
+                    && (region == Region::Header || name.is_hidden() || name.fits(value))
+            }
+            (Region::Card | Region::Footer, Name::Settings) => {
                 name.fits(value) || value.style().code > 0
             }
-            (Self::Card | Self::Footer, Name::Rules) => name.fits(value),
-            (Self::Card, _) => name == Name::Shelf,
+            (Region::Card | Region::Footer, Name::Rules) => name.fits(value),
+            (Region::Card, _) => name == Name::Shelf,
             (_, Name::Level) => name.fits(value),
             _ => true,
         }
@@ -167,8 +221,11 @@ pub(super) fn label(text: Inline<'_>) -> Option<(Name, Inline<'_>)> {
         .take(NAME_CHARS_MAX)
         .find(|(_, c)| ":：".contains(*c))?;
     let name = Name::parse(&text.text[..colon]).filter(|_| text.style().del == 0)?;
-    let value =
-        text.text[colon..].trim_start_matches(|c: char| c.is_whitespace() || ":：*_".contains(c));
+    // After a space, `*` and `_` belong to the text of a hint.
+    let is_skipped = |c: char| (c.is_whitespace() && !name.is_hidden()) || ":：*_".contains(c);
+    let value = text.text[colon..]
+        .trim_start_matches(is_skipped)
+        .trim_start();
     Some((name, text.tail(value)))
 }
 
@@ -250,7 +307,12 @@ fn find_labels(paragraph: Inline<'_>, scope: Scope) -> Vec<Label> {
             None if previous.is_some() => {
                 character.is_uppercase() && (!in_sentences || follows_sentence || name.fits(value))
             }
-            None => character.is_uppercase() && scope != Scope::Card && name.fits(value),
+            None if matches!(name, Name::Challenge(_)) => {
+                character.is_uppercase()
+                    && follows_sentence
+                    && (name.is_hidden() || name.fits(value))
+            }
+            None => character.is_uppercase() && scope.region != Region::Card && name.fits(value),
         };
         if is_field {
             labels.push(Label {

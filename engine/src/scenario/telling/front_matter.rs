@@ -5,6 +5,7 @@ use toml::de::{DeTable, DeValue};
 use yaml_rust2::parser::{Event, Parser};
 
 use super::fields::{Name, RawField};
+use super::misspelled::Misspelled;
 use super::problems::{LineIndex, Problems};
 use super::values::is_url_key;
 use crate::scenario::problem::shown;
@@ -14,6 +15,8 @@ pub(super) struct FrontMatter {
     pub(super) title: String,
     pub(super) description: String,
     pub(super) fields: Vec<RawField>,
+    /// Unknown keys that resemble challenge fields.
+    pub(super) misspelled: Vec<Misspelled>,
 }
 
 /// A scalar and the keys that lead to it.
@@ -216,7 +219,7 @@ impl FrontMatter {
             .path
             .iter()
             .map(|key| key.to_lowercase())
-            .skip_while(|key| ["params", "extra", "story"].contains(&key.as_str()));
+            .skip_while(|key| ["params", "extra", "story", "challenge"].contains(&key.as_str()));
         let (Some(key), inner) = (path.next(), path.next()) else {
             return;
         };
@@ -245,6 +248,10 @@ impl FrontMatter {
                 self.description = value
             }
             (None, inner) => {
+                let field = format!("{}: {value}", inner.as_ref().unwrap_or(&key));
+                let is_taxonomy = ["categories", "category", "keywords", "slug"].contains(&&*key);
+                self.misspelled
+                    .extend(Misspelled::find(entry.line, &field).filter(|_| !is_taxonomy));
                 let is_number = value.starts_with(char::is_numeric);
                 let is_pair = value
                     .split_once('=')

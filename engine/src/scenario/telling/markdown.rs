@@ -9,12 +9,14 @@ use pulldown_cmark::{CodeBlockKind, Event, LinkType, Options, Parser, Tag, TagEn
 use super::inline::{InlineBuf, Mark};
 use super::problems::LineIndex;
 
+#[derive(Clone)]
 pub(super) struct Block {
     pub(super) line: u32,
     pub(super) kind: Kind,
     pub(super) content: InlineBuf,
 }
 
+#[derive(Clone)]
 pub(super) enum Kind {
     /// `underline` is the length of a setext heading's underline.
     Heading {

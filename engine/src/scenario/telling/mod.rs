@@ -14,6 +14,7 @@ mod fields;
 mod front_matter;
 mod inline;
 mod markdown;
+mod misspelled;
 mod outline;
 mod problems;
 mod reader;
@@ -27,7 +28,7 @@ use crate::error::InputError;
 use crate::vsr::mutation::Mutation;
 pub use card::{Answer, CARD_WORDS_MAX, Card, Formatted, Invite, Span};
 pub use fields::{Field, STORY_FIELDS};
-use fields::{Name, RawField, Scope};
+use fields::{Name, RawField, is_valid_term};
 pub use problems::StoryProblem;
 use problems::{LineIndex, Problems};
 use reader::Reader;
@@ -58,7 +59,7 @@ pub struct Telling {
     pub rules: Vec<Mutation>,
     /// The references from `Source:` fields. Links have the form `[label](url)`.
     pub sources: Vec<String>,
-    /// Empty unless the header has `Goal:` and either `Tools:` or `Budget:`.
+    /// Empty unless the story has `Goal:` and either `Tools:` or `Budget:`.
     pub challenge_fields: Vec<Field>,
     /// Errors, in line order.
     pub problems: Vec<StoryProblem>,
@@ -93,27 +94,30 @@ impl Telling {
         let heading = outline::resolve(&mut blocks, &front.title);
 
         let mut reader = Reader::read(
-            &blocks,
-            Scope::ChallengeHeader,
+            &outline::with_challenge_fields(&blocks),
+            true,
             front.fields.clone(),
             problems.clone(),
         );
-        let terms = reader.fields.iter().filter_map(|field| match field.name {
-            Name::Challenge(name) => Some((name, field.values.join(", "))),
-            _ => None,
-        });
-        let is_challenge = Challenge::is_stated(&terms.collect::<Vec<_>>());
+        reader.misspelled.append(&mut front.misspelled);
+        let is_challenge = states_challenge(&reader);
+        let first_term = terms(&reader)
+            .find_map(|(line, name, value)| is_valid_term(name, &value).then_some(line));
         if !is_challenge {
             // In an ordinary story, "Goal:" and "Hint:" are prose, not fields.
             front
                 .fields
                 .retain(|field| !matches!(field.name, Name::Challenge(_)));
-            reader = Reader::read(&blocks, Scope::Header, front.fields, problems.clone());
+            reader = Reader::read(&blocks, false, front.fields, problems.clone());
         }
         let title = heading.map_or(front.title, |heading| {
             reader.format(0, heading.content.view())
         });
         if title.is_empty() || (reader.cards.is_empty() && !is_challenge) {
+            if let Some(line) = first_term.filter(|_| !title.is_empty()) {
+                let expected = "Goal: and at least one of Tools: and Budget:";
+                problems.add(line, "an incomplete challenge", expected);
+            }
             return Err(not_a_story(&title, &problems));
         }
         if reader.summary.is_empty() {
@@ -136,6 +140,12 @@ impl Telling {
                 .flat_map(|span| span.text.bytes())
                 .eq(text.bytes())
         })
+    }
+
+    /// Advice for the author. Unlike [`Self::problems`], it does not make the story invalid.
+    #[must_use]
+    pub fn warnings(&self) -> Vec<StoryProblem> {
+        self.cards.iter().filter_map(Card::length_warning).collect()
     }
 
     /// Returns the challenge that the story defines.
@@ -184,10 +194,10 @@ impl Telling {
                 );
             }
         }
-        let mut challenge = Challenge::default();
-        for Field { line, name, value } in &story.challenge_fields {
-            problems.check(*line, challenge.set(name, value, story.run.cluster));
+        for misspelled in &reader.misspelled {
+            misspelled.report(&fields, &mut problems);
         }
+        story.check_challenge_fields(&mut problems);
         for (line, action) in &reader.actions {
             problems.check(*line, action.check(story.run.cluster));
         }
@@ -205,6 +215,23 @@ impl Telling {
         story.problems = problems.0;
         story.problems.sort_by_key(|problem| problem.line);
         story
+    }
+
+    fn check_challenge_fields(&self, problems: &mut Problems) {
+        let mut challenge = Challenge::default();
+        for Field { line, name, value } in &self.challenge_fields {
+            let before = challenge.clone();
+            problems.check(*line, challenge.set(name, value, self.run.cluster));
+            let mut fields = self.challenge_fields.iter();
+            if matches!(name.as_str(), "budget" | "hold" | "time limit")
+                && challenge != before
+                && let Some(first) = fields.find(|first| first.name == *name)
+                && first.value != *value
+            {
+                let found = format!("a {name} that differs from the one on line {}", first.line);
+                problems.add(*line, found, format!("one {name}"));
+            }
+        }
     }
 
     fn apply(
@@ -258,10 +285,10 @@ impl Telling {
                 self.run = run;
             }
             Name::Challenge(name) => {
-                let values = if name == "hint" {
-                    field.values.clone()
-                } else {
-                    vec![joined]
+                let values = match name {
+                    "hint" => field.values.clone(),
+                    "explanation" => vec![field.values.join("\n")],
+                    _ => vec![joined],
                 };
                 let fields = values.into_iter().map(|value| Field {
                     line,
@@ -272,6 +299,35 @@ impl Telling {
             }
         }
     }
+}
+
+/// Whether the text, read as a challenge, is one. An ordinary story may have sentences that start
+/// with "Goal:" or "Tools:", so a field counts below the header only if its value is valid.
+fn states_challenge(reader: &Reader) -> bool {
+    let header_end = reader.cards.first().map_or(u32::MAX, |card| card.line);
+    let in_header = terms(reader).filter(|&(line, ..)| line < header_end);
+    let in_header: Vec<_> = in_header.map(|(_, name, value)| (name, value)).collect();
+    let is_valid = |wanted| {
+        terms(reader).any(|(_, name, value)| name == wanted && is_valid_term(name, &value))
+    };
+    let is_meant = |wanted| {
+        let mut lines = reader.misspelled.iter();
+        is_valid(wanted)
+            || lines
+                .any(|line| line.field == wanted && (line.is_certain || reader.cards.is_empty()))
+    };
+    let defining = ["goal", "tools", "budget"];
+    let [goal, tools, budget] = defining.map(is_meant);
+    Challenge::is_stated(&in_header)
+        || (goal && (tools || budget) && defining.into_iter().any(is_valid))
+}
+
+/// The line, name and value of each challenge field.
+fn terms(reader: &Reader) -> impl Iterator<Item = (u32, &'static str, String)> {
+    reader.fields.iter().filter_map(|field| match field.name {
+        Name::Challenge(name) => Some((field.line, name, field.values.join(", "))),
+        _ => None,
+    })
 }
 
 /// Builds the error for text without a title or cards. An earlier error, such as a wrong encoding
@@ -316,6 +372,8 @@ impl BuiltIn {
     }
 }
 
+#[cfg(test)]
+mod challenge_tests;
 #[cfg(test)]
 mod spelling_tests;
 #[cfg(test)]

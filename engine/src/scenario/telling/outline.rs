@@ -2,6 +2,7 @@
 
 use super::fields::{Name, label};
 use super::markdown::{Block, Kind};
+use super::reader::hidden::is_setup;
 use super::values::is_rule_list;
 
 /// Removes and returns the title heading. Afterwards, every heading starts a card.
@@ -25,6 +26,44 @@ pub(super) fn resolve(blocks: &mut Vec<Block>, front_matter_title: &str) -> Opti
         }
     }
     title_index(blocks, front_matter_title).map(|index| blocks.remove(index))
+}
+
+/// Returns the blocks as a challenge reads them: `## Hint` or `## Tools` starts a field, not a card,
+/// and the subheadings of a hint or explanation are part of its text.
+pub(super) fn with_challenge_fields(blocks: &[Block]) -> Vec<Block> {
+    let mut result = blocks.to_vec();
+    for (index, block) in blocks.iter().enumerate() {
+        let Some(depth) = level(&result[index]) else {
+            continue;
+        };
+        let text = block.content.view();
+        let above_value = || {
+            Some((
+                Name::parse(text.text)?,
+                blocks.get(index + 1)?.content.view(),
+            ))
+        };
+        let Some((name @ Name::Challenge(_), value)) = above_value().or_else(|| label(text)) else {
+            continue;
+        };
+        let below = blocks[index + 1..].iter();
+        let length = below
+            .take_while(|block| name.is_hidden() && level(block).is_none_or(|level| level > depth))
+            .count();
+        let section = index..=index + length;
+        let has_setup = blocks[section.clone()]
+            .windows(2)
+            .any(|pair| is_setup(pair[1].content.view(), pair[0].content.view().text));
+        if name.fits(value) || (name.is_hidden() && !has_setup) {
+            for block in result[section]
+                .iter_mut()
+                .filter(|block| level(block).is_some())
+            {
+                block.kind = Kind::Paragraph;
+            }
+        }
+    }
+    result
 }
 
 pub(super) fn level(block: &Block) -> Option<usize> {

@@ -1,12 +1,14 @@
 //! Classifies the Markdown blocks of a story as fields, actions or card content.
 
+pub(super) mod hidden;
 mod prose;
 
 use super::actions;
-use super::card::{CARD_WORDS_MAX, Card, Formatted};
-use super::fields::{self, Name, Part, RawField, Scope};
+use super::card::{Card, Formatted};
+use super::fields::{self, Name, Part, RawField, Region, Scope};
 use super::inline::{Inline, InlineBuf};
 use super::markdown::{Block, Kind};
+use super::misspelled::Misspelled;
 use super::outline::level;
 use super::problems::Problems;
 use super::values::{is_url_key, starts_with_setting};
@@ -21,6 +23,9 @@ pub(super) struct Reader {
     pub(super) fields: Vec<RawField>,
     /// Lines that look like a misspelled field. They are errors if the story lacks that field.
     pub(super) near_misses: Vec<(u32, Name)>,
+    /// Lines that look like a challenge field, whether or not they were read as one.
+    pub(super) misspelled: Vec<Misspelled>,
+    pub(super) is_challenge: bool,
     pub(super) cards: Vec<Card>,
     pub(super) formatted: Vec<Formatted>,
     pub(super) actions: Vec<(u32, StoryAction)>,
@@ -34,20 +39,21 @@ pub(super) struct Reader {
 struct Section {
     first_action: usize,
     has_code_block: bool,
-    words: usize,
+    hidden: Option<hidden::Hidden>,
     first_answer_line: Option<u32>,
 }
 
 impl Reader {
     pub(super) fn read(
         blocks: &[Block],
-        header: Scope,
+        is_challenge: bool,
         fields: Vec<RawField>,
         problems: Problems,
     ) -> Self {
         let mut reader = Self {
             fields,
             problems,
+            is_challenge,
             ..Self::default()
         };
         let mut sections = blocks.chunk_by(|_, next| level(next).is_none()).peekable();
@@ -60,10 +66,30 @@ impl Reader {
             if level(&blocks[0]).is_some() {
                 reader.read_card(&blocks[0], &blocks[1..], sections.peek().is_none());
             } else {
-                reader.read_blocks(blocks, header);
+                reader.read_blocks(blocks, reader.scope(Region::Header));
+            }
+        }
+        for field in &mut reader.fields {
+            if field.name.is_hidden() {
+                field.values.retain(|value| !value.is_empty());
             }
         }
         reader
+    }
+
+    fn scope(&self, region: Region) -> Scope {
+        Scope {
+            region,
+            is_challenge: self.is_challenge,
+        }
+    }
+
+    fn find_misspelled(&mut self, text: Inline<'_>) {
+        if self.is_challenge {
+            let lines = text.lines().filter(|line| line.style().del == 0);
+            self.misspelled
+                .extend(lines.filter_map(|line| Misspelled::find(line.line(), line.text)));
+        }
     }
 
     fn read_card(&mut self, heading: &Block, blocks: &[Block], is_last: bool) {
@@ -73,15 +99,17 @@ impl Reader {
             title,
             ..Card::default()
         });
+        self.find_misspelled(heading.content.view());
+        let scope = self.scope(Region::Card);
         let starts_footer = |block: &Block| {
             let field = fields::label(block.content.view());
             matches!(block.kind, Kind::Rule)
-                || field.is_some_and(|(name, value)| Scope::Card.allows(name, value))
+                || field.is_some_and(|(name, value)| scope.allows(name, value))
         };
         let footer = blocks.iter().position(starts_footer).filter(|_| is_last);
         let (body, footer) = blocks.split_at(footer.unwrap_or(blocks.len()));
-        self.read_blocks(body, Scope::Card);
-        self.read_blocks(footer, Scope::Footer);
+        self.read_blocks(body, scope);
+        self.read_blocks(footer, self.scope(Region::Footer));
         self.finish_card();
     }
 
@@ -92,24 +120,10 @@ impl Reader {
         };
         let Section {
             first_action,
-            words,
             first_answer_line,
             ..
         } = self.section;
         card.after_actions = self.actions.len();
-        if words > CARD_WORDS_MAX {
-            let is_spaced = card.text.split_whitespace().count() >= words;
-            let note = if is_spaced {
-                ""
-            } else {
-                " (two Chinese characters or three kana count as a word)"
-            };
-            self.problems.add(
-                card.line,
-                format!("a card of {words} words"),
-                format!("at most {CARD_WORDS_MAX} words per card{note}"),
-            );
-        }
         if let Some(line) = first_answer_line
             && !card.answers.iter().any(|answer| answer.is_right)
         {
@@ -137,13 +151,19 @@ impl Reader {
             blocks = rest;
             let content = block.content.view();
             match &block.kind {
-                Kind::Rule | Kind::Heading { .. } => {}
+                Kind::Rule | Kind::Heading { .. } => self.section.hidden = None,
                 Kind::Table(rows) => self.read_table(rows, scope),
-                Kind::Footnote => self.add_field(block.line, Name::Source, content),
+                Kind::Footnote => {
+                    let hidden = self.section.hidden;
+                    self.add_field(block.line, Name::Source, content);
+                    self.section.hidden = hidden;
+                }
                 Kind::Code
                     if fields::label(content).is_none() && prose::answer(content).is_none() =>
                 {
-                    content.lines().for_each(|line| self.read_actions(line));
+                    if !self.continue_hidden(&block.kind, content) {
+                        content.lines().for_each(|line| self.read_actions(line));
+                    }
                 }
                 _ => {
                     self.read_paragraph(block, rest.first(), scope);
@@ -155,10 +175,11 @@ impl Reader {
 
     fn read_paragraph(&mut self, block: &Block, next: Option<&Block>, scope: Scope) {
         let content = block.content.view();
+        self.find_misspelled(content);
         if let (Some(name), Some(next)) = (Name::parse(content.text), next) {
             let value = without_definition_mark(next.content.view());
             let is_table = name == Name::Settings && matches!(next.kind, Kind::Table(_));
-            if is_table || (name.fits(value) && scope.allows(name, value)) {
+            if is_table || ((name.is_hidden() || name.fits(value)) && scope.allows(name, value)) {
                 return self.add_field(block.line, name, content.tail(""));
             }
         }
@@ -170,6 +191,7 @@ impl Reader {
         for part in fields::split(content, scope) {
             match part {
                 Part::Field { line, name, value } => self.add_field(line, name, value),
+                Part::Prose(text) if self.continue_hidden(&block.kind, text) => {}
                 Part::Prose(text) => self.read_prose(text, number.take()),
             }
         }
@@ -231,7 +253,7 @@ impl Reader {
     fn read_rows(&mut self, rows: &[Vec<InlineBuf>], scope: Scope) {
         let field_of = |row: &[InlineBuf]| {
             let (label, value) = (row.first()?.view(), row.get(1)?.view());
-            let (name, value) = if scope != Scope::Card && is_url_key(label.text) {
+            let (name, value) = if scope.region != Region::Card && is_url_key(label.text) {
                 (Name::Settings, format!("{}={}", label.text, value.text))
             } else {
                 let name = Name::parse(label.text).filter(|&name| scope.allows(name, value))?;
@@ -249,32 +271,45 @@ impl Reader {
             let is_column_title = |field: &RawField| {
                 index == 0 && field.name == Name::Settings && !starts_with_setting(&field.values[0])
             };
+            let mut text = InlineBuf::default();
+            for cell in row.iter().map(InlineBuf::view) {
+                if !cell.text.is_empty() {
+                    text.append(" | ", cell);
+                }
+            }
+            if field_of(row).is_none() && (index > 0 || !has_fields) {
+                self.find_misspelled(text.view());
+            }
             match (
                 field_of(row).filter(|field| !is_column_title(field)),
                 self.fields[first_field..].last_mut(),
             ) {
+                (Some(field), _) if field.name.is_hidden() => {
+                    self.start_hidden(field.line, field.name, row[1].view());
+                }
                 (Some(field), Some(last)) if last.name == field.name => {
                     last.values.extend(field.values)
                 }
                 (Some(field), _) => self.fields.push(field),
                 (None, _) if index == 0 && has_fields => {}
                 (None, _) => {
-                    let mut text = InlineBuf::default();
-                    for cell in row
-                        .iter()
-                        .map(InlineBuf::view)
-                        .filter(|cell| !cell.text.is_empty())
-                    {
-                        text.append(" | ", cell);
+                    if has_fields || !self.continue_hidden(&Kind::Paragraph, text.view()) {
+                        self.read_prose(text.view(), None);
                     }
-                    self.read_prose(text.view(), None);
                 }
             }
+        }
+        if has_fields {
+            self.section.hidden = None;
         }
     }
 
     fn add_field(&mut self, line: u32, name: Name, value: Inline<'_>) {
         self.fields.pop_if(|field| field.values.is_empty());
+        if name.is_hidden() {
+            return self.start_hidden(line, name, value);
+        }
+        self.section.hidden = None;
         let values = Some(name.value(value)).filter(|value| !value.is_empty());
         self.fields.push(RawField {
             line,

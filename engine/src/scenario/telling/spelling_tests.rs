@@ -318,7 +318,6 @@ fn ambiguous_or_wrong_text_is_reported_with_its_line() {
         ("R1 has", "<!-- R1 has", 31, "unclosed comment"),
         ("(restart.0)", "[missing]", 35, "broken link"),
         ("(restart.0)", " (restart.0)", 35, "broken link"),
-        ("R1 has the op.", &"副本".repeat(100), 27, "100 words"),
         (
             "# Failover",
             "+++\ntitle = Failover\n+++\n# Failover",

@@ -91,6 +91,8 @@ fn editor_formatting_does_not_change_the_story() {
         STORY.replace("    ", "\t"),
         STORY.trim_end().to_owned(),
         STORY.replace("0-12", "0\u{2013}12"),
+        STORY.replace("cut.0-12", "Cut.0\u{2013}12"),
+        STORY.replace("when-r1-primary-v1.join", "When-R1-primary-v1.Join"),
         STORY.replace("Settings:", "**Settings:**"),
         STORY.replace("clients=2", "v=1&clients=2"),
         STORY.replace(
@@ -116,12 +118,26 @@ fn invalid_line_is_reported_and_the_rest_still_parses() {
         21,
         "the cluster has two clients"
     );
-    let wordy = STORY.replace("It still thinks", &"word ".repeat(CARD_WORDS_MAX));
-    assert_eq!(problems(&wordy)[0].0, 17);
     let same_tick = STORY.replace("cut.0-12", "a0.cut.0-12");
     assert_eq!(problems(&same_tick)[0].0, 20);
     let scripted = STORY.replace("load=0", "load=0&do=0.crash.1");
     assert_eq!(problems(&scripted)[0].0, 5);
+}
+
+#[test]
+fn a_long_card_is_a_warning() {
+    let citation = format!("Source: {}", "word ".repeat(CARD_WORDS_MAX));
+    for (text, words) in [
+        ("word ".repeat(CARD_WORDS_MAX), None),
+        ("word ".repeat(CARD_WORDS_MAX + 1), Some("31 words")),
+        ("副本".repeat(100), Some("100 words")),
+        (citation, None),
+    ] {
+        let story = read(&format!("{STORY}\n{text}\n"));
+        assert_eq!(story.problems, []);
+        let found = story.warnings().pop().map(|warning| warning.found);
+        assert_eq!(found, words.map(|words| format!("a card of {words}")));
+    }
 }
 
 #[test]

@@ -5,9 +5,8 @@ use std::mem::take;
 
 use super::Reader;
 use crate::scenario::problem::shown;
-use crate::scenario::script::verb::Action;
-use crate::scenario::telling::actions::{is_script, link_action, resembles_action};
-use crate::scenario::telling::card::{Answer, Invite, count_words};
+use crate::scenario::telling::actions::{is_script, link_action, parse_button, resembles_action};
+use crate::scenario::telling::card::{Answer, Invite};
 use crate::scenario::telling::fields::{Name, label, near_miss};
 use crate::scenario::telling::inline::{Inline, InlineBuf, Mark};
 
@@ -110,7 +109,7 @@ impl Reader {
             let Some(target) = target.filter(|_| !self.problems.is_full()) else {
                 continue;
             };
-            let action = Action::parse(&target);
+            let action = parse_button(&target);
             if !only_buttons && action.is_err() && !resembles_action(&target) {
                 continue;
             }
@@ -132,7 +131,8 @@ impl Reader {
 
     fn check_near_misses(&mut self, line: Inline<'_>, stands_alone: bool) {
         let style = line.style();
-        if self.cards.is_empty() && style.del == 0 && (stands_alone || line.text.contains(':')) {
+        let takes_settings = self.cards.is_empty() || self.is_challenge;
+        if takes_settings && style.del == 0 && (stands_alone || line.text.contains(':')) {
             self.near_misses
                 .extend(near_miss(line.text).map(|name| (line.line(), name)));
         }
@@ -180,13 +180,11 @@ impl Reader {
             narration.push('\n');
         }
         narration.push_str(&text);
-        // A citation stays on its card, but does not count towards the word limit.
-        match label(content) {
-            Some((name @ Name::Source, value)) if name.fits(value) => {
-                self.add_field(content.line(), name, value)
-            }
-            Some((Name::Source, _)) => {}
-            _ => self.section.words += count_words(&text),
+        // A citation also stays on its card.
+        if let Some((name @ Name::Source, value)) = label(content)
+            && name.fits(value)
+        {
+            self.add_field(content.line(), name, value);
         }
     }
 }
