@@ -12,6 +12,13 @@ use std::process::Command;
 
 const NAME: &str = "workload-fuzz";
 
+/// The binary's path in `folder`, with `.exe` on Windows.
+pub(crate) fn inside(folder: &Path) -> PathBuf {
+    folder
+        .join(NAME)
+        .with_extension(std::env::consts::EXE_EXTENSION)
+}
+
 /// Builds this checkout's binary and returns its path.
 pub(crate) fn here(project: &Project) -> Result<PathBuf, Failure> {
     let mut command = cargo::here(project);
@@ -43,11 +50,11 @@ pub(crate) fn of(project: &Project, named: &str) -> Result<PathBuf, Failure> {
             "`{named}` is neither a program nor a commit of this repository"
         )));
     };
-    let is_good = |folder: &Path| folder.join(NAME).is_file();
+    let is_good = |folder: &Path| inside(folder).is_file();
     let folder = cache::folder("programs", &commit, is_good, |source| {
         build(project, &commit, source)
     })?;
-    Ok(folder.join(NAME))
+    Ok(inside(&folder))
 }
 
 /// The full hash of a git revision.
@@ -69,7 +76,7 @@ fn build(project: &Project, commit: &str, source: &Path) -> Result<PathBuf, Fail
     process::run_logged(&format!("building {NAME} of {commit}"), &mut command, &log)?;
     let kept = source.join("kept");
     files::make(&kept)?;
-    let (from, to) = (source.join("target/release").join(NAME), kept.join(NAME));
+    let (from, to) = (inside(&source.join("target/release")), inside(&kept));
     fs::copy(&from, &to).map_err(|error| unusable("copy", &from, &error))?;
     Ok(kept)
 }

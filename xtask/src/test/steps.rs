@@ -226,7 +226,7 @@ fn install_cli(project: &Project, _: &Ready) -> Outcome {
         "cli",
     ]);
     run("cargo install", command.arg("--root").arg(&root))?;
-    let [expected, found] = [built, root.join("bin/workload-fuzz")].map(|program| {
+    let [expected, found] = [built, program::inside(&root.join("bin"))].map(|program| {
         let arguments = ["--seed", "3", "--ticks", "300"];
         let output = answer(Command::new(program).args(arguments).current_dir(&root))?;
         output
