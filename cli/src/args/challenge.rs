@@ -1,6 +1,7 @@
 //! The arguments of `challenge`.
 
 use clap::Args;
+use encoding_rs::Encoding;
 
 const HELP: &str = "\
 Examples:
@@ -8,6 +9,8 @@ Examples:
   workload-fuzz challenge homework.md            Check a challenge file
   workload-fuzz challenge view-change 'URL'      Verify one solution
   workload-fuzz challenge homework.md class.csv  Verify a list of names and URLs
+  workload-fuzz challenge homework.md submissions.zip --gradebook grades.csv
+                                                 Grade a Moodle or Canvas download
 
 Exit codes:
   0  every attempt solves the challenge
@@ -17,10 +20,11 @@ Exit codes:
 #[derive(Args)]
 #[command(after_help = HELP)]
 pub(crate) struct ChallengeArgs {
-    /// A challenge file, or the id of a built-in challenge
-    #[arg(value_name = "FILE|ID")]
+    /// A challenge file, its share URL, or the id of a built-in challenge
+    #[arg(value_name = "FILE|URL|ID")]
     pub(crate) challenge: Option<String>,
-    /// Solution URLs, or text or CSV files with a name and URL on each line; - reads standard input
+    /// Solution URLs, lists (text, CSV, TSV or .xlsx), students' files, or a folder or .zip of them; -
+    /// reads standard input
     #[arg(value_name = "URL|LIST")]
     pub(crate) solutions: Vec<String>,
     /// Same as a URL|LIST argument
@@ -31,7 +35,21 @@ pub(crate) struct ChallengeArgs {
         requires = "challenge"
     )]
     pub(crate) link: Vec<String>,
+    /// The column to grade if several have URLs: its title, number or letter
+    #[arg(long, value_name = "COLUMN", requires = "challenge")]
+    pub(crate) column: Option<String>,
+    /// The encoding of lists that are not Unicode, such as windows-1251 [default: windows-1252]
+    #[arg(long, value_name = "NAME", value_parser = parse_encoding)]
+    pub(crate) encoding: Option<&'static Encoding>,
+    /// Also write the input's columns and the grades to this CSV file
+    #[arg(long, value_name = "FILE", requires = "challenge")]
+    pub(crate) gradebook: Option<String>,
     /// Print one JSON object per line
     #[arg(long)]
     pub(crate) json: bool,
+}
+
+fn parse_encoding(name: &str) -> Result<&'static Encoding, &'static str> {
+    Encoding::for_label_no_replacement(name.as_bytes())
+        .ok_or("expected an encoding such as windows-1250, gbk, shift_jis or macintosh")
 }

@@ -7,6 +7,7 @@ mod analysis;
 mod challenges;
 mod cli;
 mod executor;
+mod grading;
 mod harness;
 mod history;
 mod iggy;

@@ -72,6 +72,7 @@ pub struct Judge {
     challenge: Challenge,
     attempt: Replay,
     control: Replay,
+    has_control: bool,
     acts_done: usize,
     /// The verdict so far. It is final once its `reason` is set.
     ruling: Ruling,
@@ -94,6 +95,7 @@ impl Judge {
             challenge,
             attempt: Replay::new(run)?,
             control: Replay::new(setup.clone())?,
+            has_control: true,
             acts_done: 0,
             ruling: Ruling {
                 outcome: Outcome::ChangedSetup,
@@ -104,6 +106,14 @@ impl Judge {
                 streaks: Vec::new(),
             },
         })
+    }
+
+    /// Skips the control run, which halves the work. The ruling is the same unless
+    /// [`first_idle_success`] finds a tick up to the ruling's.
+    #[must_use]
+    pub fn without_control(mut self) -> Self {
+        self.has_control = false;
+        self
     }
 
     /// Replays at most `ticks` more ticks, and returns the ruling once there is one.
@@ -176,7 +186,7 @@ impl Judge {
         let is_reached_anyway = if self.attempt.session.run().acts.is_empty() {
             is_reached
         } else {
-            self.control.step(&self.challenge)
+            self.has_control && self.control.step(&self.challenge)
         };
         if is_reached_anyway {
             let reason = format!(
@@ -228,6 +238,19 @@ impl Judge {
             )
         })
     }
+}
+
+/// Returns the first tick, up to `last_tick`, at which the setup reaches the goal without any action.
+///
+/// # Errors
+/// If the setup is invalid.
+pub fn first_idle_success(
+    challenge: &Challenge,
+    setup: &Run,
+    last_tick: u64,
+) -> Result<Option<u64>, InputError> {
+    let mut control = Replay::new(setup.clone())?;
+    Ok((1..=last_tick).find(|_| control.step(challenge)))
 }
 
 #[cfg(test)]

@@ -1,44 +1,86 @@
 //! `challenge`: lists the built-in challenges, checks a challenge file, or verifies solutions against one.
 
-mod submissions;
+mod grade;
+mod gradebook;
+mod input;
+mod report;
 
 use std::path::Path;
 
 use engine::error::InputError;
-use engine::judge::{Judge, Outcome, Ruling, goal_text};
+use engine::judge::{Judge, Outcome, goal_text};
 use engine::scenario::challenge::{CHALLENGES, Challenge};
-use engine::scenario::{EPOCH, Run, Telling, encode};
-use rayon::prelude::*;
+use engine::scenario::{Run, Telling, encode};
 use serde_json::{Value, json};
 
 use crate::args::challenge::ChallengeArgs;
 use crate::output::out;
-use crate::runner;
-use submissions::Submission;
 
 const NOT_SOLVED: u8 = 1;
-const NAME_WIDTH_MAX: usize = 40;
 
 pub(crate) fn run(arguments: &ChallengeArgs) -> Result<u8, InputError> {
     let Some(name) = &arguments.challenge else {
         return list(arguments.json);
     };
+    let name = built_in_id(name).unwrap_or(name);
     let story = open(name)?;
-    let challenge = checked(name, &story)?;
-    let mut rows = Vec::new();
-    for given in arguments.solutions.iter().chain(&arguments.link) {
-        rows.extend(submissions::read(given)?);
+    let label = crate::story_input::label(name);
+    let challenge = checked(label, &story)?;
+    for warning in story.warnings() {
+        let (line, found, expected) = (warning.line, warning.found, warning.expected);
+        out::note!("{label}:{line}: warning: {found}; expected {expected}");
     }
-    if !rows.is_empty() {
-        return Ok(grade(&challenge, &story.run, &rows, arguments.json));
+    if !arguments.solutions.is_empty() || !arguments.link.is_empty() {
+        return verify(arguments, name, &challenge, &story.run);
+    }
+    if arguments.gradebook.is_some() {
+        let expected = "a list or folder after the challenge";
+        return Err(InputError::new("--gradebook", "no solutions", expected));
     }
     if arguments.json {
-        out::line(summary(name, &story, &challenge));
+        out::line(summary(label, &story, &challenge));
     } else {
         describe(&story, &challenge);
     }
     out::note!("No solutions were verified. Pass URLs, a file, or - for standard input.");
     Ok(0)
+}
+
+fn verify(
+    arguments: &ChallengeArgs,
+    name: &str,
+    challenge: &Challenge,
+    setup: &Run,
+) -> Result<u8, InputError> {
+    let given = arguments.solutions.iter().chain(&arguments.link);
+    let given: Vec<&str> = given.map(String::as_str).collect();
+    let gradebook = arguments.gradebook.as_deref();
+    if let Some(path) = gradebook {
+        gradebook::check_path(path, &[&given[..], &[name]].concat())?;
+    }
+    let options = input::Options {
+        column: arguments.column.as_deref(),
+        encoding: arguments.encoding,
+        excluded: gradebook.into_iter().chain([name]).collect(),
+    };
+    let submissions = input::read(&given, &options)?;
+    // Released builds take a challenge only as an id or a file.
+    let is_url = crate::story_input::label(name) == "URL";
+    let file = if is_url { "CHALLENGE.md" } else { name };
+    let grades = grade::grade(file, challenge, setup, &submissions);
+    if let Some(path) = gradebook {
+        gradebook::write(path, challenge.budget.unit, &submissions, &grades)?;
+    }
+    if arguments.json {
+        report::print_json(&submissions, &grades);
+    } else {
+        report::print_text(&submissions, &grades);
+    }
+    Ok(if grades.iter().all(grade::Grade::is_solved) {
+        0
+    } else {
+        NOT_SOLVED
+    })
 }
 
 fn list(is_json: bool) -> Result<u8, InputError> {
@@ -57,15 +99,28 @@ fn list(is_json: bool) -> Result<u8, InputError> {
     Ok(0)
 }
 
+/// The built-in challenge that a URL names, as in `#challenge=failover`.
+fn built_in_id(url: &str) -> Option<&'static str> {
+    let mut pairs = url.trim().split(['#', '&', ';']);
+    let wanted = pairs.find_map(|pair| pair.strip_prefix("challenge="))?;
+    CHALLENGES
+        .iter()
+        .map(|&(id, _)| id)
+        .find(|&id| id == wanted)
+}
+
 /// Loads a challenge. A built-in id takes precedence over a file of that name, which may be a list
 /// of solutions.
 fn open(name: &str) -> Result<Telling, InputError> {
     if let Some((_, text)) = CHALLENGES.iter().find(|(id, _)| *id == name) {
         return Telling::read(text);
     }
+    if crate::story_input::label(name) == "URL" {
+        return crate::story_input::open(name);
+    }
     if !Path::new(name).is_file() {
         let ids: Vec<&str> = CHALLENGES.iter().map(|(id, _)| *id).collect();
-        let expected = format!("a challenge file, or one of {}", ids.join(", "));
+        let expected = format!("a challenge file or URL, or one of {}", ids.join(", "));
         return Err(InputError::new(name, "no such file", expected));
     }
     crate::story_input::read_file(name)
@@ -121,71 +176,4 @@ fn summary(name: &str, story: &Telling, challenge: &Challenge) -> Value {
         "budget": challenge.budget,
         "link": encode(&story.run),
     })
-}
-
-fn judge(challenge: &Challenge, setup: &Run, row: &Submission) -> Result<Ruling, InputError> {
-    let attempt = row.run()?;
-    let mut ruling = Judge::new(challenge.clone(), setup, &attempt)?.finish();
-    if attempt.epoch != EPOCH && ruling.outcome != Outcome::Solved {
-        ruling.reason = format!(
-            "{} The URL is from engine epoch {}, and may have run differently there.",
-            ruling.reason, attempt.epoch
-        );
-    }
-    Ok(ruling)
-}
-
-fn grade(challenge: &Challenge, setup: &Run, rows: &[Submission], is_json: bool) -> u8 {
-    let results: Vec<Result<Ruling, String>> = rows
-        .par_iter()
-        .map(
-            |row| match runner::caught(|| judge(challenge, setup, row)) {
-                Ok(result) => result.map_err(|error| error.to_string()),
-                Err(panic) => Err(format!("engine fault: {panic}")),
-            },
-        )
-        .collect();
-    let label = |row: &Submission| match row.line {
-        Some(line) if row.name.is_empty() => format!("line {line}  "),
-        None if row.name.is_empty() => String::new(),
-        _ => format!("{}  ", row.name),
-    };
-    let width = rows
-        .iter()
-        .map(|row| label(row).chars().count())
-        .max()
-        .unwrap_or(0)
-        .min(NAME_WIDTH_MAX);
-    let mut solved = 0;
-    for (row, result) in rows.iter().zip(&results) {
-        let ruling = result.as_ref().ok();
-        let is_solved = ruling.is_some_and(|ruling| ruling.outcome == Outcome::Solved);
-        solved += usize::from(is_solved);
-        let (verdict, reason) = match result {
-            Ok(ruling) if is_solved => ("solved", &ruling.reason),
-            Ok(ruling) => ("not solved", &ruling.reason),
-            Err(error) => ("unreadable", error),
-        };
-        if is_json {
-            out::line(json!({
-                "line": row.line,
-                "name": row.name,
-                "solved": is_solved,
-                "outcome": ruling.map_or(json!(verdict), |ruling| json!(ruling.outcome)),
-                "reason": reason,
-                "used": ruling.map(Ruling::used),
-                "tick": ruling.map(|ruling| ruling.tick),
-            }));
-        } else {
-            let reason = reason.replace(char::is_control, " ");
-            out::line(format_args!(
-                "{:<width$}{verdict:<10}  {reason}",
-                label(row)
-            ));
-        }
-    }
-    if rows.len() > 1 && !is_json {
-        out::line(format_args!("\n{solved} of {} solved", rows.len()));
-    }
-    if solved == rows.len() { 0 } else { NOT_SOLVED }
 }

@@ -1,0 +1,202 @@
+//! Judges submissions, and marks resubmissions and identical solutions.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use engine::error::InputError;
+use engine::judge::{Judge, Outcome, Ruling, first_idle_success};
+use engine::scenario::challenge::Challenge;
+use engine::scenario::{EPOCH, Run, commit_of_epoch, encode};
+use rayon::prelude::*;
+use serde_json::json;
+
+use super::input::Submission;
+use crate::runner;
+
+/// Builds of earlier epochs have no `challenge` command.
+const FIRST_EPOCH_WITH_CHALLENGES: u32 = 3;
+
+pub(super) struct Grade {
+    /// `None` if the submission is unreadable.
+    pub(super) ruling: Option<Ruling>,
+    /// The attempt failed here, but may succeed on the engine that it was made with.
+    pub(super) is_other_epoch: bool,
+    pub(super) reason: String,
+    /// Its position among the student's submissions, from 1, and their number, if there are several.
+    pub(super) resubmission: Option<(usize, usize)>,
+    /// A number shared by the submissions of different students that have the same actions.
+    pub(super) identical_group: Option<usize>,
+}
+
+impl Grade {
+    pub(super) fn is_solved(&self) -> bool {
+        self.ruling
+            .as_ref()
+            .is_some_and(|ruling| ruling.outcome == Outcome::Solved)
+    }
+
+    pub(super) fn outcome(&self) -> String {
+        match &self.ruling {
+            None => "unreadable".to_owned(),
+            Some(_) if self.is_other_epoch => "other-epoch".to_owned(),
+            Some(ruling) => json!(ruling.outcome)
+                .as_str()
+                .unwrap_or_default()
+                .to_owned(),
+        }
+    }
+}
+
+/// `name` is the challenge's id or file, for use in a command.
+pub(super) fn grade(
+    name: &str,
+    challenge: &Challenge,
+    setup: &Run,
+    submissions: &[Submission],
+) -> Vec<Grade> {
+    let attempts: Vec<Result<(String, Run), String>> = submissions
+        .par_iter()
+        .map(|submission| caught(|| submission.run()).map(|run| (key(&run), run)))
+        .collect();
+    let distinct = attempts
+        .iter()
+        .flatten()
+        .map(|(key, run)| (key.as_str(), run));
+    let rulings = judge_all(challenge, setup, &distinct.collect());
+    let mut grades: Vec<Grade> = attempts
+        .iter()
+        .map(|attempt| {
+            let judged = attempt
+                .as_ref()
+                .and_then(|(key, run)| Ok((run, rulings[key.as_str()].as_ref()?)));
+            let is_other_epoch =
+                judged.is_ok_and(|(run, ruling)| run.epoch != EPOCH && depends_on_engine(ruling));
+            Grade {
+                ruling: judged.ok().map(|(_, ruling)| ruling.clone()),
+                is_other_epoch,
+                reason: match judged {
+                    Ok((run, ruling)) if is_other_epoch => {
+                        format!("{} {}", ruling.reason, epoch_advice(name, run))
+                    }
+                    Ok((_, ruling)) => ruling.reason.clone(),
+                    Err(error) => error.clone(),
+                },
+                resubmission: None,
+                identical_group: None,
+            }
+        })
+        .collect();
+    let students = submissions
+        .iter()
+        .map(|submission| submission.student.as_str());
+    for group in groups(students.map(|student| (!student.is_empty()).then_some(student))) {
+        for (position, &index) in group.iter().enumerate() {
+            grades[index].resubmission = Some((position + 1, group.len()));
+        }
+    }
+    let solutions = attempts.iter().map(|attempt| {
+        let (key, run) = attempt.as_ref().ok()?;
+        (!run.acts.is_empty()).then_some(key.as_str())
+    });
+    let has_several_students = |group: &Vec<usize>| {
+        let students = group
+            .iter()
+            .map(|&index| submissions[index].student.as_str());
+        let students: BTreeSet<&str> = students.collect();
+        students.len() > 1 || students.contains("")
+    };
+    for (number, group) in (1..).zip(groups(solutions).into_iter().filter(has_several_students)) {
+        for index in group {
+            grades[index].identical_group = Some(number);
+        }
+    }
+    grades
+}
+
+/// Equal for attempts that get the same ruling.
+fn key(run: &Run) -> String {
+    encode(&Run {
+        at: None,
+        expected_hash: None,
+        epoch: EPOCH,
+        ..run.clone()
+    })
+}
+
+/// The indexes of each key that occurs more than once, in order of first occurrence.
+fn groups<'a>(keys: impl Iterator<Item = Option<&'a str>>) -> Vec<Vec<usize>> {
+    let mut indexes: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+    for (index, key) in keys.enumerate() {
+        if let Some(key) = key {
+            indexes.entry(key).or_default().push(index);
+        }
+    }
+    let mut groups: Vec<_> = indexes
+        .into_values()
+        .filter(|group| group.len() > 1)
+        .collect();
+    groups.sort();
+    groups
+}
+
+/// The run without actions is the same for every attempt, so it is replayed only once.
+fn judge_all<'a>(
+    challenge: &Challenge,
+    setup: &Run,
+    attempts: &BTreeMap<&'a str, &Run>,
+) -> BTreeMap<&'a str, Result<Ruling, String>> {
+    let judge = |run| Judge::new(challenge.clone(), setup, run);
+    let mut rulings: BTreeMap<_, _> = attempts
+        .par_iter()
+        .map(|(&key, &run)| (key, caught(|| Ok(judge(run)?.without_control().finish()))))
+        .collect();
+    let last_tick = rulings.values().flatten().map(|ruling| ruling.tick).max();
+    let idle_success = caught(|| first_idle_success(challenge, setup, last_tick.unwrap_or(0)));
+    if let Some(tick) = idle_success.unwrap_or(Some(0)) {
+        rulings.par_iter_mut().for_each(|(key, ruling)| {
+            if ruling.as_ref().is_ok_and(|ruling| ruling.tick >= tick) {
+                *ruling = caught(|| Ok(judge(attempts[key])?.finish()));
+            }
+        });
+    }
+    rulings
+}
+
+fn caught<T>(work: impl FnOnce() -> Result<T, InputError>) -> Result<T, String> {
+    match runner::caught(work) {
+        Ok(result) => result.map_err(|error| error.to_string()),
+        Err(panic) => Err(format!("engine fault: {panic}")),
+    }
+}
+
+/// Whether an engine with other timing could have found the attempt solved.
+fn depends_on_engine(ruling: &Ruling) -> bool {
+    match ruling.outcome {
+        Outcome::Solved | Outcome::NoActions => false,
+        // The setup script may have ended earlier there.
+        Outcome::ChangedSetup => ruling.tick > 0,
+        // The goal may have been reached before the offending action, unless it is the first.
+        Outcome::OverBudget | Outcome::ForbiddenTool => ruling.spent.len() > 1,
+        Outcome::NotReached | Outcome::OutOfTime | Outcome::InvalidChallenge => true,
+    }
+}
+
+fn epoch_advice(name: &str, run: &Run) -> String {
+    let epoch = run.epoch;
+    let origin = format!("The URL is from engine epoch {epoch}, and this build is epoch {EPOCH}.");
+    let Some(commit) = commit_of_epoch(epoch) else {
+        return format!("{origin} For an exact verdict, update workload-fuzz.");
+    };
+    let (result, command) = if epoch < FIRST_EPOCH_WITH_CHALLENGES {
+        ("replay", "replay --link".to_owned())
+    } else {
+        (
+            "verdict",
+            format!("challenge '{}'", name.replace('\'', "'\\''")),
+        )
+    };
+    format!(
+        "{origin} For an exact {result}, in a checkout: git worktree add ../epoch-{epoch} {commit}; \
+         cargo run --release --manifest-path ../epoch-{epoch}/Cargo.toml -p cli -- {command} '{}'",
+        encode(run)
+    )
+}

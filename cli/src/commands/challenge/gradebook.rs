@@ -1,0 +1,123 @@
+//! Writes the gradebook: the input's own columns and the grades, as CSV that Excel opens correctly.
+
+use std::sync::Arc;
+
+use engine::error::InputError;
+use engine::scenario::challenge::Unit;
+
+use super::grade::Grade;
+use super::input::Submission;
+use crate::files;
+
+/// Excel spills a longer cell into the next row.
+const CELL_BYTES_MAX: usize = 32_000;
+
+/// Refuses a path that is not a file, or that is one of the inputs.
+pub(super) fn check_path(path: &str, inputs: &[&str]) -> Result<(), InputError> {
+    let refused = |found| InputError::new("--gradebook", found, "the name of a new .csv file");
+    files::size(path).map_err(refused)?;
+    let target = std::fs::canonicalize(path).ok();
+    if target.is_some()
+        && inputs
+            .iter()
+            .any(|input| std::fs::canonicalize(input).ok() == target)
+    {
+        return Err(refused(format!("{path} is also an input")));
+    }
+    if path == "-" || path.to_lowercase().ends_with(".xlsx") {
+        return Err(refused(path.to_owned()));
+    }
+    Ok(())
+}
+
+pub(super) fn write(
+    path: &str,
+    unit: Unit,
+    submissions: &[Submission],
+    grades: &[Grade],
+) -> Result<(), InputError> {
+    let failed = |error: &dyn std::error::Error| {
+        InputError::new("--gradebook", format!("{path}: {error}"), "a writable file")
+    };
+    // Inputs with different columns share those that have the same title.
+    let mut titles: Vec<String> = Vec::new();
+    let mut layouts = Vec::new();
+    for rows in submissions.chunk_by(|a, b| Arc::ptr_eq(&a.source, &b.source)) {
+        let own = &rows[0].source.titles;
+        let width = rows
+            .iter()
+            .map(|row| row.cells.len())
+            .fold(own.len(), usize::max);
+        let mut layout: Vec<usize> = Vec::new();
+        for column in 0..width {
+            let title = own
+                .get(column)
+                .cloned()
+                .unwrap_or_else(|| format!("column {}", column + 1));
+            let shared = (0..titles.len()).find(|at| titles[*at] == title && !layout.contains(at));
+            layout.push(shared.unwrap_or(titles.len()));
+            titles.extend(shared.is_none().then_some(title));
+        }
+        layouts.extend(std::iter::repeat_n(Arc::new(layout), rows.len()));
+    }
+    let has_semicolons = submissions.iter().any(|row| row.source.has_semicolons);
+    // Without the byte order mark, Excel assumes a legacy encoding. A `sep=` line would make it
+    // ignore the mark.
+    let mut writer = csv::WriterBuilder::new()
+        .delimiter(if has_semicolons { b';' } else { b',' })
+        .quote_style(csv::QuoteStyle::NonNumeric)
+        .terminator(csv::Terminator::CRLF)
+        .from_writer("\u{feff}".as_bytes().to_vec());
+    let used = match unit {
+        Unit::Action => "actions used",
+        Unit::Link => "links used",
+    };
+    let added = [
+        "outcome",
+        used,
+        "reason",
+        "resubmission",
+        "identical solution",
+    ];
+    let header = titles.iter().map(String::as_str).chain(added);
+    writer
+        .write_record(header.map(as_text))
+        .map_err(|error| failed(&error))?;
+    for ((submission, grade), layout) in submissions.iter().zip(grades).zip(layouts) {
+        let mut cells = vec![""; titles.len()];
+        for (cell, &column) in submission.cells.iter().zip(layout.iter()) {
+            cells[column] = cell;
+        }
+        let added = [
+            Some(grade.outcome()),
+            grade
+                .ruling
+                .as_ref()
+                .map(|ruling| ruling.used().to_string()),
+            Some(grade.reason.clone()),
+            grade
+                .resubmission
+                .map(|(position, count)| format!("{position} of {count}")),
+            grade
+                .identical_group
+                .map(|number| format!("group {number}")),
+        ];
+        cells.extend(added.iter().map(|cell| cell.as_deref().unwrap_or_default()));
+        writer
+            .write_record(cells.into_iter().map(as_text))
+            .map_err(|error| failed(&error))?;
+    }
+    let bytes = writer.into_inner().map_err(|error| failed(&error))?;
+    std::fs::write(path, bytes).map_err(|error| failed(&error))
+}
+
+/// Prefixes an apostrophe to a cell that a spreadsheet would evaluate as a formula.
+fn as_text(cell: &str) -> String {
+    let is_formula = cell.starts_with(['\t', '\r'])
+        || cell
+            .trim_start()
+            .starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']);
+    let kept = &cell[..cell.floor_char_boundary(CELL_BYTES_MAX)];
+    let ellipsis = if kept.len() < cell.len() { "…" } else { "" };
+    format!("{}{kept}{ellipsis}", if is_formula { "'" } else { "" })
+}

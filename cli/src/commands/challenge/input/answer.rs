@@ -1,0 +1,107 @@
+//! Finds the run in a student's answer, which may be prose, HTML or a word processor's XML.
+
+use engine::error::InputError;
+use engine::scenario::{Run, find_link};
+
+/// Separates two texts, so that the second is not taken for the rest of a wrapped URL.
+pub(super) const BOUNDARY: &str = " \" ";
+const ESCAPE_LAYERS_MAX: usize = 4;
+const BLOCK_TAGS: [&str; 14] = [
+    "p", "div", "li", "td", "th", "tr", "h1", "h2", "h3", "pre", "title", "a", "w:p", "text:p",
+];
+
+/// Whether the text seems to contain a URL of the playground, valid or not.
+pub(super) fn holds_run(text: &str) -> bool {
+    let text = text.to_ascii_lowercase();
+    let marks = [
+        "#v=",
+        "v=1&",
+        "v=3d1",
+        "v%3d1",
+        "v%253d1",
+        "#challenge=",
+        "&act=",
+    ];
+    marks.iter().any(|mark| text.contains(mark))
+}
+
+/// Whether the text seems to contain an attempt, and not only the URL of the handout.
+pub(super) fn holds_attempt(text: &str) -> bool {
+    let text = text.to_ascii_lowercase();
+    holds_run(&text) && (text.contains("act=") || text.contains("act%"))
+}
+
+pub(super) fn find_run(answer: &str) -> Result<Run, InputError> {
+    let text = without_story(&without_markup(answer));
+    let error = match find_link(&text) {
+        Ok(found) => return Ok(found.run),
+        Err(error) => error,
+    };
+    // An answer may also quote the handout, or give one attempt twice with different `at=`.
+    let mut attempts = text.split_whitespace().filter(|word| holds_attempt(word));
+    let attempt = |word| find_link(word).map(|found| found.run).ok();
+    let first = attempts.next().and_then(attempt);
+    let is_only = |first: &Run| {
+        attempts.all(|word| {
+            attempt(word).is_some_and(|other| {
+                let (at, expected_hash) = (first.at, first.expected_hash);
+                *first
+                    == Run {
+                        at,
+                        expected_hash,
+                        ..other
+                    }
+            })
+        })
+    };
+    let is_clash = error.found.starts_with("two different");
+    first.filter(|_| is_clash).filter(is_only).ok_or(error)
+}
+
+/// Removes the challenge's text, which is not trusted and can be longer than a URL may be.
+fn without_story(text: &str) -> String {
+    let mut parts = text.split("&text=");
+    let mut rest = parts.next().unwrap_or_default().to_owned();
+    rest.extend(parts.map(|part| {
+        part.trim_start_matches(|c: char| c.is_ascii_alphanumeric() || "-_".contains(c))
+    }));
+    rest
+}
+
+/// Removes tags and decodes entities. URLs in attributes, such as a link's target, are appended.
+pub(super) fn without_markup(markup: &str) -> String {
+    let mut pieces = markup.split('<');
+    let mut text = pieces.next().unwrap_or_default().to_owned();
+    let mut targets = String::new();
+    for piece in pieces {
+        let tag = piece.split_once('>');
+        let Some((name, (tag, after))) = tag.and_then(|(tag, _)| tag_name(tag)).zip(tag) else {
+            text.extend(["<", piece]);
+            continue;
+        };
+        if name == "br" {
+            text.push('\n');
+        } else if BLOCK_TAGS.contains(&name.as_str()) {
+            text.push_str(BOUNDARY);
+        }
+        for target in tag.split(['"', '\'']).filter(|value| holds_run(value)) {
+            targets.extend([BOUNDARY, target]);
+        }
+        text.push_str(after);
+    }
+    text += &targets;
+    for _ in 0..ESCAPE_LAYERS_MAX {
+        text = html_escape::decode_html_entities(&text).into_owned();
+    }
+    text
+}
+
+/// Returns `None` for other text in angle brackets, such as a URL or an email address.
+fn tag_name(tag: &str) -> Option<String> {
+    let name = tag.trim_matches('/').split_whitespace().next()?;
+    let is_name = name.starts_with(|c: char| c.is_ascii_alphabetic())
+        && name
+            .chars()
+            .all(|c| c.is_ascii_alphanumeric() || ":-".contains(c));
+    is_name.then(|| name.to_ascii_lowercase())
+}

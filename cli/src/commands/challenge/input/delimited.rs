@@ -1,0 +1,154 @@
+//! Reads CSV and TSV, and detects the separator.
+
+use std::collections::BTreeMap;
+
+use engine::error::InputError;
+
+use super::answer::holds_run;
+use super::table::{CELLS_MAX, ROWS_MAX, Row, Table};
+use super::{Source, too_large, too_many};
+
+/// In order of preference: a name often contains a comma, and rarely a tab.
+const SEPARATORS: [u8; 3] = *b"\t;,";
+/// Stands in for the semicolon of an HTML entity, which hand-made files leave unquoted.
+const ENTITY_END: &str = "\u{fdd0}";
+/// A last record, which only an unclosed quote can swallow.
+const END: &str = "\u{fdd1}";
+
+/// Returns `None` if the text is a free-form list and not a table.
+pub(super) fn read(given: &str, text: &str) -> Result<Option<Table>, InputError> {
+    let (first, rest) = text.split_once('\n').unwrap_or((text, ""));
+    let declared = match first.trim_start_matches('"').as_bytes() {
+        [b's' | b'S', b'e' | b'E', b'p' | b'P', b'=', separator, ..] if separator.is_ascii() => {
+            Some(*separator)
+        }
+        _ => None,
+    };
+    let text = match declared {
+        Some(_) => format!("\n{rest}\n{END}"),
+        None => format!("{text}\n{END}"),
+    };
+    let text = with_masked_entities(&text);
+    let mut best: Option<(usize, u8, Vec<Row>)> = None;
+    let mut first_error = None;
+    for separator in declared.map_or(SEPARATORS.to_vec(), |separator| vec![separator]) {
+        let rows = match parse(given, &text, separator) {
+            Ok(rows) => rows,
+            Err(error) => {
+                first_error.get_or_insert(error);
+                continue;
+            }
+        };
+        let score = score(&rows).max(usize::from(declared.is_some()));
+        if score > best.as_ref().map_or(0, |best| best.0) {
+            best = Some((score, separator, rows));
+        }
+    }
+    let Some((_, separator, rows)) = best else {
+        return first_error.map_or(Ok(None), Err);
+    };
+    let source = Source {
+        label: Some(given.to_owned()),
+        has_semicolons: separator == b';',
+        ..Source::default()
+    };
+    Ok(Some(Table { source, rows }))
+}
+
+fn with_masked_entities(text: &str) -> String {
+    let mut masked = String::with_capacity(text.len());
+    for piece in text.split_inclusive(';') {
+        let body = piece.strip_suffix(';').unwrap_or_default();
+        let name = match body.rsplit_once('&') {
+            Some((_, name)) => name,
+            None if masked.ends_with(ENTITY_END) && body == "amp" => body,
+            None => "",
+        };
+        let is_number = |digits: &str| digits.parse::<u32>().is_ok();
+        if ["amp", "nbsp", "lt", "gt", "quot"].contains(&name)
+            || name.strip_prefix('#').is_some_and(is_number)
+        {
+            masked.extend([body, ENTITY_END]);
+        } else {
+            masked.push_str(piece);
+        }
+    }
+    masked
+}
+
+/// Returns the records that are not empty or comments.
+fn parse(given: &str, text: &str, separator: u8) -> Result<Vec<Row>, InputError> {
+    if text.bytes().filter(|&byte| byte == separator).count() > CELLS_MAX {
+        return Err(too_large(given, format!("more than {CELLS_MAX} cells")));
+    }
+    let mut reader = csv::ReaderBuilder::new()
+        .delimiter(separator)
+        .has_headers(false)
+        .flexible(true)
+        .from_reader(text.as_bytes());
+    let mut rows: Vec<Row> = Vec::new();
+    let mut record = csv::StringRecord::new();
+    while reader
+        .read_record(&mut record)
+        .map_err(|error| super::unreadable(given, error))?
+    {
+        // The position is where reading began, before any blank lines.
+        let start = record
+            .position()
+            .cloned()
+            .unwrap_or_else(csv::Position::new);
+        let ahead = text.as_bytes()[start.byte() as usize..].iter();
+        let line = start.line() as usize + ahead.take_while(|&&byte| byte == b'\n').count();
+        if record.as_slice() == END {
+            break;
+        }
+        if record.as_slice().ends_with(END) {
+            // Without multi-line cells, the text can still be read line by line.
+            if !rows.iter().any(Row::is_multiline) {
+                return Ok(Vec::new());
+            }
+            let found = "a quote that is never closed";
+            return Err(InputError::new(
+                format!("{given}:{line}"),
+                found,
+                "the complete file",
+            ));
+        }
+        if record.as_slice().contains(char::is_alphanumeric) && !record[0].starts_with("# ") {
+            let cells = record.iter().map(|cell| cell.replace(ENTITY_END, ";"));
+            rows.push(Row {
+                line,
+                cells: cells.collect(),
+            });
+        }
+        if rows.len() > ROWS_MAX {
+            return Err(too_many(given));
+        }
+    }
+    Ok(rows)
+}
+
+/// How well a separator fits. It is 0 unless it splits most of the records that have a URL.
+fn score(rows: &[Row]) -> usize {
+    let mut widths = BTreeMap::new();
+    let (mut answers, mut split, mut clean) = (0, 0, 0);
+    for row in rows {
+        let Some(answer) = row.cells.iter().find(|cell| holds_run(cell)) else {
+            continue;
+        };
+        *widths.entry(row.cells.len()).or_insert(0) += 1;
+        answers += 1;
+        split += usize::from(row.cells.len() > 1);
+        clean += usize::from(!answer.trim().contains([' ', ',', ';', '\t', '"']));
+    }
+    let usual = widths.iter().max_by_key(|&(_, count)| count);
+    let usual = usual.map_or(0, |(&width, _)| width);
+    if 2 * split <= answers {
+        // A single column is a table only if it needs CSV's quoting.
+        let is_quoted = |row: &Row| row.is_multiline() && holds_run(&row.cells[0]);
+        return usize::from(
+            rows.iter().all(|row| row.cells.len() == 1) && rows.iter().any(is_quoted),
+        );
+    }
+    1 + clean + rows.iter().filter(|row| row.cells.len() == usual).count()
+}

@@ -1,0 +1,67 @@
+//! Reads free-form lists: a name and a URL on each line, in any order and with any separator.
+
+use std::sync::Arc;
+
+use engine::error::InputError;
+
+use super::answer::without_markup;
+use super::{SUBMISSIONS_MAX, Source, Submission, columns, display_name, missing_url};
+
+pub(super) fn is_url(text: &str) -> bool {
+    text.contains('=') || text.contains("://") || text.to_ascii_lowercase().contains("%3d")
+}
+
+pub(super) fn read(given: &str, text: &str) -> Result<Vec<Submission>, InputError> {
+    let source = source(Some(given));
+    let mut rows: Vec<Submission> = (1..)
+        .zip(text.lines())
+        .filter(|(_, line)| line.contains(char::is_alphanumeric) && !line.starts_with("# "))
+        .map(|(number, line)| submission(&source, Some(number), line))
+        .take(SUBMISSIONS_MAX + 2)
+        .collect();
+    let is_header = |row: &Submission| row.answer.is_err() && columns::is_header_line(&row.name);
+    if rows.first().is_some_and(is_header) {
+        rows.remove(0);
+    }
+    super::check_count(given, rows.len())?;
+    Ok(rows)
+}
+
+pub(super) fn read_argument(text: &str) -> Submission {
+    submission(&source(None), None, text)
+}
+
+/// Returns the name and the URLs on a line.
+pub(super) fn split(line: &str) -> (String, String) {
+    let text = without_markup(line).replace("](", " ");
+    let (urls, rest): (Vec<&str>, Vec<&str>) = text
+        .split(|c: char| c.is_whitespace() || c.is_control() || ",;|\"[".contains(c))
+        .filter(|word| word.contains(char::is_alphanumeric))
+        .partition(|word| is_url(word));
+    let name = display_name(rest).trim_end_matches(':').to_owned();
+    (name, urls.join(" and "))
+}
+
+fn source(label: Option<&str>) -> Arc<Source> {
+    Arc::new(Source {
+        label: label.map(str::to_owned),
+        titles: vec!["name".to_owned(), "url".to_owned()],
+        ..Source::default()
+    })
+}
+
+fn submission(source: &Arc<Source>, line: Option<usize>, text: &str) -> Submission {
+    let (name, url) = split(text);
+    Submission {
+        source: Arc::clone(source),
+        line,
+        student: name.to_lowercase(),
+        cells: vec![name.clone(), url.clone()],
+        name,
+        answer: if url.is_empty() {
+            Err(missing_url("on this line"))
+        } else {
+            Ok(url)
+        },
+    }
+}

@@ -1,0 +1,218 @@
+//! Reads submissions from URLs, lists, spreadsheets and folders. Each record or student gives one
+//! [`Submission`], with or without a URL.
+
+mod answer;
+mod archive;
+mod columns;
+mod delimited;
+mod lines;
+mod students;
+mod table;
+mod workbook;
+
+use std::collections::BTreeSet;
+use std::fs::File;
+use std::io::Read;
+use std::path::Path;
+use std::sync::Arc;
+
+use encoding_rs::{Encoding, WINDOWS_1252};
+use engine::error::InputError;
+use engine::scenario::{Run, TEXT_BYTES_MAX, text_from_bytes};
+
+use crate::files;
+use crate::output::out;
+use students::Students;
+
+const SUBMISSIONS_MAX: usize = 10_000;
+const NAME_CHARS_MAX: usize = 200;
+
+pub(super) struct Submission {
+    pub(super) source: Arc<Source>,
+    /// The first line of the record, or its row in a workbook, starting at 1.
+    pub(super) line: Option<usize>,
+    pub(super) name: String,
+    /// Equal for all submissions of one student, and empty if the student is unknown.
+    pub(super) student: String,
+    /// The record as it was read, for the gradebook.
+    pub(super) cells: Vec<String>,
+    /// The text to search for a URL, or why there is none.
+    answer: Result<String, InputError>,
+}
+
+/// The list, sheet or folder that a submission came from.
+#[derive(Default)]
+pub(super) struct Source {
+    pub(super) label: Option<String>,
+    /// The column titles. A record may have more cells than there are titles.
+    pub(super) titles: Vec<String>,
+    /// Excel uses semicolons in locales with a decimal comma.
+    pub(super) has_semicolons: bool,
+}
+
+impl Submission {
+    pub(super) fn run(&self) -> Result<Run, InputError> {
+        answer::find_run(self.answer.as_ref().map_err(Clone::clone)?)
+    }
+}
+
+pub(super) struct Options<'a> {
+    /// The title, number or letter of the column to grade.
+    pub(super) column: Option<&'a str>,
+    /// The encoding of text files that are not Unicode.
+    pub(super) encoding: Option<&'static Encoding>,
+    /// Files that are not submissions, even inside a folder of them.
+    pub(super) excluded: Vec<&'a str>,
+}
+
+/// Reads every argument: a URL, a file, a folder, or `-` for standard input.
+pub(super) fn read(arguments: &[&str], options: &Options) -> Result<Vec<Submission>, InputError> {
+    let student_files = students::among(arguments, options);
+    let mut students = Students::new(options);
+    // As in `*/answer.txt`.
+    let file_names = student_files
+        .iter()
+        .map(|given| Path::new(given).file_name());
+    let is_per_folder = file_names.collect::<BTreeSet<_>>().len() < student_files.len();
+    let mut submissions = Vec::new();
+    for &given in arguments {
+        let path = Path::new(given);
+        if student_files.contains(given) {
+            students.add_argument(path, is_per_folder)?;
+        } else if path.is_dir() {
+            submissions.extend(students::read_folder(given, options)?);
+        } else {
+            submissions.extend(read_list(given, options)?);
+        }
+        check_count(given, submissions.len())?;
+    }
+    submissions.extend(students.finish(None));
+    Ok(submissions)
+}
+
+fn read_list(given: &str, options: &Options) -> Result<Vec<Submission>, InputError> {
+    let source: Box<dyn Read> = match files::size(given) {
+        _ if given == "-" => Box::new(std::io::stdin()),
+        Ok(Some(_)) if extension(given) == "zip" => return students::read_zip(given, options),
+        Ok(Some(_)) => Box::new(File::open(given).map_err(|error| unreadable(given, error))?),
+        _ if given.ends_with("v=1") => {
+            let expected = "the URL in quotes, because the shell ends a command at &";
+            return Err(InputError::new("URL", "ends after v=1", expected));
+        }
+        _ if lines::is_url(given) => return Ok(vec![lines::read_argument(given)]),
+        Ok(None) => return Err(unreadable(given, "no such file")),
+        Err(found) => return Err(InputError::new("solutions", found, EXPECTED)),
+    };
+    let bytes = read_bounded(source, TEXT_BYTES_MAX).map_err(|found| unreadable(given, found))?;
+    let submissions = if bytes.starts_with(archive::ZIP_MAGIC) {
+        let mut submissions = Vec::new();
+        for sheet in workbook::read(given, &bytes)? {
+            submissions.extend(sheet.submissions(options.column)?);
+        }
+        submissions
+    } else if bytes.starts_with(archive::OLE_MAGIC) {
+        let found = "an .xls or password-protected workbook";
+        return Err(InputError::new(given, found, workbook::EXPECTED));
+    } else {
+        let (text, is_guess) = decode(&bytes, options);
+        if is_guess {
+            out::note!("{given} is not UTF-8; reading it as Windows-1252 (change with --encoding)");
+        }
+        match delimited::read(given, &text)? {
+            Some(table) => table.submissions(options.column)?,
+            None if options.column.is_some() && answer::holds_run(&text) => {
+                let found = format!("{given} has no columns");
+                return Err(InputError::new(
+                    "--column",
+                    found,
+                    "a CSV, TSV or .xlsx file",
+                ));
+            }
+            None => lines::read(given, &text)?,
+        }
+    };
+    let has_url = |row: &Submission| row.answer.as_deref().is_ok_and(lines::is_url);
+    if !submissions.iter().any(has_url) {
+        return Err(unreadable(given, "no URLs"));
+    }
+    Ok(submissions)
+}
+
+/// Returns the text with `\n` line ends, and whether its encoding is a guess.
+fn decode(bytes: &[u8], options: &Options) -> (String, bool) {
+    let is_unicode = Encoding::for_bom(bytes).is_some() || bytes.contains(&0);
+    let (mut valid, mut invalid) = (0, 0);
+    for chunk in bytes.utf8_chunks() {
+        valid += chunk
+            .valid()
+            .bytes()
+            .filter(|byte| !byte.is_ascii())
+            .count();
+        invalid += chunk.invalid().len();
+    }
+    // One damaged character does not make the rest of a UTF-8 file something else.
+    let is_legacy = !is_unicode && invalid > 0 && (options.encoding.is_some() || invalid >= valid);
+    let text = if is_legacy {
+        let encoding = options.encoding.unwrap_or(WINDOWS_1252);
+        encoding.decode(bytes).0.into_owned()
+    } else {
+        text_from_bytes(bytes)
+    };
+    let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+    (
+        text.replace('\r', "\n"),
+        is_legacy && options.encoding.is_none(),
+    )
+}
+
+fn read_bounded(source: impl Read, bytes_max: usize) -> Result<Vec<u8>, String> {
+    let mut bytes = Vec::new();
+    let read = source.take(bytes_max as u64 + 1).read_to_end(&mut bytes);
+    read.map_err(|error| error.to_string())?;
+    if bytes.len() > bytes_max {
+        return Err(format!("larger than {} MiB", bytes_max >> 20));
+    }
+    Ok(bytes)
+}
+
+const EXPECTED: &str = "a URL, a list or spreadsheet of names and URLs, or a folder of submissions";
+
+fn unreadable(given: &str, found: impl std::fmt::Display) -> InputError {
+    InputError::new("solutions", format!("{given}: {found}"), EXPECTED)
+}
+
+fn too_large(given: &str, found: impl std::fmt::Display) -> InputError {
+    let expected = "a smaller list (grade it in parts)";
+    InputError::new("solutions", format!("{given}: {found}"), expected)
+}
+
+fn too_many(given: &str) -> InputError {
+    too_large(given, format!("more than {SUBMISSIONS_MAX} submissions"))
+}
+
+fn check_count(given: &str, count: usize) -> Result<(), InputError> {
+    if count > SUBMISSIONS_MAX {
+        return Err(too_many(given));
+    }
+    Ok(())
+}
+
+fn missing_url(place: &str) -> InputError {
+    InputError::new("URL", "missing", format!("a solution URL {place}"))
+}
+
+/// The lowercase extension of a file name, or an empty string.
+fn extension(name: &str) -> String {
+    let extension = Path::new(name).extension().unwrap_or_default();
+    extension.to_string_lossy().to_lowercase()
+}
+
+/// Joins the parts of a name on one line, without characters that a terminal would interpret.
+fn display_name<'a>(parts: impl IntoIterator<Item = &'a str>) -> String {
+    let words = parts
+        .into_iter()
+        .flat_map(|part| part.split(|c: char| c.is_ascii_whitespace() || c.is_control()))
+        .filter(|word| !word.is_empty());
+    let name = words.take(NAME_CHARS_MAX).collect::<Vec<_>>().join(" ");
+    name.trim().chars().take(NAME_CHARS_MAX).collect()
+}

@@ -1,0 +1,297 @@
+//! Tests of grading: exports of spreadsheets, forms and learning management systems, and the gradebook.
+
+use std::io::{Cursor, Write};
+use std::path::Path;
+use std::process::Output;
+
+use base64::Engine as _;
+use engine::scenario::{EPOCH, commit_of_epoch};
+use serde_json::Value;
+
+use crate::harness::{Scratch, assert_refused, command, fuzz, stdout};
+
+const CHALLENGE: &str = "# Failover\n\nSettings: load=0\n\nGoal: r0-down\n\nTools: crash\n\nBudget: 1\n\nTime limit: 1 s\n";
+const RIGHT: &str = "https://example.org/#v=1&load=0&act=10.crash.0";
+const WRONG: &str = "https://example.org/#v=1&load=0&act=10.crash.1";
+
+fn with_urls(text: &str) -> String {
+    text.replace("RIGHT", RIGHT)
+        .replace("WRONG", WRONG)
+        .replace("ESCAPED", &RIGHT.replace('&', "&amp;"))
+}
+
+fn grade(arguments: &[&str]) -> Output {
+    let challenge = Scratch::holding("homework.md", CHALLENGE);
+    let mut command = command(&format!("challenge {} --json", challenge.name()));
+    command.args(arguments).output().unwrap()
+}
+
+fn grade_file(name: &str, content: impl AsRef<[u8]>, flags: &[&str]) -> Output {
+    let file = Scratch::holding(name, content);
+    grade(&[&[file.name().to_string().as_str()], flags].concat())
+}
+
+fn rows(output: &Output) -> Vec<Value> {
+    let text = stdout(output);
+    assert!(!text.is_empty(), "{output:?}");
+    text.lines()
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect()
+}
+
+/// Each row as `name=outcome`.
+fn verdicts(output: &Output) -> String {
+    let text = |row: &Value, key: &str| row[key].as_str().unwrap().to_owned();
+    let rows = rows(output).into_iter();
+    let rows = rows.map(|row| format!("{}={}", text(&row, "name"), text(&row, "outcome")));
+    rows.collect::<Vec<_>>().join("|")
+}
+
+fn zip(files: &[(&str, &str)]) -> Vec<u8> {
+    let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
+    for (name, text) in files {
+        zip.start_file(*name, zip::write::SimpleFileOptions::default())
+            .unwrap();
+        zip.write_all(text.as_bytes()).unwrap();
+    }
+    zip.finish().unwrap().into_inner()
+}
+
+fn workbook(sheet: &str, strings: &str) -> Vec<u8> {
+    let relation = |kind: &str, target: &str| {
+        let kind =
+            format!("http://schemas.openxmlformats.org/officeDocument/2006/relationships/{kind}");
+        format!(
+            r#"<Relationships><Relationship Id="r1" Type="{kind}" Target="{target}"/></Relationships>"#
+        )
+    };
+    zip(&[
+        (
+            "_rels/.rels",
+            &relation("officeDocument", "xl/workbook.xml"),
+        ),
+        (
+            "xl/workbook.xml",
+            r#"<workbook><sheets><sheet name="A" sheetId="1" r:id="r1"/></sheets></workbook>"#,
+        ),
+        (
+            "xl/_rels/workbook.xml.rels",
+            &relation("worksheet", "worksheets/a.xml"),
+        ),
+        ("xl/sharedStrings.xml", &format!("<sst>{strings}</sst>")),
+        (
+            "xl/worksheets/a.xml",
+            &format!("<worksheet>{sheet}</worksheet>"),
+        ),
+        (
+            "xl/worksheets/_rels/a.xml.rels",
+            &relation("hyperlink", "https://example.org/"),
+        ),
+    ])
+}
+
+#[test]
+fn each_record_of_an_export_gets_one_verdict() {
+    for export in [
+        "name,url\n\"Roe, Zoë\",RIGHT\nBo,WRONG\nCy,\n",
+        "\u{feff}sep=;\r\nNom;Réponse\r\nRoe, Zoë;ESCAPED\r\nBo;WRONG\r\nCy;\r\n",
+        "Roe, Zoë\tRIGHT\rBo\tWRONG\rCy\tlink to follow",
+        "Homework 3\nCourse name,DS\n,\nName,Response 1\n\"Roe, Zoë\",RIGHT\nBo,WRONG\nCy,-\nOverall average,",
+        "Student,Section,Essay (17)\n    Points Possible,,10\n\"Roe, Zoë\",A,RIGHT\nBo,A,WRONG\nCy,B,",
+        "Last name,First name,Text\n\"Roe,\",Zoë,\"<p><a href=\"\"ESCAPED\"\">mine</a>&nbsp;</p>\"\nBo,,WRONG\nCy,,",
+        "Timestamp,Your name,Solve https://example.org/#v=1&load=0\n\
+         1/2/26,\"Roe, Zoë\",\"From https://example.org/#v=1&load=0 I got:\n\nRIGHT\nThanks\"\n\
+         1/2/26,Bo,\"https://example.org/#v=1&load=0&act=1\n0.crash.1\"\n1/3/26,Cy,\"No\ntime\"",
+        "Name,Response 1,Right answer 1\n\"Roe, Zoë\",RIGHT,RIGHT\nBo,WRONG,RIGHT\nCy,,RIGHT",
+    ] {
+        assert_eq!(
+            verdicts(&grade_file("class.csv", with_urls(export), &[])),
+            "Roe, Zoë=solved|Bo=out-of-time|Cy=unreadable",
+            "{export}"
+        );
+    }
+}
+
+#[test]
+fn names_survive_every_encoding() {
+    let text = with_urls("name\turl\r\nZoë\tRIGHT\r\n");
+    let utf16 = format!("\u{feff}{text}");
+    let utf16: Vec<u8> = utf16.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let latin = encoding_rs::WINDOWS_1252.encode(&text).0;
+    for bytes in [&utf16[..], &latin] {
+        assert_eq!(verdicts(&grade_file("class.txt", bytes, &[])), "Zoë=solved");
+    }
+    let text = text.replace("Zoë", "Зоя");
+    let cyrillic = encoding_rs::WINDOWS_1251.encode(&text).0;
+    let output = grade_file("class.txt", cyrillic, &["--encoding", "windows-1251"]);
+    assert_eq!(verdicts(&output), "Зоя=solved");
+}
+
+#[test]
+fn several_answer_columns_need_a_choice() {
+    let export = with_urls("Name,Response 1,Response 2\nAda,WRONG,RIGHT\nBo,RIGHT,\n");
+    assert_refused(&grade_file("class.csv", &export, &[]), "--column");
+    assert_refused(
+        &grade_file("class.csv", &export, &["--column", "Q9"]),
+        "Response 2",
+    );
+    for column in ["response 2", "3", "C"] {
+        let output = grade_file("class.csv", &export, &["--column", column]);
+        assert_eq!(verdicts(&output), "Ada=solved|Bo=unreadable");
+    }
+}
+
+#[test]
+fn a_workbook_gives_its_text_and_hyperlinks() {
+    let text =
+        |at: &str, text: &str| format!(r#"<c r="{at}" t="inlineStr"><is><t>{text}</t></is></c>"#);
+    let cells = [
+        text("A2", "Name") + &text("B2", "URL"),
+        text("A3", "Ada") + r#"<c r="B3" t="s"><v>0</v></c>"#,
+        text("A4", "Bo") + &text("B4", "my run"),
+        text("A5", "Cy") + r#"<c r="B5" t="str"><f>HYPERLINK("ESCAPED","run")</f><v>run</v></c>"#,
+        text("A6", "Di"),
+    ];
+    let sheet = format!(
+        r#"<sheetData><row>{}</row></sheetData><hyperlinks>
+        <hyperlink ref="B4" r:id="r1" location="v=1&amp;load=0&amp;act=10.crash.0"/></hyperlinks>"#,
+        cells.join("</row><row>")
+    );
+    let bytes = workbook(&with_urls(&sheet), &with_urls("<si><t>ESCAPED</t></si>"));
+    let output = grade_file("class.xlsx", bytes, &[]);
+    assert_eq!(
+        verdicts(&output),
+        "Ada=solved|Bo=solved|Cy=solved|Di=unreadable"
+    );
+    assert_eq!(rows(&output)[0]["line"], 3);
+}
+
+#[test]
+fn a_download_gives_one_verdict_per_student_as_folder_zip_or_files() {
+    let files = [
+        (
+            "Ada Roe_11_assignsubmission_file_/notes.txt",
+            "See my text.",
+        ),
+        (
+            "Ada Roe_11_assignsubmission_onlinetext_/onlinetext.html",
+            "<p>ESCAPED</p>",
+        ),
+        ("bo_LATE_123_456_my_answer.txt", "Here it is:\nWRONG\n"),
+        (
+            "cy_124_link.html",
+            r#"<meta http-equiv="Refresh" content="0; url=ESCAPED"/>"#,
+        ),
+        ("di.txt", "Sorry, I ran out of time."),
+        (".DS_Store", ""),
+    ]
+    .map(|(name, text)| (name, with_urls(text)));
+    let scratch = Scratch::named("download");
+    let folder = scratch.name().to_string();
+    let paths = files.each_ref().map(|(name, text)| {
+        let path = format!("{folder}/{name}");
+        std::fs::create_dir_all(Path::new(&path).parent().unwrap()).unwrap();
+        std::fs::write(&path, text).unwrap();
+        path
+    });
+    let archive = zip(&files.each_ref().map(|(name, text)| (*name, text.as_str())));
+    for output in [
+        grade(&[&folder]),
+        grade(&paths.each_ref().map(String::as_str)[..5]),
+        grade_file("download.zip", archive, &[]),
+    ] {
+        assert_eq!(
+            verdicts(&output),
+            "Ada Roe=solved|bo=out-of-time|cy=solved|di=unreadable"
+        );
+    }
+}
+
+#[test]
+fn the_gradebook_keeps_the_input_and_marks_repeats() {
+    let export = "Name;Email;Note;URL\n=1+1;a@x.org;@b;WRONG\nZoë;A@x.org;-2;RIGHT\nBo;b@x.org;\"a\n;b\";RIGHT&at=50\n";
+    let list = Scratch::holding("class.csv", with_urls(export));
+    let book = Scratch::named("grades.csv");
+    let (list_name, book_name) = (list.name().to_string(), book.name().to_string());
+    grade(&[&list_name, "--gradebook", &book_name]);
+    let expected = [
+        "\u{feff}Name;Email;Note;URL;outcome;actions used;reason;resubmission;identical solution",
+        "'=1+1;a@x.org;'@b;WRONG;out-of-time;1;Time ran out at tick 100, before the goal was reached.;1 of 2;",
+        "Zoë;A@x.org;'-2;RIGHT;solved;1;Goal reached at tick 10 with 1 action.;2 of 2;group 1",
+        "Bo;b@x.org;a\n;b;RIGHT&at=50;solved;1;Goal reached at tick 10 with 1 action.;;group 1\r\n",
+    ];
+    assert_eq!(
+        book.text().replace('"', ""),
+        with_urls(&expected.join("\r\n"))
+    );
+    assert!(book.text().contains(";\"a\n;b\";"));
+    assert_refused(
+        &grade(&[&list_name, "--gradebook", &list_name]),
+        "also an input",
+    );
+    assert_eq!(list.text(), with_urls(export));
+}
+
+#[test]
+fn a_failure_from_another_epoch_is_not_final() {
+    let epoch = EPOCH - 1;
+    let list =
+        format!("a RIGHT&epoch={epoch}\nb WRONG&epoch={epoch}\nc WRONG&seed=9&epoch={epoch}");
+    let output = grade_file("class.txt", with_urls(&list), &[]);
+    assert_eq!(verdicts(&output), "a=solved|b=other-epoch|c=changed-setup");
+    let reason = rows(&output)[1]["reason"].to_string();
+    assert!(reason.contains(commit_of_epoch(epoch).unwrap()), "{reason}");
+}
+
+#[test]
+fn the_shared_control_run_agrees_with_the_judge() {
+    let text = "# Late\n\nSettings: load=0\n\nGoal: primary\n\nHold: 2 s\n\nTools: crash\n";
+    let story = engine::scenario::Telling::read(text).unwrap();
+    let challenge = story.challenge().unwrap();
+    let first = |last| engine::judge::first_idle_success(&challenge, &story.run, last).unwrap();
+    let judge = engine::judge::Judge::new(challenge.clone(), &story.run, &story.run).unwrap();
+    let tick = judge.finish().tick;
+    assert_eq!((first(tick - 1), first(tick)), (None, Some(tick)));
+}
+
+#[test]
+fn the_handout_url_names_the_challenge() {
+    let packed = miniz_oxide::deflate::compress_to_vec_zlib(CHALLENGE.as_bytes(), 1);
+    let packed = base64::engine::general_purpose::URL_SAFE_NO_PAD.encode(packed);
+    let handout = format!("https://example.org/#v=1&load=0&text={packed}z");
+    for (solution, code) in [(RIGHT, 0), (WRONG, 1)] {
+        assert_eq!(
+            fuzz(&format!("challenge {handout} {solution}"))
+                .status
+                .code(),
+            Some(code)
+        );
+    }
+    let built_in = fuzz("challenge https://example.org/#challenge=failover");
+    assert!(stdout(&built_in).starts_with("Trigger a failover"));
+}
+
+#[test]
+fn oversized_and_truncated_input_is_refused() {
+    let list = with_urls("a,RIGHT\n").repeat(10_001);
+    assert_refused(&grade_file("class.csv", list, &[]), "more than 10000");
+    let truncated = with_urls("a,\"See\nRIGHT\"\nb,\"See\nRIG");
+    assert_refused(&grade_file("class.csv", truncated, &[]), ":3: a quote");
+    let long = format!("<si><t>{}</t></si>", "x".repeat(1 << 16));
+    let sheet = format!(
+        "<sheetData><row>{}</row></sheetData>",
+        r#"<c t="s"><v>0</v></c>"#.repeat(300)
+    );
+    assert_refused(
+        &grade_file("class.xlsx", workbook(&sheet, &long), &[]),
+        "MiB of text",
+    );
+    let mut inflated = workbook("", "");
+    // Declare 2 GiB as the first entry's size in the central directory.
+    let entry = inflated
+        .windows(4)
+        .position(|magic| magic == b"PK\x01\x02")
+        .unwrap();
+    inflated[entry + 27] = 0x7f;
+    assert_refused(&grade_file("class.xlsx", inflated, &[]), "when unpacked");
+}
