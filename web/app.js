@@ -71,7 +71,7 @@ class App extends HTMLElement {
       redraw,
       listenToTouches(() => app.audience.touch()),
       followTheme(store, query.get("theme")),
-      listenToGifts((text) => void opener.open(text, { isCalm: true, isGiven: true })),
+      listenToGifts(store, (text) => void opener.open(text, { isCalm: true, isGiven: true })),
       ...(isEmbed ? [] : [listenToKeys(app), followAddress(app, open)]),
       animate(this.#parts),
     ];

@@ -7,27 +7,32 @@ import { hasRun } from "../pure/link.js";
 import { isTitled } from "../pure/story/playback.js";
 import { decodeText } from "../pure/text-encoding.js";
 
+/** @typedef {import("../state/store.js").Store} Store */
+
 /** The engine looks through no longer text, and says so; a film is not read to its end for that. */
 const BYTES_MAX = 16 * 1024 * 1024;
 /** Marks a drag that began on this page, such as a slip while selecting text. */
-const OWN_DRAG = "application/x-vsr-playground";
+export const OWN_DRAG = "application/x-vsr-playground";
 
 /**
- * @param {Blob} file
+ * @param {File} file
+ * @param {Store} store
  * @returns {Promise<string>}
  */
-export async function textOfFile(file) {
+export async function textOfFile(file, store) {
   // Decoded as UTF-16, a truncated file would shrink below the limit.
   if (file.size > BYTES_MAX) return file.slice(0, BYTES_MAX + 1).text();
-  return decodeText(new Uint8Array(await file.arrayBuffer()));
+  const notice = `${file.name} is not UTF-8, so it was read as Windows-1252. If letters look wrong, save it as UTF-8.`;
+  return decodeText(new Uint8Array(await file.arrayBuffer()), () => store.notify(notice, "warn"));
 }
 
 /**
  * Opens what is dropped on the page or pasted there: a file of a run or a story, a link dragged from elsewhere, a text.
+ * @param {Store} store
  * @param {(text: string) => void} open
  * @returns {() => void} lets go of it
  */
-export function listenToGifts(open) {
+export function listenToGifts(store, open) {
   const isField = (/** @type {Event} */ event) => {
     const target = event.composedPath()[0];
     return target instanceof Element && target.matches("input, textarea");
@@ -42,12 +47,12 @@ export function listenToGifts(open) {
     event.preventDefault();
     if (event.dataTransfer.types.includes(OWN_DRAG)) return;
     const isFile = event.dataTransfer.files.length > 0;
-    const text = await textOf(event.dataTransfer);
+    const text = await textOf(event.dataTransfer, store);
     if (isFile ? text.trim() !== "" : isTitled(text) || hasRun(text)) open(text);
   };
   const paste = async (/** @type {ClipboardEvent} */ event) => {
     if (isField(event) || !event.clipboardData) return;
-    const text = await textOf(event.clipboardData);
+    const text = await textOf(event.clipboardData, store);
     // Whatever else is pasted beside a field does nothing on any page.
     if (isTitled(text) || hasRun(text)) open(text);
   };
@@ -65,9 +70,10 @@ export function listenToGifts(open) {
 
 /**
  * @param {DataTransfer} data
+ * @param {Store} store
  * @returns {Promise<string>}
  */
-async function textOf(data) {
+async function textOf(data, store) {
   const [file] = data.files;
-  return file ? textOfFile(file) : data.getData("text/plain");
+  return file ? textOfFile(file, store) : data.getData("text/plain");
 }

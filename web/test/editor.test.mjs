@@ -1,49 +1,135 @@
-/** Draft storage and completion in the story editor. */
+/** Draft storage, generated stories and completion in the story editor. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { engine } from "../e2e/person.mjs";
+import { captionOf, summarize } from "../pure/editor/captions.js";
 import { completionsFor } from "../pure/editor/completion.js";
 import { composeStory } from "../pure/editor/compose.js";
+import { findStaleCaptions, isGeneratedWording } from "../pure/editor/stale-captions.js";
 import { Drafts } from "../state/editor/drafts.js";
 
-/** Node 20 has no localStorage. @returns {Storage} */
-function memoryStorage(limit = 1000) {
-  /** @type {any} */
+const EPOCH = 9;
+const story = (name) => `# ${name}\n\n${Array.from({ length: 40 }, (_, index) => name + index).join(" ")}`;
+const texts = (records) => records.map(({ text }) => text);
+
+/** Node 20 has no localStorage. */
+function browser(quota = Number.POSITIVE_INFINITY) {
   const storage = Object.create({
-    getItem: (/** @type {string} */ key) => storage[key] ?? null,
-    removeItem: (/** @type {string} */ key) => delete storage[key],
-    setItem(/** @type {string} */ key, /** @type {string} */ value) {
-      if (value.length > limit) throw new DOMException("", "QuotaExceededError");
+    getItem: (key) => storage[key] ?? null,
+    removeItem: (key) => delete storage[key],
+    setItem(key, value) {
+      if (Object.values({ ...storage, [key]: value }).join("").length > self.quota) throw new DOMException("", "QuotaExceededError");
       storage[key] = value;
     },
   });
-  return storage;
+  const self = { storage, quota, now: 0, tab: () => new Drafts(() => storage, () => ++self.now) };
+  return self;
 }
 
-/** @param {Drafts} drafts */
-const texts = (drafts) => drafts.list().map(({ text }) => text).sort();
-
-test("two tabs that edit one draft keep both versions", () => {
-  const storage = memoryStorage();
-  const [one, two] = [new Drafts(() => storage), new Drafts(() => storage)];
-  const draft = one.create("a");
-  assert.deepEqual(two.create("a"), draft);
+test("two tabs that edit one draft keep both texts", () => {
+  const { tab } = browser();
+  const [one, two] = [tab(), tab()];
+  const draft = one.create("a", EPOCH);
+  assert.deepEqual(two.create("a", EPOCH), draft);
   const [first, second] = [one.save(draft, "ab"), two.save(draft, "ac")];
   one.save(first, "abb");
-  one.delete(second.id);
+  one.delete(second);
+  two.reconcile(second);
+  assert.equal(two.failure(second.id), "deleted");
   two.save(second, "acc");
-  assert.deepEqual(texts(one), ["abb", "acc"]);
+  assert.deepEqual(texts(one.list()), ["acc", "abb"]);
 });
 
-test("a draft that does not fit stays in memory, and is stored once it fits", () => {
-  const storage = memoryStorage(60);
-  storage.setItem("vsr-draft:damaged", "{");
-  const drafts = new Drafts(() => storage);
-  const draft = drafts.save(drafts.create("a"), "b".repeat(99));
-  assert.equal(drafts.failure(draft.id), "full");
-  assert.deepEqual([texts(drafts), texts(new Drafts(() => storage))], [[draft.text], ["a"]]);
-  drafts.save(draft, "c");
-  assert.deepEqual([drafts.hasUnsaved, texts(drafts)], [false, ["c"]]);
+test("text that only another tab still shows becomes a version", () => {
+  const { tab } = browser();
+  const [one, two] = [tab(), tab()];
+  const draft = one.create(story("a"), EPOCH);
+  one.save(draft, `${draft.text}!`);
+  assert.deepEqual(one.versions(draft.id), []);
+  two.reconcile(draft);
+  assert.deepEqual(texts(one.versions(draft.id)), [draft.text]);
+});
+
+test("a held Backspace keeps the whole text, once", () => {
+  const drafts = browser().tab();
+  let draft = drafts.create(story("a"), EPOCH);
+  while (draft.text.length > 5) draft = drafts.save(draft, draft.text.slice(0, -1));
+  assert.deepEqual(texts(drafts.versions(draft.id)), [story("a")]);
+});
+
+test("minor versions are thinned out, replaced stories never, and Undo brings both back", () => {
+  const page = browser();
+  const drafts = page.tab();
+  const stories = Array.from({ length: 10 }, (_, index) => story(`s${index}x`));
+  let draft = drafts.create("", EPOCH);
+  for (const text of stories) {
+    draft = drafts.save(draft, text);
+    for (let word = 0; word < 20; word += 1) {
+      page.now += 5000;
+      draft = drafts.save(draft, `${draft.text} more`);
+    }
+  }
+  const versions = texts(drafts.versions(draft.id));
+  assert.equal(versions.length, 50);
+  for (const text of stories.slice(0, -1)) assert.ok(versions.includes(text + " more".repeat(20)), text);
+  const undo = drafts.delete(draft);
+  assert.deepEqual(Object.keys(page.storage), []);
+  undo();
+  assert.deepEqual(texts(drafts.versions(drafts.list()[0].id)), versions);
+});
+
+test("at any quota, a stored story is not overwritten before it is stored as a version", () => {
+  const outcomes = new Set();
+  for (let quota = 250; quota < 900; quota += 10) {
+    const page = browser(quota);
+    page.storage["vsr-draft:damaged"] = "{";
+    const drafts = page.tab();
+    const draft = drafts.save(drafts.create(story("a"), EPOCH), story("bb"));
+    const everything = (tab) => texts([...tab.list(), ...tab.versions(draft.id)]);
+    assert.ok(everything(page.tab()).includes(story("a")), `quota ${quota}`);
+    assert.equal(everything(page.tab()).includes(story("bb")), drafts.failure(draft.id) === null);
+    outcomes.add(drafts.failure(draft.id));
+    page.quota = 2000;
+    drafts.save(draft, draft.text);
+    assert.deepEqual([drafts.hasUnsaved, everything(page.tab())], [false, [story("bb"), story("a")]]);
+  }
+  assert.deepEqual([...outcomes], ["full", null]);
+});
+
+test("a full storage gives up minor versions for the draft", () => {
+  const page = browser(1500);
+  const drafts = page.tab();
+  let draft = drafts.save(drafts.create(story("a"), EPOCH), story("b"));
+  for (let word = 0; word < 30; word += 1) {
+    page.now += 5000;
+    draft = drafts.save(draft, `${draft.text} more`);
+  }
+  assert.equal(drafts.hasUnsaved, false);
+  assert.ok(texts(page.tab().versions(draft.id)).includes(story("a")));
+});
+
+test("every generated statement is recognised, and is not stale in the state that it describes", async () => {
+  const { Playground } = await engine("captions");
+  const wordings = new Set();
+  for (const keys of ["seed=1&faults=heavy", "seed=2&replicas=5&faults=heavy", "act=50.send.c0.hi_200.clog.0to1.0_300.crash.0_1000.cut.1-2"]) {
+    const run = new Playground(`v=1&${keys}`);
+    let before = summarize(run.frame());
+    for (let step = 0; step < 60; step += 1) {
+      run.advance_ticks(40);
+      const summary = summarize(run.frame());
+      const card = captionOf([], before, summary);
+      for (const sentence of [card.title, ...card.text.split(/(?<=\.) /)].filter(Boolean)) {
+        assert.ok(isGeneratedWording(sentence), `add the wording of "${sentence}" to stale-captions.js`);
+        wordings.add(sentence.replace(/\d+/g, ""));
+      }
+      const observed = [before, summary].map((each) => ({ summary: each, actions: [] }));
+      assert.deepEqual(findStaleCaptions({ title: "", words: "", cards: [card] }, observed), []);
+      before = summary;
+    }
+    run.free();
+  }
+  assert.ok(wordings.size > 12, [...wordings].join("\n"));
 });
 
 test("a run with more actions than fit in a URL ends early, and skips none before that", () => {

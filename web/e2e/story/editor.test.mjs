@@ -1,7 +1,6 @@
-/** Making a story from a run, editing it, and keeping its drafts. */
+/** Making a story from a run, and editing it. */
 
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { sendAction } from "../../pure/data.js";
 import { splitStory } from "../../pure/story/url.js";
@@ -9,6 +8,7 @@ import { violatedProperties } from "../../pure/violations.js";
 import { isClean } from "../axe.mjs";
 import { openHost, pressPlay } from "../host-page.mjs";
 import { engine, Person, QUICK } from "../person.mjs";
+import { download, editor, openEditor, replaceText, text } from "./editor-controls.mjs";
 
 /** @type {import("../host-page.mjs").Host} */
 let host;
@@ -18,30 +18,7 @@ before(async () => {
 after(() => host?.close());
 
 /** @param {Person} person */
-const editor = ({ page }) => page.getByRole("region", { name: "Story editor" });
-/** @param {Person} person */
-const text = ({ page }) => page.getByRole("textbox", { name: "Story Markdown" });
-/** @param {Person} person */
 const card = ({ page }) => page.getByRole("article", { name: "Story" });
-
-/** @param {Person} person */
-async function openEditor(person, button = "Make a story from this run") {
-  await person.button(button).click();
-  await editor(person).getByText("No errors.").waitFor();
-  await person.stands();
-}
-
-/** @param {Person} person @param {string} markdown */
-async function replaceText(person, markdown) {
-  await text(person).press("ControlOrMeta+a");
-  await person.page.keyboard.insertText(markdown);
-}
-
-/** @param {Person} person */
-async function download(person) {
-  const [file] = await Promise.all([person.page.waitForEvent("download"), person.button("Download").click()]);
-  return readFile(await file.path(), "utf8");
-}
 
 test("partition, send, heal, make a story, edit a caption, and play its embed on another origin", async () => {
   const person = await Person.calm(host.site, { permissions: ["clipboard-read", "clipboard-write"] });
@@ -180,8 +157,42 @@ test("on a phone with blocked storage, the editor warns and keeps the draft", as
   await openEditor(person);
   await editor(person).getByText("Not saved: this browser blocks storage.").waitFor();
   await replaceText(person, "# Mine\n\n## One\n\n    9.heal\n\nStill here.");
-  for (const name of ["Close the editor", "Drafts", "Mine Not saved"]) await person.button(name).tap();
+  for (const name of ["Close the editor", "Drafts", /^Mine Not saved/]) await person.button(name).tap();
   await text(person).getByText("Still here.").tap();
   await card(person).getByText("Still here.").waitFor();
+  await person.close();
+});
+
+test("adding an action keeps the header, and captions are flagged once they are stale", async () => {
+  const person = await Person.calm(host.site);
+  await person.open(`v=1&seed=7&${QUICK}&act=30.crash.0_31.send.c0.hello&at=200`);
+  await openEditor(person);
+  const generated = await download(person);
+  const header = "# My *failover*\n\nWhy R1 takes over. <!-- check this -->\n\nTags: mine, failover\n\nSource: [A paper](https://example.org/paper)\n\n";
+  const mine = generated.replace(/^.*?(?=Settings)/s, header).replace(/^R0 is down\./m, "My own sentence. $&");
+  const addAction = async (markdown) => {
+    await replaceText(person, markdown);
+    await person.at(200);
+    await person.acts(person.button("Send"));
+    await openEditor(person, "Add my actions");
+    return download(person);
+  };
+  const extended = await addAction(mine);
+  assert.ok(extended.startsWith(mine.slice(0, mine.indexOf("## "))), extended);
+  assert.match(extended, /My own sentence.*\d+\.send.*\d+\.send/s);
+  assert.match(await addAction(`${mine}\n---\n\nLevel: advanced\n`), /^# My \*failover\*\n\nWhy R1.*Level: advanced.*Tags: mine, failover.*example.org\/paper.*## Crash R0/s);
+
+  await replaceText(person, mine.replace("seed=7", "seed=8").replace("load=0.2", "load=0.05"));
+  await person.button(/^Line \d+, warning: stale caption, not true in this run: .* op \d+\./).first().waitFor();
+  await isClean(person, "editor with warnings");
+  await openEditor(person, "Update captions");
+  assert.match(await download(person), /My own sentence\. R0 is down/);
+
+  await replaceText(person, "# R0 crashes\n\n## Crash R0\n\n    100.crash.2\n\nMine. R0 is down.\n");
+  await editor(person).getByText("2 warnings.").waitFor();
+  await person.button("Share URL").click();
+  await person.button("Close").click();
+  await openEditor(person, "Update captions");
+  assert.match(await download(person), /^# R2 crashes\n.*## Crash R2\n.*Mine\. R2 is down\./s);
   await person.close();
 });

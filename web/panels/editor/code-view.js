@@ -104,12 +104,19 @@ const lineOf = ({ state: { doc } }, number) => doc.line(Math.max(1, Math.min(num
 
 /** @param {EditorView} view @param {EditorSession["problems"]} problems */
 export function markProblems(view, problems) {
-  const diagnostics = problems.map(({ line, message }) => {
+  const diagnostics = problems.map(({ line, message, isWarning }) => {
     const { to, text } = lineOf(view, line);
-    return { from: to - text.trimStart().length, to, message, severity: /** @type {const} */ ("error") };
+    return { from: to - text.trimStart().length, to, message, severity: /** @type {"warning" | "error"} */ (isWarning ? "warning" : "error") };
   });
   // The list of errors takes space from the text, and must not cover the cursor.
   view.dispatch(setDiagnostics(view.state, diagnostics), { scrollIntoView: view.hasFocus && problems.length > 0 });
+}
+
+/** An edit that Ctrl+Z undoes. @param {EditorView} view @param {string} text */
+export function replaceText(view, text) {
+  const { doc, selection } = view.state;
+  if (text !== doc.toString()) view.dispatch({ changes: { from: 0, to: doc.length, insert: text }, selection: { anchor: Math.min(selection.main.head, text.length) } });
+  view.focus();
 }
 
 /** @param {EditorView} view @param {number} line */

@@ -1,11 +1,16 @@
-/** The story editor panel: toolbar, text, errors, and the list of drafts. Loaded on demand. */
+/** The story editor panel: toolbar, text, errors and warnings. Loaded on demand. */
 
 import { html, nothing } from "lit";
+import { OWN_DRAG } from "../../browser/given.js";
 import { save } from "../../browser/picture-files.js";
+import { titleOf } from "../../pure/editor/versions.js";
+import { isTitled } from "../../pure/story/playback.js";
 import { drafts, EditorSession } from "../../state/editor/session.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
-import { createCodeView, goToLine, markProblems } from "./code-view.js";
+import { createCodeView, goToLine, markProblems, replaceText } from "./code-view.js";
+import "./draft-lists.js";
+import { openFiles } from "./files.js";
 import { editorStyles } from "./styles.js";
 
 /** @typedef {import("../../state/editor/drafts.js").Draft} Draft */
@@ -14,10 +19,11 @@ const PROBLEMS_LISTED = 20;
 const NOT_SAVED = {
   full: "Not saved: browser storage is full. Download the story, or delete other drafts.",
   blocked: "Not saved: this browser blocks storage. Download the story before you leave.",
+  deleted: "Not saved: another tab deleted this draft. Edit it to save it again.",
 };
 
-/** @param {Draft} draft */
-const titleOf = ({ text }) => /^(?:#|title:)[ \t]+(.{1,80})/imu.exec(text)?.[1].replaceAll("\\", "") ?? "Untitled story";
+/** @param {number} count @param {string} noun */
+const counted = (count, noun) => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 window.addEventListener("beforeunload", (event) => {
   if (drafts.hasUnsaved) event.preventDefault();
@@ -34,9 +40,10 @@ export class StoryEditor extends Panel {
   #view = null;
   /** @type {EditorSession["problems"]} */
   #marked = [];
-  /** Kept for Undo. @type {Draft[]} */
-  #deleted = [];
-  #redraw = () => this.requestUpdate();
+  /** The values of `session.opened` for which the view was made, and for which versions are listed. */
+  #viewOf = 0;
+  #versionsOf = 0;
+  #listeners = new AbortController();
 
   constructor() {
     super();
@@ -51,23 +58,61 @@ export class StoryEditor extends Panel {
   /** @override */
   connectedCallback() {
     super.connectedCallback();
-    this.#session = new EditorSession(this.app, this.#redraw);
-    window.addEventListener("storage", this.#redraw);
+    this.#session = new EditorSession(this.app, () => this.requestUpdate());
+    this.#listeners = new AbortController();
+    // Capturing comes before CodeMirror, which would insert a file into the text, and before the page, which would only play it.
+    const options = { capture: true, signal: this.#listeners.signal };
+    window.addEventListener("drop", (event) => this.#takeStory(event, event.dataTransfer), options);
+    window.addEventListener("paste", (event) => this.#takeStory(event, event.clipboardData), options);
+    window.addEventListener("keydown", (event) => this.#saveOnKey(event), options);
+    window.addEventListener("storage", () => this.#reconcile(), options);
   }
 
   /** @override */
   disconnectedCallback() {
     super.disconnectedCallback();
-    window.removeEventListener("storage", this.#redraw);
+    this.#listeners.abort();
     const { draft } = this.#session;
     // The page is rebuilt after a long seek. The next panel must resume this draft, not make it again.
     if (draft && this.state.editor === this.#request) this.app.store.openEditor({ kind: "restore", id: draft.id });
     this.#session.open(null);
   }
 
+  /** Files, and a story that is dropped or pasted outside any text field, become drafts. @param {Event} event @param {DataTransfer | null} data */
+  #takeStory(event, data) {
+    if (!data) return;
+    const text = data.getData("text/plain");
+    const isInField = event.composedPath().some((node) => node instanceof Element && node.matches("input, textarea, .cm-content"));
+    // Word processors put an image of the selection on the clipboard, beside its text.
+    const hasFiles = data.files.length > 0 && !(event.type === "paste" && text !== "");
+    if (!hasFiles && (isInField || !isTitled(text) || data.types.includes(OWN_DRAG))) return;
+    event.preventDefault();
+    event.stopPropagation();
+    void openFiles(hasFiles ? [...data.files] : [new File([text], "The text")], this.#session, this.app);
+  }
+
+  /** @param {KeyboardEvent} event */
+  #saveOnKey(event) {
+    // On a layout without Latin letters, shortcuts go by the key's position.
+    const isS = /^[ -~]$/.test(event.key) ? event.key.toLowerCase() === "s" : event.code === "KeyS";
+    const session = this.#session;
+    if (!isS || !(event.ctrlKey || event.metaKey) || event.altKey || event.shiftKey || !session.draft) return;
+    event.preventDefault();
+    if (event.repeat) return;
+    drafts.keep(session.draft);
+    if (drafts.failure(session.draft.id)) session.edit(session.draft.text);
+    if (drafts.failure(session.draft.id)) void this.#download(session.draft);
+    else this.app.store.notify("Saved in this browser. Press Download for a file.");
+  }
+
+  #reconcile() {
+    if (this.#session.draft) drafts.reconcile(this.#session.draft);
+    this.requestUpdate();
+  }
+
   /** @override @param {Readonly<import("../panel.js").State>} state */
   watched(state) {
-    return [state.editor, branchOf(state)?.telling];
+    return [state.editor, branchOf(state)?.telling, branchOf(state)?.acts.length];
   }
 
   /** @override */
@@ -85,90 +130,117 @@ export class StoryEditor extends Panel {
     return html`<section aria-label="Story editor">
       <div class="bar">
         <h2 tabindex="-1" class=${draft ? "optional" : ""}>${draft || isLoading ? "Story editor" : "Drafts"}</h2>
-        ${draft ? this.#buttons(draft) : nothing}
+        <div class="tools">${this.#buttons(draft)}</div>
         <button class="quiet close" aria-label="Close the editor" @click=${() => this.app.store.closeEditor()}>×</button>
       </div>
       ${warning ? html`<p class="warning" role="alert">${warning}</p>` : nothing}
-      ${draft ? this.#text(draft) : isLoading ? html`<p class="list" role="status">Preparing the story…</p>` : this.#list()}
+      ${draft ? this.#text(draft) : isLoading ? html`<p class="list" role="status">Preparing the story…</p>` : html`<vsr-drafts .session=${session} .app=${this.app}></vsr-drafts>`}
     </section>`;
   }
 
-  /** @param {Draft} draft */
+  /** @param {Draft | null} draft */
   #buttons(draft) {
     const { store } = this.app;
-    const name = titleOf(draft).toLowerCase().match(/[\p{L}\p{N}]+/gu)?.join("-") ?? "story";
-    return html`<button @click=${() => this.#session.open(null)}>Drafts</button>
-      <button @click=${() => save(new Blob([draft.text], { type: "text/markdown" }), `${name}.md`)}>Download</button>
-      <button @click=${() => this.#fromStart(() => store.share("post"))}>Embed</button>
-      <button class="main" @click=${() => this.#fromStart(() => store.share("link"))}>Share URL</button>`;
+    const session = this.#session;
+    const showsVersions = this.#versionsOf === session.opened;
+    const toggleVersions = () => {
+      this.#versionsOf = showsVersions ? 0 : session.opened;
+      this.requestUpdate();
+    };
+    return html`<span>
+        <button @click=${() => session.create()}>New</button>
+        <button @click=${() => this.renderRoot.querySelector("input")?.click()}>Open</button>
+        <input type="file" multiple hidden @change=${this.#openChosen} />
+        ${draft ? html`<button @click=${() => session.open(null)}>Drafts</button><button aria-pressed=${showsVersions} @click=${toggleVersions}>Versions</button>` : nothing}
+      </span>
+      ${
+        draft
+          ? html`<span>
+              <button @click=${() => this.#download(draft)}>Download</button>
+              <button @click=${() => this.#fromStart(() => store.share("post"))}>Embed</button>
+              <button class="main" @click=${() => this.#fromStart(() => store.share("link"))}>Share URL</button>
+            </span>`
+          : nothing
+      }`;
+  }
+
+  /** @param {Event} event */
+  async #openChosen(event) {
+    const input = /** @type {HTMLInputElement} */ (event.target);
+    await openFiles([...(input.files ?? [])], this.#session, this.app);
+    // Choosing the same file again must fire another event.
+    input.value = "";
+  }
+
+  /** @param {Draft} draft */
+  async #download({ text }) {
+    const name = titleOf(text).toLowerCase().match(/[\p{L}\p{N}]+/gu)?.join("-") ?? "story";
+    save(new Blob([await this.#session.fileText()], { type: "text/markdown" }), `${name}.md`);
   }
 
   /** @param {() => void} then runs once the current text is shown from its cover */
   async #fromStart(then) {
     if (await this.#session.rewind()) return then();
-    const [problem] = this.#session.problems;
-    if (!problem || !this.#view) return;
+    const [problem] = this.#session.errors;
+    if (!problem) return;
     this.app.store.notify(`Fix the error on line ${problem.line} first. You can still download the text.`, "warn");
-    goToLine(this.#view, problem.line);
+    await this.#goTo(problem.line);
   }
 
   /** @param {Draft} draft */
   #text(draft) {
-    const { problems, playable, isShown } = this.#session;
+    const session = this.#session;
+    const { problems, errors, playable, isShown, stale } = session;
     const failure = drafts.failure(draft.id);
-    const errors = `${problems.length} ${problems.length === 1 ? "error" : "errors"}.${isShown ? " Showing the last working version." : ""}`;
-    const status = problems.length > 0 ? errors : !playable ? "Checking…" : isShown ? "No errors." : "The cluster shows another run.";
+    const showsVersions = this.#versionsOf === session.opened;
+    const warnings = problems.length - errors.length;
+    const failed = `${counted(errors.length, "error")}.${isShown ? " Showing the last working version." : ""}`;
+    const passed = warnings > 0 ? `${counted(warnings, "warning")}.` : "No errors.";
+    const status = errors.length > 0 ? failed : !playable ? "Checking…" : isShown ? passed : "The cluster shows another run.";
+    const branch = branchOf(this.state);
+    const canAddActions = branch?.acts.length && isShown && errors.length === 0 && !playable?.story.challenge_fields;
     return html`${failure ? html`<p class="warning" role="alert">${NOT_SAVED[failure]}</p>` : nothing}
-      <div class="code"></div>
-      <ul class="problems" aria-label="Errors" ?hidden=${problems.length === 0}>
-        ${problems.slice(0, PROBLEMS_LISTED).map(({ line, message }) => html`<li><button @click=${() => this.#view && goToLine(this.#view, line)}><b>Line ${line}:</b> ${message}</button></li>`)}
+      ${this.#epochNotice()}
+      ${showsVersions ? html`<vsr-versions .session=${session} .draft=${draft}></vsr-versions>` : nothing}
+      <div class="code" ?hidden=${showsVersions}></div>
+      <ul class="problems" aria-label="Errors and warnings" ?hidden=${problems.length === 0 || showsVersions}>
+        ${problems.slice(0, PROBLEMS_LISTED).map(
+          ({ line, message, isWarning }) => html`<li>
+            <button class=${isWarning ? "minor" : ""} @click=${() => this.#goTo(line)}><b>Line ${line}${isWarning ? ", warning" : ""}:</b> ${message}</button>
+          </li>`,
+        )}
       </ul>
       <div class="foot">
         <span role="status">${status} ${failure ? "" : "Draft saved."}</span>
+        ${stale.length > 0 ? html`<button class="link" @click=${() => this.#replace(session.withFreshCaptions())}>Update captions</button>` : nothing}
+        ${canAddActions ? html`<button class="link" @click=${() => this.app.store.openEditor({ kind: "run", branch })}>Add my actions</button>` : nothing}
         <button class="link" @click=${() => this.#fromStart(() => this.app.store.play())}>Play story</button>
         <a href="docs/editor.html" target="_blank">Syntax</a>
       </div>`;
   }
 
-  #list() {
-    const all = drafts.list();
-    const deleted = this.#deleted.at(-1);
-    const open = (/** @type {Draft} */ draft) => this.#session.open(drafts.failure(draft.id) ? drafts.save(draft, draft.text) : draft);
-    return html`<div class="list">
-      <vsr-authoring .app=${this.app} .listsDrafts=${false}></vsr-authoring>
-      <p class="soft">${all.length === 0 ? "No drafts yet." : "Drafts are stored in this browser only."}</p>
-      ${deleted ? html`<p role="status">Deleted “${titleOf(deleted)}”. <button class="link undo" @click=${this.#undoDelete}>Undo</button></p>` : nothing}
-      <ul aria-label="Drafts">
-        ${all.map(
-          (draft) => html`<li>
-            <button class="draft" @click=${() => open(draft)}>
-              <b>${titleOf(draft)}</b> <span class="soft small">${drafts.failure(draft.id) ? "Not saved" : new Date(draft.savedAt).toLocaleString()}</span>
-            </button>
-            <button class="quiet" aria-label="Delete ${titleOf(draft)}" @click=${() => this.#delete(draft)}>Delete</button>
-          </li>`,
-        )}
-      </ul>
-    </div>`;
+  #epochNotice() {
+    const session = this.#session;
+    if (!session.otherEpoch) return nothing;
+    const { draft, current, link } = session.otherEpoch;
+    return html`<p class="warning" role="note">
+      Written for engine epoch ${draft}. The preview and Share use epoch ${current}, where the run may differ.
+      ${link && draft < current ? html`<a href="./#${link}" target="_blank">Play on epoch ${draft}</a>` : nothing}
+      <button class="link" @click=${async () => this.#replace(await session.moveToCurrentEpoch())}>Move to epoch ${current}</button>
+    </p>`;
   }
 
-  /** @param {Draft} draft */
-  #delete(draft) {
-    drafts.delete(draft.id);
-    this.#deleted.push(draft);
-    void this.#focusAfterUpdate(".undo");
+  /** @param {string | null} text */
+  #replace(text) {
+    if (this.#view && text !== null) replaceText(this.#view, text);
   }
 
-  #undoDelete() {
-    const draft = this.#deleted.pop();
-    if (draft) drafts.create(draft.text);
-    void this.#focusAfterUpdate(".draft");
-  }
-
-  /** @param {string} selector */
-  async #focusAfterUpdate(selector) {
+  /** @param {number} line */
+  async #goTo(line) {
+    this.#versionsOf = 0;
     this.requestUpdate();
     await this.updateComplete;
-    /** @type {HTMLElement | null} */ (this.renderRoot.querySelector(selector))?.focus();
+    if (this.#view) goToLine(this.#view, line);
   }
 
   /** @override */
@@ -179,7 +251,8 @@ export class StoryEditor extends Panel {
   /** @override */
   updated() {
     const parent = this.renderRoot.querySelector(".code");
-    if (parent !== (this.#view?.dom.parentElement ?? null)) {
+    if (parent !== (this.#view?.dom.parentElement ?? null) || (parent && this.#viewOf !== this.#session.opened)) {
+      this.#viewOf = this.#session.opened;
       this.#view?.destroy();
       this.#view = parent && createCodeView(parent, this.#session);
       // On a phone, focusing the text would raise the keyboard over the preview.

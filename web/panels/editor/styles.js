@@ -10,6 +10,7 @@ export const editorStyles = css`
   section {
     display: flex;
     flex-direction: column;
+    overflow-y: auto;
     overflow-wrap: anywhere;
   }
   .bar,
@@ -20,16 +21,26 @@ export const editorStyles = css`
     padding: 4px 6px 4px 12px;
   }
   .bar {
-    container-type: inline-size;
+    align-items: start;
     border-bottom: 1px solid var(--rule);
     font-size: 14px;
   }
   .bar button {
-    padding-inline: min(9px, 2cqw);
+    padding-inline: 8px;
+  }
+  .tools,
+  .tools span {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 4px;
+  }
+  .tools {
+    flex: 1;
+    justify-content: space-between;
   }
   h2 {
-    flex: 1 1 100%;
-    margin: 0;
+    margin: 0 8px 0 0;
+    line-height: 30px;
   }
   h2:focus-visible {
     outline: none;
@@ -40,15 +51,17 @@ export const editorStyles = css`
     font-size: 18px;
     line-height: 1;
   }
-  @container (width < 430px) {
-    .optional {
-      position: absolute;
-      clip-path: inset(50%);
-    }
+  .optional {
+    position: absolute;
+    clip-path: inset(50%);
+  }
+  .bar [aria-pressed="true"] {
+    border-color: var(--ink);
+    background: var(--press);
   }
   .code {
     flex: 1;
-    min-height: 0;
+    min-height: 64px;
     font-size: 13.5px;
   }
   /* iOS zooms in on smaller text when it gets the focus. */
@@ -62,12 +75,18 @@ export const editorStyles = css`
     background: var(--mark);
     font-size: 14px;
   }
+  .warning :is(a, button) {
+    margin-right: 8px;
+    color: inherit;
+    white-space: nowrap;
+  }
   ul {
     margin: 0;
     padding: 0;
     list-style: none;
   }
   .problems {
+    flex: none;
     max-height: 25%;
     overflow: auto;
     border-top: 1px solid var(--rule);
@@ -82,30 +101,53 @@ export const editorStyles = css`
     text-align: left;
     white-space: normal;
   }
+  .problems .minor {
+    background: var(--mark);
+  }
   .foot {
-    gap: 12px;
+    flex-wrap: wrap;
+    gap: 0 12px;
     padding: 2px 12px;
     border-top: 1px solid var(--rule);
     color: var(--soft);
     font-size: 13px;
   }
   .foot span {
-    flex: 1;
+    flex: 1 1 10em;
   }
   .foot a {
     color: inherit;
     line-height: 24px;
     text-underline-offset: 3px;
   }
-  .list {
-    padding: 12px;
+  vsr-drafts,
+  vsr-versions {
+    flex: 1;
+    min-height: 96px;
     overflow: auto;
   }
-  .list p,
-  .list li {
+  .list {
+    padding: 12px;
+  }
+`;
+
+export const listStyles = css`
+  :host {
+    padding: 12px;
+  }
+  ul {
+    margin: 0;
+    padding: 0;
+    list-style: none;
+  }
+  p,
+  li {
     margin-top: 8px;
   }
-  .list li {
+  p:first-child {
+    margin-top: 0;
+  }
+  li {
     display: flex;
     gap: 6px;
   }
@@ -114,5 +156,29 @@ export const editorStyles = css`
     display: grid;
     text-align: left;
     white-space: normal;
+  }
+  details {
+    flex: 1;
+    min-width: 0;
+    padding: 4px 11px;
+    border: 1px solid var(--rule);
+    border-radius: 7px;
+    background: var(--sheet);
+  }
+  summary {
+    cursor: pointer;
+  }
+  .difference {
+    display: block;
+  }
+  details .row {
+    box-sizing: border-box;
+    margin-top: 6px;
+    font-size: 14px;
+  }
+  pre {
+    margin: 8px 0 4px;
+    font: 13px/1.5 var(--mono);
+    white-space: pre-wrap;
   }
 `;

@@ -409,7 +409,7 @@ export class RunPanel extends Panel {
     const field = /** @type {HTMLInputElement} */ (event.target);
     const file = field.files?.[0];
     if (!file) return;
-    this.#open(await textOfFile(file));
+    this.#open(await textOfFile(file, this.app.store));
     // The same file, once it is changed, is to be opened again.
     field.value = "";
   }

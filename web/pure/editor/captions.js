@@ -15,7 +15,7 @@ const QUOTE_LENGTH_MAX = 32;
 const ACTIONS_NAMED = 3;
 
 /** @param {string} text */
-const capitalize = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+export const capitalize = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 /** @param {string} text */
 const wordsIn = (text) => text.split(/[\s\p{Cc}]+/u).filter(Boolean);
 
@@ -94,15 +94,20 @@ export function captionOf(actions, before, after) {
   const [first, ...others] = actions;
   const isBrief = others.length < ACTIONS_NAMED && wordsIn(others.join(" ")).length < WORDS_MAX / 2;
   const more = isBrief ? "" : `, and ${others.length} more ${others.length === 1 ? "action" : "actions"}`;
-  const pending = after.writes.filter(({ state }) => state === "pending").length;
   const sentences = [
     isBrief && others.length > 0 ? `Then: ${others.join("; ")}.` : "",
     ...changes.flatMap(({ text }) => text || []).slice(0, 2),
     after.narration,
-    pending === 0 ? "" : pending === 1 ? "One write is waiting for its reply." : `${pending} writes are waiting for replies.`,
+    pendingWrites(after),
     first === undefined && changes.length === 0 && after.commit > 0 ? `The log is committed up to op ${after.commit}.` : "",
   ];
   return { title: first === undefined ? (changes[0]?.title ?? "") : capitalize(first) + more, text: fit(sentences) };
+}
+
+/** @param {Summary} summary */
+export function pendingWrites({ writes }) {
+  const pending = writes.filter(({ state }) => state === "pending").length;
+  return pending === 0 ? "" : pending === 1 ? "One write is waiting for its reply." : `${pending} writes are waiting for replies.`;
 }
 
 /**

@@ -16,16 +16,18 @@ const CARDS_MAX = 24;
 /** The engine reads URLs of up to 16 KiB. The margin is for expectations, position and hash. */
 const SCRIPT_BYTES_MAX = 15_400;
 const ACTIONS_PER_LINE = 3;
+const GENERATED_SUMMARY = /^[\d.]+ s of Viewstamped Replication, with \w+ actions?( and [\w, ]+ disabled)?\.$/m;
 
 /** @param {string} text */
-const escapeMarkdown = (text) => text.replace(/[\p{Cc}\u2028\u2029]/gu, " ").replace(/[\\`*_[\]<>&~|${}]|#(?!\d)/g, "\\$&");
+export const escapeMarkdown = (text) => text.replace(/[\p{Cc}\u2028\u2029]/gu, " ").replace(/[\\`*_[\]<>&~|${}]|#(?!\d)/g, "\\$&");
 
 /**
  * @param {string} settings URL keys
  * @param {Moment[]} recorded from tick 0
+ * @param {string} keptHeader of the story that the run continues
  * @returns {{ markdown: string, end: number }} end: the last tick, which is earlier than recorded if the script would not fit a URL
  */
-export function composeStory(settings, [start, ...recorded]) {
+export function composeStory(settings, [start, ...recorded], keptHeader = "") {
   const budget = SCRIPT_BYTES_MAX - settings.length;
   const isCompact = fitting(recorded, budget, false).length < recorded.length;
   const moments = thinOut(start, fitting(recorded, budget, isCompact));
@@ -39,7 +41,8 @@ export function composeStory(settings, [start, ...recorded]) {
     const draft = { title: escapeMarkdown(title || `After ${tick / 100} s`), body: escapeMarkdown(text) };
     return (moment.cards.length > 0 ? moment.cards : [draft]).flatMap((card, place) => [`## ${card.title}`, place === 0 ? codeBlock(script) : "", card.body]);
   });
-  const blocks = [...header(settings, start, moments), ...cards];
+  const [title, summary, fields] = header(settings, start, moments);
+  const blocks = [...(keptHeader ? [keptHeader.replace(GENERATED_SUMMARY, () => summary)] : [title, summary, fields]), ...cards];
   return { markdown: `${blocks.filter(Boolean).join("\n\n")}\n`, end: moments[moments.length - 1].tick };
 }
 
@@ -108,16 +111,38 @@ function codeBlock(script) {
  * @param {import("../types.js").Telling} story
  * @returns {Moment["cards"]} without their scripts
  */
-export function cardsAsMarkdown({ cards, formatted = [] }) {
-  return cards.map(({ title, text, answers, invites = [], after_actions }, index) => {
-    const write = (/** @type {string} */ plain) => {
-      const found = formatted.find(({ card, spans }) => card === index + 1 && spans.map((span) => span.text).join("") === plain);
-      return found ? found.spans.map(spanMarkdown).join("") : escapeMarkdown(plain);
-    };
+export function cardsAsMarkdown(story) {
+  return story.cards.map(({ title, text, answers, invites = [], after_actions }, index) => {
+    const write = (/** @type {string} */ plain) => markdownOf(story, index + 1, plain);
     const quiz = answers.map((answer) => `- [${answer.is_right ? "x" : " "}] ${write(answer.text)}`).join("\n");
     const links = invites.map((invite) => `[${write(invite.text)}](${invite.act})`);
     return { title: write(title), body: [...text.split("\n").map(write), quiz, ...links].filter(Boolean).join("\n\n"), after_actions };
   });
+}
+
+/**
+ * @param {import("../types.js").Telling} story
+ * @param {string} settings URL keys
+ * @returns {string} its title, summary and fields, without those of a challenge
+ */
+export function headerAsMarkdown(story, settings) {
+  const { title, hook, shelf, level, tags, rules, sources } = story;
+  const fields = [
+    ["Topic", escapeMarkdown(shelf)],
+    ["Level", level],
+    ["Tags", escapeMarkdown(tags.join(", "))],
+    ["Settings", `\`${settings}\``],
+    ["Rules", rules.join(", ")],
+    ...sources.map((source) => ["Source", source]),
+  ];
+  const summary = hook.split("\n").map((paragraph) => markdownOf(story, 0, paragraph));
+  return [`# ${markdownOf(story, 0, title)}`, ...summary, ...fields.map(([name, value]) => value && `${name}: ${value}`)].filter(Boolean).join("\n\n");
+}
+
+/** @param {import("../types.js").Telling} story @param {number} index of a card; 0 is the cover @param {string} plain one of its texts */
+function markdownOf({ formatted = [] }, index, plain) {
+  const found = formatted.find(({ card, spans }) => card === index && spans.map((span) => span.text).join("") === plain);
+  return found ? found.spans.map(spanMarkdown).join("") : escapeMarkdown(plain);
 }
 
 /** @param {import("../types.js").Span} span */

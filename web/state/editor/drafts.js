@@ -1,78 +1,206 @@
-/** Story drafts in local storage, one key each. A save never overwrites text that this tab has not seen. */
+/**
+ * Story drafts and their earlier versions in local storage. Each has its own key, so tabs do not overwrite each other's records,
+ * and the editors of archived builds, which share the storage and rewrite a draft's record, leave its versions alone.
+ */
 
+import { isMinorLoss, leastNeeded, removedLength } from "../../pure/editor/versions.js";
 import { DRAFT_PREFIX } from "./draft-keys.js";
 
-/** @typedef {{ id: string, text: string, savedAt: number }} Draft */
+/** @typedef {{ id: string, text: string, savedAt: number, epoch: number }} Draft also an earlier version of one */
+/** @typedef {"full" | "blocked" | "deleted"} Failure deleted: by another tab */
+
+const VERSION_PREFIX = "vsr-version:";
+/** The only release that stored drafts without their epoch. */
+const UNRECORDED_EPOCH = 3;
+/** Text that stood this long becomes a version at the next edit. */
+const PAUSE_MS = 2000;
+/** So does text from which this many characters are removed. */
+const REMOVED_MIN = 20;
+/** Above this, a draft's minor versions are thinned out. */
+const VERSIONS_MAX = 50;
+/** Four times the size of the largest story. */
+export const DRAFT_LENGTH_MAX = 256 * 1024;
 
 const newId = () => crypto.getRandomValues(new Uint32Array(2)).join("-");
+/** @param {Draft} a @param {Draft} b */
+const newestFirst = (a, b) => b.savedAt - a.savedAt;
 
 export class Drafts {
   #storage;
-  /** Drafts that storage refused. base: the stored text that they replace. @type {Map<string, { draft: Draft, base: string, reason: "full" | "blocked" }>} */
+  #now;
+  /** Records that exist only in memory, by key. base: the stored text that they replace. @type {Map<string, { record: Draft, base: string, reason: Failure }>} */
   #unsaved = new Map();
+  /** The draft before the current series of deletions, so that a held Backspace counts as one removal. @type {Draft | null} */
+  #beforeDeletions = null;
+  /** Each text is kept once, or tabs could wake each other with their writes for ever. @type {Draft | null} */
+  #reconciled = null;
 
-  /** @param {() => Storage} storage throws where the browser blocks it */
-  constructor(storage) {
+  /** @param {() => Storage} storage throws where the browser blocks it @param {() => number} now */
+  constructor(storage, now = Date.now) {
     this.#storage = storage;
+    this.#now = now;
   }
 
   get hasUnsaved() {
     return this.#unsaved.size > 0;
   }
 
-  /** @param {string} id @returns {"full" | "blocked" | null} why the draft exists only in memory */
+  /** @param {string} id @returns {Failure | null} why the draft exists only in memory */
   failure(id) {
-    return this.#unsaved.get(id)?.reason ?? null;
+    return this.#unsaved.get(DRAFT_PREFIX + id)?.reason ?? null;
   }
 
   /** @returns {Draft[]} newest first */
   list() {
-    const ids = new Set([...this.#storedIds(), ...this.#unsaved.keys()]);
-    return [...ids].flatMap((id) => this.#unsaved.get(id)?.draft ?? this.#read(id) ?? []).sort((a, b) => b.savedAt - a.savedAt);
+    return this.#records(DRAFT_PREFIX);
   }
 
-  /** @param {string} text @returns {Draft} a new draft, unless one has exactly this text */
-  create(text) {
-    return this.list().find((draft) => draft.text === text) ?? this.save({ id: newId(), text, savedAt: 0 }, text);
+  /** @param {string} id of a draft @returns {Draft[]} newest first */
+  versions(id) {
+    return this.#records(`${VERSION_PREFIX}${id}:`);
+  }
+
+  /** @param {string} text @param {number} epoch @returns {Draft} a new draft, unless there is an identical one */
+  create(text, epoch) {
+    const known = this.list().find((draft) => draft.text === text && draft.epoch === epoch);
+    return known ?? this.#store({ id: newId(), text, savedAt: this.#now(), epoch }, text);
   }
 
   /**
+   * Keeps the previous text as a version if it stood for a while, or if much of it is removed.
    * @param {Draft} previous as this tab last read or saved it
    * @param {string} text
+   * @param {number} epoch
    * @returns {Draft} with a new id if another tab changed the draft meanwhile
    */
-  save(previous, text) {
-    const base = this.#unsaved.get(previous.id)?.base ?? previous.text;
-    const stored = this.#read(previous.id);
-    const draft = { id: stored && stored.text !== base ? newId() : previous.id, text, savedAt: Date.now() };
-    this.#unsaved.delete(previous.id);
-    try {
-      this.#storage().setItem(DRAFT_PREFIX + draft.id, JSON.stringify({ text, savedAt: draft.savedAt }));
-    } catch (error) {
-      this.#unsaved.set(draft.id, { draft, base, reason: error instanceof DOMException && error.name === "QuotaExceededError" ? "full" : "blocked" });
+  save(previous, text, epoch = previous.epoch) {
+    const key = DRAFT_PREFIX + previous.id;
+    const base = this.#unsaved.get(key)?.base ?? previous.text;
+    const stored = this.#read(DRAFT_PREFIX, previous.id);
+    const draft = { id: stored && stored.text !== base ? newId() : previous.id, text, savedAt: this.#now(), epoch };
+    const longest = this.#beforeDeletions?.id === previous.id ? this.#beforeDeletions : previous;
+    const hasPaused = Math.abs(draft.savedAt - previous.savedAt) >= PAUSE_MS;
+    if (hasPaused && text !== previous.text) this.keep(previous, draft);
+    for (const version of new Set([longest, previous])) {
+      if (removedLength(version.text, text) >= Math.min(REMOVED_MIN, version.text.length / 2)) this.keep(version, draft);
     }
+    this.#beforeDeletions = text.length < previous.text.length ? { ...longest, id: draft.id } : null;
+    this.#unsaved.delete(key);
+    return this.#store(draft, base);
+  }
+
+  /**
+   * Adds a version to a draft.
+   * @param {Draft} version
+   * @param {Draft} draft as it is, or is about to be
+   */
+  keep(version, draft = version) {
+    const prefix = `${VERSION_PREFIX}${draft.id}:`;
+    const versions = this.versions(draft.id);
+    if (version.text.trim() === "" || versions.some(({ text, epoch }) => text === version.text && epoch === version.epoch)) return;
+    const record = { ...version, id: newId() };
+    const reason = this.#write(prefix, record);
+    // A full storage has better uses for its last bytes than a minor version.
+    if (reason === "blocked" || (reason && !isMinorLoss(version.text, draft.text))) this.#unsaved.set(prefix + record.id, { record, base: "", reason });
+    if (versions.length >= VERSIONS_MAX && reason !== "full") this.#dropMinorVersion(draft.id, this.versions(draft.id));
+  }
+
+  /** Call when another tab has written, so that the text shown here outlives this tab. @param {Draft} shown */
+  reconcile(shown) {
+    if (this.failure(shown.id)) return;
+    const stored = this.#read(DRAFT_PREFIX, shown.id);
+    if (!stored) this.#unsaved.set(DRAFT_PREFIX + shown.id, { record: shown, base: shown.text, reason: "deleted" });
+    else if (stored.text !== shown.text && this.#reconciled !== shown) {
+      this.#reconciled = shown;
+      this.keep(shown, stored);
+    }
+  }
+
+  /** @param {Draft} draft @returns {() => void} undoes it */
+  delete(draft) {
+    const versions = this.versions(draft.id);
+    for (const { id } of versions) this.#remove(`${VERSION_PREFIX}${draft.id}:${id}`);
+    this.#remove(DRAFT_PREFIX + draft.id);
+    return () => {
+      const restored = this.#store({ ...draft, id: newId() }, draft.text);
+      for (const version of versions.reverse()) this.keep(version, restored);
+    };
+  }
+
+  /**
+   * Stored text is replaced only once the versions that preserve it are stored too.
+   * @param {Draft} draft
+   * @param {string} base
+   */
+  #store(draft, base) {
+    const prefix = `${VERSION_PREFIX}${draft.id}:`;
+    /** @type {Failure | null} */
+    let reason = null;
+    for (const [key, { record }] of this.#unsaved) {
+      if (!key.startsWith(prefix)) continue;
+      const failure = this.#write(prefix, record);
+      if (failure === null) this.#unsaved.delete(key);
+      // An oversized paste may never fit, and must not hold up what follows it.
+      else if (record.text.length <= DRAFT_LENGTH_MAX) reason = failure;
+    }
+    reason ??= this.#write(DRAFT_PREFIX, draft);
+    if (reason) this.#unsaved.set(DRAFT_PREFIX + draft.id, { record: draft, base, reason });
     return draft;
   }
 
-  /** @param {string} id */
-  delete(id) {
-    this.#unsaved.delete(id);
-    if (this.#read(id)) this.#storage().removeItem(DRAFT_PREFIX + id);
+  /** Drops minor versions if that makes room. @param {string} prefix @param {Draft} record @returns {Failure | null} */
+  #write(prefix, { id, ...fields }) {
+    for (;;) {
+      try {
+        this.#storage().setItem(prefix + id, JSON.stringify(fields));
+        return null;
+      } catch (error) {
+        if (!(error instanceof DOMException && error.name === "QuotaExceededError")) return "blocked";
+        const makeRoom = (/** @type {Draft} */ draft) => {
+          const stored = this.versions(draft.id).filter((version) => !this.#unsaved.has(`${VERSION_PREFIX}${draft.id}:${version.id}`));
+          return this.#dropMinorVersion(draft.id, stored);
+        };
+        if (fields.text.length > DRAFT_LENGTH_MAX || !this.list().reverse().some(makeRoom)) return "full";
+      }
+    }
   }
 
-  #storedIds() {
+  /**
+   * A version is dropped only in favour of another version, since the draft itself may be about to be replaced.
+   * @param {string} id of a draft
+   * @param {Draft[]} history its versions, newest first
+   */
+  #dropMinorVersion(id, history) {
+    const version = leastNeeded(history);
+    if (version) this.#remove(`${VERSION_PREFIX}${id}:${version.id}`);
+    return version !== undefined;
+  }
+
+  /** @param {string} key */
+  #remove(key) {
+    this.#unsaved.delete(key);
+    if (this.#storedKeys().includes(key)) this.#storage().removeItem(key);
+  }
+
+  /** @param {string} prefix */
+  #records(prefix) {
+    const keys = [...new Set([...this.#storedKeys(), ...this.#unsaved.keys()])].filter((key) => key.startsWith(prefix));
+    return keys.flatMap((key) => this.#unsaved.get(key)?.record ?? this.#read(prefix, key.slice(prefix.length)) ?? []).sort(newestFirst);
+  }
+
+  #storedKeys() {
     try {
-      return Object.keys(this.#storage()).flatMap((key) => (key.startsWith(DRAFT_PREFIX) ? [key.slice(DRAFT_PREFIX.length)] : []));
+      return Object.keys(this.#storage());
     } catch {
       return [];
     }
   }
 
-  /** @param {string} id @returns {Draft | null} */
-  #read(id) {
+  /** @param {string} prefix @param {string} id @returns {Draft | null} */
+  #read(prefix, id) {
     try {
-      const { text, savedAt } = JSON.parse(this.#storage().getItem(DRAFT_PREFIX + id) ?? "{}");
-      return typeof text === "string" ? { id, text, savedAt: Number(savedAt) || 0 } : null;
+      const { text, savedAt, epoch } = JSON.parse(this.#storage().getItem(prefix + id) ?? "{}");
+      return typeof text === "string" ? { id, text, savedAt: Number(savedAt) || 0, epoch: Number(epoch) || UNRECORDED_EPOCH } : null;
     } catch {
       return null;
     }

@@ -1,16 +1,19 @@
 /** Makes a story from a run, and verifies that it reproduces the run. */
 
-import { cardsAsMarkdown, composeStory } from "../../pure/editor/compose.js";
+import { cardsAsMarkdown, composeStory, headerAsMarkdown } from "../../pure/editor/compose.js";
 import { tickOf } from "../../pure/link.js";
 import { isWithoutRules } from "../../pure/story/playback.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { Engine } from "../../sim/engine.js";
 import { callParser, parseStory } from "../../sim/stories.js";
+import { currentEpoch, statedEpoch, withEpoch } from "./epoch.js";
 import { Pacer } from "./pacer.js";
 import { recordMoments } from "./record.js";
 
 /** A run that has not started yet still gets something to show. */
 const UNSTARTED_TICKS = 100;
+/** Makes a header parse as a story. */
+const SAMPLE_CARD = "\n\n## Sample card\n";
 
 /**
  * @param {Pick<import("../branches.js").Branch, "cluster" | "acts" | "live" | "telling">} branch
@@ -21,7 +24,9 @@ export async function storyFromRun({ cluster, acts, live, telling }, group) {
   const last = Math.max(live.tick, ...acts.map(tickOf)) || UNSTARTED_TICKS;
   const cards = telling && !telling.challenge_fields && !isWithoutRules(telling, cluster) ? cardsAsMarkdown(telling) : [];
   const [settings, sim] = await Promise.all([callParser("story_settings", cluster), start(cluster, acts)]);
-  const { markdown, end } = composeStory(settings, await recordMoments(sim, { acts, end: last, group, cards }));
+  // A visitor who interrupts a built-in story is making a story of their own.
+  const header = telling?.words ? await headerOf(telling, settings) : "";
+  const { markdown, end } = composeStory(settings, await recordMoments(sim, { acts, end: last, group, cards }), header);
   if (end < last) return { markdown, warning: `The story ends at tick ${end} of ${last}, because more actions would not fit in a URL.` };
 
   const replay = await start((await parseStory(markdown)).link, []);
@@ -31,6 +36,23 @@ export async function storyFromRun({ cluster, acts, live, telling }, group) {
   }
   const isSame = stateOf(replay, group) === stateOf(sim, group);
   return { markdown, warning: isSame ? "" : "The story ends in a different state than your run. Check its captions, or go back to share the run itself." };
+}
+
+/**
+ * The header as its author wrote it. It is rebuilt from its fields where that text would not do: it sets a challenge, some
+ * fields are below the cards, or the run has other settings.
+ * @param {import("../../pure/types.js").Telling} story
+ * @param {string} settings of the run
+ */
+async function headerOf(story, settings) {
+  const written = story.words.split(/\r\n?|\n/).slice(0, (story.cards[0]?.line ?? 1) - 1).join("\n").trimEnd();
+  const sample = `${written}${SAMPLE_CARD}`;
+  const parsed = await parseStory(sample).catch(() => null);
+  const fieldsOf = (/** @type {typeof story} */ each) => JSON.stringify([each.title, each.hook, each.shelf, each.level, each.tags, each.rules, each.sources]);
+  const isWhole = parsed && !parsed.challenge_fields && parsed.cards.length === 1 && fieldsOf(parsed) === fieldsOf(story);
+  if (!isWhole || (await callParser("story_settings", parsed.link)) !== settings) return headerAsMarkdown(story, settings);
+  // The new cards describe a run on the current engine.
+  return (await statedEpoch(sample)) === null ? written : (await withEpoch(sample, await currentEpoch())).replace(SAMPLE_CARD, "");
 }
 
 /** @param {string} link @param {string[]} acts planned separately, since they may exceed the URL limit */

@@ -17,7 +17,7 @@ const NO_EFFECT = /^(expect-|never-|end-story$)/;
 const SAMPLING = 50;
 /** Changes this close to a reaction, such as backups joining a new view, share its card. */
 const REACTION_TICKS = 12;
-const EVENTS_MAX = 30_000;
+export const EVENTS_MAX = 30_000;
 
 /**
  * @param {Sim} sim at tick 0
@@ -108,7 +108,7 @@ async function findScriptTicks(sim, end) {
  * @param {Frame} frame
  * @returns {Moment["actions"]}
  */
-function actionsSince(sim, frame) {
+export function actionsSince(sim, frame) {
   return sim.events(frame.next_event, EVENTS_MAX, frame.groups).flatMap(({ by, act, refused, text, tick }) => {
     if ((by !== "person" && by !== "story") || act === null || refused !== null || NO_EFFECT.test(act)) return [];
     return [{ tick, action: act, words: text.slice(text.indexOf(": ") + 2) }];

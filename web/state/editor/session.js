@@ -1,11 +1,15 @@
-/** The editor's state: the open draft, its errors, and the last version that played. */
+/** The editor's state: the open draft, its errors and warnings, and the last version that played. */
 
+import { refreshCaptions } from "../../pure/editor/stale-captions.js";
+import { mergeLink } from "../../pure/link.js";
+import { packStory, withStory } from "../../pure/story/url.js";
 import { builtInMarkdown, callParser } from "../../sim/stories.js";
 import { messageOf } from "../errors.js";
 import { branchOf } from "../store.js";
 import { StoryChecker } from "./check.js";
 import { rememberOpenDraft } from "./draft-keys.js";
 import { Drafts } from "./drafts.js";
+import { currentEpoch, statedEpoch, withEpoch } from "./epoch.js";
 import { storyFromRun } from "./from-run.js";
 import { Preview } from "./preview.js";
 
@@ -13,6 +17,18 @@ import { Preview } from "./preview.js";
 /** @typedef {{ kind: "run" | "story", branch: import("../branches.js").Branch } | { kind: "drafts" } | { kind: "restore", id: string }} EditorRequest */
 
 const TYPING_PAUSE_MS = 300;
+const TEMPLATE = `# Untitled story
+
+One sentence on what the story shows.
+
+Settings: \`seed=1&replicas=3\`
+
+## The primary crashes
+
+    100.crash.0
+
+Indented lines are actions. This text is the card's caption.
+`;
 
 /** Outlives the panel, so that closing it loses nothing where storage is blocked. */
 export const drafts = new Drafts(() => localStorage);
@@ -27,6 +43,12 @@ export class EditorSession {
   isLoading = false;
   isChecked = false;
   warning = "";
+  /** @type {import("./check.js").StaleCaption[]} */
+  stale = [];
+  /** Set if the draft is not of the current epoch. link: plays it on its own. @type {{ draft: number, current: number, link: string | null } | null} */
+  otherEpoch = null;
+  /** Rises whenever a draft is opened, which needs a new view. */
+  opened = 0;
   /** @type {() => Promise<import("../../pure/editor/completion.js").Vocabulary>} */
   vocabulary = () => callParser("vocabulary");
 
@@ -51,6 +73,10 @@ export class EditorSession {
     return this.playable !== null && branchOf(this.#app.store.state)?.telling?.words === this.playable.story.words;
   }
 
+  get errors() {
+    return this.problems.filter(({ isWarning }) => !isWarning);
+  }
+
   /** @param {EditorRequest} request */
   async start(request) {
     if (request.kind === "restore") return this.open(drafts.list().find(({ id }) => id === request.id) ?? null, false);
@@ -64,8 +90,9 @@ export class EditorSession {
         request.kind === "story" && telling
           ? { markdown: telling.words || (await builtInMarkdown(`${telling.challenge_fields ? "challenge-" : ""}${telling.name}`)), warning: "" }
           : await storyFromRun(request.branch, this.#app.store.state.frame?.group ?? "g0");
+      const epoch = await currentEpoch();
       if (version !== this.#version) return;
-      this.open(drafts.create(markdown));
+      this.open(drafts.create(markdown, epoch));
       this.warning = warning;
     } catch (error) {
       if (version !== this.#version) return;
@@ -74,29 +101,67 @@ export class EditorSession {
     }
   }
 
+  /** Opens a text as a new draft. @param {string} text */
+  async create(text = TEMPLATE) {
+    const epoch = (await statedEpoch(text)) ?? (await currentEpoch());
+    this.open(drafts.create(text, epoch));
+  }
+
   /** @param {Draft | null} draft @param {boolean} shows whether it replaces the run on screen */
   open(draft, shows = true) {
-    Object.assign(this, { problems: [], playable: null, isLoading: false, warning: "" });
+    Object.assign(this, { problems: [], playable: null, isLoading: false, warning: "", stale: [], otherEpoch: null });
+    this.opened += 1;
     this.#line = 1;
     this.#preview.release();
     this.#setDraft(draft);
     void this.#check(shows);
   }
 
-  /** Saves at once, and replays after a pause in typing. @param {string} text */
-  edit(text) {
+  /** Saves at once, and replays after a pause in typing. @param {string} text @param {number} [epoch] */
+  edit(text, epoch) {
     if (!this.draft) return;
-    const saved = drafts.save(this.draft, text);
+    const saved = drafts.save(this.draft, text, epoch);
     if (saved.id !== this.draft.id) this.warning = "Another tab changed this draft, so your version is now a separate copy. Both are under Drafts.";
     this.#setDraft(saved);
     this.#timer = setTimeout(() => this.#check(true), TYPING_PAUSE_MS);
+  }
+
+  /** Makes an earlier version current, and keeps the current text as a version. @param {Draft} version */
+  restore({ text, epoch }) {
+    if (!this.draft) return;
+    drafts.keep(this.draft);
+    this.open(drafts.save(this.draft, text, epoch));
+  }
+
+  /** @returns {Promise<string>} the draft as a file, which states its epoch */
+  async fileText() {
+    if (!this.draft) return "";
+    const { text, epoch } = this.draft;
+    return (await statedEpoch(text)) === null ? withEpoch(text, epoch) : text;
+  }
+
+  /** @returns {Promise<string | null>} the text that the view must now show; null if the author typed meanwhile */
+  async moveToCurrentEpoch() {
+    const { draft } = this;
+    if (!draft) return null;
+    const epoch = await currentEpoch();
+    const text = (await statedEpoch(draft.text)) === null ? draft.text : await withEpoch(draft.text, epoch);
+    if (draft !== this.draft) return null;
+    drafts.keep(draft);
+    this.edit(text, epoch);
+    return text;
+  }
+
+  /** @returns {string | null} the text with its stale captions regenerated; null if it has changed since the check */
+  withFreshCaptions() {
+    return this.draft && this.isChecked ? refreshCaptions(this.draft.text, this.stale) : null;
   }
 
   /** @param {number} line of the cursor */
   moveTo(line) {
     if (line === this.#line) return;
     this.#line = line;
-    if (this.isChecked && this.problems.length === 0) void this.showCursor();
+    if (this.isChecked && this.errors.length === 0) void this.showCursor();
   }
 
   async showCursor() {
@@ -106,7 +171,7 @@ export class EditorSession {
   /** @returns {Promise<boolean>} whether the current text has no errors and is now shown from its start */
   async rewind() {
     await this.#check(false);
-    if (!this.isChecked || this.problems.length > 0 || !this.playable) return false;
+    if (!this.isChecked || this.errors.length > 0 || !this.playable) return false;
     await this.#preview.show(this.playable, 0);
     return this.isShown;
   }
@@ -126,12 +191,26 @@ export class EditorSession {
     clearTimeout(this.#timer);
     if (!this.draft) return;
     const version = ++this.#version;
-    const { problems, playable } = await this.#checker.check(this.draft.text, () => version === this.#version);
+    const { draft } = this;
+    const { problems, playable, story, stale } = await this.#checker.check(draft.text, () => version === this.#version);
+    const otherEpoch = await findOtherEpoch(draft, story);
     if (version !== this.#version) return;
-    this.problems = problems;
+    Object.assign(this, { problems, stale, otherEpoch });
     this.playable = playable ?? this.playable;
     this.isChecked = true;
     if (playable && shows) await this.showCursor();
     this.#changed();
   }
+}
+
+/**
+ * An epoch in the text takes precedence over the stored one.
+ * @param {Draft} draft
+ * @param {import("../../pure/types.js").Telling | null} story
+ * @returns {Promise<EditorSession["otherEpoch"]>}
+ */
+async function findOtherEpoch({ text, epoch: stored }, story) {
+  const [epoch, current] = [(await statedEpoch(text)) ?? stored, await currentEpoch()];
+  if (epoch === current) return null;
+  return { draft: epoch, current, link: story && withStory(mergeLink(story.link, { epoch }), await packStory(text)) };
 }

@@ -1,0 +1,31 @@
+/** Opens the files that are chosen, dropped or pasted while the editor is open. */
+
+import { textOfFile } from "../../browser/given.js";
+import { hasRun } from "../../pure/link.js";
+import { isTitled } from "../../pure/story/playback.js";
+import { STORY_BYTES_MAX } from "../../pure/story/url.js";
+import { DRAFT_LENGTH_MAX } from "../../state/editor/drafts.js";
+
+/**
+ * Each story becomes a draft, even one with errors. A run file opens in the cluster.
+ * @param {File[]} files
+ * @param {import("../../state/editor/session.js").EditorSession} session
+ * @param {import("../panel.js").App} app
+ */
+export async function openFiles(files, session, { store, opener }) {
+  for (const file of files) {
+    const text = await textOfFile(file, store).catch(() => null);
+    const refuse = (/** @type {string} */ reason) => store.notify(`${file.name} was not opened: ${reason}.`, "warn");
+    if (text === null) refuse("it could not be read");
+    else if (text.trim() === "") refuse("it is empty");
+    else if (!isTitled(text) && hasRun(text)) await opener.open(text, { isCalm: true, isGiven: true });
+    else if (isBinary(text)) refuse("it is not text. Save the story as Markdown");
+    else if (text.length > DRAFT_LENGTH_MAX) refuse(`a story can have at most ${STORY_BYTES_MAX / 1024} KiB`);
+    else await session.create(text.replace(/\r\n?/g, "\n"));
+  }
+}
+
+/** Zero bytes make a binary file decode as UTF-16, which leaves control characters in it. @param {string} text */
+function isBinary(text) {
+  return (text.slice(0, 4096).match(/[^\P{Cc}\s]/gu)?.length ?? 0) > 2;
+}

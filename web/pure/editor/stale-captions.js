@@ -1,0 +1,115 @@
+/**
+ * Finds generated captions that no longer match the run. They are recognised by their wording, so this also works for files and
+ * share URLs. The author's own sentences are not checked.
+ */
+
+import { capitalize, captionOf, changesBetween, pendingWrites } from "./captions.js";
+import { escapeMarkdown } from "./compose.js";
+
+/** @typedef {import("./captions.js").Summary} Summary */
+/** @typedef {{ summary: Summary, actions: string[] | null }} Observation at a card. actions: in words; null if unknown */
+/**
+ * @typedef {object} StaleCaption
+ * @property {number} line of the heading
+ * @property {string} title if it is stale
+ * @property {string[]} sentences the stale ones
+ * @property {{ title: string, text: string }} fresh what replaces them
+ */
+
+/** The wording of `captions.js` and `narration.js`, with # for a number. Keep earlier wordings: stored drafts still have them. */
+const STATE_WORDING = [
+  "Invariant \\w#\\w? is violated",
+  "An acknowledged write is lost",
+  "C#’s .+ was acknowledged, but the log went on without it",
+  "(The write|“.*”) is acknowledged",
+  "C# has the reply: its write is op #",
+  "The read returns",
+  "C# read (“.*”|(#|no) messages)",
+  "View change: R# takes over",
+  "A quorum of replicas compared logs, and R# started view #",
+  "R# (rejoins|crashes|is now a backup in view #|is starting view #)",
+  "The quorum is lost",
+  "(One write is waiting for its reply|# writes are waiting for replies)",
+  "The log is committed up to op #",
+  "The replicas are starting",
+  "(R#(,? (and )?R#)*|# replicas) (is|are) (down|paused|recovering|cut off|cut off from the primary)",
+  "No quorum: a (commit|view change) needs # of # connected, and the largest group has #",
+  "View change to view #: R# has # of the # logs it needs",
+  "View # cannot start without R#; (it times out in # s|voting for view #)",
+  "No replica knows of a running primary yet",
+  "R#’s heartbeats arrive, but too few acks return(; R# abdicates in # s)?",
+  "The backups (get no heartbeat and time out in # s|timed out and are voting for view #)",
+  "R# (still has a quorum in view #|is the primary of view # and has a quorum)",
+  "# packets? (is|are) queued on clogged links",
+];
+const STATE = new RegExp(`^(${STATE_WORDING.join("|")})\\.?$`);
+const COMMON_ACTION = /^((Crash|Restart|Pause|Resume) R#|Partition R#.* from .*#|Heal the network|C# sends “.*”)$/;
+
+/** @param {string} text */
+const shapeOf = (text) => text.replace(/\d+(\.\d+)?/g, "#");
+/** @param {string} text */
+const sentencesOf = (text) => text.replace(/\s+/g, " ").trim().split(/(?<=[.?!]) (?![^“]*”)/).filter(Boolean);
+
+/** @param {string} text @returns {boolean} whether it has the wording of a generated statement about the cluster */
+export const isGeneratedWording = (text) => STATE.test(shapeOf(text));
+
+/**
+ * Compares with an empty past, so that adding or deleting a card does not make its neighbour stale.
+ * @param {Summary} summary
+ * @returns {Set<string>} every statement that could be generated for this state
+ */
+function trueStatements(summary) {
+  /** @type {Summary} */
+  const empty = { ...summary, phase: "available", view: 0, members: [], down: [], commit: 1, writes: [], read: null, violations: [] };
+  const sameView = { ...empty, view: summary.view, members: [summary.primary], violations: summary.violations };
+  const changes = [empty, sameView].flatMap((before) => changesBetween(before, summary));
+  const texts = [...changes.flatMap(({ title, text }) => [title, text]), summary.narration, pendingWrites(summary), `The log is committed up to op ${summary.commit}.`];
+  return new Set(texts.flatMap(sentencesOf));
+}
+
+/**
+ * @param {Pick<import("../types.js").Telling, "title" | "cards" | "words">} story
+ * @param {Observation[]} observed at tick 0, then at each card
+ * @returns {StaleCaption[]}
+ */
+export function findStaleCaptions({ title, cards, words }, observed) {
+  const truths = observed.map(({ summary }) => trueStatements(summary));
+  const stale = cards.flatMap((card, index) => {
+    const { summary, actions } = observed[index + 1];
+    const done = actions?.map((action) => capitalize(action.replace(/\s+/g, " ")));
+    const isWrongAction = (/** @type {string} */ text) =>
+      done !== undefined && !done.includes(text) && (COMMON_ACTION.test(shapeOf(text)) || done.some((action) => shapeOf(action) === shapeOf(text)));
+    const isWrong = (/** @type {string} */ text) =>
+      isGeneratedWording(text) ? !truths[index + 1].has(text) : /^Then: (.*)\.$/.exec(text)?.[1].split("; ").map(capitalize).some(isWrongAction);
+    const isTitleStale = isWrong(card.title) || isWrongAction(card.title.replace(/, and \d+ more actions?$/, ""));
+    const all = sentencesOf(card.text);
+    const sentences = all.filter(isWrong);
+    if (!isTitleStale && sentences.length === 0) return [];
+    const fresh = captionOf(actions ?? [], observed[index].summary, summary);
+    const text = sentencesOf(fresh.text).filter((sentence) => !all.includes(sentence)).join(" ");
+    return [{ line: card.line ?? 1, title: isTitleStale ? card.title : "", sentences, fresh: { title: fresh.title || "Later", text } }];
+  });
+  if (!isGeneratedWording(title) || truths.some((truth) => truth.has(title))) return stale;
+  const outcome = changesBetween(observed[0].summary, observed[observed.length - 1].summary)[0]?.title ?? "A cluster at work";
+  const line = words.split("\n").findIndex((text) => text.includes(escapeMarkdown(title))) + 1 || 1;
+  return [{ line, title, sentences: [], fresh: { title: outcome, text: "" } }, ...stale];
+}
+
+/**
+ * @param {string} markdown
+ * @param {StaleCaption[]} stale in line order
+ * @returns {string} with only the stale titles and sentences replaced
+ */
+export function refreshCaptions(markdown, stale) {
+  /** @param {string} text @param {string} plain @param {string} replacement */
+  const replace = (text, plain, replacement) => {
+    const pattern = plain.replace(/[!-/:-@[-`{-~]/g, (mark) => `\\\\?\\${mark}`).replaceAll(" ", "\\s+");
+    return text.replace(new RegExp(`${pattern}${replacement ? "" : " ?"}`), () => escapeMarkdown(replacement));
+  };
+  return stale.reduceRight((text, { line, title, sentences, fresh }) => {
+    const lines = text.split("\n");
+    const heading = title ? replace(lines[line - 1], title, fresh.title) : lines[line - 1];
+    const body = sentences.reduce((rest, sentence, index) => replace(rest, sentence, index === 0 ? fresh.text : ""), lines.slice(line).join("\n"));
+    return [...lines.slice(0, line - 1), heading, body].join("\n");
+  }, markdown);
+}
