@@ -43,6 +43,24 @@ test("a reader uses every control by touch, and the author can limit them", asyn
   await close();
 });
 
+test("the client chooser and the buttons beside it fit at 360 px", async () => {
+  const { page, embed, close } = await host.post('<vsr-playground id="v" seed="7" clients="4"></vsr-playground>', PHONE);
+  for (const controls of ["all", "crash send", "crash restart send"]) {
+    await page.evaluate(`v.controls = "${controls}"; v.seek(10)`);
+    await embed.getByRole("button", { name: "Restart", exact: true }).waitFor({ state: controls === "crash send" ? "detached" : "visible" });
+    const clipped = await embed.getByLabel("Send from").evaluate((chooser) => {
+      const { width } = chooser.getBoundingClientRect();
+      const outside = [...(chooser.parentElement?.children ?? [])].filter((part) => part.getBoundingClientRect().right > innerWidth);
+      chooser.style.cssText = "position: absolute; min-width: max-content";
+      const needed = chooser.getBoundingClientRect().width;
+      chooser.style.cssText = "";
+      return outside.length > 0 || width < needed;
+    });
+    assert.equal(clipped, false, controls);
+  }
+  await close();
+});
+
 test("the views chosen in Share appear in the poster and in the running embed", async () => {
   const author = await host.site.open({ reducedMotion: "reduce" });
   await author.page.goto(`${host.site.url}#v=1&seed=7&act=300.crash.0&at=400`);

@@ -19,6 +19,11 @@ export class Send extends Panel {
       input {
         flex: auto;
         width: 130px;
+        min-width: 0;
+      }
+      select,
+      button {
+        flex: none;
       }
       p {
         /* Wraps within the form instead of widening it. */

@@ -41,7 +41,7 @@ export const embedStyles = css`
     min-width: 0;
   }
   vsr-send {
-    flex: 1 1 190px;
+    flex: 1 1 260px;
     min-width: 0;
   }
   .reaction {
