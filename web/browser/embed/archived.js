@@ -10,7 +10,7 @@ import { report } from "./parent.js";
 
 /** @typedef {import("../../pure/messages.js").Command} Command */
 
-/** Epoch 1 had no embed page. This epoch's embed has no `act` command and does not forward keys. */
+/** Epoch 1 had no embed page. This epoch's embed has no `act` command. */
 export const FIRST_EMBED_EPOCH = 2;
 
 /** The frame of an archived build, covering this page. */
@@ -74,7 +74,11 @@ export class ArchivedEmbed {
       const pending = this.#pending ?? [];
       this.#pending = null;
       for (const command of pending) this.#frame.contentWindow?.postMessage(written(command), "*");
-      if (this.#isFirstEpoch) this.#frame.contentDocument?.addEventListener("keydown", forwardKeys);
+      const view = this.#frame.contentDocument?.defaultView;
+      if (view) forwardKeys(view);
+    } else if (message?.type === "key") {
+      // Keys are read from the frame itself, by today's rules, unless a sandbox hides its document.
+      if (!this.#frame.contentDocument) report(message);
     } else if (message?.type === "status") {
       this.#tick = message.status.tick;
       this.#isPlaying = message.status.isPlaying;

@@ -2,6 +2,9 @@
 
 import { report } from "./parent.js";
 
+/** What a presentation remote sends, and the way out of a host's dialog. */
+const HOST_KEYS = ["PageUp", "PageDown", "Escape"];
+
 /** @param {import("../../state/parts.js").App} app */
 export function listenToEmbedKeys({ store, time }) {
   window.addEventListener("keydown", (event) => {
@@ -14,14 +17,34 @@ export function listenToEmbedKeys({ store, time }) {
     else if (!event.repeat) time.togglePlay();
     event.preventDefault();
   });
-  window.addEventListener("keydown", forwardKeys);
+  forwardKeys(window);
 }
 
-/** Passes a key that the embed did not use to the host, so that slide decks keep working. @param {KeyboardEvent} event */
-export function forwardKeys(event) {
-  const { key, code, keyCode, shiftKey, altKey, ctrlKey, metaKey } = event;
-  const target = /** @type {Element} */ (event.composedPath()[0]);
-  if (key === "Tab" || target.closest(key === " " || key === "Enter" ? "input,select,button,a,summary" : "input,select")) return;
-  // Listeners that were added later have not seen the event yet.
-  setTimeout(() => event.defaultPrevented || report({ type: "key", key, code, keyCode, shiftKey, altKey, ctrlKey, metaKey }));
+/**
+ * Passes the keys that the embed did not use to the host, so that slide decks keep working.
+ * @param {Window} view the embed's window
+ */
+export function forwardKeys(view) {
+  let isClicked = false;
+  view.addEventListener("pointerdown", () => (isClicked = true), true);
+  view.addEventListener("keyup", ({ key }) => (isClicked &&= key !== "Tab"), true);
+  view.addEventListener("keydown", (event) => {
+    const { key, code, keyCode, shiftKey, altKey, ctrlKey, metaKey } = event;
+    if (key === "Tab" || keepsKey(/** @type {Element} */ (event.composedPath()[0]), key, isClicked)) return;
+    // Listeners that were added later have not seen the event yet.
+    setTimeout(() => event.defaultPrevented || report({ type: "key", key, code, keyCode, shiftKey, altKey, ctrlKey, metaKey }));
+  });
+}
+
+/**
+ * Documentation sites turn the page on a letter or an arrow, which would discard the run of a reader who is working in the diagram.
+ * A presenter who only clicked a replica to crash it still expects the arrows to change the slide.
+ * @param {Element} target has the focus
+ * @param {string} key
+ * @param {boolean} isClicked the focus came from a pointer, not from Tab
+ */
+function keepsKey(target, key, isClicked) {
+  if (target.closest(key === " " || key === "Enter" ? "input,textarea,select,button,a,summary,[role=button]" : "input,textarea,select")) return true;
+  if (!target.closest("svg [role=button]") || HOST_KEYS.includes(key)) return false;
+  return !(key.startsWith("Arrow") && isClicked && target.ariaPressed !== "true");
 }
