@@ -43,11 +43,11 @@ export async function showView({ store, now, beside }, search) {
   const compare = query.get("compare");
   if (!compare) return;
   const [here = "This run", there = "Other run"] = query.getAll("name").map((name) => name.slice(0, NAME_LENGTH_MAX));
-  await beside.restore(decoded(compare), [here, there]);
+  await beside.restore(decodeCompared(compare), [here, there]);
 }
 
 /** @param {string} text base64; anything else is left for the engine to read or reject */
-function decoded(text) {
+export function decodeCompared(text) {
   try {
     return atob(text);
   } catch {

@@ -1,10 +1,19 @@
 /** Reads the link or story that an author wrapped in the element, after their site generator has processed it. */
 
+/** @param {string} content */
+export const isRun = (content) => /^(# |===|<h1|\S*\bv=\d)/m.test(content);
+
 /**
  * @param {Element} element
  * @returns {string} the source text; HTML from the first heading on if the generator rendered the story as Markdown
  */
 export function contentOf(element) {
+  // Python-Markdown gives each tag a paragraph of its own, which leaves the code block between an empty element and an empty paragraph.
+  const stray = element.matches("p:has(+*+p:empty)>:empty:only-child") && element.parentElement?.nextElementSibling;
+  if (stray && isRun(contentOf(stray))) {
+    /** @type {HTMLElement} */ (stray).hidden = true;
+    return contentOf(stray);
+  }
   if (element.querySelector("h1")) return element.innerHTML.replace(/^.*?(?=<h1)| style="[^"]*"/gs, "");
   // Generators put language labels, copy buttons and line numbers around a code block. The code comes last.
   const text = textOf([...element.querySelectorAll("pre,pre code")].pop() ?? element);

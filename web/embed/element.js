@@ -4,14 +4,14 @@
  */
 
 import { RUN_MAX, written } from "../pure/messages.js";
-import { contentOf } from "./content.js";
+import { contentOf, isRun } from "./content.js";
 
 /** @typedef {import("../pure/messages.js").Command} Command */
 
 const TAG = "vsr-playground";
 const KEYS = LINK_KEYS.split(" ");
 /** Attributes that go into the frame's query unchanged. */
-const OPTIONS = ["caption", "still", "controls", "show", "group", "compare"];
+const OPTIONS = ["caption", "still", "controls", "show", "group", "compare", "poll"];
 const PROPERTIES = [...KEYS, ...OPTIONS, "link", "theme", "site", "width", "height", "autoplay"];
 const VISIBILITY_POLL_MS = 250;
 
@@ -23,6 +23,8 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   #root = this.attachShadow({ mode: "open" });
   /** Unlike a style attribute, this passes the host's content security policy and does not disturb hydration. */
   #sheet = new CSSStyleSheet();
+  /** Shows the author's link until the frame answers, which a blocked frame never does. */
+  #fallback = Object.assign(document.createElement("slot"), { name: "fallback" });
   /** @type {HTMLIFrameElement | null} */
   #frame = null;
   /** What the frame was last told. */
@@ -55,14 +57,14 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     for (const [name, value] of Object.entries(this)) {
       if (PROPERTIES.includes(name) && Reflect.deleteProperty(this, name)) Reflect.set(this, name, value);
     }
-    window.addEventListener("message", this.#receive);
+    addEventListener("message", this.#receive);
     document.addEventListener("readystatechange", this.#update);
     this.#timer = setInterval(this.#checkVisibility, VISIBILITY_POLL_MS);
     this.#update();
   }
 
   disconnectedCallback() {
-    window.removeEventListener("message", this.#receive);
+    removeEventListener("message", this.#receive);
     document.removeEventListener("readystatechange", this.#update);
     clearInterval(this.#timer);
     this.#frame?.remove();
@@ -150,7 +152,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
       this.#frame.src = `${page}?${query}&${new URLSearchParams({ theme, settings })}#${run.replace(/[%\s]/g, encodeURIComponent)}`;
       this.#pending ??= [];
       this.#isVisible = true;
-      this.#root.replaceChildren(this.#frame, document.createElement("slot"));
+      this.#root.replaceChildren(this.#frame, document.createElement("slot"), this.#fallback);
     } else {
       if (theme !== before.theme) this.#send({ type: "theme", theme: theme === "light" || theme === "dark" ? theme : "auto" });
       if (query !== before.query) this.#send({ type: "configure", query });
@@ -167,10 +169,10 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     const pairs = (/** @type {string[]} */ names) => [...this.attributes].filter(({ name }) => names.includes(name)).map(({ name, value }) => [name, value]);
     const keys = pairs(KEYS).map(([name, value]) => `${name}=${value?.trim() || "yes"}`);
     const content = contentOf(this);
-    const isContentRun = !this.matches("[link],[story],[do]") && /^(# |===|<h1|\S*\bv=\d)/m.test(content);
+    const isContentRun = !this.matches("[link],[story],[do]") && isRun(content);
     const source = this.getAttribute("link") ?? (isContentRun ? content : "");
     // HTML ignores the slash in `<vsr-playground />`, so the rest of the parent ends up inside the element.
-    this.#isUnclosed ??= this.#isParsed && !isContentRun && !this.nextSibling;
+    this.#isUnclosed ??= this.#isParsed && !isContentRun && !this.nextSibling && !this.firstElementChild?.slot;
     const site = this.getAttribute("site")?.replace(/(\/(\w+\.html|embed\.js)?)?$/, "/") ?? SCRIPT_URL;
     return {
       page: new URL("embed.html", new URL(site, document.baseURI)).href,
@@ -191,7 +193,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
         ? `iframe{${size}}`
         : `:host{height:${height || "auto"};overflow:clip;break-inside:avoid}:host::before{content:"";display:block;width:100%;${size}}iframe{position:absolute;inset:0;height:100%}slot{display:none}`;
     this.#sheet.replaceSync(
-      `:host{display:block;position:relative;width:${length("width") || "100%"};max-width:100%}:host([hidden]){display:none}iframe{display:block;width:100%;border:0;border-radius:8px}${layout}`,
+      `:host{display:block;position:relative;width:${length("width") || "100%"};max-width:100%}:host([hidden]){display:none}iframe{display:block;width:100%;border:0;border-radius:8px}slot[name]{display:block;position:absolute;bottom:0;background:Canvas}${layout}`,
     );
   }
 
@@ -210,6 +212,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
       case "ready": {
         const pending = this.#pending ?? [];
         this.#pending = null;
+        this.#fallback.remove();
         for (const command of pending) this.#send(command);
         break;
       }

@@ -34,12 +34,14 @@ export interface PlaygroundOptions {
   epoch: string | number;
   /** `all`, `none`, or some of `crash restart partition clog heal send reset`. */
   controls: string | boolean;
-  /** Some of `cluster logs messages charts compare`. */
+  /** Some of `cluster logs messages charts executor compare`. */
   show: string;
   /** The second run: a share URL, or the keys that differ. */
   compare: string;
   /** The consensus group to show, such as `meta`. */
   group: string;
+  /** The tick and poll that the Executor view opens at, such as `65.2`. */
+  poll: string;
   caption: string;
   theme: "" | "auto" | "light" | "dark";
   /** The poster code from the Share dialog. */

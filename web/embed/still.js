@@ -12,9 +12,9 @@ import { drawPoster } from "./poster.js";
 /** Autoplay starts when this much of the embed is on screen. */
 const AUTOPLAY_VISIBLE = 0.6;
 
-const { app = "", style = "", stills } = /** @type {HTMLScriptElement} */ (document.currentScript).dataset;
+const { app = "", style = "" } = /** @type {HTMLScriptElement} */ (document.currentScript).dataset;
 const query = new URLSearchParams(location.search);
-const views = viewsIn(query.get("show"), query.has("compare"));
+const views = viewsIn(query.get("show") ?? (setting("poll") ? "executor" : setting("view")), query.has("compare"));
 const dark = matchMedia("(prefers-color-scheme: dark)");
 
 const part = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
@@ -28,7 +28,7 @@ const pending = [];
 
 /** @param {string} key of the run's link */
 function setting(key) {
-  return new RegExp(`[&\\s\`]${key}=([\\w.]+)`).exec(`&${query.get("settings")}&${query}&${runInUrl()}`)?.[1] ?? "";
+  return new RegExp(`[?&\\s\`]${key}=([\\w.]+)`).exec(`&${query.get("settings")}&${query}&${runInUrl()}`)?.[1] ?? "";
 }
 
 function draw() {
@@ -37,7 +37,7 @@ function draw() {
   const tick = Number(setting("at"));
   document.documentElement.dataset.theme = look;
   // Without a poster of that moment, an idle cluster would be mistaken for it.
-  const note = !still && tick ? `Press Play to open tick ${tick}` : "";
+  const note = !runInUrl() ? "This embed is empty" : !still && tick ? `Press Play to open tick ${tick}` : "";
   drawPoster(picture, { views, still, look, note, replicas: Number(setting("replicas") || 3), clients: Number(setting("clients")) });
   report({ type: "height", height: preferredHeight() });
 }
@@ -54,13 +54,14 @@ async function show() {
   const title = /^(?:\s*#\s|<h1.*?>)([^<\n]+)/m.exec(run)?.[1];
   const story = setting("story");
   leave.hash = run;
+  leave.search = setting("poll") && `view=executor&poll=${setting("poll")}`;
   // A story's text has no link until the engine has read it.
   leave.hidden = Boolean(title);
   setCaption(title);
   if (still || !story) return;
   try {
     const files = [story, ...views.filter((view) => view !== "cluster").map((view) => `${story}.${view}`)];
-    const [known, ...others] = await Promise.all(files.map(async (file) => (await fetch(`${stills}${file}.json`)).json()));
+    const [known, ...others] = await Promise.all(files.map(async (file) => (await fetch(`stills/${file}.json`)).json()));
     if (!Number(setting("at"))) still = known.still + others.join("");
     setCaption(known.title);
   } catch {
@@ -69,7 +70,7 @@ async function show() {
 }
 
 function press() {
-  if (!isStarted) pending.push(written({ type: "play" }));
+  if (!isStarted) pending.push(written({ type: "start" }));
   void start();
 }
 

@@ -24,7 +24,7 @@ const TEXT_MAX = 4000;
  */
 
 /**
- * @typedef {{ type: "play" } | { type: "pause" } | { type: "seek", tick: number } | { type: "step", to: number | null }
+ * @typedef {{ type: "start" } | { type: "play" } | { type: "pause" } | { type: "seek", tick: number } | { type: "step", to: number | null }
  *   | { type: "load", run: string, settings?: string | null } | { type: "act", action: string } | { type: "reset" }
  *   | { type: "restore", link: string } | { type: "configure", query: string } | { type: "visible", isVisible: boolean }
  *   | { type: "theme", theme: "auto" | "light" | "dark" }} Command what a page asks of its figure
@@ -54,6 +54,7 @@ const STATUS = {
 
 /** Which keys each has, beside its type. @type {Record<string, Record<string, Is>>} */
 const COMMANDS = {
+  start: {},
   play: {},
   pause: {},
   seek: { tick: isWhole(TICK_MAX) },

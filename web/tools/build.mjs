@@ -20,7 +20,7 @@ import { bundleApp } from "./bundle.mjs";
 import { writeFirstPaint } from "./first-paint.mjs";
 import { linkKeys } from "./link-keys.mjs";
 import { writeManual } from "./manual/build.mjs";
-import { minifyInPlace } from "./minify.mjs";
+import { minifyHtml, minifyInPlace } from "./minify.mjs";
 import { writeStills } from "./stills.mjs";
 import { writeStoryFiles } from "./story-files.mjs";
 import { bytesOf } from "./wat.mjs";
@@ -102,6 +102,6 @@ for (const [page, names] of Object.entries(marked)) {
     const own = digest(await readFile(join(folder, name))).digest("hex").slice(0, 12);
     text = text.replaceAll(`"./${name}"`, `"./${name}?${own}"`);
   }
-  if (isRelease && page === "embed.html") text = text.replace(/\s+/g, " ").replaceAll(" />", ">").replaceAll("> <", "><");
+  if (isRelease && page === "embed.html") text = minifyHtml(text);
   await writeFile(join(folder, page), text);
 }

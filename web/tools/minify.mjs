@@ -11,8 +11,22 @@ const PRIVATE_FIELDS =
 export async function minifyInPlace(path) {
   const { code = "" } = await minify(await readFile(path, "utf8"), {
     ecma: 2020,
-    compress: { passes: 3, unsafe_arrows: true, pure_getters: true },
+    module: true,
+    compress: { passes: 3, unsafe: true, unsafe_arrows: true, pure_getters: true },
     mangle: { properties: { regex: PRIVATE_FIELDS, builtins: true } },
   });
   await writeFile(path, code);
+}
+
+/**
+ * Removes layout, optional tags and optional quotes.
+ * @param {string} html without preformatted text or inline scripts
+ */
+export function minifyHtml(html) {
+  return html
+    .replace(/\s+/g, " ")
+    .replaceAll(" />", ">")
+    .replaceAll("> <", "><")
+    .replace(/<\/?(head|body)>|<\/html> ?/g, "")
+    .replace(/="([\w-]+)"/g, "=$1");
 }

@@ -1,12 +1,14 @@
 /** Runs an embed: opens the run in the frame's URL, in the build of its epoch, and executes the host page's commands in order. */
 
 import { viewsIn } from "../../pure/embed-options.js";
-import { mergeLink, pairsOf } from "../../pure/link.js";
+import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { readCommand } from "../../pure/messages.js";
+import { challengeOf, SCENES } from "../../state/store.js";
 import { setHiddenByHost } from "../host.js";
 import { ArchivedEmbed, FIRST_EMBED_EPOCH } from "./archived.js";
 import { openComparison } from "./comparison.js";
 import { listenToEmbedKeys } from "./keys.js";
+import { isChallenge, optionsOf, showPoll } from "./opening.js";
 import { LISTENING, runInUrl } from "./parent.js";
 import { storyFromHtml } from "./rendered-story.js";
 import { reportState, reportStatus } from "./reports.js";
@@ -20,8 +22,6 @@ const SLIDE_MESSAGES = new Map([
 ]);
 
 export class EmbedController {
-  /** The author's options: `caption`, `controls`, `show`, `group` and `compare`. */
-  options = new URLSearchParams(location.search);
   /** The original link of a run whose own build cannot be embedded. */
   exactReplay = "";
 
@@ -30,8 +30,9 @@ export class EmbedController {
   /** @type {Command[]} */
   #queue = [];
   #isWorking = false;
+  #query = location.search;
   /** What Reset goes back to. */
-  #source = { run: "", settings: "" };
+  #source = { run: runInUrl(), settings: "" };
   /** The run was just opened, so Play must not skip its first card. */
   #isFresh = true;
   /** The host steps from card to card, so cards must not advance by themselves. */
@@ -46,6 +47,16 @@ export class EmbedController {
   constructor(app, onChange) {
     this.#app = app;
     this.#onChange = onChange;
+  }
+
+  /** The author's options: `caption`, `controls`, `show`, `group`, `poll` and `compare`. */
+  get options() {
+    return optionsOf(this.#query, this.#source.run);
+  }
+
+  /** The author named no run, so the built-in opening stands in. */
+  get isEmpty() {
+    return this.#source.run === "";
   }
 
   get views() {
@@ -91,24 +102,31 @@ export class EmbedController {
     switch (command.type) {
       case "load": {
         const source = { run: command.run.startsWith("<h1") ? storyFromHtml(command.run) : command.run, settings: command.settings ?? "" };
+        const kept = this.#source;
+        this.#source = source;
         await this.#open(source);
-        if (!store.state.broken?.isRunKept) this.#source = source;
-        return;
+        if (store.state.broken?.isRunKept) this.#source = kept;
+        return this.#onChange();
       }
+      case "start":
+        if (!(await this.#waitsForReader()) && !this.#isMomentUnseen()) await this.#execute({ type: "play" });
+        this.#isFresh = false;
+        return;
       case "restore":
         return this.#open({ run: command.link, settings: "" });
       case "reset": {
         const { isPlaying } = store.state;
         await this.#open(this.#source);
-        if (isPlaying) await this.#control({ type: "play" });
+        if (isPlaying && !(await this.#waitsForReader())) await this.#control({ type: "play" });
         return;
       }
       case "configure": {
         const comparison = () => this.views.includes("compare") && this.options.get("compare");
-        const before = comparison();
-        this.options = new URLSearchParams(command.query);
+        const before = { comparison: comparison(), poll: this.options.get("poll") };
+        this.#query = command.query;
+        this.#showScene();
         this.#onChange();
-        if (comparison() !== before) return this.#open(this.#source);
+        if (comparison() !== before.comparison || this.options.get("poll") !== before.poll) return this.#open(this.#source);
         break;
       }
       case "theme":
@@ -121,6 +139,25 @@ export class EmbedController {
         if (!this.#archived) await this.#control(command);
     }
     this.#archived?.send(command);
+  }
+
+  /** A challenge has a time limit, and a poll is gone with the next tick. */
+  async #waitsForReader() {
+    const { state } = this.#app.store;
+    if (this.options.has("poll")) return true;
+    return state.earlier ? isChallenge(state.earlier.link) : Boolean(challengeOf(state));
+  }
+
+  /** The author chose a moment, and the poster could not show it. */
+  #isMomentUnseen() {
+    const { earlier, shown } = this.#app.store.state;
+    const tick = earlier ? Number(valueIn(earlier.link, "at")) : shown.tick;
+    return tick > 0 && !this.options.has("autoplay") && (!this.options.get("still") || this.views.includes("executor"));
+  }
+
+  /** The fault tools work only while the scene is the cluster, so it wins over the views beside it. */
+  #showScene() {
+    this.#app.store.showScene(SCENES.find((scene) => scene === this.views[0]) ?? "stage");
   }
 
   /** @param {{ run: string, settings: string }} source */
@@ -148,6 +185,8 @@ export class EmbedController {
       const group = store.state.frame?.groups.find(({ name }) => name === this.options.get("group"));
       if (group) now.showGroup(group.name);
       if (this.views.includes("compare")) await openComparison(this.#app, this.options.get("compare") ?? "");
+      this.#showScene();
+      await showPoll(this.#app, this.options.get("poll"));
     }
     this.#onChange();
   }

@@ -3,6 +3,7 @@
 import { css, html, svg } from "lit";
 import { goOut } from "../../browser/out.js";
 import { viewQuery } from "../../browser/view-query.js";
+import { cursorOf } from "../../pure/analysis/schedule.js";
 import { shared, Panel } from "../panel.js";
 
 /** A link that knows where it leads when it is used. */
@@ -60,7 +61,7 @@ export class Leave extends Panel {
 
   /** Every tick has a link of its own; the one that is seen counts. @param {HTMLAnchorElement} link */
   #aim(link) {
-    const query = viewQuery(this.state);
+    const query = viewQuery(cursorOf(this.state) ? { ...this.state, scene: "executor" } : this.state);
     link.href = `./${query && `?${query}`}#${this.app.now.link()}`;
   }
 }

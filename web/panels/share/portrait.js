@@ -16,7 +16,16 @@ import { taking } from "./taking.js";
 const FILM_SECONDS = 5;
 const SUBJECTS = { stage: "Cluster", logs: "Logs" };
 
-/** A preview, and its files. */
+/**
+ * @param {Readonly<import("../../state/store.js").State>} state
+ * @param {string} extension
+ * @returns {string} the name that an image of a tick is saved under
+ */
+export function imageName({ frame, shown }, extension, tick = shown.tick) {
+  return `vsr-${frame?.seed ?? ""}-${tick}.${extension}`;
+}
+
+/** A preview, and its files. With the `png-only` attribute it offers no other format. */
 export class Portrait extends Panel {
   /** @override */
   static styles = [
@@ -87,6 +96,7 @@ export class Portrait extends Panel {
           ${Object.entries(names).map(([value, name]) => html`<option value=${value} ?selected=${value === now}>${name}</option>`)}
         </select>
       </label>`;
+    const isPngOnly = this.hasAttribute("png-only");
     const sizes = Object.fromEntries(Object.entries(SLIDE_SIZES).map(([key, { name }]) => [key, name]));
     return html`<div class="fields">
         ${choice("Content", SUBJECTS, this.#subject, (value) => (this.#subject = /** @type {keyof typeof SUBJECTS} */ (value)))}
@@ -101,8 +111,8 @@ export class Portrait extends Panel {
       <img class="preview" alt="Preview" src=${this.#addressOf(picture.svg)} />
       <div class="row">
         <button class="main" ?disabled=${this.#isFilming} @click=${() => this.#save(picture, "png")}>Save as PNG</button>
-        <button ?disabled=${this.#isFilming} @click=${() => this.#save(picture, "svg")}>Save as SVG</button>
-        ${filmKind() ? html`<button ?disabled=${this.#isFilming} @click=${this.#film}>Record ${FILM_SECONDS} seconds</button>` : nothing}
+        <button ?hidden=${isPngOnly} ?disabled=${this.#isFilming} @click=${() => this.#save(picture, "svg")}>Save as SVG</button>
+        ${filmKind() && !isPngOnly ? html`<button ?disabled=${this.#isFilming} @click=${this.#film}>Record ${FILM_SECONDS} seconds</button>` : nothing}
         <span role="status">${this.#said}</span>
       </div>`;
   }
@@ -145,7 +155,7 @@ export class Portrait extends Panel {
    */
   async #keep(ending, make, tick = this.state.shown.tick) {
     try {
-      save(await make(), `vsr-${this.state.frame?.seed ?? ""}-${tick}.${ending}`);
+      save(await make(), imageName(this.state, ending, tick));
       this.#said = "Saved.";
     } catch (error) {
       this.#said = error instanceof Error ? error.message : String(error);

@@ -4,6 +4,7 @@ import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { live } from "lit/directives/live.js";
 import { copyText } from "../../browser/clipboard.js";
+import { pageUrl, viewQuery } from "../../browser/view-query.js";
 import { comparisonOf } from "../../pure/comparison.js";
 import { CONTROLS, controlsIn, isFreeRun, VIEWS, viewsIn } from "../../pure/embed-options.js";
 import { posterCode } from "../../pure/share/poster-code.js";
@@ -15,6 +16,7 @@ import { stillAt } from "../../state/preview-still.js";
 import { branchOf } from "../../state/store.js";
 import { EMBED_VIEWS } from "../embed/views.js";
 import { Panel, shared } from "../panel.js";
+import { imageName } from "./portrait.js";
 import { taking } from "./taking.js";
 
 /** @typedef {import("../../pure/share/snippets.js").FileKind} FileKind */
@@ -42,7 +44,8 @@ export class Post extends Panel {
       [role="group"] > span {
         width: 100%;
       }
-      p {
+      p,
+      vsr-portrait {
         margin-top: 10px;
       }
       textarea {
@@ -87,7 +90,8 @@ export class Post extends Panel {
     const address = this.#address();
     if (address === null) return nothing;
     const height = this.#height ?? (this.#views.length > 1 ? HEIGHT.combined : HEIGHT.usual);
-    const code = codeFor(this.#kind, { address, caption: this.#caption, height });
+    const page = pageUrl(this.app.now.link(), viewQuery(this.state));
+    const code = codeFor(this.#kind, { address, page, image: imageName(this.state, "png"), caption: this.#caption, height });
     return html`${this.#fields(height)}
       <p class="soft">${FILE_KINDS[this.#kind].hint}</p>
       <textarea readonly aria-label="Code" .value=${code} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
@@ -95,7 +99,11 @@ export class Post extends Panel {
         <button class="main" @click=${() => this.#copy(code)}>Copy code</button>
         <span role="status">${this.#message}</span>
       </div>
-      ${keyed(address, html`<iframe class="preview" src=${address} title="Preview" height=${height}></iframe>`)}`;
+      ${this.#isImage ? html`<vsr-portrait png-only .app=${this.app}></vsr-portrait>` : keyed(address, html`<iframe class="preview" src=${address} title="Preview" height=${height}></iframe>`)}`;
+  }
+
+  get #isImage() {
+    return this.#kind.startsWith("image");
   }
 
   /** @param {number} height */
@@ -111,26 +119,26 @@ export class Post extends Panel {
       void this.#loadSecondRun();
     };
     return html`<div class="fields">
-      <label class="wide">Caption
-        <input type="text" dir="auto" maxlength=${CAPTION_MAX} .value=${this.#caption} @change=${this.#edit((value) => (this.#caption = value))} />
-      </label>
-      ${this.#checkboxes("Show", VIEWS, this.#views, (view) => EMBED_VIEWS[view].label, setViews)}
-      <label class="wide" ?hidden=${!isCompared}>Second run
-        <input type="text" placeholder="A share URL, or settings such as seed=8" .value=${this.#compare} @change=${this.#edit(setCompare)} />
-        ${this.#second.error ? html`<span role="alert">${this.#second.error}</span>` : nothing}
-      </label>
-      ${this.#checkboxes("Controls", CONTROLS, controls, (name) => name.charAt(0).toUpperCase() + name.slice(1), (list) => (this.#controls = list || "none"))}
       <label>Format
         <select @change=${this.#edit((value) => (this.#kind = /** @type {FileKind} */ (value)))}>
           ${Object.entries(FILE_KINDS).map(([kind, { name }]) => html`<option value=${kind}>${name}</option>`)}
         </select>
       </label>
-      <label>Theme
+      <label class="wide">Caption
+        <input type="text" dir="auto" maxlength=${CAPTION_MAX} .value=${this.#caption} @change=${this.#edit((value) => (this.#caption = value))} />
+      </label>
+      ${this.#checkboxes("Show", VIEWS, this.#views, (view) => EMBED_VIEWS[view].label, setViews)}
+      <label class="wide" ?hidden=${!isCompared || this.#isImage}>Second run
+        <input type="text" placeholder="A share URL, or settings such as seed=8" .value=${this.#compare} @change=${this.#edit(setCompare)} />
+        ${this.#second.error ? html`<span role="alert">${this.#second.error}</span>` : nothing}
+      </label>
+      ${this.#checkboxes("Controls", CONTROLS, controls, (name) => name.charAt(0).toUpperCase() + name.slice(1), (list) => (this.#controls = list || "none"))}
+      <label ?hidden=${this.#isImage}>Theme
         <select @change=${this.#edit((value) => (this.#theme = value))}>
           ${Object.entries(THEMES).map(([theme, label]) => html`<option value=${theme}>${label}</option>`)}
         </select>
       </label>
-      <label ?hidden=${this.#kind === "element"}>Height
+      <label ?hidden=${this.#kind === "element" || this.#kind === "url" || this.#isImage}>Height
         <input type="number" min=${HEIGHT.min} max=${HEIGHT.max} step="10" .value=${live(String(height))}
           @change=${this.#edit((value) => (this.#height = Math.min(HEIGHT.max, Math.max(HEIGHT.min, Number(value) || HEIGHT.usual))))} />
       </label>
@@ -147,7 +155,7 @@ export class Post extends Panel {
    */
   #checkboxes(title, names, checked, label, set) {
     const toggle = (/** @type {Name} */ name) => set(names.filter((each) => checked.includes(each) !== (each === name)).join(" "));
-    return html`<div class="wide row" role="group" aria-label=${title}>
+    return html`<div class="wide row" role="group" aria-label=${title} ?hidden=${this.#isImage}>
       <span class="soft">${title}</span>
       ${names.map((name) => html`<label class="check"><input type="checkbox" .checked=${live(checked.includes(name))} @change=${this.#edit(() => toggle(name))} />${label(name)}</label>`)}
     </div>`;
@@ -178,6 +186,8 @@ export class Post extends Panel {
     query.set("caption", this.#caption);
     if (this.#views.join(" ") !== "cluster") query.set("show", this.#views.join(" "));
     if (this.#views.includes("compare") && this.#compare !== "") query.set("compare", this.#compare);
+    const poll = this.#views.includes("executor") && new URLSearchParams(viewQuery({ ...this.state, scene: "executor" })).get("poll");
+    if (poll) query.set("poll", poll);
     if (group !== null) query.set("group", group);
     if (this.#controls !== null) query.set("controls", this.#controls);
     return address.href;

@@ -1,9 +1,17 @@
 /** The embed code that Share offers, for each kind of file that posts are written in. Captions are escaped for that kind of file. */
 
-/** @typedef {{ address: string, caption: string, height: number }} Embed address: the URL of the frame */
-/** @typedef {"html" | "element" | "markdown" | "mdx" | "hugo" | "mdbook"} FileKind */
+/**
+ * @typedef {object} Embed
+ * @property {string} address the URL of the frame
+ * @property {string} page the URL of the run in the playground
+ * @property {string} image the file name of the saved image
+ * @property {string} caption
+ * @property {number} height
+ */
+/** @typedef {"html" | "element" | "markdown" | "mdx" | "hugo" | "mdbook" | "url" | "image-markdown" | "image-html"} FileKind */
 
 const OWN_PARAGRAPH = "Paste it on its own line, with a blank line before and after.";
+const SAVE_IMAGE = "For pages that allow no frames, such as a README. Save the image beside your page, or upload it and change its path.";
 
 /** @type {Record<FileKind, { name: string, hint: string }>} */
 export const FILE_KINDS = {
@@ -13,34 +21,61 @@ export const FILE_KINDS = {
   mdx: { name: "MDX", hint: "For Docusaurus, Astro, Next.js and other MDX sites." },
   hugo: { name: "Hugo", hint: "Save the first line once as layouts/shortcodes/vsr.html. Paste the second line into your post." },
   mdbook: { name: "mdBook", hint: OWN_PARAGRAPH },
+  url: { name: "Embed URL", hint: "For editors that ask for a URL to embed and make the frame themselves." },
+  "image-markdown": { name: "Linked image (Markdown)", hint: SAVE_IMAGE },
+  "image-html": { name: "Linked image (HTML)", hint: SAVE_IMAGE },
 };
 
 const STYLE = "border:0;border-radius:8px";
 
 /**
- * The frames are not lazy: a lazy frame that was never scrolled to prints as an empty box.
+ * The frames are not lazy: a lazy frame that was never scrolled to prints as an empty box. The link stands outside the frame, because
+ * browsers ignore a frame's content and sanitisers remove it.
  * @param {FileKind} kind
  * @param {Embed} embed
  * @returns {string}
  */
-export function codeFor(kind, { address, caption, height }) {
+export function codeFor(kind, { address, page, image, caption, height }) {
   const name = caption.trim() || "VSR Playground";
-  const [src, title] = [escaped(address), escaped(name)];
+  const [src, href, title, text] = [escaped(address), escaped(page), escaped(name), inline(name)];
   switch (kind) {
+    case "url":
+      return address;
+    case "image-markdown":
+      return `[![${text}](${image})](${page.replaceAll("(", "%28").replaceAll(")", "%29")})`;
+    case "image-html":
+      return `<a href="${href}"><img src="${escaped(image)}" alt="${title}" width="600"></a>`;
     case "element": {
       const { hash, searchParams } = new URL(address);
       const attributes = [["link", hash.slice(1)], ...searchParams].map(([key, value = ""]) => `${key}="${escaped(value)}"`);
-      return `<script src="${escaped(new URL("embed.js", address).href)}"></script>\n<vsr-playground ${attributes.join(" ")}></vsr-playground>`;
+      const script = `<script src="${escaped(new URL("embed.js", address).href)}"></script>`;
+      return `${script}\n<vsr-playground ${attributes.join(" ")}><a slot="fallback" href="${href}">${text}</a></vsr-playground>`;
     }
     case "mdx":
-      return `<iframe src="${src}" title="${title}" width="100%" height="${height}" style={{ border: 0, borderRadius: 8 }} allow="clipboard-write" />`;
-    case "hugo":
-      return `<iframe src="{{ .Get "src" | safeURL }}" title="{{ .Get "title" | htmlUnescape }}" width="100%" height="{{ .Get "height" }}" style="${STYLE}" allow="clipboard-write"></iframe>
-
-{{< vsr src=${quoted(address)} title=${quoted(name)} height="${height}" >}}`;
+      return withLink(`<iframe src="${src}" title="${title}" width="100%" height="${height}" style={{ border: 0, borderRadius: 8 }} allow="clipboard-write" />`, href, text);
+    case "hugo": {
+      const hugoTitle = '{{ .Get "title" | htmlUnescape }}';
+      const frame = `<iframe src="{{ .Get "src" | safeURL }}" title="${hugoTitle}" width="100%" height="{{ .Get "height" }}" style="${STYLE}" allow="clipboard-write"></iframe>`;
+      // Calls that were pasted before the shortcode had a link have no `href`.
+      const shortcode = withLink(frame, '{{ or (.Get "href") (.Get "src") | safeURL }}', hugoTitle);
+      return `${shortcode}\n\n{{< vsr src=${quoted(address)} href=${quoted(page)} title=${quoted(name)} height="${height}" >}}`;
+    }
     default:
-      return `<iframe src="${src}" title="${title}" width="100%" height="${height}" style="${STYLE}" allow="clipboard-write"></iframe>`;
+      return withLink(`<iframe src="${src}" title="${title}" width="100%" height="${height}" style="${STYLE}" allow="clipboard-write"></iframe>`, href, text);
   }
+}
+
+/** @param {string} frame @param {string} href @param {string} text both already escaped */
+function withLink(frame, href, text) {
+  return `<div>${frame}<br /><small>Open in VSR Playground: <a href="${href}">${text}</a></small></div>`;
+}
+
+/**
+ * @param {string} text
+ * @returns {string} text between tags, where Markdown and MDX would read punctuation as markup
+ */
+function inline(text) {
+  return escaped(text).replace(/[\\`*_~$|[\]]/g, (letter) => `&#${letter.charCodeAt(0)};`);
 }
 
 /**

@@ -1,0 +1,47 @@
+/** Decides how an embed opens: with which options, at which poll, and whether time runs once the poster is pressed. */
+
+import { parseCursor } from "../../pure/analysis/schedule.js";
+import { hasRun } from "../../pure/link.js";
+import { splitChallenge, splitStory, unpackStory } from "../../pure/story/url.js";
+import { parseStory } from "../../sim/stories.js";
+import { decodeCompared } from "../view-query.js";
+
+/**
+ * A share URL says in its query how the run was being viewed. The author's own options take precedence.
+ * @param {string} query the author's options
+ * @param {string} run a link, a whole URL or a story
+ * @returns {URLSearchParams}
+ */
+export function optionsOf(query, run) {
+  const options = new URLSearchParams(query);
+  for (const [key, value] of new URLSearchParams(/^\s*[^\s#?]*\?([^\s#]*)#/.exec(run)?.[1])) {
+    if (["view", "poll", "group", "compare"].includes(key) && !options.has(key)) options.set(key, value);
+  }
+  const compared = decodeCompared(options.get("compare") ?? "");
+  if (hasRun(compared)) options.set("compare", compared);
+  const view = options.has("poll") ? "executor" : options.get("view");
+  if (view && !options.has("show")) options.set("show", view);
+  return options;
+}
+
+/**
+ * @param {import("../../state/parts.js").App} app
+ * @param {string | null} poll such as `65.2`; in a run that is still at its start, it also chooses the tick
+ */
+export async function showPoll({ store, time }, poll) {
+  const tick = Number.parseInt(poll ?? "", 10);
+  if (tick > 1 && store.state.shown.tick === 0) await time.seek({ tick: tick - 1, step: 0 });
+  store.change({ poll: parseCursor(poll, store.state.shown) });
+}
+
+/**
+ * Reads the link, not the store, because the run may be open in an archived build.
+ * @param {string} link
+ * @returns {Promise<boolean>}
+ */
+export async function isChallenge(link) {
+  if (splitChallenge(link).id !== null) return true;
+  const { packed } = splitStory(link);
+  const story = packed ? await unpackStory(packed).then(parseStory).catch(() => null) : null;
+  return Boolean(story?.challenge_fields);
+}

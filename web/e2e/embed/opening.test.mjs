@@ -1,0 +1,158 @@
+/** An embed shows what its author chose, and leaves a link to it where it cannot run. */
+
+import assert from "node:assert/strict";
+import { existsSync, readFileSync } from "node:fs";
+import { after, test } from "node:test";
+import { packStory } from "../../pure/story/url.js";
+import { dist } from "../../tools/server.mjs";
+import { frameOf, openEmbedTab, openHost, pressPlay, replica } from "../host-page.mjs";
+
+const host = await openHost();
+after(() => host.close());
+
+const POLL = "?view=executor&poll=7.2#v=1&seed=7&at=7";
+const CAPTION = "Poll *2* & <more>";
+const CHALLENGE = "# Quick\n\nMake R1 the primary.\n\nSettings: `load=0`\n\nGoal: `r1-primary`\n\nTools: crash\n\nTime limit: 10 s\n\n## Setup\n\n    0.warm.1\n";
+
+/**
+ * Presses the poster, and waits until the embed has carried that out: commands run in order, so a new caption comes after it.
+ * @returns whether the run is playing then
+ */
+async function isPlayingAfterPress(page, id) {
+  const embed = frameOf(page, `#${id}`);
+  await pressPlay(embed);
+  await page.waitForFunction(`${id}.status`);
+  await page.evaluate(`${id}.caption = "Opened"`);
+  await embed.getByText("Opened", { exact: true }).waitFor();
+  return page.evaluate(`${id}.status.isPlaying`);
+}
+
+/** Reads every format from one visit to Share. */
+const shared = await (async () => {
+  const { page, close } = await host.site.open({ reducedMotion: "reduce" });
+  await page.goto(host.site.url + POLL);
+  const code = await openEmbedTab(page);
+  await page.getByLabel("Caption").fill(CAPTION);
+  await page.getByLabel("Caption").press("Tab");
+  const codes = {};
+  for (const kind of ["html", "element", "url", "image-html"]) {
+    await page.getByLabel("Format").selectOption(kind);
+    codes[kind] = await code();
+  }
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Save as PNG" }).click()]);
+  const image = { name: download.suggestedFilename(), bytes: readFileSync(await download.path()) };
+  await close();
+  return { codes, image };
+})();
+
+test("a poll opens paused at that poll: from Share, from a whole share URL, and from the attribute", async () => {
+  const { page, close } = await host.post(`${shared.codes.element.replace("<vsr-playground", '<vsr-playground id="a"')}
+    <vsr-playground id="b" link="${host.site.url}${POLL}"></vsr-playground>
+    <vsr-playground id="c" seed="7" poll="7.2" show="cluster executor"></vsr-playground>`);
+  for (const id of ["a", "b", "c"]) {
+    const embed = frameOf(page, `#${id}`);
+    const leave = embed.getByRole("link", { name: "Open in the playground" });
+    assert.match(await leave.getAttribute("href"), /\?view=executor&poll=7\.2#/, id);
+    assert.equal(await isPlayingAfterPress(page, id), false, id);
+    await embed.locator("vsr-executor").getByText(/poll 2 of/i).first().waitFor();
+    await leave.focus();
+    assert.match(await leave.getAttribute("href"), /\?view=executor&poll=7\.2#v=1&seed=7/, id);
+  }
+  await close();
+});
+
+test("the embed URL, and a share URL pointed at embed.html, open the poll too", async () => {
+  const { page, close } = await host.site.open();
+  for (const url of [shared.codes.url, `${host.site.url}embed.html${POLL}`]) {
+    await page.goto(url);
+    await page.getByRole("button", { name: "Play" }).click();
+    await page.locator("vsr-executor").getByText(/poll 2 of/i).first().waitFor();
+  }
+  await close();
+});
+
+test("a challenge waits for the student's first action, also after Reset", async () => {
+  const { page, embed, close } = await host.post(`<vsr-playground id="v"><pre>${CHALLENGE}</pre></vsr-playground><vsr-playground id="w" challenge="view-change" autoplay></vsr-playground>`);
+  assert.equal(await isPlayingAfterPress(page, "v"), false);
+  await embed.getByText("within 10 s").waitFor();
+  await embed.getByRole("button", { name: "Crash", exact: true }).click();
+  await replica(embed, 2).click();
+  await page.waitForFunction("v.status.isPlaying");
+  await page.evaluate("v.reset()");
+  await page.waitForFunction('!v.status.isPlaying && v.state && !v.state.includes("act=")');
+
+  await page.locator("#w").scrollIntoViewIfNeeded();
+  await page.waitForFunction("w.state");
+  assert.equal(await page.evaluate("w.status.isPlaying"), false);
+  await close();
+});
+
+test("a challenge in an archived build waits too", { skip: !existsSync(`${dist}v/3/index.html`) && "the build of epoch 3 is not in dist/v/3" }, async () => {
+  const { page, embed, close } = await host.post(`<vsr-playground id="v" link="v=1&load=0&do=0.warm.1&epoch=3&text=${await packStory(CHALLENGE)}"></vsr-playground>`);
+  await pressPlay(embed);
+  await embed.frameLocator("iframe").getByText("within 10 s").waitFor();
+  await page.waitForFunction("v.state");
+  assert.equal(await page.evaluate("v.status.isPlaying"), false);
+  await close();
+});
+
+test("a moment that the poster cannot show opens paused, and play() plays it", async () => {
+  const { page, close } = await host.post('<vsr-playground id="v" seed="7" at="300"></vsr-playground>');
+  assert.equal(await isPlayingAfterPress(page, "v"), false);
+  assert.equal(await page.evaluate("v.status.tick"), 300);
+  await page.evaluate("v.play()");
+  await page.waitForFunction("v.status.tick > 300");
+  await close();
+});
+
+test("an empty element warns, until it is given a run", async () => {
+  const { page, embed, close } = await host.post('<vsr-playground id="v"></vsr-playground>');
+  await embed.getByText("This embed is empty").waitFor();
+  await pressPlay(embed);
+  await embed.getByRole("note").getByText("built-in introduction").waitFor();
+  await page.evaluate('v.load("v=1&replicas=5")');
+  await embed.getByRole("note").waitFor({ state: "detached" });
+  await close();
+});
+
+test("Share's code leaves the caption and a link to the run without JavaScript or frames", async () => {
+  const noFrames = `<script>document.head.append(Object.assign(document.createElement("meta"), { httpEquiv: "Content-Security-Policy", content: "frame-src 'none'" }))</script>`;
+  const { html, element } = shared.codes;
+  for (const [body, javaScriptEnabled] of [[html + element, false], [noFrames + html + element, true]]) {
+    const { page, context, embed } = await host.post(body, { javaScriptEnabled });
+    const links = await page.getByRole("link", { name: CAPTION }).all();
+    assert.equal(links.length, 2);
+    for (const link of links) {
+      await link.click({ trial: true });
+      assert.match(await link.getAttribute("href"), /\/\?view=executor&poll=7\.2#v=1&seed=7&at=7&epoch=/);
+    }
+    if (!javaScriptEnabled) assert.equal(await embed.getByRole("link").count(), 0, "the frame has no link to another run");
+    await context.close();
+  }
+  // Markdown puts the element alone in a paragraph, where it must not be taken for a self-closed tag.
+  const { page, close } = await host.post(`<p>${element}</p>`);
+  await page.getByRole("link", { name: CAPTION }).waitFor({ state: "hidden" });
+  await close();
+});
+
+test("the linked image names the file that is saved", () => {
+  assert.match(shared.codes["image-html"], new RegExp(`^<a href="[^"]*#v=1&amp;seed=7[^"]*"><img src="${shared.image.name}"`));
+  assert.equal(shared.image.bytes.toString("latin1", 1, 4), "PNG");
+});
+
+test("the host's shortcuts do not fire while the reader works on a replica", async () => {
+  const { page, embed, close } = await host.post('<vsr-playground id="v" seed="7"></vsr-playground>');
+  await page.evaluate('window.keys = []; addEventListener("keydown", ({ key }) => keys.push(key)); v.seek(100)');
+  const heard = async () => {
+    for (const key of ["n", "ArrowRight", "PageDown"]) await page.keyboard.press(key);
+    await page.waitForFunction('keys.includes("PageDown")');
+    return page.evaluate("keys.splice(0)");
+  };
+  await replica(embed, 0).focus();
+  assert.deepEqual(await heard(), ["PageDown"], "focused by keyboard");
+  await replica(embed, 1).click();
+  assert.deepEqual(await heard(), ["PageDown"], "selected");
+  await embed.getByRole("button", { name: "Play", exact: true }).click();
+  assert.deepEqual(await heard(), ["n", "ArrowRight", "PageDown"], "outside the diagram");
+  await close();
+});
