@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** The package's `vsr-playground` command: copies the built site, which lies beside it, into a folder of static files. */
 
-import { cpSync, existsSync, readdirSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -15,6 +15,16 @@ const site = fileURLToPath(new URL("site/", import.meta.url));
 const words = process.argv.slice(2);
 const [command, folder] = words;
 
+/**
+ * The manual quotes template code, which a generator such as Eleventy would try to run. Archived builds have manuals too.
+ * @param {string} copy
+ */
+function escapeTemplateTags(copy) {
+  for (const path of readdirSync(site, { recursive: true, encoding: "utf8" })) {
+    if (/(^|[\\/])docs[\\/].*\.html$/.test(path)) writeFileSync(join(copy, path), readFileSync(join(site, path), "utf8").replace(/\{(?=[{%#])/g, "&#123;"));
+  }
+}
+
 if (words.includes("--help") || words.includes("-h")) {
   console.log(USAGE);
 } else if (command !== "copy" || !folder || folder.startsWith("-") || words.length > 2) {
@@ -26,6 +36,7 @@ if (words.includes("--help") || words.includes("-h")) {
     const clash = isEarlierCopy ? undefined : readdirSync(site).find((name) => existsSync(join(folder, name)));
     if (clash) throw new Error(`${join(folder, clash)} would be overwritten. Use a separate folder, such as ${join(folder, "vsr")}.`);
     cpSync(site, folder, { recursive: true });
+    escapeTemplateTags(folder);
     console.log(`Copied the playground to ${folder}`);
   } catch (error) {
     console.error(`error: ${error instanceof Error ? error.message : error}`);

@@ -1,14 +1,14 @@
 /**
  * The npm package and the recipes, run with the commands and files that the documentation gives.
  *
- * `VSR_ALL_RECIPES=1` adds Astro, and Hugo and mdBook, which must be on PATH. `VSR_BUILD_FROM_GIT=1` makes the install from git
+ * `VSR_ALL_RECIPES=1` adds Astro, Eleventy, Sphinx and Material for MkDocs, and Hugo and mdBook, which must be on PATH. `VSR_BUILD_FROM_GIT=1` makes the install from git
  * compile the site instead of reusing `dist/`.
  */
 
 import assert from "node:assert/strict";
-import { exec } from "node:child_process";
+import { exec, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { appendFile, cp, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, before, test } from "node:test";
@@ -30,6 +30,8 @@ const embedding = await readFile(join(repository, "docs/embedding.md"), "utf8");
 const [PACK = "", INSTALL = "", INSTALL_FROM_GIT = ""] = [...hosting.matchAll(/```sh\n(.*npm .*)\n/g)].map(([, command]) => command);
 const TSC = `"${join(repository, "web/node_modules/.bin/tsc")}" --strict --noEmit --module esnext --moduleResolution bundler`;
 const FENCED_STORY = `<vsr-playground site="/vsr/" at="64">\n\n\`\`\`markdown\n${STORY}\n\`\`\`\n\n</vsr-playground>\n`;
+const MKDOCS = "mkdocs==1.6.1 markdown==3.9";
+const needsPython = { skip: spawnSync("python3", ["--version"]).status !== 0 && "python3 is not on PATH" };
 const scratch = await mkdtemp(join(tmpdir(), "vsr-package-"));
 
 /** @param {string} command @param {string} cwd */
@@ -64,12 +66,26 @@ async function newProject(files, dependencies = {}) {
  * @returns {Promise<string>} the project's folder
  */
 async function followRecipe(name, files = {}, dependencies = {}) {
-  const section = embedding.split(/^#{2,3} /m).find((each) => each.startsWith(`${name}\n`)) ?? assert.fail(`no recipe for ${name}`);
+  const section = embedding.split(/^### /m).find((each) => each.startsWith(`${name}\n`)) ?? assert.fail(`no recipe for ${name}`);
   const documented = [...section.matchAll(/^`(\S+)`:\n\n```\w+\n(.*?)```/gms)].map(([, path, text]) => [path, text]);
   const folder = await newProject({ ...files, ...Object.fromEntries(documented) }, dependencies);
   await sh(INSTALL.replace("path/to", ".."), folder);
   await sh(/```sh\n(.*)/.exec(section)?.[1] ?? "", folder);
   return folder;
+}
+
+/**
+ * @param {string} packages pinned, as pip takes them
+ * @returns {Promise<string>} the folder of their commands, in a new virtual environment
+ */
+async function pipInstall(packages) {
+  const venv = await mkdtemp(join(scratch, "venv-"));
+  await sh("python3 -m venv --without-pip .", venv);
+  const findWheel = `python3 -c "import ensurepip, glob, sysconfig; print(*glob.glob((sysconfig.get_config_var('WHEEL_PKG_DIR') or ensurepip.__path__[0] + '/_bundled') + '/pip-*.whl')[-1:])"`;
+  // pip runs from its wheel. Debian's Python comes without it, and downloading the package needs no root.
+  const wheel = (await sh(findWheel, venv).catch(() => "")) || (await sh("apt-get download python3-pip-whl >&2 && dpkg -x *.deb deb && ls deb/usr/share/python-wheels/pip-*.whl", venv));
+  await sh(`bin/python "${wheel.trim()}/pip" install --no-compile --disable-pip-version-check ${packages}`, venv);
+  return join(venv, "bin");
 }
 
 /**
@@ -120,6 +136,7 @@ test("plain HTML: the package has its licences, imports without a DOM, and has D
   await sh(`node -e "import('vsr-playground')"`, folder);
   await sh(`${TSC} script.ts`, folder);
   await sh("npx vsr-playground copy vsr", folder);
+  assert.match(await readFile(join(folder, "vsr/docs/embedding.html"), "utf8"), /&#123;\{ path_to_root/, "the manual has no template tags");
   await assert.rejects(sh("npx vsr-playground copy .", folder), /index.html would be overwritten/);
   await crashReplicaIn(folder, async (page) => {
     await page.evaluate(`document.body.innerHTML = '<vsr-playground site="/vsr" caption="No trailing slash"></vsr-playground>'`);
@@ -177,11 +194,54 @@ test("reveal.js keeps its layout and its keys, and a hidden slide pauses", async
   });
 });
 
+/** @param {string} packages @param {string} settings added to `mkdocs.yml` */
+async function checkMkDocs(packages, settings = "") {
+  const files = { "docs/fenced.md": FENCED_STORY, "docs/pre.md": /^### Your own story$.*?```html\n(.*?)```/ms.exec(embedding)?.[1] ?? "" };
+  const [folder, bin] = await Promise.all([followRecipe("MkDocs", files), pipInstall(packages)]);
+  await appendFile(join(folder, "mkdocs.yml"), settings);
+  await sh(`"${bin}/mkdocs" build --strict`, folder);
+  await crashReplicaIn(join(folder, "site"), async (page, url) => {
+    for (const path of ["story/", "pre/"]) {
+      await page.goto(url + path);
+      await frameOf(page).getByText("Failover", { exact: true }).waitFor();
+      assert.equal(await page.getByText("a10.crash.0").isVisible(), false, "the source is not shown beside the embed");
+      await pressPlay(frameOf(page));
+      await page.evaluate('document.querySelector("vsr-playground").step(1)');
+      await frameOf(page).getByRole("paragraph").filter({ hasText: "Which replica is next?" }).waitFor();
+      await replica(frameOf(page), 0, "crashed").waitFor();
+    }
+    await assertStoryPlays(page, `${url}fenced/`);
+  });
+}
+
+// The default theme loads its highlighter from another host, which tests must not contact.
+test("MkDocs plays the author's story, in every documented form", needsPython, () => checkMkDocs(MKDOCS, "theme: { name: mkdocs, highlightjs: false }\n"));
+
 if (process.env.VSR_ALL_RECIPES) {
+  test("Material for MkDocs plays the author's story, in every documented form", needsPython, () =>
+    checkMkDocs(`${MKDOCS} mkdocs-material==9.8.3`, "theme: { name: material, font: false, features: [content.code.copy] }\nmarkdown_extensions: [pymdownx.superfences]\n"),
+  );
+
+  test("Sphinx plays embeds and a wrapped story", needsPython, async () => {
+    const raw = `<vsr-playground at="64"><pre>\n${STORY}\n</pre></vsr-playground>`.replace(/^(?=.)/gm, "   ");
+    const [folder, bin] = await Promise.all([followRecipe("Sphinx", { "story.rst": `:orphan:\n\n.. raw:: html\n\n${raw}\n` }), pipInstall("sphinx==9.0.4")]);
+    await sh(`"${bin}/sphinx-build" --fail-on-warning . _build`, folder);
+    await crashReplicaIn(join(folder, "_build"), (page, url) => assertStoryPlays(page, `${url}story.html`));
+  });
+
+  test("Eleventy plays embeds and a fenced story, and builds even if it takes the manual for templates", async () => {
+    const folder = await followRecipe("Eleventy", { "story.md": `<script src="/vsr/embed.js"></script>\n\n${FENCED_STORY}` }, { "@11ty/eleventy": "3.1.8" });
+    await sh("npx @11ty/eleventy", folder);
+    await crashReplicaIn(join(folder, "_site"), (page, url) => assertStoryPlays(page, `${url}story/`));
+    await rm(join(folder, "eleventy.config.js"));
+    await sh("npx @11ty/eleventy --dryrun", folder);
+  });
+
   test("Astro plays embeds, and stories in MDX", async () => {
     const script = '<script src="/vsr/embed.js"></script>\n\n';
     const files = {
       "astro.config.mjs": 'import mdx from "@astrojs/mdx"; export default { integrations: [mdx()] };',
+      "src/pages/shared.mdx": codeFor("mdx", { address: "/vsr/embed.html#v=1&seed=7", page: "/vsr/#v=1&seed=7", image: "", caption: "A *b* {c} <d>", height: 420 }),
       "src/pages/fenced.mdx": script + FENCED_STORY,
       "src/pages/pre.mdx": `${script}<vsr-playground>\n\n<pre>\n${STORY}\n</pre>\n\n</vsr-playground>\n`,
     };
@@ -189,6 +249,8 @@ if (process.env.VSR_ALL_RECIPES) {
     await sh("npx astro build", folder);
     await crashReplicaIn(join(folder, "dist"), async (page, url) => {
       for (const path of ["fenced/", "pre/"]) await assertStoryPlays(page, url + path);
+      await page.goto(`${url}shared/`);
+      await page.getByRole("link", { name: "A *b* {c} <d>" }).waitFor();
     });
   });
 
@@ -200,7 +262,7 @@ if (process.env.VSR_ALL_RECIPES) {
 
   test("Hugo plays embeds, and keeps a caption from Share as typed", async () => {
     const caption = 'A "quote", &amp; `code` >}} and C:\\';
-    const [shortcode = "", call] = codeFor("hugo", { address: `/vsr/embed.html?${new URLSearchParams({ caption })}#v=1&seed=7`, caption, height: 420 }).split("\n\n");
+    const [shortcode = "", call] = codeFor("hugo", { address: `/vsr/embed.html?${new URLSearchParams({ caption })}#v=1&seed=7`, page: "/vsr/#v=1&seed=7", image: "", caption, height: 420 }).split("\n\n");
     const layout = "<!doctype html>{{ .Content }}";
     const files = { "hugo.toml": "", "layouts/index.html": layout, "layouts/_default/single.html": layout, "layouts/shortcodes/vsr.html": shortcode, "content/shared.md": `---\n---\n${call}` };
     const folder = await followRecipe("Hugo", files);
@@ -208,6 +270,7 @@ if (process.env.VSR_ALL_RECIPES) {
     await crashReplicaIn(join(folder, "public"), async (page, url) => {
       await page.goto(`${url}shared/`);
       await page.getByTitle(caption, { exact: true }).contentFrame().getByText(caption).waitFor();
+      assert.equal(await page.getByRole("link", { name: caption }).getAttribute("href"), "/vsr/#v=1&seed=7");
     });
   });
 }
