@@ -126,8 +126,13 @@ test("a teacher's file is checked, shared by URL and solved on a phone", async (
   await person.open("v=1&at=1");
   await paste(homework.replace("r2-primary", "r0-primary"));
   await shows(person, "solved by doing nothing");
-  await paste(homework);
+  const longCard = `## Setup\n\n${"word ".repeat(31)}`;
+  await paste(`${homework.replace("too.", "too.\n\nSee *the* [paper](https://example.org/vr).")}\n${longCard}`);
   await shows(person, "R2 is primary");
+  const paper = person.page.getByRole("link", { name: "paper" });
+  assert.equal(await paper.or(person.page.getByText("1 problem")).count(), 0);
+  await press(person, "Show hint", "tap");
+  assert.equal(await paper.getAttribute("href"), "https://example.org/vr");
   await person.open((await person.place()).link);
   await press(person, "Crash, R3, Try again, Partition, R0, R1, Apply partition", "tap");
   await skipToSolution(person);
