@@ -113,6 +113,22 @@ fn each_record_of_an_export_gets_one_verdict() {
 }
 
 #[test]
+fn commas_in_a_free_form_list_do_not_cut_names() {
+    let list = with_urls("Roe, Ada: RIGHT\nLi, Bo WRONG\nNg, Cy\n");
+    assert_eq!(
+        verdicts(&grade_file("class.txt", list, &[])),
+        "Roe Ada=solved|Li Bo=out-of-time|Ng Cy=unreadable"
+    );
+}
+
+#[test]
+fn the_chosen_title_marks_a_header_in_any_language() {
+    let export = with_urls("Oppilas;Vastaus\nAda;RIGHT\n");
+    let output = grade_file("class.csv", export, &["--column", "Vastaus"]);
+    assert_eq!(verdicts(&output), "Ada=solved");
+}
+
+#[test]
 fn names_survive_every_encoding() {
     let text = with_urls("name\turl\r\nZoë\tRIGHT\r\n");
     let utf16 = format!("\u{feff}{text}");

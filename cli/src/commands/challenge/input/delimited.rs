@@ -32,7 +32,7 @@ pub(super) fn read(given: &str, text: &str) -> Result<Option<Table>, InputError>
     let mut best: Option<(usize, u8, Vec<Row>)> = None;
     let mut first_error = None;
     for separator in declared.map_or(SEPARATORS.to_vec(), |separator| vec![separator]) {
-        let rows = match parse(given, &text, separator) {
+        let rows = match parse(given, &text, separator, declared.is_some()) {
             Ok(rows) => rows,
             Err(error) => {
                 first_error.get_or_insert(error);
@@ -77,7 +77,12 @@ fn with_masked_entities(text: &str) -> String {
 }
 
 /// Returns the records that are not empty or comments.
-fn parse(given: &str, text: &str, separator: u8) -> Result<Vec<Row>, InputError> {
+fn parse(
+    given: &str,
+    text: &str,
+    separator: u8,
+    is_declared: bool,
+) -> Result<Vec<Row>, InputError> {
     if text.bytes().filter(|&byte| byte == separator).count() > CELLS_MAX {
         return Err(too_large(given, format!("more than {CELLS_MAX} cells")));
     }
@@ -104,7 +109,7 @@ fn parse(given: &str, text: &str, separator: u8) -> Result<Vec<Row>, InputError>
         }
         if record.as_slice().ends_with(END) {
             // Without multi-line cells, the text can still be read line by line.
-            if !rows.iter().any(Row::is_multiline) {
+            if !is_declared && !rows.iter().any(Row::is_multiline) {
                 return Ok(Vec::new());
             }
             let found = "a quote that is never closed";

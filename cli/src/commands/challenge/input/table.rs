@@ -48,7 +48,7 @@ impl Table {
             let found = format!("more than {COLUMNS_MAX} columns");
             return Err(super::too_large(self.label(), found));
         }
-        if let Some(header) = self.header() {
+        if let Some(header) = self.header(column) {
             if header > 0 {
                 let line = self.rows[header].line;
                 out::note!(
@@ -92,19 +92,23 @@ impl Table {
     }
 
     /// The row with the most column titles. One title is enough only above the first URL, since a
-    /// question or a title row may quote the handout's URL.
-    fn header(&self) -> Option<usize> {
+    /// question or a title row may quote the handout's URL. The `wanted` column's title counts too.
+    fn header(&self, wanted: Option<&str>) -> Option<usize> {
         let first_run = self
             .rows
             .iter()
             .position(Row::has_run)
             .unwrap_or(usize::MAX);
+        let is_wanted =
+            |cell: &str| wanted.is_some_and(|it| it.chars().count() > 2 && it.trim() == cell);
         let candidates = self.rows.iter().enumerate().take(TITLE_ROWS_MAX);
         let candidates = candidates
             .take_while(|(_, row)| !row.cells.iter().any(|cell| holds_attempt(cell)))
             .map(|(index, row)| {
                 let titles = (0..row.cells.len()).filter(|&column| {
-                    columns::role(row.cell(column)).is_some() || self.heads_data(index, column)
+                    columns::role(row.cell(column)).is_some()
+                        || is_wanted(row.cell(column))
+                        || self.heads_data(index, column)
                 });
                 (titles.count(), index)
             })
@@ -289,6 +293,7 @@ impl Layout {
         } else {
             self.answer_anywhere(&row).unwrap_or_else(|| own.to_owned())
         };
+        // Microsoft Forms writes "anonymous" in place of an email address.
         let with_role = |wanted: &[Role]| {
             let columns = self.roles.iter().enumerate();
             let columns = columns
@@ -296,7 +301,7 @@ impl Layout {
             display_name(
                 columns
                     .map(|(column, _)| row.cell(column))
-                    .filter(|cell| !holds_run(cell)),
+                    .filter(|cell| !holds_run(cell) && *cell != "anonymous"),
             )
         };
         let mut name = with_role(&[Role::Name, Role::Email, Role::Id]);
@@ -336,16 +341,14 @@ impl Layout {
     fn name_from_all_cells(&self, row: &Row) -> String {
         let has_run = row.has_run();
         let parts = row.cells.iter().enumerate().map(|(column, cell)| {
-            if holds_run(cell) {
-                // A free-form line, such as "Ada: URL".
-                let is_line = column == 0 && !cell.contains('\n');
-                return is_line.then(|| lines::split(cell).0).unwrap_or_default();
-            }
-            let is_excuse = !has_run && column > 0 && Some(column) == self.answer;
-            if is_excuse {
-                String::new()
-            } else {
-                cell.clone()
+            // Only the first cell and those after a space can be part of a free-form line, such as
+            // "Roe, Ada: URL". Other text in the answer's cell is not the name.
+            let is_free_form = (column == 0 || cell.starts_with(' ')) && !cell.contains('\n');
+            let is_answer = holds_run(cell) || (!has_run && Some(column) == self.answer);
+            match (is_answer, is_free_form) {
+                (false, _) => cell.clone(),
+                (true, true) => lines::split(cell).0,
+                (true, false) => String::new(),
             }
         });
         display_name(parts.collect::<Vec<_>>().iter().map(String::as_str))
