@@ -196,3 +196,17 @@ test("adding an action keeps the header, and captions are flagged once they are 
   assert.match(await download(person), /^# R2 crashes\n.*## Crash R2\n.*Mine\. R2 is down\./s);
   await person.close();
 });
+
+test("a long card warns and can be shared, and a misspelled challenge field is an error", async () => {
+  const person = await Person.calm(host.site);
+  await person.open("v=1&at=1");
+  await openEditor(person);
+  await replaceText(person, `# Long\n\n## One\n\n    50.crash.0\n\n${"word ".repeat(31)}\n`);
+  await person.button(/^Line 3, warning: a card of 31 words/).waitFor();
+  await person.button("Share URL").click();
+  assert.match(await person.page.getByRole("textbox", { name: "URL" }).inputValue(), /do=50\.crash\.0.*&text=/);
+  await person.button("Close").click();
+  await replaceText(person, "# Task\n\nGoal: `new-view`\n\nBudget: 1 action\n\nTols: partition\n");
+  await person.button(/^Line 7: .*misspelled/).waitFor();
+  await person.close();
+});
