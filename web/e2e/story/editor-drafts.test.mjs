@@ -33,7 +33,8 @@ test("drafts stored by 74866c6 open whole, as epoch 3", async () => {
     assert.equal(await shownText(person), markdown);
     await editor(person).getByText(/(errors?|warnings?)\. /).waitFor();
     assert.equal(await editor(person).getByText("Written for engine epoch 3.").count(), epoch > 3 ? 1 : 0);
-    assert.equal((await download(person)).replace(/&epoch=3|Settings: `epoch=3`\n\n/, "PIN").split("PIN").length, 2);
+    const parts = (await download(person)).split(/&epoch=3|Settings: `epoch=3`\n\n/);
+    assert.deepEqual([parts.length, parts.join("")], [2, markdown]);
     await text(person).press("ControlOrMeta+End");
     await person.page.keyboard.type("!");
     const saved = JSON.parse(await person.page.evaluate((key) => window.localStorage[key], name));
@@ -71,6 +72,10 @@ test("a download states its epoch, and a draft of an earlier epoch stays editabl
   await person.button(`Move to epoch ${epoch}`).click();
   await editor(person).getByRole("note").waitFor({ state: "detached" });
   assert.ok((await download(person)).includes(`\`seed=5&epoch=${epoch}\``));
+
+  await chooseFile(person, "task.md", "# Old task\n\nSettings: `epoch=2`\n\nGoal: `new-view`\n\nTools: crash\n");
+  await person.page.getByRole("heading", { name: "Old task" }).waitFor();
+  await editor(person).getByText("No errors.").waitFor();
   await person.close();
 });
 
