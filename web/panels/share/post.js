@@ -89,7 +89,7 @@ export class Post extends Panel {
   render() {
     const address = this.#address();
     if (address === null) return nothing;
-    const height = this.#height ?? (this.#views.length > 1 ? HEIGHT.combined : HEIGHT.usual);
+    const height = this.#height ?? (this.#views.length > 1 || this.#views.includes("executor") ? HEIGHT.combined : HEIGHT.usual);
     const page = pageUrl(this.app.now.link(), viewQuery(this.state));
     const code = codeFor(this.#kind, { address, page, image: imageName(this.state, "png"), caption: this.#caption, height });
     return html`${this.#fields(height)}

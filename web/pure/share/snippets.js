@@ -67,7 +67,7 @@ export function codeFor(kind, { address, page, image, caption, height }) {
 
 /** @param {string} frame @param {string} href @param {string} text both already escaped */
 function withLink(frame, href, text) {
-  return `<div>${frame}<br /><small>Open in VSR Playground: <a href="${href}">${text}</a></small></div>`;
+  return `${frame}<div><small>Open in VSR Playground: <a href="${href}">${text}</a></small></div>`;
 }
 
 /**
