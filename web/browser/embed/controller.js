@@ -3,7 +3,7 @@
 import { viewsIn } from "../../pure/embed-options.js";
 import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { readCommand } from "../../pure/messages.js";
-import { challengeOf, SCENES } from "../../state/store.js";
+import { branchOf, challengeOf, SCENES } from "../../state/store.js";
 import { setHiddenByHost } from "../host.js";
 import { ArchivedEmbed, FIRST_EMBED_EPOCH } from "./archived.js";
 import { openComparison } from "./comparison.js";
@@ -35,6 +35,8 @@ export class EmbedController {
   #source = { run: runInUrl(), settings: "" };
   /** The run was just opened, so Play must not skip its first card. */
   #isFresh = true;
+  /** Play was pressed on a challenge's poster. It takes effect with the first action, even under reduced motion. */
+  #isPlayDeferred = false;
   /** The host steps from card to card, so cards must not advance by themselves. */
   #isHostStepping = false;
   /** @type {ArchivedEmbed | null} */
@@ -74,6 +76,11 @@ export class EmbedController {
     store.subscribe(({ caption }) => {
       if (this.#isHostStepping && (caption?.told?.restMs ?? null) !== null) queueMicrotask(() => audience.touch());
     });
+    store.subscribe((state) => {
+      if (!this.#isPlayDeferred || !branchOf(state)?.acts.length) return;
+      this.#isPlayDeferred = false;
+      queueMicrotask(() => store.play());
+    });
     listenToEmbedKeys(this.#app);
     reportStatus(this.#app);
     reportState(this.#app);
@@ -111,6 +118,7 @@ export class EmbedController {
       case "start":
         if (!(await this.#waitsForReader()) && !this.#isMomentUnseen()) await this.#execute({ type: "play" });
         this.#isFresh = false;
+        this.#isPlayDeferred = Boolean(challengeOf(store.state)) && branchOf(store.state)?.acts.length === 0;
         return;
       case "restore":
         return this.#open({ run: command.link, settings: "" });
@@ -168,6 +176,7 @@ export class EmbedController {
     this.#archived = null;
     this.exactReplay = "";
     this.#isFresh = true;
+    this.#isPlayDeferred = false;
     this.#isHostStepping = false;
     if (!(await opener.open(run, how))) return;
     beside.close();
