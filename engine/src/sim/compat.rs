@@ -15,7 +15,9 @@ pub use crate::scenario::network as network_options;
 
 use super::network::{Network, NetworkFault};
 use super::record::Record;
-use crate::ids::Process;
+use super::simulator::Simulator;
+use crate::ids::{Checksum, GroupId, Op, Process, ReplicaId};
+use crate::oracle::{Logs, Pace, Weather};
 
 /// Moved to `process_set` and `vsr::kind`.
 pub mod sets {
@@ -44,5 +46,39 @@ impl NetworkFault {
 impl Record {
     pub fn collect_violations(&mut self) {
         self.tell_violations();
+    }
+}
+
+#[doc(hidden)]
+impl Logs for Simulator {
+    fn checksum_at(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum> {
+        self.cluster.checksum_at(replica, group, op)
+    }
+
+    fn durable_checksum(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum> {
+        self.cluster.durable_checksum(replica, group, op)
+    }
+
+    fn stored_checksum(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum> {
+        self.cluster.stored_checksum(replica, group, op)
+    }
+}
+
+#[doc(hidden)]
+impl Weather for Simulator {
+    fn pace(&self) -> Pace {
+        self.cluster.pace()
+    }
+
+    fn is_hale(&self, replica: ReplicaId) -> bool {
+        self.cluster.is_hale(replica)
+    }
+
+    fn is_free(&self, from: Process, to: Process) -> bool {
+        self.cluster.is_free(from, to)
+    }
+
+    fn proven_stall(&self, group: GroupId, core: &[ReplicaId]) -> Option<String> {
+        self.cluster.proven_stall(group, core)
     }
 }

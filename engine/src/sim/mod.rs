@@ -1,30 +1,37 @@
-//! The deterministic simulator: virtual time, tasks, network, disks, clients and fault injection around the
-//! replicas. It contains no protocol logic.
-
-mod compat;
-pub mod faults;
-pub mod runtime;
+//! The deterministic simulator: virtual time, tasks, network, disks, clients and fault injection
+//! around the replicas. It contains no protocol logic. Start reading at the tick loop in
+//! [`simulator`].
 
 pub mod client;
+mod client_pool;
+mod cluster;
+mod compat;
 mod deleted_groups;
 pub mod disk;
+mod facade;
+pub mod faults;
 pub mod network;
 mod observe;
+mod probe;
 mod quiesce;
 pub mod record;
 pub(crate) mod requests;
+pub mod runtime;
 mod schedule;
 mod script;
+mod settings;
 pub mod simulator;
+mod stall_cause;
 #[cfg(test)]
 mod tests;
+mod wakeups;
 pub mod world;
 
-pub(crate) use observe::running_member;
-pub use quiesce::stall_cause::{StallCause, StallCounts};
+pub use client_pool::Warming;
+pub(crate) use cluster::checks::running_member;
 pub use quiesce::{Outcome, Settle};
-pub use script::clients::Warming;
 pub use simulator::{Place, Simulator, StopAt};
+pub use stall_cause::{StallCause, StallCounts};
 
 #[doc(hidden)]
 pub use compat::*;

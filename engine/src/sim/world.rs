@@ -1,5 +1,5 @@
-//! What the replicas of a run share: time, tasks, disks, and the way out to network and record. The
-//! bus of each replica is a view of it. Must never know what a message means.
+//! The environment that all replicas of a run share: virtual time, the executor, disks, outboxes
+//! and the event record. Each replica accesses it through its own [`SimBus`].
 
 use std::cell::{Cell, RefCell};
 use std::ops::Range;
@@ -11,42 +11,39 @@ use crate::oracle::Replicas;
 use crate::shard::TaskKind;
 use crate::shard::bus::{DiskFull, MessageBus, ReadFailed, Step, SyncFailed, Task};
 use crate::sim::disk::{Disk, DiskOptions};
+use crate::sim::probe::{Probe, task_name};
 use crate::sim::record::Record;
 use crate::sim::runtime::executor::Executor;
 use crate::sim::runtime::oneshot::Promise;
 use crate::sim::runtime::timer::{Clock, ReplicaClock, Sleep};
-use crate::sim::schedule::{Probe, task_name};
 use crate::trace::EventKind;
 use crate::trace::schedule::ScheduleEffect;
 use crate::vsr::events::note::Note;
 use crate::vsr::message::{Frame, MessageKind};
 
-/// A frame on its way to the network, and the event that made its sender send it.
+/// A frame in an outbox, waiting to enter the network.
 pub struct Outgoing {
-    /// The frame.
     pub frame: Rc<Frame>,
-    /// Number of the causing event.
+    /// The number of the event that caused the frame to be sent.
     pub cause: u64,
 }
 
-/// The shared world.
+/// The clock, executor, disks, outboxes and event record that all replicas of a run share.
 pub struct World {
-    /// Virtual time.
     pub clock: Clock,
-    /// Tasks.
     pub executor: Executor,
-    /// Everything that is recorded.
+    /// Receives every event, for the run hash, the counters and the checkers.
     pub record: RefCell<Record>,
     pub(super) probe: Probe,
     disks: Vec<Disk<Block>>,
     outboxes: Vec<RefCell<Vec<Outgoing>>>,
     steps: Cell<u64>,
-    /// Whose groups took something in, or had something to say, since somebody asked.
+    /// The replicas that handled an input or emitted a protocol event since `take_dirty` was called.
     moved: Cell<Replicas>,
 }
 
 impl World {
-    /// A world for so many replicas, with formatted nothing on their disks.
+    /// Creates a world with one empty disk per replica.
     #[must_use]
     pub fn new(replica_count: u8, disk_seed: u64, disk: DiskOptions, record: Record) -> Self {
         let clock = Clock::new();
@@ -65,64 +62,62 @@ impl World {
         }
     }
 
-    /// Ticks of time that have passed.
+    /// The elapsed virtual time in ticks.
     #[must_use]
     pub fn ticks(&self) -> u64 {
         self.clock.now_micros() / TICK_MICROS
     }
 
-    /// A replica's disk.
     #[must_use]
     pub fn disk(&self, replica: ReplicaId) -> &Disk<Block> {
         &self.disks[usize::from(replica.0)]
     }
 
-    /// The replicas that did anything since the last call, but wait for their disks.
+    /// Returns the replicas that handled an input or emitted a protocol event since the last call.
     pub fn take_moved(&self) -> Replicas {
         self.moved.take()
     }
 
-    /// Frames a replica wants sent, in order; they leave its outbox.
+    /// Takes the frames in a replica's outbox, in the order they were sent.
     pub fn take_outgoing(&self, replica: ReplicaId) -> Vec<Outgoing> {
         let mut outbox = self.outboxes[usize::from(replica.0)].borrow_mut();
-        // An empty outbox keeps its buffer.
+        // Leave an empty outbox in place, so that it keeps its allocation.
         if outbox.is_empty() {
             return Vec::new();
         }
         std::mem::take(&mut *outbox)
     }
 
-    /// Whether a replica wants anything sent.
+    /// Whether any replica's outbox has a frame.
     #[must_use]
     pub fn has_outgoing(&self) -> bool {
         let mut outboxes = self.outboxes.iter();
         outboxes.any(|outbox| !outbox.borrow().is_empty())
     }
 
-    /// Puts back what has to wait in a replica's outbox.
+    /// Returns the frames that could not be sent yet to a replica's outbox.
     pub fn keep_outgoing(&self, replica: ReplicaId, waiting: Vec<Outgoing>) {
         *self.outboxes[usize::from(replica.0)].borrow_mut() = waiting;
     }
 
-    /// Records an event; its number.
+    /// Records an event and returns its number.
     pub fn push(&self, kind: EventKind) -> u64 {
         self.record.borrow_mut().push(kind)
     }
 
-    /// Counts a step: something a person can stop at.
+    /// Counts a step, which is a point within a tick at which a user can pause the run.
     pub fn count_step(&self) {
         self.steps.set(self.steps.get() + 1);
         self.record.borrow_mut().next_step();
     }
 
-    /// Steps so far.
     #[must_use]
     pub fn steps(&self) -> u64 {
         self.steps.get()
     }
 }
 
-/// The bus of one replica.
+/// The simulated network, disk, clock and task spawner of one replica.
 #[derive(Clone)]
 pub struct SimBus {
     world: Rc<World>,
@@ -131,7 +126,7 @@ pub struct SimBus {
 }
 
 impl SimBus {
-    /// The bus of a replica, with its own idea of the time of day.
+    /// Creates a replica's bus. `clock` is the replica's wall clock, which may be skewed.
     #[must_use]
     pub fn new(world: Rc<World>, replica: ReplicaId, clock: ReplicaClock) -> Self {
         Self {

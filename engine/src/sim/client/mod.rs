@@ -1,11 +1,10 @@
-//! A simulated client. It opens one connection per group on first use, each with its own session, request
-//! numbers and one request in flight. Further requests can queue. If a replica requires a login, the client
-//! logs in and resends the request.
+//! A simulated client. It opens one connection per group on first use, each with its own session,
+//! request numbers and one request in flight. Further requests can queue. If a replica requires a
+//! login, the client logs in and resends the request.
 
 pub mod connection;
 pub(super) mod logins;
 pub mod round_trip;
-pub(super) mod shell;
 
 use std::collections::VecDeque;
 use std::rc::Rc;

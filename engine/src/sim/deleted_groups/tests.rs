@@ -60,7 +60,7 @@ fn retained_group_counts(session: &Session) -> [usize; 3] {
             .collect::<BTreeSet<GroupId>>()
             .len(),
         disks.max().unwrap_or(0),
-        places.map(|place| place.known.len()).max().unwrap_or(0),
+        places.map(|place| place.durable.len()).max().unwrap_or(0),
     ]
 }
 

@@ -1,8 +1,7 @@
-//! A simulated disk: addressed blocks, operations with random latency that timers complete, and a write cache
-//! that a crash discards. `faults` adds data damage, and `failures` adds I/O errors.
+//! A simulated disk: addressed blocks, operations with random latency that timers complete, and a
+//! write cache that a crash discards. `faults` adds data damage, and `failures` adds I/O errors.
 
 pub(super) mod discard;
-pub(super) mod facts;
 pub(super) mod failures;
 pub mod faults;
 pub(super) mod sparse;

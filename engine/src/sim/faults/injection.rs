@@ -1,49 +1,42 @@
-//! Draws each tick's random faults, filters them through the shrinker's mask, and injects them one at a time.
+//! The fault injector: draws each tick's random faults, filters them through the shrinker's mask,
+//! and hands them out one at a time.
 
 use std::collections::VecDeque;
 
+use super::atlas::{allows_random_fault, nemesis_view};
+use super::nemesis::{Chances, Decision, NemesisOptions, ReplicaView};
+use super::random_damage::{self, TemporaryFaults};
 use crate::collections::VecMap;
-use crate::ids::{ReplicaId, Tick};
-use crate::prng::{Purpose, Rng};
-use crate::scenario::{Action, ClockFaults, Skew, TimedAct, Verb};
-use crate::sim::faults::nemesis::{Chances, Decision, NemesisOptions, ReplicaView};
+use crate::ids::Tick;
+use crate::scenario::network::NetworkOptions;
+use crate::scenario::{Action, ClockFaults, DiskFaults, Skew, TimedAct, Verb};
+use crate::sim::cluster::Cluster;
 use crate::sim::network::NetworkFault;
-use crate::sim::simulator::Simulator;
 use crate::trace::{Act, Actor, EventKind};
-use crate::vsr::io::Status;
-use crate::vsr::quorum::Quorums;
 
-/// For how long a view is new: a few packets and writes, one after the other.
-const VIEW_NEW_TICKS: u64 = 20;
+/// How long a view change counts as recent: the time for a few packets and writes in sequence.
+const RECENT_VIEW_CHANGE_TICKS: u64 = 20;
 
-/// Actions still to run in the current tick.
-#[derive(Debug, Default)]
-pub struct Agenda {
-    injections: VecDeque<Injection>,
-    has_rolled: bool,
+#[derive(Default)]
+pub(crate) struct FaultInjector {
+    /// The faults of this tick that are drawn but not yet injected.
+    pending: VecDeque<Injection>,
+    has_drawn: bool,
+    /// If set, the only random faults that may be injected, by tick.
+    mask: Option<VecMap<Tick, Vec<Action>>>,
+    /// Indexed by replica.
+    pub(super) disks: Vec<TemporaryFaults>,
 }
 
-/// The random faults of one tick.
 #[derive(Clone, Copy, Debug)]
-enum Injection {
+pub(crate) enum Injection {
     Network(NetworkFault),
-    /// Of disks or power.
+    /// A disk fault, crash, restart or clock skew.
     Action(Action),
 }
 
-/// The random faults that may be injected, by tick.
-pub type FaultMask = VecMap<Tick, Vec<Action>>;
-
-impl Agenda {
-    /// Starts a new tick, keeping the buffer.
-    pub(in crate::sim) fn clear(&mut self) {
-        self.injections.clear();
-        self.has_rolled = false;
-    }
-}
-
 impl Injection {
-    /// The act that does the same.
+    /// The script action with the same effect.
     fn action(&self) -> Option<Action> {
         match self {
             Self::Network(fault) => fault.verb().map(Action::of),
@@ -52,163 +45,181 @@ impl Injection {
     }
 }
 
-impl Simulator {
-    /// Injects the next random fault of this tick. Returns whether there was one.
-    pub(in crate::sim) fn inject_next(&mut self) -> bool {
-        self.roll();
-        while let Some(injection) = self.agenda.injections.pop_front() {
-            match injection {
-                Injection::Network(fault) => self.inject_network_fault(&fault),
-                Injection::Action(action) if !self.may_dice_do(action) => continue,
-                Injection::Action(action) => self.act(action, Actor::Nemesis),
-            }
-            return true;
+impl FaultInjector {
+    pub(crate) fn new(replica_count: u8) -> Self {
+        Self {
+            disks: vec![TemporaryFaults::default(); replica_count.into()],
+            ..Self::default()
         }
-        false
     }
 
-    /// Draws once per tick. Returns whether any random fault is still to be injected.
-    pub(in crate::sim) fn roll(&mut self) -> bool {
-        if !self.agenda.has_rolled && !self.hands.do_dice_rest {
-            self.agenda.has_rolled = true;
-            self.roll_injections();
+    pub(crate) fn restrict_to(&mut self, kept: &[TimedAct]) {
+        let mut mask = VecMap::<Tick, Vec<Action>>::new();
+        for act in kept {
+            mask.entry(act.tick).or_default().push(act.action);
         }
-        !self.agenda.injections.is_empty()
+        self.mask = Some(mask);
     }
 
-    /// Rolls for this tick: partitions and clogs, then restarts and crashes, without those that are
-    /// masked. They come after a person's acts, where a script that says the same would add them.
+    pub(crate) fn begin_tick(&mut self) {
+        self.pending.clear();
+        self.has_drawn = false;
+    }
+
+    /// Whether drawing can be skipped: all rates are zero and no temporary fault has yet to end.
+    pub(crate) fn is_idle(&self, cluster: &Cluster) -> bool {
+        cluster.network.do_dice_rest()
+            && self.are_disks_idle(cluster)
+            && cluster.run.faults.power_rests()
+    }
+
+    fn are_disks_idle(&self, cluster: &Cluster) -> bool {
+        let mut end_ticks = self.disks.iter().flat_map(TemporaryFaults::end_ticks);
+        cluster.run.faults.disk.are_none() && end_ticks.next().is_none()
+    }
+
+    /// Draws this tick's faults on the first call in the tick. Returns whether any are pending.
+    pub(crate) fn draw(&mut self, cluster: &mut Cluster) -> bool {
+        if !self.has_drawn {
+            self.has_drawn = true;
+            self.draw_all(cluster);
+        }
+        !self.pending.is_empty()
+    }
+
+    /// Draws network faults, disk faults, crashes and restarts, and clock skew, in that order. They
+    /// are injected after the user's actions, which is where an equivalent script would put them.
     #[inline(never)]
-    fn roll_injections(&mut self) {
-        let before = self.tick.0 - 1;
-        self.network.end_clogs(before);
-        let network = self.network.roll_faults(before);
-        let (disks, power, clocks) = (self.roll_disks(), self.roll_nemesis(), self.draw_clocks());
-        if network.is_empty() && disks.is_empty() && power.is_empty() && clocks.is_empty() {
+    fn draw_all(&mut self, cluster: &mut Cluster) {
+        let before = cluster.tick.0 - 1;
+        cluster.network.end_clogs(before);
+        let network = cluster.network.roll_faults(before);
+        let disks = self.draw_disk_faults(cluster);
+        let (crashes, clocks) = (draw_crashes(cluster), draw_clock_skew(cluster));
+        if network.is_empty() && disks.is_empty() && crashes.is_empty() && clocks.is_empty() {
             return;
         }
-        // A chain of iterators would copy each large item once per link.
-        let injections = &mut self.agenda.injections;
+        // A chain of iterators would copy each large item once per adapter.
+        let injections = &mut self.pending;
         for fault in network {
             injections.push_back(Injection::Network(fault));
         }
         let mut push = |action| injections.push_back(Injection::Action(action));
         disks.into_iter().for_each(&mut push);
-        for decision in power {
+        for decision in crashes {
             push(Action::of(match decision {
                 Decision::Crash(replica) => Verb::Crash(replica),
                 Decision::Restart(replica) => Verb::Restart(replica),
             }));
         }
         clocks.into_iter().map(Action::of).for_each(push);
-        if let Some(mask) = &self.fault_mask {
-            let kept = mask.get(&self.tick).map_or(&[][..], Vec::as_slice);
+        if let Some(mask) = &self.mask {
+            let kept = mask.get(&cluster.tick).map_or(&[][..], Vec::as_slice);
             injections.retain(|injection| injection.action().is_some_and(|it| kept.contains(&it)));
         }
     }
 
-    /// How wrong clocks are is drawn once, in the first tick: it is a fault like any other, which a
-    /// script can name and a hunt can leave out.
-    fn draw_clocks(&self) -> Vec<Verb> {
-        let faults = self.run.faults.clock;
-        if self.tick != Tick(1) || faults == ClockFaults::default() {
+    fn draw_disk_faults(&mut self, cluster: &Cluster) -> Vec<Action> {
+        if self.are_disks_idle(cluster) || !random_damage::may_draw(cluster, &self.disks) {
             return Vec::new();
         }
-        let drawn = self
-            .replica_ids()
-            .map(|replica| (replica, faults.draw(self.seeds.clock, replica)));
-        drawn
-            .filter(|&(_, skew)| skew != Skew::default())
-            .map(|(replica, skew)| Verb::Skew(replica, skew))
-            .collect()
+        random_damage::draw(cluster, &mut self.disks)
     }
 
-    /// Restricts random fault injection to these faults.
-    pub fn mask_faults(&mut self, kept: &[TimedAct]) {
-        let mut mask = FaultMask::new();
-        for act in kept {
-            mask.entry(act.tick).or_default().push(act.action);
-        }
-        self.fault_mask = Some(mask);
+    /// Takes the next drawn fault that the atlas allows.
+    pub(crate) fn take_next(&mut self, cluster: &Cluster) -> Option<Injection> {
+        std::iter::from_fn(|| self.pending.pop_front()).find(|injection| match *injection {
+            Injection::Network(_) => true,
+            Injection::Action(action) => allows_random_fault(cluster, action),
+        })
     }
 
-    fn roll_nemesis(&self) -> Vec<Decision> {
-        let faults = &self.run.faults;
-        if faults.power_rests() {
-            return Vec::new();
-        }
-        let count = self.run.cluster.replicas;
-        let quorums = Quorums::of(count);
-        let options = NemesisOptions {
-            each: Chances {
-                crash_per_million: faults.crash_per_million,
-                restart_per_million: faults.restart_per_million,
-            },
-            cluster: Chances {
-                crash_per_million: faults.cluster_crash_per_million,
-                restart_per_million: faults.cluster_restart_per_million,
-            },
-            half_crash_per_million: if self.is_view_new() {
-                faults.view_change_crash_per_million
-            } else {
-                0
-            },
-            crash_primary: faults.crash_primary,
-            crash_stability_ticks: faults.crash_stability_ticks,
-            restart_stability_ticks: faults.restart_stability_ticks,
-            ..NemesisOptions::none(faults.min_survivors.unwrap_or(quorums.view_change))
+    /// Sets the fault rates in `cluster.run` to zero. Temporary disk faults no longer end by
+    /// themselves.
+    pub(crate) fn stop(&mut self, cluster: &mut Cluster) {
+        self.disks.fill(TemporaryFaults::default());
+        let faults = &mut cluster.run.faults;
+        faults.disk = DiskFaults {
+            atlas: faults.disk.atlas,
+            ..DiskFaults::default()
         };
-        let up = self.places.iter().map(|place| place.up);
-        if !options.may_decide(self.seeds.faults, self.tick.0, up) {
-            return Vec::new();
-        }
-        let views: Vec<ReplicaView> = self.replica_ids().map(|r| self.nemesis_view(r)).collect();
-        options.decide(self.seeds.faults, self.tick.0, &views)
-    }
-
-    /// Whether somebody entered, started or adopted a view a moment ago: what was voted, chosen or told then
-    /// is on its way to others, or to a disk.
-    fn is_view_new(&self) -> bool {
-        let moved = self.world.record.borrow().view_moved;
-        moved.is_some_and(|moved| self.tick.0 - moved.0 <= VIEW_NEW_TICKS)
-    }
-
-    /// A replica counts as a voter where it may vote in every group, and as a primary where it leads
-    /// one.
-    pub(in crate::sim) fn nemesis_view(&self, replica: ReplicaId) -> ReplicaView {
-        let place = &self.places[usize::from(replica.0)];
-        let mut view = ReplicaView {
-            up: place.up,
-            // Whose next sync fails is as good as down.
-            can_vote: !place.paused && !self.world.disk(replica).fails_sync(),
-            is_primary: false,
-            since_tick: (place.since > Tick(0)).then_some(place.since.0),
+        faults.network = NetworkOptions {
+            link_capacity: faults.network.link_capacity,
+            ordered: faults.network.ordered,
+            ..NetworkOptions::none()
         };
-        for &group in &self.groups {
-            let group = self.group(replica, group);
-            let group = group.as_ref().map(|group| group.borrow());
-            let core = group.as_ref().map(|group| &group.replica);
-            view.can_vote &= core.is_some_and(|core| core.can_vote());
-            view.is_primary |=
-                core.is_some_and(|core| core.is_primary() && core.status() == Status::Normal);
-        }
-        view
+        faults.crash_per_million = 0;
+        faults.restart_per_million = 0;
+        faults.cluster_crash_per_million = 0;
+        faults.cluster_restart_per_million = 0;
+        faults.view_change_crash_per_million = 0;
     }
+}
 
-    /// Lets the profile change links, and records it as the act that would do the same.
-    fn inject_network_fault(&mut self, fault: &NetworkFault) {
-        if let Some(verb) = fault.verb() {
-            self.world.push(EventKind::Acted(Box::new(Act {
-                action: Action::of(verb),
-                by: Actor::Nemesis,
-            })));
-        }
-        self.network.apply_fault(self.tick.0 - 1, fault);
-        self.world.count_step();
+/// Clock skew is drawn once, in the first tick. It is an ordinary fault, so a script can reproduce
+/// it and the shrinker can remove it.
+fn draw_clock_skew(cluster: &Cluster) -> Vec<Verb> {
+    let faults = cluster.run.faults.clock;
+    if cluster.tick != Tick(1) || faults == ClockFaults::default() {
+        return Vec::new();
     }
+    let draw = |replica| (replica, faults.draw(cluster.seeds.clock, replica));
+    let drawn = cluster.replica_ids().map(draw);
+    drawn
+        .filter(|&(_, skew)| skew != Skew::default())
+        .map(|(replica, skew)| Verb::Skew(replica, skew))
+        .collect()
+}
 
-    /// A stream for picks that no feature shares.
-    pub(in crate::sim) fn pick_rng(&self, number: u64) -> Rng {
-        Rng::keyed(self.seeds.faults, Purpose::Pick, [self.tick.0, number])
+/// Draws this tick's crashes and restarts.
+fn draw_crashes(cluster: &Cluster) -> Vec<Decision> {
+    let faults = &cluster.run.faults;
+    if faults.power_rests() {
+        return Vec::new();
     }
+    let quorums = cluster.quorums();
+    let options = NemesisOptions {
+        each: Chances {
+            crash_per_million: faults.crash_per_million,
+            restart_per_million: faults.restart_per_million,
+        },
+        cluster: Chances {
+            crash_per_million: faults.cluster_crash_per_million,
+            restart_per_million: faults.cluster_restart_per_million,
+        },
+        half_crash_per_million: if is_view_change_recent(cluster) {
+            faults.view_change_crash_per_million
+        } else {
+            0
+        },
+        crash_primary: faults.crash_primary,
+        crash_stability_ticks: faults.crash_stability_ticks,
+        restart_stability_ticks: faults.restart_stability_ticks,
+        ..NemesisOptions::none(faults.min_survivors.unwrap_or(quorums.view_change))
+    };
+    let up = cluster.nodes.iter().map(|node| node.up);
+    if !options.may_decide(cluster.seeds.faults, cluster.tick.0, up) {
+        return Vec::new();
+    }
+    let views = cluster.replica_ids().map(|it| nemesis_view(cluster, it));
+    let views: Vec<ReplicaView> = views.collect();
+    options.decide(cluster.seeds.faults, cluster.tick.0, &views)
+}
+
+/// Whether a replica has just entered, started or adopted a view, so that its view change messages
+/// or superblock writes may still be in flight.
+fn is_view_change_recent(cluster: &Cluster) -> bool {
+    let last = cluster.record().view_moved;
+    last.is_some_and(|last| cluster.tick.0 - last.0 <= RECENT_VIEW_CHANGE_TICKS)
+}
+
+/// Applies a random network fault, and records it as the equivalent action.
+pub(crate) fn inject_network_fault(cluster: &mut Cluster, fault: &NetworkFault) {
+    if let Some(verb) = fault.verb() {
+        let (action, by) = (Action::of(verb), Actor::Nemesis);
+        let act = Box::new(Act { action, by });
+        cluster.world.push(EventKind::Acted(act));
+    }
+    cluster.network.apply_fault(cluster.tick.0 - 1, fault);
+    cluster.world.count_step();
 }

@@ -1,15 +1,14 @@
-//! The simulated packet network, with a directed link between each pair of processes. Random draws are keyed
-//! by link and packet, or by tick and link, so traffic on one link never changes the draws of another.
+//! The simulated packet network, with a directed link between each pair of processes. Random draws
+//! are keyed by link and packet, or by tick and link, so traffic on one link never changes the
+//! draws of another.
 //!
-//! Each tick, the caller applies actions (`verbs`), drains [`Network::next_due`], passes outgoing packets to
-//! [`Network::submit`], and calls [`Network::tick_faults`].
+//! Each tick, the caller applies actions (`verbs`), drains [`Network::next_due`], passes outgoing
+//! packets to [`Network::submit`], and calls [`Network::tick_faults`].
 
 pub mod link;
-pub(super) mod outbox;
 pub mod packet;
 pub mod partition;
 pub mod sets;
-pub(super) mod traffic;
 pub mod verbs;
 
 use crate::digest::mix;
@@ -207,12 +206,13 @@ impl<P: Payload> Network<P> {
         let mut drawn = rng.draw().exponential_from(min, options.delay_mean_ticks);
         let mut order = rng.next_u64();
         if options.ordered {
-            // A packet that replaces an evicted one adds no delay. Otherwise overload would push the arrival time out
-            // until every packet is evicted before it is due.
+            // A packet that replaces an evicted one adds no delay. Otherwise overload would push
+            // the arrival time out until every packet is evicted before it is due.
             if link.travelling().len() >= options.link_capacity as usize {
                 drawn = u64::from(min);
             }
-            // The user's delay is added afterwards, so that healing it unblocks the link immediately.
+            // The user's delay is added afterwards, so that healing it unblocks the link
+            // immediately.
             link.ordered_until = link.ordered_until.max(now + drawn);
             drawn = link.ordered_until - now;
             // Ties are broken by packet number.

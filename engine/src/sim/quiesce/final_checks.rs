@@ -1,61 +1,70 @@
-//! The durability audit at the end of a run. It reads disks and memory directly, so it needs no primary and works
-//! on a stalled or crashed cluster.
+//! The durability and state audits at the end of a run. They read disks and memory directly, so
+//! they need no primary and work on a stalled or crashed cluster.
 
 use crate::ids::{Checksum, GroupId, Op};
 use crate::oracle::Logs;
-use crate::sim::simulator::Simulator;
+use crate::sim::cluster::Cluster;
 
-impl Simulator {
-    /// Checks in every group that each acknowledged op still exists somewhere.
-    pub(crate) fn audit_durability(&self) {
-        for &group in &self.groups {
-            let stored = self
-                .replica_ids()
-                .filter_map(|replica| self.superblock_of(replica, group));
-            let newest = stored.map(|superblock| superblock.checkpoint.op()).max();
-            let checkpoints = (self.newest_snapshot(group), newest.unwrap_or_default());
-            let has_copy = |op, checksum| self.has_copy(group, op, checksum);
-            let record = &mut *self.world.record.borrow_mut();
-            record
-                .oracles
-                .audit_durability(self.tick, group, checkpoints, &has_copy);
-            record.tell_violations();
+/// Checks in every group that each acknowledged op still exists on some replica.
+pub(crate) fn audit_durability(cluster: &Cluster) {
+    for &group in &cluster.groups {
+        let stored = cluster.storages(group).filter_map(|it| it.checkpoint());
+        let newest = stored.max().unwrap_or_default();
+        let checkpoints = (newest_snapshot(cluster, group), newest);
+        let has_copy = |op, checksum| has_copy(cluster, group, op, checksum);
+        let record = &mut *cluster.record_mut();
+        let oracles = &mut record.oracles;
+        oracles.audit_durability(cluster.tick, group, checkpoints, &has_copy);
+        record.tell_violations();
+    }
+}
+
+/// The highest op that any replica has in an intact snapshot.
+fn newest_snapshot(cluster: &Cluster, group: GroupId) -> Op {
+    let intact = cluster.storages(group).filter(|it| it.has_snapshot());
+    let checkpoints = intact.filter_map(|storage| match storage.node.group(group) {
+        Some(running) => {
+            let running = &running.borrow().replica;
+            Some(running.checkpoint().max(running.restored()))
+        }
+        None => storage.checkpoint(),
+    });
+    checkpoints.max().unwrap_or_default()
+}
+
+fn has_copy(cluster: &Cluster, group: GroupId, op: Op, checksum: Checksum) -> bool {
+    cluster.replica_ids().any(|replica| {
+        cluster.checksum_at(replica, group, op) == Some(checksum)
+            || cluster.stored_checksum(replica, group, op) == Some(checksum)
+    })
+}
+
+/// Compares the state machines of every running replica with the auditors' models.
+pub(super) fn audit_state_machines(cluster: &Cluster) {
+    let record = &mut *cluster.record_mut();
+    for &id in &cluster.groups {
+        for replica in cluster.replica_ids() {
+            let Some(group) = cluster.group(replica, id) else {
+                continue;
+            };
+            let group = group.borrow();
+            record.counted.replicas_compared += 1;
+            let executed = group.replica.commit_min();
+            let auditors = &mut record.auditors;
+            auditors.check_machine(id, replica, executed, &group.machine);
         }
     }
+    record.counted.messages_compared = record.auditors.messages_compared();
+}
 
-    /// The highest op that any replica has in an intact snapshot.
-    fn newest_snapshot(&self, group: GroupId) -> Op {
-        let checkpoints = self
-            .replica_ids()
-            .filter(|&replica| self.has_snapshot((replica, group)))
-            .filter_map(|replica| match self.group(replica, group) {
-                Some(running) => {
-                    let running = &running.borrow().replica;
-                    Some(running.checkpoint().max(running.restored()))
-                }
-                None => Some(self.superblock_of(replica, group)?.checkpoint.op()),
-            });
-        checkpoints.max().unwrap_or_default()
-    }
-
-    fn has_copy(&self, group: GroupId, op: Op, checksum: Checksum) -> bool {
-        self.replica_ids().any(|replica| {
-            self.checksum_at(replica, group, op) == Some(checksum)
-                || self.stored_identity(replica, group, op) == Some(checksum)
-        })
-    }
-
-    /// Names the acknowledged ops that are lost, if any are.
-    pub(crate) fn loss_report(&self) -> Option<String> {
-        let record = self.world.record.borrow();
-        let losses = record
-            .oracles
-            .losses()
-            .map(|(group, loss)| match self.name_of(group) {
-                Some(name) => format!("{loss} in {name}"),
-                None => format!("{loss} in a deleted topic partition"),
-            });
-        let losses: Vec<String> = losses.collect();
-        (!losses.is_empty()).then(|| format!("Acknowledged but lost: {}", losses.join(", ")))
-    }
+/// Lists the acknowledged ops that are lost, if there are any.
+pub(crate) fn loss_report(cluster: &Cluster) -> Option<String> {
+    let record = cluster.record();
+    let losses = record.oracles.losses();
+    let losses = losses.map(|(group, loss)| match cluster.group_name(group) {
+        Some(name) => format!("{loss} in {name}"),
+        None => format!("{loss} in a deleted topic partition"),
+    });
+    let losses: Vec<String> = losses.collect();
+    (!losses.is_empty()).then(|| format!("Acknowledged but lost: {}", losses.join(", ")))
 }

@@ -1,58 +1,93 @@
-//! The quiesce phase. Fault injection stops and a random core of replicas is healed, while the rest stay broken. The
-//! core must converge. If it provably cannot, everything is healed, and then the whole cluster must converge.
+//! The quiesce phase. Fault injection stops and a random core of replicas is healed, while the rest
+//! stay broken. The core must converge. If it provably cannot, everything is healed, and then the
+//! whole cluster must converge.
 
 pub(super) mod final_checks;
-pub(super) mod stall_cause;
-pub(super) mod stall_proof;
+mod stall_proof;
 pub(super) mod timeouts;
 
 use crate::digest::checksum_words;
 use crate::ids::{Checksum, GroupId, ReplicaId, Tick};
 use crate::oracle::{ClusterView, Replicas, Unconverged, converged};
-use crate::scenario::network::NetworkOptions;
-use crate::scenario::{Action, Setting, Verb};
-use crate::sim::observe::oracle_roster;
-use crate::sim::quiesce::stall_cause::{ExpectedStall, StallCause};
-use crate::sim::simulator::Simulator;
-use crate::trace::Actor;
-use crate::vsr::quorum::Quorums;
+use crate::prng::{Purpose, Rng};
+use crate::scenario::{Setting, Verb};
+use crate::sim::client_pool::ClientPool;
+use crate::sim::cluster::{Cluster, oracle_roster};
+use crate::sim::faults::healing;
+use crate::sim::faults::injection::FaultInjector;
+use crate::sim::settings;
+use crate::sim::stall_cause::{ExpectedStall, StallCause};
+use timeouts::{convergence_ticks, unusable_timeouts};
 
-/// A proven stall ends the wait early once no log has moved for such a part of the time allowed.
-const PARTS: u64 = 4;
-/// The longest part while healing everything is still to come, since that stall is not the final verdict.
-const FIRST_PART_TICKS_MAX: u64 = 2_000;
+/// The time until the deadline is split into this many intervals. A provable stall ends the wait
+/// early, once no log has advanced for a whole interval.
+const PROGRESS_INTERVALS: u64 = 4;
+/// The longest interval before everything is healed, since a stall then is not the final verdict.
+const FIRST_INTERVAL_TICKS_MAX: u64 = 2_000;
 
-/// How the end phase ended.
+/// The result of the quiesce phase.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// The core converged.
     Converged,
-    /// It did not, and nothing excuses it.
+    /// The core did not converge, and the injected faults do not explain why.
     Stuck(String),
-    /// It did not, and could not: the proof.
+    /// An expected stall, with the proof that the core could not converge.
     Excused(String),
 }
 
-/// The end phase.
+/// The state of the quiesce phase, in which a healed core of replicas must converge.
 #[derive(Clone, Debug)]
 pub struct Settle {
-    /// The core.
+    /// The replicas that were healed.
     pub core: Vec<ReplicaId>,
-    /// When it must have converged.
+    /// The tick by which the core must converge.
     pub deadline: Tick,
-    /// A part of its time.
-    part_ticks: u64,
-    /// When a part is over next, and what the core had done at the end of the last one.
-    looked: (Tick, Option<Checksum>),
-    /// How it ended.
+    /// `None` until the phase has ended.
     pub outcome: Option<Outcome>,
-    /// The expected stall that made it heal everything.
+    interval_ticks: u64,
+    interval_end: Tick,
+    /// A hash of the core's log positions at the end of the previous interval.
+    last_progress: Option<Checksum>,
+    /// The expected stall after which the whole cluster was healed.
     stall: Option<ExpectedStall>,
-    /// Whether everything is healed in the next tick.
-    is_heal_due: bool,
+    /// Whether the whole cluster must be healed in the next tick.
+    pub(super) is_heal_due: bool,
 }
 
 impl Settle {
+    /// Stops fault injection and background load, and heals a random core. After a `stalled`
+    /// attempt, the core is the whole cluster.
+    pub(super) fn begin(
+        stalled: Option<Self>,
+        cluster: &mut Cluster,
+        clients: &mut ClientPool,
+        faults: &mut FaultInjector,
+    ) -> Self {
+        let core = if stalled.is_some() || healing::is_healed(cluster) {
+            cluster.replica_ids().collect()
+        } else {
+            draw_core(cluster)
+        };
+        faults.stop(cluster);
+        settings::set(cluster, clients, Setting::Load, 0);
+        healing::heal_core(cluster, &core);
+        let ticks = convergence_ticks(cluster);
+        let mut interval_ticks = ticks / PROGRESS_INTERVALS;
+        if can_heal_more(cluster, &core) {
+            interval_ticks = interval_ticks.min(FIRST_INTERVAL_TICKS_MAX);
+        }
+        Self {
+            core,
+            deadline: Tick(cluster.tick.0 + ticks),
+            outcome: None,
+            interval_ticks,
+            interval_end: Tick(cluster.tick.0 + interval_ticks),
+            last_progress: None,
+            stall: stalled.and_then(|it| it.stall),
+            is_heal_due: false,
+        }
+    }
+
     /// Describes the stall that the cluster recovered from, if there was one.
     pub(crate) fn stall_report(&self) -> Option<String> {
         let ExpectedStall { cause, proof } = self.stall.as_ref()?;
@@ -63,289 +98,174 @@ impl Settle {
         (self.outcome == Some(Outcome::Converged))
             .then(|| format!("Stalled until {remedy}: {proof}"))
     }
-}
 
-impl Simulator {
-    /// The end phase, where it has begun.
-    #[must_use]
-    pub fn settling(&self) -> Option<&Settle> {
-        self.settle.as_ref()
-    }
-
-    pub(super) fn begin_settling(&mut self) {
-        let core = if self.is_healed() {
-            self.replica_ids().collect()
-        } else {
-            self.draw_core()
-        };
-        self.quiesce(core, None);
-    }
-
-    /// Heals the whole cluster in the tick after an expected stall. Returns whether it did.
-    pub(super) fn heal_after_stall(&mut self) -> bool {
-        let Some(settle) = self.settle.take_if(|settle| settle.is_heal_due) else {
-            return false;
-        };
-        if self.unusable_timeouts().is_some() {
-            self.reset_timeouts();
-        }
-        self.act(Action::of(Verb::Heal), Actor::Settle);
-        self.quiesce(self.replica_ids().collect(), settle.stall);
-        true
-    }
-
-    fn quiesce(&mut self, core: Vec<ReplicaId>, stall: Option<ExpectedStall>) {
-        self.calm_disks(&core);
-        self.freeze_faults();
-        self.heal_core(&core);
-        let ticks = self.convergence_ticks();
-        let mut part_ticks = ticks / PARTS;
-        if self.can_heal_more(&core) {
-            part_ticks = part_ticks.min(FIRST_PART_TICKS_MAX);
-        }
-        self.settle = Some(Settle {
-            core,
-            deadline: Tick(self.tick.0 + ticks),
-            part_ticks,
-            looked: (Tick(self.tick.0 + part_ticks), None),
-            outcome: None,
-            stall,
-            is_heal_due: false,
-        });
-    }
-
-    fn can_heal_more(&self, core: &[ReplicaId]) -> bool {
-        core.len() < self.places.len() || self.unusable_timeouts().is_some()
-    }
-
-    /// Whether an action ends the end phase: a core that is left alone must converge, and nobody else. What
-    /// is done to the disk, the clock or the power of a replica outside is no business of the core.
-    pub(super) fn disturbs_core(&self, verb: Verb) -> bool {
-        match (&self.settle, verb) {
-            (None, _)
-            | (
-                _,
-                Verb::Settle
-                | Verb::EndStory
-                | Verb::Luck(_)
-                | Verb::Reseed(..)
-                | Verb::Pick(..)
-                | Verb::Expect(..)
-                | Verb::Never(..),
-            ) => false,
-            (
-                Some(settle),
-                Verb::Crash(replica)
-                | Verb::Restart(replica)
-                | Verb::Pause(replica)
-                | Verb::Resume(replica)
-                | Verb::Corrupt(replica, ..)
-                | Verb::CorruptSnapshot(replica)
-                | Verb::CorruptSuperblock(replica, _)
-                | Verb::Punch(replica, ..)
-                | Verb::Misdirect(replica, ..)
-                | Verb::Tear(replica)
-                | Verb::Lie(replica, ..)
-                | Verb::Slow(replica, ..)
-                | Verb::Skew(replica, ..)
-                | Verb::Wipe(replica)
-                | Verb::FailSync(replica)
-                | Verb::FailRead(replica)
-                | Verb::Fill(replica, _)
-                | Verb::Boot(replica, _),
-            ) => settle.core.contains(&replica),
-            (Some(_), _) => true,
+    /// Whether an action cancels the quiesce phase, because only an undisturbed core must converge.
+    /// Disk, clock and process faults on replicas outside the core do not.
+    pub(super) fn is_disturbed_by(&self, verb: Verb) -> bool {
+        match verb {
+            Verb::Settle
+            | Verb::EndStory
+            | Verb::Luck(_)
+            | Verb::Reseed(..)
+            | Verb::Pick(..)
+            | Verb::Expect(..)
+            | Verb::Never(..) => false,
+            Verb::Crash(replica)
+            | Verb::Restart(replica)
+            | Verb::Pause(replica)
+            | Verb::Resume(replica)
+            | Verb::Corrupt(replica, ..)
+            | Verb::CorruptSnapshot(replica)
+            | Verb::CorruptSuperblock(replica, _)
+            | Verb::Punch(replica, ..)
+            | Verb::Misdirect(replica, ..)
+            | Verb::Tear(replica)
+            | Verb::Lie(replica, ..)
+            | Verb::Slow(replica, ..)
+            | Verb::Skew(replica, ..)
+            | Verb::Wipe(replica)
+            | Verb::FailSync(replica)
+            | Verb::FailRead(replica)
+            | Verb::Fill(replica, _)
+            | Verb::Boot(replica, _) => self.core.contains(&replica),
+            _ => true,
         }
     }
 
-    /// A random set of at least a view-change quorum.
-    fn draw_core(&self) -> Vec<ReplicaId> {
-        let count = self.run.cluster.replicas;
-        let quorum = Quorums::of(count).view_change;
-        let mut rng = self.pick_rng(0);
-        let size = rng.between(u32::from(quorum), u32::from(count));
-        let mut left: Vec<ReplicaId> = self.replica_ids().collect();
-        while u32::try_from(left.len()).unwrap_or(u32::MAX) > size {
-            let place = rng.below(u32::try_from(left.len()).unwrap_or(u32::MAX));
-            left.remove(usize::try_from(place).unwrap_or(0));
-        }
-        left
-    }
-
-    fn freeze_faults(&mut self) {
-        let network = &mut self.run.faults.network;
-        *network = NetworkOptions {
-            link_capacity: network.link_capacity,
-            ordered: network.ordered,
-            ..NetworkOptions::none()
-        };
-        self.run.faults.crash_per_million = 0;
-        self.run.faults.restart_per_million = 0;
-        self.run.faults.cluster_crash_per_million = 0;
-        self.run.faults.cluster_restart_per_million = 0;
-        self.run.faults.view_change_crash_per_million = 0;
-        self.set(Setting::Load, 0);
-    }
-
-    pub(super) fn watch_settling(&mut self) {
-        let Some(settle) = &self.settle else {
-            return;
-        };
-        if settle.outcome.is_some() {
+    /// Checks at the end of a tick whether the core has converged, stalled or missed its deadline.
+    pub(super) fn check(&mut self, cluster: &Cluster, clients: &ClientPool) {
+        if self.outcome.is_some() {
             return;
         }
-        let is_over = self.tick >= settle.deadline;
-        let has_changed = !self.moved.is_empty() || self.step() > 0;
-        let mut groups = self.groups.iter();
-        if has_changed && groups.all(|&group| self.unconverged_in(group).is_none()) {
-            self.end_settling(Outcome::Converged);
-        } else if is_over || self.stands_still() {
-            match self.excuses(&self.unconverged()) {
-                Ok(None) => self.end_settling(Outcome::Converged),
-                Ok(Some(stall)) => self.on_expected_stall(stall),
-                Err((group, text)) if is_over => self.on_deadline(group, text),
-                Err(_) => {}
+        let is_overdue = cluster.tick >= self.deadline;
+        let has_changed = !cluster.dirty.is_empty() || cluster.record().step() > 0;
+        let outcome = if has_changed && self.unconverged(cluster, clients).next().is_none() {
+            Some(Outcome::Converged)
+        } else if is_overdue || self.has_stalled(cluster) {
+            let stalls: Vec<_> = self.unconverged(cluster, clients).collect();
+            match stall_proof::prove(cluster, &self.core, &stalls) {
+                Ok(None) => Some(Outcome::Converged),
+                Ok(Some(stall)) => self.on_expected_stall(cluster, stall),
+                Err((group, text)) if is_overdue => self.on_deadline(cluster, group, text),
+                Err(_) => None,
             }
-        }
-    }
-
-    fn on_expected_stall(&mut self, stall: ExpectedStall) {
-        if self.can_heal_more(&self.core())
-            && let Some(settle) = &mut self.settle
-        {
-            settle.stall = Some(stall);
-            settle.is_heal_due = true;
-            self.wake_hands();
-            return;
-        }
-        self.world
-            .record
-            .borrow_mut()
-            .counted
-            .stalls_permanent
-            .count(stall.cause);
-        let proof = self
-            .world
-            .record
-            .borrow()
-            .oracles
-            .with_broken_assumptions(stall.proof);
-        self.end_settling(Outcome::Excused(proof));
-    }
-
-    /// The time is over and the disks do not explain why a group has not converged.
-    fn on_deadline(&mut self, group: GroupId, text: String) {
-        if let Some(reason) = self.unusable_timeouts() {
-            return self.on_expected_stall(ExpectedStall {
-                cause: StallCause::Timeouts,
-                proof: format!("{text}, and {reason}"),
-            });
-        }
-        let (core, why) = (Replicas::from_iter(self.core()), Unconverged { text });
-        let mut record = self.world.record.borrow_mut();
-        record.oracles.stuck(self.tick, group, core, &why);
-        let text = record.oracles.with_broken_assumptions(why.text);
-        drop(record);
-        self.end_settling(Outcome::Stuck(text));
-    }
-
-    /// Whether a part of the time is over and the log of no replica of the core moved in it. Views do: those
-    /// who cannot decide on a log leave one after the other.
-    fn stands_still(&mut self) -> bool {
-        let Some(settle) = self.settle.as_ref() else {
-            return false;
+        } else {
+            None
         };
-        let (due, before) = settle.looked;
-        if self.tick < due {
+        if let Some(outcome) = outcome {
+            self.finish(cluster, clients, outcome);
+        }
+    }
+
+    /// Schedules healing the whole cluster, or returns the final outcome if nothing is left to
+    /// heal.
+    fn on_expected_stall(&mut self, cluster: &Cluster, stall: ExpectedStall) -> Option<Outcome> {
+        if can_heal_more(cluster, &self.core) {
+            self.stall = Some(stall);
+            self.is_heal_due = true;
+            return None;
+        }
+        let mut record = cluster.record_mut();
+        record.counted.stalls_permanent.count(stall.cause);
+        let proof = record.oracles.with_broken_assumptions(stall.proof);
+        Some(Outcome::Excused(proof))
+    }
+
+    /// Handles a group that missed the deadline although no data that it needs is lost.
+    fn on_deadline(&mut self, cluster: &Cluster, group: GroupId, text: String) -> Option<Outcome> {
+        if let Some(reason) = unusable_timeouts(cluster) {
+            let (cause, proof) = (StallCause::Timeouts, format!("{text}, and {reason}"));
+            return self.on_expected_stall(cluster, ExpectedStall { cause, proof });
+        }
+        let core: Replicas = self.core.iter().copied().collect();
+        let why = Unconverged { text };
+        let oracles = &mut cluster.record_mut().oracles;
+        oracles.stuck(cluster.tick, group, core, &why);
+        Some(Outcome::Stuck(oracles.with_broken_assumptions(why.text)))
+    }
+
+    /// Whether an interval just ended in which no log in the core advanced. Views are ignored,
+    /// because replicas that cannot agree on a log keep changing views.
+    fn has_stalled(&mut self, cluster: &Cluster) -> bool {
+        if cluster.tick < self.interval_end {
             return false;
         }
-        let members = self.cluster_view().members;
-        let inside = members
-            .iter()
-            .filter(|member| settle.core.contains(&member.replica));
-        let words: Vec<u64> = inside
+        let members = cluster.members.iter();
+        let positions: Vec<u64> = members
+            .filter(|member| self.core.contains(&member.replica))
             .flat_map(|member| [member.head.0, member.commit_min.0])
             .collect();
-        let now = checksum_words(&words);
-        if let Some(settle) = &mut self.settle {
-            settle.looked = (Tick(due.0 + settle.part_ticks), Some(now));
-        }
-        before == Some(now)
+        let progress = checksum_words(&positions);
+        self.interval_end.0 += self.interval_ticks;
+        self.last_progress.replace(progress) == Some(progress)
     }
 
-    pub(super) fn core(&self) -> Vec<ReplicaId> {
-        let settle = self.settle.as_ref();
-        settle.map_or(Vec::new(), |settle| settle.core.clone())
-    }
-
-    fn end_settling(&mut self, outcome: Outcome) {
-        let stall = self.settle.as_ref().and_then(|it| it.stall.as_ref());
-        if let (Outcome::Converged, Some(stall)) = (&outcome, stall) {
-            self.world
-                .record
-                .borrow_mut()
-                .counted
-                .stalls_recovered
-                .count(stall.cause);
+    /// Runs the final checks and sets the outcome.
+    fn finish(&mut self, cluster: &Cluster, clients: &ClientPool, outcome: Outcome) {
+        if let (Outcome::Converged, Some(stall)) = (&outcome, &self.stall) {
+            let counted = &mut cluster.record_mut().counted;
+            counted.stalls_recovered.count(stall.cause);
         }
-        for members in self.members.chunks(self.places.len()) {
+        for members in cluster.members.chunks(cluster.nodes.len()) {
             let group = members[0].group;
-            if self.unconverged_in(group).is_none() {
-                let oracles = &mut self.world.record.borrow_mut().oracles;
-                oracles.converged(self.tick, group);
+            if self.unconverged_in(cluster, clients, group).is_none() {
+                let oracles = &mut cluster.record_mut().oracles;
+                oracles.converged(cluster.tick, group);
                 oracles.at_rest(&ClusterView {
                     members,
-                    ..self.cluster_view()
+                    ..cluster.view()
                 });
             }
         }
-        self.audit_durability();
-        self.check_contents();
-        self.world.record.borrow_mut().tell_violations();
-        if let Some(settle) = &mut self.settle {
-            settle.outcome = Some(outcome);
-        }
+        final_checks::audit_durability(cluster);
+        final_checks::audit_state_machines(cluster);
+        cluster.record_mut().tell_violations();
+        self.outcome = Some(outcome);
     }
 
-    /// Every replica's messages against the auditors'.
-    fn check_contents(&self) {
-        let record = &mut *self.world.record.borrow_mut();
-        for &id in &self.groups {
-            for replica in self.replica_ids() {
-                let Some(group) = self.group(replica, id) else {
-                    continue;
-                };
-                let group = group.borrow();
-                record.counted.replicas_compared += 1;
-                let executed = group.replica.commit_min();
-                let auditors = &mut record.auditors;
-                auditors.check_machine(id, replica, executed, &group.machine);
-            }
-        }
-        record.counted.messages_compared = record.auditors.messages_compared();
+    /// The groups in which the core has not converged, each with the first reason.
+    fn unconverged(
+        &self,
+        cluster: &Cluster,
+        clients: &ClientPool,
+    ) -> impl Iterator<Item = (GroupId, Unconverged)> {
+        let groups = cluster.groups.iter();
+        groups.filter_map(|&group| Some((group, self.unconverged_in(cluster, clients, group)?)))
     }
 
-    /// The groups in which the core has not converged, each with the first thing that keeps it from
-    /// it.
-    fn unconverged(&self) -> Vec<(GroupId, Unconverged)> {
-        let groups = self.groups.iter();
-        let apart = groups.filter_map(|&group| Some((group, self.unconverged_in(group)?)));
-        apart.collect()
-    }
-
-    /// Replicas first, then clients, who must all have their answers.
-    pub(super) fn unconverged_in(&self, group: GroupId) -> Option<Unconverged> {
-        let settle = self.settle.as_ref()?;
-        let view = self.cluster_view();
-        let roster = oracle_roster(&self.run);
-        if let Err(why) = converged(&view, group, &settle.core, &roster) {
+    /// A group has converged when the core's replicas agree and every client has its reply.
+    fn unconverged_in(
+        &self,
+        cluster: &Cluster,
+        clients: &ClientPool,
+        group: GroupId,
+    ) -> Option<Unconverged> {
+        let roster = oracle_roster(&cluster.run);
+        if let Err(why) = converged(&cluster.view(), group, &self.core, &roster) {
             return Some(why);
         }
-        let waiting = self.clients.iter().find(|client| !client.is_ready(group))?;
-        Some(Unconverged {
-            text: format!("C{} is still waiting for a reply", waiting.id()),
-        })
+        let waiting = clients.all.iter().find(|client| !client.is_ready(group))?;
+        let text = format!("C{} is still waiting for a reply", waiting.id());
+        Some(Unconverged { text })
     }
+}
+
+fn can_heal_more(cluster: &Cluster, core: &[ReplicaId]) -> bool {
+    core.len() < cluster.nodes.len() || unusable_timeouts(cluster).is_some()
+}
+
+/// Draws a random set of replicas that is at least a view change quorum.
+fn draw_core(cluster: &Cluster) -> Vec<ReplicaId> {
+    let count = cluster.run.cluster.replicas;
+    let quorum = cluster.quorums().view_change;
+    let mut rng = Rng::keyed(cluster.seeds.faults, Purpose::Pick, [cluster.tick.0, 0]);
+    let size = rng.between(u32::from(quorum), u32::from(count));
+    let mut core: Vec<ReplicaId> = cluster.replica_ids().collect();
+    while u32::try_from(core.len()).unwrap_or(u32::MAX) > size {
+        let index = rng.below(u32::try_from(core.len()).unwrap_or(u32::MAX));
+        core.remove(usize::try_from(index).unwrap_or(0));
+    }
+    core
 }
 
 #[cfg(test)]

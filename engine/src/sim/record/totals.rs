@@ -3,7 +3,7 @@
 use super::Record;
 use crate::ids::{CLIENTS_MAX, ClientId, GROUP_METADATA, GroupId, Op, ReplicaId};
 use crate::scenario::Verb;
-use crate::sim::StallCounts;
+use crate::sim::stall_cause::StallCounts;
 use crate::trace::{Actor, EventKind, Fate};
 use crate::vsr::events::host_note::HostNote;
 use crate::vsr::events::note::{Note, StateNote};

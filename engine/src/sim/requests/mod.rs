@@ -1,5 +1,5 @@
-//! Follows the requests that actions make, as opposed to background load, from the client's queue to their outcome.
-//! It only observes events, so it cannot change a run.
+//! Tracks the requests that scripted actions submit, as opposed to background load, from the
+//! client's queue to their outcome. It only observes events, so it cannot change a run.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -15,7 +15,7 @@ use crate::vsr::message::{Header, Reply};
 const REQUESTS_KEPT: usize = 128;
 const VIEWS_KEPT: usize = 64;
 
-/// What has become of a request.
+/// The outcome so far of a request that a scripted action submitted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum RequestState {
@@ -23,7 +23,7 @@ pub enum RequestState {
     Pending,
     /// The client has the reply.
     Acknowledged,
-    /// The client has the reply, but the log went on without the entry.
+    /// The client has the reply, but a later view dropped or replaced the op.
     Lost,
     /// The session ended before a reply came.
     Unknown,
@@ -52,13 +52,14 @@ struct ViewStart {
 #[derive(Debug, Default)]
 pub(crate) struct RequestTracker {
     requests: VecDeque<Tracked>,
-    /// Kept because a deposed primary can reply after the view that loses the write has started.
+    /// Recent view changes, kept because a deposed primary can reply after the view that loses the
+    /// write has started.
     views: VecDeque<ViewStart>,
     actor: Option<Actor>,
 }
 
 impl RequestTracker {
-    /// Call this before the client gets the request.
+    /// Starts tracking a request. Call this before passing the request to the client.
     pub fn track(&mut self, tick: Tick, client: ClientId, group: GroupId, body: Rc<[u8]>) {
         if self.requests.len() >= REQUESTS_KEPT
             && let Some(oldest) = self
@@ -80,7 +81,7 @@ impl RequestTracker {
         });
     }
 
-    /// Oldest first.
+    /// The tracked requests, oldest first.
     pub fn requests(&self) -> &VecDeque<Tracked> {
         &self.requests
     }
@@ -170,7 +171,8 @@ impl RequestTracker {
 }
 
 impl Tracked {
-    /// The highest view whose starting log shows whether it has the entry decides.
+    /// Marks an acknowledged request as kept or lost, according to the highest later view whose
+    /// initial log covers its op.
     fn check(&mut self, views: &VecDeque<ViewStart>) {
         let Some((reply, view)) = &self.reply else {
             return;
@@ -196,7 +198,8 @@ impl Tracked {
 }
 
 impl ViewStart {
-    /// `None` if the op lies below the headers that the view started with.
+    /// Whether the view's initial log contains the acknowledged op. Returns `None` if the op is
+    /// older than the headers that the view started with.
     fn contains(&self, reply: &Reply) -> Option<bool> {
         if reply.op > self.head {
             return Some(false);

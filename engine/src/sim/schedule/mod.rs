@@ -1,48 +1,24 @@
-//! Runs one tick poll by poll and records its schedule. Tracing must not change the run, and ticks that are not
-//! traced pay only for [`Probe::record`]'s flag test.
+//! Runs one tick poll by poll and records its schedule. Tracing must not change the run.
 
-mod tasks;
 #[cfg(test)]
 mod tests;
 
-use std::cell::{Cell, RefCell};
-
 use crate::ids::Checksum;
 use crate::prng::Stream;
+use crate::sim::cluster::node::Place;
+use crate::sim::cluster::tasks::task_key;
 use crate::sim::runtime::executor::{Livelock, POLLS_PER_ROUND_MAX, Turn};
-use crate::sim::simulator::{Phase, Place, Simulator, StopAt};
-use crate::trace::schedule::{Moment, ScheduleEffect, TaskPoll, TaskView, TickPhase, TickSchedule};
-use tasks::key;
-pub(super) use tasks::task_name;
+use crate::sim::simulator::{Phase, Simulator};
+use crate::trace::schedule::{Moment, TaskPoll, TaskView, TickPhase, TickSchedule};
 
-/// A spinning task is polled 100,000 times. Beyond this many, the rest of a round becomes one moment.
+/// The most polls of a round that are traced one by one. The rest become a single [`Moment`],
+/// because a spinning task is polled 100,000 times.
 const ROUND_POLLS_TRACED_MAX: usize = 2_000;
-
-/// Collects effects while a tick is traced.
-#[derive(Default)]
-pub(super) struct Probe {
-    is_on: Cell<bool>,
-    effects: RefCell<Vec<ScheduleEffect>>,
-}
-
-impl Probe {
-    #[inline]
-    pub(super) fn record(&self, effect: impl FnOnce() -> ScheduleEffect) {
-        if self.is_on.get() {
-            self.push(effect());
-        }
-    }
-
-    #[cold]
-    fn push(&self, effect: ScheduleEffect) {
-        self.effects.borrow_mut().push(effect);
-    }
-}
 
 struct Tracer<'a> {
     simulator: &'a mut Simulator,
     polls_before: u64,
-    /// The tasks as of the last moment.
+    /// The tasks as of the last captured [`Moment`].
     tasks: Vec<TaskView>,
     moments: Vec<Moment>,
 }
@@ -50,8 +26,8 @@ struct Tracer<'a> {
 impl Simulator {
     /// Runs to the end of the tick, like [`Simulator::advance`], and returns what the executor did.
     pub(crate) fn trace_tick(&mut self) -> Result<TickSchedule, Livelock> {
-        let polls_before = self.world.executor.polls();
-        self.world.probe.is_on.set(true);
+        let polls_before = self.cluster.world.executor.polls();
+        self.cluster.world.probe.is_on.set(true);
         let tracer = Tracer {
             simulator: self,
             polls_before,
@@ -59,16 +35,16 @@ impl Simulator {
             moments: Vec::new(),
         };
         let moments = tracer.run();
-        self.world.probe.is_on.set(false);
-        let mut seeds = self.seeds;
+        self.cluster.world.probe.is_on.set(false);
+        let mut seeds = self.cluster.seeds;
         let swarm = ("swarm", Checksum(seeds.swarm));
         let streams = Stream::ALL.map(|stream| (stream.name(), Checksum(*seeds.of_mut(stream))));
         Ok(TickSchedule {
-            tick: self.tick,
-            shards: self.run.shards.count,
+            tick: self.cluster.tick,
+            shards: self.cluster.run.shards.count,
             budget: POLLS_PER_ROUND_MAX,
             polls_before,
-            polls: self.world.executor.polls() - polls_before,
+            polls: self.cluster.world.executor.polls() - polls_before,
             seeds: streams.into_iter().chain([swarm]).collect(),
             moments: moments?,
         })
@@ -78,29 +54,29 @@ impl Simulator {
 impl Tracer<'_> {
     fn run(mut self) -> Result<Vec<Moment>, Livelock> {
         self.capture(TickPhase::Start, None, 0);
-        self.finish(Phase::Begin)?;
-        self.finish(Phase::Act)?;
+        self.finish(Phase::BetweenTicks)?;
+        self.finish(Phase::InjectFaults)?;
         self.capture(TickPhase::Faults, None, 0);
-        self.finish(Phase::Time)?;
+        self.finish(Phase::AdvanceTime)?;
         self.capture(TickPhase::Time, None, 0);
-        self.round(Phase::PumpAfterTime, TickPhase::FirstRound)?;
-        self.finish(Phase::Deliver)?;
+        self.round(Phase::RunTasksAfterTime, TickPhase::FirstRound)?;
+        self.finish(Phase::DeliverPackets)?;
         self.capture(TickPhase::Deliver, None, 0);
-        self.round(Phase::PumpAfterDelivery, TickPhase::SecondRound)?;
-        self.finish(Phase::End)?;
+        self.round(Phase::RunTasksAfterDelivery, TickPhase::SecondRound)?;
+        self.finish(Phase::DrainOutboxes)?;
         self.capture(TickPhase::Drain, None, 0);
         Ok(self.moments)
     }
 
     fn finish(&mut self, phase: Phase) -> Result<(), Livelock> {
         while self.simulator.phase == phase {
-            self.simulator.run_phase(StopAt::Tick, 0)?;
+            self.simulator.run_phase(u64::MAX)?;
         }
         Ok(())
     }
 
     fn polls(&self) -> u64 {
-        self.simulator.world.executor.polls() - self.polls_before
+        self.simulator.cluster.world.executor.polls() - self.polls_before
     }
 
     fn round(&mut self, phase: Phase, shown_as: TickPhase) -> Result<(), Livelock> {
@@ -119,39 +95,34 @@ impl Tracer<'_> {
         Ok(())
     }
 
-    /// Nothing if no task is ready or the budget is spent; the simulator's own loop then ends the round.
+    /// Polls one task. Returns `None` if no task is ready or the poll budget is spent, and leaves
+    /// ending the round to the simulator.
     fn poll(&mut self) -> Option<TaskPoll> {
         let simulator = &mut *self.simulator;
-        let ready = simulator.world.executor.ready_set();
-        let drawn = simulator.choices.peek(&ready)?;
-        let Ok(Turn::Polled { task, .. }) =
-            simulator.world.executor.poll_one(&mut simulator.choices)
-        else {
+        let ready = simulator.cluster.world.executor.ready_set();
+        let drawn = simulator.cluster.scheduler.peek(&ready)?;
+        let Ok(Turn::Polled { task, .. }) = simulator.poll_task() else {
             return None;
         };
-        simulator.end_those_done_for();
+        let task = self.tasks.iter().find(|it| it.id == task_key(task))?;
         Some(TaskPoll {
             number: self.polls(),
-            task: self.tasks.iter().find(|it| it.id == key(task))?.clone(),
-            ready: ready.into_iter().map(key).collect(),
-            drawn: key(drawn),
+            task: task.clone(),
+            ready: ready.into_iter().map(task_key).collect(),
+            drawn: task_key(drawn),
         })
     }
 
     fn capture(&mut self, phase: TickPhase, poll: Option<TaskPoll>, omitted_polls: u64) {
         let simulator = &*self.simulator;
-        let world = &simulator.world;
-        let before = std::mem::replace(&mut self.tasks, simulator.task_views());
+        let world = &simulator.cluster.world;
+        let before = std::mem::replace(&mut self.tasks, simulator.cluster.task_views());
         let changed = self.tasks.iter().filter(|task| !before.contains(task));
-        let ended = before
-            .iter()
-            .map(|task| task.id)
-            .filter(|&id| self.tasks.iter().all(|task| task.id != id));
+        let ids = before.iter().map(|task| task.id);
+        let ended = ids.filter(|&id| self.tasks.iter().all(|task| task.id != id));
         let next_event = world.record.borrow().recorder().next_number();
-        let first_event = self
-            .moments
-            .last()
-            .map_or(next_event, |last| last.events.end);
+        let last = self.moments.last();
+        let first_event = last.map_or(next_event, |last| last.events.end);
         self.moments.push(Moment {
             phase,
             poll,
@@ -170,13 +141,13 @@ impl Tracer<'_> {
             hash: Checksum(world.executor.schedule_hash()),
             changed: changed.cloned().collect(),
             ended: ended.collect(),
-            inboxes: simulator.places.iter().map(inbox_depths).collect(),
+            inboxes: simulator.cluster.nodes.iter().map(inbox_depths).collect(),
         });
     }
 }
 
-fn inbox_depths(place: &Place) -> Vec<usize> {
-    let mailboxes = place.mesh.shards().map(|shard| place.mesh.mailbox(shard));
+fn inbox_depths(node: &Place) -> Vec<usize> {
+    let mailboxes = node.mesh.shards().map(|shard| node.mesh.mailbox(shard));
     mailboxes
         .map(|it| it.inbox_len() + it.channel_len())
         .collect()

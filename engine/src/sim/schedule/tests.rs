@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use super::*;
 use crate::run::VerdictKind;
 use crate::testing::{assert_verdict, hashes, played, session};
+use crate::trace::schedule::ScheduleEffect;
 
 const BUSY: &str = "v=1&seed=7&clients=3&partitions=2&shards=4&load=0.5&faults=light";
 

@@ -1,148 +1,150 @@
-//! Validates, records and dispatches one action.
+//! Validates and records one action, and dispatches it to the part of the simulator that it
+//! affects.
 
 use std::rc::Rc;
 
-use crate::ids::{GroupId, ReplicaId};
-use crate::machine::codec;
+use super::refusal::validate;
+use super::{ScriptRunner, links};
+use crate::ids::GroupId;
 use crate::oracle::Replicas;
-use crate::scenario::{Action, Awaited, Setting, Verb};
-use crate::sim::script::refusal::no_group;
-use crate::sim::simulator::Simulator;
+use crate::prng::Stream;
+use crate::scenario::{Awaited, Setting, Verb};
+use crate::sim::client_pool::ClientPool;
+use crate::sim::cluster::Cluster;
+use crate::sim::faults::injection::FaultInjector;
+use crate::sim::faults::{atlas, damage};
+use crate::sim::observe::Observer;
+use crate::sim::quiesce::Settle;
+use crate::sim::settings;
 use crate::trace::{Act, Actor, EventKind, Skipped};
 
-impl Simulator {
-    /// Does one action, or records why it cannot be done.
-    pub(in crate::sim) fn act(&mut self, action: Action, by: Actor) {
-        self.wake_hands();
-        let act = Act { action, by };
-        let group = self.group_of(action);
-        let refused = match (group, action.group) {
-            (None, name) => Some(no_group(name)),
-            (Some(group), name) => self.refusal(action, group).or_else(|| {
-                let refused = self.change_links(action.verb, name.map(|_| group)).err();
-                refused.map(|refusal| refusal.to_string())
-            }),
-        };
-        if let Some(because) = refused {
-            if by == Actor::Story {
-                self.story.refuse(action, &because);
-            }
-            self.world.push(EventKind::Skipped(Box::new(Skipped {
-                act,
-                because: Rc::from(because),
-            })));
-        } else {
-            self.world.push(EventKind::Acted(Box::new(act)));
-            self.moved = Replicas::ALL;
-            match by {
-                Actor::Person | Actor::Story if self.disturbs_core(action.verb) => {
-                    self.settle = None;
+impl ScriptRunner {
+    /// Executes one action, or records why it was rejected.
+    pub(crate) fn execute(
+        &mut self,
+        act: Act,
+        cluster: &mut Cluster,
+        clients: &mut ClientPool,
+        faults: &mut FaultInjector,
+        quiesce: &mut Option<Settle>,
+    ) {
+        let Act { action, by } = act;
+        let (story, verb) = (&mut self.story, action.verb);
+        let accepted =
+            validate(action, cluster, clients, story, quiesce.is_some()).and_then(|group| {
+                let applied = links::apply(cluster, verb, action.group.map(|_| group));
+                applied.map(|()| group).map_err(|it| it.to_string())
+            });
+        let group = match accepted {
+            Ok(group) => group,
+            Err(reason) => {
+                if by == Actor::Story {
+                    story.refuse(action, &reason);
                 }
-                Actor::Person if action.verb == Verb::Settle => self.story.end(),
-                Actor::Person | Actor::Story | Actor::Nemesis | Actor::Settle => {}
+                let because = Rc::from(reason);
+                let skipped = Box::new(Skipped { act, because });
+                cluster.world.push(EventKind::Skipped(skipped));
+                return;
             }
-            if let Verb::Never(condition, on) = action.verb {
-                let group = action.group;
-                self.forbid(Awaited { condition, group }, on);
-            }
-            self.note_broken_assumption(action);
-            if let Some(group) = group {
-                self.perform(action.verb, group);
-            }
-            if matches!(
-                action.verb,
-                Verb::Set(Setting::Capacity, _) | Verb::Profile(_) | Verb::Deliver(_)
-            ) {
-                self.raise_link_limit();
-            }
+        };
+        cluster.world.push(EventKind::Acted(Box::new(act)));
+        cluster.dirty = Replicas::ALL;
+        if matches!(by, Actor::Person | Actor::Story) {
+            quiesce.take_if(|it| it.is_disturbed_by(verb));
         }
-        self.world.count_step();
-    }
-
-    /// The verbs that are not the network's, once nothing stands against them.
-    fn perform(&mut self, verb: Verb, group: GroupId) {
+        atlas::report_if_unsurvivable(cluster, action);
         match verb {
-            Verb::Crash(replica) => self.crash(replica),
-            Verb::Restart(replica) => self.restart(replica),
-            Verb::Pause(replica) => self.set_paused(replica, true),
-            Verb::Resume(replica) => self.set_paused(replica, false),
-            Verb::Corrupt(..)
-            | Verb::CorruptSnapshot(_)
-            | Verb::CorruptSuperblock(..)
-            | Verb::Punch(..)
-            | Verb::Misdirect(..)
-            | Verb::Tear(_)
-            | Verb::Lie(..)
-            | Verb::Slow(..)
-            | Verb::FailSync(_)
-            | Verb::FailRead(_)
-            | Verb::Fill(..) => self.damage(verb, group),
-            Verb::Wipe(replica) => self.wipe(replica),
-            Verb::Boot(replica, count) => self.restart_among(replica, count),
-            Verb::Skew(replica, skew) => {
-                self.places[usize::from(replica.0)].clock.set_skew(skew);
+            Verb::Never(condition, on) => {
+                let (observer, group) = (Observer { cluster, clients }, action.group);
+                story.forbid(&observer, Awaited { condition, group }, on);
             }
-            Verb::Create(client) => self.ask_for_partition(client, true),
-            Verb::Delete(client) => self.ask_for_partition(client, false),
-            Verb::Write(client, target) => self.ask((client, group), target, true),
-            Verb::Enqueue(client) => {
-                let body = self.next_write(client, group);
-                self.enqueue(client, group, body);
+            Verb::EndStory => story.cancel(),
+            Verb::Settle => {
+                story.is_over |= by == Actor::Person;
+                *quiesce = Some(Settle::begin(None, cluster, clients, faults));
             }
-            Verb::Send(client, text) => {
-                self.enqueue(client, group, codec::send_pinned(text.as_str()))
-            }
-            Verb::ReadBack(client) => {
-                self.enqueue(client, group, codec::Command::PollPinned.encode())
-            }
-            Verb::Read(client, target) => self.ask((client, group), target, false),
-            Verb::Warm(writes) => self.start_warming(group, writes),
-            Verb::Load(rate) => self.set(Setting::Load, rate),
-            Verb::Set(setting, value) => {
-                self.set(setting, value);
-                self.end_holds_without_dice();
-            }
-            Verb::Profile(profile) => {
-                self.run.faults.profile = profile;
-                let ordered = self.run.faults.network.ordered;
-                self.run.faults.network = profile.network(self.run.seed);
-                // Ordering is a property of the transport, so it outlasts a change of faults.
-                self.run.faults.network.ordered = ordered;
-                self.apply_values();
-                self.end_holds_without_dice();
-            }
-            Verb::Luck(luck) => self.change_luck(luck),
-            Verb::Reseed(luck, stream) => self.reseed(luck, stream),
-            Verb::Pick(poll, task) => {
-                let poll = self.world.executor.polls() + u64::from(poll);
-                self.choices.override_poll(poll, task.saturating_sub(1));
-            }
-            Verb::EndStory => self.cancel_story(),
-            Verb::Settle => self.begin_settling(),
-            Verb::Mutate(mutation, on) => {
-                self.run.mutations = self.run.mutations.with(mutation, on);
-                self.apply_values();
-            }
-            Verb::Cut(_)
-            | Verb::Mute(_)
-            | Verb::Join(_)
-            | Verb::Clog(..)
-            | Verb::Delay(..)
-            | Verb::DelayExactly(..)
-            | Verb::Filter(..)
-            | Verb::Hold(..)
-            | Verb::Release(_)
-            | Verb::Drop(_)
-            | Verb::Dup(_)
-            | Verb::Deliver(_)
-            | Verb::Heal
-            | Verb::Expect(..)
-            | Verb::Never(..) => {}
+            _ => apply(cluster, clients, verb, group),
+        }
+        if let Verb::Set(Setting::Capacity, _) | Verb::Profile(_) | Verb::Deliver(_) = verb {
+            cluster.raise_link_limit();
         }
     }
+}
 
-    pub(in crate::sim) fn set_paused(&mut self, replica: ReplicaId, paused: bool) {
-        self.world.executor.pause(u16::from(replica.0), paused);
-        self.places[usize::from(replica.0)].paused = paused;
+/// Applies a validated verb that affects replicas, disks, clients or settings.
+fn apply(cluster: &mut Cluster, clients: &mut ClientPool, verb: Verb, group: GroupId) {
+    match verb {
+        Verb::Crash(replica) => cluster.crash(replica),
+        Verb::Restart(replica) => cluster.restart(replica),
+        Verb::Pause(replica) => cluster.set_paused(replica, true),
+        Verb::Resume(replica) => cluster.set_paused(replica, false),
+        Verb::Corrupt(..)
+        | Verb::CorruptSnapshot(_)
+        | Verb::CorruptSuperblock(..)
+        | Verb::Punch(..)
+        | Verb::Misdirect(..)
+        | Verb::Tear(_)
+        | Verb::Lie(..)
+        | Verb::Slow(..)
+        | Verb::FailSync(_)
+        | Verb::FailRead(_)
+        | Verb::Fill(..) => damage::apply(cluster, verb, group),
+        Verb::Wipe(replica) => cluster.wipe(replica),
+        Verb::Boot(replica, count) => cluster.restart_with_cluster_size(replica, count),
+        Verb::Skew(replica, skew) => cluster.node(replica).clock.set_skew(skew),
+        Verb::Create(_)
+        | Verb::Delete(_)
+        | Verb::Write(..)
+        | Verb::Read(..)
+        | Verb::Enqueue(_)
+        | Verb::Send(..)
+        | Verb::ReadBack(_)
+        | Verb::Warm(_) => clients.apply(cluster, verb, group),
+        Verb::Load(rate) => settings::set(cluster, clients, Setting::Load, rate),
+        Verb::Set(setting, value) => {
+            settings::set(cluster, clients, setting, value);
+            settings::end_disabled_holds(cluster);
+        }
+        Verb::Profile(profile) => {
+            cluster.run.faults.profile = profile;
+            let ordered = cluster.run.faults.network.ordered;
+            cluster.run.faults.network = profile.network(cluster.run.seed);
+            // Ordering is a property of the transport, so it outlasts a change of faults.
+            cluster.run.faults.network.ordered = ordered;
+            settings::apply(cluster, clients);
+            settings::end_disabled_holds(cluster);
+        }
+        Verb::Luck(salt) => {
+            for stream in Stream::ALL {
+                settings::reseed(cluster, clients, salt, stream);
+            }
+        }
+        Verb::Reseed(salt, stream) => settings::reseed(cluster, clients, salt, stream),
+        Verb::Pick(poll, task) => {
+            let poll = cluster.world.executor.polls() + u64::from(poll);
+            let index = task.saturating_sub(1);
+            cluster.scheduler.override_poll(poll, index);
+        }
+        Verb::Mutate(mutation, on) => {
+            cluster.run.mutations = cluster.run.mutations.with(mutation, on);
+            settings::apply(cluster, clients);
+        }
+        Verb::Cut(_)
+        | Verb::Mute(_)
+        | Verb::Join(_)
+        | Verb::Clog(..)
+        | Verb::Delay(..)
+        | Verb::DelayExactly(..)
+        | Verb::Filter(..)
+        | Verb::Hold(..)
+        | Verb::Release(_)
+        | Verb::Drop(_)
+        | Verb::Dup(_)
+        | Verb::Deliver(_)
+        | Verb::Heal
+        | Verb::EndStory
+        | Verb::Settle
+        | Verb::Expect(..)
+        | Verb::Never(..) => {}
     }
 }

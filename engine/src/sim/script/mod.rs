@@ -1,44 +1,53 @@
-//! Runs the actions of stories and users. This file orders them within a tick.
+//! The script runner: decides when the actions of a story and of the user are due, and executes
+//! them.
 
 mod actions;
-pub(super) mod clients;
 mod links;
-mod refusal;
-mod settings;
-pub(super) mod story;
+pub(super) mod refusal;
+mod story;
 
-use crate::sim::simulator::Simulator;
-use crate::trace::Actor;
+use crate::scenario::{Action, Run, TimedAct, Verb};
+use crate::sim::cluster::Cluster;
+use crate::sim::observe::Observer;
+use story::StoryRunner;
 
-impl Simulator {
-    pub(in crate::sim) fn plan_acts(&mut self) {
-        self.agenda.clear();
-        self.watch_what_is_forbidden();
-        let tick = self.tick;
-        while self
-            .run
-            .acts
-            .get(self.acts_done)
-            .is_some_and(|act| act.tick < tick)
-        {
-            self.acts_done += 1;
+/// The position in a run's story and in its list of user actions.
+#[derive(Default)]
+pub(crate) struct ScriptRunner {
+    pub(crate) story: StoryRunner,
+    next_user_action: usize,
+}
+
+impl ScriptRunner {
+    /// Checks the story's forbidden conditions, and skips user actions whose tick has passed.
+    pub(crate) fn begin_tick(&mut self, observer: &Observer) {
+        self.story.check_forbidden(observer);
+        let Cluster { run, tick, .. } = observer.cluster;
+        while self.pending(run).first().is_some_and(|it| it.tick < *tick) {
+            self.next_user_action += 1;
         }
     }
 
-    /// Does the next thing that is due in this tick: supervisors, story, then acts, then nemesis. Whether
-    /// there was one.
-    pub(in crate::sim) fn act_next(&mut self) -> bool {
-        if self.supervise() || self.heal_after_stall() || self.story_next() {
-            return true;
+    /// The user actions that have not run yet, in tick order.
+    pub(crate) fn pending<'a>(&self, run: &'a Run) -> &'a [TimedAct] {
+        run.acts.get(self.next_user_action..).unwrap_or_default()
+    }
+
+    /// Returns the story's next action if it is due. The story runs before the user's actions, so
+    /// this looks ahead for a cancellation in the same tick.
+    pub(crate) fn due_story_action(&mut self, observer: &Observer) -> Option<Action> {
+        let Cluster { run, tick, .. } = observer.cluster;
+        let mut due = self.pending(run).iter().take_while(|it| it.tick == *tick);
+        if due.any(|act| act.action.verb == Verb::EndStory) {
+            return None;
         }
-        if let Some(act) = self.run.acts.get(self.acts_done)
-            && act.tick == self.tick
-        {
-            let action = act.action;
-            self.acts_done += 1;
-            self.act(action, Actor::Person);
-            return true;
-        }
-        self.inject_next()
+        self.story.due_action(observer)
+    }
+
+    pub(crate) fn take_due_user_action(&mut self, cluster: &Cluster) -> Option<Action> {
+        let next = self.pending(&cluster.run).first();
+        let action = next.filter(|act| act.tick == cluster.tick)?.action;
+        self.next_user_action += 1;
+        Some(action)
     }
 }

@@ -1,33 +1,34 @@
-//! Runs a story's actions in sequence, each after the previous one and its own trigger. An expected condition
-//! must become true before its deadline, and a forbidden one must be false at the end of every tick.
+//! Runs a story's actions in sequence, each after the previous one and its own trigger. An expected
+//! condition must become true before its deadline, and a forbidden one must be false at the end of
+//! every tick.
 
 use crate::ids::Tick;
-use crate::scenario::{Action, Awaited, Baseline, StoryAction, Trigger, Verb};
-use crate::sim::simulator::Simulator;
-use crate::trace::Actor;
+use crate::scenario::{Action, Awaited, Baseline, Run, StoryAction, Trigger, Verb};
+use crate::sim::observe::Observer;
 
-/// Limits of waits, in view-change waits.
-const WAITS_MAX: u64 = 5;
+/// How long a story waits for a condition by default, in view change timeouts.
+const TIMEOUTS_PER_WAIT: u64 = 5;
 
-/// Where a story stands.
 #[derive(Debug, Default)]
-pub struct StoryLane {
-    next: usize,
-    /// When the action before was done.
+pub(crate) struct StoryRunner {
+    /// The index of the next action.
+    pub(crate) next: usize,
+    /// The tick of the previous action.
     since: Tick,
-    baseline: Baseline,
-    /// Since when the next one is waited for, once nothing else keeps the lane.
+    /// The counters as of the previous action, which relative conditions compare with.
+    pub(super) baseline: Baseline,
+    /// The wait for the next action. It starts once no warm-up is in progress.
     wait: Option<Wait>,
+    /// Describes the timeout or forbidden condition that stopped the story.
     stuck: Option<String>,
-    /// The first action that could not be done, and why. The story goes on, and shows nothing of what it is
-    /// for.
+    /// Describes the first rejected action. The story continues, but counts as failed.
     refused: Option<String>,
     forbidden: Vec<Forbidden>,
-    is_over: bool,
-    is_cancelled: bool,
+    pub(super) is_over: bool,
+    pub(crate) is_cancelled: bool,
 }
 
-/// A condition that must not come to hold.
+/// A condition that must stay false.
 #[derive(Debug)]
 struct Forbidden {
     condition: Awaited,
@@ -35,65 +36,68 @@ struct Forbidden {
     baseline: Baseline,
 }
 
-/// A wait for an action.
 #[derive(Clone, Copy, Debug)]
 struct Wait {
     began: Tick,
-    /// When its trigger came to hold: what it expects has its time from there on, whatever becomes of the
-    /// trigger.
+    /// The tick at which the trigger first held. The timeout of an `expect` counts from here, even
+    /// if the trigger stops holding.
     due: Option<Tick>,
 }
 
-impl StoryLane {
-    /// What stood when the waiting began.
-    #[must_use]
-    pub fn baseline(&self) -> &Baseline {
-        &self.baseline
-    }
+enum Readiness {
+    Waiting,
+    Ready,
+    TimedOut { since: Tick, limit: u64 },
+}
 
-    /// How many actions are done.
-    #[must_use]
-    pub fn done(&self) -> usize {
-        self.next
-    }
-
-    /// Does no more: somebody else began the end phase.
-    pub(in crate::sim) fn end(&mut self) {
-        self.is_over = true;
-    }
-
-    /// The action that could not be done, or waited too long, where one was or did.
-    #[must_use]
-    pub fn stuck(&self) -> Option<&str> {
+impl StoryRunner {
+    /// Describes the story's first rejected action, timeout or violated `never` condition.
+    pub(crate) fn failure(&self) -> Option<&str> {
         self.refused.as_deref().or(self.stuck.as_deref())
     }
 
-    /// The action under way could not be done.
-    pub(in crate::sim) fn refuse(&mut self, action: Action, because: &str) {
-        let place = self.next + 1;
+    /// Records that the current action was rejected.
+    pub(super) fn refuse(&mut self, action: Action, because: &str) {
+        let number = self.next + 1;
         self.refused
-            .get_or_insert_with(|| format!("action {place} ({action}) was rejected: {because}"));
+            .get_or_insert_with(|| format!("action {number} ({action}) was rejected: {because}"));
     }
-}
 
-impl Simulator {
-    /// Why a condition cannot be forbidden now, or allowed again.
-    pub(in crate::sim) fn refusal_to_forbid(&self, condition: Awaited, on: bool) -> Option<String> {
-        let mut forbidden = self.story.forbidden.iter();
-        let stands = forbidden.any(|known| known.condition == condition);
-        match (on, stands) {
+    /// Drops the remaining actions. Faults that the story already injected stay in place.
+    pub(super) fn cancel(&mut self) {
+        self.is_over = true;
+        self.is_cancelled = true;
+    }
+
+    /// Whether the story has actions left to run or forbidden conditions to check.
+    pub(crate) fn is_active(&self, run: &Run) -> bool {
+        let is_done = self.next >= run.story.actions().len() && self.forbidden.is_empty();
+        !(is_done || self.is_over || self.stuck.is_some())
+    }
+
+    /// Returns the reason why a condition cannot be forbidden now, or allowed again if `on` is
+    /// false.
+    pub(super) fn refusal_to_forbid(
+        &self,
+        observer: &Observer,
+        condition: Awaited,
+        on: bool,
+    ) -> Option<String> {
+        let mut forbidden = self.forbidden.iter();
+        let is_forbidden = forbidden.any(|entry| entry.condition == condition);
+        match (on, is_forbidden) {
             (true, true) => Some(format!("{condition} is already forbidden")),
             (false, false) => Some(format!("{condition} is not forbidden")),
             (true, false) => condition
-                .holds(self, &Baseline::of(self))
+                .holds(observer, &Baseline::of(observer))
                 .then(|| format!("{condition} is already true")),
             (false, true) => None,
         }
     }
 
-    pub(in crate::sim) fn forbid(&mut self, condition: Awaited, on: bool) {
-        let baseline = Baseline::of(self);
-        let (since, forbidden) = (self.tick, &mut self.story.forbidden);
+    pub(super) fn forbid(&mut self, observer: &Observer, condition: Awaited, on: bool) {
+        let baseline = Baseline::of(observer);
+        let (since, forbidden) = (observer.cluster.tick, &mut self.forbidden);
         if on {
             forbidden.push(Forbidden {
                 condition,
@@ -101,102 +105,61 @@ impl Simulator {
                 baseline,
             });
         } else {
-            forbidden.retain(|known| known.condition != condition);
+            forbidden.retain(|entry| entry.condition != condition);
         }
     }
 
-    /// Whether the lane has anything left to do, or to see that it does not happen.
-    pub(in crate::sim) fn is_story_watching(&self) -> bool {
-        let lane = &self.story;
-        let is_done = lane.next >= self.run.story.actions().len() && lane.forbidden.is_empty();
-        !(is_done || lane.is_over || lane.stuck.is_some())
-    }
-
-    /// Looks at the end of the last tick for what must not be.
-    pub(in crate::sim) fn watch_what_is_forbidden(&mut self) {
-        if self.story.is_over || self.story.stuck.is_some() {
+    /// Stops the story if a forbidden condition became true in the previous tick.
+    pub(super) fn check_forbidden(&mut self, observer: &Observer) {
+        if self.is_over || self.stuck.is_some() {
             return;
         }
-        let mut forbidden = self.story.forbidden.iter();
-        let broken = forbidden.find(|known| known.condition.holds(self, &known.baseline));
+        let mut forbidden = self.forbidden.iter();
+        let broken = forbidden.find(|entry| entry.condition.holds(observer, &entry.baseline));
         if let Some(Forbidden {
             condition, since, ..
         }) = broken
         {
-            let tick = self.tick.0 - 1;
-            self.story.stuck = Some(format!(
+            let tick = observer.cluster.tick.0 - 1;
+            self.stuck = Some(format!(
                 "{condition} became true at tick {tick}, violating never-{condition} set at tick {since}"
             ));
         }
     }
-}
 
-/// What the lane has to do now.
-enum Turn {
-    Wait,
-    Do,
-    Stuck { since: Tick, limit: u64 },
-}
-
-impl Simulator {
-    /// Does the story's next action if it is due; whether it was.
-    pub(in crate::sim) fn story_next(&mut self) -> bool {
-        let Some(&action) = self.run.story.actions().get(self.story.next) else {
-            return false;
-        };
-        if self.warming.is_some() || self.story.stuck.is_some() || self.story.is_over {
-            return false;
+    /// Returns the next action if it is due. Call [`Self::advance`] after executing it.
+    pub(super) fn due_action(&mut self, observer: &Observer) -> Option<Action> {
+        let action = observer.cluster.run.story.actions().get(self.next)?;
+        if observer.clients.warm_up.is_some() || self.stuck.is_some() || self.is_over {
+            return None;
         }
-        if self.is_cancel_due() {
-            return false;
-        }
-        match self.story_turn(&action) {
-            Turn::Wait => false,
-            Turn::Do => {
-                self.act(action.action, Actor::Story);
-                self.story.next += 1;
-                self.story.since = self.tick;
-                self.story.wait = None;
-                self.story.baseline = Baseline::of(self);
-                true
-            }
-            Turn::Stuck { since, limit } => {
-                self.story.stuck = Some(format!(
+        match self.readiness(observer, action) {
+            Readiness::Waiting => None,
+            Readiness::Ready => Some(action.action),
+            Readiness::TimedOut { since, limit } => {
+                self.stuck = Some(format!(
                     "{action} timed out after {limit} ticks, starting at tick {since}"
                 ));
-                false
+                None
             }
         }
     }
 
-    /// The story acts first in a tick, so it has to look ahead for a cancellation in that tick.
-    fn is_cancel_due(&self) -> bool {
-        let pending = self.run.acts.iter().skip(self.acts_done);
-        pending
-            .take_while(|act| act.tick == self.tick)
-            .any(|act| act.action.verb == Verb::EndStory)
+    pub(crate) fn advance(&mut self, observer: &Observer) {
+        self.next += 1;
+        self.since = observer.cluster.tick;
+        self.wait = None;
+        self.baseline = Baseline::of(observer);
     }
 
-    /// Drops the remaining actions. Faults that the story already injected stay in place.
-    pub(in crate::sim) fn cancel_story(&mut self) {
-        self.story.end();
-        self.story.is_cancelled = true;
-    }
-
-    /// Whether `end-story` cancelled the script, so that unfinished actions are not a failure.
-    #[must_use]
-    pub fn is_story_cancelled(&self) -> bool {
-        self.story.is_cancelled
-    }
-
-    fn story_turn(&mut self, action: &StoryAction) -> Turn {
-        let now = self.tick;
+    fn readiness(&mut self, observer: &Observer, action: &StoryAction) -> Readiness {
+        let now = observer.cluster.tick;
         let is_due = match action.trigger {
             Trigger::At(tick) => now >= tick,
-            Trigger::After(ticks) => now.0 - self.story.since.0 >= u64::from(ticks),
-            Trigger::When(awaited) => awaited.holds(self, &self.story.baseline),
+            Trigger::After(ticks) => now.0 - self.since.0 >= u64::from(ticks),
+            Trigger::When(awaited) => awaited.holds(observer, &self.baseline),
         };
-        let wait = self.story.wait.get_or_insert(Wait {
+        let wait = self.wait.get_or_insert(Wait {
             began: now,
             due: None,
         });
@@ -204,31 +167,33 @@ impl Simulator {
             wait.due.get_or_insert(now);
         }
         let wait = *wait;
-        let limit = WAITS_MAX * u64::from(self.run.knobs.view_change_wait_ticks);
+        let limit =
+            TIMEOUTS_PER_WAIT * u64::from(observer.cluster.run.knobs.view_change_wait_ticks);
         let Some(due) = wait.due else {
             let since = wait.began;
-            let is_over = matches!(action.trigger, Trigger::When(_)) && now.0 - since.0 > limit;
-            return if is_over {
-                Turn::Stuck { since, limit }
+            let has_timed_out =
+                matches!(action.trigger, Trigger::When(_)) && now.0 - since.0 > limit;
+            return if has_timed_out {
+                Readiness::TimedOut { since, limit }
             } else {
-                Turn::Wait
+                Readiness::Waiting
             };
         };
         let Verb::Expect(condition, ticks) = action.action.verb else {
-            return Turn::Do;
+            return Readiness::Ready;
         };
         let awaited = Awaited {
             condition,
             group: action.action.group,
         };
-        if awaited.holds(self, &self.story.baseline) {
-            return Turn::Do;
+        if awaited.holds(observer, &self.baseline) {
+            return Readiness::Ready;
         }
         let limit = ticks.map_or(limit, u64::from);
         if now.0 - due.0 >= limit {
-            Turn::Stuck { since: due, limit }
+            Readiness::TimedOut { since: due, limit }
         } else {
-            Turn::Wait
+            Readiness::Waiting
         }
     }
 }

@@ -1,4 +1,5 @@
-//! Random faults aimed at view changes: crashes early in a view, and messages delayed into the next one.
+//! Random faults aimed at view changes: crashes early in a view, and messages delayed into the next
+//! one.
 
 use crate::ids::{Process, ReplicaId, Tick};
 use crate::scenario::Verb;
@@ -60,7 +61,7 @@ fn zero_hold_rate_releases_random_holds_but_not_manual_ones() {
     let link = "v=1&seed=5&load=0.2&hold=0.1&act=900.hold.0to1.Commit_1000.set.hold.0";
     let mut simulator = simulator(link);
     let holding = |simulator: &Simulator| {
-        let links = simulator.network.links(simulator.tick.0);
+        let links = simulator.network().links(simulator.tick().0);
         let holding = links.filter(|link| !link.held_kinds.is_empty());
         holding.map(|link| (link.from, link.to)).collect::<Vec<_>>()
     };

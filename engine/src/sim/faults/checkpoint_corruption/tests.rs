@@ -1,14 +1,13 @@
 //! Recovery from corrupt snapshots and superblocks, inside and outside the fault atlas.
 
 use super::*;
-use crate::ids::GROUP_PARTITION_0;
+use crate::ids::{GROUP_PARTITION_0, Op};
 use crate::run::{Session, VerdictKind};
 use crate::scenario::Action;
 use crate::testing::{assert_verdict, converged, count_notes, ended, played, refusals};
 use crate::vsr::events::note::Note;
 use crate::vsr::events::state_note::StateNote;
 
-const R1: Member = (ReplicaId(1), GROUP_PARTITION_0);
 const TICKS: u32 = 1_500;
 
 /// Returns a run URL that applies `actions` after every replica has checkpointed op 32 and wrapped
@@ -16,6 +15,11 @@ const TICKS: u32 = 1_500;
 fn url_after_checkpoint(actions: &str) -> String {
     let actions = actions.replace(' ', "_a20.");
     format!("v=1&load=0&delay-mean=1&do=0.warm.40_a20.{actions}")
+}
+
+fn storage_of_r1(session: &Session) -> Storage<'_> {
+    let cluster = &session.simulator().cluster;
+    cluster.storage(ReplicaId(1), GROUP_PARTITION_0)
 }
 
 fn unreadable_snapshots(session: &Session) -> usize {
@@ -33,7 +37,7 @@ fn a_corrupt_snapshot_is_replaced_by_state_transfer() {
     ] {
         let session = converged(&url_after_checkpoint(actions), 2 * TICKS);
         assert_eq!(unreadable_snapshots(&session), 1);
-        assert!(!session.simulator().is_snapshot_corrupt(R1));
+        assert!(!storage_of_r1(&session).is_snapshot_corrupt());
     }
 }
 
@@ -64,9 +68,7 @@ fn boot_repairs_any_two_corrupt_superblock_copies() {
             2
         );
         assert!((0..COPIES).all(|copy| {
-            session
-                .simulator()
-                .superblock_copy(R1, copy)
+            superblock_copy(storage_of_r1(&session), copy)
                 .block()
                 .is_some()
         }));
@@ -78,14 +80,14 @@ fn a_replica_with_one_superblock_copy_refuses_to_start_until_it_is_wiped() {
     let actions =
         "crash.1 corrupt-superblock.1.0 corrupt-superblock.1.1 corrupt-superblock.1.2 restart.1";
     let session = played(&url_after_checkpoint(actions), TICKS);
-    assert!(!session.simulator().places[1].up);
+    assert!(!session.simulator().places()[1].up);
     let text = format!("{:?}", session.violations());
     assert!(text.contains("corrupt-superblock.1.2"), "{text}");
     let session = played(
         &url_after_checkpoint(&format!("{actions} heal wipe.1 restart.1")),
         TICKS,
     );
-    assert_eq!(session.simulator().stored_snapshot(R1).unwrap().op, Op(32));
+    assert_eq!(storage_of_r1(&session).snapshot().unwrap().op, Op(32));
 }
 
 #[test]

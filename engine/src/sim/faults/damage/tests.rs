@@ -3,9 +3,12 @@
 use std::rc::Rc;
 
 use super::*;
-use crate::ids::GROUP_PARTITION_0;
+use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0};
+use crate::journal::Sector;
 use crate::oracle::Property;
-use crate::scenario::{Action, DiskFaults};
+use crate::scenario::{Action, DiskFaults, Setting};
+use crate::sim::faults::{atlas, random_damage};
+use crate::sim::{Simulator, settings};
 use crate::testing::{go, simulator};
 use crate::trace::Actor;
 
@@ -13,7 +16,7 @@ use crate::trace::Actor;
 fn idle_cluster(keys: &str) -> Simulator {
     let mut simulator = simulator(&format!("v=1&load=0&do=1.warm.5{keys}"));
     go(&mut simulator, 400);
-    for replica in simulator.replica_ids().collect::<Vec<_>>() {
+    for replica in simulator.cluster.replica_ids().collect::<Vec<_>>() {
         assert_eq!(simulator.journaled(replica, GROUP_PARTITION_0).len(), 6);
     }
     simulator
@@ -25,27 +28,33 @@ fn verb(text: &str) -> Verb {
 
 /// Applies the action. Returns the reason it was rejected, or an empty string.
 fn inject(simulator: &mut Simulator, text: &str) -> String {
-    let refused = simulator.refusal_to_damage(verb(text), GROUP_PARTITION_0);
-    simulator.act(Action::of(verb(text)), Actor::Person);
+    let refused = refusal(&simulator.cluster, verb(text), GROUP_PARTITION_0);
+    simulator.execute(Action::of(verb(text)), Actor::Person);
     refused.unwrap_or_default()
+}
+
+fn atlas_allows(simulator: &Simulator, text: &str) -> bool {
+    atlas::allows_random_fault(&simulator.cluster, Action::of(verb(text)))
+}
+
+fn set(sim: &mut Simulator, setting: Setting, value: u32) {
+    settings::set(&mut sim.cluster, &mut sim.clients, setting, value);
 }
 
 fn sectors(simulator: &Simulator, replica: u8, op: u64) -> [Sector<Op>; 2] {
     [Zone::Prepares, Zone::Headers].map(|zone| {
-        let address = simulator.address(GROUP_PARTITION_0, Op(op), zone);
-        let sector = simulator.world.disk(ReplicaId(replica)).durable(address);
+        let storage = simulator
+            .cluster
+            .storage(ReplicaId(replica), GROUP_PARTITION_0);
+        let address = storage.address(Op(op), zone);
+        let sector = simulator.cluster.disk(ReplicaId(replica)).durable(address);
         sector.and_then(|block| block.op())
     })
 }
 
 fn violation_count(simulator: &Simulator, property: Property) -> u64 {
-    simulator
-        .world
-        .record
-        .borrow()
-        .oracles
-        .book()
-        .found(property)
+    let record = simulator.cluster.record();
+    record.oracles.book().found(property)
 }
 
 const INTACT: [Sector<Op>; 2] = [Sector::Block(Op(3)); 2];
@@ -54,7 +63,7 @@ const INTACT: [Sector<Op>; 2] = [Sector::Block(Op(3)); 2];
 fn corrupting_a_wal_slot_exempts_its_current_and_next_op_from_checks() {
     let mut simulator = idle_cluster("&slots=24");
     inject(&mut simulator, "corrupt.1.op3.prepare");
-    let record = simulator.world.record.borrow();
+    let record = simulator.cluster.record();
     let is_excused = |op| {
         record
             .oracles
@@ -69,12 +78,12 @@ fn corrupting_a_wal_slot_exempts_its_current_and_next_op_from_checks() {
 #[test]
 fn corrupting_a_stale_slot_after_state_transfer_exempts_its_next_op_from_checks() {
     let mut simulator = idle_cluster("&slots=16&pipeline=4");
-    simulator.act(Action::of(verb("crash.1")), Actor::Person);
+    simulator.execute(Action::of(verb("crash.1")), Actor::Person);
     for _ in 0..36 {
-        simulator.act(Action::of(verb("write.c0")), Actor::Person);
+        simulator.execute(Action::of(verb("write.c0")), Actor::Person);
         go(&mut simulator, 30);
     }
-    simulator.act(Action::of(verb("restart.1")), Actor::Person);
+    simulator.execute(Action::of(verb("restart.1")), Actor::Person);
     go(&mut simulator, 600);
     let group = simulator.group(ReplicaId(1), GROUP_PARTITION_0).unwrap();
     let checkpoint = group.borrow().replica.checkpoint();
@@ -83,7 +92,7 @@ fn corrupting_a_stale_slot_after_state_transfer_exempts_its_next_op_from_checks(
         "{checkpoint}: state transfer skipped WAL slots"
     );
     assert_eq!(inject(&mut simulator, "corrupt.1.op5.prepare"), "");
-    let record = simulator.world.record.borrow();
+    let record = simulator.cluster.record();
     let due = Op(if checkpoint < Op(37) { 37 } else { 53 });
     let oracles = &record.oracles;
     assert!(oracles.is_excused(ReplicaId(1), GROUP_PARTITION_0, due));
@@ -95,7 +104,7 @@ fn power_loss_exempts_ops_acked_from_memory_from_durability_checks() {
     let mut simulator = idle_cluster("&durability=replicated&slots=24");
     inject(&mut simulator, "slow.1.1000");
     for _ in 0..3 {
-        simulator.act(Action::of(verb("write.c0")), Actor::Person);
+        simulator.execute(Action::of(verb("write.c0")), Actor::Person);
         go(&mut simulator, 60);
     }
     let group = simulator.group(ReplicaId(1), GROUP_PARTITION_0).unwrap();
@@ -104,8 +113,8 @@ fn power_loss_exempts_ops_acked_from_memory_from_durability_checks() {
     unwritten.sort_unstable();
     assert_eq!(unwritten, [7, 8, 9]);
     drop(group);
-    simulator.act(Action::of(verb("crash.1")), Actor::Person);
-    let record = simulator.world.record.borrow();
+    simulator.execute(Action::of(verb("crash.1")), Actor::Person);
+    let record = simulator.cluster.record();
     let is_excused = |op| {
         let oracles = &record.oracles;
         oracles.is_excused(ReplicaId(1), GROUP_PARTITION_0, Op(op))
@@ -125,8 +134,9 @@ fn stale_entry_left_by_a_misdirected_write_is_detected_at_every_boot() {
                 _4226.crash.1_9976.settle";
     let mut simulator = simulator(link);
     let read_block = |simulator: &Simulator, zone| {
-        let address = simulator.address(crate::ids::GROUP_METADATA, Op(15), zone);
-        let sector = simulator.world.disk(ReplicaId(1)).durable(address);
+        let storage = simulator.cluster.storage(ReplicaId(1), GROUP_METADATA);
+        let address = storage.address(Op(15), zone);
+        let sector = simulator.cluster.disk(ReplicaId(1)).durable(address);
         sector
             .block()
             .expect("the slot is readable in both WAL rings")
@@ -157,9 +167,9 @@ fn corruption_is_latent_until_restart_and_then_repaired() {
     );
     let group = simulator.group(ReplicaId(1), GROUP_PARTITION_0).unwrap();
     assert!(group.borrow().replica.log().prepare(Op(3)).is_some());
-    simulator.act(Action::of(verb("crash.1")), Actor::Person);
+    simulator.execute(Action::of(verb("crash.1")), Actor::Person);
     go(&mut simulator, 10);
-    simulator.act(Action::of(verb("restart.1")), Actor::Person);
+    simulator.execute(Action::of(verb("restart.1")), Actor::Person);
     go(&mut simulator, 2_000);
     assert_eq!(sectors(&simulator, 1, 3), INTACT, "repaired from a peer");
     assert_eq!(violation_count(&simulator, Property::NoGaps), 0);
@@ -236,7 +246,7 @@ fn injecting_an_already_active_disk_fault_is_rejected() {
         assert_eq!(inject(&mut simulator, text), "", "{text}");
         assert_eq!(inject(&mut simulator, text), refused);
     }
-    simulator.act(Action::of(verb("crash.1")), Actor::Person);
+    simulator.execute(Action::of(verb("crash.1")), Actor::Person);
     assert_eq!(
         inject(&mut simulator, "tear.1"),
         "R1 is down and has no writes in flight"
@@ -249,7 +259,7 @@ fn ignored_fsync_exempts_the_replica_from_ack_and_view_invariants() {
     go(&mut simulator, 500);
     assert_eq!(violation_count(&simulator, Property::HonestAcks), 0);
     assert_eq!(violation_count(&simulator, Property::ViewsRise), 0);
-    let totals = simulator.world.record.borrow().totals();
+    let totals = simulator.cluster.record().totals();
     assert_eq!((totals.crashes, totals.restarts), (1, 1));
 }
 
@@ -261,15 +271,15 @@ fn superblock_survives_torn_writes() {
         let mut sequence = 0;
         for delay in [1, 2, 3, 1, 4, 2, 5, 3, 1, 1, 6] {
             inject(&mut simulator, "tear.1");
-            simulator.act(Action::of(verb("crash.1")), Actor::Person);
+            simulator.execute(Action::of(verb("crash.1")), Actor::Person);
             let superblock = simulator.superblock_of(ReplicaId(1), GROUP_PARTITION_0);
             let superblock = superblock.unwrap_or_else(|| panic!("seed {seed}, delay {delay}"));
             assert!(superblock.sequence >= sequence);
             sequence = superblock.sequence;
-            simulator.act(Action::of(verb("restart.1")), Actor::Person);
+            simulator.execute(Action::of(verb("restart.1")), Actor::Person);
             go(&mut simulator, delay);
         }
-        torn += simulator.world.record.borrow().totals().torn_writes;
+        torn += simulator.cluster.record().totals().torn_writes;
     }
     assert!(torn > 30, "{torn}");
 }
@@ -279,12 +289,12 @@ fn quiesce_phase_clears_disk_faults() {
     let script = "1.lie.0_1.slow.0.1000_50.fill.0_50.fail-sync.0_50.fail-read.0";
     let mut simulator = simulator(&format!("v=1&replicas=1&rot=0.5&act={script}"));
     go(&mut simulator, 50);
-    simulator.act(Action::of(verb("settle")), Actor::Settle);
-    let disk = simulator.world.disk(ReplicaId(0));
+    simulator.execute(Action::of(verb("settle")), Actor::Settle);
+    let disk = simulator.cluster.disk(ReplicaId(0));
     assert!(!disk.lies());
     assert_eq!(disk.slow_factor(), 1);
     assert!(!disk.is_full() && !disk.fails_sync() && !disk.fails_read());
-    assert_eq!(simulator.run.faults.disk, DiskFaults::default());
+    assert_eq!(simulator.cluster.run.faults.disk, DiskFaults::default());
 }
 
 // Random faults.
@@ -292,47 +302,47 @@ fn quiesce_phase_clears_disk_faults() {
 #[test]
 fn fault_atlas_corrupts_an_op_on_fewer_replicas_than_a_quorum() {
     let mut simulator = idle_cluster("&replicas=5");
-    let allowed = |simulator: &Simulator, text| simulator.may_dice_do(Action::of(verb(text)));
     inject(&mut simulator, "corrupt.0.op3.both");
-    assert!(allowed(&simulator, "corrupt.1.op3.prepare"));
+    assert!(atlas_allows(&simulator, "corrupt.1.op3.prepare"));
     inject(&mut simulator, "punch.1.op3");
     assert!(
-        allowed(&simulator, "corrupt.2.op3.prepare"),
+        atlas_allows(&simulator, "corrupt.2.op3.prepare"),
         "an erased entry does not count as corrupt"
     );
     inject(&mut simulator, "corrupt.2.op3.prepare");
     assert!(
-        !allowed(&simulator, "corrupt.3.op3.prepare"),
+        !atlas_allows(&simulator, "corrupt.3.op3.prepare"),
         "the replication quorum is 3"
     );
-    assert!(!allowed(&simulator, "misdirect.3.op4.op3"));
-    assert!(allowed(&simulator, "misdirect.3.op4.op5"));
-    assert!(allowed(&simulator, "corrupt.0.op4.prepare"));
+    assert!(!atlas_allows(&simulator, "misdirect.3.op4.op3"));
+    assert!(atlas_allows(&simulator, "misdirect.3.op4.op5"));
+    assert!(atlas_allows(&simulator, "corrupt.0.op4.prepare"));
     assert!(
-        !allowed(&simulator, "corrupt.0.op3.prepare"),
+        !atlas_allows(&simulator, "corrupt.0.op3.prepare"),
         "already corrupt"
     );
-    simulator.set(crate::scenario::Setting::Atlas, 0);
-    assert!(allowed(&simulator, "corrupt.3.op3.prepare"));
+    set(&mut simulator, Setting::Atlas, 0);
+    assert!(atlas_allows(&simulator, "corrupt.3.op3.prepare"));
 }
 
 #[test]
 fn fault_atlas_forbids_undetectable_loss_of_an_op() {
     let mut simulator = idle_cluster("");
     inject(&mut simulator, "misdirect.1.op3.op4");
-    assert!(!simulator.may_dice_do(Action::of(verb("corrupt.1.op3.header"))));
-    assert!(simulator.may_dice_do(Action::of(verb("corrupt.1.op5.header"))));
+    assert!(!atlas_allows(&simulator, "corrupt.1.op3.header"));
+    assert!(atlas_allows(&simulator, "corrupt.1.op5.header"));
     inject(&mut simulator, "corrupt.1.op5.header");
-    assert!(!simulator.may_dice_do(Action::of(verb("misdirect.1.op5.op6"))));
-    assert!(simulator.may_dice_do(Action::of(verb("corrupt.1.op5.prepare"))));
+    assert!(!atlas_allows(&simulator, "misdirect.1.op5.op6"));
+    assert!(atlas_allows(&simulator, "corrupt.1.op5.prepare"));
 }
 
 #[test]
 fn fault_atlas_counts_a_stale_entry_as_corrupt() {
     // A misdirected write leaves such a stale entry in its intended slot.
     let simulator = idle_cluster("");
-    let disk = simulator.world.disk(ReplicaId(0));
-    let address = simulator.address(GROUP_PARTITION_0, Op(3), Zone::Prepares);
+    let disk = simulator.cluster.disk(ReplicaId(0));
+    let storage = simulator.cluster.storage(ReplicaId(0), GROUP_PARTITION_0);
+    let address = storage.address(Op(3), Zone::Prepares);
     let entry = disk.durable(address).block().unwrap().prepare().unwrap();
     let mut header = entry.header.as_ref().clone();
     header.timestamp_micros += 1;
@@ -341,7 +351,7 @@ fn fault_atlas_counts_a_stale_entry_as_corrupt() {
         header: Rc::new(header),
         body: Rc::clone(&entry.body),
     });
-    let is_allowed = |text| simulator.may_dice_do(Action::of(verb(text)));
+    let is_allowed = |text| atlas_allows(&simulator, text);
     assert!(is_allowed("corrupt.1.op3.prepare") && is_allowed("corrupt.0.op3.header"));
     disk.format(address, crate::journal::Block::Prepare(older));
     assert!(
@@ -357,15 +367,15 @@ fn fault_atlas_counts_a_stale_entry_as_corrupt() {
 #[test]
 fn fault_atlas_allows_fsync_failure_only_if_enough_replicas_can_vote() {
     let mut simulator = idle_cluster("");
-    let is_allowed = |simulator: &Simulator| simulator.may_dice_do(Action::of(verb("fail-sync.1")));
+    let is_allowed = |simulator: &Simulator| atlas_allows(simulator, "fail-sync.1");
     assert!(is_allowed(&simulator));
     inject(&mut simulator, "fail-sync.2");
     assert!(!is_allowed(&simulator), "R2 counts as down");
-    simulator.set(crate::scenario::Setting::MinSurvivors, 1);
+    set(&mut simulator, Setting::MinSurvivors, 1);
     assert!(is_allowed(&simulator), "the same limit as for crashes");
-    simulator.run.faults.min_survivors = None;
+    simulator.cluster.run.faults.min_survivors = None;
     assert!(!is_allowed(&simulator));
-    simulator.set(crate::scenario::Setting::Atlas, 0);
+    set(&mut simulator, Setting::Atlas, 0);
     assert!(is_allowed(&simulator));
 }
 
@@ -373,20 +383,20 @@ fn fault_atlas_allows_fsync_failure_only_if_enough_replicas_can_vote() {
 fn fault_atlas_forbids_fsync_failure_while_a_peer_may_lack_acked_ops() {
     // R1 has rejoined as a backup, but still lacks bodies that it may have acked from memory.
     let mut simulator = idle_cluster("&durability=replicated");
-    let is_allowed = |simulator: &Simulator| simulator.may_dice_do(Action::of(verb("fail-sync.2")));
+    let is_allowed = |simulator: &Simulator| atlas_allows(simulator, "fail-sync.2");
     for text in [
         "crash.1",
         "write.c0",
         "hold.02to1.RepairPrepare",
         "restart.1",
     ] {
-        simulator.act(Action::of(verb(text)), Actor::Person);
+        simulator.execute(Action::of(verb(text)), Actor::Person);
         go(&mut simulator, 40);
     }
     let group = simulator.group(ReplicaId(1), GROUP_PARTITION_0).unwrap();
     assert!(group.borrow().replica.can_vote() && !group.borrow().replica.is_trusted());
     assert!(!is_allowed(&simulator));
-    simulator.act(Action::of(verb("release.02to1")), Actor::Person);
+    simulator.execute(Action::of(verb("release.02to1")), Actor::Person);
     go(&mut simulator, 40);
     assert!(group.borrow().replica.is_trusted() && is_allowed(&simulator));
 }
@@ -395,13 +405,13 @@ fn fault_atlas_forbids_fsync_failure_while_a_peer_may_lack_acked_ops() {
 fn fault_atlas_forbids_single_replica_corruption_and_ignored_fsync() {
     let mut alone = simulator("v=1&replicas=1&load=0.5&rot=1&misdirect=1");
     go(&mut alone, 300);
-    assert_eq!(alone.world.record.borrow().totals().disk_faults, 0);
+    assert_eq!(alone.world().record.borrow().totals().disk_faults, 0);
     let mut ignoring_fsync = simulator("v=1&lie=1");
     go(&mut ignoring_fsync, 10);
-    assert!(!ignoring_fsync.world.disk(ReplicaId(1)).lies());
+    assert!(!ignoring_fsync.world().disk(ReplicaId(1)).lies());
     let mut ignoring_fsync = simulator("v=1&lie=1&atlas=no");
     go(&mut ignoring_fsync, 10);
-    assert!(ignoring_fsync.world.disk(ReplicaId(1)).lies());
+    assert!(ignoring_fsync.world().disk(ReplicaId(1)).lies());
 }
 
 #[test]
@@ -411,15 +421,22 @@ fn random_corruption_is_deterministic_and_respects_the_fault_atlas() {
         for _ in 0..60 {
             go(&mut simulator, 10);
             for op in (1..=60).map(Op) {
-                let replicas = simulator.replica_ids();
-                let faulty = replicas
-                    .filter(|&replica| !simulator.is_slot_sound((replica, GROUP_PARTITION_0), op));
+                let replicas = simulator.cluster.replica_ids();
+                let faulty = replicas.filter(|&replica| {
+                    !simulator
+                        .cluster
+                        .storage(replica, GROUP_PARTITION_0)
+                        .is_slot_healthy(op)
+                });
                 assert!(faulty.count() <= 1, "op {op}");
             }
         }
-        let record = simulator.world.record.borrow();
+        let record = simulator.cluster.record();
         assert!(record.totals().disk_faults > 6, "{:?}", record.totals());
-        (record.hash(), simulator.world.executor.schedule_hash())
+        (
+            record.hash(),
+            simulator.cluster.world.executor.schedule_hash(),
+        )
     };
     assert_eq!(run(), run());
 }
@@ -429,7 +446,7 @@ fn each_disk_fault_rate_injects_its_fault() {
     let faults = |keys: &str| {
         let mut simulator = simulator(&format!("v=1&clients=4&load=1{keys}"));
         go(&mut simulator, 5_000);
-        let totals = simulator.world.record.borrow().totals();
+        let totals = simulator.cluster.record().totals();
         (totals.disk_faults, totals.torn_writes)
     };
     assert!(faults("&rot=0.1").0 > 3);
@@ -447,11 +464,11 @@ fn random_faults_include_io_errors_and_temporarily_full_disks() {
         let mut was_full = false;
         for _ in 0..5_000 {
             go(&mut simulator, 1);
-            let is_full = simulator.world.disk(ReplicaId(1)).is_full();
+            let is_full = simulator.cluster.disk(ReplicaId(1)).is_full();
             ended += u32::from(was_full && !is_full);
             was_full = is_full;
         }
-        let totals = simulator.world.record.borrow().totals();
+        let totals = simulator.cluster.record().totals();
         let (syncs, reads) = (totals.failed_syncs, totals.failed_reads);
         (syncs, reads, totals.waits_for_room, ended)
     };
@@ -468,14 +485,19 @@ fn no_disk_fault_occurs_in_a_tick_predicted_to_be_idle() {
     let mut simulator = simulator(link);
     let mut quiet = 0;
     for _ in 0..3_000 {
-        let faults = simulator.run.faults.disk;
         // Look at the next tick. Draws are keyed by tick, so looking ahead consumes nothing.
-        simulator.tick.0 += 1;
-        if !simulator.may_disks_act(&faults) {
-            assert_eq!(simulator.ask_disks(&faults), [], "{:?}", simulator.tick);
+        simulator.cluster.tick.0 += 1;
+        let (cluster, disks) = (&simulator.cluster, &mut simulator.faults.disks);
+        if !random_damage::may_draw(cluster, disks) {
+            assert_eq!(
+                random_damage::draw(cluster, disks),
+                [],
+                "{:?}",
+                cluster.tick
+            );
             quiet += 1;
         }
-        simulator.tick.0 -= 1;
+        simulator.cluster.tick.0 -= 1;
         go(&mut simulator, 1);
     }
     assert!((1_000..2_900).contains(&quiet), "{quiet}");
@@ -487,9 +509,12 @@ fn zero_fault_rates_do_not_change_the_run() {
         let link = format!("v=1&seed=4&faults=heavy&crash=0.005&restart=0.02&load=0.3{keys}");
         let mut simulator = simulator(&link);
         go(&mut simulator, 1_500);
-        let record = simulator.world.record.borrow();
+        let record = simulator.cluster.record();
         assert!(record.totals().crashes > 0);
-        (record.hash(), simulator.world.executor.schedule_hash())
+        (
+            record.hash(),
+            simulator.cluster.world.executor.schedule_hash(),
+        )
     };
     assert_eq!(
         hash(""),

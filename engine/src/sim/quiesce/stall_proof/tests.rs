@@ -3,7 +3,7 @@
 use super::*;
 use crate::ids::{GROUP_PARTITION_0, Op};
 use crate::scenario::decode;
-use crate::sim::StopAt;
+use crate::sim::{Simulator, StopAt};
 use crate::trace::Recorder;
 
 fn run_for(ticks: u64, link: &str) -> Simulator {
@@ -18,10 +18,20 @@ fn run_for(ticks: u64, link: &str) -> Simulator {
 fn is_explained_by_faults(simulator: &Simulator, core: &[u8]) -> bool {
     let disks: Vec<DiskFacts> = core
         .iter()
-        .filter_map(|&replica| simulator.disk_facts(ReplicaId(replica), GROUP_PARTITION_0))
+        .filter_map(|&replica| {
+            simulator
+                .cluster
+                .storage(ReplicaId(replica), GROUP_PARTITION_0)
+                .facts()
+        })
         .collect();
     assert_eq!(disks.len(), core.len());
-    simulator.is_of_the_world(&Stall::BodyLost { op: Op(3) }, &disks, GROUP_PARTITION_0)
+    is_caused_by_faults(
+        &simulator.cluster,
+        &Stall::BodyLost { op: Op(3) },
+        &disks,
+        GROUP_PARTITION_0,
+    )
 }
 
 #[test]
@@ -54,14 +64,17 @@ fn missing_op_body_is_an_expected_stall_only_if_a_fault_caused_it() {
 fn with_op_corrupt_on_all_disks(next: &str) -> (Simulator, Vec<ReplicaId>) {
     let faults = "a0.corrupt.0.op3.both_a0.corrupt.1.op3.both_a0.corrupt.2.op3.both";
     let damaged = run_for(400, &format!("v=1&load=0&do=0.warm.4_{faults}_{next}"));
-    let all = damaged.replica_ids().collect();
+    let all = damaged.cluster.replica_ids().collect();
     (damaged, all)
 }
 
 #[test]
 fn op_in_the_memory_of_a_running_replica_is_not_lost() {
     let (damaged, all) = with_op_corrupt_on_all_disks("a0.crash.0_a0.crash.1");
-    assert_eq!(damaged.proven_stall(GROUP_PARTITION_0, &all[1..]), None);
+    assert_eq!(
+        damaged.cluster.proven_stall(GROUP_PARTITION_0, &all[1..]),
+        None
+    );
 }
 
 #[test]
@@ -69,8 +82,8 @@ fn stall_proof_works_while_the_record_is_mutably_borrowed() {
     let (damaged, all) = with_op_corrupt_on_all_disks(
         "a0.crash.0_a0.crash.1_a0.crash.2_a9.restart.0_a0.restart.1_a0.restart.2",
     );
-    let _oracles = damaged.world.record.borrow_mut();
-    let stall = damaged.proven_stall(GROUP_PARTITION_0, &all);
+    let _oracles = damaged.cluster.world.record.borrow_mut();
+    let stall = damaged.cluster.proven_stall(GROUP_PARTITION_0, &all);
     assert_eq!(stall, Some(Stall::BodyLost { op: Op(3) }.to_string()));
 }
 
@@ -84,7 +97,7 @@ fn backups_keep_their_primary_unless_its_heartbeats_are_held() {
             &format!("v=1&replicas=5&load=0&do=0.warm.1_{holds}_{wipe}"),
         );
         let core = [1, 2, 3, 4].map(ReplicaId);
-        let proof = simulator.parted_from_its_past(&core, GROUP_PARTITION_0);
+        let proof = unreachable_primary(&simulator.cluster, &core, GROUP_PARTITION_0);
         proof.is_some()
     };
     assert!(is_stalled("StartView"));

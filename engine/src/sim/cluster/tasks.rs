@@ -1,30 +1,18 @@
-//! Describes tasks and unsynced writes. A task's wait is found by looking for its waker, so tasks record nothing.
+//! Describes tasks and unsynced writes for schedule traces. What a task waits for is found by
+//! searching for its waker, so tasks need no instrumentation.
 
+use super::Cluster;
 use crate::ids::{ReplicaId, TICK_MICROS};
 use crate::journal::{self, Block};
 use crate::shard::{METADATA_SHARD, TaskKind, owner};
-use crate::sim::Simulator;
 use crate::sim::disk::Operation;
+use crate::sim::probe::task_name;
 use crate::sim::runtime::executor::{LiveTask, TaskId};
 use crate::trace::group_label;
 use crate::trace::schedule::{ScheduleEffect, TaskKey, TaskView};
 
-pub(super) fn key(id: TaskId) -> TaskKey {
+pub(crate) fn task_key(id: TaskId) -> TaskKey {
     (id.slot, id.generation)
-}
-
-pub(in crate::sim) fn task_name(kind: TaskKind) -> String {
-    match kind {
-        TaskKind::Unnamed => "task".into(),
-        TaskKind::Pump(_) => "pump".into(),
-        TaskKind::Boot(_) => "boot".into(),
-        TaskKind::Login => "check login".into(),
-        TaskKind::Open(group) => format!("open {}", group_label(group)),
-        TaskKind::Append(group, op) => format!("append {} op {op}", group_label(group)),
-        TaskKind::Snapshot(group) => format!("write {} snapshot", group_label(group)),
-        TaskKind::Superblock(group) => format!("write {} superblock", group_label(group)),
-        TaskKind::Repair(group) => format!("serve {} repair", group_label(group)),
-    }
 }
 
 fn block_name(address: u64, block: &Block) -> String {
@@ -37,13 +25,13 @@ fn block_name(address: u64, block: &Block) -> String {
     }
 }
 
-impl Simulator {
-    pub(super) fn task_views(&self) -> Vec<TaskView> {
+impl Cluster {
+    pub(crate) fn task_views(&self) -> Vec<TaskView> {
         let ready = self.world.executor.ready_set();
         let view = |task: &LiveTask| {
             let replica = ReplicaId(u8::try_from(task.owner).unwrap_or(u8::MAX));
             TaskView {
-                id: key(task.id),
+                id: task_key(task.id),
                 replica,
                 shard: match task.kind {
                     TaskKind::Unnamed | TaskKind::Login => METADATA_SHARD,
@@ -55,17 +43,17 @@ impl Simulator {
                     | TaskKind::Repair(group) => owner(group, self.run.shards.count),
                 },
                 name: task_name(task.kind),
-                waits_for: (!ready.contains(&task.id)).then(|| self.wait_of(replica, task)),
+                waits_for: (!ready.contains(&task.id)).then(|| self.describe_wait(replica, task)),
             }
         };
         self.world.executor.live_tasks().iter().map(view).collect()
     }
 
-    fn wait_of(&self, replica: ReplicaId, task: &LiveTask) -> String {
+    fn describe_wait(&self, replica: ReplicaId, task: &LiveTask) -> String {
         if self.world.executor.is_paused(task.owner) {
             return format!("R{replica} to resume");
         }
-        let disk = self.world.disk(replica).state.borrow();
+        let disk = self.disk(replica).state.borrow();
         let io = disk
             .in_flight
             .iter()
@@ -80,7 +68,7 @@ impl Simulator {
             });
         let inbox = match task.kind {
             TaskKind::Pump(shard) => {
-                let mailbox = self.places[usize::from(replica.0)].mesh.mailbox(shard);
+                let mailbox = self.node(replica).mesh.mailbox(shard);
                 mailbox.wakes(&task.waker).then_some("its inbox")
             }
             _ => None,
@@ -98,11 +86,11 @@ impl Simulator {
         waits.join(" or ")
     }
 
-    /// What a replica would lose if its process ended now.
-    pub(in crate::sim) fn crash_effect(&self, replica: ReplicaId) -> ScheduleEffect {
+    /// Lists the tasks and unsynced writes that a replica would lose if it crashed now.
+    pub(super) fn crash_effect(&self, replica: ReplicaId) -> ScheduleEffect {
         let mut dropped = self.task_views();
         dropped.retain(|task| task.replica == replica);
-        let disk = self.world.disk(replica).state.borrow();
+        let disk = self.disk(replica).state.borrow();
         let cached = disk
             .volatile
             .iter()

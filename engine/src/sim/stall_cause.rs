@@ -1,4 +1,4 @@
-//! Why a cluster may fail to converge without a protocol bug, and counters by cause.
+//! The reasons why a cluster may fail to converge without a protocol bug, and counters for them.
 
 use std::collections::BTreeMap;
 use std::ops::Add;
@@ -16,7 +16,6 @@ macro_rules! stall_causes {
         }
 
         impl StallCause {
-            /// All causes.
             pub const ALL: [Self; [$($name),+].len()] = [$(Self::$cause),+];
 
             /// The name in reports and JSON.

@@ -29,9 +29,12 @@ fn duplicate_repair_responses_are_queued_once_on_a_full_link() {
         cause: 0,
     };
     let responses = [1, 2, 3, 2, 3].map(part);
-    simulator.world.keep_outgoing(sender, responses.into());
-    simulator.empty_outbox(sender);
-    let waiting = simulator.world.take_outgoing(sender).into_iter();
+    simulator
+        .cluster
+        .world
+        .keep_outgoing(sender, responses.into());
+    simulator.cluster.drain_outbox(sender);
+    let waiting = simulator.cluster.world.take_outgoing(sender).into_iter();
     let waiting: Vec<_> = waiting.map(|it| it.frame.message.op()).collect();
     assert_eq!(waiting, [Some(Op(2)), Some(Op(3))]);
 }

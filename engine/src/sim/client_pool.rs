@@ -1,0 +1,333 @@
+//! All clients of a run, and the requests that they submit: background load, random logins, and the
+//! reads, writes and warm-up of scripts.
+
+use std::rc::Rc;
+
+use crate::digest::checksum_bytes;
+use crate::ids::{
+    ClientId, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Incarnation, Process, ReplicaId,
+    RequestNumber, View,
+};
+use crate::machine::codec;
+use crate::machine::metadata::{Command, TopicPath};
+use crate::scenario::{Run, Verb};
+use crate::sim::client::Client;
+use crate::sim::client::connection::LaneEffect;
+use crate::sim::cluster::{Cluster, ROOT_PASSWORD, secrets_of};
+use crate::sim::world::Outgoing;
+use crate::trace::EventKind;
+use crate::vsr::login::Proof;
+use crate::vsr::message::Frame;
+use crate::workload::{Drawn, DrawnLogin, Generator, Load};
+
+type ConnectionId = (ClientId, GroupId);
+
+/// A warm-up in progress. It ends when every client has finished its writes and all running
+/// replicas have executed them.
+#[derive(Clone, Debug)]
+pub struct Warming {
+    group: GroupId,
+    /// The remaining writes of each client.
+    left: Vec<u32>,
+}
+
+pub(crate) struct ClientPool {
+    pub(crate) all: Vec<Client>,
+    pub(crate) generator: Generator,
+    pub(crate) warm_up: Option<Warming>,
+    /// Frames to send at the end of the tick.
+    pub(crate) outbox: Vec<Outgoing>,
+    /// The effects of the last call to a client. Empty between calls.
+    effects: Vec<LaneEffect>,
+}
+
+impl ClientPool {
+    pub(crate) fn new(run: &Run, seed: u64) -> Self {
+        let new_client = |id| {
+            let mut client =
+                Client::new(ClientId(id), run.cluster.replicas, run.workload.retry_ticks);
+            client.open(GROUP_PARTITION_0);
+            if !run.workload.shell {
+                return client;
+            }
+            let (name, password) = (Rc::from("root"), Rc::from(ROOT_PASSWORD));
+            client.with_account(Proof::Password { name, password })
+        };
+        Self {
+            all: (0..run.cluster.clients).map(new_client).collect(),
+            generator: Generator::new(seed, load_of(run)),
+            warm_up: None,
+            outbox: Vec::new(),
+            effects: Vec::new(),
+        }
+    }
+
+    pub(crate) fn apply_settings(&mut self, run: &Run) {
+        self.generator.set_load(load_of(run));
+        for client in &mut self.all {
+            client.set_request_timeout_ticks(run.workload.retry_ticks);
+        }
+    }
+
+    /// Runs each client's timers, and submits this tick's warm-up writes, background load and
+    /// logins.
+    pub(crate) fn tick(&mut self, cluster: &Cluster, is_quiescing: bool) {
+        self.continue_warm_up(cluster, is_quiescing);
+        let now = cluster.tick;
+        for id in (0..cluster.run.cluster.clients).map(ClientId) {
+            let index = usize::from(id.0);
+            self.all[index].tick(now, &mut self.effects);
+            if !is_blocked(&cluster.run, &self.all[index])
+                && self.generator.wants(now, id)
+                && let Some(Drawn { group, body, .. }) = self.draw_request(cluster, id)
+            {
+                // This cannot fail, because the request was drawn for a ready connection.
+                let _ = self.all[index].submit(now, group, body, None, &mut self.effects);
+            }
+            let generator = &mut self.generator;
+            let login = generator.next_login(now, id, &cluster.record().auditors);
+            let (client, effects) = (&mut self.all[index], &mut self.effects);
+            match login {
+                None => {}
+                Some(DrawnLogin::Switch(account)) => client.switch_account(now, account, effects),
+                Some(DrawnLogin::TryOut(proof)) => client.try_out(now, proof, effects),
+            }
+            self.apply_effects(cluster, id);
+        }
+    }
+
+    /// Draws a background request for a group in which the client has no request in flight.
+    fn draw_request(&mut self, cluster: &Cluster, client: ClientId) -> Option<Drawn> {
+        let state = &self.all[usize::from(client.0)];
+        if !self.can_take_load(cluster, state) {
+            self.generator.pass(client, 1);
+            return None;
+        }
+        // The list of groups is updated at the end of each tick.
+        let groups = cluster.groups.iter().copied();
+        let ready: Vec<GroupId> = groups.filter(|group| state.is_ready(*group)).collect();
+        let record = cluster.record();
+        self.generator.next(client, &ready, &record.auditors)
+    }
+
+    /// Whether the client is ready for a request in any group that the background load targets.
+    pub(crate) fn can_take_load(&self, cluster: &Cluster, client: &Client) -> bool {
+        let mut groups = cluster.groups.iter().copied();
+        groups.any(|group| self.generator.may_ask(group) && client.is_ready(group))
+    }
+
+    pub(crate) fn receive(&mut self, cluster: &Cluster, client: ClientId, frame: &Frame) {
+        if let Some(state) = self.all.get_mut(usize::from(client.0)) {
+            state.on_frame(cluster.tick, frame, &mut self.effects);
+        }
+        self.apply_effects(cluster, client);
+    }
+
+    /// Records a client's pending events and moves its messages to the outbox.
+    fn apply_effects(&mut self, cluster: &Cluster, client: ClientId) {
+        for effect in self.effects.drain(..) {
+            match effect {
+                LaneEffect::Event(kind) => {
+                    let state = &self.all[usize::from(client.0)];
+                    let event = with_hashed_secrets(cluster, state, kind);
+                    cluster.world.push(event);
+                }
+                LaneEffect::Send { to, group, message } => {
+                    let frame = Rc::new(Frame {
+                        group,
+                        from: Process::Client(client),
+                        to: Process::Replica(to),
+                        replica_count: cluster.run.cluster.replicas,
+                        view: View(0),
+                        incarnation: Incarnation(0),
+                        message,
+                    });
+                    let cause = cluster.record().last_number();
+                    self.outbox.push(Outgoing { frame, cause });
+                }
+            }
+        }
+    }
+
+    /// Applies a validated verb that makes a client send requests.
+    pub(crate) fn apply(&mut self, cluster: &Cluster, verb: Verb, group: GroupId) {
+        match verb {
+            Verb::Write(client, target) => {
+                let body = self.next_write(cluster, client, group);
+                track(cluster, (client, group), &body);
+                self.submit(cluster, (client, group), body, target);
+            }
+            Verb::Read(client, target) => {
+                let body = self.next_read(cluster, client, group);
+                self.submit(cluster, (client, group), body, target);
+            }
+            Verb::Enqueue(client) => {
+                let body = self.next_write(cluster, client, group);
+                self.enqueue(cluster, (client, group), body);
+            }
+            Verb::Send(client, text) => {
+                self.enqueue(cluster, (client, group), codec::send_pinned(text.as_str()));
+            }
+            Verb::ReadBack(client) => {
+                self.enqueue(
+                    cluster,
+                    (client, group),
+                    codec::Command::PollPinned.encode(),
+                );
+            }
+            Verb::Create(client) | Verb::Delete(client) => {
+                let (of, count) = (TopicPath::FIRST, 1);
+                let command = match verb {
+                    Verb::Create(_) => Command::CreatePartitions { of, count },
+                    _ => Command::DeletePartitions { of, count },
+                };
+                self.submit(cluster, (client, GROUP_METADATA), command.encode(), None);
+            }
+            Verb::Warm(writes) => {
+                let left = vec![writes; self.all.len()];
+                self.warm_up = Some(Warming { group, left });
+            }
+            _ => {}
+        }
+    }
+
+    fn next_read(&mut self, cluster: &Cluster, client: ClientId, group: GroupId) -> Rc<[u8]> {
+        if group == GROUP_METADATA {
+            return Command::GetCatalogue.encode();
+        }
+        let known = cluster.record().auditors.known(group);
+        self.generator.next_poll(client, known)
+    }
+
+    /// The body of a scripted write. A topic partition gets messages. The metadata group gets a new
+    /// topic without partitions, so that no consensus group is created.
+    fn next_write(&mut self, cluster: &Cluster, client: ClientId, group: GroupId) -> Rc<[u8]> {
+        let durability = cluster.run.workload.durability;
+        match group {
+            GROUP_METADATA => self.generator.next_create_topic(client, durability, 0),
+            _ => self.generator.next_send(client),
+        }
+    }
+
+    /// Queues a request, which the client sends after its earlier requests to the group.
+    fn enqueue(&mut self, cluster: &Cluster, (id, group): ConnectionId, body: Rc<[u8]>) {
+        track(cluster, (id, group), &body);
+        if let Some(client) = self.all.get_mut(usize::from(id.0)) {
+            client.enqueue(cluster.tick, group, body, &mut self.effects);
+        }
+        self.apply_effects(cluster, id);
+    }
+
+    fn submit(
+        &mut self,
+        cluster: &Cluster,
+        (id, group): ConnectionId,
+        body: Rc<[u8]>,
+        target: Option<ReplicaId>,
+    ) {
+        if let Some(client) = self.all.get_mut(usize::from(id.0)) {
+            // The caller has checked that the client is ready and that the target exists.
+            let _ = client.submit(cluster.tick, group, body, target, &mut self.effects);
+        }
+        self.apply_effects(cluster, id);
+    }
+
+    fn continue_warm_up(&mut self, cluster: &Cluster, is_quiescing: bool) {
+        let Some(mut warm_up) = self.warm_up.take() else {
+            return;
+        };
+        let group = warm_up.group;
+        if !cluster.groups.contains(&group) {
+            return;
+        }
+        if is_quiescing {
+            warm_up.left.fill(0);
+        }
+        let mut is_done = true;
+        for (index, left) in (0_u8..).zip(&mut warm_up.left) {
+            let client = ClientId(index);
+            let is_ready = self.all[usize::from(index)].is_ready(group);
+            if *left > 0 && is_ready {
+                *left -= 1;
+                let body = self.next_write(cluster, client, group);
+                self.submit(cluster, (client, group), body, None);
+            }
+            is_done &= *left == 0 && self.all[usize::from(index)].is_ready(group);
+        }
+        if !is_done || !have_all_executed(cluster, group) {
+            self.warm_up = Some(warm_up);
+        }
+    }
+
+    /// Returns the reason why the client cannot submit a request to the group now, if there is one.
+    pub(crate) fn refusal(&self, client: ClientId, group: GroupId) -> Option<String> {
+        let connection = self.all.get(usize::from(client.0))?.lane(group)?;
+        if connection.is_ready() {
+            return None;
+        }
+        Some(if connection.session().0 == 0 {
+            format!("C{client} has no session yet")
+        } else {
+            let request = connection.request();
+            format!("C{client} is still waiting for the reply to request #{request}")
+        })
+    }
+}
+
+/// Whether a serial workload must wait for the client's reply before its next request.
+pub(crate) fn is_blocked(run: &Run, client: &Client) -> bool {
+    run.workload.serial && !client.is_idle()
+}
+
+fn track(cluster: &Cluster, (client, group): ConnectionId, body: &Rc<[u8]>) {
+    let tracker = &mut cluster.record_mut().tracker;
+    tracker.track(cluster.tick, client, group, Rc::clone(body));
+}
+
+/// Whether all running, unpaused replicas have executed the same ops of the group.
+fn have_all_executed(cluster: &Cluster, group: GroupId) -> bool {
+    let members = cluster.members.iter();
+    let running = members.filter(|it| it.group == group && it.up && !it.paused);
+    let mut heads = running.map(|member| member.commit_min);
+    let first = heads.next();
+    heads.all(|head| Some(head) == first)
+}
+
+fn load_of(run: &Run) -> Load {
+    Load {
+        per_million: run.workload.load_per_million,
+        plane: run.workload.plane,
+        ack_quorum_ratio_per_million: run.workload.ack_quorum_ratio_per_million,
+        offset_quorum_ratio_per_million: run.workload.offset_quorum_ratio_per_million,
+        batch: Some(run.workload.batch).filter(|&count| count > 0),
+    }
+}
+
+/// Rewrites a request event for the auditors. Replicas hash the secrets in a request before they
+/// log it, so the event must carry the checksum of the hashed body.
+fn with_hashed_secrets(cluster: &Cluster, client: &Client, mut event: EventKind) -> EventKind {
+    let EventKind::Requested {
+        group: GROUP_METADATA,
+        request: RequestNumber(1..),
+        body_checksum,
+        ..
+    } = &mut event
+    else {
+        return event;
+    };
+    let Some(secrets) = secrets_of(&cluster.run) else {
+        return event;
+    };
+    let lane = client.lane(GROUP_METADATA);
+    let Some(body) = lane.and_then(|lane| lane.waiting_for()) else {
+        return event;
+    };
+    let sealed = secrets.seal(body);
+    if let Some(sealed) = &sealed {
+        *body_checksum = checksum_bytes(&sealed.body);
+    }
+    let hashed = sealed.map_or_else(Vec::new, |sealed| sealed.hashed);
+    let auditors = &mut cluster.record_mut().auditors;
+    auditors.asked(cluster.tick, body, &hashed);
+    event
+}

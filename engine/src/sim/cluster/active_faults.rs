@@ -1,0 +1,72 @@
+//! Reports the active network and disk faults to the liveness checkers.
+
+use super::Cluster;
+use crate::ids::{GroupId, Process, ReplicaId};
+use crate::oracle::{DiskFacts, Pace, Weather, undecidable};
+
+/// A link with a smaller capacity than this counts as lossy, because bursts evict packets.
+const LOSSLESS_CAPACITY_MIN: u32 = 32;
+
+impl Weather for Cluster {
+    fn pace(&self) -> Pace {
+        let (knobs, network) = (&self.run.knobs, &self.run.faults.network);
+        Pace {
+            heartbeat_ticks: knobs.heartbeat_ticks,
+            heartbeat_wait_ticks: knobs.heartbeat_wait_ticks,
+            vote_expiry_ticks: knobs.vote_expiry_ticks,
+            resend_ticks_max: knobs.resend_ticks_max(),
+            view_change_wait_ticks: knobs.view_change_wait_ticks,
+            abdicate_ticks: knobs.abdicate_ticks,
+            probe_ticks: knobs.probe_ticks,
+            probe_attempts_max: knobs.probe_attempts_max,
+            repair_retry_ticks: knobs.repair_retry_ticks,
+            client_retry_ticks: self.run.workload.retry_ticks,
+            delay_mean_ticks: network.delay_mean_ticks.max(network.delay_min_ticks),
+            lossy: network.loss_per_million > 0 || network.link_capacity < LOSSLESS_CAPACITY_MIN,
+        }
+    }
+
+    fn is_hale(&self, replica: ReplicaId) -> bool {
+        let (node, disk) = (self.node(replica), self.disk(replica));
+        let has_healthy_disk = !disk.lies() && disk.slow_factor() == 1 && !disk.is_full();
+        let is_delayed = disk.slow_ticks_left() > 0 || self.old_timer_ticks(replica) > 0;
+        node.up
+            && !node.paused
+            && has_healthy_disk
+            && !is_delayed
+            && !self.has_wrong_cluster_size(replica)
+    }
+
+    fn is_free(&self, from: Process, to: Process) -> bool {
+        self.network.is_free(self.tick.0, from, to)
+    }
+
+    fn proven_stall(&self, group: GroupId, core: &[ReplicaId]) -> Option<String> {
+        let disks: Vec<DiskFacts> = core
+            .iter()
+            .filter_map(|&replica| self.storage(replica, group).facts())
+            .collect();
+        let count = self.run.cluster.replicas;
+        // The checkers have borrowed the record, so the quiesce phase decides what caused a loss.
+        undecidable(&disks, count, self.quorums()).map(|stall| stall.to_string())
+    }
+}
+
+impl Cluster {
+    /// Ticks until the replica's last timer from before a change of timeouts expires. A running
+    /// timer keeps its old duration.
+    pub(crate) fn old_timer_ticks(&self, replica: ReplicaId) -> u64 {
+        let Some(changed) = self.timeouts_changed else {
+            return 0;
+        };
+        let groups = self.node(replica).host.all();
+        let left = groups.iter().filter_map(|hosted| {
+            let group = hosted.group().borrow();
+            let timers = group.replica.timers().iter(self.tick.0);
+            let old = timers
+                .filter(|&(_, left, length)| self.tick.0 + left < changed.0 + u64::from(length));
+            old.map(|(_, left, _)| left).max()
+        });
+        left.max().unwrap_or(0)
+    }
+}

@@ -1,0 +1,260 @@
+//! Copies the replicas' state at the end of a tick and runs the invariant checkers on the copy.
+//! Nothing here may affect the replicas.
+
+use super::Cluster;
+use super::node::INBOX_FRAMES_MAX;
+use crate::ids::{Checksum, GROUP_METADATA, GroupId, Op, ReplicaId};
+use crate::oracle::{ClusterView, FullestLink, Logs, MemberView, Replicas, Timers};
+use crate::shard::{Group, GroupHandle};
+use crate::sim::world::SimBus;
+
+impl Cluster {
+    /// Updates `groups` and `members` at the end of a tick. Returns whether a metadata op was
+    /// executed, which may have created or deleted groups.
+    pub(crate) fn refresh(&mut self) -> bool {
+        self.dirty = self.dirty.union(self.world.take_moved());
+        if self.dirty.is_empty() {
+            self.mark_unchanged();
+            return false;
+        }
+        let has_metadata_changed = self.refresh_groups();
+        self.refresh_members();
+        has_metadata_changed
+    }
+
+    pub(crate) fn mark_unchanged(&mut self) {
+        self.dirty = Replicas::NONE;
+        self.changed.fill(Replicas::NONE);
+    }
+
+    /// A group is added or removed as soon as any replica executes the op that creates or deletes
+    /// it. A lagging replica may host a deleted group for longer.
+    fn refresh_groups(&mut self) -> bool {
+        let auditors = &self.world.record.borrow().auditors;
+        let executed = auditors.executed(GROUP_METADATA);
+        if executed == self.groups_op {
+            return false;
+        }
+        self.groups_op = executed;
+        self.groups = vec![GROUP_METADATA];
+        self.groups.extend(auditors.groups_alive());
+        self.members.clear();
+        true
+    }
+
+    /// Copies the state of the dirty replicas into `members`.
+    pub(crate) fn refresh_members(&mut self) {
+        let replicas = (0..self.run.cluster.replicas).map(ReplicaId);
+        let mut members = std::mem::take(&mut self.members);
+        if members.is_empty() {
+            let groups = self.groups.iter();
+            members = groups
+                .flat_map(|&group| replicas.clone().map(move |r| MemberView::down(r, group)))
+                .collect();
+            self.dirty = Replicas::ALL;
+        }
+        let dirty = self.dirty.intersection(replicas.collect());
+        let mut changed = std::mem::take(&mut self.changed);
+        changed.clear();
+        let groups = members.chunks_mut(usize::from(self.run.cluster.replicas));
+        changed.extend(groups.map(|members| {
+            let dirty = dirty.iter();
+            dirty
+                .filter(|it| self.refresh_member(&mut members[usize::from(it.0)]))
+                .collect::<Replicas>()
+        }));
+        (self.members, self.changed) = (members, changed);
+    }
+
+    /// Updates one replica's view in one group, and returns whether it changed. Inboxes and
+    /// channels belong to the whole replica, so their depths are reported with the metadata group.
+    fn refresh_member(&self, member: &mut MemberView) -> bool {
+        let node = self.node(member.replica);
+        let id = member.group;
+        // Views are large, so this updates in place and copies one only if it differs.
+        let update = |group: &GroupHandle<SimBus>| {
+            let mut group = group.group().borrow_mut();
+            if !group.take_changed() && member.up {
+                return assign(&mut member.up, &node.up) | assign(&mut member.paused, &node.paused);
+            }
+            let mut now = running_member(member.replica, &group);
+            (now.up, now.paused) = (node.up, node.paused);
+            if now.up {
+                (now.inbox, now.inbox_high) = (member.inbox, member.inbox_high);
+                (now.between, now.between_high) = (member.between, member.between_high);
+            }
+            assign(member, &now)
+        };
+        let Some(mut has_changed) = node.host.look_at(id, update) else {
+            let durable = node.durable.get(&id).copied().unwrap_or_default();
+            let now = MemberView {
+                incarnation: durable.incarnation,
+                durable_view: durable.view,
+                durable_log_view: durable.log_view,
+                checkpoint: durable.checkpoint,
+                ..MemberView::down(member.replica, id)
+            };
+            return assign(member, &now);
+        };
+        if member.up && id == GROUP_METADATA {
+            let fill = node.mesh.take_fill();
+            let channel_max = self.run.shards.channel_frames_max as usize;
+            // A high-water mark is reported only if it exceeds the limit.
+            let if_over = |high, max| if high > max { count(high) } else { 0 };
+            let inbox_high = if_over(fill.inbox_high, INBOX_FRAMES_MAX);
+            let between_high = if_over(fill.between_high, channel_max);
+            has_changed |= assign(&mut member.inbox, &count(fill.inbox))
+                | assign(&mut member.between, &count(fill.between))
+                | assign(&mut member.inbox_high, &inbox_high)
+                | assign(&mut member.between_high, &between_high);
+        }
+        has_changed
+    }
+
+    /// Runs the end-of-tick checkers if a replica's state changed or a periodic check is due.
+    pub(crate) fn check_invariants(&mut self) {
+        let has_changed = self.changed.iter().any(|changed| !changed.is_empty());
+        if !has_changed && !self.record().oracles.look_in(self.tick) {
+            return;
+        }
+        let fullest = self.network.take_fullest();
+        let fullest_link = fullest.map(|(from, to, in_flight)| FullestLink {
+            from,
+            to,
+            in_flight,
+        });
+        let view = ClusterView {
+            fullest_link,
+            ..self.view()
+        };
+        let record = &mut *self.record_mut();
+        record.oracles.end_of_tick(&view);
+        if record.oracles.link_limit() > self.run.faults.network.link_capacity {
+            record.oracles.set_link_limit(self.link_limit());
+        }
+        record.tell_violations();
+    }
+
+    /// The most packets that a link may carry. Lowering the capacity drops none that are in flight.
+    fn link_limit(&self) -> u32 {
+        let in_flight = self.network.links(self.tick.0).map(|link| link.travelling);
+        in_flight.fold(self.run.faults.network.link_capacity, u32::max)
+    }
+
+    /// Raises the checkers' limit after an action that allows more packets on a link.
+    pub(crate) fn raise_link_limit(&self) {
+        let oracles = &mut self.record_mut().oracles;
+        oracles.set_link_limit(oracles.link_limit().max(self.link_limit()));
+    }
+
+    pub(crate) fn view(&self) -> ClusterView<'_> {
+        ClusterView {
+            tick: self.tick,
+            members: &self.members,
+            moved: &self.changed,
+            fullest_link: None,
+            logs: self,
+            weather: self,
+        }
+    }
+}
+
+/// Copies the state of a running replica in one group, for checkers, conditions and the page.
+pub(crate) fn running_member(replica: ReplicaId, group: &Group) -> MemberView {
+    let state = &group.replica;
+    let timers = state.timers().iter(state.timers().now());
+    MemberView {
+        up: true,
+        incarnation: state.incarnation(),
+        status: state.status(),
+        view: state.view(),
+        log_view: state.log_view(),
+        durable_view: state.durable().view,
+        durable_log_view: state.durable().log_view,
+        head: state.log().head(),
+        held: state.log().held_through(),
+        view_change_wait: state.view_change_wait(),
+        commit_min: state.commit_min(),
+        commit_max: state.commit_max(),
+        checkpoint: state.checkpoint(),
+        restored: state.restored(),
+        digest: state.digest(&group.machine),
+        timers: timers.map(|(timer, _, _)| timer).collect::<Timers>(),
+        abdicated: state.has_abdicated(),
+        trusted: state.is_trusted(),
+        holes: state.log().held_through() < state.log().head(),
+        fetchable: state.lacks_bodies(),
+        needs_state: state.needs_state(),
+        writes_pending: count(group.writes_pending()),
+        pipeline: count(state.acks().count()),
+        sessions: count(state.sessions().len()),
+        ..MemberView::down(replica, state.roster().group)
+    }
+}
+
+/// Assigns `value` to `target`, and returns whether that changed it.
+#[inline]
+fn assign<T: Copy + PartialEq>(target: &mut T, value: &T) -> bool {
+    let differs = target != value;
+    if differs {
+        *target = *value;
+    }
+    differs
+}
+
+fn count(number: usize) -> u32 {
+    u32::try_from(number).unwrap_or(u32::MAX)
+}
+
+impl Logs for Cluster {
+    fn checksum_at(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum> {
+        let host = &self.node(replica).host;
+        let held = host.look_at(group, |group| {
+            let state = &group.group().borrow().replica;
+            state.log().held(op).filter(|_| op > state.checkpoint())
+        });
+        held.flatten()
+    }
+
+    fn durable_checksum(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum> {
+        self.storage(replica, group).durable_checksum(op)
+    }
+
+    fn stored_checksum(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum> {
+        self.storage(replica, group).stored_checksum(op)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{go, simulator};
+
+    #[test]
+    fn cached_member_views_match_fresh_copies() {
+        let link = "v=1&seed=3&partitions=2&clients=2&faults=heavy&load=0.2&crash=0.01&restart=0.02\
+                    &crash-primary=yes&heartbeat=20&heartbeat-wait=80&abdicate=100";
+        let mut simulator = simulator(link);
+        let mut compared = 0;
+        for _ in 0..3_000 {
+            go(&mut simulator, 1);
+            for member in &simulator.cluster.members {
+                let Some(group) = simulator.group(member.replica, member.group) else {
+                    assert!(!member.up);
+                    continue;
+                };
+                let fresh = MemberView {
+                    paused: member.paused,
+                    inbox: member.inbox,
+                    inbox_high: member.inbox_high,
+                    between: member.between,
+                    between_high: member.between_high,
+                    ..running_member(member.replica, &group.borrow())
+                };
+                assert_eq!(*member, fresh);
+                compared += 1;
+            }
+        }
+        assert!(compared > 15_000, "{compared}");
+    }
+}

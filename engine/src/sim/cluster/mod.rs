@@ -1,0 +1,241 @@
+//! The system under test: the replicas' nodes, their consensus groups and the network between them.
+//! It knows nothing of clients, scripts or random faults, which all act on it from outside.
+
+mod active_faults;
+pub(super) mod checks;
+mod data_loss;
+mod lifecycle;
+pub(super) mod node;
+mod outbox;
+pub(super) mod storage;
+pub(super) mod tasks;
+mod traffic;
+
+use std::cell::{Ref, RefCell, RefMut};
+use std::rc::Rc;
+
+use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, Tick, formatted_groups};
+use crate::journal::Block;
+use crate::machine::Genesis;
+use crate::oracle::{Bounds, MemberView, Oracles, Replicas, Roster};
+use crate::prng::Seeds;
+use crate::scenario::{Action, GroupName, Run, Verb};
+use crate::shard::Group;
+use crate::shard::secrets::Secrets;
+use crate::sim::disk::{Disk, DiskOptions};
+use crate::sim::network::Network;
+use crate::sim::network::packet::Payload;
+use crate::sim::record::Record;
+use crate::sim::runtime::executor::ChoiceSource;
+use crate::sim::world::World;
+use crate::trace::Recorder;
+use crate::vsr::message::{Frame, MessageKind};
+use crate::vsr::quorum::Quorums;
+use crate::workload::{AuditorOptions, Auditors};
+use node::{INBOX_FRAMES_MAX, Place};
+use storage::Storage;
+
+/// The password of the user `root`. The workload never changes it.
+pub(super) const ROOT_PASSWORD: &[u8] = b"root";
+
+/// A frame as the network carries it, with its checksum computed once.
+#[derive(Clone)]
+pub struct Parcel {
+    pub frame: Rc<Frame>,
+    checksum: u64,
+}
+
+impl Payload for Parcel {
+    fn kind(&self) -> MessageKind {
+        self.frame.message.kind()
+    }
+
+    fn checksum(&self) -> u64 {
+        self.checksum
+    }
+
+    fn group(&self) -> GroupId {
+        self.frame.group
+    }
+
+    fn op(&self) -> Option<Op> {
+        self.frame.message.op()
+    }
+}
+
+pub(crate) struct Cluster {
+    /// The run, with the settings that are in effect now. Actions write their changes here.
+    pub(crate) run: Run,
+    pub(crate) seeds: Seeds,
+    pub(crate) tick: Tick,
+    pub(crate) world: Rc<World>,
+    /// Picks the next task to poll.
+    pub(crate) scheduler: ChoiceSource,
+    pub(crate) network: Network<Parcel>,
+    pub(crate) nodes: Vec<Place>,
+    /// The existing groups in ascending order, so the metadata group is first.
+    pub(crate) groups: Vec<GroupId>,
+    /// The metadata op that `groups` reflects.
+    groups_op: Op,
+    /// The initial state of the metadata group, the same on every replica.
+    genesis: Genesis,
+    /// The tick at which a timeout setting last changed.
+    pub(crate) timeouts_changed: Option<Tick>,
+    /// Each replica's state in each group at the end of the last tick, ordered by group and
+    /// replica.
+    pub(crate) members: Vec<MemberView>,
+    /// The replicas that ran, or were affected by an action, in this tick.
+    pub(crate) dirty: Replicas,
+    /// For each group, the replicas whose entry in `members` changed in this tick.
+    changed: Vec<Replicas>,
+}
+
+impl Cluster {
+    /// Creates a cluster with empty disks and no running replicas.
+    pub(crate) fn new(run: Run, recorder: Recorder) -> Self {
+        let seeds = Seeds::derive(run.seed);
+        let (replicas, clients) = (run.cluster.replicas, run.cluster.clients);
+        let genesis = genesis_of(&run);
+        let mut auditors = Auditors::new(AuditorOptions {
+            sessions_max: run.knobs.sessions_max,
+            retention: run.workload.retention,
+            genesis: genesis.clone(),
+        });
+        if run.workload.shell {
+            auditors = auditors.with_logins(&Rc::from(ROOT_PASSWORD));
+        }
+        let oracles = Oracles::new(oracle_roster(&run)).with_mutations(run.mutations);
+        let mut record = Record::new(recorder, oracles, auditors);
+        // Runs with different seeds must have different hashes, even if their events are the same.
+        record.fold(run.seed);
+        let world = World::new(replicas, seeds.disk, DiskOptions::default(), record);
+        Self {
+            tick: Tick(0),
+            scheduler: ChoiceSource::new(seeds.executor),
+            network: Network::new(seeds.network, replicas, clients, run.faults.network),
+            nodes: (0..replicas).map(|_| Place::new(&world, &run)).collect(),
+            groups: formatted_groups(run.cluster.partitions).collect(),
+            groups_op: Op(0),
+            timeouts_changed: None,
+            members: Vec::new(),
+            dirty: Replicas::ALL,
+            changed: Vec::new(),
+            world: Rc::new(world),
+            run,
+            seeds,
+            genesis,
+        }
+    }
+
+    pub(crate) fn replica_ids(&self) -> impl Iterator<Item = ReplicaId> + use<> {
+        (0..self.run.cluster.replicas).map(ReplicaId)
+    }
+
+    pub(crate) fn quorums(&self) -> Quorums {
+        Quorums::of(self.run.cluster.replicas)
+    }
+
+    pub(crate) fn node(&self, replica: ReplicaId) -> &Place {
+        &self.nodes[usize::from(replica.0)]
+    }
+
+    fn node_mut(&mut self, replica: ReplicaId) -> &mut Place {
+        &mut self.nodes[usize::from(replica.0)]
+    }
+
+    pub(crate) fn disk(&self, replica: ReplicaId) -> &Disk<Block> {
+        self.world.disk(replica)
+    }
+
+    pub(crate) fn storage(&self, replica: ReplicaId, group: GroupId) -> Storage<'_> {
+        Storage {
+            replica,
+            group,
+            disk: self.disk(replica),
+            node: self.node(replica),
+            wal_slots: self.run.knobs.journal_slots,
+        }
+    }
+
+    /// Every replica's storage for one group.
+    pub(crate) fn storages(&self, group: GroupId) -> impl Iterator<Item = Storage<'_>> {
+        self.replica_ids().map(move |it| self.storage(it, group))
+    }
+
+    pub(crate) fn record(&self) -> Ref<'_, Record> {
+        self.world.record.borrow()
+    }
+
+    pub(crate) fn record_mut(&self) -> RefMut<'_, Record> {
+        self.world.record.borrow_mut()
+    }
+
+    pub(crate) fn group(&self, replica: ReplicaId, group: GroupId) -> Option<Rc<RefCell<Group>>> {
+        self.node(replica).group(group)
+    }
+
+    pub(crate) fn group_by_name(&self, name: GroupName) -> Option<GroupId> {
+        match name {
+            GroupName::Metadata => Some(GROUP_METADATA),
+            GroupName::Partition(index) => {
+                let partitions = self.groups.get(1..).unwrap_or_default();
+                partitions.get(usize::from(index)).copied()
+            }
+        }
+    }
+
+    pub(crate) fn group_name(&self, group: GroupId) -> Option<GroupName> {
+        let index = self.groups.binary_search(&group).ok()?;
+        Some(match index.checked_sub(1) {
+            None => GroupName::Metadata,
+            Some(index) => GroupName::Partition(u16::try_from(index).ok()?),
+        })
+    }
+
+    /// The group that an action applies to: by default the first topic partition. Actions that need
+    /// no group still work after the last topic partition is deleted.
+    pub(crate) fn target_group(&self, action: Action) -> Option<GroupId> {
+        let covers_all = matches!(action.verb, Verb::Filter(..) | Verb::Hold(..));
+        let needs_group = action.group.is_some() || action.verb.takes_group() && !covers_all;
+        self.group_by_name(action.group.unwrap_or(GroupName::Partition(0)))
+            .or((!needs_group).then_some(GROUP_METADATA))
+    }
+
+    /// Whether the replica was booted with a replica count other than the cluster's.
+    pub(crate) fn has_wrong_cluster_size(&self, replica: ReplicaId) -> bool {
+        let boot = self.node(replica).boot.as_ref();
+        boot.is_some_and(|boot| boot.roster.replica_count != self.run.cluster.replicas)
+    }
+}
+
+/// The hasher for passwords and tokens, if the run has logins enabled.
+pub(super) fn secrets_of(run: &Run) -> Option<Secrets> {
+    let is_on = run.workload.shell;
+    is_on.then(|| Secrets::new(Seeds::derive(run.seed).workload))
+}
+
+fn genesis_of(run: &Run) -> Genesis {
+    let secrets = secrets_of(run);
+    let root_password = secrets.map(|secrets| secrets.of_password(ROOT_PASSWORD));
+    Genesis {
+        partitions: run.cluster.partitions,
+        durability: run.workload.durability,
+        root_password: root_password.unwrap_or_default(),
+    }
+}
+
+/// The cluster size and queue limits that the invariant checkers enforce.
+pub(super) fn oracle_roster(run: &Run) -> Roster {
+    let count = run.cluster.replicas;
+    Roster {
+        replica_count: count,
+        quorums: Quorums::of(count),
+        bounds: Bounds {
+            link: run.faults.network.link_capacity,
+            inbox: u32::try_from(INBOX_FRAMES_MAX).unwrap_or(u32::MAX),
+            channel: run.shards.channel_frames_max,
+            pipeline: run.knobs.pipeline_max,
+            sessions: run.knobs.sessions_max,
+        },
+    }
+}

@@ -1,0 +1,103 @@
+//! The simulated machine that runs one replica.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use crate::collections::VecMap;
+use crate::ids::{GroupId, Incarnation, Op, Tick, View};
+use crate::scenario::Run;
+use crate::shard::boot::Boot;
+use crate::shard::{Group, Host, Mesh, Room};
+use crate::sim::runtime::timer::ReplicaClock;
+use crate::sim::world::{SimBus, World};
+
+/// Capacity of a shard's inbox. Further frames are dropped and counted.
+pub const INBOX_FRAMES_MAX: usize = 8_192;
+
+/// The simulated machine of one replica. It outlives crashes of the replica's process.
+pub struct Place {
+    /// Whether the process is running. A paused process counts as running.
+    pub up: bool,
+    pub paused: bool,
+    /// The tick of the last crash or restart.
+    pub since: Tick,
+    /// The tick at which the supervisor restarts the process, if it exited by itself.
+    pub starts_again: Option<Tick>,
+    pub incarnation: Incarnation,
+    pub(in crate::sim) durable: VecMap<GroupId, Known>,
+    pub(in crate::sim) mesh: Rc<Mesh>,
+    /// The context of the running process. `None` while the replica is down.
+    pub(in crate::sim) boot: Option<Rc<Boot<SimBus>>>,
+    pub(in crate::sim) host: Rc<Host<SimBus>>,
+    pub(in crate::sim) clock: ReplicaClock,
+}
+
+/// Per-group state that survives a crash. The fields other than `voted` are copied from the
+/// superblock, and describe the replica while it is down or booting.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Known {
+    /// The highest view for which any incarnation of the replica sent a DoViewChange.
+    pub voted: View,
+    pub incarnation: Incarnation,
+    pub view: View,
+    pub log_view: View,
+    pub checkpoint: Op,
+}
+
+impl Known {
+    pub(super) fn after_wipe(self) -> Self {
+        Self {
+            voted: self.voted,
+            incarnation: self.incarnation,
+            ..Self::default()
+        }
+    }
+}
+
+impl Place {
+    pub(super) fn new(world: &World, run: &Run) -> Self {
+        Self {
+            up: false,
+            paused: false,
+            since: Tick(0),
+            starts_again: None,
+            incarnation: Incarnation(0),
+            durable: VecMap::new(),
+            mesh: new_mesh(run),
+            boot: None,
+            host: Rc::default(),
+            clock: ReplicaClock::new(world.clock.clone()),
+        }
+    }
+
+    #[must_use]
+    pub fn clock(&self) -> &ReplicaClock {
+        &self.clock
+    }
+
+    /// The consensus groups that the running process hosts.
+    #[must_use]
+    pub fn host(&self) -> &Host<SimBus> {
+        &self.host
+    }
+
+    /// The number of frames and completions queued for the replica's shards.
+    #[must_use]
+    pub fn inbox(&self) -> usize {
+        self.mesh.inbox_len() + self.mesh.channel_len()
+    }
+
+    /// Returns `None` if the replica is down or has not booted the group.
+    pub(in crate::sim) fn group(&self, group: GroupId) -> Option<Rc<RefCell<Group>>> {
+        Some(Rc::clone(self.host.get(group)?.group()))
+    }
+}
+
+/// Creates the empty inboxes and inter-shard channels of a new process.
+pub(super) fn new_mesh(run: &Run) -> Rc<Mesh> {
+    let capacity = Room {
+        inbox_frames: INBOX_FRAMES_MAX,
+        channel_frames: run.shards.channel_frames_max as usize,
+    };
+    Rc::new(Mesh::new(run.shards.count, capacity))
+}

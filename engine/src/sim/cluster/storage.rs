@@ -1,0 +1,260 @@
+//! Read-only inspection of a replica's disk, for checkers, fault injection and stall proofs.
+
+use std::rc::Rc;
+
+use super::node::Place;
+use crate::collections::sort_by_key;
+use crate::ids::{Checksum, GroupId, Op, ReplicaId};
+use crate::journal::{self, Block, Sector, Zone, open_superblock};
+use crate::oracle::{DiskFacts, Slot, SlotFact};
+use crate::sim::disk::Disk;
+use crate::vsr::io::Superblock;
+use crate::vsr::message::Prepare;
+
+/// The data that one replica stores for one consensus group.
+#[derive(Clone, Copy)]
+pub(crate) struct Storage<'a> {
+    pub(crate) replica: ReplicaId,
+    pub(crate) group: GroupId,
+    pub(crate) disk: &'a Disk<Block>,
+    pub(crate) node: &'a Place,
+    pub(super) wal_slots: u32,
+}
+
+/// The state of an op's header or prepare in the WAL.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum BlockState {
+    Absent,
+    Corrupt,
+    Intact,
+}
+
+/// The snapshot that a replica's superblock references.
+#[derive(Clone, Copy)]
+pub(crate) struct StoredSnapshot {
+    pub(crate) op: Op,
+    pub(crate) address: u64,
+    pub(crate) is_intact: bool,
+}
+
+impl Storage<'_> {
+    /// The address of the WAL slot that `op` maps to.
+    pub(crate) fn address(self, op: Op, zone: Zone) -> u64 {
+        journal::address(self.group, zone, journal::slot(op, self.wal_slots))
+    }
+
+    /// The op that was written to `address`, even if the block has since been corrupted.
+    pub(crate) fn op_at(self, address: u64) -> Option<Op> {
+        self.disk.pristine(address)?.op()
+    }
+
+    pub(crate) fn block_state(self, op: Op, zone: Zone) -> BlockState {
+        let address = self.address(op, zone);
+        if self.op_at(address) != Some(op) {
+            return BlockState::Absent;
+        }
+        match self.disk.durable(address) {
+            Sector::Damaged => BlockState::Corrupt,
+            Sector::Empty | Sector::Block(_) => BlockState::Intact,
+        }
+    }
+
+    /// The readable prepares that are in their own WAL slots, in op order.
+    pub(crate) fn prepares(self) -> Vec<Rc<Prepare>> {
+        let zone = journal::zone(self.group, Zone::Prepares);
+        let slots = self.wal_slots;
+        let found = self.disk.scan(zone).into_iter();
+        let mut prepares: Vec<Rc<Prepare>> = found
+            .filter_map(|(address, sector)| Some((address, sector.block()?.prepare()?)))
+            .filter(|(address, prepare)| {
+                journal::place(*address) == journal::slot(prepare.header.op, slots)
+            })
+            .map(|(_, prepare)| prepare)
+            .collect();
+        sort_by_key(&mut prepares, |prepare| prepare.header.op);
+        prepares
+    }
+
+    /// The superblock that the replica would boot from.
+    pub(crate) fn superblock(self) -> Option<Rc<Superblock>> {
+        let zone = journal::zone(self.group, Zone::Superblock);
+        let found = self.disk.scan(zone).into_iter();
+        let copies: Vec<_> = found
+            .map(|(_, sector)| sector.and_then(Block::superblock))
+            .collect();
+        open_superblock(&copies).ok()
+    }
+
+    /// The op of the checkpoint in the superblock.
+    pub(crate) fn checkpoint(self) -> Option<Op> {
+        Some(self.superblock()?.checkpoint.op())
+    }
+
+    /// Whether the group has no superblock on this disk, or is still being rebuilt after a wipe.
+    pub(crate) fn is_rebuilding(self) -> bool {
+        self.superblock().is_none_or(|it| it.rebuilding)
+    }
+
+    /// Returns `None` before the first checkpoint.
+    pub(crate) fn snapshot(self) -> Option<StoredSnapshot> {
+        let checkpoint = &self.superblock()?.checkpoint;
+        let address = journal::address(self.group, Zone::Snapshots, checkpoint.place);
+        let found = self.disk.durable(address).block().and_then(Block::snapshot);
+        (checkpoint.op() > Op(0)).then(|| StoredSnapshot {
+            op: checkpoint.op(),
+            address,
+            is_intact: found.is_some_and(|snapshot| snapshot.checksum == checkpoint.snapshot),
+        })
+    }
+
+    pub(crate) fn is_snapshot_corrupt(self) -> bool {
+        self.snapshot().is_some_and(|snapshot| !snapshot.is_intact)
+    }
+
+    /// Whether the replica has its checkpoint's state: in memory if it is running, otherwise on
+    /// disk.
+    pub(crate) fn has_snapshot(self) -> bool {
+        match self.node.group(self.group) {
+            Some(running) => running.borrow().replica.has_state(),
+            None => !self.is_snapshot_corrupt(),
+        }
+    }
+
+    /// The checksum of `op`, if both its header and its prepare are durable.
+    pub(super) fn durable_checksum(self, op: Op) -> Option<Checksum> {
+        let prepare = self.disk.durable(self.address(op, Zone::Prepares));
+        let header = self.disk.durable(self.address(op, Zone::Headers));
+        let header = header.block()?.header()?;
+        let prepare = prepare.block()?.prepare()?;
+        let is_intact = prepare.header.checksum == header.checksum && header.op == op;
+        is_intact.then_some(header.checksum)
+    }
+
+    /// The checksum of `op` as a boot would read it now. Boot does not need the redundant header.
+    pub(super) fn stored_checksum(self, op: Op) -> Option<Checksum> {
+        let prepare = self.disk.readable(self.address(op, Zone::Prepares));
+        let header = &prepare.block()?.prepare()?.header;
+        (header.op == op).then_some(header.checksum)
+    }
+
+    /// Whether the WAL slot of `op` looks as it could on a fault-free disk: empty, complete, or
+    /// with a new prepare whose header is not written yet. A header and a prepare that differ but
+    /// have the same op number could be either that or a misdirected write, and count as a fault.
+    pub(crate) fn is_slot_healthy(self, op: Op) -> bool {
+        let found = |zone| {
+            let block = self.disk.durable(self.address(op, zone));
+            block.and_then(|block| {
+                let entry = block.entry()?;
+                let is_in_own_slot = self.address(entry.op, zone) == self.address(op, zone);
+                is_in_own_slot.then_some((entry.op, entry.checksum))
+            })
+        };
+        match (found(Zone::Headers), found(Zone::Prepares)) {
+            (Sector::Empty, Sector::Empty | Sector::Block(_)) => true,
+            (Sector::Block(header), Sector::Block(prepare)) => {
+                header.0 < prepare.0 || header == prepare
+            }
+            (Sector::Block(_), Sector::Empty)
+            | (Sector::Damaged, _)
+            | (Sector::Empty | Sector::Block(_), Sector::Damaged) => false,
+        }
+    }
+
+    /// The log that the replica could contribute to a view change, for stall proofs. It includes
+    /// entries that are lost on disk but still in memory.
+    pub(crate) fn facts(self) -> Option<DiskFacts> {
+        let superblock = self.superblock()?;
+        let prepares = self.prepares();
+        let own_head = prepares
+            .iter()
+            .filter(|prepare| prepare.header.view == superblock.log_view)
+            .map(|prepare| prepare.header.op)
+            .max();
+        let head = superblock.head().max(own_head.unwrap_or_default());
+        let checkpoint = superblock.checkpoint.op();
+        let limit = checkpoint.0 + u64::from(self.wal_slots);
+        let hidden = (head.0 + 1..=limit)
+            .rev()
+            .map(Op)
+            .find(|&op| self.is_op_unreadable(op));
+        let hidden = hidden.unwrap_or_default();
+        let slots = (checkpoint.0 + 1..=head.max(hidden).0).map(Op).map(|op| {
+            let index = prepares.binary_search_by_key(&op, |prepare| prepare.header.op);
+            let held = index.ok().map(|index| Rc::clone(&prepares[index]));
+            let held = held.or_else(|| self.rewritable_prepare(op));
+            self.slot_fact(&superblock, op, held.as_deref())
+        });
+        let running = self.node.group(self.group);
+        Some(DiskFacts {
+            replica: self.replica,
+            trusted: running.is_none_or(|running| running.borrow().replica.is_trusted()),
+            log_view: superblock.log_view,
+            commit_max: superblock.commit_max,
+            checkpoint,
+            has_snapshot: self.has_snapshot(),
+            head,
+            hidden,
+            slots: slots.collect(),
+        })
+    }
+
+    /// A prepare that is unreadable on disk but still in memory. The replica rewrites it on
+    /// request.
+    fn rewritable_prepare(self, op: Op) -> Option<Rc<Prepare>> {
+        let running = self.node.group(self.group)?;
+        let running = running.borrow();
+        let log = running.replica.log();
+        let is_lost = log.is_synced(op) && self.is_op_unreadable(op);
+        log.prepare(op).filter(|_| is_lost).map(Rc::clone)
+    }
+
+    /// Classifies the WAL slot of `op`. `held` is its prepare, if that is readable.
+    fn slot_fact(self, superblock: &Superblock, op: Op, held: Option<&Prepare>) -> SlotFact {
+        let mut suffix = superblock.suffix.iter().map(Rc::as_ref);
+        let own = held
+            .map(|prepare| prepare.header.as_ref())
+            .filter(|header| op > superblock.head() && header.view == superblock.log_view);
+        let vouched = suffix.find(|header| header.op == op).or(own);
+        let vouched = vouched.map(|header| (header.checksum, header.parent));
+        let slot = match held {
+            None if self.is_op_unreadable(op) => Slot::Damaged,
+            None => Slot::Empty,
+            Some(prepare) => {
+                let (checksum, parent) = (prepare.header.checksum, prepare.header.parent);
+                let is_named = vouched.is_some_and(|(named, _)| named == checksum);
+                if !is_named && self.conflicts_with_header(prepare) {
+                    // The entry in the header may have been acked, and its write misdirected.
+                    Slot::Damaged
+                } else {
+                    Slot::Body { checksum, parent }
+                }
+            }
+        };
+        SlotFact { op, vouched, slot }
+    }
+
+    /// Whether the redundant header in the prepare's slot is a different entry with the same op
+    /// number.
+    fn conflicts_with_header(self, prepare: &Prepare) -> bool {
+        let address = self.address(prepare.header.op, Zone::Headers);
+        let block = self.disk.durable(address).block();
+        block.as_ref().and_then(Block::entry).is_some_and(|header| {
+            header.op == prepare.header.op && header.checksum != prepare.header.checksum
+        })
+    }
+
+    /// Whether a missing op may have been in the WAL. It was not if its slot holds another op, or
+    /// if the redundant header was never written, as after a torn append.
+    fn is_op_unreadable(self, op: Op) -> bool {
+        let found = |zone| {
+            let address = self.address(op, zone);
+            let sector = self.disk.durable(address);
+            sector.and_then(|block| block.op().filter(|&it| self.address(it, zone) == address))
+        };
+        match (found(Zone::Headers), found(Zone::Prepares)) {
+            (Sector::Block(header), _) => header == op,
+            (Sector::Damaged, Sector::Block(_)) | (Sector::Empty, _) => false,
+            (Sector::Damaged, Sector::Empty | Sector::Damaged) => true,
+        }
+    }
+}

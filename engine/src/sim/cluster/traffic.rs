@@ -1,0 +1,135 @@
+//! Moves frames into the network and from there to the replicas' inboxes, and records an event when
+//! a packet is sent, delivered or lost.
+
+use std::rc::Rc;
+
+use super::{Cluster, Parcel};
+use crate::ids::{ClientId, GROUP_METADATA, Process, ReplicaId, ShardId, Tick};
+use crate::prng::{Purpose, Rng};
+use crate::sim::network::packet::{Arrival, Packet, Payload, SubmitReport};
+use crate::sim::world::Outgoing;
+use crate::trace::schedule::ScheduleEffect;
+use crate::trace::{EventKind, Fate};
+use crate::vsr::message::Frame;
+
+/// A sender and a receiver.
+type Link = (Process, Process);
+
+impl Cluster {
+    /// Sends a frame. Frames to a replica that does not exist are dropped: a replica that was
+    /// booted with too large a cluster size sends those.
+    pub(crate) fn send(&mut self, outgoing: Outgoing) {
+        let frame = outgoing.frame;
+        if matches!(frame.to, Process::Replica(to) if to.0 >= self.run.cluster.replicas) {
+            return;
+        }
+        let payload = Parcel {
+            checksum: frame.checksum().0,
+            frame: Rc::clone(&frame),
+        };
+        let (now, cause) = (self.tick.0, outgoing.cause);
+        let link = (frame.from, frame.to);
+        let report = self.network.submit(now, link.0, link.1, payload, cause);
+        self.record_sent(frame, &report, cause, false);
+        self.record_eviction(link, report);
+    }
+
+    /// Handles a packet that has reached the end of its link. A frame for a replica goes to an
+    /// inbox, and a frame for a client is returned.
+    pub(crate) fn deliver(&mut self, arrival: Arrival<Parcel>) -> Option<(ClientId, Rc<Frame>)> {
+        let (from, to, packet) = (arrival.from, arrival.to, arrival.packet);
+        let frame = Rc::clone(&packet.payload.frame);
+        let fate = match (arrival.fate, to) {
+            (Fate::Delivered, Process::Replica(replica)) => {
+                self.dirty = self.dirty.with(replica);
+                self.push_to_inbox(replica, from, &packet)
+            }
+            (fate, _) => fate,
+        };
+        self.record_ended((from, to), &packet, fate);
+        if let Some(copy) = arrival.copy {
+            self.record_sent(Rc::clone(&frame), &copy, packet.cause, true);
+            self.record_eviction((from, to), copy);
+        }
+        if fate != Fate::Delivered {
+            return None;
+        }
+        self.record_mut().fold(packet.payload.checksum);
+        match to {
+            Process::Client(client) => Some((client, frame)),
+            Process::Replica(_) => None,
+        }
+    }
+
+    fn push_to_inbox(&self, replica: ReplicaId, from: Process, packet: &Packet<Parcel>) -> Fate {
+        let node = self.node(replica);
+        if !node.up || !node.host.hosts(GROUP_METADATA) {
+            return Fate::TargetDown;
+        }
+        let entry = self.entry_shard(replica, from, packet.draw_key);
+        let frame = packet.payload.frame.as_ref().clone();
+        if node.mesh.mailbox(entry).push_frame(frame) {
+            self.world.probe.record(|| ScheduleEffect::Arrival {
+                replica,
+                message: packet.payload.kind().name(),
+                entry,
+                owner: node.mesh.owner(packet.payload.group()),
+            });
+            Fate::Delivered
+        } else {
+            Fate::InboxFull
+        }
+    }
+
+    /// Picks the shard that receives a packet. The draw is keyed by the link and the packet, so
+    /// that duplicating one packet with an action does not change where the others land.
+    fn entry_shard(&self, to: ReplicaId, from: Process, draw_key: u64) -> ShardId {
+        let count = self.run.shards.count;
+        if count <= 1 {
+            return ShardId(0);
+        }
+        let link = u64::from(from.index()) << 8 | u64::from(to.0);
+        let seed = self.seeds.entry_shard;
+        let mut rng = Rng::keyed(seed, Purpose::EntryShard, [link, draw_key]);
+        ShardId(u8::try_from(rng.below(u32::from(count))).unwrap_or(0))
+    }
+
+    pub(crate) fn record_duplicate(&self, link: Link, report: SubmitReport<Parcel>) {
+        // The report has only the duplicate's packet number, so look up its frame.
+        let mut packets = self.network.packets();
+        let copy = packets.find(|it| (it.from, it.to) == link && it.packet.number == report.number);
+        if let Some(packet) = copy.map(|it| it.packet) {
+            let frame = Rc::clone(&packet.payload.frame);
+            self.record_sent(frame, &report, packet.cause, true);
+        }
+        self.record_eviction(link, report);
+    }
+
+    fn record_eviction(&self, link: Link, report: SubmitReport<Parcel>) {
+        if let Some(evicted) = report.evicted {
+            self.record_ended(link, &evicted, Fate::Evicted);
+        }
+    }
+
+    /// Records that a packet left the network, delivered or not.
+    pub(crate) fn record_ended(&self, link: Link, packet: &Packet<Parcel>, fate: Fate) {
+        self.world.push(EventKind::Ended {
+            from: link.0,
+            to: link.1,
+            packet: packet.number,
+            group: packet.payload.group(),
+            kind: packet.payload.kind(),
+            fate,
+        });
+    }
+
+    fn record_sent(&self, frame: Rc<Frame>, sent: &SubmitReport<Parcel>, cause: u64, copy: bool) {
+        self.world.push(EventKind::Sent {
+            frame,
+            packet: sent.number,
+            due: Tick(sent.due_tick),
+            cause,
+            copy,
+        });
+    }
+}

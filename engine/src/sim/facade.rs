@@ -1,0 +1,240 @@
+//! The simulator's accessors and commands for the rest of the engine. Each delegates to a part.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use crate::ids::{ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick};
+use crate::scenario::{
+    self, Action, ClientFacts, GroupName, Observed, ReplicaFacts, Run, Story, TimedAct, Verb,
+};
+use crate::shard::Group;
+use crate::sim::client::Client;
+use crate::sim::cluster::Parcel;
+use crate::sim::cluster::node::Place;
+use crate::sim::faults::{atlas, healing};
+use crate::sim::network::Network;
+use crate::sim::observe::Observer;
+use crate::sim::quiesce::{Settle, final_checks};
+use crate::sim::script::refusal::{network_refusal, validate};
+use crate::sim::simulator::{Phase, Simulator};
+use crate::sim::world::World;
+use crate::vsr::io::Superblock;
+use crate::vsr::message::Prepare;
+
+impl Simulator {
+    /// The current tick, or the last one if the simulator is between ticks.
+    #[must_use]
+    pub fn tick(&self) -> Tick {
+        self.cluster.tick
+    }
+
+    /// The number of steps completed in this tick.
+    #[must_use]
+    pub fn step(&self) -> u32 {
+        self.cluster.record().step()
+    }
+
+    #[must_use]
+    pub fn is_between_ticks(&self) -> bool {
+        self.phase == Phase::BetweenTicks
+    }
+
+    /// The run, with the settings that are in effect now.
+    #[must_use]
+    pub fn values(&self) -> &Run {
+        &self.cluster.run
+    }
+
+    #[must_use]
+    pub fn world(&self) -> &World {
+        &self.cluster.world
+    }
+
+    #[must_use]
+    pub fn network(&self) -> &Network<Parcel> {
+        &self.cluster.network
+    }
+
+    #[must_use]
+    pub fn clients(&self) -> &[Client] {
+        &self.clients.all
+    }
+
+    /// The nodes, indexed by replica.
+    #[must_use]
+    pub fn places(&self) -> &[Place] {
+        &self.cluster.nodes
+    }
+
+    /// A replica's state in a group. Returns `None` if the replica is down or has not booted the
+    /// group.
+    #[must_use]
+    pub fn group(&self, replica: ReplicaId, group: GroupId) -> Option<Rc<RefCell<Group>>> {
+        self.cluster.group(replica, group)
+    }
+
+    /// The existing groups in ascending order, so the metadata group is first.
+    #[must_use]
+    pub fn group_ids(&self) -> &[GroupId] {
+        &self.cluster.groups
+    }
+
+    /// Resolves a group name from a script against the groups that exist now.
+    #[must_use]
+    pub fn group_named(&self, name: GroupName) -> Option<GroupId> {
+        self.cluster.group_by_name(name)
+    }
+
+    /// The name that a script would use for a group now.
+    #[must_use]
+    pub fn name_of(&self, group: GroupId) -> Option<GroupName> {
+        self.cluster.group_name(group)
+    }
+
+    /// The readable prepares in a replica's WAL that are in their own slots, in op order.
+    #[must_use]
+    pub fn journaled(&self, replica: ReplicaId, group: GroupId) -> Vec<Rc<Prepare>> {
+        self.cluster.storage(replica, group).prepares()
+    }
+
+    /// The superblock that a replica would boot a group from.
+    #[must_use]
+    pub fn superblock_of(&self, replica: ReplicaId, group: GroupId) -> Option<Rc<Superblock>> {
+        self.cluster.storage(replica, group).superblock()
+    }
+
+    /// The state of the quiesce phase, if it has begun.
+    #[must_use]
+    pub fn settling(&self) -> Option<&Settle> {
+        self.quiesce.as_ref()
+    }
+
+    /// Describes the story's first rejected action, timeout or violated `never` condition.
+    #[must_use]
+    pub fn story_stuck(&self) -> Option<&str> {
+        self.script.story.failure()
+    }
+
+    /// The number of completed story actions. A warm-up in progress does not count.
+    #[must_use]
+    pub fn story_done(&self) -> usize {
+        let done = self.script.story.next;
+        let last = done
+            .checked_sub(1)
+            .and_then(|last| self.cluster.run.story.actions().get(last));
+        let is_warm_up = last.is_some_and(|last| matches!(last.action.verb, Verb::Warm(_)));
+        done - usize::from(is_warm_up && self.clients.warm_up.is_some())
+    }
+
+    /// Whether `end-story` cancelled the script, so that unfinished actions are not a failure.
+    #[must_use]
+    pub fn is_story_cancelled(&self) -> bool {
+        self.script.story.is_cancelled
+    }
+
+    /// Removes the story actions that have not started, and returns the shortened story.
+    pub fn cut_story(&mut self) -> &Story {
+        let (begun, actions) = (self.script.story.next, self.cluster.run.story.actions());
+        if begun < actions.len() {
+            self.cluster.run.story = Story::own(actions[..begun].to_vec());
+        }
+        &self.cluster.run.story
+    }
+
+    /// Schedules a user action for a future tick.
+    pub fn add_act(&mut self, act: TimedAct) {
+        self.cluster.run.add_act(act);
+    }
+
+    /// Replaces the user's actions. Those in past ticks must be unchanged.
+    pub fn replace_acts(&mut self, acts: &[TimedAct]) {
+        self.cluster.run.acts = acts.to_vec();
+    }
+
+    /// Restricts random fault injection to these faults.
+    pub fn mask_faults(&mut self, kept: &[TimedAct]) {
+        self.faults.restrict_to(kept);
+    }
+
+    /// Returns the reason why an action would be rejected if it ran next. The run is not changed.
+    pub fn refusal_next(&mut self, action: Action) -> Option<String> {
+        let (is_mid_tick, is_quiescing) = (!self.is_between_ticks(), self.quiesce.is_some());
+        let (cluster, story) = (&mut self.cluster, &self.script.story);
+        match validate(action, cluster, &self.clients, story, is_quiescing) {
+            Ok(group) => network_refusal(action, group, cluster, is_mid_tick),
+            Err(reason) => Some(reason),
+        }
+    }
+
+    pub(crate) fn is_within_atlas(&self, action: Action) -> bool {
+        atlas::is_survivable(&self.cluster, action)
+    }
+
+    pub(crate) fn healing_verbs(&self) -> Vec<Verb> {
+        healing::healing_verbs(&self.cluster)
+    }
+
+    pub(crate) fn audit_durability(&self) {
+        final_checks::audit_durability(&self.cluster);
+    }
+
+    pub(crate) fn loss_report(&self) -> Option<String> {
+        final_checks::loss_report(&self.cluster)
+    }
+
+    #[cfg(test)]
+    pub(crate) fn bus(&self, replica: ReplicaId) -> crate::sim::world::SimBus {
+        self.cluster.bus(replica)
+    }
+
+    fn observer(&self) -> Observer<'_> {
+        let (cluster, clients) = (&self.cluster, &self.clients);
+        Observer { cluster, clients }
+    }
+}
+
+impl Observed for Simulator {
+    fn cluster(&self) -> scenario::Cluster {
+        self.observer().cluster()
+    }
+
+    fn groups(&self) -> &[GroupId] {
+        self.group_ids()
+    }
+
+    fn group(&self, name: GroupName) -> Option<GroupId> {
+        self.observer().group(name)
+    }
+
+    fn replica(&self, group: GroupId, replica: ReplicaId) -> ReplicaFacts {
+        self.observer().replica(group, replica)
+    }
+
+    fn client(&self, group: GroupId, client: ClientId) -> ClientFacts {
+        self.observer().client(group, client)
+    }
+
+    fn executed(&self, group: GroupId, replica: ReplicaId, client: ClientId) -> RequestNumber {
+        self.observer().executed(group, replica, client)
+    }
+
+    fn remembers(&self, group: GroupId, replica: ReplicaId, client: ClientId) -> bool {
+        self.observer().remembers(group, replica, client)
+    }
+
+    fn is_on_disk(&self, group: GroupId, replica: ReplicaId, op: Op) -> bool {
+        self.observer().is_on_disk(group, replica, op)
+    }
+
+    fn replies(&self, group: GroupId) -> u64 {
+        self.observer().replies(group)
+    }
+
+    fn views_started(&self, group: GroupId) -> u64 {
+        self.observer().views_started(group)
+    }
+
+    fn violated(&self, invariant: Option<u8>) -> bool {
+        self.observer().violated(invariant)
+    }
+}
