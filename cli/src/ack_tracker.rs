@@ -6,16 +6,16 @@ use std::rc::Rc;
 
 use engine::ids::{ClientId, GROUP_METADATA, GroupId, Op, ReplicaId, RequestNumber};
 use engine::machine::{Answer, Command};
-use engine::run::Session;
+use engine::run::Simulation;
 use engine::trace::EventKind;
-use engine::vsr::events::note::Note;
+use engine::vsr::events::protocol::ProtocolEvent;
 use engine::vsr::message::Message;
 
 type RequestId = (ClientId, GroupId, Op, RequestNumber);
 
 /// A range of ops requested for log repair, and how often it was requested.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Asked {
+pub(crate) struct RepairRange {
     pub(crate) from: Op,
     pub(crate) through: Op,
     pub(crate) times: u32,
@@ -23,29 +23,29 @@ pub(crate) struct Asked {
 
 /// Collects acknowledged sends and repair requests from a run's events.
 #[derive(Default)]
-pub(crate) struct Promises {
+pub(crate) struct AckTracker {
     /// Number of the first unprocessed event.
     next: u64,
     /// Bodies of the requests that await a reply.
     sent: BTreeMap<RequestId, Rc<[u8]>>,
     /// Bodies of the acknowledged sends.
-    kept: BTreeMap<GroupId, Vec<Rc<[u8]>>>,
-    asked: BTreeMap<(ReplicaId, GroupId, Op, Op), u32>,
+    acked: BTreeMap<GroupId, Vec<Rc<[u8]>>>,
+    repair_requests: BTreeMap<(ReplicaId, GroupId, Op, Op), u32>,
     /// The largest repair window: ops that a replica had yet to execute when it requested repair.
     window_max: u64,
 }
 
 /// The result of reading back all acknowledged messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Found {
+pub(crate) struct ReadBack {
     pub(crate) acknowledged: usize,
     pub(crate) lost: usize,
 }
 
-impl Promises {
+impl AckTracker {
     /// Processes the events since the last call. The simulation must record all events and buffer
     /// at least one tick of them.
-    pub(crate) fn watch(&mut self, session: &Session) {
+    pub(crate) fn observe(&mut self, session: &Simulation) {
         for event in session.events_since(self.next) {
             self.next = event.number + 1;
             match &event.kind {
@@ -71,19 +71,21 @@ impl Promises {
                         .remove(&(*client, *group, reply.session, reply.request));
                     let is_send = matches!(Answer::decode(&reply.result), Ok(Answer::Sent { .. }));
                     if let Some(body) = body.filter(|_| is_send) {
-                        self.kept.entry(*group).or_default().push(body);
+                        self.acked.entry(*group).or_default().push(body);
                     }
                 }
                 EventKind::Noted {
                     replica,
                     group,
-                    note: Note::RepairRequested { from, through, .. },
+                    note: ProtocolEvent::RepairRequested { from, through, .. },
                 } if *group != GROUP_METADATA => {
                     *self
-                        .asked
+                        .repair_requests
                         .entry((*replica, *group, *from, *through))
                         .or_default() += 1;
-                    self.window_max = self.window_max.max(window(session, *replica, *group));
+                    self.window_max = self
+                        .window_max
+                        .max(repair_window(session, *replica, *group));
                 }
                 _ => {}
             }
@@ -91,14 +93,14 @@ impl Promises {
     }
 
     /// Returns the most requested op range and the total number of repair requests.
-    pub(crate) fn asked(&self) -> (Option<Asked>, u32) {
-        let most = self.asked.iter().max_by_key(|&(_, &times)| times);
-        let most = most.map(|(&(_, _, from, through), &times)| Asked {
+    pub(crate) fn repair_stats(&self) -> (Option<RepairRange>, u32) {
+        let most = self.repair_requests.iter().max_by_key(|&(_, &times)| times);
+        let most = most.map(|(&(_, _, from, through), &times)| RepairRange {
             from,
             through,
             times,
         });
-        (most, self.asked.values().sum())
+        (most, self.repair_requests.values().sum())
     }
 
     pub(crate) fn window_max(&self) -> u64 {
@@ -107,12 +109,12 @@ impl Promises {
 
     /// Counts the acknowledged messages missing from each topic partition, reading the replica that
     /// has executed the most ops.
-    pub(crate) fn read(&self, session: &Session) -> Found {
-        let mut found = Found {
+    pub(crate) fn read_back(&self, session: &Simulation) -> ReadBack {
+        let mut found = ReadBack {
             acknowledged: 0,
             lost: 0,
         };
-        for (&group, bodies) in &self.kept {
+        for (&group, bodies) in &self.acked {
             let stored = messages(session, group);
             for message in bodies.iter().flat_map(|body| payloads(body)) {
                 found.acknowledged += 1;
@@ -124,12 +126,12 @@ impl Promises {
 }
 
 /// Returns the number of ops in a replica's log that it has not executed.
-fn window(session: &Session, replica: ReplicaId, group: GroupId) -> u64 {
+fn repair_window(session: &Simulation, replica: ReplicaId, group: GroupId) -> u64 {
     let state = session.replica_in(group, replica);
     state.map_or(0, |state| state.head.0.saturating_sub(state.commit_min.0))
 }
 
-fn messages(session: &Session, group: GroupId) -> BTreeSet<Vec<u8>> {
+fn messages(session: &Simulation, group: GroupId) -> BTreeSet<Vec<u8>> {
     let replicas = session.replicas_in(group);
     let fullest = replicas.max_by_key(|replica| replica.commit_min);
     let messages = fullest.map(|replica| session.stored_messages(group, replica.id));

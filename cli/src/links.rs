@@ -23,13 +23,13 @@ pub(crate) fn read(given: &str) -> Result<Run, InputError> {
             "--link: got only v=1; put the URL in quotes, because the shell ends a command at &"
         );
     }
-    say_epoch(&found.run);
+    warn_if_other_epoch(&found.run);
     Ok(found.run)
 }
 
 /// Warns that a URL from another engine epoch may run differently, and names the commit that
 /// replays it exactly.
-fn say_epoch(run: &Run) {
+fn warn_if_other_epoch(run: &Run) {
     let epoch = run.epoch;
     if epoch == EPOCH {
         return;

@@ -30,12 +30,12 @@ use args::{Arguments, Command};
 static ALLOCATOR: MiMalloc = MiMalloc;
 
 fn main() -> ExitCode {
-    let arguments = Arguments::try_parse().unwrap_or_else(|error| explained(error).exit());
-    ExitCode::from(finish(|| dispatch(arguments)))
+    let arguments = Arguments::try_parse().unwrap_or_else(|error| add_replay_hint(error).exit());
+    ExitCode::from(run_to_exit_code(|| dispatch(arguments)))
 }
 
 /// Suggests `replay` when a share link is given without a subcommand.
-fn explained(mut error: clap::Error) -> clap::Error {
+fn add_replay_hint(mut error: clap::Error) -> clap::Error {
     let given = error.get(ContextKind::InvalidSubcommand);
     let is_link = matches!(given, Some(ContextValue::String(word)) if word.contains("v=1"));
     if error.kind() == ErrorKind::InvalidSubcommand && is_link {
@@ -65,8 +65,8 @@ fn dispatch(arguments: Arguments) -> Result<u8, InputError> {
 
 /// Runs a command and returns its exit code. A panic becomes an engine fault, because Rust's panic
 /// exit code (101) is also the code for a violation.
-fn finish(work: impl FnOnce() -> Result<u8, InputError>) -> u8 {
-    match runner::caught(work) {
+fn run_to_exit_code(work: impl FnOnce() -> Result<u8, InputError>) -> u8 {
+    match runner::catch_panic(work) {
         Ok(Ok(code)) => code,
         Ok(Err(error)) => {
             output::out::note!("error: {error}");
@@ -85,8 +85,8 @@ mod tests {
 
     #[test]
     fn panic_exits_with_engine_fault_code() {
-        assert_eq!(finish(|| panic!("a bug")), 70);
-        assert_eq!(finish(|| Ok(4)), 4);
-        assert_eq!(finish(|| Err(InputError::new("a", "b", "c"))), 2);
+        assert_eq!(run_to_exit_code(|| panic!("a bug")), 70);
+        assert_eq!(run_to_exit_code(|| Ok(4)), 4);
+        assert_eq!(run_to_exit_code(|| Err(InputError::new("a", "b", "c"))), 2);
     }
 }

@@ -7,8 +7,8 @@ use engine::Totals;
 use engine::digest::mix;
 use engine::error::InputError;
 use engine::frame::{ViolationFrame, violations};
-use engine::hunt::{Storm, Storming, Strategy};
-use engine::run::{MutationState, Session, VerdictKind};
+use engine::fuzz::{FuzzOptions, FuzzRun, Strategy};
+use engine::run::{MutationState, Simulation, VerdictKind};
 use engine::scenario::{Cursor, Run, decode};
 use engine::trace::{Recorder, Recording};
 use engine::vsr::message::MessageKind;
@@ -52,37 +52,37 @@ pub(crate) fn exit_code(verdict: VerdictKind) -> u8 {
 }
 
 /// Runs the fault phase and, if `phases` asks for it, the quiesce phase.
-pub(crate) fn play(mut run: Run, phases: Storm) -> Result<Outcome, InputError> {
-    let outcome = play_unless(&mut run, phases, None, &|| false)?;
+pub(crate) fn simulate(mut run: Run, phases: FuzzOptions) -> Result<Outcome, InputError> {
+    let outcome = simulate_cancellable(&mut run, phases, None, &|| false)?;
     Ok(outcome.expect("nobody asked to drop it"))
 }
 
-/// Like [`play`], but abandons the run if `should_stop` returns true during the fault phase. An
+/// Like [`simulate`], but abandons the run if `should_stop` returns true during the fault phase. An
 /// abandoned run returns `None` unless it has already violated an invariant.
 ///
 /// If the engine panics, `script` holds the fuzzed actions that led to the panic.
-pub(crate) fn play_unless(
+pub(crate) fn simulate_cancellable(
     script: &mut Run,
-    phases: Storm,
+    phases: FuzzOptions,
     actions: Option<Strategy>,
     should_stop: &dyn Fn() -> bool,
 ) -> Result<Option<Outcome>, InputError> {
     let began = Instant::now();
-    let mut run = Storming::begin(script.clone(), phases, unread())?;
+    let mut run = FuzzRun::begin(script.clone(), phases, null_recorder())?;
     if let Some(strategy) = actions {
         run.fuzz_actions(strategy);
     }
     loop {
-        if run.rages() && should_stop() {
-            let is_broken = run.session().verdict().kind == VerdictKind::Violation;
-            return Ok(is_broken.then(|| outcome(run.session(), began)));
+        if run.in_fault_phase() && should_stop() {
+            let is_broken = run.simulation().verdict().kind == VerdictKind::Violation;
+            return Ok(is_broken.then(|| outcome(run.simulation(), began)));
         }
-        let is_done = catch_unwind(AssertUnwindSafe(|| run.go_on())).unwrap_or_else(|panic| {
-            script.clone_from(run.session().run());
+        let is_done = catch_unwind(AssertUnwindSafe(|| run.advance())).unwrap_or_else(|panic| {
+            script.clone_from(run.simulation().run());
             resume_unwind(panic)
         });
         if is_done {
-            return Ok(Some(outcome(run.session(), began)));
+            return Ok(Some(outcome(run.simulation(), began)));
         }
     }
 }
@@ -95,10 +95,10 @@ pub(crate) fn fingerprint(own: &Run) -> Result<u64, InputError> {
         "v=1&seed=2&faults=swarm-2",
         "v=1&seed=3&faults=swarm-2&plane=mixed",
     ];
-    let phases = Storm {
+    let phases = FuzzOptions {
         ticks: 400,
         settle: true,
-        ..Storm::default()
+        ..FuzzOptions::default()
     };
     let mut runs = vec![own.clone()];
     for link in RUNS {
@@ -107,7 +107,7 @@ pub(crate) fn fingerprint(own: &Run) -> Result<u64, InputError> {
     let mut value = 0;
     for run in runs {
         // Skip a run that panics. The sweep itself will hit and report the panic.
-        let Ok(outcome) = caught(|| play(run, phases)) else {
+        let Ok(outcome) = catch_panic(|| simulate(run, phases)) else {
             continue;
         };
         let outcome = outcome?;
@@ -121,30 +121,30 @@ pub(crate) fn fingerprint(own: &Run) -> Result<u64, InputError> {
 }
 
 /// Returns a recorder that stores no events. The counters do not depend on stored events.
-fn unread() -> Recorder {
+fn null_recorder() -> Recorder {
     Recorder::new(Recording::Nothing, 0)
 }
 
 /// Runs `ticks` ticks without recording a history for the linearizability checker. Used for
 /// benchmarks and hashes.
-pub(crate) fn play_bare(run: Run, ticks: u32) -> Result<Outcome, InputError> {
+pub(crate) fn simulate_ticks(run: Run, ticks: u32) -> Result<Outcome, InputError> {
     let began = Instant::now();
-    let mut sim = Session::new(run, unread())?;
+    let mut sim = Simulation::new(run, null_recorder())?;
     sim.advance_ticks(ticks);
     Ok(outcome(&sim, began))
 }
 
 /// Runs up to the position `at`, then checks linearizability.
-pub(crate) fn play_to(run: Run, at: Cursor) -> Result<Outcome, InputError> {
+pub(crate) fn simulate_to(run: Run, at: Cursor) -> Result<Outcome, InputError> {
     let began = Instant::now();
-    let mut sim = Session::new(run, unread())?;
+    let mut sim = Simulation::new(run, null_recorder())?;
     sim.keep_histories();
     sim.advance_to(at);
     sim.search_histories();
     Ok(outcome(&sim, began))
 }
 
-fn outcome(sim: &Session, began: Instant) -> Outcome {
+fn outcome(sim: &Simulation, began: Instant) -> Outcome {
     let wall = began.elapsed();
     let verdict = sim.verdict();
     let mut mutations = sim.mutations();
@@ -175,7 +175,7 @@ fn outcome(sim: &Session, began: Instant) -> Outcome {
 }
 
 /// Calls `work`, and returns the panic message as an error if it panics.
-pub(crate) fn caught<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
         let text = panic.downcast_ref::<String>().map(String::as_str);
         let text = text.or_else(|| panic.downcast_ref::<&str>().copied());

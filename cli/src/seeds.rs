@@ -57,7 +57,7 @@ impl Seeds {
         })
     }
 
-    pub(crate) fn has(&self, seed: u64) -> bool {
+    pub(crate) fn contains(&self, seed: u64) -> bool {
         self.range.contains(&seed)
             && (seed - self.range.start()) % self.shard_count == self.shard_index
     }
@@ -127,7 +127,7 @@ mod tests {
     fn shard_yields_only_its_own_seeds() {
         for index in 0..4 {
             let shard = seeds(10..=19, index, 4);
-            let expected: Vec<u64> = (10..=19).filter(|&seed| shard.has(seed)).collect();
+            let expected: Vec<u64> = (10..=19).filter(|&seed| shard.contains(seed)).collect();
             assert_eq!(shard.iter().collect::<Vec<_>>(), expected);
             assert_eq!(shard.count(), expected.len() as u64);
         }

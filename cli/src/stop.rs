@@ -16,7 +16,7 @@ pub(crate) const INTERRUPTED: u8 = 130;
 
 /// A stop condition shared by all worker threads.
 pub(crate) struct Stop {
-    asked: Arc<AtomicBool>,
+    interrupted: Arc<AtomicBool>,
     deadline: Option<Instant>,
 }
 
@@ -40,13 +40,13 @@ impl Stop {
             }
         }
         Self {
-            asked: interrupted,
+            interrupted,
             deadline: None,
         }
     }
 
     /// Adds a time limit, measured from now.
-    pub(crate) fn after(self, limit: Option<Duration>) -> Self {
+    pub(crate) fn with_time_limit(self, limit: Option<Duration>) -> Self {
         let deadline = limit.map(|limit| Instant::now() + limit);
         Self { deadline, ..self }
     }
@@ -70,11 +70,11 @@ impl Stop {
     }
 
     pub(crate) fn is_interrupted(&self) -> bool {
-        self.asked.load(Ordering::Relaxed)
+        self.interrupted.load(Ordering::Relaxed)
     }
 
     /// Returns whether a signal arrived or the time limit expired.
-    pub(crate) fn is_due(&self) -> bool {
+    pub(crate) fn should_stop(&self) -> bool {
         self.is_interrupted() || self.deadline.is_some_and(|end| Instant::now() >= end)
     }
 }

@@ -6,7 +6,9 @@ use std::io::Read;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use engine::error::InputError;
-use engine::scenario::{BUILT_IN, BuiltIn, STORY_BYTES_MAX, Telling, find_link, text_from_bytes};
+use engine::scenario::{
+    BUILT_IN, BuiltIn, ParsedStory, STORY_BYTES_MAX, find_link, text_from_bytes,
+};
 use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_zlib_with_limit};
 
 use crate::files;
@@ -27,7 +29,7 @@ pub(crate) fn label(name: &str) -> &str {
 }
 
 /// Loads a story. A file takes precedence over a built-in story with the same name.
-pub(crate) fn open(name: &str) -> Result<Telling, InputError> {
+pub(crate) fn open(name: &str) -> Result<ParsedStory, InputError> {
     match name {
         "-" => read(label(name), std::io::stdin().lock()),
         _ if is_file(name) => read_file(name),
@@ -36,7 +38,7 @@ pub(crate) fn open(name: &str) -> Result<Telling, InputError> {
     }
 }
 
-pub(crate) fn read_file(name: &str) -> Result<Telling, InputError> {
+pub(crate) fn read_file(name: &str) -> Result<ParsedStory, InputError> {
     let wrong = |found: String| {
         let names: Vec<&str> = BUILT_IN.iter().map(|story| story.name).collect();
         InputError::new(
@@ -54,7 +56,7 @@ pub(crate) fn read_file(name: &str) -> Result<Telling, InputError> {
     )
 }
 
-fn read(name: &str, source: impl Read) -> Result<Telling, InputError> {
+fn read(name: &str, source: impl Read) -> Result<ParsedStory, InputError> {
     let mut bytes = Vec::new();
     let read = source.take(INPUT_BYTES_MAX).read_to_end(&mut bytes);
     read.map_err(|error| InputError::new(name, error.to_string(), "readable text"))?;
@@ -65,7 +67,7 @@ fn read(name: &str, source: impl Read) -> Result<Telling, InputError> {
     let story = if is_complete && is_url(&text) {
         from_url(&text)
     } else {
-        Telling::read(&text)
+        ParsedStory::read(&text)
     };
     story.map_err(|error| InputError {
         what: format!("{name}: {}", error.what),
@@ -73,11 +75,11 @@ fn read(name: &str, source: impl Read) -> Result<Telling, InputError> {
     })
 }
 
-fn built_in(name: &str) -> Option<Telling> {
+fn built_in(name: &str) -> Option<ParsedStory> {
     BUILT_IN
         .iter()
         .find(|story| story.name == name)
-        .map(BuiltIn::telling)
+        .map(BuiltIn::parse)
 }
 
 fn is_file(name: &str) -> bool {
@@ -108,7 +110,7 @@ fn windows_1252(bytes: &[u8]) -> Option<String> {
 
 /// Loads the story in a share link. As in the web UI, the link's seed and settings override the
 /// story's.
-fn from_url(url: &str) -> Result<Telling, InputError> {
+fn from_url(url: &str) -> Result<ParsedStory, InputError> {
     let url = url.replace("&amp;", "&");
     let (link, rest) = url.split_once("&text=").unwrap_or((&url, ""));
     let end = rest.find(|c: char| !c.is_ascii_alphanumeric() && !"-_".contains(c));
@@ -122,7 +124,7 @@ fn from_url(url: &str) -> Result<Telling, InputError> {
             .and_then(built_in)
             .ok_or_else(|| InputError::new("URL", "no story", expected))?
     } else {
-        Telling::read(&unpack(packed)?)?
+        ParsedStory::read(&unpack(packed)?)?
     };
     if run.story == story.run.story && story.challenge_fields.is_empty() {
         let mutations = story.run.mutations;

@@ -3,15 +3,15 @@
 use engine::error::InputError;
 use engine::ids::Tick;
 use engine::oracle::Violation;
-use engine::run::{Session, Verdict, VerdictKind};
-use engine::scenario::Telling;
+use engine::run::{Simulation, Verdict, VerdictKind};
+use engine::scenario::ParsedStory;
 use engine::trace::Recorder;
 use engine::vsr::mutation::Mutation;
 
 /// Tick limit for a story run as written.
 const TICKS_MAX: u64 = 100_000;
 /// Tick limit for a violation to appear when the story's rules are disabled.
-const AFTERMATH_TICKS: u64 = 10_000;
+const MUTATED_TICKS_MAX: u64 = 10_000;
 
 /// The final state of a story run.
 pub(crate) struct End {
@@ -33,13 +33,13 @@ pub(crate) struct AsWritten {
 pub(crate) struct WithoutRules {
     pub(crate) end: End,
     /// The first violation of an invariant that those rules protect.
-    pub(crate) broke: Option<Violation>,
+    pub(crate) violation: Option<Violation>,
 }
 
 impl AsWritten {
     /// Runs a story to its last card, then through the quiesce phase.
-    pub(crate) fn play(story: &Telling) -> Result<Self, InputError> {
-        let mut sim = Session::new(story.run.clone(), Recorder::default())?;
+    pub(crate) fn run(story: &ParsedStory) -> Result<Self, InputError> {
+        let mut sim = Simulation::new(story.run.clone(), Recorder::default())?;
         let mut cards = Vec::new();
         while cards.len() < story.cards.len() && sim.cursor().tick < Tick(TICKS_MAX) {
             if sim.story_stuck().is_some() || sim.has_failed() {
@@ -53,14 +53,14 @@ impl AsWritten {
         }
         sim.settle();
         let mut end = End::of(&sim);
-        if end.verdict.kind == VerdictKind::Excused && is_silent(&sim) {
+        if end.verdict.kind == VerdictKind::Excused && is_vacuous(&sim) {
             end.verdict.kind = VerdictKind::Vacuous;
         }
         Ok(Self { end, cards })
     }
 
     /// Returns whether the story passed. Expected stalls pass, since some stories demonstrate one.
-    pub(crate) fn is_good(&self) -> bool {
+    pub(crate) fn passed(&self) -> bool {
         matches!(
             self.end.verdict.kind,
             VerdictKind::Converged | VerdictKind::Excused
@@ -71,7 +71,7 @@ impl AsWritten {
 impl WithoutRules {
     /// Runs a story with its rules disabled until an invariant that they protect is violated.
     /// Returns `None` if the story lists no rules.
-    pub(crate) fn play(story: &Telling) -> Result<Option<Self>, InputError> {
+    pub(crate) fn run(story: &ParsedStory) -> Result<Option<Self>, InputError> {
         if story.rules.is_empty() {
             return Ok(None);
         }
@@ -79,14 +79,16 @@ impl WithoutRules {
         // The story's settings may already disable some rules.
         let disabled = run.mutations.iter().chain(story.rules.iter().copied());
         run.mutations = disabled.collect();
-        let mut sim = Session::new(run, Recorder::default())?;
+        let mut sim = Simulation::new(run, Recorder::default())?;
         let is_protected = |found: &Violation| {
             let mut rules = story.rules.iter().copied().map(Mutation::oracles);
             rules.any(|oracles| oracles.contains(&found.property.id()))
         };
-        let broken = |sim: &Session| sim.violations().into_iter().find(is_protected);
+        let broken = |sim: &Simulation| sim.violations().into_iter().find(is_protected);
         let mut violation = None;
-        while violation.is_none() && !sim.has_failed() && sim.cursor().tick < Tick(AFTERMATH_TICKS)
+        while violation.is_none()
+            && !sim.has_failed()
+            && sim.cursor().tick < Tick(MUTATED_TICKS_MAX)
         {
             sim.advance_ticks(1);
             violation = broken(&sim);
@@ -97,15 +99,12 @@ impl WithoutRules {
             violation = broken(&sim);
         }
         let end = End::of(&sim);
-        Ok(Some(Self {
-            end,
-            broke: violation,
-        }))
+        Ok(Some(Self { end, violation }))
     }
 }
 
 impl End {
-    fn of(sim: &Session) -> Self {
+    fn of(sim: &Simulation) -> Self {
         Self {
             verdict: sim.verdict(),
             tick: sim.cursor().tick,
@@ -117,7 +116,7 @@ impl End {
 
 /// Returns whether no client got a reply, or no op was compared across replicas. An expected stall
 /// must not hide such a vacuous run.
-fn is_silent(sim: &Session) -> bool {
+fn is_vacuous(sim: &Simulation) -> bool {
     let totals = sim.totals();
     let compares = sim.run().cluster.replicas > 1;
     totals.replies == 0 || (compares && totals.ops_compared == 0)

@@ -1,9 +1,9 @@
 //! The run that `shrink`, `odds` and `test` analyze, and the violation that they look for.
 
 use engine::error::InputError;
-use engine::hunt::{Limit, Shown};
+use engine::fuzz::{FirstFailure, Limit};
 use engine::ids::Tick;
-use engine::scenario::{Action, Run, TimedAct, Verb};
+use engine::scenario::{Action, Run, TimedAction, Verb};
 
 use crate::args::analysis::LinkArgs;
 use crate::args::values;
@@ -29,9 +29,9 @@ impl Target {
         }
         let last = run.acts.last().map_or(Tick(0), |act| act.tick);
         let begin = Tick(u64::from(ticks).max(last.0) + 1);
-        let settles = |act: &TimedAct| act.action.verb == Verb::Settle;
+        let settles = |act: &TimedAction| act.action.verb == Verb::Settle;
         if !run.acts.iter().any(settles) {
-            run.add_act(TimedAct {
+            run.add_act(TimedAction {
                 tick: begin,
                 action: Action {
                     verb: Verb::Settle,
@@ -47,20 +47,20 @@ impl Target {
 
     /// Returns the requested invariant, or else the first one that the run violates. Returns `None`
     /// if stopped first.
-    pub(crate) fn property(
+    pub(crate) fn invariant(
         &self,
         requested: Option<&str>,
         stop: &dyn Fn() -> bool,
-    ) -> Result<Option<Shown>, InputError> {
+    ) -> Result<Option<FirstFailure>, InputError> {
         match requested {
-            Some(text) => values::property(text).map(Shown::Broken).map(Some),
-            None => Shown::first_unless(&self.run, self.limit, stop),
+            Some(text) => values::invariant(text).map(FirstFailure::Broken).map(Some),
+            None => FirstFailure::find_unless(&self.run, self.limit, stop),
         }
     }
 }
 
 /// Returns the error for a run that never reaches the goal.
-pub(crate) fn nothing_shown(what: &str) -> InputError {
+pub(crate) fn goal_not_reached(what: &str) -> InputError {
     InputError::new(
         "--link",
         format!("the run never reaches {what}"),

@@ -13,7 +13,7 @@ use engine::vsr::entry::{Operation, Prepare};
 use engine::vsr::io::Malformed;
 use engine::vsr::knobs::Knobs;
 use engine::vsr::message::{Frame, Message, Reply, Request};
-use engine::vsr::{Context, Effect, Input, Replica, Roster, StateMachine};
+use engine::vsr::{Context, Effect, Input, Replica, ReplicaConfig, StateMachine};
 use engine::{ClientId, GroupId, Op, ReplicaId, View};
 
 const REPLICAS: u8 = 3;
@@ -87,7 +87,7 @@ impl Cluster {
     fn start() -> Self {
         let mut cluster = Self::default();
         for id in (0..REPLICAS).map(ReplicaId) {
-            let config = Roster {
+            let config = ReplicaConfig {
                 replica: id,
                 replica_count: REPLICAS,
                 group: GROUP,

@@ -35,7 +35,12 @@ pub struct Gates {
 
 impl Gates {
     /// Describes the first unmet minimum in one sentence, or returns `None` if all are met.
-    pub(crate) fn lacking(&self, run: &Run, record: &Record, is_quiesced: bool) -> Option<String> {
+    pub(crate) fn unmet_minimum(
+        &self,
+        run: &Run,
+        record: &Record,
+        is_quiesced: bool,
+    ) -> Option<String> {
         // Fast path: this is called at every step of a run, usually with no minimums set.
         if !is_quiesced && *self == Self::default() {
             return None;
@@ -48,7 +53,7 @@ impl Gates {
                 "too little progress to check anything (ops committed: {commits}, replies: {replies})"
             ));
         }
-        if let Some((count, what)) = self.little_compared(run, record, is_quiesced) {
+        if let Some((count, what)) = self.too_few_comparisons(run, record, is_quiesced) {
             return Some(format!("too few {what}: {count}"));
         }
         if self.entity_oracle && is_quiesced && totals.replicas_compared == 0 {
@@ -58,7 +63,7 @@ impl Gates {
     }
 
     /// Returns the first comparison count that is below its minimum, with its description.
-    fn little_compared(
+    fn too_few_comparisons(
         &self,
         run: &Run,
         record: &Record,
@@ -67,7 +72,9 @@ impl Gates {
         let totals = record.totals();
         let coverage = record.auditors.coverage();
         let answered = |action, outcomes: &[Outcome]| -> u64 {
-            let counts = outcomes.iter().map(|&outcome| coverage.of(action, outcome));
+            let counts = outcomes
+                .iter()
+                .map(|&outcome| coverage.get(action, outcome));
             counts.sum()
         };
         // A single replica has no peer to be compared with.
@@ -113,9 +120,9 @@ impl Gates {
 /// Describes a random fault that was enabled but never occurred.
 fn missing_fault(run: &Run, record: &Record) -> Option<String> {
     let faults = &run.faults;
-    if faults.asks_for_crashes() && record.dice_crashes == 0 {
+    if faults.has_explicit_crashes() && record.dice_crashes == 0 {
         return Some("crashes were enabled, but none occurred".into());
     }
-    (faults.asks_for_restarts() && record.dice_restarts == 0)
+    (faults.has_explicit_restarts() && record.dice_restarts == 0)
         .then(|| "restarts were enabled, but none occurred".into())
 }

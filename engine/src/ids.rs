@@ -116,7 +116,7 @@ pub fn formatted_groups(partitions: u8) -> impl Iterator<Item = GroupId> {
 impl GroupId {
     /// Returns the metadata op that created the group, or op 0 for an initial group.
     #[must_use]
-    pub fn made_by(self) -> Op {
+    pub fn created_by(self) -> Op {
         Op(self.0 >> 8)
     }
 }

@@ -83,7 +83,7 @@
 //! ```
 //! use engine::{Invariant, Links, Mutation, ReplicaId, Simulation, Verb};
 //!
-//! let mut sim = Simulation::builder().disable_rule(Mutation::CommitAlone).build()?;
+//! let mut sim = Simulation::builder().disable_rule(Mutation::CommitWithoutQuorum).build()?;
 //! let [r0, r1, r2] = [0, 1, 2].map(ReplicaId);
 //! sim.apply(Verb::Cut(Links::new([r0], [r1, r2])?))?;
 //!
@@ -109,8 +109,8 @@ pub mod prng;
 pub mod process_set;
 
 pub mod command;
+pub mod fuzz;
 mod gates;
-pub mod hunt;
 pub mod journal;
 pub mod judge;
 pub mod machine;
@@ -124,6 +124,9 @@ mod testing;
 pub mod trace;
 pub mod vsr;
 pub mod workload;
+
+#[doc(hidden)]
+pub use fuzz as hunt;
 
 #[doc(inline)]
 pub use crate::{

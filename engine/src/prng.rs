@@ -8,6 +8,10 @@ use rand_xoshiro::{SplitMix64, Xoshiro256PlusPlus};
 
 use crate::digest::mix;
 
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::TickTrials as Throw;
+
 /// The child seeds, one per subsystem, derived from the run's seed in this order. Append only:
 /// reordering them would change the run that every seed produces.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -76,7 +80,7 @@ impl Stream {
 }
 
 impl Seeds {
-    pub(crate) fn of_mut(&mut self, stream: Stream) -> &mut u64 {
+    pub(crate) fn stream_mut(&mut self, stream: Stream) -> &mut u64 {
         match stream {
             Stream::Network => &mut self.network,
             Stream::Workload => &mut self.workload,
@@ -109,7 +113,7 @@ impl Seeds {
     /// Returns new child seeds, derived from these and `salt`. The swarm seed is kept, because it
     /// determines the run's settings.
     #[must_use]
-    pub fn with_luck(self, salt: u32) -> Self {
+    pub fn reseeded(self, salt: u32) -> Self {
         let reseed = |child_seed| mix(child_seed, u64::from(salt));
         Self {
             network: reseed(self.network),
@@ -164,7 +168,7 @@ pub enum Purpose {
     /// Whether a replica's n-th write is misdirected, and to which slot.
     Misdirect = 17,
     /// Whether a replica's disk starts ignoring fsync in a tick, and for how long.
-    Lie = 18,
+    IgnoreFsync = 18,
     /// Whether a replica's disk becomes slow in a tick, how slow, and for how long.
     Slow = 19,
     /// The n-th parameter of a swarm configuration.
@@ -209,7 +213,7 @@ impl Draw {
     /// arguments.
     #[must_use]
     pub fn keyed(child_seed: u64, purpose: Purpose, key: [u64; 2]) -> Self {
-        Self(first_draw(named(child_seed, purpose, key)))
+        Self(first_draw(stream_seed(child_seed, purpose, key)))
     }
 
     /// Maps the value uniformly to `0..bound`. The range reduction is implemented here, so that a
@@ -235,7 +239,7 @@ impl Draw {
     /// `libm`, because the standard library's logarithm differs between targets.
     #[must_use]
     pub fn exponential(self, mean: u32) -> u64 {
-        let drawn = -libm::log(self.unit()) * f64::from(mean);
+        let drawn = -libm::log(self.unit_interval()) * f64::from(mean);
         #[expect(
             clippy::cast_possible_truncation,
             clippy::cast_sign_loss,
@@ -248,8 +252,8 @@ impl Draw {
     /// Like [`Self::exponential`], but returns at least `min`. Most results below `min` skip the
     /// logarithm, using the bound -ln u <= (1 - u) / u.
     #[must_use]
-    pub fn exponential_from(self, min: u32, mean: u32) -> u64 {
-        let unit = self.unit();
+    pub fn exponential_at_least(self, min: u32, mean: u32) -> u64 {
+        let unit = self.unit_interval();
         if (1.0 - unit) * f64::from(mean) < unit * f64::from(min) {
             return u64::from(min);
         }
@@ -257,7 +261,7 @@ impl Draw {
     }
 
     /// Maps the value uniformly to (0, 1].
-    fn unit(self) -> f64 {
+    fn unit_interval(self) -> f64 {
         (f64::from(self.below(u32::MAX)) + 1.0) / f64::from(u32::MAX)
     }
 }
@@ -266,9 +270,9 @@ impl Draw {
 /// Usually none does. A trial fires exactly when `Rng::keyed_if_fires` returns a stream for `[tick,
 /// key]`.
 #[derive(Clone, Copy, Debug)]
-pub struct Throw(u64);
+pub struct TickTrials(u64);
 
-impl Throw {
+impl TickTrials {
     #[must_use]
     pub fn of(child_seed: u64, purpose: Purpose, tick: u64) -> Self {
         Self(mix(mix(child_seed, purpose as u64), tick))
@@ -277,7 +281,7 @@ impl Throw {
     /// Whether the trial with this key fires, given a probability of `per_million` ppm.
     #[must_use]
     #[inline]
-    pub fn strikes(self, key: u64, per_million: u32) -> bool {
+    pub fn fires(self, key: u64, per_million: u32) -> bool {
         per_million > 0 && Draw(first_draw(mix(self.0, key))).chance(per_million)
     }
 }
@@ -287,7 +291,7 @@ impl Rng {
     #[must_use]
     pub fn keyed(child_seed: u64, purpose: Purpose, key: [u64; 2]) -> Self {
         Self {
-            generator: seeded(named(child_seed, purpose, key)),
+            generator: seeded(stream_seed(child_seed, purpose, key)),
         }
     }
 
@@ -298,7 +302,7 @@ impl Rng {
     /// the stream. A probability of zero draws nothing.
     #[must_use]
     #[inline]
-    pub fn strike(
+    pub fn keyed_if_fires(
         child_seed: u64,
         purpose: Purpose,
         key: [u64; 2],
@@ -307,18 +311,18 @@ impl Rng {
         if per_million == 0 {
             return None;
         }
-        Self::draw_strike(child_seed, purpose, key, per_million)
+        Self::run_trial(child_seed, purpose, key, per_million)
     }
 
     /// Out of line, so that a disabled fault costs its caller only a comparison.
     #[inline(never)]
-    fn draw_strike(
+    fn run_trial(
         child_seed: u64,
         purpose: Purpose,
         key: [u64; 2],
         per_million: u32,
     ) -> Option<Self> {
-        let seed = named(child_seed, purpose, key);
+        let seed = stream_seed(child_seed, purpose, key);
         let fires = Draw(first_draw(seed)).chance(per_million);
         fires.then(|| {
             let mut generator = seeded(seed);
@@ -362,7 +366,7 @@ impl Rng {
 const MILLION: u32 = 1_000_000;
 
 #[inline]
-fn named(child_seed: u64, purpose: Purpose, key: [u64; 2]) -> u64 {
+fn stream_seed(child_seed: u64, purpose: Purpose, key: [u64; 2]) -> u64 {
     mix(mix(mix(child_seed, purpose as u64), key[0]), key[1])
 }
 
@@ -407,16 +411,16 @@ mod tests {
     fn fast_probability_trials_match_the_full_stream() {
         let mut strikes = 0;
         for key in 0..10_000 {
-            let mut stream = Rng::keyed(3, Purpose::Lie, [key, 7]);
+            let mut stream = Rng::keyed(3, Purpose::IgnoreFsync, [key, 7]);
             let expected = stream.chance(250_000).then(|| stream.next_u64());
-            let fired = Rng::strike(3, Purpose::Lie, [key, 7], 250_000);
+            let fired = Rng::keyed_if_fires(3, Purpose::IgnoreFsync, [key, 7], 250_000);
             assert_eq!(fired.map(|mut rng| rng.next_u64()), expected, "{key}");
-            let trials = Throw::of(3, Purpose::Lie, key);
-            assert_eq!(trials.strikes(7, 250_000), expected.is_some(), "{key}");
+            let trials = TickTrials::of(3, Purpose::IgnoreFsync, key);
+            assert_eq!(trials.fires(7, 250_000), expected.is_some(), "{key}");
             strikes += u32::from(expected.is_some());
         }
         assert!((2_300..2_700).contains(&strikes), "{strikes}");
-        assert!(Rng::strike(3, Purpose::Lie, [0, 7], 0).is_none());
+        assert!(Rng::keyed_if_fires(3, Purpose::IgnoreFsync, [0, 7], 0).is_none());
     }
 
     #[test]
@@ -427,7 +431,7 @@ mod tests {
             let drawn = stream.exponential(1_000);
             assert_eq!(draw.exponential(1_000), drawn);
             for min in [0, 1, 300, 1_000, 5_000] {
-                let floored = draw.exponential_from(min, 1_000);
+                let floored = draw.exponential_at_least(min, 1_000);
                 assert_eq!(floored, drawn.max(u64::from(min)), "{key} {min}");
             }
         }

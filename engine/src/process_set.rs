@@ -38,12 +38,12 @@ impl ProcessSet {
 
     /// Iterates over the members, replicas first.
     pub fn iter(self) -> impl Iterator<Item = Process> {
-        members(self.0).filter_map(Process::from_index)
+        set_bit_indices(self.0).filter_map(Process::from_index)
     }
 }
 
 /// Returns the indices of the set bits, in ascending order.
-pub(crate) fn members(mut bits: u32) -> impl Iterator<Item = u8> {
+pub(crate) fn set_bit_indices(mut bits: u32) -> impl Iterator<Item = u8> {
     std::iter::from_fn(move || {
         let index = u8::try_from(bits.trailing_zeros()).ok()?;
         (bits != 0).then(|| {

@@ -17,7 +17,7 @@ use engine::scenario::{Run, Setting, decode, encode, write_acts, write_mutations
 
 /// Settings added after some fixtures were made, each with the value that matches the earlier
 /// behaviour.
-const LATER: [(&str, &str); 14] = [
+const ADDED_SETTINGS: [(&str, &str); 14] = [
     ("cluster-crash", "0"),
     ("cluster-restart", "0"),
     ("offset-quorum", "1"),
@@ -35,7 +35,7 @@ const LATER: [(&str, &str); 14] = [
 ];
 
 /// Lists every value of a run. Defaults are included, so that a changed default is detected.
-fn meaning(run: &Run) -> String {
+fn describe_run(run: &Run) -> String {
     let mut text = String::new();
     let mut line = |key: &str, value: &str| writeln!(text, "{key} {value}").unwrap();
     line("epoch", &run.epoch.to_string());
@@ -72,7 +72,7 @@ fn meaning(run: &Run) -> String {
 }
 
 /// Loads the fixtures, as a map from name to (link, expected values).
-fn pieces() -> BTreeMap<String, (String, String)> {
+fn fixtures() -> BTreeMap<String, (String, String)> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/links");
     let fixture = |path: &Path| {
         let file = fs::read_to_string(path).unwrap();
@@ -88,7 +88,7 @@ fn pieces() -> BTreeMap<String, (String, String)> {
 
 fn check(name: &str, link: &str, expected: &str) {
     let run = decode(link).unwrap_or_else(|error| panic!("{name}: {error}"));
-    let meaning = meaning(&run);
+    let meaning = describe_run(&run);
     // A link without an epoch takes the epoch of the build that decodes it.
     let names_epoch = link.contains("epoch=");
     for line in expected.lines() {
@@ -113,7 +113,7 @@ fn check(name: &str, link: &str, expected: &str) {
             continue;
         }
         let value = setting.text_for_link(setting.read(&run));
-        let before = LATER.iter().find(|&&(later, _)| later == key);
+        let before = ADDED_SETTINGS.iter().find(|&&(later, _)| later == key);
         let before = before.map_or_else(
             || setting.text_for_link(setting.read(&Run::default())),
             |&(_, value)| value.to_owned(),
@@ -125,7 +125,7 @@ fn check(name: &str, link: &str, expected: &str) {
 
 #[test]
 fn released_links_decode_to_the_same_values() {
-    let all = pieces();
+    let all = fixtures();
     assert!(all.len() >= 154, "fixtures are missing");
     for (name, (link, expected)) in &all {
         check(name, link, expected);
@@ -136,7 +136,7 @@ fn released_links_decode_to_the_same_values() {
 #[test]
 fn epoch_1_fixtures_vary_every_url_key() {
     let mut shown: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    let all = pieces();
+    let all = fixtures();
     let of_epoch_1 = all.iter().filter(|(name, _)| name.starts_with("e1-"));
     for (_, (_, expected)) in of_epoch_1 {
         for line in expected.lines() {
@@ -164,5 +164,5 @@ fn epoch_1_fixtures_vary_every_url_key() {
 fn print_fixture() {
     let link = std::env::var("LINK").expect("LINK=v=1…");
     let run = decode(&link).unwrap_or_else(|error| panic!("{error}"));
-    print!("{link}\n{}", meaning(&run));
+    print!("{link}\n{}", describe_run(&run));
 }

@@ -3,8 +3,8 @@
 
 use engine::frame::frame;
 use engine::ids::Tick;
-use engine::run::Session;
-use engine::scenario::{Awaited, Cursor, decode};
+use engine::run::Simulation;
+use engine::scenario::{Cursor, GroupCondition, decode};
 use engine::trace::Recorder;
 
 const LINKS: [&str; 11] = [
@@ -23,9 +23,9 @@ const LINKS: [&str; 11] = [
 
 #[test]
 fn skipping_idle_ticks_matches_running_every_tick() {
-    let awaited = Awaited::from_text("violation").unwrap();
+    let awaited = GroupCondition::from_text("violation").unwrap();
     for link in LINKS {
-        let session = || Session::new(decode(link).unwrap(), Recorder::default()).unwrap();
+        let session = || Simulation::new(decode(link).unwrap(), Recorder::default()).unwrap();
         let (mut stepped, mut skipping) = (session(), session());
         for end in [1, 17, 160, 911, 1_504, 4_000] {
             // `advance_until` checks its condition after every tick, so it never skips any.
@@ -36,7 +36,7 @@ fn skipping_idle_ticks_matches_running_every_tick() {
                 tick: Tick(end),
                 step: 0,
             });
-            let frame_json = |session: &Session| serde_json::to_string(&frame(session)).unwrap();
+            let frame_json = |session: &Simulation| serde_json::to_string(&frame(session)).unwrap();
             assert_eq!(
                 frame_json(&stepped),
                 frame_json(&skipping),

@@ -5,20 +5,20 @@
 #![expect(clippy::unwrap_used, reason = "a panic shows where a test failed")]
 
 use engine::frame::{ViolationFrame, violations};
-use engine::hunt::MUTANTS;
+use engine::fuzz::MUTANTS;
 use engine::ids::Tick;
-use engine::run::Session;
-use engine::scenario::{BUILT_IN, Run, Telling};
-use engine::trace::{Recorder, Recording, rule_in_brief};
+use engine::run::Simulation;
+use engine::scenario::{BUILT_IN, ParsedStory, Run};
+use engine::trace::{Recorder, Recording, rule_summary};
 use engine::vsr::mutation::Mutations;
 
 /// Ticks to wait for a violation before starting the quiesce phase.
-const STORM_TICKS: u64 = 10_000;
+const FAULT_PHASE_TICKS: u64 = 10_000;
 const WORDS_MAX: usize = 48;
 
 fn first_violation(run: Run) -> Option<ViolationFrame> {
-    let mut session = Session::new(run, Recorder::new(Recording::Nothing, 0)).unwrap();
-    while session.violations().is_empty() && session.cursor().tick < Tick(STORM_TICKS) {
+    let mut session = Simulation::new(run, Recorder::new(Recording::Nothing, 0)).unwrap();
+    while session.violations().is_empty() && session.cursor().tick < Tick(FAULT_PHASE_TICKS) {
         session.advance_ticks(1);
     }
     if session.violations().is_empty() {
@@ -29,11 +29,11 @@ fn first_violation(run: Run) -> Option<ViolationFrame> {
 
 /// Returns each story with the rules to disable: both the story's own list and each set from the
 /// mutation table.
-fn broken_stories() -> Vec<(&'static str, Mutations)> {
+fn mutated_stories() -> Vec<(&'static str, Mutations)> {
     let mut all: Vec<(&str, Mutations)> = BUILT_IN
         .iter()
         .map(|story| {
-            let parsed = Telling::read(story.text).unwrap();
+            let parsed = ParsedStory::read(story.text).unwrap();
             (story.name, parsed.rules.into_iter().collect())
         })
         .filter(|(_, rules): &(_, Mutations)| !rules.is_empty())
@@ -49,7 +49,7 @@ fn broken_stories() -> Vec<(&'static str, Mutations)> {
 
 #[test]
 fn every_story_violation_has_plain_description() {
-    let stories = broken_stories();
+    let stories = mutated_stories();
     assert!(stories.len() > 50);
     let mut problems = Vec::new();
     for (name, rules) in stories {
@@ -68,10 +68,10 @@ fn every_story_violation_has_plain_description() {
             found.violation.property, found.violation.text
         );
         for rule in rules.iter() {
-            let is_named = words.contains(rule_in_brief(rule)) || words.contains(rule.name());
+            let is_named = words.contains(rule_summary(rule)) || words.contains(rule.name());
             assert!(is_named, "{name} does not name {}: {words}", rule.name());
         }
-        let problem = fault_of(words.split(" Disabled rule").next().unwrap());
+        let problem = style_problem(words.split(" Disabled rule").next().unwrap());
         problems
             .extend(problem.map(|problem| format!("{name} without {names}: {problem}: {words}")));
     }
@@ -79,7 +79,7 @@ fn every_story_violation_has_plain_description() {
 }
 
 /// Returns the first style rule that a description breaks, if any.
-fn fault_of(words: &str) -> Option<&'static str> {
+fn style_problem(words: &str) -> Option<&'static str> {
     let parts = || words.split(|c: char| !c.is_alphanumeric());
     let is_code = |part: &str| {
         let number = part.strip_prefix(['I', 'M', 'g', 'v', 'r', 'c']);
@@ -107,6 +107,6 @@ fn style_check_rejects_codes_hashes_and_fragments() {
         ("It is gone", Some("no full stop")),
         ("it is gone.", Some("no capital")),
     ] {
-        assert_eq!(fault_of(words), problem, "{words}");
+        assert_eq!(style_problem(words), problem, "{words}");
     }
 }

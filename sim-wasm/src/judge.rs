@@ -9,7 +9,7 @@ use wasm_bindgen::prelude::*;
 use crate::to_js;
 
 #[derive(Serialize)]
-struct Terms {
+struct ChallengeRules {
     goal: String,
     hold_ticks: u32,
     tools: Vec<&'static str>,
@@ -20,7 +20,7 @@ struct Terms {
 #[wasm_bindgen]
 pub struct Judge {
     judge: engine::judge::Judge,
-    terms: Terms,
+    terms: ChallengeRules,
 }
 
 #[wasm_bindgen]
@@ -35,7 +35,7 @@ impl Judge {
         let fields = fields.split('\n').filter_map(|line| line.split_once(':'));
         let challenge = Challenge::from_fields(fields, setup.cluster)?;
         Ok(Self {
-            terms: Terms {
+            terms: ChallengeRules {
                 goal: goal_text(&challenge),
                 hold_ticks: challenge.hold_ticks,
                 tools: challenge.tools.names().to_vec(),

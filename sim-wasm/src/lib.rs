@@ -13,9 +13,9 @@ pub use compat::{built_in_stories, read_story};
 
 use engine::command::{read_pasted, replay_command};
 use engine::frame::{disk, frame, packets};
-use engine::run::Session;
-use engine::scenario::{Awaited, Run, decode, encode};
-use engine::trace::{Recorder, Recording, SecondFrame, SlowReply, act_in_brief, story_step};
+use engine::run::Simulation;
+use engine::scenario::{GroupCondition, Run, decode, encode};
+use engine::trace::{Recorder, Recording, SecondStats, SlowReply, action_summary, story_step};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 
@@ -39,7 +39,7 @@ fn reserve_memory() {
 /// A running simulation, as seen from JavaScript.
 #[wasm_bindgen]
 pub struct Playground {
-    session: Session,
+    session: Simulation,
 }
 
 #[wasm_bindgen]
@@ -58,7 +58,7 @@ impl Playground {
         reserve_memory();
         let recorder = Recorder::new(Recording::Everything, EVENTS_KEPT);
         Ok(Self {
-            session: Session::new(run, recorder)?,
+            session: Simulation::new(run, recorder)?,
         })
     }
 
@@ -86,7 +86,7 @@ impl Playground {
     /// # Errors
     /// If the text is not a valid condition for this cluster.
     pub fn advance_until(&mut self, condition: &str, ticks_max: u32) -> Result<bool, JsError> {
-        let awaited = Awaited::for_cluster(condition, self.session.run().cluster)?;
+        let awaited = GroupCondition::for_cluster(condition, self.session.run().cluster)?;
         Ok(self.session.advance_until(&awaited, ticks_max))
     }
 
@@ -104,10 +104,10 @@ impl Playground {
     /// # Errors
     /// If the action is invalid for this cluster or impossible now. The run is then unchanged.
     pub fn act(&mut self, act: &str) -> Result<JsValue, JsError> {
-        let act = self.session.press(act)?;
-        to_js(&Acted {
+        let act = self.session.apply_text(act)?;
+        to_js(&AppliedAction {
             act: act.to_string(),
-            words: act_in_brief(act.action),
+            words: action_summary(act.action),
         })
     }
 
@@ -154,7 +154,7 @@ impl Playground {
             return Ok(JsValue::NULL);
         }
         let replica = engine::ids::ReplicaId(replica);
-        to_js(&disk(&self.session, replica, self.session.shown_group()))
+        to_js(&disk(&self.session, replica, self.session.selected_group()))
     }
 
     /// Returns the packets in flight as a flat array, with eleven numbers per packet.
@@ -168,7 +168,7 @@ impl Playground {
     /// # Errors
     /// Only if serialization fails.
     pub fn events(&self, from: f64, max: u32) -> Result<JsValue, JsError> {
-        to_js(&self.session.event_log(number(from), max as usize))
+        to_js(&self.session.event_log(event_number(from), max as usize))
     }
 
     /// Returns up to `max` timeline markers, starting at event number `from`.
@@ -176,7 +176,7 @@ impl Playground {
     /// # Errors
     /// Only if serialization fails.
     pub fn marks(&self, from: f64, max: u32) -> Result<JsValue, JsError> {
-        to_js(&self.session.timeline(number(from), max as usize))
+        to_js(&self.session.timeline(event_number(from), max as usize))
     }
 
     /// Returns `{seconds, slowest}`: statistics per simulated second, and the replies with the
@@ -185,7 +185,7 @@ impl Playground {
     /// # Errors
     /// Only if serialization fails.
     pub fn series(&self) -> Result<JsValue, JsError> {
-        to_js(&Told {
+        to_js(&Series {
             seconds: self.session.stats_per_second(),
             slowest: &self.session.slowest_replies(),
         })
@@ -233,7 +233,7 @@ impl Playground {
     /// Only if serialization fails.
     pub fn story(&self) -> Result<JsValue, JsError> {
         let story = &self.session.run().story;
-        to_js(&StoryTold {
+        to_js(&StorySteps {
             steps: story.actions().iter().map(story_step).collect(),
         })
     }
@@ -263,7 +263,7 @@ pub fn read_link(text: &str) -> Result<JsValue, JsError> {
     let group = pasted.group();
     let found = pasted.found;
     let run = found.run;
-    to_js(&Asked {
+    to_js(&ParsedLink {
         link: found.link,
         passed_over: found.passed_over,
         notes: pasted.notes,
@@ -289,24 +289,24 @@ pub fn read_link(text: &str) -> Result<JsValue, JsError> {
 }
 
 #[derive(Serialize)]
-struct Told<'a> {
-    seconds: Vec<SecondFrame>,
+struct Series<'a> {
+    seconds: Vec<SecondStats>,
     slowest: &'a [SlowReply],
 }
 
 #[derive(Serialize)]
-struct Acted {
+struct AppliedAction {
     act: String,
     words: String,
 }
 
 #[derive(Serialize)]
-struct StoryTold {
+struct StorySteps {
     steps: Vec<String>,
 }
 
 #[derive(Serialize)]
-struct Asked {
+struct ParsedLink {
     link: String,
     passed_over: Option<String>,
     notes: Vec<String>,
@@ -346,7 +346,7 @@ pub fn default_link() -> String {
     clippy::cast_sign_loss,
     reason = "event numbers are whole, not negative and below 2^53"
 )]
-fn number(from: f64) -> u64 {
+fn event_number(from: f64) -> u64 {
     from as u64
 }
 

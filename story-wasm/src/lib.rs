@@ -1,7 +1,7 @@
 //! The story parser for the page and the site build. It is separate from `sim-wasm`, so that only
 //! visitors who open a custom story download it. Every export returns JSON text.
 
-use engine::scenario::{Card, Field, Formatted, StoryProblem, Telling, decode, encode};
+use engine::scenario::{Card, Field, Formatted, ParsedStory, StoryProblem, decode, encode};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 
@@ -11,7 +11,9 @@ use wasm_bindgen::prelude::*;
 /// If the text is too long, or lacks a title or cards.
 #[wasm_bindgen]
 pub fn read_story(text: &str) -> Result<String, JsError> {
-    Ok(serde_json::to_string(&Story::of(&Telling::read(text)?))?)
+    Ok(serde_json::to_string(&Story::of(&ParsedStory::read(
+        text,
+    )?))?)
 }
 
 /// Returns the terms that the story editor offers for autocompletion.
@@ -61,7 +63,7 @@ struct Problem {
 }
 
 /// The errors, then the warnings.
-fn problems(story: &Telling) -> Vec<Problem> {
+fn problems(story: &ParsedStory) -> Vec<Problem> {
     let errors = story.problems.iter().map(|error| (error.clone(), false));
     let warnings = story.warnings().into_iter().map(|warning| (warning, true));
     let all = errors.chain(warnings);
@@ -70,7 +72,7 @@ fn problems(story: &Telling) -> Vec<Problem> {
 }
 
 impl<'a> Story<'a> {
-    fn of(story: &'a Telling) -> Self {
+    fn of(story: &'a ParsedStory) -> Self {
         Self {
             title: &story.title,
             hook: &story.hook,

@@ -18,7 +18,7 @@ use std::time::Instant;
 const ROUNDS: usize = 7;
 
 /// The exit code of a binary that does not support the given arguments.
-const REFUSED: i32 = 2;
+const USAGE_ERROR: i32 = 2;
 
 /// Benchmarks as (name, share link, seeds). Each seed replaces `{}` in the link.
 const CASES: &[(&str, &str, &[u32])] = &[
@@ -43,11 +43,14 @@ const CASES: &[(&str, &str, &[u32])] = &[
 ];
 
 /// Fallback arguments that Apache Iggy's simulator also accepts.
-const COMMON: &[&str] = &["--seed", "211", "--ticks", "100000"];
+const FALLBACK_ARGUMENTS: &[&str] = &["--seed", "211", "--ticks", "100000"];
 
 /// Times both binaries and prints the speed ratios.
 pub(crate) fn run(project: &Project, named: &str) -> Result<(), Failure> {
-    let (ours, other) = (program::here(project)?, program::of(project, named)?);
+    let (ours, other) = (
+        program::build_current(project)?,
+        program::resolve(project, named)?,
+    );
     println!(
         "{:<12} {:>10} {:>10}   times as fast, median of {ROUNDS} (lowest to highest)",
         "whole runs", "this s", "other s"
@@ -68,9 +71,12 @@ pub(crate) fn run(project: &Project, named: &str) -> Result<(), Failure> {
             None => needs_fallback = true,
         }
     }
-    let line: Vec<String> = COMMON.iter().map(|&word| word.to_owned()).collect();
+    let line: Vec<String> = FALLBACK_ARGUMENTS
+        .iter()
+        .map(|&word| word.to_owned())
+        .collect();
     if needs_fallback && let Some(rounds) = compare(&ours, &other, &[line])? {
-        println!("{}", row(&COMMON.join(" "), &rounds));
+        println!("{}", row(&FALLBACK_ARGUMENTS.join(" "), &rounds));
     }
     if let Some(commit) = program::commit_of(project, named)
         && let Some(site) = epochs::site_of(project, &commit)?
@@ -128,7 +134,7 @@ fn time(program: &Path, lines: &[Vec<String>]) -> Result<Option<f64>, Failure> {
         let status = command.status().map_err(|error| {
             Failure::work(format!("cannot start {}: {error}", program.display()))
         })?;
-        if status.code() == Some(REFUSED) {
+        if status.code() == Some(USAGE_ERROR) {
             return Ok(None);
         }
     }

@@ -6,7 +6,7 @@
 use crate::cache;
 use crate::cargo;
 use crate::failure::Failure;
-use crate::files::{self, unusable};
+use crate::files::{self, io_failure};
 use crate::process;
 use crate::program;
 use crate::project::Project;
@@ -44,7 +44,7 @@ pub(crate) fn check(project: &Project) -> Result<Tally, Failure> {
 
 /// The release and the probes share a target directory, so their dependencies are checked once.
 fn cargo_in(project: &Project, folder: &Path) -> Command {
-    let mut command = cargo::elsewhere(folder);
+    let mut command = cargo::isolated(folder);
     command.env("CARGO_TARGET_DIR", target(project));
     command.env("CARGO_PROFILE_DEV_OPT_LEVEL", "0");
     command.env("CARGO_PROFILE_DEV_DEBUG", "false");
@@ -87,9 +87,9 @@ fn write_manifest(project: &Project, folder: &Path) -> Result<(), Failure> {
         wasm-bindgen = "0.2"
         "#
     );
-    files::make(folder)?;
+    files::create_dir(folder)?;
     fs::write(folder.join("Cargo.toml"), manifest)
         .and_then(|()| fs::copy(project.root().join("Cargo.lock"), folder.join("Cargo.lock")))
         .map(drop)
-        .map_err(|error| unusable("write", folder, &error))
+        .map_err(|error| io_failure("write", folder, &error))
 }

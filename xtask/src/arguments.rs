@@ -28,7 +28,7 @@ impl Arguments {
         };
         match text.parse() {
             Ok(number) => Ok(Some(number)),
-            Err(_) => Err(self.refusal(&format!(
+            Err(_) => Err(self.usage_error(&format!(
                 "{flag} takes a number from 0 to {}, not `{text}`",
                 u16::MAX
             ))),
@@ -36,7 +36,7 @@ impl Arguments {
     }
 
     /// Consumes every argument that is not a flag.
-    pub(crate) fn plain_words(&mut self) -> Vec<String> {
+    pub(crate) fn positionals(&mut self) -> Vec<String> {
         let (flags, plain) = std::mem::take(&mut self.words)
             .into_iter()
             .partition(|word| word.starts_with('-'));
@@ -48,11 +48,11 @@ impl Arguments {
     pub(crate) fn finish(self) -> Result<(), Failure> {
         match self.words.first() {
             None => Ok(()),
-            Some(word) => Err(self.refusal(&format!("unknown argument `{word}`"))),
+            Some(word) => Err(self.usage_error(&format!("unknown argument `{word}`"))),
         }
     }
 
-    pub(crate) fn refusal(&self, problem: &str) -> Failure {
+    pub(crate) fn usage_error(&self, problem: &str) -> Failure {
         Failure::usage(format!(
             "{problem}; see `cargo xtask {} --help`",
             self.command
@@ -69,7 +69,7 @@ impl Arguments {
             return Ok(None);
         };
         if at + 1 == self.words.len() {
-            return Err(self.refusal(&format!("{flag} takes a value")));
+            return Err(self.usage_error(&format!("{flag} takes a value")));
         }
         self.words.remove(at);
         Ok(Some(self.words.remove(at)))
@@ -118,7 +118,7 @@ mod tests {
     #[test]
     fn taking_positionals_leaves_flags() {
         let mut given = arguments(&["native", "--check", "golden"]);
-        assert_eq!(given.plain_words(), ["native", "golden"]);
+        assert_eq!(given.positionals(), ["native", "golden"]);
         assert!(given.flag("--check"));
         assert_eq!(given.finish(), Ok(()));
     }

@@ -33,7 +33,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     let other = arguments.value("--against")?;
     let (counts, bless) = (arguments.flag("--count"), arguments.flag("--bless"));
     if bless && !counts {
-        return Err(arguments.refusal("--bless requires --count"));
+        return Err(arguments.usage_error("--bless requires --count"));
     }
     arguments.finish()?;
     if let Some(other) = other {

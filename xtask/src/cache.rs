@@ -1,7 +1,7 @@
 //! The per-user cache of build products, shared between checkouts.
 
 use crate::failure::Failure;
-use crate::files::{self, unusable};
+use crate::files::{self, io_failure};
 use std::env;
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -22,18 +22,18 @@ pub(crate) fn folder<E: From<Failure>>(
     if is_valid(&path) {
         return Ok(path);
     }
-    files::make(&cache)?;
+    files::create_dir(&cache)?;
     // A concurrent process waits here and reuses the result. On a network file system without
     // locks, both build it.
     let lock_path = cache.join(format!("{name}.lock"));
-    let lock = File::create(&lock_path).map_err(|error| unusable("write", &lock_path, &error))?;
+    let lock = File::create(&lock_path).map_err(|error| io_failure("write", &lock_path, &error))?;
     let _ = lock.lock();
     if is_valid(&path) {
         return Ok(path);
     }
     let temporary = cache.join(format!("{name}.new"));
     files::remove(&temporary)?;
-    files::make(&temporary)?;
+    files::create_dir(&temporary)?;
     let outcome = make(&temporary).and_then(|made| Ok(files::replace(&path, &made)?));
     let removed = files::remove(&temporary);
     outcome?;

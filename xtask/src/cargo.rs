@@ -15,14 +15,14 @@ const BUILD_SETTINGS: [&str; 6] = [
     "RUSTFLAGS",
 ];
 
-pub(crate) fn here(project: &Project) -> Command {
+pub(crate) fn in_workspace(project: &Project) -> Command {
     let mut command = Command::new("cargo");
     command.current_dir(project.root());
     command
 }
 
 /// Returns a `cargo` command for another project's folder, without this workspace's build settings.
-pub(crate) fn elsewhere(folder: &Path) -> Command {
+pub(crate) fn isolated(folder: &Path) -> Command {
     let mut command = Command::new("cargo");
     command.current_dir(folder);
     for name in BUILD_SETTINGS {

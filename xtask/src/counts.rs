@@ -2,8 +2,8 @@
 //! machine. `cli/instructions.txt` holds the baseline. A higher count never fails the command.
 
 use crate::failure::Failure;
-use crate::files::unusable;
-use crate::process::answer;
+use crate::files::io_failure;
+use crate::process::stdout_of;
 use crate::program;
 use crate::project::Project;
 use std::fs;
@@ -26,14 +26,14 @@ const CASES: &[(&str, &str)] = &[
 ];
 
 /// Smaller changes from the baseline are treated as noise.
-const MOVED_PERCENT: f64 = 5.0;
+const NOISE_PERCENT: f64 = 5.0;
 
 /// Counts the instructions of every case. Returns `None` if valgrind is not installed.
 pub(crate) fn count(project: &Project) -> Result<Option<Vec<(&'static str, u64)>>, Failure> {
-    if answer(Command::new("valgrind").arg("--version")).is_none() {
+    if stdout_of(Command::new("valgrind").arg("--version")).is_none() {
         return Ok(None);
     }
-    let program = program::here(project)?;
+    let program = program::build_current(project)?;
     let count = |&(case, link): &(&'static str, &str)| Ok((case, instructions(&program, link)?));
     CASES.iter().map(count).collect::<Result<_, _>>().map(Some)
 }
@@ -58,8 +58,8 @@ fn instructions(program: &Path, link: &str) -> Result<u64, Failure> {
 
 /// Compares the counts with the baseline, one line per case.
 pub(crate) fn report(project: &Project, counts: &[(&str, u64)]) -> Result<Vec<String>, Failure> {
-    let path = place(project);
-    let baseline = fs::read_to_string(&path).map_err(|error| unusable("read", &path, &error))?;
+    let path = baseline_path(project);
+    let baseline = fs::read_to_string(&path).map_err(|error| io_failure("read", &path, &error))?;
     Ok(counts
         .iter()
         .map(|&(case, count)| line(case, count, &baseline))
@@ -75,7 +75,7 @@ fn line(case: &str, count: u64, baseline: &str) -> String {
     };
     #[expect(clippy::cast_precision_loss, reason = "a share for people")]
     let percent = (count as f64 / before as f64 - 1.0) * 100.0;
-    let moved = if percent.abs() < MOVED_PERCENT {
+    let moved = if percent.abs() < NOISE_PERCENT {
         "as before".to_owned()
     } else {
         format!("{percent:+.0} %: write it down with `cargo xtask bench --count --bless`")
@@ -92,11 +92,11 @@ pub(crate) fn bless(project: &Project, counts: &[(&str, u64)]) -> Result<(), Fai
         .iter()
         .map(|(case, count)| format!("{case} {count}\n"))
         .collect();
-    let path = place(project);
-    fs::write(&path, text).map_err(|error| unusable("write", &path, &error))
+    let path = baseline_path(project);
+    fs::write(&path, text).map_err(|error| io_failure("write", &path, &error))
 }
 
-fn place(project: &Project) -> PathBuf {
+fn baseline_path(project: &Project) -> PathBuf {
     project.root().join("cli/instructions.txt")
 }
 

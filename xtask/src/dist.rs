@@ -22,8 +22,8 @@ Each is built once from its own commit and cached.
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
     let epoch = arguments.number("--epoch")?;
     let address = arguments.value("--address")?;
-    if let Some(wrong) = address.as_deref().filter(|text| !is_web_address(text)) {
-        return Err(arguments.refusal(&format!(
+    if let Some(wrong) = address.as_deref().filter(|text| !is_http_url(text)) {
+        return Err(arguments.usage_error(&format!(
             "--address takes the site's URL, such as https://example.org/vsr/, not `{wrong}`"
         )));
     }
@@ -36,21 +36,21 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     let index = project.dist().join("index.html");
     let html = fs::read_to_string(&index)
         .map_err(|error| Failure::work(format!("cannot read {}: {error}", index.display())))?;
-    if let Some(address) = rooted_address(&html) {
+    if let Some(address) = root_relative_url(&html) {
         return Err(Failure::work(format!(
             "dist/index.html refers to `{address}`, which a host that serves the page under a path does not have"
         )));
     }
     if let Some(address) = address {
-        fs::write(&index, with_address(&html, &address))
-            .map_err(|error| files::unusable("write", &index, &error))?;
+        fs::write(&index, with_absolute_preview_url(&html, &address))
+            .map_err(|error| files::io_failure("write", &index, &error))?;
     }
     epochs::publish_all(project, &project.dist(), epochs::Build::Release)?;
     println!("the site is in {}", project.dist().display());
     Ok(())
 }
 
-fn is_web_address(text: &str) -> bool {
+fn is_http_url(text: &str) -> bool {
     let rest = text
         .strip_prefix("https://")
         .or_else(|| text.strip_prefix("http://"));
@@ -61,7 +61,7 @@ fn is_web_address(text: &str) -> bool {
 
 /// Makes the preview image's URL absolute, because link preview crawlers do not resolve relative
 /// URLs.
-fn with_address(html: &str, address: &str) -> String {
+fn with_absolute_preview_url(html: &str, address: &str) -> String {
     let folder = address.trim_end_matches('/');
     html.replace(
         "content=\"./preview.png\"",
@@ -70,7 +70,7 @@ fn with_address(html: &str, address: &str) -> String {
 }
 
 /// Returns the first URL in `html` that starts with `/`.
-fn rooted_address(html: &str) -> Option<&str> {
+fn root_relative_url(html: &str) -> Option<&str> {
     ["href=\"/", "src=\"/"].iter().find_map(|opening| {
         let at = html.find(opening)? + opening.len() - 1;
         html[at..].split('"').next()
@@ -79,31 +79,31 @@ fn rooted_address(html: &str) -> Option<&str> {
 
 #[cfg(test)]
 mod tests {
-    use super::{is_web_address, rooted_address, with_address};
+    use super::{is_http_url, root_relative_url, with_absolute_preview_url};
 
     #[test]
     fn preview_image_url_is_absolute() {
         let html = "<meta property=\"og:image\" content=\"./preview.png\" />";
         for address in ["https://example.org/vsr", "https://example.org/vsr/"] {
-            assert!(is_web_address(address));
+            assert!(is_http_url(address));
             assert_eq!(
-                with_address(html, address),
+                with_absolute_preview_url(html, address),
                 "<meta property=\"og:image\" content=\"https://example.org/vsr/preview.png\" />"
             );
         }
         for wrong in ["example.org", "https://", "https://a b", "https://a\"b"] {
-            assert!(!is_web_address(wrong), "{wrong}");
+            assert!(!is_http_url(wrong), "{wrong}");
         }
     }
 
     #[test]
     fn root_relative_url_is_detected() {
         assert_eq!(
-            rooted_address("<script src=\"/app.js\"></script>"),
+            root_relative_url("<script src=\"/app.js\"></script>"),
             Some("/app.js")
         );
         assert_eq!(
-            rooted_address("<link href=\"./style.css\"><a href=\"#v=1\">"),
+            root_relative_url("<link href=\"./style.css\"><a href=\"#v=1\">"),
             None
         );
     }

@@ -5,8 +5,8 @@
 use crate::cache;
 use crate::cargo;
 use crate::failure::Failure;
-use crate::files::{self, unusable};
-use crate::process::{self, answer};
+use crate::files::{self, io_failure};
+use crate::process::{self, stdout_of};
 use crate::program;
 use crate::project::Project;
 use crate::site::EPOCHS;
@@ -65,7 +65,7 @@ impl From<Missing> for Failure {
 /// The earlier epochs, as listed in `engine/epochs.txt`.
 fn released(project: &Project) -> Result<Vec<Epoch>, Failure> {
     let path = project.root().join("engine/epochs.txt");
-    let text = fs::read_to_string(&path).map_err(|error| unusable("read", &path, &error))?;
+    let text = fs::read_to_string(&path).map_err(|error| io_failure("read", &path, &error))?;
     read_list(&text).ok_or_else(|| {
         Failure::work("engine/epochs.txt has a line that is not `EPOCH COMMIT`, as `1 ad4e52...`")
     })
@@ -120,7 +120,7 @@ fn cached_site(project: &Project, epoch: &Epoch, kind: Build) -> Result<PathBuf,
 fn publish(project: &Project, epoch: &Epoch, dist: &Path, kind: Build) -> Result<(), Missing> {
     let site = cached_site(project, epoch, kind)?;
     let folder = dist.join(EPOCHS);
-    files::make(&folder)?;
+    files::create_dir(&folder)?;
     let part = folder.join(format!("{}.part", epoch.number));
     files::remove(&part)?;
     files::copy(&site, &part)?;
@@ -133,7 +133,7 @@ fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result
     let number = epoch.number;
     program::export(project, &epoch.commit, source)?;
     eprintln!("epoch {number} is not cached: building it once into your cache folder");
-    let mut command = cargo::elsewhere(source);
+    let mut command = cargo::isolated(source);
     command.args(["xtask", "dist"]);
     // The dev profile builds only its xtask.
     command.env("CARGO_PROFILE_DEV_OPT_LEVEL", "0");
@@ -171,7 +171,7 @@ fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result
 
 fn require_history(project: &Project, epoch: &Epoch) -> Result<(), Missing> {
     let git = |arguments: &[&str]| {
-        answer(
+        stdout_of(
             Command::new("git")
                 .args(arguments)
                 .current_dir(project.root()),

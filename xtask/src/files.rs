@@ -5,8 +5,8 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
-pub(crate) fn make(folder: &Path) -> Result<(), Failure> {
-    fs::create_dir_all(folder).map_err(|error| unusable("make", folder, &error))
+pub(crate) fn create_dir(folder: &Path) -> Result<(), Failure> {
+    fs::create_dir_all(folder).map_err(|error| io_failure("make", folder, &error))
 }
 
 /// Removes a file, or a folder recursively. A missing path is not an error.
@@ -18,7 +18,7 @@ pub(crate) fn remove(path: &Path) -> Result<(), Failure> {
     };
     match outcome {
         Err(error) if error.kind() != io::ErrorKind::NotFound => {
-            Err(unusable("remove", path, &error))
+            Err(io_failure("remove", path, &error))
         }
         _ => Ok(()),
     }
@@ -27,7 +27,7 @@ pub(crate) fn remove(path: &Path) -> Result<(), Failure> {
 /// Moves `from` to `to`, replacing anything there. Both must be on the same file system.
 pub(crate) fn replace(to: &Path, from: &Path) -> Result<(), Failure> {
     remove(to)?;
-    fs::rename(from, to).map_err(|error| unusable("write", to, &error))
+    fs::rename(from, to).map_err(|error| io_failure("write", to, &error))
 }
 
 /// Copies a file, or a folder recursively.
@@ -35,9 +35,9 @@ pub(crate) fn copy(from: &Path, to: &Path) -> Result<(), Failure> {
     if !from.is_dir() {
         return fs::copy(from, to)
             .map(|_| ())
-            .map_err(|error| unusable("write", to, &error));
+            .map_err(|error| io_failure("write", to, &error));
     }
-    make(to)?;
+    create_dir(to)?;
     for name in names(from)? {
         copy(&from.join(&name), &to.join(&name))?;
     }
@@ -46,7 +46,7 @@ pub(crate) fn copy(from: &Path, to: &Path) -> Result<(), Failure> {
 
 /// Returns the sorted names of the entries in `folder`.
 pub(crate) fn names(folder: &Path) -> Result<Vec<String>, Failure> {
-    let unreadable = |error| unusable("read", folder, &error);
+    let unreadable = |error| io_failure("read", folder, &error);
     let entries = fs::read_dir(folder).map_err(unreadable)?;
     let name = |entry: io::Result<fs::DirEntry>| {
         entry.map(|entry| entry.file_name().to_string_lossy().into_owned())
@@ -59,7 +59,7 @@ pub(crate) fn names(folder: &Path) -> Result<Vec<String>, Failure> {
     Ok(names)
 }
 
-pub(crate) fn unusable(verb: &str, path: &Path, error: &io::Error) -> Failure {
+pub(crate) fn io_failure(verb: &str, path: &Path, error: &io::Error) -> Failure {
     Failure::work(format!("cannot {verb} {}: {error}", path.display()))
 }
 
@@ -71,8 +71,8 @@ mod tests {
     fn replace_removes_old_contents() {
         let base = std::env::temp_dir().join(format!("vsr-files-{}", std::process::id()));
         let (from, copied, to) = (base.join("from"), base.join("copied"), base.join("place"));
-        make(&from.join("fonts")).expect("writable");
-        make(&to.join("gone")).expect("writable");
+        create_dir(&from.join("fonts")).expect("writable");
+        create_dir(&to.join("gone")).expect("writable");
         fs::write(from.join("fonts/a"), "font").expect("writable");
         copy(&from, &copied).expect("copied");
         replace(&to, &copied).expect("replaced");

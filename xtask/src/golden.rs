@@ -3,7 +3,7 @@
 use crate::arguments::Arguments;
 use crate::failure::Failure;
 use crate::project::Project;
-use crate::setup::{self, Needs, Ready};
+use crate::setup::{self, Needs, ToolPaths};
 use crate::site::{self, Profile};
 use crate::table;
 use crate::tally::Tally;
@@ -34,6 +34,6 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
 }
 
 /// Compares the hashes on all platforms. The site must already be built.
-pub(crate) fn compare(project: &Project, ready: &Ready) -> Result<Tally, Failure> {
+pub(crate) fn compare(project: &Project, ready: &ToolPaths) -> Result<Tally, Failure> {
     table::compare(project, ready, "golden", &[])
 }

@@ -21,7 +21,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     let seconds = arguments.number("--seconds")?;
     let is_json = arguments.flag("--json");
     arguments.finish()?;
-    let mut command = cargo::here(project);
+    let mut command = cargo::in_workspace(project);
     let build = "run --quiet --release --package cli --bin workload-fuzz -- mutants";
     command.args(build.split(' '));
     for (flag, number) in [("--sweep", sweep), ("--seconds", seconds)] {

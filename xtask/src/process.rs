@@ -9,7 +9,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 /// Interval between progress lines of a long-running command.
-const SIGN_OF_LIFE_SECONDS: u64 = 20;
+const PROGRESS_SECONDS: u64 = 20;
 const POLL: Duration = Duration::from_millis(100);
 const LOG_TAIL_LINES: usize = 40;
 
@@ -23,13 +23,13 @@ pub(crate) fn run(what: &str, command: &mut Command) -> Result<(), Failure> {
     } else {
         Err(Failure::work(format!(
             "{what} failed ({status}): {}",
-            shown(command)
+            command_line(command)
         )))
     }
 }
 
 /// Returns the trimmed stdout of `command`, or `None` if it cannot start or fails.
-pub(crate) fn answer(command: &mut Command) -> Option<String> {
+pub(crate) fn stdout_of(command: &mut Command) -> Option<String> {
     let output = command
         .stdin(Stdio::null())
         .stderr(Stdio::null())
@@ -65,7 +65,7 @@ pub(crate) fn run_reading(
     } else {
         Err(Failure::work(format!(
             "{what} failed ({status}): {}",
-            shown(command)
+            command_line(command)
         )))
     }
 }
@@ -110,25 +110,25 @@ pub(crate) fn run_logged(
                 )));
             }
         }
-        if started.elapsed().as_secs() / SIGN_OF_LIFE_SECONDS > reports {
-            reports = started.elapsed().as_secs() / SIGN_OF_LIFE_SECONDS;
+        if started.elapsed().as_secs() / PROGRESS_SECONDS > reports {
+            reports = started.elapsed().as_secs() / PROGRESS_SECONDS;
             let last = tail(log, 1);
             eprintln!(
                 "{what}: {} so far: {}",
-                seconds(started.elapsed()),
+                format_duration(started.elapsed()),
                 last.trim()
             );
         }
     };
     if status.success() {
-        eprintln!("{what}: done in {}", seconds(started.elapsed()));
+        eprintln!("{what}: done in {}", format_duration(started.elapsed()));
         return Ok(started.elapsed());
     }
     Err(failed_with_log(what, command, &status, log))
 }
 
 /// Formats a duration, such as `1.5 s` or `2 min 05 s`.
-pub(crate) fn seconds(span: Duration) -> String {
+pub(crate) fn format_duration(span: Duration) -> String {
     let whole = span.as_secs();
     if whole >= 60 {
         format!("{} min {:02} s", whole / 60, whole % 60)
@@ -152,7 +152,7 @@ fn duplicate(file: &File, log: &Path) -> Result<File, Failure> {
 fn failed_with_log(what: &str, command: &Command, status: &ExitStatus, log: &Path) -> Failure {
     Failure::work(format!(
         "{what} failed ({status}): {}\n{}\n(the whole log: {})",
-        shown(command),
+        command_line(command),
         tail(log, LOG_TAIL_LINES),
         log.display()
     ))
@@ -172,7 +172,7 @@ fn cannot_start(what: &str, command: &Command, error: &std::io::Error) -> Failur
     ))
 }
 
-fn shown(command: &Command) -> String {
+fn command_line(command: &Command) -> String {
     let words = std::iter::once(command.get_program()).chain(command.get_args());
     words
         .map(|word| word.to_string_lossy())
@@ -186,13 +186,16 @@ mod tests {
 
     #[test]
     fn duration_is_formatted_in_seconds_or_minutes() {
-        assert_eq!(seconds(Duration::from_millis(1500)), "1.5 s");
-        assert_eq!(seconds(Duration::from_secs(125)), "2 min 05 s");
+        assert_eq!(format_duration(Duration::from_millis(1500)), "1.5 s");
+        assert_eq!(format_duration(Duration::from_secs(125)), "2 min 05 s");
     }
 
     #[test]
     fn missing_program_has_no_output() {
-        assert_eq!(answer(&mut Command::new("no-such-program-anywhere")), None);
+        assert_eq!(
+            stdout_of(&mut Command::new("no-such-program-anywhere")),
+            None
+        );
     }
 
     #[test]

@@ -3,8 +3,8 @@
 use crate::cache;
 use crate::cargo;
 use crate::failure::Failure;
-use crate::files::{self, unusable};
-use crate::process::{self, answer};
+use crate::files::{self, io_failure};
+use crate::process::{self, stdout_of};
 use crate::project::Project;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -20,8 +20,8 @@ pub(crate) fn inside(folder: &Path) -> PathBuf {
 }
 
 /// Builds this checkout's binary and returns its path.
-pub(crate) fn here(project: &Project) -> Result<PathBuf, Failure> {
-    let mut command = cargo::here(project);
+pub(crate) fn build_current(project: &Project) -> Result<PathBuf, Failure> {
+    let mut command = cargo::in_workspace(project);
     command.args(["build", "--quiet", "--release", "--package", "cli"]);
     command.args(["--message-format=json-render-diagnostics"]);
     let output = command.stderr(std::process::Stdio::inherit()).output();
@@ -40,10 +40,10 @@ pub(crate) fn here(project: &Project) -> Result<PathBuf, Failure> {
 
 /// Resolves `named` to a binary: an existing file, or else a commit, whose binary is built once and
 /// cached.
-pub(crate) fn of(project: &Project, named: &str) -> Result<PathBuf, Failure> {
+pub(crate) fn resolve(project: &Project, named: &str) -> Result<PathBuf, Failure> {
     let path = Path::new(named);
     if path.is_file() {
-        return fs::canonicalize(path).map_err(|error| unusable("read", path, &error));
+        return fs::canonicalize(path).map_err(|error| io_failure("read", path, &error));
     }
     let Some(commit) = commit_of(project, named) else {
         return Err(Failure::usage(format!(
@@ -63,21 +63,21 @@ pub(crate) fn commit_of(project: &Project, named: &str) -> Option<String> {
     git.args(["rev-parse", "--verify", "--quiet", "--end-of-options"]);
     git.arg(format!("{named}^{{commit}}"))
         .current_dir(project.root());
-    answer(&mut git)
+    stdout_of(&mut git)
 }
 
 fn build(project: &Project, commit: &str, source: &Path) -> Result<PathBuf, Failure> {
     export(project, commit, source)?;
-    let mut command = cargo::elsewhere(source);
+    let mut command = cargo::isolated(source);
     command.args(["build", "--release", "--package", "cli"]);
     // Use the toolchain that the commit's own toolchain file pins.
     command.env_remove("RUSTUP_TOOLCHAIN");
     let log = project.scratch().join("other-program.log");
     process::run_logged(&format!("building {NAME} of {commit}"), &mut command, &log)?;
     let kept = source.join("kept");
-    files::make(&kept)?;
+    files::create_dir(&kept)?;
     let (from, to) = (inside(&source.join("target/release")), inside(&kept));
-    fs::copy(&from, &to).map_err(|error| unusable("copy", &from, &error))?;
+    fs::copy(&from, &to).map_err(|error| io_failure("copy", &from, &error))?;
     Ok(kept)
 }
 

@@ -5,7 +5,7 @@ use crate::failure::Failure;
 use crate::files;
 use crate::process;
 use crate::project::{Project, WASM_TARGET};
-use crate::setup::Ready;
+use crate::setup::ToolPaths;
 use std::env;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
@@ -47,19 +47,19 @@ pub(crate) enum Profile {
 }
 
 /// Builds the current site into `dist/`, keeping the sites of earlier epochs.
-pub(crate) fn build(project: &Project, ready: &Ready, profile: Profile) -> Result<(), Failure> {
+pub(crate) fn build(project: &Project, ready: &ToolPaths, profile: Profile) -> Result<(), Failure> {
     let dist = project.dist();
     let stage = dist.join(STAGE);
     files::remove(&stage)?;
-    files::make(&stage)?;
+    files::create_dir(&stage)?;
     build_into(project, ready, profile, &stage)?;
-    put_in_place(&dist, &stage)
+    promote_stage(&dist, &stage)
 }
 
 /// Compiles the engine and bundles the page into the existing folder `stage`.
 pub(crate) fn build_into(
     project: &Project,
-    ready: &Ready,
+    ready: &ToolPaths,
     profile: Profile,
     stage: &Path,
 ) -> Result<(), Failure> {
@@ -95,7 +95,7 @@ pub(crate) fn build_into(
 }
 
 /// Replaces the contents of `dist` with those of `stage`, keeping the sites of earlier epochs.
-fn put_in_place(dist: &Path, stage: &Path) -> Result<(), Failure> {
+fn promote_stage(dist: &Path, stage: &Path) -> Result<(), Failure> {
     for name in files::names(dist)? {
         if name != EPOCHS && name != STAGE {
             files::remove(&dist.join(name))?;
@@ -113,7 +113,7 @@ fn compile(project: &Project, profile: Profile) -> Result<PathBuf, Failure> {
         Profile::Release => ("wasm", "wasm"),
         Profile::Debug => ("dev", "debug"),
     };
-    let mut command = cargo::here(project);
+    let mut command = cargo::in_workspace(project);
     command.args(["build", "--locked"]);
     command.args(MODULES.map(|name| format!("--package={name}")));
     command.args(["--target", WASM_TARGET, "--profile", name]);
@@ -136,7 +136,7 @@ pub(crate) struct Server {
 
 impl Server {
     /// Serves `dist/` at `port`, or at the next free one.
-    pub(crate) fn start(project: &Project, ready: &Ready, port: u16) -> Result<Self, Failure> {
+    pub(crate) fn start(project: &Project, ready: &ToolPaths, port: u16) -> Result<Self, Failure> {
         let mut command = ready.node(project);
         command.arg("web/tools/server.mjs").arg(port.to_string());
         // The server calls xtask to build the sites of earlier epochs on demand.
@@ -208,9 +208,9 @@ mod tests {
     fn new_build_replaces_site_but_keeps_earlier_epochs() {
         let dist = std::env::temp_dir().join(format!("vsr-site-{}", std::process::id()));
         for folder in ["v/1", "fonts", "gone", ".stage/fonts", ".stage/new"] {
-            files::make(&dist.join(folder)).expect("writable");
+            files::create_dir(&dist.join(folder)).expect("writable");
         }
-        put_in_place(&dist, &dist.join(STAGE)).expect("promoted");
+        promote_stage(&dist, &dist.join(STAGE)).expect("promoted");
         assert_eq!(
             files::names(&dist),
             Ok(["fonts", "new", "v"].map(str::to_owned).to_vec())

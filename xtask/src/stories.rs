@@ -4,7 +4,7 @@
 use crate::arguments::Arguments;
 use crate::failure::Failure;
 use crate::project::Project;
-use crate::setup::{self, Needs, Ready};
+use crate::setup::{self, Needs, ToolPaths};
 use crate::site::{self, Profile};
 use crate::table;
 use crate::tally::Tally;
@@ -31,6 +31,6 @@ pub(crate) fn run(project: &Project, arguments: Arguments) -> Result<(), Failure
 }
 
 /// Runs all stories on both platforms. The site must already be built.
-pub(crate) fn compare(project: &Project, ready: &Ready) -> Result<Tally, Failure> {
+pub(crate) fn compare(project: &Project, ready: &ToolPaths) -> Result<Tally, Failure> {
     table::compare(project, ready, "story", &[])
 }

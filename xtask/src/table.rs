@@ -5,7 +5,7 @@ use crate::cargo;
 use crate::failure::Failure;
 use crate::process::{self, run_reading};
 use crate::project::Project;
-use crate::setup::Ready;
+use crate::setup::ToolPaths;
 use crate::tally::Tally;
 use std::fs::{self, File};
 use std::path::PathBuf;
@@ -14,11 +14,11 @@ use std::path::PathBuf;
 /// already be built.
 pub(crate) fn compare(
     project: &Project,
-    ready: &Ready,
+    ready: &ToolPaths,
     subcommand: &str,
     flags: &[&str],
 ) -> Result<Tally, Failure> {
-    let (path, native) = play(project, subcommand)?;
+    let (path, native) = run_native(project, subcommand)?;
     if fs::metadata(&path).is_ok_and(|rows| rows.len() == 0) {
         native?;
         return Err(Failure::work(format!(
@@ -42,18 +42,21 @@ pub(crate) fn compare(
 
 /// Runs `workload-fuzz SUBCOMMAND --json` and returns the path of a file with its output.
 pub(crate) fn native_output(project: &Project, subcommand: &str) -> Result<PathBuf, Failure> {
-    let (path, outcome) = play(project, subcommand)?;
+    let (path, outcome) = run_native(project, subcommand)?;
     outcome.map(|()| path)
 }
 
 /// Returns the path of the native binary's output, and whether the binary succeeded.
-fn play(project: &Project, subcommand: &str) -> Result<(PathBuf, Result<(), Failure>), Failure> {
+fn run_native(
+    project: &Project,
+    subcommand: &str,
+) -> Result<(PathBuf, Result<(), Failure>), Failure> {
     let path = project.scratch().join(format!("{subcommand}-native.jsonl"));
     let cannot_write =
         |error: std::io::Error| Failure::work(format!("cannot write {}: {error}", path.display()));
     fs::create_dir_all(project.scratch()).map_err(cannot_write)?;
     let file = File::create(&path).map_err(cannot_write)?;
-    let mut command = cargo::here(project);
+    let mut command = cargo::in_workspace(project);
     let build = "run --quiet --release --package cli --bin workload-fuzz --";
     command.args(build.split(' '));
     command.args([subcommand, "--json"]).stdout(file);

@@ -31,7 +31,7 @@ impl Tally {
     }
 
     /// Returns the tally after the failed tests were retried, with `retry` as their result.
-    pub(crate) fn with_failures_of(self, retry: Self) -> Self {
+    pub(crate) fn after_retry(self, retry: Self) -> Self {
         Self {
             passed: self
                 .passed
@@ -157,7 +157,7 @@ mod tests {
         tally += Tally::of_node_line("# skipped 2").expect("a count");
         assert_eq!(tally.to_string(), "9 passed, 2 failed, 2 skipped");
         assert_eq!(
-            tally.with_failures_of(Tally::new(4, 1)).to_string(),
+            tally.after_retry(Tally::new(4, 1)).to_string(),
             "1 flaky (failed, then passed when retried)\n9 passed, 1 failed, 2 skipped"
         );
     }

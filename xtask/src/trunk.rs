@@ -29,7 +29,7 @@ const TRUNK: Tool<'static> = Tool {
 
 pub(crate) fn hook(project: &Project, arguments: Arguments) -> Result<(), Failure> {
     let Some(stage) = env::var_os("TRUNK_STAGING_DIR").map(PathBuf::from) else {
-        return Err(arguments.refusal("only Trunk can run this command"));
+        return Err(arguments.usage_error("only Trunk can run this command"));
     };
     arguments.finish()?;
     let ready = setup::prepare(project, Needs::PAGE)?;
@@ -45,7 +45,7 @@ pub(crate) fn hook(project: &Project, arguments: Arguments) -> Result<(), Failur
 
 /// The folder of conda-forge's Trunk, if a conda installer is available. It saves minutes of compiling.
 pub(crate) fn prebuilt(project: &Project) -> Option<PathBuf> {
-    conda::bring(project, TRUNK.package, TRUNK.version)
+    conda::install(project, TRUNK.package, TRUNK.version)
 }
 
 /// Finds Trunk on PATH, or installs it into the cache folder.

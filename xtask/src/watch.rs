@@ -47,13 +47,13 @@ impl Watch {
 fn state(folders: &[PathBuf]) -> State {
     let mut state = (0, None);
     for folder in folders {
-        look(folder, &mut state);
+        scan(folder, &mut state);
     }
     state
 }
 
 /// Adds a folder's files to `state`, recursively. Files deleted during the scan are ignored.
-fn look(folder: &Path, state: &mut State) {
+fn scan(folder: &Path, state: &mut State) {
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let Ok(metadata) = entry.metadata() else {
             continue;
@@ -62,7 +62,7 @@ fn look(folder: &Path, state: &mut State) {
             state.0 += 1;
             state.1 = state.1.max(metadata.modified().ok());
         } else if !UNWATCHED.iter().any(|name| entry.file_name() == *name) {
-            look(&entry.path(), state);
+            scan(&entry.path(), state);
         }
     }
 }

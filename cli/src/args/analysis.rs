@@ -6,7 +6,7 @@ use engine::command::TICKS_DEFAULT;
 /// A share link, given with `--link` or as a positional argument.
 #[derive(Args)]
 #[group(required = true, multiple = false)]
-pub(crate) struct GivenLink {
+pub(crate) struct LinkSource {
     /// A share link or URL, text that contains one, or a file that does; - reads standard input
     #[arg(long, visible_alias = "url", value_name = "URL|FILE")]
     link: Option<String>,
@@ -15,7 +15,7 @@ pub(crate) struct GivenLink {
     bare: Option<String>,
 }
 
-impl GivenLink {
+impl LinkSource {
     pub(crate) fn text(&self) -> &str {
         let given = self.link.as_deref().or(self.bare.as_deref());
         given.unwrap_or_default()
@@ -26,7 +26,7 @@ impl GivenLink {
 #[derive(Args)]
 pub(crate) struct LinkArgs {
     #[command(flatten)]
-    pub(crate) link: GivenLink,
+    pub(crate) link: LinkSource,
     /// Length of the fault phase, if the URL has no `at` position
     #[arg(
         long,
@@ -109,7 +109,7 @@ pub(crate) struct OddsArgs {
 #[derive(Args)]
 pub(crate) struct TraceArgs {
     #[command(flatten)]
-    pub(crate) link: GivenLink,
+    pub(crate) link: LinkSource,
     /// Ticks to run, if the URL has no `at` position; no quiesce phase follows unless its script starts one
     #[arg(
         long,

@@ -11,13 +11,13 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, Subcommand};
 use engine::digest::mix;
 use engine::error::InputError;
-use engine::hunt::Strategy;
+use engine::fuzz::Strategy;
 use engine::scenario::{Run, seed_from_text};
 
 use analysis::{
     LinkArgs, MutantsArgs, OddsArgs, RollingArgs, ShrinkArgs, StoryArgs, TestArgs, TraceArgs,
 };
-use shape::ShapeArgs;
+use shape::RunConfigArgs;
 
 const EXIT_CODES: &str = "\
 Exit codes:
@@ -122,7 +122,7 @@ pub(crate) struct SingleArgs {
     #[arg(long, value_name = "NUMBER", allow_hyphen_values = true)]
     pub(crate) seed: Option<String>,
     #[command(flatten)]
-    pub(crate) shape: ShapeArgs,
+    pub(crate) shape: RunConfigArgs,
     /// Print the result as one JSON object
     #[arg(long, help_heading = "Output")]
     pub(crate) json: bool,
@@ -178,7 +178,7 @@ pub(crate) struct SweepArgs {
     #[arg(long, value_name = "STRATEGY", num_args = 0..=1, default_missing_value = "random", value_parser = strategies(), conflicts_with = "--story")]
     pub(crate) actions: Option<Strategy>,
     #[command(flatten)]
-    pub(crate) shape: ShapeArgs,
+    pub(crate) shape: RunConfigArgs,
     /// Print a JSON line for each seed that does not converge, then one with the totals
     #[arg(long, help_heading = "Output")]
     pub(crate) json: bool,

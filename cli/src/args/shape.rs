@@ -9,9 +9,9 @@ use engine::scenario::Run;
 use crate::output::out;
 
 /// The flags that configure a run, except `--seed`.
-pub(crate) struct ShapeArgs(RunFlags);
+pub(crate) struct RunConfigArgs(RunFlags);
 
-impl ShapeArgs {
+impl RunConfigArgs {
     /// Reports flags that were rounded or have no effect.
     pub(crate) fn print_warnings(&self, run: &Run) {
         for warning in self.warnings(run) {
@@ -20,7 +20,7 @@ impl ShapeArgs {
     }
 }
 
-impl Deref for ShapeArgs {
+impl Deref for RunConfigArgs {
     type Target = RunFlags;
 
     fn deref(&self) -> &RunFlags {
@@ -43,7 +43,7 @@ fn argument(flag: Flag) -> Arg {
     }
 }
 
-impl Args for ShapeArgs {
+impl Args for RunConfigArgs {
     fn augment_args(command: Command) -> Command {
         command.args(Flag::ALL.iter().copied().map(argument))
     }
@@ -53,7 +53,7 @@ impl Args for ShapeArgs {
     }
 }
 
-impl FromArgMatches for ShapeArgs {
+impl FromArgMatches for RunConfigArgs {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
         let mut flags = RunFlags::default();
         for &flag in Flag::ALL {

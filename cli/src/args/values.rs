@@ -6,7 +6,7 @@ use std::time::Duration;
 use engine::command::TICKS_MAX;
 pub(crate) use engine::command::parse_ticks as ticks;
 use engine::error::InputError;
-use engine::oracle::Property;
+use engine::oracle::Invariant;
 use engine::scenario::whole_number;
 
 /// Upper bound on time limits, so that adding one to an `Instant` cannot overflow.
@@ -22,12 +22,12 @@ pub(crate) fn seconds(text: &str) -> Result<Duration, InputError> {
 }
 
 /// Parses an invariant id, such as `I4`.
-pub(crate) fn property(text: &str) -> Result<Property, InputError> {
-    let found = Property::CHECKED
+pub(crate) fn invariant(text: &str) -> Result<Invariant, InputError> {
+    let found = Invariant::CHECKED
         .into_iter()
         .find(|property| property.id() == text);
     found.ok_or_else(|| {
-        let ids: Vec<_> = Property::CHECKED.iter().map(|known| known.id()).collect();
+        let ids: Vec<_> = Invariant::CHECKED.iter().map(|known| known.id()).collect();
         InputError::new("--property", text, format!("one of {}", ids.join(", ")))
     })
 }

@@ -27,7 +27,7 @@ const CASES: &[(&str, &str, u32)] = &[
 
 pub(crate) fn run(arguments: &JsonArgs) -> Result<u8, InputError> {
     for &(case, link, ticks) in CASES {
-        let outcome = runner::play_bare(decode(link)?, ticks)?;
+        let outcome = runner::simulate_ticks(decode(link)?, ticks)?;
         let seconds = outcome.wall.as_secs_f64();
         let (delivered, replies) = (outcome.totals.delivered, outcome.totals.replies);
         if arguments.json {

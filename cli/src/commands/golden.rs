@@ -16,7 +16,7 @@ pub(crate) fn run(arguments: &JsonArgs) -> Result<u8, InputError> {
     let mut is_deterministic = true;
     for golden in GOLDEN {
         let links = golden.links();
-        let (first, second) = (play_all(&links, golden)?, play_all(&links, golden)?);
+        let (first, second) = (hash_runs(&links, golden)?, hash_runs(&links, golden)?);
         let equal = first == second;
         is_deterministic &= equal;
         if arguments.json {
@@ -55,19 +55,19 @@ pub(crate) fn run(arguments: &JsonArgs) -> Result<u8, InputError> {
 }
 
 /// Runs `links` and returns their combined run hash and combined schedule hash.
-fn play_all(links: &[String], golden: &GoldenRun) -> Result<(u64, u64), InputError> {
+fn hash_runs(links: &[String], golden: &GoldenRun) -> Result<(u64, u64), InputError> {
     let mut hashes = (Vec::new(), Vec::new());
     for link in links {
-        let outcome = runner::play_bare(decode(link)?, golden.ticks)?;
+        let outcome = runner::simulate_ticks(decode(link)?, golden.ticks)?;
         hashes.0.push(outcome.hash);
         hashes.1.push(outcome.schedule_hash);
     }
-    Ok((fold(&hashes.0), fold(&hashes.1)))
+    Ok((combine_hashes(&hashes.0), combine_hashes(&hashes.1)))
 }
 
 /// Combines hashes with FNV-1a, matching `web/tools/table.mjs`. A single hash is returned
 /// unchanged.
-fn fold(hashes: &[u64]) -> u64 {
+fn combine_hashes(hashes: &[u64]) -> u64 {
     if let [hash] = hashes {
         return *hash;
     }

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use engine::error::InputError;
-use engine::hunt::{MUTANTS, Mutant, Trial};
+use engine::fuzz::{MUTANTS, Mutant, Trial};
 use engine::oracle::Violation;
 use engine::scenario::{whole_number, write_mutations};
 use serde_json::json;
@@ -23,7 +23,7 @@ const SEEDS_MAX: u64 = 1_000_000;
 const FAILED: u8 = 1;
 
 /// The result of fuzzing one mutation.
-struct Swept {
+struct FuzzResult {
     /// Maximum number of seeds.
     cap: u64,
     /// Seeds started. Less than `cap` if the mutation was caught or time ran out.
@@ -46,7 +46,7 @@ pub(crate) fn run(arguments: &MutantsArgs) -> Result<u8, InputError> {
     let rows = u32::try_from(MUTANTS.len()).unwrap_or(u32::MAX);
     let mut failed = 0;
     for (index, mutant) in (0..).zip(MUTANTS) {
-        let trial = mutant.try_schedule();
+        let trial = mutant.try_story();
         failed += u32::from(!trial.passed);
         // Time left unused by one mutation is shared among the remaining ones.
         let left = end.saturating_duration_since(Instant::now());
@@ -66,7 +66,7 @@ pub(crate) fn run(arguments: &MutantsArgs) -> Result<u8, InputError> {
 
 /// Fuzzes seeds from 1 on all cores until the mutation is caught, or the seed or time limit is
 /// reached.
-fn sweep(mutant: &Mutant, cap: u64, time_limit: Duration) -> Swept {
+fn sweep(mutant: &Mutant, cap: u64, time_limit: Duration) -> FuzzResult {
     let end = Instant::now() + time_limit;
     let next = AtomicU64::new(1);
     let found: Mutex<Option<(u64, Violation)>> = Mutex::new(None);
@@ -85,14 +85,14 @@ fn sweep(mutant: &Mutant, cap: u64, time_limit: Duration) -> Swept {
             }
         }
     });
-    Swept {
+    FuzzResult {
         cap,
         tried: cap.min(next.into_inner() - 1),
         found: found.into_inner().unwrap_or_default(),
     }
 }
 
-fn print(mutant: &Mutant, trial: &Trial, fuzzed: Option<&Swept>) {
+fn print(mutant: &Mutant, trial: &Trial, fuzzed: Option<&FuzzResult>) {
     let fired: Vec<String> = trial
         .fired
         .iter()
@@ -105,10 +105,10 @@ fn print(mutant: &Mutant, trial: &Trial, fuzzed: Option<&Swept>) {
     };
     let seeds = match fuzzed {
         None => String::new(),
-        Some(Swept {
+        Some(FuzzResult {
             tried, found: None, ..
         }) => format!("— of {tried}"),
-        Some(Swept {
+        Some(FuzzResult {
             found: Some((seed, violation)),
             ..
         }) => format!("{seed}, {}", violation.property.id()),
@@ -130,7 +130,7 @@ fn print(mutant: &Mutant, trial: &Trial, fuzzed: Option<&Swept>) {
     }
 }
 
-fn print_json(mutant: &Mutant, trial: &Trial, fuzzed: Option<&Swept>) {
+fn print_json(mutant: &Mutant, trial: &Trial, fuzzed: Option<&FuzzResult>) {
     let fired: Vec<_> = trial
         .fired
         .iter()

@@ -1,7 +1,9 @@
 //! `odds`: reseeds a run at many ticks to find when its failure became inevitable.
 
 use engine::error::InputError;
-use engine::hunt::{Inquiry, Jump, Limit, Moment, Question, Reaches, jumps, play_unless};
+use engine::fuzz::{
+    Jump, JumpSearch, Limit, OutcomeQuery, Reaches, TickSample, jumps, play_unless,
+};
 use engine::ids::Tick;
 use engine::scenario::{Run, whole_number};
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
@@ -15,7 +17,7 @@ use crate::stop::Stop;
 use crate::target::Target;
 
 /// Upper bound on reseeded runs per tick. At this count the confidence interval is 2% wide.
-const FUTURES_MAX: u32 = 10_000;
+const RUNS_MAX: u32 = 10_000;
 
 /// Upper bound on the length of a reseeded run before its quiesce phase, in ticks.
 const WITHIN_MAX: u32 = 1_000_000;
@@ -25,14 +27,14 @@ pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
     let within_ticks = within_ticks
         .map(|text| whole_number("--within", text, 1..=WITHIN_MAX))
         .transpose()?;
-    let futures = whole_number("--futures", &arguments.futures, 1..=FUTURES_MAX)?;
+    let futures = whole_number("--futures", &arguments.futures, 1..=RUNS_MAX)?;
     let limit = values::seconds(&arguments.seconds)?;
     let target = Target::read(&arguments.link)?;
-    let stop = Stop::on_signals().after(Some(limit));
+    let stop = Stop::on_signals().with_time_limit(Some(limit));
     let of = &arguments.of;
-    let question = Question::read(of, &target.run, within_ticks)
+    let question = OutcomeQuery::parse(of, &target.run, within_ticks)
         .map_err(|error| InputError::new("--of", error.found, error.expected))?;
-    let sampler = Asked {
+    let sampler = Sampler {
         run: &target.run,
         question,
         futures,
@@ -47,7 +49,7 @@ pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
             "runs"
         ));
     }
-    let (known, is_complete) = sampler.ask_all(target.limit, |moment| {
+    let (known, is_complete) = sampler.measure_all(target.limit, |moment| {
         if !arguments.json {
             out::line(row(moment));
         }
@@ -56,7 +58,7 @@ pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
     if arguments.json {
         out::line(json!({ "of": of, "moments": known, "jumps": jumps, "whole": is_complete }));
     } else if is_complete || !jumps.is_empty() {
-        out::text(&told(&jumps, &known));
+        out::text(&describe_jumps(&jumps, &known));
     }
     if !is_complete {
         let measured = counted(known.len() as u64, "tick", "ticks");
@@ -73,40 +75,41 @@ pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
     Ok(sampler.stop.exit_code(is_complete || !jumps.is_empty()))
 }
 
-struct Asked<'a> {
+struct Sampler<'a> {
     run: &'a Run,
-    question: Question,
+    question: OutcomeQuery,
     futures: u32,
     stop: Stop,
 }
 
-impl Asked<'_> {
+impl Sampler<'_> {
     /// Measures the probability at ticks up to the one where the original run reaches the outcome,
     /// until every jump is located or a stop is requested. Also returns whether the search
     /// finished.
-    fn ask_all(
+    fn measure_all(
         &self,
         limit: Limit,
-        report: impl Fn(&Moment),
-    ) -> Result<(Vec<Moment>, bool), InputError> {
+        report: impl Fn(&TickSample),
+    ) -> Result<(Vec<TickSample>, bool), InputError> {
         let goal = Reaches(*self.question.awaited());
-        let Some(probe) = play_unless(self.run, None, &goal, limit, &|| self.stop.is_due())? else {
+        let Some(probe) = play_unless(self.run, None, &goal, limit, &|| self.stop.should_stop())?
+        else {
             return Ok((Vec::new(), false));
         };
         let (Limit::At(last) | Limit::Settled(last)) = limit;
-        let mut inquiry = Inquiry::up_to(probe.found.map_or(last, |found| found.tick));
-        while let Some(tick) = inquiry.next_moment() {
-            let Some(moment) = self.ask(tick)? else {
-                return Ok((inquiry.known().to_vec(), false));
+        let mut inquiry = JumpSearch::up_to(probe.found.map_or(last, |found| found.tick));
+        while let Some(tick) = inquiry.next_tick() {
+            let Some(moment) = self.measure_tick(tick)? else {
+                return Ok((inquiry.samples().to_vec(), false));
             };
             report(&moment);
-            inquiry.learn(moment);
+            inquiry.record(moment);
         }
-        Ok((inquiry.known().to_vec(), true))
+        Ok((inquiry.samples().to_vec(), true))
     }
 
-    fn ask(&self, tick: Tick) -> Result<Option<Moment>, InputError> {
-        let stop = || self.stop.is_due();
+    fn measure_tick(&self, tick: Tick) -> Result<Option<TickSample>, InputError> {
+        let stop = || self.stop.should_stop();
         let samples = (1..=self.futures).into_par_iter().map(|seed| {
             if stop() {
                 return Ok(None);
@@ -114,7 +117,7 @@ impl Asked<'_> {
             self.question.sample(self.run, tick, seed, &stop)
         });
         let samples: Option<Vec<bool>> = samples.collect::<Result<_, InputError>>()?;
-        Ok(samples.map(|samples| Moment {
+        Ok(samples.map(|samples| TickSample {
             tick,
             futures: self.futures,
             came: (1..)
@@ -125,7 +128,7 @@ impl Asked<'_> {
     }
 }
 
-fn row(moment: &Moment) -> String {
+fn row(moment: &TickSample) -> String {
     let [low, high] = moment.interval().map(|share| share * 100.0);
     let share = format!("{}/{}", moment.came.len(), moment.futures);
     format!(
@@ -135,13 +138,13 @@ fn row(moment: &Moment) -> String {
 }
 
 /// Describes the ticks at which the probability jumps.
-fn told(jumps: &[Jump], known: &[Moment]) -> String {
+fn describe_jumps(jumps: &[Jump], known: &[TickSample]) -> String {
     if jumps.is_empty() {
         return "\nthe probability does not change significantly at any tick\n".into();
     }
     let share = |tick: Tick| {
         let moment = known.iter().find(|moment| moment.tick == tick);
-        moment.map_or(0.0, Moment::share) * 100.0
+        moment.map_or(0.0, TickSample::probability) * 100.0
     };
     let mut text = String::new();
     for jump in jumps {

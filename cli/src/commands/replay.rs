@@ -28,9 +28,9 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
         out::text(&report::header(&run, phases.ticks));
         out::text("\n");
     }
-    let result = runner::caught(|| match run.at {
-        Some(at) => runner::play_to(run.clone(), at),
-        None => runner::play(run.clone(), phases),
+    let result = runner::catch_panic(|| match run.at {
+        Some(at) => runner::simulate_to(run.clone(), at),
+        None => runner::simulate(run.clone(), phases),
     });
     let outcome = match result {
         Ok(outcome) => outcome?,

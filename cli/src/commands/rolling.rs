@@ -3,12 +3,12 @@
 
 use engine::error::InputError;
 use engine::ids::Tick;
-use engine::run::Session;
+use engine::run::Simulation;
 use engine::scenario::decode;
 use engine::trace::{Recorder, Recording};
 use serde_json::json;
 
-use crate::ack_tracker::{Asked, Found, Promises};
+use crate::ack_tracker::{AckTracker, ReadBack, RepairRange};
 use crate::args::analysis::RollingArgs;
 use crate::output::out;
 use crate::output::report::verdict_name;
@@ -17,7 +17,7 @@ use crate::output::report::verdict_name;
 const BATCH: u32 = 20;
 const PRODUCERS: u32 = 6;
 /// Approximate request latency.
-const ANSWER_TICKS: f64 = 4.0;
+const LATENCY_TICKS: f64 = 4.0;
 const TICKS_PER_SECOND: f64 = 100.0;
 /// The tick at which the load stops.
 const END: Tick = Tick(10_500);
@@ -26,7 +26,7 @@ const EVENTS_KEPT: usize = 1 << 18;
 
 /// Which replicas crash and restart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kills {
+enum CrashPlan {
     /// Each replica in turn, 15 s after the previous one restarts.
     Rolling,
     /// Only R0.
@@ -35,7 +35,7 @@ enum Kills {
     Idle,
 }
 
-impl Kills {
+impl CrashPlan {
     fn name(self) -> &'static str {
         match self {
             Self::Rolling => "all in turn",
@@ -44,7 +44,7 @@ impl Kills {
         }
     }
 
-    fn acts(self) -> &'static str {
+    fn script(self) -> &'static str {
         match self {
             Self::Rolling => {
                 "1500.crash.0_3000.restart.0_4500.crash.1_6000.restart.1_7500.crash.2_9000.restart.2"
@@ -62,10 +62,10 @@ struct Case {
     messages_per_second: u32,
     partitions: u8,
     chunk: u32,
-    kills: Kills,
+    kills: CrashPlan,
 }
 
-const fn case(messages_per_second: u32, partitions: u8, chunk: u32, kills: Kills) -> Case {
+const fn case(messages_per_second: u32, partitions: u8, chunk: u32, kills: CrashPlan) -> Case {
     Case {
         messages_per_second,
         partitions,
@@ -75,13 +75,13 @@ const fn case(messages_per_second: u32, partitions: u8, chunk: u32, kills: Kills
 }
 
 const CASES: &[Case] = &[
-    case(150, 1, 128, Kills::Rolling),
-    case(500, 1, 128, Kills::Rolling),
-    case(2_000, 6, 128, Kills::Rolling),
-    case(500, 1, 1_024, Kills::Rolling),
-    case(2_000, 1, 512, Kills::Rolling),
-    case(500, 1, 128, Kills::One),
-    case(500, 1, 128, Kills::Idle),
+    case(150, 1, 128, CrashPlan::Rolling),
+    case(500, 1, 128, CrashPlan::Rolling),
+    case(2_000, 6, 128, CrashPlan::Rolling),
+    case(500, 1, 1_024, CrashPlan::Rolling),
+    case(2_000, 1, 512, CrashPlan::Rolling),
+    case(500, 1, 128, CrashPlan::One),
+    case(500, 1, 128, CrashPlan::Idle),
 ];
 
 /// The sets of disabled rules to compare, in URL syntax.
@@ -106,7 +106,7 @@ impl Case {
             "v=1&clients={PRODUCERS}&partitions={partitions}{mutations}&delay-mean=1&capacity=1024&replay=0.2\
              &load={load:.6}&retry=100&repair-chunk={chunk}&slots=16384&plane=producer&retention=65536&shards=2\
              &batch={BATCH}&act={}",
-            kills.acts()
+            kills.script()
         )
     }
 
@@ -116,35 +116,35 @@ impl Case {
         let sends_per_tick =
             f64::from(self.messages_per_second) / f64::from(BATCH) / TICKS_PER_SECOND;
         let cycle_ticks = f64::from(PRODUCERS) / sends_per_tick;
-        (1.0 / (cycle_ticks - ANSWER_TICKS).max(1.0)).min(1.0)
+        (1.0 / (cycle_ticks - LATENCY_TICKS).max(1.0)).min(1.0)
     }
 }
 
 struct Row {
     window_max: u64,
-    asked: Option<Asked>,
+    most_requested: Option<RepairRange>,
     requests: u32,
-    found: Found,
+    read_back: ReadBack,
     verdict: &'static str,
     link: String,
 }
 
-fn play(case: &Case, disabled: &str) -> Result<Row, InputError> {
+fn run_case(case: &Case, disabled: &str) -> Result<Row, InputError> {
     let recorder = Recorder::new(Recording::Everything, EVENTS_KEPT);
-    let mut sim = Session::new(decode(&case.link(disabled))?, recorder)?;
-    let mut tracker = Promises::default();
+    let mut sim = Simulation::new(decode(&case.link(disabled))?, recorder)?;
+    let mut tracker = AckTracker::default();
     while sim.cursor().tick < END && !sim.has_failed() {
         sim.advance_ticks(1);
-        tracker.watch(&sim);
+        tracker.observe(&sim);
     }
     let link = sim.link();
     sim.settle();
-    let (asked, requests) = tracker.asked();
+    let (asked, requests) = tracker.repair_stats();
     Ok(Row {
         window_max: tracker.window_max(),
-        asked,
+        most_requested: asked,
         requests,
-        found: tracker.read(&sim),
+        read_back: tracker.read_back(&sim),
         verdict: verdict_name(sim.verdict().kind),
         link,
     })
@@ -170,7 +170,7 @@ pub(crate) fn run(arguments: &RollingArgs) -> Result<u8, InputError> {
     let sets = given.map_or(RULES.to_vec(), |rules| vec![rules]);
     for disabled in sets {
         for case in CASES {
-            let row = play(case, disabled)?;
+            let row = run_case(case, disabled)?;
             out::line(if arguments.json {
                 row.json(case, disabled).to_string()
             } else {
@@ -183,9 +183,9 @@ pub(crate) fn run(arguments: &RollingArgs) -> Result<u8, InputError> {
 
 impl Row {
     fn text(&self, case: &Case, disabled: &str) -> String {
-        let asked = self.asked.map_or_else(
+        let asked = self.most_requested.map_or_else(
             String::new,
-            |Asked {
+            |RepairRange {
                  from,
                  through,
                  times,
@@ -204,8 +204,8 @@ impl Row {
             },
             self.window_max,
             self.requests,
-            self.found.acknowledged,
-            self.found.lost,
+            self.read_back.acknowledged,
+            self.read_back.lost,
             self.verdict
         )
     }
@@ -219,9 +219,9 @@ impl Row {
             "without": disabled,
             "window": self.window_max,
             "requests": self.requests,
-            "asked": self.asked.map(|asked| json!({"from": asked.from.0, "through": asked.through.0, "times": asked.times})),
-            "acknowledged": self.found.acknowledged,
-            "lost": self.found.lost,
+            "asked": self.most_requested.map(|asked| json!({"from": asked.from.0, "through": asked.through.0, "times": asked.times})),
+            "acknowledged": self.read_back.acknowledged,
+            "lost": self.read_back.lost,
             "verdict": self.verdict,
             "link": self.link,
         })

@@ -3,8 +3,10 @@
 use std::time::{Duration, Instant};
 
 use engine::error::InputError;
-use engine::hunt::{EngineFails, Goal, Hunt, NotFound, Progress, Reaches, Shown, Shrunk, shrink};
-use engine::scenario::{Awaited, Cluster, LINK_BYTES_MAX, encode};
+use engine::fuzz::{
+    EngineFails, FirstFailure, Goal, Progress, Reaches, ShrinkError, ShrinkInput, Shrunk, shrink,
+};
+use engine::scenario::{Cluster, GroupCondition, LINK_BYTES_MAX, encode};
 use serde_json::json;
 
 use crate::args::analysis::ShrinkArgs;
@@ -12,30 +14,30 @@ use crate::args::values;
 use crate::output::out;
 use crate::output::summary::counted;
 use crate::stop::Stop;
-use crate::target::{Target, nothing_shown};
+use crate::target::{Target, goal_not_reached};
 
 pub(crate) fn run(arguments: &ShrinkArgs) -> Result<u8, InputError> {
     let limit = values::seconds(&arguments.seconds)?;
     let target = Target::read(&arguments.link)?;
-    let stop = Stop::on_signals().after(Some(limit));
+    let stop = Stop::on_signals().with_time_limit(Some(limit));
     let began = Instant::now();
     let Some(goal) = goal(arguments, &target, &stop)? else {
         return Ok(stopped_early(&stop, arguments.json));
     };
-    let mut printer = Ticker::new(began);
-    let hunt = Hunt {
+    let mut printer = ProgressPrinter::new(began);
+    let hunt = ShrinkInput {
         run: &target.run,
         goal: &*goal,
         limit: target.limit,
-        is_over: &|| stop.is_due(),
+        is_over: &|| stop.should_stop(),
     };
-    let shrunk = shrink(&hunt, &mut |progress| printer.say(progress));
+    let shrunk = shrink(&hunt, &mut |progress| printer.update(progress));
     let shrunk = match shrunk {
         Ok(shrunk) => shrunk,
-        Err(NotFound::Stopped) => return Ok(stopped_early(&stop, arguments.json)),
-        Err(NotFound::Refused(error)) => return Err(error),
-        Err(NotFound::Never) => return Err(nothing_shown(&goal.name())),
-        Err(NotFound::NotAsScript) => {
+        Err(ShrinkError::Stopped) => return Ok(stopped_early(&stop, arguments.json)),
+        Err(ShrinkError::Refused(error)) => return Err(error),
+        Err(ShrinkError::Never) => return Err(goal_not_reached(&goal.name())),
+        Err(ShrinkError::NotAsScript) => {
             return Err(InputError::new(
                 "--link",
                 "scripted actions and random faults affect the same network links",
@@ -69,18 +71,18 @@ fn goal(
             target.run.cluster,
         )?))));
     }
-    match target.property(arguments.goal.property.as_deref(), &|| stop.is_due())? {
-        Some(Shown::Broken(property)) => Ok(Some(Box::new(Reaches::violation_of(property)))),
-        Some(Shown::EngineFault) => Ok(Some(Box::new(EngineFails))),
-        Some(Shown::Nothing) => Err(nothing_shown("a violation")),
+    match target.invariant(arguments.goal.property.as_deref(), &|| stop.should_stop())? {
+        Some(FirstFailure::Broken(property)) => Ok(Some(Box::new(Reaches::violation_of(property)))),
+        Some(FirstFailure::EngineFault) => Ok(Some(Box::new(EngineFails))),
+        Some(FirstFailure::Nothing) => Err(goal_not_reached("a violation")),
         None => Ok(None),
     }
 }
 
-fn condition(text: &str, cluster: Cluster) -> Result<Awaited, InputError> {
+fn condition(text: &str, cluster: Cluster) -> Result<GroupCondition, InputError> {
     check_replica(text, cluster)?;
     let named = |error: InputError| InputError::new("--until", error.found, error.expected);
-    Awaited::for_cluster(text, cluster).map_err(named)
+    GroupCondition::for_cluster(text, cluster).map_err(named)
 }
 
 /// Rejects an otherwise valid condition that names a replica outside the cluster.
@@ -92,7 +94,7 @@ fn check_replica(text: &str, cluster: Cluster) -> Result<(), InputError> {
     let exists = replica
         .parse()
         .is_ok_and(|replica: u8| replica < cluster.replicas);
-    if !is_number || exists || Awaited::from_text(&format!("r0-{rest}")).is_err() {
+    if !is_number || exists || GroupCondition::from_text(&format!("r0-{rest}")).is_err() {
         return Ok(());
     }
     let expected = format!("a replica of this run, r0 to r{}", cluster.replicas - 1);
@@ -141,28 +143,28 @@ fn print(shrunk: &Shrunk, goal: &str, took: Duration, as_json: bool) {
 }
 
 /// Prints shrink progress at each new stage and once per second.
-struct Ticker {
+struct ProgressPrinter {
     began: Instant,
     stage: &'static str,
-    said: Instant,
+    last_printed: Instant,
 }
 
-impl Ticker {
+impl ProgressPrinter {
     fn new(began: Instant) -> Self {
         Self {
             began,
             stage: "",
-            said: began,
+            last_printed: began,
         }
     }
 
-    fn say(&mut self, progress: Progress) {
-        let is_due = self.said.elapsed() >= Duration::from_secs(1);
+    fn update(&mut self, progress: Progress) {
+        let is_due = self.last_printed.elapsed() >= Duration::from_secs(1);
         if progress.stage == self.stage && !is_due {
             return;
         }
         self.stage = progress.stage;
-        self.said = Instant::now();
+        self.last_printed = Instant::now();
         out::note!(
             "{:>6.1} s  {}: {} left, goal met at tick {}, {}",
             self.began.elapsed().as_secs_f64(),

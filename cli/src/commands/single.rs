@@ -11,7 +11,7 @@ use crate::runner::{self, exit_code};
 
 pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
     let run = arguments.to_run()?;
-    let phases = arguments.shape.storm(&run)?;
+    let phases = arguments.shape.phases(&run)?;
     let ticks = phases.ticks;
     arguments.shape.print_warnings(&run);
     if arguments.json && arguments.seed.is_none() {
@@ -25,7 +25,7 @@ pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
         out::text(&report::header(&run, ticks));
         out::text("\n");
     }
-    match runner::caught(|| runner::play(run.clone(), phases)) {
+    match runner::catch_panic(|| runner::simulate(run.clone(), phases)) {
         Ok(outcome) => {
             let outcome = outcome?;
             if arguments.json {

@@ -6,7 +6,7 @@ use std::time::{Duration, SystemTime};
 
 use engine::error::InputError;
 use engine::run::VerdictKind;
-use engine::scenario::{BUILT_IN, Card, StoryProblem, Telling};
+use engine::scenario::{BUILT_IN, Card, ParsedStory, StoryProblem};
 use serde_json::{Value, json};
 
 use super::challenge;
@@ -18,8 +18,8 @@ use crate::story_input::{label, open, read_file};
 use crate::story_runs::{AsWritten, End, WithoutRules};
 
 /// Exit code when disabling the story's rules causes no violation.
-const NOT_SHOWN: u8 = 1;
-const LOOK_AGAIN: Duration = Duration::from_millis(250);
+const NO_VIOLATION: u8 = 1;
+const WATCH_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Runs the named stories, or all built-in ones, and returns the highest exit code. With `--watch`,
 /// reruns one file whenever it changes.
@@ -61,7 +61,7 @@ pub(crate) fn run(arguments: &StoryArgs) -> Result<u8, InputError> {
             if index > 0 {
                 out::line("");
             }
-            tell(name, &story)?
+            print_report(name, &story)?
         };
         worst = worst.max(code);
     }
@@ -71,10 +71,10 @@ pub(crate) fn run(arguments: &StoryArgs) -> Result<u8, InputError> {
 fn watch(name: &str) -> Result<u8, InputError> {
     let mut seen = None;
     loop {
-        let now = changed(name);
+        let now = mtime_and_size(name);
         if now.is_some() && now != seen {
             // An editor may still be writing the file. The next poll reads the complete file.
-            if let Err(error) = read_file(name).and_then(|story| tell(name, &story)) {
+            if let Err(error) = read_file(name).and_then(|story| print_report(name, &story)) {
                 out::note!("error: {error}");
             }
             out::line("\nwaiting for a change; press Ctrl-C to stop\n");
@@ -83,18 +83,18 @@ fn watch(name: &str) -> Result<u8, InputError> {
             read_file(name)?;
         }
         seen = now.or(seen);
-        sleep(LOOK_AGAIN);
+        sleep(WATCH_INTERVAL);
     }
 }
 
-fn changed(name: &str) -> Option<(SystemTime, u64)> {
+fn mtime_and_size(name: &str) -> Option<(SystemTime, u64)> {
     let found = std::fs::metadata(name).ok()?;
     Some((found.modified().ok()?, found.len()))
 }
 
 // The detailed report for a story's author.
 
-fn tell(name: &str, story: &Telling) -> Result<u8, InputError> {
+fn print_report(name: &str, story: &ParsedStory) -> Result<u8, InputError> {
     let summary: Vec<_> = story
         .hook
         .lines()
@@ -103,14 +103,14 @@ fn tell(name: &str, story: &Telling) -> Result<u8, InputError> {
     out::line(format_args!("{}\n{}\n", story.title, summary.join("\n")));
     print_metadata(story);
     for problem in &story.problems {
-        complain(name, problem);
+        print_problem(name, problem);
     }
     for mut warning in story.warnings() {
         warning.found.insert_str(0, "warning: ");
-        complain(name, &warning);
+        print_problem(name, &warning);
     }
     if !story.challenge_fields.is_empty() {
-        challenge::print_terms(&challenge::checked(name, story)?);
+        challenge::print_goal_and_limits(&challenge::validate(name, story)?);
         return Ok(0);
     }
     if !story.problems.is_empty() {
@@ -120,30 +120,30 @@ fn tell(name: &str, story: &Telling) -> Result<u8, InputError> {
     if story.run.validate().is_err() {
         return Ok(out::BAD_INPUT);
     }
-    let played = AsWritten::play(story)?;
-    say_cards(story, &played);
+    let played = AsWritten::run(story)?;
+    print_cards(story, &played);
     let End { verdict, link, .. } = &played.end;
     out::line(format_args!(
         "\nplayed         {}",
-        kind_in_words(verdict.kind)
+        describe_verdict(verdict.kind)
     ));
     if !verdict.text.is_empty() {
         out::line(format_args!("               {}", verdict.text));
     }
     out::line(format_args!("link           {link}"));
-    let overlapping = unseen_cards(story, &played);
+    let overlapping = overlapping_cards(story, &played);
     for problem in &overlapping {
-        complain(name, problem);
+        print_problem(name, problem);
     }
     if !story.problems.is_empty() || !overlapping.is_empty() {
         return Ok(out::BAD_INPUT);
     }
-    if !played.is_good() {
+    if !played.passed() {
         return Ok(exit_code(verdict.kind));
     }
-    let mutated = WithoutRules::play(story)?;
+    let mutated = WithoutRules::run(story)?;
     if let Some(mutated) = &mutated {
-        let violation = match &mutated.broke {
+        let violation = match &mutated.violation {
             Some(violation) => format!(
                 "{} at tick {}: {} violated: {}",
                 violation.property.id(),
@@ -155,10 +155,10 @@ fn tell(name: &str, story: &Telling) -> Result<u8, InputError> {
         };
         out::line(format_args!("without {:<6} {violation}", rules(story)));
     }
-    Ok(code_of(mutated.as_ref()))
+    Ok(mutation_exit_code(mutated.as_ref()))
 }
 
-fn print_metadata(story: &Telling) {
+fn print_metadata(story: &ParsedStory) {
     let tags = story.tags.join(", ");
     let mut fields = vec![
         ("topic", story.shelf.as_str()),
@@ -175,7 +175,7 @@ fn print_metadata(story: &Telling) {
     }
 }
 
-fn complain(name: &str, problem: &StoryProblem) {
+fn print_problem(name: &str, problem: &StoryProblem) {
     let StoryProblem {
         line,
         found,
@@ -184,10 +184,10 @@ fn complain(name: &str, problem: &StoryProblem) {
     out::line(format_args!("{name}:{line}: {found}; expected {expected}"));
 }
 
-fn say_cards(story: &Telling, played: &AsWritten) {
+fn print_cards(story: &ParsedStory, played: &AsWritten) {
     for (number, (card, tick)) in (1..).zip(story.cards.iter().zip(&played.cards)) {
         out::line(format_args!("tick {:>7}   {}", tick.0, card.title));
-        say_words(story, number, card);
+        print_card_body(story, number, card);
     }
     for card in &story.cards[played.cards.len()..] {
         out::line(format_args!(
@@ -198,7 +198,7 @@ fn say_cards(story: &Telling, played: &AsWritten) {
 }
 
 /// Renders a paragraph of a story card, with its links as `[label](url)`.
-fn with_urls(story: &Telling, card: usize, text: &str) -> String {
+fn with_urls(story: &ParsedStory, card: usize, text: &str) -> String {
     let Some(spans) = story.spans(card, text) else {
         return text.to_owned();
     };
@@ -211,7 +211,7 @@ fn with_urls(story: &Telling, card: usize, text: &str) -> String {
         .collect()
 }
 
-fn say_words(story: &Telling, number: usize, card: &Card) {
+fn print_card_body(story: &ParsedStory, number: usize, card: &Card) {
     for text in card.text.lines() {
         let text = with_urls(story, number, text);
         out::line(format_args!("               {text}"));
@@ -230,7 +230,7 @@ fn say_words(story: &Telling, number: usize, card: &Card) {
 
 /// Reports story cards that appear in the same tick as the previous card, despite actions between
 /// them.
-fn unseen_cards(story: &Telling, played: &AsWritten) -> Vec<StoryProblem> {
+fn overlapping_cards(story: &ParsedStory, played: &AsWritten) -> Vec<StoryProblem> {
     let shown: Vec<_> = story.cards.iter().zip(&played.cards).collect();
     let pairs = shown.windows(2).filter_map(|pair| {
         let [(before, earlier), (card, tick)] = pair else {
@@ -246,7 +246,7 @@ fn unseen_cards(story: &Telling, played: &AsWritten) -> Vec<StoryProblem> {
     pairs.collect()
 }
 
-fn kind_in_words(kind: VerdictKind) -> &'static str {
+fn describe_verdict(kind: VerdictKind) -> &'static str {
     match kind {
         VerdictKind::Running | VerdictKind::Converged => "as written; all replicas converged",
         VerdictKind::Excused => "as written; the cluster stalled, as expected",
@@ -258,14 +258,14 @@ fn kind_in_words(kind: VerdictKind) -> &'static str {
     }
 }
 
-fn rules(story: &Telling) -> String {
+fn rules(story: &ParsedStory) -> String {
     let names: Vec<&str> = story.rules.iter().map(|rule| rule.name()).collect();
     names.join(" ")
 }
 
-fn code_of(mutated: Option<&WithoutRules>) -> u8 {
+fn mutation_exit_code(mutated: Option<&WithoutRules>) -> u8 {
     match mutated {
-        Some(mutated) if mutated.broke.is_none() => NOT_SHOWN,
+        Some(mutated) if mutated.violation.is_none() => NO_VIOLATION,
         _ => 0,
     }
 }
@@ -274,26 +274,26 @@ fn code_of(mutated: Option<&WithoutRules>) -> u8 {
 
 struct Row<'a> {
     name: &'a str,
-    story: &'a Telling,
+    story: &'a ParsedStory,
     played: AsWritten,
     without: Option<WithoutRules>,
     code: u8,
 }
 
 impl<'a> Row<'a> {
-    fn of(name: &'a str, story: &'a Telling) -> Result<Self, InputError> {
+    fn of(name: &'a str, story: &'a ParsedStory) -> Result<Self, InputError> {
         if let Some(problem) = story.problems.first() {
             let what = format!("{name}:{}", problem.line);
             return Err(InputError::new(what, &problem.found, &problem.expected));
         }
-        let played = AsWritten::play(story)?;
-        let mutated = WithoutRules::play(story)?;
+        let played = AsWritten::run(story)?;
+        let mutated = WithoutRules::run(story)?;
         let code = if !story.challenge_fields.is_empty() {
-            challenge::checked(name, story).map(|_| 0)?
-        } else if !unseen_cards(story, &played).is_empty() {
+            challenge::validate(name, story).map(|_| 0)?
+        } else if !overlapping_cards(story, &played).is_empty() {
             out::BAD_INPUT
-        } else if played.is_good() {
-            code_of(mutated.as_ref())
+        } else if played.passed() {
+            mutation_exit_code(mutated.as_ref())
         } else {
             exit_code(played.end.verdict.kind)
         };
@@ -309,9 +309,11 @@ impl<'a> Row<'a> {
     fn text(&self) -> String {
         let violation = match &self.without {
             None => "no rules listed".to_owned(),
-            Some(WithoutRules { broke: None, .. }) => "no violation".to_owned(),
             Some(WithoutRules {
-                broke: Some(violation),
+                violation: None, ..
+            }) => "no violation".to_owned(),
+            Some(WithoutRules {
+                violation: Some(violation),
                 ..
             }) => format!("{} at {}", violation.property.id(), violation.tick),
         };
@@ -334,7 +336,7 @@ impl<'a> Row<'a> {
         row["passed"] = json!(self.code == 0);
         row["without"] = self.without.as_ref().map_or(Value::Null, |mutated| {
             let mut result = end_json(&mutated.end);
-            result["broke"] = mutated.broke.as_ref().map_or(Value::Null, |violation| {
+            result["broke"] = mutated.violation.as_ref().map_or(Value::Null, |violation| {
                 json!({"property": violation.property.id(), "tick": violation.tick, "text": violation.text})
             });
             result

@@ -1,26 +1,26 @@
 //! `test`: prints a Rust regression test for the invariant that a run violates.
 
 use engine::error::InputError;
-use engine::hunt::{Limit, Reaches, Shown, test_name, test_source};
+use engine::fuzz::{FirstFailure, Limit, Reaches, test_name, test_source};
 use engine::ids::Tick;
-use engine::oracle::Property;
+use engine::oracle::Invariant;
 
 use crate::args::analysis::TestArgs;
 use crate::output::out;
-use crate::target::{Target, nothing_shown};
+use crate::target::{Target, goal_not_reached};
 
 pub(crate) fn run(arguments: &TestArgs) -> Result<u8, InputError> {
     let target = Target::read(&arguments.link)?;
-    let shown = target.property(arguments.goal.property.as_deref(), &|| false)?;
-    let invariant = match shown.unwrap_or(Shown::Nothing) {
-        Shown::Broken(invariant) => invariant,
-        Shown::EngineFault => {
+    let shown = target.invariant(arguments.goal.property.as_deref(), &|| false)?;
+    let invariant = match shown.unwrap_or(FirstFailure::Nothing) {
+        FirstFailure::Broken(invariant) => invariant,
+        FirstFailure::EngineFault => {
             let expected = "a run that violates an invariant";
             let found = "the run ends in an engine fault";
             return Err(InputError::new("--link", found, expected));
         }
-        Shown::Nothing => {
-            return Err(nothing_shown(
+        FirstFailure::Nothing => {
+            return Err(goal_not_reached(
                 "a violation (use --invariant to choose one to assert)",
             ));
         }
@@ -29,7 +29,7 @@ pub(crate) fn run(arguments: &TestArgs) -> Result<u8, InputError> {
         Some(name) => check_name(name)?.to_owned(),
         None => test_name(&target.run, invariant),
     };
-    let ticks = length(&target, invariant)?;
+    let ticks = test_ticks(&target, invariant)?;
     out::text(&test_source(&target.run, invariant, &name, ticks));
     Ok(0)
 }
@@ -44,9 +44,9 @@ fn check_name(name: &str) -> Result<&str, InputError> {
 }
 
 /// Returns the test's length in ticks: up to the violation if there is one, or else the link's end.
-fn length(target: &Target, invariant: Property) -> Result<u64, InputError> {
+fn test_ticks(target: &Target, invariant: Invariant) -> Result<u64, InputError> {
     let goal = Reaches::violation_of(invariant);
-    let probe = engine::hunt::play(&target.run, None, &goal, target.limit)?;
+    let probe = engine::fuzz::play(&target.run, None, &goal, target.limit)?;
     let end = match target.limit {
         Limit::At(Tick(tick)) | Limit::Settled(Tick(tick)) => tick,
     };

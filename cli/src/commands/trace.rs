@@ -3,7 +3,7 @@
 
 use engine::error::InputError;
 use engine::ids::{ReplicaId, Tick};
-use engine::run::Session;
+use engine::run::Simulation;
 use engine::scenario::{Run, encode};
 use engine::trace::{Event, Line, Perfetto, Recorder, Row, SHIVIZ_HEADER, ShiViz};
 use serde::Serialize;
@@ -40,7 +40,7 @@ pub(crate) fn run(arguments: &TraceArgs) -> Result<u8, InputError> {
         ));
     }
     let mut writer = Writer::new(arguments.format, arguments.tasks);
-    let mut sim = Session::new(run.clone(), Recorder::default())?;
+    let mut sim = Simulation::new(run.clone(), Recorder::default())?;
     let is_open = writer.begin(&run, from, to) && write_ticks(&mut sim, &mut writer, from, to);
     if is_open {
         writer.end(sim.cursor().tick, sim.hash());
@@ -49,14 +49,14 @@ pub(crate) fn run(arguments: &TraceArgs) -> Result<u8, InputError> {
 }
 
 /// Streams the events of ticks `from..=to`. Returns `false` if stdout was closed.
-fn write_ticks(sim: &mut Session, writer: &mut Writer, from: u64, to: u64) -> bool {
+fn write_ticks(sim: &mut Simulation, writer: &mut Writer, from: u64, to: u64) -> bool {
     let mut next = 0;
     while sim.cursor().tick.0 < to && !sim.has_failed() {
-        if sim.cursor().tick.0 + 1 == from && !out::text_is_read(&writer.outages(sim, from)) {
+        if sim.cursor().tick.0 + 1 == from && !out::try_text(&writer.outages(sim, from)) {
             return false;
         }
         // The first tick also includes the events from startup.
-        if !out::text_is_read(&writer.advance(sim, from)) {
+        if !out::try_text(&writer.advance(sim, from)) {
             return false;
         }
         if sim.cursor().tick.0 >= from {
@@ -65,7 +65,7 @@ fn write_ticks(sim: &mut Session, writer: &mut Writer, from: u64, to: u64) -> bo
                 .filter(|event| event.tick.0 >= from)
                 .map(|event| writer.event(&event, || sim.event_log(event.number, 1).remove(0)))
                 .collect();
-            if !out::text_is_read(&text) {
+            if !out::try_text(&text) {
                 return false;
             }
         }
@@ -120,16 +120,16 @@ impl Writer {
                     tracks.extend(Perfetto::shard_tracks(cluster.replicas, run.shards.count));
                 }
                 "{\"displayTimeUnit\":\"ms\",\"traceEvents\":[".to_owned()
-                    + &elements(&tracks, is_first)
+                    + &json_array_items(&tracks, is_first)
             }
             Self::Shiviz(_) => SHIVIZ_HEADER.to_owned(),
             Self::History(_) => String::new(),
         };
-        out::text_is_read(&text)
+        out::try_text(&text)
     }
 
     /// Runs one tick, and returns its task slices if they were requested.
-    fn advance(&mut self, sim: &mut Session, from: u64) -> String {
+    fn advance(&mut self, sim: &mut Simulation, from: u64) -> String {
         if let Self::Perfetto {
             is_first,
             has_tasks: true,
@@ -138,14 +138,14 @@ impl Writer {
             && sim.cursor().tick.0 + 1 >= from
         {
             let slices = sim.trace_tick().map(|tick| Perfetto::task_slices(&tick));
-            return elements(&slices.unwrap_or_default(), is_first);
+            return json_array_items(&slices.unwrap_or_default(), is_first);
         }
         sim.advance_ticks(1);
         String::new()
     }
 
     /// Returns Perfetto events for the replicas that are already down at tick `from`.
-    fn outages(&mut self, sim: &Session, from: u64) -> String {
+    fn outages(&mut self, sim: &Simulation, from: u64) -> String {
         let Self::Perfetto { is_first, .. } = self else {
             return String::new();
         };
@@ -154,7 +154,7 @@ impl Writer {
             .filter(|&replica| !sim.is_up(replica))
             .map(|replica| Perfetto::down_already(replica, Tick(from)))
             .collect();
-        elements(&begun, is_first)
+        json_array_items(&begun, is_first)
     }
 
     /// Formats one event. `row` builds its description lazily: that is costly, and a history does
@@ -165,7 +165,7 @@ impl Writer {
             Self::Jsonl => json_line(&Line::Event(Box::new(row()))),
             Self::Perfetto {
                 export, is_first, ..
-            } => elements(&export.event(event, &row()), is_first),
+            } => json_array_items(&export.event(event, &row()), is_first),
             Self::Shiviz(export) => export.entry(event, &row()).unwrap_or_default(),
             Self::History(history) => history.event(event).unwrap_or_default(),
         }
@@ -183,7 +183,7 @@ impl Writer {
     }
 }
 
-fn elements<T: Serialize>(elements: &[T], is_first: &mut bool) -> String {
+fn json_array_items<T: Serialize>(elements: &[T], is_first: &mut bool) -> String {
     let mut text = String::new();
     for element in elements {
         text += if std::mem::take(is_first) {

@@ -16,7 +16,7 @@ impl Coverage {
         let mut all = BTreeMap::new();
         for action in Action::ALL {
             let outcomes = action.outcomes().iter().copied();
-            let counted = outcomes.map(|outcome| (outcome, counts.of(action, outcome)));
+            let counted = outcomes.map(|outcome| (outcome, counts.get(action, outcome)));
             let counted: Vec<(Outcome, u64)> = counted.collect();
             if counted.iter().any(|&(_, count)| count > 0) {
                 let named = counted.into_iter().map(|(outcome, n)| (name(&outcome), n));

@@ -13,16 +13,16 @@ use crate::output::out;
 use crate::output::summary::counted;
 
 /// A client has at most one request in flight per group, so this pair is a Jepsen process.
-type Lane = (ClientId, GroupId);
+type ClientGroup = (ClientId, GroupId);
 
 /// Turns events into lines of JSON.
 #[derive(Default)]
 pub(crate) struct History {
     /// Requests whose first packet, which carries the body, has not been sent yet.
-    unsent: BTreeMap<Lane, (Op, RequestNumber)>,
+    unsent: BTreeMap<ClientGroup, (Op, RequestNumber)>,
     /// Invocations that await a reply.
-    open: BTreeMap<Lane, Value>,
-    processes: BTreeMap<Lane, u64>,
+    open: BTreeMap<ClientGroup, Value>,
+    processes: BTreeMap<ClientGroup, u64>,
     next_process: u64,
     next_index: u64,
     omitted: u64,
@@ -107,7 +107,7 @@ impl History {
 
     /// Ends an open operation as `info`. The request may still take effect, so Jepsen requires that
     /// its process id is never reused.
-    fn abandon(&mut self, key: Lane, error: &str) -> Option<Value> {
+    fn abandon(&mut self, key: ClientGroup, error: &str) -> Option<Value> {
         let operation = self.open.remove(&key)?;
         self.processes.remove(&key);
         Some(with_error(operation, "info", error))

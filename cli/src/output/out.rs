@@ -18,11 +18,11 @@ pub(crate) use note;
 
 /// Prints to stdout without adding a newline.
 pub(crate) fn text(text: &str) {
-    text_is_read(text);
+    try_text(text);
 }
 
 /// Prints to stdout. Returns `false` if the reader has closed the pipe.
-pub(crate) fn text_is_read(text: &str) -> bool {
+pub(crate) fn try_text(text: &str) -> bool {
     match std::io::stdout().write_all(text.as_bytes()) {
         Ok(()) => true,
         Err(error) if error.kind() == ErrorKind::BrokenPipe => false,

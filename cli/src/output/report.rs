@@ -3,11 +3,11 @@
 use engine::StallCounts;
 use engine::Totals;
 use engine::frame::ViolationFrame;
-use engine::hunt::Storm;
+use engine::fuzz::FuzzOptions;
 use engine::ids::Tick;
 use engine::oracle::Violation;
 use engine::run::{MutationState, VerdictKind};
-use engine::scenario::{Action, Run, Setting, TimedAct, Verb, encode};
+use engine::scenario::{Action, Run, Setting, TimedAction, Verb, encode};
 use engine::vsr::login::LoginRefusal;
 use serde_json::{Map, Value, json};
 
@@ -58,7 +58,7 @@ pub(crate) fn outcome(outcome: &Outcome) -> String {
     );
     let mut explained = Vec::new();
     for found in &outcome.violations {
-        text += &format!("violation         {}\n", coded(found));
+        text += &format!("violation         {}\n", violation_detail(found));
         let property = found.violation.property;
         if !explained.contains(&property) {
             explained.push(property);
@@ -79,7 +79,7 @@ pub(crate) fn outcome(outcome: &Outcome) -> String {
 }
 
 /// Formats a violation with its invariant id, tick and technical detail.
-fn coded(found: &ViolationFrame) -> String {
+fn violation_detail(found: &ViolationFrame) -> String {
     let Violation {
         property,
         tick,
@@ -130,7 +130,7 @@ pub(crate) fn totals(totals: &Totals) -> String {
 
 /// Returns the counters for login results and unauthenticated requests.
 fn login_rows(totals: &Totals) -> [(&'static str, u64); 8] {
-    let refused = |refusal: LoginRefusal| totals.logins_refused[refusal.place()];
+    let refused = |refusal: LoginRefusal| totals.logins_refused[refusal.index()];
     [
         ("logins", totals.logins),
         ("unknown users", refused(LoginRefusal::UnknownUser)),
@@ -282,7 +282,7 @@ pub(crate) fn outcome_json(run: &Run, ticks: u32, outcome: &Outcome) -> Value {
         "schedule_hash": hex(outcome.schedule_hash),
         "verdict": verdict_name(outcome.verdict),
         "explanation": outcome.explanation,
-        "violations": outcome.violations.iter().map(coded).collect::<Vec<_>>(),
+        "violations": outcome.violations.iter().map(violation_detail).collect::<Vec<_>>(),
         "violations_in_words": outcome.violations.iter().map(|found| &found.words).collect::<Vec<_>>(),
         "seconds": outcome.wall.as_secs_f64(),
         "ticks_per_second": per_second(outcome.tick, outcome.wall.as_secs_f64()),
@@ -301,7 +301,7 @@ pub(crate) fn totals_json(totals: &Totals) -> Value {
 }
 
 /// Formats an engine panic, with a share link that reproduces it.
-pub(crate) fn fault(run: &Run, phases: Storm, message: &str) -> String {
+pub(crate) fn fault(run: &Run, phases: FuzzOptions, message: &str) -> String {
     format!(
         "engine fault: {message}\nlink              {}\n",
         fault_link(run, phases)
@@ -310,11 +310,11 @@ pub(crate) fn fault(run: &Run, phases: Storm, message: &str) -> String {
 
 /// Returns the share link of a run that panicked. It has no end position or hash, but has the same
 /// actions, so `replay` hits the same panic.
-pub(crate) fn fault_link(run: &Run, phases: Storm) -> String {
+pub(crate) fn fault_link(run: &Run, phases: FuzzOptions) -> String {
     let mut run = run.clone();
     let settles = run.acts.iter().any(|act| act.action.verb == Verb::Settle);
     if phases.settle && !settles {
-        run.add_act(TimedAct {
+        run.add_act(TimedAction {
             tick: Tick(u64::from(phases.ticks) + 1),
             action: Action {
                 verb: Verb::Settle,

@@ -57,7 +57,7 @@ pub(crate) fn header(run: &Run, defaults: Run, ticks: u32) -> String {
 /// Describes a sweep by its first run.
 pub(crate) fn sweep_header(seeds: &Seeds, first: &Run, defaults: Run, ticks: u32) -> String {
     let mut text = format!("{seeds}, {} each", counted(ticks.into(), "tick", "ticks"));
-    if !first.faults.profile.is_drawn() {
+    if !first.faults.profile.is_swarm() {
         text += &format!(", {}", cluster(first));
     }
     row("sweep", &text) + &setup(first, defaults)
@@ -92,7 +92,7 @@ fn setup(run: &Run, mut defaults: Run) -> String {
             ));
         }
     }
-    if run.faults.profile.is_drawn() {
+    if run.faults.profile.is_swarm() {
         settings.push("(--verbose lists the randomized settings)".into());
     }
     let mut text = row("story", run.story.name().unwrap_or_default());

@@ -6,13 +6,15 @@ use std::process::Stdio;
 use engine::scenario::Setting;
 use serde_json::Value;
 
-use crate::harness::{Scratch, assert_refused, command, fuzz, kill, stderr, stdout, totals};
+use crate::harness::{TempFile, assert_refused, command, kill, run_cli, stderr, stdout, totals};
 
 const SWEEP: &str = "--faults swarm --ticks 500 --no-settle --json";
 
 #[test]
 fn swarm_prints_randomized_settings_and_short_link() {
-    let text = stdout(&fuzz("--seed 211 --faults swarm --ticks 200 --no-settle"));
+    let text = stdout(&run_cli(
+        "--seed 211 --faults swarm --ticks 200 --no-settle",
+    ));
     let drawn = engine::scenario::decode("v=1&seed=211&faults=swarm-3").unwrap();
     let sizes = [
         format!("replicas {}", drawn.cluster.replicas),
@@ -29,7 +31,7 @@ fn swarm_prints_randomized_settings_and_short_link() {
         text.contains("v=1&seed=211&faults=swarm-3&at=200"),
         "{text}"
     );
-    let given = stdout(&fuzz(
+    let given = stdout(&run_cli(
         "--seed 211 --faults swarm --replicas 3 --min-survivors 2 --one-way-delay-min 30 --ticks 9 --no-settle",
     ));
     for value in ["replicas 3", &sizes[1], "delay-min 30", "delay-mean 30"] {
@@ -39,17 +41,17 @@ fn swarm_prints_randomized_settings_and_short_link() {
 
 #[test]
 fn resumed_sweep_counts_each_seed_exactly_once() {
-    let file = Scratch::named("resume.jsonl");
-    let name = file.name();
-    let whole = totals(&fuzz(&format!("sweep --seeds 1..=12 {SWEEP}")));
-    let first = totals(&fuzz(&format!(
+    let file = TempFile::named("resume.jsonl");
+    let name = file.path();
+    let whole = totals(&run_cli(&format!("sweep --seeds 1..=12 {SWEEP}")));
+    let first = totals(&run_cli(&format!(
         "sweep --seeds 1..=5 {SWEEP} --resume {name}"
     )));
     assert_eq!((&first["seeds"], &first["resumed"]), (&5.into(), &0.into()));
     // Simulate an interrupt that tears the last line.
     let text = file.text();
     file.write(&text[..text.len() - 20]);
-    let second = totals(&fuzz(&format!(
+    let second = totals(&run_cli(&format!(
         "sweep --seeds 1..=12 {SWEEP} --resume {name}"
     )));
     assert_eq!(
@@ -57,12 +59,12 @@ fn resumed_sweep_counts_each_seed_exactly_once() {
         (&12.into(), &4.into())
     );
     assert_eq!(second["totals"], whole["totals"]);
-    let third = totals(&fuzz(&format!(
+    let third = totals(&run_cli(&format!(
         "sweep --seeds 1..=12 {SWEEP} --resume {name}"
     )));
     assert_eq!(third["resumed"], 12);
     assert_eq!(third["totals"], whole["totals"]);
-    let other = fuzz(&format!("sweep --seeds 1..=12 --ticks 500 --resume {name}"));
+    let other = run_cli(&format!("sweep --seeds 1..=12 --ticks 500 --resume {name}"));
     assert_refused(&other, "another sweep");
 }
 
@@ -70,24 +72,24 @@ fn resumed_sweep_counts_each_seed_exactly_once() {
 fn concatenated_shard_files_equal_one_sweep() {
     let mut joined = String::new();
     for index in 0..3 {
-        let shard = Scratch::named("shard.jsonl");
+        let shard = TempFile::named("shard.jsonl");
         let flags = format!(
             "--shard-index {index} --shard-count 3 --resume {}",
-            shard.name()
+            shard.path()
         );
-        let part = totals(&fuzz(&format!("sweep --seeds 10..20 {SWEEP} {flags}")));
+        let part = totals(&run_cli(&format!("sweep --seeds 10..20 {SWEEP} {flags}")));
         assert_eq!(part["seeds"], if index == 0 { 4 } else { 3 });
         joined += &shard.text();
     }
-    let all = Scratch::holding("all.jsonl", joined);
-    let sum = totals(&fuzz(&format!(
+    let all = TempFile::with_content("all.jsonl", joined);
+    let sum = totals(&run_cli(&format!(
         "sweep --seeds 10..20 {SWEEP} --resume {}",
-        all.name()
+        all.path()
     )));
     assert_eq!((&sum["seeds"], &sum["resumed"]), (&10.into(), &10.into()));
     assert_eq!(
         sum["totals"],
-        totals(&fuzz(&format!("sweep --seeds 10..20 {SWEEP}")))["totals"]
+        totals(&run_cli(&format!("sweep --seeds 10..20 {SWEEP}")))["totals"]
     );
 }
 
@@ -95,7 +97,7 @@ const HEAVY: &str = "v=1&seed=2&faults=heavy&crash=0.01&restart=0.02&crash-prima
 
 #[test]
 fn shrink_prints_short_script_and_replayable_link() {
-    let output = fuzz(&format!(
+    let output = run_cli(&format!(
         "shrink --link {HEAVY} --until r2-primary-v2 --json"
     ));
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
@@ -110,13 +112,13 @@ fn shrink_prints_short_script_and_replayable_link() {
     assert_eq!(shrunk["exact"], true);
     assert_eq!(shrunk["minimal"], true);
     let link = shrunk["link"].as_str().unwrap();
-    let again = stdout(&fuzz(&format!("replay --link {link}")));
+    let again = stdout(&run_cli(&format!("replay --link {link}")));
     assert!(again.contains("hash              verified"), "{again}");
 }
 
 #[test]
 fn shrink_that_runs_out_of_time_prints_the_best_so_far() {
-    let output = fuzz(&format!(
+    let output = run_cli(&format!(
         "shrink --link {HEAVY} --until r2-primary-v2 --seconds 0 --json"
     ));
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
@@ -148,7 +150,7 @@ fn interrupted_shrink_prints_best_so_far_and_exits_130() {
 
 #[test]
 fn trace_respects_tick_range_and_formats_parse() {
-    let trace = |rest: &str| stdout(&fuzz(&format!("trace --link v=1&seed=3 {rest}")));
+    let trace = |rest: &str| stdout(&run_cli(&format!("trace --link v=1&seed=3 {rest}")));
     let text = trace("--from 3 --to 9");
     assert!(text.lines().all(|line| line.starts_with('#')), "{text}");
     assert!(!text.contains(" 1.0 ") && text.contains(" 3.0 "), "{text}");
@@ -164,7 +166,7 @@ fn trace_respects_tick_range_and_formats_parse() {
 fn perfetto_shows_downtime_that_began_before_the_trace() {
     for (from, to) in [(0, 400), (200, 400), (200, 250), (201, 400), (101, 400)] {
         let link = "v=1&seed=3&load=0&act=100.crash.1_300.restart.1";
-        let output = fuzz(&format!(
+        let output = run_cli(&format!(
             "trace --link {link} --format perfetto --from {from} --to {to}"
         ));
         let trace: Value = serde_json::from_str(&stdout(&output)).unwrap();
@@ -184,7 +186,7 @@ fn perfetto_shows_downtime_that_began_before_the_trace() {
 fn generated_test_matches_checked_in_copy() {
     let link = "v=1&seed=211&replicas=5&clients=2&faults=heavy&crash=0.01&restart=0.05&load=0.1\
                 &act=100.crash.0_700.cut.1-2_800.restart.0_1400.heal";
-    let output = fuzz(&format!("test --link {link}&at=3000 --property I4"));
+    let output = run_cli(&format!("test --link {link}&at=3000 --property I4"));
     let kept = include_str!("../../../engine/tests/printed_by_workload_fuzz.rs");
     assert_eq!(stdout(&output), kept, "{}", stderr(&output));
 }
@@ -234,7 +236,7 @@ const REFUSED: &[(&str, &str)] = &[
 
 #[test]
 fn odds_finds_the_crash_that_made_data_loss_inevitable() {
-    let output = fuzz("odds --link v=1&story=a3&mutations=M08 --futures 8 --json");
+    let output = run_cli("odds --link v=1&story=a3&mutations=M08 --futures 8 --json");
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let odds: Value = serde_json::from_str(&stdout(&output)).unwrap();
     let event = &odds["jumps"][0]["events"][0];
@@ -245,13 +247,13 @@ fn odds_finds_the_crash_that_made_data_loss_inevitable() {
 #[test]
 fn bad_input_exits_2_with_one_error_line() {
     for (arguments, named) in REFUSED {
-        assert_refused(&fuzz(arguments), named);
+        assert_refused(&run_cli(arguments), named);
     }
 }
 
 #[test]
 fn help_examples_with_links_succeed() {
-    let help = stdout(&fuzz("--help"));
+    let help = stdout(&run_cli("--help"));
     let examples = help.lines().filter_map(|line| {
         let command = line.trim().strip_prefix("workload-fuzz ")?;
         let command = command.split(" > ").next()?;
@@ -261,7 +263,7 @@ fn help_examples_with_links_succeed() {
     });
     let mut count = 0;
     for example in examples {
-        let output = fuzz(&example);
+        let output = run_cli(&example);
         assert_eq!(
             output.status.code(),
             Some(0),
@@ -303,7 +305,7 @@ fn timeout_without_result_is_reported_and_exits_3() {
         "shrink v=1&seed=1 --ticks 100000000 --seconds 0",
         "shrink v=1&seed=1 --ticks 100000000 --seconds 0 --invariant I4",
     ] {
-        let output = fuzz(arguments);
+        let output = run_cli(arguments);
         let text = stdout(&output) + &stderr(&output);
         assert_eq!(output.status.code(), Some(3), "{arguments}: {text}");
         assert!(text.contains("ran out of time"), "{text}");

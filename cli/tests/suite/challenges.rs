@@ -4,11 +4,11 @@ use std::fs::File;
 
 use serde_json::Value;
 
-use crate::harness::{Scratch, assert_refused, command, fuzz, stdout};
+use crate::harness::{TempFile, assert_refused, command, run_cli, stdout};
 
 const SOLUTION: &str = "https://example.org/#v=1&replicas=5&load=0&act=100.cut.01-234";
 
-fn documented(language: &str) -> &'static str {
+fn docs_example(language: &str) -> &'static str {
     let manual = include_str!("../../../docs/challenges.md");
     let (_, rest) = manual.split_once(&format!("```{language}\n")).unwrap();
     rest.split_once("```").unwrap().0
@@ -16,12 +16,12 @@ fn documented(language: &str) -> &'static str {
 
 #[test]
 fn grading_example_in_docs_matches_output() {
-    let file = Scratch::holding("homework.md", documented("markdown"));
-    let class = Scratch::holding("class.csv", documented("csv"));
-    let output = fuzz(&format!("challenge {} {}", file.name(), class.name()));
+    let file = TempFile::with_content("homework.md", docs_example("markdown"));
+    let class = TempFile::with_content("class.csv", docs_example("csv"));
+    let output = run_cli(&format!("challenge {} {}", file.path(), class.path()));
     assert_eq!(
         stdout(&output),
-        documented("console").split_once('\n').unwrap().1
+        docs_example("console").split_once('\n').unwrap().1
     );
     assert_eq!(output.status.code(), Some(1));
     for arguments in [
@@ -29,7 +29,7 @@ fn grading_example_in_docs_matches_output() {
         "story FILE",
         &format!("challenge FILE {SOLUTION}"),
     ] {
-        let output = fuzz(&arguments.replace("FILE", &file.name().to_string()));
+        let output = run_cli(&arguments.replace("FILE", &file.path().to_string()));
         assert_eq!(
             output.status.code(),
             Some(0),
@@ -41,7 +41,7 @@ fn grading_example_in_docs_matches_output() {
 
 #[test]
 fn messy_submission_list_gets_one_verdict_per_row() {
-    let file = Scratch::holding("homework.md", documented("markdown"));
+    let file = TempFile::with_content("homework.md", docs_example("markdown"));
     let rows = [
         (
             format!("\u{feff}\"One, É\",\"{SOLUTION}\""),
@@ -71,11 +71,11 @@ fn messy_submission_list_gets_one_verdict_per_row() {
         ),
     ];
     let lines: Vec<&str> = rows.iter().map(|row| row.0.as_str()).collect();
-    let list = Scratch::holding("list.txt", lines.join("\r\n\r\n"));
-    let mut grade = command(&format!("challenge {} - --json", file.name()));
+    let list = TempFile::with_content("list.txt", lines.join("\r\n\r\n"));
+    let mut grade = command(&format!("challenge {} - --json", file.path()));
     let text = stdout(
         &grade
-            .stdin(File::open(list.name().to_string()).unwrap())
+            .stdin(File::open(list.path().to_string()).unwrap())
             .output()
             .unwrap(),
     );
@@ -88,11 +88,11 @@ fn messy_submission_list_gets_one_verdict_per_row() {
 
 #[test]
 fn built_in_challenges_are_listed_and_verified_by_id() {
-    let text = stdout(&fuzz("challenge --json"));
+    let text = stdout(&run_cli("challenge --json"));
     let first: Value = serde_json::from_str(text.lines().next().unwrap()).unwrap();
     let link = first["link"].as_str().unwrap();
     for (id, code) in [("failover", 0), ("view-change", 1)] {
-        let output = fuzz(&format!(
+        let output = run_cli(&format!(
             "challenge {id} {link}&act=100.crash.0&challenge=failover"
         ));
         assert_eq!(output.status.code(), Some(code), "{}", stdout(&output));
@@ -102,17 +102,20 @@ fn built_in_challenges_are_listed_and_verified_by_id() {
 #[test]
 fn invalid_challenges_and_lists_are_refused() {
     for (goal, message) in [("r0-primary", "doing nothing"), ("r2-primry", ".md:7")] {
-        let file = Scratch::holding("bad.md", documented("markdown").replace("r2-primary", goal));
+        let file = TempFile::with_content(
+            "bad.md",
+            docs_example("markdown").replace("r2-primary", goal),
+        );
         assert_refused(
-            &fuzz(&format!("challenge {} {SOLUTION}", file.name())),
+            &run_cli(&format!("challenge {} {SOLUTION}", file.path())),
             message,
         );
         assert_eq!(
-            fuzz(&format!("story {}", file.name())).status.code(),
+            run_cli(&format!("story {}", file.path())).status.code(),
             Some(2)
         );
     }
-    assert_refused(&fuzz("challenge nonesuch"), "view-change");
-    assert_refused(&fuzz("challenge failover missing.csv"), "no such file");
-    assert_refused(&fuzz("challenge failover -"), "no URLs");
+    assert_refused(&run_cli("challenge nonesuch"), "view-change");
+    assert_refused(&run_cli("challenge failover missing.csv"), "no such file");
+    assert_refused(&run_cli("challenge failover -"), "no URLs");
 }

@@ -2,13 +2,13 @@
 
 use serde_json::Value;
 
-use crate::harness::{Scratch, assert_refused, fuzz, stderr, stdout, value};
+use crate::harness::{TempFile, assert_refused, report_value, run_cli, stderr, stdout};
 
 const SHORT: &str = "--seed 211 --ticks 1000 --crash-prob 0.005 --restart-prob 0.02";
 
 #[test]
 fn run_prints_seed_settings_and_share_link() {
-    let output = fuzz(SHORT);
+    let output = run_cli(SHORT);
     let text = stdout(&output);
     assert!(text.starts_with("seed 211 "), "{text}");
     for name in [
@@ -34,35 +34,35 @@ fn run_prints_seed_settings_and_share_link() {
         "verdict",
         "wall time",
     ] {
-        assert!(!value(&text, name).is_empty());
+        assert!(!report_value(&text, name).is_empty());
     }
-    let link = value(&text, "link");
+    let link = report_value(&text, "link");
     let given = "v=1&seed=211&load=1&retry=50&cluster-crash=0.005&cluster-restart=0.02&";
     assert!(link.starts_with(given), "{link}");
 }
 
 #[test]
 fn the_same_flags_give_the_same_hashes() {
-    let (first, second) = (stdout(&fuzz(SHORT)), stdout(&fuzz(SHORT)));
+    let (first, second) = (stdout(&run_cli(SHORT)), stdout(&run_cli(SHORT)));
     for name in ["run hash", "schedule hash", "link"] {
-        assert_eq!(value(&first, name), value(&second, name));
+        assert_eq!(report_value(&first, name), report_value(&second, name));
     }
 }
 
 #[test]
 fn default_seed_is_generated_and_printed() {
-    let text = stdout(&fuzz("--ticks 10 --no-settle"));
+    let text = stdout(&run_cli("--ticks 10 --no-settle"));
     let seed = text.split_whitespace().nth(1).unwrap();
     assert!(seed.parse::<u64>().is_ok(), "{text}");
     assert!(
-        value(&text, "link").contains(&format!("&seed={seed}&")),
+        report_value(&text, "link").contains(&format!("&seed={seed}&")),
         "{text}"
     );
 }
 
 #[test]
 fn json_is_one_object_with_seed_hash_and_link() {
-    let output = fuzz("--seed 18446744073709551615 --ticks 300 --json");
+    let output = run_cli("--seed 18446744073709551615 --ticks 300 --json");
     let text = stdout(&output);
     assert_eq!(text.lines().count(), 1, "{text}");
     let object: Value = serde_json::from_str(&text).unwrap();
@@ -75,42 +75,42 @@ fn json_is_one_object_with_seed_hash_and_link() {
 
 #[test]
 fn named_flag_is_equivalent_to_set_with_url_key() {
-    let flags = stdout(&fuzz(
+    let flags = stdout(&run_cli(
         "--seed 5 --ticks 50 --no-settle --packet-loss-prob 0.1",
     ));
-    let names = stdout(&fuzz("--seed 5 --ticks 50 --no-settle --set loss=0.1"));
-    assert_eq!(value(&flags, "link"), value(&names, "link"));
-    assert!(value(&flags, "link").contains("&loss=0.1&"));
+    let names = stdout(&run_cli("--seed 5 --ticks 50 --no-settle --set loss=0.1"));
+    assert_eq!(report_value(&flags, "link"), report_value(&names, "link"));
+    assert!(report_value(&flags, "link").contains("&loss=0.1&"));
 }
 
 #[test]
 fn printed_link_replays_with_same_hash_and_exit_code() {
-    let first = fuzz(SHORT);
-    let link = value(&stdout(&first), "link");
+    let first = run_cli(SHORT);
+    let link = report_value(&stdout(&first), "link");
     for given in [
         format!("--link {link}"),
         format!("--link http://127.0.0.1:8080/#{link}"),
         link.clone(),
     ] {
-        let again = fuzz(&format!("replay {given}"));
+        let again = run_cli(&format!("replay {given}"));
         let text = stdout(&again);
-        assert_eq!(value(&text, "hash"), "verified", "{text}");
+        assert_eq!(report_value(&text, "hash"), "verified", "{text}");
         assert_eq!(again.status.code(), first.status.code(), "{text}");
-        assert_eq!(value(&text, "link"), link);
+        assert_eq!(report_value(&text, "link"), link);
     }
 }
 
 #[test]
 fn link_without_subcommand_suggests_replay() {
-    let output = fuzz("v=1&seed=3");
+    let output = run_cli("v=1&seed=3");
     assert!(stderr(&output).contains("use `workload-fuzz replay`"));
     assert_eq!(output.status.code(), Some(2));
 }
 
 #[test]
 fn replay_reads_link_from_file() {
-    let file = Scratch::holding("a.link", "v=1&seed=3&at=100\n");
-    let output = fuzz(&format!("replay --link {}", file.name()));
+    let file = TempFile::with_content("a.link", "v=1&seed=3&at=100\n");
+    let output = run_cli(&format!("replay --link {}", file.path()));
     assert!(
         stdout(&output).starts_with("seed 3 "),
         "{}",
@@ -121,21 +121,21 @@ fn replay_reads_link_from_file() {
 
 #[test]
 fn invalid_link_file_error_names_the_file() {
-    let file = Scratch::holding("foreign", "Dear diary,\n");
-    let output = fuzz(&format!("replay --link {}", file.name()));
-    assert_refused(&output, &format!("{}: URL: ", file.name()));
+    let file = TempFile::with_content("foreign", "Dear diary,\n");
+    let output = run_cli(&format!("replay --link {}", file.path()));
+    assert_refused(&output, &format!("{}: URL: ", file.path()));
 }
 
 #[test]
 fn replay_hash_mismatch_is_an_engine_fault() {
-    let output = fuzz("replay --link v=1&seed=3&at=100&hash=0123456789abcdef");
-    assert!(value(&stdout(&output), "hash").starts_with("differs"));
+    let output = run_cli("replay --link v=1&seed=3&at=100&hash=0123456789abcdef");
+    assert!(report_value(&stdout(&output), "hash").starts_with("differs"));
     assert_eq!(output.status.code(), Some(70));
 }
 
 #[test]
 fn link_from_other_engine_epoch_replays_with_warning() {
-    let output = fuzz("replay --link v=1&seed=3&at=100&epoch=9&hash=0123456789abcdef");
+    let output = run_cli("replay --link v=1&seed=3&at=100&epoch=9&hash=0123456789abcdef");
     assert!(stderr(&output).contains("epoch 9"), "{}", stderr(&output));
     assert_eq!(output.status.code(), Some(0));
 }
@@ -291,7 +291,7 @@ const REFUSED: &[(&str, &str, &str)] = &[
 #[test]
 fn bad_input_exits_2_with_one_error_line() {
     for (arguments, named, expected) in REFUSED {
-        let output = fuzz(arguments);
+        let output = run_cli(arguments);
         assert_refused(&output, named);
         assert_refused(&output, expected);
     }
@@ -299,7 +299,7 @@ fn bad_input_exits_2_with_one_error_line() {
 
 #[test]
 fn coverage_is_printed_by_message_type_and_invariant() {
-    let text = stdout(&fuzz(SHORT));
+    let text = stdout(&run_cli(SHORT));
     for part in [
         "delivered by type\n  Request ",
         "compared\n  I0 ",
@@ -308,7 +308,7 @@ fn coverage_is_printed_by_message_type_and_invariant() {
     ] {
         assert!(text.contains(part), "{part:?} in:\n{text}");
     }
-    let json = stdout(&fuzz(&format!("{SHORT} --json")));
+    let json = stdout(&run_cli(&format!("{SHORT} --json")));
     let object: Value = serde_json::from_str(&json).unwrap();
     assert!(object["delivered_by_type"]["Prepare"].as_u64().unwrap() > 0);
     assert!(object["checks"]["I6"].as_u64().unwrap() > 0);
@@ -346,38 +346,38 @@ const VACUOUS: &[(&str, &str)] = &[
 #[test]
 fn run_below_required_coverage_is_vacuous() {
     for (flags, expected) in VACUOUS {
-        let output = fuzz(&format!("--seed 211 --ticks 300 {flags}"));
+        let output = run_cli(&format!("--seed 211 --ticks 300 {flags}"));
         let text = stdout(&output);
         assert_eq!(output.status.code(), Some(3), "{flags}: {text}");
         assert!(text.contains(expected), "{flags}: {text}");
     }
-    let nothing = fuzz("--seed 211 --ticks 300 --load 0 --min-commits 0 --min-ops-compared 0");
+    let nothing = run_cli("--seed 211 --ticks 300 --load 0 --min-commits 0 --min-ops-compared 0");
     assert_eq!(nothing.status.code(), Some(0), "{}", stdout(&nothing));
 }
 
 #[test]
 fn heal_before_quiesce_restarts_every_replica() {
     let flags = "--seed 5 --ticks 1500 --replicas 5 --crash-prob 0.01 --faults heavy";
-    let output = fuzz(&format!("{flags} --heal-before-quiesce --json"));
+    let output = run_cli(&format!("{flags} --heal-before-quiesce --json"));
     let object: Value = serde_json::from_str(&stdout(&output)).unwrap();
     assert_eq!(object["verdict"], "converged", "{object}");
     assert_eq!(object["totals"]["crashes"], object["totals"]["restarts"]);
     assert!(object["totals"]["crashes"].as_u64().unwrap() > 0);
     let link = object["link"].as_str().unwrap();
-    let again = fuzz(&format!("replay --link {link}"));
-    assert_eq!(value(&stdout(&again), "hash"), "verified");
+    let again = run_cli(&format!("replay --link {link}"));
+    assert_eq!(report_value(&stdout(&again), "hash"), "verified");
 }
 
 #[test]
 fn unknown_flag_exits_2_and_is_named() {
-    let output = fuzz("--sed 4");
+    let output = run_cli("--sed 4");
     assert_eq!(output.status.code(), Some(2));
     assert!(stderr(&output).contains("--sed"));
 }
 
 #[test]
 fn help_has_examples_and_exit_codes() {
-    let text = stdout(&fuzz("--help"));
+    let text = stdout(&run_cli("--help"));
     for part in [
         "Examples:",
         "Exit codes:",
@@ -394,11 +394,11 @@ fn help_has_examples_and_exit_codes() {
 
 #[test]
 fn subcommand_help_shows_its_own_defaults() {
-    let trace = stdout(&fuzz("trace --help"));
+    let trace = stdout(&run_cli("trace --help"));
     assert!(trace.contains("no quiesce phase follows"), "{trace}");
     assert!(!trace.contains("fault phase"), "{trace}");
     for (command, limit) in [("mutants", "[default: 50]"), ("shrink", "[default: 60]")] {
-        let help = stdout(&fuzz(&format!("{command} --help")));
+        let help = stdout(&run_cli(&format!("{command} --help")));
         let help = help.split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(help.contains(limit), "{help}");
     }
@@ -406,7 +406,7 @@ fn subcommand_help_shows_its_own_defaults() {
 
 #[test]
 fn sweep_totals_verdicts_and_counters() {
-    let output = fuzz("sweep --seeds 1..=4 --ticks 500 --json");
+    let output = run_cli("sweep --seeds 1..=4 --ticks 500 --json");
     let text = stdout(&output);
     let last: Value = serde_json::from_str(text.lines().last().unwrap()).unwrap();
     assert_eq!(last["seeds"], 4);
@@ -414,7 +414,7 @@ fn sweep_totals_verdicts_and_counters() {
     let counted: u64 = verdicts.values().filter_map(Value::as_u64).sum();
     assert_eq!(counted, 4);
     assert!(last["totals"]["replies"].as_u64().unwrap() > 0, "{text}");
-    let plain = stdout(&fuzz("sweep --seeds 1..5 --ticks 500"));
+    let plain = stdout(&run_cli("sweep --seeds 1..5 --ticks 500"));
     assert!(plain.contains("4 seeds in"), "{plain}");
     assert!(plain.contains("ops compared"), "{plain}");
     assert!(plain.contains("  send-messages "), "{plain}");
@@ -426,7 +426,7 @@ fn sweep_totals_verdicts_and_counters() {
 
 #[test]
 fn golden_prints_one_json_line_per_run() {
-    let output = fuzz("golden --json");
+    let output = run_cli("golden --json");
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let text = stdout(&output);
     assert!(text.lines().count() >= 12);

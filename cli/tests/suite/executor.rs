@@ -1,13 +1,13 @@
 //! CLI tests of the executor's task schedule: its hash, the `pick` verb, and Perfetto task slices.
 
 use engine::digest::RunHash;
-use engine::run::Session;
+use engine::run::Simulation;
 use engine::scenario::decode;
 use engine::trace::Recorder;
 use engine::trace::schedule::ScheduleEffect;
 use serde_json::Value;
 
-use crate::harness::{assert_refused, fuzz, stdout};
+use crate::harness::{assert_refused, run_cli, stdout};
 
 const BUSY: &str =
     "v=1&seed=7&clients=3&shards=4&load=0.5&faults=light&act=30.crash.1_40.restart.1&at=120";
@@ -15,12 +15,12 @@ const MARK_TIMER: u64 = 0xFFFF_0000_0000_0001;
 const MARK_SPAWN: u64 = 0xFFFF_0000_0000_0002;
 
 fn json(arguments: &str) -> Value {
-    serde_json::from_str(&stdout(&fuzz(arguments))).unwrap()
+    serde_json::from_str(&stdout(&run_cli(arguments))).unwrap()
 }
 
 #[test]
 fn the_schedule_hash_follows_from_the_traced_polls_timers_and_spawns() {
-    let mut session = Session::new(decode(BUSY).unwrap(), Recorder::default()).unwrap();
+    let mut session = Simulation::new(decode(BUSY).unwrap(), Recorder::default()).unwrap();
     let ticks: Vec<_> = (0..120).map(|_| session.trace_tick().unwrap()).collect();
     let mut hash = RunHash::default();
     let mut fold = |first, second| {
@@ -55,8 +55,8 @@ fn the_schedule_hash_follows_from_the_traced_polls_timers_and_spawns() {
 #[test]
 fn forced_task_order_triggers_borrow_violation() {
     let replay = "replay v=1&story=borrow&mutations=M73&at=70";
-    assert!(fuzz(replay).status.success());
-    let picked = fuzz(&format!("{replay}&act=65.pick.2.2"));
+    assert!(run_cli(replay).status.success());
+    let picked = run_cli(&format!("{replay}&act=65.pick.2.2"));
     assert!(!picked.status.success());
     assert!(stdout(&picked).contains("while a task borrows it"));
 }
@@ -85,5 +85,5 @@ fn perfetto_has_task_slices_per_shard_on_request() {
         "replica 0 shard 2: append g0 op 3",
     ];
     assert_eq!(slices(" --tasks"), expected);
-    assert_refused(&fuzz("trace v=1&seed=7 --tasks"), "--format perfetto");
+    assert_refused(&run_cli("trace v=1&seed=7 --tasks"), "--format perfetto");
 }

@@ -8,7 +8,7 @@ use base64::Engine as _;
 use engine::scenario::{EPOCH, commit_of_epoch};
 use serde_json::Value;
 
-use crate::harness::{Scratch, assert_refused, command, fuzz, stdout};
+use crate::harness::{TempFile, assert_refused, command, run_cli, stdout};
 
 const CHALLENGE: &str = "# Failover\n\nSettings: load=0\n\nGoal: r0-down\n\nTools: crash\n\nBudget: 1\n\nTime limit: 1 s\n";
 const RIGHT: &str = "https://example.org/#v=1&load=0&act=10.crash.0";
@@ -21,14 +21,14 @@ fn with_urls(text: &str) -> String {
 }
 
 fn grade(arguments: &[&str]) -> Output {
-    let challenge = Scratch::holding("homework.md", CHALLENGE);
-    let mut command = command(&format!("challenge {} --json", challenge.name()));
+    let challenge = TempFile::with_content("homework.md", CHALLENGE);
+    let mut command = command(&format!("challenge {} --json", challenge.path()));
     command.args(arguments).output().unwrap()
 }
 
 fn grade_file(name: &str, content: impl AsRef<[u8]>, flags: &[&str]) -> Output {
-    let file = Scratch::holding(name, content);
-    grade(&[&[file.name().to_string().as_str()], flags].concat())
+    let file = TempFile::with_content(name, content);
+    grade(&[&[file.path().to_string().as_str()], flags].concat())
 }
 
 fn rows(output: &Output) -> Vec<Value> {
@@ -202,8 +202,8 @@ fn a_download_gives_one_verdict_per_student_as_folder_zip_or_files() {
         (".DS_Store", ""),
     ]
     .map(|(name, text)| (name, with_urls(text)));
-    let scratch = Scratch::named("download");
-    let folder = scratch.name().to_string();
+    let scratch = TempFile::named("download");
+    let folder = scratch.path().to_string();
     let paths = files.each_ref().map(|(name, text)| {
         let path = format!("{folder}/{name}");
         std::fs::create_dir_all(Path::new(&path).parent().unwrap()).unwrap();
@@ -226,9 +226,9 @@ fn a_download_gives_one_verdict_per_student_as_folder_zip_or_files() {
 #[test]
 fn the_gradebook_keeps_the_input_and_marks_repeats() {
     let export = "Name;Email;Note;URL\n=1+1;a@x.org;@b;WRONG\nZoë;A@x.org;-2;RIGHT\nBo;b@x.org;\"a\n;b\";RIGHT&at=50\n";
-    let list = Scratch::holding("class.csv", with_urls(export));
-    let book = Scratch::named("grades.csv");
-    let (list_name, book_name) = (list.name().to_string(), book.name().to_string());
+    let list = TempFile::with_content("class.csv", with_urls(export));
+    let book = TempFile::named("grades.csv");
+    let (list_name, book_name) = (list.path().to_string(), book.path().to_string());
     grade(&[&list_name, "--gradebook", &book_name]);
     let expected = [
         "\u{feff}Name;Email;Note;URL;outcome;actions used;reason;resubmission;identical solution",
@@ -262,7 +262,7 @@ fn a_failure_from_another_epoch_is_not_final() {
 #[test]
 fn the_shared_control_run_agrees_with_the_judge() {
     let text = "# Late\n\nSettings: load=0\n\nGoal: primary\n\nHold: 2 s\n\nTools: crash\n";
-    let story = engine::scenario::Telling::read(text).unwrap();
+    let story = engine::scenario::ParsedStory::read(text).unwrap();
     let challenge = story.challenge().unwrap();
     let first = |last| engine::judge::first_idle_success(&challenge, &story.run, last).unwrap();
     let judge = engine::judge::Judge::new(challenge.clone(), &story.run, &story.run).unwrap();
@@ -277,13 +277,13 @@ fn the_handout_url_names_the_challenge() {
     let handout = format!("https://example.org/#v=1&load=0&text={packed}z");
     for (solution, code) in [(RIGHT, 0), (WRONG, 1)] {
         assert_eq!(
-            fuzz(&format!("challenge {handout} {solution}"))
+            run_cli(&format!("challenge {handout} {solution}"))
                 .status
                 .code(),
             Some(code)
         );
     }
-    let built_in = fuzz("challenge https://example.org/#challenge=failover");
+    let built_in = run_cli("challenge https://example.org/#challenge=failover");
     assert!(stdout(&built_in).starts_with("Trigger a failover"));
 }
 

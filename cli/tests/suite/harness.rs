@@ -13,7 +13,7 @@ pub(crate) fn command(arguments: &str) -> Command {
     command
 }
 
-pub(crate) fn fuzz(arguments: &str) -> Output {
+pub(crate) fn run_cli(arguments: &str) -> Output {
     command(arguments).output().unwrap()
 }
 
@@ -26,7 +26,7 @@ pub(crate) fn stderr(output: &Output) -> String {
 }
 
 /// Returns the rest of the first line that starts with the label `name`.
-pub(crate) fn value(text: &str, name: &str) -> String {
+pub(crate) fn report_value(text: &str, name: &str) -> String {
     let line = text.lines().find_map(|line| line.strip_prefix(name));
     let line = line.unwrap_or_else(|| panic!("no {name} in:\n{text}"));
     line.trim().to_owned()
@@ -58,9 +58,9 @@ pub(crate) fn kill(child: &Child, signal: &str) {
 }
 
 /// A temporary file with a unique name, removed on drop.
-pub(crate) struct Scratch(PathBuf);
+pub(crate) struct TempFile(PathBuf);
 
-impl Scratch {
+impl TempFile {
     /// Reserves a path without creating the file.
     pub(crate) fn named(name: &str) -> Self {
         static FILES: AtomicU32 = AtomicU32::new(0);
@@ -69,7 +69,7 @@ impl Scratch {
         Self(std::env::temp_dir().join(name))
     }
 
-    pub(crate) fn holding(name: &str, content: impl AsRef<[u8]>) -> Self {
+    pub(crate) fn with_content(name: &str, content: impl AsRef<[u8]>) -> Self {
         let file = Self::named(name);
         file.write(content);
         file
@@ -79,7 +79,7 @@ impl Scratch {
         std::fs::write(&self.0, content).unwrap();
     }
 
-    pub(crate) fn name(&self) -> std::path::Display<'_> {
+    pub(crate) fn path(&self) -> std::path::Display<'_> {
         self.0.display()
     }
 
@@ -88,7 +88,7 @@ impl Scratch {
     }
 }
 
-impl Drop for Scratch {
+impl Drop for TempFile {
     fn drop(&mut self) {
         let _ = std::fs::remove_file(&self.0).or_else(|_| std::fs::remove_dir_all(&self.0));
     }

@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use engine::oracle::Searched;
-use engine::run::Session;
+use engine::oracle::SearchResult;
+use engine::run::Simulation;
 use engine::scenario::decode;
 use engine::trace::{Recorder, Recording};
 use serde_json::{Value, json};
@@ -13,7 +13,7 @@ use todc_utils::linearizability::WGLChecker;
 use todc_utils::linearizability::history::{Action, History};
 use todc_utils::specifications::Specification;
 
-use crate::harness::{fuzz, stderr, stdout};
+use crate::harness::{run_cli, stderr, stdout};
 
 /// A small retention limit, so that some polls ask for expired messages.
 const RETENTION: usize = 32;
@@ -122,23 +122,23 @@ fn is_linearizable(history: &[Value]) -> bool {
 fn engine_accepts(link: &str) -> bool {
     let run = decode(link).unwrap();
     let end = run.at.unwrap();
-    let mut session = Session::new(run, Recorder::new(Recording::Nothing, 0)).unwrap();
+    let mut session = Simulation::new(run, Recorder::new(Recording::Nothing, 0)).unwrap();
     session.keep_histories();
     session.advance_to(end);
     let record = session.simulator().world().record.borrow();
     let findings = record.histories.as_ref().unwrap().search();
     assert!(!findings.is_empty(), "{link}");
     findings.iter().all(|finding| match finding.searched {
-        Searched::Fits => true,
-        Searched::FitsNot { .. } => false,
-        Searched::GaveUp { .. } => panic!("no verdict for {link}"),
+        SearchResult::Fits => true,
+        SearchResult::FitsNot { .. } => false,
+        SearchResult::GaveUp { .. } => panic!("no verdict for {link}"),
     })
 }
 
 /// Exports a run's history, and returns it with the verdict that both checkers must agree on.
 fn check(seed: u64, settings: &str) -> (Vec<Value>, bool) {
     let link = format!("v=1&seed={seed}&retention={RETENTION}&{settings}");
-    let output = fuzz(&format!("trace --link {link} --format history"));
+    let output = run_cli(&format!("trace --link {link} --format history"));
     assert!(output.status.success(), "{}", stderr(&output));
     let text = stdout(&output);
     let history: Vec<Value> = text

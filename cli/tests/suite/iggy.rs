@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;
 
-use crate::harness::{command, fuzz, stderr, stdout, value};
+use crate::harness::{command, report_value, run_cli, stderr, stdout};
 
 /// Flag combinations, each with the expected warnings about flags that have no effect.
-const IDLE: &[(&str, &str)] = &[
+const NO_EFFECT_WARNINGS: &[(&str, &str)] = &[
     (
         "--crash-primary --restart-prob 0.1",
         "--restart-prob does nothing without --crash-prob\n\
@@ -55,8 +55,8 @@ const IDLE: &[(&str, &str)] = &[
 
 #[test]
 fn ineffective_flags_are_accepted_with_a_warning() {
-    for (flags, warnings) in IDLE {
-        let output = fuzz(&format!(
+    for (flags, warnings) in NO_EFFECT_WARNINGS {
+        let output = run_cli(&format!(
             "--seed 3 --ticks 20 --no-settle --min-commits 0 {flags}"
         ));
         assert_eq!(output.status.code(), Some(0), "{flags}");
@@ -67,7 +67,7 @@ fn ineffective_flags_are_accepted_with_a_warning() {
 /// Also checks that the share link records the flags that affect the run.
 #[test]
 fn every_iggy_fuzzer_flag_is_accepted() {
-    let output = fuzz(
+    let output = run_cli(
         "--seed 3 --ticks 1500 --clients 2 --replicas 3 --plane lifecycle --ack-quorum-ratio 0.25 --shell \
          --faults light --crash-prob 0.02 --restart-prob 0.02 --crash-primary --min-survivors 2 \
          --packet-loss-prob 0.01 --replay-prob 0.01 --one-way-delay-min 1 --one-way-delay-mean 2 \
@@ -81,7 +81,7 @@ fn every_iggy_fuzzer_flag_is_accepted() {
     );
     let text = stdout(&output);
     assert_eq!(output.status.code(), Some(0), "{text}{}", stderr(&output));
-    let link = value(&text, "link");
+    let link = report_value(&text, "link");
     for part in [
         "&plane=lifecycle&shell=1",
         "&offset-quorum=0.25",
@@ -97,8 +97,11 @@ fn every_iggy_fuzzer_flag_is_accepted() {
 #[test]
 fn run_without_commits_is_vacuous_with_or_without_quiesce() {
     let verdict = |flags: &str| {
-        let output = fuzz(&format!("--seed 3 {flags}"));
-        (output.status.code(), value(&stdout(&output), "verdict"))
+        let output = run_cli(&format!("--seed 3 {flags}"));
+        (
+            output.status.code(),
+            report_value(&stdout(&output), "verdict"),
+        )
     };
     let vacuous = (Some(3), "vacuous".to_owned());
     assert_eq!(verdict("--ticks 20 --no-quiesce"), vacuous);
@@ -110,10 +113,10 @@ fn run_without_commits_is_vacuous_with_or_without_quiesce() {
 
 #[test]
 fn flags_override_fault_rates_of_latest_swarm_profile() {
-    let text = stdout(&fuzz(
+    let text = stdout(&run_cli(
         "--seed 5 --ticks 100 --faults swarm --replicas 3 --crash-prob 0.01 --no-quiesce",
     ));
-    let link = value(&text, "link");
+    let link = report_value(&text, "link");
     for part in ["&faults=swarm-3&", "&crash=0&", "&cluster-crash=0.01&"] {
         assert!(link.contains(part), "{part} in {link}");
     }
@@ -186,7 +189,7 @@ fn iggy_docs_page_lists_every_flag() {
     let ours = documented("## Additional flags\n");
     assert!(ours.is_disjoint(&iggy), "{ours:?}");
     // In the help, each flag starts a line, and its aliases follow in brackets.
-    let help = stdout(&fuzz("--help"));
+    let help = stdout(&run_cli("--help"));
     let lines = help.lines().map(str::trim_start);
     let named = lines.filter(|line| line.starts_with('-') || line.starts_with("[alias"));
     let in_help: BTreeSet<String> = named.flat_map(flags).collect();

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::{Command, Output};
 
-use crate::harness::{stderr, stdout, value};
+use crate::harness::{report_value, stderr, stdout};
 
 /// Runs a command that must succeed, and returns its stdout without trailing whitespace.
 fn run(command: &mut Command) -> String {
@@ -90,9 +90,12 @@ fn binary_installed_from_git_works_outside_a_checkout() {
     assert!(stderr(&refused).contains("could not find `no-such-package`"));
     run(from_git("cli").arg("--offline"));
     let first = stdout(&fuzz("--seed 3 --ticks 300"));
-    assert_eq!(value(&first, "verdict"), "converged", "{first}");
-    let again = stdout(&fuzz(&format!("replay --link {}", value(&first, "link"))));
-    assert_eq!(value(&again, "hash"), "verified", "{again}");
+    assert_eq!(report_value(&first, "verdict"), "converged", "{first}");
+    let again = stdout(&fuzz(&format!(
+        "replay --link {}",
+        report_value(&first, "link")
+    )));
+    assert_eq!(report_value(&again, "hash"), "verified", "{again}");
     let sweep = stdout(&fuzz("sweep --seeds 1..=4 --ticks 300"));
     assert!(sweep.contains("4 seeds in"), "{sweep}");
 

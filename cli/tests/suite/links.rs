@@ -4,7 +4,7 @@
 use std::io::Write as _;
 use std::process::{Output, Stdio};
 
-use crate::harness::{Scratch, command, fuzz, stderr, stdout};
+use crate::harness::{TempFile, command, run_cli, stderr, stdout};
 
 const LINK: &str = "v=1&seed=3&act=20.crash.1&at=100&epoch=3";
 
@@ -42,8 +42,8 @@ fn link_file_may_be_utf_16() {
     let text = format!("link              {LINK}\r\n");
     let units = std::iter::once(0xfeff).chain(text.encode_utf16());
     let bytes: Vec<u8> = units.flat_map(u16::to_le_bytes).collect();
-    let file = Scratch::holding("v=1.link", bytes);
-    assert_replayed(replay(&file.name().to_string(), b""), "");
+    let file = TempFile::with_content("v=1.link", bytes);
+    assert_replayed(replay(&file.path().to_string(), b""), "");
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn old_epoch_link_names_commit_for_exact_replay() {
 
 #[test]
 fn probability_formats_parse_and_rounding_is_reported() {
-    let output = fuzz(
+    let output = run_cli(
         "--seed 3 --ticks 20 --no-settle --min-commits 0 --crash-prob 0.0000001 --packet-loss-prob 2% \
          --replay-prob 1e-3 --set rot=.0000019",
     );

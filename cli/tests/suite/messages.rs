@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::harness::{fuzz, stderr, stdout};
+use crate::harness::{run_cli, stderr, stdout};
 
 const TEXT: &str = "\"é'\\\n$x";
 const SEND: &str = "send.c0.hex.22c3a9275c0a2478";
@@ -11,7 +11,7 @@ const SEND: &str = "send.c0.hex.22c3a9275c0a2478";
 fn a_message_survives_failover_and_every_trace_format() {
     let url = format!("v=1&act=100.{SEND}_200.crash.0_210.read-back.c0&at=1500");
     let trace = |format: &str| {
-        let output = fuzz(&format!("trace --link {url} --format {format}"));
+        let output = run_cli(&format!("trace --link {url} --format {format}"));
         assert!(output.status.success(), "{}", stderr(&output));
         stdout(&output)
     };
@@ -35,11 +35,11 @@ fn a_message_survives_failover_and_every_trace_format() {
 #[test]
 fn payload_is_kept_by_replay_shrink_and_generated_test() {
     let url = format!("v=1&load=0&mutations=M01&act=100.cut.0-12_110.{SEND}&at=1000");
-    let replay = fuzz(&format!("replay --link {url}"));
+    let replay = run_cli(&format!("replay --link {url}"));
     assert_eq!(replay.status.code(), Some(101));
     assert!(stdout(&replay).contains(SEND));
     for command in ["shrink --until replied-c0-1", "test --property I4"] {
-        let output = fuzz(&format!("{command} --link {url}"));
+        let output = run_cli(&format!("{command} --link {url}"));
         assert!(
             stdout(&output).contains(SEND),
             "{}{}",

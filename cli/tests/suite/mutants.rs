@@ -4,18 +4,18 @@
 use std::path::Path;
 use std::process::Command;
 
-use engine::hunt::MUTANTS;
-use engine::oracle::Property;
-use engine::run::Session;
+use engine::fuzz::MUTANTS;
+use engine::oracle::Invariant;
+use engine::run::Simulation;
 use engine::scenario::decode;
 use engine::trace::{Recorder, Recording};
 use serde_json::Value;
 
-use crate::harness::{fuzz, stdout};
+use crate::harness::{run_cli, stdout};
 
 #[test]
 fn mutants_table_has_a_passing_row_per_rule() {
-    let output = fuzz("mutants --sweep 0 --json");
+    let output = run_cli("mutants --sweep 0 --json");
     let text = stdout(&output);
     let rows: Vec<Value> = text
         .lines()
@@ -24,7 +24,7 @@ fn mutants_table_has_a_passing_row_per_rule() {
     assert_eq!(rows.len(), MUTANTS.len());
     assert!(rows.iter().all(|row| row["passed"] == true), "{text}");
     assert_eq!(output.status.code(), Some(0));
-    let table = stdout(&fuzz("mutants --sweep 1"));
+    let table = stdout(&run_cli("mutants --sweep 1"));
     let total = format!("{} rows, 0 failed", MUTANTS.len());
     assert!(table.contains(&total), "{table}");
     assert!(table.contains("seeds, 1 at most\n"), "{table}");
@@ -37,14 +37,14 @@ fn mutants_table_has_a_passing_row_per_rule() {
 #[test]
 fn invalid_seed_count_is_rejected() {
     for wrong in ["-1", "1000001", "many"] {
-        let output = fuzz(&format!("mutants --sweep {wrong}"));
+        let output = run_cli(&format!("mutants --sweep {wrong}"));
         assert_eq!(output.status.code(), Some(2));
         assert!(output.stdout.is_empty());
     }
 }
 
 fn rolling(mutations: &str) -> Vec<Value> {
-    let output = fuzz(&format!("rolling --json --mutations={mutations}"));
+    let output = run_cli(&format!("rolling --json --mutations={mutations}"));
     assert_eq!(output.status.code(), Some(0));
     let text = stdout(&output);
     let rows = text.lines().map(|line| serde_json::from_str(line).unwrap());
@@ -70,7 +70,7 @@ fn rolling_restart_loses_acked_data_only_with_rules_disabled() {
 
 #[test]
 fn report_lists_mutations_and_their_hit_counts() {
-    let output = fuzz("--story a3 --mutations M56-M08 --seed 211");
+    let output = run_cli("--story a3 --mutations M56-M08 --seed 211");
     let text = stdout(&output);
     assert_eq!(output.status.code(), Some(101), "{text}");
     for line in [
@@ -92,11 +92,11 @@ const TRIES: u32 = 5;
 
 /// Finds a run with at least 100 random faults in which `mutation` violates `invariant`, and
 /// shrinks it to at most ten actions.
-fn planted(mutation: &str, invariant: &str) -> Value {
+fn find_and_shrink(mutation: &str, invariant: &str) -> Value {
     let mut tries = 0;
     for seed in 1..=SEEDS {
         let link = format!("v=1&seed={seed}&{HEAVY}&mutations={mutation}");
-        let output = fuzz(&format!(
+        let output = run_cli(&format!(
             "shrink --link {link} --ticks 6000 --property {invariant} --json"
         ));
         if output.status.code() == Some(2) {
@@ -120,9 +120,9 @@ fn planted(mutation: &str, invariant: &str) -> Value {
 }
 
 /// Returns the regression test that the CLI generates for a shrunk run.
-fn printed(shrunk: &Value, invariant: &str) -> String {
+fn generate_test(shrunk: &Value, invariant: &str) -> String {
     let link = shrunk["link"].as_str().unwrap();
-    let output = fuzz(&format!(
+    let output = run_cli(&format!(
         "test --link {link} --property {invariant} --name planted"
     ));
     assert_eq!(output.status.code(), Some(0), "{link}");
@@ -135,19 +135,19 @@ fn between<'a>(text: &'a str, before: &str, after: &str) -> &'a str {
 }
 
 /// Replays the link in a generated test, and returns whether the test would pass.
-fn passes(test: &str, invariant: Property) -> bool {
+fn passes(test: &str, invariant: Invariant) -> bool {
     let link = between(test, "let link = \"", "\";");
     let link: String = link.split("\\\n").map(str::trim_start).collect();
     let ticks = between(test, "advance_ticks(", ")").parse().unwrap();
     let recorder = Recorder::new(Recording::Nothing, 0);
-    let mut session = Session::new(decode(&link).unwrap(), recorder).unwrap();
+    let mut session = Simulation::new(decode(&link).unwrap(), recorder).unwrap();
     session.advance_ticks(ticks);
     let violations = session.violations();
     violations.iter().all(|found| found.property != invariant)
 }
 
 /// Removes the mutation from a generated test's link.
-fn restored(test: &str, mutation: &str) -> String {
+fn without_mutation(test: &str, mutation: &str) -> String {
     let planted = format!("mutations={mutation}&");
     assert!(test.contains(&planted), "{test}");
     test.replace(&planted, "")
@@ -155,12 +155,12 @@ fn restored(test: &str, mutation: &str) -> String {
 
 #[test]
 fn injected_bug_shrinks_to_test_that_fails_until_fixed() {
-    let shrunk = planted("M08", "I4");
-    let test = printed(&shrunk, "I4");
+    let shrunk = find_and_shrink("M08", "I4");
+    let test = generate_test(&shrunk, "I4");
     assert!(test.contains("Property::I4"), "{test}");
-    assert!(!passes(&test, Property::Durability), "{test}");
+    assert!(!passes(&test, Invariant::Durability), "{test}");
     assert!(
-        passes(&restored(&test, "M08"), Property::Durability),
+        passes(&without_mutation(&test, "M08"), Invariant::Durability),
         "{test}"
     );
 }
@@ -169,9 +169,12 @@ fn injected_bug_shrinks_to_test_that_fails_until_fixed() {
 #[ignore = "builds a crate of its own and shrinks a long run: a minute or two"]
 fn generated_test_compiles_and_fails_until_fixed() {
     let folder = std::env::temp_dir().join(format!("planted-{}", std::process::id()));
-    let test = printed(&planted("M03", "I4"), "I4");
+    let test = generate_test(&find_and_shrink("M03", "I4"), "I4");
     assert!(!cargo_test(&folder, &test), "{test}");
-    assert!(cargo_test(&folder, &restored(&test, "M03")), "{test}");
+    assert!(
+        cargo_test(&folder, &without_mutation(&test, "M03")),
+        "{test}"
+    );
     std::fs::remove_dir_all(folder).unwrap();
 }
 

@@ -2,12 +2,12 @@
 
 use engine::command::{Flag, read_pasted};
 
-use crate::harness::{fuzz, stderr, stdout, value};
+use crate::harness::{report_value, run_cli, stderr, stdout};
 
 fn assert_same_run(arguments: &str) {
-    let output = fuzz(arguments);
+    let output = run_cli(arguments);
     match read_pasted(&format!("$ workload-fuzz {arguments}")) {
-        Ok(pasted) => assert_eq!(pasted.found.link, value(&stdout(&output), "link ")),
+        Ok(pasted) => assert_eq!(pasted.found.link, report_value(&stdout(&output), "link ")),
         Err(error) => assert_eq!(stderr(&output), format!("error: {error}\n")),
     }
 }
@@ -50,9 +50,9 @@ fn the_replay_command_survives_a_real_shell() {
         let mut shell = std::process::Command::new("sh");
         stdout(&shell.args(["-c", &line, program]).output().unwrap())
     };
-    let link = value(&stdout(&fuzz("--seed 3 --ticks 100")), "link ");
+    let link = report_value(&stdout(&run_cli("--seed 3 --ticks 100")), "link ");
     let replayed = in_shell(&link, env!("CARGO_BIN_EXE_workload-fuzz"));
-    assert_eq!(value(&replayed, "hash"), "verified");
+    assert_eq!(report_value(&replayed, "hash"), "verified");
     assert_eq!(
         in_shell("it's $x & *", "echo"),
         "replay --link it's $x & *\n"

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::harness::{fuzz, stdout};
+use crate::harness::{run_cli, stdout};
 
 const RELEASED: &str = include_str!("released.txt");
 
@@ -46,7 +46,7 @@ fn every_released_flag_still_exists() {
     let mut commands = 0;
     for (command, flags) in released("flags") {
         commands += 1;
-        let help = stdout(&fuzz(&format!("{} --help", command.trim_matches('-'))));
+        let help = stdout(&run_cli(&format!("{} --help", command.trim_matches('-'))));
         let offered: BTreeSet<&str> = help.split([' ', ',', '\n', '=', '[', ']']).collect();
         for flag in flags {
             assert!(offered.contains(flag), "{command} {flag}");
@@ -60,7 +60,7 @@ fn every_json_key_of_a_release_is_still_printed() {
     let mut commands = 0;
     for (command, released) in released("keys") {
         commands += 1;
-        let text = stdout(&fuzz(command));
+        let text = stdout(&run_cli(command));
         let mut printed = BTreeSet::new();
         let values = serde_json::Deserializer::from_str(&text).into_iter::<Value>();
         for value in values {

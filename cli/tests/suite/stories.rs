@@ -3,7 +3,7 @@
 use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;
 
-use crate::harness::{Scratch, assert_refused, command, fuzz, stdout};
+use crate::harness::{TempFile, assert_refused, command, run_cli, stdout};
 
 /// Returns the example story from `docs/stories.md`, with `from` replaced by `to`.
 fn example(from: &str, to: &str) -> String {
@@ -16,8 +16,8 @@ fn example(from: &str, to: &str) -> String {
 
 #[test]
 fn docs_example_story_passes_and_fails_with_rule_disabled() {
-    let file = Scratch::holding("story.md", example("", ""));
-    let output = fuzz(&format!("story {}", file.name()));
+    let file = TempFile::with_content("story.md", example("", ""));
+    let output = run_cli(&format!("story {}", file.path()));
     let report = stdout(&output);
     assert_eq!(output.status.code(), Some(0), "{report}");
     let positions = [
@@ -37,14 +37,14 @@ fn docs_example_story_passes_and_fails_with_rule_disabled() {
 
 #[test]
 fn story_errors_name_the_bad_line_and_unreached_card() {
-    let file = Scratch::holding("wrong.md", example("crash.0", "crush.0"));
-    let output = fuzz(&format!("story {}", file.name()));
+    let file = TempFile::with_content("wrong.md", example("crash.0", "crush.0"));
+    let output = run_cli(&format!("story {}", file.path()));
     assert_eq!(output.status.code(), Some(2));
     let report = stdout(&output);
     assert!(report.contains("wrong.md:27: crush; expected"), "{report}");
 
-    let file = Scratch::holding("stuck.md", example("r1-primary-v1", "r2-primary-v1"));
-    let output = fuzz(&format!("story {}", file.name()));
+    let file = TempFile::with_content("stuck.md", example("r1-primary-v1", "r2-primary-v1"));
+    let output = run_cli(&format!("story {}", file.path()));
     assert_eq!(output.status.code(), Some(6));
     let report = stdout(&output);
     assert!(
@@ -52,19 +52,22 @@ fn story_errors_name_the_bad_line_and_unreached_card() {
         "{report}"
     );
 
-    assert_refused(&fuzz("story no-such-file.md"), "no-such-file.md");
+    assert_refused(&run_cli("story no-such-file.md"), "no-such-file.md");
 }
 
 #[test]
 fn an_oversized_story_is_reported_by_the_limit_it_exceeds() {
-    let file = Scratch::holding("large.md", example("", "") + &"word ".repeat(240_000));
-    assert_refused(&fuzz(&format!("story {}", file.name())), "more than 64 KiB");
+    let file = TempFile::with_content("large.md", example("", "") + &"word ".repeat(240_000));
+    assert_refused(
+        &run_cli(&format!("story {}", file.path())),
+        "more than 64 KiB",
+    );
 }
 
 #[test]
 fn watch_reruns_story_when_file_is_saved() {
-    let file = Scratch::holding("watched.md", example("", ""));
-    let mut child = command(&format!("story --watch {}", file.name()))
+    let file = TempFile::with_content("watched.md", example("", ""));
+    let mut child = command(&format!("story --watch {}", file.path()))
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
@@ -86,8 +89,8 @@ fn watch_reruns_story_when_file_is_saved() {
 fn mutations_in_settings_combine_with_story_rules() {
     let settings = "load=0&retry=100&delay-mean=1";
     let text = example(settings, &format!("{settings}&mutations=M26"));
-    let file = Scratch::holding("two.md", text);
-    let output = fuzz(&format!("story --json {}", file.name()));
+    let file = TempFile::with_content("two.md", text);
+    let output = run_cli(&format!("story --json {}", file.path()));
     let row: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
     let link = row["without"]["link"].as_str().unwrap();
     assert!(link.contains("mutations=M08-M26"), "{link}");

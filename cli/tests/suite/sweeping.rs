@@ -5,17 +5,17 @@ use std::process::{Child, Stdio};
 
 use serde_json::Value;
 
-use crate::harness::{Scratch, assert_refused, command, fuzz, kill, stderr, stdout, totals};
+use crate::harness::{TempFile, assert_refused, command, kill, run_cli, stderr, stdout, totals};
 
 const SHORT: &str = "--ticks 100 --no-settle --json";
 
 #[test]
 fn resume_does_not_modify_unrelated_file() {
     for text in ["precious notes", "precious notes\n", "{\"sweep\":1}"] {
-        let notes = Scratch::holding("notes", text);
-        let output = fuzz(&format!(
+        let notes = TempFile::with_content("notes", text);
+        let output = run_cli(&format!(
             "sweep --seeds 1..3 {SHORT} --resume {}",
-            notes.name()
+            notes.path()
         ));
         assert_refused(&output, "not a sweep header");
         assert_eq!(notes.text(), text);
@@ -28,31 +28,31 @@ fn device_files_are_rejected() {
         "sweep --seeds 1..3 --resume /dev/full",
         "replay --link /dev/zero",
     ] {
-        assert_refused(&fuzz(arguments), "not a regular file");
+        assert_refused(&run_cli(arguments), "not a regular file");
     }
 }
 
 #[test]
 fn resume_compares_flags_not_randomized_settings() {
-    let file = Scratch::holding("given", "");
+    let file = TempFile::with_content("given", "");
     let drawn = engine::scenario::decode("v=1&seed=0&faults=swarm-3").unwrap();
     let swarm = format!(
         "sweep --seeds 1..3 --faults swarm {SHORT} --resume {}",
-        file.name()
+        file.path()
     );
-    assert_eq!(totals(&fuzz(&swarm))["seeds"], 2);
+    assert_eq!(totals(&run_cli(&swarm))["seeds"], 2);
     let replicas = drawn.cluster.replicas;
-    let other = fuzz(&format!("{swarm} --replicas {replicas}"));
+    let other = run_cli(&format!("{swarm} --replicas {replicas}"));
     assert_refused(&other, "another sweep, faults=swarm-3");
-    assert_eq!(totals(&fuzz(&swarm))["resumed"], 2);
+    assert_eq!(totals(&run_cli(&swarm))["resumed"], 2);
 }
 
 #[test]
 fn resume_file_from_other_build_is_counted_but_not_modified() {
-    let file = Scratch::holding("other", "");
+    let file = TempFile::with_content("other", "");
     let sweep = |last: u64| {
-        let name = file.name();
-        fuzz(&format!("sweep --seeds 1..={last} {SHORT} --resume {name}"))
+        let name = file.path();
+        run_cli(&format!("sweep --seeds 1..={last} {SHORT} --resume {name}"))
     };
     assert_eq!(totals(&sweep(2))["seeds"], 2);
     let older = file.text().replacen("\"engine\":\"", "\"engine\":\"0", 1);
@@ -100,10 +100,10 @@ const EARLIER: &[(u32, &str, &str, u64)] = &[
 #[test]
 fn resume_files_from_earlier_epochs_stay_readable() {
     for (epoch, text, flags, violations) in EARLIER {
-        let file = Scratch::holding("museum", text);
+        let file = TempFile::with_content("museum", text);
         let sweep = |seeds: &str| {
-            let name = file.name();
-            fuzz(&format!(
+            let name = file.path();
+            run_cli(&format!(
                 "sweep --seeds {seeds} {flags} --json --resume {name}"
             ))
         };
@@ -126,9 +126,9 @@ fn resume_files_from_earlier_epochs_stay_readable() {
         let commit = engine::scenario::commit_of_epoch(*epoch).unwrap();
         assert!(stderr(&more).contains(commit), "{}", stderr(&more));
         assert_eq!(totals(&more)["seeds"], 3);
-        let other = fuzz(&format!(
+        let other = run_cli(&format!(
             "sweep --seeds 1..=3 --ticks 7 --resume {}",
-            file.name()
+            file.path()
         ));
         assert_refused(&other, "another sweep, ");
         assert_eq!(&file.text(), text);
@@ -138,7 +138,7 @@ fn resume_files_from_earlier_epochs_stay_readable() {
 #[test]
 fn timed_out_sweep_lists_unfinished_seeds() {
     let flags = "sweep --seeds 1..=4 --ticks 100000000 --seconds 1";
-    let output = fuzz(&format!("{flags} --json"));
+    let output = run_cli(&format!("{flags} --json"));
     assert_eq!(output.status.code(), Some(3), "{}", stderr(&output));
     let sum = totals(&output);
     assert_eq!(
@@ -146,13 +146,13 @@ fn timed_out_sweep_lists_unfinished_seeds() {
         (&0.into(), &false.into())
     );
     assert_eq!(sum["unfinished"][0], "1");
-    let text = stdout(&fuzz(flags));
+    let text = stdout(&run_cli(flags));
     assert!(text.contains("\nbegun and not finished: 1"), "{text}");
 }
 
 #[test]
 fn violation_in_unfinished_seed_is_counted() {
-    let output = fuzz(
+    let output = run_cli(
         "sweep --seeds 211..=211 --ticks 100000000 --seconds 2 --mutations M23 --faults heavy --json",
     );
     assert_eq!(output.status.code(), Some(101), "{}", stderr(&output));
@@ -161,7 +161,7 @@ fn violation_in_unfinished_seed_is_counted() {
 
 #[test]
 fn repeated_failure_is_reported_once_with_shortest_link() {
-    let output = fuzz("sweep --seeds 1..=20 --ticks 600 --faults heavy --mutations M23");
+    let output = run_cli("sweep --seeds 1..=20 --ticks 600 --faults heavy --mutations M23");
     assert_eq!(output.status.code(), Some(101));
     let text = stdout(&output);
     let found: Vec<&str> = text
@@ -172,7 +172,7 @@ fn repeated_failure_is_reported_once_with_shortest_link() {
     let broken = found.iter().filter(is_broken).count();
     assert!(broken > 0 && found.len() < 6, "{text}");
     let link = found[0].rsplit_once(": ").unwrap().1;
-    let again = fuzz(&format!("replay --link {link}"));
+    let again = run_cli(&format!("replay --link {link}"));
     assert_eq!(again.status.code(), Some(101), "{}", stdout(&again));
     // The first failure of each kind is printed immediately.
     assert_eq!(stderr(&output).matches("violation seed ").count(), broken);
@@ -180,22 +180,25 @@ fn repeated_failure_is_reported_once_with_shortest_link() {
 
 #[test]
 fn joined_files_with_a_torn_line_lose_only_that_seed() {
-    let (first, second) = (Scratch::holding("s0", ""), Scratch::holding("s1", ""));
+    let (first, second) = (
+        TempFile::with_content("s0", ""),
+        TempFile::with_content("s1", ""),
+    );
     for (index, shard) in [&first, &second].into_iter().enumerate() {
         let flags = format!(
             "--shard-index {index} --shard-count 2 --resume {}",
-            shard.name()
+            shard.path()
         );
-        fuzz(&format!("sweep --seeds 0..8 {SHORT} {flags}"));
+        run_cli(&format!("sweep --seeds 0..8 {SHORT} {flags}"));
     }
     let torn = first.text();
-    let all = Scratch::holding(
+    let all = TempFile::with_content(
         "all",
         &(torn[..torn.len() - 30].to_owned() + &second.text()),
     );
-    let sum = fuzz(&format!(
+    let sum = run_cli(&format!(
         "sweep --seeds 0..8 {SHORT} --resume {}",
-        all.name()
+        all.path()
     ));
     assert!(
         stderr(&sum).contains("1 unreadable line;"),
@@ -206,13 +209,13 @@ fn joined_files_with_a_torn_line_lose_only_that_seed() {
     assert_eq!((&sum["seeds"], &sum["resumed"]), (&8.into(), &7.into()));
     assert_eq!(
         sum["totals"],
-        totals(&fuzz(&format!("sweep --seeds 0..8 {SHORT}")))["totals"]
+        totals(&run_cli(&format!("sweep --seeds 0..8 {SHORT}")))["totals"]
     );
 }
 
 #[test]
 fn single_replica_swarm_seed_does_not_abort_sweep() {
-    let output = fuzz(
+    let output = run_cli(
         "sweep --seeds 1..=40 --faults swarm --ticks 300 --min-ops-compared 1 --require-faults --json",
     );
     let drawn =
@@ -226,12 +229,12 @@ fn single_replica_swarm_seed_does_not_abort_sweep() {
 fn metadata_coverage_requirement_is_per_seed() {
     let asks = |seed: &u64| {
         let run = engine::scenario::decode(&format!("v=1&seed={seed}&faults=swarm-3")).unwrap();
-        run.workload.plane.asks_metadata()
+        run.workload.plane.uses_metadata()
     };
     let first = (1..100)
         .find(|seed| asks(seed) && !asks(&(seed + 1)))
         .unwrap();
-    let output = fuzz(&format!(
+    let output = run_cli(&format!(
         "sweep --seeds {first}..={} --faults swarm --ticks 3000 --json",
         first + 1
     ));
@@ -242,17 +245,17 @@ fn metadata_coverage_requirement_is_per_seed() {
 #[test]
 fn full_u64_seed_range_shards_without_overflow() {
     let most = u64::MAX;
-    let output = fuzz(&format!(
+    let output = run_cli(&format!(
         "sweep --seeds 0..={most} --shard-index 0 --shard-count {most} {SHORT}"
     ));
     assert_eq!(totals(&output)["seeds"], 2);
 }
 
 /// Starts a sweep that outlasts any test, and waits until it has recorded its first seed.
-fn endless(file: &Scratch, flags: &str) -> Child {
+fn spawn_long_sweep(file: &TempFile, flags: &str) -> Child {
     let endless = format!(
         "sweep --seeds 1..=1000000000 --seconds 60 {flags} --resume {}",
-        file.name()
+        file.path()
     );
     let child = command(&endless)
         .stdout(Stdio::piped())
@@ -268,8 +271,8 @@ fn endless(file: &Scratch, flags: &str) -> Child {
 #[test]
 fn interrupted_sweep_prints_totals_and_exits_130() {
     for signal in ["-INT", "-TERM"] {
-        let file = Scratch::holding("interrupted", "");
-        let child = endless(&file, SHORT);
+        let file = TempFile::with_content("interrupted", "");
+        let child = spawn_long_sweep(&file, SHORT);
         kill(&child, signal);
         let output = child.wait_with_output().unwrap();
         assert_eq!(output.status.code(), Some(130), "{signal}");
@@ -285,11 +288,11 @@ fn interrupted_sweep_prints_totals_and_exits_130() {
 
 #[test]
 fn a_second_sweep_on_the_same_file_is_refused() {
-    let file = Scratch::holding("locked", "");
-    let child = endless(&file, SHORT);
-    let second = fuzz(&format!(
+    let file = TempFile::with_content("locked", "");
+    let child = spawn_long_sweep(&file, SHORT);
+    let second = run_cli(&format!(
         "sweep --seeds 1..3 {SHORT} --resume {}",
-        file.name()
+        file.path()
     ));
     kill(&child, "-INT");
     assert_refused(&second, "another sweep is writing to it");
@@ -298,8 +301,8 @@ fn a_second_sweep_on_the_same_file_is_refused() {
 
 #[test]
 fn json_sweep_streams_unconverged_seeds() {
-    let file = Scratch::holding("rows", "");
-    let mut child = endless(&file, SHORT);
+    let file = TempFile::with_content("rows", "");
+    let mut child = spawn_long_sweep(&file, SHORT);
     let mut lines = BufReader::new(child.stdout.take().unwrap());
     let mut line = String::new();
     lines.read_line(&mut line).unwrap();
@@ -327,7 +330,7 @@ fn closed_stderr_does_not_change_exit_code() {
 
 #[test]
 fn time_limited_sweep_of_default_seeds_prints_totals() {
-    let output = fuzz("sweep --faults swarm --plane mixed --ticks 300 --seconds 1");
+    let output = run_cli("sweep --faults swarm --plane mixed --ticks 300 --seconds 1");
     let text = stdout(&output);
     assert!(text.contains("ended early, with "), "{text}");
     assert!(text.contains(" of 1000000 seeds"), "{text}");
@@ -337,10 +340,10 @@ fn time_limited_sweep_of_default_seeds_prints_totals() {
 
 #[test]
 fn a_resume_file_may_have_byte_order_marks_and_crlf() {
-    let file = Scratch::named("marked");
+    let file = TempFile::named("marked");
     let sweep = |last: u64| {
-        let name = file.name();
-        fuzz(&format!("sweep --seeds 1..={last} {SHORT} --resume {name}"))
+        let name = file.path();
+        run_cli(&format!("sweep --seeds 1..={last} {SHORT} --resume {name}"))
     };
     sweep(2);
     let marked = format!("\u{feff}{}", file.text().replace('\n', "\r\n")).repeat(2);
@@ -364,22 +367,22 @@ fn a_resume_file_may_have_byte_order_marks_and_crlf() {
 
 #[test]
 fn action_sweeps_resume_only_with_the_same_strategy() {
-    let file = Scratch::named("actions");
+    let file = TempFile::named("actions");
     let sweep = format!(
         "sweep --seeds 1..=4 --ticks 300 --json --resume {}",
-        file.name()
+        file.path()
     );
     assert_eq!(
-        totals(&fuzz(&format!("{sweep} --actions --replicas 4")))["verdicts"]["converged"],
+        totals(&run_cli(&format!("{sweep} --actions --replicas 4")))["verdicts"]["converged"],
         4
     );
     assert_eq!(file.text().matches("&replicas=4&").count(), 4);
     assert_eq!(
-        totals(&fuzz(&format!("{sweep} --actions random --replicas 4")))["resumed"],
+        totals(&run_cli(&format!("{sweep} --actions random --replicas 4")))["resumed"],
         4
     );
     assert_refused(
-        &fuzz(&format!("{sweep} --actions view-change --replicas 4")),
+        &run_cli(&format!("{sweep} --actions view-change --replicas 4")),
         "--actions random",
     );
 }
@@ -387,14 +390,14 @@ fn action_sweeps_resume_only_with_the_same_strategy() {
 #[test]
 fn totals_count_lost_ops_and_stalls_by_cause() {
     let sweep = "sweep --seeds 1..=2 --story a22 --ticks 4000";
-    let totals = &totals(&fuzz(&format!("{sweep} --json")))["totals"];
+    let totals = &totals(&run_cli(&format!("{sweep} --json")))["totals"];
     assert_eq!(totals["acked_ops_lost"], 2);
     assert_eq!(totals["stalls_permanent"]["undecidable-op"], 2);
-    assert!(stdout(&fuzz(sweep)).contains("stalls permanent\n  undecidable-op 2"));
+    assert!(stdout(&run_cli(sweep)).contains("stalls permanent\n  undecidable-op 2"));
 }
 
 #[test]
 fn state_transfer_from_a_slow_source_does_not_alternate_between_snapshots() {
-    let output = fuzz("--seed 3004964 --faults swarm-3");
+    let output = run_cli("--seed 3004964 --faults swarm-3");
     assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
 }

@@ -5,12 +5,12 @@ use std::fs::File;
 use std::io::Read as _;
 use std::process::Stdio;
 
-use engine::oracle::Property;
+use engine::oracle::Invariant;
 use rustix::fs::{Mode, OFlags};
 use rustix::pty::{OpenptFlags, grantpt, openpt, ptsname, unlockpt};
 use serde_json::Value;
 
-use crate::harness::{command, fuzz, stdout, value};
+use crate::harness::{command, report_value, run_cli, stdout};
 
 const CLEAN: &str = "--seed 211 --ticks 1000 --replicas 5 --crash-prob 0.005 --restart-prob 0.02";
 
@@ -35,7 +35,7 @@ fn on_terminal(arguments: &str) -> (String, i32) {
 }
 
 fn run_replay_command(summary: &str) -> (String, i32) {
-    let line = value(summary, "replay").replace('\'', "");
+    let line = report_value(summary, "replay").replace('\'', "");
     on_terminal(line.strip_prefix("workload-fuzz ").unwrap())
 }
 
@@ -45,25 +45,25 @@ fn the_summary_shows_changed_settings_the_verdict_and_a_working_replay_command()
     assert_eq!(code, 0);
     assert!(text.lines().count() <= 10, "{text}");
     assert_eq!(
-        value(&text, "run"),
+        report_value(&text, "run"),
         "seed 211, 5 replicas, 1 client, 1000 ticks"
     );
     assert_eq!(
-        value(&text, "settings"),
+        report_value(&text, "settings"),
         "cluster-crash=0.005 cluster-restart=0.02"
     );
-    assert_eq!(value(&text, "verdict"), "converged");
-    let commits = value(&stdout(&fuzz(CLEAN)), "commits");
-    assert!(value(&text, "workload").starts_with(&format!("{commits} ops committed")));
+    assert_eq!(report_value(&text, "verdict"), "converged");
+    let commits = report_value(&stdout(&run_cli(CLEAN)), "commits");
+    assert!(report_value(&text, "workload").starts_with(&format!("{commits} ops committed")));
     let (replayed, _) = run_replay_command(&text);
-    assert_eq!(value(&replayed, "hash"), "verified");
+    assert_eq!(report_value(&replayed, "hash"), "verified");
     assert!(replayed.lines().count() <= 11, "{replayed}");
 }
 
 #[test]
 fn each_violated_invariant_is_named_once() {
     let flags = "--seed 211 --ticks 2000 --faults heavy --mutations M23";
-    let full = stdout(&fuzz(flags));
+    let full = stdout(&run_cli(flags));
     let violations = full.lines().filter(|line| line.starts_with("violation "));
     let all: Vec<_> = violations
         .filter_map(|line| line.split_whitespace().nth(1))
@@ -72,7 +72,7 @@ fn each_violated_invariant_is_named_once() {
     assert!(all.len() > distinct.len(), "{full}");
     let (text, code) = on_terminal(flags);
     assert_eq!(code, 101);
-    for invariant in Property::CHECKED {
+    for invariant in Invariant::CHECKED {
         let name = format!("{} ({})", invariant.name(), invariant.id());
         let expected = usize::from(distinct.contains(invariant.id()));
         assert_eq!(text.matches(&name).count(), expected, "{text}");
@@ -81,9 +81,9 @@ fn each_violated_invariant_is_named_once() {
 
 #[test]
 fn verbose_and_json_print_what_a_pipe_gets() {
-    let untimed = |text: String| text.replace(&value(&text, "wall time"), "");
+    let untimed = |text: String| text.replace(&report_value(&text, "wall time"), "");
     let (verbose, _) = on_terminal(&format!("{CLEAN} --verbose"));
-    assert_eq!(untimed(verbose), untimed(stdout(&fuzz(CLEAN))));
+    assert_eq!(untimed(verbose), untimed(stdout(&run_cli(CLEAN))));
     let (json, _) = on_terminal(&format!("{CLEAN} --json"));
     assert_eq!(serde_json::from_str::<Value>(&json).unwrap()["seed"], "211");
 }
@@ -94,7 +94,10 @@ fn a_sweep_summary_gives_a_replay_command_for_each_kind_of_failure() {
     let (text, code) = on_terminal(sweep);
     assert_eq!(code, 101);
     assert!(text.lines().count() <= 20, "{text}");
-    assert!(value(&text, "violation").ends_with("of 8 seeds"), "{text}");
+    assert!(
+        report_value(&text, "violation").ends_with("of 8 seeds"),
+        "{text}"
+    );
     assert_eq!(run_replay_command(&text).1, 101);
     assert!(
         on_terminal(&format!("{sweep} -v"))

@@ -33,7 +33,7 @@ impl RunFlags {
         let mut gates = self.given_gates()?;
         gates.min_commits.get_or_insert(1);
         gates.min_messages_compared.get_or_insert(1);
-        if plane.asks_metadata() && !self.has(Flag::NoQuiesce) {
+        if plane.uses_metadata() && !self.has(Flag::NoQuiesce) {
             gates.min_metadata_ops_compared.get_or_insert(1);
         }
         if plane == Plane::Consumer {

@@ -1,6 +1,7 @@
 //! `workload-fuzz` command lines as data. The CLI and the page both use this mapping from flags to a
 //! run, so a command gives the same hash in either.
 
+mod compat;
 mod flag;
 mod gates;
 mod pasted;
@@ -13,7 +14,7 @@ pub use pasted::{Pasted, read_pasted};
 pub use run_flags::RunFlags;
 
 use crate::error::InputError;
-use crate::hunt::Storm;
+use crate::fuzz::FuzzOptions;
 use crate::scenario::{Run, whole_number};
 
 /// The longest fault phase, in ticks.
@@ -33,13 +34,13 @@ pub fn parse_ticks(text: &str) -> Result<u32, InputError> {
 /// Returns the phases with which `replay` runs a URL. Without an `at` position, the fault phase
 /// extends to the last scripted action, which may be the one that starts the quiesce phase.
 #[must_use]
-pub fn replay_phases(run: &Run, ticks: u32) -> Storm {
+pub fn replay_phases(run: &Run, ticks: u32) -> FuzzOptions {
     let last_action = run.acts.last().map_or(0, |act| act.tick.0);
     let ticks = run.at.map_or(last_action.max(ticks.into()), |at| at.tick.0);
-    Storm {
+    FuzzOptions {
         ticks: u32::try_from(ticks).unwrap_or(u32::MAX),
         settle: true,
-        ..Storm::default()
+        ..FuzzOptions::default()
     }
 }
 

@@ -3,11 +3,11 @@
 use super::run_flags::story_run;
 use super::{Flag, RunFlags, TICKS_DEFAULT, parse_ticks, replay_phases, shell};
 use crate::error::InputError;
-use crate::hunt::{Storm, Storming};
+use crate::fuzz::{FuzzOptions, FuzzRun};
 use crate::ids::Tick;
 use crate::scenario::{
-    Action, Cursor, EPOCH, FoundLink, Plane, Run, TimedAct, Verb, decode, encode, find_link,
-    seed_from_text, shown, suggest,
+    Action, Cursor, EPOCH, FoundLink, Plane, Run, TimedAction, Verb, decode, encode,
+    excerpt_for_error, find_link, seed_from_text, suggest,
 };
 use crate::trace::{Recorder, Recording};
 
@@ -121,7 +121,7 @@ fn single_run(words: &[&str]) -> Result<Pasted, InputError> {
             run.seed
         ));
     }
-    let phases = flags.storm(&run)?;
+    let phases = flags.phases(&run)?;
     let mut pasted = run_to_end(run, phases, DELIVERIES_MAX)?;
     pasted.notes.extend(notes);
     Ok(pasted)
@@ -146,11 +146,18 @@ fn parse_flags(words: &[&str]) -> Result<(RunFlags, Option<u64>), InputError> {
             (_, Some(flag), _) if flag != Flag::Set && flags.has(flag) => return Err(twice()),
             (_, Some(flag), _) if flag.value_name().is_some() => flags.add(flag, value()?),
             (_, Some(flag), None) => flags.add(flag, ""),
-            (_, Some(_), Some(text)) => return Err(InputError::new(name, shown(text), "no value")),
+            (_, Some(_), Some(text)) => {
+                return Err(InputError::new(name, excerpt_for_error(text), "no value"));
+            }
             (_, None, _) => {
                 let names = Flag::ALL.iter().map(|flag| flag.name()).chain(["--seed"]);
-                let expected = suggest::expected(name, names, "a flag such as --seed or --faults");
-                return Err(InputError::new(shown(name), "unknown flag", expected));
+                let expected =
+                    suggest::closest_or(name, names, "a flag such as --seed or --faults");
+                return Err(InputError::new(
+                    excerpt_for_error(name),
+                    "unknown flag",
+                    expected,
+                ));
             }
         }
     }
@@ -161,23 +168,23 @@ fn parse_flags(words: &[&str]) -> Result<(RunFlags, Option<u64>), InputError> {
 /// phase ends, depend on the run's state.
 pub(super) fn run_to_end(
     run: Run,
-    phases: Storm,
+    phases: FuzzOptions,
     deliveries_max: u64,
 ) -> Result<Pasted, InputError> {
     if phases.ticks > PASTED_TICKS_MAX {
         return Err(too_long(phases));
     }
-    let mut running = Storming::begin(run.clone(), phases, Recorder::new(Recording::Nothing, 0))?;
-    while !running.go_on() {
-        if running.rages() && running.session().totals().delivered > deliveries_max {
+    let mut running = FuzzRun::begin(run.clone(), phases, Recorder::new(Recording::Nothing, 0))?;
+    while !running.advance() {
+        if running.in_fault_phase() && running.simulation().totals().delivered > deliveries_max {
             return end_of_fault_phase(run, phases);
         }
     }
-    Pasted::of(running.session().link())
+    Pasted::of(running.simulation().link())
 }
 
 /// Returns the run positioned at the end of its fault phase, which needs no simulation.
-fn end_of_fault_phase(mut run: Run, phases: Storm) -> Result<Pasted, InputError> {
+fn end_of_fault_phase(mut run: Run, phases: FuzzOptions) -> Result<Pasted, InputError> {
     if phases.heal {
         return Err(too_long(phases));
     }
@@ -185,7 +192,7 @@ fn end_of_fault_phase(mut run: Run, phases: Storm) -> Result<Pasted, InputError>
     run.at = Some(Cursor { tick, step: 0 });
     let mut notes = Vec::new();
     if phases.settle && run.acts.iter().all(|act| act.action.verb != Verb::Settle) {
-        run.add_act(TimedAct {
+        run.add_act(TimedAction {
             tick: Tick(tick.0 + 1),
             action: Action::of(Verb::Settle),
         });
@@ -197,7 +204,7 @@ fn end_of_fault_phase(mut run: Run, phases: Storm) -> Result<Pasted, InputError>
     })
 }
 
-fn too_long(phases: Storm) -> InputError {
+fn too_long(phases: FuzzOptions) -> InputError {
     let found = format!("{} is too long for a pasted command", phases.ticks);
     InputError::new(
         "--ticks",

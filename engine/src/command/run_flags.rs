@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use super::{Flag, TICKS_DEFAULT, parse_ticks};
 use crate::error::InputError;
-use crate::hunt::Storm;
+use crate::fuzz::FuzzOptions;
 use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
 use crate::scenario::{
-    MILLION, Profile, Run, Setting, StoryScript, mutations_from_text, shown, suggest, whole_number,
-    write_mutations,
+    MILLION, Profile, Run, Setting, StoryScript, excerpt_for_error, mutations_from_text, suggest,
+    whole_number, write_mutations,
 };
 use crate::vsr::mutation::Mutations;
 
@@ -112,7 +112,7 @@ impl RunFlags {
             ..story.unwrap_or_default()
         })?;
         // These defaults match Apache Iggy's fuzzer, and so differ from a URL's defaults.
-        if !self.has(Flag::Story) && !run.faults.profile.is_drawn() {
+        if !self.has(Flag::Story) && !run.faults.profile.is_swarm() {
             Setting::OffsetQuorum.write(MILLION / 2, &mut run);
             Setting::Load.write(MILLION, &mut run);
             Setting::Retry.write(RETRY_TICKS, &mut run);
@@ -126,9 +126,9 @@ impl RunFlags {
     ///
     /// # Errors
     /// If a count is invalid.
-    pub fn storm(&self, run: &Run) -> Result<Storm, InputError> {
+    pub fn phases(&self, run: &Run) -> Result<FuzzOptions, InputError> {
         let settle = !self.has(Flag::NoQuiesce);
-        Ok(Storm {
+        Ok(FuzzOptions {
             ticks: parse_ticks(self.value(Flag::Ticks).unwrap_or(TICKS_DEFAULT))?,
             settle,
             heal: settle && self.has(Flag::HealBeforeQuiesce),
@@ -199,7 +199,11 @@ impl RunFlags {
                     || replaced_by(other.flag).first() == Some(&given.setting)
             });
             if let Some(earlier) = earlier {
-                let found = format!("{}, already set by {}", shown(pair), earlier.flag.name());
+                let found = format!(
+                    "{}, already set by {}",
+                    excerpt_for_error(pair),
+                    earlier.flag.name()
+                );
                 return Err(InputError::new("--set", found, "each value once"));
             }
             all.push(given);
@@ -216,7 +220,7 @@ impl RunFlags {
     }
 
     /// Returns the flag that the user gave for a setting, or else the flag that would set it.
-    pub(super) fn spelling(&self, setting: Setting) -> String {
+    pub(super) fn flag_text(&self, setting: Setting) -> String {
         let own = Flag::ALL
             .iter()
             .copied()
@@ -230,7 +234,7 @@ impl RunFlags {
     /// [`Run::validate`], with flags in place of URL keys.
     fn validate(&self, run: &Run) -> Result<(), InputError> {
         if let Some(conflict) = run.conflict() {
-            let mut error = conflict.to_error(run, &|setting| self.spelling(setting));
+            let mut error = conflict.to_error(run, &|setting| self.flag_text(setting));
             if self.source(conflict.setting).is_none() {
                 error.found += " (the default)";
             }
@@ -238,7 +242,7 @@ impl RunFlags {
         }
         run.validate().map_err(|error| InputError {
             what: match Setting::from_name(&error.what) {
-                Some(setting) => self.spelling(setting),
+                Some(setting) => self.flag_text(setting),
                 None => format!("--{}", error.what),
             },
             ..error
@@ -263,7 +267,7 @@ pub(super) fn story_run(name: &str) -> Result<Run, InputError> {
             let names: Vec<_> = StoryScript::all().map(|story| story.name).collect();
             InputError::new(
                 "--story",
-                shown(name),
+                excerpt_for_error(name),
                 format!("one of {}", names.join(", ")),
             )
         })
@@ -274,22 +278,28 @@ pub(super) fn story_run(name: &str) -> Result<Run, InputError> {
 fn parse_profile(name: &str) -> Result<Profile, InputError> {
     let mut profiles = Profile::ALL.into_iter();
     let profile = match name {
-        "swarm" => profiles.rfind(|known| known.is_drawn()),
+        "swarm" => profiles.rfind(|known| known.is_swarm()),
         _ => profiles.find(|known| known.name() == name),
     };
-    profile.ok_or_else(|| InputError::new("--faults", shown(name), "none, light, heavy or swarm"))
+    profile.ok_or_else(|| {
+        InputError::new(
+            "--faults",
+            excerpt_for_error(name),
+            "none, light, heavy or swarm",
+        )
+    })
 }
 
 fn parse_set(pair: &str) -> Result<Override<'_>, InputError> {
     let (name, text) = pair.split_once('=').unwrap_or((pair, ""));
     let Some(setting) = Setting::from_name(name).filter(|_| pair.contains('=')) else {
-        let similar = suggest::expected(name, Setting::ALL.map(Setting::name), "");
+        let similar = suggest::closest_or(name, Setting::ALL.map(Setting::name), "");
         let expected = if similar.is_empty() {
             "NAME=VALUE, such as heartbeat-wait=200; --verbose lists the names".to_owned()
         } else {
             format!("NAME=VALUE; similar names: {similar}")
         };
-        return Err(InputError::new("--set", shown(pair), expected));
+        return Err(InputError::new("--set", excerpt_for_error(pair), expected));
     };
     let value = setting.value_from_text(&format!("--set {name}"), text)?;
     Ok(Override {
@@ -309,7 +319,7 @@ fn parse_mutations(text: &str) -> Result<Mutations, InputError> {
     }
     Err(InputError::new(
         "--mutations",
-        shown(text),
+        excerpt_for_error(text),
         "rule ids joined by -: M03-M09",
     ))
 }

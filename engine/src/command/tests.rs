@@ -1,7 +1,7 @@
 //! Command lines as people paste them. The CLI's tests compare the results with the real binary.
 
 use super::*;
-use crate::run::Session;
+use crate::run::Simulation;
 use crate::trace::Recorder;
 
 const PLAIN: &str = "workload-fuzz --seed 7 --ticks 50 --set loss=0.1";
@@ -83,7 +83,7 @@ fn long_pasted_run_opens_before_quiesce_with_same_final_hash() {
         .run;
     let early = pasted::run_to_end(run, phases, 0).unwrap().found.run;
     assert_eq!(early.at.unwrap().tick.0, 1_500);
-    let mut session = Session::new(early, Recorder::default()).unwrap();
+    let mut session = Simulation::new(early, Recorder::default()).unwrap();
     session.advance_to(whole.at.unwrap());
     assert_eq!(Some(session.hash()), whole.expected_hash);
 }

@@ -53,7 +53,7 @@ impl RunFlags {
         let mut warnings = Vec::new();
         for given in self.overrides().unwrap_or_default() {
             if let Some(rounded) = given.setting.rounded(given.text) {
-                let (name, text) = (self.spelling(given.setting), given.text);
+                let (name, text) = (self.flag_text(given.setting), given.text);
                 warnings.push(format!(
                     "{name}: {text} was rounded to {rounded} (1 ppm resolution)"
                 ));
@@ -65,14 +65,14 @@ impl RunFlags {
             }
         }
         // Swarm and stories can turn faults on without any flag.
-        if !run.faults.profile.is_drawn() && run.story.actions().is_empty() {
+        if !run.faults.profile.is_swarm() && run.story.actions().is_empty() {
             self.unused_settings(run, &mut warnings);
         }
         warnings
     }
 
     fn why_unused(&self, flag: Flag, run: &Run) -> Option<&'static str> {
-        let has_crashes = run.faults.asks_for_crashes() || run.faults.asks_for_restarts();
+        let has_crashes = run.faults.has_explicit_crashes() || run.faults.has_explicit_restarts();
         Some(match flag {
             Flag::DataDir => "because disks are simulated in memory",
             Flag::ReuseDataDir => "because every run starts with freshly formatted disks",
@@ -96,15 +96,15 @@ impl RunFlags {
         for (rates, settings) in DEPENDENTS {
             for &setting in settings {
                 if self.source(setting).is_some() && rates.iter().all(|rate| rate.read(run) == 0) {
-                    let (name, rate) = (self.spelling(setting), self.spelling(rates[0]));
+                    let (name, rate) = (self.flag_text(setting), self.flag_text(rates[0]));
                     warnings.push(format!("{name} does nothing without {rate}"));
                 }
             }
         }
         let plane = Setting::Plane.text_for_link(Setting::Plane.read(run));
         for (setting, request, reason) in WORKLOAD_DEPENDENTS {
-            if self.source(setting).is_some() && !run.workload.plane.has(request) {
-                let name = self.spelling(setting);
+            if self.source(setting).is_some() && !run.workload.plane.includes(request) {
+                let name = self.flag_text(setting);
                 warnings.push(format!(
                     "{name} does nothing because --plane {plane} {reason}"
                 ));

@@ -4,7 +4,7 @@
 use serde::Serialize;
 
 use crate::scenario::{Action, Profile, Run, Setting, Story, Verb, encode};
-use crate::trace::act_in_brief;
+use crate::trace::action_summary;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::mutation::Mutation;
 
@@ -78,7 +78,7 @@ fn term(label: &str, detail: &str) -> Term {
 
 fn describe(action: &str) -> String {
     Action::from_text(action)
-        .map(act_in_brief)
+        .map(action_summary)
         .unwrap_or_default()
 }
 
@@ -166,7 +166,7 @@ fn settings() -> Vec<SettingTerm> {
 #[must_use]
 pub fn story_settings(run: Run) -> String {
     let link = encode(&Run {
-        story: Story::own(Vec::new()),
+        story: Story::custom(Vec::new()),
         acts: Vec::new(),
         at: None,
         expected_hash: None,
@@ -181,7 +181,7 @@ pub fn story_settings(run: Run) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{STORY_FIELDS, Telling, decode};
+    use crate::scenario::{ParsedStory, STORY_FIELDS, decode};
 
     #[test]
     fn every_story_field_is_offered() {
@@ -232,7 +232,7 @@ mod tests {
                     "# T\n\nSettings: `{}`\n\n## C\n\n    heal\n",
                     story_settings(run.clone())
                 );
-                let copy = decode(&encode(&Telling::read(&text).unwrap().run)).unwrap();
+                let copy = decode(&encode(&ParsedStory::read(&text).unwrap().run)).unwrap();
                 assert_eq!(
                     Run {
                         story: run.story.clone(),

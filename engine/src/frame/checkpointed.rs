@@ -17,7 +17,7 @@ pub(super) fn checkpointed_entries(
     group: &Group,
 ) -> Vec<OpFrame> {
     let mut entries = still_in_wal(simulator, id, group);
-    for op in pinned_ops(simulator, group.replica.roster().group) {
+    for op in pinned_ops(simulator, group.replica.config().group) {
         if op <= group.replica.log().floor() && entries.iter().all(|entry| entry.op != op) {
             entries.extend(message_in_state(simulator, group, op));
         }
@@ -33,7 +33,7 @@ fn still_in_wal(simulator: &Simulator, id: ReplicaId, group: &Group) -> Vec<OpFr
     let Some(mut expected) = log.identity(log.floor()).filter(|_| is_recent(log.floor())) else {
         return entries;
     };
-    let wal = simulator.journaled(id, group.replica.roster().group);
+    let wal = simulator.wal_prepares(id, group.replica.config().group);
     for prepare in wal.iter().rev().take_while(|it| is_recent(it.header.op)) {
         let header = &prepare.header;
         if header.checksum == expected {
@@ -59,7 +59,7 @@ fn message_in_state(simulator: &Simulator, group: &Group, op: Op) -> Option<OpFr
         .tracker
         .requests()
         .iter()
-        .filter(|it| it.group == group.replica.roster().group);
+        .filter(|it| it.group == group.replica.config().group);
     requests.clone().find_map(|request| {
         let (reply, _) = request.reply.as_ref().filter(|(reply, _)| reply.op == op)?;
         let text = pinned_text(&request.body)?;

@@ -5,13 +5,13 @@ use serde::Serialize;
 use crate::ids::{GroupId, Op, ReplicaId, RequestNumber, Tick, View};
 use crate::sim::Simulator;
 use crate::sim::client::Client;
-use crate::sim::client::connection::{Lane, LaneState};
+use crate::sim::client::connection::{Connection, ConnectionState};
 
 /// A client's state in the selected consensus group.
 #[derive(Debug, Serialize)]
 pub struct ClientFrame {
     pub id: u8,
-    pub state: LaneState,
+    pub state: ConnectionState,
     pub session: Op,
     pub request: RequestNumber,
     pub target: ReplicaId,
@@ -30,11 +30,11 @@ pub struct ClientFrame {
 pub(super) fn client_frames(simulator: &Simulator, group: GroupId) -> Vec<ClientFrame> {
     let clients = simulator.clients().iter();
     clients
-        .map(|client| match client.lane(group) {
-            Some(connection) => lane_frame(client, connection),
+        .map(|client| match client.connection(group) {
+            Some(connection) => connection_frame(client, connection),
             None => ClientFrame {
                 id: client.id().0,
-                state: LaneState::Idle,
+                state: ConnectionState::Idle,
                 session: Op(0),
                 request: RequestNumber(0),
                 target: View(0).primary(simulator.values().cluster.replicas),
@@ -49,18 +49,18 @@ pub(super) fn client_frames(simulator: &Simulator, group: GroupId) -> Vec<Client
         .collect()
 }
 
-fn lane_frame(client: &Client, connection: &Lane) -> ClientFrame {
+fn connection_frame(client: &Client, connection: &Connection) -> ClientFrame {
     ClientFrame {
         id: connection.client().0,
         state: connection.state(),
         session: connection.session(),
         request: connection.request(),
         target: connection.target(),
-        since_tick: connection.since(),
+        since_tick: connection.first_sent_at(),
         attempts: connection.attempts(),
         replies: connection.replies(),
         asks: connection
-            .waiting_for()
+            .pending_body()
             .map(|body| crate::machine::describe(body)),
         free: connection.is_ready(),
         queued: client.queued(connection.group()),

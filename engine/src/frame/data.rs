@@ -72,7 +72,7 @@ pub(super) fn data_frame(simulator: &Simulator, group: GroupId) -> DataFrame {
                 client: request.client,
                 tick: request.tick,
                 state: request.state,
-                texts: reply.and_then(|reply| texts(&reply.result)),
+                texts: reply.and_then(|reply| decode_message_texts(&reply.result)),
             });
         } else if writes.len() < PINNED_MAX {
             writes.push(WriteFrame {
@@ -105,7 +105,7 @@ pub(super) fn pinned_ops(simulator: &Simulator, group: GroupId) -> Vec<Op> {
         .collect()
 }
 
-fn texts(result: &[u8]) -> Option<Vec<String>> {
+fn decode_message_texts(result: &[u8]) -> Option<Vec<String>> {
     let Ok(Answer::Messages { payloads, .. }) = Answer::decode(result) else {
         return None;
     };
@@ -122,7 +122,7 @@ pub(super) fn entry_label(prepare: &Prepare) -> EntryLabel {
     EntryLabel {
         kind: match header.operation {
             Operation::Root | Operation::Register => "session",
-            Operation::Machine => Action::of(&prepare.body).map_or("invalid", kind),
+            Operation::Machine => Action::from_body(&prepare.body).map_or("invalid", kind),
         },
         client: header.client,
         request: header.request,

@@ -7,9 +7,9 @@ use serde::Serialize;
 use crate::collections::VecSet;
 use crate::ids::{Checksum, GroupId, Incarnation, Op, ReplicaId, Tick, View};
 use crate::journal::{self, Block, COPIES, Sector, Zone};
-use crate::run::Session;
+use crate::run::Simulation;
 use crate::sim::Simulator;
-use crate::vsr::io::SNAPSHOT_PLACES;
+use crate::vsr::io::SNAPSHOT_AREAS;
 
 /// Maximum number of WAL slots listed. Typical WALs have far fewer.
 const SLOTS_SHOWN: usize = 1_024;
@@ -18,7 +18,7 @@ const RINGS: [Zone; 2] = [Zone::Prepares, Zone::Headers];
 
 /// A disk's active faults and pending I/O.
 #[derive(Debug, Serialize)]
-pub struct Troubles {
+pub struct DiskStatus {
     /// The disk ignores fsync.
     pub lies: bool,
     /// The next crash will tear the writes in flight.
@@ -45,13 +45,13 @@ pub struct DiskView {
     pub slots: u32,
     /// The WAL slots that have ever been written, in slot order.
     pub rings: Vec<SlotView>,
-    pub superblocks: Vec<CopyView>,
-    pub snapshots: Vec<PlaceView>,
+    pub superblocks: Vec<SuperblockCopyView>,
+    pub snapshots: Vec<SnapshotSlotView>,
 }
 
 /// One of the two on-disk snapshot slots.
 #[derive(Debug, Serialize)]
-pub struct PlaceView {
+pub struct SnapshotSlotView {
     pub place: u32,
     pub state: BlockState,
     /// The op at which the snapshot was taken.
@@ -90,7 +90,7 @@ pub enum BlockState {
 }
 
 #[derive(Debug, Serialize)]
-pub struct CopyView {
+pub struct SuperblockCopyView {
     pub copy: u32,
     pub state: BlockState,
     pub sequence: Option<u64>,
@@ -103,7 +103,7 @@ pub struct CopyView {
 
 /// An op that cannot be read back from disk.
 #[derive(Debug)]
-pub struct Damage {
+pub struct DamagedOp {
     pub op: Op,
     /// The op's view and checksum, if its redundant header is readable.
     pub header: Option<(View, Checksum)>,
@@ -111,16 +111,16 @@ pub struct Damage {
 
 /// Returns the active faults and pending I/O of a replica's disk.
 #[must_use]
-pub fn troubles(simulator: &Simulator, replica: ReplicaId) -> Troubles {
+pub fn disk_status(simulator: &Simulator, replica: ReplicaId) -> DiskStatus {
     let disk = simulator.world().disk(replica);
-    Troubles {
-        lies: disk.lies(),
-        tears: disk.tears(),
+    DiskStatus {
+        lies: disk.ignores_fsync(),
+        tears: disk.tears_on_crash(),
         slow_factor: disk.slow_factor(),
         full: disk.is_full(),
         fails_sync: disk.fails_sync(),
         fails_read: disk.fails_read(),
-        starts_again: simulator.places()[usize::from(replica.0)].starts_again,
+        starts_again: simulator.nodes()[usize::from(replica.0)].starts_again,
         pending: disk.pending(),
         unsynced: disk.unsynced(),
     }
@@ -128,9 +128,9 @@ pub fn troubles(simulator: &Simulator, replica: ReplicaId) -> Troubles {
 
 /// Returns one consensus group's data on a replica's disk.
 #[must_use]
-pub fn disk(session: &Session, replica: ReplicaId, group: GroupId) -> DiskView {
+pub fn disk(session: &Simulation, replica: ReplicaId, group: GroupId) -> DiskView {
     let simulator = session.simulator();
-    let written = places(simulator, replica, group);
+    let written = written_slots(simulator, replica, group);
     DiskView {
         replica,
         slots: simulator.values().knobs.journal_slots,
@@ -139,15 +139,15 @@ pub fn disk(session: &Session, replica: ReplicaId, group: GroupId) -> DiskView {
             .take(SLOTS_SHOWN)
             .map(|slot| SlotView {
                 slot,
-                prepare: block(simulator, replica, group, Zone::Prepares, slot),
-                header: block(simulator, replica, group, Zone::Headers, slot),
+                prepare: block_view(simulator, replica, group, Zone::Prepares, slot),
+                header: block_view(simulator, replica, group, Zone::Headers, slot),
             })
             .collect(),
         superblocks: (0..COPIES)
-            .map(|copy| copy_of(simulator, replica, group, copy))
+            .map(|copy| superblock_copy_view(simulator, replica, group, copy))
             .collect(),
-        snapshots: (0..SNAPSHOT_PLACES)
-            .map(|place| place_of(simulator, replica, group, place))
+        snapshots: (0..SNAPSHOT_AREAS)
+            .map(|place| snapshot_slot_view(simulator, replica, group, place))
             .collect(),
     }
 }
@@ -174,7 +174,9 @@ pub fn is_damaged(
             return false;
         }
         match disk.durable(address) {
-            Sector::Damaged => disk.pristine(address).and_then(|block| block.op()) == Some(op),
+            Sector::Damaged => {
+                disk.original_content(address).and_then(|block| block.op()) == Some(op)
+            }
             Sector::Empty => is_synced,
             Sector::Block(block) => match block.op() {
                 Some(found) if journal::slot(found, slots) != slot => true,
@@ -189,7 +191,7 @@ pub fn is_damaged(
 /// Returns the ops that were written but cannot be read back, in order. A crashed replica will lack
 /// these when it restarts.
 #[must_use]
-pub fn damages(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> Vec<Damage> {
+pub fn damaged_ops(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> Vec<DamagedOp> {
     let disk = simulator.world().disk(replica);
     let header_of = |slot| {
         let address = journal::address(group, Zone::Headers, slot);
@@ -197,7 +199,7 @@ pub fn damages(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> Vec
     };
     let written = RINGS.into_iter().flat_map(|ring| {
         let scanned = disk.scan(journal::zone(group, ring)).into_iter();
-        scanned.filter_map(|(address, _)| disk.pristine(address)?.op())
+        scanned.filter_map(|(address, _)| disk.original_content(address)?.op())
     });
     let ops: VecSet<Op> = written.collect();
     let slots = simulator.values().knobs.journal_slots;
@@ -205,10 +207,10 @@ pub fn damages(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> Vec
         .filter_map(|op| {
             let slot = journal::slot(op, slots);
             let header = header_of(slot).filter(|header| header.op == op);
-            let is_intact = is_prepare_whole(simulator, replica, group, op);
+            let is_intact = is_prepare_intact(simulator, replica, group, op);
             let is_lost = is_damaged(simulator, replica, group, op, false)
                 || (header.is_some() && !is_intact);
-            is_lost.then(|| Damage {
+            is_lost.then(|| DamagedOp {
                 op,
                 header: header.map(|header| (header.view, header.checksum)),
             })
@@ -216,21 +218,23 @@ pub fn damages(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> Vec
         .collect()
 }
 
-fn is_prepare_whole(simulator: &Simulator, replica: ReplicaId, group: GroupId, op: Op) -> bool {
+fn is_prepare_intact(simulator: &Simulator, replica: ReplicaId, group: GroupId, op: Op) -> bool {
     let slot = journal::slot(op, simulator.values().knobs.journal_slots);
     let address = journal::address(group, Zone::Prepares, slot);
     let found = simulator.world().disk(replica).durable(address).block();
     found.and_then(|block| block.op()) == Some(op)
 }
 
-fn places(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> VecSet<u32> {
+fn written_slots(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> VecSet<u32> {
     let disk = simulator.world().disk(replica);
     let zones = RINGS.map(|ring| disk.scan(journal::zone(group, ring)));
     let found = zones.iter().flatten();
-    found.map(|(address, _)| journal::place(*address)).collect()
+    found
+        .map(|(address, _)| journal::block_index(*address))
+        .collect()
 }
 
-fn block(
+fn block_view(
     simulator: &Simulator,
     replica: ReplicaId,
     group: GroupId,
@@ -247,7 +251,7 @@ fn block(
     };
     match disk.durable(address) {
         Sector::Empty => seen(BlockState::Empty, None),
-        Sector::Damaged => seen(BlockState::Damaged, disk.pristine(address).as_ref()),
+        Sector::Damaged => seen(BlockState::Damaged, disk.original_content(address).as_ref()),
         Sector::Block(block) => {
             let is_in_correct_slot = block
                 .op()
@@ -270,7 +274,12 @@ fn view_of(block: &Block) -> Option<View> {
     }
 }
 
-fn copy_of(simulator: &Simulator, replica: ReplicaId, group: GroupId, copy: u32) -> CopyView {
+fn superblock_copy_view(
+    simulator: &Simulator,
+    replica: ReplicaId,
+    group: GroupId,
+    copy: u32,
+) -> SuperblockCopyView {
     let disk = simulator.world().disk(replica);
     let address = journal::address(group, Zone::Superblock, copy);
     let sector = disk.durable(address).and_then(Block::superblock);
@@ -281,7 +290,7 @@ fn copy_of(simulator: &Simulator, replica: ReplicaId, group: GroupId, copy: u32)
     };
     let found = sector.block();
     let found = found.as_deref();
-    CopyView {
+    SuperblockCopyView {
         copy,
         state,
         sequence: found.map(|block| block.sequence),
@@ -293,7 +302,12 @@ fn copy_of(simulator: &Simulator, replica: ReplicaId, group: GroupId, copy: u32)
     }
 }
 
-fn place_of(simulator: &Simulator, replica: ReplicaId, group: GroupId, place: u32) -> PlaceView {
+fn snapshot_slot_view(
+    simulator: &Simulator,
+    replica: ReplicaId,
+    group: GroupId,
+    place: u32,
+) -> SnapshotSlotView {
     let disk = simulator.world().disk(replica);
     let address = journal::address(group, Zone::Snapshots, place);
     let (state, found) = match disk.durable(address).and_then(Block::snapshot) {
@@ -301,7 +315,7 @@ fn place_of(simulator: &Simulator, replica: ReplicaId, group: GroupId, place: u3
         Sector::Damaged => (BlockState::Damaged, None),
         Sector::Block(snapshot) => (BlockState::Whole, Some(snapshot)),
     };
-    PlaceView {
+    SnapshotSlotView {
         place,
         state,
         op: found.as_ref().map(|snapshot| snapshot.op()),

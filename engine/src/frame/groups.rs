@@ -32,15 +32,15 @@ pub enum Plane {
 }
 
 /// Returns the name by which scripts currently refer to `group`.
-pub(super) fn name(simulator: &Simulator, group: GroupId) -> String {
-    let name = simulator.name_of(group);
+pub(super) fn group_name(simulator: &Simulator, group: GroupId) -> String {
+    let name = simulator.group_name(group);
     name.map(|name| name.to_string()).unwrap_or_default()
 }
 
 pub(super) fn group_frame(simulator: &Simulator, id: GroupId) -> GroupFrame {
     let mut frame = GroupFrame {
         id,
-        name: name(simulator, id),
+        name: group_name(simulator, id),
         plane: if id == GROUP_METADATA {
             Plane::Metadata
         } else {

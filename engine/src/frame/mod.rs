@@ -12,8 +12,8 @@ mod links;
 mod packets;
 mod replicas;
 mod settings;
+mod stall;
 mod violations;
-mod why;
 
 pub use authoring::{Vocabulary, story_settings, vocabulary};
 pub use catalog::{Catalog, catalog};
@@ -27,23 +27,27 @@ pub use replicas::{
     TransferFrame,
 };
 pub use settings::{FaultsView, WorkloadView};
+pub use stall::{StallReason, why_nothing_commits};
 pub use violations::{ViolationFrame, violations};
-pub use why::{Why, why_nothing_commits};
 
 use clients::client_frames;
-use groups::{group_frame, name};
+use groups::{group_frame, group_name};
 use links::link_frame;
 use replicas::replica_frame;
 use serde::Serialize;
 
 use crate::ids::{Checksum, ReplicaId, Tick};
 use crate::oracle::Check;
-use crate::run::{MutationState, Session, Verdict};
+use crate::run::{MutationState, Simulation, Verdict};
 use crate::scenario::Shards;
-use crate::sim::Settle;
+use crate::sim::Quiesce;
 use crate::sim::record::Totals;
 use crate::vsr::knobs::Knobs;
 use crate::vsr::quorum::Quorums;
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{QuiesceView as SettleView, StallReason as Why};
 
 /// Everything that the web UI displays about a simulation at one moment.
 #[derive(Debug, Serialize)]
@@ -72,13 +76,13 @@ pub struct Frame {
     /// The name of the group that `replicas`, `clients` and `why` describe.
     pub group: String,
     /// The reason that the group is stalled, if it is.
-    pub why: Option<Why>,
+    pub why: Option<StallReason>,
     pub checks: Vec<Check>,
     pub violations: Vec<ViolationFrame>,
     pub totals: Totals,
     pub mutations: Vec<MutationState>,
     pub story: StoryView,
-    pub settle: Option<SettleView>,
+    pub settle: Option<QuiesceView>,
     pub verdict: Verdict,
     pub next_event: u64,
 }
@@ -95,7 +99,7 @@ pub struct StoryView {
 
 /// The progress of the quiesce phase.
 #[derive(Debug, Serialize)]
-pub struct SettleView {
+pub struct QuiesceView {
     pub core: Vec<ReplicaId>,
     pub deadline: Tick,
     pub over: bool,
@@ -103,11 +107,11 @@ pub struct SettleView {
 
 /// Captures the simulation's current state for display.
 #[must_use]
-pub fn frame(session: &Session) -> Frame {
+pub fn frame(session: &Simulation) -> Frame {
     let simulator = session.simulator();
     let values = simulator.values();
     let cursor = session.cursor();
-    let shown = session.shown_group();
+    let shown = session.selected_group();
     let count = values.cluster.replicas;
     let replicas = (0..count).map(ReplicaId);
     Frame {
@@ -123,8 +127,8 @@ pub fn frame(session: &Session) -> Frame {
         shards: values.shards,
         quorums: Quorums::of(count),
         knobs: values.knobs.clone(),
-        faults: FaultsView::of(values),
-        workload: WorkloadView::of(values),
+        faults: FaultsView::from_run(values),
+        workload: WorkloadView::from_run(values),
         replicas: replicas
             .map(|replica| replica_frame(simulator, replica, shown))
             .collect(),
@@ -140,7 +144,7 @@ pub fn frame(session: &Session) -> Frame {
             .iter()
             .map(|&group| group_frame(simulator, group))
             .collect(),
-        group: name(simulator, shown),
+        group: group_name(simulator, shown),
         why: why_nothing_commits(simulator, shown),
         checks: session.checks(),
         violations: violations(session),
@@ -148,18 +152,18 @@ pub fn frame(session: &Session) -> Frame {
         mutations: session.mutations(),
         story: StoryView {
             name: values.story.name(),
-            done: simulator.story_done(),
+            done: simulator.story_actions_done(),
             steps: values.story.actions().len(),
-            stuck: simulator.story_stuck().map(str::to_owned),
+            stuck: simulator.story_failure().map(str::to_owned),
         },
-        settle: simulator.settling().map(settle_view),
+        settle: simulator.quiesce_state().map(quiesce_view),
         verdict: session.verdict(),
         next_event: simulator.world().record.borrow().recorder().next_number(),
     }
 }
 
-fn settle_view(settle: &Settle) -> SettleView {
-    SettleView {
+fn quiesce_view(settle: &Quiesce) -> QuiesceView {
+    QuiesceView {
         core: settle.core.clone(),
         deadline: settle.deadline,
         over: settle.outcome.is_some(),

@@ -1,8 +1,8 @@
 //! The in-flight packets of all links, flattened into one array of numbers for the web UI.
 
 use crate::ids::Process;
-use crate::run::Session;
-use crate::sim::network::packet::Place;
+use crate::run::Simulation;
+use crate::sim::network::packet::PacketState;
 
 /// The number of array elements per packet in [`packets`].
 pub const PACKET_STRIDE: usize = 11;
@@ -15,7 +15,7 @@ pub const PACKET_STRIDE: usize = 11;
     clippy::cast_precision_loss,
     reason = "ticks and counts stay far below 2^53, which JavaScript's numbers hold exactly"
 )]
-pub fn packets(session: &Session) -> Vec<f64> {
+pub fn packets(session: &Simulation) -> Vec<f64> {
     let mut numbers = Vec::new();
     for view in session.simulator().network().packets() {
         let frame = &view.packet.payload.frame;
@@ -30,7 +30,7 @@ pub fn packets(session: &Session) -> Vec<f64> {
             op,
             view.packet.send_tick as f64,
             view.packet.due_tick as f64,
-            f64::from(u8::from(view.place == Place::Waiting)),
+            f64::from(u8::from(view.place == PacketState::Blocked)),
             0.0,
             frame.group.0 as f64,
         ]);

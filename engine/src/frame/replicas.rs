@@ -4,11 +4,11 @@ use serde::Serialize;
 
 use super::checkpointed::checkpointed_entries;
 use super::data::{EntryLabel, entry_label, pinned_ops};
-use super::disk::{self, Damage, Troubles};
+use super::disk::{self, DamagedOp, DiskStatus};
 use crate::collections::sort_by_key;
 use crate::ids::{Checksum, GroupId, Incarnation, Op, ReplicaId, RequestNumber, View};
 use crate::shard::Group;
-use crate::sim::{Place as ReplicaPlace, Simulator, running_member};
+use crate::sim::{Node as ReplicaPlace, Simulator, running_member};
 use crate::vsr::io::{Status, Timer};
 use crate::vsr::log::SlotState;
 
@@ -36,7 +36,7 @@ pub struct ReplicaFrame {
     pub checkpoint: Op,
     pub journal_limit: Op,
     pub transfer: Option<TransferFrame>,
-    pub asked: Option<AskedFrame>,
+    pub asked: Option<RepairRequestFrame>,
     pub incarnation: Incarnation,
     pub writes_pending: u32,
     pub inbox: usize,
@@ -53,7 +53,7 @@ pub struct ReplicaFrame {
     pub sessions: Vec<SessionFrame>,
     pub digest: Checksum,
     pub clock: ClockFrame,
-    pub disk: Troubles,
+    pub disk: DiskStatus,
 }
 
 /// The skew and drift of a replica's clock.
@@ -73,7 +73,7 @@ pub struct TransferFrame {
 
 /// A replica's log repair request. `times` counts consecutive requests that started at the same op.
 #[derive(Debug, Serialize)]
-pub struct AskedFrame {
+pub struct RepairRequestFrame {
     pub to: ReplicaId,
     pub from: Op,
     pub through: Op,
@@ -153,20 +153,20 @@ pub(super) fn replica_frame(
     group: GroupId,
 ) -> ReplicaFrame {
     match simulator.group(replica, group) {
-        Some(group) => running(simulator, replica, &group.borrow()),
-        None => powered_off(simulator, replica, group),
+        Some(group) => running_replica_frame(simulator, replica, &group.borrow()),
+        None => offline_replica_frame(simulator, replica, group),
     }
 }
 
-fn running(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame {
-    let node = &simulator.places()[usize::from(id.0)];
+fn running_replica_frame(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame {
+    let node = &simulator.nodes()[usize::from(id.0)];
     let core = &group.replica;
     let now = simulator.world().ticks();
     let member = running_member(id, group);
     let log = core.log();
     let lowest = log.floor().next();
     let first = Op(log.head().0.saturating_sub(OPS_SHOWN - 1)).max(lowest);
-    let older = pinned_ops(simulator, core.roster().group).into_iter();
+    let older = pinned_ops(simulator, core.config().group).into_iter();
     let older = older.filter(|op| (lowest..first).contains(op));
     let mut pinned = op_frames(simulator, id, group, older);
     pinned.extend(checkpointed_entries(simulator, id, group));
@@ -200,7 +200,7 @@ fn running(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame 
                 have,
                 of,
             }),
-        asked: core.repair_asked().map(|asked| AskedFrame {
+        asked: core.pending_repair().map(|asked| RepairRequestFrame {
             to: asked.to,
             from: asked.from,
             through: asked.through,
@@ -208,7 +208,7 @@ fn running(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame 
         }),
         incarnation: member.incarnation,
         writes_pending: member.writes_pending,
-        inbox: node.inbox(),
+        inbox: node.inbox_len(),
         abdicated: member.abdicated,
         timers: core
             .timers()
@@ -216,7 +216,7 @@ fn running(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame 
             .map(|(timer, left, of)| TimerFrame { timer, left, of })
             .collect(),
         leave_votes: core.leave_votes(now).iter().collect(),
-        log_votes: core.log_votes().iter().collect(),
+        log_votes: core.do_view_change_senders().iter().collect(),
         acks: core
             .acks()
             .map(|(op, holders)| AckFrame {
@@ -237,7 +237,7 @@ fn running(simulator: &Simulator, id: ReplicaId, group: &Group) -> ReplicaFrame 
             .collect(),
         digest: member.digest,
         clock: clock_frame(node),
-        disk: disk::troubles(simulator, id),
+        disk: disk::disk_status(simulator, id),
     }
 }
 
@@ -255,7 +255,7 @@ fn op_frames(
         checksum: log.identity(op),
         label: log.prepare(op).map(|prepare| entry_label(prepare)),
         state: match log.state(op) {
-            SlotState::Missing | SlotState::Contained => OpState::Missing,
+            SlotState::Missing | SlotState::Checkpointed => OpState::Missing,
             SlotState::Known => OpState::Header,
             SlotState::Held { .. } if op <= core.commit_min() => OpState::Committed,
             SlotState::Held { .. } if op < log.proven_from() => OpState::Unproven,
@@ -264,15 +264,15 @@ fn op_frames(
         },
         damaged: {
             let is_synced = log.state(op) == SlotState::Held { synced: true };
-            disk::is_damaged(simulator, id, core.roster().group, op, is_synced)
+            disk::is_damaged(simulator, id, core.config().group, op, is_synced)
         },
     })
     .collect()
 }
 
 /// Describes a crashed or booting replica from its disk contents.
-fn powered_off(simulator: &Simulator, id: ReplicaId, group: GroupId) -> ReplicaFrame {
-    let node = &simulator.places()[usize::from(id.0)];
+fn offline_replica_frame(simulator: &Simulator, id: ReplicaId, group: GroupId) -> ReplicaFrame {
+    let node = &simulator.nodes()[usize::from(id.0)];
     let superblock = simulator.superblock_of(id, group);
     let superblock = superblock.as_deref();
     let (log, pinned) = disk_frames(simulator, id, group);
@@ -318,7 +318,7 @@ fn powered_off(simulator: &Simulator, id: ReplicaId, group: GroupId) -> ReplicaF
         sessions: Vec::new(),
         digest: Checksum(0),
         clock: clock_frame(node),
-        disk: disk::troubles(simulator, id),
+        disk: disk::disk_status(simulator, id),
     }
 }
 
@@ -336,9 +336,9 @@ fn disk_frames(
     replica: ReplicaId,
     group: GroupId,
 ) -> (Vec<OpFrame>, Vec<OpFrame>) {
-    let damages = disk::damages(simulator, replica, group);
+    let damages = disk::damaged_ops(simulator, replica, group);
     let is_lost = |op| damages.iter().any(|damage| damage.op == op);
-    let prepares = simulator.journaled(replica, group);
+    let prepares = simulator.wal_prepares(replica, group);
     let intact = prepares
         .iter()
         .filter(|prepare| !is_lost(prepare.header.op));
@@ -359,7 +359,7 @@ fn disk_frames(
     (newest, frames)
 }
 
-fn damaged_frame(damage: &Damage) -> OpFrame {
+fn damaged_frame(damage: &DamagedOp) -> OpFrame {
     OpFrame {
         op: damage.op,
         view: damage.header.map(|(view, _)| view),

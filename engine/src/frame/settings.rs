@@ -35,7 +35,7 @@ pub struct WorkloadView {
 }
 
 impl FaultsView {
-    pub(super) fn of(values: &Run) -> Self {
+    pub(super) fn from_run(values: &Run) -> Self {
         let faults = &values.faults;
         Self {
             profile: faults.profile,
@@ -50,7 +50,7 @@ impl FaultsView {
 }
 
 impl WorkloadView {
-    pub(super) fn of(values: &Run) -> Self {
+    pub(super) fn from_run(values: &Run) -> Self {
         let workload = &values.workload;
         Self {
             load_per_million: workload.load_per_million,

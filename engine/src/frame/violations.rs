@@ -4,7 +4,7 @@
 use serde::Serialize;
 
 use crate::oracle::Violation;
-use crate::run::Session;
+use crate::run::Simulation;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ViolationFrame {
@@ -21,15 +21,15 @@ pub struct ViolationFrame {
 /// Returns the violations found so far, in order of discovery. Only the first few of each invariant
 /// are kept.
 #[must_use]
-pub fn violations(session: &Session) -> Vec<ViolationFrame> {
+pub fn violations(session: &Simulation) -> Vec<ViolationFrame> {
     let record = session.simulator().world().record.borrow();
     let found = record.oracles.violations().iter();
     found
-        .zip(record.oracles.words())
+        .zip(record.oracles.summaries())
         .map(|(violation, words)| ViolationFrame {
             violation: violation.clone(),
             words: words.to_string(),
-            felt: violation.property.is_felt(),
+            felt: violation.property.is_client_visible(),
         })
         .collect()
 }

@@ -1,13 +1,14 @@
 //! The WAL and superblock of one group: disk layout, write ordering and recovery decisions. Performs no I/O.
 
+mod compat;
 mod recovery;
 mod superblock;
 
 use std::rc::Rc;
 
 pub(crate) use recovery::recover_slots;
-pub use recovery::{Case, Decision, Rings, Window, case, decide, recover_rings};
-pub use superblock::{COPIES, Unopenable, open_superblock, write_order};
+pub use recovery::{Case, Decision, RecoveredWal, Window, case, decide, recover_wal};
+pub use superblock::{COPIES, SuperblockError, open_superblock, write_order};
 
 // Names of earlier releases.
 #[doc(hidden)]
@@ -17,6 +18,13 @@ use crate::ids::{GroupId, Op};
 use crate::vsr::io::Superblock;
 use crate::vsr::message::{Header, Prepare};
 use crate::vsr::sync::snapshot::Snapshot;
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{
+    RecoveredWal as Rings, SuperblockError as Unopenable, block_index as place,
+    group_range as everything_of, recover_wal as recover_rings,
+};
 
 /// The contents of one disk block. Payloads are shared with memory, never copied.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -157,7 +165,7 @@ pub fn zone(group: GroupId, zone: Zone) -> std::ops::Range<u64> {
 
 /// Returns the address range that spans all zones of a group.
 #[must_use]
-pub fn everything_of(group: GroupId) -> std::ops::Range<u64> {
+pub fn group_range(group: GroupId) -> std::ops::Range<u64> {
     group.0 << GROUP_SHIFT..(group.0 + 1) << GROUP_SHIFT
 }
 
@@ -178,7 +186,7 @@ pub fn is_superblock(address: u64) -> bool {
 /// # Panics
 /// Never, because the index is masked to 32 bits.
 #[must_use]
-pub fn place(address: u64) -> u32 {
+pub fn block_index(address: u64) -> u32 {
     u32::try_from(address & u64::from(u32::MAX)).expect("masked to 32 bits")
 }
 

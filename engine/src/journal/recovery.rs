@@ -38,7 +38,7 @@ pub enum Decision {
     /// The header and the prepare are intact and agree.
     Keep,
     /// The prepare is intact, and its redundant header must be rewritten.
-    Heal,
+    RewriteHeader,
     /// Both are intact but belong to different entries, and either entry may have been acked. The
     /// replica keeps the prepare and abstains on the header's entry. Neither is overwritten until a
     /// view's log confirms one, because the next boot would find no trace of the other.
@@ -47,7 +47,7 @@ pub enum Decision {
     /// it until then.
     Fetch,
     /// The slot holds an append that was never acked, which is discarded.
-    Cut,
+    Truncate,
     /// The slot was never written.
     Empty,
 }
@@ -78,11 +78,11 @@ impl Window {
 
 /// The state of a slot in one of the two rings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Look {
+enum RingEntry {
     /// The block is corrupt, torn or misdirected.
-    Bad,
+    Invalid,
     Empty,
-    Real(Op),
+    Valid(Op),
 }
 
 /// Classifies a WAL slot. A block whose op maps to a different slot counts as corrupt. `op_max` is
@@ -96,31 +96,31 @@ pub fn case(
     op_max: Op,
 ) -> Case {
     let limit = window.limit();
-    let header_state = look_at_header(header, index, window.slots);
-    let prepare_state = look_at_prepare(prepare, index, window.slots);
+    let header_state = classify_header(header, index, window.slots);
+    let prepare_state = classify_prepare(prepare, index, window.slots);
     match (header_state, prepare_state) {
         // The op lies beyond the range that the WAL can hold at this checkpoint.
-        (_, Look::Real(op)) if op > limit => Case::H,
-        (Look::Real(op), Look::Real(_)) if op > limit => Case::I,
-        (Look::Real(op), Look::Empty) if op > limit => Case::J,
+        (_, RingEntry::Valid(op)) if op > limit => Case::H,
+        (RingEntry::Valid(op), RingEntry::Valid(_)) if op > limit => Case::I,
+        (RingEntry::Valid(op), RingEntry::Empty) if op > limit => Case::J,
         // Neither ring is readable.
-        (Look::Bad, Look::Bad) => Case::A,
+        (RingEntry::Invalid, RingEntry::Invalid) => Case::A,
         // An append was torn before the slot's first header was written.
-        (Look::Empty, Look::Bad) => Case::B,
-        (Look::Real(_), Look::Bad) => Case::C,
-        (Look::Bad, Look::Empty) => Case::D,
-        (Look::Bad, Look::Real(op)) if op < op_max => Case::E,
-        (Look::Bad, Look::Real(_)) => Case::F,
+        (RingEntry::Empty, RingEntry::Invalid) => Case::B,
+        (RingEntry::Valid(_), RingEntry::Invalid) => Case::C,
+        (RingEntry::Invalid, RingEntry::Empty) => Case::D,
+        (RingEntry::Invalid, RingEntry::Valid(op)) if op < op_max => Case::E,
+        (RingEntry::Invalid, RingEntry::Valid(_)) => Case::F,
         // The replica crashed between writing the prepare and its header.
-        (Look::Empty, Look::Real(_)) => Case::G,
-        (Look::Real(_), Look::Empty) => Case::K,
-        (Look::Empty, Look::Empty) => Case::L,
+        (RingEntry::Empty, RingEntry::Valid(_)) => Case::G,
+        (RingEntry::Valid(_), RingEntry::Empty) => Case::K,
+        (RingEntry::Empty, RingEntry::Empty) => Case::L,
         // The replica crashed before the header write, leaving the header from an earlier pass
         // around the ring.
-        (Look::Real(old), Look::Real(new)) if old < new => Case::M,
-        (Look::Real(new), Look::Real(old)) if old < new => Case::N,
-        (Look::Real(_), Look::Real(_)) if differ(header, prepare) => Case::O,
-        (Look::Real(_), Look::Real(_)) => Case::P,
+        (RingEntry::Valid(old), RingEntry::Valid(new)) if old < new => Case::M,
+        (RingEntry::Valid(new), RingEntry::Valid(old)) if old < new => Case::N,
+        (RingEntry::Valid(_), RingEntry::Valid(_)) if checksums_differ(header, prepare) => Case::O,
+        (RingEntry::Valid(_), RingEntry::Valid(_)) => Case::P,
     }
 }
 
@@ -133,43 +133,43 @@ pub fn decide(case: Case, header_op: Option<Op>, checkpoint: Op) -> Decision {
         // An op is acked only after both rings are fsynced. If the header still belongs to a
         // checkpointed op, the torn prepare was therefore never acked, whatever its position in the
         // log.
-        Case::C if header_op.is_some_and(|op| op <= checkpoint) => Decision::Cut,
+        Case::C if header_op.is_some_and(|op| op <= checkpoint) => Decision::Truncate,
         Case::C => Decision::Fetch,
-        Case::B | Case::H | Case::I | Case::J => Decision::Cut,
-        Case::E | Case::F | Case::G | Case::M => Decision::Heal,
+        Case::B | Case::H | Case::I | Case::J => Decision::Truncate,
+        Case::E | Case::F | Case::G | Case::M => Decision::RewriteHeader,
         Case::O => Decision::KeepAndAbstain,
         Case::L => Decision::Empty,
         Case::P => Decision::Keep,
     }
 }
 
-fn look_at_header(header: &Sector<Rc<Header>>, index: u32, slots: u32) -> Look {
+fn classify_header(header: &Sector<Rc<Header>>, index: u32, slots: u32) -> RingEntry {
     match header {
-        Sector::Empty => Look::Empty,
-        Sector::Damaged => Look::Bad,
-        Sector::Block(header) => look(header, index, slots),
+        Sector::Empty => RingEntry::Empty,
+        Sector::Damaged => RingEntry::Invalid,
+        Sector::Block(header) => validate_header(header, index, slots),
     }
 }
 
-fn look_at_prepare(prepare: &Sector<Rc<Prepare>>, index: u32, slots: u32) -> Look {
+fn classify_prepare(prepare: &Sector<Rc<Prepare>>, index: u32, slots: u32) -> RingEntry {
     match prepare {
-        Sector::Empty => Look::Empty,
-        Sector::Damaged => Look::Bad,
-        Sector::Block(prepare) => look(&prepare.header, index, slots),
+        Sector::Empty => RingEntry::Empty,
+        Sector::Damaged => RingEntry::Invalid,
+        Sector::Block(prepare) => validate_header(&prepare.header, index, slots),
     }
 }
 
 /// A header is valid if its checksum matches and its op maps to this slot.
-fn look(header: &Header, index: u32, slots: u32) -> Look {
+fn validate_header(header: &Header, index: u32, slots: u32) -> RingEntry {
     let is_in_place = header.op > Op(0) && slot(header.op, slots) == index;
-    if is_in_place && header.identity() == header.checksum {
-        Look::Real(header.op)
+    if is_in_place && header.compute_checksum() == header.checksum {
+        RingEntry::Valid(header.op)
     } else {
-        Look::Bad
+        RingEntry::Invalid
     }
 }
 
-fn differ(header: &Sector<Rc<Header>>, prepare: &Sector<Rc<Prepare>>) -> bool {
+fn checksums_differ(header: &Sector<Rc<Header>>, prepare: &Sector<Rc<Prepare>>) -> bool {
     match (header, prepare) {
         (Sector::Block(header), Sector::Block(prepare)) => {
             header.checksum != prepare.header.checksum
@@ -180,7 +180,7 @@ fn differ(header: &Sector<Rc<Header>>, prepare: &Sector<Rc<Prepare>>) -> bool {
 
 /// The result of WAL recovery.
 #[derive(Debug, Default)]
-pub struct Rings {
+pub struct RecoveredWal {
     /// Every readable prepare, in op order.
     pub prepares: Vec<Rc<Prepare>>,
     /// The prepares whose redundant headers must be rewritten before they may be acked.
@@ -193,48 +193,48 @@ pub struct Rings {
 
 /// Applies the recovery table to every slot of the two WAL rings.
 #[must_use]
-pub fn recover_rings(
+pub fn recover_wal(
     headers: &BTreeMap<u32, Sector<Rc<Header>>>,
     prepares: &BTreeMap<u32, Sector<Rc<Prepare>>>,
     window: Window,
-) -> Rings {
+) -> RecoveredWal {
     let headers = headers.clone().into_iter().collect();
     recover_slots(&headers, &prepares.clone().into_iter().collect(), window)
 }
 
-/// [`recover_rings`] for the engine's own map type.
+/// [`recover_wal`] for the engine's own map type.
 pub(crate) fn recover_slots(
     headers: &VecMap<u32, Sector<Rc<Header>>>,
     prepares: &VecMap<u32, Sector<Rc<Prepare>>>,
     window: Window,
-) -> Rings {
-    let mut rings = Rings::default();
-    let op_max = highest(prepares, window);
+) -> RecoveredWal {
+    let mut rings = RecoveredWal::default();
+    let op_max = highest_valid_op(prepares, window);
     let mut indexes: Vec<u32> = headers.keys().chain(prepares.keys()).copied().collect();
     sort_by(&mut indexes, Ord::cmp);
     indexes.dedup();
     for index in indexes {
         let header = headers.get(&index).unwrap_or(&Sector::Empty);
         let prepare = prepares.get(&index).unwrap_or(&Sector::Empty);
-        rings.take(header, prepare, index, window, op_max);
+        rings.recover_slot(header, prepare, index, window, op_max);
     }
     sort_by_key(&mut rings.prepares, |prepare| prepare.header.op);
     sort_by_key(&mut rings.unreadable, |slot| slot.op);
     rings
 }
 
-fn highest(prepares: &VecMap<u32, Sector<Rc<Prepare>>>, window: Window) -> Op {
+fn highest_valid_op(prepares: &VecMap<u32, Sector<Rc<Prepare>>>, window: Window) -> Op {
     let ops = prepares.iter().filter_map(|(&index, prepare)| {
-        match look_at_prepare(prepare, index, window.slots) {
-            Look::Real(op) => Some(op),
-            Look::Bad | Look::Empty => None,
+        match classify_prepare(prepare, index, window.slots) {
+            RingEntry::Valid(op) => Some(op),
+            RingEntry::Invalid | RingEntry::Empty => None,
         }
     });
     ops.max().unwrap_or_default()
 }
 
-impl Rings {
-    fn take(
+impl RecoveredWal {
+    fn recover_slot(
         &mut self,
         header: &Sector<Rc<Header>>,
         prepare: &Sector<Rc<Prepare>>,
@@ -243,31 +243,37 @@ impl Rings {
         op_max: Op,
     ) {
         let case = case(header, prepare, index, window, op_max);
-        let known = match look_at_header(header, index, window.slots) {
-            Look::Real(_) => header.clone().block(),
-            Look::Bad | Look::Empty => None,
+        let known = match classify_header(header, index, window.slots) {
+            RingEntry::Valid(_) => header.clone().block(),
+            RingEntry::Invalid | RingEntry::Empty => None,
         };
         let header_op = known.as_ref().map(|header| header.op);
         let readable = prepare.clone().block();
         match (decide(case, header_op, window.checkpoint), readable) {
             (Decision::Keep, Some(prepare)) => self.prepares.push(prepare),
-            (Decision::Heal, Some(prepare)) => self.heal(prepare),
+            (Decision::RewriteHeader, Some(prepare)) => self.keep_and_rewrite_header(prepare),
             (Decision::KeepAndAbstain, Some(prepare)) => {
                 self.prepares.push(prepare);
-                self.abstain(known, index, window);
+                self.mark_unreadable(known, index, window);
             }
-            (Decision::Fetch, _) => self.abstain(known, index, window),
-            (Decision::Cut, _) => self.cut += 1,
-            (Decision::Empty | Decision::Keep | Decision::Heal | Decision::KeepAndAbstain, _) => {}
+            (Decision::Fetch, _) => self.mark_unreadable(known, index, window),
+            (Decision::Truncate, _) => self.cut += 1,
+            (
+                Decision::Empty
+                | Decision::Keep
+                | Decision::RewriteHeader
+                | Decision::KeepAndAbstain,
+                _,
+            ) => {}
         }
     }
 
-    fn heal(&mut self, prepare: Rc<Prepare>) {
+    fn keep_and_rewrite_header(&mut self, prepare: Rc<Prepare>) {
         self.to_heal.push(Rc::clone(&prepare));
         self.prepares.push(prepare);
     }
 
-    fn abstain(&mut self, header: Option<Rc<Header>>, index: u32, window: Window) {
+    fn mark_unreadable(&mut self, header: Option<Rc<Header>>, index: u32, window: Window) {
         let op = header
             .as_ref()
             .map_or(window.op_at(index), |header| header.op);

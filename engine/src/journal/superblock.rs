@@ -15,7 +15,7 @@ const OPEN_QUORUM: usize = 2;
 
 /// Why a superblock cannot be opened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Unopenable {
+pub enum SuperblockError {
     /// No copy exists: the disk was never formatted, or was wiped.
     NotFound,
     /// No two readable copies agree.
@@ -27,16 +27,18 @@ pub enum Unopenable {
 /// # Errors
 /// Fails if there is none. An unreadable copy gives `QuorumLost` rather than `NotFound`, because it
 /// shows that the disk was not wiped.
-pub fn open_superblock(copies: &[Sector<Rc<Superblock>>]) -> Result<Rc<Superblock>, Unopenable> {
+pub fn open_superblock(
+    copies: &[Sector<Rc<Superblock>>],
+) -> Result<Rc<Superblock>, SuperblockError> {
     if copies.iter().all(|copy| *copy == Sector::Empty) {
-        return Err(Unopenable::NotFound);
+        return Err(SuperblockError::NotFound);
     }
     let readable = copies.iter().filter_map(|copy| copy.as_ref().block());
     readable
         .filter(|candidate| equal_copies(copies, candidate) >= OPEN_QUORUM)
         .max_by_key(|candidate| candidate.sequence)
         .cloned()
-        .ok_or(Unopenable::QuorumLost)
+        .ok_or(SuperblockError::QuorumLost)
 }
 
 fn equal_copies(copies: &[Sector<Rc<Superblock>>], superblock: &Superblock) -> usize {
@@ -69,10 +71,10 @@ mod tests {
 
     use super::*;
     use crate::ids::{GROUP_PARTITION_0, ReplicaId};
-    use crate::vsr::{Replica, Roster};
+    use crate::vsr::{Replica, ReplicaConfig};
 
     fn copy(sequence: u64) -> Sector<Rc<Superblock>> {
-        let roster = Roster {
+        let roster = ReplicaConfig {
             replica: ReplicaId(0),
             replica_count: 3,
             group: GROUP_PARTITION_0,
@@ -83,7 +85,7 @@ mod tests {
         }))
     }
 
-    fn opened(copies: &[Sector<Rc<Superblock>>]) -> Result<u64, Unopenable> {
+    fn opened(copies: &[Sector<Rc<Superblock>>]) -> Result<u64, SuperblockError> {
         open_superblock(copies).map(|superblock| superblock.sequence)
     }
 
@@ -100,25 +102,25 @@ mod tests {
     fn open_fails_without_two_matching_copies() {
         assert_eq!(
             opened(&[copy(1), copy(2), copy(3), copy(4)]),
-            Err(Unopenable::QuorumLost)
+            Err(SuperblockError::QuorumLost)
         );
         assert_eq!(
             opened(&[copy(3), Sector::Damaged, Sector::Damaged, Sector::Damaged]),
-            Err(Unopenable::QuorumLost)
+            Err(SuperblockError::QuorumLost)
         );
     }
 
     #[test]
     fn disk_counts_as_wiped_only_if_all_copies_are_empty() {
-        assert_eq!(opened(&[]), Err(Unopenable::NotFound));
+        assert_eq!(opened(&[]), Err(SuperblockError::NotFound));
         let empty = || Sector::Empty;
         assert_eq!(
             opened(&[empty(), empty(), empty(), empty()]),
-            Err(Unopenable::NotFound)
+            Err(SuperblockError::NotFound)
         );
         assert_eq!(
             opened(&[empty(), Sector::Damaged, empty(), empty()]),
-            Err(Unopenable::QuorumLost)
+            Err(SuperblockError::QuorumLost)
         );
     }
 

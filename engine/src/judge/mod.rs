@@ -10,7 +10,7 @@ use serde::Serialize;
 use crate::error::InputError;
 use crate::scenario::Run;
 use crate::scenario::challenge::{ATTEMPT_TICKS_MAX, Challenge};
-use crate::trace::act_in_brief;
+use crate::trace::action_summary;
 use replay::Replay;
 pub use text::goal_text;
 use text::{difference, duration};
@@ -127,7 +127,7 @@ impl Judge {
             if let Some(end) = self
                 .charge()
                 .or_else(|| self.step())
-                .or_else(|| self.expire())
+                .or_else(|| self.check_deadline())
             {
                 (self.ruling.outcome, self.ruling.reason) = end;
             }
@@ -157,7 +157,7 @@ impl Judge {
             return Some((Outcome::ChangedSetup, reason));
         }
         if let Some(act) = acts.iter().find(|act| !tools.allows(act.action.verb)) {
-            let (what, names) = (act_in_brief(act.action), tools.names().join(", "));
+            let (what, names) = (action_summary(act.action), tools.names().join(", "));
             let reason = format!(
                 "The action at tick {tick} is not allowed: {what}. Allowed tools: {names}."
             );
@@ -203,11 +203,11 @@ impl Judge {
         })
     }
 
-    fn expire(&self) -> Option<(Outcome, String)> {
+    fn check_deadline(&self) -> Option<(Outcome, String)> {
         let (tick, session) = (self.ruling.tick, &self.attempt.session);
         let max = u64::from(ATTEMPT_TICKS_MAX);
         let Some(start) = self.attempt.start else {
-            let stuck = session.simulator().story_stuck();
+            let stuck = session.simulator().story_failure();
             let why = stuck.or((tick >= max).then_some("it takes more than an hour"))?;
             return Some((
                 Outcome::InvalidChallenge,

@@ -3,14 +3,14 @@
 use crate::error::InputError;
 use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId};
 use crate::machine::codec::Command;
-use crate::run::Session;
+use crate::run::Simulation;
 use crate::scenario::challenge::{Challenge, Term};
-use crate::scenario::{Baseline, Observed, Run};
+use crate::scenario::{Baseline, ObservedCluster, Run};
 use crate::sim::requests::RequestState;
 use crate::trace::{Recorder, Recording};
 
 pub(super) struct Replay {
-    pub session: Session,
+    pub session: Simulation,
     /// The last tick of the setup script, once it has passed.
     pub start: Option<u64>,
     pub true_since: Option<u64>,
@@ -23,7 +23,7 @@ pub(super) struct Replay {
 impl Replay {
     pub fn new(run: Run) -> Result<Self, InputError> {
         let start = run.story.actions().is_empty().then_some(0);
-        let session = Session::new(run, Recorder::new(Recording::Nothing, 1))?;
+        let session = Simulation::new(run, Recorder::new(Recording::Nothing, 1))?;
         Ok(Self {
             baseline: Baseline::of(session.simulator()),
             session,
@@ -48,8 +48,8 @@ impl Replay {
             self.committed = running().fold(before, |max, replica| max.max(replica.commit_max));
         }
         if self.start.is_none() {
-            if simulator.story_done() == run.story.actions().len()
-                && simulator.story_stuck().is_none()
+            if simulator.story_actions_done() == run.story.actions().len()
+                && simulator.story_failure().is_none()
             {
                 self.start = Some(tick);
                 self.baseline = Baseline::of(simulator);

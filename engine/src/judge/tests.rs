@@ -3,7 +3,7 @@
 use super::*;
 use crate::ids::Tick;
 use crate::scenario::challenge::CHALLENGES;
-use crate::scenario::{Telling, decode, encode, parse_acts};
+use crate::scenario::{ParsedStory, decode, encode, parse_acts};
 
 const SOLUTIONS: [(&str, &str); 10] = [
     ("failover", "100.crash.0"),
@@ -30,20 +30,20 @@ const SOLUTIONS: [(&str, &str); 10] = [
     ),
 ];
 
-fn built_in(id: &str) -> Telling {
+fn built_in(id: &str) -> ParsedStory {
     let (_, text) = CHALLENGES.iter().find(|(known, _)| *known == id).unwrap();
-    Telling::read(text).unwrap()
+    ParsedStory::read(text).unwrap()
 }
 
-fn custom(fields: &str) -> Telling {
+fn custom(fields: &str) -> ParsedStory {
     let fields = fields.replace(" | ", "\n\n");
-    Telling::read(&format!(
+    ParsedStory::read(&format!(
         "# Title\n\nSettings: `load=0`\n\n{fields}\n\n## Setup\n\n    0.warm.1\n"
     ))
     .unwrap()
 }
 
-fn judge_changed(story: &Telling, acts: &str, change: impl Fn(&mut Run)) -> Ruling {
+fn judge_changed(story: &ParsedStory, acts: &str, change: impl Fn(&mut Run)) -> Ruling {
     let mut attempt = decode(&encode(&story.run)).unwrap();
     if !acts.is_empty() {
         attempt.acts = parse_acts("act", acts).unwrap();
@@ -54,7 +54,7 @@ fn judge_changed(story: &Telling, acts: &str, change: impl Fn(&mut Run)) -> Ruli
         .finish()
 }
 
-fn judge(story: &Telling, acts: &str) -> Ruling {
+fn judge(story: &ParsedStory, acts: &str) -> Ruling {
     judge_changed(story, acts, |_| ())
 }
 

@@ -6,7 +6,7 @@
 use std::fmt;
 use std::rc::Rc;
 
-use super::wire::{Reader, within};
+use super::wire::{Reader, check_range};
 use crate::vsr::io::Malformed;
 
 /// Maximum number of messages in one send.
@@ -108,7 +108,7 @@ pub struct Payloads<'a> {
 impl<'a> Payloads<'a> {
     /// Reads `count` length-prefixed payloads.
     pub(super) fn read(reader: &mut Reader<'a>, count: u32) -> Result<Self, Malformed> {
-        let bytes = reader.spanned(|reader| {
+        let bytes = reader.consumed_by(|reader| {
             for _ in 0..count {
                 let length = usize::from(reader.u8()?);
                 reader.bytes(length)?;
@@ -165,7 +165,7 @@ const POLL_PINNED: u8 = 17;
 impl<'a> Command<'a> {
     /// Whether the command stores or reads an unreplicated consumer offset, which bypasses the log.
     #[must_use]
-    pub fn is_for_notes(self) -> bool {
+    pub fn is_unreplicated(self) -> bool {
         matches!(self, Self::NoteOffset { .. } | Self::GetNotedOffset { .. })
     }
 
@@ -179,7 +179,7 @@ impl<'a> Command<'a> {
             SEND_MESSAGES => {
                 let count = u32::from(reader.u8()?);
                 Self::SendMessages {
-                    payloads: Payloads::read(&mut reader, within(count, 1, BATCH_MAX)?)?,
+                    payloads: Payloads::read(&mut reader, check_range(count, 1, BATCH_MAX)?)?,
                 }
             }
             SEND_PINNED => Self::SendMessages {
@@ -198,7 +198,7 @@ impl<'a> Command<'a> {
             },
             POLL => Self::Poll {
                 from: reader.u64()?,
-                count: within(reader.u32()?, 1, POLL_MAX)?,
+                count: check_range(reader.u32()?, 1, POLL_MAX)?,
             },
             GET_OFFSET => Self::GetOffset {
                 consumer: reader.u8()?,
@@ -281,7 +281,7 @@ pub fn send_messages(payloads: &[&[u8]]) -> Rc<[u8]> {
 /// Encodes a request that sends one pinned (exempt from retention) message of at most
 /// [`PAYLOAD_BYTES_MAX`] bytes.
 pub(crate) fn send_pinned(text: &str) -> Rc<[u8]> {
-    let mut builder = Gathered::default();
+    let mut builder = PayloadsBuilder::default();
     builder.push(text.as_bytes());
     let payloads = Payloads {
         pinned: true,
@@ -349,7 +349,7 @@ impl<'a> Answer<'a> {
             DELETED => Self::Deleted,
             MESSAGES => {
                 let first = reader.u64()?;
-                let count = within(reader.u32()?, 0, POLL_MAX)?;
+                let count = check_range(reader.u32()?, 0, POLL_MAX)?;
                 Self::Messages {
                     first,
                     payloads: Payloads::read(&mut reader, count)?,
@@ -421,12 +421,12 @@ fn write_offset(out: &mut Vec<u8>, offset: Option<u64>) {
 
 /// Builds a [`Payloads`] batch one message at a time.
 #[derive(Default)]
-pub(super) struct Gathered {
+pub(super) struct PayloadsBuilder {
     count: u32,
     bytes: Vec<u8>,
 }
 
-impl Gathered {
+impl PayloadsBuilder {
     /// Appends a message. Callers keep within [`PAYLOAD_BYTES_MAX`]; a longer one is ignored.
     pub(super) fn push(&mut self, payload: &[u8]) {
         let Ok(length) = u8::try_from(payload.len()) else {
@@ -456,7 +456,7 @@ pub fn describe(body: &[u8]) -> String {
     match Command::decode(body) {
         Ok(Command::SendMessages { payloads }) => format!(
             "send {}",
-            pinned_text(body).map_or_else(|| messages(payloads.count), quoted)
+            pinned_text(body).map_or_else(|| format_message_count(payloads.count), quoted)
         ),
         Ok(Command::PollPinned) => "read back the sent messages".to_owned(),
         Ok(Command::StoreOffset { consumer, offset }) => {
@@ -466,7 +466,10 @@ pub fn describe(body: &[u8]) -> String {
             format!("delete the offset of consumer {consumer}")
         }
         Ok(Command::Poll { from, count }) => {
-            format!("poll up to {} from offset {from}", messages(count))
+            format!(
+                "poll up to {} from offset {from}",
+                format_message_count(count)
+            )
         }
         Ok(Command::GetOffset { consumer }) => format!("get the offset of consumer {consumer}"),
         Ok(Command::NoteOffset { consumer, offset }) => {
@@ -490,14 +493,19 @@ pub fn describe_answer(result: &[u8]) -> String {
         Ok(Answer::Refused(Refusal::UnknownConsumer)) => {
             "rejected: the consumer has no offset".to_owned()
         }
-        Ok(Answer::Sent { first, count }) => format!("{} from offset {first}", messages(count)),
+        Ok(Answer::Sent { first, count }) => {
+            format!("{} from offset {first}", format_message_count(count))
+        }
         Ok(Answer::Stored) => "stored".to_owned(),
         Ok(Answer::Deleted) => "deleted".to_owned(),
         Ok(Answer::Messages { first, payloads }) if payloads.count == 0 => {
             format!("nothing at offset {first} yet")
         }
         Ok(Answer::Messages { first, payloads }) => {
-            format!("read {} from offset {first}", messages(payloads.count))
+            format!(
+                "read {} from offset {first}",
+                format_message_count(payloads.count)
+            )
         }
         Ok(Answer::Offset(Some(offset))) => format!("offset {offset}"),
         Ok(Answer::Offset(None)) => "no offset".to_owned(),
@@ -510,7 +518,7 @@ pub fn describe_answer(result: &[u8]) -> String {
     }
 }
 
-fn messages(count: u32) -> String {
+fn format_message_count(count: u32) -> String {
     format!("{count} message{}", if count == 1 { "" } else { "s" })
 }
 

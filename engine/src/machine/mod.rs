@@ -7,6 +7,7 @@
 use std::rc::Rc;
 
 pub mod codec;
+mod compat;
 pub mod metadata;
 mod partition;
 mod wire;

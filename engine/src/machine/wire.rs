@@ -1,15 +1,15 @@
 //! Extends the byte reader and writer with the names of streams, topics and users.
 
 use crate::vsr::io::Malformed;
-pub(super) use crate::vsr::wire::{Reader, Writer, within};
+pub(super) use crate::vsr::wire::{Reader, Writer, check_range};
 
 pub const NAME_BYTES_MAX: usize = 32;
 
 impl<'a> Reader<'a> {
     /// Reads a non-empty name of ASCII letters, digits, dots, underscores and dashes.
     pub(super) fn name(&mut self) -> Result<&'a str, Malformed> {
-        let bytes = self.counted(NAME_BYTES_MAX)?;
-        if is_name(bytes) {
+        let bytes = self.length_prefixed(NAME_BYTES_MAX)?;
+        if is_valid_name(bytes) {
             str::from_utf8(bytes).map_err(|_| Malformed)
         } else {
             Err(Malformed)
@@ -19,11 +19,11 @@ impl<'a> Reader<'a> {
 
 impl Writer {
     pub(super) fn name(self, name: &str) -> Self {
-        self.counted(name.as_bytes())
+        self.length_prefixed(name.as_bytes())
     }
 }
 
-pub(super) fn is_name(bytes: &[u8]) -> bool {
+pub(super) fn is_valid_name(bytes: &[u8]) -> bool {
     let is_allowed = |byte: &u8| byte.is_ascii_alphanumeric() || b"._-".contains(byte);
     (1..=NAME_BYTES_MAX).contains(&bytes.len()) && bytes.iter().all(is_allowed)
 }

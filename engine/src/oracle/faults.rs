@@ -14,16 +14,16 @@ const FAULTS_KEPT: usize = 1_024;
 
 /// The damaged ops of each replica. The flag is set if the op was journaled again in this tick.
 #[derive(Debug, Default)]
-pub(super) struct Faults {
+pub(super) struct DamagedOps {
     by_replica: Vec<VecMap<Op, bool>>,
     journaled: u32,
     /// Number of damaged ops that have been repaired.
-    mended: u64,
+    repaired: u64,
 }
 
-impl Faults {
+impl DamagedOps {
     /// Records that a replica's disk lost `op` or cannot read it.
-    pub(super) fn hit(&mut self, replica: ReplicaId, op: Op) {
+    pub(super) fn insert(&mut self, replica: ReplicaId, op: Op) {
         let index = usize::from(replica.0);
         if self.by_replica.len() <= index {
             self.by_replica.resize_with(index + 1, VecMap::new);
@@ -41,11 +41,11 @@ impl Faults {
         faults.is_some_and(|faults| faults.contains_key(&op))
     }
 
-    pub(super) fn mended(&self) -> u64 {
-        self.mended
+    pub(super) fn repaired_count(&self) -> u64 {
+        self.repaired
     }
 
-    pub(super) fn journaled(&mut self, replica: ReplicaId, op: Op) {
+    pub(super) fn on_journaled(&mut self, replica: ReplicaId, op: Op) {
         let faults = self.by_replica.get_mut(usize::from(replica.0));
         if let Some(journaled) = faults.and_then(|faults| faults.get_mut(&op)) {
             *journaled = true;
@@ -54,7 +54,7 @@ impl Faults {
     }
 
     /// Marks as repaired the damaged ops that were journaled in this tick and are now on disk.
-    pub(super) fn settle(&mut self, members: &[MemberView], logs: &dyn Logs) {
+    pub(super) fn clear_repaired(&mut self, members: &[MemberView], logs: &dyn Logs) {
         if self.journaled == 0 {
             return;
         }
@@ -71,46 +71,46 @@ impl Faults {
                         .is_some();
                 !is_repaired
             });
-            self.mended += (before - faults.len()) as u64;
+            self.repaired += (before - faults.len()) as u64;
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::testing::{FakeLogs, World, chain};
+    use super::super::testing::{FakeCluster, FakeLogs, chain};
     use super::*;
 
     const ONE: ReplicaId = ReplicaId(1);
 
     #[test]
     fn damage_clears_once_the_op_is_rewritten_to_disk() {
-        let world = World::new(3);
+        let world = FakeCluster::new(3);
         let mut logs = FakeLogs::default();
-        let mut faults = Faults::default();
-        faults.hit(ONE, Op(2));
-        faults.settle(&world.members, &logs);
+        let mut faults = DamagedOps::default();
+        faults.insert(ONE, Op(2));
+        faults.clear_repaired(&world.members, &logs);
         assert!(faults.contains(ONE, Op(2)));
         // Journaled, but damaged again before the end of the tick.
-        faults.journaled(ONE, Op(2));
-        faults.settle(&world.members, &logs);
+        faults.on_journaled(ONE, Op(2));
+        faults.clear_repaired(&world.members, &logs);
         assert!(faults.contains(ONE, Op(2)));
         logs.put(1, &chain(2)[1]);
-        faults.settle(&world.members, &logs);
+        faults.clear_repaired(&world.members, &logs);
         assert!(
             faults.contains(ONE, Op(2)),
             "the op was not journaled again"
         );
-        faults.journaled(ONE, Op(2));
-        faults.settle(&world.members, &logs);
+        faults.on_journaled(ONE, Op(2));
+        faults.clear_repaired(&world.members, &logs);
         assert!(!faults.contains(ONE, Op(2)));
     }
 
     #[test]
     fn damaged_ops_per_replica_are_bounded() {
-        let mut faults = Faults::default();
+        let mut faults = DamagedOps::default();
         for op in 1..=5_000 {
-            faults.hit(ONE, Op(op));
+            faults.insert(ONE, Op(op));
         }
         assert_eq!(faults.by_replica[1].len(), FAULTS_KEPT);
         assert!(faults.contains(ONE, Op(5_000)));

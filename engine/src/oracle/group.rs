@@ -1,34 +1,34 @@
 //! Holds the checkers of one consensus group, and routes each event to the checkers that need it.
 
-use super::canon::Canon;
-use super::faults::Faults;
-use super::liveness::active_faults::Lookout;
+use super::canonical_log::CanonicalLog;
+use super::faults::DamagedOps;
+use super::invariant::Invariant;
+use super::liveness::active_faults::LazyConnectivity;
 use super::liveness::availability::Availability;
 use super::liveness::convergence;
 use super::liveness::no_lost_wakeup::NoLostWakeup;
-use super::liveness::no_needless_view::NoNeedlessView;
 use super::liveness::repair_progress::RepairProgress;
-use super::property::Property;
+use super::liveness::stable_primary::StablePrimary;
 use super::safety::agreement::{self, Agreement};
 use super::safety::assertions;
 use super::safety::bounded_queues::BoundedQueues;
-use super::safety::commit_monotonicity::CommitsRise;
+use super::safety::commit_monotonicity::MonotonicCommits;
 use super::safety::durability::Durability;
-use super::safety::durable_acks::HonestAcks;
+use super::safety::durable_acks::DurableAcks;
 use super::safety::equal_state;
 use super::safety::exactly_once::ExactlyOnce;
 use super::safety::hash_chain;
 use super::safety::no_gaps::NoGaps;
 use super::safety::one_log_per_view::OneLogPerView;
-use super::safety::storage_consistency::SaneStorage;
-use super::safety::undecidable_ops::HonestStall;
-use super::safety::view_monotonicity::ViewsRise;
-use super::view::{ClusterView, MemberView, Roster};
+use super::safety::storage_consistency::StorageConsistency;
+use super::safety::undecidable_ops::SafeTruncation;
+use super::safety::view_monotonicity::MonotonicViews;
+use super::view::{ClusterConfig, ClusterView, MemberView};
 use super::violation::Report;
 use crate::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, View};
 use crate::vsr::ReplicaSet;
-use crate::vsr::events::host_note::HostNote;
-use crate::vsr::events::note::{Ignored, MergeOutcome, Note, StateNote};
+use crate::vsr::events::host::HostEvent;
+use crate::vsr::events::protocol::{Ignored, MergeOutcome, ProtocolEvent, SnapshotEvent};
 use crate::vsr::message::{Frame, Message, MessageKind, Prepare, Reply};
 
 /// How many logs chosen despite possible data loss are remembered until their views start.
@@ -38,99 +38,100 @@ const AT_RISK_KEPT: usize = 8;
 #[derive(Debug)]
 pub(super) struct Group {
     pub(super) id: GroupId,
-    pub(super) canon: Canon,
+    pub(super) canonical_log: CanonicalLog,
     /// Each replica's current view. Tracked here because most protocol events do not carry one.
     views: Vec<View>,
     /// Each replica's state as of its last change.
     seen: Vec<Option<MemberView>>,
     agreement: Agreement,
-    commits_rise: CommitsRise,
+    monotonic_commits: MonotonicCommits,
     pub(super) durability: Durability,
-    pub(super) faults: Faults,
+    pub(super) damaged_ops: DamagedOps,
     exactly_once: ExactlyOnce,
-    pub(super) views_rise: ViewsRise,
+    pub(super) monotonic_views: MonotonicViews,
     one_log_per_view: OneLogPerView,
     no_gaps: NoGaps,
-    pub(super) honest_acks: HonestAcks,
+    pub(super) durable_acks: DurableAcks,
     no_lost_wakeup: NoLostWakeup,
     bounded_queues: BoundedQueues,
-    honest_stall: HonestStall,
+    safe_truncation: SafeTruncation,
     /// The view and head of each log that was chosen although it may lack acknowledged ops.
     at_risk: Vec<(View, Op)>,
     repair_progress: RepairProgress,
     pub(super) availability: Availability,
-    sane_storage: SaneStorage,
-    no_needless_view: NoNeedlessView,
+    storage_consistency: StorageConsistency,
+    stable_primary: StablePrimary,
 }
 
 impl Group {
-    pub(super) fn new(id: GroupId, config: &Roster) -> Self {
+    pub(super) fn new(id: GroupId, config: &ClusterConfig) -> Self {
         let replicas = usize::from(config.replica_count);
         Self {
             id,
-            canon: Canon::new(id),
+            canonical_log: CanonicalLog::new(id),
             views: vec![View(0); replicas],
             seen: vec![None; replicas],
             agreement: Agreement::default(),
-            commits_rise: CommitsRise::default(),
+            monotonic_commits: MonotonicCommits::default(),
             durability: Durability::new(config.quorums.replication),
-            faults: Faults::default(),
+            damaged_ops: DamagedOps::default(),
             exactly_once: ExactlyOnce::default(),
-            views_rise: ViewsRise::default(),
+            monotonic_views: MonotonicViews::default(),
             one_log_per_view: OneLogPerView::new(config.replica_count),
             no_gaps: NoGaps::default(),
-            honest_acks: HonestAcks::default(),
+            durable_acks: DurableAcks::default(),
             no_lost_wakeup: NoLostWakeup::new(config.replica_count),
             bounded_queues: BoundedQueues::new(config.bounds),
-            honest_stall: HonestStall::new(config.replica_count, config.quorums),
+            safe_truncation: SafeTruncation::new(config.replica_count, config.quorums),
             at_risk: Vec::new(),
             repair_progress: RepairProgress::new(config.replica_count),
             availability: Availability::new(config),
-            sane_storage: SaneStorage::default(),
-            no_needless_view: NoNeedlessView::new(config),
+            storage_consistency: StorageConsistency::default(),
+            stable_primary: StablePrimary::new(config),
         }
     }
 
-    pub(super) fn sent(&mut self, replica: ReplicaId, frame: &Frame, report: &mut Report) {
-        self.views_rise
-            .sent(replica, &frame.message, frame.view, report);
+    pub(super) fn on_sent(&mut self, replica: ReplicaId, frame: &Frame, report: &mut Report) {
+        self.monotonic_views
+            .on_sent(replica, &frame.message, frame.view, report);
         if frame.message.kind() == MessageKind::StartViewChange {
-            self.no_needless_view.vote_sent(replica, report.tick);
+            self.stable_primary.on_vote_sent(replica, report.tick);
         }
         if let Message::DoViewChange(vote) = &frame.message {
-            self.honest_stall.voted(replica, frame.view, vote);
+            self.safe_truncation
+                .on_do_view_change(replica, frame.view, vote);
         }
     }
 
     /// Called when a client accepts a reply.
-    pub(super) fn replied(
+    pub(super) fn on_reply(
         &mut self,
         client: ClientId,
         reply: &Reply,
         view: View,
         report: &mut Report,
     ) {
-        self.durability.replied(client, reply, view, report);
-        self.availability.replied(client, report.tick);
+        self.durability.on_reply(client, reply, view, report);
+        self.availability.on_reply(client, report.tick);
     }
 
     /// Explains why the replicas in `core` have not converged, from their last observed state.
-    pub(super) fn apart(&self, core: ReplicaSet) -> String {
+    pub(super) fn describe_divergence(&self, core: ReplicaSet) -> String {
         let seen = self.seen.iter().flatten();
         let members = seen.filter(|member| core.contains(member.replica));
-        convergence::apart(&members.collect::<Vec<_>>())
+        convergence::describe_divergence(&members.collect::<Vec<_>>())
     }
 
     /// Called when a replica crashes, stops or begins to boot.
-    pub(super) fn booting(&mut self, replica: ReplicaId) {
-        self.honest_acks.booting(replica);
-        self.commits_rise.booting(replica);
-        self.repair_progress.renewed(replica);
-        self.repair_progress.disturbed();
-        self.no_needless_view.disturbed(replica);
+    pub(super) fn on_down_or_booting(&mut self, replica: ReplicaId) {
+        self.durable_acks.on_down_or_booting(replica);
+        self.monotonic_commits.on_down_or_booting(replica);
+        self.repair_progress.reset(replica);
+        self.repair_progress.reset_transfer_attempts();
+        self.stable_primary.reset_healthy_period(replica);
     }
 
-    fn in_view(&mut self, replica: ReplicaId, view: View) {
+    fn set_view(&mut self, replica: ReplicaId, view: View) {
         if let Some(known) = self.views.get_mut(usize::from(replica.0)) {
             *known = view;
         }
@@ -141,174 +142,196 @@ impl Group {
         known.copied().unwrap_or_default()
     }
 
-    pub(super) fn noted(&mut self, replica: ReplicaId, note: &Note, report: &mut Report) {
+    pub(super) fn on_protocol_event(
+        &mut self,
+        replica: ReplicaId,
+        note: &ProtocolEvent,
+        report: &mut Report,
+    ) {
         match note {
-            Note::RuleBroken { rule, op } => assertions::broken(replica, rule, *op, report),
-            Note::Executed {
+            ProtocolEvent::RuleBroken { rule, op } => {
+                assertions::report_failure(replica, rule, *op, report)
+            }
+            ProtocolEvent::Executed {
                 prepare,
                 effect,
                 digest,
-            } => self.executed(replica, prepare, *effect, *digest, report),
-            Note::Filled { op, checksum, .. } => {
-                self.honest_acks.placed(replica, *op, *checksum);
-                self.repair_progress.came(replica, *op, true);
+            } => self.on_executed(replica, prepare, *effect, *digest, report),
+            ProtocolEvent::Filled { op, checksum, .. } => {
+                self.durable_acks.on_entry_placed(replica, *op, *checksum);
+                self.repair_progress.on_body_received(replica, *op, true);
             }
-            Note::MessageIgnored {
+            ProtocolEvent::MessageIgnored {
                 kind: MessageKind::RepairPrepare,
                 reason: Ignored::Duplicate { op },
                 ..
-            } => self.repair_progress.came(replica, *op, false),
-            Note::RepairRequested { from, .. } => {
-                self.repair_progress.requested(replica, *from, report);
+            } => self.repair_progress.on_body_received(replica, *op, false),
+            ProtocolEvent::RepairRequested { from, .. } => {
+                self.repair_progress
+                    .on_repair_requested(replica, *from, report);
             }
-            Note::Prepared { op, checksum, .. } | Note::Appended { op, checksum } => {
-                self.honest_acks.placed(replica, *op, *checksum);
+            ProtocolEvent::Prepared { op, checksum, .. }
+            | ProtocolEvent::Appended { op, checksum } => {
+                self.durable_acks.on_entry_placed(replica, *op, *checksum);
             }
-            Note::Journaled { op, checksum } => {
-                self.honest_acks.placed(replica, *op, *checksum);
-                self.faults.journaled(replica, *op);
-                self.durability.held(replica, *op, *checksum);
+            ProtocolEvent::Journaled { op, checksum } => {
+                self.durable_acks.on_entry_placed(replica, *op, *checksum);
+                self.damaged_ops.on_journaled(replica, *op);
+                self.durability.record_copy(replica, *op, *checksum);
             }
-            Note::Acked { op, checksum, .. } => {
-                self.honest_acks.acked(replica, *op, *checksum);
-                self.durability.held(replica, *op, *checksum);
+            ProtocolEvent::Acked { op, checksum, .. } => {
+                self.durable_acks.on_acked(replica, *op, *checksum);
+                self.durability.record_copy(replica, *op, *checksum);
             }
-            Note::State(StateNote::TransferChunk { have, .. }) => {
-                self.availability.transferred(replica, *have, report.tick);
-                self.repair_progress.transferred(replica);
+            ProtocolEvent::State(SnapshotEvent::TransferChunk { have, .. }) => {
+                self.availability
+                    .on_snapshot_chunk(replica, *have, report.tick);
+                self.repair_progress.on_snapshot_chunk(replica);
             }
-            Note::State(StateNote::TransferPinned { .. }) => self.repair_progress.began(replica),
-            Note::State(StateNote::TransferFinished { .. }) => {
-                self.repair_progress.finished(replica);
+            ProtocolEvent::State(SnapshotEvent::TransferPinned { .. }) => {
+                self.repair_progress.on_transfer_started(replica)
             }
-            Note::EntryDropped { op, checksum, .. } => {
-                self.honest_acks.dropped(replica, *op, *checksum);
-                self.repair_progress.dropped(replica, *op);
+            ProtocolEvent::State(SnapshotEvent::TransferFinished { .. }) => {
+                self.repair_progress.on_transfer_finished(replica);
             }
-            Note::CommitAdvanced { commit_max } => {
+            ProtocolEvent::EntryDropped { op, checksum, .. } => {
+                self.durable_acks.on_entry_dropped(replica, *op, *checksum);
+                self.repair_progress.on_entry_dropped(replica, *op);
+            }
+            ProtocolEvent::CommitAdvanced { commit_max } => {
                 let view = self.view_of(replica);
-                self.commits_rise.committed(view, *commit_max);
+                self.monotonic_commits.on_commit(view, *commit_max);
             }
-            Note::Merged {
+            ProtocolEvent::Merged {
                 view,
                 outcome: MergeOutcome::ChosenAtRisk { head, .. },
             } => {
                 self.at_risk.truncate(AT_RISK_KEPT);
                 self.at_risk.insert(0, (*view, *head));
             }
-            Note::ViewStarted {
+            ProtocolEvent::ViewStarted {
                 view,
                 head,
                 commit_max,
                 suffix,
             } => {
-                self.in_view(replica, *view);
+                self.set_view(replica, *view);
                 let is_at_risk = self.at_risk.contains(&(*view, *head));
                 if is_at_risk {
-                    self.lost_above(replica, *view, *head, report);
+                    self.on_possible_data_loss(replica, *view, *head, report);
                 }
                 self.one_log_per_view
-                    .started(replica, *view, *head, suffix, report);
-                self.commits_rise
-                    .started(*view, *head, replica, &self.durability, report);
+                    .on_view_started(replica, *view, *head, suffix, report);
+                self.monotonic_commits.on_view_started(
+                    *view,
+                    *head,
+                    replica,
+                    &self.durability,
+                    report,
+                );
                 self.durability
-                    .started(*view, replica, *head, *commit_max, suffix, report);
+                    .on_view_started(*view, replica, *head, *commit_max, suffix, report);
                 if !is_at_risk {
-                    self.honest_stall.started(replica, *view, *head, report);
+                    self.safe_truncation
+                        .on_view_started(replica, *view, *head, report);
                 }
-                self.repair_progress.renewed(replica);
+                self.repair_progress.reset(replica);
             }
-            Note::BecameNormal { view, primary, .. } => {
-                self.in_view(replica, *view);
+            ProtocolEvent::BecameNormal { view, primary, .. } => {
+                self.set_view(replica, *view);
                 if *primary {
-                    self.one_log_per_view.leads(replica, *view, report);
-                    self.no_needless_view.leads(*view);
+                    self.one_log_per_view.check_primary(replica, *view, report);
+                    self.stable_primary.on_primary_active(*view);
                 }
             }
-            Note::ViewEntered { from, view, cause } => {
-                self.in_view(replica, *view);
-                self.availability.entered(*view, report.tick);
-                self.no_needless_view.entered(replica, *from, *view, *cause);
+            ProtocolEvent::ViewEntered { from, view, cause } => {
+                self.set_view(replica, *view);
+                self.availability.on_view_entered(*view, report.tick);
+                self.stable_primary
+                    .on_view_entered(replica, *from, *view, *cause);
             }
-            Note::LeaveVoted { view, cause } => {
-                self.no_needless_view.voted(replica, *view, *cause);
+            ProtocolEvent::LeaveVoted { view, cause } => {
+                self.stable_primary
+                    .record_vote_cause(replica, *view, *cause);
             }
-            Note::LeaveCounted { from, .. } if *from != replica => {
-                self.no_needless_view.vote_received(*from, report.tick);
+            ProtocolEvent::LeaveCounted { from, .. } if *from != replica => {
+                self.stable_primary.on_vote_received(*from, report.tick);
             }
-            Note::Hosting(HostNote::Overflow { .. }) => self.no_needless_view.disturbed(replica),
-            Note::LogAdopted { view, .. } => {
-                self.in_view(replica, *view);
-                self.repair_progress.renewed(replica);
+            ProtocolEvent::Hosting(HostEvent::Overflow { .. }) => {
+                self.stable_primary.reset_healthy_period(replica)
             }
-            Note::Booted { view, .. } => {
-                self.in_view(replica, *view);
-                self.no_gaps.booted(replica);
-                self.honest_acks.booted(replica);
+            ProtocolEvent::LogAdopted { view, .. } => {
+                self.set_view(replica, *view);
+                self.repair_progress.reset(replica);
+            }
+            ProtocolEvent::Booted { view, .. } => {
+                self.set_view(replica, *view);
+                self.no_gaps.on_booted(replica);
+                self.durable_acks.on_booted(replica);
             }
             // A wiped replica starts from scratch, so treat this like a boot.
-            Note::RebuildBegan { .. } => self.no_gaps.booted(replica),
-            Note::Rebuilt { .. } => self.views_rise.rebuilt(replica),
-            Note::SessionEvicted { client, session } => {
-                self.exactly_once.evicted(*client, *session);
+            ProtocolEvent::RebuildBegan { .. } => self.no_gaps.on_booted(replica),
+            ProtocolEvent::Rebuilt { .. } => self.monotonic_views.on_rebuilt(replica),
+            ProtocolEvent::SessionEvicted { client, session } => {
+                self.exactly_once.on_session_evicted(*client, *session);
             }
-            Note::MessageIgnored { .. }
-            | Note::RequestDropped { .. }
-            | Note::RequestRejected { .. }
-            | Note::ReplyRepeated { .. }
-            | Note::AckCounted { .. }
-            | Note::VoteWithdrawn { .. }
-            | Note::LeaveCounted { .. }
-            | Note::Merged { .. }
-            | Note::OpDecided { .. }
-            | Note::Proven { .. }
-            | Note::Probed { .. }
-            | Note::ProbeAnswered { .. }
-            | Note::RepairServed { .. }
-            | Note::WrittenAgain { .. }
-            | Note::Abdicated { .. }
-            | Note::SuperblockDurable { .. }
-            | Note::SessionOpened { .. }
-            | Note::TimerFired { .. }
-            | Note::State(_)
-            | Note::Forfeited { .. }
-            | Note::TrustRegained { .. }
-            | Note::Mutated { .. }
-            | Note::LifeRecorded { .. }
-            | Note::VoteVoid { .. }
-            | Note::RebuildAimed { .. }
-            | Note::Hosting(_)
-            | Note::LoginJudged(_) => {}
+            ProtocolEvent::MessageIgnored { .. }
+            | ProtocolEvent::RequestDropped { .. }
+            | ProtocolEvent::RequestRejected { .. }
+            | ProtocolEvent::ReplyRepeated { .. }
+            | ProtocolEvent::AckCounted { .. }
+            | ProtocolEvent::VoteWithdrawn { .. }
+            | ProtocolEvent::LeaveCounted { .. }
+            | ProtocolEvent::Merged { .. }
+            | ProtocolEvent::OpDecided { .. }
+            | ProtocolEvent::Proven { .. }
+            | ProtocolEvent::Probed { .. }
+            | ProtocolEvent::ProbeAnswered { .. }
+            | ProtocolEvent::RepairServed { .. }
+            | ProtocolEvent::WrittenAgain { .. }
+            | ProtocolEvent::Abdicated { .. }
+            | ProtocolEvent::SuperblockDurable { .. }
+            | ProtocolEvent::SessionOpened { .. }
+            | ProtocolEvent::TimerFired { .. }
+            | ProtocolEvent::State(_)
+            | ProtocolEvent::Forfeited { .. }
+            | ProtocolEvent::TrustRegained { .. }
+            | ProtocolEvent::Mutated { .. }
+            | ProtocolEvent::LifeRecorded { .. }
+            | ProtocolEvent::VoteVoid { .. }
+            | ProtocolEvent::RebuildAimed { .. }
+            | ProtocolEvent::Hosting(_)
+            | ProtocolEvent::LoginJudged(_) => {}
         }
     }
 
     /// Handles a view that starts with a log that may lack ops acked from memory. This is allowed
     /// only if too few voters kept all their acks to form a view change quorum.
-    fn lost_above(&mut self, by: ReplicaId, view: View, head: Op, report: &mut Report) {
-        report.compared(Property::Durability);
-        if let Some(trusted) = self.honest_stall.quorum_that_forgot_nothing(view) {
+    fn on_possible_data_loss(&mut self, by: ReplicaId, view: View, head: Op, report: &mut Report) {
+        report.count_check(Invariant::Durability);
+        if let Some(trusted) = self.safe_truncation.trusted_quorum(view) {
             let text = format!(
                 "R{by} started view {view} accepting possible data loss, although {trusted} voted with \
                  intact logs"
             );
             let by = ReplicaSet::one(by);
-            report.violated(Property::Durability, Some(head), by, text, |_| {
+            report.violated(Invariant::Durability, Some(head), by, text, |_| {
                 format!(
                     "{by} started view {view} accepting possible data loss, although {trusted} had intact logs"
                 )
             });
             return;
         }
-        if !self.durability.cut_above(view, head) {
+        if !self.durability.truncate_above(view, head) {
             return;
         }
-        self.commits_rise.cut_above(head);
-        if self.canon.cut_above(head) {
-            self.exactly_once.lost_above(head);
+        self.monotonic_commits.truncate_above(head);
+        if self.canonical_log.truncate_above(head) {
+            self.exactly_once.truncate_above(head);
         }
     }
 
-    fn executed(
+    fn on_executed(
         &mut self,
         replica: ReplicaId,
         prepare: &Prepare,
@@ -317,21 +340,22 @@ impl Group {
         report: &mut Report,
     ) {
         let header = &prepare.header;
-        self.no_gaps.executed(replica, header.op, report);
-        self.honest_acks.executed(replica, header.op);
-        if self.canon.is_folded(header.op) {
+        self.no_gaps.on_executed(replica, header.op, report);
+        self.durable_acks.on_executed(replica, header.op);
+        if self.canonical_log.is_compacted(header.op) {
             return;
         }
-        let Some(record) = self.canon.get(header.op) else {
-            hash_chain::appended(header, replica, &self.canon, report);
-            self.exactly_once.appended(header, effect, replica, report);
-            self.canon.append(header, digest, replica);
+        let Some(record) = self.canonical_log.get(header.op) else {
+            hash_chain::check_first_execution(header, replica, &self.canonical_log, report);
+            self.exactly_once
+                .check_first_execution(header, effect, replica, report);
+            self.canonical_log.append(header, digest, replica);
             return;
         };
-        if agreement::executed(record, header, replica, report)
-            && equal_state::executed(record, header.op, digest, replica, report)
+        if agreement::check_execution(record, header, replica, report)
+            && equal_state::check_execution(record, header.op, digest, replica, report)
         {
-            self.canon.confirm(header.op, replica);
+            self.canonical_log.confirm(header.op, replica);
         }
     }
 
@@ -340,13 +364,13 @@ impl Group {
         &mut self,
         members: &[MemberView],
         changed: ReplicaSet,
-        (view, connectivity): (&ClusterView, &Lookout),
+        (view, connectivity): (&ClusterView, &LazyConnectivity),
         report: &mut Report,
     ) {
-        self.no_gaps.settle(members, report);
-        self.faults.settle(members, view.logs);
-        self.honest_acks
-            .settle(members, &self.faults, view.logs, report);
+        self.no_gaps.check_jumps(members, report);
+        self.damaged_ops.clear_repaired(members, view.logs);
+        self.durable_acks
+            .check_booted_replicas(members, &self.damaged_ops, view.logs, report);
         let mut checkpoint_moved = false;
         let changed = members.iter().filter(|it| changed.contains(it.replica));
         for member in changed {
@@ -360,15 +384,17 @@ impl Group {
             *seen = Some(*member);
             checkpoint_moved |= before.map(|(checkpoint, _)| checkpoint) != Some(member.checkpoint);
             let executed = before.map(|(_, commit_min)| commit_min) != Some(member.commit_min);
-            self.moved(member, executed, view, report);
+            self.on_state_changed(member, executed, view, report);
         }
         self.repair_progress
-            .look(members, &self.canon, view, report);
+            .check_periodically(members, &self.canonical_log, view, report);
         let cluster = (view, connectivity);
-        self.availability.look(members, cluster, report);
-        self.no_needless_view.look(members, cluster, report);
+        self.availability
+            .check_periodically(members, cluster, report);
+        self.stable_primary
+            .check_periodically(members, cluster, report);
         if checkpoint_moved {
-            self.fold(members);
+            self.compact(members);
         }
     }
 
@@ -378,43 +404,50 @@ impl Group {
     }
 
     /// Advances the background scans by one op of one replica, checking both its log and its disk.
-    pub(super) fn walk(&mut self, members: &[MemberView], view: &ClusterView, report: &mut Report) {
-        self.agreement.walk(members, &self.canon, view.logs, report);
-        self.no_gaps.walk(members, &self.faults, view.logs, report);
-        self.sane_storage
-            .walk(members, &self.faults, view.logs, report);
+    pub(super) fn scan_next(
+        &mut self,
+        members: &[MemberView],
+        view: &ClusterView,
+        report: &mut Report,
+    ) {
+        self.agreement
+            .scan_next(members, &self.canonical_log, view.logs, report);
+        self.no_gaps
+            .scan_next(members, &self.damaged_ops, view.logs, report);
+        self.storage_consistency
+            .scan_next(members, &self.damaged_ops, view.logs, report);
     }
 
-    fn moved(
+    fn on_state_changed(
         &mut self,
         member: &MemberView,
         executed: bool,
         view: &ClusterView,
         report: &mut Report,
     ) {
-        self.views_rise.moved(member, report);
-        self.no_lost_wakeup.moved(member, report);
-        self.bounded_queues.moved(member, report);
+        self.monotonic_views.on_state_changed(member, report);
+        self.no_lost_wakeup.on_state_changed(member, report);
+        self.bounded_queues.on_state_changed(member, report);
         if member.up {
-            self.commits_rise.moved(member, report);
+            self.monotonic_commits.on_state_changed(member, report);
             if executed {
-                Agreement::moved(member, &self.canon, view.logs, report);
-                NoGaps::moved(member, &self.faults, view.logs, report);
+                Agreement::check_last_executed(member, &self.canonical_log, view.logs, report);
+                NoGaps::check_last_executed(member, &self.damaged_ops, view.logs, report);
             }
         }
     }
 
     /// Drops the ops that every replica has checkpointed. The checkpoint's own record is kept,
     /// because the next op refers to it as its parent.
-    fn fold(&mut self, members: &[MemberView]) {
+    fn compact(&mut self, members: &[MemberView]) {
         let lowest = members.iter().map(|member| member.checkpoint).min();
         let lowest = lowest.unwrap_or_default();
-        self.canon.fold_below(lowest);
-        self.durability.fold_below(lowest);
+        self.canonical_log.compact_below(lowest);
+        self.durability.compact_below(lowest);
     }
 
     /// Runs the full durability and storage checks after the cluster has converged.
-    pub(super) fn at_rest(
+    pub(super) fn check_after_convergence(
         &mut self,
         members: &[MemberView],
         view: &ClusterView,
@@ -422,8 +455,12 @@ impl Group {
         report: &mut Report,
     ) {
         self.durability
-            .at_rest(members, view, replica_count, report);
-        self.sane_storage
-            .at_rest(members, &self.faults, view.logs, report);
+            .check_after_convergence(members, view, replica_count, report);
+        self.storage_consistency.check_after_convergence(
+            members,
+            &self.damaged_ops,
+            view.logs,
+            report,
+        );
     }
 }

@@ -20,10 +20,10 @@ impl Loss {
     }
 
     pub(super) fn add(&mut self, op: Op) {
-        *self = self.and(Self::between(op, op, 1));
+        *self = self.merge(Self::between(op, op, 1));
     }
 
-    pub(super) fn and(self, other: Self) -> Self {
+    pub(super) fn merge(self, other: Self) -> Self {
         let spans = self.span.into_iter().chain(other.span);
         Self {
             count: self.count + other.count,

@@ -8,14 +8,15 @@
 //! they share. Each violation has a precise description and a plain-language summary, for which
 //! `explain` supplies the context.
 
-mod canon;
+mod canonical_log;
+mod compat;
 mod explain;
 mod faults;
 mod group;
+mod invariant;
 mod liveness;
+mod log_scanner;
 mod loss;
-mod patrol;
-mod property;
 mod safety;
 #[cfg(test)]
 mod testing;
@@ -23,16 +24,18 @@ mod view;
 mod violation;
 
 pub use explain::assumptions::BrokenAssumption;
-pub use liveness::active_faults::{Pace, Weather};
-pub use liveness::convergence::{Unconverged, converged};
-pub use liveness::stall::{DiskFacts, Slot, SlotFact, Stall, lost_body, undecidable};
-pub use loss::Loss;
 #[doc(hidden)]
-pub use property::Property;
-pub use property::{Invariant, PROPERTIES};
-pub use safety::linearizability::{Operation, Searched, Sequential, search};
-pub use view::{Bounds, ClusterView, FullestLink, Logs, MemberView, Roster, Timers};
-pub use violation::{Book, Violation};
+pub use invariant::{INVARIANT_COUNT as PROPERTIES, Invariant as Property};
+pub use invariant::{INVARIANT_COUNT, Invariant};
+pub use liveness::active_faults::{ActiveFaults, Timing};
+pub use liveness::convergence::{Unconverged, check_converged};
+pub use liveness::stall::{
+    DurableSlot, DurableState, Slot, Stall, prove_missing_body, prove_view_change_stall,
+};
+pub use loss::Loss;
+pub use safety::linearizability::{Operation, SearchResult, Sequential, search};
+pub use view::{Bounds, ClusterConfig, ClusterView, FullestLink, Logs, MemberView, Timers};
+pub use violation::{Violation, ViolationLog};
 
 // Names of earlier releases.
 #[doc(hidden)]
@@ -46,17 +49,26 @@ use crate::ids::{Checksum, GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId, T
 use crate::scenario::Verb;
 use crate::trace::{Event, EventKind};
 use crate::vsr::ReplicaSet;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutations;
 use crate::vsr::timeout::Timer;
 
-use explain::audit_findings::Latest;
+use explain::audit_findings::AuditedEvent;
 use explain::causes::Causes;
-use explain::request_owners::People;
+use explain::request_owners::RequestOwners;
 use group::Group;
-use liveness::active_faults::{self, Lookout};
+use liveness::active_faults::{self, LazyConnectivity};
 use violation::Report;
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{
+    ActiveFaults as Weather, ClusterConfig as Roster, DurableSlot as SlotFact,
+    DurableState as DiskFacts, SearchResult as Searched, Timing as Pace, ViolationLog as Book,
+    check_converged as converged, prove_missing_body as lost_body,
+    prove_view_change_stall as undecidable,
+};
 
 /// The status of one invariant, as shown in the page's list of invariants.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -84,44 +96,44 @@ pub enum CheckState {
 /// The invariant checkers of a run.
 #[derive(Debug)]
 pub struct Oracles {
-    roster: Roster,
+    config: ClusterConfig,
     groups: Vec<Group>,
     /// Indexed like `groups`.
-    people: Vec<People>,
+    owners: Vec<RequestOwners>,
     causes: Causes,
     /// The latest event, if it is of a kind that the auditor checks.
-    latest: Option<Latest>,
+    audited_event: Option<AuditedEvent>,
     /// Index of the most recently used group, which saves a lookup.
-    last: usize,
+    last_group: usize,
     /// Number of calls to `end_of_tick`.
-    looks: usize,
+    ticks_checked: usize,
     /// Whether only heartbeats have happened since a periodic check found nothing waiting.
-    is_calm: bool,
+    is_idle: bool,
     /// Ops compared in groups that have been removed.
-    past_shared: u64,
+    past_ops_compared: u64,
     /// Damaged ops repaired in groups that have been removed.
-    past_mended: u64,
+    past_ops_repaired: u64,
     /// Acknowledged ops lost by groups that have been removed.
     past_losses: Vec<(GroupId, Loss)>,
-    book: Book,
+    violation_log: ViolationLog,
 }
 
 impl Oracles {
     #[must_use]
-    pub fn new(config: Roster) -> Self {
+    pub fn new(config: ClusterConfig) -> Self {
         Self {
-            roster: config,
+            config,
             groups: vec![Group::new(GROUP_PARTITION_0, &config)],
-            people: vec![People::default()],
+            owners: vec![RequestOwners::default()],
             causes: Causes::default(),
-            latest: None,
-            last: 0,
-            looks: 0,
-            is_calm: false,
-            past_shared: 0,
-            past_mended: 0,
+            audited_event: None,
+            last_group: 0,
+            ticks_checked: 0,
+            is_idle: false,
+            past_ops_compared: 0,
+            past_ops_repaired: 0,
             past_losses: Vec::new(),
-            book: Book::default(),
+            violation_log: ViolationLog::default(),
         }
     }
 
@@ -136,15 +148,15 @@ impl Oracles {
 
     /// Checks one event. Must be called for every event of the run, in order.
     pub fn observe(&mut self, event: &Event) {
-        self.is_calm &= is_routine(&event.kind);
-        self.remember(&event.kind);
+        self.is_idle &= is_idle_event(&event.kind);
+        self.record_context(&event.kind);
         match &event.kind {
             EventKind::Sent {
                 frame, copy: false, ..
             } => {
                 if let Process::Replica(replica) = frame.from {
-                    let (group, mut report) = self.at(event.tick, frame.group);
-                    group.sent(replica, frame, &mut report);
+                    let (group, mut report) = self.group_and_report(event.tick, frame.group);
+                    group.on_sent(replica, frame, &mut report);
                 }
             }
             EventKind::Noted {
@@ -152,8 +164,8 @@ impl Oracles {
                 group,
                 note,
             } => {
-                let (group, mut report) = self.at(event.tick, *group);
-                group.noted(*replica, note, &mut report);
+                let (group, mut report) = self.group_and_report(event.tick, *group);
+                group.on_protocol_event(*replica, note, &mut report);
             }
             EventKind::Replied {
                 client,
@@ -162,18 +174,18 @@ impl Oracles {
                 view,
                 ..
             } => {
-                let (group, mut report) = self.at(event.tick, *group);
-                group.replied(*client, reply, *view, &mut report);
+                let (group, mut report) = self.group_and_report(event.tick, *group);
+                group.on_reply(*client, reply, *view, &mut report);
             }
             EventKind::Requested { client, group, .. } => {
-                let (group, _) = self.at(event.tick, *group);
-                group.availability.requested(*client, event.tick);
+                let (group, _) = self.group_and_report(event.tick, *group);
+                group.availability.on_request(*client, event.tick);
             }
             EventKind::Crashed { replica, .. }
             | EventKind::Stopped { replica, .. }
             | EventKind::Restarted { replica, .. } => {
                 for group in &mut self.groups {
-                    group.booting(*replica);
+                    group.on_down_or_booting(*replica);
                 }
             }
             EventKind::Sent { .. }
@@ -186,17 +198,17 @@ impl Oracles {
     }
 
     /// Records the requests and disabled rules that violation summaries refer to.
-    fn remember(&mut self, event: &EventKind) {
-        self.latest = Latest::of(event);
+    fn record_context(&mut self, event: &EventKind) {
+        self.audited_event = AuditedEvent::of(event);
         match event {
             EventKind::Sent { frame, .. } => {
                 if let Message::Prepare { prepare, .. } = &frame.message {
-                    self.people_of(frame.group).saw(prepare);
+                    self.owners_of(frame.group).record(prepare);
                 }
             }
             EventKind::Noted { group, note, .. } => match note {
-                Note::Executed { prepare, .. } => self.people_of(*group).saw(prepare),
-                Note::Mutated { mutation } => self.causes.followed(*mutation),
+                ProtocolEvent::Executed { prepare, .. } => self.owners_of(*group).record(prepare),
+                ProtocolEvent::Mutated { mutation } => self.causes.record_triggered(*mutation),
                 _ => {}
             },
             EventKind::Acted(act) => {
@@ -211,21 +223,21 @@ impl Oracles {
     /// Whether a periodic check is due at the end of `tick`, even if no replica changed. Periodic
     /// checks detect liveness timeouts, and are less frequent while the cluster is idle.
     #[must_use]
-    pub fn look_in(&self, tick: Tick) -> bool {
-        tick.0.is_multiple_of(self.look_every())
+    pub fn is_check_due(&self, tick: Tick) -> bool {
+        tick.0.is_multiple_of(self.check_interval())
     }
 
     /// Returns the tick of the next periodic check.
     #[must_use]
-    pub fn next_look(&self, after: Tick) -> Tick {
-        Tick((after.0 + 1).next_multiple_of(self.look_every()))
+    pub fn next_check_tick(&self, after: Tick) -> Tick {
+        Tick((after.0 + 1).next_multiple_of(self.check_interval()))
     }
 
-    fn look_every(&self) -> u64 {
-        if self.is_calm {
-            active_faults::LOOK_EVERY_CALM
+    fn check_interval(&self) -> u64 {
+        if self.is_idle {
+            active_faults::IDLE_CHECK_INTERVAL
         } else {
-            active_faults::LOOK_EVERY
+            active_faults::CHECK_INTERVAL
         }
     }
 
@@ -233,39 +245,39 @@ impl Oracles {
     /// scan advances in only one group per call, round-robin, because few bugs alter existing
     /// entries.
     pub fn end_of_tick(&mut self, view: &ClusterView) {
-        self.looks += 1;
-        let scanned = self.looks % view.moved.len().max(1);
-        let is_periodic_check = view.tick.0.is_multiple_of(active_faults::LOOK_EVERY);
-        let connectivity = Lookout::new(view.weather, self.roster.replica_count);
+        self.ticks_checked += 1;
+        let scanned = self.ticks_checked % view.moved.len().max(1);
+        let is_periodic_check = view.tick.0.is_multiple_of(active_faults::CHECK_INTERVAL);
+        let connectivity = LazyConnectivity::new(view.weather, self.config.replica_count);
         for (index, (members, changed)) in view.groups().enumerate() {
             let needs_check = !changed.is_empty() || is_periodic_check;
             if !needs_check && index != scanned {
                 continue;
             }
-            let (group, mut report) = self.at(view.tick, members[0].group);
+            let (group, mut report) = self.group_and_report(view.tick, members[0].group);
             if needs_check {
                 group.end_of_tick(members, changed, (view, &connectivity), &mut report);
             }
             if index == scanned {
-                group.walk(members, view, &mut report);
-                let (first_kept, _) = group.canon.range();
-                self.people_of(members[0].group).fold_below(first_kept);
+                group.scan_next(members, view, &mut report);
+                let (first_kept, _) = group.canonical_log.range();
+                self.owners_of(members[0].group).compact_below(first_kept);
             }
         }
-        self.is_calm = is_periodic_check && !self.groups.iter().any(Group::is_waiting);
+        self.is_idle = is_periodic_check && !self.groups.iter().any(Group::is_waiting);
         if let Some(fullest) = &view.fullest_link {
-            let bounds = self.roster.bounds;
-            let (_, mut report) = self.at(view.tick, GROUP_PARTITION_0);
-            safety::bounded_queues::links(fullest, &bounds, &mut report);
+            let bounds = self.config.bounds;
+            let (_, mut report) = self.group_and_report(view.tick, GROUP_PARTITION_0);
+            safety::bounded_queues::check_link_capacity(fullest, &bounds, &mut report);
         }
     }
 
     /// Runs the full durability and storage checks, once, after the cluster has converged.
-    pub fn at_rest(&mut self, view: &ClusterView) {
-        let replica_count = self.roster.replica_count;
+    pub fn check_after_convergence(&mut self, view: &ClusterView) {
+        let replica_count = self.config.replica_count;
         for members in view.members.chunk_by(|one, other| one.group == other.group) {
-            let (group, mut report) = self.at(view.tick, members[0].group);
-            group.at_rest(members, view, replica_count, &mut report);
+            let (group, mut report) = self.group_and_report(view.tick, members[0].group);
+            group.check_after_convergence(members, view, replica_count, &mut report);
         }
     }
 
@@ -279,10 +291,10 @@ impl Oracles {
         checkpoints: (Op, Op),
         has_copy: &dyn Fn(Op, Checksum) -> bool,
     ) {
-        let (group, mut report) = self.at(tick, group);
+        let (group, mut report) = self.group_and_report(tick, group);
         group
             .durability
-            .audit(checkpoints, has_copy, &group.faults, &mut report);
+            .audit(checkpoints, has_copy, &group.damaged_ops, &mut report);
     }
 
     /// Returns the groups that lost acknowledged ops in a way that is not a violation.
@@ -307,40 +319,49 @@ impl Oracles {
 
     /// The most packets that a link may carry.
     pub(crate) fn link_limit(&self) -> u32 {
-        self.roster.bounds.link
+        self.config.bounds.link
     }
 
     pub(crate) fn set_link_limit(&mut self, packets: u32) {
-        self.roster.bounds.link = packets;
+        self.config.bounds.link = packets;
     }
 
     /// Reports a violation of I12: the core (the replicas healed for the quiesce phase) missed its
     /// deadline to converge, and the stall is not an expected one.
-    pub fn stuck(&mut self, tick: Tick, group: GroupId, core: ReplicaSet, why: &Unconverged) {
-        let (known, mut report) = self.at(tick, group);
+    pub fn report_stuck(
+        &mut self,
+        tick: Tick,
+        group: GroupId,
+        core: ReplicaSet,
+        why: &Unconverged,
+    ) {
+        let (known, mut report) = self.group_and_report(tick, group);
         let text = format!("the core ({core}) did not converge: {}", why.text);
-        let summary = known.apart(core);
-        report.violated(Property::Convergence, None, core, text, |_| summary);
+        let summary = known.describe_divergence(core);
+        report.violated(Invariant::Convergence, None, core, text, |_| summary);
     }
 
     /// Counts a successful convergence check (I12).
-    pub fn converged(&mut self, tick: Tick, group: GroupId) {
-        let (_, mut report) = self.at(tick, group);
-        report.compared(Property::Convergence);
+    pub fn record_convergence(&mut self, tick: Tick, group: GroupId) {
+        let (_, mut report) = self.group_and_report(tick, group);
+        report.count_check(Invariant::Convergence);
     }
 
     /// Records that an injected fault (corruption, a torn or misdirected write, a punched hole)
     /// damaged `op` on a replica's disk. Such damage may stall the cluster but must not lose
     /// committed ops, so only this replica is exempt from having the op.
-    pub fn fault(&mut self, replica: ReplicaId, group: GroupId, op: Op) {
-        self.at(Tick(0), group).0.faults.hit(replica, op);
+    pub fn record_disk_damage(&mut self, replica: ReplicaId, group: GroupId, op: Op) {
+        self.group_and_report(Tick(0), group)
+            .0
+            .damaged_ops
+            .insert(replica, op);
     }
 
     /// Whether injected damage explains why `op` is missing from the replica's disk.
     #[must_use]
-    pub fn is_excused(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool {
+    pub fn is_damaged(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool {
         let known = self.groups.iter().find(|known| known.id == group);
-        known.is_some_and(|known| known.faults.contains(replica, op))
+        known.is_some_and(|known| known.damaged_ops.contains(replica, op))
     }
 
     /// Whether a disk that held an op was wiped.
@@ -351,76 +372,83 @@ impl Oracles {
     }
 
     /// Records that a disk ignored fsync and lost `op`, so it no longer counts as a copy.
-    pub fn disk_lied(&mut self, replica: ReplicaId, group: GroupId, op: Op) {
-        let (group, _) = self.at(Tick(0), group);
-        group.faults.hit(replica, op);
-        group.durability.lied(replica, op);
+    pub fn record_ignored_fsync(&mut self, replica: ReplicaId, group: GroupId, op: Op) {
+        let (group, _) = self.group_and_report(Tick(0), group);
+        group.damaged_ops.insert(replica, op);
+        group.durability.on_ignored_fsync(replica, op);
     }
 
     /// Records that an ignored fsync lost a superblock write, so the replica's view may regress.
     pub fn superblock_lost(&mut self, replica: ReplicaId, group: GroupId) {
-        self.at(Tick(0), group).0.views_rise.forget(replica);
+        self.group_and_report(Tick(0), group)
+            .0
+            .monotonic_views
+            .reset(replica);
     }
 
     /// Records a disk wipe. The replica is released from its past acks and views, but acknowledged
     /// ops must still survive in the cluster.
     pub fn disk_wiped(&mut self, replica: ReplicaId) {
         for group in &mut self.groups {
-            group.durability.wiped(replica);
-            group.honest_acks.wiped(replica);
-            group.views_rise.wiped(replica);
+            group.durability.on_disk_wiped(replica);
+            group.durable_acks.on_disk_wiped(replica);
+            group.monotonic_views.on_disk_wiped(replica);
         }
     }
 
     /// Records a violation found by an external checker, such as the auditor of client replies.
     pub fn report(&mut self, mut violation: Violation) {
         let executed = self.executed_max(violation.group);
-        let no_owners = People::default();
-        let index = self.place_of(violation.group);
-        let owners = index.map_or(&no_owners, |index| &self.people[index]);
-        let (invariant, latest) = (violation.property, self.latest.as_ref());
-        let summary = explain::audit_findings::words(&violation, latest, executed, owners);
+        let no_owners = RequestOwners::default();
+        let index = self.find_group(violation.group);
+        let owners = index.map_or(&no_owners, |index| &self.owners[index]);
+        let (invariant, latest) = (violation.property, self.audited_event.as_ref());
+        let summary = explain::audit_findings::summarize(&violation, latest, executed, owners);
         violation.text = self.causes.with_assumptions(violation.text);
-        self.book
-            .report(violation, || self.causes.sentence(invariant, &summary));
+        self.violation_log.report(violation, || {
+            self.causes.format_summary(invariant, &summary)
+        });
     }
 
     /// Adds to an invariant's check count for an external checker, such as the reply auditor.
-    pub fn compared(&mut self, invariant: Property, times: u64) {
-        self.book.count(invariant, times);
+    pub fn count_checks(&mut self, invariant: Invariant, times: u64) {
+        self.violation_log.count_checks(invariant, times);
     }
 
     /// Returns the first few violations of each invariant, in the order they were found.
     #[must_use]
     pub fn violations(&self) -> &[Violation] {
-        self.book.kept()
+        self.violation_log.violations()
     }
 
     /// Returns a plain-language summary of each violation, in the same order: the affected request,
     /// what happened to it, and the disabled rules that may have caused it.
     #[must_use]
-    pub fn words(&self) -> &[Rc<str>] {
-        self.book.words()
+    pub fn summaries(&self) -> &[Rc<str>] {
+        self.violation_log.summaries()
     }
 
     /// Returns the violations, and the check and violation counts of each invariant.
     #[must_use]
-    pub fn book(&self) -> &Book {
-        &self.book
+    pub fn violation_log(&self) -> &ViolationLog {
+        &self.violation_log
     }
 
     /// Returns the number of ops that at least two replicas executed with the same result.
     #[must_use]
     pub fn ops_compared(&self) -> u64 {
-        let known = self.groups.iter().map(|group| group.canon.shared());
-        self.past_shared + known.sum::<u64>()
+        let known = self
+            .groups
+            .iter()
+            .map(|group| group.canonical_log.confirmed_count());
+        self.past_ops_compared + known.sum::<u64>()
     }
 
     /// Like [`Self::ops_compared`], for one group.
     #[must_use]
     pub fn ops_compared_in(&self, group: GroupId) -> u64 {
         let known = self.groups.iter().find(|known| known.id == group);
-        known.map_or(0, |known| known.canon.shared())
+        known.map_or(0, |known| known.canonical_log.confirmed_count())
     }
 
     /// Returns the ids of the tracked groups, in ascending order.
@@ -429,12 +457,12 @@ impl Oracles {
     }
 
     /// Stops tracking a group that no replica has any more. Its violations and counts are kept.
-    pub fn let_go(&mut self, id: GroupId) {
-        if let Ok(index) = self.place_of(id) {
-            self.people.remove(index);
+    pub fn remove_group(&mut self, id: GroupId) {
+        if let Ok(index) = self.find_group(id) {
+            self.owners.remove(index);
             let gone = self.groups.remove(index);
-            self.past_shared += gone.canon.shared();
-            self.past_mended += gone.faults.mended();
+            self.past_ops_compared += gone.canonical_log.confirmed_count();
+            self.past_ops_repaired += gone.damaged_ops.repaired_count();
             let loss = gone.durability.loss();
             self.past_losses
                 .extend((loss.count > 0).then_some((id, loss)));
@@ -443,30 +471,33 @@ impl Oracles {
 
     /// Returns the number of damaged ops that have been repaired on disk.
     #[must_use]
-    pub fn ops_mended(&self) -> u64 {
-        let known = self.groups.iter().map(|group| group.faults.mended());
-        self.past_mended + known.sum::<u64>()
+    pub fn ops_repaired(&self) -> u64 {
+        let known = self
+            .groups
+            .iter()
+            .map(|group| group.damaged_ops.repaired_count());
+        self.past_ops_repaired + known.sum::<u64>()
     }
 
     /// Whether a group lost acknowledged ops in a permitted way: disks ignored fsync, or a quorum
     /// lost ops that it had acked from memory.
     #[must_use]
-    pub fn may_have_lost(&self, group: GroupId) -> bool {
+    pub fn has_permitted_loss(&self, group: GroupId) -> bool {
         let known = self.groups.iter().find(|known| known.id == group);
-        known.is_some_and(|known| known.durability.has_excused())
+        known.is_some_and(|known| known.durability.has_permitted_loss())
     }
 
     /// Returns the highest op that any replica of the group has executed.
     #[must_use]
     pub fn executed_max(&self, group: GroupId) -> Op {
         let known = self.groups.iter().find(|known| known.id == group);
-        known.map_or(Op(0), |known| known.canon.range().1)
+        known.map_or(Op(0), |known| known.canonical_log.range().1)
     }
 
     /// Returns the status of every invariant.
     #[must_use]
     pub fn checks(&self) -> Vec<Check> {
-        Property::CHECKED
+        Invariant::CHECKED
             .into_iter()
             .map(|invariant| {
                 let first = self
@@ -480,8 +511,8 @@ impl Oracles {
                         Some(_) => CheckState::Violated,
                         None => CheckState::Holds,
                     },
-                    compared: self.book.compared(invariant),
-                    found: self.book.found(invariant),
+                    compared: self.violation_log.check_count(invariant),
+                    found: self.violation_log.violation_count(invariant),
                     text: first.map_or_else(
                         || invariant.meaning().to_string(),
                         |violation| violation.text.clone(),
@@ -491,42 +522,42 @@ impl Oracles {
             .collect()
     }
 
-    fn place_of(&self, id: GroupId) -> Result<usize, usize> {
+    fn find_group(&self, id: GroupId) -> Result<usize, usize> {
         self.groups.binary_search_by_key(&id, |group| group.id)
     }
 
     /// Returns the index of a group, adding the group on first use. Caches the last result.
     #[inline]
-    fn place(&mut self, id: GroupId) -> usize {
-        let last = self.groups.get(self.last);
+    fn group_index(&mut self, id: GroupId) -> usize {
+        let last = self.groups.get(self.last_group);
         if last.is_none_or(|group| group.id != id) {
-            self.last = self.place_or_new(id);
+            self.last_group = self.find_or_insert_group(id);
         }
-        self.last
+        self.last_group
     }
 
     #[inline(never)]
-    fn place_or_new(&mut self, id: GroupId) -> usize {
-        self.place_of(id).unwrap_or_else(|index| {
-            self.groups.insert(index, Group::new(id, &self.roster));
-            self.people.insert(index, People::default());
+    fn find_or_insert_group(&mut self, id: GroupId) -> usize {
+        self.find_group(id).unwrap_or_else(|index| {
+            self.groups.insert(index, Group::new(id, &self.config));
+            self.owners.insert(index, RequestOwners::default());
             index
         })
     }
 
-    fn people_of(&mut self, id: GroupId) -> &mut People {
-        let index = self.place(id);
-        &mut self.people[index]
+    fn owners_of(&mut self, id: GroupId) -> &mut RequestOwners {
+        let index = self.group_index(id);
+        &mut self.owners[index]
     }
 
     /// Returns a group's checkers, and a `Report` that records their results at `tick`.
-    fn at(&mut self, tick: Tick, id: GroupId) -> (&mut Group, Report<'_>) {
-        let index = self.place(id);
+    fn group_and_report(&mut self, tick: Tick, id: GroupId) -> (&mut Group, Report<'_>) {
+        let index = self.group_index(id);
         let report = Report {
             tick,
             group: id,
-            book: &mut self.book,
-            people: &self.people[index],
+            violation_log: &mut self.violation_log,
+            owners: &self.owners[index],
             causes: &self.causes,
         };
         (&mut self.groups[index], report)
@@ -534,12 +565,12 @@ impl Oracles {
 }
 
 /// Whether the event also occurs in an idle cluster: network traffic and heartbeat timers.
-fn is_routine(event: &EventKind) -> bool {
+fn is_idle_event(event: &EventKind) -> bool {
     match event {
         EventKind::Sent { .. } | EventKind::Ended { .. } => true,
         EventKind::Noted { note, .. } => {
             let timer = Timer::Heartbeat;
-            *note == Note::TimerFired { timer }
+            *note == ProtocolEvent::TimerFired { timer }
         }
         _ => false,
     }

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use super::Oracles;
-use super::liveness::active_faults::Fair;
-use super::property::Property;
-use super::view::{Bounds, ClusterView, FullestLink, Logs, MemberView, Roster, Timers};
+use super::invariant::Invariant;
+use super::liveness::active_faults::FakeFaults;
+use super::view::{Bounds, ClusterConfig, ClusterView, FullestLink, Logs, MemberView, Timers};
 use super::violation::Violation;
 use crate::digest::checksum_bytes;
 use crate::ids::{
@@ -14,7 +14,7 @@ use crate::ids::{
 };
 use crate::trace::{Event, EventKind};
 use crate::vsr::ReplicaSet;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Status, Timer};
 use crate::vsr::message::{Frame, Header, Message, Operation, Prepare, Reply};
 use crate::vsr::quorum::Quorums;
@@ -23,7 +23,7 @@ pub(super) const GROUP: GroupId = GROUP_PARTITION_0;
 
 /// Returns the header that follows `before`: a session registration if `session` is zero, otherwise
 /// a state machine operation.
-pub(super) fn next(before: Option<&Header>, session: u64, request: u64) -> Header {
+pub(super) fn next_header(before: Option<&Header>, session: u64, request: u64) -> Header {
     let root = Header::root(GROUP);
     let before = before.unwrap_or(&root);
     Header {
@@ -40,7 +40,7 @@ pub(super) fn next(before: Option<&Header>, session: u64, request: u64) -> Heade
         body_checksum: checksum_bytes(&request.to_le_bytes()),
         ..root.clone()
     }
-    .sealed()
+    .with_checksum()
 }
 
 /// Returns ops 1 to `length`: a session registration followed by that client's requests.
@@ -48,7 +48,7 @@ pub(super) fn chain(length: u64) -> Vec<Header> {
     let mut headers: Vec<Header> = Vec::new();
     for request in 0..length {
         let session = u64::from(request > 0);
-        headers.push(next(headers.last(), session, request));
+        headers.push(next_header(headers.last(), session, request));
     }
     headers
 }
@@ -59,7 +59,7 @@ pub(super) fn fork(header: &Header) -> Header {
         view: header.view.next(),
         ..header.clone()
     }
-    .sealed()
+    .with_checksum()
 }
 
 /// Entry checksums by replica and op. Memory and disk agree unless a test overrides one of them.
@@ -89,7 +89,7 @@ impl FakeLogs {
         self.set(replica, header.op, Some(header.checksum));
     }
 
-    pub(super) fn stored(&mut self, replica: u8, op: Op, checksum: Option<Checksum>) {
+    pub(super) fn override_disk_read(&mut self, replica: u8, op: Op, checksum: Option<Checksum>) {
         self.stored.push((replica, op, checksum));
     }
 
@@ -97,7 +97,7 @@ impl FakeLogs {
         self.set(replica, Op(op), None);
     }
 
-    pub(super) fn forget(&mut self, replica: u8, op: u64) {
+    pub(super) fn drop_from_memory(&mut self, replica: u8, op: u64) {
         self.forgotten.push((replica, Op(op)));
     }
 
@@ -126,21 +126,21 @@ impl Logs for FakeLogs {
     }
 }
 
-pub(super) struct World {
+pub(super) struct FakeCluster {
     pub(super) oracles: Oracles,
-    pub(super) roster: Roster,
+    pub(super) config: ClusterConfig,
     pub(super) members: Vec<MemberView>,
     pub(super) logs: FakeLogs,
-    pub(super) weather: Fair,
+    pub(super) active_faults: FakeFaults,
     pub(super) fullest_link: Option<FullestLink>,
     pub(super) last: Option<Header>,
     tick: Tick,
     events: u64,
 }
 
-impl World {
+impl FakeCluster {
     pub(super) fn new(replica_count: u8) -> Self {
-        let config = Roster {
+        let config = ClusterConfig {
             replica_count,
             quorums: Quorums::of(replica_count),
             bounds: Bounds {
@@ -153,10 +153,10 @@ impl World {
         };
         Self {
             oracles: Oracles::new(config),
-            roster: config,
-            members: (0..replica_count).map(member).collect(),
+            config,
+            members: (0..replica_count).map(healthy_member).collect(),
             logs: FakeLogs::default(),
-            weather: Fair::default(),
+            active_faults: FakeFaults::default(),
             fullest_link: None,
             last: None,
             tick: Tick(0),
@@ -175,7 +175,7 @@ impl World {
         self.oracles.observe(&event);
     }
 
-    pub(super) fn note(&mut self, replica: u8, note: Note) {
+    pub(super) fn protocol_event(&mut self, replica: u8, note: ProtocolEvent) {
         self.event(EventKind::Noted {
             replica: ReplicaId(replica),
             group: GROUP,
@@ -184,17 +184,17 @@ impl World {
     }
 
     pub(super) fn send(&mut self, replica: u8, view: u32, message: Message) {
-        self.carry(replica, view, message, false);
+        self.send_packet(replica, view, message, false);
     }
 
     /// Emits a `Sent` event. `copy` marks a duplicate made by the network.
-    pub(super) fn carry(&mut self, replica: u8, view: u32, message: Message, copy: bool) {
+    pub(super) fn send_packet(&mut self, replica: u8, view: u32, message: Message, copy: bool) {
         self.event(EventKind::Sent {
             frame: Rc::new(Frame {
                 group: GROUP,
                 from: Process::Replica(ReplicaId(replica)),
-                to: Process::Replica(ReplicaId((replica + 1) % self.roster.replica_count)),
-                replica_count: self.roster.replica_count,
+                to: Process::Replica(ReplicaId((replica + 1) % self.config.replica_count)),
+                replica_count: self.config.replica_count,
                 view: View(view),
                 incarnation: Incarnation(1),
                 message,
@@ -207,9 +207,9 @@ impl World {
     }
 
     pub(super) fn execute_with(&mut self, replica: u8, header: &Header, digest: u64, effect: bool) {
-        self.note(
+        self.protocol_event(
             replica,
-            Note::Executed {
+            ProtocolEvent::Executed {
                 prepare: Rc::new(Prepare {
                     header: header.clone().into(),
                     body: Rc::from([]),
@@ -233,7 +233,7 @@ impl World {
 
     pub(super) fn execute_everywhere(&mut self, length: u64) {
         for header in &chain(length) {
-            for replica in 0..self.roster.replica_count {
+            for replica in 0..self.config.replica_count {
                 self.execute(replica, header, header.op.0);
             }
         }
@@ -258,15 +258,15 @@ impl World {
 
     /// Starts a view on its primary with the log `headers`. The suffix begins at `commit_max`.
     pub(super) fn start_view(&mut self, view: u32, headers: &[Header], commit_max: u64) {
-        let primary = View(view).primary(self.roster.replica_count);
+        let primary = View(view).primary(self.config.replica_count);
         let suffix: Rc<[Rc<Header>]> = headers
             .iter()
             .filter(|header| header.op.0 >= commit_max)
             .map(|header| Rc::new(header.clone()))
             .collect();
-        self.note(
+        self.protocol_event(
             primary.0,
-            Note::ViewStarted {
+            ProtocolEvent::ViewStarted {
                 view: View(view),
                 head: headers.last().map_or(Op(0), |header| header.op),
                 commit_max: Op(commit_max),
@@ -296,9 +296,9 @@ impl World {
             replica: ReplicaId(replica),
             incarnation,
         });
-        self.note(
+        self.protocol_event(
             replica,
-            Note::Booted {
+            ProtocolEvent::Booted {
                 incarnation,
                 view,
                 log_view,
@@ -320,7 +320,7 @@ impl World {
             members: &self.members,
             fullest_link: self.fullest_link,
             logs: &self.logs,
-            weather: &self.weather,
+            weather: &self.active_faults,
         }
     }
 
@@ -331,36 +331,36 @@ impl World {
             members: &self.members,
             fullest_link: self.fullest_link,
             logs: &self.logs,
-            weather: &self.weather,
+            weather: &self.active_faults,
         });
         self.tick.0 += 1;
     }
 
-    pub(super) fn at_rest(&mut self) {
-        self.oracles.at_rest(&ClusterView {
+    pub(super) fn check_after_convergence(&mut self) {
+        self.oracles.check_after_convergence(&ClusterView {
             moved: &[ReplicaSet::ALL],
             tick: self.tick,
             members: &self.members,
             fullest_link: None,
             logs: &self.logs,
-            weather: &self.weather,
+            weather: &self.active_faults,
         });
     }
 
-    pub(super) fn kept(&self) -> &[Violation] {
+    pub(super) fn violations(&self) -> &[Violation] {
         self.oracles.violations()
     }
 
-    pub(super) fn found(&self, invariant: Property) -> u64 {
-        self.oracles.book().found(invariant)
+    pub(super) fn violation_count(&self, invariant: Invariant) -> u64 {
+        self.oracles.violation_log().violation_count(invariant)
     }
 
-    pub(super) fn compared(&self, invariant: Property) -> u64 {
-        self.oracles.book().compared(invariant)
+    pub(super) fn check_count(&self, invariant: Invariant) -> u64 {
+        self.oracles.violation_log().check_count(invariant)
     }
 }
 
-fn member(replica: u8) -> MemberView {
+fn healthy_member(replica: u8) -> MemberView {
     let is_primary = replica == 0;
     MemberView {
         trusted: true,

@@ -1,13 +1,13 @@
 //! Tests of the combined checkers: independent groups, status reports, compaction and convergence.
 
-use super::testing::{GROUP, World, chain, fork};
+use super::testing::{FakeCluster, GROUP, chain, fork};
 use super::*;
 use crate::ids::Checksum;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 
 #[test]
 fn groups_are_checked_independently() {
-    let mut world = World::new(3);
+    let mut world = FakeCluster::new(3);
     world.execute(0, &chain(1)[0], 1);
     let other = GroupId(GROUP.0 + 1);
     let mut header = chain(1)[0].clone();
@@ -16,9 +16,9 @@ fn groups_are_checked_independently() {
     world.event(EventKind::Noted {
         replica: ReplicaId(1),
         group: other,
-        note: Note::Executed {
+        note: ProtocolEvent::Executed {
             prepare: std::rc::Rc::new(crate::vsr::message::Prepare {
-                header: header.sealed().into(),
+                header: header.with_checksum().into(),
                 body: std::rc::Rc::from([]),
             }),
             effect: true,
@@ -26,17 +26,17 @@ fn groups_are_checked_independently() {
         },
     });
     world.tick();
-    assert!(world.kept().is_empty(), "{:?}", world.kept());
+    assert!(world.violations().is_empty(), "{:?}", world.violations());
     assert_eq!(world.oracles.executed_max(other), Op(1));
 }
 
 #[test]
 fn checks_list_every_invariant_and_its_first_violation() {
-    let mut world = World::new(3);
+    let mut world = FakeCluster::new(3);
     world.execute(0, &chain(1)[0], 1);
     world.execute(1, &fork(&chain(1)[0]), 1);
     let checks = world.oracles.checks();
-    assert_eq!(checks.len(), Property::CHECKED.len());
+    assert_eq!(checks.len(), Invariant::CHECKED.len());
     let broken: Vec<&str> = checks
         .iter()
         .filter(|check| check.state == CheckState::Violated)
@@ -44,38 +44,41 @@ fn checks_list_every_invariant_and_its_first_violation() {
         .collect();
     assert_eq!(broken, ["I1"]);
     assert!(checks[1].text.contains("executed"));
-    assert_eq!(checks[0].text, Property::BrokenRule.meaning());
+    assert_eq!(checks[0].text, Invariant::Assertions.meaning());
 }
 
 #[test]
 fn ops_checkpointed_on_every_replica_are_compacted() {
-    let mut world = World::new(3);
+    let mut world = FakeCluster::new(3);
     world.execute_everywhere(9);
     world.tick();
     for member in &mut world.members {
         member.checkpoint = Op(5);
     }
     world.tick();
-    assert_eq!(world.oracles.groups[0].canon.range(), (Op(5), Op(9)));
+    assert_eq!(
+        world.oracles.groups[0].canonical_log.range(),
+        (Op(5), Op(9))
+    );
     world.restart(2);
     world.members[2].restored = Op(5);
     for header in &chain(9)[5..] {
         world.execute(2, header, header.op.0);
     }
     world.tick();
-    assert!(world.kept().is_empty(), "{:?}", world.kept());
+    assert!(world.violations().is_empty(), "{:?}", world.violations());
 }
 
 #[test]
 fn failure_to_converge_is_reported_with_its_reason() {
-    let mut world = World::new(3);
+    let mut world = FakeCluster::new(3);
     let why = Unconverged {
         text: "1 is down".to_string(),
     };
     let core = [0, 1].map(ReplicaId).into_iter().collect();
-    world.oracles.stuck(Tick(9), GROUP, core, &why);
+    world.oracles.report_stuck(Tick(9), GROUP, core, &why);
     assert_eq!(
-        world.kept()[0].text,
+        world.violations()[0].text,
         "the core (R0 and R1) did not converge: 1 is down"
     );
 }

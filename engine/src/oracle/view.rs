@@ -3,7 +3,7 @@
 
 use serde::Serialize;
 
-use super::liveness::active_faults::Weather;
+use super::liveness::active_faults::ActiveFaults;
 use crate::ids::{Checksum, GroupId, Incarnation, Op, Process, ReplicaId, Tick, View};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::{Status, Timer};
@@ -186,7 +186,7 @@ pub struct ClusterView<'a> {
     pub fullest_link: Option<FullestLink>,
     pub logs: &'a dyn Logs,
     /// The faults currently affecting replicas and links.
-    pub weather: &'a dyn Weather,
+    pub weather: &'a dyn ActiveFaults,
 }
 
 impl<'a> ClusterView<'a> {
@@ -208,7 +208,7 @@ impl<'a> ClusterView<'a> {
 
 /// The cluster configuration that the checkers start with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Roster {
+pub struct ClusterConfig {
     pub replica_count: u8,
     pub quorums: Quorums,
     pub bounds: Bounds,

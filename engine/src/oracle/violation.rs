@@ -5,10 +5,10 @@ use std::rc::Rc;
 use serde::Serialize;
 
 use super::explain::causes::Causes;
-use super::explain::request_owners::People;
-use super::property::{Invariant, PROPERTIES};
+use super::explain::request_owners::RequestOwners;
+use super::invariant::{INVARIANT_COUNT, Invariant};
 use crate::ids::{GroupId, Op, TICK_MICROS, Tick};
-use crate::trace::Violated;
+use crate::trace::ViolationSummary;
 use crate::vsr::ReplicaSet;
 
 /// A violation of an invariant.
@@ -42,9 +42,9 @@ impl std::error::Error for Violation {}
 impl Violation {
     /// Converts the violation to the payload of a trace event.
     #[must_use]
-    pub fn told(&self) -> Violated {
+    pub fn to_event(&self) -> ViolationSummary {
         let alone = self.replicas.len() == 1;
-        Violated {
+        ViolationSummary {
             property: self.property.id(),
             name: self.property.name(),
             group: self.group,
@@ -56,56 +56,56 @@ impl Violation {
 }
 
 /// Violations kept per invariant. One bad op fails all later ops, so only the first few matter.
-const KEPT_PER_PROPERTY: u64 = 16;
+const KEPT_PER_INVARIANT: u64 = 16;
 
 /// The first violations of each invariant, in order, with counts of all violations and checks.
 #[derive(Debug, Default)]
-pub struct Book {
+pub struct ViolationLog {
     kept: Vec<Violation>,
     /// A plain-language summary of each kept violation.
-    words: Vec<Rc<str>>,
-    found: [u64; PROPERTIES],
-    compared: [u64; PROPERTIES],
+    summaries: Vec<Rc<str>>,
+    violation_counts: [u64; INVARIANT_COUNT],
+    check_counts: [u64; INVARIANT_COUNT],
 }
 
-impl Book {
+impl ViolationLog {
     /// Records a violation. `summary` is called only if the violation is kept.
     pub fn report(&mut self, violation: Violation, summary: impl FnOnce() -> String) {
-        let found = &mut self.found[violation.property as usize];
+        let found = &mut self.violation_counts[violation.property as usize];
         *found += 1;
-        if *found <= KEPT_PER_PROPERTY {
+        if *found <= KEPT_PER_INVARIANT {
             self.kept.push(violation);
-            self.words.push(Rc::from(summary()));
+            self.summaries.push(Rc::from(summary()));
         }
     }
 
     /// Returns the kept violations, in the order they were found.
     #[must_use]
-    pub fn kept(&self) -> &[Violation] {
+    pub fn violations(&self) -> &[Violation] {
         &self.kept
     }
 
     /// Returns a plain-language summary of each kept violation, in the same order.
     #[must_use]
-    pub fn words(&self) -> &[Rc<str>] {
-        &self.words
+    pub fn summaries(&self) -> &[Rc<str>] {
+        &self.summaries
     }
 
     /// Returns how many times an invariant was violated, including violations that were not kept.
     #[must_use]
-    pub fn found(&self, invariant: Invariant) -> u64 {
-        self.found[invariant as usize]
+    pub fn violation_count(&self, invariant: Invariant) -> u64 {
+        self.violation_counts[invariant as usize]
     }
 
     /// Adds `times` to an invariant's check count.
-    pub fn count(&mut self, invariant: Invariant, times: u64) {
-        self.compared[invariant as usize] += times;
+    pub fn count_checks(&mut self, invariant: Invariant, times: u64) {
+        self.check_counts[invariant as usize] += times;
     }
 
     /// Returns how many times an invariant was checked. Zero means that the run did not test it.
     #[must_use]
-    pub fn compared(&self, invariant: Invariant) -> u64 {
-        self.compared[invariant as usize]
+    pub fn check_count(&self, invariant: Invariant) -> u64 {
+        self.check_counts[invariant as usize]
     }
 }
 
@@ -113,15 +113,15 @@ impl Book {
 pub(super) struct Report<'a> {
     pub(super) tick: Tick,
     pub(super) group: GroupId,
-    pub(super) book: &'a mut Book,
+    pub(super) violation_log: &'a mut ViolationLog,
     /// Names the affected requests in summaries.
-    pub(super) people: &'a People,
+    pub(super) owners: &'a RequestOwners,
     pub(super) causes: &'a Causes,
 }
 
 impl Report<'_> {
-    pub(super) fn compared(&mut self, invariant: Invariant) {
-        self.book.count(invariant, 1);
+    pub(super) fn count_check(&mut self, invariant: Invariant) {
+        self.violation_log.count_checks(invariant, 1);
     }
 
     /// Records a violation. `text` is the precise description, and `summary` builds the
@@ -132,9 +132,9 @@ impl Report<'_> {
         op: Option<Op>,
         replicas: ReplicaSet,
         text: String,
-        summary: impl FnOnce(&People) -> String,
+        summary: impl FnOnce(&RequestOwners) -> String,
     ) {
-        let (owners, causes) = (self.people, self.causes);
+        let (owners, causes) = (self.owners, self.causes);
         let violation = Violation {
             property: invariant,
             tick: self.tick,
@@ -143,13 +143,14 @@ impl Report<'_> {
             replicas,
             text: causes.with_assumptions(text),
         };
-        self.book
-            .report(violation, || causes.sentence(invariant, &summary(owners)));
+        self.violation_log.report(violation, || {
+            causes.format_summary(invariant, &summary(owners))
+        });
     }
 }
 
 /// Formats a number of ticks as seconds, with one decimal below 10 seconds.
-pub(super) fn seconds(ticks: u64) -> String {
+pub(super) fn format_seconds(ticks: u64) -> String {
     let tenths = ticks * TICK_MICROS / 100_000;
     match (tenths / 10, tenths % 10) {
         (1, 0) => "1 second".to_string(),
@@ -166,7 +167,7 @@ mod tests {
 
     #[test]
     fn log_keeps_the_first_16_violations_and_counts_the_rest() {
-        let mut log = Book::default();
+        let mut log = ViolationLog::default();
         for op in 0..40 {
             log.report(
                 Violation {
@@ -180,16 +181,16 @@ mod tests {
                 || format!("{op}"),
             );
         }
-        assert_eq!(log.kept().len(), 16);
-        assert_eq!(log.found(Invariant::EqualState), 40);
-        assert_eq!(log.kept()[15].op, Some(Op(15)));
-        assert_eq!(log.words().len(), 16);
-        assert_eq!(&*log.words()[15], "15");
+        assert_eq!(log.violations().len(), 16);
+        assert_eq!(log.violation_count(Invariant::EqualState), 40);
+        assert_eq!(log.violations()[15].op, Some(Op(15)));
+        assert_eq!(log.summaries().len(), 16);
+        assert_eq!(&*log.summaries()[15], "15");
     }
 
     #[test]
     fn ticks_format_as_seconds() {
-        let read = [20, 100, 130, 900, 1_270, 5_123].map(seconds);
+        let read = [20, 100, 130, 900, 1_270, 5_123].map(format_seconds);
         let expected = [
             "0.2 seconds",
             "1 second",
@@ -211,10 +212,10 @@ mod tests {
             replicas: ReplicaSet::one(ReplicaId(2)),
             text: "op 7 is gone".to_string(),
         };
-        let event = violation.told();
+        let event = violation.to_event();
         assert_eq!((event.property, event.name), ("I4", "Durability"));
         assert_eq!(event.replica, Some(ReplicaId(2)));
         violation.replicas = violation.replicas.with(ReplicaId(0));
-        assert_eq!(violation.told().replica, None);
+        assert_eq!(violation.to_event().replica, None);
     }
 }

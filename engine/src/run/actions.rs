@@ -5,7 +5,7 @@ use thiserror::Error;
 use super::Simulation;
 use crate::error::InputError;
 use crate::ids::Tick;
-use crate::scenario::{Action, Cluster, TimedAct, Verb, parse_acts};
+use crate::scenario::{Action, Cluster, TimedAction, Verb, parse_acts};
 
 /// Why an action was not applied.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
@@ -27,9 +27,9 @@ impl Simulation {
     ///
     /// # Errors
     /// If an argument is invalid for this cluster, or the action is impossible now. The run is then unchanged.
-    pub fn apply(&mut self, action: impl Into<Action>) -> Result<TimedAct, ActionError> {
+    pub fn apply(&mut self, action: impl Into<Action>) -> Result<TimedAction, ActionError> {
         let action = validated(action.into(), self.run.cluster)?;
-        match self.simulator.refusal_next(action) {
+        match self.simulator.refusal_reason(action) {
             Some(because) => Err(ActionError::Refused(because)),
             None => Ok(self.add(action)),
         }
@@ -46,7 +46,7 @@ impl Simulation {
     ///
     /// # Errors
     /// If the text is not a valid action for this cluster, or the action is impossible now.
-    pub fn press(&mut self, act: &str) -> Result<TimedAct, ActionError> {
+    pub fn apply_text(&mut self, act: &str) -> Result<TimedAction, ActionError> {
         self.apply(Action::from_text(act)?)
     }
 
@@ -55,7 +55,7 @@ impl Simulation {
     ///
     /// # Errors
     /// If the text is not a valid action for this cluster.
-    pub fn act(&mut self, act: &str) -> Result<TimedAct, InputError> {
+    pub fn act(&mut self, act: &str) -> Result<TimedAction, InputError> {
         let action = Action::from_text(act)?;
         action.validate(self.run.cluster)?;
         Ok(self.add(action))
@@ -80,24 +80,24 @@ impl Simulation {
         for act in planned.into_iter().filter(|act| act.tick > now) {
             self.run.add_act(act);
         }
-        self.simulator.replace_acts(&self.run.acts);
+        self.simulator.replace_actions(&self.run.acts);
         Ok(())
     }
 
     /// Cancels all future actions, including the story's, and reseeds the run in the next tick.
-    pub fn leave_alone(&mut self, seed: u32) {
+    pub fn cancel_actions_and_reseed(&mut self, seed: u32) {
         let now = self.simulator.tick();
         self.run.acts.retain(|act| act.tick <= now);
-        self.simulator.replace_acts(&self.run.acts);
-        self.run.story = self.simulator.cut_story().clone();
+        self.simulator.replace_actions(&self.run.acts);
+        self.run.story = self.simulator.truncate_story().clone();
         self.add(Action::of(Verb::Luck(seed)));
     }
 
-    pub(crate) fn add(&mut self, action: Action) -> TimedAct {
+    pub(crate) fn add(&mut self, action: Action) -> TimedAction {
         let tick = Tick(self.simulator.tick().0 + 1);
-        let act = TimedAct { tick, action };
+        let act = TimedAction { tick, action };
         self.run.add_act(act);
-        self.simulator.add_act(act);
+        self.simulator.add_action(act);
         act
     }
 }

@@ -4,7 +4,7 @@ use super::actions::validated;
 use super::{Gates, Simulation};
 use crate::error::InputError;
 use crate::ids::{GROUP_PARTITION_0, TICK_MAX, Tick};
-use crate::scenario::{Action, Profile, Run, Setting, TimedAct};
+use crate::scenario::{Action, Profile, Run, Setting, TimedAction};
 use crate::sim::Simulator;
 use crate::trace::{EVENTS_KEPT_DEFAULT, Recorder, Recording};
 use crate::vsr::mutation::Mutation;
@@ -27,7 +27,7 @@ impl Simulation {
             run,
             gates: Gates::default(),
             fault: None,
-            shown: GROUP_PARTITION_0,
+            selected: GROUP_PARTITION_0,
         })
     }
 }
@@ -98,7 +98,7 @@ impl Builder {
     /// [`EventKind::Skipped`](crate::EventKind::Skipped) event.
     pub fn action_at(mut self, tick: Tick, action: impl Into<Action>) -> Self {
         let action = action.into();
-        self.run.add_act(TimedAct { tick, action });
+        self.run.add_act(TimedAction { tick, action });
         self
     }
 

@@ -1,7 +1,7 @@
 //! Reads the recorded events of a simulation, as typed values, text or statistics.
 
 use super::Simulation;
-use crate::trace::{Event, Row, SecondFrame, SlowReply};
+use crate::trace::{Event, Row, SecondStats, SlowReply};
 
 /// # Reading events
 impl Simulation {
@@ -36,12 +36,12 @@ impl Simulation {
     #[must_use]
     pub fn timeline(&self, first: u64, max: usize) -> Vec<Row> {
         let replicas = self.run.cluster.replicas;
-        self.record().recorder().marks(first, max, replicas)
+        self.record().recorder().timeline_rows(first, max, replicas)
     }
 
     /// Statistics for each simulated second, derived from the recorded events.
     #[must_use]
-    pub fn stats_per_second(&self) -> Vec<SecondFrame> {
+    pub fn stats_per_second(&self) -> Vec<SecondStats> {
         self.record().recorder().series().seconds()
     }
 

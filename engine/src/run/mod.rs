@@ -2,6 +2,7 @@
 
 // Rustdoc lists the methods in the order of these modules.
 mod builder;
+mod compat;
 
 mod time;
 
@@ -25,7 +26,7 @@ pub use verdict::{Verdict, VerdictKind};
 pub use self::{ActionError as NotDone, Simulation as Session};
 
 use crate::ids::GroupId;
-use crate::scenario::{Run, TimedAct, encode};
+use crate::scenario::{Run, TimedAction, encode};
 use crate::sim::Simulator;
 use crate::sim::record::Record;
 use crate::sim::runtime::executor::Livelock;
@@ -43,7 +44,7 @@ pub struct Simulation {
     gates: Gates,
     fault: Option<Livelock>,
     /// The consensus group that queries describe. It does not affect the run.
-    shown: GroupId,
+    selected: GroupId,
 }
 
 /// # Replay and fuzzing
@@ -81,7 +82,7 @@ impl Simulation {
 
     /// Suppresses all random faults except `kept`, without changing any other random draw. Used for
     /// shrinking.
-    pub fn mask_faults(&mut self, kept: &[TimedAct]) {
+    pub fn mask_faults(&mut self, kept: &[TimedAction]) {
         self.simulator.mask_faults(kept);
     }
 
@@ -101,11 +102,11 @@ impl Simulation {
     /// Checks the recorded histories for linearizability, and stops recording them. Also audits the
     /// durability of acknowledged ops, unless the quiesce phase just did.
     pub fn search_histories(&mut self) {
-        if !self.is_settled() {
+        if !self.is_quiesced() {
             self.simulator.audit_durability();
         }
         let mut record = self.simulator.world().record.borrow_mut();
-        record.search_histories();
+        record.check_linearizability();
     }
 
     /// The simulator's internals. Prefer the other methods.

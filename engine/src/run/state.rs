@@ -63,18 +63,18 @@ impl Simulation {
     /// A replica's state in the selected group. `None` if it is down, is still booting or does not exist.
     #[must_use]
     pub fn replica(&self, id: ReplicaId) -> Option<ReplicaState> {
-        self.replica_in(self.shown_group(), id)
+        self.replica_in(self.selected_group(), id)
     }
 
     /// The state of every running replica in the selected group, by id.
     pub fn replicas(&self) -> impl Iterator<Item = ReplicaState> {
-        self.replicas_in(self.shown_group())
+        self.replicas_in(self.selected_group())
     }
 
     /// Whether a replica's process is running. A paused or booting replica is up.
     #[must_use]
     pub fn is_up(&self, id: ReplicaId) -> bool {
-        let place = self.simulator.places().get(usize::from(id.0));
+        let place = self.simulator.nodes().get(usize::from(id.0));
         place.is_some_and(|place| place.up)
     }
 
@@ -130,10 +130,10 @@ impl Simulation {
 
     /// The selected group. Defaults to the first topic partition, or the metadata group if there is none.
     #[must_use]
-    pub fn shown_group(&self) -> GroupId {
+    pub fn selected_group(&self) -> GroupId {
         let groups = self.simulator.group_ids();
-        if groups.contains(&self.shown) {
-            return self.shown;
+        if groups.contains(&self.selected) {
+            return self.selected;
         }
         groups.get(1).copied().unwrap_or(GROUP_METADATA)
     }
@@ -144,10 +144,10 @@ impl Simulation {
     /// # Errors
     /// If no such group exists now.
     pub fn select_group(&mut self, name: &str) -> Result<(), InputError> {
-        let group = GroupName::parse(name).and_then(|name| self.simulator.group_named(name));
-        self.shown = group.ok_or_else(|| {
+        let group = GroupName::parse(name).and_then(|name| self.simulator.group_by_name(name));
+        self.selected = group.ok_or_else(|| {
             let names = self.simulator.group_ids().iter();
-            let names = names.filter_map(|&group| self.simulator.name_of(group));
+            let names = names.filter_map(|&group| self.simulator.group_name(group));
             let names: Vec<String> = names.map(|name| name.to_string()).collect();
             let expected = format!("one of {}", names.join(", "));
             InputError::new("group", format!("{name:?}"), expected)
@@ -201,12 +201,12 @@ impl Simulation {
     /// How many of the story's actions have completed.
     #[must_use]
     pub fn story_done(&self) -> usize {
-        self.simulator.story_done()
+        self.simulator.story_actions_done()
     }
 
     /// Why the story cannot continue, if an action was rejected or an expectation failed.
     #[must_use]
     pub fn story_stuck(&self) -> Option<&str> {
-        self.simulator.story_stuck()
+        self.simulator.story_failure()
     }
 }

@@ -2,14 +2,15 @@
 
 use super::*;
 use crate::ids::{GROUP_PARTITION_0, Tick};
-use crate::oracle::Property;
+use crate::oracle::Invariant;
 use crate::testing::{
-    assert_converges, assert_verdict, converged, ended, hashes, played, refusals, session,
+    assert_converges, assert_verdict, hashes, rejection_reasons, simulate, simulate_and_quiesce,
+    simulate_to_convergence, simulation_from_url,
 };
 
 #[test]
 fn fault_free_cluster_replies_to_client() {
-    let session = converged("v=1", 1_000);
+    let session = simulate_to_convergence("v=1", 1_000);
     assert!(session.totals().replies > 10, "{:?}", session.totals());
 }
 
@@ -17,10 +18,10 @@ fn fault_free_cluster_replies_to_client() {
 fn unexpected_stall_gives_stuck_verdict() {
     // All replicas restart together, and with M60 a recovering replica never votes.
     let link = "v=1&mutations=M60&view-change-wait=50&act=300.crash.0_300.crash.1_300.crash.2";
-    let mut session = played(link, 320);
+    let mut session = simulate(link, 320);
     session.settle();
     assert_verdict(&session, VerdictKind::Stuck);
-    assert_eq!(session.violations()[0].property, Property::Convergence);
+    assert_eq!(session.violations()[0].property, Invariant::Convergence);
 }
 
 #[test]
@@ -37,41 +38,41 @@ fn quiesce_deadline_allows_for_slowest_timeout() {
         let link = format!(
             "v=1&seed={seed}&clients=4&load=0.3&crash=0.003&restart=0.03&crash-primary=yes&{slow}"
         );
-        converged(&link, 2_500);
+        simulate_to_convergence(&link, 2_500);
     }
 }
 
 #[test]
 fn conflicting_setting_change_is_rejected() {
-    let mut session = played("v=1", 10);
+    let mut session = simulate("v=1", 10);
     session.act("set.vote-expiry.50").unwrap();
     session.act("set.vote-expiry.51").unwrap();
     session.advance_ticks(1);
     assert_eq!(session.simulator().values().knobs.vote_expiry_ticks, 51);
     let expected = "vote-expiry must be more than vote-resend, 50";
-    assert_eq!(refusals(&session), [expected]);
+    assert_eq!(rejection_reasons(&session), [expected]);
 }
 
 #[test]
 fn story_cut_short_by_quiesce_is_stuck() {
-    let session = ended("v=1&story=a1", 100);
+    let session = simulate_and_quiesce("v=1&story=a1", 100);
     assert_verdict(&session, VerdictKind::StoryStuck);
     let text = session.verdict().text;
     let expected = "the quiesce phase started before action ";
     assert!(text.starts_with(expected), "{text}");
-    converged("v=1&story=a1", 4_000);
+    simulate_to_convergence("v=1&story=a1", 4_000);
 }
 
 #[test]
 fn fault_during_quiesce_cancels_it_without_violation() {
     for act in ["crash.0", "cut.0-12", "load.500000"] {
-        let mut session = played("v=1&seed=1&load=0.1", 100);
+        let mut session = simulate("v=1&seed=1&load=0.1", 100);
         session.act("settle").unwrap();
         session.advance_ticks(1);
-        assert!(session.simulator().settling().is_some());
+        assert!(session.simulator().quiesce_state().is_some());
         session.act(act).unwrap();
         session.advance_ticks(1);
-        assert!(session.simulator().settling().is_none(), "{act}");
+        assert!(session.simulator().quiesce_state().is_none(), "{act}");
         session.advance_ticks(20_000);
         assert_converges(&mut session);
     }
@@ -79,10 +80,10 @@ fn fault_during_quiesce_cancels_it_without_violation() {
 
 /// Asserts equal hashes for two runs by tick and one run stepped by event. Returns the number of
 /// steps.
-fn assert_repeats(link: &str, ticks: u32) -> u64 {
-    let [one, other] = [(); 2].map(|()| hashes(&played(link, ticks)));
+fn assert_deterministic(link: &str, ticks: u32) -> u64 {
+    let [one, other] = [(); 2].map(|()| hashes(&simulate(link, ticks)));
     assert_eq!(one, other);
-    let mut stepped = session(link);
+    let mut stepped = simulation_from_url(link);
     let mut events = 0;
     while stepped.cursor().tick.0 < u64::from(ticks) || !stepped.simulator().is_between_ticks() {
         stepped.advance_event(1);
@@ -94,18 +95,18 @@ fn assert_repeats(link: &str, ticks: u32) -> u64 {
 
 #[test]
 fn stepping_by_event_does_not_change_hashes() {
-    assert!(assert_repeats("v=1", 300) > 300);
+    assert!(assert_deterministic("v=1", 300) > 300);
 }
 
 #[test]
 fn multi_group_run_is_deterministic() {
     let link = "v=1&seed=5&clients=2&partitions=4&faults=heavy&load=0.3&crash=0.01&restart=0.05";
-    assert!(assert_repeats(link, 1_500) > 2_000);
+    assert!(assert_deterministic(link, 1_500) > 2_000);
 }
 
 /// Steps through a run by event, and asserts that each event records the step that produced it.
-fn assert_steps_are_named(link: &str) {
-    let mut session = session(link);
+fn assert_events_record_their_step(link: &str) {
+    let mut session = simulation_from_url(link);
     let mut seen = 0;
     while session.cursor().tick < Tick(200) {
         session.advance_event(1);
@@ -123,16 +124,16 @@ fn assert_steps_are_named(link: &str) {
 
 #[test]
 fn events_record_their_step_number() {
-    assert_steps_are_named("v=1");
+    assert_events_record_their_step("v=1");
 }
 
 #[test]
 fn events_record_their_step_number_with_many_groups() {
-    assert_steps_are_named("v=1&partitions=3&clients=2&load=1");
+    assert_events_record_their_step("v=1&partitions=3&clients=2&load=1");
 }
 
 /// Returns each replica's clock offset and drift.
-fn clocks(session: &Session) -> Vec<(i64, i32)> {
+fn clocks(session: &Simulation) -> Vec<(i64, i32)> {
     let frame = crate::frame::frame(session);
     let clocks = frame.replicas.iter().map(|replica| replica.clock);
     clocks
@@ -143,7 +144,7 @@ fn clocks(session: &Session) -> Vec<(i64, i32)> {
 #[test]
 fn random_clock_skew_equals_scripted_skew_actions() {
     let drawn = "v=1&seed=5&load=0.5&clock-offset-max=10000&clock-drift-max=500";
-    let mut random = played(drawn, 1);
+    let mut random = simulate(drawn, 1);
     let skews = clocks(&random);
     assert!(
         skews
@@ -151,7 +152,7 @@ fn random_clock_skew_equals_scripted_skew_actions() {
             .all(|&(offset, drift)| offset != 0 && drift != 0),
         "{skews:?}"
     );
-    let mut scripted = session("v=1&seed=5&load=0.5");
+    let mut scripted = simulation_from_url("v=1&seed=5&load=0.5");
     for (replica, (offset, drift)) in skews.iter().enumerate() {
         let signed = |value: i64| format!("{value}").replace('-', "m");
         // Undo the drift of the one tick that has passed since the clocks were set.
@@ -170,7 +171,7 @@ fn random_clock_skew_equals_scripted_skew_actions() {
 
 #[test]
 fn clock_skew_defaults_to_zero_and_survives_restart() {
-    let mut session = played("v=1", 5);
+    let mut session = simulate("v=1", 5);
     assert_eq!(clocks(&session), [(0, 0); 3]);
     session.act("skew.1.m500").unwrap();
     session.act("crash.1").unwrap();
@@ -188,14 +189,14 @@ fn quiesce_converges_when_backups_cannot_hear_primary() {
     // it, so R1 keeps following it; then neither backup can.
     for seed in 0..12 {
         let link = |muted| format!("v=1&seed={seed}&load=0&act=50.mute.{muted}_100.write.c0");
-        converged(&link("0-2"), 300);
-        converged(&link("0-12"), 300);
+        simulate_to_convergence(&link("0-2"), 300);
+        simulate_to_convergence(&link("0-12"), 300);
     }
 }
 
 #[test]
 fn rejected_action_leaves_run_unchanged() {
-    let mut session = played("v=1&seed=7&load=1", 50);
+    let mut session = simulate("v=1&seed=7&load=1", 50);
     let (link, hash) = (session.link(), session.hash());
     for (verb, because) in [
         ("restart.1", "R1 is already running"),
@@ -206,7 +207,7 @@ fn rejected_action_leaves_run_unchanged() {
         ("dup.0to1.999", "packet 0to1.999 is not in flight"),
         ("release.0to1", "no messages are held on link 0to1"),
     ] {
-        let refused = session.press(verb).unwrap_err().to_string();
+        let refused = session.apply_text(verb).unwrap_err().to_string();
         assert!(
             refused.starts_with(&format!("Action rejected: {because}")),
             "{refused}"
@@ -214,7 +215,7 @@ fn rejected_action_leaves_run_unchanged() {
     }
     assert_eq!((session.link(), session.hash()), (link, hash));
     for verb in ["cut.0-12", "crash.1", "heal"] {
-        session.press(verb).unwrap();
+        session.apply_text(verb).unwrap();
         session.advance_ticks(1);
     }
     assert_eq!(session.run().acts.len(), 3);
@@ -222,7 +223,7 @@ fn rejected_action_leaves_run_unchanged() {
 
 #[test]
 fn action_is_validated_against_state_of_next_tick() {
-    let mut session = played("v=1&seed=7&load=1", 50);
+    let mut session = simulate("v=1&seed=7&load=1", 50);
     let due = loop {
         session.advance_event(1);
         let tick = session.simulator().tick().0;
@@ -233,33 +234,33 @@ fn action_is_validated_against_state_of_next_tick() {
         }
     };
     assert!(!session.simulator().is_between_ticks());
-    let refused = session.press(&format!("drop.{due}")).unwrap_err();
+    let refused = session.apply_text(&format!("drop.{due}")).unwrap_err();
     let expected = format!("Action rejected: packet {due} is not in flight.");
     assert_eq!(refused.to_string(), expected);
 }
 
 #[test]
 fn queued_writes_are_all_eventually_sent() {
-    let mut session = session("v=1&seed=7&load=1");
+    let mut session = simulation_from_url("v=1&seed=7&load=1");
     for _ in 0..14 {
-        session.press("write.c0.queued").unwrap();
+        session.apply_text("write.c0.queued").unwrap();
         session.advance_ticks(1);
     }
     let client = &session.simulator().clients()[0];
     assert!(client.queued(GROUP_PARTITION_0) > 10);
-    session.press("load.0").unwrap();
+    session.apply_text("load.0").unwrap();
     session.advance_ticks(1_000);
     let client = &session.simulator().clients()[0];
     assert_eq!(client.queued(GROUP_PARTITION_0), 0);
     let auditors = &session.simulator().world().record.borrow().auditors;
-    assert!(auditors.answers_compared() >= 14);
+    assert!(auditors.replies_checked() >= 14);
 }
 
 #[test]
 fn backup_crash_under_load_causes_no_view_change() {
     let link = "v=1&seed=211&clients=8&load=1&delay-mean=1&act=100.crash.2";
-    let session = played(link, 10_000);
+    let session = simulate(link, 10_000);
     let record = session.simulator().world().record.borrow();
-    assert_eq!(record.tally(GROUP_PARTITION_0).views_started, 0);
+    assert_eq!(record.group_counters(GROUP_PARTITION_0).views_started, 0);
     assert!(record.totals().replies > 1_000);
 }

@@ -2,7 +2,7 @@
 
 use super::Simulation;
 use crate::ids::Tick;
-use crate::scenario::{Action, Awaited, Baseline, Cursor, Verb};
+use crate::scenario::{Action, Baseline, Cursor, GroupCondition, Verb};
 use crate::sim::StopAt;
 use crate::trace::schedule::TickSchedule;
 
@@ -45,7 +45,7 @@ impl Simulation {
     }
 
     /// Like [`run_until`](Self::run_until) for a script condition, but first checked after one tick.
-    pub fn advance_until(&mut self, awaited: &Awaited, ticks_max: u32) -> bool {
+    pub fn advance_until(&mut self, awaited: &GroupCondition, ticks_max: u32) -> bool {
         let baseline = Baseline::of(&self.simulator);
         for _ in 0..ticks_max {
             if self.advance(StopAt::Tick).is_none() {
@@ -116,7 +116,7 @@ impl Simulation {
     /// Runs the quiesce phase: fault injection stops, and a core of replicas is healed and must converge. If
     /// a scheduled action disturbs the core, the phase starts again.
     pub fn quiesce(&mut self) {
-        while !self.settle_for(u32::MAX) {}
+        while !self.quiesce_for(u32::MAX) {}
     }
 
     /// The released name of [`quiesce`](Self::quiesce).
@@ -126,23 +126,23 @@ impl Simulation {
     }
 
     /// Starts or continues the quiesce phase for at most `ticks` ticks. Returns whether it has finished.
-    pub fn settle_for(&mut self, ticks: u32) -> bool {
+    pub fn quiesce_for(&mut self, ticks: u32) -> bool {
         for _ in 0..ticks {
-            if self.is_settled() {
+            if self.is_quiesced() {
                 return true;
             }
-            if self.simulator.settling().is_none() {
+            if self.simulator.quiesce_state().is_none() {
                 self.add(Action::of(Verb::Settle));
             }
             if self.advance(StopAt::Tick).is_none() {
                 return true;
             }
         }
-        self.is_settled()
+        self.is_quiesced()
     }
 
-    pub(super) fn is_settled(&self) -> bool {
-        let settling = self.simulator.settling();
+    pub(super) fn is_quiesced(&self) -> bool {
+        let settling = self.simulator.quiesce_state();
         let next = Tick(self.simulator.tick().0 + 1);
         settling.is_some_and(|settle| settle.outcome.is_some())
             && !self.run.acts.iter().any(|act| act.tick == next)
@@ -151,7 +151,7 @@ impl Simulation {
     /// Returns false if the simulator failed first.
     fn advance_to_end_of(&mut self, last: Tick) -> bool {
         loop {
-            self.simulator.pass_quiet_ticks(last);
+            self.simulator.skip_idle_ticks(last);
             if self.simulator.tick() >= last && self.simulator.is_between_ticks() {
                 return true;
             }

@@ -4,8 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use super::Simulation;
 use crate::ids::GROUP_METADATA;
-use crate::oracle::{Check, Invariant, Replicas, Violation};
-use crate::sim::{Outcome, Settle};
+use crate::oracle::{Check, Invariant, Violation};
+use crate::sim::{Outcome, Quiesce};
+use crate::vsr::ReplicaSet;
 
 /// The outcome of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -63,11 +64,11 @@ impl Simulation {
         match self.fault {
             None => Ok(()),
             Some(livelock) => Err(Violation {
-                property: Invariant::BrokenRule,
+                property: Invariant::Assertions,
                 tick: self.now(),
                 group: GROUP_METADATA,
                 op: None,
-                replicas: Replicas::NONE,
+                replicas: ReplicaSet::NONE,
                 text: livelock.to_string(),
             }),
         }
@@ -118,19 +119,19 @@ impl Simulation {
             let text = format!("{}: {}", violation.property.id(), violation.text);
             return verdict(VerdictKind::Violation, text);
         }
-        if let Some(stuck) = self.simulator.story_stuck() {
+        if let Some(stuck) = self.simulator.story_failure() {
             return verdict(VerdictKind::StoryStuck, stuck.to_string());
         }
-        let settle = self.simulator.settling();
+        let settle = self.simulator.quiesce_state();
         let Verdict { kind, text } = match settle.and_then(|settle| settle.outcome.as_ref()) {
-            None => self.judge_unsettled(),
+            None => self.verdict_before_quiesce(),
             Some(Outcome::Stuck(text)) => verdict(VerdictKind::Stuck, text.clone()),
             Some(Outcome::Excused(text)) => verdict(VerdictKind::Excused, text.clone()),
-            Some(Outcome::Converged) => self.judge_vacuity(),
+            Some(Outcome::Converged) => self.verdict_after_convergence(),
         };
         let notes = [
             Some(text),
-            settle.and_then(Settle::stall_report),
+            settle.and_then(Quiesce::stall_report),
             self.simulator.loss_report(),
         ];
         let notes: Vec<String> = notes
@@ -142,22 +143,25 @@ impl Simulation {
     }
 
     /// Before the quiesce phase ends, only the explicit coverage requirements apply.
-    fn judge_unsettled(&self) -> Verdict {
-        match self.vacuity(false) {
+    fn verdict_before_quiesce(&self) -> Verdict {
+        match self.missing_coverage(false) {
             Some(text) => verdict(VerdictKind::Vacuous, text),
             None => verdict(VerdictKind::Running, String::new()),
         }
     }
 
-    fn vacuity(&self, is_quiesced: bool) -> Option<String> {
+    fn missing_coverage(&self, is_quiesced: bool) -> Option<String> {
         let record = self.record();
-        self.gates.lacking(&self.run, &record, is_quiesced)
+        self.gates.unmet_minimum(&self.run, &record, is_quiesced)
     }
 
     /// Returns the verdict of a converged run: it may still be vacuous, or have a story that the
     /// quiesce phase cut short.
-    fn judge_vacuity(&self) -> Verdict {
-        let (done, actions) = (self.simulator.story_done(), self.run.story.actions());
+    fn verdict_after_convergence(&self) -> Verdict {
+        let (done, actions) = (
+            self.simulator.story_actions_done(),
+            self.run.story.actions(),
+        );
         if let Some(next) = actions.get(done)
             && !self.simulator.is_story_cancelled()
         {
@@ -168,7 +172,7 @@ impl Simulation {
             );
             return verdict(VerdictKind::StoryStuck, text);
         }
-        if let Some(text) = self.vacuity(true) {
+        if let Some(text) = self.missing_coverage(true) {
             return verdict(VerdictKind::Vacuous, text);
         }
         let totals = self.totals();

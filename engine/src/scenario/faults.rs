@@ -4,7 +4,7 @@
 use serde::Serialize;
 
 use super::network::NetworkOptions;
-use super::problem::{Problem, shown};
+use super::problem::{Problem, excerpt_for_error};
 use super::script::skew::Skew;
 use super::suggest;
 use crate::ids::ReplicaId;
@@ -57,7 +57,7 @@ impl Profile {
 
     /// Whether this is a swarm profile, which derives the settings of a run from its seed.
     #[must_use]
-    pub fn is_drawn(self) -> bool {
+    pub fn is_swarm(self) -> bool {
         matches!(self, Self::Swarm | Self::Swarm2 | Self::Swarm3)
     }
 
@@ -67,9 +67,12 @@ impl Profile {
             .find(|profile| profile.name() == text)
             .ok_or_else(|| {
                 let names = Self::ALL.into_iter().map(Self::name);
-                let expected =
-                    suggest::expected(text, names, "none, light, heavy, swarm, swarm-2 or swarm-3");
-                Problem::new(shown(text), expected)
+                let expected = suggest::closest_or(
+                    text,
+                    names,
+                    "none, light, heavy, swarm, swarm-2 or swarm-3",
+                );
+                Problem::new(excerpt_for_error(text), expected)
             })
     }
 }
@@ -107,7 +110,7 @@ pub struct Faults {
 impl Faults {
     /// Whether all random crash and restart rates are zero.
     #[must_use]
-    pub fn power_rests(&self) -> bool {
+    pub fn has_no_crashes_or_restarts(&self) -> bool {
         let chances = [
             self.crash_per_million,
             self.restart_per_million,
@@ -163,7 +166,7 @@ pub struct DiskFaults {
 impl DiskFaults {
     /// Whether all disk fault rates are zero.
     #[must_use]
-    pub fn are_none(&self) -> bool {
+    pub fn is_disabled(&self) -> bool {
         let none = Self {
             atlas: self.atlas,
             ..Self::default()
@@ -233,18 +236,18 @@ impl Faults {
 
     /// Whether the user explicitly enabled random crashes.
     #[must_use]
-    pub fn asks_for_crashes(&self) -> bool {
-        self.is_asked(self.cluster_crash_per_million, self.crash_per_million)
+    pub fn has_explicit_crashes(&self) -> bool {
+        self.is_explicit(self.cluster_crash_per_million, self.crash_per_million)
     }
 
     /// Whether the user explicitly enabled random restarts.
     #[must_use]
-    pub fn asks_for_restarts(&self) -> bool {
-        self.is_asked(self.cluster_restart_per_million, self.restart_per_million)
+    pub fn has_explicit_restarts(&self) -> bool {
+        self.is_explicit(self.cluster_restart_per_million, self.restart_per_million)
     }
 
     /// A swarm profile picks the per-replica rates itself, so they do not count as explicit.
-    fn is_asked(&self, of_cluster_per_million: u32, of_each_per_million: u32) -> bool {
-        of_cluster_per_million > 0 || (of_each_per_million > 0 && !self.profile.is_drawn())
+    fn is_explicit(&self, of_cluster_per_million: u32, of_each_per_million: u32) -> bool {
+        of_cluster_per_million > 0 || (of_each_per_million > 0 && !self.profile.is_swarm())
     }
 }

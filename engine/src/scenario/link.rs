@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use super::epoch::EPOCH;
 use super::faults::Profile;
 use super::mutations::{parse_mutations, write_mutations};
-use super::problem::{Problem, number, number_u32, shown};
+use super::problem::{Problem, excerpt_for_error, parse_u32, parse_u64};
 use super::run::{Cursor, Run, Story};
 use super::script::{parse_acts, parse_story, write_acts, write_story};
 use super::setting::Setting;
@@ -22,14 +22,14 @@ use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX, TICK_MAX, Tick};
 pub const LINK_BYTES_MAX: usize = 16 * 1024;
 
 /// The URL format version that this build reads and writes. Released versions must stay decodable.
-const FORM: &str = "1";
+const FORMAT_VERSION: &str = "1";
 
 /// The URL keys that come before and after the settings.
 const KEYS_BEFORE: [&str; 6] = ["v", "seed", "replicas", "clients", "partitions", "faults"];
 const KEYS_AFTER: [&str; 7] = ["mutations", "story", "do", "act", "at", "epoch", "hash"];
 
 /// The hint for an unknown key that has no close match.
-const SOME_KEYS: &str =
+const UNKNOWN_KEY_HINT: &str =
     "v, seed, replicas, clients, faults, story, act, at, or a setting such as crash";
 
 /// Returns all URL keys in canonical order.
@@ -51,7 +51,7 @@ pub fn decode(text: &str) -> Result<Run, InputError> {
     let text = text.strip_prefix('#').unwrap_or(text);
     check_alphabet(text)?;
     let pairs = Pairs::split(text)?;
-    check_form(&pairs)?;
+    check_format_version(&pairs)?;
     let run = read_run(&pairs)?;
     run.validate()?;
     Ok(run)
@@ -70,8 +70,8 @@ impl StoryScript {
 /// Encodes a run as a URL fragment. Equal runs give equal text, and [`decode`] restores the run.
 #[must_use]
 pub fn encode(run: &Run) -> String {
-    let (base, story_profile) = base_of(run);
-    let mut link = format!("v={FORM}&seed={}", run.seed);
+    let (base, story_profile) = defaults_for(run);
+    let mut link = format!("v={FORMAT_VERSION}&seed={}", run.seed);
     let mut pair = |key: &str, value: &str| {
         write!(link, "&{key}={value}").expect("writing to a String cannot fail");
     };
@@ -117,7 +117,7 @@ pub fn encode(run: &Run) -> String {
 }
 
 /// Returns the run that supplies the defaults for omitted keys, and the fault profile of its story.
-fn base_of(run: &Run) -> (Run, Profile) {
+fn defaults_for(run: &Run) -> (Run, Profile) {
     let mut base = run
         .story
         .name()
@@ -164,11 +164,15 @@ impl<'a> Pairs<'a> {
         for part in text.split('&').filter(|_| !text.is_empty()) {
             let Some((key, value)) = part.split_once('=') else {
                 let expected = "key=value, such as seed=211";
-                return Err(InputError::new("URL", shown(part), expected));
+                return Err(InputError::new("URL", excerpt_for_error(part), expected));
             };
             let Some(known) = keys().find(|&known| known == key) else {
-                let expected = suggest::expected(key, keys(), SOME_KEYS);
-                return Err(InputError::new(shown(key), "unknown URL key", expected));
+                let expected = suggest::closest_or(key, keys(), UNKNOWN_KEY_HINT);
+                return Err(InputError::new(
+                    excerpt_for_error(key),
+                    "unknown URL key",
+                    expected,
+                ));
             };
             if pairs.iter().any(|&(other, _)| other == key) {
                 return Err(InputError::new(known, "given twice", "each key once"));
@@ -195,11 +199,11 @@ impl<'a> Pairs<'a> {
     }
 }
 
-fn check_form(pairs: &Pairs<'_>) -> Result<(), InputError> {
-    let expected = format!("v={FORM}, the URL format that this build supports");
+fn check_format_version(pairs: &Pairs<'_>) -> Result<(), InputError> {
+    let expected = format!("v={FORMAT_VERSION}, the URL format that this build supports");
     match pairs.get("v") {
-        Some(FORM) => Ok(()),
-        Some(other) => Err(InputError::new("v", shown(other), expected)),
+        Some(FORMAT_VERSION) => Ok(()),
+        Some(other) => Err(InputError::new("v", excerpt_for_error(other), expected)),
         None => Err(InputError::new("v", "missing", expected)),
     }
 }
@@ -217,7 +221,7 @@ fn read_run(pairs: &Pairs<'_>) -> Result<Run, InputError> {
             let expected = "either a built-in story (story=) or a script (do=)";
             return Err(InputError::new("do", "combined with story", expected));
         }
-        run.story = Story::own(parse_story("do", text)?);
+        run.story = Story::custom(parse_story("do", text)?);
     }
     if let Some(profile) = pairs.read("faults", Profile::parse)? {
         run.set_profile(profile);
@@ -232,7 +236,7 @@ fn read_run(pairs: &Pairs<'_>) -> Result<Run, InputError> {
         run.cluster.partitions = partitions;
     }
     for setting in Setting::ALL {
-        let value = pairs.read(setting.name(), |text| setting.parse_for_link(text))?;
+        let value = pairs.read(setting.name(), |text| setting.parse_for_url(text))?;
         if let Some(value) = value {
             setting.write(value, &mut run);
         }
@@ -246,14 +250,14 @@ fn read_run(pairs: &Pairs<'_>) -> Result<Run, InputError> {
     }
     run.at = pairs.read("at", parse_cursor)?;
     run.epoch = pairs
-        .read("epoch", |text| number_u32(text, 1, u32::MAX))?
+        .read("epoch", |text| parse_u32(text, 1, u32::MAX))?
         .unwrap_or(EPOCH);
     run.expected_hash = pairs.read("hash", parse_hash)?;
     Ok(run)
 }
 
 fn parse_seed(text: &str) -> Result<u64, Problem> {
-    number(text, 0, u64::MAX).map_err(|problem| {
+    parse_u64(text, 0, u64::MAX).map_err(|problem| {
         Problem::new(
             problem.found,
             "a whole number from 0 to 18446744073709551615 (2^64 - 1)",
@@ -270,26 +274,27 @@ pub fn seed_from_text(what: &str, text: &str) -> Result<u64, InputError> {
 }
 
 fn parse_size(text: &str, high: u8) -> Result<u8, Problem> {
-    let value = number(text, 1, u64::from(high))?;
-    u8::try_from(value).map_err(|_| Problem::new(shown(text), format!("at most {high}")))
+    let value = parse_u64(text, 1, u64::from(high))?;
+    u8::try_from(value)
+        .map_err(|_| Problem::new(excerpt_for_error(text), format!("at most {high}")))
 }
 
 fn parse_cursor(text: &str) -> Result<Cursor, Problem> {
     let wrong = || {
         Problem::new(
-            shown(text),
+            excerpt_for_error(text),
             format!("a tick up to {TICK_MAX} with an optional step, such as 1234 or 1234.7"),
         )
     };
     let (tick, step) = text.split_once('.').unwrap_or((text, "0"));
     Ok(Cursor {
-        tick: Tick(number(tick, 0, TICK_MAX).map_err(|_| wrong())?),
-        step: number_u32(step, 0, u32::MAX).map_err(|_| wrong())?,
+        tick: Tick(parse_u64(tick, 0, TICK_MAX).map_err(|_| wrong())?),
+        step: parse_u32(step, 0, u32::MAX).map_err(|_| wrong())?,
     })
 }
 
 fn parse_hash(text: &str) -> Result<u64, Problem> {
-    let wrong = || Problem::new(shown(text), "16 hex digits, 0 to 9 and a to f");
+    let wrong = || Problem::new(excerpt_for_error(text), "16 hex digits, 0 to 9 and a to f");
     let digit = |byte: u8| byte.is_ascii_digit() || (b'a'..=b'f').contains(&byte);
     if text.len() != 16 || !text.bytes().all(digit) {
         return Err(wrong());
@@ -298,6 +303,6 @@ fn parse_hash(text: &str) -> Result<u64, Problem> {
 }
 
 #[cfg(test)]
-mod page_tests;
+mod docs_tests;
 #[cfg(test)]
 mod tests;

@@ -1,7 +1,6 @@
 //! A run as data: settings, fault profile, scripted actions, URL encoding and the built-in stories. Nothing
 //! here needs a simulator.
 
-mod as_number;
 mod bounds;
 pub mod challenge;
 mod compat;
@@ -18,13 +17,14 @@ mod rate;
 mod run;
 mod script;
 mod setting;
+mod setting_value;
 mod stories;
+mod story;
 mod story_scripts;
 #[cfg(all(test, not(target_arch = "wasm32")))]
 mod strategies;
 pub(crate) mod suggest;
 mod swarm;
-mod telling;
 mod values;
 
 pub use epoch::{EPOCH, commit_of_epoch};
@@ -34,31 +34,40 @@ pub use link::{LINK_BYTES_MAX, decode, encode, seed_from_text};
 pub use mutations::{mutations_from_text, write_mutations};
 pub use pasted::{FoundLink, TEXT_BYTES_MAX, find_link, text_from_bytes};
 pub use plane::Plane;
-pub(crate) use problem::shown;
+pub(crate) use problem::excerpt_for_error;
 pub use problem::whole_number;
 pub use rate::{MILLION, millionths_to_text};
 pub use run::{Cursor, Run, Story};
-pub use script::awaited::{Awaited, Baseline};
 pub use script::condition::{
-    Claim, ClientFacts, Condition, Observed, ReplicaCondition, ReplicaFacts, ReplicaWhat, Since,
+    ClientFacts, Condition, GroupBaseline, ObservedCluster, Predicate, ReplicaCondition,
+    ReplicaFacts, ReplicaPredicate,
 };
+pub use script::group_condition::{Baseline, GroupCondition};
 pub use script::group_name::GroupName;
 pub use script::message_text::{MESSAGE_BYTES_MAX, MessageText};
 pub use script::skew::{DRIFT_PPM_MAX, OFFSET_MS_MAX, Skew};
 pub(crate) use script::targets::kinds_text;
-pub use script::targets::{Links, PacketName, Part};
+pub use script::targets::{Links, PacketName, WalPart};
 pub use script::trigger::Trigger;
 pub(crate) use script::verb::{ACTION_TICKS_MAX, ArgumentSource};
 pub use script::verb::{Action, Verb};
-pub use script::{StoryAction, TimedAct, parse_acts, parse_story, write_acts, write_story};
+pub use script::{StoryAction, TimedAction, parse_acts, parse_story, write_acts, write_story};
 pub use setting::Setting;
 pub use stories::{BUILT_IN, BuiltIn};
-pub(crate) use story_scripts::StoryScript;
-pub use telling::{
-    Answer, CARD_WORDS_MAX, Card, Field, Formatted, Invite, STORY_BYTES_MAX, STORY_FIELDS, Span,
-    StoryProblem, Telling,
+pub use story::{
+    ActionButton, Answer, CARD_WORDS_MAX, Card, Field, Formatted, ParsedStory, STORY_BYTES_MAX,
+    STORY_FIELDS, Span, StoryProblem,
 };
+pub(crate) use story_scripts::StoryScript;
 pub use values::{Cluster, Shards, Values, Workload};
 
 #[doc(hidden)]
 pub use compat::*;
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{
+    ActionButton as Invite, GroupBaseline as Since, GroupCondition as Awaited,
+    ObservedCluster as Observed, ParsedStory as Telling, Predicate as Claim,
+    ReplicaPredicate as ReplicaWhat, TimedAction as TimedAct, WalPart as Part,
+};

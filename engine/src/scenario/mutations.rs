@@ -1,7 +1,7 @@
 //! Parses and formats the names of mutations (disabled protocol rules): `M03` in scripts, `M03-M09`
 //! in URLs.
 
-use super::problem::{Problem, shown};
+use super::problem::{Problem, excerpt_for_error};
 use crate::error::InputError;
 use crate::vsr::mutation::{Mutation, Mutations};
 
@@ -9,7 +9,7 @@ pub(super) fn parse_mutation(name: &str) -> Result<Mutation, Problem> {
     Mutation::from_name(name).ok_or_else(|| {
         let names: Vec<_> = Mutation::ALL.into_iter().map(Mutation::name).collect();
         let expected = format!("a mutation: {}", names.join(", "));
-        Problem::new(shown(name), expected)
+        Problem::new(excerpt_for_error(name), expected)
     })
 }
 

@@ -28,7 +28,7 @@ impl Problem {
 }
 
 /// Shortens input for quoting in an error message. Empty input becomes "nothing".
-pub(crate) fn shown(text: &str) -> String {
+pub(crate) fn excerpt_for_error(text: &str) -> String {
     const SHOWN_MAX: usize = 40;
     if text.is_empty() {
         return "nothing".to_owned();
@@ -42,8 +42,13 @@ pub(crate) fn shown(text: &str) -> String {
 
 /// Parses a decimal integer in `low..=high`. Only digits are accepted, so a number has no
 /// alternative spellings.
-pub(crate) fn number(text: &str, low: u64, high: u64) -> Result<u64, Problem> {
-    let wrong = || Problem::new(shown(text), format!("a whole number from {low} to {high}"));
+pub(crate) fn parse_u64(text: &str, low: u64, high: u64) -> Result<u64, Problem> {
+    let wrong = || {
+        Problem::new(
+            excerpt_for_error(text),
+            format!("a whole number from {low} to {high}"),
+        )
+    };
     if text.is_empty() || !text.bytes().all(|byte| byte.is_ascii_digit()) {
         return Err(wrong());
     }
@@ -62,7 +67,7 @@ pub fn whole_number<T>(what: &str, text: &str, range: RangeInclusive<T>) -> Resu
 where
     T: Copy + Into<u64> + TryFrom<u64>,
 {
-    let value = number(text, (*range.start()).into(), (*range.end()).into());
+    let value = parse_u64(text, (*range.start()).into(), (*range.end()).into());
     let value = value.map_err(|problem| problem.at(what))?;
     let Ok(value) = T::try_from(value) else {
         unreachable!("what lies between two numbers of a type is one, too");
@@ -70,8 +75,8 @@ where
     Ok(value)
 }
 
-/// [`number`] for 32-bit values.
-pub(crate) fn number_u32(text: &str, low: u32, high: u32) -> Result<u32, Problem> {
-    let value = number(text, u64::from(low), u64::from(high))?;
+/// [`parse_u64`] for 32-bit values.
+pub(crate) fn parse_u32(text: &str, low: u32, high: u32) -> Result<u32, Problem> {
+    let value = parse_u64(text, u64::from(low), u64::from(high))?;
     Ok(u32::try_from(value).expect("a number not above a u32 fits one"))
 }

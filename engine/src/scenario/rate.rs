@@ -1,7 +1,7 @@
 //! Parses and formats probabilities with the 1 ppm precision of URLs. No floats are used, so `0.29`
 //! never becomes 289,999 ppm.
 
-use super::problem::{Problem, number_u32, shown};
+use super::problem::{Problem, excerpt_for_error, parse_u32};
 
 /// A probability of 1, in ppm.
 pub const MILLION: u32 = 1_000_000;
@@ -18,13 +18,13 @@ pub(crate) struct Rate {
 impl Rate {
     /// Parses a probability such as `0.02`, `.02`, `1.`, `2e-2` or `2%`.
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
-        Self::read(text).ok_or_else(|| {
+        Self::parse_decimal(text).ok_or_else(|| {
             let expected = "a probability from 0 to 1, such as 0.02";
-            Problem::new(shown(text), expected)
+            Problem::new(excerpt_for_error(text), expected)
         })
     }
 
-    fn read(text: &str) -> Option<Self> {
+    fn parse_decimal(text: &str) -> Option<Self> {
         const DECIMALS: i64 = 6;
         let (number, per_cent) = match text.strip_suffix('%') {
             Some(number) => (number, 2),
@@ -75,12 +75,12 @@ fn is_digits(text: &str) -> bool {
 }
 
 /// Parses a probability in URL syntax into ppm. Rejects values finer than 1 ppm.
-pub(crate) fn parse_millionths(text: &str) -> Result<u32, Problem> {
+pub(crate) fn parse_probability_ppm(text: &str) -> Result<u32, Problem> {
     let rate = Rate::parse(text)?;
     if rate.is_exact {
         return Ok(rate.per_million);
     }
-    let found = format!("{}, which is finer than 1 ppm", shown(text));
+    let found = format!("{}, which is finer than 1 ppm", excerpt_for_error(text));
     let nearest = millionths_to_text(rate.per_million);
     Err(Problem::new(
         found,
@@ -90,8 +90,12 @@ pub(crate) fn parse_millionths(text: &str) -> Result<u32, Problem> {
 
 /// Parses a rate in script syntax, which is an integer in ppm.
 pub(crate) fn parse_rate(text: &str) -> Result<u32, Problem> {
-    number_u32(text, 0, MILLION)
-        .map_err(|_| Problem::new(shown(text), "a rate in ppm, a whole number up to 1000000"))
+    parse_u32(text, 0, MILLION).map_err(|_| {
+        Problem::new(
+            excerpt_for_error(text),
+            "a rate in ppm, a whole number up to 1000000",
+        )
+    })
 }
 
 /// Formats a value in ppm as the shortest decimal, such as `0.02`.
@@ -139,14 +143,14 @@ mod tests {
             ("0e999999999", 0),
             ("0.000000000000", 0),
         ] {
-            assert_eq!(parse_millionths(text), Ok(expected), "{text}");
+            assert_eq!(parse_probability_ppm(text), Ok(expected), "{text}");
         }
     }
 
     #[test]
     fn ppm_values_round_trip_through_text() {
         for value in (0..=MILLION).step_by(7).chain([MILLION]) {
-            assert_eq!(parse_millionths(&millionths_to_text(value)), Ok(value));
+            assert_eq!(parse_probability_ppm(&millionths_to_text(value)), Ok(value));
         }
     }
 
@@ -161,7 +165,7 @@ mod tests {
             ("0.1234567", "0.123457"),
             ("0.9999999", "1"),
         ] {
-            let error = parse_millionths(text).unwrap_err();
+            let error = parse_probability_ppm(text).unwrap_err();
             assert_eq!(error.found, format!("{text}, which is finer than 1 ppm"));
             assert_eq!(
                 error.expected,
@@ -199,7 +203,7 @@ mod tests {
             "++1",
             "1e9999999999",
         ] {
-            let error = parse_millionths(text).unwrap_err();
+            let error = parse_probability_ppm(text).unwrap_err();
             assert_eq!(
                 error.expected, "a probability from 0 to 1, such as 0.02",
                 "{text}"

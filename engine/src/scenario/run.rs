@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::epoch::EPOCH;
 use super::faults::Profile;
-use super::script::{StoryAction, TimedAct};
+use super::script::{StoryAction, TimedAction};
 use super::swarm;
 use super::values::Values;
 use crate::error::InputError;
@@ -32,7 +32,7 @@ pub struct Story {
 impl Story {
     /// Creates a custom story. An empty list of actions means that the run has no story.
     #[must_use]
-    pub fn own(actions: Vec<StoryAction>) -> Self {
+    pub fn custom(actions: Vec<StoryAction>) -> Self {
         Self {
             name: None,
             actions,
@@ -71,7 +71,7 @@ pub struct Run {
     /// The script of the story, if there is one.
     pub story: Story,
     /// The user's actions, ordered by tick.
-    pub acts: Vec<TimedAct>,
+    pub acts: Vec<TimedAction>,
     /// The position to seek to when the run is opened.
     pub at: Option<Cursor>,
     /// The run hash at `at`, recorded when the URL was created.
@@ -112,7 +112,7 @@ impl Run {
     /// Applies a fault profile. A swarm profile draws every setting from the seed, so set the seed and story
     /// before this, and individual settings after.
     pub fn set_profile(&mut self, profile: Profile) {
-        if profile.is_drawn() {
+        if profile.is_swarm() {
             let (cluster, plane) = (self.cluster, self.workload.plane);
             swarm::draw_into(&mut self.values, profile, self.seed);
             // A story's actions depend on its cluster size and request mix.
@@ -129,7 +129,7 @@ impl Run {
     /// Adjusts the settings that a swarm profile drew so that they do not conflict with explicit
     /// ones. Call this after all other settings are applied.
     pub fn reconcile(&mut self) {
-        if self.faults.profile.is_drawn() {
+        if self.faults.profile.is_swarm() {
             let mut drawn = self.clone();
             drawn.set_profile(self.faults.profile);
             swarm::reconcile(&mut self.values, &drawn.values);
@@ -137,7 +137,7 @@ impl Run {
     }
 
     /// Adds an action after any others at the same tick.
-    pub fn add_act(&mut self, act: TimedAct) {
+    pub fn add_act(&mut self, act: TimedAction) {
         let index = self.acts.partition_point(|other| other.tick <= act.tick);
         self.acts.insert(index, act);
     }

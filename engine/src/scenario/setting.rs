@@ -3,13 +3,13 @@
 
 use serde::Serialize;
 
-use super::as_number::{
+use super::network::PartitionMode;
+use super::problem::{Problem, excerpt_for_error, parse_u32};
+use super::rate::{MILLION, Rate, millionths_to_text, parse_probability_ppm, parse_rate};
+use super::script::skew::{DRIFT_PPM_MAX, OFFSET_MS_MAX};
+use super::setting_value::{
     AsNumber, DURABILITIES, NO_YES, PARTITION_MODES, PARTITION_SYMMETRIES, PLANES, SURVIVORS,
 };
-use super::network::PartitionMode;
-use super::problem::{Problem, number_u32, shown};
-use super::rate::{MILLION, Rate, millionths_to_text, parse_millionths, parse_rate};
-use super::script::skew::{DRIFT_PPM_MAX, OFFSET_MS_MAX};
 use super::suggest;
 use super::values::Values;
 use crate::error::InputError;
@@ -41,7 +41,7 @@ enum Flag {
 
 /// The maximum timeout. Backoff doubles a timeout up to 16 times, and the result must stay a
 /// reasonable number of ticks.
-const TICKS_HIGH: u32 = 100_000;
+const TIMEOUT_TICKS_MAX: u32 = 100_000;
 
 /// Defines [`Setting`]. Each row has the variant, the URL key, the field of [`Values`], the value
 /// syntax, optional flags, and the description from docs/links.md.
@@ -88,7 +88,7 @@ macro_rules! settings {
             }
 
             fn put(self, value: u32, values: &mut Values) {
-                match self { $(Self::$setting => values.$($field).+ = AsNumber::of_number(value),)+ }
+                match self { $(Self::$setting => values.$($field).+ = AsNumber::from_number(value),)+ }
             }
         }
     };
@@ -119,9 +119,9 @@ settings! {
         "probability per tick that a network partition starts";
     Unpartition "unpartition" faults.network.unpartition_per_million: Rate
         "probability per tick that a network partition heals";
-    PartitionStability "partition-stability" faults.network.partition_stability_ticks: Number(0, TICKS_HIGH)
+    PartitionStability "partition-stability" faults.network.partition_stability_ticks: Number(0, TIMEOUT_TICKS_MAX)
         "minimum duration of a network partition, in ticks";
-    UnpartitionStability "unpartition-stability" faults.network.unpartition_stability_ticks: Number(0, TICKS_HIGH)
+    UnpartitionStability "unpartition-stability" faults.network.unpartition_stability_ticks: Number(0, TIMEOUT_TICKS_MAX)
         "minimum time between network partitions, in ticks";
     PartitionMode "partition-mode" faults.network.partition_mode: Word(PARTITION_MODES)
         "how a network partition's sides are chosen: `uniform-size`, `uniform-partition`, `isolate-single`";
@@ -129,31 +129,31 @@ settings! {
         "whether network partitions block both directions or only one";
     Clog "clog" faults.network.clog_per_million: Rate [InjectsFaults]
         "clog probability per link per tick";
-    ClogMean "clog-mean" faults.network.clog_mean_ticks: Number(0, TICKS_HIGH)
+    ClogMean "clog-mean" faults.network.clog_mean_ticks: Number(0, TIMEOUT_TICKS_MAX)
         "mean clog duration, in ticks";
     Load "load" workload.load_per_million: Rate
         "probability per tick that an idle client sends a request";
-    Retry "retry" workload.retry_ticks: Number(1, TICKS_HIGH)
+    Retry "retry" workload.retry_ticks: Number(1, TIMEOUT_TICKS_MAX)
         "client timeout before it retries on the next replica, in ticks";
-    Heartbeat "heartbeat" knobs.heartbeat_ticks: Number(1, TICKS_HIGH)
+    Heartbeat "heartbeat" knobs.heartbeat_ticks: Number(1, TIMEOUT_TICKS_MAX)
         "heartbeat interval, in ticks";
-    HeartbeatWait "heartbeat-wait" knobs.heartbeat_wait_ticks: Number(1, TICKS_HIGH)
+    HeartbeatWait "heartbeat-wait" knobs.heartbeat_wait_ticks: Number(1, TIMEOUT_TICKS_MAX)
         "heartbeat timeout before a backup votes for a view change, in ticks";
-    ViewChangeWait "view-change-wait" knobs.view_change_wait_ticks: Number(1, TICKS_HIGH)
+    ViewChangeWait "view-change-wait" knobs.view_change_wait_ticks: Number(1, TIMEOUT_TICKS_MAX)
         "view change timeout, in ticks";
-    VoteResend "vote-resend" knobs.vote_resend_ticks: Number(1, TICKS_HIGH)
+    VoteResend "vote-resend" knobs.vote_resend_ticks: Number(1, TIMEOUT_TICKS_MAX)
         "resend interval for view change votes, in ticks";
-    VoteExpiry "vote-expiry" knobs.vote_expiry_ticks: Number(1, TICKS_HIGH)
+    VoteExpiry "vote-expiry" knobs.vote_expiry_ticks: Number(1, TIMEOUT_TICKS_MAX)
         "lifetime of a view change vote, in ticks";
-    PrepareResend "prepare-resend" knobs.prepare_resend_ticks: Number(1, TICKS_HIGH)
+    PrepareResend "prepare-resend" knobs.prepare_resend_ticks: Number(1, TIMEOUT_TICKS_MAX)
         "initial resend interval for Prepares, in ticks";
-    Abdicate "abdicate" knobs.abdicate_ticks: Number(1, TICKS_HIGH)
+    Abdicate "abdicate" knobs.abdicate_ticks: Number(1, TIMEOUT_TICKS_MAX)
         "time without a commit before the primary abdicates, in ticks";
-    Probe "probe" knobs.probe_ticks: Number(1, TICKS_HIGH)
+    Probe "probe" knobs.probe_ticks: Number(1, TIMEOUT_TICKS_MAX)
         "interval between a recovering replica's probes for the current view, in ticks";
     ProbeAttempts "probe-attempts" knobs.probe_attempts_max: Number(1, 1_000)
         "unanswered probes before a recovering replica votes for a view change";
-    RepairRetry "repair-retry" knobs.repair_retry_ticks: Number(1, TICKS_HIGH)
+    RepairRetry "repair-retry" knobs.repair_retry_ticks: Number(1, TIMEOUT_TICKS_MAX)
         "repair request timeout, in ticks";
     RepairChunk "repair-chunk" knobs.repair_chunk_max: Number(1, 1_024)
         "maximum ops per repair request";
@@ -215,9 +215,9 @@ settings! {
         "whether retries add random jitter";
     Batch "batch" workload.batch: Number(0, BATCH_MAX)
         "messages per write; 0 picks 1 to 4 at random";
-    CrashStability "crash-stability" faults.crash_stability_ticks: Number(0, TICKS_HIGH)
+    CrashStability "crash-stability" faults.crash_stability_ticks: Number(0, TIMEOUT_TICKS_MAX)
         "minimum downtime after a random crash, in ticks";
-    RestartStability "restart-stability" faults.restart_stability_ticks: Number(0, TICKS_HIGH)
+    RestartStability "restart-stability" faults.restart_stability_ticks: Number(0, TIMEOUT_TICKS_MAX)
         "minimum uptime between a restart and a random crash, in ticks";
     Hold "hold" faults.network.hold_per_million: Rate [InjectsFaults]
         "probability per tick that a replica link starts holding one message type, or releases all";
@@ -296,10 +296,10 @@ impl Setting {
     }
 
     /// Parses a value in URL syntax, where a rate is a decimal probability.
-    pub(crate) fn parse_for_link(self, text: &str) -> Result<u32, Problem> {
+    pub(crate) fn parse_for_url(self, text: &str) -> Result<u32, Problem> {
         match self.syntax() {
-            Syntax::Rate => parse_millionths(text),
-            Syntax::Number(low, high) => number_u32(text, low, high),
+            Syntax::Rate => parse_probability_ppm(text),
+            Syntax::Number(low, high) => parse_u32(text, low, high),
             Syntax::Word(words) => parse_word(words, text),
         }
     }
@@ -312,7 +312,7 @@ impl Setting {
     pub fn value_from_text(self, what: &str, text: &str) -> Result<u32, InputError> {
         let value = match self.syntax() {
             Syntax::Rate => Rate::parse(text).map(|rate| rate.per_million),
-            _ => self.parse_for_link(text),
+            _ => self.parse_for_url(text),
         };
         value.map_err(|problem| problem.at(what))
     }
@@ -329,7 +329,7 @@ impl Setting {
     pub(crate) fn parse_for_action(self, text: &str) -> Result<u32, Problem> {
         match self.syntax() {
             Syntax::Rate => parse_rate(text),
-            Syntax::Number(low, high) => number_u32(text, low, high),
+            Syntax::Number(low, high) => parse_u32(text, low, high),
             Syntax::Word(words) => parse_word(words, text),
         }
     }
@@ -362,8 +362,8 @@ fn parse_word(words: &[&'static str], text: &str) -> Result<u32, Problem> {
         .ok_or_else(|| {
             let all = format!("one of {}", words.join(", "));
             Problem::new(
-                shown(text),
-                suggest::expected(text, words.iter().copied(), all),
+                excerpt_for_error(text),
+                suggest::closest_or(text, words.iter().copied(), all),
             )
         })
 }

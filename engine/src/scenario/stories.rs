@@ -162,7 +162,7 @@ mod tests {
     #[test]
     fn every_story_parses_cleanly_with_all_library_fields() {
         for story in BUILT_IN {
-            let parsed = story.telling();
+            let parsed = story.parse();
             assert_eq!(parsed.problems, [], "{}", story.name);
             assert_eq!(parsed.warnings(), [], "{}", story.name);
             let required = [parsed.hook, parsed.shelf, parsed.sources.join("")];

@@ -81,20 +81,20 @@ fn op() -> impl Strategy<Value = Op> {
 
 fn replica_condition() -> impl Strategy<Value = ReplicaCondition> {
     let plain = prop_oneof![
-        Just(ReplicaWhat::Up),
-        Just(ReplicaWhat::Down),
-        view().prop_map(ReplicaWhat::Voted),
-        view().prop_map(ReplicaWhat::View),
-        op().prop_map(ReplicaWhat::Head),
-        op().prop_map(ReplicaWhat::Commit),
-        (1..=8_u8).prop_map(ReplicaWhat::Acks),
-        request().prop_map(|(client, n)| ReplicaWhat::Executed(client, n)),
+        Just(ReplicaPredicate::Up),
+        Just(ReplicaPredicate::Down),
+        view().prop_map(ReplicaPredicate::Voted),
+        view().prop_map(ReplicaPredicate::View),
+        op().prop_map(ReplicaPredicate::Head),
+        op().prop_map(ReplicaPredicate::Commit),
+        (1..=8_u8).prop_map(ReplicaPredicate::Acks),
+        request().prop_map(|(client, n)| ReplicaPredicate::Executed(client, n)),
     ];
     let status = prop_oneof![
-        Just(ReplicaWhat::Primary),
-        Just(ReplicaWhat::Normal),
-        Just(ReplicaWhat::ViewChange),
-        Just(ReplicaWhat::Recovering),
+        Just(ReplicaPredicate::Primary),
+        Just(ReplicaPredicate::Normal),
+        Just(ReplicaPredicate::ViewChange),
+        Just(ReplicaPredicate::Recovering),
     ];
     prop_oneof![
         plain.prop_map(|what| ReplicaCondition {
@@ -109,7 +109,7 @@ fn condition() -> impl Strategy<Value = Condition> {
     (claim(), any::<bool>()).prop_map(|(claim, is_denied)| Condition { claim, is_denied })
 }
 
-fn claim() -> impl Strategy<Value = Claim> {
+fn claim() -> impl Strategy<Value = Predicate> {
     let replicas = || {
         vec(replica(), 0..3).prop_map(|members| {
             members
@@ -119,21 +119,22 @@ fn claim() -> impl Strategy<Value = Claim> {
         })
     };
     prop_oneof![
-        Just(Claim::Primary),
-        Just(Claim::NoPrimary),
-        view().prop_map(Claim::View),
-        Just(Claim::NewView),
-        Just(Claim::Reply),
-        (1..=u64::from(u32::MAX)).prop_map(Claim::Replies),
-        request().prop_map(|(client, n)| Claim::Replied(client, n)),
-        (request(), replicas()).prop_map(|((client, n), of)| Claim::Executed(client, n, of)),
-        (client(), 1..=u32::MAX).prop_map(|(client, count)| Claim::Session(client, count)),
-        (1..=8_u8).prop_map(Claim::Acks),
-        Just(Claim::Commit),
-        op().prop_map(Claim::CommitAt),
-        replicas().prop_map(Claim::SameLog),
-        option::of(0..=18_u8).prop_map(Claim::Violation),
-        (replica(), replica_condition()).prop_map(|(replica, what)| Claim::Replica(replica, what)),
+        Just(Predicate::Primary),
+        Just(Predicate::NoPrimary),
+        view().prop_map(Predicate::View),
+        Just(Predicate::NewView),
+        Just(Predicate::Reply),
+        (1..=u64::from(u32::MAX)).prop_map(Predicate::Replies),
+        request().prop_map(|(client, n)| Predicate::Replied(client, n)),
+        (request(), replicas()).prop_map(|((client, n), of)| Predicate::Executed(client, n, of)),
+        (client(), 1..=u32::MAX).prop_map(|(client, count)| Predicate::Session(client, count)),
+        (1..=8_u8).prop_map(Predicate::Acks),
+        Just(Predicate::Commit),
+        op().prop_map(Predicate::CommitAt),
+        replicas().prop_map(Predicate::SameLog),
+        option::of(0..=18_u8).prop_map(Predicate::Violation),
+        (replica(), replica_condition())
+            .prop_map(|(replica, what)| Predicate::Replica(replica, what)),
     ]
 }
 
@@ -189,7 +190,7 @@ fn verb() -> impl Strategy<Value = Verb> {
         (replica(), op(), 0..3_usize).prop_map(|(at, op, part)| Verb::Corrupt(
             at,
             op,
-            Part::ALL[part]
+            WalPart::ALL[part]
         )),
         (replica(), op()).prop_map(|(at, op)| Verb::Punch(at, op)),
         replica().prop_map(Verb::CorruptSnapshot),
@@ -246,8 +247,8 @@ fn group() -> impl Strategy<Value = Option<GroupName>> {
     option::of(prop_oneof![Just(GroupName::Metadata), partition])
 }
 
-pub(super) fn awaited() -> impl Strategy<Value = Awaited> {
-    (condition(), group()).prop_map(|(condition, group)| Awaited { condition, group })
+pub(super) fn awaited() -> impl Strategy<Value = GroupCondition> {
+    (condition(), group()).prop_map(|(condition, group)| GroupCondition { condition, group })
 }
 
 fn action() -> impl Strategy<Value = Action> {
@@ -266,8 +267,8 @@ pub(super) fn story_action() -> impl Strategy<Value = StoryAction> {
     (trigger, action()).prop_map(|(trigger, action)| StoryAction { trigger, action })
 }
 
-pub(super) fn timed_act() -> impl Strategy<Value = TimedAct> {
-    (1..=TICK_MAX, action()).prop_map(|(tick, action)| TimedAct {
+pub(super) fn timed_act() -> impl Strategy<Value = TimedAction> {
+    (1..=TICK_MAX, action()).prop_map(|(tick, action)| TimedAction {
         tick: Tick(tick),
         action,
     })
@@ -277,7 +278,7 @@ fn story() -> impl Strategy<Value = Run> {
     prop_oneof![
         Just(Run::default()),
         vec(story_action(), 1..8).prop_map(|actions| Run {
-            story: Story::own(actions),
+            story: Story::custom(actions),
             ..Run::default()
         }),
         (0..BUILT_IN.len()).prop_map(|index| BUILT_IN[index].run()),

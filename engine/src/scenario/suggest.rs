@@ -1,17 +1,17 @@
 //! "Did you mean" suggestions for mistyped names.
 
 /// The maximum number of suggestions in one error message.
-const NAMED_MAX: usize = 3;
+const SUGGESTIONS_MAX: usize = 3;
 
 /// Returns the "expected" part of an error about `word`: the closest `known` words, or `otherwise`
 /// if none is close.
-pub(crate) fn expected(
+pub(crate) fn closest_or(
     word: &str,
     known: impl IntoIterator<Item = &'static str>,
     otherwise: impl Into<String>,
 ) -> String {
     let known: Vec<&str> = known.into_iter().collect();
-    match near(word, &known).as_slice() {
+    match closest_words(word, &known).as_slice() {
         [] => otherwise.into(),
         [meant] => (*meant).to_owned(),
         [first @ .., last] => format!("{} or {last}", first.join(", ")),
@@ -29,10 +29,12 @@ pub(crate) fn corrected(text: &str, all: &'static str) -> String {
 /// Corrects typos in the hyphen-separated words of `text`, using `words`. Returns `otherwise` if
 /// nothing was corrected.
 pub(crate) fn corrected_with(text: &str, words: &[&'static str], otherwise: &str) -> String {
-    let parts = text.split('-').map(|part| match near(part, words).first() {
-        Some(known) if !words.contains(&part) => *known,
-        _ => part,
-    });
+    let parts = text
+        .split('-')
+        .map(|part| match closest_words(part, words).first() {
+            Some(known) if !words.contains(&part) => *known,
+            _ => part,
+        });
     let corrected = parts.collect::<Vec<_>>().join("-");
     if corrected == text {
         otherwise.to_owned()
@@ -43,15 +45,15 @@ pub(crate) fn corrected_with(text: &str, words: &[&'static str], otherwise: &str
 
 /// Returns the known words closest to `word`, by edit distance or by shared hyphen-separated parts,
 /// as in `crash-prob` and `crash`.
-fn near(word: &str, known: &[&'static str]) -> Vec<&'static str> {
+fn closest_words(word: &str, known: &[&'static str]) -> Vec<&'static str> {
     const LETTERS_MAX: usize = 40;
-    let word = plain(word);
+    let word = normalize(word);
     if word.is_empty() || word.chars().count() > LETTERS_MAX {
         return Vec::new();
     }
     let distances: Vec<_> = known
         .iter()
-        .map(|&known| (known, mistakes(&word, &plain(known))))
+        .map(|&known| (known, typo_distance(&word, &normalize(known))))
         .collect();
     let matching = |predicate: &dyn Fn(&str, Option<usize>) -> bool| {
         let known = distances
@@ -78,11 +80,11 @@ fn near(word: &str, known: &[&'static str]) -> Vec<&'static str> {
     {
         found.retain(|known| known.as_bytes().first() == word.as_bytes().first());
     }
-    found.truncate(NAMED_MAX);
+    found.truncate(SUGGESTIONS_MAX);
     found
 }
 
-fn plain(word: &str) -> String {
+fn normalize(word: &str) -> String {
     word.to_ascii_lowercase().replace('_', "-")
 }
 
@@ -94,7 +96,7 @@ fn has_parts(outer: &str, inner: &str) -> bool {
 
 /// Returns the edit distance between two words, if it is small for their length. Words with
 /// different digits never match: `a99` is not a typo for `a9`.
-fn mistakes(word: &str, known: &str) -> Option<usize> {
+fn typo_distance(word: &str, known: &str) -> Option<usize> {
     let digits = |text: &str| text.bytes().filter(u8::is_ascii_digit).collect::<Vec<_>>();
     if digits(word) != digits(known) {
         return None;
@@ -117,10 +119,10 @@ mod tests {
     use super::*;
     use crate::scenario::Setting;
 
-    fn meant(word: &str) -> String {
+    fn suggestion_for(word: &str) -> String {
         let known = ["seed", "replicas", "clients", "act", "at"];
         let settings = Setting::ALL.into_iter().map(Setting::name);
-        expected(word, known.into_iter().chain(settings), "none")
+        closest_or(word, known.into_iter().chain(settings), "none")
     }
 
     #[test]
@@ -141,14 +143,14 @@ mod tests {
             ("", "none"),
             ("-", "none"),
         ] {
-            assert_eq!(meant(word), known, "{word}");
+            assert_eq!(suggestion_for(word), known, "{word}");
         }
     }
 
     #[test]
     fn different_digits_are_not_treated_as_typos() {
-        assert_eq!(expected("a99", ["a9", "a39"], "none"), "none");
-        assert_eq!(expected("A15", ["a15", "a5"], "none"), "a15");
+        assert_eq!(closest_or("a99", ["a9", "a39"], "none"), "none");
+        assert_eq!(closest_or("A15", ["a15", "a5"], "none"), "a15");
     }
 
     #[test]
@@ -167,7 +169,7 @@ mod tests {
     #[test]
     fn exact_setting_name_suggests_itself() {
         for setting in Setting::ALL {
-            assert_eq!(meant(setting.name()), setting.name());
+            assert_eq!(suggestion_for(setting.name()), setting.name());
         }
     }
 }

@@ -7,33 +7,38 @@ use std::rc::Rc;
 use crate::collections::VecMap;
 use crate::ids::{GROUP_METADATA, GroupId, Incarnation, Op, View};
 use crate::journal::{
-    self, Block, COPIES, Rings, Sector, Unopenable, Window, Zone, open_superblock, write_order,
+    self, Block, COPIES, RecoveredWal, Sector, SuperblockError, Window, Zone, open_superblock,
+    write_order,
 };
 use crate::machine::{Genesis, Machine};
 use crate::prng::{Purpose, Rng};
+use crate::shard::auth::Authenticator;
 use crate::shard::bus::MessageBus;
-use crate::shard::front::Front;
 use crate::shard::group::{Group, GroupHandle};
 use crate::shard::host::Host;
 use crate::shard::mesh::Mesh;
 use crate::shard::storage;
-use crate::vsr::events::host_note::{HostNote, Newcomer};
-use crate::vsr::events::note::Note;
+use crate::vsr::events::host::{Allocation, HostEvent};
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Checkpoint, Durability, Superblock};
 use crate::vsr::message::{Header, Prepare};
 use crate::vsr::mutation::{Mutation, Rules};
 use crate::vsr::sync::snapshot::Snapshot;
-use crate::vsr::{Context, DamagedSlot, Recovered, Replica, Roster};
+use crate::vsr::{Context, DamagedSlot, Recovered, Replica, ReplicaConfig};
 
 // Keeps an import path of an earlier release.
 #[doc(hidden)]
 pub use super::start::{boot_and_run, start_pumps};
 
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::open_group as bring_up;
+
 /// The configuration and shared state of one incarnation of a replica.
 pub struct Boot<B: MessageBus> {
     /// The replica's configuration in the metadata group. In other groups, only the group id
     /// differs.
-    pub roster: Roster,
+    pub roster: ReplicaConfig,
     /// The timeouts, limits and mutations. Actions can change them while the replica runs.
     pub rules: RefCell<Rules>,
     /// The seed for retry backoff jitter.
@@ -49,12 +54,12 @@ pub struct Boot<B: MessageBus> {
     /// The registry to which groups are added once they are open.
     pub host: Rc<Host<B>>,
     /// The authenticator, or `None` if clients need not log in.
-    pub front: Option<Rc<Front>>,
+    pub front: Option<Rc<Authenticator>>,
 }
 
 /// Returns the PRNG for backoff jitter, keyed by group, replica and incarnation.
 #[must_use]
-pub fn jitter(seed: u64, roster: Roster, incarnation: Incarnation) -> Rng {
+pub fn jitter(seed: u64, roster: ReplicaConfig, incarnation: Incarnation) -> Rng {
     let key = [
         roster.group.0 << 8 | u64::from(roster.replica.0),
         u64::from(incarnation.0),
@@ -64,15 +69,18 @@ pub fn jitter(seed: u64, roster: Roster, incarnation: Incarnation) -> Rng {
 
 /// Why a group cannot boot from disk.
 #[derive(Clone, Copy, Debug)]
-enum NotBooted {
+enum BootError {
     /// No superblock can be opened.
-    Unopenable(Unopenable),
+    Unopenable(SuperblockError),
     /// The superblock was written for a different replica id, cluster size or group.
-    OtherRoster { disk: Roster, started: Roster },
+    OtherRoster {
+        disk: ReplicaConfig,
+        started: ReplicaConfig,
+    },
 }
 
-impl From<Unopenable> for NotBooted {
-    fn from(error: Unopenable) -> Self {
+impl From<SuperblockError> for BootError {
+    fn from(error: SuperblockError) -> Self {
         Self::Unopenable(error)
     }
 }
@@ -80,49 +88,49 @@ impl From<Unopenable> for NotBooted {
 /// Opens a group, unless it is already hosted, being opened or deleted. A group with data on disk
 /// is recovered. Otherwise it is formatted or rebuilt with the durability in `catalogued`, or left
 /// for later if the catalogue does not list it yet. Returns false if the disk is unusable.
-pub async fn bring_up<B: MessageBus>(
+pub async fn open_group<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
     id: GroupId,
     catalogued: Option<Durability>,
 ) -> bool {
-    if !boot.host.begin(id) {
+    if !boot.host.begin_open(id) {
         return true;
     }
     let outcome = boot_group(bus, boot, id).await;
     let is_disk_usable = match outcome {
         Ok(()) => true,
         // This is an operator error rather than a bug, so the replica just stays down.
-        Err(NotBooted::OtherRoster { disk, started }) => {
-            let note = HostNote::OtherRoster { disk, started };
-            bus.note(id, Note::Hosting(note));
+        Err(BootError::OtherRoster { disk, started }) => {
+            let note = HostEvent::OtherRoster { disk, started };
+            bus.note(id, ProtocolEvent::Hosting(note));
             false
         }
         // The metadata group is formatted before the replica first starts, so its disk must have
         // been wiped. A crash may also have torn the first superblock write after the wipe.
-        Err(NotBooted::Unopenable(_)) if id == GROUP_METADATA && is_blank(bus, id) => {
+        Err(BootError::Unopenable(_)) if id == GROUP_METADATA && is_blank(bus, id) => {
             rebuild_group(bus, boot, id, Durability::Persisted).await;
             true
         }
         // A crash may have torn the format. That is safe, because the group sends nothing until its
         // format is durable. The catalogue supplies the durability level.
-        Err(NotBooted::Unopenable(_)) if id != GROUP_METADATA && is_blank(bus, id) => {
+        Err(BootError::Unopenable(_)) if id != GROUP_METADATA && is_blank(bus, id) => {
             match catalogued {
-                Some(durability) if may_have_served(boot, id) => {
+                Some(durability) if may_have_served_before_wipe(boot, id) => {
                     rebuild_group(bus, boot, id, durability).await;
                 }
-                Some(durability) => found_group(bus, boot, id, durability).await,
+                Some(durability) => create_group(bus, boot, id, durability).await,
                 None => {}
             }
             true
         }
-        Err(NotBooted::Unopenable(error)) => {
-            not_found(bus, id, error);
+        Err(BootError::Unopenable(error)) => {
+            report_superblock_error(bus, id, error);
             false
         }
     };
-    boot.host.end(id);
-    boot.mesh.mailbox_of(id).push_news();
+    boot.host.finish_open(id);
+    boot.mesh.mailbox_of(id).notify_groups_changed();
     is_disk_usable
 }
 
@@ -137,25 +145,25 @@ fn is_blank<B: MessageBus>(bus: &B, group: GroupId) -> bool {
 /// possible while the metadata group is rebuilding, and afterwards if the group was created at or
 /// before the op to which the metadata was rebuilt. The earlier incarnation executed only committed
 /// ops, none of which is later than that op.
-fn may_have_served<B: MessageBus>(boot: &Boot<B>, id: GroupId) -> bool {
+fn may_have_served_before_wipe<B: MessageBus>(boot: &Boot<B>, id: GroupId) -> bool {
     let Some(metadata) = boot.host.get(GROUP_METADATA) else {
         return true;
     };
     let group = metadata.group().borrow();
     let replica = &group.replica;
-    let is_created_by = |rebuilt| id.made_by() <= rebuilt;
-    replica.is_rebuilding() || replica.rebuilt().is_some_and(is_created_by)
+    let is_created_by = |rebuilt| id.created_by() <= rebuilt;
+    replica.is_rebuilding() || replica.rebuilt_head().is_some_and(is_created_by)
 }
 
 /// Reserves disk space for a new group's WAL and superblock, waiting while the disk is full.
 /// Returns false if the group is deleted meanwhile.
-async fn make_room_for<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId) -> bool {
+async fn allocate_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId) -> bool {
     let is_needed = || {
         let catalogue = boot.host.catalogue();
-        catalogue.is_none_or(|catalogue| !catalogue.is_gone(id))
+        catalogue.is_none_or(|catalogue| !catalogue.is_deleted(id))
     };
-    let range = journal::everything_of(id);
-    storage::make_room(bus, id, range, Newcomer::Group, is_needed).await
+    let range = journal::group_range(id);
+    storage::allocate(bus, id, range, Allocation::Group, is_needed).await
 }
 
 /// Starts rebuilding a group from peers after a disk wipe. This includes groups created at runtime,
@@ -166,10 +174,10 @@ async fn rebuild_group<B: MessageBus>(
     id: GroupId,
     durability: Durability,
 ) {
-    if !make_room_for(bus, boot, id).await {
+    if !allocate_group(bus, boot, id).await {
         return;
     }
-    let roster = Roster {
+    let roster = ReplicaConfig {
         group: id,
         ..boot.roster
     };
@@ -182,20 +190,20 @@ async fn rebuild_group<B: MessageBus>(
 
 /// Formats and starts a group that was created at runtime. Its `view` and `log_view` are 0, however
 /// late the replica learns of it, so its empty log never takes precedence in a view change.
-async fn found_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId, durability: Durability) {
-    if !make_room_for(bus, boot, id).await {
+async fn create_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId, durability: Durability) {
+    if !allocate_group(bus, boot, id).await {
         return;
     }
-    let roster = Roster {
+    let roster = ReplicaConfig {
         group: id,
         ..boot.roster
     };
-    let mutation = Mutation::FreshLogIsCurrent;
+    let mutation = Mutation::NewGroupInheritsView;
     let is_mutated = boot.rules.borrow().mutations.contains(mutation);
     let metadata = boot.host.get(GROUP_METADATA).filter(|_| is_mutated);
     let view = metadata.map_or(View(0), |metadata| metadata.group().borrow().replica.view());
     if view > View(0) {
-        bus.note(id, Note::Mutated { mutation });
+        bus.note(id, ProtocolEvent::Mutated { mutation });
     }
     let superblock = Superblock {
         durability,
@@ -214,12 +222,17 @@ async fn found_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId, durabi
         write.await;
     }
     storage::sync(bus, id).await;
-    bus.note(id, Note::Hosting(HostNote::Founded));
+    bus.note(id, ProtocolEvent::Hosting(HostEvent::Created));
     start_group(bus, boot, roster, superblock);
 }
 
 /// Starts hosting a newly formatted group.
-pub fn start_group<B: MessageBus>(bus: &B, boot: &Boot<B>, roster: Roster, superblock: Superblock) {
+pub fn start_group<B: MessageBus>(
+    bus: &B,
+    boot: &Boot<B>,
+    roster: ReplicaConfig,
+    superblock: Superblock,
+) {
     let group = make_group(bus, boot, roster, |jitter, context| {
         let rules = boot.rules.borrow().clone();
         Replica::start(roster, rules, superblock, jitter, context)
@@ -231,7 +244,7 @@ pub fn start_group<B: MessageBus>(bus: &B, boot: &Boot<B>, roster: Roster, super
 fn make_group<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
-    roster: Roster,
+    roster: ReplicaConfig,
     start: impl FnOnce(Rng, &mut Context<'_>) -> Replica,
 ) -> Group {
     let mut machine = Machine::new(roster.group, &boot.genesis, boot.retention);
@@ -255,16 +268,16 @@ fn host_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId, group: Group)
     boot.host.add(GroupHandle::new(group, mailbox, bus.clone()));
 }
 
-fn not_found<B: MessageBus>(bus: &B, group: GroupId, error: Unopenable) {
+fn report_superblock_error<B: MessageBus>(bus: &B, group: GroupId, error: SuperblockError) {
     let rule = match error {
-        Unopenable::NotFound => "the disk must have a superblock",
-        Unopenable::QuorumLost => "two superblock copies must agree",
+        SuperblockError::NotFound => "the disk must have a superblock",
+        SuperblockError::QuorumLost => "two superblock copies must agree",
     };
-    bus.note(group, Note::RuleBroken { rule, op: Op(0) });
+    bus.note(group, ProtocolEvent::RuleBroken { rule, op: Op(0) });
 }
 
-async fn boot_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId) -> Result<(), NotBooted> {
-    let roster = Roster {
+async fn boot_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId) -> Result<(), BootError> {
+    let roster = ReplicaConfig {
         group: id,
         ..boot.roster
     };
@@ -282,8 +295,8 @@ async fn boot_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId) -> Resu
 async fn read_disk<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
-    roster: Roster,
-) -> Result<(Recovered, [u32; COPIES as usize]), NotBooted> {
+    roster: ReplicaConfig,
+) -> Result<(Recovered, [u32; COPIES as usize]), BootError> {
     let group = roster.group;
     let copies = read_zone(bus, group, Zone::Superblock).await;
     let mut by_index: [Sector<Rc<Superblock>>; COPIES as usize] =
@@ -294,7 +307,7 @@ async fn read_disk<B: MessageBus>(
         }
     }
     let superblock = open_superblock(&by_index)?;
-    check_roster(bus, boot, &superblock, roster)?;
+    check_config(bus, boot, &superblock, roster)?;
     let journal_slots = boot.rules.borrow().knobs.journal_slots;
     let order = write_order(&by_index, &superblock);
     let prepares = read_zone(bus, group, Zone::Prepares).await;
@@ -312,8 +325,8 @@ async fn read_disk<B: MessageBus>(
         slots: journal_slots,
     };
     let rings = journal::recover_slots(&headers, &prepares, window);
-    heal_headers(bus, group, journal_slots, &rings.to_heal).await;
-    let damaged = unreadable(bus, boot, group, &rings).cloned();
+    rewrite_headers(bus, group, journal_slots, &rings.to_heal).await;
+    let damaged = unreadable_slots(bus, boot, group, &rings).cloned();
     let recovered = Recovered {
         superblock: superblock.as_ref().clone(),
         damaged: damaged.collect(),
@@ -324,17 +337,17 @@ async fn read_disk<B: MessageBus>(
 }
 
 /// Returns the WAL slots on which the replica must abstain, except those that a mutation ignores.
-fn unreadable<'a, B: MessageBus>(
+fn unreadable_slots<'a, B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
     group: GroupId,
-    rings: &'a Rings,
+    rings: &'a RecoveredWal,
 ) -> impl Iterator<Item = &'a DamagedSlot> {
     let mutations = boot.rules.borrow().mutations;
     let skips = move |mutation, applies: bool| {
         let is_mutated = applies && mutations.contains(mutation);
         if is_mutated {
-            bus.note(group, Note::Mutated { mutation });
+            bus.note(group, ProtocolEvent::Mutated { mutation });
         }
         is_mutated
     };
@@ -345,28 +358,28 @@ fn unreadable<'a, B: MessageBus>(
         .map_or(Op(0), |prepare| prepare.header.op);
     let slots = rings.unreadable.iter();
     slots
-        .filter(move |slot| !skips(Mutation::OneRingIsEnough, readable(slot.op)))
-        .filter(move |slot| !skips(Mutation::TornTailIsCut, slot.op > last))
+        .filter(move |slot| !skips(Mutation::IgnoreHeaderMismatch, readable(slot.op)))
+        .filter(move |slot| !skips(Mutation::TruncateUnreadableTail, slot.op > last))
 }
 
 /// Checks that the superblock matches the configuration that the replica was started with. This
 /// runs before anything else is read or written.
-fn check_roster<B: MessageBus>(
+fn check_config<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
     superblock: &Superblock,
-    started: Roster,
-) -> Result<(), NotBooted> {
-    if superblock.is_for(started) {
+    started: ReplicaConfig,
+) -> Result<(), BootError> {
+    if superblock.matches_config(started) {
         return Ok(());
     }
-    let mutation = Mutation::AnyRoster;
+    let mutation = Mutation::SkipClusterSizeCheck;
     if boot.rules.borrow().mutations.contains(mutation) {
-        bus.note(started.group, Note::Mutated { mutation });
+        bus.note(started.group, ProtocolEvent::Mutated { mutation });
         return Ok(());
     }
-    let disk = superblock.roster();
-    Err(NotBooted::OtherRoster { disk, started })
+    let disk = superblock.config();
+    Err(BootError::OtherRoster { disk, started })
 }
 
 /// Reads the snapshot that a checkpoint references. Returns `None` if there is none or it is
@@ -386,7 +399,7 @@ async fn read_snapshot<B: MessageBus>(
 
 /// Rewrites missing or corrupt redundant headers, because an entry counts as synced only if it is
 /// in both WAL rings.
-async fn heal_headers<B: MessageBus>(
+async fn rewrite_headers<B: MessageBus>(
     bus: &B,
     group: GroupId,
     journal_slots: u32,
@@ -417,6 +430,6 @@ async fn read_zone<B: MessageBus>(
 ) -> Vec<(u32, Sector<Block>)> {
     let addresses = bus.addresses(journal::zone(group, zone));
     let sectors = storage::read(bus, group, addresses.clone()).await;
-    let indexes = addresses.into_iter().map(journal::place);
+    let indexes = addresses.into_iter().map(journal::block_index);
     indexes.zip(sectors).collect()
 }

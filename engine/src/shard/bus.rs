@@ -8,7 +8,7 @@ use std::pin::Pin;
 use crate::ids::{GroupId, ShardId};
 use crate::journal::{Block, Sector};
 use crate::shard::task::TaskKind;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, MessageKind};
 
 /// A task that runs concurrently with a shard's event loop.
@@ -89,7 +89,7 @@ pub trait MessageBus: Clone + 'static {
     /// Notifies observers that a group has handled an input, so its state may have changed.
     fn changed(&self);
     /// Emits a protocol event.
-    fn note(&self, group: GroupId, note: Note);
+    fn note(&self, group: GroupId, note: ProtocolEvent);
     /// Notifies observers that a shard forwarded a message to another shard.
     fn hopped(&self);
     /// Like `hopped`, and also reports the destination shard and the message type.

@@ -14,11 +14,11 @@ use crate::journal::{self, Block, COPIES, Sector, Zone};
 use crate::machine::Machine;
 use crate::shard::bus::{MessageBus, Task};
 use crate::shard::mailbox::{Completion, Mailbox};
-use crate::shard::notes::Notes;
 use crate::shard::storage;
 use crate::shard::task::{TaskKind, borrowing, busy_waiting};
-use crate::vsr::events::host_note::Newcomer;
-use crate::vsr::events::note::Note;
+use crate::shard::volatile_offsets::VolatileOffsets;
+use crate::vsr::events::host::Allocation;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Effect, Input, Superblock};
 use crate::vsr::message::{Frame, Message, Prepare};
 use crate::vsr::mutation::Mutation;
@@ -31,7 +31,7 @@ pub struct Group {
     pub replica: Replica,
     pub machine: Machine,
     /// The consumer offsets that are kept outside the log.
-    pub(super) notes: Notes,
+    pub(super) volatile_offsets: VolatileOffsets,
     /// Whether the group has handled an input since the last call to `take_changed`.
     has_changed: bool,
     writes: Writes,
@@ -98,7 +98,7 @@ impl Leases {
 
     /// Returns whether any lease is outstanding.
     #[must_use]
-    pub fn are_out(&self) -> bool {
+    pub fn is_held(&self) -> bool {
         self.0.get() > 0
     }
 }
@@ -118,7 +118,7 @@ impl Group {
         Self {
             replica,
             machine,
-            notes: Notes::default(),
+            volatile_offsets: VolatileOffsets::default(),
             has_changed: true,
             writes: Writes::default(),
             superblock_order: [0, 1, 2, 3],
@@ -134,8 +134,8 @@ impl Group {
     }
 
     /// Builds a frame from this replica to a client.
-    pub(super) fn to_client(&self, client: ClientId, message: Message) -> Frame {
-        let roster = self.replica.roster();
+    pub(super) fn client_frame(&self, client: ClientId, message: Message) -> Frame {
+        let roster = self.replica.config();
         Frame {
             group: roster.group,
             from: Process::Replica(roster.replica),
@@ -153,7 +153,7 @@ impl Group {
     }
 
     /// Returns the ops whose WAL writes are queued or in flight, which a power loss could lose now.
-    pub fn unwritten(&self) -> impl Iterator<Item = Op> + '_ {
+    pub fn unsynced_ops(&self) -> impl Iterator<Item = Op> + '_ {
         let of = |prepare: &Rc<Prepare>| prepare.header.op;
         let slots = self.writes.slots.values();
         let in_flight = slots.flat_map(move |it| [Some(it.op), it.next.as_ref().map(of)]);
@@ -175,7 +175,7 @@ impl<B: MessageBus> GroupHandle<B> {
     /// Creates a handle and performs the group's startup effects.
     #[must_use]
     pub fn new(group: Rc<RefCell<Group>>, mailbox: Rc<Mailbox>, bus: B) -> Self {
-        let id = group.borrow().replica.roster().group;
+        let id = group.borrow().replica.config().group;
         let handle = Self {
             id,
             group,
@@ -185,7 +185,7 @@ impl<B: MessageBus> GroupHandle<B> {
             writers: Leases::default(),
         };
         handle.bus.changed();
-        handle.perform();
+        handle.perform_effects();
         handle
     }
 
@@ -204,7 +204,7 @@ impl<B: MessageBus> GroupHandle<B> {
     /// Returns whether a task holds a lease on the group.
     #[must_use]
     pub fn is_held(&self) -> bool {
-        self.leases.are_out()
+        self.leases.is_held()
     }
 
     /// Returns the leases of the tasks that write to the group's storage. They may outlive the
@@ -247,7 +247,7 @@ impl<B: MessageBus> GroupHandle<B> {
                 return false;
             }
         }
-        self.perform();
+        self.perform_effects();
         true
     }
 
@@ -295,13 +295,13 @@ impl<B: MessageBus> GroupHandle<B> {
         }
     }
 
-    fn perform(&self) {
+    fn perform_effects(&self) {
         let (mut effects, incarnation, roster) = {
             let group = &mut *self.group.borrow_mut();
             (
                 std::mem::take(&mut group.effects),
                 group.replica.incarnation(),
-                group.replica.roster(),
+                group.replica.config(),
             )
         };
         let sender = Sender {
@@ -311,13 +311,13 @@ impl<B: MessageBus> GroupHandle<B> {
             incarnation,
         };
         for effect in effects.drain(..) {
-            self.perform_one(effect, sender);
+            self.perform_effect(effect, sender);
         }
         // Reuses the emptied buffer, so that handling an input does not allocate.
         self.group.borrow_mut().effects = effects;
     }
 
-    fn perform_one(&self, effect: Effect, sender: Sender) {
+    fn perform_effect(&self, effect: Effect, sender: Sender) {
         match effect {
             Effect::Note(note) => self.bus.note(self.id, note),
             Effect::SendReplica { to, view, message } => {
@@ -340,7 +340,7 @@ impl<B: MessageBus> GroupHandle<B> {
                 through,
                 entries,
                 checkpoint,
-            } => self.serve(sender, to, (from, through, checkpoint), entries),
+            } => self.serve_prepares(sender, to, (from, through, checkpoint), entries),
         }
     }
 
@@ -390,7 +390,7 @@ impl<B: MessageBus> GroupHandle<B> {
         let mutations = self.group.borrow().replica.mutations();
         let mutation = Mutation::BusyWait;
         if mutations.contains(mutation) {
-            self.bus.note(self.id, Note::Mutated { mutation });
+            self.bus.note(self.id, ProtocolEvent::Mutated { mutation });
             task = busy_waiting(task);
         }
         if mutations.contains(Mutation::BorrowAcrossAwait) {
@@ -410,9 +410,9 @@ impl<B: MessageBus> GroupHandle<B> {
         let task = Box::pin(async move {
             let (op, checksum) = (snapshot.op(), snapshot.checksum);
             let address = journal::address(group, Zone::Snapshots, area);
-            let allocation = Newcomer::Snapshot { op };
+            let allocation = Allocation::Snapshot { op };
             let is_needed = || hosted.strong_count() > 0;
-            if !storage::make_room(&bus, group, address..address + 1, allocation, is_needed).await {
+            if !storage::allocate(&bus, group, address..address + 1, allocation, is_needed).await {
                 return;
             }
             bus.write(address, Block::Snapshot(snapshot)).await;
@@ -430,7 +430,7 @@ impl<B: MessageBus> GroupHandle<B> {
     /// Writes the superblock copies in two halves, with an fsync after each. Two copies then still
     /// agree if a crash tears the write.
     fn write_superblock(&self, superblock: Rc<Superblock>) {
-        let mutation = Mutation::SuperblockAtOnce;
+        let mutation = Mutation::OverwriteAllSuperblockCopies;
         let (order, is_at_once) = {
             let group = &mut *self.group.borrow_mut();
             group.writes.superblocks += 1;
@@ -438,7 +438,7 @@ impl<B: MessageBus> GroupHandle<B> {
             (group.superblock_order, mutations.contains(mutation))
         };
         if is_at_once {
-            self.bus.note(self.id, Note::Mutated { mutation });
+            self.bus.note(self.id, ProtocolEvent::Mutated { mutation });
         }
         let written_together = if is_at_once {
             order.len()
@@ -468,7 +468,7 @@ impl<B: MessageBus> GroupHandle<B> {
 
     /// Reads the requested prepares from the WAL, sends those that are still intact, and ends with
     /// a RepairDone.
-    fn serve(
+    fn serve_prepares(
         &self,
         sender: Sender,
         to: ReplicaId,

@@ -2,21 +2,24 @@
 
 use crate::frame::{PACKET_STRIDE, frame, packets};
 use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0, GroupId, Process, ReplicaId, Tick, View};
-use crate::run::Session;
-use crate::scenario::{Awaited, Baseline};
+use crate::run::Simulation;
+use crate::scenario::{Baseline, GroupCondition};
 use crate::sim::Outcome;
-use crate::testing::{ask, assert_converges, converged, hashes, picked, played, refusals, session};
-use crate::trace::{EventKind, Fate};
+use crate::testing::{
+    assert_converges, filter_map_events, hashes, inspect_replica, rejection_reasons, simulate,
+    simulate_to_convergence, simulation_from_url,
+};
+use crate::trace::{EventKind, PacketOutcome};
 use crate::vsr::Replica;
-use crate::vsr::events::host_note::HostNote;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::host::HostEvent;
+use crate::vsr::events::protocol::ProtocolEvent;
 
-fn view_of(session: &Session, replica: u8, group: GroupId) -> View {
-    ask(session, ReplicaId(replica), group, Replica::view)
+fn view_of(session: &Simulation, replica: u8, group: GroupId) -> View {
+    inspect_replica(session, ReplicaId(replica), group, Replica::view)
 }
 
-fn until(session: &mut Session, condition: &str, ticks: u32) {
-    let awaited = Awaited::from_text(condition).unwrap();
+fn advance_until(session: &mut Simulation, condition: &str, ticks: u32) {
+    let awaited = GroupCondition::from_text(condition).unwrap();
     assert!(session.advance_until(&awaited, ticks), "{condition}");
 }
 
@@ -28,11 +31,11 @@ fn all_groups_converge_under_heavy_faults() {
             "v=1&seed={seed}&clients=3&partitions=3&faults=heavy&load=1&crash=0.005&restart=0.02\
              &crash-primary=yes&rot=0.001&tear=0.5"
         );
-        let session = converged(&link, 3_000);
+        let session = simulate_to_convergence(&link, 3_000);
         let record = session.simulator().world().record.borrow();
         for (index, &group) in session.simulator().group_ids().iter().enumerate() {
-            replies[index] += record.tally(group).replies;
-            views[index] += record.tally(group).views_started;
+            replies[index] += record.group_counters(group).replies;
+            views[index] += record.group_counters(group).views_started;
         }
     }
     assert!(replies[1..].iter().all(|&count| count > 20), "{replies:?}");
@@ -42,23 +45,27 @@ fn all_groups_converge_under_heavy_faults() {
 #[test]
 fn random_disk_faults_hit_every_partition_and_name_its_group() {
     let link = "v=1&seed=2&clients=3&partitions=2&load=1&rot=0.1&misdirect=0.1";
-    let session = played(link, 1_000);
-    let hits = picked(&session, |event| match &event.kind {
+    let session = simulate(link, 1_000);
+    let hits = filter_map_events(&session, |event| match &event.kind {
         EventKind::Acted(act) => Some(act.action.group.is_some()),
         _ => None,
     });
     let of_second = hits.iter().filter(|&&is_of_second| is_of_second).count();
     let of_first = hits.len() - of_second;
     assert!(of_first > 5 && of_second > 5, "{of_first} {of_second}");
-    assert!(refusals(&session).is_empty(), "{:?}", refusals(&session));
+    assert!(
+        rejection_reasons(&session).is_empty(),
+        "{:?}",
+        rejection_reasons(&session)
+    );
 }
 
 #[test]
 fn writes_lost_to_an_ignored_fsync_are_excused_in_the_affected_group() {
     // Only the second topic partition is written to while the disk ignores fsync.
     let writes = "1.warm.2.g1_when-r1-commit-3.g1.lie.1_a1.warm.4.g1_a1.crash.1_a50.restart.1";
-    let session = played(&format!("v=1&load=0&partitions=2&do={writes}"), 3_000);
-    assert_eq!(session.simulator().story_done(), 5);
+    let session = simulate(&format!("v=1&load=0&partitions=2&do={writes}"), 3_000);
+    assert_eq!(session.simulator().story_actions_done(), 5);
     assert!(session.totals().disk_faults > 0);
     let violations = session.violations();
     assert!(violations.is_empty(), "{violations:?}");
@@ -71,7 +78,7 @@ fn dropping_one_groups_heartbeats_changes_only_its_view() {
         ("g0", GROUP_PARTITION_0, GROUP_METADATA),
     ] {
         let link = format!("v=1&load=0&act=10.filter.0to12.Commit.{name}");
-        let session = played(&link, 2_000);
+        let session = simulate(&link, 2_000);
         for replica in 1..3 {
             assert!(view_of(&session, replica, moved) > View(0), "{name}");
             assert_eq!(view_of(&session, replica, still), View(0), "{name}");
@@ -82,32 +89,34 @@ fn dropping_one_groups_heartbeats_changes_only_its_view() {
 #[test]
 fn script_conditions_are_evaluated_in_the_named_group() {
     let story = "do=10.filter.0to12.Commit.meta_when-new-view.meta.crash.0_a0.expect-view-0.0";
-    let mut session = session(&format!("v=1&load=0&{story}"));
-    until(&mut session, "r1-normal-v1.meta", 3_000);
+    let mut session = simulation_from_url(&format!("v=1&load=0&{story}"));
+    advance_until(&mut session, "r1-normal-v1.meta", 3_000);
     assert_eq!(view_of(&session, 1, GROUP_PARTITION_0), View(0));
     session.advance_ticks(5);
-    assert_eq!(session.simulator().story_done(), 3);
-    until(&mut session, "r1-primary-v1", 3_000);
+    assert_eq!(session.simulator().story_actions_done(), 3);
+    advance_until(&mut session, "r1-primary-v1", 3_000);
 }
 
 #[test]
 fn first_scripted_write_opens_a_session_and_unknown_groups_are_refused() {
-    let mut session =
-        session("v=1&load=0&partitions=2&act=5.write.c0.g1_6.write.c0.g1_9.write.c0.g2");
-    until(&mut session, "replied-c0-1.g1", 400);
-    let refused = refusals(&session);
+    let mut session = simulation_from_url(
+        "v=1&load=0&partitions=2&act=5.write.c0.g1_6.write.c0.g1_9.write.c0.g2",
+    );
+    advance_until(&mut session, "replied-c0-1.g1", 400);
+    let refused = rejection_reasons(&session);
     assert!(refused[0].contains("has no session yet"), "{refused:?}");
     assert_eq!(refused[1], "group g2 does not exist at this tick");
     assert_eq!(session.totals().replies, 1);
     let record = session.simulator().world().record.borrow();
-    assert_eq!(record.tally(GroupId(2)).replies, 1);
-    assert_eq!(record.tally(GROUP_PARTITION_0).replies, 0);
+    assert_eq!(record.group_counters(GroupId(2)).replies, 1);
+    assert_eq!(record.group_counters(GROUP_PARTITION_0).replies, 0);
 }
 
 #[test]
 fn replica_survives_a_crash_between_booting_two_groups() {
-    let mut session = session("v=1&partitions=4&load=0.2&act=300.crash.1_400.restart.1");
-    let booted = |session: &Session| {
+    let mut session =
+        simulation_from_url("v=1&partitions=4&load=0.2&act=300.crash.1_400.restart.1");
+    let booted = |session: &Simulation| {
         let groups = session.simulator().group_ids().iter();
         let hosted =
             groups.filter(|&&group| session.simulator().group(ReplicaId(1), group).is_some());
@@ -120,7 +129,7 @@ fn replica_survives_a_crash_between_booting_two_groups() {
     assert_eq!(booted(&session), 1, "metadata, and no partition yet");
     session.act("crash.1").unwrap();
     session.advance_ticks(50);
-    let incarnations = |session: &Session| {
+    let incarnations = |session: &Simulation| {
         let groups = session.simulator().group_ids().iter();
         let superblocks =
             groups.map(|&group| session.simulator().superblock_of(ReplicaId(1), group));
@@ -143,7 +152,7 @@ fn replica_survives_a_crash_between_booting_two_groups() {
 fn metadata_boots_first_and_messages_queue_until_their_group_boots() {
     let timers = "heartbeat=1&heartbeat-wait=300&delay-min=1&delay-mean=2";
     let link = format!("v=1&partitions=3&load=0.2&{timers}&act=200.crash.2_300.restart.2");
-    let session = played(&link, 400);
+    let session = simulate(&link, 400);
     let record = session.simulator().world().record.borrow();
     let (mut booted, mut waited) = (Vec::new(), 0);
     for event in record
@@ -155,13 +164,13 @@ fn metadata_boots_first_and_messages_queue_until_their_group_boots() {
         match &event.kind {
             EventKind::Noted {
                 group,
-                note: Note::Booted { .. },
+                note: ProtocolEvent::Booted { .. },
                 ..
             } => booted.push(group.0),
             EventKind::Noted {
                 replica: ReplicaId(2),
                 group,
-                note: Note::Hosting(HostNote::Parked { .. }),
+                note: ProtocolEvent::Hosting(HostEvent::Parked { .. }),
             } => {
                 assert!(!booted.contains(&group.0), "{event:?}");
                 waited += 1;
@@ -172,9 +181,9 @@ fn metadata_boots_first_and_messages_queue_until_their_group_boots() {
                 ..
             } => {
                 let expected = if booted.is_empty() {
-                    Fate::TargetDown
+                    PacketOutcome::TargetDown
                 } else {
-                    Fate::Delivered
+                    PacketOutcome::Delivered
                 };
                 assert_eq!(*fate, expected, "{event:?}");
             }
@@ -189,40 +198,40 @@ fn metadata_boots_first_and_messages_queue_until_their_group_boots() {
 
 #[test]
 fn quiesce_phase_waits_for_every_group() {
-    let mut session = session("v=1&load=0&act=10.filter.0to12.Commit.meta");
-    until(&mut session, "r1-view-change.meta", 3_000);
+    let mut session = simulation_from_url("v=1&load=0&act=10.filter.0to12.Commit.meta");
+    advance_until(&mut session, "r1-view-change.meta", 3_000);
     session.act("settle").unwrap();
     session.advance_ticks(1);
-    let settling = session.simulator().settling().unwrap();
+    let settling = session.simulator().quiesce_state().unwrap();
     assert!(settling.outcome.is_none(), "{:?}", settling.outcome);
     session.settle();
-    let leader = Awaited::from_text("primary.meta").unwrap();
+    let leader = GroupCondition::from_text("primary.meta").unwrap();
     assert!(leader.holds(session.simulator(), &Baseline::default()));
     assert_eq!(
-        session.simulator().settling().unwrap().outcome,
+        session.simulator().quiesce_state().unwrap().outcome,
         Some(Outcome::Converged)
     );
 }
 
 #[test]
 fn replies_of_every_partition_are_audited() {
-    let session = played("v=1&clients=2&partitions=3&load=1", 500);
+    let session = simulate("v=1&clients=2&partitions=3&load=1", 500);
     let record = session.simulator().world().record.borrow();
     for &group in &session.simulator().group_ids()[1..] {
-        let auditor = record.auditors.of(group).unwrap();
+        let auditor = record.auditors.get(group).unwrap();
         // The auditor also compares the replies to registrations.
         assert!(
-            auditor.answers_compared() > record.tally(group).replies,
+            auditor.replies_checked() > record.group_counters(group).replies,
             "{group}"
         );
-        assert!(record.tally(group).replies > 5, "{group}");
+        assert!(record.group_counters(group).replies > 5, "{group}");
     }
 }
 
 #[test]
 fn selecting_a_group_changes_the_display_but_not_the_run_hash() {
     let link = "v=1&partitions=2&load=0.5";
-    let (mut watched, mut other) = (session(link), session(link));
+    let (mut watched, mut other) = (simulation_from_url(link), simulation_from_url(link));
     watched.select_group("meta").unwrap();
     for _ in 0..300 {
         watched.advance_ticks(1);
@@ -252,7 +261,7 @@ fn selecting_a_group_changes_the_display_but_not_the_run_hash() {
 
 #[test]
 fn last_field_of_a_displayed_packet_is_its_group() {
-    let session = played("v=1&partitions=2&load=0", 52);
+    let session = simulate("v=1&partitions=2&load=0", 52);
     let packets = packets(&session);
     let mut groups: Vec<u32> = packets
         .chunks(PACKET_STRIDE)

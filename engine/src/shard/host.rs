@@ -26,21 +26,21 @@ pub struct Host<B: MessageBus> {
     /// Sorted by id. A vector suffices, because groups are few and lookups are frequent.
     groups: RefCell<Vec<Rc<GroupHandle<B>>>>,
     /// The groups that are being read from disk or formatted.
-    coming: RefCell<VecSet<GroupId>>,
+    opening: RefCell<VecSet<GroupId>>,
     /// The groups that have data on disk, whether or not they are hosted.
-    stored: RefCell<VecMap<GroupId, Stored>>,
+    stored: RefCell<VecMap<GroupId, StoredGroup>>,
     changes: Cell<u64>,
     catalogue: RefCell<Option<Rc<Catalogue>>>,
 }
 
 /// Tracks when a group's disk space can be freed.
 #[derive(Default)]
-struct Stored {
+struct StoredGroup {
     /// The tasks that are writing to the group's storage.
     writers: Leases,
     /// The op of the first catalogue that no longer listed the group. The deletion is at or before
     /// this op.
-    gone_by: Option<Op>,
+    deleted_by: Option<Op>,
 }
 
 /// The topic partitions that exist after a given op of the metadata group.
@@ -55,8 +55,8 @@ pub struct Catalogue {
 impl Catalogue {
     /// Returns whether the group was created at or before `self.op` and has since been deleted.
     #[must_use]
-    pub fn is_gone(&self, id: GroupId) -> bool {
-        id != GROUP_METADATA && !self.alive.contains_key(&id) && id.made_by() <= self.op
+    pub fn is_deleted(&self, id: GroupId) -> bool {
+        id != GROUP_METADATA && !self.alive.contains_key(&id) && id.created_by() <= self.op
     }
 }
 
@@ -68,7 +68,7 @@ impl<B: MessageBus> Default for Host<B> {
     fn default() -> Self {
         Self {
             groups: RefCell::default(),
-            coming: RefCell::default(),
+            opening: RefCell::default(),
             stored: RefCell::default(),
             changes: Cell::new(0),
             catalogue: RefCell::default(),
@@ -90,25 +90,25 @@ impl<B: MessageBus> Host<B> {
     }
 
     /// Records the groups that were found on disk at boot, whether or not they can be opened.
-    pub fn found(&self, groups: &[GroupId]) {
+    pub fn record_found_on_disk(&self, groups: &[GroupId]) {
         let mut stored = self.stored.borrow_mut();
         for &id in groups {
-            stored.insert(id, Stored::default());
+            stored.insert(id, StoredGroup::default());
         }
     }
 
     /// Marks a group as being opened. Returns false if it is already hosted, another task is
     /// opening it, or it was deleted. A deleted group must not be served again just because its
     /// data is still on disk.
-    pub fn begin(&self, id: GroupId) -> bool {
-        let is_gone = self.catalogue().is_some_and(|known| known.is_gone(id));
-        !is_gone && !self.hosts(id) && self.coming.borrow_mut().insert(id)
+    pub fn begin_open(&self, id: GroupId) -> bool {
+        let is_gone = self.catalogue().is_some_and(|known| known.is_deleted(id));
+        !is_gone && !self.hosts(id) && self.opening.borrow_mut().insert(id)
     }
 
     /// Marks the opening of a group as finished. This counts as a change even if the group is not
     /// hosted, so that a shard whose own attempt was refused meanwhile tries again.
-    pub fn end(&self, id: GroupId) {
-        self.coming.borrow_mut().remove(&id);
+    pub fn finish_open(&self, id: GroupId) {
+        self.opening.borrow_mut().remove(&id);
         self.changes.set(self.changes.get() + 1);
     }
 
@@ -133,21 +133,21 @@ impl<B: MessageBus> Host<B> {
     /// Removes and returns the deleted groups whose disk space can be freed, given the metadata
     /// group's durable `checkpoint`. The flag is true if further groups qualify but are still in
     /// use.
-    pub fn take_free(&self, checkpoint: Op) -> (Vec<GroupId>, bool) {
+    pub fn take_reclaimable(&self, checkpoint: Op) -> (Vec<GroupId>, bool) {
         let Some(catalogue) = self.catalogue() else {
             return (Vec::new(), false);
         };
         let mut has_pending = false;
         let mut free = Vec::new();
         self.stored.borrow_mut().retain(|&id, stored| {
-            if !catalogue.is_gone(id) {
+            if !catalogue.is_deleted(id) {
                 return true;
             }
-            if checkpoint < *stored.gone_by.get_or_insert(catalogue.op) {
+            if checkpoint < *stored.deleted_by.get_or_insert(catalogue.op) {
                 return true;
             }
-            let is_used = self.hosts(id) || self.coming.borrow().contains(&id);
-            if is_used || stored.writers.are_out() {
+            let is_used = self.hosts(id) || self.opening.borrow().contains(&id);
+            if is_used || stored.writers.is_held() {
                 has_pending = true;
                 return true;
             }
@@ -176,7 +176,11 @@ impl<B: MessageBus> Host<B> {
     }
 
     /// Calls `inspect` on the group if it is hosted.
-    pub fn look_at<T>(&self, id: GroupId, inspect: impl FnOnce(&GroupHandle<B>) -> T) -> Option<T> {
+    pub fn with_group<T>(
+        &self,
+        id: GroupId,
+        inspect: impl FnOnce(&GroupHandle<B>) -> T,
+    ) -> Option<T> {
         let groups = self.groups.borrow();
         let found = groups.iter().find(|group| group.id() == id);
         found.map(|group| inspect(group))

@@ -2,21 +2,24 @@
 //! late it learns of it, and a deleted group never returns.
 
 use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId};
-use crate::run::{Session, VerdictKind};
-use crate::testing::{ask, assert_converges, converged, ended, hosting, played, session};
+use crate::run::{Simulation, VerdictKind};
+use crate::testing::{
+    assert_converges, hosting_events, inspect_replica, simulate, simulate_and_quiesce,
+    simulate_to_convergence, simulation_from_url,
+};
 use crate::vsr::Replica;
-use crate::vsr::events::host_note::HostNote;
+use crate::vsr::events::host::HostEvent;
 
 #[test]
 fn cluster_converges_while_partitions_are_created_and_deleted() {
     let (mut created, mut removed) = (0, 0);
     for seed in 0..4 {
         let link = format!("v=1&seed={seed}&clients=2&plane=metadata&load=0.2");
-        let mut session = played(&link, 4_000);
-        let notes = hosting(&session);
+        let mut session = simulate(&link, 4_000);
+        let notes = hosting_events(&session);
         let of = |wanted| notes.iter().filter(|(_, _, note)| *note == wanted).count();
-        created += of(HostNote::Founded);
-        removed += of(HostNote::Removed);
+        created += of(HostEvent::Created);
+        removed += of(HostEvent::Removed);
         assert_converges(&mut session);
         // A replica that the quiesce phase did not wait for may learn of the last group a little
         // later.
@@ -41,25 +44,25 @@ fn mixed_metadata_and_partition_workload_converges_under_heavy_faults() {
             "v=1&seed={seed}&clients=3&plane=mixed&faults=heavy&load=0.5&crash=0.005&restart=0.02\
              &crash-primary=yes&tear=0.5"
         );
-        converged(&link, 4_000);
+        simulate_to_convergence(&link, 4_000);
     }
 }
 
 #[test]
 fn a_replica_that_learns_late_of_a_group_starts_it_in_view_0() {
     // R2 is partitioned while the group is created and goes through a view change.
-    let mut session = session(
+    let mut session = simulation_from_url(
         "v=1&seed=3&plane=metadata&load=0&act=100.cut.2-01_120.create.c0_400.write.c0.g1\
          _500.cut.0-1_501.join.01-2_520.cut.0-12_2500.heal",
     );
     session.advance_ticks(500);
     let group = session.simulator().group_ids()[2];
-    assert!(group.made_by() > Op(0));
+    assert!(group.created_by() > Op(0));
     assert!(session.simulator().group(ReplicaId(2), group).is_none());
     session.advance_ticks(6_000);
-    let created = hosting(&session);
+    let created = hosting_events(&session);
     let late = created.iter().find(|(replica, of, note)| {
-        (*replica, *of) == (ReplicaId(2), group) && *note == HostNote::Founded
+        (*replica, *of) == (ReplicaId(2), group) && *note == HostEvent::Created
     });
     assert!(late.is_some(), "{created:?}");
     assert_converges(&mut session);
@@ -71,30 +74,30 @@ fn messages_for_a_group_not_yet_created_are_queued() {
     // arrive.
     let link = "v=1&seed=5&plane=metadata&load=0&act=50.filter.01to2.Prepare-Commit.meta\
                 _60.create.c0_200.write.c0.g1_260.filter.01to2.none.meta";
-    let session = played(link, 1_500);
+    let session = simulate(link, 1_500);
     let group = session.simulator().group_ids()[2];
     assert_served_from_parked(&session, ReplicaId(2), group);
 }
 
 /// Asserts that replica `at` queued messages for the group before it created the group, and has
 /// since executed ops in it.
-pub(super) fn assert_served_from_parked(session: &Session, at: ReplicaId, group: GroupId) {
-    let notes = hosting(session).into_iter();
-    let events: Vec<HostNote> = notes
+pub(super) fn assert_served_from_parked(session: &Simulation, at: ReplicaId, group: GroupId) {
+    let notes = hosting_events(session).into_iter();
+    let events: Vec<HostEvent> = notes
         .filter(|&(replica, of, _)| (replica, of) == (at, group))
         .map(|(_, _, note)| note)
         .collect();
     let parked = events
         .iter()
-        .position(|note| matches!(note, HostNote::Parked { .. }));
-    let created = events.iter().position(|note| *note == HostNote::Founded);
+        .position(|note| matches!(note, HostEvent::Parked { .. }));
+    let created = events.iter().position(|note| *note == HostEvent::Created);
     assert!(parked.is_some() && parked < created, "{events:?}");
-    assert!(ask(session, at, group, Replica::commit_min) > Op(0));
+    assert!(inspect_replica(session, at, group, Replica::commit_min) > Op(0));
 }
 
 #[test]
 fn deleted_group_stays_deleted_after_power_loss() {
-    let mut session = session(
+    let mut session = simulation_from_url(
         "v=1&seed=9&plane=metadata&load=0&act=60.create.c0_300.write.c0.g1_500.delete.c0\
          _800.crash.0_800.crash.1_800.crash.2_900.restart.0_900.restart.1_900.restart.2",
     );
@@ -111,8 +114,8 @@ fn deleted_group_stays_deleted_after_power_loss() {
 
 #[test]
 fn leased_group_cannot_be_removed() {
-    let session = session("v=1&seed=1&load=0");
-    let host = session.simulator().places()[0].host();
+    let session = simulation_from_url("v=1&seed=1&load=0");
+    let host = session.simulator().nodes()[0].host();
     let handle = host.get(GroupId(1)).unwrap();
     let lease = handle.lease();
     assert!(
@@ -132,7 +135,7 @@ fn stall_is_expected_when_wipes_destroy_the_metadata_that_created_a_group() {
     let mut excused = 0;
     for seed in 0..12 {
         let link = format!("v=1&seed={seed}&clients=2&plane=metadata&load=0.2&act={script}");
-        let verdict = ended(&link, 3_000).verdict();
+        let verdict = simulate_and_quiesce(&link, 3_000).verdict();
         let has_passed = matches!(verdict.kind, VerdictKind::Converged | VerdictKind::Excused);
         assert!(has_passed, "{seed}: {}", verdict.text);
         excused += u32::from(verdict.text.contains("is down, because"));

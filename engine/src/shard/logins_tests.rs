@@ -3,10 +3,10 @@
 
 use crate::ids::{ClientId, GROUP_METADATA, GroupId, ReplicaId, Tick};
 use crate::machine::metadata::{Catalogue, Command};
-use crate::run::Session;
-use crate::testing::{assert_converges, hashes, notes, played};
+use crate::run::Simulation;
+use crate::testing::{assert_converges, hashes, recorded_protocol_events, simulate};
 use crate::trace::EventKind;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::login::LoginRefusal;
 use crate::vsr::message::{Message, Operation, Rejection};
 
@@ -15,7 +15,7 @@ type Messages = (GroupId, Vec<Vec<u8>>);
 
 /// Returns the final metadata and every topic partition's messages. Packet loss, logins and retries
 /// must not affect them.
-fn meaning(session: &Session) -> (Catalogue, Vec<Messages>) {
+fn final_state(session: &Simulation) -> (Catalogue, Vec<Messages>) {
     let simulator = session.simulator();
     let group = |id| simulator.group(ReplicaId(0), id).unwrap();
     let metadata = group(GROUP_METADATA);
@@ -37,9 +37,9 @@ fn final_state_is_the_same_with_and_without_logins() {
                 _350.write.c0.g2_500.create.c0_900.write.c0.g0_1100.write.c0.g1_1200.crash.0\
                 _1300.restart.0_3000.write.c0.g3";
     let ends = [0, 1].map(|shell| {
-        let mut session = played(&format!("{link}&shell={shell}"), 4_500);
+        let mut session = simulate(&format!("{link}&shell={shell}"), 4_500);
         assert_eq!(session.totals().logins > 0, shell == 1);
-        let end = meaning(&session);
+        let end = final_state(&session);
         assert_converges(&mut session);
         end
     });
@@ -57,7 +57,7 @@ fn runs_with_logins_shards_and_crashes_converge_deterministically() {
              &restart=0.02&crash-primary=yes&tear=0.5&partitions=2&shards={}",
             1 + seed % 4
         );
-        let (mut one, other) = (played(&link, 3_000), played(&link, 3_000));
+        let (mut one, other) = (simulate(&link, 3_000), simulate(&link, 3_000));
         assert_eq!(hashes(&one), hashes(&other), "{link}");
         let totals = one.totals();
         assert_eq!(totals, other.totals(), "{link}");
@@ -76,7 +76,7 @@ fn every_login_refusal_occurs_and_logins_are_audited() {
         let link = format!(
             "v=1&seed={seed}&shell=1&clients=8&load=1&plane=metadata&crash=0.001&restart=0.02"
         );
-        let mut session = played(&link, 10_000);
+        let mut session = simulate(&link, 10_000);
         assert_converges(&mut session);
         let totals = session.totals();
         for (sum, count) in refused.iter_mut().zip(totals.logins_refused) {
@@ -89,12 +89,12 @@ fn every_login_refusal_occurs_and_logins_are_audited() {
             .record
             .borrow()
             .auditors
-            .logins_judged();
+            .logins_checked();
         of_others += totals.sessions_of_others;
     }
     let missing: Vec<LoginRefusal> = LoginRefusal::ALL
         .into_iter()
-        .filter(|refusal| refused[refusal.place()] == 0)
+        .filter(|refusal| refused[refusal.index()] == 0)
         .collect();
     assert_eq!(missing, [], "{refused:?}");
     assert!(judged * 10 > logins * 9, "{judged} of {logins}");
@@ -102,10 +102,12 @@ fn every_login_refusal_occurs_and_logins_are_audited() {
 }
 
 /// Returns the requests that replica `by` rejected, in order, as (tick, client, reason).
-fn turned_away(session: &Session, by: ReplicaId) -> Vec<(Tick, ClientId, Rejection)> {
-    let notes = notes(session).into_iter().filter(|it| it.replica == by);
+fn rejections(session: &Simulation, by: ReplicaId) -> Vec<(Tick, ClientId, Rejection)> {
+    let notes = recorded_protocol_events(session)
+        .into_iter()
+        .filter(|it| it.replica == by);
     let rejected = notes.filter_map(|it| match it.note {
-        Note::RequestRejected {
+        ProtocolEvent::RequestRejected {
             client, rejection, ..
         } => Some((it.tick, client, rejection)),
         _ => None,
@@ -117,8 +119,8 @@ fn turned_away(session: &Session, by: ReplicaId) -> Vec<(Tick, ClientId, Rejecti
 fn restart_logs_out_all_clients() {
     let link = "v=1&seed=3&shell=1&load=0&replicas=1&act=50.write.c0_300.write.c0_500.crash.0\
                 _520.restart.0_900.write.c0_1200.write.c0";
-    let mut session = played(link, 2_000);
-    let rejected = turned_away(&session, ReplicaId(0));
+    let mut session = simulate(link, 2_000);
+    let rejected = rejections(&session, ReplicaId(0));
     let reasons: Vec<Rejection> = rejected.iter().map(|it| it.2).collect();
     assert_eq!(reasons, [Rejection::NotLoggedIn; 2]);
     assert!(
@@ -132,7 +134,7 @@ fn restart_logs_out_all_clients() {
 #[test]
 fn log_records_session_owners_but_no_plaintext_password() {
     let link = "v=1&seed=2&shell=1&clients=4&load=1&plane=metadata";
-    let session = played(link, 3_000);
+    let session = simulate(link, 3_000);
     let record = session.simulator().world().record.borrow();
     let (mut openers, mut sent, mut logged) = (Vec::new(), Vec::new(), Vec::new());
     let keep_password = |passwords: &mut Vec<Vec<u8>>, body: &[u8]| {
@@ -148,13 +150,13 @@ fn log_records_session_owners_but_no_plaintext_password() {
                 }
             }
             EventKind::Noted {
-                note: Note::Executed { prepare, .. },
+                note: ProtocolEvent::Executed { prepare, .. },
                 ..
             } if prepare.header.operation == Operation::Register => {
                 openers.push(u32::from_le_bytes(prepare.body[..].try_into().unwrap()));
             }
             EventKind::Noted {
-                note: Note::Executed { prepare, .. },
+                note: ProtocolEvent::Executed { prepare, .. },
                 ..
             } => keep_password(&mut logged, &prepare.body),
             _ => {}

@@ -66,7 +66,7 @@ pub enum Item {
 
 /// The capacities of a shard's message queues.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Room {
+pub struct MailboxCapacity {
     /// The maximum number of queued messages from the network.
     pub inbox_frames: usize,
     /// The maximum number of queued messages from other shards.
@@ -76,31 +76,31 @@ pub struct Room {
 /// The input queues of one shard. Every successful push wakes the shard's event loop.
 #[derive(Debug)]
 pub struct Mailbox {
-    frames: Lane,
+    frames: FrameQueue,
     /// The channel from the other shards.
-    forwarded: Lane,
+    forwarded: FrameQueue,
     completions: RefCell<VecDeque<Completion>>,
     /// Set when the hosted groups or the catalogue have changed.
-    has_news: Cell<bool>,
+    groups_changed: Cell<bool>,
     waker: RefCell<Option<Waker>>,
-    room: Room,
+    capacity: MailboxCapacity,
 }
 
 /// A bounded FIFO queue of messages that records its peak length.
 #[derive(Debug, Default)]
-struct Lane {
+struct FrameQueue {
     frames: RefCell<VecDeque<Frame>>,
-    high: Cell<usize>,
+    peak_len: Cell<usize>,
 }
 
-impl Lane {
+impl FrameQueue {
     fn push(&self, frame: Frame, frames_max: usize) -> bool {
         let mut frames = self.frames.borrow_mut();
         if frames.len() >= frames_max {
             return false;
         }
         frames.push_back(frame);
-        self.high.set(self.high.get().max(frames.len()));
+        self.peak_len.set(self.peak_len.get().max(frames.len()));
         true
     }
 
@@ -115,26 +115,26 @@ impl Lane {
 
 impl Mailbox {
     #[must_use]
-    pub fn new(room: Room) -> Self {
+    pub fn new(room: MailboxCapacity) -> Self {
         Self {
-            frames: Lane::default(),
-            forwarded: Lane::default(),
+            frames: FrameQueue::default(),
+            forwarded: FrameQueue::default(),
             completions: RefCell::default(),
-            has_news: Cell::new(false),
+            groups_changed: Cell::new(false),
             waker: RefCell::default(),
-            room,
+            capacity: room,
         }
     }
 
     #[must_use]
-    pub fn room(&self) -> Room {
-        self.room
+    pub fn capacity(&self) -> MailboxCapacity {
+        self.capacity
     }
 
     /// Queues a message from the network. Returns false, dropping the message, if the inbox is
     /// full.
     pub fn push_frame(&self, frame: Frame) -> bool {
-        let fits = self.frames.push(frame, self.room.inbox_frames);
+        let fits = self.frames.push(frame, self.capacity.inbox_frames);
         if fits {
             self.wake();
         }
@@ -144,7 +144,7 @@ impl Mailbox {
     /// Queues a message from another shard. Returns false, dropping the message, if the channel is
     /// full.
     pub fn push_forwarded(&self, frame: Frame) -> bool {
-        let fits = self.forwarded.push(frame, self.room.channel_frames);
+        let fits = self.forwarded.push(frame, self.capacity.channel_frames);
         if fits {
             self.wake();
         }
@@ -158,15 +158,15 @@ impl Mailbox {
     }
 
     /// Notifies the shard that the hosted groups or the catalogue have changed.
-    pub fn push_news(&self) {
-        if !self.has_news.replace(true) {
+    pub fn notify_groups_changed(&self) {
+        if !self.groups_changed.replace(true) {
             self.wake();
         }
     }
 
     /// Returns whether the groups have changed since the last call.
-    pub fn take_news(&self) -> bool {
-        self.has_news.replace(false)
+    pub fn take_groups_changed(&self) -> bool {
+        self.groups_changed.replace(false)
     }
 
     /// Takes the next item. Disk completions come first, because they release acks. Forwarded
@@ -199,8 +199,11 @@ impl Mailbox {
 
     /// Returns the peak lengths of the network inbox and of the channel from other shards, and
     /// resets both.
-    pub fn take_highs(&self) -> (usize, usize) {
-        (self.frames.high.replace(0), self.forwarded.high.replace(0))
+    pub fn take_peak_lengths(&self) -> (usize, usize) {
+        (
+            self.frames.peak_len.replace(0),
+            self.forwarded.peak_len.replace(0),
+        )
     }
 
     /// Sets the task that a push wakes.

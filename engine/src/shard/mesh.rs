@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use crate::digest::mix;
 use crate::ids::{GROUP_METADATA, GroupId, ShardId};
-use crate::shard::mailbox::{Mailbox, Room};
+use crate::shard::mailbox::{Mailbox, MailboxCapacity};
 use crate::vsr::message::Frame;
 
 /// The shard that owns the metadata group.
@@ -26,7 +26,7 @@ pub struct Overflow {
 
 /// The queue depths of a replica's shards.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Fill {
+pub struct QueueDepths {
     /// The number of messages and disk completions in all inboxes.
     pub inbox: usize,
     /// The number of messages in all channels between shards.
@@ -59,7 +59,7 @@ pub fn owner(group: GroupId, shards: u8) -> ShardId {
 impl Mesh {
     /// Creates an empty mailbox for each of `shards` shards.
     #[must_use]
-    pub fn new(shards: u8, capacity: Room) -> Self {
+    pub fn new(shards: u8, capacity: MailboxCapacity) -> Self {
         let mailboxes = (0..shards.max(1)).map(|_| Rc::new(Mailbox::new(capacity)));
         Self {
             mailboxes: mailboxes.collect(),
@@ -96,9 +96,9 @@ impl Mesh {
     }
 
     /// Notifies every shard except shard 0 that the catalogue of groups has changed.
-    pub fn push_news(&self) {
+    pub fn notify_groups_changed(&self) {
         for mailbox in &self.mailboxes[1..] {
-            mailbox.push_news();
+            mailbox.notify_groups_changed();
         }
     }
 
@@ -112,7 +112,7 @@ impl Mesh {
         if mailbox.push_forwarded(frame) {
             return Ok(());
         }
-        let capacity = mailbox.room().channel_frames;
+        let capacity = mailbox.capacity().channel_frames;
         Err(Overflow {
             owner,
             room: capacity,
@@ -139,10 +139,10 @@ impl Mesh {
     }
 
     /// Returns the current queue depths and their peaks since the last call, and resets the peaks.
-    pub fn take_fill(&self) -> Fill {
-        let mut fill = Fill::default();
+    pub fn take_queue_depths(&self) -> QueueDepths {
+        let mut fill = QueueDepths::default();
         for mailbox in &self.mailboxes {
-            let (inbox_high, between_high) = mailbox.take_highs();
+            let (inbox_high, between_high) = mailbox.take_peak_lengths();
             fill.inbox += mailbox.inbox_len();
             fill.between += mailbox.channel_len();
             fill.inbox_high = fill.inbox_high.max(inbox_high);
@@ -158,7 +158,7 @@ mod tests {
     use crate::ids::{Incarnation, Process, ReplicaId, View};
     use crate::vsr::message::Message;
 
-    const ROOM: Room = Room {
+    const CAPACITY: MailboxCapacity = MailboxCapacity {
         inbox_frames: 8,
         channel_frames: 2,
     };
@@ -201,7 +201,7 @@ mod tests {
 
     #[test]
     fn a_full_channel_drops_the_frame_and_leaves_the_inbox_alone() {
-        let mesh = Mesh::new(4, ROOM);
+        let mesh = Mesh::new(4, CAPACITY);
         let group = (1..).map(GroupId).find(|&group| mesh.owner(group).0 == 3);
         let group = group.unwrap();
         assert_eq!(mesh.forward(frame(group)), Ok(()));
@@ -213,13 +213,13 @@ mod tests {
         assert_eq!(mesh.forward(frame(group)), Err(overflow));
         assert_eq!((mesh.inbox_len(), mesh.channel_len()), (0, 2));
         assert!(mesh.mailbox(ShardId(3)).push_frame(frame(group)));
-        let fill = Fill {
+        let fill = QueueDepths {
             inbox: 1,
             between: 2,
             inbox_high: 1,
             between_high: 2,
         };
-        assert_eq!(mesh.take_fill(), fill);
+        assert_eq!(mesh.take_queue_depths(), fill);
         assert!(mesh.forward(frame(GROUP_METADATA)).is_ok());
         assert_eq!(mesh.mailbox(METADATA_SHARD).channel_len(), 1);
     }

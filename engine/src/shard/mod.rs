@@ -2,22 +2,21 @@
 //! tasks. This module performs the effects that `vsr` returns, makes no protocol decisions, and
 //! does all I/O through the `MessageBus` trait.
 
+pub mod auth;
 pub mod boot;
 pub mod bus;
 mod compat;
-pub mod front;
-mod gate;
 mod group;
 #[cfg(test)]
 mod groups_tests;
 mod host;
 #[cfg(test)]
 mod late_groups_tests;
+mod login;
 #[cfg(test)]
 mod logins_tests;
 mod mailbox;
 mod mesh;
-mod notes;
 mod parked;
 mod pump;
 mod requests;
@@ -27,11 +26,19 @@ mod shards_tests;
 pub mod start;
 mod storage;
 mod task;
+mod volatile_offsets;
+
+#[doc(hidden)]
+pub use auth as front;
 
 pub use group::{Group, GroupHandle, Lease, Leases};
 pub use host::Host;
-pub use mailbox::{Completion, Mailbox, Room};
+pub use mailbox::{Completion, Mailbox, MailboxCapacity};
 pub use mesh::{METADATA_SHARD, Mesh, Overflow, owner};
 pub use parked::PARKED_FRAMES_MAX;
 pub use pump::Shard;
 pub use task::TaskKind;
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::MailboxCapacity as Room;

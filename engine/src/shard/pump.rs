@@ -13,18 +13,18 @@ use std::task::{Context, Poll, Waker};
 
 use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, ShardId, TICK_MICROS};
 use crate::journal;
-use crate::shard::boot::{Boot, bring_up};
+use crate::shard::boot::{Boot, open_group};
 use crate::shard::bus::{MessageBus, Step};
-use crate::shard::gate::Gate;
 use crate::shard::group::{Group, GroupHandle};
 use crate::shard::host::{Catalogue, Host, StillHeld};
+use crate::shard::login::ClientHandler;
 use crate::shard::mailbox::{Completion, Item, Mailbox};
 use crate::shard::mesh::{METADATA_SHARD, Mesh};
 use crate::shard::parked::Parked;
-use crate::shard::requests::take_in;
+use crate::shard::requests::route_request;
 use crate::shard::task::TaskKind;
-use crate::vsr::events::host_note::HostNote;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::host::HostEvent;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::Input;
 use crate::vsr::message::Frame;
 use crate::vsr::mutation::Mutation;
@@ -45,16 +45,16 @@ pub struct Shard<B: MessageBus> {
     catalogue: Option<Rc<Catalogue>>,
     /// The value of [`Host::changes`] when the catalogue was last applied, or `None` if it must be
     /// applied again.
-    looked_at: Option<u64>,
+    catalogue_applied_at: Option<u64>,
     /// On shard 0, the metadata progress at which the storage of deleted groups was last fully
     /// reclaimed.
-    freed_after: Option<Metadata>,
+    reclaimed_at: Option<MetadataProgress>,
     parked: Parked,
 }
 
 /// The progress of the metadata group, together with the value of [`Host::changes`] at that time.
 #[derive(Clone, Copy, PartialEq, Eq)]
-struct Metadata {
+struct MetadataProgress {
     executed: Op,
     checkpoint: Op,
     changes: u64,
@@ -62,7 +62,7 @@ struct Metadata {
 
 enum Work {
     Timers,
-    News,
+    GroupsChanged,
     Item(Item),
 }
 
@@ -72,7 +72,7 @@ impl<B: MessageBus> Shard<B> {
     pub fn new(bus: B, boot: Rc<Boot<B>>, id: ShardId) -> Self {
         let (mesh, host) = (Rc::clone(&boot.mesh), Rc::clone(&boot.host));
         let mailbox = Rc::clone(mesh.mailbox(id));
-        let (groups, changes) = (owned(&host, &mesh, id), host.changes());
+        let (groups, changes) = (owned_groups(&host, &mesh, id), host.changes());
         Self {
             id,
             bus,
@@ -83,8 +83,8 @@ impl<B: MessageBus> Shard<B> {
             groups,
             changes,
             catalogue: None,
-            looked_at: None,
-            freed_after: None,
+            catalogue_applied_at: None,
+            reclaimed_at: None,
             parked: Parked::default(),
         }
     }
@@ -94,19 +94,19 @@ impl<B: MessageBus> Shard<B> {
         let mut alarm = Alarm::off();
         loop {
             alarm.set(&self.bus, self.next_due());
-            let next = Next {
+            let next = NextWork {
                 alarm: &mut alarm,
                 mailbox: &self.mailbox,
             };
             let work = next.await;
-            self.follow_host();
+            self.refresh_groups();
             match work {
                 Work::Timers => self.on_timers().await,
-                Work::News => {}
+                Work::GroupsChanged => {}
                 Work::Item(Item::Completion(completion)) => self.on_completion(completion),
                 Work::Item(Item::Frame(frame)) => self.on_frame(frame),
             }
-            self.follow_catalogue();
+            self.apply_catalogue();
             if !self.mailbox.is_empty() {
                 Yield::default().await;
             }
@@ -115,15 +115,15 @@ impl<B: MessageBus> Shard<B> {
 
     /// Refreshes the cached group list if it is stale, and requeues the messages that were waiting
     /// for newly hosted groups.
-    fn follow_host(&mut self) {
+    fn refresh_groups(&mut self) {
         if self.changes != self.host.changes() {
-            self.groups = owned(&self.host, &self.mesh, self.id);
+            self.groups = owned_groups(&self.host, &self.mesh, self.id);
             self.changes = self.host.changes();
             for frame in self.parked.take(|id| self.host.hosts(id)) {
                 let (id, kind, from) = (frame.group, frame.message.kind(), sender(&frame));
                 if !self.mailbox.push_frame(frame) {
-                    let note = HostNote::ParkingFull { kind, from };
-                    self.bus.note(id, Note::Hosting(note));
+                    let note = HostEvent::ParkingFull { kind, from };
+                    self.bus.note(id, ProtocolEvent::Hosting(note));
                 }
             }
         }
@@ -138,7 +138,7 @@ impl<B: MessageBus> Shard<B> {
             return;
         }
         match self.group(frame.group) {
-            Some(group) => self.let_through(group, frame),
+            Some(group) => self.dispatch(group, frame),
             None => self.park(frame),
         }
         self.bus.step(Step::Frame);
@@ -146,17 +146,17 @@ impl<B: MessageBus> Shard<B> {
 
     /// Passes a message to its group. If logins are enabled, a client's message is authorized
     /// first.
-    fn let_through(&self, group: &GroupHandle<B>, frame: Frame) {
+    fn dispatch(&self, group: &GroupHandle<B>, frame: Frame) {
         match (&self.boot.front, frame.from) {
             (Some(front), Process::Client(client)) => {
-                let gate = Gate {
+                let gate = ClientHandler {
                     bus: &self.bus,
                     host: &self.host,
                     front,
                 };
                 gate.on_client(client, group, frame);
             }
-            (None, Process::Client(_)) => take_in(&self.bus, group, frame),
+            (None, Process::Client(_)) => route_request(&self.bus, group, frame),
             (_, Process::Replica(_)) => {
                 group.handle(Input::Frame(frame));
             }
@@ -165,22 +165,22 @@ impl<B: MessageBus> Shard<B> {
 
     fn forward(&self, frame: Frame, owner: ShardId) {
         let (id, kind, from) = (frame.group, frame.message.kind(), sender(&frame));
-        let mutation = Mutation::NoWake;
+        let mutation = Mutation::NoInboxWakeup;
         if self.boot.rules.borrow().mutations.contains(mutation) {
             self.mesh.mailbox_of(id).set_waker(Waker::noop());
-            self.bus.note(id, Note::Mutated { mutation });
+            self.bus.note(id, ProtocolEvent::Mutated { mutation });
         }
         match self.mesh.forward(frame) {
             Ok(()) => self.bus.hopped_to(owner, kind),
             Err(overflow) => {
-                let note = HostNote::Overflow {
+                let note = HostEvent::Overflow {
                     kind,
                     from,
                     entry: self.id,
                     owner: overflow.owner,
                     room: u32::try_from(overflow.room).unwrap_or(u32::MAX),
                 };
-                self.bus.note(id, Note::Hosting(note));
+                self.bus.note(id, ProtocolEvent::Hosting(note));
                 self.bus.step(Step::Frame);
             }
         }
@@ -189,73 +189,73 @@ impl<B: MessageBus> Shard<B> {
     /// Queues a message for a group that is not hosted yet, or drops it if the group was deleted.
     fn park(&mut self, frame: Frame) {
         let (id, kind, from) = (frame.group, frame.message.kind(), sender(&frame));
-        let note = if self.is_gone(id) {
-            HostNote::Gone { kind, from }
+        let note = if self.is_deleted(id) {
+            HostEvent::Gone { kind, from }
         } else if self.parked.park(frame) {
-            HostNote::Parked { kind, from }
+            HostEvent::Parked { kind, from }
         } else {
-            HostNote::ParkingFull { kind, from }
+            HostEvent::ParkingFull { kind, from }
         };
-        self.bus.note(id, Note::Hosting(note));
+        self.bus.note(id, ProtocolEvent::Hosting(note));
     }
 
     /// Returns whether this shard's catalogue shows that the group was deleted.
-    fn is_gone(&self, id: GroupId) -> bool {
+    fn is_deleted(&self, id: GroupId) -> bool {
         self.catalogue
             .as_ref()
-            .is_some_and(|catalogue| catalogue.is_gone(id))
+            .is_some_and(|catalogue| catalogue.is_deleted(id))
     }
 
     /// Opens this shard's groups that the catalogue lists but that are not hosted yet, and removes
     /// those that were deleted.
-    fn follow_catalogue(&mut self) {
+    fn apply_catalogue(&mut self) {
         if self.id == METADATA_SHARD {
-            self.follow_metadata();
+            self.sync_with_metadata();
         }
         let Some(catalogue) = self.host.catalogue() else {
             return;
         };
         let changes = Some(self.host.changes());
         let known = self.catalogue.as_ref().map(|known| known.op);
-        if known == Some(catalogue.op) && self.looked_at == changes {
+        if known == Some(catalogue.op) && self.catalogue_applied_at == changes {
             return;
         }
-        self.looked_at = changes;
+        self.catalogue_applied_at = changes;
         for (&id, &durability) in &catalogue.alive {
             if self.mesh.owner(id) != self.id || self.host.hosts(id) {
                 continue;
             }
             let (bus, boot) = (self.bus.clone(), Rc::clone(&self.boot));
             let task = Box::pin(async move {
-                bring_up(&bus, &boot, id, Some(durability)).await;
+                open_group(&bus, &boot, id, Some(durability)).await;
             });
             self.bus.spawn_as(TaskKind::Open(id), task);
         }
         self.catalogue = Some(catalogue);
-        self.remove_gone();
+        self.remove_deleted_groups();
     }
 
     /// On shard 0, publishes the catalogue and frees the storage of deleted groups as the metadata
     /// group advances.
-    fn follow_metadata(&mut self) {
+    fn sync_with_metadata(&mut self) {
         let Some(metadata) = self.host.get(GROUP_METADATA) else {
             return;
         };
         let group = metadata.group().borrow();
         // Without a readable snapshot, the metadata state machine is back at its initial state, and
         // would recreate groups that were deleted before the checkpoint.
-        if !group.replica.has_state() {
+        if !group.replica.has_checkpoint_state() {
             return;
         }
-        let now = Metadata {
+        let now = MetadataProgress {
             executed: group.replica.commit_min(),
             checkpoint: group.replica.checkpoint(),
             changes: self.host.changes(),
         };
-        if self.freed_after != Some(now) {
+        if self.reclaimed_at != Some(now) {
             self.publish_catalogue(&group);
             let is_done = self.free_deleted(now.checkpoint);
-            self.freed_after = is_done.then_some(now);
+            self.reclaimed_at = is_done.then_some(now);
         }
     }
 
@@ -271,13 +271,13 @@ impl<B: MessageBus> Shard<B> {
             return;
         };
         if let Some(front) = &self.boot.front {
-            front.follow(machine);
+            front.revoke_deleted(machine);
         }
         // `collect` would add a sort for this type to the wasm binary.
         let mut alive = std::collections::BTreeMap::new();
         alive.extend(machine.groups().iter().map(|it| (it.group, it.durability)));
         self.host.publish(Catalogue { op, alive });
-        self.mesh.push_news();
+        self.mesh.notify_groups_changed();
     }
 
     /// Frees the storage of every group whose deletion the durable `checkpoint` covers. Shard 0
@@ -285,39 +285,41 @@ impl<B: MessageBus> Shard<B> {
     /// such a group is still in use, in which case the call is repeated by the metadata group's
     /// next timer at the latest.
     fn free_deleted(&self, checkpoint: Op) -> bool {
-        let (free, has_pending) = self.host.take_free(checkpoint);
+        let (free, has_pending) = self.host.take_reclaimable(checkpoint);
         for id in free {
-            self.bus.discard(journal::everything_of(id));
-            self.bus.note(id, Note::Hosting(HostNote::Freed));
+            self.bus.discard(journal::group_range(id));
+            self.bus.note(id, ProtocolEvent::Hosting(HostEvent::Freed));
         }
         !has_pending
     }
 
     /// Stops hosting deleted groups. Their storage is freed later.
-    fn remove_gone(&mut self) {
-        let hosted = owned(&self.host, &self.mesh, self.id);
+    fn remove_deleted_groups(&mut self) {
+        let hosted = owned_groups(&self.host, &self.mesh, self.id);
         let gone = hosted.iter().map(|group| group.id());
-        let gone: Vec<GroupId> = gone.filter(|&id| self.is_gone(id)).collect();
+        let gone: Vec<GroupId> = gone.filter(|&id| self.is_deleted(id)).collect();
         if let Some(catalogue) = &self.catalogue {
             // Also drops the messages for groups that were deleted before this shard ever hosted
             // them.
-            drop(self.parked.take(|id| catalogue.is_gone(id)));
+            drop(self.parked.take(|id| catalogue.is_deleted(id)));
         }
         for id in gone {
             if self.host.get(id).is_some_and(|group| group.is_held()) {
                 let mutation = Mutation::BorrowAcrossAwait;
                 if !self.boot.rules.borrow().mutations.contains(mutation) {
                     // A task still holds a lease on the group, so retry on the next tick.
-                    self.looked_at = None;
+                    self.catalogue_applied_at = None;
                     continue;
                 }
-                self.bus.note(id, Note::Mutated { mutation });
+                self.bus.note(id, ProtocolEvent::Mutated { mutation });
             }
             match self.host.remove(id) {
-                Ok(()) => self.bus.note(id, Note::Hosting(HostNote::Removed)),
+                Ok(()) => self
+                    .bus
+                    .note(id, ProtocolEvent::Hosting(HostEvent::Removed)),
                 Err(StillHeld) => self.bus.note(
                     id,
-                    Note::RuleBroken {
+                    ProtocolEvent::RuleBroken {
                         rule: "a topic partition must not be removed while a task borrows it",
                         op: Op(0),
                     },
@@ -334,7 +336,7 @@ impl<B: MessageBus> Shard<B> {
     /// Returns the tick at which the shard must wake without any input: for a timer, or to retry
     /// the removal of a leased group.
     fn next_due(&self) -> u64 {
-        if self.catalogue.is_some() && self.looked_at.is_none() {
+        if self.catalogue.is_some() && self.catalogue_applied_at.is_none() {
             return self.bus.ticks() + 1;
         }
         let due = self.groups.iter().map(|group| group.next_due());
@@ -367,7 +369,11 @@ impl<B: MessageBus> Shard<B> {
 }
 
 /// Returns the hosted groups that shard `id` owns, in id order.
-fn owned<B: MessageBus>(host: &Host<B>, mesh: &Mesh, id: ShardId) -> Vec<Rc<GroupHandle<B>>> {
+fn owned_groups<B: MessageBus>(
+    host: &Host<B>,
+    mesh: &Mesh,
+    id: ShardId,
+) -> Vec<Rc<GroupHandle<B>>> {
     let mut groups = host.all();
     groups.retain(|group| mesh.owner(group.id()) == id);
     groups
@@ -405,7 +411,7 @@ impl<S: Future<Output = ()> + Unpin> Alarm<S> {
         }
     }
 
-    fn has_rung(&mut self, context: &mut Context<'_>) -> bool {
+    fn poll_expired(&mut self, context: &mut Context<'_>) -> bool {
         let sleep = self.sleep.as_mut();
         let has_expired = sleep.is_some_and(|sleep| Pin::new(sleep).poll(context).is_ready());
         if has_expired {
@@ -417,20 +423,20 @@ impl<S: Future<Output = ()> + Unpin> Alarm<S> {
 
 /// A future that yields the next unit of work, preferring timers, then group changes, then the
 /// mailbox.
-struct Next<'a, S> {
+struct NextWork<'a, S> {
     alarm: &'a mut Alarm<S>,
     mailbox: &'a Mailbox,
 }
 
-impl<S: Future<Output = ()> + Unpin> Future for Next<'_, S> {
+impl<S: Future<Output = ()> + Unpin> Future for NextWork<'_, S> {
     type Output = Work;
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Work> {
-        if self.alarm.has_rung(context) {
+        if self.alarm.poll_expired(context) {
             return Poll::Ready(Work::Timers);
         }
-        if self.mailbox.take_news() {
-            return Poll::Ready(Work::News);
+        if self.mailbox.take_groups_changed() {
+            return Poll::Ready(Work::GroupsChanged);
         }
         if let Some(item) = self.mailbox.pop() {
             return Poll::Ready(Work::Item(item));

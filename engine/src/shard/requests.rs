@@ -13,9 +13,9 @@ use crate::vsr::sessions::Verdict;
 
 /// Replies directly to a request for a volatile consumer offset, and passes any other frame to the
 /// replica.
-pub(super) fn take_in<B: MessageBus>(bus: &B, group: &GroupHandle<B>, frame: Frame) {
+pub(super) fn route_request<B: MessageBus>(bus: &B, group: &GroupHandle<B>, frame: Frame) {
     let answer = match &frame.message {
-        Message::Request(request) => answer(&mut group.group().borrow_mut(), request),
+        Message::Request(request) => reply_from_memory(&mut group.group().borrow_mut(), request),
         _ => None,
     };
     match answer {
@@ -29,18 +29,18 @@ pub(super) fn take_in<B: MessageBus>(bus: &B, group: &GroupHandle<B>, frame: Fra
 /// Returns the reply to a request for a volatile consumer offset. Returns `None` for any other
 /// request, and also if this replica is not the primary or the session is invalid, which leaves the
 /// refusal to the protocol core.
-fn answer(group: &mut Group, request: &Request) -> Option<Frame> {
+fn reply_from_memory(group: &mut Group, request: &Request) -> Option<Frame> {
     let replica = &group.replica;
-    let has_session = match replica.sessions().judge(request, replica.commit_min()) {
+    let has_session = match replica.sessions().classify(request, replica.commit_min()) {
         Verdict::New
         | Verdict::Duplicate(_)
         | Verdict::Rejected(Rejection::RequestTooOld | Rejection::NumberReused) => true,
         Verdict::Ahead | Verdict::Rejected(_) => false,
     };
-    if !has_session || !replica.takes_requests() {
+    if !has_session || !replica.accepts_requests() {
         return None;
     }
-    let result = group.notes.answer(request)?;
+    let result = group.volatile_offsets.handle_request(request)?;
     let reply = Reply {
         client: request.client,
         session: request.session,
@@ -50,5 +50,5 @@ fn answer(group: &mut Group, request: &Request) -> Option<Frame> {
         checksum: checksum_bytes(&result),
         result,
     };
-    Some(group.to_client(request.client, Message::Reply(Rc::new(reply))))
+    Some(group.client_frame(request.client, Message::Reply(Rc::new(reply))))
 }

@@ -10,6 +10,13 @@ use crate::digest::checksum_bytes;
 use crate::machine::metadata::{Command, Password, StoredPassword};
 use crate::prng::{Purpose, Rng};
 
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{
+    HashedBody as Sealed, HashedSecret as Hashed, SecretHasher as Secrets,
+    verify_password as is_password,
+};
+
 /// Argon2's memory cost in KiB: the minimum for one lane.
 const MEMORY_KIB: u32 = Params::MIN_M_COST;
 const PASSES: u32 = 1;
@@ -19,33 +26,33 @@ const SALT_BYTES: usize = 16;
 
 /// The PRNG key of the salt that all tokens share, so that a token can be looked up by its hash
 /// alone.
-const TOKENS: [u64; 2] = [1, 0];
+const TOKEN_SALT_KEY: [u64; 2] = [1, 0];
 /// The first word of the PRNG key for password salts, which separates them from the token salt.
-const PASSWORDS: u64 = 2;
+const PASSWORD_SALT_KEY: u64 = 2;
 
 /// Hashes passwords and tokens, with the same results on every replica.
 #[derive(Clone, Copy, Debug)]
-pub struct Secrets {
+pub struct SecretHasher {
     seed: u64,
 }
 
 /// A request body in which plaintext secrets have been replaced by hashes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Sealed {
+pub struct HashedBody {
     /// The body to store in the log.
     pub body: Rc<[u8]>,
     /// The new secrets that were hashed, each with its hash.
-    pub hashed: Vec<Hashed>,
+    pub hashed: Vec<HashedSecret>,
 }
 
 /// A plaintext secret and its hash.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Hashed {
+pub struct HashedSecret {
     pub secret: Rc<[u8]>,
     pub hash: Rc<[u8]>,
 }
 
-impl Secrets {
+impl SecretHasher {
     /// Creates a hasher whose salts are derived from `seed`.
     #[must_use]
     pub fn new(seed: u64) -> Self {
@@ -54,8 +61,8 @@ impl Secrets {
 
     /// Returns the salt and hash to store for a new password.
     #[must_use]
-    pub fn of_password(self, password: &[u8]) -> StoredPassword {
-        let salt = self.salt([PASSWORDS, checksum_bytes(password).0]);
+    pub fn hash_password(self, password: &[u8]) -> StoredPassword {
+        let salt = self.salt([PASSWORD_SALT_KEY, checksum_bytes(password).0]);
         StoredPassword {
             hash: hash_salted(password, &salt),
             salt: Rc::from(salt),
@@ -64,18 +71,18 @@ impl Secrets {
 
     /// Returns the hash to store for an access token.
     #[must_use]
-    pub fn of_token(self, token: &[u8]) -> Rc<[u8]> {
-        hash_salted(token, &self.salt(TOKENS))
+    pub fn hash_token(self, token: &[u8]) -> Rc<[u8]> {
+        hash_salted(token, &self.salt(TOKEN_SALT_KEY))
     }
 
     /// Replaces the plaintext secrets in a metadata command with hashes, so that they never reach
     /// the log. Any salt that the client sent is ignored. Returns `None` if the command has no
     /// secrets.
     #[must_use]
-    pub fn seal(self, body: &[u8]) -> Option<Sealed> {
+    pub fn hash_secrets(self, body: &[u8]) -> Option<HashedBody> {
         let mut hashed = Vec::new();
         let mut keep = |hash: &Rc<[u8]>, secret: &[u8]| {
-            hashed.push(Hashed {
+            hashed.push(HashedSecret {
                 secret: Rc::from(secret),
                 hash: Rc::clone(hash),
             });
@@ -86,7 +93,7 @@ impl Secrets {
                 password,
                 permissions,
             } => {
-                let stored = self.of_password(password.hash);
+                let stored = self.hash_password(password.hash);
                 keep(&stored.hash, password.hash);
                 let password = as_command(&stored);
                 Command::CreateUser {
@@ -101,8 +108,8 @@ impl Secrets {
                 current_hash,
                 password,
             } => {
-                let current = self.of_password(current_hash);
-                let stored = self.of_password(password.hash);
+                let current = self.hash_password(current_hash);
+                let stored = self.hash_password(password.hash);
                 keep(&stored.hash, password.hash);
                 Command::ChangePassword {
                     user,
@@ -117,7 +124,7 @@ impl Secrets {
                 hash,
                 expiry_micros,
             } => {
-                let stored = self.of_token(hash);
+                let stored = self.hash_token(hash);
                 keep(&stored, hash);
                 Command::CreateToken {
                     user,
@@ -129,7 +136,7 @@ impl Secrets {
             }
             _ => return None,
         };
-        Some(Sealed { body, hashed })
+        Some(HashedBody { body, hashed })
     }
 
     fn salt(self, key: [u64; 2]) -> [u8; SALT_BYTES] {
@@ -145,7 +152,7 @@ impl Secrets {
 /// Returns whether `password` matches the stored hash. The comparison need not be constant-time,
 /// because clients observe only virtual time.
 #[must_use]
-pub fn is_password(password: &[u8], stored: &StoredPassword) -> bool {
+pub fn verify_password(password: &[u8], stored: &StoredPassword) -> bool {
     hash(password, &stored.salt).is_ok_and(|given| given[..] == *stored.hash)
 }
 
@@ -178,27 +185,27 @@ mod tests {
     use super::*;
     use crate::ids::UserId;
 
-    const SECRETS: Secrets = Secrets { seed: 9 };
+    const SECRETS: SecretHasher = SecretHasher { seed: 9 };
 
     #[test]
     fn only_the_right_password_matches_its_hash() {
-        let stored = SECRETS.of_password(b"root");
-        assert!(is_password(b"root", &stored));
-        assert!(!is_password(b"toor", &stored));
-        assert!(!is_password(b"", &stored));
+        let stored = SECRETS.hash_password(b"root");
+        assert!(verify_password(b"root", &stored));
+        assert!(!verify_password(b"toor", &stored));
+        assert!(!verify_password(b"", &stored));
         assert_eq!((stored.hash.len(), stored.salt.len()), (16, 16));
     }
 
     #[test]
     fn empty_password_does_not_match_a_user_without_one() {
         // With logins disabled, the root user has neither a hash nor a salt.
-        assert!(!is_password(b"", &StoredPassword::default()));
+        assert!(!verify_password(b"", &StoredPassword::default()));
     }
 
     #[test]
     fn hashes_are_argon2id_on_every_target() {
         let hex = |bytes: &[u8]| -> String { bytes.iter().map(|it| format!("{it:02x}")).collect() };
-        let stored = SECRETS.of_password(b"root");
+        let stored = SECRETS.hash_password(b"root");
         assert_eq!(hex(&stored.hash), PINNED);
     }
 
@@ -215,10 +222,13 @@ mod tests {
             permissions: 3,
         }
         .encode();
-        let sealed = SECRETS.seal(&plain).unwrap();
-        assert_eq!(SECRETS.seal(&plain).unwrap(), sealed);
-        assert_ne!(Secrets::new(10).seal(&plain).unwrap().body, sealed.body);
-        let stored = SECRETS.of_password(b"secret");
+        let sealed = SECRETS.hash_secrets(&plain).unwrap();
+        assert_eq!(SECRETS.hash_secrets(&plain).unwrap(), sealed);
+        assert_ne!(
+            SecretHasher::new(10).hash_secrets(&plain).unwrap().body,
+            sealed.body
+        );
+        let stored = SECRETS.hash_password(b"secret");
         let expected = Command::CreateUser {
             name: "ann",
             password: as_command(&stored),
@@ -226,7 +236,7 @@ mod tests {
         };
         assert_eq!(Command::decode(&sealed.body), Ok(expected));
         let (secret, hash) = (Rc::from(*b"secret"), stored.hash);
-        assert_eq!(sealed.hashed, [Hashed { secret, hash }]);
+        assert_eq!(sealed.hashed, [HashedSecret { secret, hash }]);
     }
 
     #[test]
@@ -255,11 +265,14 @@ mod tests {
             },
         ];
         for command in commands {
-            let sealed = SECRETS.seal(&command.encode()).unwrap().body;
+            let sealed = SECRETS.hash_secrets(&command.encode()).unwrap().body;
             let shows = sealed.windows(6).any(|part| part == b"secret");
             assert!(!shows, "{command:?}");
         }
-        assert_eq!(SECRETS.seal(&Command::DeleteUser { user }.encode()), None);
-        assert_eq!(SECRETS.seal(b"no command"), None);
+        assert_eq!(
+            SECRETS.hash_secrets(&Command::DeleteUser { user }.encode()),
+            None
+        );
+        assert_eq!(SECRETS.hash_secrets(b"no command"), None);
     }
 }

@@ -4,14 +4,16 @@
 use super::late_groups_tests::assert_served_from_parked;
 use crate::frame::frame;
 use crate::ids::{Checksum, GROUP_METADATA, GroupId, Op, Process, ReplicaId};
-use crate::run::Session;
+use crate::run::Simulation;
 use crate::shard::owner;
-use crate::testing::{ask, assert_converges, hashes, hosting, played, session};
+use crate::testing::{
+    assert_converges, hashes, hosting_events, inspect_replica, simulate, simulation_from_url,
+};
 use crate::vsr::Replica;
-use crate::vsr::events::host_note::HostNote;
+use crate::vsr::events::host::HostEvent;
 
 /// Returns the last executed op and the state digest of every replica in every group.
-fn state(session: &Session) -> Vec<(GroupId, Op, Checksum)> {
+fn state(session: &Simulation) -> Vec<(GroupId, Op, Checksum)> {
     let simulator = session.simulator();
     let groups = simulator.group_ids().iter();
     let of = groups.flat_map(|&id| {
@@ -33,7 +35,7 @@ const ORDERED: &str = "v=1&seed=5&partitions=3&load=0&act=50.write.c0.g0_200.wri
 fn fault_free_run_ends_in_the_same_state_with_any_shard_count() {
     let mut ends = Vec::new();
     for shards in 1..=4 {
-        let mut session = played(&format!("{ORDERED}&shards={shards}"), 2_500);
+        let mut session = simulate(&format!("{ORDERED}&shards={shards}"), 2_500);
         assert_eq!(session.simulator().group_ids().len(), 5, "{shards}");
         let totals = session.totals();
         assert_eq!(totals.hops > 0, shards > 1, "{shards}: {}", totals.hops);
@@ -49,7 +51,7 @@ fn fault_free_run_ends_in_the_same_state_with_any_shard_count() {
 
 #[test]
 fn display_frame_reports_each_groups_shard() {
-    let session = session("v=1&seed=1&partitions=8&shards=4");
+    let session = simulation_from_url("v=1&seed=1&partitions=8&shards=4");
     let frame = frame(&session);
     assert_eq!(frame.shards.count, 4);
     assert_eq!(frame.groups[0].shard, 0);
@@ -62,14 +64,14 @@ fn display_frame_reports_each_groups_shard() {
 #[test]
 fn a_channel_that_overflows_drops_frames_and_the_run_converges() {
     let link = "v=1&seed=7&partitions=4&clients=4&load=1&retry=100&shards=4&mesh=1&delay-mean=3";
-    let mut session = played(link, 2_000);
+    let mut session = simulate(link, 2_000);
     let overflows = session.totals().overflows;
     assert!(overflows > 50, "{overflows}");
     assert!(session.totals().commits > 50);
-    let events = hosting(&session);
+    let events = hosting_events(&session);
     let mut count = 0;
     for (_, group, note) in events {
-        if let HostNote::Overflow {
+        if let HostEvent::Overflow {
             entry,
             owner: to,
             room,
@@ -89,7 +91,7 @@ fn a_channel_that_overflows_drops_frames_and_the_run_converges() {
 fn messages_are_queued_on_the_owning_shard_until_the_group_is_created() {
     // The metadata group's messages to R2 are dropped for a while, but the new group's messages
     // arrive. The two groups are on different shards.
-    let mut session = session(
+    let mut session = simulation_from_url(
         "v=1&seed=5&plane=metadata&load=0&shards=4&act=50.filter.01to2.Prepare-Commit.meta\
          _60.create.c0_200.write.c0.g1_260.filter.01to2.none.meta",
     );
@@ -104,12 +106,13 @@ fn messages_are_queued_on_the_owning_shard_until_the_group_is_created() {
 
 #[test]
 fn crash_and_pause_stop_every_shard() {
-    let mut session = session(
+    let mut session = simulation_from_url(
         "v=1&seed=3&partitions=4&clients=2&load=0.5&shards=4\
          &act=300.crash.1_500.restart.1_700.pause.2_900.resume.2",
     );
     session.advance_ticks(302);
-    let live = |session: &Session, replica| session.simulator().world().executor.live_of(replica);
+    let live =
+        |session: &Simulation, replica| session.simulator().world().executor.live_of(replica);
     assert_eq!(live(&session, 1), 0);
     session.advance_ticks(300);
     assert!(live(&session, 1) >= 4);
@@ -118,9 +121,10 @@ fn crash_and_pause_stop_every_shard() {
         assert!(group.is_some());
     }
     session.advance_ticks(110);
-    let executed = |session: &Session| -> Vec<Op> {
+    let executed = |session: &Simulation| -> Vec<Op> {
         let groups = (0..=4).map(GroupId);
-        let ops = groups.map(|group| ask(session, ReplicaId(2), group, Replica::commit_min));
+        let ops =
+            groups.map(|group| inspect_replica(session, ReplicaId(2), group, Replica::commit_min));
         ops.collect()
     };
     let before = executed(&session);
@@ -139,7 +143,7 @@ fn sharded_runs_with_faults_converge_deterministically() {
             "v=1&seed={seed}&clients=3&plane=mixed&faults=heavy&load=0.5&crash=0.005&restart=0.02\
              &crash-primary=yes&tear=0.5&partitions=2&shards={shards}"
         );
-        let (mut one, other) = (played(&link, 3_000), played(&link, 3_000));
+        let (mut one, other) = (simulate(&link, 3_000), simulate(&link, 3_000));
         assert_eq!(hashes(&one), hashes(&other), "{link}");
         assert_eq!(one.totals(), other.totals(), "{link}");
         assert!(one.totals().hops > 200, "{link}: {}", one.totals().hops);
@@ -150,7 +154,7 @@ fn sharded_runs_with_faults_converge_deterministically() {
 #[test]
 fn duplicating_a_packet_does_not_change_which_shard_other_packets_reach() {
     let link = "v=1&seed=6&shards=4&partitions=4&clients=2&load=1";
-    let (mut plain, mut copied) = (played(link, 300), played(link, 300));
+    let (mut plain, mut copied) = (simulate(link, 300), simulate(link, 300));
     let ends = (
         Process::Replica(ReplicaId(0)),
         Process::Replica(ReplicaId(1)),

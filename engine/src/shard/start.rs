@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use crate::ids::{GROUP_METADATA, GroupId, ShardId};
 use crate::journal;
-use crate::shard::boot::{Boot, bring_up};
+use crate::shard::boot::{Boot, open_group};
 use crate::shard::bus::MessageBus;
 use crate::shard::mesh::METADATA_SHARD;
 use crate::shard::pump::Shard;
@@ -23,24 +23,28 @@ pub fn start_pumps<B: MessageBus>(bus: &B, boot: &Rc<Boot<B>>) {
 /// still being read.
 pub async fn boot_and_run<B: MessageBus>(bus: B, boot: Rc<Boot<B>>) {
     start_pumps(&bus, &boot);
-    let found = groups_on(&bus);
-    boot.host.found(&found);
-    if !bring_up(&bus, &boot, GROUP_METADATA, None).await {
+    let found = groups_on_disk(&bus);
+    boot.host.record_found_on_disk(&found);
+    if !open_group(&bus, &boot, GROUP_METADATA, None).await {
         return;
     }
     for shard in boot.mesh.shards().filter(|&shard| shard != METADATA_SHARD) {
-        let own = owned(&boot, &found, shard);
+        let own = groups_owned_by(&boot, &found, shard);
         let (bus, boot) = (bus.clone(), Rc::clone(&boot));
         bus.clone().spawn_as(
             TaskKind::Boot(shard),
-            Box::pin(async move { bring_up_all(&bus, &boot, own).await }),
+            Box::pin(async move { open_groups(&bus, &boot, own).await }),
         );
     }
-    let own = owned(&boot, &found, METADATA_SHARD);
-    bring_up_all(&bus, &boot, own).await;
+    let own = groups_owned_by(&boot, &found, METADATA_SHARD);
+    open_groups(&bus, &boot, own).await;
 }
 
-fn owned<B: MessageBus>(boot: &Boot<B>, groups: &[GroupId], shard: ShardId) -> Vec<GroupId> {
+fn groups_owned_by<B: MessageBus>(
+    boot: &Boot<B>,
+    groups: &[GroupId],
+    shard: ShardId,
+) -> Vec<GroupId> {
     let groups = groups.iter().copied();
     groups
         .filter(|&group| boot.mesh.owner(group) == shard)
@@ -49,16 +53,16 @@ fn owned<B: MessageBus>(boot: &Boot<B>, groups: &[GroupId], shard: ShardId) -> V
 
 /// Opens the groups in order. Stops at the first whose storage is unusable, which halts the
 /// replica.
-async fn bring_up_all<B: MessageBus>(bus: &B, boot: &Boot<B>, groups: Vec<GroupId>) {
+async fn open_groups<B: MessageBus>(bus: &B, boot: &Boot<B>, groups: Vec<GroupId>) {
     for id in groups {
-        if !bring_up(bus, boot, id, None).await {
+        if !open_group(bus, boot, id, None).await {
             return;
         }
     }
 }
 
 /// Returns the groups that have a superblock on disk, in id order.
-fn groups_on<B: MessageBus>(bus: &B) -> Vec<GroupId> {
+fn groups_on_disk<B: MessageBus>(bus: &B) -> Vec<GroupId> {
     let addresses = bus.addresses(0..u64::MAX).into_iter();
     let mut groups: Vec<GroupId> = addresses
         .filter(|&address| journal::is_superblock(address))

@@ -9,12 +9,12 @@ use std::ops::Range;
 use crate::ids::{GroupId, TICK_MICROS};
 use crate::journal::{Block, Sector};
 use crate::shard::bus::{MessageBus, ReadFailed};
-use crate::vsr::events::host_note::{HostNote, Newcomer};
-use crate::vsr::events::note::Note;
+use crate::vsr::events::host::{Allocation, HostEvent};
+use crate::vsr::events::protocol::ProtocolEvent;
 
 /// The retry intervals after a failed read and after a failed allocation.
-const READ_AGAIN_MICROS: u64 = TICK_MICROS;
-const ROOM_AGAIN_MICROS: u64 = 100 * TICK_MICROS;
+const READ_RETRY_MICROS: u64 = TICK_MICROS;
+const ALLOCATE_RETRY_MICROS: u64 = 100 * TICK_MICROS;
 
 /// Fsyncs all earlier writes. If this or any earlier fsync has failed, it never returns, and the
 /// `SyncFailed` event ends the replica's process. A success after a failure proves nothing, even if
@@ -25,7 +25,7 @@ pub(super) async fn sync<B: MessageBus>(bus: &B, group: GroupId) {
         return;
     }
     if synced.is_err() {
-        bus.note(group, Note::Hosting(HostNote::SyncFailed));
+        bus.note(group, ProtocolEvent::Hosting(HostEvent::SyncFailed));
     }
     pending().await
 }
@@ -40,8 +40,8 @@ pub(super) async fn read<B: MessageBus>(
         match bus.read(addresses.clone()).await {
             Ok(sectors) => return sectors,
             Err(ReadFailed) => {
-                bus.note(group, Note::Hosting(HostNote::ReadFailed));
-                bus.sleep(READ_AGAIN_MICROS).await;
+                bus.note(group, ProtocolEvent::Hosting(HostEvent::ReadFailed));
+                bus.sleep(READ_RETRY_MICROS).await;
             }
         }
     }
@@ -49,11 +49,11 @@ pub(super) async fn read<B: MessageBus>(
 
 /// Reserves disk space for `range`, retrying while the disk is full. Returns false if `is_needed`
 /// turns false while it waits. Completes without yielding if space is available.
-pub(super) async fn make_room<B: MessageBus>(
+pub(super) async fn allocate<B: MessageBus>(
     bus: &B,
     group: GroupId,
     range: Range<u64>,
-    allocation: Newcomer,
+    allocation: Allocation,
     is_needed: impl Fn() -> bool,
 ) -> bool {
     let mut is_reported = false;
@@ -61,12 +61,12 @@ pub(super) async fn make_room<B: MessageBus>(
         if !std::mem::replace(&mut is_reported, true) {
             bus.note(
                 group,
-                Note::Hosting(HostNote::NoRoom {
+                ProtocolEvent::Hosting(HostEvent::NoRoom {
                     newcomer: allocation,
                 }),
             );
         }
-        bus.sleep(ROOM_AGAIN_MICROS).await;
+        bus.sleep(ALLOCATE_RETRY_MICROS).await;
         if !is_needed() {
             return false;
         }

@@ -12,20 +12,20 @@ use crate::machine::codec;
 use crate::machine::metadata::{Command, TopicPath};
 use crate::scenario::{Run, Verb};
 use crate::sim::client::Client;
-use crate::sim::client::connection::LaneEffect;
+use crate::sim::client::connection::ConnectionEffect;
 use crate::sim::cluster::{Cluster, ROOT_PASSWORD, secrets_of};
 use crate::sim::world::Outgoing;
 use crate::trace::EventKind;
-use crate::vsr::login::Proof;
+use crate::vsr::login::Credentials;
 use crate::vsr::message::Frame;
-use crate::workload::{Drawn, DrawnLogin, Generator, Load};
+use crate::workload::{GeneratedLogin, GeneratedRequest, Generator, Load};
 
 type ConnectionId = (ClientId, GroupId);
 
 /// A warm-up in progress. It ends when every client has finished its writes and all running
 /// replicas have executed them.
 #[derive(Clone, Debug)]
-pub struct Warming {
+pub struct WarmUp {
     group: GroupId,
     /// The remaining writes of each client.
     left: Vec<u32>,
@@ -34,11 +34,11 @@ pub struct Warming {
 pub(crate) struct ClientPool {
     pub(crate) all: Vec<Client>,
     pub(crate) generator: Generator,
-    pub(crate) warm_up: Option<Warming>,
+    pub(crate) warm_up: Option<WarmUp>,
     /// Frames to send at the end of the tick.
     pub(crate) outbox: Vec<Outgoing>,
     /// The effects of the last call to a client. Empty between calls.
-    effects: Vec<LaneEffect>,
+    effects: Vec<ConnectionEffect>,
 }
 
 impl ClientPool {
@@ -51,7 +51,7 @@ impl ClientPool {
                 return client;
             }
             let (name, password) = (Rc::from("root"), Rc::from(ROOT_PASSWORD));
-            client.with_account(Proof::Password { name, password })
+            client.with_account(Credentials::Password { name, password })
         };
         Self {
             all: (0..run.cluster.clients).map(new_client).collect(),
@@ -78,8 +78,8 @@ impl ClientPool {
             let index = usize::from(id.0);
             self.all[index].tick(now, &mut self.effects);
             if !is_blocked(&cluster.run, &self.all[index])
-                && self.generator.wants(now, id)
-                && let Some(Drawn { group, body, .. }) = self.draw_request(cluster, id)
+                && self.generator.should_send(now, id)
+                && let Some(GeneratedRequest { group, body, .. }) = self.draw_request(cluster, id)
             {
                 // This cannot fail, because the request was drawn for a ready connection.
                 let _ = self.all[index].submit(now, group, body, None, &mut self.effects);
@@ -89,18 +89,22 @@ impl ClientPool {
             let (client, effects) = (&mut self.all[index], &mut self.effects);
             match login {
                 None => {}
-                Some(DrawnLogin::Switch(account)) => client.switch_account(now, account, effects),
-                Some(DrawnLogin::TryOut(proof)) => client.try_out(now, proof, effects),
+                Some(GeneratedLogin::Switch(account)) => {
+                    client.switch_account(now, account, effects)
+                }
+                Some(GeneratedLogin::TryOut(proof)) => {
+                    client.try_invalid_login(now, proof, effects)
+                }
             }
             self.apply_effects(cluster, id);
         }
     }
 
     /// Draws a background request for a group in which the client has no request in flight.
-    fn draw_request(&mut self, cluster: &Cluster, client: ClientId) -> Option<Drawn> {
+    fn draw_request(&mut self, cluster: &Cluster, client: ClientId) -> Option<GeneratedRequest> {
         let state = &self.all[usize::from(client.0)];
         if !self.can_take_load(cluster, state) {
-            self.generator.pass(client, 1);
+            self.generator.skip_requests(client, 1);
             return None;
         }
         // The list of groups is updated at the end of each tick.
@@ -113,7 +117,7 @@ impl ClientPool {
     /// Whether the client is ready for a request in any group that the background load targets.
     pub(crate) fn can_take_load(&self, cluster: &Cluster, client: &Client) -> bool {
         let mut groups = cluster.groups.iter().copied();
-        groups.any(|group| self.generator.may_ask(group) && client.is_ready(group))
+        groups.any(|group| self.generator.may_send_to(group) && client.is_ready(group))
     }
 
     pub(crate) fn receive(&mut self, cluster: &Cluster, client: ClientId, frame: &Frame) {
@@ -127,12 +131,12 @@ impl ClientPool {
     fn apply_effects(&mut self, cluster: &Cluster, client: ClientId) {
         for effect in self.effects.drain(..) {
             match effect {
-                LaneEffect::Event(kind) => {
+                ConnectionEffect::Event(kind) => {
                     let state = &self.all[usize::from(client.0)];
                     let event = with_hashed_secrets(cluster, state, kind);
                     cluster.world.push(event);
                 }
-                LaneEffect::Send { to, group, message } => {
+                ConnectionEffect::Send { to, group, message } => {
                     let frame = Rc::new(Frame {
                         group,
                         from: Process::Client(client),
@@ -185,7 +189,7 @@ impl ClientPool {
             }
             Verb::Warm(writes) => {
                 let left = vec![writes; self.all.len()];
-                self.warm_up = Some(Warming { group, left });
+                self.warm_up = Some(WarmUp { group, left });
             }
             _ => {}
         }
@@ -195,7 +199,7 @@ impl ClientPool {
         if group == GROUP_METADATA {
             return Command::GetCatalogue.encode();
         }
-        let known = cluster.record().auditors.known(group);
+        let known = cluster.record().auditors.partition_summary(group);
         self.generator.next_poll(client, known)
     }
 
@@ -261,7 +265,7 @@ impl ClientPool {
 
     /// Returns the reason why the client cannot submit a request to the group now, if there is one.
     pub(crate) fn refusal(&self, client: ClientId, group: GroupId) -> Option<String> {
-        let connection = self.all.get(usize::from(client.0))?.lane(group)?;
+        let connection = self.all.get(usize::from(client.0))?.connection(group)?;
         if connection.is_ready() {
             return None;
         }
@@ -318,16 +322,16 @@ fn with_hashed_secrets(cluster: &Cluster, client: &Client, mut event: EventKind)
     let Some(secrets) = secrets_of(&cluster.run) else {
         return event;
     };
-    let lane = client.lane(GROUP_METADATA);
-    let Some(body) = lane.and_then(|lane| lane.waiting_for()) else {
+    let lane = client.connection(GROUP_METADATA);
+    let Some(body) = lane.and_then(|lane| lane.pending_body()) else {
         return event;
     };
-    let sealed = secrets.seal(body);
+    let sealed = secrets.hash_secrets(body);
     if let Some(sealed) = &sealed {
         *body_checksum = checksum_bytes(&sealed.body);
     }
     let hashed = sealed.map_or_else(Vec::new, |sealed| sealed.hashed);
     let auditors = &mut cluster.record_mut().auditors;
-    auditors.asked(cluster.tick, body, &hashed);
+    auditors.on_metadata_request(cluster.tick, body, &hashed);
     event
 }

@@ -26,7 +26,7 @@ pub(super) fn free_unused(cluster: &mut Cluster) {
         if is_still_stored(cluster, group) {
             continue;
         }
-        cluster.record_mut().let_go(group);
+        cluster.record_mut().drop_group(group);
         for node in &mut cluster.nodes {
             node.durable.remove(&group);
         }
@@ -35,7 +35,7 @@ pub(super) fn free_unused(cluster: &mut Cluster) {
 
 /// Whether any replica has data of the group, in memory or on disk.
 fn is_still_stored(cluster: &Cluster, group: GroupId) -> bool {
-    let range = journal::everything_of(group);
+    let range = journal::group_range(group);
     cluster.nodes.iter().any(|it| it.host.hosts(group))
         || cluster
             .replica_ids()

@@ -5,16 +5,17 @@ use std::rc::Rc;
 
 use crate::ids::{ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick};
 use crate::scenario::{
-    self, Action, ClientFacts, GroupName, Observed, ReplicaFacts, Run, Story, TimedAct, Verb,
+    self, Action, ClientFacts, GroupName, ObservedCluster, ReplicaFacts, Run, Story, TimedAction,
+    Verb,
 };
 use crate::shard::Group;
 use crate::sim::client::Client;
-use crate::sim::cluster::Parcel;
-use crate::sim::cluster::node::Place;
+use crate::sim::cluster::WireFrame;
+use crate::sim::cluster::node::Node;
 use crate::sim::faults::{atlas, healing};
 use crate::sim::network::Network;
 use crate::sim::observe::Observer;
-use crate::sim::quiesce::{Settle, final_checks};
+use crate::sim::quiesce::{Quiesce, final_checks};
 use crate::sim::script::refusal::{network_refusal, validate};
 use crate::sim::simulator::{Phase, Simulator};
 use crate::sim::world::World;
@@ -51,7 +52,7 @@ impl Simulator {
     }
 
     #[must_use]
-    pub fn network(&self) -> &Network<Parcel> {
+    pub fn network(&self) -> &Network<WireFrame> {
         &self.cluster.network
     }
 
@@ -62,7 +63,7 @@ impl Simulator {
 
     /// The nodes, indexed by replica.
     #[must_use]
-    pub fn places(&self) -> &[Place] {
+    pub fn nodes(&self) -> &[Node] {
         &self.cluster.nodes
     }
 
@@ -81,19 +82,19 @@ impl Simulator {
 
     /// Resolves a group name from a script against the groups that exist now.
     #[must_use]
-    pub fn group_named(&self, name: GroupName) -> Option<GroupId> {
+    pub fn group_by_name(&self, name: GroupName) -> Option<GroupId> {
         self.cluster.group_by_name(name)
     }
 
     /// The name that a script would use for a group now.
     #[must_use]
-    pub fn name_of(&self, group: GroupId) -> Option<GroupName> {
+    pub fn group_name(&self, group: GroupId) -> Option<GroupName> {
         self.cluster.group_name(group)
     }
 
     /// The readable prepares in a replica's WAL that are in their own slots, in op order.
     #[must_use]
-    pub fn journaled(&self, replica: ReplicaId, group: GroupId) -> Vec<Rc<Prepare>> {
+    pub fn wal_prepares(&self, replica: ReplicaId, group: GroupId) -> Vec<Rc<Prepare>> {
         self.cluster.storage(replica, group).prepares()
     }
 
@@ -105,19 +106,19 @@ impl Simulator {
 
     /// The state of the quiesce phase, if it has begun.
     #[must_use]
-    pub fn settling(&self) -> Option<&Settle> {
+    pub fn quiesce_state(&self) -> Option<&Quiesce> {
         self.quiesce.as_ref()
     }
 
     /// Describes the story's first rejected action, timeout or violated `never` condition.
     #[must_use]
-    pub fn story_stuck(&self) -> Option<&str> {
+    pub fn story_failure(&self) -> Option<&str> {
         self.script.story.failure()
     }
 
     /// The number of completed story actions. A warm-up in progress does not count.
     #[must_use]
-    pub fn story_done(&self) -> usize {
+    pub fn story_actions_done(&self) -> usize {
         let done = self.script.story.next;
         let last = done
             .checked_sub(1)
@@ -133,31 +134,31 @@ impl Simulator {
     }
 
     /// Removes the story actions that have not started, and returns the shortened story.
-    pub fn cut_story(&mut self) -> &Story {
+    pub fn truncate_story(&mut self) -> &Story {
         let (begun, actions) = (self.script.story.next, self.cluster.run.story.actions());
         if begun < actions.len() {
-            self.cluster.run.story = Story::own(actions[..begun].to_vec());
+            self.cluster.run.story = Story::custom(actions[..begun].to_vec());
         }
         &self.cluster.run.story
     }
 
     /// Schedules a user action for a future tick.
-    pub fn add_act(&mut self, act: TimedAct) {
+    pub fn add_action(&mut self, act: TimedAction) {
         self.cluster.run.add_act(act);
     }
 
     /// Replaces the user's actions. Those in past ticks must be unchanged.
-    pub fn replace_acts(&mut self, acts: &[TimedAct]) {
+    pub fn replace_actions(&mut self, acts: &[TimedAction]) {
         self.cluster.run.acts = acts.to_vec();
     }
 
     /// Restricts random fault injection to these faults.
-    pub fn mask_faults(&mut self, kept: &[TimedAct]) {
+    pub fn mask_faults(&mut self, kept: &[TimedAction]) {
         self.faults.restrict_to(kept);
     }
 
     /// Returns the reason why an action would be rejected if it ran next. The run is not changed.
-    pub fn refusal_next(&mut self, action: Action) -> Option<String> {
+    pub fn refusal_reason(&mut self, action: Action) -> Option<String> {
         let (is_mid_tick, is_quiescing) = (!self.is_between_ticks(), self.quiesce.is_some());
         let (cluster, story) = (&mut self.cluster, &self.script.story);
         match validate(action, cluster, &self.clients, story, is_quiescing) {
@@ -193,7 +194,7 @@ impl Simulator {
     }
 }
 
-impl Observed for Simulator {
+impl ObservedCluster for Simulator {
     fn cluster(&self) -> scenario::Cluster {
         self.observer().cluster()
     }

@@ -27,11 +27,15 @@ mod tests;
 mod wakeups;
 pub mod world;
 
-pub use client_pool::Warming;
+pub use client_pool::WarmUp;
 pub(crate) use cluster::checks::running_member;
-pub use quiesce::{Outcome, Settle};
-pub use simulator::{Place, Simulator, StopAt};
+pub use quiesce::{Outcome, Quiesce};
+pub use simulator::{Node, Simulator, StopAt};
 pub use stall_cause::{StallCause, StallCounts};
 
 #[doc(hidden)]
 pub use compat::*;
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{Node as Place, Quiesce as Settle, WarmUp as Warming};

@@ -2,7 +2,7 @@
 
 use crate::ids::{ClientId, GroupId, Op, ReplicaId, RequestNumber};
 use crate::oracle::{Logs, MemberView};
-use crate::scenario::{self, ClientFacts, GroupName, Observed, ReplicaFacts};
+use crate::scenario::{self, ClientFacts, GroupName, ObservedCluster, ReplicaFacts};
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::Cluster;
 use crate::sim::cluster::checks::running_member;
@@ -14,7 +14,7 @@ pub(super) struct Observer<'a> {
     pub(super) clients: &'a ClientPool,
 }
 
-impl Observed for Observer<'_> {
+impl ObservedCluster for Observer<'_> {
     fn cluster(&self) -> scenario::Cluster {
         self.cluster.run.cluster
     }
@@ -58,7 +58,7 @@ impl Observed for Observer<'_> {
 
     fn client(&self, group: GroupId, client: ClientId) -> ClientFacts {
         let client = self.clients.all.get(usize::from(client.0));
-        let Some(connection) = client.and_then(|client| client.lane(group)) else {
+        let Some(connection) = client.and_then(|client| client.connection(group)) else {
             return ClientFacts::default();
         };
         let record = self.cluster.record();
@@ -94,11 +94,11 @@ impl Observed for Observer<'_> {
     }
 
     fn replies(&self, group: GroupId) -> u64 {
-        self.cluster.record().tally(group).replies
+        self.cluster.record().group_counters(group).replies
     }
 
     fn views_started(&self, group: GroupId) -> u64 {
-        self.cluster.record().tally(group).views_started
+        self.cluster.record().group_counters(group).views_started
     }
 
     fn violated(&self, property: Option<u8>) -> bool {

@@ -6,7 +6,7 @@ use crate::scenario::Setting;
 use crate::shard::boot::jitter;
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::Cluster;
-use crate::sim::disk::faults::DiskDice;
+use crate::sim::disk::faults::DiskFaultRates;
 
 pub(super) fn set(cluster: &mut Cluster, clients: &mut ClientPool, setting: Setting, value: u32) {
     if Setting::TIMEOUTS.contains(&setting) {
@@ -35,13 +35,13 @@ pub(super) fn apply(cluster: &mut Cluster, clients: &mut ClientPool) {
 
 pub(super) fn apply_disk_fault_rates(cluster: &Cluster) {
     let faults = &cluster.run.faults.disk;
-    let rates = DiskDice {
+    let rates = DiskFaultRates {
         tear_per_million: faults.tear_per_million,
         rot_per_million: faults.rot_per_million,
         misdirect_per_million: faults.misdirect_per_million,
     };
     for replica in cluster.replica_ids() {
-        cluster.disk(replica).set_dice(rates);
+        cluster.disk(replica).set_fault_rates(rates);
     }
 }
 
@@ -56,9 +56,9 @@ pub(super) fn end_disabled_holds(cluster: &mut Cluster) {
 /// Reseeds one PRNG stream. Earlier draws are unaffected, so packets in flight keep their delivery
 /// times.
 pub(super) fn reseed(cluster: &mut Cluster, clients: &mut ClientPool, salt: u32, stream: Stream) {
-    let mut reseeded = Seeds::derive(cluster.run.seed).with_luck(salt);
-    let seed = *reseeded.of_mut(stream);
-    *cluster.seeds.of_mut(stream) = seed;
+    let mut reseeded = Seeds::derive(cluster.run.seed).reseeded(salt);
+    let seed = *reseeded.stream_mut(stream);
+    *cluster.seeds.stream_mut(stream) = seed;
     let replicas = cluster.replica_ids();
     match stream {
         Stream::Network => cluster.network.set_seed(seed),
@@ -80,22 +80,22 @@ fn reseed_jitter(cluster: &Cluster, replica: ReplicaId) {
     boot.jitter_seed.set(cluster.seeds.jitter);
     for hosted in node.host.all() {
         let state = &mut hosted.group().borrow_mut().replica;
-        state.set_jitter(jitter(cluster.seeds.jitter, state.roster(), boot.life));
+        state.set_jitter(jitter(cluster.seeds.jitter, state.config(), boot.life));
     }
 }
 
 #[cfg(test)]
 mod tests {
     use crate::ids::Tick;
-    use crate::testing::{notes, played, session};
-    use crate::vsr::events::note::Note;
+    use crate::testing::{recorded_protocol_events, simulate, simulation_from_url};
+    use crate::vsr::events::protocol::ProtocolEvent;
     use crate::vsr::timeout::Timer;
 
     const RUN: &str =
         "v=1&seed=7&clients=3&load=0.2&faults=heavy&cluster-crash=0.01&cluster-restart=0.02";
 
     fn hashes(link: &str) -> [u64; 2] {
-        let mut session = session(link);
+        let mut session = simulation_from_url(link);
         [500, 500].map(|ticks| {
             session.advance_ticks(ticks);
             session.hash()
@@ -118,11 +118,11 @@ mod tests {
         let resends = |salt: u32| -> Vec<Tick> {
             let acts = format!("90.filter.0to12.Prepare_98.luck.{salt}_99.write.c0");
             let link = format!("v=1&seed=7&delay-mean=1&load=0&do=0.warm.1&act={acts}");
-            let run = played(&link, 500);
-            let notes = notes(&run).into_iter();
+            let run = simulate(&link, 500);
+            let notes = recorded_protocol_events(&run).into_iter();
             notes
                 .filter_map(|it| match it.note {
-                    Note::TimerFired { timer, .. } if timer == Timer::PrepareResend => {
+                    ProtocolEvent::TimerFired { timer, .. } if timer == Timer::PrepareResend => {
                         Some(it.tick)
                     }
                     _ => None,

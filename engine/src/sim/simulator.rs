@@ -2,22 +2,26 @@
 //! and can stop after any event.
 
 use crate::ids::{ReplicaId, TICK_MICROS, Tick};
-use crate::oracle::Replicas;
 use crate::scenario::{Action, Run, Verb};
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::Cluster;
 use crate::sim::faults::injection::{FaultInjector, Injection, inject_network_fault};
 use crate::sim::observe::Observer;
-use crate::sim::quiesce::{Settle, timeouts};
-use crate::sim::runtime::executor::{Livelock, Turn};
+use crate::sim::quiesce::{Quiesce, timeouts};
+use crate::sim::runtime::executor::{Livelock, PollOutcome};
 use crate::sim::script::ScriptRunner;
 use crate::sim::wakeups::Wakeups;
 use crate::sim::{deleted_groups, settings};
 use crate::trace::schedule::ScheduleEffect;
-use crate::trace::{Act, Actor, Recorder};
+use crate::trace::{Actor, Recorder, SourcedAction};
+use crate::vsr::ReplicaSet;
 
-pub use crate::sim::cluster::Parcel;
-pub use crate::sim::cluster::node::{INBOX_FRAMES_MAX, Known, Place};
+pub use crate::sim::cluster::WireFrame;
+pub use crate::sim::cluster::node::{DurableState, INBOX_FRAMES_MAX, Node};
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{DurableState as Known, Node as Place, WireFrame as Parcel};
 
 /// The phases of a tick, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,7 +50,7 @@ pub struct Simulator {
     pub(super) clients: ClientPool,
     pub(super) faults: FaultInjector,
     pub(super) script: ScriptRunner,
-    pub(super) quiesce: Option<Settle>,
+    pub(super) quiesce: Option<Quiesce>,
     wakeups: Wakeups,
     pub(super) phase: Phase,
     livelock: Option<Livelock>,
@@ -158,7 +162,7 @@ impl Simulator {
     fn begin_tick(&mut self) {
         let (cluster, clients) = (&mut self.cluster, &self.clients);
         cluster.tick.0 += 1;
-        cluster.dirty = Replicas::NONE;
+        cluster.dirty = ReplicaSet::NONE;
         cluster.scheduler.enter_tick(cluster.tick.0);
         cluster.record_mut().enter_tick(cluster.tick);
         self.faults.begin_tick();
@@ -214,14 +218,18 @@ impl Simulator {
         timeouts::reset_if_unusable(&mut self.cluster, &mut self.clients);
         self.execute(Action::of(Verb::Heal), Actor::Settle);
         let (cluster, clients, faults) = (&mut self.cluster, &mut self.clients, &mut self.faults);
-        self.quiesce = Some(Settle::begin(Some(stalled), cluster, clients, faults));
+        self.quiesce = Some(Quiesce::begin(Some(stalled), cluster, clients, faults));
         true
     }
 
     pub(super) fn execute(&mut self, action: Action, by: Actor) {
         self.wakeups.reset();
         let (cluster, clients) = (&mut self.cluster, &mut self.clients);
-        let (act, faults, quiesce) = (Act { action, by }, &mut self.faults, &mut self.quiesce);
+        let (act, faults, quiesce) = (
+            SourcedAction { action, by },
+            &mut self.faults,
+            &mut self.quiesce,
+        );
         self.script.execute(act, cluster, clients, faults, quiesce);
         cluster.world.count_step();
     }
@@ -232,7 +240,7 @@ impl Simulator {
         let world = &self.cluster.world;
         world.clock.advance(TICK_MICROS);
         while let Some(fired) = world.clock.fire_next() {
-            world.executor.note_timer(fired.sequence);
+            world.executor.record_timer(fired.sequence);
             world.probe.record(|| ScheduleEffect::Timer {
                 sequence: fired.sequence,
                 disk: fired.alarm.map(|alarm| alarm.owner),
@@ -248,8 +256,8 @@ impl Simulator {
     fn run_tasks(&mut self, step_limit: u64) -> Result<bool, Livelock> {
         loop {
             match self.poll_task() {
-                Ok(Turn::Idle) => return Ok(true),
-                Ok(Turn::Polled { .. }) => {}
+                Ok(PollOutcome::Idle) => return Ok(true),
+                Ok(PollOutcome::Polled { .. }) => {}
                 Err(_) if self.cluster.halt_spinning_replica() => {}
                 Err(livelock) => {
                     self.livelock = Some(livelock);
@@ -263,10 +271,10 @@ impl Simulator {
     }
 
     #[inline(always)]
-    pub(super) fn poll_task(&mut self) -> Result<Turn, Livelock> {
+    pub(super) fn poll_task(&mut self) -> Result<PollOutcome, Livelock> {
         let cluster = &mut self.cluster;
         let turn = cluster.world.executor.poll_one(&mut cluster.scheduler)?;
-        if matches!(turn, Turn::Polled { .. }) && cluster.stop_failed_replicas() {
+        if matches!(turn, PollOutcome::Polled { .. }) && cluster.stop_failed_replicas() {
             self.wakeups.reset();
         }
         Ok(turn)
@@ -303,7 +311,7 @@ impl Simulator {
     fn check(&mut self) {
         if self.cluster.refresh() {
             for client in &mut self.clients.all {
-                client.keep(&self.cluster.groups);
+                client.retain_groups(&self.cluster.groups);
             }
             self.wakeups.reset();
         }
@@ -319,7 +327,7 @@ impl Simulator {
 
     /// Skips the ticks before the next one in which anything is due, but not beyond `last`. The
     /// result is identical to running them one by one. Does nothing in the middle of a tick.
-    pub fn pass_quiet_ticks(&mut self, last: Tick) {
+    pub fn skip_idle_ticks(&mut self, last: Tick) {
         let (now, next) = (self.cluster.tick, self.next_due());
         if next.0 <= now.0 + 1 || !self.can_skip_ticks() {
             return;
@@ -353,7 +361,7 @@ impl Simulator {
             user_action.map_or(Tick(u64::MAX), |act| act.tick),
             Tick(timer.map_or(u64::MAX, |micros| micros.div_ceil(TICK_MICROS))),
             Tick(cluster.network.next_ready),
-            cluster.record().oracles.next_look(cluster.tick),
+            cluster.record().oracles.next_check_tick(cluster.tick),
             Tick((cluster.tick.0 + 1).next_multiple_of(deleted_groups::SCAN_INTERVAL_TICKS)),
         ];
         due.into_iter().min().unwrap_or(cluster.tick)

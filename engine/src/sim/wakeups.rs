@@ -2,7 +2,7 @@
 //! disk work, and skip the fault injection phase.
 
 use crate::ids::{ClientId, Tick};
-use crate::process_set::members;
+use crate::process_set::set_bit_indices;
 use crate::sim::client::Client;
 use crate::sim::client_pool::{ClientPool, is_blocked};
 use crate::sim::cluster::Cluster;
@@ -63,18 +63,18 @@ impl Wakeups {
 
     /// Whether the background load draws a request for any client in `tick`.
     pub(super) fn has_load_at(&self, generator: &Generator, tick: Tick) -> bool {
-        clients_of(self.unblocked).any(|client| generator.wants(tick, client))
+        clients_of(self.unblocked).any(|client| generator.should_send(tick, client))
     }
 
     /// Advances the generator past the requests that saturated clients could not submit in idle
     /// ticks.
     pub(super) fn skip_load(&self, generator: &mut Generator, ticks: u64) {
         for client in clients_of(self.saturated) {
-            generator.pass(client, ticks);
+            generator.skip_requests(client, ticks);
         }
     }
 }
 
 fn clients_of(bits: u8) -> impl Iterator<Item = ClientId> {
-    members(u32::from(bits)).map(ClientId)
+    set_bit_indices(u32::from(bits)).map(ClientId)
 }

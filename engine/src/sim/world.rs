@@ -7,7 +7,6 @@ use std::rc::Rc;
 
 use crate::ids::{GroupId, ReplicaId, ShardId, TICK_MICROS};
 use crate::journal::{Block, Sector};
-use crate::oracle::Replicas;
 use crate::shard::TaskKind;
 use crate::shard::bus::{DiskFull, MessageBus, ReadFailed, Step, SyncFailed, Task};
 use crate::sim::disk::{Disk, DiskOptions};
@@ -18,7 +17,8 @@ use crate::sim::runtime::oneshot::Promise;
 use crate::sim::runtime::timer::{Clock, ReplicaClock, Sleep};
 use crate::trace::EventKind;
 use crate::trace::schedule::ScheduleEffect;
-use crate::vsr::events::note::Note;
+use crate::vsr::ReplicaSet;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, MessageKind};
 
 /// A frame in an outbox, waiting to enter the network.
@@ -39,7 +39,7 @@ pub struct World {
     outboxes: Vec<RefCell<Vec<Outgoing>>>,
     steps: Cell<u64>,
     /// The replicas that handled an input or emitted a protocol event since `take_dirty` was called.
-    moved: Cell<Replicas>,
+    dirty: Cell<ReplicaSet>,
 }
 
 impl World {
@@ -58,7 +58,7 @@ impl World {
             disks,
             outboxes: (0..replica_count).map(|_| RefCell::default()).collect(),
             steps: Cell::new(0),
-            moved: Cell::default(),
+            dirty: Cell::default(),
         }
     }
 
@@ -74,8 +74,8 @@ impl World {
     }
 
     /// Returns the replicas that handled an input or emitted a protocol event since the last call.
-    pub fn take_moved(&self) -> Replicas {
-        self.moved.take()
+    pub fn take_dirty(&self) -> ReplicaSet {
+        self.dirty.take()
     }
 
     /// Takes the frames in a replica's outbox, in the order they were sent.
@@ -96,7 +96,7 @@ impl World {
     }
 
     /// Returns the frames that could not be sent yet to a replica's outbox.
-    pub fn keep_outgoing(&self, replica: ReplicaId, waiting: Vec<Outgoing>) {
+    pub fn restore_outgoing(&self, replica: ReplicaId, waiting: Vec<Outgoing>) {
         *self.outboxes[usize::from(replica.0)].borrow_mut() = waiting;
     }
 
@@ -136,8 +136,8 @@ impl SimBus {
         }
     }
 
-    fn mark_moved(&self) {
-        let moved = &self.world.moved;
+    fn mark_dirty(&self) {
+        let moved = &self.world.dirty;
         moved.set(moved.get().with(self.replica));
     }
 
@@ -222,11 +222,11 @@ impl MessageBus for SimBus {
     }
 
     fn changed(&self) {
-        self.mark_moved();
+        self.mark_dirty();
     }
 
-    fn note(&self, group: GroupId, note: Note) {
-        self.mark_moved();
+    fn note(&self, group: GroupId, note: ProtocolEvent) {
+        self.mark_dirty();
         self.world.push(EventKind::Noted {
             replica: self.replica,
             group,
@@ -235,7 +235,7 @@ impl MessageBus for SimBus {
     }
 
     fn hopped(&self) {
-        self.world.record.borrow_mut().counted.hops += 1;
+        self.world.record.borrow_mut().counters.hops += 1;
     }
 
     fn hopped_to(&self, owner: ShardId, kind: MessageKind) {

@@ -3,15 +3,15 @@
 
 use serde::Serialize;
 
-use super::event::{Act, Actor, EventKind};
+use super::event::{Actor, EventKind, SourcedAction};
 use crate::scenario::Verb;
-use crate::vsr::events::host_note::HostNote;
-use crate::vsr::events::note::{Note, StateNote};
+use crate::vsr::events::host::HostEvent;
+use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 
 /// An event's category, for filtering and colouring the event log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Class {
+pub enum EventClass {
     /// A packet was sent, delivered or dropped.
     Packet,
     /// A replica's local decision, such as ignoring a message, or a superblock or checkpoint
@@ -34,99 +34,101 @@ pub enum Class {
 }
 
 #[must_use]
-pub fn class_of(kind: &EventKind) -> Class {
+pub fn class_of(kind: &EventKind) -> EventClass {
     match kind {
-        EventKind::Sent { .. } | EventKind::Ended { .. } => Class::Packet,
-        EventKind::Noted { note, .. } => class_of_note(note),
+        EventKind::Sent { .. } | EventKind::Ended { .. } => EventClass::Packet,
+        EventKind::Noted { note, .. } => class_of_protocol_event(note),
         EventKind::Acted(_)
         | EventKind::Skipped(_)
         | EventKind::Crashed { .. }
         | EventKind::Stopped { .. }
-        | EventKind::Restarted { .. } => Class::Fault,
+        | EventKind::Restarted { .. } => EventClass::Fault,
         EventKind::Requested { .. } | EventKind::Replied { .. } | EventKind::SessionLost { .. } => {
-            Class::Client
+            EventClass::Client
         }
-        EventKind::Violated(_) => Class::Violation,
+        EventKind::Violated(_) => EventClass::Violation,
     }
 }
 
-fn class_of_note(note: &Note) -> Class {
+fn class_of_protocol_event(note: &ProtocolEvent) -> EventClass {
     match note {
-        Note::Hosting(HostNote::SyncFailed | HostNote::ReadFailed | HostNote::NoRoom { .. }) => {
-            Class::Fault
-        }
-        Note::MessageIgnored { .. } | Note::Hosting(_) | Note::SuperblockDurable { .. } => {
-            Class::Decision
-        }
-        Note::RequestDropped { .. }
-        | Note::RequestRejected { .. }
-        | Note::ReplyRepeated { .. }
-        | Note::SessionOpened { .. }
-        | Note::SessionEvicted { .. }
-        | Note::LoginJudged(_) => Class::Client,
-        Note::Prepared { .. }
-        | Note::Appended { .. }
-        | Note::Journaled { .. }
-        | Note::Acked { .. }
-        | Note::AckCounted { .. }
-        | Note::CommitAdvanced { .. }
-        | Note::Executed { .. } => Class::Replication,
-        Note::Filled { repair, .. } => {
+        ProtocolEvent::Hosting(
+            HostEvent::SyncFailed | HostEvent::ReadFailed | HostEvent::NoRoom { .. },
+        ) => EventClass::Fault,
+        ProtocolEvent::MessageIgnored { .. }
+        | ProtocolEvent::Hosting(_)
+        | ProtocolEvent::SuperblockDurable { .. } => EventClass::Decision,
+        ProtocolEvent::RequestDropped { .. }
+        | ProtocolEvent::RequestRejected { .. }
+        | ProtocolEvent::ReplyRepeated { .. }
+        | ProtocolEvent::SessionOpened { .. }
+        | ProtocolEvent::SessionEvicted { .. }
+        | ProtocolEvent::LoginJudged(_) => EventClass::Client,
+        ProtocolEvent::Prepared { .. }
+        | ProtocolEvent::Appended { .. }
+        | ProtocolEvent::Journaled { .. }
+        | ProtocolEvent::Acked { .. }
+        | ProtocolEvent::AckCounted { .. }
+        | ProtocolEvent::CommitAdvanced { .. }
+        | ProtocolEvent::Executed { .. } => EventClass::Replication,
+        ProtocolEvent::Filled { repair, .. } => {
             if *repair {
-                Class::Repair
+                EventClass::Repair
             } else {
-                Class::Replication
+                EventClass::Replication
             }
         }
-        Note::LeaveVoted { .. }
-        | Note::VoteWithdrawn { .. }
-        | Note::LeaveCounted { .. }
-        | Note::ViewEntered { .. }
-        | Note::Merged { .. }
-        | Note::OpDecided { .. }
-        | Note::ViewStarted { .. }
-        | Note::BecameNormal { .. }
-        | Note::LogAdopted { .. }
-        | Note::EntryDropped { .. }
-        | Note::Probed { .. }
-        | Note::ProbeAnswered { .. }
-        | Note::Abdicated { .. }
-        | Note::VoteVoid { .. }
-        | Note::Forfeited { .. }
-        | Note::TrustRegained { .. } => Class::ViewChange,
-        Note::WrittenAgain { .. }
-        | Note::Proven { .. }
-        | Note::RepairRequested { .. }
-        | Note::RepairServed { .. } => Class::Repair,
-        Note::LifeRecorded { .. } | Note::RebuildAimed { .. } | Note::Rebuilt { .. } => {
-            Class::Repair
-        }
-        Note::State(note) => class_of_state(note),
-        Note::Booted { .. } | Note::RebuildBegan { .. } | Note::Mutated { .. } => Class::Fault,
-        Note::TimerFired { .. } => Class::Timer,
-        Note::RuleBroken { .. } => Class::Violation,
+        ProtocolEvent::LeaveVoted { .. }
+        | ProtocolEvent::VoteWithdrawn { .. }
+        | ProtocolEvent::LeaveCounted { .. }
+        | ProtocolEvent::ViewEntered { .. }
+        | ProtocolEvent::Merged { .. }
+        | ProtocolEvent::OpDecided { .. }
+        | ProtocolEvent::ViewStarted { .. }
+        | ProtocolEvent::BecameNormal { .. }
+        | ProtocolEvent::LogAdopted { .. }
+        | ProtocolEvent::EntryDropped { .. }
+        | ProtocolEvent::Probed { .. }
+        | ProtocolEvent::ProbeAnswered { .. }
+        | ProtocolEvent::Abdicated { .. }
+        | ProtocolEvent::VoteVoid { .. }
+        | ProtocolEvent::Forfeited { .. }
+        | ProtocolEvent::TrustRegained { .. } => EventClass::ViewChange,
+        ProtocolEvent::WrittenAgain { .. }
+        | ProtocolEvent::Proven { .. }
+        | ProtocolEvent::RepairRequested { .. }
+        | ProtocolEvent::RepairServed { .. } => EventClass::Repair,
+        ProtocolEvent::LifeRecorded { .. }
+        | ProtocolEvent::RebuildAimed { .. }
+        | ProtocolEvent::Rebuilt { .. } => EventClass::Repair,
+        ProtocolEvent::State(note) => class_of_checkpoint_event(note),
+        ProtocolEvent::Booted { .. }
+        | ProtocolEvent::RebuildBegan { .. }
+        | ProtocolEvent::Mutated { .. } => EventClass::Fault,
+        ProtocolEvent::TimerFired { .. } => EventClass::Timer,
+        ProtocolEvent::RuleBroken { .. } => EventClass::Violation,
     }
 }
 
-fn class_of_state(note: &StateNote) -> Class {
+fn class_of_checkpoint_event(note: &SnapshotEvent) -> EventClass {
     match note {
-        StateNote::SnapshotTaken { .. }
-        | StateNote::SnapshotWritten { .. }
-        | StateNote::Checkpointed { .. }
-        | StateNote::AckWithheld { .. } => Class::Decision,
-        StateNote::StateUnreadable { .. }
-        | StateNote::TransferStarted { .. }
-        | StateNote::TransferPinned { .. }
-        | StateNote::TransferChunk { .. }
-        | StateNote::TransferServed { .. }
-        | StateNote::TransferAbandoned { .. }
-        | StateNote::TransferFinished { .. } => Class::Repair,
+        SnapshotEvent::SnapshotTaken { .. }
+        | SnapshotEvent::SnapshotWritten { .. }
+        | SnapshotEvent::Checkpointed { .. }
+        | SnapshotEvent::AckWithheld { .. } => EventClass::Decision,
+        SnapshotEvent::StateUnreadable { .. }
+        | SnapshotEvent::TransferStarted { .. }
+        | SnapshotEvent::TransferPinned { .. }
+        | SnapshotEvent::TransferChunk { .. }
+        | SnapshotEvent::TransferServed { .. }
+        | SnapshotEvent::TransferAbandoned { .. }
+        | SnapshotEvent::TransferFinished { .. } => EventClass::Repair,
     }
 }
 
 /// Whether an action belongs on the timeline. Crash and restart actions do not, because each
 /// produces its own event.
-fn is_big_act(act: &Act) -> bool {
+fn is_major_action(act: &SourcedAction) -> bool {
     match act.action.verb {
         // Random clogs occur in most ticks and random clock skew is always present, so both would
         // only clutter the timeline.
@@ -184,20 +186,20 @@ fn is_big_act(act: &Act) -> bool {
 
 /// Whether an event is important enough to show on the timeline and announce to screen readers.
 #[must_use]
-pub fn is_big(kind: &EventKind) -> bool {
+pub fn is_major(kind: &EventKind) -> bool {
     match kind {
         EventKind::Crashed { .. }
         | EventKind::Stopped { .. }
         | EventKind::Restarted { .. }
         | EventKind::Violated(_) => true,
-        EventKind::Acted(act) => is_big_act(act),
+        EventKind::Acted(act) => is_major_action(act),
         EventKind::Noted { note, .. } => matches!(
             note,
-            Note::ViewEntered { .. }
-                | Note::ViewStarted { .. }
-                | Note::RuleBroken { .. }
-                | Note::Rebuilt { .. }
-                | Note::State(StateNote::TransferFinished { .. })
+            ProtocolEvent::ViewEntered { .. }
+                | ProtocolEvent::ViewStarted { .. }
+                | ProtocolEvent::RuleBroken { .. }
+                | ProtocolEvent::Rebuilt { .. }
+                | ProtocolEvent::State(SnapshotEvent::TransferFinished { .. })
         ),
         EventKind::Sent { .. }
         | EventKind::Ended { .. }

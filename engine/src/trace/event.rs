@@ -8,7 +8,7 @@ use crate::ids::{
     Checksum, ClientId, GroupId, Incarnation, Op, Process, ReplicaId, RequestNumber, Tick, View,
 };
 use crate::scenario::Action;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, MessageKind, Reply};
 
 #[derive(Clone, Debug)]
@@ -26,7 +26,7 @@ pub struct Event {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[repr(u8)]
-pub enum Fate {
+pub enum PacketOutcome {
     /// Delivered to the receiver.
     Delivered = 0,
     /// Dropped by random packet loss.
@@ -49,7 +49,7 @@ pub enum Fate {
 
 /// An action or injected fault, with its source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Act {
+pub struct SourcedAction {
     pub action: Action,
     pub by: Actor,
 }
@@ -70,8 +70,8 @@ pub enum Actor {
 
 /// An action that was well-formed but did not apply when it came due.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Skipped {
-    pub act: Act,
+pub struct RejectedAction {
+    pub act: SourcedAction,
     /// The reason, such as "R1 is already running".
     pub because: Rc<str>,
 }
@@ -120,19 +120,19 @@ pub enum EventKind {
         packet: u64,
         group: GroupId,
         kind: MessageKind,
-        fate: Fate,
+        fate: PacketOutcome,
     },
     /// A protocol event at a replica, such as executing an op or starting a view.
     Noted {
         replica: ReplicaId,
         group: GroupId,
         /// The protocol event, with its reason.
-        note: Note,
+        note: ProtocolEvent,
     },
     /// An action or a random fault was applied.
-    Acted(Box<Act>),
+    Acted(Box<SourcedAction>),
     /// An action was impossible when it came due.
-    Skipped(Box<Skipped>),
+    Skipped(Box<RejectedAction>),
     /// A replica lost power, and with it everything that was not durable.
     Crashed {
         replica: ReplicaId,
@@ -181,12 +181,12 @@ pub enum EventKind {
     /// A client lost its session.
     SessionLost { client: ClientId, group: GroupId },
     /// An invariant was violated. This follows the event that revealed it, and is not part of the run hash.
-    Violated(Box<Violated>),
+    Violated(Box<ViolationSummary>),
 }
 
 /// An invariant violation, as the event log shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Violated {
+pub struct ViolationSummary {
     /// The invariant's id, such as `I4`.
     pub property: &'static str,
     /// The invariant's name, such as `Durability`.

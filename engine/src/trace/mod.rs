@@ -3,23 +3,35 @@
 //! ShiViz.
 
 mod class;
+mod cluster_sizes;
+mod compat;
 mod event;
 mod export;
 mod recorder;
-mod rosters;
 pub mod schedule;
 mod series;
 mod text;
 
-pub use class::{Class, class_of, is_big};
-pub use event::{Act, Actor, Event, EventKind, Fate, Skipped, Violated};
+pub use class::{EventClass, class_of, is_major};
+pub use event::{
+    Actor, Event, EventKind, PacketOutcome, RejectedAction, SourcedAction, ViolationSummary,
+};
 pub use export::jsonl::Line;
 pub use export::perfetto::{Perfetto, TraceEvent};
 pub use export::shiviz::{HEADER as SHIVIZ_HEADER, ShiViz};
 pub use recorder::{EVENTS_KEPT_DEFAULT, Recorder, Recording};
-pub use series::{SecondFrame, Series, SlowReply};
+pub use series::{SecondStats, SlowReply, TimeSeries};
 pub(crate) use text::labels::group as group_label;
-pub use text::rules::rule_in_brief;
-pub(crate) use text::script::awaited as condition_text;
-pub use text::script::{act_in_brief, step as story_step};
+pub use text::rules::rule_summary;
+pub(crate) use text::script::describe_awaited as condition_text;
+pub use text::script::{action_summary, describe_story_action as story_step};
 pub use text::{Context, Row, describe};
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{
+    EventClass as Class, PacketOutcome as Fate, RejectedAction as Skipped,
+    SecondStats as SecondFrame, SourcedAction as Act, TimeSeries as Series,
+    ViolationSummary as Violated, action_summary as act_in_brief, is_major as is_big,
+    rule_summary as rule_in_brief,
+};

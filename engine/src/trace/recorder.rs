@@ -3,10 +3,10 @@
 
 use std::collections::VecDeque;
 
-use super::class::is_big;
+use super::class::is_major;
+use super::cluster_sizes::ClusterSizeOverrides;
 use super::event::{Event, EventKind};
-use super::rosters::Rosters;
-use super::series::Series;
+use super::series::TimeSeries;
 use super::text::{Context, Row, describe};
 use crate::ids::Tick;
 
@@ -16,11 +16,11 @@ pub enum Recording {
     /// Every event.
     Everything,
     /// Everything except packets.
-    NotesOnly,
+    NoPackets,
     /// No events. This is the fastest.
     Nothing,
     /// Only actions and injected faults.
-    ActsOnly,
+    ActionsOnly,
 }
 
 /// The default number of events to retain.
@@ -32,8 +32,8 @@ pub struct Recorder {
     recording: Recording,
     kept_max: usize,
     events: VecDeque<Event>,
-    rosters: Rosters,
-    series: Series,
+    cluster_sizes: ClusterSizeOverrides,
+    series: TimeSeries,
     next: u64,
     tick: Tick,
     step: u32,
@@ -47,8 +47,8 @@ impl Recorder {
             recording,
             kept_max,
             events: VecDeque::new(),
-            rosters: Rosters::default(),
-            series: Series::default(),
+            cluster_sizes: ClusterSizeOverrides::default(),
+            series: TimeSeries::default(),
             next: 0,
             tick: Tick(0),
             step: 0,
@@ -56,7 +56,7 @@ impl Recorder {
     }
 
     /// Sets the tick and step assigned to subsequent events.
-    pub fn at(&mut self, tick: Tick, step: u32) {
+    pub fn set_position(&mut self, tick: Tick, step: u32) {
         self.tick = tick;
         self.step = step;
     }
@@ -68,7 +68,7 @@ impl Recorder {
         for event in self.events.iter_mut().rev().take_while(late) {
             event.step = 0;
         }
-        self.at(tick, 0);
+        self.set_position(tick, 0);
     }
 
     /// Assigns an event its number and position without storing it, so that checkers can see it
@@ -90,16 +90,16 @@ impl Recorder {
     pub fn keep(&mut self, event: Event) {
         let wanted = match self.recording {
             Recording::Everything => true,
-            Recording::NotesOnly => {
+            Recording::NoPackets => {
                 !matches!(event.kind, EventKind::Sent { .. } | EventKind::Ended { .. })
             }
             Recording::Nothing => false,
-            Recording::ActsOnly => matches!(event.kind, EventKind::Acted(_)),
+            Recording::ActionsOnly => matches!(event.kind, EventKind::Acted(_)),
         };
         if !wanted || self.kept_max == 0 {
             return;
         }
-        self.rosters.observe(&event);
+        self.cluster_sizes.observe(&event);
         self.series.observe(&event);
         if self.events.len() == self.kept_max {
             self.events.pop_front();
@@ -109,7 +109,7 @@ impl Recorder {
 
     /// Returns per-second statistics, which also cover evicted events.
     #[must_use]
-    pub fn series(&self) -> &Series {
+    pub fn series(&self) -> &TimeSeries {
         &self.series
     }
 
@@ -142,7 +142,7 @@ impl Recorder {
     /// Returns up to `max` event log rows, starting at event number `from`.
     #[must_use]
     pub fn rows(&self, from: u64, max: usize, replica_count: u8) -> Vec<Row> {
-        let first = self.first_from(from);
+        let first = self.first_index_from(from);
         let last = self.events.len().min(first.saturating_add(max));
         (first..last)
             .map(|index| self.row(index, replica_count))
@@ -152,23 +152,24 @@ impl Recorder {
     /// Returns up to `max` rows for the timeline (major events and replies), starting at event
     /// number `from`.
     #[must_use]
-    pub fn marks(&self, from: u64, max: usize, replica_count: u8) -> Vec<Row> {
-        let is_mark = |kind: &EventKind| is_big(kind) || matches!(kind, EventKind::Replied { .. });
-        (self.first_from(from)..self.events.len())
+    pub fn timeline_rows(&self, from: u64, max: usize, replica_count: u8) -> Vec<Row> {
+        let is_mark =
+            |kind: &EventKind| is_major(kind) || matches!(kind, EventKind::Replied { .. });
+        (self.first_index_from(from)..self.events.len())
             .filter(|&index| is_mark(&self.events[index].kind))
             .take(max)
             .map(|index| self.row(index, replica_count))
             .collect()
     }
 
-    fn first_from(&self, from: u64) -> usize {
+    fn first_index_from(&self, from: u64) -> usize {
         self.events.partition_point(|event| event.number < from)
     }
 
     fn row(&self, index: usize, replica_count: u8) -> Row {
         let event = &self.events[index];
         let own_count = match &event.kind {
-            EventKind::Noted { replica, .. } => self.rosters.count_of(*replica, event.number),
+            EventKind::Noted { replica, .. } => self.cluster_sizes.size_at(*replica, event.number),
             _ => None,
         };
         let context = Context {
@@ -190,7 +191,7 @@ impl Default for Recorder {
 mod tests {
     use super::*;
     use crate::ids::{ClientId, Process, ReplicaId};
-    use crate::trace::Fate;
+    use crate::trace::PacketOutcome;
     use crate::vsr::message::MessageKind;
 
     fn packet() -> EventKind {
@@ -200,7 +201,7 @@ mod tests {
             to: Process::Replica(ReplicaId(1)),
             packet: 1,
             kind: MessageKind::Commit,
-            fate: Fate::Delivered,
+            fate: PacketOutcome::Delivered,
         }
     }
 
@@ -215,7 +216,7 @@ mod tests {
     fn event_numbers_do_not_depend_on_the_recording_mode() {
         for (recording, kept) in [
             (Recording::Everything, 4),
-            (Recording::NotesOnly, 2),
+            (Recording::NoPackets, 2),
             (Recording::Nothing, 0),
         ] {
             let mut recorder = Recorder::new(recording, 10);
@@ -234,7 +235,7 @@ mod tests {
         let mut recorder = Recorder::new(Recording::Everything, 3);
         assert_eq!(recorder.first_kept(), 0);
         for tick in 0..5 {
-            recorder.at(Tick(tick), 2);
+            recorder.set_position(Tick(tick), 2);
             recorder.push(other());
         }
         assert_eq!(recorder.first_kept(), 2);
@@ -258,7 +259,7 @@ mod tests {
             recorder.push(kind);
         }
         let numbers = |from, max| -> Vec<u64> {
-            let rows = recorder.marks(from, max, 3);
+            let rows = recorder.timeline_rows(from, max, 3);
             rows.iter().map(|row| row.number).collect()
         };
         assert_eq!(numbers(0, 10), [1, 4]);
@@ -268,7 +269,7 @@ mod tests {
 
     #[test]
     fn rows_respect_the_start_number_and_limit() {
-        let mut recorder = Recorder::new(Recording::NotesOnly, 10);
+        let mut recorder = Recorder::new(Recording::NoPackets, 10);
         for _ in 0..4 {
             recorder.push(packet());
             recorder.push(other());

@@ -4,6 +4,10 @@ use serde::Serialize;
 
 use crate::ids::{Checksum, ReplicaId, ShardId, Tick};
 
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::ScheduleEntry as Moment;
+
 /// A task's slot and generation.
 pub type TaskKey = (u32, u32);
 
@@ -23,7 +27,7 @@ pub struct TickSchedule {
     /// The seed of each PRNG stream by name, as of the end of the tick.
     pub seeds: Vec<(&'static str, Checksum)>,
     /// The state before the tick, then after each poll and each phase without polls.
-    pub moments: Vec<Moment>,
+    pub moments: Vec<ScheduleEntry>,
 }
 
 /// The phases of a tick, in order.
@@ -48,7 +52,7 @@ pub enum TickPhase {
 
 /// One poll or one tick phase, and the executor's state after it.
 #[derive(Clone, Debug, Serialize)]
-pub struct Moment {
+pub struct ScheduleEntry {
     pub phase: TickPhase,
     /// `None` for a phase without polls.
     pub poll: Option<TaskPoll>,

@@ -3,11 +3,11 @@
 
 use serde::Serialize;
 
-use super::event::{Event, EventKind, Fate};
+use super::event::{Event, EventKind, PacketOutcome};
 use crate::ids::{ClientId, GroupId, Op, RequestNumber, Tick};
 use crate::vsr::message::MessageKind;
 
-const SECOND_TICKS: u64 = 100;
+const TICKS_PER_SECOND: u64 = 100;
 
 /// The number of slowest replies to keep.
 const SLOWEST_KEPT: usize = 6;
@@ -17,12 +17,12 @@ const SLOWEST_KEPT: usize = 6;
 struct Second {
     delivered: [u32; MessageKind::ALL.len()],
     /// The latency, in ticks, of each reply accepted in this second.
-    waits: Vec<u32>,
+    latencies: Vec<u32>,
 }
 
 /// Statistics for one second of virtual time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct SecondFrame {
+pub struct SecondStats {
     /// Messages delivered, by type, in the order of [`MessageKind::ALL`].
     pub delivered: [u32; MessageKind::ALL.len()],
     /// The number of replies that clients accepted.
@@ -48,21 +48,21 @@ pub struct SlowReply {
 
 /// A run's message counts and latencies, bucketed by second.
 #[derive(Clone, Debug, Default)]
-pub struct Series {
+pub struct TimeSeries {
     seconds: Vec<Second>,
     /// Sorted slowest first.
     slowest: Vec<SlowReply>,
 }
 
-impl Series {
+impl TimeSeries {
     /// Adds an event to the statistics of its second.
     pub(super) fn observe(&mut self, event: &Event) {
         match &event.kind {
             EventKind::Ended {
-                fate: Fate::Delivered,
+                fate: PacketOutcome::Delivered,
                 kind,
                 ..
-            } => self.second_of(event.tick).delivered[*kind as usize] += 1,
+            } => self.bucket_mut(event.tick).delivered[*kind as usize] += 1,
             EventKind::Replied {
                 client,
                 group,
@@ -71,7 +71,7 @@ impl Series {
                 ..
             } if reply.request > RequestNumber(0) => {
                 let waited_ticks = u32::try_from(*latency_ticks).unwrap_or(u32::MAX);
-                self.second_of(event.tick).waits.push(waited_ticks);
+                self.bucket_mut(event.tick).latencies.push(waited_ticks);
                 self.keep_if_slow(SlowReply {
                     tick: event.tick,
                     client: *client,
@@ -84,8 +84,8 @@ impl Series {
         }
     }
 
-    fn second_of(&mut self, tick: Tick) -> &mut Second {
-        let index = usize::try_from(tick.0 / SECOND_TICKS).unwrap_or(usize::MAX);
+    fn bucket_mut(&mut self, tick: Tick) -> &mut Second {
+        let index = usize::try_from(tick.0 / TICKS_PER_SECOND).unwrap_or(usize::MAX);
         if self.seconds.len() <= index {
             self.seconds.resize_with(index + 1, Second::default);
         }
@@ -103,12 +103,12 @@ impl Series {
 
     /// Returns the statistics of every second so far.
     #[must_use]
-    pub fn seconds(&self) -> Vec<SecondFrame> {
+    pub fn seconds(&self) -> Vec<SecondStats> {
         let summarise = |second: &Second| {
-            let mut latencies = second.waits.clone();
+            let mut latencies = second.latencies.clone();
             latencies.sort_unstable();
             let middle = latencies.len().saturating_sub(1) / 2;
-            SecondFrame {
+            SecondStats {
                 delivered: second.delivered,
                 replies: u32::try_from(latencies.len()).unwrap_or(u32::MAX),
                 median_ticks: latencies.get(middle).copied().unwrap_or_default(),
@@ -128,11 +128,11 @@ impl Series {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::played;
+    use crate::testing::simulate;
 
     #[test]
     fn per_second_counts_add_up_to_the_run_totals() {
-        let session = played("v=1&seed=7&clients=3&load=0.2&faults=light", 1_050);
+        let session = simulate("v=1&seed=7&clients=3&load=0.2&faults=light", 1_050);
         let record = session.simulator().world().record.borrow();
         let series = record.recorder().series();
         let seconds = series.seconds();

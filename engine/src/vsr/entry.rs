@@ -49,14 +49,14 @@ pub struct Header {
 impl Header {
     /// Returns the header with its `checksum` field set.
     #[must_use]
-    pub fn sealed(mut self) -> Self {
-        self.checksum = self.identity();
+    pub fn with_checksum(mut self) -> Self {
+        self.checksum = self.compute_checksum();
         self
     }
 
     /// Recomputes the checksum. It differs from `checksum` only if the header is corrupt.
     #[must_use]
-    pub fn identity(&self) -> Checksum {
+    pub fn compute_checksum(&self) -> Checksum {
         let words = [
             self.group.0,
             self.op.0,
@@ -94,7 +94,7 @@ impl Header {
             body_checksum: checksum_bytes(&[]),
             checksum: Checksum(0),
         }
-        .sealed()
+        .with_checksum()
     }
 }
 

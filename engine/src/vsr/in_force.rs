@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use crate::ids::Op;
 use crate::vsr::entry::Header;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::DoViewChange;
 use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::quorum::Quorums;
@@ -15,7 +15,7 @@ impl Replica {
     /// Returns whether `mutation` is enabled, and if so records a hit. Call this only where the
     /// mutation changes the outcome.
     #[must_use]
-    pub(super) fn skips(&self, mutation: Mutation, ctx: &mut Context<'_>) -> bool {
+    pub(super) fn mutation_applies(&self, mutation: Mutation, ctx: &mut Context<'_>) -> bool {
         self.record_mutation_hit(mutation, ctx);
         self.mutations.contains(mutation)
     }
@@ -23,13 +23,13 @@ impl Replica {
     /// Emits a `Mutated` event if `mutation` is enabled, to record that it has changed an outcome.
     pub(super) fn record_mutation_hit(&self, mutation: Mutation, ctx: &mut Context<'_>) {
         if self.mutations.contains(mutation) {
-            ctx.note(Note::Mutated { mutation });
+            ctx.emit(ProtocolEvent::Mutated { mutation });
         }
     }
 
     /// Returns the quorum sizes, as changed by any enabled mutations.
-    pub(super) fn quorums_in_force(&self) -> Quorums {
-        self.mutations.quorums(self.roster.replica_count)
+    pub(super) fn effective_quorums(&self) -> Quorums {
+        self.mutations.quorums(self.config.replica_count)
     }
 
     /// Merges DoViewChange logs with the enabled mutations, and emits an event for each mutation
@@ -39,7 +39,7 @@ impl Replica {
         senders: &[&DoViewChange],
         ctx: &mut Context<'_>,
     ) -> Result<Merge, Conflict> {
-        let count = self.roster.replica_count;
+        let count = self.config.replica_count;
         let merge_with = |mutations: Mutations| dvc_merge::merge(senders, count, mutations);
         let merged = merge_with(self.mutations);
         for mutation in self.mutations.iter() {

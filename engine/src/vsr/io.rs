@@ -5,12 +5,16 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, ClientId, Op, ReplicaId, View};
 use crate::vsr::entry::Prepare;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, Message};
 pub use crate::vsr::status::Status;
-pub use crate::vsr::superblock::{Checkpoint, Durability, SNAPSHOT_PLACES, Superblock};
+pub use crate::vsr::superblock::{Checkpoint, Durability, SNAPSHOT_AREAS, Superblock};
 use crate::vsr::sync::snapshot::Snapshot;
 pub use crate::vsr::timeout::Timer;
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::SNAPSHOT_AREAS as SNAPSHOT_PLACES;
 
 /// An input to a replica. Each is handled to completion before the next.
 #[derive(Debug)]
@@ -70,7 +74,7 @@ pub enum Effect {
         checkpoint: Op,
     },
     /// A protocol event, for the invariant checkers, the trace and the page.
-    Note(Note),
+    Note(ProtocolEvent),
 }
 
 /// The replicated state machine of a group. It must be deterministic: the same entries in the same

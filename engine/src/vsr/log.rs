@@ -9,6 +9,10 @@ use crate::collections::{VecMap, VecSet};
 use crate::ids::{Checksum, GroupId, Op};
 use crate::vsr::entry::{Header, Prepare};
 
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{DroppedEntry as Dropped, FillError as Unfilled};
+
 /// The contents of the log at one op.
 #[derive(Clone, Debug)]
 enum Slot {
@@ -33,16 +37,16 @@ pub enum SlotState {
         synced: bool,
     },
     /// The op is at or below the log's floor, so a checkpoint covers it.
-    Contained,
+    Checkpointed,
 }
 
 /// Why [`Log::fill`] rejected an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Unfilled {
+pub enum FillError {
     /// The log already has the body.
     Duplicate,
     /// The log expects a different checksum at this op.
-    OtherIdentity,
+    ChecksumMismatch,
     AboveHead,
     /// The op is at or below the log's floor.
     BelowFloor,
@@ -50,7 +54,7 @@ pub enum Unfilled {
 
 /// An entry that was removed from the log because it conflicts with the view's log.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Dropped {
+pub struct DroppedEntry {
     pub header: Rc<Header>,
 }
 
@@ -78,12 +82,12 @@ impl Log {
     /// Creates a log that has only the group's root entry, op 0.
     #[must_use]
     pub fn new(group: GroupId) -> Self {
-        Self::above(Rc::new(Header::root(group)))
+        Self::from_checkpoint(Rc::new(Header::root(group)))
     }
 
     /// Creates an empty log that starts after the checkpoint with header `anchor`.
     #[must_use]
-    pub fn above(anchor: Rc<Header>) -> Self {
+    pub fn from_checkpoint(anchor: Rc<Header>) -> Self {
         let floor = anchor.op;
         Self {
             floor,
@@ -178,7 +182,7 @@ impl Log {
     #[must_use]
     pub fn state(&self, op: Op) -> SlotState {
         if op <= self.floor {
-            return SlotState::Contained;
+            return SlotState::Checkpointed;
         }
         match self.slot(op) {
             None | Some(Slot::Missing) => SlotState::Missing,
@@ -226,20 +230,20 @@ impl Log {
     ///
     /// # Errors
     /// Fails if the op is outside the log, already has its body, or has a different checksum.
-    pub fn fill(&mut self, prepare: &Rc<Prepare>) -> Result<(), Unfilled> {
+    pub fn fill(&mut self, prepare: &Rc<Prepare>) -> Result<(), FillError> {
         let op = prepare.header.op;
         if op <= self.floor {
-            return Err(Unfilled::BelowFloor);
+            return Err(FillError::BelowFloor);
         }
         let expected = self.expected_identity(op);
         let Some(slot) = self.slot_mut(op) else {
-            return Err(Unfilled::AboveHead);
+            return Err(FillError::AboveHead);
         };
         if expected.is_some_and(|expected| expected != prepare.header.checksum) {
-            return Err(Unfilled::OtherIdentity);
+            return Err(FillError::ChecksumMismatch);
         }
         if matches!(slot, Slot::Held { .. }) {
-            return Err(Unfilled::Duplicate);
+            return Err(FillError::Duplicate);
         }
         *slot = Slot::Held {
             prepare: Rc::clone(prepare),
@@ -253,10 +257,10 @@ impl Log {
     ///
     /// # Errors
     /// Fails if the op is outside the log.
-    pub fn fill_with_any(&mut self, prepare: &Rc<Prepare>) -> Result<(), Unfilled> {
+    pub fn fill_unchecked(&mut self, prepare: &Rc<Prepare>) -> Result<(), FillError> {
         let slot = self
             .slot_mut(prepare.header.op)
-            .ok_or(Unfilled::AboveHead)?;
+            .ok_or(FillError::AboveHead)?;
         *slot = Slot::Held {
             prepare: Rc::clone(prepare),
             synced: false,
@@ -293,7 +297,7 @@ impl Log {
 
     /// Removes and returns the disputed entries that are now proven. The caller rewrites them to
     /// the WAL.
-    pub fn take_settled(&mut self) -> Vec<Rc<Prepare>> {
+    pub fn take_proven_disputed(&mut self) -> Vec<Rc<Prepare>> {
         let proven = self.disputed.split_off(&self.proven_from);
         let entries = proven.into_iter();
         entries.filter_map(|op| self.prepare(op).cloned()).collect()
@@ -327,7 +331,7 @@ impl Log {
     /// Installs the headers of a view's log, and returns the entries dropped because they conflict
     /// with those headers or lie above `head`. `head` is the last op of `suffix`, or the commit
     /// point if `suffix` is empty.
-    pub fn install(&mut self, suffix: &[Rc<Header>], head: Op) -> Vec<Dropped> {
+    pub fn install(&mut self, suffix: &[Rc<Header>], head: Op) -> Vec<DroppedEntry> {
         let head = head.max(self.floor);
         let mut dropped = Vec::new();
         while self.head() > head {
@@ -360,7 +364,7 @@ impl Log {
     }
 
     /// Inserts an entry that was read from the WAL at boot, and raises the head to it if necessary.
-    pub fn rejoin(&mut self, prepare: Rc<Prepare>) {
+    pub fn insert_recovered(&mut self, prepare: Rc<Prepare>) {
         let op = prepare.header.op;
         while self.head() < op {
             self.slots.push_back(Slot::Missing);
@@ -375,7 +379,7 @@ impl Log {
     }
 
     /// Inserts a header that was read from disk at boot, unless the log already has one at that op.
-    pub fn learn(&mut self, header: &Rc<Header>) {
+    pub fn insert_header(&mut self, header: &Rc<Header>) {
         while self.head() < header.op {
             self.slots.push_back(Slot::Missing);
         }
@@ -444,7 +448,7 @@ impl Log {
 
     /// Records that an entry at or below the floor is still in the WAL, so that it can be served
     /// for repair.
-    pub fn remember(&mut self, header: &Header) {
+    pub fn track_in_wal(&mut self, header: &Header) {
         if header.op <= self.floor {
             self.wal_only.insert(header.op, header.checksum);
         }
@@ -453,7 +457,7 @@ impl Log {
     /// Returns the checksum of the entry at `op` if its body is in memory or is believed to be in
     /// the WAL.
     #[must_use]
-    pub fn held(&self, op: Op) -> Option<Checksum> {
+    pub fn held_checksum(&self, op: Op) -> Option<Checksum> {
         match self.prepare(op) {
             Some(prepare) => Some(prepare.header.checksum),
             None => self.wal_only.get(&op).copied(),
@@ -462,7 +466,7 @@ impl Log {
 
     /// The number of entries that have left memory but may still be in the WAL.
     #[must_use]
-    pub fn remembered(&self) -> usize {
+    pub fn tracked_in_wal(&self) -> usize {
         self.wal_only.len()
     }
 
@@ -479,7 +483,7 @@ impl Log {
 
     /// Verifies the hash chain downwards from the lowest proven op to `executed + 1`, stopping at a
     /// gap. An entry that does not match its child's parent checksum is dropped and returned.
-    pub fn prove(&mut self, executed: Op) -> Vec<Dropped> {
+    pub fn prove(&mut self, executed: Op) -> Vec<DroppedEntry> {
         let mut dropped = Vec::new();
         let lowest = executed.max(self.floor).next();
         while self.proven_from > lowest {
@@ -554,11 +558,11 @@ impl Log {
 }
 
 impl Slot {
-    fn into_dropped(self) -> Option<Dropped> {
+    fn into_dropped(self) -> Option<DroppedEntry> {
         match self {
             Self::Missing => None,
-            Self::Known(header) => Some(Dropped { header }),
-            Self::Held { prepare, .. } => Some(Dropped {
+            Self::Known(header) => Some(DroppedEntry { header }),
+            Self::Held { prepare, .. } => Some(DroppedEntry {
                 header: Rc::clone(&prepare.header),
             }),
         }

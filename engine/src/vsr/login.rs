@@ -8,19 +8,23 @@ use serde::Serialize;
 use crate::digest::{checksum_bytes, mix};
 use crate::ids::{ClientId, Op, UserId};
 
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{Credentials as Proof, LoginOutcome as LoginJudged};
+
 /// A client's request to authenticate to a replica as a user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Login {
     pub client: ClientId,
     /// The sequence number of this attempt among the client's logins at all replicas.
     pub number: u64,
-    pub proof: Proof,
+    pub proof: Credentials,
 }
 
 /// The credentials in a login. They are in plaintext, and must never reach the log or a state
 /// machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Proof {
+pub enum Credentials {
     Password { name: Rc<str>, password: Rc<[u8]> },
     Token { token: Rc<[u8]> },
 }
@@ -53,14 +57,14 @@ impl LoginRefusal {
 
     /// Returns the position in [`LoginRefusal::ALL`].
     #[must_use]
-    pub const fn place(self) -> usize {
+    pub const fn index(self) -> usize {
         self as usize
     }
 }
 
 /// The outcome of a login with all the inputs of the decision, so that the auditor can repeat it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LoginJudged {
+pub struct LoginOutcome {
     pub login: Rc<Login>,
     /// The last executed metadata op at the first lookup of the user.
     pub since: Op,
@@ -74,10 +78,10 @@ pub struct LoginJudged {
 }
 
 impl Login {
-    pub(super) fn fold(&self, hash: u64) -> u64 {
+    pub(super) fn mix_into(&self, hash: u64) -> u64 {
         let (name, secret) = match &self.proof {
-            Proof::Password { name, password } => (name.as_bytes(), password),
-            Proof::Token { token } => (&[][..], token),
+            Credentials::Password { name, password } => (name.as_bytes(), password),
+            Credentials::Token { token } => (&[][..], token),
         };
         let words = [
             u64::from(self.client.0),
@@ -90,7 +94,7 @@ impl Login {
 }
 
 /// Encodes a login result as one word, for hashing.
-pub(super) fn answer_word(answer: Result<UserId, LoginRefusal>) -> u64 {
+pub(super) fn login_result_word(answer: Result<UserId, LoginRefusal>) -> u64 {
     match answer {
         Ok(user) => u64::from(user.0) << 8,
         Err(refusal) => refusal as u64,

@@ -11,12 +11,16 @@ use crate::ids::{
 };
 pub use crate::vsr::entry::{Header, Operation, Prepare};
 pub use crate::vsr::kind::MessageKind;
-use crate::vsr::login::{Login, LoginRefusal, answer_word};
-use crate::vsr::sync::snapshot::StateTarget;
+use crate::vsr::login::{Login, LoginRefusal, login_result_word};
+use crate::vsr::sync::snapshot::SnapshotManifest;
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::MinIncarnations as Lives;
 
 /// For each replica, by index, the oldest incarnation whose votes still count. It is zero if that
 /// replica's disk was never wiped.
-pub type Lives = [Incarnation; REPLICAS_MAX as usize];
+pub type MinIncarnations = [Incarnation; REPLICAS_MAX as usize];
 
 /// A client request.
 #[derive(Debug, PartialEq, Eq)]
@@ -107,7 +111,7 @@ pub struct DoViewChange {
     /// The newest checkpoint whose snapshot the sender has.
     pub checkpoint: Op,
     /// The oldest valid incarnation of each replica, from the sender's superblock.
-    pub lives: Lives,
+    pub lives: MinIncarnations,
     /// Sent in `replicated` groups, where crashes can destroy every copy of a committed op.
     pub inventory: Option<Inventory>,
 }
@@ -146,7 +150,7 @@ impl StartView {
             .map_or(self.commit_max, |header| header.op)
     }
 
-    fn fold(&self, hash: u64) -> u64 {
+    fn mix_into(&self, hash: u64) -> u64 {
         let head = [
             self.commit_max.0,
             u64::from(self.answers.0),
@@ -223,7 +227,7 @@ pub enum Message {
         pinned: Option<Checksum>,
     },
     /// Offers a snapshot, which the sender pins for the requester.
-    StateTransferTarget(Rc<StateTarget>),
+    StateTransferTarget(Rc<SnapshotManifest>),
     /// Requests `count` chunks of a snapshot, starting at index `first`.
     RequestStateChunk {
         /// The snapshot's checksum.
@@ -249,7 +253,7 @@ pub enum Message {
         /// Whether the sender is the primary of its view, in which case it also sends a StartView.
         leads: bool,
         /// The oldest valid incarnation of each replica, from the sender's superblock.
-        lives: Rc<Lives>,
+        lives: Rc<MinIncarnations>,
     },
     /// A client authenticates to a replica as a user.
     Login(Rc<Login>),
@@ -329,7 +333,7 @@ impl Message {
         }
     }
 
-    fn fold(&self, hash: u64) -> u64 {
+    fn mix_into(&self, hash: u64) -> u64 {
         let hash = mix(hash, self.kind() as u64);
         match self {
             Self::Request(request) => [
@@ -363,12 +367,14 @@ impl Message {
                 lives,
             } => {
                 let hash = mix(mix(hash, u64::from(answers.0)), u64::from(*leads));
-                fold_lives(lives, hash)
+                mix_incarnations(lives, hash)
             }
-            Self::Login(login) => login.fold(hash),
-            Self::LoginReply { login, answer } => mix(mix(hash, *login), answer_word(*answer)),
-            Self::DoViewChange(dvc) => dvc.fold(hash),
-            Self::StartView(start) => start.fold(hash),
+            Self::Login(login) => login.mix_into(hash),
+            Self::LoginReply { login, answer } => {
+                mix(mix(hash, *login), login_result_word(*answer))
+            }
+            Self::DoViewChange(dvc) => dvc.mix_into(hash),
+            Self::StartView(start) => start.mix_into(hash),
             Self::RequestStartView { recovering, anyone } => {
                 mix(hash, u64::from(*recovering) | u64::from(*anyone) << 1)
             }
@@ -385,7 +391,7 @@ impl Message {
             Self::RequestStateTransfer { wanted, pinned } => {
                 mix(mix(hash, wanted.0), pinned.unwrap_or_default().0)
             }
-            Self::StateTransferTarget(target) => mix(hash, target.fold().0),
+            Self::StateTransferTarget(target) => mix(hash, target.digest().0),
             Self::RequestStateChunk {
                 snapshot,
                 chunk_bytes,
@@ -412,7 +418,7 @@ impl Message {
 }
 
 impl DoViewChange {
-    fn fold(&self, hash: u64) -> u64 {
+    fn mix_into(&self, hash: u64) -> u64 {
         let head = [
             u64::from(self.log_view.0),
             self.commit_max.0,
@@ -423,7 +429,7 @@ impl DoViewChange {
             self.checkpoint.0,
         ];
         let hash = head.iter().fold(hash, |hash, &word| mix(hash, word));
-        let hash = fold_lives(&self.lives, hash);
+        let hash = mix_incarnations(&self.lives, hash);
         self.entries.iter().fold(hash, |hash, entry| {
             let identity = entry.header.as_ref().map_or(0, |header| header.checksum.0);
             mix(mix(mix(hash, entry.op.0), identity), entry.vote as u64)
@@ -433,7 +439,7 @@ impl DoViewChange {
 
 /// Mixes the incarnations of wiped replicas into `hash`. If no disk was ever wiped, the hash is
 /// unchanged.
-fn fold_lives(incarnations: &Lives, hash: u64) -> u64 {
+fn mix_incarnations(incarnations: &MinIncarnations, hash: u64) -> u64 {
     let incarnations = (1_u64..)
         .zip(incarnations)
         .filter(|(_, incarnation)| incarnation.0 > 0);
@@ -474,6 +480,6 @@ impl Frame {
             u64::from(self.incarnation.0),
         ];
         let hash = envelope.iter().fold(0, |hash, &word| mix(hash, word));
-        Checksum(self.message.fold(hash))
+        Checksum(self.message.mix_into(hash))
     }
 }

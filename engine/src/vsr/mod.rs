@@ -6,6 +6,7 @@
 
 mod compat;
 
+mod config;
 pub mod entry;
 pub mod events;
 mod in_force;
@@ -22,7 +23,6 @@ pub mod quorum;
 mod recovery;
 mod replica;
 mod replica_set;
-mod roster;
 pub mod sessions;
 mod status;
 pub mod superblock;
@@ -36,11 +36,15 @@ pub(crate) mod wire;
 #[cfg(test)]
 mod testing;
 
+pub use config::ReplicaConfig;
 pub use io::{Effect, Input, StateMachine};
 pub use recovery::{DamagedSlot, Recovered};
 pub use replica::{Context, Replica};
 pub use replica_set::ReplicaSet;
-pub use roster::Roster;
 
 #[doc(hidden)]
 pub use compat::*;
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::ReplicaConfig as Roster;

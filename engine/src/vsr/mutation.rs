@@ -51,7 +51,7 @@ macro_rules! mutations {
 }
 
 mutations! {
-    CommitAlone 1 "M01"
+    CommitWithoutQuorum 1 "M01"
         "An op commits only when a replication quorum has it."
         "One copy is enough to commit."
         ["I4", "I1"];
@@ -60,15 +60,15 @@ mutations! {
          new one."
         "Half of the other replicas are enough, so the quorums need not intersect."
         ["I4", "I8", "I1"];
-    NackByOne 3 "M03"
+    TruncateOnOneNack 3 "M03"
         "A view change truncates an op only if a nack quorum never wrote it."
         "One nack is enough to truncate."
         ["I4", "I1"];
-    AcksAreCounted 4 "M04"
+    CountDuplicateAcks 4 "M04"
         "Each replica's ack of an op counts once."
         "Duplicate acks count toward the quorum."
         ["I4", "I1"];
-    StaleAckCounts 5 "M05"
+    CountStaleAcks 5 "M05"
         "An ack counts only for the entry and view it names."
         "A stale ack counts for whichever entry is now at that op."
         ["I4", "I1"];
@@ -80,35 +80,35 @@ mutations! {
         "A view change selects the logs with the highest log_view."
         "The log whose last entry has the highest view wins, as in Raft."
         ["I1", "I4", "I3"];
-    OwnLogAlone 8 "M08"
+    SkipLogMerge 8 "M08"
         "A new primary merges the logs of all DoViewChange messages."
         "The new primary uses only its own log."
         ["I4", "I1", "I3"];
-    RotIsAbsence 9 "M09"
+    NackCorruptSlot 9 "M09"
         "A replica must not nack an op whose WAL slot is corrupt."
         "The replica nacks the op as if it had never written it."
         ["I4", "I1", "I17"];
-    UncertainDenies 10 "M10"
+    NackAboveUncertainHead 10 "M10"
         "A replica that is unsure of its head must not nack ops above it."
         "The replica nacks every op above its last readable entry."
         ["I4", "I1", "I17"];
-    UndecidedIsDropped 11 "M11"
+    TruncateUndecidedOp 11 "M11"
         "A view change waits if an op has neither an available body nor a nack quorum."
         "The log is truncated before that op."
         ["I4", "I17", "I1"];
-    WipedIsEmpty 13 "M13"
+    SkipRebuildAfterWipe 13 "M13"
         "A replica with a wiped disk neither votes nor acks until it is rebuilt."
         "The replica rejoins at once with an empty log."
         ["I4", "I7"];
-    OldPrimaryHeard 14 "M14"
+    AcceptOldViewPrepare 14 "M14"
         "A backup accepts Prepares only from the primary of its current view."
         "The backup also accepts Prepares from older views."
         ["I1", "I4"];
-    LogBeforeView 15 "M15"
+    SendDoViewChangeBeforeSync 15 "M15"
         "A replica persists the new view number before it sends DoViewChange."
         "The replica sends first, so a crash can make it forget the view."
         ["I7", "I4"];
-    LogViewLate 16 "M16"
+    SkipLogViewPersist 16 "M16"
         "A replica persists log_view before it acts on a new view's log."
         "The log_view is not persisted until the next view change."
         ["I4", "I1"];
@@ -116,19 +116,19 @@ mutations! {
         "A replica acks an entry only after fsync."
         "The replica acks as soon as the write starts."
         ["I4", "I11"];
-    OldLetterCounts 18 "M18"
+    AcceptStaleStartView 18 "M18"
         "A restarted replica ignores a StartView sent to a previous incarnation."
         "The replica trusts the stale StartView to cover everything it acked."
         ["I4", "I11"];
-    OlderViewInstalled 19 "M19"
+    AdoptOlderView 19 "M19"
         "A replica ignores a StartView from an older view."
         "The replica adopts the older view and its log."
         ["I7", "I4"];
-    VotesStay 20 "M20"
+    VotesNeverExpire 20 "M20"
         "A vote for a view change expires."
         "Votes accumulate for as long as the view lasts."
         ["I19"];
-    DropFirst 21 "M21"
+    TruncateOnNewerView 21 "M21"
         "A replica that learns of a newer view keeps its log until it has that view's log."
         "The replica truncates to its commit number and enters the view."
         ["I4"];
@@ -136,55 +136,55 @@ mutations! {
         "A committed op is executed only after its entry is verified against the hash chain."
         "The replica executes whichever entry it has at that op."
         ["I1", "I2", "I9"];
-    ExecuteAgain 23 "M23"
+    ExecuteDuplicates 23 "M23"
         "A duplicate request gets the cached reply and is not executed again."
         "Every retry is executed."
         ["I5"];
-    StateWithoutSessions 24 "M24"
+    SnapshotWithoutSessions 24 "M24"
         "A checkpoint includes the client sessions."
         "Checkpoints omit the session table."
         ["I9", "I5"];
-    ReplyAtPrepare 25 "M25"
+    ReplyBeforeCommit 25 "M25"
         "The primary replies only after the op commits."
         "The primary replies as soon as the op is prepared."
         ["I4", "I1"];
-    ReadAlone 26 "M26"
+    ServeLocalReads 26 "M26"
         "Reads go through the log, like writes."
         "The primary serves reads from its local state."
         ["I6"];
-    AnyBodyFills 27 "M27"
+    SkipRepairChecksum 27 "M27"
         "Repair accepts an entry only if it has the expected checksum."
         "Repair accepts any entry with the right op number."
         ["I1", "I2"];
-    SkipHoles 28 "M28"
+    ExecutePastGaps 28 "M28"
         "Ops are executed in order, without gaps."
         "Missing ops are skipped."
         ["I10", "I9"];
-    SlotsFreeAtCommit 29 "M29"
+    ReuseSlotBeforeCheckpoint 29 "M29"
         "A WAL slot is reused only after a durable checkpoint covers its entry."
         "A slot is reused as soon as its entry is executed."
         ["I11", "I4", "I18"];
-    SuperblockAtOnce 30 "M30"
+    OverwriteAllSuperblockCopies 30 "M30"
         "Half of the superblock copies are fsynced before the other half is overwritten."
         "All four copies are written at once."
         ["I0"];
-    OneRingIsEnough 31 "M31"
+    IgnoreHeaderMismatch 31 "M31"
         "A replica must not nack based on a WAL slot whose prepare and redundant header disagree."
         "The prepare is trusted as the slot's latest write."
         ["I4", "I11"];
-    TornTailIsCut 32 "M32"
+    TruncateUnreadableTail 32 "M32"
         "An unreadable entry at the end of the WAL is treated as possibly acked."
         "The entry is treated as a torn write and truncated."
         ["I4"];
-    VoteStands 34 "M34"
+    NeverWithdrawVote 34 "M34"
         "A backup withdraws its view change vote when it hears from the primary again."
         "The backup keeps voting."
         ["I19"];
-    NoBackOff 35 "M35"
+    NoViewChangeBackoff 35 "M35"
         "The view change timeout doubles after each full round of failed views."
         "The timeout never backs off."
         ["I12", "I16"];
-    OneVoteLeaves 36 "M36"
+    ViewChangeOnOneVote 36 "M36"
         "A single replica's vote cannot start a view change."
         "Any one vote starts a view change."
         ["I19", "I16"];
@@ -196,7 +196,7 @@ mutations! {
         "Repair requests the lowest missing ops, regardless of what has been executed."
         "Repair always starts after the last executed op."
         ["I13"];
-    OldNewsBelowHead 40 "M40"
+    DiscardEntriesBelowHead 40 "M40"
         "A replica accepts a missing entry at any position in its log."
         "Entries at or below the head are discarded as duplicates."
         ["I13", "I12"];
@@ -204,15 +204,15 @@ mutations! {
         "A replica that gets a message from a newer view requests that view from the sender."
         "The message is ignored."
         ["I12"];
-    FinishLineMoves 42 "M42"
+    UnpinnedSnapshot 42 "M42"
         "A snapshot is retained until its state transfer completes."
         "Each new snapshot replaces it and restarts the transfer."
         ["I13"];
-    TurnTakenBehind 44 "M44"
+    NeverForfeitView 44 "M44"
         "A primary candidate that is a checkpoint behind forfeits its view."
         "The lagging candidate tries to start the view anyway."
         ["I4", "I3", "I16"];
-    NoWake 45 "M45"
+    NoInboxWakeup 45 "M45"
         "Putting a frame in an inbox wakes its shard."
         "The shard is not woken."
         ["I14"];
@@ -220,15 +220,15 @@ mutations! {
         "The pipeline limits how many ops can wait for a quorum."
         "The primary prepares every request, with no backpressure."
         ["I15"];
-    FreshLogIsCurrent 47 "M47"
+    NewGroupInheritsView 47 "M47"
         "A group that a replica creates late starts in view 0, so its empty log outranks no other."
         "The group starts in the metadata group's current view."
         ["I4", "I12"];
-    LogDoesNotPull 48 "M48"
+    IgnoreNewerDoViewChange 48 "M48"
         "A DoViewChange for a higher view moves its receiver to that view."
         "The message is ignored."
         ["I16", "I12"];
-    AnyRoster 49 "M49"
+    SkipClusterSizeCheck 49 "M49"
         "A replica accepts only disks and messages with its own cluster configuration."
         "The replica count is not checked."
         ["I1", "I8", "I4"];
@@ -236,7 +236,7 @@ mutations! {
         "A backup appends an entry only if its parent checksum matches the head."
         "The backup appends any entry with the next op number."
         ["I1", "I2"];
-    FormerLifeVotes 51 "M51"
+    CountPreWipeVotes 51 "M51"
         "A vote cast before the voter's disk was wiped is discarded."
         "The stale vote still counts."
         ["I4"];
@@ -244,7 +244,7 @@ mutations! {
         "Acks are sent in op order."
         "Each op is acked as soon as it is durable, even if earlier ops are not."
         ["I4"];
-    VoteDoesNotPull 53 "M53"
+    IgnoreNewerStartViewChange 53 "M53"
         "A StartViewChange for a higher view moves its receiver to that view."
         "The message is ignored."
         ["I16", "I12"];
@@ -252,19 +252,19 @@ mutations! {
         "A replica also acks ops that its checkpoint covers."
         "The replica acks only ops that are still in its WAL."
         ["I19", "I12", "I16"];
-    DamageStays 55 "M55"
+    NoCorruptSlotRewrite 55 "M55"
         "A replica that finds a corrupt block rewrites it from memory if it can."
         "The corruption stays until the next restart."
         ["I12", "I13", "I16"];
-    CutAtHole 56 "M56"
+    TruncateAtGap 56 "M56"
         "WAL recovery keeps the entries after a gap."
         "Recovery truncates the log at the first gap."
         ["I4"];
-    SilenceIsBorne 57 "M57"
+    NoProbeOnPrimaryTimeout 57 "M57"
         "A backup that stops hearing from its primary asks all replicas for the current view."
         "The backup only waits."
         ["I12"];
-    SentOnce 58 "M58"
+    NoPrepareRetransmit 58 "M58"
         "A Prepare is resent until it has a quorum of acks."
         "Each Prepare is sent once."
         ["I19", "I16"];
@@ -272,48 +272,48 @@ mutations! {
         "A recovering replica whose probes get no reply votes for a view change."
         "The replica probes forever."
         ["I12", "I16"];
-    ForgottenAcksDeny 61 "M61"
+    NackAfterLosingMemory 61 "M61"
         "With acks from memory, a restarted replica must not nack until it has the full log of a started \
          view."
         "The replica nacks every op that is not on its disk."
         ["I4"];
-    SessionJudgedOnce 62 "M62"
+    SkipSessionRecheck 62 "M62"
         "A request's session is checked again at execution."
         "Every prepared request takes effect, even after eviction."
         ["I5"];
-    ClockAlone 63 "M63"
+    NonMonotonicTimestamps 63 "M63"
         "Op timestamps increase, even if the primary's clock is behind."
         "Timestamps come straight from the primary's clock."
         ["I2"];
-    ServesExecutedAlone 64 "M64"
+    ServeOnlyExecutedOps 64 "M64"
         "A replica serves any entry it has for repair, executed or not; the requester verifies it."
         "The replica serves only executed entries."
         ["I13", "I16", "I12"];
-    HeadAloneNamed 65 "M65"
+    IgnoreStartViewHeaders 65 "M65"
         "A StartView carries the headers of the view's log."
         "StartView gives only the head op, and the receiver keeps its own entries."
         ["I1", "I2", "I9", "I13"];
-    LateWriteForgotten 66 "M66"
+    DropDelayedSelfAck 66 "M66"
         "A primary counts its own ack once that op and all earlier ops are durable."
         "The primary checks only when that op's own write completes."
         ["I19", "I16"];
-    NameAloneAbstains 67 "M67"
+    AbstainOnMissingBody 67 "M67"
         "A replica that only ever had an entry's header nacks it."
         "The replica abstains."
         ["I16", "I12"];
-    TakenEarly 68 "M68"
+    AcceptRequestsEarly 68 "M68"
         "A new primary accepts requests only after executing all committed ops."
         "The primary accepts requests as soon as the view's log is chosen."
         ["I5"];
-    GapsRefused 69 "M69"
+    RejectRequestNumberGaps 69 "M69"
         "A client's request numbers must increase but may have gaps."
         "Request numbers must be consecutive."
         ["I16", "I12"];
-    HeartbeatNotPassedOn 70 "M70"
+    NoHeartbeatForwarding 70 "M70"
         "A backup that hears from a deposed primary forwards the new primary's heartbeats to it."
         "Heartbeats are not forwarded."
         ["I12"];
-    ExecutedAloneIsBrought 71 "M71"
+    ReportOnlyExecutedOps 71 "M71"
         "A DoViewChange carries the whole log, executed or not."
         "DoViewChange carries only executed ops."
         ["I4", "I3"];
@@ -338,7 +338,7 @@ impl Mutation {
 
     /// The mutation's index in [`Self::ALL`].
     #[must_use]
-    pub fn place(self) -> usize {
+    pub fn index(self) -> usize {
         Self::ALL.iter().take_while(|&&other| other < self).count()
     }
 }
@@ -386,7 +386,7 @@ impl Mutations {
         let quorums = Quorums::of(replica_count);
         let half_of_the_others = (replica_count - 1) / 2;
         Quorums {
-            replication: if self.contains(Mutation::CommitAlone) {
+            replication: if self.contains(Mutation::CommitWithoutQuorum) {
                 1
             } else {
                 quorums.replication
@@ -396,7 +396,7 @@ impl Mutations {
             } else {
                 quorums.view_change
             },
-            nack: if self.contains(Mutation::NackByOne) {
+            nack: if self.contains(Mutation::TruncateOnOneNack) {
                 1
             } else {
                 quorums.nack
@@ -446,7 +446,7 @@ mod tests {
         for (index, mutation) in Mutation::ALL.into_iter().enumerate() {
             assert_eq!(mutation.name(), format!("M{:02}", mutation as u8));
             assert_eq!(Mutation::from_name(mutation.name()), Some(mutation));
-            assert_eq!(mutation.place(), index);
+            assert_eq!(mutation.index(), index);
             assert!(mutation.rule().ends_with('.'), "{}", mutation.rule());
             assert!(mutation.instead().ends_with('.'), "{}", mutation.instead());
             assert!(!mutation.oracles().is_empty());
@@ -465,15 +465,15 @@ mod tests {
 
     #[test]
     fn mutation_set_adds_and_removes_members() {
-        let set: Mutations = [Mutation::RotIsAbsence, Mutation::SmallViewQuorum]
+        let set: Mutations = [Mutation::NackCorruptSlot, Mutation::SmallViewQuorum]
             .into_iter()
             .collect();
         assert!(
             set.iter()
-                .eq([Mutation::SmallViewQuorum, Mutation::RotIsAbsence])
+                .eq([Mutation::SmallViewQuorum, Mutation::NackCorruptSlot])
         );
-        assert!(!set.contains(Mutation::NackByOne));
-        let one = set.with(Mutation::RotIsAbsence, false);
+        assert!(!set.contains(Mutation::TruncateOnOneNack));
+        let one = set.with(Mutation::NackCorruptSlot, false);
         assert!(one.iter().eq([Mutation::SmallViewQuorum]));
         assert!(one.with(Mutation::SmallViewQuorum, false).is_empty());
     }

@@ -9,13 +9,14 @@ use std::rc::Rc;
 use crate::digest::mix;
 use crate::ids::{Checksum, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View};
 use crate::prng::Rng;
-use crate::vsr::events::note::Note;
+use crate::vsr::config::ReplicaConfig;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::Ignored;
-use crate::vsr::events::state_note::StateNote;
+use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::io::{Effect, Input, StateMachine};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::knobs::Knobs;
-use crate::vsr::log::{Dropped, Log};
+use crate::vsr::log::{DroppedEntry, Log};
 use crate::vsr::message::{Frame, Message};
 use crate::vsr::mutation::{Mutation, Mutations, Rules};
 use crate::vsr::phase::Phase;
@@ -23,7 +24,6 @@ use crate::vsr::quorum::Quorums;
 use crate::vsr::recovery::earlier_acks::EarlierAcks;
 use crate::vsr::recovery::rebuilding::Rebuild;
 use crate::vsr::replica_set::ReplicaSet;
-use crate::vsr::roster::Roster;
 use crate::vsr::sessions::Sessions;
 use crate::vsr::status::Status;
 use crate::vsr::superblock::{Checkpoint, Superblock};
@@ -46,18 +46,18 @@ pub struct Context<'a> {
 
 impl Context<'_> {
     /// Emits a protocol event.
-    pub(super) fn note(&mut self, note: Note) {
+    pub(super) fn emit(&mut self, note: ProtocolEvent) {
         self.effects.push(Effect::Note(note));
     }
 
-    pub(super) fn note_state(&mut self, note: StateNote) {
-        self.note(Note::State(note));
+    pub(super) fn emit_snapshot_event(&mut self, note: SnapshotEvent) {
+        self.emit(ProtocolEvent::State(note));
     }
 }
 
 /// The protocol state of one replica in one consensus group.
 pub struct Replica {
-    pub(super) roster: Roster,
+    pub(super) config: ReplicaConfig,
     pub(super) quorums: Quorums,
     pub(super) knobs: Knobs,
     pub(super) mutations: Mutations,
@@ -114,10 +114,15 @@ pub struct Replica {
 
 impl Replica {
     /// Creates a replica from its superblock alone, before the WAL and snapshot are loaded.
-    pub(super) fn new(roster: Roster, rules: Rules, superblock: Superblock, jitter: Rng) -> Self {
+    pub(super) fn new(
+        roster: ReplicaConfig,
+        rules: Rules,
+        superblock: Superblock,
+        jitter: Rng,
+    ) -> Self {
         let Rules { knobs, mutations } = rules;
         Self {
-            roster,
+            config: roster,
             quorums: Quorums::of(roster.replica_count),
             incarnation: superblock.incarnation,
             status: Status::Recovering,
@@ -127,7 +132,7 @@ impl Replica {
             commit_max: superblock.commit_max,
             checkpoint: superblock.checkpoint.clone(),
             restored_checkpoint: superblock.checkpoint.op(),
-            log: Log::above(Rc::clone(&superblock.checkpoint.header)),
+            log: Log::from_checkpoint(Rc::clone(&superblock.checkpoint.header)),
             sessions: Sessions::new(knobs.sessions_max),
             timers: Timers::default(),
             jitter,
@@ -161,7 +166,7 @@ impl Replica {
         if self.is_halted {
             return;
         }
-        self.timers.enter(ctx.now_ticks);
+        self.timers.set_now(ctx.now_ticks);
         match input {
             Input::Tick => {
                 while let Some(timer) = self.timers.take_due() {
@@ -278,9 +283,9 @@ impl Replica {
         }
         let superblock = Rc::new(Superblock {
             sequence: self.durable.sequence + 1,
-            replica: self.roster.replica,
-            replica_count: self.roster.replica_count,
-            group: self.roster.group,
+            replica: self.config.replica,
+            replica_count: self.config.replica_count,
+            group: self.config.group,
             durability: self.durable.durability,
             incarnation: self.incarnation,
             view: self.view,
@@ -303,7 +308,7 @@ impl Replica {
             && self.durable.log_view != self.log_view
             && self.durable.incarnation == self.incarnation
             && self.superblock_in_flight.is_none();
-        if only_log_view_changed && self.skips(Mutation::LogViewLate, ctx) {
+        if only_log_view_changed && self.mutation_applies(Mutation::SkipLogViewPersist, ctx) {
             self.reset_stored_through();
             return self.resume_after_superblock_write(ctx);
         }
@@ -330,7 +335,7 @@ impl Replica {
         }
         let before = std::mem::replace(&mut self.durable, written);
         self.reset_stored_through();
-        ctx.note(Note::SuperblockDurable {
+        ctx.emit(ProtocolEvent::SuperblockDurable {
             view: self.durable.view,
             log_view: self.durable.log_view,
             commit_max: self.durable.commit_max,
@@ -350,7 +355,7 @@ impl Replica {
     pub(super) fn is_durable(&self) -> bool {
         self.durable.view == self.view
             && (self.durable.log_view == self.log_view
-                || self.mutations.contains(Mutation::LogViewLate))
+                || self.mutations.contains(Mutation::SkipLogViewPersist))
             && self.durable.incarnation == self.incarnation
     }
 
@@ -375,8 +380,8 @@ impl Replica {
     /// Sends a message to every other replica. The caller checks that the view is durable, if the
     /// message requires that.
     pub(super) fn broadcast(&self, message: &Message, ctx: &mut Context<'_>) {
-        for to in (0..self.roster.replica_count).map(ReplicaId) {
-            if to != self.roster.replica {
+        for to in (0..self.config.replica_count).map(ReplicaId) {
+            if to != self.config.replica {
                 self.send(to, message.clone(), ctx);
             }
         }
@@ -398,12 +403,12 @@ impl Replica {
         reason: Ignored,
         ctx: &mut Context<'_>,
     ) {
-        ctx.note(Note::MessageIgnored { kind, from, reason });
+        ctx.emit(ProtocolEvent::MessageIgnored { kind, from, reason });
     }
 
-    pub(super) fn emit_dropped_entries(dropped: Vec<Dropped>, ctx: &mut Context<'_>) {
+    pub(super) fn emit_dropped_entries(dropped: Vec<DroppedEntry>, ctx: &mut Context<'_>) {
         for entry in dropped {
-            ctx.note(Note::EntryDropped {
+            ctx.emit(ProtocolEvent::EntryDropped {
                 op: entry.header.op,
                 checksum: entry.header.checksum,
                 view: entry.header.view,
@@ -414,13 +419,13 @@ impl Replica {
     /// The primary of the current view.
     #[must_use]
     pub fn primary(&self) -> ReplicaId {
-        self.view.primary(self.roster.replica_count)
+        self.view.primary(self.config.replica_count)
     }
 
     /// Whether this replica is the primary of its current view, even if that view has not started.
     #[must_use]
     pub fn is_primary(&self) -> bool {
-        self.primary() == self.roster.replica
+        self.primary() == self.config.replica
     }
 
     pub(super) fn is_normal_primary(&self) -> bool {
@@ -465,8 +470,8 @@ impl Replica {
     }
 
     #[must_use]
-    pub fn roster(&self) -> Roster {
-        self.roster
+    pub fn config(&self) -> ReplicaConfig {
+        self.config
     }
 
     #[must_use]
@@ -510,7 +515,7 @@ impl Replica {
 
     /// The op of the last snapshot that this incarnation loaded. Execution resumed at the next op.
     #[must_use]
-    pub fn restored(&self) -> Op {
+    pub fn restored_checkpoint(&self) -> Op {
         self.restored_checkpoint
     }
 
@@ -578,7 +583,7 @@ impl Replica {
     /// The replicas whose StartViewChange vote for the current view has not expired at `now_ticks`.
     #[must_use]
     pub fn leave_votes(&self, now_ticks: u64) -> ReplicaSet {
-        let expiry_ticks = if self.mutations.contains(Mutation::VotesStay) {
+        let expiry_ticks = if self.mutations.contains(Mutation::VotesNeverExpire) {
             u32::MAX
         } else {
             self.knobs.vote_expiry_ticks
@@ -588,7 +593,7 @@ impl Replica {
 
     /// The replicas whose DoViewChange this replica has received for the current view.
     #[must_use]
-    pub fn log_votes(&self) -> ReplicaSet {
+    pub fn do_view_change_senders(&self) -> ReplicaSet {
         let slots = (0_u8..).map(ReplicaId).zip(&self.phase.do_view_changes);
         slots
             .filter_map(|(replica, dvc)| dvc.as_ref().map(|_| replica))

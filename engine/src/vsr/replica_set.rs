@@ -3,7 +3,7 @@
 use serde::{Serialize, Serializer};
 
 use crate::ids::ReplicaId;
-use crate::process_set::members;
+use crate::process_set::set_bit_indices;
 
 /// A set of replicas, stored as a bitmask and serialized as a list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -62,7 +62,7 @@ impl ReplicaSet {
 
     /// Iterates in ascending order.
     pub fn iter(self) -> impl Iterator<Item = ReplicaId> {
-        members(u32::from(self.0)).map(ReplicaId)
+        set_bit_indices(u32::from(self.0)).map(ReplicaId)
     }
 }
 

@@ -8,6 +8,10 @@ use serde::Serialize;
 use crate::ids::{Checksum, GroupId, Incarnation, Op, REPLICAS_MAX, ReplicaId, View};
 use crate::vsr::entry::Header;
 
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::SNAPSHOT_AREAS as SNAPSHOT_PLACES;
+
 /// A replica's durable protocol state for one group (protocol section 2).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Superblock {
@@ -49,7 +53,7 @@ impl Superblock {
 }
 
 /// The number of snapshot areas on disk. They are written alternately.
-pub const SNAPSHOT_PLACES: u32 = 2;
+pub const SNAPSHOT_AREAS: u32 = 2;
 
 /// A superblock's reference to a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -74,7 +74,7 @@ impl Timers {
     }
 
     /// Advances the clock to the tick `now`.
-    pub fn enter(&mut self, now: u64) {
+    pub fn set_now(&mut self, now: u64) {
         self.now = now;
     }
 
@@ -86,7 +86,7 @@ impl Timers {
     }
 
     /// Starts a timer unless it is already running.
-    pub fn ensure(&mut self, timer: Timer, ticks: u32) {
+    pub fn start_if_stopped(&mut self, timer: Timer, ticks: u32) {
         if !self.is_running(timer) {
             self.start(timer, ticks);
         }
@@ -149,9 +149,9 @@ mod tests {
         let mut timers = Timers::default();
         timers.start(Timer::Probe, 2);
         timers.start(Timer::Heartbeat, 2);
-        timers.enter(1);
+        timers.set_now(1);
         assert_eq!(timers.take_due(), None);
-        timers.enter(2);
+        timers.set_now(2);
         assert_eq!(timers.take_due(), Some(Timer::Heartbeat));
         assert_eq!(timers.take_due(), Some(Timer::Probe));
         assert_eq!(timers.take_due(), None);
@@ -169,11 +169,11 @@ mod tests {
     fn restarting_a_timer_resets_its_deadline() {
         let mut timers = Timers::default();
         timers.start(Timer::Probe, 2);
-        timers.enter(1);
+        timers.set_now(1);
         timers.start(Timer::Probe, 2);
-        timers.enter(2);
+        timers.set_now(2);
         assert_eq!(timers.take_due(), None);
-        timers.enter(3);
+        timers.set_now(3);
         assert_eq!(timers.take_due(), Some(Timer::Probe));
     }
 }

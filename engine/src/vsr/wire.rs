@@ -34,7 +34,7 @@ impl<'a> Reader<'a> {
     }
 
     pub(crate) fn bool(&mut self) -> Result<bool, Malformed> {
-        within(self.u8()?, 0, 1).map(|byte| byte == 1)
+        check_range(self.u8()?, 0, 1).map(|byte| byte == 1)
     }
 
     pub(crate) fn optional_u64(&mut self) -> Result<Option<u64>, Malformed> {
@@ -52,8 +52,8 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads a one-byte length, which must not exceed `max_len`, and then that many bytes.
-    pub(crate) fn counted(&mut self, max_len: usize) -> Result<&'a [u8], Malformed> {
-        let length = within(usize::from(self.u8()?), 0, max_len)?;
+    pub(crate) fn length_prefixed(&mut self, max_len: usize) -> Result<&'a [u8], Malformed> {
+        let length = check_range(usize::from(self.u8()?), 0, max_len)?;
         self.bytes(length)
     }
 
@@ -67,7 +67,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Runs `read` and returns the bytes that it consumed.
-    pub(crate) fn spanned(
+    pub(crate) fn consumed_by(
         &mut self,
         read: impl FnOnce(&mut Self) -> Result<(), Malformed>,
     ) -> Result<&'a [u8], Malformed> {
@@ -91,7 +91,7 @@ impl<'a> Reader<'a> {
 }
 
 /// Returns `value` if it lies in `low..=high`.
-pub(crate) fn within<T: PartialOrd>(value: T, low: T, high: T) -> Result<T, Malformed> {
+pub(crate) fn check_range<T: PartialOrd>(value: T, low: T, high: T) -> Result<T, Malformed> {
     if low <= value && value <= high {
         Ok(value)
     } else {
@@ -140,7 +140,7 @@ impl Writer {
     }
 
     /// Writes a one-byte length and then the bytes. Panics if there are more than 255.
-    pub(crate) fn counted(self, bytes: &[u8]) -> Self {
+    pub(crate) fn length_prefixed(self, bytes: &[u8]) -> Self {
         self.count(bytes.len()).raw(bytes)
     }
 

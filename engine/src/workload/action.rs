@@ -76,26 +76,28 @@ impl Action {
 
     /// Returns the index in [`Action::ALL`].
     #[must_use]
-    pub const fn place(self) -> usize {
+    pub const fn index(self) -> usize {
         self as usize
     }
 
     /// Whether the request goes to a topic partition rather than the metadata group.
     #[must_use]
-    pub const fn is_of_partition(self) -> bool {
-        self.place() <= Self::GetOffset.place()
+    pub const fn targets_partition(self) -> bool {
+        self.index() <= Self::GetOffset.index()
     }
 
     /// Classifies a request body. Returns `None` if it is malformed.
     #[must_use]
-    pub fn of(body: &[u8]) -> Option<Self> {
+    pub fn from_body(body: &[u8]) -> Option<Self> {
         match PartitionCommand::decode(body) {
-            Ok(command) => Some(Self::of_partition(command)),
-            Err(_) => MetadataCommand::decode(body).ok().map(Self::of_metadata),
+            Ok(command) => Some(Self::from_partition_command(command)),
+            Err(_) => MetadataCommand::decode(body)
+                .ok()
+                .map(Self::from_metadata_command),
         }
     }
 
-    fn of_partition(command: PartitionCommand<'_>) -> Self {
+    fn from_partition_command(command: PartitionCommand<'_>) -> Self {
         match command {
             PartitionCommand::SendMessages { .. } => Self::SendMessages,
             PartitionCommand::StoreOffset { .. } | PartitionCommand::NoteOffset { .. } => {
@@ -109,7 +111,7 @@ impl Action {
         }
     }
 
-    fn of_metadata(command: MetadataCommand<'_>) -> Self {
+    fn from_metadata_command(command: MetadataCommand<'_>) -> Self {
         match command {
             MetadataCommand::CreateStream { .. } => Self::CreateStream,
             MetadataCommand::UpdateStream { .. } => Self::UpdateStream,
@@ -142,11 +144,11 @@ const _: () = {
     assert!(Action::COUNT == 27, "append to the list, and to this count");
     let mut index = 0;
     while index < Action::COUNT {
-        assert!(Action::ALL[index].place() == index, "append only");
+        assert!(Action::ALL[index].index() == index, "append only");
         index += 1;
     }
-    assert!(Action::SendMessages.place() == 0, "append only");
-    assert!(Action::CreateStream.place() == 5, "append only");
-    assert!(Action::CreateUser.place() == 13, "append only");
-    assert!(Action::GetCatalogue.place() == 26, "append only");
+    assert!(Action::SendMessages.index() == 0, "append only");
+    assert!(Action::CreateStream.index() == 5, "append only");
+    assert!(Action::CreateUser.index() == 13, "append only");
+    assert!(Action::GetCatalogue.index() == 26, "append only");
 };

@@ -8,8 +8,8 @@ use std::rc::Rc;
 
 use super::action::Action;
 use super::audit::auditors::Auditors;
-use super::ops::logins::{self, DrawnLogin};
-use super::ops::{self, Aim, Known};
+use super::ops::logins::{self, GeneratedLogin};
+use super::ops::{self, PartitionSummary, RequestBuilder};
 use super::outcome::Outcome;
 use crate::ids::{CLIENTS_MAX, ClientId, GROUP_METADATA, GroupId, StreamId, Tick};
 use crate::machine::metadata::{Command, PARTITIONS_AT_ONCE_MAX};
@@ -34,7 +34,7 @@ pub struct Load {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Drawn {
+pub struct GeneratedRequest {
     pub group: GroupId,
     pub action: Action,
     /// The outcome that the request targets. Concurrent requests may change the actual outcome.
@@ -47,12 +47,12 @@ pub struct Drawn {
 pub struct Generator {
     seed: u64,
     load: Load,
-    asks_metadata: bool,
+    uses_metadata: bool,
     /// Number of background requests generated for each client.
-    drawn: [u64; CLIENTS_MAX as usize],
+    background_counts: [u64; CLIENTS_MAX as usize],
     /// Number of scripted requests for each client. They are counted separately, so that a user's
     /// action does not change the background workload.
-    asked: [u64; CLIENTS_MAX as usize],
+    scripted_counts: [u64; CLIENTS_MAX as usize],
 }
 
 /// Whether a request comes from the background workload or from a script or user action. Each
@@ -60,7 +60,7 @@ pub struct Generator {
 #[derive(Clone, Copy)]
 enum Origin {
     Load,
-    Asked,
+    Scripted,
 }
 
 /// Probability per tick that a client attempts a new login, in ppm.
@@ -69,11 +69,11 @@ const LOGIN_PER_MILLION: u32 = 1_000;
 /// makes logins race with credential changes.
 const LOGIN_AT_CHANGE_PER_MILLION: u32 = 5_000;
 /// PRNG key bit for scripted requests. It is above any request count.
-const ASKED: u64 = 1 << 63;
+const SCRIPTED_KEY: u64 = 1 << 63;
 /// PRNG key bit for deciding whether a client sends in a tick. It is above any client id.
-const ROLL: u64 = 1 << 32;
+const SEND_KEY: u64 = 1 << 32;
 /// PRNG key bit for deciding whether an offset request goes through the log.
-const NOTE: u64 = 2 << 32;
+const REPLICATE_KEY: u64 = 2 << 32;
 
 impl Generator {
     /// `seed` is the run's workload seed.
@@ -82,9 +82,9 @@ impl Generator {
         Self {
             seed,
             load,
-            asks_metadata: load.plane.asks_metadata(),
-            drawn: [0; CLIENTS_MAX as usize],
-            asked: [0; CLIENTS_MAX as usize],
+            uses_metadata: load.plane.uses_metadata(),
+            background_counts: [0; CLIENTS_MAX as usize],
+            scripted_counts: [0; CLIENTS_MAX as usize],
         }
     }
 
@@ -101,7 +101,7 @@ impl Generator {
     /// Replaces the workload settings. A rate of zero stops the workload without using the PRNG.
     pub fn set_load(&mut self, load: Load) {
         self.load = load;
-        self.asks_metadata = load.plane.asks_metadata();
+        self.uses_metadata = load.plane.uses_metadata();
     }
 
     pub(crate) fn has_load(&self) -> bool {
@@ -110,27 +110,27 @@ impl Generator {
 
     /// Whether the client should send a background request in this tick.
     #[must_use]
-    pub fn wants(&self, tick: Tick, client: ClientId) -> bool {
+    pub fn should_send(&self, tick: Tick, client: ClientId) -> bool {
         match self.load.per_million {
             0 => false,
             1_000_000.. => true,
             chance => {
-                let key = [ROLL | u64::from(client.0), tick.0];
-                Rng::strike(self.seed, Purpose::Workload, key, chance).is_some()
+                let key = [SEND_KEY | u64::from(client.0), tick.0];
+                Rng::keyed_if_fires(self.seed, Purpose::Workload, key, chance).is_some()
             }
         }
     }
 
     /// Whether the background workload can send requests to `group`.
     #[must_use]
-    pub fn may_ask(&self, group: GroupId) -> bool {
-        group != GROUP_METADATA || self.asks_metadata
+    pub fn may_send_to(&self, group: GroupId) -> bool {
+        group != GROUP_METADATA || self.uses_metadata
     }
 
     /// Has the same effect as `times` calls of [`Generator::next`] while the client is busy in
     /// every group that the workload uses.
-    pub fn pass(&mut self, client: ClientId, times: u64) {
-        self.drawn[usize::from(client.0)] += times;
+    pub fn skip_requests(&mut self, client: ClientId, times: u64) {
+        self.background_counts[usize::from(client.0)] += times;
     }
 
     /// Generates the client's next background request, for one of the `free` groups (those where it
@@ -143,38 +143,43 @@ impl Generator {
         client: ClientId,
         free: &[GroupId],
         auditors: &Auditors,
-    ) -> Option<Drawn> {
-        let (n, mut rng) = self.step(client, Origin::Load);
-        let action = self.load.plane.draw(&mut rng);
-        let group = draw_group(action, free, auditors, &mut rng)?;
-        let target = ops::draw_outcome(action, &mut rng);
+    ) -> Option<GeneratedRequest> {
+        let (n, mut rng) = self.begin_request(client, Origin::Load);
+        let action = self.load.plane.random_action(&mut rng);
+        let group = pick_group(action, free, auditors, &mut rng)?;
+        let target = ops::pick_target_outcome(action, &mut rng);
         let built = if action == Action::SendMessages {
-            let body = ops::send(client, (Origin::Load.mark(), n), self.load.batch, &mut rng);
+            let body = ops::send(
+                client,
+                (Origin::Load.label_prefix(), n),
+                self.load.batch,
+                &mut rng,
+            );
             Some((target, body))
-        } else if action.is_of_partition() {
-            let summary = auditors.known(group);
-            let built = ops::first_that_can(action, target, |outcome| {
-                ops::aim_at_partition(action, outcome, summary, &mut rng)
+        } else if action.targets_partition() {
+            let summary = auditors.partition_summary(group);
+            let built = ops::build_with_fallback(action, target, |outcome| {
+                ops::build_partition_request(action, outcome, summary, &mut rng)
             });
             built.map(|(outcome, body)| {
-                let unreplicated = ops::as_note(&body, outcome);
-                let unreplicated = unreplicated.filter(|_| !self.is_logged(client, n));
+                let unreplicated = ops::to_unreplicated(&body, outcome);
+                let unreplicated = unreplicated.filter(|_| !self.should_replicate(client, n));
                 (outcome, unreplicated.unwrap_or(body))
             })
         } else {
-            let builder = Aim {
-                known: auditors.metadata_model()?,
+            let builder = RequestBuilder {
+                model: auditors.metadata_model()?,
                 accounts: auditors.accounts(),
                 client,
-                fresh: ops::fresh_name(client, Origin::Load.mark(), n),
+                unused_name: ops::unique_name(client, Origin::Load.label_prefix(), n),
                 ack_quorum_ratio_per_million: self.load.ack_quorum_ratio_per_million,
             };
-            ops::first_that_can(action, target, |outcome| {
-                builder.body(action, outcome, &mut rng)
+            ops::build_with_fallback(action, target, |outcome| {
+                builder.build(action, outcome, &mut rng)
             })
         };
         let (aimed_at, body) = built?;
-        Some(Drawn {
+        Some(GeneratedRequest {
             group,
             action,
             aimed_at,
@@ -183,9 +188,12 @@ impl Generator {
     }
 
     /// Whether the client's `n`th request, if it is an offset request, goes through the log.
-    fn is_logged(&self, client: ClientId, n: u64) -> bool {
+    fn should_replicate(&self, client: ClientId, n: u64) -> bool {
         let ratio = self.load.offset_quorum_ratio_per_million;
-        ratio >= 1_000_000 || self.rng([NOTE | u64::from(client.0), n]).chance(ratio)
+        ratio >= 1_000_000
+            || self
+                .rng([REPLICATE_KEY | u64::from(client.0), n])
+                .chance(ratio)
     }
 
     /// Returns the client's random login attempt for this tick, which is usually `None`. Clients
@@ -196,33 +204,38 @@ impl Generator {
         tick: Tick,
         client: ClientId,
         auditors: &Auditors,
-    ) -> Option<DrawnLogin> {
+    ) -> Option<GeneratedLogin> {
         let accounts = auditors.accounts()?;
         if self.load.per_million == 0 {
             return None;
         }
         let key = [u64::from(client.0), tick.0];
-        let mut rng = if let Some(proof) = accounts.changing(tick) {
+        let mut rng = if let Some(proof) = accounts.pending_change(tick) {
             let mut rng = Rng::keyed(self.seed, Purpose::Login, key);
             if rng.chance(LOGIN_AT_CHANGE_PER_MILLION) {
-                return Some(DrawnLogin::TryOut(proof.clone()));
+                return Some(GeneratedLogin::TryOut(proof.clone()));
             }
             rng.chance(LOGIN_PER_MILLION).then_some(rng)
         } else {
-            Rng::strike(self.seed, Purpose::Login, key, LOGIN_PER_MILLION)
+            Rng::keyed_if_fires(self.seed, Purpose::Login, key, LOGIN_PER_MILLION)
         }?;
-        logins::draw(accounts, auditors.metadata_model()?.now_micros, &mut rng)
+        logins::generate(accounts, auditors.metadata_model()?.now_micros, &mut rng)
     }
 
     /// Generates the body of a scripted write to a topic partition.
     pub fn next_send(&mut self, client: ClientId) -> Rc<[u8]> {
-        let (n, mut rng) = self.step(client, Origin::Asked);
-        ops::send(client, (Origin::Asked.mark(), n), self.load.batch, &mut rng)
+        let (n, mut rng) = self.begin_request(client, Origin::Scripted);
+        ops::send(
+            client,
+            (Origin::Scripted.label_prefix(), n),
+            self.load.batch,
+            &mut rng,
+        )
     }
 
     /// Generates the body of a scripted read from a topic partition.
-    pub fn next_poll(&mut self, client: ClientId, partition: Known) -> Rc<[u8]> {
-        let (_, mut rng) = self.step(client, Origin::Asked);
+    pub fn next_poll(&mut self, client: ClientId, partition: PartitionSummary) -> Rc<[u8]> {
+        let (_, mut rng) = self.begin_request(client, Origin::Scripted);
         ops::poll(partition, &mut rng)
     }
 
@@ -234,10 +247,10 @@ impl Generator {
         durability: Durability,
         partitions: u8,
     ) -> Rc<[u8]> {
-        let (n, _) = self.step(client, Origin::Asked);
+        let (n, _) = self.begin_request(client, Origin::Scripted);
         let command = Command::CreateTopic {
             stream: StreamId(1),
-            name: &format!("c{client}-{}{n}", Origin::Asked.mark()),
+            name: &format!("c{client}-{}{n}", Origin::Scripted.label_prefix()),
             durability,
             partitions: partitions.min(PARTITIONS_AT_ONCE_MAX),
         };
@@ -245,10 +258,10 @@ impl Generator {
     }
 
     /// Counts a new request from this client and origin. Returns its number, from 1, and its PRNG.
-    fn step(&mut self, client: ClientId, origin: Origin) -> (u64, Rng) {
+    fn begin_request(&mut self, client: ClientId, origin: Origin) -> (u64, Rng) {
         let (counts, mark) = match origin {
-            Origin::Load => (&mut self.drawn, 0),
-            Origin::Asked => (&mut self.asked, ASKED),
+            Origin::Load => (&mut self.background_counts, 0),
+            Origin::Scripted => (&mut self.scripted_counts, SCRIPTED_KEY),
         };
         let count = &mut counts[usize::from(client.0)];
         *count += 1;
@@ -262,22 +275,22 @@ impl Generator {
 }
 
 impl Origin {
-    fn mark(self) -> &'static str {
+    fn label_prefix(self) -> &'static str {
         match self {
             Self::Load => "",
-            Self::Asked => "w",
+            Self::Scripted => "w",
         }
     }
 }
 
 /// Picks a random group among the `free` ones that accept `action`.
-fn draw_group(
+fn pick_group(
     action: Action,
     free: &[GroupId],
     auditors: &Auditors,
     rng: &mut Rng,
 ) -> Option<GroupId> {
-    if !action.is_of_partition() {
+    if !action.targets_partition() {
         return free.contains(&GROUP_METADATA).then_some(GROUP_METADATA);
     }
     let is_live_partition = |group: &GroupId| *group != GROUP_METADATA && auditors.is_alive(*group);

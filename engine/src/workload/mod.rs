@@ -6,6 +6,7 @@
 
 mod action;
 mod audit;
+mod compat;
 mod generator;
 mod model;
 mod ops;
@@ -17,14 +18,21 @@ mod tests;
 mod weights;
 
 pub use action::Action;
-pub use audit::auditor::{AuditFinding, AuditProperty, Auditor};
+pub use audit::auditor::{AuditFinding, AuditInvariant, Auditor};
 pub use audit::auditors::{AuditorOptions, Auditors};
 pub use audit::history::{HISTORY_MAX, Histories, HistoryFinding};
-pub use generator::{Drawn, Generator, Load};
-pub use ops::Known;
-pub use ops::logins::DrawnLogin;
+pub use generator::{GeneratedRequest, Generator, Load};
+pub use ops::PartitionSummary;
+pub use ops::logins::GeneratedLogin;
 pub use outcome::{Coverage, Outcome};
 
 // Keeps an import path from an earlier release working.
 #[doc(hidden)]
 pub use crate::scenario::Plane;
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{
+    AuditInvariant as AuditProperty, GeneratedLogin as DrawnLogin, GeneratedRequest as Drawn,
+    PartitionSummary as Known,
+};

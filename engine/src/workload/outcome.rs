@@ -57,23 +57,23 @@ impl Outcome {
     pub const COUNT: usize = Self::Undecodable as usize + 1;
 
     #[must_use]
-    pub const fn place(self) -> usize {
+    pub const fn index(self) -> usize {
         self as usize
     }
 
     /// Classifies a request body and its reply. Returns `None` if either is malformed.
     #[must_use]
-    pub fn of(body: &[u8], result: &[u8]) -> Option<(Action, Self)> {
-        let action = Action::of(body)?;
-        let outcome = if action.is_of_partition() {
-            Self::of_partition(body, &PartitionAnswer::decode(result).ok()?)
+    pub fn classify(body: &[u8], result: &[u8]) -> Option<(Action, Self)> {
+        let action = Action::from_body(body)?;
+        let outcome = if action.targets_partition() {
+            Self::from_partition_reply(body, &PartitionAnswer::decode(result).ok()?)
         } else {
-            Self::of_metadata(&MetadataAnswer::decode(result).ok()?)
+            Self::from_metadata_reply(&MetadataAnswer::decode(result).ok()?)
         };
         Some((action, outcome))
     }
 
-    fn of_partition(body: &[u8], answer: &PartitionAnswer<'_>) -> Self {
+    fn from_partition_reply(body: &[u8], answer: &PartitionAnswer<'_>) -> Self {
         match answer {
             PartitionAnswer::Refused(PartitionRefusal::Undecodable) => Self::Undecodable,
             PartitionAnswer::Refused(PartitionRefusal::OutOfRange { .. }) => Self::OutOfRange,
@@ -94,7 +94,7 @@ impl Outcome {
         }
     }
 
-    fn of_metadata(answer: &MetadataAnswer) -> Self {
+    fn from_metadata_reply(answer: &MetadataAnswer) -> Self {
         let MetadataAnswer::Refused(refusal) = answer else {
             return Self::Success;
         };
@@ -224,7 +224,7 @@ const _: () = {
         while index < outcomes.len() {
             sum = sum
                 .wrapping_mul(131)
-                .wrapping_add(outcomes[index].place() as u64 + 1);
+                .wrapping_add(outcomes[index].index() as u64 + 1);
             index += 1;
         }
         sum = sum.wrapping_mul(131);
@@ -251,13 +251,13 @@ impl Default for Coverage {
 }
 
 impl Coverage {
-    pub fn count(&mut self, action: Action, outcome: Outcome) {
-        self.counts[action.place()][outcome.place()] += 1;
+    pub fn record(&mut self, action: Action, outcome: Outcome) {
+        self.counts[action.index()][outcome.index()] += 1;
     }
 
     #[must_use]
-    pub fn of(&self, action: Action, outcome: Outcome) -> u64 {
-        self.counts[action.place()][outcome.place()]
+    pub fn get(&self, action: Action, outcome: Outcome) -> u64 {
+        self.counts[action.index()][outcome.index()]
     }
 
     #[must_use]
@@ -279,6 +279,6 @@ impl Coverage {
             let outcomes = action.outcomes().iter();
             outcomes.map(move |outcome| (action, *outcome))
         });
-        pairs.filter(|(action, outcome)| self.of(*action, *outcome) == 0)
+        pairs.filter(|(action, outcome)| self.get(*action, *outcome) == 0)
     }
 }

@@ -9,20 +9,20 @@ use crate::digest::checksum_bytes;
 use crate::ids::{Checksum, ClientId, GROUP_METADATA, GroupId, Op, ReplicaId, RequestNumber, View};
 use crate::machine::{Genesis, Machine};
 use crate::trace::EventKind;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::StateMachine;
 use crate::vsr::message::{Header, Operation, Prepare, Reply};
 
-pub(super) struct Honest {
+pub(super) struct FakeCluster {
     pub(super) auditors: Auditors,
     pub(super) machines: BTreeMap<GroupId, Machine>,
     options: AuditorOptions,
     heads: BTreeMap<GroupId, Op>,
-    lanes: BTreeMap<(GroupId, ClientId), (Op, RequestNumber)>,
+    sessions: BTreeMap<(GroupId, ClientId), (Op, RequestNumber)>,
     now_micros: u64,
 }
 
-impl Honest {
+impl FakeCluster {
     pub(super) fn new(partitions: u8, retention: u32) -> Self {
         let options = AuditorOptions {
             sessions_max: 8,
@@ -37,36 +37,41 @@ impl Honest {
             machines: BTreeMap::new(),
             options,
             heads: BTreeMap::new(),
-            lanes: BTreeMap::new(),
+            sessions: BTreeMap::new(),
             now_micros: 1_000_000,
         }
     }
 
     /// Returns all live groups, with the metadata group first.
     pub(super) fn groups(&self) -> Vec<GroupId> {
-        let partitions = self.auditors.groups_alive();
+        let partitions = self.auditors.live_groups();
         std::iter::once(GROUP_METADATA).chain(partitions).collect()
     }
 
     /// Sends, executes and acknowledges a request. Returns the reply body.
-    pub(super) fn ask(&mut self, client: ClientId, group: GroupId, body: &Rc<[u8]>) -> Rc<[u8]> {
+    pub(super) fn round_trip(
+        &mut self,
+        client: ClientId,
+        group: GroupId,
+        body: &Rc<[u8]>,
+    ) -> Rc<[u8]> {
         self.request(client, group, body);
         let reply = self.execute(client, group, body);
-        self.accept(group, &reply);
+        self.deliver_reply(group, &reply);
         Rc::clone(&reply.result)
     }
 
     /// Reports a request to the auditors, after registering a session if the client has none.
     pub(super) fn request(&mut self, client: ClientId, group: GroupId, body: &Rc<[u8]>) {
-        if !self.lanes.contains_key(&(group, client)) {
+        if !self.sessions.contains_key(&(group, client)) {
             let register = self.append(client, group, Operation::Register, &Rc::from([]));
             let session = register.header.op;
-            self.lanes
+            self.sessions
                 .insert((group, client), (session, RequestNumber(0)));
             let reply = reply_to(&register, session, Rc::from([]));
-            self.accept(group, &reply);
+            self.deliver_reply(group, &reply);
         }
-        let (session, request) = self.lanes.get_mut(&(group, client)).unwrap();
+        let (session, request) = self.sessions.get_mut(&(group, client)).unwrap();
         request.0 += 1;
         let event = EventKind::Requested {
             group,
@@ -95,7 +100,7 @@ impl Honest {
         self.machines.entry(group).or_insert_with(new)
     }
 
-    pub(super) fn accept(&mut self, group: GroupId, reply: &Reply) {
+    pub(super) fn deliver_reply(&mut self, group: GroupId, reply: &Reply) {
         let event = EventKind::Replied {
             group,
             client: reply.client,
@@ -119,7 +124,7 @@ impl Honest {
         let head = self.heads.entry(group).or_default();
         *head = head.next();
         self.now_micros += 10_000;
-        let open_session = self.lanes.get(&(group, client)).copied();
+        let open_session = self.sessions.get(&(group, client)).copied();
         let (session, request) = open_session.unwrap_or_default();
         let header = Header {
             op: *head,
@@ -132,20 +137,20 @@ impl Honest {
             ..Header::root(group)
         };
         let prepare = Rc::new(Prepare {
-            header: Rc::new(header.sealed()),
+            header: Rc::new(header.with_checksum()),
             body: Rc::clone(body),
         });
-        self.auditors.observe(group, &executed(&prepare));
+        self.auditors.observe(group, &executed_event(&prepare));
         prepare
     }
 }
 
 /// Builds the event for a replica executing `prepare` and applying it to its state machine.
-pub(super) fn executed(prepare: &Rc<Prepare>) -> EventKind {
+pub(super) fn executed_event(prepare: &Rc<Prepare>) -> EventKind {
     EventKind::Noted {
         replica: ReplicaId(0),
         group: prepare.header.group,
-        note: Note::Executed {
+        note: ProtocolEvent::Executed {
             prepare: Rc::clone(prepare),
             effect: true,
             digest: Checksum(0),

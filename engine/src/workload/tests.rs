@@ -2,12 +2,12 @@
 //! metadata group and the topic partitions get enough requests, and that no invariant fails.
 
 use super::{Action, Coverage, Outcome};
-use crate::run::{Session, VerdictKind};
-use crate::testing::{assert_verdict, converged, session};
+use crate::run::{Simulation, VerdictKind};
+use crate::testing::{assert_verdict, simulate_to_convergence, simulation_from_url};
 
 /// Runs a simulation to the end, checks linearizability, and asserts that no invariant failed.
-fn searched(link: &str) -> Session {
-    let mut session = session(link);
+fn run_and_check_histories(link: &str) -> Simulation {
+    let mut session = simulation_from_url(link);
     session.keep_histories();
     session.advance_ticks(3_000);
     session.settle();
@@ -18,13 +18,13 @@ fn searched(link: &str) -> Session {
 
 /// Runs four seeds and returns their combined coverage. Fails on a violation or an unexpected
 /// stall.
-fn covered(plane: &str, faults: &str) -> Coverage {
+fn coverage_of_runs(plane: &str, faults: &str) -> Coverage {
     let mut coverage = Coverage::default();
     for seed in 1..=4 {
         let link = format!(
             "v=1&seed={seed}&clients=4&partitions=2&load=0.5&plane={plane}&retention=16&{faults}"
         );
-        let session = converged(&link, 3_000);
+        let session = simulate_to_convergence(&link, 3_000);
         let record = session.simulator().world().record.borrow();
         let of_run = record.auditors.coverage();
         assert_eq!(of_run.total(), session.totals().replies, "{link}");
@@ -33,42 +33,42 @@ fn covered(plane: &str, faults: &str) -> Coverage {
     coverage
 }
 
-fn answers(coverage: &Coverage, for_partitions: bool) -> u64 {
+fn reply_count(coverage: &Coverage, for_partitions: bool) -> u64 {
     let of_plane = Action::ALL
         .into_iter()
-        .filter(|action| action.is_of_partition() == for_partitions);
+        .filter(|action| action.targets_partition() == for_partitions);
     let pairs = of_plane.flat_map(|action| {
         let outcomes = action.outcomes().iter();
         outcomes.map(move |outcome| (action, *outcome))
     });
     pairs
-        .map(|(action, outcome)| coverage.of(action, outcome))
+        .map(|(action, outcome)| coverage.get(action, outcome))
         .sum()
 }
 
-const CALM: &str = "faults=none";
-const ROUGH: &str = "faults=light&crash=0.002&restart=0.02&crash-primary=yes";
+const NO_FAULTS: &str = "faults=none";
+const WITH_FAULTS: &str = "faults=light&crash=0.002&restart=0.02&crash-primary=yes";
 
 #[test]
 fn partition_preset_uses_only_partitions_and_hits_retention() {
-    for faults in [CALM, ROUGH] {
-        let coverage = covered("partition", faults);
-        assert_eq!(answers(&coverage, false), 0);
-        assert!(answers(&coverage, true) > 400);
-        assert!(coverage.of(Action::Poll, Outcome::Trimmed) > 0);
-        assert!(coverage.of(Action::StoreOffset, Outcome::OutOfRange) > 0);
+    for faults in [NO_FAULTS, WITH_FAULTS] {
+        let coverage = coverage_of_runs("partition", faults);
+        assert_eq!(reply_count(&coverage, false), 0);
+        assert!(reply_count(&coverage, true) > 400);
+        assert!(coverage.get(Action::Poll, Outcome::Trimmed) > 0);
+        assert!(coverage.get(Action::StoreOffset, Outcome::OutOfRange) > 0);
     }
 }
 
 #[test]
 fn metadata_preset_uses_only_the_metadata_group() {
-    for faults in [CALM, ROUGH] {
-        let coverage = covered("metadata", faults);
-        assert_eq!(answers(&coverage, true), 0);
-        assert!(answers(&coverage, false) > 400);
-        let metadata = Action::ALL.into_iter().filter(|of| !of.is_of_partition());
+    for faults in [NO_FAULTS, WITH_FAULTS] {
+        let coverage = coverage_of_runs("metadata", faults);
+        assert_eq!(reply_count(&coverage, true), 0);
+        assert!(reply_count(&coverage, false) > 400);
+        let metadata = Action::ALL.into_iter().filter(|of| !of.targets_partition());
         let missing: Vec<Action> = metadata
-            .filter(|action| coverage.of(*action, Outcome::Success) == 0)
+            .filter(|action| coverage.get(*action, Outcome::Success) == 0)
             .collect();
         assert_eq!(missing, [], "{faults}");
     }
@@ -77,9 +77,10 @@ fn metadata_preset_uses_only_the_metadata_group() {
 #[test]
 fn mixed_presets_use_metadata_and_partitions() {
     for plane in ["mixed", "uniform"] {
-        for faults in [CALM, ROUGH] {
-            let coverage = covered(plane, faults);
-            let (partition, metadata) = (answers(&coverage, true), answers(&coverage, false));
+        for faults in [NO_FAULTS, WITH_FAULTS] {
+            let coverage = coverage_of_runs(plane, faults);
+            let (partition, metadata) =
+                (reply_count(&coverage, true), reply_count(&coverage, false));
             assert!(partition > 50 && metadata > 50, "{partition} {metadata}");
         }
     }
@@ -87,18 +88,18 @@ fn mixed_presets_use_metadata_and_partitions() {
 
 #[test]
 fn unreplicated_offsets_bypass_the_log() {
-    for faults in [CALM, ROUGH] {
+    for faults in [NO_FAULTS, WITH_FAULTS] {
         let ops = |ratio: &str| {
             let link =
                 format!("v=1&seed=5&clients=4&load=1&retry=50&offset-quorum={ratio}&{faults}");
-            let session = searched(&link);
+            let session = run_and_check_histories(&link);
             assert_verdict(&session, VerdictKind::Converged);
             let record = session.simulator().world().record.borrow();
             let coverage = record.auditors.coverage();
             let replies = session.totals().replies;
             assert_eq!(coverage.total(), replies, "{link}");
-            let stored = coverage.of(Action::StoreOffset, Outcome::Success);
-            let read = coverage.of(Action::GetOffset, Outcome::Success);
+            let stored = coverage.get(Action::StoreOffset, Outcome::Success);
+            let read = coverage.get(Action::GetOffset, Outcome::Success);
             assert!(stored > 4 && read > 4, "{stored} {read} {link}");
             // At least four of the commits are session registrations.
             (replies, session.totals().commits)
@@ -114,7 +115,7 @@ fn unreplicated_offsets_bypass_the_log() {
 fn serial_client_has_one_request_in_flight() {
     let waiting_max = |serial: &str| {
         let link = format!("v=1&seed=2&partitions=3&load=1&plane=mixed&serial={serial}");
-        let mut session = session(&link);
+        let mut session = simulation_from_url(&link);
         let waiting = (0..1_000).map(|_| {
             session.advance_ticks(1);
             let simulator = session.simulator();
@@ -131,17 +132,17 @@ fn serial_client_has_one_request_in_flight() {
 #[test]
 fn topics_and_group_members_change_during_message_traffic() {
     use Action::{CreateTopic, DeleteTopic, JoinConsumerGroup, LeaveConsumerGroup, Poll};
-    for faults in [CALM, ROUGH] {
-        let lifecycle = covered("lifecycle", faults);
+    for faults in [NO_FAULTS, WITH_FAULTS] {
+        let lifecycle = coverage_of_runs("lifecycle", faults);
         for action in [CreateTopic, DeleteTopic, JoinConsumerGroup] {
-            assert!(lifecycle.of(action, Outcome::Success) > 0, "{action:?}");
+            assert!(lifecycle.get(action, Outcome::Success) > 0, "{action:?}");
         }
-        let consumer = covered("consumer", faults);
+        let consumer = coverage_of_runs("consumer", faults);
         for action in [JoinConsumerGroup, LeaveConsumerGroup] {
-            assert!(consumer.of(action, Outcome::Success) > 0, "{action:?}");
+            assert!(consumer.get(action, Outcome::Success) > 0, "{action:?}");
         }
-        assert_eq!(consumer.of(DeleteTopic, Outcome::Success), 0);
-        assert!(consumer.of(Poll, Outcome::Success) > lifecycle.of(Poll, Outcome::Success));
+        assert_eq!(consumer.get(DeleteTopic, Outcome::Success), 0);
+        assert!(consumer.get(Poll, Outcome::Success) > lifecycle.get(Poll, Outcome::Success));
     }
 }
 
@@ -163,7 +164,7 @@ fn unsynced_data_lost_in_a_full_crash_is_not_a_violation() {
             "v=1&seed={seed}&clients=4&load=1&plane=mixed&ack-quorum-ratio=0&act={}",
             acts.join("_")
         );
-        excused += searched(&link).totals().histories_excused;
+        excused += run_and_check_histories(&link).totals().histories_excused;
     }
     assert!(excused > 0, "no seed lost data, so the test is vacuous");
 }
@@ -176,7 +177,7 @@ fn session_eviction_under_faults_stays_linearizable() {
             "v=1&seed={seed}&clients=5&sessions=2&load=0.3&plane=mixed&slots=16&pipeline=4&faults=light\
              &crash=0.002&restart=0.01&crash-primary=yes"
         );
-        let totals = searched(&link).totals();
+        let totals = run_and_check_histories(&link).totals();
         assert_eq!(totals.histories_given_up, 0);
         assert!(totals.histories > 0);
         assert!(totals.replies > 20, "{link}");
@@ -188,6 +189,6 @@ fn session_eviction_under_faults_stays_linearizable() {
 
 #[test]
 fn no_session_is_evicted_when_the_table_fits_all_clients() {
-    let session = searched("v=1&clients=5&sessions=5&load=0.3");
+    let session = run_and_check_histories("v=1&clients=5&sessions=5&load=0.3");
     assert_eq!(session.totals().sessions_lost, 0);
 }

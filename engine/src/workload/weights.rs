@@ -21,26 +21,26 @@ impl Plane {
 
     /// Whether this preset ever generates `action`.
     #[must_use]
-    pub fn has(self, action: Action) -> bool {
-        self.weights()[action.place()] > 0
+    pub fn includes(self, action: Action) -> bool {
+        self.weights()[action.index()] > 0
     }
 
     /// Whether this preset sends any requests to the metadata group.
     #[must_use]
-    pub fn asks_metadata(self) -> bool {
+    pub fn uses_metadata(self) -> bool {
         let mut actions = Action::ALL.into_iter();
-        actions.any(|action| !action.is_of_partition() && self.has(action))
+        actions.any(|action| !action.targets_partition() && self.includes(action))
     }
 
-    pub(super) fn draw(self, rng: &mut Rng) -> Action {
-        draw_weighted(self.weights().iter().copied().zip(Action::ALL), rng)
+    pub(super) fn random_action(self, rng: &mut Rng) -> Action {
+        pick_weighted(self.weights().iter().copied().zip(Action::ALL), rng)
             .expect("every preset gives some action a weight")
     }
 }
 
 /// Picks an item with probability proportional to its weight. Returns `None` if all weights are
 /// zero.
-pub(super) fn draw_weighted<T>(
+pub(super) fn pick_weighted<T>(
     weighted: impl Iterator<Item = (u32, T)> + Clone,
     rng: &mut Rng,
 ) -> Option<T> {

@@ -21,7 +21,7 @@ fn the_builder_and_a_url_give_the_same_run_under_every_profile() {
             .replicas(5)
             .clients(2)
             .topic_partitions(3)
-            .disable_rule(Mutation::CommitAlone)
+            .disable_rule(Mutation::CommitWithoutQuorum)
             .action_at(Tick(9), Verb::Crash(R1))
             .faults(profile)
             .seed(4);

@@ -1,29 +1,29 @@
 //! The failure probability job: reseeds a run at many ticks and counts how often a condition is met.
 
-use engine::hunt::{Inquiry, Moment, Question, future_of, jumps};
+use engine::fuzz::{JumpSearch, OutcomeQuery, TickSample, fork_reseeded, jumps};
 use engine::ids::Tick;
 use engine::scenario::{Run, decode};
 use wasm_bindgen::JsError;
 
 use super::Job;
-use super::protocol::{Jump, JumpEvent, Order, Report, Sample, tick_number};
+use super::protocol::{JobRequest, Jump, JumpEvent, Report, Sample, tick_number};
 
 pub(super) struct Estimate {
     run: Run,
-    question: Question,
-    inquiry: Inquiry,
+    question: OutcomeQuery,
+    inquiry: JumpSearch,
     futures: u32,
     /// The tick being sampled, and the next reseed number.
-    pending: Option<(Moment, u32)>,
+    pending: Option<(TickSample, u32)>,
 }
 
 impl Estimate {
-    pub(super) fn new(order: &Order) -> Result<Self, JsError> {
+    pub(super) fn new(order: &JobRequest) -> Result<Self, JsError> {
         let run = decode(&order.text("run")?)?;
         Ok(Self {
-            question: Question::read(&order.text("of")?, &run, None)?,
+            question: OutcomeQuery::parse(&order.text("of")?, &run, None)?,
             run,
-            inquiry: Inquiry::up_to(Tick(order.integer("end")?.into())),
+            inquiry: JumpSearch::up_to(Tick(order.integer("end")?.into())),
             futures: order.integer("futures")?.max(1),
             pending: None,
         })
@@ -35,8 +35,8 @@ impl Job for Estimate {
         let (mut moment, reseed) = match self.pending.take() {
             Some(pending) => pending,
             None => {
-                let Some(tick) = self.inquiry.next_moment() else {
-                    let jumps = jumps(&self.run, self.inquiry.known())?;
+                let Some(tick) = self.inquiry.next_tick() else {
+                    let jumps = jumps(&self.run, self.inquiry.samples())?;
                     emit(&Report::Jumped {
                         jumps: jumps.iter().map(jump_report).collect(),
                     });
@@ -44,7 +44,7 @@ impl Job for Estimate {
                 };
                 let futures = 0;
                 (
-                    Moment {
+                    TickSample {
                         tick,
                         futures,
                         came: Vec::new(),
@@ -53,7 +53,7 @@ impl Job for Estimate {
                 )
             }
         };
-        let mut reseeded = future_of(&self.run, moment.tick, reseed)?;
+        let mut reseeded = fork_reseeded(&self.run, moment.tick, reseed)?;
         if self.question.is_met(&mut reseeded) {
             moment.came.push(reseed);
         }
@@ -62,15 +62,15 @@ impl Job for Estimate {
             self.pending = Some((moment, reseed + 1));
             return Ok(false);
         }
-        self.inquiry.learn(moment);
+        self.inquiry.record(moment);
         emit(&Report::Asked {
-            moments: self.inquiry.known().iter().map(sample).collect(),
+            moments: self.inquiry.samples().iter().map(sample).collect(),
         });
         Ok(false)
     }
 }
 
-fn sample(moment: &Moment) -> Sample {
+fn sample(moment: &TickSample) -> Sample {
     Sample {
         tick: tick_number(moment.tick),
         futures: moment.futures,
@@ -79,7 +79,7 @@ fn sample(moment: &Moment) -> Sample {
     }
 }
 
-fn jump_report(jump: &engine::hunt::Jump) -> Jump {
+fn jump_report(jump: &engine::fuzz::Jump) -> Jump {
     let events = jump.events.iter().map(|row| JumpEvent {
         tick: tick_number(row.tick),
         step: row.step,

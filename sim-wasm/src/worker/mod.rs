@@ -10,7 +10,7 @@ mod sweep;
 use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent, WorkerGlobalScope};
 
-use protocol::{Order, Report};
+use protocol::{JobRequest, Report};
 
 /// The interval between a worker's progress reports.
 const SLICE_MS: f64 = 100.0;
@@ -36,7 +36,7 @@ impl Runner {
     /// If the request or its run is invalid.
     #[wasm_bindgen(constructor)]
     pub fn new(order: JsValue) -> Result<Runner, JsError> {
-        let order = Order(order);
+        let order = JobRequest(order);
         let job: Box<dyn Job> = match order.text("kind")?.as_str() {
             "sweep" => Box::new(sweep::Sweep::new(&order)?),
             "shrink" => Box::new(shrink::Shrink::new(&order)?),

@@ -6,9 +6,9 @@ use serde::Serialize;
 use wasm_bindgen::prelude::*;
 
 /// A request for a job. It is read field by field, because a derived `Deserialize` adds 40 kB of wasm.
-pub(super) struct Order(pub(super) JsValue);
+pub(super) struct JobRequest(pub(super) JsValue);
 
-impl Order {
+impl JobRequest {
     pub(super) fn text(&self, name: &str) -> Result<String, JsError> {
         self.field(name, "a string", JsValue::as_string)
     }

@@ -1,27 +1,27 @@
 //! The shrinking job: reduces a failing run to a minimal script within a time limit.
 
-use engine::hunt::{
-    EngineFails, Goal, Hunt, Limit, NotFound, Progress, Reaches, Shown, Shrunk, shrink, test_name,
-    test_source,
+use engine::fuzz::{
+    EngineFails, FirstFailure, Goal, Limit, Progress, Reaches, ShrinkError, ShrinkInput, Shrunk,
+    shrink, test_name, test_source,
 };
 use engine::ids::Tick;
-use engine::oracle::Property;
+use engine::oracle::Invariant;
 use engine::scenario::{Run, decode, encode};
 use wasm_bindgen::JsError;
 
-use super::protocol::{Order, Report};
+use super::protocol::{JobRequest, Report};
 use super::{Job, now};
 
 pub(super) struct Shrink {
     run: Run,
-    end: f64,
+    deadline_ms: f64,
 }
 
 impl Shrink {
-    pub(super) fn new(request: &Order) -> Result<Self, JsError> {
+    pub(super) fn new(request: &JobRequest) -> Result<Self, JsError> {
         Ok(Self {
             run: decode(&request.text("run")?)?,
-            end: now() + request.number("seconds")? * 1000.0,
+            deadline_ms: now() + request.number("seconds")? * 1000.0,
         })
     }
 }
@@ -29,16 +29,16 @@ impl Shrink {
 impl Job for Shrink {
     fn step(&mut self, emit: &mut dyn FnMut(&Report)) -> Result<bool, JsError> {
         let limit = Limit::At(self.run.at.map_or(Tick(0), |at| at.tick));
-        let property = match Shown::first_of(&self.run, limit)? {
-            Shown::Broken(property) => Some(property),
-            Shown::EngineFault | Shown::Nothing => None,
+        let property = match FirstFailure::find(&self.run, limit)? {
+            FirstFailure::Broken(property) => Some(property),
+            FirstFailure::EngineFault | FirstFailure::Nothing => None,
         };
         let goal: Box<dyn Goal> = match property {
             Some(property) => Box::new(Reaches::violation_of(property)),
             None => Box::new(EngineFails),
         };
-        let end = self.end;
-        let hunt = Hunt {
+        let end = self.deadline_ms;
+        let hunt = ShrinkInput {
             run: &self.run,
             goal: &*goal,
             limit,
@@ -49,18 +49,18 @@ impl Job for Shrink {
                          }| emit(&Report::Shrinking { stage, runs, left });
         match shrink(&hunt, &mut watch) {
             Ok(shrunk) => emit(&shrunk_report(&shrunk, property)),
-            Err(NotFound::Refused(error)) => return Err(error.into()),
-            Err(NotFound::Stopped) => {
+            Err(ShrinkError::Refused(error)) => return Err(error.into()),
+            Err(ShrinkError::Stopped) => {
                 return Err(JsError::new(
                     "Time ran out before the run reached its failure.",
                 ));
             }
-            Err(NotFound::Never) => {
+            Err(ShrinkError::Never) => {
                 return Err(JsError::new(
                     "This run has no invariant violation up to this tick.",
                 ));
             }
-            Err(NotFound::NotAsScript) => {
+            Err(ShrinkError::NotAsScript) => {
                 return Err(JsError::new(
                     "This run's random faults cannot be combined with its manual actions into one script.",
                 ));
@@ -70,7 +70,7 @@ impl Job for Shrink {
     }
 }
 
-fn shrunk_report(shrunk: &Shrunk, property: Option<Property>) -> Report {
+fn shrunk_report(shrunk: &Shrunk, property: Option<Invariant>) -> Report {
     let run = &shrunk.run;
     let ticks = run.at.map_or(0, |at| at.tick.0);
     Report::Shrunk {

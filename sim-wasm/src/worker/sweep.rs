@@ -1,14 +1,14 @@
 //! The fuzzing job: runs a range of seeds and reports those that fail.
 
 use engine::frame::{ViolationFrame, violations};
-use engine::hunt::{Storm, Storming};
-use engine::run::Session;
+use engine::fuzz::{FuzzOptions, FuzzRun};
+use engine::run::Simulation;
 use engine::scenario::{Run, decode, encode};
 use engine::trace::{Recorder, Recording};
 use wasm_bindgen::JsError;
 
 use super::Job;
-use super::protocol::{Finding, Order, Report, tick_number};
+use super::protocol::{Finding, JobRequest, Report, tick_number};
 
 pub(super) struct Sweep {
     /// The share link of the run, without its seed.
@@ -17,28 +17,28 @@ pub(super) struct Sweep {
     last: u32,
     /// The stride between seeds. Other workers run the rest.
     step: u32,
-    storm: Storm,
+    phases: FuzzOptions,
     /// Whether to report after every seed instead of in batches.
-    is_single: bool,
-    running: Option<Storming>,
+    reports_each_seed: bool,
+    running: Option<FuzzRun>,
     /// Seeds finished since the last report.
     seeds: u32,
     found: Vec<Finding>,
 }
 
 impl Sweep {
-    pub(super) fn new(order: &Order) -> Result<Self, JsError> {
+    pub(super) fn new(order: &JobRequest) -> Result<Self, JsError> {
         Ok(Self {
             run: order.text("run")?,
             next: order.integer("first")?,
             last: order.integer("last")?,
             step: order.integer("step")?.max(1),
-            storm: Storm {
+            phases: FuzzOptions {
                 ticks: order.integer("ticks")?.max(1),
                 settle: true,
-                ..Storm::default()
+                ..FuzzOptions::default()
             },
-            is_single: order.flag("isSingle")?,
+            reports_each_seed: order.flag("isSingle")?,
             running: None,
             seeds: 0,
             found: Vec::new(),
@@ -54,16 +54,16 @@ impl Job for Sweep {
         if self.running.is_none() {
             let run = decode(&format!("{}&seed={}", self.run, self.next))?;
             let recorder = Recorder::new(Recording::Nothing, 0);
-            self.running = Some(Storming::begin(run, self.storm, recorder)?);
+            self.running = Some(FuzzRun::begin(run, self.phases, recorder)?);
         }
-        let Some(finished) = self.running.take_if(|run| run.go_on()) else {
+        let Some(finished) = self.running.take_if(|run| run.advance()) else {
             return Ok(false);
         };
-        self.found.extend(finding(self.next, finished.session()));
+        self.found.extend(finding(self.next, finished.simulation()));
         self.seeds += 1;
         let next = self.next.checked_add(self.step);
         self.next = next.unwrap_or(u32::MAX);
-        if self.is_single || !self.found.is_empty() {
+        if self.reports_each_seed || !self.found.is_empty() {
             self.flush(emit);
         }
         Ok(next.is_none_or(|next| next > self.last))
@@ -81,7 +81,7 @@ impl Job for Sweep {
     }
 }
 
-fn finding(seed: u32, session: &Session) -> Option<Finding> {
+fn finding(seed: u32, session: &Simulation) -> Option<Finding> {
     let verdict = session.verdict();
     if !verdict.kind.is_failure() {
         return None;

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 
 pub(crate) const PROGRAM: &str = "wasm-bindgen";
 
-pub(crate) fn bring(project: &Project) -> Result<PathBuf, Failure> {
+pub(crate) fn find_or_install(project: &Project) -> Result<PathBuf, Failure> {
     let tool = Tool {
         package: "wasm-bindgen-cli",
         program: PROGRAM,

@@ -1,7 +1,7 @@
 //! Finds Chromium for the browser tests, or installs Debian's with apt. No other download source is used.
 
 use crate::failure::Failure;
-use crate::process::{answer, run_logged};
+use crate::process::{run_logged, stdout_of};
 use crate::project::Project;
 use std::env;
 use std::path::{Path, PathBuf};
@@ -20,13 +20,13 @@ const PROGRAMS: [&str; 5] = [
     "google-chrome-stable",
     "google-chrome",
 ];
-const ELSEWHERE: [&str; 2] = [
+const MACOS_PATHS: [&str; 2] = [
     "/Applications/Chromium.app/Contents/MacOS/Chromium",
     "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
 ];
 
 /// Returns the path of Chromium, installing it with apt if it is missing.
-pub(crate) fn bring(project: &Project) -> Result<PathBuf, Failure> {
+pub(crate) fn find_or_install(project: &Project) -> Result<PathBuf, Failure> {
     if let Some(named) = env::var_os(VARIABLE).filter(|value| !value.is_empty()) {
         let path = PathBuf::from(named);
         return if path.is_file() {
@@ -56,14 +56,15 @@ fn find() -> Option<PathBuf> {
         .iter()
         .flat_map(|program| dirs.iter().map(move |dir| dir.join(program)));
     on_path
-        .chain(ELSEWHERE.iter().map(PathBuf::from))
+        .chain(MACOS_PATHS.iter().map(PathBuf::from))
         .find(|candidate| candidate.is_file() && is_browser(candidate))
 }
 
 /// Returns whether `program` is a real browser. Some systems ship a stub that only prints
 /// installation instructions.
 fn is_browser(program: &Path) -> bool {
-    answer(Command::new(program).arg("--version")).is_some_and(|version| version.contains("Chrom"))
+    stdout_of(Command::new(program).arg("--version"))
+        .is_some_and(|version| version.contains("Chrom"))
 }
 
 fn install(project: &Project) -> Result<(), Failure> {
@@ -74,7 +75,7 @@ fn install(project: &Project) -> Result<(), Failure> {
     }
     // Install only as root, which implies a container or CI. Users manage the system packages of
     // their own machines.
-    if answer(Command::new("id").arg("-u")).as_deref() != Some("0") {
+    if stdout_of(Command::new("id").arg("-u")).as_deref() != Some("0") {
         return Err(Failure::work(format!(
             "the browser tests need Chromium: {ADVICE}"
         )));
@@ -94,7 +95,7 @@ fn install(project: &Project) -> Result<(), Failure> {
         &log("apt-update.log"),
     )?;
     // Not every Debian release has the headless shell package.
-    let is_known = answer(Command::new("apt-cache").args(["show", PROGRAMS[0]])).is_some();
+    let is_known = stdout_of(Command::new("apt-cache").args(["show", PROGRAMS[0]])).is_some();
     let mut command = apt(&[
         "install",
         "-y",

@@ -3,7 +3,7 @@
 
 use crate::cache;
 use crate::failure::Failure;
-use crate::process::{answer, run_logged};
+use crate::process::{run_logged, stdout_of};
 use crate::project::Project;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -11,8 +11,8 @@ use std::process::Command;
 const INSTALLERS: [&str; 3] = ["micromamba", "mamba", "conda"];
 
 /// Installs a package and returns its `bin` folder, or `None` if conda is missing or fails.
-pub(crate) fn bring(project: &Project, package: &str, version: &str) -> Option<PathBuf> {
-    let runs = |program: &Path| answer(Command::new(program).arg("--version")).is_some();
+pub(crate) fn install(project: &Project, package: &str, version: &str) -> Option<PathBuf> {
+    let runs = |program: &Path| stdout_of(Command::new(program).arg("--version")).is_some();
     let installer = INSTALLERS.into_iter().find(|name| runs(Path::new(name)))?;
     let name = format!("{package}-{version}-conda");
     let is_good = |home: &Path| runs(&home.join("bin").join(package));

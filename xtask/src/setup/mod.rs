@@ -11,7 +11,7 @@ pub(crate) mod tool;
 
 use crate::failure::Failure;
 
-use crate::process::{self, answer, seconds};
+use crate::process::{self, format_duration, stdout_of};
 use crate::project::{Project, WASM_TARGET};
 use crate::trunk;
 use std::path::{Path, PathBuf};
@@ -57,13 +57,13 @@ impl Needs {
 
 /// Paths of the tools that were found or installed.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Ready {
+pub(crate) struct ToolPaths {
     wasm_bindgen: Option<PathBuf>,
     chromium: Option<PathBuf>,
     trunk: Option<PathBuf>,
 }
 
-impl Ready {
+impl ToolPaths {
     /// Returns a command for the wasm-bindgen CLI whose version matches `Cargo.lock`.
     pub(crate) fn wasm_bindgen(&self, project: &Project) -> Command {
         let found = self.wasm_bindgen.as_deref();
@@ -87,42 +87,42 @@ impl Ready {
 }
 
 /// Installs the missing prerequisites in parallel, and prints the time taken if it was noticeable.
-pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<Ready, Failure> {
+pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<ToolPaths, Failure> {
     let started = Instant::now();
     if needs.npm {
         require_node()?;
     }
-    let mut ready = Ready::default();
+    let mut ready = ToolPaths::default();
     let mut failures = Vec::new();
     thread::scope(|scope| {
         let page = needs.page_tools;
-        let target = page.then(|| scope.spawn(|| bring_wasm_target(project)));
-        let wasm_bindgen = page.then(|| scope.spawn(|| bindgen::bring(project)));
-        let packages = needs.npm.then(|| scope.spawn(|| npm::bring(project)));
+        let target = page.then(|| scope.spawn(|| install_wasm_target(project)));
+        let wasm_bindgen = page.then(|| scope.spawn(|| bindgen::find_or_install(project)));
+        let packages = needs.npm.then(|| scope.spawn(|| npm::install(project)));
         let browser = needs
             .browser
-            .then(|| scope.spawn(|| chromium::bring(project)));
+            .then(|| scope.spawn(|| chromium::find_or_install(project)));
         let trunk = needs
             .trunk
             .then(|| scope.spawn(|| trunk::find_or_install(project)));
-        ready.trunk = joined(trunk, &mut failures);
-        joined(target, &mut failures);
-        ready.wasm_bindgen = joined(wasm_bindgen, &mut failures);
-        joined(packages, &mut failures);
-        ready.chromium = joined(browser, &mut failures);
+        ready.trunk = join_job(trunk, &mut failures);
+        join_job(target, &mut failures);
+        ready.wasm_bindgen = join_job(wasm_bindgen, &mut failures);
+        join_job(packages, &mut failures);
+        ready.chromium = join_job(browser, &mut failures);
     });
     if !failures.is_empty() {
         let texts: Vec<String> = failures.iter().map(ToString::to_string).collect();
         return Err(Failure::work(texts.join("\n")));
     }
     if started.elapsed() > Duration::from_secs(2) {
-        eprintln!("set-up took {}", seconds(started.elapsed()));
+        eprintln!("set-up took {}", format_duration(started.elapsed()));
     }
     Ok(ready)
 }
 
 /// Waits for an optional job and returns its result. A failure is added to `failures`.
-fn joined<T>(
+fn join_job<T>(
     job: Option<ScopedJoinHandle<'_, Result<T, Failure>>>,
     failures: &mut Vec<Failure>,
 ) -> Option<T> {
@@ -133,9 +133,9 @@ fn joined<T>(
         .ok()
 }
 
-fn bring_wasm_target(project: &Project) -> Result<(), Failure> {
+fn install_wasm_target(project: &Project) -> Result<(), Failure> {
     let libdir = ["--print", "target-libdir", "--target", WASM_TARGET];
-    let found = answer(
+    let found = stdout_of(
         Command::new("rustc")
             .args(libdir)
             .current_dir(project.root()),
@@ -156,7 +156,7 @@ const NODE_NEEDED: (u32, u32) = (20, 11);
 
 fn require_node() -> Result<(), Failure> {
     let (major, minor) = NODE_NEEDED;
-    let found = answer(Command::new("node").arg("--version"));
+    let found = stdout_of(Command::new("node").arg("--version"));
     match found
         .as_deref()
         .map(|output| (output, node_version(output)))

@@ -4,7 +4,7 @@
 use crate::cache;
 use crate::cargo;
 use crate::failure::Failure;
-use crate::process::{answer, run_logged};
+use crate::process::{run_logged, stdout_of};
 use crate::project::Project;
 use std::env;
 use std::path::{Path, PathBuf};
@@ -54,7 +54,7 @@ impl Tool<'_> {
         eprintln!("{program} {version} not found: building it once into your cache folder");
         let home = scratch.join("home");
         // This repository's cargo configuration and profiles must not apply to the tool.
-        let mut command = cargo::elsewhere(scratch);
+        let mut command = cargo::isolated(scratch);
         command.args(["install", self.package, "--bin", program]);
         command.args(["--no-default-features", "--version", &format!("={version}")]);
         command.args(self.install_flags).arg("--root").arg(&home);
@@ -66,7 +66,7 @@ impl Tool<'_> {
     }
 
     fn has_version(&self, program: &Path) -> bool {
-        answer(Command::new(program).arg("--version"))
+        stdout_of(Command::new(program).arg("--version"))
             .is_some_and(|output| output.split_whitespace().nth(1) == Some(self.version))
     }
 }

@@ -7,7 +7,7 @@ mod steps;
 
 use crate::arguments::Arguments;
 use crate::failure::Failure;
-use crate::process::{run_captured, seconds};
+use crate::process::{format_duration, run_captured};
 use crate::project::Project;
 use crate::setup::{self, Needs};
 use crate::tally::Tally;
@@ -45,7 +45,7 @@ const CHILD_FLAG: &str = "--child";
 
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
     let is_child = arguments.flag(CHILD_FLAG);
-    let names = arguments.plain_words();
+    let names = arguments.positionals();
     let steps = chosen(&names, &arguments)?;
     arguments.finish()?;
     if is_child {
@@ -63,7 +63,7 @@ fn chosen(names: &[String], arguments: &Arguments) -> Result<Vec<&'static Step>,
     };
     for name in names {
         if !STEPS.iter().any(|step| means(name, step)) {
-            return Err(arguments.refusal(&format!("unknown step `{name}`")));
+            return Err(arguments.usage_error(&format!("unknown step `{name}`")));
         }
     }
     let is_chosen = |step: &&Step| names.is_empty() || names.iter().any(|name| means(name, step));
@@ -135,7 +135,10 @@ fn run_in_child(step: &Step, project: &Project) -> Outcome {
         Command::new(program).args(["test", CHILD_FLAG, name]),
         &log,
     )?;
-    println!("\n== {name} ({})\n{output}", seconds(started.elapsed()));
+    println!(
+        "\n== {name} ({})\n{output}",
+        format_duration(started.elapsed())
+    );
     status?;
     Tally::of_summary(&output).ok_or_else(|| Failure::work(format!("{name} reported no result")))
 }

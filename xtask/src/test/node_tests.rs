@@ -4,9 +4,9 @@
 use super::schedule;
 use crate::failure::Failure;
 use crate::files;
-use crate::process::{run_captured, seconds};
+use crate::process::{format_duration, run_captured};
 use crate::project::Project;
-use crate::setup::Ready;
+use crate::setup::ToolPaths;
 use crate::tally::Tally;
 use std::cmp::Reverse;
 use std::fs;
@@ -32,7 +32,7 @@ const SLOW: [&str; 9] = [
 /// Runs every `*.test.mjs` below `folder`.
 pub(crate) fn run_below(
     project: &Project,
-    ready: &Ready,
+    ready: &ToolPaths,
     folder: &str,
     workers: usize,
 ) -> Result<Tally, Failure> {
@@ -50,14 +50,14 @@ pub(crate) fn run_below(
     for (file, mut tally) in files.iter().zip(tallies) {
         if tally.failed > 0 {
             println!("\nretrying {} alone", file.display());
-            tally = tally.with_failures_of(run(file));
+            tally = tally.after_retry(run(file));
         }
         total += tally;
     }
     judge(Ok(()), total)
 }
 
-fn run_file(project: &Project, ready: &Ready, file: &Path) -> Result<Tally, Failure> {
+fn run_file(project: &Project, ready: &ToolPaths, file: &Path) -> Result<Tally, Failure> {
     let name = file.strip_prefix(project.root()).unwrap_or(file);
     let [log, tap] = ["log", "tap"].map(|kind| project.scratch().join(name).with_extension(kind));
     files::remove(&tap)?;
@@ -79,7 +79,7 @@ fn run_file(project: &Project, ready: &Ready, file: &Path) -> Result<Tally, Fail
     println!(
         "{} ({})\n{shown}",
         name.display(),
-        seconds(started.elapsed())
+        format_duration(started.elapsed())
     );
     let mut tally = Tally::default();
     for line in fs::read_to_string(&tap).unwrap_or_default().lines() {

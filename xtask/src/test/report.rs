@@ -2,7 +2,7 @@
 
 use super::steps::Step;
 use crate::failure::Failure;
-use crate::process::seconds;
+use crate::process::format_duration;
 use crate::tally::Tally;
 use std::time::Duration;
 
@@ -27,10 +27,10 @@ pub(super) fn print(entries: &[Entry], elapsed: Duration) -> Result<(), Failure>
         } else {
             "  FAILED"
         };
-        let (start, took) = (seconds(entry.start), seconds(entry.took));
+        let (start, took) = (format_duration(entry.start), format_duration(entry.took));
         println!("{:<10} {start:>12} {took:>12}{mark}", entry.step.name);
     }
-    println!("{:<23} {:>12}", "total", seconds(elapsed));
+    println!("{:<23} {:>12}", "total", format_duration(elapsed));
     println!("\n{:<18}   passed   failed  skipped    flaky", "");
     let mut total = Tally::default();
     for (kind, tally) in by_kind(entries) {

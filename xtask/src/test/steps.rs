@@ -9,10 +9,10 @@ use crate::epochs;
 use crate::failure::Failure;
 use crate::files;
 use crate::golden;
-use crate::process::{answer, run, run_reading};
+use crate::process::{run, run_reading, stdout_of};
 use crate::program;
 use crate::project::Project;
-use crate::setup::{Needs, Ready};
+use crate::setup::{Needs, ToolPaths};
 use crate::site::{self, Profile};
 use crate::stories;
 use crate::tally::Tally;
@@ -31,7 +31,7 @@ pub(crate) struct Step {
     inputs: &'static [&'static str],
     /// Whether it waits for all earlier steps, so that it has the machine to itself.
     pub(crate) runs_alone: bool,
-    pub(crate) run: fn(&Project, &Ready) -> Outcome,
+    pub(crate) run: fn(&Project, &ToolPaths) -> Outcome,
 }
 
 impl Step {
@@ -105,7 +105,7 @@ const fn step(
     name: &'static str,
     kind: &'static str,
     needs: Needs,
-    run: fn(&Project, &Ready) -> Outcome,
+    run: fn(&Project, &ToolPaths) -> Outcome,
 ) -> Step {
     Step {
         name,
@@ -117,15 +117,15 @@ const fn step(
     }
 }
 
-fn format(project: &Project, _: &Ready) -> Outcome {
+fn format(project: &Project, _: &ToolPaths) -> Outcome {
     run(
         "the format check",
-        cargo::here(project).args(["fmt", "--all", "--check"]),
+        cargo::in_workspace(project).args(["fmt", "--all", "--check"]),
     )?;
     Ok(Tally::ONE_PASSED)
 }
 
-fn lints(project: &Project, _: &Ready) -> Outcome {
+fn lints(project: &Project, _: &ToolPaths) -> Outcome {
     let arguments = [
         "clippy",
         PROFILE,
@@ -136,12 +136,12 @@ fn lints(project: &Project, _: &Ready) -> Outcome {
         "-D",
         "warnings",
     ];
-    run("clippy", cargo::here(project).args(arguments))?;
+    run("clippy", cargo::in_workspace(project).args(arguments))?;
     Ok(Tally::ONE_PASSED)
 }
 
-fn docs(project: &Project, _: &Ready) -> Outcome {
-    let mut command = cargo::here(project);
+fn docs(project: &Project, _: &ToolPaths) -> Outcome {
+    let mut command = cargo::in_workspace(project);
     command.args([
         "doc",
         PROFILE,
@@ -154,12 +154,12 @@ fn docs(project: &Project, _: &Ready) -> Outcome {
     Ok(Tally::ONE_PASSED)
 }
 
-fn tidy_rules(project: &Project, _: &Ready) -> Outcome {
+fn tidy_rules(project: &Project, _: &ToolPaths) -> Outcome {
     tidy::check(project)?;
     Ok(Tally::ONE_PASSED)
 }
 
-fn types(project: &Project, _: &Ready) -> Outcome {
+fn types(project: &Project, _: &ToolPaths) -> Outcome {
     let mut tally = Tally::default();
     for config in ["tsconfig.json", "tools/tsconfig.json"] {
         let mut command = Command::new("node");
@@ -180,7 +180,7 @@ fn types(project: &Project, _: &Ready) -> Outcome {
     Ok(tally)
 }
 
-fn web_lints(project: &Project, _: &Ready) -> Outcome {
+fn web_lints(project: &Project, _: &ToolPaths) -> Outcome {
     let mut command = Command::new("node");
     command.args([
         "node_modules/@biomejs/biome/bin/biome",
@@ -191,8 +191,8 @@ fn web_lints(project: &Project, _: &Ready) -> Outcome {
     Ok(Tally::ONE_PASSED)
 }
 
-fn native(project: &Project, _: &Ready) -> Outcome {
-    let mut command = cargo::here(project);
+fn native(project: &Project, _: &ToolPaths) -> Outcome {
+    let mut command = cargo::in_workspace(project);
     command.args(["test", PROFILE, "--quiet", "--workspace", "--no-fail-fast"]);
     let mut tally = Tally::default();
     let outcome = run_reading("cargo test", &mut command, |line| {
@@ -201,22 +201,22 @@ fn native(project: &Project, _: &Ready) -> Outcome {
     judge(outcome, tally)
 }
 
-fn build_site(project: &Project, ready: &Ready) -> Outcome {
+fn build_site(project: &Project, ready: &ToolPaths) -> Outcome {
     site::build(project, ready, Profile::Release)?;
     Ok(Tally::ONE_PASSED)
 }
 
-fn build_epochs(project: &Project, _: &Ready) -> Outcome {
+fn build_epochs(project: &Project, _: &ToolPaths) -> Outcome {
     epochs::publish_all(project, &project.dist(), epochs::Build::Quick)?;
     Ok(Tally::ONE_PASSED)
 }
 
 /// Builds the release CLI for later steps, and checks `cargo install --path cli`, which reuses that build.
-fn install_cli(project: &Project, _: &Ready) -> Outcome {
-    let built = program::here(project)?;
+fn install_cli(project: &Project, _: &ToolPaths) -> Outcome {
+    let built = program::build_current(project)?;
     let root = project.scratch().join("installed");
     files::remove(&root)?;
-    let mut command = cargo::here(project);
+    let mut command = cargo::in_workspace(project);
     command.args([
         "install",
         "--quiet",
@@ -228,7 +228,7 @@ fn install_cli(project: &Project, _: &Ready) -> Outcome {
     run("cargo install", command.arg("--root").arg(&root))?;
     let [expected, found] = [built, program::inside(&root.join("bin"))].map(|program| {
         let arguments = ["--seed", "3", "--ticks", "300"];
-        let output = answer(Command::new(program).args(arguments).current_dir(&root))?;
+        let output = stdout_of(Command::new(program).args(arguments).current_dir(&root))?;
         output
             .lines()
             .find(|line| line.starts_with("link"))
@@ -242,25 +242,25 @@ fn install_cli(project: &Project, _: &Ready) -> Outcome {
     Ok(Tally::ONE_PASSED)
 }
 
-fn script(project: &Project, ready: &Ready) -> Outcome {
+fn script(project: &Project, ready: &ToolPaths) -> Outcome {
     node_tests::run_below(project, ready, "web/test", cores())
 }
 
-fn browser(project: &Project, ready: &Ready) -> Outcome {
+fn browser(project: &Project, ready: &ToolPaths) -> Outcome {
     // A browser test spends part of its time waiting for frames and timers.
     node_tests::run_below(project, ready, "web/e2e", (cores() + 1).min(8))
 }
 
-fn story_table(project: &Project, ready: &Ready) -> Outcome {
+fn story_table(project: &Project, ready: &ToolPaths) -> Outcome {
     stories::compare(project, ready)
 }
 
-fn golden_table(project: &Project, ready: &Ready) -> Outcome {
+fn golden_table(project: &Project, ready: &ToolPaths) -> Outcome {
     golden::compare(project, ready)
 }
 
 /// Reports changes in instruction counts. A regression does not fail the step.
-fn count_instructions(project: &Project, _: &Ready) -> Outcome {
+fn count_instructions(project: &Project, _: &ToolPaths) -> Outcome {
     match counts::count(project)? {
         Some(counted) => counts::report(project, &counted)?
             .iter()

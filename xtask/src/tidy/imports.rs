@@ -66,7 +66,7 @@ pub(super) fn rust_paths(code: &str, root: &str) -> Vec<Reference> {
             .is_some_and(|c| is_word(c) || c == ':');
         if !is_inside_word {
             let line = line_of(code, at);
-            for path in unfolded(&code[at + root.len()..]) {
+            for path in expand_use_tree(&code[at + root.len()..]) {
                 let path = format!("{root}{path}");
                 found.push(Reference { line, path });
             }
@@ -76,10 +76,13 @@ pub(super) fn rust_paths(code: &str, root: &str) -> Vec<Reference> {
 }
 
 /// Expands the text after a `::`, such as `a::b`, `{a, b::{c, d}}` or `*`, into single paths.
-fn unfolded(rest: &str) -> Vec<String> {
+fn expand_use_tree(rest: &str) -> Vec<String> {
     let rest = rest.trim_start();
     if let Some(group) = rest.strip_prefix('{') {
-        return members(group).into_iter().flat_map(unfolded).collect();
+        return members(group)
+            .into_iter()
+            .flat_map(expand_use_tree)
+            .collect();
     }
     let name: String = rest
         .chars()
@@ -87,7 +90,7 @@ fn unfolded(rest: &str) -> Vec<String> {
         .collect();
     match rest[name.len()..].strip_prefix("::") {
         Some(deeper) if deeper.starts_with(|c: char| is_word(c) || c == '{' || c == '*') => {
-            unfolded(deeper)
+            expand_use_tree(deeper)
                 .into_iter()
                 .map(|tail| format!("{name}::{tail}"))
                 .collect()

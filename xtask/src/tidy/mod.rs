@@ -57,7 +57,7 @@ pub(crate) fn run(project: &Project, arguments: Arguments) -> Result<(), Failure
 
 /// Checks the whole repo and returns how many files it looked at.
 pub(crate) fn check(project: &Project) -> Result<usize, Failure> {
-    let paths = listed(project)?;
+    let paths = list_files(project)?;
     let protocol = fs::read_to_string(project.root().join(citations::PAGE))
         .map_err(|error| Failure::work(format!("cannot read {}: {error}", citations::PAGE)))?;
     let sections = citations::sections(&protocol);
@@ -91,7 +91,7 @@ pub(crate) fn check(project: &Project) -> Result<usize, Failure> {
 }
 
 /// Lists tracked files, and untracked files that are not ignored.
-fn listed(project: &Project) -> Result<Vec<String>, Failure> {
+fn list_files(project: &Project) -> Result<Vec<String>, Failure> {
     let mut command = Command::new("git");
     command.args([
         "ls-files",

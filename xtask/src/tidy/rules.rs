@@ -8,11 +8,11 @@ use super::imports::{
 };
 
 const BYTES_MAX: usize = 300 * 1024;
-const WORLD: [&str; 7] = ["env", "fs", "io", "net", "process", "thread", "time"];
+const IMPURE_STD_MODULES: [&str; 7] = ["env", "fs", "io", "net", "process", "thread", "time"];
 const PRINTS: [&str; 5] = ["println!", "eprintln!", "print!", "eprint!", "dbg!"];
 
 /// The engine's layers, lowest first, in the same order as in ARCHITECTURE.md.
-const ENGINE_ROOMS: [&str; 21] = [
+const ENGINE_LAYERS: [&str; 21] = [
     "engine/src/error.rs",
     "engine/src/ids.rs",
     "engine/src/digest.rs",
@@ -32,12 +32,12 @@ const ENGINE_ROOMS: [&str; 21] = [
     "engine/src/run",
     "engine/src/frame",
     "engine/src/judge",
-    "engine/src/hunt",
+    "engine/src/fuzz",
     "engine/src/command",
 ];
 
 /// The layers of `web/`, lowest first.
-const PAGE_ROOMS: [&str; 8] = [
+const PAGE_LAYERS: [&str; 8] = [
     "web/pure",
     "web/sim",
     "web/state",
@@ -102,30 +102,35 @@ pub(super) fn check_text(source: &Source<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     if source.is_rust() || source.is_script() || source.path.ends_with(".css") {
         findings.extend(opens_with_comment(source));
-        findings.extend(leaves_nothing_to_do(source));
+        findings.extend(check_unfinished_markers(source));
     }
     if source.is_rust() {
-        findings.extend(engine_rooms_hold(source));
-        findings.extend(engine_knows_no_world(source));
+        findings.extend(check_engine_layers(source));
+        findings.extend(check_engine_has_no_io(source));
     }
     if source.is_script() {
-        findings.extend(leaves_no_test_out(source));
+        findings.extend(check_no_skipped_tests(source));
     }
     if source.is_page_module() {
-        findings.extend(page_rooms_hold(source));
-        findings.extend(one_module_loads_wasm(source));
+        findings.extend(check_page_layers(source));
+        findings.extend(check_single_wasm_loader(source));
     }
     if source.path == "ARCHITECTURE.md" {
-        findings.extend(map_is_the_list(
+        findings.extend(check_documented_layers(
             source,
             "engine/src/",
             "engine layers",
-            &ENGINE_ROOMS,
+            &ENGINE_LAYERS,
         ));
-        findings.extend(map_is_the_list(source, "web/", "page layers", &PAGE_ROOMS));
+        findings.extend(check_documented_layers(
+            source,
+            "web/",
+            "page layers",
+            &PAGE_LAYERS,
+        ));
     }
     if source.path.ends_with("package-lock.json") {
-        findings.extend(lock_names_no_host(source));
+        findings.extend(check_lock_file_has_no_urls(source));
     }
     findings
 }
@@ -165,7 +170,7 @@ fn opens_with_comment(source: &Source<'_>) -> Option<Finding> {
     })
 }
 
-fn leaves_nothing_to_do(source: &Source<'_>) -> Vec<Finding> {
+fn check_unfinished_markers(source: &Source<'_>) -> Vec<Finding> {
     let marks = [
         concat!("TO", "DO"),
         concat!("FIX", "ME"),
@@ -186,7 +191,7 @@ fn leaves_nothing_to_do(source: &Source<'_>) -> Vec<Finding> {
 }
 
 /// Checks that an engine module belongs to a layer and imports from no higher layer.
-fn engine_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
+fn check_engine_layers(source: &Source<'_>) -> Vec<Finding> {
     const ROOT: &str = "engine/src/";
     let Some(below) = source.path.strip_prefix(ROOT) else {
         return Vec::new();
@@ -200,11 +205,11 @@ fn engine_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
     }
     let reason = "a layer may import only from the layers listed before it in ARCHITECTURE.md";
     let rank = |module: &str| {
-        let mut layers = ENGINE_ROOMS.iter();
+        let mut layers = ENGINE_LAYERS.iter();
         layers.position(|layer| is_in(module, layer.trim_end_matches(".rs")))
     };
     let Some(own) = rank(source.path.trim_end_matches(".rs")) else {
-        let detail = format!("it is in none of {}", ENGINE_ROOMS.join(", "));
+        let detail = format!("it is in none of {}", ENGINE_LAYERS.join(", "));
         return vec![source.finding(1, "engine layers", detail, reason)];
     };
     let code = source.code();
@@ -231,7 +236,7 @@ fn engine_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
 }
 
 /// Checks that the engine uses no clock, I/O, threads or environment variables.
-fn engine_knows_no_world(source: &Source<'_>) -> Vec<Finding> {
+fn check_engine_has_no_io(source: &Source<'_>) -> Vec<Finding> {
     if !source.path.starts_with("engine/src/") {
         return Vec::new();
     }
@@ -242,7 +247,7 @@ fn engine_knows_no_world(source: &Source<'_>) -> Vec<Finding> {
         if path
             .split("::")
             .nth(1)
-            .is_some_and(|module| WORLD.contains(&module))
+            .is_some_and(|module| IMPURE_STD_MODULES.contains(&module))
         {
             findings.push(source.finding(line, "no I/O in engine", format!("`{path}`"), reason));
         }
@@ -255,7 +260,7 @@ fn engine_knows_no_world(source: &Source<'_>) -> Vec<Finding> {
     findings
 }
 
-fn leaves_no_test_out(source: &Source<'_>) -> Vec<Finding> {
+fn check_no_skipped_tests(source: &Source<'_>) -> Vec<Finding> {
     let marks = [
         concat!(".on", "ly("),
         concat!("test.sk", "ip"),
@@ -277,16 +282,16 @@ fn leaves_no_test_out(source: &Source<'_>) -> Vec<Finding> {
 }
 
 /// Checks that a web module belongs to a layer and imports from no higher layer.
-fn page_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
+fn check_page_layers(source: &Source<'_>) -> Vec<Finding> {
     let reason = "a layer may import only from the layers listed before it in ARCHITECTURE.md";
-    let rank = |path: &str| PAGE_ROOMS.iter().position(|layer| is_in(path, layer));
+    let rank = |path: &str| PAGE_LAYERS.iter().position(|layer| is_in(path, layer));
     let Some(own) = rank(source.path) else {
-        let detail = format!("it is in none of {}", PAGE_ROOMS.join(", "));
+        let detail = format!("it is in none of {}", PAGE_LAYERS.join(", "));
         return vec![source.finding(1, "page layers", detail, reason)];
     };
     let mut findings = Vec::new();
     for Reference { line, path } in script_imports(&source.code()) {
-        let Some(target) = resolved(source.path, &path) else {
+        let Some(target) = resolve_import(source.path, &path) else {
             continue;
         };
         let is_below = rank(&target).is_some_and(|other| other <= own);
@@ -301,7 +306,7 @@ fn page_rooms_hold(source: &Source<'_>) -> Vec<Finding> {
 }
 
 /// Checks that the code map of `folder` in ARCHITECTURE.md lists exactly `layers`, in order.
-fn map_is_the_list(
+fn check_documented_layers(
     source: &Source<'_>,
     folder: &str,
     rule: &'static str,
@@ -330,7 +335,7 @@ fn is_in(path: &str, layer: &str) -> bool {
         .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
-fn one_module_loads_wasm(source: &Source<'_>) -> Vec<Finding> {
+fn check_single_wasm_loader(source: &Source<'_>) -> Vec<Finding> {
     if source.path == "web/sim/engine.js" {
         return Vec::new();
     }
@@ -346,7 +351,7 @@ fn one_module_loads_wasm(source: &Source<'_>) -> Vec<Finding> {
         .collect()
 }
 
-fn lock_names_no_host(source: &Source<'_>) -> Option<Finding> {
+fn check_lock_file_has_no_urls(source: &Source<'_>) -> Option<Finding> {
     let line = *lines_with_word(source.text, "\"resolved\":").first()?;
     let reason = "packages are named by digest, from whatever registry the user has; web/.npmrc says so to npm";
     Some(source.finding(
@@ -359,7 +364,7 @@ fn lock_names_no_host(source: &Source<'_>) -> Option<Finding> {
 
 /// Resolves a relative import to a path from the repository root. Returns `None` for a package
 /// import.
-fn resolved(from: &str, import: &str) -> Option<String> {
+fn resolve_import(from: &str, import: &str) -> Option<String> {
     if !import.starts_with('.') {
         return None;
     }

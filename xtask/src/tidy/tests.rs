@@ -5,7 +5,7 @@ use super::imports::{RUST_QUOTES, SCRIPT_QUOTES, rust_paths, script_imports, wit
 use super::rules::{Source, check_size, check_text};
 
 /// Returns the rules that `text` violates as the file `path`, with their line numbers.
-fn broken(path: &str, text: &str) -> Vec<(&'static str, usize)> {
+fn violations(path: &str, text: &str) -> Vec<(&'static str, usize)> {
     let findings = check_text(&Source { path, text });
     findings
         .iter()
@@ -13,31 +13,31 @@ fn broken(path: &str, text: &str) -> Vec<(&'static str, usize)> {
         .collect()
 }
 
-fn core(code: &str) -> String {
+fn rust_file(code: &str) -> String {
     format!("//! A file of the core.\n{code}\n")
 }
 
-fn page(code: &str) -> String {
+fn js_file(code: &str) -> String {
     format!("/** A module. */\n{code}\n")
 }
 
 #[test]
 fn a_file_opens_with_a_comment() {
     assert_eq!(
-        broken("cli/src/main.rs", "//! The program.\nfn main() {}\n"),
+        violations("cli/src/main.rs", "//! The program.\nfn main() {}\n"),
         []
     );
     assert_eq!(
-        broken("cli/src/main.rs", "fn main() {}\n"),
+        violations("cli/src/main.rs", "fn main() {}\n"),
         [("module comment", 1)]
     );
-    assert_eq!(broken("web/app.js", "/**\n * The way in.\n */\n"), []);
+    assert_eq!(violations("web/app.js", "/**\n * The way in.\n */\n"), []);
     assert_eq!(
-        broken("web/tools/build.mjs", "#!/usr/bin/env node\n// Builds.\n"),
+        violations("web/tools/build.mjs", "#!/usr/bin/env node\n// Builds.\n"),
         []
     );
     assert_eq!(
-        broken("web/app.js", "const a = 1;\n"),
+        violations("web/app.js", "const a = 1;\n"),
         [("module comment", 1)]
     );
 }
@@ -50,7 +50,7 @@ fn files_over_300_kib_are_rejected() {
 
 #[test]
 fn engine_layers_import_only_lower_layers() {
-    let uses = |path, code: &str| broken(path, &core(code));
+    let uses = |path, code: &str| violations(path, &rust_file(code));
     let up = ("engine layers", 2);
     let repair = "engine/src/vsr/repair.rs";
     let below = "use crate::ids::{Op, View};\nuse crate::vsr::log::Log;\nuse super::io;";
@@ -76,7 +76,7 @@ fn engine_layers_import_only_lower_layers() {
 
 #[test]
 fn super_paths_cannot_bypass_layering() {
-    let uses = |path, code: &str| broken(path, &core(code));
+    let uses = |path, code: &str| violations(path, &rust_file(code));
     let up = [("engine layers", 2)];
     assert_eq!(uses("engine/src/vsr/log.rs", "use super::super::sim;"), up);
     assert_eq!(uses("engine/src/vsr/mod.rs", "use super::sim;"), up);
@@ -86,11 +86,11 @@ fn super_paths_cannot_bypass_layering() {
 
 #[test]
 fn only_tests_outside_vsr_may_import_any_layer() {
-    let session = core("use crate::run::Session;");
-    assert_eq!(broken("engine/src/trace/export_tests.rs", &session), []);
-    assert_eq!(broken("engine/src/testing.rs", &session), []);
+    let session = rust_file("use crate::run::Session;");
+    assert_eq!(violations("engine/src/trace/export_tests.rs", &session), []);
+    assert_eq!(violations("engine/src/testing.rs", &session), []);
     assert_eq!(
-        broken("engine/src/vsr/log_tests.rs", &session),
+        violations("engine/src/vsr/log_tests.rs", &session),
         [("engine layers", 2)]
     );
 }
@@ -99,33 +99,34 @@ fn only_tests_outside_vsr_may_import_any_layer() {
 fn engine_may_not_use_clocks_threads_or_io() {
     let path = "engine/src/sim/clock.rs";
     assert_eq!(
-        broken(
+        violations(
             path,
-            &core("use std::collections::BTreeMap;\nuse core::time::Duration;")
+            &rust_file("use std::collections::BTreeMap;\nuse core::time::Duration;")
         ),
         []
     );
     assert_eq!(
-        broken(path, &core("use std::{cmp, time::Instant};")),
+        violations(path, &rust_file("use std::{cmp, time::Instant};")),
         [("no I/O in engine", 2)]
     );
     assert_eq!(
-        broken(path, &core("fn f() { std::thread::yield_now() }")),
+        violations(path, &rust_file("fn f() { std::thread::yield_now() }")),
         [("no I/O in engine", 2)]
     );
     assert_eq!(
-        broken(path, &core("fn f() { println!() }")),
+        violations(path, &rust_file("fn f() { println!() }")),
         [("no I/O in engine", 2)]
     );
     assert_eq!(
-        broken("cli/src/main.rs", &core("fn f() { println!() }")),
+        violations("cli/src/main.rs", &rust_file("fn f() { println!() }")),
         []
     );
 }
 
 #[test]
 fn web_layers_import_only_lower_layers() {
-    let imports = |path, address: &str| broken(path, &page(&format!("import \"{address}\";")));
+    let imports =
+        |path, address: &str| violations(path, &js_file(&format!("import \"{address}\";")));
     let up = [("page layers", 2)];
     assert_eq!(imports("web/panels/stage.js", "../state/store.js"), []);
     assert_eq!(imports("web/panels/stage.js", "../sim/engine.js"), up);
@@ -135,60 +136,66 @@ fn web_layers_import_only_lower_layers() {
     assert_eq!(imports("web/pure/words.js", "../app.js"), up);
     assert_eq!(imports("web/pure/words.js", "../tools/table.mjs"), up);
     assert_eq!(imports("web/app.js", "./panels/stage.js"), []);
-    let dynamic = page("await import('../state/store.js');");
-    assert_eq!(broken("web/sim/engine.js", &dynamic), up);
-    assert_eq!(broken("web/words.js", &page("")), [("page layers", 1)]);
+    let dynamic = js_file("await import('../state/store.js');");
+    assert_eq!(violations("web/sim/engine.js", &dynamic), up);
+    assert_eq!(
+        violations("web/words.js", &js_file("")),
+        [("page layers", 1)]
+    );
 }
 
 #[test]
 fn architecture_doc_must_list_layers_in_order() {
     let map = |layers: &str| format!("Inside `web/`, the same rule:\n\n```\n{layers}```\n");
     let layers = "pure/ words\n  of pure\nsim/ wasm\nstate/ store\nbrowser/\npanels/\nembed/\nmanual/\napp.js in\n";
-    assert_eq!(broken("ARCHITECTURE.md", &map(layers)), []);
+    assert_eq!(violations("ARCHITECTURE.md", &map(layers)), []);
     let swapped = layers.replace("sim/", "state/");
     assert_eq!(
-        broken("ARCHITECTURE.md", &map(&swapped)),
+        violations("ARCHITECTURE.md", &map(&swapped)),
         [("page layers", 1)]
     );
     let engine = "Inside `engine/src/`:\n\n```\nids.rs names\nvsr/ core\n```\n";
-    assert_eq!(broken("ARCHITECTURE.md", engine), [("engine layers", 1)]);
+    assert_eq!(
+        violations("ARCHITECTURE.md", engine),
+        [("engine layers", 1)]
+    );
 }
 
 #[test]
 fn only_engine_js_may_load_wasm() {
-    let text = page("const address = './sim-wasm.js?n=1';");
-    assert_eq!(broken("web/sim/engine.js", &text), []);
+    let text = js_file("const address = './sim-wasm.js?n=1';");
+    assert_eq!(violations("web/sim/engine.js", &text), []);
     assert_eq!(
-        broken("web/panels/hunt.js", &text),
+        violations("web/panels/hunt.js", &text),
         [("single wasm entry point", 2)]
     );
-    assert_eq!(broken("web/tools/golden.mjs", &text), []);
+    assert_eq!(violations("web/tools/golden.mjs", &text), []);
 }
 
 #[test]
 fn unfinished_work_markers_are_rejected() {
-    let text = core(concat!("// TO", "DO: later"));
+    let text = rust_file(concat!("// TO", "DO: later"));
     assert_eq!(
-        broken("cli/src/main.rs", &text),
+        violations("cli/src/main.rs", &text),
         [("nothing left to do", 2)]
     );
-    let text = core(concat!("fn f() { to", "do!() }"));
+    let text = rust_file(concat!("fn f() { to", "do!() }"));
     assert_eq!(
-        broken("cli/src/main.rs", &text),
+        violations("cli/src/main.rs", &text),
         [("nothing left to do", 2)]
     );
 }
 
 #[test]
 fn skipped_or_focused_js_tests_are_rejected() {
-    let text = page(concat!("test.on", "ly(\"a\", () => {});"));
+    let text = js_file(concat!("test.on", "ly(\"a\", () => {});"));
     assert_eq!(
-        broken("web/test/link.test.mjs", &text),
+        violations("web/test/link.test.mjs", &text),
         [("every test runs", 2)]
     );
-    let text = page(concat!("test.sk", "ip(\"a\", () => {});"));
+    let text = js_file(concat!("test.sk", "ip(\"a\", () => {});"));
     assert_eq!(
-        broken("web/e2e/smoke.test.mjs", &text),
+        violations("web/e2e/smoke.test.mjs", &text),
         [("every test runs", 2)]
     );
 }
@@ -196,11 +203,11 @@ fn skipped_or_focused_js_tests_are_rejected() {
 #[test]
 fn npm_lock_file_may_not_contain_registry_urls() {
     assert_eq!(
-        broken("web/package-lock.json", "{\n  \"resolved\": \"x\"\n}"),
+        violations("web/package-lock.json", "{\n  \"resolved\": \"x\"\n}"),
         [("no registry in the lock file", 2)]
     );
     assert_eq!(
-        broken("web/package-lock.json", "{\n  \"integrity\": \"x\"\n}"),
+        violations("web/package-lock.json", "{\n  \"integrity\": \"x\"\n}"),
         []
     );
 }
@@ -265,9 +272,9 @@ fn comments_are_blanked_and_strings_are_kept() {
 
 #[test]
 fn a_layer_cannot_import_upwards_through_the_crate_root() {
-    let text = core("use crate::Simulation;");
+    let text = rust_file("use crate::Simulation;");
     assert_eq!(
-        broken("engine/src/vsr/log.rs", &text),
+        violations("engine/src/vsr/log.rs", &text),
         [("engine layers", 2)]
     );
 }

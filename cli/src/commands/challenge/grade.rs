@@ -162,7 +162,7 @@ fn judge_all<'a>(
 }
 
 fn caught<T>(work: impl FnOnce() -> Result<T, InputError>) -> Result<T, String> {
-    match runner::caught(work) {
+    match runner::catch_panic(work) {
         Ok(result) => result.map_err(|error| error.to_string()),
         Err(panic) => Err(format!("engine fault: {panic}")),
     }

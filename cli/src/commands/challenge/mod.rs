@@ -10,7 +10,7 @@ use std::path::Path;
 use engine::error::InputError;
 use engine::judge::{Judge, Outcome, goal_text};
 use engine::scenario::challenge::{CHALLENGES, Challenge};
-use engine::scenario::{Run, Telling, encode};
+use engine::scenario::{ParsedStory, Run, encode};
 use serde_json::{Value, json};
 
 use crate::args::challenge::ChallengeArgs;
@@ -25,7 +25,7 @@ pub(crate) fn run(arguments: &ChallengeArgs) -> Result<u8, InputError> {
     let name = built_in_id(name).unwrap_or(name);
     let story = open(name)?;
     let label = crate::story_input::label(name);
-    let challenge = checked(label, &story)?;
+    let challenge = validate(label, &story)?;
     for warning in story.warnings() {
         let (line, found, expected) = (warning.line, warning.found, warning.expected);
         out::note!("{label}:{line}: warning: {found}; expected {expected}");
@@ -85,7 +85,7 @@ fn verify(
 
 fn list(is_json: bool) -> Result<u8, InputError> {
     for (id, text) in CHALLENGES {
-        let story = Telling::read(text)?;
+        let story = ParsedStory::read(text)?;
         if is_json {
             out::line(summary(id, &story, &story.challenge()?));
         } else {
@@ -111,9 +111,9 @@ fn built_in_id(url: &str) -> Option<&'static str> {
 
 /// Loads a challenge. A built-in id takes precedence over a file of that name, which may be a list
 /// of solutions.
-fn open(name: &str) -> Result<Telling, InputError> {
+fn open(name: &str) -> Result<ParsedStory, InputError> {
     if let Some((_, text)) = CHALLENGES.iter().find(|(id, _)| *id == name) {
-        return Telling::read(text);
+        return ParsedStory::read(text);
     }
     if crate::story_input::label(name) == "URL" {
         return crate::story_input::open(name);
@@ -127,7 +127,7 @@ fn open(name: &str) -> Result<Telling, InputError> {
 }
 
 /// Returns the story's challenge. Fails if the story has errors or an empty attempt solves it.
-pub(super) fn checked(name: &str, story: &Telling) -> Result<Challenge, InputError> {
+pub(super) fn validate(name: &str, story: &ParsedStory) -> Result<Challenge, InputError> {
     if let Some(problem) = story.problems.first() {
         let location = format!("{name}:{}", problem.line);
         return Err(InputError::new(location, &problem.found, &problem.expected));
@@ -147,13 +147,13 @@ pub(super) fn checked(name: &str, story: &Telling) -> Result<Challenge, InputErr
     Ok(challenge)
 }
 
-fn describe(story: &Telling, challenge: &Challenge) {
+fn describe(story: &ParsedStory, challenge: &Challenge) {
     out::line(format_args!("{}\n{}\n", story.title, story.hook));
-    print_terms(challenge);
+    print_goal_and_limits(challenge);
     out::line(format_args!("setup          {}", encode(&story.run)));
 }
 
-pub(super) fn print_terms(challenge: &Challenge) {
+pub(super) fn print_goal_and_limits(challenge: &Challenge) {
     let budget = challenge.budget.max.map(|max| challenge.budget.label(max));
     out::line(format_args!("goal           {}", goal_text(challenge)));
     out::line(format_args!(
@@ -166,7 +166,7 @@ pub(super) fn print_terms(challenge: &Challenge) {
     ));
 }
 
-fn summary(name: &str, story: &Telling, challenge: &Challenge) -> Value {
+fn summary(name: &str, story: &ParsedStory, challenge: &Challenge) -> Value {
     json!({
         "name": name,
         "title": story.title,

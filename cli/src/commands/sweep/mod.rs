@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use engine::Totals;
 use engine::error::InputError;
-use engine::hunt::Storm;
+use engine::fuzz::FuzzOptions;
 use engine::run::VerdictKind;
 use engine::scenario::{EPOCH, Run};
 use indicatif::{ProgressBar, ProgressStyle};
@@ -20,8 +20,8 @@ use serde_json::json;
 use crate::args::SweepArgs;
 
 use crate::args::values;
-use crate::commands::sweep::resume_file::{Identities, Identity, Ledger, Row};
-use crate::commands::sweep::totals::{End, Played, Tally};
+use crate::commands::sweep::resume_file::{Header, HeaderVersions, ResumeFile, Row};
+use crate::commands::sweep::totals::{End, SweepStats, Tally};
 use crate::output::coverage::Coverage;
 use crate::output::out;
 use crate::output::report::{self, verdict_name};
@@ -31,7 +31,7 @@ use crate::seeds::Seeds;
 use crate::stop::{self, Stop};
 
 /// Interval between progress lines when there is no terminal for a progress bar.
-const LINE_EVERY: Duration = Duration::from_secs(10);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Runs the sweep and returns the exit code of its worst verdict.
 pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
@@ -42,7 +42,7 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
         .map(values::seconds)
         .transpose()?;
     let first = arguments.to_run(seeds.first())?;
-    let phases = arguments.shape.storm(&first)?;
+    let phases = arguments.shape.phases(&first)?;
     arguments.shape.print_warnings(&first);
     if arguments.seeds.is_none() {
         out::note!("{seeds} (today's range)");
@@ -50,13 +50,13 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     runner::silence_panics();
     let mut tally = Tally::default();
     let file = match &arguments.resume {
-        Some(name) => take_up(name, arguments, &seeds, phases, &mut tally)?,
-        None => File::default(),
+        Some(name) => resume(name, arguments, &seeds, phases, &mut tally)?,
+        None => Resumed::default(),
     };
     let resumed = tally.seeds;
     let summarize = summary::is_wanted(arguments.json, arguments.verbose);
     if arguments.json {
-        file.rest.iter().for_each(print_json);
+        file.not_converged.iter().for_each(print_json);
     } else if let Some(strategy) = arguments.actions {
         let (ticks, name) = (phases.ticks, strategy.name());
         out::line(summary::row(
@@ -77,37 +77,33 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     let began = Instant::now();
     let sweep = Sweep {
         arguments,
-        stop: Stop::on_signals().after(limit),
-        meter: Meter::new(seeds.count().saturating_sub(resumed)),
-        book: Mutex::new(Book {
+        stop: Stop::on_signals().with_time_limit(limit),
+        progress: ProgressMeter::new(seeds.count().saturating_sub(resumed)),
+        results: Mutex::new(Results {
             tally,
-            ledger: file.ledger,
+            resume_file: file.writer,
             unfinished: Vec::new(),
         }),
         prints_rows: arguments.json,
     };
     let result = match file.refusal {
-        None => sweep.play_all(seeds.iter().filter(|seed| !file.done.contains(seed))),
+        None => sweep.run_seeds(seeds.iter().filter(|seed| !file.done.contains(seed))),
         // Another build wrote the file: report its totals, but run no more seeds.
         Some(refusal) => Err(refusal),
     };
-    let Sweep {
-        stop,
-        book: results,
-        ..
-    } = sweep;
+    let Sweep { stop, results, .. } = sweep;
     let mut results = results.into_inner().unwrap_or_else(PoisonError::into_inner);
     results.unfinished.sort_unstable();
     let tally = results.tally;
     let end = if tally.seeds >= seeds.count() {
-        End::Whole
+        End::Complete
     } else if stop.is_interrupted() {
         End::Interrupted
     } else {
         End::Early
     };
     // Report the finished seeds even if the remaining ones cannot be run.
-    let summary = Played {
+    let summary = SweepStats {
         seeds: &seeds,
         resumed,
         took: began.elapsed(),
@@ -121,18 +117,18 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     } else {
         tally.print(&summary);
     }
-    if end != End::Whole {
+    if end != End::Complete {
         result?;
     }
     Ok(match end {
-        End::Whole | End::Early => tally.exit_code(end),
+        End::Complete | End::Early => tally.exit_code(end),
         End::Interrupted => stop::INTERRUPTED,
     })
 }
 
 fn print_header(seeds: &Seeds, first: &Run, ticks: u32, resumed: u64) {
     let header = report::header(first, ticks);
-    let each = if first.faults.profile.is_drawn() {
+    let each = if first.faults.profile.is_swarm() {
         "each drawn from its seed, the first"
     } else {
         "each"
@@ -145,31 +141,31 @@ fn print_header(seeds: &Seeds, first: &Run, ticks: u32, resumed: u64) {
 
 /// The state loaded from a resume file.
 #[derive(Default)]
-struct File {
+struct Resumed {
     /// The open file, if new results can be appended to it.
-    ledger: Option<Ledger>,
+    writer: Option<ResumeFile>,
     /// The reason why this build cannot append to the file.
     refusal: Option<InputError>,
     done: BTreeSet<u64>,
     /// The file's seeds that did not converge. Collected only for `--json`.
-    rest: Vec<Row>,
+    not_converged: Vec<Row>,
 }
 
 /// Opens the resume file and adds its results to `tally`.
-fn take_up(
+fn resume(
     name: &str,
     arguments: &SweepArgs,
     seeds: &Seeds,
-    phases: Storm,
+    phases: FuzzOptions,
     tally: &mut Tally,
-) -> Result<File, InputError> {
+) -> Result<Resumed, InputError> {
     let shape = &arguments.shape;
     let engine = report::hex(runner::fingerprint(&shape.to_run(0)?)?);
     let actions = arguments
         .actions
         .map_or(String::new(), |it| format!(" --actions {}", it.name()));
     let identity = |epoch| {
-        Ok(Identity {
+        Ok(Header {
             sweep: shape.identity(epoch)? + &actions,
             epoch,
             engine: engine.clone(),
@@ -179,14 +175,14 @@ fn take_up(
             gates: shape.given_gates()?,
         })
     };
-    let identities = Identities {
-        now: identity(EPOCH)?,
-        first: identity(1)?,
-        second: identity(2)?,
+    let identities = HeaderVersions {
+        current: identity(EPOCH)?,
+        epoch_1: identity(1)?,
+        epoch_2: identity(2)?,
     };
     let mut rest = Vec::new();
-    let opened = Ledger::open(name, &identities, |row| {
-        if seeds.has(row.seed) {
+    let opened = ResumeFile::open(name, &identities, |row| {
+        if seeds.contains(row.seed) {
             tally.count(&row);
             if arguments.json && row.verdict != VerdictKind::Converged {
                 rest.push(row);
@@ -198,11 +194,11 @@ fn take_up(
         Ok(ledger) => (Some(ledger), None),
         Err(refusal) => (None, Some(refusal)),
     };
-    Ok(File {
-        ledger,
+    Ok(Resumed {
+        writer: ledger,
         refusal,
         done: opened.seeds,
-        rest,
+        not_converged: rest,
     })
 }
 
@@ -210,57 +206,57 @@ fn take_up(
 struct Sweep<'a> {
     arguments: &'a SweepArgs,
     stop: Stop,
-    meter: Meter,
-    book: Mutex<Book>,
+    progress: ProgressMeter,
+    results: Mutex<Results>,
     prints_rows: bool,
 }
 
-struct Book {
+struct Results {
     tally: Tally,
-    ledger: Option<Ledger>,
+    resume_file: Option<ResumeFile>,
     /// Seeds that were still running when the sweep stopped.
     unfinished: Vec<u64>,
 }
 
 impl Sweep<'_> {
     /// Runs seeds in order on all cores until a stop is requested.
-    fn play_all(&self, seeds: impl Iterator<Item = u64> + Send) -> Result<(), InputError> {
-        let wanted = seeds.take_while(|_| !self.stop.is_due());
+    fn run_seeds(&self, seeds: impl Iterator<Item = u64> + Send) -> Result<(), InputError> {
+        let wanted = seeds.take_while(|_| !self.stop.should_stop());
         let result = wanted.par_bridge().try_for_each(|seed| {
-            let row = self.play_seed(seed)?;
-            let mut results = self.book.lock().unwrap_or_else(PoisonError::into_inner);
+            let row = self.run_seed(seed)?;
+            let mut results = self.results.lock().unwrap_or_else(PoisonError::into_inner);
             let Some(row) = row else {
                 results.unfinished.push(seed);
                 return Ok(());
             };
-            if let Some(ledger) = &mut results.ledger {
+            if let Some(ledger) = &mut results.resume_file {
                 ledger.write(&row)?;
             }
             let is_first = results.tally.count(&row);
             if is_first && row.verdict.is_failure() {
                 let (verdict, why) = (verdict_name(row.verdict), &row.explanation);
-                self.meter
-                    .say(&format!("{verdict} seed {seed}: {why}\n  {}", row.link));
+                self.progress
+                    .print(&format!("{verdict} seed {seed}: {why}\n  {}", row.link));
             }
             if self.prints_rows && row.verdict != VerdictKind::Converged {
-                self.meter.bar.suspend(|| print_json(&row));
+                self.progress.bar.suspend(|| print_json(&row));
             }
             drop(results);
-            self.meter.step();
+            self.progress.step();
             Ok(())
         });
-        self.meter.bar.finish_and_clear();
+        self.progress.bar.finish_and_clear();
         result
     }
 
     /// Runs one seed. Returns `None` if the sweep stopped before it had a result.
-    fn play_seed(&self, seed: u64) -> Result<Option<Row>, InputError> {
+    fn run_seed(&self, seed: u64) -> Result<Option<Row>, InputError> {
         let mut run = self.arguments.to_run(seed)?;
         // The coverage requirements depend on the settings drawn for this seed.
-        let phases = self.arguments.shape.storm(&run)?;
-        let is_over = || self.stop.is_due();
-        let result = runner::caught(|| {
-            runner::play_unless(&mut run, phases, self.arguments.actions, &is_over)
+        let phases = self.arguments.shape.phases(&run)?;
+        let is_over = || self.stop.should_stop();
+        let result = runner::catch_panic(|| {
+            runner::simulate_cancellable(&mut run, phases, self.arguments.actions, &is_over)
         });
         let outcome = match result {
             Ok(outcome) => outcome?,
@@ -298,12 +294,12 @@ fn print_json(row: &Row) {
 }
 
 /// Shows progress as a bar on a terminal, or as periodic lines otherwise.
-struct Meter {
+struct ProgressMeter {
     bar: ProgressBar,
-    said: Mutex<Instant>,
+    last_printed: Mutex<Instant>,
 }
 
-impl Meter {
+impl ProgressMeter {
     fn new(left: u64) -> Self {
         let style = ProgressStyle::with_template(
             "{bar:30} {pos}/{len} seeds  {per_sec}  {eta} left  {msg}",
@@ -311,11 +307,11 @@ impl Meter {
         let style = style.unwrap_or_else(|_| ProgressStyle::default_bar());
         Self {
             bar: ProgressBar::new(left).with_style(style),
-            said: Mutex::new(Instant::now()),
+            last_printed: Mutex::new(Instant::now()),
         }
     }
 
-    fn say(&self, text: &str) {
+    fn print(&self, text: &str) {
         self.bar.suspend(|| out::note!("{text}"));
     }
 
@@ -324,8 +320,11 @@ impl Meter {
         if !self.bar.is_hidden() {
             return;
         }
-        let mut last_printed = self.said.lock().unwrap_or_else(PoisonError::into_inner);
-        if last_printed.elapsed() < LINE_EVERY {
+        let mut last_printed = self
+            .last_printed
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        if last_printed.elapsed() < PROGRESS_INTERVAL {
             return;
         }
         *last_printed = Instant::now();

@@ -27,7 +27,7 @@ const FILE_BYTES_MAX: u64 = 16 << 30;
 
 /// The start of a header line. It cannot occur in other lines, since JSON escapes quotes in
 /// strings.
-const IDENTITY_BEGINS: &[u8] = b"{\"sweep\":";
+const HEADER_PREFIX: &[u8] = b"{\"sweep\":";
 
 /// Some editors and Windows shells start a UTF-8 file with this.
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
@@ -52,7 +52,7 @@ pub(crate) struct Row {
 /// The header that identifies a sweep. It records the flags, not the randomized settings, since
 /// different sweeps may draw the same settings for one seed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Identity {
+pub(crate) struct Header {
     /// The run configuration from the flags, without the seed.
     pub(crate) sweep: String,
     /// The build's engine epoch. Files from epoch 1 lack this field.
@@ -69,11 +69,11 @@ pub(crate) struct Identity {
 
 /// This sweep's header as written by the current build and by earlier epochs.
 #[derive(Clone, Debug)]
-pub(crate) struct Identities {
-    pub(crate) now: Identity,
-    pub(crate) first: Identity,
+pub(crate) struct HeaderVersions {
+    pub(crate) current: Header,
+    pub(crate) epoch_1: Header,
     /// In epoch 2, `--faults swarm` meant `swarm-2`.
-    pub(crate) second: Identity,
+    pub(crate) epoch_2: Header,
 }
 
 fn first_epoch() -> u32 {
@@ -84,11 +84,11 @@ fn first_epoch() -> u32 {
 #[serde(untagged)]
 enum Line {
     Row(Box<Row>),
-    Identity(Identity),
+    Identity(Header),
 }
 
 /// An open resume file, locked until dropped.
-pub(crate) struct Ledger {
+pub(crate) struct ResumeFile {
     name: String,
     file: File,
 }
@@ -98,14 +98,14 @@ pub(crate) struct Opened {
     /// Seeds already in the file.
     pub(crate) seeds: BTreeSet<u64>,
     /// The file to append to, or an error if only another build can resume it.
-    pub(crate) file: Result<Ledger, InputError>,
+    pub(crate) file: Result<ResumeFile, InputError>,
 }
 
-impl Ledger {
+impl ResumeFile {
     /// Opens or creates the file, and calls `on_row` once for each seed in it.
     pub(crate) fn open(
         name: &str,
-        headers: &Identities,
+        headers: &HeaderVersions,
         on_row: impl FnMut(Row),
     ) -> Result<Opened, InputError> {
         let wrong = |found: String| {
@@ -131,19 +131,19 @@ impl Ledger {
             );
         }
         if let Some(epoch) = contents.other_build {
-            let file = Err(other_build(name, epoch));
+            let file = Err(other_build_error(name, epoch));
             let seeds = contents.seeds;
             return Ok(Opened { seeds, file });
         }
         // Drop a torn last line. This is safe because the header matched this sweep.
-        file.set_len(contents.whole_bytes).map_err(failed)?;
+        file.set_len(contents.complete_bytes).map_err(failed)?;
         file.seek(SeekFrom::End(0)).map_err(failed)?;
         let mut ledger = Self {
             name: name.to_owned(),
             file,
         };
-        if contents.whole_bytes == 0 {
-            ledger.append(&headers.now)?;
+        if contents.complete_bytes == 0 {
+            ledger.append(&headers.current)?;
         }
         Ok(Opened {
             seeds: contents.seeds,
@@ -167,7 +167,7 @@ impl Ledger {
 
 /// Returns the error for a file from a build with different results, which must not be mixed with
 /// ours.
-fn other_build(name: &str, epoch: u32) -> InputError {
+fn other_build_error(name: &str, epoch: u32) -> InputError {
     let found = format!("{name}: written by another build, whose results differ");
     let build = match commit_of_epoch(epoch) {
         Some(commit) => format!("the build of commit {commit} to resume it"),
@@ -202,10 +202,10 @@ fn line(value: &impl Serialize) -> String {
 
 /// A summary of a resume file's contents.
 #[derive(Debug, Default)]
-struct Held {
+struct Contents {
     seeds: BTreeSet<u64>,
     /// Length of the file up to the end of its last complete line.
-    whole_bytes: u64,
+    complete_bytes: u64,
     unreadable: u64,
     /// Set to the writer's epoch if an incompatible build wrote part of the file.
     other_build: Option<u32>,
@@ -214,10 +214,10 @@ struct Held {
 /// Parses a resume file, which must be empty or start with this sweep's header.
 fn read(
     text: &mut impl BufRead,
-    headers: &Identities,
+    headers: &HeaderVersions,
     mut on_row: impl FnMut(Row),
-) -> Result<Held, String> {
-    let mut contents = Held::default();
+) -> Result<Contents, String> {
+    let mut contents = Contents::default();
     let mut bytes = 0;
     let mut part = Vec::new();
     loop {
@@ -229,34 +229,38 @@ fn read(
         if part.starts_with(BYTE_ORDER_MARK) {
             part.drain(..BYTE_ORDER_MARK.len());
         }
-        if contents.whole_bytes == 0 {
-            if !is_begun(&part, headers, &mut contents)? {
+        if contents.complete_bytes == 0 {
+            if !check_first_line(&part, headers, &mut contents)? {
                 return Ok(contents);
             }
         } else if part.is_empty() {
-            contents.unreadable += u64::from(bytes > contents.whole_bytes);
+            contents.unreadable += u64::from(bytes > contents.complete_bytes);
             return Ok(contents);
         } else if part.ends_with(b"\n") {
             match serde_json::from_slice(&part) {
                 Ok(Line::Row(row)) if contents.seeds.insert(row.seed) => on_row(*row),
                 Ok(Line::Row(_)) => {}
-                Ok(Line::Identity(found)) => contents.compare(&found, headers)?,
+                Ok(Line::Identity(found)) => contents.check_header(&found, headers)?,
                 Err(_) => {
                     contents.unreadable += 1;
-                    compare_swallowed(&part, headers, &mut contents)?;
+                    check_embedded_header(&part, headers, &mut contents)?;
                 }
             }
         }
         if part.ends_with(b"\n") {
-            contents.whole_bytes = bytes;
+            contents.complete_bytes = bytes;
         }
     }
 }
 
 /// Checks the first line. Returns `true` for this sweep's header, and `false` if the file is empty
 /// or the header is torn.
-fn is_begun(first: &[u8], headers: &Identities, contents: &mut Held) -> Result<bool, String> {
-    if line(&headers.now).as_bytes().starts_with(first) && !first.ends_with(b"\n") {
+fn check_first_line(
+    first: &[u8],
+    headers: &HeaderVersions,
+    contents: &mut Contents,
+) -> Result<bool, String> {
+    if line(&headers.current).as_bytes().starts_with(first) && !first.ends_with(b"\n") {
         return Ok(false);
     }
     if matches!(first, [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) {
@@ -264,7 +268,7 @@ fn is_begun(first: &[u8], headers: &Identities, contents: &mut Held) -> Result<b
     }
     let whole = Some(first).filter(|first| first.ends_with(b"\n"));
     match whole.map(serde_json::from_slice) {
-        Some(Ok(Line::Identity(found))) => contents.compare(&found, headers).map(|()| true),
+        Some(Ok(Line::Identity(found))) => contents.check_header(&found, headers).map(|()| true),
         Some(Ok(Line::Row(_)) | Err(_)) | None => {
             Err("its first line is not a sweep header".into())
         }
@@ -272,25 +276,29 @@ fn is_begun(first: &[u8], headers: &Identities, contents: &mut Held) -> Result<b
 }
 
 /// Checks a header that follows a torn line, as happens when shard files are concatenated.
-fn compare_swallowed(part: &[u8], headers: &Identities, contents: &mut Held) -> Result<(), String> {
-    let mut windows = part.windows(IDENTITY_BEGINS.len());
+fn check_embedded_header(
+    part: &[u8],
+    headers: &HeaderVersions,
+    contents: &mut Contents,
+) -> Result<(), String> {
+    let mut windows = part.windows(HEADER_PREFIX.len());
     let found = windows
-        .rposition(|window| window == IDENTITY_BEGINS)
+        .rposition(|window| window == HEADER_PREFIX)
         .and_then(|start| serde_json::from_slice(&part[start..]).ok());
-    found.map_or(Ok(()), |found| contents.compare(&found, headers))
+    found.map_or(Ok(()), |found| contents.check_header(&found, headers))
 }
 
-impl Held {
-    fn compare(&mut self, found: &Identity, headers: &Identities) -> Result<(), String> {
-        if *found == headers.now {
+impl Contents {
+    fn check_header(&mut self, found: &Header, headers: &HeaderVersions) -> Result<(), String> {
+        if *found == headers.current {
             return Ok(());
         }
         let written = match found.epoch {
-            1 => &headers.first,
-            2 => &headers.second,
-            _ => &headers.now,
+            1 => &headers.epoch_1,
+            2 => &headers.epoch_2,
+            _ => &headers.current,
         };
-        let of_that_build = Identity {
+        let of_that_build = Header {
             epoch: found.epoch,
             engine: found.engine.clone(),
             ..written.clone()

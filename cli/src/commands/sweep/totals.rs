@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use engine::Totals;
-use engine::oracle::Property;
+use engine::oracle::Invariant;
 use engine::run::VerdictKind;
 use serde_json::json;
 
@@ -28,11 +28,11 @@ pub(crate) struct Tally {
     /// How often each invariant was checked, in the order of `Invariant::CHECKED`.
     checks: Vec<u64>,
     coverage: Coverage,
-    findings: BTreeMap<Kind, Finding>,
+    findings: BTreeMap<FailureKind, Finding>,
 }
 
 /// A class of failure: the verdict, and the id of the violated invariant if there is one.
-pub(crate) type Kind = (VerdictKind, String);
+pub(crate) type FailureKind = (VerdictKind, String);
 
 /// The seeds that failed in the same way.
 struct Finding {
@@ -45,7 +45,7 @@ struct Finding {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum End {
     /// Every seed finished.
-    Whole,
+    Complete,
     /// Stopped by the time limit or an error.
     Early,
     /// Stopped by a signal.
@@ -53,7 +53,7 @@ pub(crate) enum End {
 }
 
 /// Progress and timing of a sweep, for its final report.
-pub(crate) struct Played<'a> {
+pub(crate) struct SweepStats<'a> {
     pub(crate) seeds: &'a Seeds,
     /// Seeds loaded from the resume file.
     pub(crate) resumed: u64,
@@ -75,10 +75,10 @@ impl Tally {
             *sum += count;
         }
         self.coverage.add(&row.coverage);
-        row.verdict != VerdictKind::Converged && self.find(row)
+        row.verdict != VerdictKind::Converged && self.record_failure(row)
     }
 
-    fn find(&mut self, row: &Row) -> bool {
+    fn record_failure(&mut self, row: &Row) -> bool {
         let finding = self.findings.entry(kind(row)).or_insert_with(|| Finding {
             seeds: 0,
             shortest: row.clone(),
@@ -91,7 +91,7 @@ impl Tally {
         finding.seeds == 1
     }
 
-    pub(crate) fn print(&self, stats: &Played<'_>) {
+    pub(crate) fn print(&self, stats: &SweepStats<'_>) {
         for (kind, finding) in &self.findings {
             let (name, shortest) = (kind_name(kind), &finding.shortest);
             out::line(format_args!(
@@ -111,7 +111,7 @@ impl Tally {
         ));
         let (done, all) = (self.seeds, stats.seeds.count());
         match stats.end {
-            End::Whole => {}
+            End::Complete => {}
             End::Early => out::line(format_args!("ended early, with {done} of {all} seeds")),
             End::Interrupted => out::line(format_args!("interrupted, with {done} of {all} seeds")),
         }
@@ -129,14 +129,14 @@ impl Tally {
     }
 
     /// The short form of [`Tally::print`], for a terminal.
-    pub(crate) fn summary(&self, stats: &Played<'_>) -> String {
+    pub(crate) fn summary(&self, stats: &SweepStats<'_>) -> String {
         let (done, all) = (self.seeds, stats.seeds.count());
         let mut progress = format!("{done} of {all} in {:.1} s", stats.took.as_secs_f64());
         if stats.resumed > 0 {
             progress += &format!(", {} from the resume file", stats.resumed);
         }
         progress += match stats.end {
-            End::Whole => "",
+            End::Complete => "",
             End::Early => " (ended early)",
             End::Interrupted => " (interrupted)",
         };
@@ -157,7 +157,7 @@ impl Tally {
         for ((verdict, id), finding) in &self.findings {
             let share = format!("in {} of {}", finding.seeds, counted(done, "seed", "seeds"));
             let shortest = &finding.shortest;
-            let detail = match Property::CHECKED.iter().find(|known| known.id() == id) {
+            let detail = match Invariant::CHECKED.iter().find(|known| known.id() == id) {
                 Some(invariant) => format!("{} ({id}) {share}", invariant.name()),
                 None => format!("{share}; seed {}: {}", shortest.seed, shortest.explanation),
             };
@@ -169,7 +169,7 @@ impl Tally {
         text
     }
 
-    pub(crate) fn print_json(&self, stats: &Played<'_>) {
+    pub(crate) fn print_json(&self, stats: &SweepStats<'_>) {
         let findings = self.findings.iter().map(|((verdict, property), finding)| {
             json!({
                 "verdict": verdict_name(*verdict),
@@ -184,7 +184,7 @@ impl Tally {
         out::line(json!({
             "seeds": self.seeds,
             "resumed": stats.resumed,
-            "complete": stats.end == End::Whole,
+            "complete": stats.end == End::Complete,
             "interrupted": stats.end == End::Interrupted,
             "unfinished": unfinished.collect::<Vec<_>>(),
             "verdicts": self.named_verdicts(),
@@ -202,7 +202,7 @@ impl Tally {
     }
 
     fn named_checks(&self) -> Vec<(&'static str, u64)> {
-        let ids = Property::CHECKED.iter().map(|property| property.id());
+        let ids = Invariant::CHECKED.iter().map(|property| property.id());
         ids.zip(self.checks.iter().copied()).collect()
     }
 
@@ -227,7 +227,7 @@ impl Tally {
 }
 
 /// Classifies a failed seed. A violation's explanation starts with the invariant's id.
-fn kind(row: &Row) -> Kind {
+fn kind(row: &Row) -> FailureKind {
     let property = match row.verdict {
         VerdictKind::Violation => row.explanation.split(':').next().unwrap_or_default(),
         _ => "",
@@ -235,7 +235,7 @@ fn kind(row: &Row) -> Kind {
     (row.verdict, property.to_owned())
 }
 
-fn kind_name((verdict, property): &Kind) -> String {
+fn kind_name((verdict, property): &FailureKind) -> String {
     match property.as_str() {
         "" => verdict_name(*verdict).to_owned(),
         property => format!("{} of {property}", verdict_name(*verdict)),

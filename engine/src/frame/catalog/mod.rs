@@ -3,9 +3,9 @@
 
 use serde::Serialize;
 
-use crate::oracle::Property;
+use crate::oracle::Invariant;
 use crate::scenario::{Setting, Values};
-use crate::trace::rule_in_brief;
+use crate::trace::rule_summary;
 use crate::vsr::mutation::Mutation;
 
 /// Section headings in display order, each with its protocol rules. A test checks that every rule
@@ -94,7 +94,7 @@ struct SettingEntry {
 
 #[derive(Debug, Serialize)]
 struct InvariantEntry {
-    id: Property,
+    id: Invariant,
     kind: &'static str,
     meaning: &'static str,
     when: &'static str,
@@ -106,7 +106,7 @@ pub fn catalog(values: &Values) -> Catalog {
     let rules = by_topic(RULE_TOPICS, Mutation::from_name).map(|(topic, id)| RuleEntry {
         id,
         topic,
-        name: rule_in_brief(id),
+        name: rule_summary(id),
     });
     let settings =
         by_topic(SETTING_TOPICS, Setting::from_name).map(|(topic, setting)| SettingEntry {
@@ -116,7 +116,7 @@ pub fn catalog(values: &Values) -> Catalog {
             value: setting.text_for_link(setting.read(values)),
             live: setting.changes_while_running(),
         });
-    let invariants = Property::CHECKED.map(|id| InvariantEntry {
+    let invariants = Invariant::CHECKED.map(|id| InvariantEntry {
         id,
         kind: kind(id),
         meaning: id.meaning(),
@@ -141,50 +141,52 @@ fn by_topic<T>(
     })
 }
 
-fn kind(invariant: Property) -> &'static str {
+fn kind(invariant: Invariant) -> &'static str {
     match invariant {
-        Property::Convergence
-        | Property::RepairProgress
-        | Property::NoLostWakeup
-        | Property::Availability
-        | Property::NoNeedlessView => "liveness",
+        Invariant::Convergence
+        | Invariant::RepairProgress
+        | Invariant::NoLostWakeup
+        | Invariant::Availability
+        | Invariant::StablePrimary => "liveness",
         _ => "safety",
     }
 }
 
-fn when_checked(invariant: Property) -> &'static str {
+fn when_checked(invariant: Invariant) -> &'static str {
     match invariant {
-        Property::BrokenRule => "Whenever a replica reaches an assertion.",
-        Property::Agreement | Property::NoGaps => {
+        Invariant::Assertions => "Whenever a replica reaches an assertion.",
+        Invariant::Agreement | Invariant::NoGaps => {
             "At every execution, and by a background scan of the logs."
         }
-        Property::HashChain | Property::ExactlyOnce => "When an op is first executed.",
-        Property::CommitsRise => {
+        Invariant::HashChain | Invariant::ExactlyOnce => "When an op is first executed.",
+        Invariant::MonotonicCommits => {
             "When a view starts, and after each tick in which a replica's state changed."
         }
-        Property::Durability => {
+        Invariant::Durability => {
             "When a view starts, when a client gets a reply, and in every group at the end of a run, even one that stalled."
         }
-        Property::Linearizability => {
+        Invariant::Linearizability => {
             "At every reply. The CLI and the fuzzer also search the client history after a run."
         }
-        Property::ViewsRise => {
+        Invariant::MonotonicViews => {
             "When a replica sends a message, and after each tick in which its state changed."
         }
-        Property::OneLogPerView => "When a view starts or a replica becomes primary.",
-        Property::EqualState => "At every execution.",
-        Property::HonestAcks => "When a replica restarts.",
-        Property::Convergence => "During the quiesce phase only.",
-        Property::RepairProgress => {
+        Invariant::OneLogPerView => "When a view starts or a replica becomes primary.",
+        Invariant::EqualState => "At every execution.",
+        Invariant::DurableAcks => "When a replica restarts.",
+        Invariant::Convergence => "During the quiesce phase only.",
+        Invariant::RepairProgress => {
             "At every repair request, and periodically while a replica lags."
         }
-        Property::NoLostWakeup | Property::BoundedQueues => {
+        Invariant::NoLostWakeup | Invariant::BoundedQueues => {
             "After each tick in which a replica's state or queues changed."
         }
-        Property::Availability => "Periodically, while a healthy quorum exists.",
-        Property::HonestStall => "When a view starts, and when the quiesce phase stalls.",
-        Property::SaneStorage => "By a background scan of the logs, and in full after convergence.",
-        Property::NoNeedlessView => "When a replica leaves a view.",
+        Invariant::Availability => "Periodically, while a healthy quorum exists.",
+        Invariant::SafeTruncation => "When a view starts, and when the quiesce phase stalls.",
+        Invariant::StorageConsistency => {
+            "By a background scan of the logs, and in full after convergence."
+        }
+        Invariant::StablePrimary => "When a replica leaves a view.",
     }
 }
 

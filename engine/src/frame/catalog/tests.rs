@@ -35,7 +35,7 @@ fn the_rules_page_matches_the_table() {
             let (code, rule, instead) = (id.name(), id.rule(), id.instead());
             let title = name[..1].to_uppercase() + &name[1..];
             let links = id.oracles().iter().map(|code| {
-                let invariant = Property::CHECKED
+                let invariant = Invariant::CHECKED
                     .iter()
                     .find(|it| it.id() == *code)
                     .unwrap();
@@ -48,7 +48,7 @@ fn the_rules_page_matches_the_table() {
             let links = links.collect::<Vec<_>>().join(", ");
             writeln!(page, "\n### {code}\n\n**{title}.** {rule}\n").unwrap();
             writeln!(page, "- When disabled: {instead}\n- Protects: {links}").unwrap();
-            let mut mutants = crate::hunt::MUTANTS.iter();
+            let mut mutants = crate::fuzz::MUTANTS.iter();
             let own = mutants.clone().find(|it| it.mutation == *id);
             if let Some(mutant) = own.or_else(|| mutants.find(|it| it.beside.contains(id))) {
                 let disabled = crate::scenario::write_mutations(mutant.mutations());
@@ -67,7 +67,7 @@ fn the_rules_page_matches_the_table() {
 #[test]
 fn the_invariants_page_matches_the_table() {
     let page = include_str!("../../../../docs/invariants.md");
-    assert_eq!(page.matches("\n## I").count(), Property::CHECKED.len());
+    assert_eq!(page.matches("\n## I").count(), Invariant::CHECKED.len());
     for InvariantEntry {
         id,
         kind,

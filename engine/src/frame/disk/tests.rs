@@ -3,15 +3,15 @@
 use super::*;
 use crate::frame::frame;
 use crate::ids::GROUP_PARTITION_0;
-use crate::testing::played;
+use crate::testing::simulate;
 
 /// Runs a cluster in which every replica has written ops 1 to 6, with `acts` applied from tick 400.
-fn after(acts: &str, ticks: u32) -> Session {
-    played(&format!("v=1&load=0&do=1.warm.5&act={acts}"), ticks)
+fn run_with_actions(acts: &str, ticks: u32) -> Simulation {
+    simulate(&format!("v=1&load=0&do=1.warm.5&act={acts}"), ticks)
 }
 
 /// Returns each replica's ops that the frame marks as damaged.
-fn damaged(session: &Session) -> Vec<Vec<u64>> {
+fn ops_shown_damaged(session: &Simulation) -> Vec<Vec<u64>> {
     let replicas = frame(session).replicas.into_iter();
     let ops = replicas.map(|replica| {
         let log = replica.log.into_iter();
@@ -22,9 +22,9 @@ fn damaged(session: &Session) -> Vec<Vec<u64>> {
     ops.collect()
 }
 
-const NOWHERE: [Vec<u64>; 3] = [const { Vec::new() }; 3];
+const NO_DAMAGE: [Vec<u64>; 3] = [const { Vec::new() }; 3];
 
-fn slot(session: &Session, replica: u8, slot: u32) -> (BlockState, BlockState) {
+fn slot_states(session: &Simulation, replica: u8, slot: u32) -> (BlockState, BlockState) {
     let view = disk(session, ReplicaId(replica), GROUP_PARTITION_0);
     let found = view.rings.iter().find(|found| found.slot == slot);
     found.map_or((BlockState::Empty, BlockState::Empty), |found| {
@@ -34,10 +34,15 @@ fn slot(session: &Session, replica: u8, slot: u32) -> (BlockState, BlockState) {
 
 #[test]
 fn healthy_disk_never_shows_damage() {
-    let mut session = after("400.write.c0", 0);
+    let mut session = run_with_actions("400.write.c0", 0);
     for _ in 0..500 {
         session.advance_ticks(1);
-        assert_eq!(damaged(&session), NOWHERE, "{}", session.cursor().tick);
+        assert_eq!(
+            ops_shown_damaged(&session),
+            NO_DAMAGE,
+            "{}",
+            session.cursor().tick
+        );
     }
     let view = disk(&session, ReplicaId(0), GROUP_PARTITION_0);
     assert_eq!(view.rings.len(), 7);
@@ -51,23 +56,23 @@ fn healthy_disk_never_shows_damage() {
 #[test]
 fn corruption_is_shown_until_repaired() {
     let corrupt = "400.corrupt.1.op3.prepare";
-    let session = after(corrupt, 410);
-    assert_eq!(damaged(&session), [vec![], vec![3], vec![]]);
+    let session = run_with_actions(corrupt, 410);
+    assert_eq!(ops_shown_damaged(&session), [vec![], vec![3], vec![]]);
     assert_eq!(
-        slot(&session, 1, 3),
+        slot_states(&session, 1, 3),
         (BlockState::Damaged, BlockState::Whole)
     );
-    let session = after(&format!("{corrupt}_420.crash.1"), 430);
+    let session = run_with_actions(&format!("{corrupt}_420.crash.1"), 430);
     let log = &frame(&session).replicas[1].log;
     let entry = log.iter().find(|entry| entry.op == Op(3)).unwrap();
     assert!(entry.damaged && entry.view == Some(View(0)));
-    let session = after(&format!("{corrupt}_420.crash.1_440.restart.1"), 2_500);
-    assert_eq!(damaged(&session), NOWHERE);
+    let session = run_with_actions(&format!("{corrupt}_420.crash.1_440.restart.1"), 2_500);
+    assert_eq!(ops_shown_damaged(&session), NO_DAMAGE);
 }
 
 #[test]
 fn op_with_a_corrupt_header_is_shown_without_a_view() {
-    let session = after("400.corrupt.1.op3.both_420.crash.1", 430);
+    let session = run_with_actions("400.corrupt.1.op3.both_420.crash.1", 430);
     let log = &frame(&session).replicas[1].log;
     let entry = log.iter().find(|entry| entry.op == Op(3)).unwrap();
     assert!(entry.damaged && entry.view.is_none());
@@ -76,24 +81,24 @@ fn op_with_a_corrupt_header_is_shown_without_a_view() {
 
 #[test]
 fn lost_and_misdirected_writes_show_as_damage() {
-    let session = after("400.punch.1.op3", 410);
-    assert_eq!(damaged(&session), [vec![], vec![3], vec![]]);
-    let session = after("400.misdirect.1.op5.op6", 410);
-    assert_eq!(damaged(&session), [vec![], vec![5, 6], vec![]]);
+    let session = run_with_actions("400.punch.1.op3", 410);
+    assert_eq!(ops_shown_damaged(&session), [vec![], vec![3], vec![]]);
+    let session = run_with_actions("400.misdirect.1.op5.op6", 410);
+    assert_eq!(ops_shown_damaged(&session), [vec![], vec![5, 6], vec![]]);
     assert_eq!(
-        slot(&session, 1, 6),
+        slot_states(&session, 1, 6),
         (BlockState::Astray, BlockState::Whole)
     );
 }
 
 #[test]
 fn ignored_fsync_shows_no_damage_before_a_crash() {
-    let session = after("400.lie.1_401.write.c0_410.slow.2.20_410.tear.2", 450);
+    let session = run_with_actions("400.lie.1_401.write.c0_410.slow.2.20_410.tear.2", 450);
     let replicas = frame(&session).replicas;
     assert!(replicas[1].disk.lies && replicas[1].disk.unsynced > 0);
     assert_eq!(
         (replicas[2].disk.tears, replicas[2].disk.slow_factor),
         (true, 20)
     );
-    assert_eq!(damaged(&session), NOWHERE);
+    assert_eq!(ops_shown_damaged(&session), NO_DAMAGE);
 }

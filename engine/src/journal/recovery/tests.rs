@@ -9,19 +9,19 @@ const WINDOW: Window = Window {
     slots: 8,
 };
 /// The slot shared by op 2 (checkpointed), op 10 (within the WAL's range) and op 18 (beyond it).
-const PLACE: u32 = 2;
+const SLOT: u32 = 2;
 
 fn entry(op: u64, timestamp_micros: u64) -> Rc<Prepare> {
     let mut header = Header::root(GROUP_PARTITION_0);
     header.op = Op(op);
     header.timestamp_micros = timestamp_micros;
     Rc::new(Prepare {
-        header: Rc::new(header.sealed()),
+        header: Rc::new(header.with_checksum()),
         body: Rc::from([]),
     })
 }
 
-fn rotten(op: u64) -> Rc<Prepare> {
+fn corrupt_entry(op: u64) -> Rc<Prepare> {
     let mut header = entry(op, 1).header.as_ref().clone();
     header.checksum = Checksum(header.checksum.0 ^ 1);
     Rc::new(Prepare {
@@ -32,10 +32,10 @@ fn rotten(op: u64) -> Rc<Prepare> {
 
 /// Returns every state of the slot: invalid in three ways, empty, or a valid entry from one of
 /// three passes around the ring. The current pass has two different entries.
-fn looks() -> Vec<(&'static str, Sector<Rc<Prepare>>)> {
+fn slot_states() -> Vec<(&'static str, Sector<Rc<Prepare>>)> {
     vec![
         ("damaged", Sector::Damaged),
-        ("bad checksum", Sector::Block(rotten(10))),
+        ("bad checksum", Sector::Block(corrupt_entry(10))),
         ("misplaced", Sector::Block(entry(11, 1))),
         ("empty", Sector::Empty),
         ("old", Sector::Block(entry(2, 1))),
@@ -69,9 +69,9 @@ fn every_header_and_prepare_pair_maps_to_its_recovery_case() {
         [C, C, C, J, I, I, I, H],
     ];
     let mut seen = Vec::new();
-    for (row, (header_name, header)) in looks().into_iter().enumerate() {
-        for (column, (prepare_name, prepare)) in looks().into_iter().enumerate() {
-            let found = case(&header_of(&header), &prepare, PLACE, WINDOW, Op(10));
+    for (row, (header_name, header)) in slot_states().into_iter().enumerate() {
+        for (column, (prepare_name, prepare)) in slot_states().into_iter().enumerate() {
+            let found = case(&header_of(&header), &prepare, SLOT, WINDOW, Op(10));
             assert_eq!(
                 found, table[row][column],
                 "header {header_name}, prepare {prepare_name}"
@@ -87,21 +87,21 @@ fn every_header_and_prepare_pair_maps_to_its_recovery_case() {
 #[test]
 fn each_recovery_case_has_the_expected_decision() {
     use Case::{A, B, C, D, E, F, G, H, I, J, K, L, M, N, O, P};
-    use Decision::{Cut, Empty, Fetch, Heal, Keep, KeepAndAbstain};
+    use Decision::{Empty, Fetch, Keep, KeepAndAbstain, RewriteHeader, Truncate};
     let table = [
         (A, Fetch),
-        (B, Cut),
+        (B, Truncate),
         (C, Fetch),
         (D, Fetch),
-        (E, Heal),
-        (F, Heal),
-        (G, Heal),
-        (H, Cut),
-        (I, Cut),
-        (J, Cut),
+        (E, RewriteHeader),
+        (F, RewriteHeader),
+        (G, RewriteHeader),
+        (H, Truncate),
+        (I, Truncate),
+        (J, Truncate),
         (K, Fetch),
         (L, Empty),
-        (M, Heal),
+        (M, RewriteHeader),
         (N, Fetch),
         (O, KeepAndAbstain),
         (P, Keep),
@@ -110,7 +110,7 @@ fn each_recovery_case_has_the_expected_decision() {
         assert_eq!(decide(case, Some(Op(10)), WINDOW.checkpoint), decision);
         // The header's op matters only in case C, where it shows which entry the torn prepare was
         // overwriting.
-        let contained = if case == C { Cut } else { decision };
+        let contained = if case == C { Truncate } else { decision };
         assert_eq!(decide(case, Some(Op(8)), WINDOW.checkpoint), contained);
     }
 }
@@ -123,16 +123,19 @@ fn possibly_acked_slot_is_never_truncated_or_treated_as_empty() {
     let states = [
         Sector::Block(Rc::clone(&acked)),
         Sector::Damaged,
-        Sector::Block(rotten(10)),
+        Sector::Block(corrupt_entry(10)),
     ];
     for header in &states {
         for prepare in &states {
-            let case = case(&header_of(header), prepare, PLACE, WINDOW, Op(10));
+            let case = case(&header_of(header), prepare, SLOT, WINDOW, Op(10));
             let header_op =
                 matches!(header, Sector::Block(block) if *block == acked).then_some(Op(10));
             let decision = decide(case, header_op, WINDOW.checkpoint);
             assert!(
-                matches!(decision, Decision::Keep | Decision::Heal | Decision::Fetch),
+                matches!(
+                    decision,
+                    Decision::Keep | Decision::RewriteHeader | Decision::Fetch
+                ),
                 "{case:?} is {decision:?}"
             );
         }
@@ -143,9 +146,12 @@ fn possibly_acked_slot_is_never_truncated_or_treated_as_empty() {
 fn torn_append_is_truncated_in_a_new_or_reused_slot() {
     let used = Sector::Block(Rc::clone(&entry(2, 1).header));
     for header in [Sector::Empty, used] {
-        let case = case(&header, &Sector::Damaged, PLACE, WINDOW, Op(9));
+        let case = case(&header, &Sector::Damaged, SLOT, WINDOW, Op(9));
         let header_op = header.block().map(|header| header.op);
-        assert_eq!(decide(case, header_op, WINDOW.checkpoint), Decision::Cut);
+        assert_eq!(
+            decide(case, header_op, WINDOW.checkpoint),
+            Decision::Truncate
+        );
     }
 }
 
@@ -176,7 +182,7 @@ fn recovery_lists_prepares_header_rewrites_and_unreadable_slots_in_op_order() {
         (4, Sector::Damaged),
     ]
     .into();
-    let rings = recover_rings(&headers, &prepares, WINDOW);
+    let rings = recover_wal(&headers, &prepares, WINDOW);
     let ops = |found: &[Rc<Prepare>]| -> Vec<u64> {
         found.iter().map(|prepare| prepare.header.op.0).collect()
     };

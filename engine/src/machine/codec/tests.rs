@@ -3,8 +3,8 @@
 use super::*;
 use crate::prng::{Purpose, Rng};
 
-fn gathered(texts: &[&[u8]]) -> Gathered {
-    let mut builder = Gathered::default();
+fn batch_of(texts: &[&[u8]]) -> PayloadsBuilder {
+    let mut builder = PayloadsBuilder::default();
     for text in texts {
         builder.push(text);
     }
@@ -13,7 +13,7 @@ fn gathered(texts: &[&[u8]]) -> Gathered {
 
 #[test]
 fn commands_round_trip() {
-    let batch = gathered(&[b"one", b"", &[7; PAYLOAD_BYTES_MAX], b"four"]);
+    let batch = batch_of(&[b"one", b"", &[7; PAYLOAD_BYTES_MAX], b"four"]);
     let commands = [
         Command::SendMessages {
             payloads: batch.payloads(),
@@ -42,7 +42,7 @@ fn commands_round_trip() {
 #[test]
 fn replies_round_trip() {
     let texts = [b"x".as_slice(); POLL_MAX as usize];
-    let (read, nothing) = (gathered(&texts), gathered(&[]));
+    let (read, nothing) = (batch_of(&texts), batch_of(&[]));
     let answers = [
         Answer::Refused(Refusal::Undecodable),
         Answer::Refused(Refusal::OutOfRange { next: 9 }),
@@ -80,7 +80,7 @@ fn truncated_or_padded_input_is_rejected() {
     let texts = [b"x".as_slice(), b"yz"];
     let answer = Answer::Messages {
         first: 3,
-        payloads: gathered(&texts).payloads(),
+        payloads: batch_of(&texts).payloads(),
     }
     .encode();
     for cut in 0..command.len() {

@@ -183,7 +183,7 @@ impl Answer {
     pub fn decode(result: &[u8]) -> Result<Self, Malformed> {
         let mut reader = Reader::new(result);
         let answer = match reader.u8()? {
-            REFUSED => Self::Refused(refusal(reader.u8()?)?),
+            REFUSED => Self::Refused(decode_refusal(reader.u8()?)?),
             DONE => Self::Done,
             STREAM_CREATED => Self::StreamCreated(reader.stream()?),
             TOPIC_CREATED => Self::TopicCreated {
@@ -242,7 +242,7 @@ impl Answer {
     }
 }
 
-fn refusal(number: u8) -> Result<Refusal, Malformed> {
+fn decode_refusal(number: u8) -> Result<Refusal, Malformed> {
     let known = Refusal::ALL.get(usize::from(number));
     known.copied().ok_or(Malformed)
 }

@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use crate::ids::{ConsumerGroupId, StreamId, TopicId, UserId};
-use crate::machine::wire::{Reader, Writer, within};
+use crate::machine::wire::{Reader, Writer, check_range};
 use crate::vsr::io::{Durability, Malformed};
 
 /// Maximum number of partitions that one command creates or deletes.
@@ -192,7 +192,7 @@ impl<'a> Command<'a> {
                 stream: reader.stream()?,
                 name: reader.name()?,
                 durability: reader.durability()?,
-                partitions: within(reader.u8()?, 0, PARTITIONS_AT_ONCE_MAX)?,
+                partitions: check_range(reader.u8()?, 0, PARTITIONS_AT_ONCE_MAX)?,
             },
             UPDATE_TOPIC => Self::UpdateTopic {
                 of: reader.topic_path()?,
@@ -203,11 +203,11 @@ impl<'a> Command<'a> {
             },
             CREATE_PARTITIONS => Self::CreatePartitions {
                 of: reader.topic_path()?,
-                count: within(reader.u8()?, 1, PARTITIONS_AT_ONCE_MAX)?,
+                count: check_range(reader.u8()?, 1, PARTITIONS_AT_ONCE_MAX)?,
             },
             DELETE_PARTITIONS => Self::DeletePartitions {
                 of: reader.topic_path()?,
-                count: within(reader.u8()?, 1, PARTITIONS_AT_ONCE_MAX)?,
+                count: check_range(reader.u8()?, 1, PARTITIONS_AT_ONCE_MAX)?,
             },
             CREATE_USER => Self::CreateUser {
                 name: reader.name()?,
@@ -312,7 +312,7 @@ impl<'a> Command<'a> {
                 password,
             } => tagged(CHANGE_PASSWORD)
                 .u32(user.0)
-                .counted(current_hash)
+                .length_prefixed(current_hash)
                 .password(password),
             Self::DeleteUser { user } => tagged(DELETE_USER).u32(user.0),
             Self::CreateToken {
@@ -323,7 +323,7 @@ impl<'a> Command<'a> {
             } => tagged(CREATE_TOKEN)
                 .u32(user.0)
                 .name(name)
-                .counted(hash)
+                .length_prefixed(hash)
                 .optional_u64(expiry_micros),
             Self::DeleteToken { user, name } => tagged(DELETE_TOKEN).u32(user.0).name(name),
             Self::CreateConsumerGroup { of, name } => {
@@ -376,7 +376,7 @@ impl<'a> Reader<'a> {
     }
 
     pub(super) fn secret(&mut self) -> Result<&'a [u8], Malformed> {
-        self.counted(SECRET_BYTES_MAX)
+        self.length_prefixed(SECRET_BYTES_MAX)
     }
 
     pub(super) fn password(&mut self) -> Result<Password<'a>, Malformed> {
@@ -404,7 +404,8 @@ impl Writer {
     }
 
     pub(super) fn password(self, password: Password<'_>) -> Self {
-        self.counted(password.hash).counted(password.salt)
+        self.length_prefixed(password.hash)
+            .length_prefixed(password.salt)
     }
 
     fn topic_path(self, of: TopicPath) -> Self {

@@ -28,14 +28,14 @@ impl ConsumerGroup {
             name: self.name.to_string(),
             generation: self.generation,
             members: members
-                .map(|&client| (client, self.share(client, partitions)))
+                .map(|&client| (client, self.assignment(client, partitions)))
                 .collect(),
         }
     }
 
     /// Returns the client's partitions as a bitmask. Partitions are assigned round-robin in order
     /// of client id.
-    fn share(&self, client: ClientId, partitions: usize) -> u8 {
+    fn assignment(&self, client: ClientId, partitions: usize) -> u8 {
         let owners = (0..partitions).zip(self.members.iter().cycle());
         owners
             .filter(|(_, member)| **member == client)
@@ -102,7 +102,7 @@ impl Metadata {
         group.generation += 1;
         Ok(Answer::Joined {
             generation: group.generation,
-            partitions: group.share(client, partitions),
+            partitions: group.assignment(client, partitions),
         })
     }
 

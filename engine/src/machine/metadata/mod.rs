@@ -7,22 +7,22 @@ use std::rc::Rc;
 pub mod answer;
 pub mod command;
 mod consumer_groups;
+mod display;
 mod snapshot;
 mod streams;
 mod users;
-mod words;
 
 pub use answer::{Answer, Catalogue, ConsumerGroupView, Refusal, StreamView, TopicView, UserView};
 pub use command::{
     Command, ConsumerGroupPath, PARTITIONS_AT_ONCE_MAX, Password, SECRET_BYTES_MAX, TopicPath,
 };
 pub use consumer_groups::MEMBERS_MAX;
+pub use display::{describe, describe_answer};
 pub use streams::{
     CONSUMER_GROUPS_OF_TOPIC_MAX, PARTITIONS_ALIVE_MAX, PARTITIONS_OF_TOPIC_MAX, STREAMS_MAX,
     TOPICS_OF_STREAM_MAX,
 };
 pub use users::{StoredPassword, TOKENS_MAX, Token, USERS_MAX, User};
-pub use words::{describe, describe_answer};
 
 use crate::collections::{VecMap, sort_by_key};
 use crate::digest::{checksum_bytes, mix};
@@ -95,7 +95,7 @@ pub enum GroupChange {
 
 /// The header fields of a log entry that commands depend on.
 #[derive(Clone, Copy)]
-struct Entry {
+struct EntryContext {
     op: Op,
     client: ClientId,
     now_micros: u64,
@@ -103,7 +103,7 @@ struct Entry {
 
 /// The entity that a command may have modified. Its new state is hashed into the digest.
 #[derive(Clone, Copy)]
-enum Touched {
+enum Modified {
     Nothing,
     Stream(StreamId),
     User(UserId),
@@ -122,7 +122,7 @@ impl StateMachine for Metadata {
             // The replica handles session registration, which does not affect the state machine.
             return Rc::from([]);
         }
-        let entry = Entry {
+        let entry = EntryContext {
             op: header.op,
             client: header.client,
             now_micros: header.timestamp_micros,
@@ -130,17 +130,17 @@ impl StateMachine for Metadata {
         let (answer, modified) = match Command::decode(&prepare.body) {
             Ok(command) => match self.execute(command, entry) {
                 Ok(answer) => {
-                    let modified = Touched::by(command, &answer);
+                    let modified = Modified::by_command(command, &answer);
                     (answer, modified)
                 }
-                Err(refusal) => (Answer::Refused(refusal), Touched::Nothing),
+                Err(refusal) => (Answer::Refused(refusal), Modified::Nothing),
             },
-            Err(Malformed) => (Answer::Refused(Refusal::Undecodable), Touched::Nothing),
+            Err(Malformed) => (Answer::Refused(Refusal::Undecodable), Modified::Nothing),
         };
         let result = answer.encode();
-        self.fold(header.checksum);
-        self.fold(checksum_bytes(&result));
-        self.fold_touched(modified);
+        self.update_digest(header.checksum);
+        self.update_digest(checksum_bytes(&result));
+        self.digest_modified_entity(modified);
         result
     }
 
@@ -180,7 +180,7 @@ impl Metadata {
         }
     }
 
-    fn execute(&mut self, command: Command<'_>, entry: Entry) -> Result<Answer, Refusal> {
+    fn execute(&mut self, command: Command<'_>, entry: EntryContext) -> Result<Answer, Refusal> {
         match command {
             Command::CreateStream { name } => self.create_stream(name),
             Command::UpdateStream { stream, name } => self.update_stream(stream, name),
@@ -232,15 +232,17 @@ impl Metadata {
         }
     }
 
-    fn fold(&mut self, checksum: Checksum) {
+    fn update_digest(&mut self, checksum: Checksum) {
         self.digest = mix(self.digest, checksum.0);
     }
 
-    fn fold_touched(&mut self, modified: Touched) {
+    fn digest_modified_entity(&mut self, modified: Modified) {
         match modified {
-            Touched::Nothing => {}
-            Touched::Stream(stream) => self.fold(snapshot::checksum_of_stream(self, stream)),
-            Touched::User(user) => self.fold(snapshot::checksum_of_user(self, user)),
+            Modified::Nothing => {}
+            Modified::Stream(stream) => {
+                self.update_digest(snapshot::checksum_of_stream(self, stream))
+            }
+            Modified::User(user) => self.update_digest(snapshot::checksum_of_user(self, user)),
         }
     }
 
@@ -273,8 +275,8 @@ impl Metadata {
     }
 }
 
-impl Touched {
-    fn by(command: Command<'_>, answer: &Answer) -> Self {
+impl Modified {
+    fn by_command(command: Command<'_>, answer: &Answer) -> Self {
         match command {
             Command::CreateStream { .. } => match answer {
                 Answer::StreamCreated(stream) => Self::Stream(*stream),

@@ -15,7 +15,7 @@ use super::{LastIds, Metadata, Password, ROOT};
 use crate::collections::{VecMap, VecSet};
 use crate::digest::checksum_bytes;
 use crate::ids::{Checksum, ClientId, ConsumerGroupId, GroupId, StreamId, TopicId, UserId};
-use crate::machine::wire::{Reader, Writer, within};
+use crate::machine::wire::{Reader, Writer, check_range};
 use crate::vsr::io::Malformed;
 
 /// Tags a metadata snapshot, so that a topic partition rejects it.
@@ -53,7 +53,7 @@ pub(super) fn checksum_of_user(metadata: &Metadata, user: UserId) -> Checksum {
 
 pub(super) fn read(bytes: &[u8]) -> Result<Metadata, Malformed> {
     let mut reader = Reader::new(bytes);
-    within(reader.u8()?, METADATA, METADATA)?;
+    check_range(reader.u8()?, METADATA, METADATA)?;
     let metadata = Metadata {
         digest: reader.u64()?,
         last: LastIds {
@@ -62,12 +62,12 @@ pub(super) fn read(bytes: &[u8]) -> Result<Metadata, Malformed> {
             user: UserId(reader.counter()?),
             consumer_group: ConsumerGroupId(reader.counter()?),
         },
-        streams: reader.rising(STREAMS_MAX, Reader::stream_entry)?,
-        users: reader.rising(USERS_MAX, Reader::user_entry)?,
+        streams: reader.sorted_map(STREAMS_MAX, Reader::stream_entry)?,
+        users: reader.sorted_map(USERS_MAX, Reader::user_entry)?,
         changes: Vec::new(),
     };
     reader.finish()?;
-    if metadata.keeps_its_rules() {
+    if metadata.is_consistent() {
         Ok(metadata)
     } else {
         Err(Malformed)
@@ -77,7 +77,7 @@ pub(super) fn read(bytes: &[u8]) -> Result<Metadata, Malformed> {
 impl Metadata {
     /// Checks the invariants that span several entities. Ordering and per-list limits are checked
     /// during decoding.
-    fn keeps_its_rules(&self) -> bool {
+    fn is_consistent(&self) -> bool {
         let streams = || self.streams.values();
         let topics: Vec<_> = streams().flat_map(|stream| stream.topics.iter()).collect();
         let topics = || topics.iter().copied();
@@ -152,7 +152,7 @@ impl Writer {
             .u8(user.permissions)
             .list(user.tokens.iter(), |out, (name, token)| {
                 out.name(name)
-                    .counted(&token.hash)
+                    .length_prefixed(&token.hash)
                     .optional_u64(token.expiry_micros)
             })
     }
@@ -160,12 +160,12 @@ impl Writer {
 
 impl Reader<'_> {
     fn counter(&mut self) -> Result<u32, Malformed> {
-        within(self.u32()?, 0, COUNT_MAX)
+        check_range(self.u32()?, 0, COUNT_MAX)
     }
 
     /// Reads a map of at most `max_len` entries. Keys must be strictly increasing, so that each map
     /// has only one encoding.
-    fn rising<K: Ord, V>(
+    fn sorted_map<K: Ord, V>(
         &mut self,
         max_len: usize,
         read: impl FnMut(&mut Self) -> Result<(K, V), Malformed>,
@@ -183,7 +183,7 @@ impl Reader<'_> {
         let id = self.stream()?;
         let stream = Stream {
             name: Rc::from(self.name()?),
-            topics: self.rising(TOPICS_OF_STREAM_MAX, Reader::topic_entry)?,
+            topics: self.sorted_map(TOPICS_OF_STREAM_MAX, Reader::topic_entry)?,
         };
         Ok((id, stream))
     }
@@ -195,7 +195,7 @@ impl Reader<'_> {
             durability: self.durability()?,
             partitions: self.partitions()?,
             consumer_groups: self
-                .rising(CONSUMER_GROUPS_OF_TOPIC_MAX, Reader::consumer_group_entry)?,
+                .sorted_map(CONSUMER_GROUPS_OF_TOPIC_MAX, Reader::consumer_group_entry)?,
         };
         Ok((id, topic))
     }
@@ -219,7 +219,7 @@ impl Reader<'_> {
         let id = self.consumer_group()?;
         let name = Rc::from(self.name()?);
         let generation = self.counter()?;
-        let members = self.rising(MEMBERS_MAX, |reader| Ok((ClientId(reader.u8()?), ())))?;
+        let members = self.sorted_map(MEMBERS_MAX, |reader| Ok((ClientId(reader.u8()?), ())))?;
         let group = ConsumerGroup {
             name,
             generation,
@@ -234,7 +234,7 @@ impl Reader<'_> {
             name: Rc::from(self.name()?),
             password: StoredPassword::from(self.password()?),
             permissions: self.u8()?,
-            tokens: self.rising(TOKENS_MAX, |reader| {
+            tokens: self.sorted_map(TOKENS_MAX, |reader| {
                 let name = Rc::from(reader.name()?);
                 let token = Token::new(reader.secret()?, reader.optional_u64()?);
                 Ok((name, token))

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use super::answer::{Answer, Refusal, StreamView, TopicView};
 use super::command::TopicPath;
 use super::consumer_groups::ConsumerGroup;
-use super::{Entry, GroupChange, Metadata, PartitionGroup};
+use super::{EntryContext, GroupChange, Metadata, PartitionGroup};
 use crate::collections::VecMap;
 use crate::ids::{ConsumerGroupId, GroupId, Op, StreamId, TopicId};
 use crate::vsr::io::Durability;
@@ -92,7 +92,7 @@ impl Topic {
 
     /// Starts a new generation in each consumer group, because a new partition count changes their
     /// assignments.
-    fn share_anew(&mut self) {
+    fn rebalance(&mut self) {
         for group in self.consumer_groups.values_mut() {
             group.generation += 1;
         }
@@ -141,7 +141,7 @@ impl Metadata {
     pub(super) fn delete_stream(&mut self, id: StreamId) -> Result<Answer, Refusal> {
         let stream = self.streams.remove(&id).ok_or(Refusal::StreamNotFound)?;
         for topic in stream.topics.values() {
-            self.tell_deleted(&topic.partitions);
+            self.report_deleted_groups(&topic.partitions);
         }
         Ok(Answer::Done)
     }
@@ -152,9 +152,9 @@ impl Metadata {
         name: &str,
         durability: Durability,
         partitions: u8,
-        entry: Entry,
+        entry: EntryContext,
     ) -> Result<Answer, Refusal> {
-        let total = self.partitions_alive();
+        let total = self.total_partitions();
         let topics = &self.stream_mut(stream)?.topics;
         if topics.values().any(|topic| *topic.name == *name) {
             return Err(Refusal::NameTaken);
@@ -168,7 +168,7 @@ impl Metadata {
         self.last.topic.0 += 1;
         let topic = self.last.topic;
         let path = TopicPath { stream, topic };
-        let created = groups_made_by(entry.op, partitions);
+        let created = new_group_ids(entry.op, partitions);
         let new = Topic {
             name: Rc::from(name),
             durability,
@@ -200,7 +200,7 @@ impl Metadata {
     pub(super) fn delete_topic(&mut self, of: TopicPath) -> Result<Answer, Refusal> {
         let topics = &mut self.stream_mut(of.stream)?.topics;
         let topic = topics.remove(&of.topic).ok_or(Refusal::TopicNotFound)?;
-        self.tell_deleted(&topic.partitions);
+        self.report_deleted_groups(&topic.partitions);
         Ok(Answer::Done)
     }
 
@@ -208,9 +208,9 @@ impl Metadata {
         &mut self,
         of: TopicPath,
         count: u8,
-        entry: Entry,
+        entry: EntryContext,
     ) -> Result<Answer, Refusal> {
-        let total = self.partitions_alive();
+        let total = self.total_partitions();
         let topic = self.topic_mut(of)?;
         let present = topic.partitions.len();
         if present + usize::from(count) > PARTITIONS_OF_TOPIC_MAX {
@@ -219,9 +219,9 @@ impl Metadata {
         if total + usize::from(count) > PARTITIONS_ALIVE_MAX {
             return Err(Refusal::PartitionsFull);
         }
-        let created = groups_made_by(entry.op, count);
+        let created = new_group_ids(entry.op, count);
         topic.partitions.extend(&created);
-        topic.share_anew();
+        topic.rebalance();
         let changes: Vec<_> = topic.groups(of).skip(present).collect();
         self.changes
             .extend(changes.into_iter().map(GroupChange::Created));
@@ -238,8 +238,8 @@ impl Metadata {
         let left = present.checked_sub(usize::from(count));
         let left = left.ok_or(Refusal::TooFewPartitions)?;
         let deleted = topic.partitions.split_off(left);
-        topic.share_anew();
-        self.tell_deleted(&deleted);
+        topic.rebalance();
+        self.report_deleted_groups(&deleted);
         Ok(Answer::Done)
     }
 
@@ -255,7 +255,7 @@ impl Metadata {
         Ok(Answer::Topic(topic.view(of.topic)))
     }
 
-    fn partitions_alive(&self) -> usize {
+    fn total_partitions(&self) -> usize {
         let topics = self
             .streams
             .values()
@@ -263,7 +263,7 @@ impl Metadata {
         topics.map(|topic| topic.partitions.len()).sum()
     }
 
-    fn tell_deleted(&mut self, partitions: &[GroupId]) {
+    fn report_deleted_groups(&mut self, partitions: &[GroupId]) {
         let deleted = partitions.iter();
         self.changes
             .extend(deleted.map(|&group| GroupChange::Deleted { group }));
@@ -272,7 +272,7 @@ impl Metadata {
 
 /// Returns the group ids of the partitions created by `op`. The low byte counts from 1, because id
 /// 0 is the metadata group.
-fn groups_made_by(op: Op, count: u8) -> Vec<GroupId> {
+fn new_group_ids(op: Op, count: u8) -> Vec<GroupId> {
     let indices = 1..=u64::from(count);
     indices.map(|index| GroupId(op.0 << 8 | index)).collect()
 }

@@ -10,7 +10,7 @@ use crate::vsr::io::StateMachine;
 use crate::vsr::message::{Header, Operation, Prepare};
 
 /// Builds a metadata log entry. Its timestamp in microseconds equals its op number.
-pub(crate) fn entry(op: u64, client: ClientId, body: Rc<[u8]>) -> Prepare {
+pub(crate) fn log_entry(op: u64, client: ClientId, body: Rc<[u8]>) -> Prepare {
     let header = Header {
         op: Op(op),
         timestamp_micros: op,
@@ -22,36 +22,36 @@ pub(crate) fn entry(op: u64, client: ClientId, body: Rc<[u8]>) -> Prepare {
         ..Header::root(GROUP_METADATA)
     };
     Prepare {
-        header: Rc::new(header.sealed()),
+        header: Rc::new(header.with_checksum()),
         body,
     }
 }
 
 /// A metadata state machine and the last op applied to it.
 #[derive(Clone, Default)]
-pub(crate) struct Bench {
+pub(crate) struct Fixture {
     pub(crate) metadata: Metadata,
     pub(crate) op: u64,
 }
 
-impl Bench {
+impl Fixture {
     pub(crate) fn run(&mut self, client: ClientId, body: Rc<[u8]>) -> Rc<[u8]> {
         self.op += 1;
-        self.metadata.apply(&entry(self.op, client, body))
+        self.metadata.apply(&log_entry(self.op, client, body))
     }
 
-    pub(crate) fn ask_as(&mut self, client: ClientId, command: Command<'_>) -> Answer {
+    pub(crate) fn execute_as(&mut self, client: ClientId, command: Command<'_>) -> Answer {
         let result = self.run(client, command.encode());
         Answer::decode(&result).unwrap()
     }
 
-    pub(crate) fn ask(&mut self, command: Command<'_>) -> Answer {
-        self.ask_as(ClientId(0), command)
+    pub(crate) fn execute(&mut self, command: Command<'_>) -> Answer {
+        self.execute_as(ClientId(0), command)
     }
 
     /// Executes a command and asserts that it succeeds.
-    pub(crate) fn must(&mut self, command: Command<'_>) -> Answer {
-        let answer = self.ask(command);
+    pub(crate) fn execute_ok(&mut self, command: Command<'_>) -> Answer {
+        let answer = self.execute(command);
         assert!(
             !matches!(answer, Answer::Refused(_)),
             "{command:?} {answer:?}"
@@ -108,9 +108,9 @@ mod strategies {
 
     pub(crate) fn any_command() -> impl Strategy<Value = Rc<[u8]>> {
         prop_oneof![
-            10 => of_streams(),
-            6 => of_users(),
-            6 => of_consumer_groups(),
+            10 => stream_commands(),
+            6 => user_commands(),
+            6 => consumer_group_commands(),
             2 => reads(),
         ]
     }
@@ -144,7 +144,7 @@ mod strategies {
         prop::sample::select(&[Durability::Persisted, Durability::Replicated][..])
     }
 
-    fn of_streams() -> impl Strategy<Value = Rc<[u8]>> {
+    fn stream_commands() -> impl Strategy<Value = Rc<[u8]>> {
         let create = (stream(), name(), durability(), 0_u8..=4).prop_map(
             |(stream, name, durability, partitions)| {
                 Command::CreateTopic {
@@ -171,7 +171,7 @@ mod strategies {
         ]
     }
 
-    fn of_users() -> impl Strategy<Value = Rc<[u8]>> {
+    fn user_commands() -> impl Strategy<Value = Rc<[u8]>> {
         let create = (name(), secret(), any::<u8>()).prop_map(|(name, password, permissions)| {
             Command::CreateUser {
                 name,
@@ -219,7 +219,7 @@ mod strategies {
         ]
     }
 
-    fn of_consumer_groups() -> impl Strategy<Value = Rc<[u8]>> {
+    fn consumer_group_commands() -> impl Strategy<Value = Rc<[u8]>> {
         let id = prop_oneof![4 => 1_u32..5, 1 => 0_u32..16].prop_map(ConsumerGroupId);
         let group =
             (path(), id).prop_map(|(of, consumer_group)| ConsumerGroupPath { of, consumer_group });

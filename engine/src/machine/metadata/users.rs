@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use super::answer::{Answer, Refusal, UserView};
 use super::command::Password;
-use super::{Entry, Metadata, ROOT};
+use super::{EntryContext, Metadata, ROOT};
 use crate::collections::VecMap;
 use crate::ids::UserId;
 
@@ -109,7 +109,7 @@ impl Metadata {
 
     /// Looks up a token and its owner by the token's hash, even if it has expired.
     #[must_use]
-    pub fn token_of(&self, hash: &[u8]) -> Option<(UserId, &Token)> {
+    pub fn token_by_hash(&self, hash: &[u8]) -> Option<(UserId, &Token)> {
         self.tokens().find(|(_, token)| *token.hash == *hash)
     }
 
@@ -192,9 +192,9 @@ impl Metadata {
         id: UserId,
         name: &str,
         token: Token,
-        entry: Entry,
+        entry: EntryContext,
     ) -> Result<Answer, Refusal> {
-        let is_taken = self.token_of(&token.hash).is_some();
+        let is_taken = self.token_by_hash(&token.hash).is_some();
         let count = self.tokens().count();
         let user = self.user_mut(id)?;
         if user.tokens.contains_key(name) {

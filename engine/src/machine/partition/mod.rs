@@ -5,7 +5,7 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use super::codec::{Answer, Command, Gathered, PINNED_MAX, Payloads, Refusal};
+use super::codec::{Answer, Command, PINNED_MAX, Payloads, PayloadsBuilder, Refusal};
 use crate::collections::VecMap;
 use crate::digest::{checksum_bytes, mix};
 use crate::ids::Checksum;
@@ -57,8 +57,8 @@ impl StateMachine for Partition {
             return Rc::from([]);
         }
         let result = self.execute(&prepare.body);
-        self.fold(prepare.header.op.0);
-        self.fold(checksum_bytes(&result).0);
+        self.update_digest(prepare.header.op.0);
+        self.update_digest(checksum_bytes(&result).0);
         result
     }
 
@@ -133,10 +133,10 @@ impl Partition {
                 self.pinned.pop_front();
             }
             self.pinned.push_back(Rc::from(payload));
-            self.fold(first);
+            self.update_digest(first);
         }
         for payload in payloads.iter() {
-            self.fold(checksum_bytes(payload).0);
+            self.update_digest(checksum_bytes(payload).0);
         }
         Answer::Sent { first, count }.encode()
     }
@@ -144,12 +144,12 @@ impl Partition {
     /// Frees the batches whose messages are all past retention.
     fn drop_old_batches(&mut self) {
         let first = self.first_offset();
-        while !self.batches.is_empty() && self.end_of_front() <= first {
+        while !self.batches.is_empty() && self.oldest_batch_end() <= first {
             self.batches.pop_front();
         }
     }
 
-    fn end_of_front(&self) -> u64 {
+    fn oldest_batch_end(&self) -> u64 {
         let second = self.batches.get(1);
         second.map_or(self.next_offset, |batch| batch.first)
     }
@@ -160,8 +160,8 @@ impl Partition {
             return Answer::Refused(Refusal::OutOfRange { next }).encode();
         }
         self.consumers.insert(consumer, offset);
-        self.fold(u64::from(consumer));
-        self.fold(offset);
+        self.update_digest(u64::from(consumer));
+        self.update_digest(offset);
         Answer::Stored.encode()
     }
 
@@ -169,8 +169,8 @@ impl Partition {
         let Some(offset) = self.consumers.remove(&consumer) else {
             return Answer::Refused(Refusal::UnknownConsumer).encode();
         };
-        self.fold(u64::from(consumer));
-        self.fold(offset);
+        self.update_digest(u64::from(consumer));
+        self.update_digest(offset);
         Answer::Deleted.encode()
     }
 
@@ -180,8 +180,8 @@ impl Partition {
 
     fn poll(&self, from: u64, count: u32) -> Rc<[u8]> {
         let first = from.max(self.first_offset());
-        let mut builder = Gathered::default();
-        'batches: for batch in self.batches.range(self.batch_of(first)..) {
+        let mut builder = PayloadsBuilder::default();
+        'batches: for batch in self.batches.range(self.batch_index(first)..) {
             for (offset, payload) in (batch.first..).zip(batch.payloads()) {
                 if builder.count() == count {
                     break 'batches;
@@ -200,7 +200,7 @@ impl Partition {
     }
 
     fn poll_pinned(&self) -> Rc<[u8]> {
-        let mut builder = Gathered::default();
+        let mut builder = PayloadsBuilder::default();
         for payload in &self.pinned {
             builder.push(payload);
         }
@@ -210,7 +210,7 @@ impl Partition {
 
     /// Returns the index of the batch that contains `offset`, or the batch count if `offset` is
     /// past the end.
-    fn batch_of(&self, offset: u64) -> usize {
+    fn batch_index(&self, offset: u64) -> usize {
         if offset >= self.next_offset {
             return self.batches.len();
         }
@@ -218,7 +218,7 @@ impl Partition {
         after.saturating_sub(1)
     }
 
-    fn fold(&mut self, word: u64) {
+    fn update_digest(&mut self, word: u64) {
         self.digest = mix(self.digest, word);
     }
 
@@ -240,7 +240,7 @@ impl Partition {
         if offset < self.first_offset() {
             return None;
         }
-        let batch = self.batches.get(self.batch_of(offset))?;
+        let batch = self.batches.get(self.batch_index(offset))?;
         let index = usize::try_from(offset.checked_sub(batch.first)?).ok()?;
         batch.payloads().nth(index)
     }

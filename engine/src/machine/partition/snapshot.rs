@@ -7,7 +7,7 @@ use std::rc::Rc;
 use super::{Batch, Partition};
 use crate::collections::VecMap;
 use crate::machine::codec::{BATCH_MAX, Command, PAYLOAD_BYTES_MAX, PINNED_MAX, Payloads};
-use crate::machine::wire::{Reader, Writer, within};
+use crate::machine::wire::{Reader, Writer, check_range};
 use crate::vsr::io::Malformed;
 
 /// Tags a topic partition snapshot, so that the metadata machine rejects it.
@@ -21,7 +21,7 @@ const OFFSET_MAX: u64 = u64::MAX / 4;
 pub(super) fn write(partition: &Partition) -> Rc<[u8]> {
     let mut out = Vec::new();
     for payload in &partition.pinned {
-        out.extend_from_slice(&Writer::tagged(PINNED).counted(payload).finish());
+        out.extend_from_slice(&Writer::tagged(PINNED).length_prefixed(payload).finish());
     }
     out.push(PARTITION);
     out.extend_from_slice(&partition.digest.to_le_bytes());
@@ -45,26 +45,30 @@ pub(super) fn read(bytes: &[u8], retention: u32) -> Result<Partition, Malformed>
         match reader.u8()? {
             PARTITION => break,
             PINNED if pinned.len() < PINNED_MAX => {
-                pinned.push_back(Rc::from(reader.counted(PAYLOAD_BYTES_MAX)?))
+                pinned.push_back(Rc::from(reader.length_prefixed(PAYLOAD_BYTES_MAX)?))
             }
             _ => return Err(Malformed),
         }
     }
     let digest = reader.u64()?;
-    let next_offset = within(reader.u64()?, 0, OFFSET_MAX)?;
+    let next_offset = check_range(reader.u64()?, 0, OFFSET_MAX)?;
     let mut partition = Partition {
         pinned,
         digest,
         next_offset,
         ..Partition::new(retention)
     };
-    partition.batches = batches(&mut reader, partition.first_offset(), next_offset)?;
-    partition.consumers = consumers(reader, next_offset)?;
+    partition.batches = read_batches(&mut reader, partition.first_offset(), next_offset)?;
+    partition.consumers = read_consumer_offsets(reader, next_offset)?;
     Ok(partition)
 }
 
 /// Reads the retained messages and regroups them into batches of the maximum size.
-fn batches(reader: &mut Reader<'_>, first: u64, next: u64) -> Result<VecDeque<Batch>, Malformed> {
+fn read_batches(
+    reader: &mut Reader<'_>,
+    first: u64,
+    next: u64,
+) -> Result<VecDeque<Batch>, Malformed> {
     let mut batches = VecDeque::new();
     let mut from = first;
     while from < next {
@@ -79,7 +83,10 @@ fn batches(reader: &mut Reader<'_>, first: u64, next: u64) -> Result<VecDeque<Ba
     Ok(batches)
 }
 
-fn consumers(mut reader: Reader<'_>, next_offset: u64) -> Result<VecMap<u8, u64>, Malformed> {
+fn read_consumer_offsets(
+    mut reader: Reader<'_>,
+    next_offset: u64,
+) -> Result<VecMap<u8, u64>, Malformed> {
     let mut consumers = VecMap::new();
     while !reader.is_empty() {
         let consumer = reader.u8()?;

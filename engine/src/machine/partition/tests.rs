@@ -7,7 +7,7 @@ use crate::machine::codec::{POLL_MAX, send_messages};
 use crate::prng::{Purpose, Rng};
 use crate::vsr::message::Header;
 
-fn entry(op: u64, body: Rc<[u8]>) -> Prepare {
+fn log_entry(op: u64, body: Rc<[u8]>) -> Prepare {
     let header = Header {
         op: Op(op),
         view: View(0),
@@ -19,22 +19,22 @@ fn entry(op: u64, body: Rc<[u8]>) -> Prepare {
         ..Header::root(GROUP_PARTITION_0)
     };
     Prepare {
-        header: Rc::new(header.sealed()),
+        header: Rc::new(header.with_checksum()),
         body,
     }
 }
 
 /// A topic partition and the last op applied to it.
 #[derive(Clone, Default)]
-struct Bench {
+struct Fixture {
     partition: Partition,
     op: u64,
 }
 
-impl Bench {
+impl Fixture {
     fn run(&mut self, body: Rc<[u8]>) -> Rc<[u8]> {
         self.op += 1;
-        self.partition.apply(&entry(self.op, body))
+        self.partition.apply(&log_entry(self.op, body))
     }
 
     fn send(&mut self, texts: &[&[u8]]) {
@@ -52,7 +52,7 @@ impl Bench {
         }
     }
 
-    fn answer(&mut self, command: Command<'_>, expected: Answer<'_>) {
+    fn assert_reply(&mut self, command: Command<'_>, expected: Answer<'_>) {
         let result = self.run(command.encode());
         assert_eq!(Answer::decode(&result), Ok(expected));
     }
@@ -60,7 +60,7 @@ impl Bench {
 
 #[test]
 fn sent_messages_get_consecutive_offsets() {
-    let mut fixture = Bench::default();
+    let mut fixture = Fixture::default();
     let result = fixture.run(send_messages(&[b"a", b"b", b"c"]));
     let sent = Answer::Sent { first: 0, count: 3 };
     assert_eq!(Answer::decode(&result), Ok(sent));
@@ -82,7 +82,7 @@ fn sent_messages_get_consecutive_offsets() {
 
 #[test]
 fn poll_returns_at_most_the_requested_count() {
-    let mut fixture = Bench::default();
+    let mut fixture = Fixture::default();
     for _ in 0..20 {
         fixture.send(&[b"a", b"b", b"c"]);
     }
@@ -93,7 +93,7 @@ fn poll_returns_at_most_the_requested_count() {
 
 #[test]
 fn consumer_offset_must_refer_to_an_existing_message() {
-    let mut fixture = Bench::default();
+    let mut fixture = Fixture::default();
     let store = |offset| Command::StoreOffset {
         consumer: 2,
         offset,
@@ -101,20 +101,20 @@ fn consumer_offset_must_refer_to_an_existing_message() {
     let get = Command::GetOffset { consumer: 2 };
     let delete = Command::DeleteOffset { consumer: 2 };
     let refused = |next| Answer::Refused(Refusal::OutOfRange { next });
-    fixture.answer(store(0), refused(0));
+    fixture.assert_reply(store(0), refused(0));
     fixture.send(&[b"a", b"b"]);
-    fixture.answer(get, Answer::Offset(None));
-    fixture.answer(store(2), refused(2));
-    fixture.answer(store(1), Answer::Stored);
-    fixture.answer(get, Answer::Offset(Some(1)));
-    fixture.answer(delete, Answer::Deleted);
-    fixture.answer(delete, Answer::Refused(Refusal::UnknownConsumer));
-    fixture.answer(get, Answer::Offset(None));
+    fixture.assert_reply(get, Answer::Offset(None));
+    fixture.assert_reply(store(2), refused(2));
+    fixture.assert_reply(store(1), Answer::Stored);
+    fixture.assert_reply(get, Answer::Offset(Some(1)));
+    fixture.assert_reply(delete, Answer::Deleted);
+    fixture.assert_reply(delete, Answer::Refused(Refusal::UnknownConsumer));
+    fixture.assert_reply(get, Answer::Offset(None));
 }
 
 #[test]
 fn malformed_command_is_rejected_without_effect() {
-    let mut fixture = Bench::default();
+    let mut fixture = Fixture::default();
     fixture.send(&[b"a"]);
     for n in 0..5_000 {
         let mut rng = Rng::keyed(5, Purpose::Workload, [1, n]);
@@ -122,21 +122,21 @@ fn malformed_command_is_rejected_without_effect() {
             .map(|_| u8::try_from(rng.below(256)).unwrap())
             .collect();
         // Unreplicated offset commands decode, but are invalid in the log.
-        let decodable = Command::decode(&bytes).is_ok_and(|command| !command.is_for_notes());
+        let decodable = Command::decode(&bytes).is_ok_and(|command| !command.is_unreplicated());
         let result = fixture.run(bytes.into());
         let refused = Ok(Answer::Refused(Refusal::Undecodable));
         assert_eq!(Answer::decode(&result) == refused, !decodable);
     }
     let (consumer, offset) = (1, 0);
     let refused = Answer::Refused(Refusal::Undecodable);
-    fixture.answer(Command::NoteOffset { consumer, offset }, refused);
-    fixture.answer(Command::GetNotedOffset { consumer }, refused);
+    fixture.assert_reply(Command::NoteOffset { consumer, offset }, refused);
+    fixture.assert_reply(Command::GetNotedOffset { consumer }, refused);
     assert_eq!(fixture.partition.message(0), Some(b"a".as_slice()));
 }
 
 #[test]
 fn digests_match_only_for_identical_entries() {
-    let mut ours = Bench::default();
+    let mut ours = Fixture::default();
     ours.send(&[b"a", b"b"]);
     let (mut same, mut other_text, mut other_split) = (ours.clone(), ours.clone(), ours.clone());
     ours.send(&[b"c"]);
@@ -170,7 +170,7 @@ fn session_registration_does_not_change_the_partition() {
         ..Header::root(GROUP_PARTITION_0)
     };
     let register = Prepare {
-        header: Rc::new(header.sealed()),
+        header: Rc::new(header.with_checksum()),
         body: Rc::from([]),
     };
     assert!(partition.apply(&register).is_empty());
@@ -181,18 +181,18 @@ fn session_registration_does_not_change_the_partition() {
 fn bodies_are_shared_with_the_log_not_copied() {
     let body = send_messages(&[b"shared"]);
     let mut partition = Partition::default();
-    partition.apply(&entry(1, Rc::clone(&body)));
+    partition.apply(&log_entry(1, Rc::clone(&body)));
     assert_eq!(Rc::strong_count(&body), 2);
 }
 
 #[test]
 fn retention_drops_old_messages_without_renumbering() {
-    let mut fixture = Bench {
+    let mut fixture = Fixture {
         partition: Partition::new(3),
         op: 0,
     };
     fixture.send(&[b"a", b"b"]);
-    fixture.answer(
+    fixture.assert_reply(
         Command::StoreOffset {
             consumer: 1,
             offset: 0,
@@ -218,12 +218,12 @@ fn retention_drops_old_messages_without_renumbering() {
             (6, b"g".as_slice())
         ]
     );
-    fixture.answer(Command::GetOffset { consumer: 1 }, Answer::Offset(Some(0)));
+    fixture.assert_reply(Command::GetOffset { consumer: 1 }, Answer::Offset(Some(0)));
 }
 
 #[test]
 fn zero_retention_still_advances_offsets() {
-    let mut fixture = Bench {
+    let mut fixture = Fixture {
         partition: Partition::new(0),
         op: 0,
     };
@@ -238,7 +238,7 @@ fn zero_retention_still_advances_offsets() {
 
 #[test]
 fn memory_is_bounded_by_retention() {
-    let mut fixture = Bench::default();
+    let mut fixture = Fixture::default();
     for _ in 0..2_000 {
         fixture.send(&[b"a", b"b", b"c"]);
     }
@@ -283,8 +283,8 @@ mod snapshots {
         })
     }
 
-    fn with_retention(retention: u32) -> Bench {
-        Bench {
+    fn with_retention(retention: u32) -> Fixture {
+        Fixture {
             partition: Partition::new(retention),
             op: 0,
         }

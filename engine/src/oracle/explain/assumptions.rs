@@ -41,7 +41,7 @@ impl BrokenAssumptions {
     }
 
     /// Lists the faults in a sentence without a full stop. Returns `None` if there are none.
-    pub(in crate::oracle) fn sentence(&self) -> Option<String> {
+    pub(in crate::oracle) fn describe(&self) -> Option<String> {
         let named = self
             .named
             .iter()

@@ -3,24 +3,24 @@
 
 use std::rc::Rc;
 
-use super::request_owners::{self, People};
+use super::request_owners::{self, RequestOwners};
 use crate::ids::{ClientId, Op};
-use crate::oracle::property::Property;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Violation;
 use crate::trace::EventKind;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Prepare, Reply};
 
 /// An event that the auditor checks, kept to describe a violation that it may cause.
 #[derive(Debug)]
-pub(in crate::oracle) enum Latest {
+pub(in crate::oracle) enum AuditedEvent {
     /// A client accepted a reply.
     Replied { client: ClientId, reply: Rc<Reply> },
     /// An entry was executed. `effect` is false if its request was skipped.
     Executed { prepare: Rc<Prepare>, effect: bool },
 }
 
-impl Latest {
+impl AuditedEvent {
     pub(in crate::oracle) fn of(event: &EventKind) -> Option<Self> {
         match event {
             EventKind::Replied { client, reply, .. } => Some(Self::Replied {
@@ -28,9 +28,10 @@ impl Latest {
                 reply: Rc::clone(reply),
             }),
             EventKind::Noted {
-                note: Note::Executed {
-                    prepare, effect, ..
-                },
+                note:
+                    ProtocolEvent::Executed {
+                        prepare, effect, ..
+                    },
                 ..
             } => Some(Self::Executed {
                 prepare: Rc::clone(prepare),
@@ -50,23 +51,25 @@ impl Latest {
 
 /// Summarizes an auditor's violation in plain language, stating only what is certain. `executed` is
 /// the highest op that any replica has executed.
-pub(in crate::oracle) fn words(
+pub(in crate::oracle) fn summarize(
     violation: &Violation,
-    latest: Option<&Latest>,
+    latest: Option<&AuditedEvent>,
     executed: Op,
-    owners: &People,
+    owners: &RequestOwners,
 ) -> String {
     let latest = latest.filter(|latest| violation.op == Some(latest.op()));
     match (violation.property, latest) {
-        (Property::Durability, Some(Latest::Replied { reply, .. })) if reply.op > executed => {
-            let acknowledged = owners.promise(reply.op, reply.checksum);
+        (Invariant::Durability, Some(AuditedEvent::Replied { reply, .. }))
+            if reply.op > executed =>
+        {
+            let acknowledged = owners.acknowledged_clause(reply.op, reply.checksum);
             format!("{acknowledged} before any replica had executed it")
         }
-        (Property::Durability, _) => {
+        (Invariant::Durability, _) => {
             "a replica is missing messages that were acknowledged to clients".to_string()
         }
-        (Property::ExactlyOnce, Some(Latest::Executed { prepare, effect })) => {
-            let request = request_owners::entry(prepare);
+        (Invariant::ExactlyOnce, Some(AuditedEvent::Executed { prepare, effect })) => {
+            let request = request_owners::describe_prepare(prepare);
             if *effect {
                 format!(
                     "{request} took effect although it was a duplicate or its session had ended"
@@ -75,32 +78,32 @@ pub(in crate::oracle) fn words(
                 format!("{request} was skipped although it was new and its session was open")
             }
         }
-        (Property::Linearizability, Some(Latest::Replied { client, reply })) => {
+        (Invariant::Linearizability, Some(AuditedEvent::Replied { client, reply })) => {
             let what = match reply.request.0 {
                 0 => "to its session registration".to_string(),
                 number => format!("to request #{number}"),
             };
             format!("C{client} got a reply {what} that contradicts the committed history")
         }
-        (Property::Linearizability, Some(Latest::Executed { prepare, .. })) => format!(
+        (Invariant::Linearizability, Some(AuditedEvent::Executed { prepare, .. })) => format!(
             "a request that C{} never sent was executed",
             prepare.header.client
         ),
-        (Property::Linearizability, None) if violation.op.is_none() => {
+        (Invariant::Linearizability, None) if violation.op.is_none() => {
             "the client history is not linearizable: no order of the requests explains the replies"
                 .to_string()
         }
-        (Property::NoGaps, Some(Latest::Executed { prepare, .. })) => format!(
+        (Invariant::NoGaps, Some(AuditedEvent::Executed { prepare, .. })) => format!(
             "{} was executed, but an earlier op was skipped",
-            request_owners::entry(prepare)
+            request_owners::describe_prepare(prepare)
         ),
-        (Property::EqualState, _) => "a replica's state does not match its log".to_string(),
-        (invariant, _) => plain(invariant),
+        (Invariant::EqualState, _) => "a replica's state does not match its log".to_string(),
+        (invariant, _) => generic_summary(invariant),
     }
 }
 
 /// The fallback summary, which just quotes the invariant's definition.
-fn plain(invariant: Property) -> String {
+fn generic_summary(invariant: Invariant) -> String {
     let meaning = invariant.meaning().trim_end_matches('.');
     format!("this invariant was violated: {meaning}")
 }

@@ -2,8 +2,8 @@
 
 use super::assumptions::BrokenAssumptions;
 use crate::collections::sort_by_key;
-use crate::oracle::property::Property;
-use crate::trace::rule_in_brief;
+use crate::oracle::invariant::Invariant;
+use crate::trace::rule_summary;
 use crate::vsr::mutation::{Mutation, Mutations};
 
 /// At most this many disabled rules are named in full. The rest appear as codes.
@@ -19,7 +19,7 @@ pub(in crate::oracle) struct Causes {
 
 impl Causes {
     /// Records that a disabled rule changed a decision.
-    pub(in crate::oracle) fn followed(&mut self, mutation: Mutation) {
+    pub(in crate::oracle) fn record_triggered(&mut self, mutation: Mutation) {
         self.triggered = self.triggered.with(mutation, true);
     }
 
@@ -28,7 +28,7 @@ impl Causes {
     }
 
     /// Turns a clause about a violation into a sentence, followed by the disabled rules.
-    pub(in crate::oracle) fn sentence(&self, invariant: Property, clause: &str) -> String {
+    pub(in crate::oracle) fn format_summary(&self, invariant: Invariant, clause: &str) -> String {
         // Clauses start in ASCII, and the Unicode case tables are large.
         let mut capitalized = clause.to_owned();
         if let Some(first) = capitalized.get_mut(..1) {
@@ -37,20 +37,20 @@ impl Causes {
         format!(
             "{}.{}",
             self.with_assumptions(capitalized),
-            self.rules(invariant)
+            self.describe_disabled_rules(invariant)
         )
     }
 
     /// Appends the faults that broke the protocol's assumptions, if there were any.
     pub(in crate::oracle) fn with_assumptions(&self, text: String) -> String {
-        match self.assumptions.sentence() {
+        match self.assumptions.describe() {
             Some(faults) => format!("{text}. {faults}"),
             None => text,
         }
     }
 
     /// Lists every disabled rule, the likely causes first.
-    fn rules(&self, invariant: Property) -> String {
+    fn describe_disabled_rules(&self, invariant: Invariant) -> String {
         let mut rules: Vec<Mutation> = self.disabled.iter().collect();
         sort_by_key(&mut rules, |&rule| {
             let protects = rule.oracles().contains(&invariant.id());
@@ -58,7 +58,7 @@ impl Causes {
         });
         let names = rules.iter().enumerate().map(|(index, &rule)| {
             if index < SPELLED_OUT_MAX {
-                format!("“{}”", rule_in_brief(rule))
+                format!("“{}”", rule_summary(rule))
             } else {
                 rule.name().to_owned()
             }
@@ -78,14 +78,14 @@ mod tests {
     #[test]
     fn names_every_disabled_rule_with_triggered_ones_first() {
         let mut causes = Causes::default();
-        assert_eq!(causes.sentence(Property::I4, "lost"), "Lost.");
+        assert_eq!(causes.format_summary(Invariant::I4, "lost"), "Lost.");
         for code in ["M01", "M03", "M17", "M25", "M26"] {
             causes.set_disabled(Mutation::from_name(code).unwrap(), true);
         }
-        causes.set_disabled(Mutation::NackByOne, false);
-        causes.followed(Mutation::AckBeforeSync);
+        causes.set_disabled(Mutation::TruncateOnOneNack, false);
+        causes.record_triggered(Mutation::AckBeforeSync);
         assert_eq!(
-            causes.sentence(Property::I4, "lost"),
+            causes.format_summary(Invariant::I4, "lost"),
             "Lost. Disabled rules: “fsync before ack”, “commit only with a quorum”, \
              “reply only after commit”, M26."
         );

@@ -11,31 +11,31 @@ use crate::vsr::message::{Operation, Prepare};
 /// A bigger jump in op numbers comes from a faulty replica, so no memory is reserved for it.
 const GAP_MAX: u64 = 1 << 17;
 /// How many entries are kept that conflict with the first entry seen at their op.
-const RIVALS_KEPT: usize = 64;
+const CONFLICTS_KEPT: usize = 64;
 
 /// The log entries seen in one group, so that a violation can name an op's client and request.
 #[derive(Debug)]
-pub(in crate::oracle) struct People {
+pub(in crate::oracle) struct RequestOwners {
     base: Op,
     /// The first entry that was seen at each op.
     entries: VecDeque<Option<Rc<Prepare>>>,
     /// Entries that conflict with the first one seen at their op, oldest first.
-    rivals: VecDeque<Rc<Prepare>>,
+    conflicts: VecDeque<Rc<Prepare>>,
 }
 
-impl Default for People {
+impl Default for RequestOwners {
     fn default() -> Self {
         Self {
             base: Op(1),
             entries: VecDeque::new(),
-            rivals: VecDeque::new(),
+            conflicts: VecDeque::new(),
         }
     }
 }
 
-impl People {
+impl RequestOwners {
     /// Records an entry that was sent or executed.
-    pub(in crate::oracle) fn saw(&mut self, prepare: &Rc<Prepare>) {
+    pub(in crate::oracle) fn record(&mut self, prepare: &Rc<Prepare>) {
         let (op, checksum) = (prepare.header.op, prepare.header.checksum);
         let Some(index) = op.0.checked_sub(self.base.0) else {
             return;
@@ -51,25 +51,25 @@ impl People {
         }
         match &mut self.entries[index] {
             Some(known) if known.header.checksum == checksum => {}
-            Some(_) => self.saw_rival(prepare),
+            Some(_) => self.record_conflict(prepare),
             empty => *empty = Some(Rc::clone(prepare)),
         }
     }
 
-    fn saw_rival(&mut self, prepare: &Rc<Prepare>) {
+    fn record_conflict(&mut self, prepare: &Rc<Prepare>) {
         let checksum = prepare.header.checksum;
-        let mut known = self.rivals.iter();
+        let mut known = self.conflicts.iter();
         if known.any(|known| known.header.checksum == checksum) {
             return;
         }
-        if self.rivals.len() == RIVALS_KEPT {
-            self.rivals.pop_front();
+        if self.conflicts.len() == CONFLICTS_KEPT {
+            self.conflicts.pop_front();
         }
-        self.rivals.push_back(Rc::clone(prepare));
+        self.conflicts.push_back(Rc::clone(prepare));
     }
 
     /// Drops the entries below `op`, in step with the canonical log.
-    pub(in crate::oracle) fn fold_below(&mut self, op: Op) {
+    pub(in crate::oracle) fn compact_below(&mut self, op: Op) {
         while self.base < op && self.entries.pop_front().is_some() {
             self.base = self.base.next();
         }
@@ -78,7 +78,7 @@ impl People {
     fn find(&self, op: Op, checksum: Checksum) -> Option<&Prepare> {
         let index = usize::try_from(op.0.checked_sub(self.base.0)?).ok()?;
         let first = self.entries.get(index).and_then(Option::as_ref);
-        let mut all = first.into_iter().chain(&self.rivals);
+        let mut all = first.into_iter().chain(&self.conflicts);
         all.find(|known| known.header.checksum == checksum)
             .map(Rc::as_ref)
     }
@@ -87,40 +87,40 @@ impl People {
     pub(in crate::oracle) fn only_entry(&self, op: Op) -> Option<Checksum> {
         let index = usize::try_from(op.0.checked_sub(self.base.0)?).ok()?;
         let entry = self.entries.get(index)?.as_ref()?;
-        let mut conflicts = self.rivals.iter();
+        let mut conflicts = self.conflicts.iter();
         let is_alone = !conflicts.any(|other| other.header.op == op);
         is_alone.then_some(entry.header.checksum)
     }
 
     /// Describes an entry like the event log does: `op 3 (C0's write, request #2)`.
-    pub(in crate::oracle) fn entry(&self, op: Op, checksum: Checksum) -> String {
+    pub(in crate::oracle) fn describe_entry(&self, op: Op, checksum: Checksum) -> String {
         match self.find(op, checksum) {
-            Some(prepare) => entry(prepare),
+            Some(prepare) => describe_prepare(prepare),
             None => format!("op {op}"),
         }
     }
 
     /// Describes the entry at `op` when its checksum is unknown.
-    pub(in crate::oracle) fn entry_at(&self, op: Op) -> String {
+    pub(in crate::oracle) fn describe_op(&self, op: Op) -> String {
         match self.only_entry(op) {
-            Some(checksum) => self.entry(op, checksum),
+            Some(checksum) => self.describe_entry(op, checksum),
             None => format!("op {op}"),
         }
     }
 
     /// Returns the clause "op N (...) was acknowledged".
-    pub(in crate::oracle) fn promise(&self, op: Op, checksum: Checksum) -> String {
-        format!("{} was acknowledged", self.entry(op, checksum))
+    pub(in crate::oracle) fn acknowledged_clause(&self, op: Op, checksum: Checksum) -> String {
+        format!("{} was acknowledged", self.describe_entry(op, checksum))
     }
 
     /// Returns the phrase "the acknowledged op N (...)".
-    pub(in crate::oracle) fn promised(&self, op: Op, checksum: Checksum) -> String {
-        format!("the acknowledged {}", self.entry(op, checksum))
+    pub(in crate::oracle) fn acknowledged_phrase(&self, op: Op, checksum: Checksum) -> String {
+        format!("the acknowledged {}", self.describe_entry(op, checksum))
     }
 }
 
 /// Describes an entry by op, client and request number, to distinguish conflicting entries.
-pub(in crate::oracle) fn entry(prepare: &Prepare) -> String {
+pub(in crate::oracle) fn describe_prepare(prepare: &Prepare) -> String {
     let header = &prepare.header;
     let (op, client, request) = (header.op, header.client, header.request);
     let what = match header.operation {

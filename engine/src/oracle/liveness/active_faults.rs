@@ -8,7 +8,7 @@ use crate::vsr::ReplicaSet;
 
 /// The run's timeouts and network conditions, from which liveness deadlines are derived.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Pace {
+pub struct Timing {
     /// The interval between a primary's heartbeats.
     pub heartbeat_ticks: u32,
     /// How long a backup waits without a heartbeat before it votes for a view change.
@@ -35,11 +35,11 @@ pub struct Pace {
     pub lossy: bool,
 }
 
-impl Pace {
+impl Timing {
     /// Whether network latency is far below the timeouts that trigger a view change. Delays are
     /// random, but rarely exceed ten times the mean.
     #[must_use]
-    pub fn is_prompt(&self) -> bool {
+    pub fn has_low_latency(&self) -> bool {
         let silence = self
             .heartbeat_wait_ticks
             .saturating_sub(self.heartbeat_ticks);
@@ -60,9 +60,9 @@ impl Pace {
 }
 
 /// The faults now affecting replicas and links. Methods are called at most a few times per tick.
-pub trait Weather {
+pub trait ActiveFaults {
     /// Returns the current timeouts and network conditions.
-    fn pace(&self) -> Pace;
+    fn pace(&self) -> Timing;
 
     /// Whether a replica is running, not paused, and its disk is not slow, full or ignoring fsync.
     fn is_hale(&self, replica: ReplicaId) -> bool;
@@ -77,15 +77,15 @@ pub trait Weather {
 
 /// Which replicas are healthy and connected in one tick. The same for all consensus groups.
 #[derive(Debug)]
-pub(in crate::oracle) struct Sky {
-    pub(in crate::oracle) pace: Pace,
-    pub(in crate::oracle) hale: ReplicaSet,
+pub(in crate::oracle) struct Connectivity {
+    pub(in crate::oracle) timing: Timing,
+    pub(in crate::oracle) healthy: ReplicaSet,
     /// For each replica, the replicas connected to it in both directions, including itself.
-    meets: [ReplicaSet; REPLICAS_MAX as usize],
+    connected: [ReplicaSet; REPLICAS_MAX as usize],
 }
 
-impl Sky {
-    fn over(faults: &dyn Weather, replica_count: u8) -> Self {
+impl Connectivity {
+    fn compute(faults: &dyn ActiveFaults, replica_count: u8) -> Self {
         let mut connected = [ReplicaSet::NONE; REPLICAS_MAX as usize];
         for one in (0..replica_count).map(ReplicaId) {
             let peers = &mut connected[usize::from(one.0)];
@@ -102,62 +102,62 @@ impl Sky {
         }
         let replicas = (0..replica_count).map(ReplicaId);
         Self {
-            pace: faults.pace(),
-            hale: replicas.filter(|&it| faults.is_hale(it)).collect(),
-            meets: connected,
+            timing: faults.pace(),
+            healthy: replicas.filter(|&it| faults.is_hale(it)).collect(),
+            connected,
         }
     }
 
     /// Returns the replicas connected to `replica` in both directions, including itself.
-    pub(in crate::oracle) fn met_by(&self, replica: ReplicaId) -> ReplicaSet {
-        self.meets[usize::from(replica.0)]
+    pub(in crate::oracle) fn connected_to(&self, replica: ReplicaId) -> ReplicaSet {
+        self.connected[usize::from(replica.0)]
     }
 }
 
 /// Computes a tick's `Connectivity` on first use, and shares it among all groups.
-pub(in crate::oracle) struct Lookout<'a> {
-    weather: &'a dyn Weather,
+pub(in crate::oracle) struct LazyConnectivity<'a> {
+    faults: &'a dyn ActiveFaults,
     replica_count: u8,
-    sky: OnceCell<Sky>,
+    cached: OnceCell<Connectivity>,
 }
 
-impl<'a> Lookout<'a> {
-    pub(in crate::oracle) fn new(faults: &'a dyn Weather, replica_count: u8) -> Self {
+impl<'a> LazyConnectivity<'a> {
+    pub(in crate::oracle) fn new(faults: &'a dyn ActiveFaults, replica_count: u8) -> Self {
         Self {
-            weather: faults,
+            faults,
             replica_count,
-            sky: OnceCell::new(),
+            cached: OnceCell::new(),
         }
     }
 
-    pub(in crate::oracle) fn sky(&self) -> &Sky {
-        let compute = || Sky::over(self.weather, self.replica_count);
-        self.sky.get_or_init(compute)
+    pub(in crate::oracle) fn get(&self) -> &Connectivity {
+        let compute = || Connectivity::compute(self.faults, self.replica_count);
+        self.cached.get_or_init(compute)
     }
 }
 
 /// Ticks between periodic liveness checks. Each one inspects many links, and a shorter fault hardly
 /// affects deadlines of thousands of ticks.
-pub(in crate::oracle) const LOOK_EVERY: u64 = 16;
+pub(in crate::oracle) const CHECK_INTERVAL: u64 = 16;
 
 /// Ticks between liveness checks of an idle cluster. Must be a multiple of `CHECK_INTERVAL`.
-pub(in crate::oracle) const LOOK_EVERY_CALM: u64 = 16 * LOOK_EVERY;
+pub(in crate::oracle) const IDLE_CHECK_INTERVAL: u64 = 16 * CHECK_INTERVAL;
 
 /// Active faults that tests set by hand. The default has none.
 #[cfg(test)]
 #[derive(Debug)]
-pub(in crate::oracle) struct Fair {
-    pub(in crate::oracle) pace: Pace,
-    pub(in crate::oracle) sick: Vec<ReplicaId>,
+pub(in crate::oracle) struct FakeFaults {
+    pub(in crate::oracle) timing: Timing,
+    pub(in crate::oracle) unhealthy: Vec<ReplicaId>,
     pub(in crate::oracle) blocked: Vec<(Process, Process)>,
     pub(in crate::oracle) stall: Option<String>,
 }
 
 #[cfg(test)]
-impl Default for Fair {
+impl Default for FakeFaults {
     fn default() -> Self {
         Self {
-            pace: Pace {
+            timing: Timing {
                 heartbeat_ticks: 50,
                 heartbeat_wait_ticks: 500,
                 vote_expiry_ticks: 500,
@@ -171,7 +171,7 @@ impl Default for Fair {
                 delay_mean_ticks: 3,
                 lossy: false,
             },
-            sick: Vec::new(),
+            unhealthy: Vec::new(),
             blocked: Vec::new(),
             stall: None,
         }
@@ -179,13 +179,13 @@ impl Default for Fair {
 }
 
 #[cfg(test)]
-impl Weather for Fair {
-    fn pace(&self) -> Pace {
-        self.pace
+impl ActiveFaults for FakeFaults {
+    fn pace(&self) -> Timing {
+        self.timing
     }
 
     fn is_hale(&self, replica: ReplicaId) -> bool {
-        !self.sick.contains(&replica)
+        !self.unhealthy.contains(&replica)
     }
 
     fn is_free(&self, from: Process, to: Process) -> bool {

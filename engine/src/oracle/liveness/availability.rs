@@ -22,11 +22,11 @@
 
 use std::collections::VecDeque;
 
-use super::active_faults::{LOOK_EVERY, Lookout, Pace, Sky, Weather};
+use super::active_faults::{ActiveFaults, CHECK_INTERVAL, Connectivity, LazyConnectivity, Timing};
 use crate::ids::{CLIENTS_MAX, ClientId, Process, REPLICAS_MAX, ReplicaId, Tick, View};
-use crate::oracle::property::Property;
-use crate::oracle::view::{ClusterView, MemberView, Roster};
-use crate::oracle::violation::{Report, seconds};
+use crate::oracle::invariant::Invariant;
+use crate::oracle::view::{ClusterConfig, ClusterView, MemberView};
+use crate::oracle::violation::{Report, format_seconds};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 
@@ -39,16 +39,16 @@ const PROOF_INTERVAL: u64 = 4;
 
 /// How long one client has been waiting for a reply.
 #[derive(Clone, Copy, Debug, Default)]
-struct Waiting {
+struct ClientWait {
     /// When the pending request was first sent.
-    asked: Option<Tick>,
+    requested_at: Option<Tick>,
     /// Since when the client has been connected to every running replica.
-    free: Option<Tick>,
+    connected_since: Option<Tick>,
 }
 
 /// Many view changes in a short time.
 #[derive(Clone, Copy, Debug)]
-struct Crowd {
+struct ViewBurst {
     views: usize,
     ticks: u64,
     newest: View,
@@ -62,7 +62,7 @@ pub(in crate::oracle) struct Availability {
     replication: u8,
     /// While commits depend on state transfer, the most chunks that each replica has had.
     chunks: Option<[u32; REPLICAS_MAX as usize]>,
-    clients: [Waiting; CLIENTS_MAX as usize],
+    clients: [ClientWait; CLIENTS_MAX as usize],
     last_reply: Tick,
     /// When a proof of an expected stall was last attempted, and whether it succeeded.
     last_proof: (Tick, bool),
@@ -71,56 +71,61 @@ pub(in crate::oracle) struct Availability {
     /// The healthy, mutually connected replicas, or none if they are too few for a quorum.
     core: ReplicaSet,
     core_since: Tick,
-    pace: Option<Pace>,
+    timing: Option<Timing>,
     newest: View,
     /// When each recent view was first entered, oldest first.
     entered: VecDeque<Tick>,
     /// A burst of view changes, reported at the next periodic check unless the stall is expected.
-    crowd: Option<Crowd>,
-    told_slow: bool,
-    told_views: bool,
+    burst: Option<ViewBurst>,
+    reported_timeout: bool,
+    reported_burst: bool,
 }
 
 impl Availability {
-    pub(in crate::oracle) fn new(config: &Roster) -> Self {
+    pub(in crate::oracle) fn new(config: &ClusterConfig) -> Self {
         Self {
             replica_count: config.replica_count,
             view_change: config.quorums.view_change,
             replication: config.quorums.replication,
             chunks: None,
-            clients: [Waiting::default(); CLIENTS_MAX as usize],
+            clients: [ClientWait::default(); CLIENTS_MAX as usize],
             last_reply: Tick(0),
             last_proof: (Tick(0), false),
             stall_end: Tick(0),
             core: ReplicaSet::NONE,
             core_since: Tick(0),
-            pace: None,
+            timing: None,
             newest: View(0),
             entered: VecDeque::new(),
-            crowd: None,
-            told_slow: false,
-            told_views: false,
+            burst: None,
+            reported_timeout: false,
+            reported_burst: false,
         }
     }
 
     /// Called when a client sends or retries a request.
-    pub(in crate::oracle) fn requested(&mut self, client: ClientId, tick: Tick) {
+    pub(in crate::oracle) fn on_request(&mut self, client: ClientId, tick: Tick) {
         if let Some(waiting) = self.clients.get_mut(usize::from(client.0)) {
-            waiting.asked.get_or_insert(tick);
+            waiting.requested_at.get_or_insert(tick);
         }
     }
 
-    pub(in crate::oracle) fn replied(&mut self, client: ClientId, tick: Tick) {
+    pub(in crate::oracle) fn on_reply(&mut self, client: ClientId, tick: Tick) {
         if let Some(waiting) = self.clients.get_mut(usize::from(client.0)) {
-            waiting.asked = None;
+            waiting.requested_at = None;
         }
         self.last_reply = tick;
-        self.told_slow = false;
+        self.reported_timeout = false;
     }
 
     /// Called when a replica receives a snapshot chunk, and now has `have` of them. Extends the
     /// deadline if commits depend on this state transfer.
-    pub(in crate::oracle) fn transferred(&mut self, replica: ReplicaId, have: u32, tick: Tick) {
+    pub(in crate::oracle) fn on_snapshot_chunk(
+        &mut self,
+        replica: ReplicaId,
+        have: u32,
+        tick: Tick,
+    ) {
         let Some(chunks) = self.chunks.as_mut().filter(|_| self.core.contains(replica)) else {
             return;
         };
@@ -133,7 +138,7 @@ impl Availability {
     }
 
     /// Records that a replica entered `view`, and detects bursts of view changes.
-    pub(in crate::oracle) fn entered(&mut self, view: View, tick: Tick) {
+    pub(in crate::oracle) fn on_view_entered(&mut self, view: View, tick: Tick) {
         if view <= self.newest {
             return;
         }
@@ -146,15 +151,15 @@ impl Availability {
         let Some(first) = self.entered.pop_front() else {
             return;
         };
-        let counts = |timing: &Pace| !timing.lossy && timing.lets_views_start();
-        let Some(timing) = self.pace.filter(counts) else {
+        let counts = |timing: &Timing| !timing.lossy && timing.lets_views_start();
+        let Some(timing) = self.timing.filter(counts) else {
             return;
         };
         let window = VIEW_WINDOW * u64::from(timing.view_change_wait_ticks);
         let was_healthy = !self.core.is_empty() && self.core_since <= first;
         let ticks = tick.0 - first.0;
-        if was_healthy && ticks < window && !self.told_views {
-            self.crowd = Some(Crowd {
+        if was_healthy && ticks < window && !self.reported_burst {
+            self.burst = Some(ViewBurst {
                 views: views_max + 1,
                 ticks,
                 newest: view,
@@ -163,15 +168,15 @@ impl Availability {
     }
 
     /// Reports a burst of view changes, unless the healthy replicas provably cannot choose a log.
-    fn judge_crowd(&mut self, view: &ClusterView, report: &mut Report) {
-        let Some(burst) = self.crowd.take().filter(|_| !self.core.is_empty()) else {
+    fn check_view_burst(&mut self, view: &ClusterView, report: &mut Report) {
+        let Some(burst) = self.burst.take().filter(|_| !self.core.is_empty()) else {
             return;
         };
-        if self.is_excused(view, report) {
+        if self.is_expected_stall(view, report) {
             return;
         }
-        self.told_views = true;
-        let Crowd {
+        self.reported_burst = true;
+        let ViewBurst {
             views,
             ticks,
             newest,
@@ -181,85 +186,95 @@ impl Availability {
             self.core
         );
         let core = self.core;
-        report.violated(Property::Availability, None, self.core, text, |_| {
-            let time = seconds(ticks);
+        report.violated(Invariant::Availability, None, self.core, text, |_| {
+            let time = format_seconds(ticks);
             format!(
                 "the primary changed {views} times in {time}, despite a healthy quorum ({core})"
             )
         });
     }
 
-    fn is_excused(&self, view: &ClusterView, report: &Report) -> bool {
+    fn is_expected_stall(&self, view: &ClusterView, report: &Report) -> bool {
         let core: Vec<ReplicaId> = self.core.iter().collect();
         view.weather.proven_stall(report.group, &core).is_some()
     }
 
     /// Whether a client is waiting for a reply, or a burst of view changes is still to be checked.
     pub(in crate::oracle) fn is_waiting(&self) -> bool {
-        self.crowd.is_some() || self.clients.iter().any(|client| client.asked.is_some())
+        self.burst.is_some()
+            || self
+                .clients
+                .iter()
+                .any(|client| client.requested_at.is_some())
     }
 
     /// Every `CHECK_INTERVAL` ticks, updates the healthy quorum and checks the reply deadline.
-    pub(in crate::oracle) fn look(
+    pub(in crate::oracle) fn check_periodically(
         &mut self,
         members: &[MemberView],
-        (view, lazy): (&ClusterView, &Lookout),
+        (view, lazy): (&ClusterView, &LazyConnectivity),
         report: &mut Report,
     ) {
-        if !view.tick.0.is_multiple_of(LOOK_EVERY) {
+        if !view.tick.0.is_multiple_of(CHECK_INTERVAL) {
             return;
         }
-        let connectivity = lazy.sky();
-        let timing = connectivity.pace;
-        let same_timing = self.pace.replace(timing) == Some(timing);
-        let core = if timing.is_prompt() {
-            self.find_core(members, connectivity)
+        let connectivity = lazy.get();
+        let timing = connectivity.timing;
+        let same_timing = self.timing.replace(timing) == Some(timing);
+        let core = if timing.has_low_latency() {
+            self.find_healthy_quorum(members, connectivity)
         } else {
             ReplicaSet::NONE
         };
         if core != self.core || core.is_empty() || !same_timing {
             self.core = core;
             self.core_since = view.tick;
-            self.told_views = false;
-            self.crowd = None;
+            self.reported_burst = false;
+            self.burst = None;
         }
         let can_ack = |member: &&MemberView| core.contains(member.replica) && !member.needs_state;
         let awaits_transfer = !core.is_empty()
             && members.iter().filter(can_ack).count() < usize::from(self.replication);
         self.chunks = awaits_transfer.then(|| self.chunks.unwrap_or_default());
-        self.judge_crowd(view, report);
+        self.check_view_burst(view, report);
         let Some((client, since)) = self.longest_wait(members, view) else {
             return;
         };
         if self.core.is_empty() {
             return;
         }
-        report.compared(Property::Availability);
+        report.count_check(Invariant::Availability);
         let since = since.max(self.core_since).max(self.last_reply);
-        let allowed = patience(&timing, self.replica_count, self.core, members);
+        let allowed = reply_deadline_ticks(&timing, self.replica_count, self.core, members);
         let (tried, was_stalled) = self.last_proof;
         if view.tick.0 - since.max(tried).0
             > PROOF_INTERVAL * u64::from(timing.view_change_wait_ticks)
         {
-            let is_stalled = self.is_excused(view, report);
+            let is_stalled = self.is_expected_stall(view, report);
             self.last_proof = (view.tick, is_stalled);
             if is_stalled || was_stalled && tried >= since {
                 self.stall_end = view.tick;
             }
         }
         let since = since.max(self.stall_end);
-        if view.tick.0 - since.0 > allowed && !self.told_slow {
-            self.told_slow = true;
-            self.verdict(client, since, view, report);
+        if view.tick.0 - since.0 > allowed && !self.reported_timeout {
+            self.reported_timeout = true;
+            self.report_timeout(client, since, view, report);
         }
     }
 
-    fn verdict(&self, client: ClientId, since: Tick, view: &ClusterView, report: &mut Report) {
-        if self.is_excused(view, report) {
+    fn report_timeout(
+        &self,
+        client: ClientId,
+        since: Tick,
+        view: &ClusterView,
+        report: &mut Report,
+    ) {
+        if self.is_expected_stall(view, report) {
             return;
         }
         report.violated(
-            Property::Availability,
+            Invariant::Availability,
             None,
             self.core,
             format!(
@@ -268,7 +283,7 @@ impl Availability {
                 self.core
             ),
             |_| {
-                let (waited, core) = (seconds(view.tick.0 - since.0), self.core);
+                let (waited, core) = (format_seconds(view.tick.0 - since.0), self.core);
                 format!(
                     "C{client} is waiting and no client got a reply for {waited}, despite a healthy \
                      quorum ({core})"
@@ -286,15 +301,15 @@ impl Availability {
         let mut longest: Option<(ClientId, Tick)> = None;
         for (index, waiting) in (0_u8..).zip(&mut self.clients) {
             let client = ClientId(index);
-            let Some(requested_at) = waiting.asked else {
-                waiting.free = None;
+            let Some(requested_at) = waiting.requested_at else {
+                waiting.connected_since = None;
                 continue;
             };
-            if !reaches_all(client, members, view.weather) {
-                waiting.free = None;
+            if !reaches_all_replicas(client, members, view.weather) {
+                waiting.connected_since = None;
                 continue;
             }
-            let connected_since = *waiting.free.get_or_insert(view.tick);
+            let connected_since = *waiting.connected_since.get_or_insert(view.tick);
             let since = requested_at.max(connected_since);
             if longest.is_none_or(|(_, other)| since < other) {
                 longest = Some((client, since));
@@ -305,10 +320,14 @@ impl Availability {
 
     /// Returns a quorum of healthy, mutually connected replicas: the previous one if it still
     /// qualifies, otherwise the largest, preferring lower ids.
-    fn find_core(&self, members: &[MemberView], connectivity: &Sky) -> ReplicaSet {
-        let voters = members.iter().filter(|member| votes(member));
+    fn find_healthy_quorum(
+        &self,
+        members: &[MemberView],
+        connectivity: &Connectivity,
+    ) -> ReplicaSet {
+        let voters = members.iter().filter(|member| can_vote(member));
         let voters: ReplicaSet = voters.map(|member| member.replica).collect();
-        let healthy = voters.intersection(connectivity.hale);
+        let healthy = voters.intersection(connectivity.healthy);
         if healthy.len() < self.view_change {
             return ReplicaSet::NONE;
         }
@@ -325,7 +344,7 @@ impl Availability {
                 && core.without(healthy).is_empty()
                 && core
                     .iter()
-                    .all(|one| core.without(connectivity.met_by(one)).is_empty())
+                    .all(|one| core.without(connectivity.connected_to(one)).is_empty())
         };
         if !self.core.is_empty() && holds(self.core) {
             return self.core;
@@ -338,7 +357,11 @@ impl Availability {
     }
 }
 
-fn reaches_all(client: ClientId, members: &[MemberView], faults: &dyn Weather) -> bool {
+fn reaches_all_replicas(
+    client: ClientId,
+    members: &[MemberView],
+    faults: &dyn ActiveFaults,
+) -> bool {
     let client = Process::Client(client);
     members.iter().filter(|member| member.up).all(|member| {
         let replica = Process::Replica(member.replica);
@@ -347,7 +370,7 @@ fn reaches_all(client: ClientId, members: &[MemberView], faults: &dyn Weather) -
 }
 
 /// Whether a replica can vote in a view change, now or after its recovery probes time out.
-fn votes(member: &MemberView) -> bool {
+fn can_vote(member: &MemberView) -> bool {
     match member.status {
         Status::Normal | Status::ViewChange | Status::Recovering | Status::RecoveringHead => {
             member.up && !member.paused
@@ -369,7 +392,12 @@ fn subsets(all: ReplicaSet) -> impl Iterator<Item = ReplicaSet> {
 }
 
 /// Returns the number of ticks within which some client must get a reply.
-fn patience(timing: &Pace, replica_count: u8, core: ReplicaSet, members: &[MemberView]) -> u64 {
+fn reply_deadline_ticks(
+    timing: &Timing,
+    replica_count: u8,
+    core: ReplicaSet,
+    members: &[MemberView],
+) -> u64 {
     let waits = members
         .iter()
         .filter(|member| core.contains(member.replica));

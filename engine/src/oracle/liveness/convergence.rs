@@ -5,7 +5,7 @@
 //! Exception: a core that lacks voters or a required prepare is expected to stall, which I17 proves.
 
 use crate::ids::{GroupId, ReplicaId};
-use crate::oracle::view::{ClusterView, MemberView, Roster};
+use crate::oracle::view::{ClusterConfig, ClusterView, MemberView};
 use crate::vsr::io::Status;
 
 /// The reason why the healed replicas have not converged yet.
@@ -19,11 +19,11 @@ pub struct Unconverged {
 ///
 /// # Errors
 /// Describes the first replica that has not converged.
-pub fn converged(
+pub fn check_converged(
     view: &ClusterView,
     group: GroupId,
     core: &[ReplicaId],
-    config: &Roster,
+    config: &ClusterConfig,
 ) -> Result<(), Unconverged> {
     let members: Vec<&MemberView> = core
         .iter()
@@ -31,9 +31,9 @@ pub fn converged(
         .collect();
     let problem = members
         .iter()
-        .find_map(|member| alone(member))
-        .or_else(|| together(&members))
-        .or_else(|| unled(view, group, &members, config));
+        .find_map(|member| find_unready(member))
+        .or_else(|| find_disagreement(&members))
+        .or_else(|| find_missing_primary(view, group, &members, config));
     match problem {
         Some(text) => Err(Unconverged { text }),
         None => Ok(()),
@@ -41,7 +41,7 @@ pub fn converged(
 }
 
 /// Summarizes a failure to converge, naming a replica that is in an older view or not normal.
-pub(in crate::oracle) fn apart(members: &[&MemberView]) -> String {
+pub(in crate::oracle) fn describe_divergence(members: &[&MemberView]) -> String {
     let newest = members.iter().map(|member| member.view).max();
     let behind = members.iter().find(|member| Some(member.view) < newest);
     let idle = members
@@ -63,7 +63,7 @@ pub(in crate::oracle) fn apart(members: &[&MemberView]) -> String {
 }
 
 /// Describes why a replica, considered alone, has not converged.
-fn alone(member: &MemberView) -> Option<String> {
+fn find_unready(member: &MemberView) -> Option<String> {
     let replica = member.replica;
     if !member.up {
         return Some(format!("R{replica} is down"));
@@ -101,7 +101,7 @@ fn alone(member: &MemberView) -> Option<String> {
 }
 
 /// Describes the first difference between two replicas in view, head or state.
-fn together(members: &[&MemberView]) -> Option<String> {
+fn find_disagreement(members: &[&MemberView]) -> Option<String> {
     let first = members.first()?;
     for member in members {
         let (one, other) = (first.replica, member.replica);
@@ -129,11 +129,11 @@ fn together(members: &[&MemberView]) -> Option<String> {
 
 /// Returns a description if the replicas' common view has no active primary. The primary need not
 /// be in `members`, as long as it is running and in normal status in that view.
-fn unled(
+fn find_missing_primary(
     view: &ClusterView,
     group: GroupId,
     members: &[&MemberView],
-    config: &Roster,
+    config: &ClusterConfig,
 ) -> Option<String> {
     let first = members.first()?;
     let primary = first.view.primary(config.replica_count);
@@ -152,24 +152,24 @@ fn unled(
 mod tests {
     use super::*;
     use crate::ids::{Op, View};
-    use crate::oracle::testing::{GROUP, World};
+    use crate::oracle::testing::{FakeCluster, GROUP};
 
-    fn judge(world: &World, core: &[u8]) -> Result<(), String> {
+    fn check(world: &FakeCluster, core: &[u8]) -> Result<(), String> {
         let core: Vec<ReplicaId> = core.iter().copied().map(ReplicaId).collect();
-        converged(&world.view(), GROUP, &core, &world.roster).map_err(|fault| fault.text)
+        check_converged(&world.view(), GROUP, &core, &world.config).map_err(|fault| fault.text)
     }
 
     #[test]
     fn quorum_can_converge_while_another_replica_is_down() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(3);
         world.members[2].up = false;
-        assert_eq!(judge(&world, &[0, 1]), Ok(()));
+        assert_eq!(check(&world, &[0, 1]), Ok(()));
     }
 
     #[test]
     fn each_reason_for_not_converging_is_described() {
-        type Change = fn(&mut World);
+        type Change = fn(&mut FakeCluster);
         let cases: [(Change, &str); 8] = [
             (|w| w.members[1].up = false, "R1 is down"),
             (|w| w.members[1].paused = true, "R1 is paused"),
@@ -202,10 +202,10 @@ mod tests {
             ),
         ];
         for (change, text) in cases {
-            let mut world = World::new(3);
+            let mut world = FakeCluster::new(3);
             world.execute_everywhere(3);
             change(&mut world);
-            assert_eq!(judge(&world, &[0, 1]), Err(text.to_string()));
+            assert_eq!(check(&world, &[0, 1]), Err(text.to_string()));
         }
     }
 }

@@ -4,6 +4,6 @@ pub(super) mod active_faults;
 pub(super) mod availability;
 pub(super) mod convergence;
 pub(super) mod no_lost_wakeup;
-pub(super) mod no_needless_view;
 pub(super) mod repair_progress;
+pub(super) mod stable_primary;
 pub(super) mod stall;

@@ -13,7 +13,7 @@
 //! - An op with no free WAL slot waits for the next checkpoint.
 
 use crate::ids::View;
-use crate::oracle::property::Property;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::view::MemberView;
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
@@ -36,20 +36,22 @@ impl NoLostWakeup {
     }
 
     /// Checks a replica for a lost wakeup after its state changed.
-    pub(in crate::oracle) fn moved(&mut self, member: &MemberView, report: &mut Report) {
+    pub(in crate::oracle) fn on_state_changed(&mut self, member: &MemberView, report: &mut Report) {
         let one = ReplicaSet::one(member.replica);
-        report.compared(Property::NoLostWakeup);
-        let Some(text) = self.fault(member) else {
+        report.count_check(Invariant::NoLostWakeup);
+        let Some(text) = self.find_lost_wakeup(member) else {
             self.stuck = self.stuck.without(one);
             return;
         };
         if !self.stuck.contains(member.replica) {
             self.stuck = self.stuck.with(member.replica);
-            report.violated(Property::NoLostWakeup, None, one, text, |_| said(member));
+            report.violated(Invariant::NoLostWakeup, None, one, text, |_| {
+                summarize(member)
+            });
         }
     }
 
-    fn fault(&self, member: &MemberView) -> Option<String> {
+    fn find_lost_wakeup(&self, member: &MemberView) -> Option<String> {
         if !member.up || member.paused {
             return None;
         }
@@ -73,22 +75,22 @@ impl NoLostWakeup {
                 member.replica, member.commit_min
             ));
         }
-        let (timer, wait) = self.wait(member)?;
+        let (timer, wait) = self.required_timer(member)?;
         (!member.timers.contains(timer)).then(|| {
             format!(
                 "R{} {wait}, but its {} timer is not running",
                 member.replica,
-                name(timer)
+                timer_name(timer)
             )
         })
     }
 
     /// Returns the timer that the replica's current state requires, and a description of the state.
-    fn wait(&self, member: &MemberView) -> Option<(Timer, &'static str)> {
+    fn required_timer(&self, member: &MemberView) -> Option<(Timer, &'static str)> {
         if self.replica_count == 1 {
             return None;
         }
-        let primary = leads(member.view, self.replica_count, member);
+        let primary = is_primary(member.view, self.replica_count, member);
         let missing = |timer: Timer| !member.timers.contains(timer);
         let has_voted = !missing(Timer::StartViewChangeResend);
         match member.status {
@@ -124,7 +126,7 @@ impl NoLostWakeup {
 }
 
 /// Summarizes a lost wakeup in plain language.
-fn said(member: &MemberView) -> String {
+fn summarize(member: &MemberView) -> String {
     let replica = member.replica;
     match member.inbox + member.between {
         0 => {}
@@ -144,11 +146,11 @@ fn said(member: &MemberView) -> String {
     format!("R{replica} is waiting{what} with no timeout running")
 }
 
-fn leads(view: View, replica_count: u8, member: &MemberView) -> bool {
+fn is_primary(view: View, replica_count: u8, member: &MemberView) -> bool {
     view.primary(replica_count) == member.replica
 }
 
-fn name(timer: Timer) -> &'static str {
+fn timer_name(timer: Timer) -> &'static str {
     match timer {
         Timer::Heartbeat => "heartbeat",
         Timer::HeartbeatWait => "heartbeat-wait",
@@ -167,7 +169,7 @@ fn name(timer: Timer) -> &'static str {
 mod tests {
     use super::*;
     use crate::ids::Op;
-    use crate::oracle::testing::World;
+    use crate::oracle::testing::FakeCluster;
     use crate::oracle::view::Timers;
 
     type Change = fn(&mut MemberView);
@@ -186,18 +188,18 @@ mod tests {
             (0, |m| m.pipeline = 1, "prepare-resend"),
         ];
         for (replica, change, text) in cases {
-            let mut world = World::new(3);
+            let mut world = FakeCluster::new(3);
             world.tick();
-            assert_eq!(world.found(Property::NoLostWakeup), 0);
+            assert_eq!(world.violation_count(Invariant::NoLostWakeup), 0);
             change(&mut world.members[usize::from(replica)]);
             world.tick();
             world.members[usize::from(replica)].sessions += 1;
             world.tick();
-            assert_eq!(world.found(Property::NoLostWakeup), 1, "{text}");
+            assert_eq!(world.violation_count(Invariant::NoLostWakeup), 1, "{text}");
             assert!(
-                world.kept()[0].text.contains(text),
+                world.violations()[0].text.contains(text),
                 "{}",
-                world.kept()[0].text
+                world.violations()[0].text
             );
         }
     }
@@ -237,17 +239,17 @@ mod tests {
             }),
         ];
         for (replica, change) in cases {
-            let mut world = World::new(3);
+            let mut world = FakeCluster::new(3);
             change(&mut world.members[usize::from(replica)]);
             world.tick();
-            assert_eq!(world.found(Property::NoLostWakeup), 0);
-            assert!(world.compared(Property::NoLostWakeup) > 0);
+            assert_eq!(world.violation_count(Invariant::NoLostWakeup), 0);
+            assert!(world.check_count(Invariant::NoLostWakeup) > 0);
         }
     }
 
     #[test]
     fn unexecuted_committed_op_in_the_log_is_a_violation() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(3);
         world.members[1].commit_max = Op(5);
         world.tick();
@@ -256,15 +258,15 @@ mod tests {
         world.members[1].timers = world.members[1].timers.with(Timer::RepairRetry);
         world.tick();
         assert_eq!(
-            world.found(Property::NoLostWakeup),
+            world.violation_count(Invariant::NoLostWakeup),
             0,
             "the entry has not arrived yet"
         );
         world.members[1].holes = false;
         world.tick();
-        assert_eq!(world.found(Property::NoLostWakeup), 1);
+        assert_eq!(world.violation_count(Invariant::NoLostWakeup), 1);
         assert!(
-            world.kept()[0]
+            world.violations()[0]
                 .text
                 .contains("is idle after executing op 3")
         );
@@ -272,20 +274,20 @@ mod tests {
 
     #[test]
     fn recurring_lost_wakeup_is_reported_again() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         for inbox in [1, 0, 1] {
             world.members[2].inbox = inbox;
             world.tick();
         }
-        assert_eq!(world.found(Property::NoLostWakeup), 2);
+        assert_eq!(world.violation_count(Invariant::NoLostWakeup), 2);
     }
 
     #[test]
     fn a_cluster_of_one_needs_no_timer() {
-        let mut world = World::new(1);
+        let mut world = FakeCluster::new(1);
         world.members[0].timers = Timers::default();
         world.members[0].pipeline = 1;
         world.tick();
-        assert_eq!(world.found(Property::NoLostWakeup), 0);
+        assert_eq!(world.violation_count(Invariant::NoLostWakeup), 0);
     }
 }

@@ -14,12 +14,12 @@
 //! exceptions apply. Any crash or restart resets the count, because a crashed source loses the snapshots that
 //! it had pinned.
 
-use super::active_faults::{LOOK_EVERY, Pace};
+use super::active_faults::{CHECK_INTERVAL, Timing};
 use crate::ids::{Op, Process, ReplicaId, Tick};
-use crate::oracle::canon::Canon;
-use crate::oracle::property::Property;
+use crate::oracle::canonical_log::CanonicalLog;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{ClusterView, MemberView};
-use crate::oracle::violation::{Report, seconds};
+use crate::oracle::violation::{Report, format_seconds};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 
@@ -27,76 +27,76 @@ use crate::vsr::io::Status;
 const REPEATS_MAX: u32 = 3;
 
 /// How many state transfers a replica may start without completing one.
-const STATES_MAX: u32 = 4;
+const TRANSFER_ATTEMPTS_MAX: u32 = 4;
 
 /// How many rounds of repair requests to every peer the deadline allows. More with packet loss: if
 /// one packet in six is lost in each direction, about one request in four fails.
-const TURNS: u64 = 4;
-const TURNS_LOSSY: u64 = 16;
+const ROUNDS: u64 = 4;
+const ROUNDS_LOSSY: u64 = 16;
 
 /// One replica's progress in log repair and state transfer.
 #[derive(Debug, Default)]
-struct Asker {
+struct RepairState {
     /// The first op of the latest repair request.
-    asked: Option<Op>,
+    requested_op: Option<Op>,
     /// How many times that op's body has arrived since it was first requested.
-    came: u32,
+    times_received: u32,
     /// The total number of new bodies and snapshot chunks received.
-    bodies: u64,
+    progress: u64,
     /// State transfers started since the last one completed.
-    states: u32,
+    transfer_attempts: u32,
     wait: Option<Wait>,
-    told_repeat: bool,
-    told_wait: bool,
+    reported_repeat: bool,
+    reported_timeout: bool,
 }
 
 /// A period in which a replica is missing an entry and has made no repair progress.
 #[derive(Clone, Copy, Debug)]
 struct Wait {
     since: Tick,
-    bodies: u64,
+    progress: u64,
     hole: Op,
-    pace: Pace,
+    timing: Timing,
 }
 
 /// Checks that a lagging replica catches up when a reachable peer can help (I13).
 #[derive(Debug)]
 pub(in crate::oracle) struct RepairProgress {
-    askers: Vec<Asker>,
+    replicas: Vec<RepairState>,
 }
 
 impl RepairProgress {
     pub(in crate::oracle) fn new(replica_count: u8) -> Self {
-        let states = (0..replica_count).map(|_| Asker::default());
+        let states = (0..replica_count).map(|_| RepairState::default());
         Self {
-            askers: states.collect(),
+            replicas: states.collect(),
         }
     }
 
-    fn of(&mut self, replica: ReplicaId) -> Option<&mut Asker> {
-        self.askers.get_mut(usize::from(replica.0))
+    fn state_of(&mut self, replica: ReplicaId) -> Option<&mut RepairState> {
+        self.replicas.get_mut(usize::from(replica.0))
     }
 
     /// Checks that a replica does not keep requesting op `from` after its body has arrived.
-    pub(in crate::oracle) fn requested(
+    pub(in crate::oracle) fn on_repair_requested(
         &mut self,
         replica: ReplicaId,
         from: Op,
         report: &mut Report,
     ) {
-        let Some(state) = self.of(replica) else {
+        let Some(state) = self.state_of(replica) else {
             return;
         };
-        report.compared(Property::RepairProgress);
-        if state.asked != Some(from) {
-            state.asked = Some(from);
-            state.came = 0;
+        report.count_check(Invariant::RepairProgress);
+        if state.requested_op != Some(from) {
+            state.requested_op = Some(from);
+            state.times_received = 0;
             return;
         }
-        let received = state.came;
-        if received > REPEATS_MAX && !std::mem::replace(&mut state.told_repeat, true) {
+        let received = state.times_received;
+        if received > REPEATS_MAX && !std::mem::replace(&mut state.reported_repeat, true) {
             report.violated(
-                Property::RepairProgress,
+                Invariant::RepairProgress,
                 Some(from),
                 ReplicaSet::one(replica),
                 format!(
@@ -104,7 +104,7 @@ impl RepairProgress {
                      times"
                 ),
                 |owners| {
-                    let entry = owners.entry_at(from);
+                    let entry = owners.describe_op(from);
                     format!(
                         "R{replica} keeps requesting repair from {entry}, although it received that op \
                          {received} times"
@@ -115,91 +115,91 @@ impl RepairProgress {
     }
 
     /// Records the arrival of an entry's body. `is_new` is false for a duplicate.
-    pub(in crate::oracle) fn came(&mut self, replica: ReplicaId, op: Op, is_new: bool) {
-        let Some(state) = self.of(replica) else {
+    pub(in crate::oracle) fn on_body_received(&mut self, replica: ReplicaId, op: Op, is_new: bool) {
+        let Some(state) = self.state_of(replica) else {
             return;
         };
-        state.bodies += u64::from(is_new);
-        if state.asked == Some(op) {
-            state.came += 1;
+        state.progress += u64::from(is_new);
+        if state.requested_op == Some(op) {
+            state.times_received += 1;
         }
     }
 
-    pub(in crate::oracle) fn transferred(&mut self, replica: ReplicaId) {
-        if let Some(state) = self.of(replica) {
-            state.bodies += 1;
+    pub(in crate::oracle) fn on_snapshot_chunk(&mut self, replica: ReplicaId) {
+        if let Some(state) = self.state_of(replica) {
+            state.progress += 1;
         }
     }
 
-    pub(in crate::oracle) fn began(&mut self, replica: ReplicaId) {
-        if let Some(state) = self.of(replica) {
-            state.states += 1;
+    pub(in crate::oracle) fn on_transfer_started(&mut self, replica: ReplicaId) {
+        if let Some(state) = self.state_of(replica) {
+            state.transfer_attempts += 1;
         }
     }
 
-    pub(in crate::oracle) fn finished(&mut self, replica: ReplicaId) {
-        if let Some(state) = self.of(replica) {
-            state.states = 0;
+    pub(in crate::oracle) fn on_transfer_finished(&mut self, replica: ReplicaId) {
+        if let Some(state) = self.state_of(replica) {
+            state.transfer_attempts = 0;
         }
     }
 
     /// Resets every replica's count of state transfer attempts. Called when any replica goes down
     /// or boots, because its pinned snapshots are lost.
-    pub(in crate::oracle) fn disturbed(&mut self) {
-        for state in &mut self.askers {
-            state.states = 0;
+    pub(in crate::oracle) fn reset_transfer_attempts(&mut self) {
+        for state in &mut self.replicas {
+            state.transfer_attempts = 0;
         }
     }
 
-    pub(in crate::oracle) fn dropped(&mut self, replica: ReplicaId, op: Op) {
-        if let Some(state) = self.of(replica)
-            && state.asked == Some(op)
+    pub(in crate::oracle) fn on_entry_dropped(&mut self, replica: ReplicaId, op: Op) {
+        if let Some(state) = self.state_of(replica)
+            && state.requested_op == Some(op)
         {
-            state.asked = None;
+            state.requested_op = None;
         }
     }
 
     /// Resets a replica's repair tracking after it installs a new log or restarts.
-    pub(in crate::oracle) fn renewed(&mut self, replica: ReplicaId) {
-        if let Some(state) = self.of(replica) {
-            state.asked = None;
+    pub(in crate::oracle) fn reset(&mut self, replica: ReplicaId) {
+        if let Some(state) = self.state_of(replica) {
+            state.requested_op = None;
             state.wait = None;
-            state.states = 0;
-            state.told_repeat = false;
-            state.told_wait = false;
+            state.transfer_attempts = 0;
+            state.reported_repeat = false;
+            state.reported_timeout = false;
         }
     }
 
     /// Whether a replica is waiting for entries or a snapshot that a reachable peer has.
     pub(in crate::oracle) fn is_waiting(&self) -> bool {
-        self.askers.iter().any(|state| state.wait.is_some())
+        self.replicas.iter().any(|state| state.wait.is_some())
     }
 
     /// Every `CHECK_INTERVAL` ticks, checks the lagging replicas against their repair deadline.
-    pub(in crate::oracle) fn look(
+    pub(in crate::oracle) fn check_periodically(
         &mut self,
         members: &[MemberView],
-        canonical: &Canon,
+        canonical: &CanonicalLog,
         view: &ClusterView,
         report: &mut Report,
     ) {
-        if !view.tick.0.is_multiple_of(LOOK_EVERY) {
+        if !view.tick.0.is_multiple_of(CHECK_INTERVAL) {
             return;
         }
         for member in members {
-            if let Some(state) = self.of(member.replica) {
-                state.look(member, members, canonical, view, report);
+            if let Some(state) = self.state_of(member.replica) {
+                state.check_progress(member, members, canonical, view, report);
             }
         }
     }
 }
 
-impl Asker {
-    fn look(
+impl RepairState {
+    fn check_progress(
         &mut self,
         member: &MemberView,
         members: &[MemberView],
-        canonical: &Canon,
+        canonical: &CanonicalLog,
         view: &ClusterView,
         report: &mut Report,
     ) {
@@ -208,55 +208,59 @@ impl Asker {
         } else {
             member.held.next()
         };
-        let source = lacks(member).then(|| helper(member, hole, members, canonical, view));
+        let source = needs_repair(member)
+            .then(|| find_repair_source(member, hole, members, canonical, view));
         let Some(source) = source.flatten() else {
             self.wait = None;
-            self.states = 0;
+            self.transfer_attempts = 0;
             return;
         };
         let timing = view.weather.pace();
         if timing.lossy {
-            self.states = 0;
-        } else if self.states > STATES_MAX {
-            self.tell_of_states(member.replica, report);
+            self.transfer_attempts = 0;
+        } else if self.transfer_attempts > TRANSFER_ATTEMPTS_MAX {
+            self.report_transfer_livelock(member.replica, report);
         }
         let wait = match self.wait {
             Some(wait)
-                if wait.bodies == self.bodies && wait.hole == hole && wait.pace == timing =>
+                if wait.progress == self.progress && wait.hole == hole && wait.timing == timing =>
             {
                 wait
             }
             _ => {
-                self.told_wait = false;
+                self.reported_timeout = false;
                 self.wait = Some(Wait {
                     since: view.tick,
-                    bodies: self.bodies,
+                    progress: self.progress,
                     hole,
-                    pace: timing,
+                    timing,
                 });
                 return;
             }
         };
-        report.compared(Property::RepairProgress);
-        let (waited, deadline) = (view.tick.0 - wait.since.0, patience(&timing, members.len()));
-        if waited > deadline && !std::mem::replace(&mut self.told_wait, true) {
+        report.count_check(Invariant::RepairProgress);
+        let (waited, deadline) = (
+            view.tick.0 - wait.since.0,
+            repair_deadline_ticks(&timing, members.len()),
+        );
+        if waited > deadline && !std::mem::replace(&mut self.reported_timeout, true) {
             let replica = member.replica;
             report.violated(
-                Property::RepairProgress,
+                Invariant::RepairProgress,
                 Some(hole),
                 ReplicaSet::one(replica),
                 format!(
                     "R{replica} has been missing {} for {waited} ticks with no repair progress, although \
                      R{source} has it and is reachable",
-                    what(member, hole)
+                    describe_missing(member, hole)
                 ),
                 |owners| {
                     let what = if member.needs_state {
                         "a snapshot".to_string()
                     } else {
-                        owners.entry_at(hole)
+                        owners.describe_op(hole)
                     };
-                    let waited = seconds(waited);
+                    let waited = format_seconds(waited);
                     format!(
                         "R{replica} has been missing {what} for {waited}, although R{source} has it and \
                          is reachable"
@@ -266,10 +270,10 @@ impl Asker {
         }
     }
 
-    fn tell_of_states(&mut self, replica: ReplicaId, report: &mut Report) {
-        let begun = std::mem::take(&mut self.states);
+    fn report_transfer_livelock(&mut self, replica: ReplicaId, report: &mut Report) {
+        let begun = std::mem::take(&mut self.transfer_attempts);
         report.violated(
-            Property::RepairProgress,
+            Invariant::RepairProgress,
             None,
             ReplicaSet::one(replica),
             format!(
@@ -286,7 +290,7 @@ impl Asker {
     }
 }
 
-fn what(member: &MemberView, hole: Op) -> String {
+fn describe_missing(member: &MemberView, hole: Op) -> String {
     if member.needs_state {
         format!("all or part of a snapshot at op {hole} or later")
     } else {
@@ -295,7 +299,7 @@ fn what(member: &MemberView, hole: Op) -> String {
 }
 
 /// Whether a replica is missing entries or a snapshot, and is in a state to request them.
-fn lacks(member: &MemberView) -> bool {
+fn needs_repair(member: &MemberView) -> bool {
     let can_request = match member.status {
         Status::Normal | Status::ViewChange => member.log_view == member.view,
         // A wiped replica may have no log to repair yet. I14 checks that it keeps probing.
@@ -307,11 +311,11 @@ fn lacks(member: &MemberView) -> bool {
 }
 
 /// Returns a healthy, connected peer with the committed op `hole`, or a snapshot that covers it.
-fn helper(
+fn find_repair_source(
     member: &MemberView,
     hole: Op,
     members: &[MemberView],
-    canonical: &Canon,
+    canonical: &CanonicalLog,
     view: &ClusterView,
 ) -> Option<ReplicaId> {
     let committed = canonical.checksum(hole);
@@ -319,7 +323,7 @@ fn helper(
         return None;
     }
     let (faults, logs) = (view.weather, view.logs);
-    if !faults.pace().is_prompt() || !faults.is_hale(member.replica) {
+    if !faults.pace().has_low_latency() || !faults.is_hale(member.replica) {
         return None;
     }
     let requester = Process::Replica(member.replica);
@@ -345,8 +349,8 @@ fn helper(
 }
 
 /// Returns the ticks within which repair must make progress, allowing several requests per peer.
-fn patience(timing: &Pace, members: usize) -> u64 {
-    let rounds = if timing.lossy { TURNS_LOSSY } else { TURNS };
+fn repair_deadline_ticks(timing: &Timing, members: usize) -> u64 {
+    let rounds = if timing.lossy { ROUNDS_LOSSY } else { ROUNDS };
     let attempt =
         2 * u64::from(timing.repair_retry_ticks) + 10 * u64::from(timing.delay_mean_ticks);
     rounds * attempt * members as u64

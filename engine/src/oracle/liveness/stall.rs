@@ -33,7 +33,7 @@ pub enum Slot {
 
 /// The on-disk state of one op on one replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct SlotFact {
+pub struct DurableSlot {
     pub op: Op,
     /// The checksum and parent checksum of the entry that belongs at this op in the replica's
     /// log_view. They come from the superblock's suffix or, above that, from an entry prepared in
@@ -44,7 +44,7 @@ pub struct SlotFact {
 
 /// The durable state of one replica, used to prove that a stall is expected.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct DiskFacts {
+pub struct DurableState {
     pub replica: ReplicaId,
     /// Whether the replica still has every op that it acked. False after a restart if acks are sent
     /// before writes are durable (protocol section 9).
@@ -62,17 +62,17 @@ pub struct DiskFacts {
     /// The highest unreadable slot above the head, if any. It may have held an acked op.
     pub hidden: Op,
     /// The WAL slots in ascending op order. An op that is not listed has an empty slot.
-    pub slots: Vec<SlotFact>,
+    pub slots: Vec<DurableSlot>,
 }
 
-impl DiskFacts {
-    fn fact(&self, op: Op) -> Option<&SlotFact> {
+impl DurableState {
+    fn slot_state(&self, op: Op) -> Option<&DurableSlot> {
         let index = self.slots.binary_search_by_key(&op, |fact| fact.op).ok()?;
         self.slots.get(index)
     }
 
     fn slot(&self, op: Op) -> Slot {
-        self.fact(op).map_or(Slot::Empty, |fact| fact.slot)
+        self.slot_state(op).map_or(Slot::Empty, |fact| fact.slot)
     }
 
     /// Whether the disk leaves open the possibility that this replica acked the entry.
@@ -86,7 +86,7 @@ impl DiskFacts {
         }
     }
 
-    fn holds(&self, op: Op, expected: Option<Checksum>) -> bool {
+    fn has_body(&self, op: Op, expected: Option<Checksum>) -> bool {
         match self.slot(op) {
             Slot::Body { checksum, .. } => Some(checksum) == expected,
             Slot::Damaged | Slot::Empty | Slot::HeaderOnly(_) => false,
@@ -185,7 +185,11 @@ impl std::fmt::Display for Stall {
 /// Returns a proof that a view change cannot choose a log, or `None` if it can. `core` has the
 /// disks of the replicas that are running, connected and able to vote.
 #[must_use]
-pub fn undecidable(core: &[DiskFacts], replica_count: u8, quorums: Quorums) -> Option<Stall> {
+pub fn prove_view_change_stall(
+    core: &[DurableState],
+    replica_count: u8,
+    quorums: Quorums,
+) -> Option<Stall> {
     let have = u8::try_from(core.len()).unwrap_or(u8::MAX);
     if have < quorums.view_change {
         return Some(Stall::TooFewVoters {
@@ -195,7 +199,7 @@ pub fn undecidable(core: &[DiskFacts], replica_count: u8, quorums: Quorums) -> O
     }
     let trusted = core.iter().filter(|disk| disk.trusted).count();
     let trusted = u8::try_from(trusted).unwrap_or(u8::MAX);
-    let log = Log::of(core);
+    let log = DurableLog::of(core);
     if trusted < quorums.view_change {
         if have < replica_count {
             return Some(Stall::TooFewTrusted {
@@ -204,18 +208,18 @@ pub fn undecidable(core: &[DiskFacts], replica_count: u8, quorums: Quorums) -> O
             });
         }
         // When every replica votes, the longest log is adopted without truncation.
-        return body_lost(core, &log, log.head);
+        return find_missing_data(core, &log, log.head);
     }
     let outside = replica_count.saturating_sub(have);
     let mut head = log.head;
     for op in (log.commit_max.0 + 1..=log.head.max(log.hidden).0).map(Op) {
-        let expected = log.identity(op);
-        let (may_have, never) = split(core, op, expected);
+        let expected = log.checksum_at(op);
+        let (may_have, never) = split_by_possible_ack(core, op, expected);
         if may_have.len() + outside < quorums.replication {
             head = op.previous().min(log.head);
             break;
         }
-        if !core.iter().any(|disk| disk.holds(op, expected)) {
+        if !core.iter().any(|disk| disk.has_body(op, expected)) {
             return Some(Stall::Undecidable {
                 op,
                 may_have,
@@ -225,21 +229,21 @@ pub fn undecidable(core: &[DiskFacts], replica_count: u8, quorums: Quorums) -> O
             });
         }
     }
-    body_lost(core, &log, head)
+    find_missing_data(core, &log, head)
 }
 
 /// Returns a proof that no replica in `core` has the body of some op in the log, so that even a
 /// healthy primary cannot repair it.
 #[must_use]
-pub fn lost_body(core: &[DiskFacts]) -> Option<Stall> {
-    let log = Log::of(core);
-    body_lost(core, &log, log.head)
+pub fn prove_missing_body(core: &[DurableState]) -> Option<Stall> {
+    let log = DurableLog::of(core);
+    find_missing_data(core, &log, log.head)
 }
 
 /// Finds the highest op above the newest checkpoint whose body no replica has. Lower entries cannot
 /// be identified without that body's parent checksum. Up to the checkpoint, a snapshot is required
 /// instead of bodies.
-fn body_lost(core: &[DiskFacts], log: &Log, head: Op) -> Option<Stall> {
+fn find_missing_data(core: &[DurableState], log: &DurableLog, head: Op) -> Option<Stall> {
     let floor = core
         .iter()
         .map(|disk| disk.checkpoint)
@@ -254,33 +258,37 @@ fn body_lost(core: &[DiskFacts], log: &Log, head: Op) -> Option<Stall> {
     }
     let ops = (floor.0 + 1..=head.0).map(Op);
     let lost = ops.rev().find(|&op| {
-        let expected = log.identity(op);
-        !core.iter().any(|disk| disk.holds(op, expected))
+        let expected = log.checksum_at(op);
+        !core.iter().any(|disk| disk.has_body(op, expected))
     });
     lost.map(|op| Stall::BodyLost { op })
 }
 
 /// Returns the replicas that may have acked `op`, and those that certainly did not.
-fn split(core: &[DiskFacts], op: Op, expected: Option<Checksum>) -> (ReplicaSet, ReplicaSet) {
-    let may = |disk: &&DiskFacts| disk.may_have_acked(op, expected);
+fn split_by_possible_ack(
+    core: &[DurableState],
+    op: Op,
+    expected: Option<Checksum>,
+) -> (ReplicaSet, ReplicaSet) {
+    let may = |disk: &&DurableState| disk.may_have_acked(op, expected);
     let may_have: ReplicaSet = core.iter().filter(may).map(|disk| disk.replica).collect();
     let all: ReplicaSet = core.iter().map(|disk| disk.replica).collect();
     (may_have, all.without(may_have))
 }
 
 /// The log of the highest log_view, reconstructed from the disks of the reachable replicas.
-struct Log {
+struct DurableLog {
     commit_max: Op,
     head: Op,
     hidden: Op,
     /// The checksums of ops 1 to `head`, found by following the hash chain down from the head.
-    identities: Vec<Option<Checksum>>,
+    checksums: Vec<Option<Checksum>>,
 }
 
-impl Log {
-    fn of(core: &[DiskFacts]) -> Self {
+impl DurableLog {
+    fn of(core: &[DurableState]) -> Self {
         let log_view = core.iter().map(|disk| disk.log_view).max();
-        let canonical: Vec<&DiskFacts> = core
+        let canonical: Vec<&DurableState> = core
             .iter()
             .filter(|disk| Some(disk.log_view) == log_view)
             .collect();
@@ -295,9 +303,9 @@ impl Log {
         for op in (1..=head.0).rev().map(Op) {
             let vouched = canonical
                 .iter()
-                .find_map(|disk| disk.fact(op).and_then(|fact| fact.vouched));
+                .find_map(|disk| disk.slot_state(op).and_then(|fact| fact.vouched));
             let expected = vouched.map(|(checksum, _)| checksum).or(parent);
-            checksums[Self::place(op)] = expected;
+            checksums[Self::index_of(op)] = expected;
             parent = vouched
                 .map(|(_, parent)| parent)
                 .or_else(|| parent_of(core, op, expected));
@@ -306,21 +314,21 @@ impl Log {
             commit_max,
             head,
             hidden: hidden.unwrap_or_default(),
-            identities: checksums,
+            checksums,
         }
     }
 
-    fn place(op: Op) -> usize {
+    fn index_of(op: Op) -> usize {
         usize::try_from(op.0 - 1).expect("a log that a disk holds fits memory")
     }
 
-    fn identity(&self, op: Op) -> Option<Checksum> {
-        self.identities.get(Self::place(op)).copied().flatten()
+    fn checksum_at(&self, op: Op) -> Option<Checksum> {
+        self.checksums.get(Self::index_of(op)).copied().flatten()
     }
 }
 
 /// Returns the parent checksum of an entry, from any replica that has its body.
-fn parent_of(core: &[DiskFacts], op: Op, expected: Option<Checksum>) -> Option<Checksum> {
+fn parent_of(core: &[DurableState], op: Op, expected: Option<Checksum>) -> Option<Checksum> {
     core.iter().find_map(|disk| match disk.slot(op) {
         Slot::Body { checksum, parent } if Some(checksum) == expected => Some(parent),
         Slot::Body { .. } | Slot::Damaged | Slot::Empty | Slot::HeaderOnly(_) => None,
@@ -334,8 +342,8 @@ mod tests {
     /// Builds a disk from one character per op: `b` complete entry, `h` header only, `v` damaged
     /// with a known header, `x` damaged, `o` entry from another view, `.` empty. Only `b`, `h` and
     /// `v` set `vouched`.
-    fn disk(replica: u8, log_view: u32, commit_max: u64, slots: &str) -> DiskFacts {
-        let slots: Vec<SlotFact> = (1_u64..)
+    fn disk(replica: u8, log_view: u32, commit_max: u64, slots: &str) -> DurableState {
+        let slots: Vec<DurableSlot> = (1_u64..)
             .zip(slots.chars())
             .map(|(op, symbol)| {
                 let (own, parent) = (Checksum(op), Checksum(op - 1));
@@ -354,14 +362,14 @@ mod tests {
                     _ => Slot::Empty,
                 };
                 let vouched = "bhv".contains(symbol).then_some((own, parent));
-                SlotFact {
+                DurableSlot {
                     op: Op(op),
                     vouched,
                     slot,
                 }
             })
             .collect();
-        DiskFacts {
+        DurableState {
             trusted: true,
             has_snapshot: true,
             replica: ReplicaId(replica),
@@ -374,8 +382,8 @@ mod tests {
         }
     }
 
-    fn judge(core: &[DiskFacts], replica_count: u8) -> Option<Stall> {
-        undecidable(core, replica_count, Quorums::of(replica_count))
+    fn find_stall(core: &[DurableState], replica_count: u8) -> Option<Stall> {
+        prove_view_change_stall(core, replica_count, Quorums::of(replica_count))
     }
 
     fn op_of(stall: Option<Stall>) -> Option<u64> {
@@ -392,11 +400,11 @@ mod tests {
         let mut core = vec![disk(0, 0, 1, "b"), disk(1, 0, 1, "b")];
         core[0].trusted = false;
         let stall = Stall::TooFewTrusted { have: 1, need: 2 };
-        assert_eq!(judge(&core, 3), Some(stall));
+        assert_eq!(find_stall(&core, 3), Some(stall));
         core.push(disk(2, 0, 1, "b"));
-        assert_eq!(judge(&core, 3), None, "two of three logs are intact");
+        assert_eq!(find_stall(&core, 3), None, "two of three logs are intact");
         core[1].trusted = false;
-        assert_eq!(judge(&core, 3), None, "every replica is reachable");
+        assert_eq!(find_stall(&core, 3), None, "every replica is reachable");
     }
 
     #[test]
@@ -405,9 +413,9 @@ mod tests {
         for disk in &mut core {
             disk.trusted = false;
         }
-        assert_eq!(judge(&core, 3), Some(Stall::BodyLost { op: Op(2) }));
+        assert_eq!(find_stall(&core, 3), Some(Stall::BodyLost { op: Op(2) }));
         core[1].slots = disk(1, 0, 3, "bbb").slots;
-        assert_eq!(judge(&core, 3), None, "one copy is enough");
+        assert_eq!(find_stall(&core, 3), None, "one copy is enough");
     }
 
     #[test]
@@ -417,13 +425,13 @@ mod tests {
             disk(1, 0, 1, "bb"),
             disk(2, 0, 1, "b"),
         ];
-        assert_eq!(judge(&core, 3), None);
-        assert_eq!(judge(&core[..2], 3), None);
+        assert_eq!(find_stall(&core, 3), None);
+        assert_eq!(find_stall(&core[..2], 3), None);
     }
 
     #[test]
     fn too_few_voters_is_an_expected_stall() {
-        let stall = judge(&[disk(0, 0, 0, "b")], 3).expect("one of three is not a quorum");
+        let stall = find_stall(&[disk(0, 0, 0, "b")], 3).expect("one of three is not a quorum");
         assert_eq!(
             stall.to_string(),
             "a view change needs 2 replicas, but only 1 can vote"
@@ -434,14 +442,14 @@ mod tests {
     fn corrupt_slot_does_not_count_as_a_nack() {
         // Story a21: R0 and R1 acked ops 2 and 3, R1's copy of op 2 is corrupt, and R0 is down.
         let core = [disk(1, 0, 1, "bvb"), disk(2, 0, 1, "b")];
-        let stall = judge(&core, 3).expect("op 2 cannot be decided");
+        let stall = find_stall(&core, 3).expect("op 2 cannot be decided");
         assert_eq!(
             stall.to_string(),
             "op 2 may have been committed: R1 may have acked it, 1 outside the core cannot be reached, R2 \
              never wrote it, the replication quorum is 2, and no reachable replica has its body"
         );
         let healed = [disk(0, 0, 1, "bbb"), core[0].clone(), core[1].clone()];
-        assert_eq!(judge(&healed, 3), None);
+        assert_eq!(find_stall(&healed, 3), None);
     }
 
     #[test]
@@ -451,7 +459,7 @@ mod tests {
             disk(1, 1, 1, "bvb"),
             disk(2, 1, 1, "bvb"),
         ];
-        assert_eq!(op_of(judge(&core, 3)), Some(2));
+        assert_eq!(op_of(find_stall(&core, 3)), Some(2));
     }
 
     #[test]
@@ -459,7 +467,7 @@ mod tests {
         let mut core = [disk(0, 7, 1, "bbbx"), disk(2, 6, 1, "bbb")];
         (core[0].head, core[0].hidden) = (Op(3), Op(4));
         assert_eq!(
-            op_of(judge(&core, 3)),
+            op_of(find_stall(&core, 3)),
             Some(4),
             "the unreachable R1 may have acked it too"
         );
@@ -468,7 +476,7 @@ mod tests {
             disk
         });
         assert_eq!(
-            judge(&older, 3),
+            find_stall(&older, 3),
             None,
             "damage in an older log_view is irrelevant"
         );
@@ -478,24 +486,27 @@ mod tests {
     fn op_never_journaled_by_a_quorum_can_be_truncated() {
         // R1 has only the header, R2 has nothing, and R0 is down.
         let core = [disk(1, 0, 1, "bh"), disk(2, 0, 1, "b")];
-        assert_eq!(judge(&core, 3), None);
+        assert_eq!(find_stall(&core, 3), None);
     }
 
     #[test]
     fn a_committed_op_without_a_body_is_lost() {
         let core = [disk(0, 0, 3, "bhb"), disk(1, 0, 3, "b")];
-        assert_eq!(judge(&core, 3), Some(Stall::BodyLost { op: Op(2) }));
+        assert_eq!(find_stall(&core, 3), Some(Stall::BodyLost { op: Op(2) }));
         let mut restored = core.clone();
         restored[1].checkpoint = Op(2);
-        assert_eq!(judge(&restored, 3), None);
+        assert_eq!(find_stall(&restored, 3), None);
     }
 
     #[test]
     fn body_missing_on_all_reachable_replicas_stalls_repair() {
         let mut core = [disk(0, 0, 3, "bxb"), disk(1, 0, 3, "bhb")];
-        assert_eq!(lost_body(&core), Some(Stall::BodyLost { op: Op(2) }));
+        assert_eq!(
+            prove_missing_body(&core),
+            Some(Stall::BodyLost { op: Op(2) })
+        );
         core[1] = disk(1, 0, 3, "bbb");
-        assert_eq!(lost_body(&core), None);
+        assert_eq!(prove_missing_body(&core), None);
     }
 
     #[test]
@@ -506,13 +517,13 @@ mod tests {
             disk(2, 2, 1, "bh"),
         ];
         // Only R1 may have acked op 2 of view 2, so it can be truncated.
-        assert_eq!(judge(&core, 3), None);
+        assert_eq!(find_stall(&core, 3), None);
         let core = [
             disk(1, 2, 1, "bv"),
             disk(2, 2, 1, "bv"),
             disk(0, 0, 1, "bo"),
         ];
-        assert_eq!(op_of(judge(&core, 3)), Some(2));
+        assert_eq!(op_of(find_stall(&core, 3)), Some(2));
     }
 
     #[test]
@@ -522,9 +533,9 @@ mod tests {
             disk(1, 0, 0, "xbb"),
             disk(2, 0, 0, "..."),
         ];
-        assert_eq!(judge(&core, 3), None, "only R1 may have acked op 1");
+        assert_eq!(find_stall(&core, 3), None, "only R1 may have acked op 1");
         let core = [disk(0, 0, 0, "xbb"), disk(1, 0, 0, "xbb")];
-        assert_eq!(op_of(judge(&core, 3)), Some(1));
+        assert_eq!(op_of(find_stall(&core, 3)), Some(1));
     }
 
     #[test]

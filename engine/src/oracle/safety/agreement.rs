@@ -7,25 +7,25 @@
 //! be leftovers that a view change discarded.
 
 use crate::ids::{Checksum, Op, ReplicaId};
-use crate::oracle::canon::{Canon, Record};
-use crate::oracle::patrol::Patrol;
-use crate::oracle::property::Property;
+use crate::oracle::canonical_log::{CanonicalLog, Record};
+use crate::oracle::invariant::Invariant;
+use crate::oracle::log_scanner::LogScanner;
 use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
 use crate::vsr::message::Header;
 
 /// Compares an executed entry with the first one executed at that op. Returns whether they match.
-pub(in crate::oracle) fn executed(
+pub(in crate::oracle) fn check_execution(
     record: &Record,
     header: &Header,
     replica: ReplicaId,
     report: &mut Report,
 ) -> bool {
-    report.compared(Property::Agreement);
+    report.count_check(Invariant::Agreement);
     let agree = record.checksum == header.checksum;
     if !agree {
-        differ(header.op, header.checksum, replica, record, report);
+        report_mismatch(header.op, header.checksum, replica, record, report);
     }
     agree
 }
@@ -33,50 +33,62 @@ pub(in crate::oracle) fn executed(
 /// Checks that the replicas' logs still contain the entries that were executed (I1).
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct Agreement {
-    patrol: Patrol,
+    scanner: LogScanner,
 }
 
 impl Agreement {
     /// Checks the last executed entry after a replica's commit point moves.
-    pub(in crate::oracle) fn moved(
+    pub(in crate::oracle) fn check_last_executed(
         member: &MemberView,
-        canonical: &Canon,
+        canonical: &CanonicalLog,
         logs: &dyn Logs,
         report: &mut Report,
     ) {
         if member.commit_min > member.restored {
-            compare(member, member.commit_min, canonical, logs, report);
+            check_entry(member, member.commit_min, canonical, logs, report);
         }
     }
 
     /// Checks the next op of the round-robin background scan.
-    pub(in crate::oracle) fn walk(
+    pub(in crate::oracle) fn scan_next(
         &mut self,
         members: &[MemberView],
-        canonical: &Canon,
+        canonical: &CanonicalLog,
         logs: &dyn Logs,
         report: &mut Report,
     ) {
-        if let Some((member, op)) = self.patrol.next(members, canonical.range().0) {
-            compare(member, op, canonical, logs, report);
+        if let Some((member, op)) = self.scanner.next(members, canonical.range().0) {
+            check_entry(member, op, canonical, logs, report);
         }
     }
 }
 
-fn compare(member: &MemberView, op: Op, canonical: &Canon, logs: &dyn Logs, report: &mut Report) {
+fn check_entry(
+    member: &MemberView,
+    op: Op,
+    canonical: &CanonicalLog,
+    logs: &dyn Logs,
+    report: &mut Report,
+) {
     let Some(record) = canonical.get(op) else {
         return;
     };
     let Some(held) = logs.checksum_at(member.replica, member.group, op) else {
         return;
     };
-    report.compared(Property::Agreement);
+    report.count_check(Invariant::Agreement);
     if held != record.checksum {
-        differ(op, held, member.replica, record, report);
+        report_mismatch(op, held, member.replica, record, report);
     }
 }
 
-fn differ(op: Op, held: Checksum, replica: ReplicaId, record: &Record, report: &mut Report) {
+fn report_mismatch(
+    op: Op,
+    held: Checksum,
+    replica: ReplicaId,
+    record: &Record,
+    report: &mut Report,
+) {
     let others = record.executed_by.without(ReplicaSet::one(replica));
     let text = if others.is_empty() {
         format!(
@@ -91,8 +103,11 @@ fn differ(op: Op, held: Checksum, replica: ReplicaId, record: &Record, report: &
     };
     let involved = others.with(replica);
     let executed = record.checksum;
-    report.violated(Property::Agreement, Some(op), involved, text, |owners| {
-        let (ours, theirs) = (owners.entry(op, held), owners.entry(op, executed));
+    report.violated(Invariant::Agreement, Some(op), involved, text, |owners| {
+        let (ours, theirs) = (
+            owners.describe_entry(op, held),
+            owners.describe_entry(op, executed),
+        );
         let who = if others.is_empty() {
             "it previously".to_string()
         } else {
@@ -109,25 +124,25 @@ fn differ(op: Op, held: Checksum, replica: ReplicaId, record: &Record, report: &
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::oracle::testing::{World, chain, fork};
+    use crate::oracle::testing::{FakeCluster, chain, fork};
 
     #[test]
     fn identical_logs_satisfy_agreement() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(5);
         world.tick();
-        assert_eq!(world.found(Property::Agreement), 0);
-        assert!(world.compared(Property::Agreement) >= 10);
+        assert_eq!(world.violation_count(Invariant::Agreement), 0);
+        assert!(world.check_count(Invariant::Agreement) >= 10);
         assert_eq!(world.oracles.ops_compared(), 5);
     }
 
     #[test]
     fn different_entries_at_one_op_violate_agreement() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute(0, &chain(1)[0], 1);
         world.execute(1, &fork(&chain(1)[0]), 1);
-        let found = &world.kept()[0];
-        assert_eq!(found.property, Property::Agreement);
+        let found = &world.violations()[0];
+        assert_eq!(found.property, Invariant::Agreement);
         assert_eq!(found.op, Some(Op(1)));
         assert_eq!(found.replicas, [0, 1].map(ReplicaId).into_iter().collect());
         assert!(found.text.contains("where R0 executed"), "{}", found.text);
@@ -135,20 +150,20 @@ mod tests {
 
     #[test]
     fn scan_finds_an_entry_changed_after_execution() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(4);
         world.tick();
         world.logs.put(2, &fork(&chain(2)[1]));
         for _ in 0..20 {
             world.tick();
         }
-        assert!(world.found(Property::Agreement) > 0);
-        assert_eq!(world.kept()[0].op, Some(Op(2)));
+        assert!(world.violation_count(Invariant::Agreement) > 0);
+        assert_eq!(world.violations()[0].op, Some(Op(2)));
     }
 
     #[test]
     fn entries_below_a_transferred_snapshot_are_not_compared() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         for header in chain(4) {
             world.execute(0, &header, 1);
             world.execute(1, &header, 1);
@@ -159,20 +174,20 @@ mod tests {
         for _ in 0..20 {
             world.tick();
         }
-        assert_eq!(world.found(Property::Agreement), 0);
+        assert_eq!(world.violation_count(Invariant::Agreement), 0);
         world.members[2].restored = Op(3);
         for _ in 0..20 {
             world.tick();
         }
-        assert!(world.found(Property::Agreement) > 0);
+        assert!(world.violation_count(Invariant::Agreement) > 0);
     }
 
     #[test]
     fn log_replay_after_restart_is_checked() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(2);
         world.restart(2);
         world.execute(2, &fork(&chain(1)[0]), 1);
-        assert_eq!(world.found(Property::Agreement), 1);
+        assert_eq!(world.violation_count(Invariant::Agreement), 1);
     }
 }

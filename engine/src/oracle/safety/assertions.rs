@@ -2,22 +2,29 @@
 //! fails one halts as if crashed, and the run continues. There are no exceptions.
 
 use crate::ids::{Op, ReplicaId};
-use crate::oracle::property::Property;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
 
 /// Reports a replica's failed assertion as a violation of I0. Passing assertions emit no event, so
 /// they are not counted as checks.
-pub(in crate::oracle) fn broken(replica: ReplicaId, rule: &str, op: Op, report: &mut Report) {
+pub(in crate::oracle) fn report_failure(
+    replica: ReplicaId,
+    rule: &str,
+    op: Op,
+    report: &mut Report,
+) {
     let op = (op != Op(0)).then_some(op);
     let location = op.map_or(String::new(), |op| format!(" at op {op}"));
     report.violated(
-        Property::BrokenRule,
+        Invariant::Assertions,
         op,
         ReplicaSet::one(replica),
         format!("assertion failed on R{replica}{location}: {rule}"),
         |owners| {
-            let with = op.map_or(String::new(), |op| format!(" at {}", owners.entry_at(op)));
+            let with = op.map_or(String::new(), |op| {
+                format!(" at {}", owners.describe_op(op))
+            });
             format!("R{replica} halted on a failed assertion{with}")
         },
     );
@@ -26,21 +33,21 @@ pub(in crate::oracle) fn broken(replica: ReplicaId, rule: &str, op: Op, report: 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::oracle::testing::World;
-    use crate::vsr::events::note::Note;
+    use crate::oracle::testing::FakeCluster;
+    use crate::vsr::events::protocol::ProtocolEvent;
 
     #[test]
     fn failed_assertion_is_reported_with_its_replica() {
-        let mut world = World::new(3);
-        world.note(
+        let mut world = FakeCluster::new(3);
+        world.protocol_event(
             1,
-            Note::RuleBroken {
+            ProtocolEvent::RuleBroken {
                 rule: "the pipeline ends at the head",
                 op: Op(7),
             },
         );
-        let found = &world.kept()[0];
-        assert_eq!(found.property, Property::BrokenRule);
+        let found = &world.violations()[0];
+        assert_eq!(found.property, Invariant::Assertions);
         assert_eq!(found.replicas, ReplicaSet::one(ReplicaId(1)));
         assert_eq!(
             found.text,
@@ -50,8 +57,8 @@ mod tests {
 
     #[test]
     fn run_without_failed_assertions_passes() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(3);
-        assert_eq!(world.found(Property::BrokenRule), 0);
+        assert_eq!(world.violation_count(Invariant::Assertions), 0);
     }
 }

@@ -4,7 +4,7 @@
 //! Exception: packets held by the user do not count towards a link's capacity.
 
 use crate::ids::{Process, ReplicaId};
-use crate::oracle::property::Property;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{Bounds, FullestLink, MemberView};
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
@@ -26,8 +26,8 @@ impl BoundedQueues {
     }
 
     /// Checks a replica's queue lengths after its state changed.
-    pub(in crate::oracle) fn moved(&mut self, member: &MemberView, report: &mut Report) {
-        report.compared(Property::BoundedQueues);
+    pub(in crate::oracle) fn on_state_changed(&mut self, member: &MemberView, report: &mut Report) {
+        report.count_check(Invariant::BoundedQueues);
         let one = ReplicaSet::one(member.replica);
         let queues = [
             (
@@ -62,7 +62,7 @@ impl BoundedQueues {
         if member.up && !self.over.contains(member.replica) {
             self.over = self.over.with(member.replica);
             let text = format!("R{} has {len} {what}; the limit is {limit}", member.replica);
-            report.violated(Property::BoundedQueues, None, one, text, |_| {
+            report.violated(Invariant::BoundedQueues, None, one, text, |_| {
                 format!(
                     "R{} has {len} {plain}; the limit is {limit}",
                     member.replica
@@ -73,8 +73,12 @@ impl BoundedQueues {
 }
 
 /// Checks that the fullest link of this tick is within its capacity.
-pub(in crate::oracle) fn links(fullest: &FullestLink, bounds: &Bounds, report: &mut Report) {
-    report.compared(Property::BoundedQueues);
+pub(in crate::oracle) fn check_link_capacity(
+    fullest: &FullestLink,
+    bounds: &Bounds,
+    report: &mut Report,
+) {
+    report.count_check(Invariant::BoundedQueues);
     if fullest.in_flight > bounds.link {
         let ends = [fullest.from, fullest.to];
         let replicas = ends.into_iter().filter_map(replica_of).collect();
@@ -82,7 +86,7 @@ pub(in crate::oracle) fn links(fullest: &FullestLink, bounds: &Bounds, report: &
             "{} packets are in flight on link {}to{}; the limit is {}",
             fullest.in_flight, fullest.from, fullest.to, bounds.link
         );
-        report.violated(Property::BoundedQueues, None, replicas, text, |_| {
+        report.violated(Invariant::BoundedQueues, None, replicas, text, |_| {
             format!(
                 "{} messages are in flight on one link; the limit is {}",
                 fullest.in_flight, bounds.link
@@ -102,7 +106,7 @@ fn replica_of(process: Process) -> Option<ReplicaId> {
 mod tests {
     use super::*;
     use crate::ids::ClientId;
-    use crate::oracle::testing::World;
+    use crate::oracle::testing::FakeCluster;
 
     #[test]
     fn queue_may_reach_but_not_exceed_its_limit() {
@@ -114,33 +118,36 @@ mod tests {
             |m, b, more| m.sessions = b.sessions + more,
         ];
         for change in cases {
-            let mut world = World::new(3);
-            let bounds = world.roster.bounds;
+            let mut world = FakeCluster::new(3);
+            let bounds = world.config.bounds;
             change(&mut world.members[1], &bounds, 0);
             world.tick();
-            assert_eq!(world.found(Property::BoundedQueues), 0);
+            assert_eq!(world.violation_count(Invariant::BoundedQueues), 0);
             change(&mut world.members[1], &bounds, 1);
             world.tick();
             world.tick();
-            assert_eq!(world.found(Property::BoundedQueues), 1);
+            assert_eq!(world.violation_count(Invariant::BoundedQueues), 1);
         }
     }
 
     #[test]
     fn a_link_over_its_capacity_is_a_violation() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         let mut link = FullestLink {
             from: Process::Client(ClientId(0)),
             to: Process::Replica(ReplicaId(2)),
-            in_flight: world.roster.bounds.link,
+            in_flight: world.config.bounds.link,
         };
         world.fullest_link = Some(link);
         world.tick();
-        assert_eq!(world.found(Property::BoundedQueues), 0);
+        assert_eq!(world.violation_count(Invariant::BoundedQueues), 0);
         link.in_flight += 1;
         world.fullest_link = Some(link);
         world.tick();
-        assert_eq!(world.kept()[0].replicas, ReplicaSet::one(ReplicaId(2)));
-        assert!(world.kept()[0].text.contains("link c0to2"));
+        assert_eq!(
+            world.violations()[0].replicas,
+            ReplicaSet::one(ReplicaId(2))
+        );
+        assert!(world.violations()[0].text.contains("link c0to2"));
     }
 }

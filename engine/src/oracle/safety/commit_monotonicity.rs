@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 
 use super::durability::Durability;
 use crate::ids::{Incarnation, Op, ReplicaId, View};
-use crate::oracle::property::Property;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::view::MemberView;
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
@@ -24,15 +24,15 @@ const VIEWS_KEPT: usize = 64;
 
 /// Checks that commits are never rolled back, within a replica or across views (I3).
 #[derive(Debug, Default)]
-pub(in crate::oracle) struct CommitsRise {
+pub(in crate::oracle) struct MonotonicCommits {
     executed: Vec<(Incarnation, Op)>,
     /// The commit points of the views that committed more than all earlier ones, ascending.
     committed: VecDeque<(View, Op)>,
 }
 
-impl CommitsRise {
+impl MonotonicCommits {
     /// Records that the commit point of `view` advanced.
-    pub(in crate::oracle) fn committed(&mut self, view: View, commit_max: Op) {
+    pub(in crate::oracle) fn on_commit(&mut self, view: View, commit_max: Op) {
         let index = self.committed.partition_point(|&(v, _)| v < view);
         let below = index
             .checked_sub(1)
@@ -58,7 +58,7 @@ impl CommitsRise {
     }
 
     /// Checks that a new view's log, ending at `head`, covers every op committed in earlier views.
-    pub(in crate::oracle) fn started(
+    pub(in crate::oracle) fn on_view_started(
         &self,
         view: View,
         head: Op,
@@ -73,10 +73,10 @@ impl CommitsRise {
         else {
             return;
         };
-        report.compared(Property::CommitsRise);
+        report.count_check(Invariant::MonotonicCommits);
         if head < op && !durability.may_end_at(head) {
             report.violated(
-                Property::CommitsRise,
+                Invariant::MonotonicCommits,
                 Some(op),
                 ReplicaSet::one(by),
                 format!(
@@ -84,9 +84,9 @@ impl CommitsRise {
                      {op}"
                 ),
                 |owners| {
-                    let lost = match durability.replied_at(op) {
-                        Some(checksum) => owners.promised(op, checksum),
-                        None => format!("{}, which was committed", owners.entry_at(op)),
+                    let lost = match durability.replied_checksum(op) {
+                        Some(checksum) => owners.acknowledged_phrase(op, checksum),
+                        None => format!("{}, which was committed", owners.describe_op(op)),
                     };
                     format!("R{by} started view {view} without {lost}")
                 },
@@ -95,7 +95,7 @@ impl CommitsRise {
     }
 
     /// Lowers the recorded commit points to `head` after a permitted data loss.
-    pub(in crate::oracle) fn cut_above(&mut self, head: Op) {
+    pub(in crate::oracle) fn truncate_above(&mut self, head: Op) {
         for (_, op) in &mut self.committed {
             *op = head.min(*op);
         }
@@ -103,14 +103,14 @@ impl CommitsRise {
 
     /// Resets a replica's executed op when it goes down or begins to boot. Comparing incarnations
     /// is not enough, because an ignored fsync can make the next incarnation reuse the number.
-    pub(in crate::oracle) fn booting(&mut self, replica: ReplicaId) {
+    pub(in crate::oracle) fn on_down_or_booting(&mut self, replica: ReplicaId) {
         if let Some(executed) = self.executed.get_mut(usize::from(replica.0)) {
             *executed = Default::default();
         }
     }
 
     /// Checks that a running replica's executed op has not decreased.
-    pub(in crate::oracle) fn moved(&mut self, member: &MemberView, report: &mut Report) {
+    pub(in crate::oracle) fn on_state_changed(&mut self, member: &MemberView, report: &mut Report) {
         let index = usize::from(member.replica.0);
         if self.executed.len() <= index {
             self.executed.resize(index + 1, Default::default());
@@ -120,10 +120,10 @@ impl CommitsRise {
         if incarnation != member.incarnation {
             return;
         }
-        report.compared(Property::CommitsRise);
+        report.count_check(Invariant::MonotonicCommits);
         if member.commit_min < before {
             report.violated(
-                Property::CommitsRise,
+                Invariant::MonotonicCommits,
                 Some(before),
                 ReplicaSet::one(member.replica),
                 format!(
@@ -131,7 +131,7 @@ impl CommitsRise {
                     member.replica, member.commit_min
                 ),
                 |owners| {
-                    let entry = owners.entry_at(before);
+                    let entry = owners.describe_op(before);
                     format!(
                         "R{} executed {entry} and then rolled it back",
                         member.replica
@@ -145,16 +145,19 @@ impl CommitsRise {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::oracle::testing::{World, chain};
-    use crate::vsr::events::note::Note;
+    use crate::oracle::testing::{FakeCluster, chain};
+    use crate::vsr::events::protocol::ProtocolEvent;
 
-    fn commit(world: &mut World, replica: u8, op: u64) {
-        world.note(replica, Note::CommitAdvanced { commit_max: Op(op) });
+    fn commit(world: &mut FakeCluster, replica: u8, op: u64) {
+        world.protocol_event(
+            replica,
+            ProtocolEvent::CommitAdvanced { commit_max: Op(op) },
+        );
     }
 
     #[test]
     fn restart_is_detected_despite_a_reused_incarnation_number() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(3);
         world.tick();
         world.crash(1);
@@ -162,64 +165,64 @@ mod tests {
         world.members[1].incarnation.0 -= 1;
         world.boot(1);
         world.tick();
-        assert_eq!(world.found(Property::CommitsRise), 0);
+        assert_eq!(world.violation_count(Invariant::MonotonicCommits), 0);
     }
 
     #[test]
     fn commit_rollback_without_restart_is_a_violation() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(5);
         world.tick();
         world.members[1].commit_min = Op(4);
         world.members[1].commit_max = Op(4);
         world.tick();
-        assert_eq!(world.found(Property::CommitsRise), 1);
-        assert!(world.kept()[0].text.contains("went back to op 4"));
+        assert_eq!(world.violation_count(Invariant::MonotonicCommits), 1);
+        assert!(world.violations()[0].text.contains("went back to op 4"));
     }
 
     #[test]
     fn restart_may_lower_the_commit_point() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(5);
         world.tick();
         world.restart(1);
         world.tick();
         world.execute(1, &chain(1)[0], 1);
         world.tick();
-        assert_eq!(world.found(Property::CommitsRise), 0);
-        assert!(world.compared(Property::CommitsRise) > 0);
+        assert_eq!(world.violation_count(Invariant::MonotonicCommits), 0);
+        assert!(world.check_count(Invariant::MonotonicCommits) > 0);
     }
 
     #[test]
     fn new_view_missing_a_committed_op_is_a_violation() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         commit(&mut world, 0, 3);
         world.start_view(1, &chain(2), 2);
-        assert_eq!(world.found(Property::CommitsRise), 1);
+        assert_eq!(world.violation_count(Invariant::MonotonicCommits), 1);
         assert_eq!(
-            world.kept()[0].text,
+            world.violations()[0].text,
             "R1 started view 1 with its head at op 2, but view 0 committed op 3"
         );
     }
 
     #[test]
     fn view_needs_only_the_commits_of_lower_views() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         commit(&mut world, 0, 3);
         world.start_view(2, &chain(4), 3);
         commit(&mut world, 2, 4);
         world.start_view(1, &chain(3), 3);
-        assert_eq!(world.found(Property::CommitsRise), 0);
+        assert_eq!(world.violation_count(Invariant::MonotonicCommits), 0);
     }
 
     #[test]
     fn only_views_that_raise_the_commit_point_are_kept() {
-        let mut checker = CommitsRise::default();
-        checker.committed(View(0), Op(3));
-        checker.committed(View(4), Op(9));
-        checker.committed(View(2), Op(5));
-        checker.committed(View(3), Op(4));
-        checker.committed(View(1), Op(9));
+        let mut checker = MonotonicCommits::default();
+        checker.on_commit(View(0), Op(3));
+        checker.on_commit(View(4), Op(9));
+        checker.on_commit(View(2), Op(5));
+        checker.on_commit(View(3), Op(4));
+        checker.on_commit(View(1), Op(9));
         assert_eq!(
             checker.committed,
             [(View(0), Op(3)), (View(1), Op(9))],

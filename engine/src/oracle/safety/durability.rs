@@ -19,9 +19,9 @@ use std::fmt;
 use std::rc::Rc;
 
 use crate::ids::{Checksum, ClientId, Op, ReplicaId, View};
-use crate::oracle::faults::Faults;
+use crate::oracle::faults::DamagedOps;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::loss::Loss;
-use crate::oracle::property::Property;
 use crate::oracle::view::{ClusterView, MemberView};
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
@@ -46,11 +46,11 @@ struct Copies {
     /// Holders whose disk was wiped and that have not rewritten the entry.
     wiped: ReplicaSet,
     /// Replicas that lost the entry to an ignored fsync and have not rewritten it.
-    liars: ReplicaSet,
+    lost_by_fsync: ReplicaSet,
     /// Whether any copy was ever lost to an ignored fsync.
-    was_lied_about: bool,
+    had_ignored_fsync: bool,
     /// A view was permitted to start without this op, so it is no longer required.
-    is_gone: bool,
+    is_dropped: bool,
 }
 
 impl Default for Copies {
@@ -60,9 +60,9 @@ impl Default for Copies {
             view: NOT_REPLIED,
             holders: ReplicaSet::NONE,
             wiped: ReplicaSet::NONE,
-            liars: ReplicaSet::NONE,
-            was_lied_about: false,
-            is_gone: false,
+            lost_by_fsync: ReplicaSet::NONE,
+            had_ignored_fsync: false,
+            is_dropped: false,
         }
     }
 }
@@ -75,29 +75,29 @@ impl Copies {
     /// Whether later views must contain the op. Only ignored fsyncs can exempt it: an op that too
     /// few replicas ever held is exactly the protocol bug that I4 detects.
     fn must_survive(&self, replication: u8) -> bool {
-        let real_copies = self.holders.without(self.liars).len();
-        !self.is_gone && (self.liars.is_empty() || real_copies >= replication)
+        let real_copies = self.holders.without(self.lost_by_fsync).len();
+        !self.is_dropped && (self.lost_by_fsync.is_empty() || real_copies >= replication)
     }
 }
 
 #[derive(Debug)]
-struct Started {
+struct StartedView {
     view: View,
     by: ReplicaId,
     head: Op,
     suffix: Rc<[Rc<Header>]>,
 }
 
-impl Started {
+impl StartedView {
     /// Returns how this view's log fails to contain the given entry, if it does.
-    fn fault(&self, op: Op, checksum: Checksum) -> Option<Fault> {
+    fn mismatch(&self, op: Op, checksum: Checksum) -> Option<Mismatch> {
         if op > self.head {
-            return Some(Fault::EndsAt(self.head));
+            return Some(Mismatch::EndsAt(self.head));
         }
         let first = self.suffix.first()?.op;
         let index = usize::try_from(op.0.checked_sub(first.0)?).ok()?;
         let header = self.suffix.get(index)?;
-        (header.checksum != checksum).then_some(Fault::Other {
+        (header.checksum != checksum).then_some(Mismatch::Other {
             view: header.view,
             checksum: header.checksum,
         })
@@ -106,14 +106,14 @@ impl Started {
 
 /// How a log fails to contain an expected entry.
 #[derive(Clone, Copy, Debug)]
-enum Fault {
+enum Mismatch {
     /// The log ends before the expected op.
     EndsAt(Op),
     /// The log has a different entry at that op.
     Other { view: View, checksum: Checksum },
 }
 
-impl fmt::Display for Fault {
+impl fmt::Display for Mismatch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::EndsAt(head) => write!(f, "its log ends at op {head}"),
@@ -135,16 +135,16 @@ pub(in crate::oracle) struct Durability {
     copies: VecDeque<Copies>,
     /// The highest op that a client has a reply for.
     replied_max: Op,
-    started: VecDeque<Started>,
+    started: VecDeque<StartedView>,
     /// Acknowledged ops that a view was allowed to drop.
     dropped: Loss,
     /// Acknowledged ops whose copies were all destroyed, as of the last audit.
     destroyed: Loss,
     /// Number of acknowledged ops below `base`.
-    folded_replies: u64,
+    compacted_replies: u64,
     /// The view and head of the last log that started with possible data loss. Replies for ops
     /// above that head may still be in flight.
-    cut: Option<(View, Op)>,
+    last_truncation: Option<(View, Op)>,
 }
 
 impl Durability {
@@ -157,18 +157,18 @@ impl Durability {
             started: VecDeque::new(),
             dropped: Loss::default(),
             destroyed: Loss::default(),
-            folded_replies: 0,
-            cut: None,
+            compacted_replies: 0,
+            last_truncation: None,
         }
     }
 
     /// Whether a view was permitted to drop an acknowledged op.
-    pub(in crate::oracle) fn has_excused(&self) -> bool {
+    pub(in crate::oracle) fn has_permitted_loss(&self) -> bool {
         self.dropped.count > 0
     }
 
     pub(in crate::oracle) fn loss(&self) -> Loss {
-        self.dropped.and(self.destroyed)
+        self.dropped.merge(self.destroyed)
     }
 
     fn get(&self, op: Op) -> Option<&Copies> {
@@ -189,12 +189,17 @@ impl Durability {
     }
 
     /// Records that a replica reported an entry as journaled or acked it.
-    pub(in crate::oracle) fn held(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
+    pub(in crate::oracle) fn record_copy(
+        &mut self,
+        replica: ReplicaId,
+        op: Op,
+        checksum: Checksum,
+    ) {
         let Some(copies) = self.entry(op) else {
             return;
         };
         if copies.checksum != checksum {
-            if copies.is_replied() && !copies.is_gone {
+            if copies.is_replied() && !copies.is_dropped {
                 return;
             }
             *copies = Copies {
@@ -203,12 +208,12 @@ impl Durability {
             };
         }
         copies.holders = copies.holders.with(replica);
-        copies.liars = copies.liars.without(ReplicaSet::one(replica));
+        copies.lost_by_fsync = copies.lost_by_fsync.without(ReplicaSet::one(replica));
         copies.wiped = copies.wiped.without(ReplicaSet::one(replica));
     }
 
     /// Marks the replica's copies as wiped. The ops are still required to survive.
-    pub(in crate::oracle) fn wiped(&mut self, replica: ReplicaId) {
+    pub(in crate::oracle) fn on_disk_wiped(&mut self, replica: ReplicaId) {
         let held = self.copies.iter_mut();
         for copies in held.filter(|copies| copies.holders.contains(replica)) {
             copies.wiped = copies.wiped.with(replica);
@@ -221,35 +226,35 @@ impl Durability {
     }
 
     /// Records that a replica's disk ignored fsync and lost `op`.
-    pub(in crate::oracle) fn lied(&mut self, replica: ReplicaId, op: Op) {
+    pub(in crate::oracle) fn on_ignored_fsync(&mut self, replica: ReplicaId, op: Op) {
         if let Some(copies) = self.entry(op) {
-            copies.liars = copies.liars.with(replica);
-            copies.was_lied_about = true;
+            copies.lost_by_fsync = copies.lost_by_fsync.with(replica);
+            copies.had_ignored_fsync = true;
         }
     }
 
     /// Drops the ops above `head` when `view` starts with possible loss of ops acked from memory,
     /// as the group's durability mode allows. Returns false and does nothing if a later view has
     /// already started, since `view` is then obsolete.
-    pub(in crate::oracle) fn cut_above(&mut self, view: View, head: Op) -> bool {
+    pub(in crate::oracle) fn truncate_above(&mut self, view: View, head: Op) -> bool {
         if self.started.iter().any(|started| started.view > view) {
             return false;
         }
         let kept = usize::try_from((head.0 + 1).saturating_sub(self.base.0)).unwrap_or(usize::MAX);
-        self.let_go_above(head);
+        self.drop_above(head);
         self.copies.truncate(kept);
         self.replied_max = self.replied_max.min(head);
-        self.cut = Some((view, head));
+        self.last_truncation = Some((view, head));
         true
     }
 
     /// Returns the checksum of the entry at `op`, if a client has its reply.
-    pub(in crate::oracle) fn replied_at(&self, op: Op) -> Option<Checksum> {
+    pub(in crate::oracle) fn replied_checksum(&self, op: Op) -> Option<Checksum> {
         let copies = self.get(op).filter(|copies| copies.is_replied());
         copies.map(|copies| copies.checksum)
     }
 
-    fn is_armed(&self, op: Op) -> bool {
+    fn must_survive(&self, op: Op) -> bool {
         self.get(op)
             .is_none_or(|copies| copies.must_survive(self.replication))
     }
@@ -257,11 +262,11 @@ impl Durability {
     /// Whether a log may end at `head` although later ops were committed. True if ignored fsyncs
     /// lost the next op, because every later op depends on it.
     pub(in crate::oracle) fn may_end_at(&self, head: Op) -> bool {
-        !self.is_armed(head.next())
+        !self.must_survive(head.next())
     }
 
     /// Records a reply, and checks that the later views that have already started contain its op.
-    pub(in crate::oracle) fn replied(
+    pub(in crate::oracle) fn on_reply(
         &mut self,
         client: ClientId,
         reply: &Reply,
@@ -269,7 +274,10 @@ impl Durability {
         report: &mut Report,
     ) {
         let (op, checksum) = (reply.op, reply.checksum);
-        if self.cut.is_some_and(|(cut, head)| view < cut && op > head) {
+        if self
+            .last_truncation
+            .is_some_and(|(cut, head)| view < cut && op > head)
+        {
             self.dropped.add(op);
             return;
         }
@@ -277,7 +285,7 @@ impl Durability {
             return;
         };
         if copies.checksum != checksum {
-            if copies.is_replied() && !copies.is_gone {
+            if copies.is_replied() && !copies.is_dropped {
                 let text = format!(
                     "C{client} got a reply for entry {checksum} at op {op}, where entry {} was already \
                      acknowledged",
@@ -285,15 +293,15 @@ impl Durability {
                 );
                 let before = copies.checksum;
                 report.violated(
-                    Property::Durability,
+                    Invariant::Durability,
                     Some(op),
                     ReplicaSet::NONE,
                     text,
                     |owners| {
-                        let other = owners.entry(op, before);
+                        let other = owners.describe_entry(op, before);
                         format!(
                             "{}, but so was {other}, at the same log position",
-                            owners.promise(op, checksum)
+                            owners.acknowledged_clause(op, checksum)
                         )
                     },
                 );
@@ -305,22 +313,22 @@ impl Durability {
             };
         }
         copies.view = copies.view.min(view);
-        let is_dropped = copies.is_gone;
+        let is_dropped = copies.is_dropped;
         self.replied_max = self.replied_max.max(op);
         if is_dropped {
             self.dropped.add(op);
             return;
         }
         for started in self.started.iter().filter(|started| started.view > view) {
-            report.compared(Property::Durability);
-            if let Some(mismatch) = started.fault(op, checksum) {
-                lose((op, checksum), view, started, mismatch, report);
+            report.count_check(Invariant::Durability);
+            if let Some(mismatch) = started.mismatch(op, checksum) {
+                report_lost_op((op, checksum), view, started, mismatch, report);
             }
         }
     }
 
     /// Checks that a new view's log contains every op acknowledged in an earlier view.
-    pub(in crate::oracle) fn started(
+    pub(in crate::oracle) fn on_view_started(
         &mut self,
         view: View,
         by: ReplicaId,
@@ -329,7 +337,7 @@ impl Durability {
         suffix: &Rc<[Rc<Header>]>,
         report: &mut Report,
     ) {
-        let started = Started {
+        let started = StartedView {
             view,
             by,
             head,
@@ -337,7 +345,7 @@ impl Durability {
         };
         let is_late = self.started.iter().any(|other| other.view > view);
         if !is_late && self.may_end_at(head) {
-            self.let_go_above(head);
+            self.drop_above(head);
         }
         let floor = commit_max.max(self.base).max(Op(1));
         for op in (floor.0..=self.replied_max.0).map(Op) {
@@ -345,14 +353,14 @@ impl Durability {
                 continue;
             };
             // A late view's votes may predate the repair of a copy lost to an ignored fsync.
-            let is_exempt = is_late && copies.was_lied_about || !self.is_armed(op);
+            let is_exempt = is_late && copies.had_ignored_fsync || !self.must_survive(op);
             if copies.view >= view || is_exempt {
                 continue;
             }
-            report.compared(Property::Durability);
-            if let Some(mismatch) = started.fault(op, copies.checksum) {
+            report.count_check(Invariant::Durability);
+            if let Some(mismatch) = started.mismatch(op, copies.checksum) {
                 // All later ops are lost too, so one violation is enough.
-                lose(
+                report_lost_op(
                     (op, copies.checksum),
                     copies.view,
                     &started,
@@ -369,11 +377,11 @@ impl Durability {
     }
 
     /// Marks the ops above `head` as lost, where ignored fsyncs or acks from memory permit that.
-    fn let_go_above(&mut self, head: Op) {
+    fn drop_above(&mut self, head: Op) {
         self.destroyed = Loss::default();
         let ops = (self.base.0..).map(Op).zip(&mut self.copies);
         for (op, copies) in ops.filter(|(op, _)| *op > head) {
-            if !std::mem::replace(&mut copies.is_gone, true) && copies.is_replied() {
+            if !std::mem::replace(&mut copies.is_dropped, true) && copies.is_replied() {
                 self.dropped.add(op);
             }
         }
@@ -385,26 +393,26 @@ impl Durability {
         &mut self,
         (snapshot, checkpoint): (Op, Op),
         has_copy: &dyn Fn(Op, Checksum) -> bool,
-        faults: &Faults,
+        faults: &DamagedOps,
         report: &mut Report,
     ) {
         let last_compacted = self.base.previous();
         let uncovered = last_compacted
             .0
             .saturating_sub(snapshot.0)
-            .min(self.folded_replies);
+            .min(self.compacted_replies);
         self.destroyed = Loss::between(snapshot.next(), last_compacted, uncovered);
         for (op, copies) in (self.base.0..).map(Op).zip(&self.copies) {
-            if op <= snapshot || !copies.is_replied() || copies.is_gone {
+            if op <= snapshot || !copies.is_replied() || copies.is_dropped {
                 continue;
             }
-            report.compared(Property::Durability);
+            report.count_check(Invariant::Durability);
             if has_copy(op, copies.checksum) {
                 continue;
             }
             let holders = copies
                 .holders
-                .without(copies.wiped.union(copies.liars))
+                .without(copies.wiped.union(copies.lost_by_fsync))
                 .iter();
             let intact: ReplicaSet = holders.filter(|&it| !faults.contains(it, op)).collect();
             let is_in_corrupt_snapshot = op <= checkpoint;
@@ -413,15 +421,15 @@ impl Durability {
                 continue;
             }
             // Report only once: later ops are lost too, and a view change may have reported it.
-            if report.book.found(Property::Durability) == 0 {
+            if report.violation_log.violation_count(Invariant::Durability) == 0 {
                 let text = format!(
                     "op {op} was acknowledged in view {}, but no replica has it",
                     copies.view
                 );
-                report.violated(Property::Durability, Some(op), intact, text, |owners| {
+                report.violated(Invariant::Durability, Some(op), intact, text, |owners| {
                     format!(
                         "{}, but no replica has it",
-                        owners.promise(op, copies.checksum)
+                        owners.acknowledged_clause(op, copies.checksum)
                     )
                 });
             }
@@ -429,7 +437,7 @@ impl Durability {
     }
 
     /// Checks that the primary of the highest view has every acknowledged op.
-    pub(in crate::oracle) fn at_rest(
+    pub(in crate::oracle) fn check_after_convergence(
         &self,
         members: &[MemberView],
         view: &ClusterView,
@@ -449,15 +457,15 @@ impl Durability {
             let Some(copies) = self.get(op) else {
                 continue;
             };
-            if copies.view > primary.view || !self.is_armed(op) {
+            if copies.view > primary.view || !self.must_survive(op) {
                 continue;
             }
-            report.compared(Property::Durability);
+            report.count_check(Invariant::Durability);
             let held = view.logs.checksum_at(primary.replica, primary.group, op);
             if held != Some(copies.checksum) {
                 let what = held.map_or("nothing".to_string(), |other| format!("{other}"));
                 report.violated(
-                    Property::Durability,
+                    Invariant::Durability,
                     Some(op),
                     ReplicaSet::one(primary.replica),
                     format!(
@@ -466,9 +474,9 @@ impl Durability {
                         copies.view, primary.replica, primary.view
                     ),
                     |owners| {
-                        let acknowledged = owners.promise(op, copies.checksum);
+                        let acknowledged = owners.acknowledged_clause(op, copies.checksum);
                         let instead = match held {
-                            Some(other) => format!("has {} instead", owners.entry(op, other)),
+                            Some(other) => format!("has {} instead", owners.describe_entry(op, other)),
                             None => "does not have it".to_string(),
                         };
                         format!("{acknowledged}, but the current primary, R{}, {instead}", primary.replica)
@@ -480,26 +488,26 @@ impl Durability {
     }
 
     /// Drops the ops below `op`, which every replica has checkpointed.
-    pub(in crate::oracle) fn fold_below(&mut self, op: Op) {
+    pub(in crate::oracle) fn compact_below(&mut self, op: Op) {
         while self.base < op
             && let Some(copies) = self.copies.pop_front()
         {
-            self.folded_replies += u64::from(copies.is_replied());
+            self.compacted_replies += u64::from(copies.is_replied());
             self.base = self.base.next();
         }
     }
 }
 
-fn lose(
+fn report_lost_op(
     (op, checksum): (Op, Checksum),
     replied_in: View,
-    started: &Started,
-    mismatch: Fault,
+    started: &StartedView,
+    mismatch: Mismatch,
     report: &mut Report,
 ) {
-    let Started { by, view, .. } = *started;
+    let StartedView { by, view, .. } = *started;
     report.violated(
-        Property::Durability,
+        Invariant::Durability,
         Some(op),
         ReplicaSet::one(by),
         format!(
@@ -508,12 +516,12 @@ fn lose(
         ),
         |owners| {
             let how = match mismatch {
-                Fault::EndsAt(_) => "without it".to_string(),
-                Fault::Other { checksum, .. } => {
-                    format!("with {} instead", owners.entry(op, checksum))
+                Mismatch::EndsAt(_) => "without it".to_string(),
+                Mismatch::Other { checksum, .. } => {
+                    format!("with {} instead", owners.describe_entry(op, checksum))
                 }
             };
-            let acknowledged = owners.promise(op, checksum);
+            let acknowledged = owners.acknowledged_clause(op, checksum);
             format!("{acknowledged} and then lost: R{by} started view {view} {how}")
         },
     );

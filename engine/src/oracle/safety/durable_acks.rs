@@ -11,8 +11,8 @@
 use std::collections::VecDeque;
 
 use crate::ids::{Checksum, Op, ReplicaId};
-use crate::oracle::faults::Faults;
-use crate::oracle::property::Property;
+use crate::oracle::faults::DamagedOps;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
@@ -26,18 +26,18 @@ struct Acks {
     entries: VecDeque<(Op, Checksum)>,
     executed: Op,
     booting: bool,
-    check: bool,
+    needs_check: bool,
 }
 
 /// Checks that acked entries are still on a replica's disk after a restart (I11).
 #[derive(Debug, Default)]
-pub(in crate::oracle) struct HonestAcks {
+pub(in crate::oracle) struct DurableAcks {
     acks: Vec<Acks>,
-    checks: u32,
+    pending_checks: u32,
 }
 
-impl HonestAcks {
-    fn of(&mut self, replica: ReplicaId) -> &mut Acks {
+impl DurableAcks {
+    fn acks_of(&mut self, replica: ReplicaId) -> &mut Acks {
         let index = usize::from(replica.0);
         if self.acks.len() <= index {
             self.acks.resize_with(index + 1, Acks::default);
@@ -45,8 +45,8 @@ impl HonestAcks {
         &mut self.acks[index]
     }
 
-    pub(in crate::oracle) fn acked(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
-        let acks = self.of(replica);
+    pub(in crate::oracle) fn on_acked(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
+        let acks = self.acks_of(replica);
         match acks.entries.binary_search_by_key(&op, |&(op, _)| op) {
             Ok(index) => acks.entries[index].1 = checksum,
             Err(index) => acks.entries.insert(index, (op, checksum)),
@@ -61,24 +61,34 @@ impl HonestAcks {
         }
     }
 
-    pub(in crate::oracle) fn executed(&mut self, replica: ReplicaId, op: Op) {
-        self.of(replica).executed = op;
+    pub(in crate::oracle) fn on_executed(&mut self, replica: ReplicaId, op: Op) {
+        self.acks_of(replica).executed = op;
     }
 
     /// Called when a replica puts an entry at `op`. Releases its ack of a different entry there.
-    pub(in crate::oracle) fn placed(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
-        self.forget(replica, op, |acked| acked != checksum);
+    pub(in crate::oracle) fn on_entry_placed(
+        &mut self,
+        replica: ReplicaId,
+        op: Op,
+        checksum: Checksum,
+    ) {
+        self.release_ack_if(replica, op, |acked| acked != checksum);
     }
 
     /// Releases the ack of an entry that a replica dropped, unless boot recovery dropped it.
-    pub(in crate::oracle) fn dropped(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
-        if !self.of(replica).booting {
-            self.forget(replica, op, |acked| acked == checksum);
+    pub(in crate::oracle) fn on_entry_dropped(
+        &mut self,
+        replica: ReplicaId,
+        op: Op,
+        checksum: Checksum,
+    ) {
+        if !self.acks_of(replica).booting {
+            self.release_ack_if(replica, op, |acked| acked == checksum);
         }
     }
 
-    fn forget(&mut self, replica: ReplicaId, op: Op, which: impl Fn(Checksum) -> bool) {
-        let acks = self.of(replica);
+    fn release_ack_if(&mut self, replica: ReplicaId, op: Op, which: impl Fn(Checksum) -> bool) {
+        let acks = self.acks_of(replica);
         if acks.entries.back().is_none_or(|&(last, _)| last < op) {
             return;
         }
@@ -90,38 +100,38 @@ impl HonestAcks {
     }
 
     /// Releases all acks of a replica whose disk was wiped.
-    pub(in crate::oracle) fn wiped(&mut self, replica: ReplicaId) {
-        self.of(replica).entries.clear();
+    pub(in crate::oracle) fn on_disk_wiped(&mut self, replica: ReplicaId) {
+        self.acks_of(replica).entries.clear();
     }
 
-    pub(in crate::oracle) fn booting(&mut self, replica: ReplicaId) {
-        self.of(replica).booting = true;
+    pub(in crate::oracle) fn on_down_or_booting(&mut self, replica: ReplicaId) {
+        self.acks_of(replica).booting = true;
     }
 
     /// Schedules a check of the replica's disk for the end of the tick.
-    pub(in crate::oracle) fn booted(&mut self, replica: ReplicaId) {
-        let acks = self.of(replica);
+    pub(in crate::oracle) fn on_booted(&mut self, replica: ReplicaId) {
+        let acks = self.acks_of(replica);
         acks.booting = false;
         acks.executed = Op(0);
-        acks.check = true;
-        self.checks += 1;
+        acks.needs_check = true;
+        self.pending_checks += 1;
     }
 
     /// Checks the disks of the replicas that booted in this tick.
-    pub(in crate::oracle) fn settle(
+    pub(in crate::oracle) fn check_booted_replicas(
         &mut self,
         members: &[MemberView],
-        faults: &Faults,
+        faults: &DamagedOps,
         logs: &dyn Logs,
         report: &mut Report,
     ) {
-        if self.checks == 0 {
+        if self.pending_checks == 0 {
             return;
         }
-        self.checks = 0;
+        self.pending_checks = 0;
         for member in members {
-            let acks = self.of(member.replica);
-            if !std::mem::take(&mut acks.check) {
+            let acks = self.acks_of(member.replica);
+            if !std::mem::take(&mut acks.needs_check) {
                 continue;
             }
             let mut lost = 0;
@@ -129,7 +139,7 @@ impl HonestAcks {
                 if op <= member.checkpoint {
                     return true;
                 }
-                report.compared(Property::HonestAcks);
+                report.count_check(Invariant::DurableAcks);
                 let found = logs.durable_checksum(member.replica, member.group, op);
                 if found == Some(checksum) {
                     return true;
@@ -142,7 +152,7 @@ impl HonestAcks {
                 if lost == 1 {
                     let what = found.map_or("nothing".to_string(), |other| format!("{other}"));
                     report.violated(
-                        Property::HonestAcks,
+                        Invariant::DurableAcks,
                         Some(op),
                         ReplicaSet::one(member.replica),
                         format!(
@@ -151,9 +161,9 @@ impl HonestAcks {
                         ),
                         |owners| {
                             let replica = member.replica;
-                            let entry = owners.entry(op, checksum);
+                            let entry = owners.describe_entry(op, checksum);
                             let instead = match found {
-                                Some(other) => format!("has {} instead", owners.entry(op, other)),
+                                Some(other) => format!("has {} instead", owners.describe_entry(op, other)),
                                 None => "does not have it".to_string(),
                             };
                             format!(
@@ -172,44 +182,44 @@ impl HonestAcks {
 mod tests {
     use super::*;
     use crate::ids::View;
-    use crate::oracle::testing::{GROUP, World, chain, fork};
-    use crate::vsr::events::note::{Backing, Note};
+    use crate::oracle::testing::{FakeCluster, GROUP, chain, fork};
+    use crate::vsr::events::protocol::{AckDurability, ProtocolEvent};
 
-    fn ack(world: &mut World, op: u64) {
+    fn ack(world: &mut FakeCluster, op: u64) {
         let header = chain(op).pop().expect("a chain of ops has a last");
-        world.note(
+        world.protocol_event(
             1,
-            Note::Acked {
+            ProtocolEvent::Acked {
                 op: header.op,
                 checksum: header.checksum,
                 to: ReplicaId(0),
-                backing: Backing::Disk,
+                backing: AckDurability::Disk,
             },
         );
     }
 
     #[test]
     fn acked_entries_that_survive_a_restart_pass() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(3);
         for op in 1..=3 {
             ack(&mut world, op);
         }
         world.restart(1);
         world.tick();
-        assert_eq!(world.found(Property::HonestAcks), 0);
-        assert_eq!(world.compared(Property::HonestAcks), 3);
+        assert_eq!(world.violation_count(Invariant::DurableAcks), 0);
+        assert_eq!(world.check_count(Invariant::DurableAcks), 3);
     }
 
     #[test]
     fn acked_entry_missing_after_restart_is_a_violation() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         ack(&mut world, 1);
         world.restart(1);
         world.tick();
-        assert_eq!(world.found(Property::HonestAcks), 1);
+        assert_eq!(world.violation_count(Invariant::DurableAcks), 1);
         assert!(
-            world.kept()[0]
+            world.violations()[0]
                 .text
                 .contains("with nothing in that WAL slot")
         );
@@ -217,18 +227,18 @@ mod tests {
 
     #[test]
     fn damaged_op_is_exempt_until_journaled_again() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         let header = chain(1).remove(0);
         ack(&mut world, 1);
-        world.oracles.fault(ReplicaId(1), GROUP, Op(1));
+        world.oracles.record_disk_damage(ReplicaId(1), GROUP, Op(1));
         // Re-acking a duplicate Prepare writes nothing, so the op stays damaged.
         ack(&mut world, 1);
         world.restart(1);
         world.tick();
-        assert_eq!(world.found(Property::HonestAcks), 0);
-        world.note(
+        assert_eq!(world.violation_count(Invariant::DurableAcks), 0);
+        world.protocol_event(
             1,
-            Note::Journaled {
+            ProtocolEvent::Journaled {
                 op: header.op,
                 checksum: header.checksum,
             },
@@ -240,7 +250,7 @@ mod tests {
         world.restart(1);
         world.tick();
         assert_eq!(
-            world.found(Property::HonestAcks),
+            world.violation_count(Invariant::DurableAcks),
             1,
             "no injected fault explains this loss"
         );
@@ -248,48 +258,50 @@ mod tests {
 
     #[test]
     fn acked_entry_lost_to_ignored_fsync_is_exempt() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         ack(&mut world, 1);
-        world.oracles.disk_lied(ReplicaId(1), GROUP, Op(1));
+        world
+            .oracles
+            .record_ignored_fsync(ReplicaId(1), GROUP, Op(1));
         world.restart(1);
         world.tick();
-        assert_eq!(world.found(Property::HonestAcks), 0);
+        assert_eq!(world.violation_count(Invariant::DurableAcks), 0);
     }
 
     #[test]
     fn dropped_or_replaced_entry_need_not_stay_on_disk() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         ack(&mut world, 1);
         ack(&mut world, 2);
         let headers = chain(2);
-        world.note(
+        world.protocol_event(
             1,
-            Note::EntryDropped {
+            ProtocolEvent::EntryDropped {
                 op: Op(1),
                 checksum: headers[0].checksum,
                 view: View(0),
             },
         );
-        world.note(
+        world.protocol_event(
             1,
-            Note::Appended {
+            ProtocolEvent::Appended {
                 op: Op(2),
                 checksum: fork(&headers[1]).checksum,
             },
         );
         world.restart(1);
         world.tick();
-        assert_eq!(world.found(Property::HonestAcks), 0);
+        assert_eq!(world.violation_count(Invariant::DurableAcks), 0);
     }
 
     #[test]
     fn acked_entry_truncated_by_recovery_is_a_violation() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         ack(&mut world, 1);
         world.crash(1);
-        world.note(
+        world.protocol_event(
             1,
-            Note::EntryDropped {
+            ProtocolEvent::EntryDropped {
                 op: Op(1),
                 checksum: chain(1)[0].checksum,
                 view: View(0),
@@ -297,18 +309,18 @@ mod tests {
         );
         world.boot(1);
         world.tick();
-        assert_eq!(world.found(Property::HonestAcks), 1);
+        assert_eq!(world.violation_count(Invariant::DurableAcks), 1);
     }
 
     #[test]
     fn only_acks_of_executed_ops_are_discarded() {
-        let mut acks = HonestAcks::default();
+        let mut acks = DurableAcks::default();
         for op in 1..=500 {
-            acks.acked(ReplicaId(0), Op(op), Checksum(op));
+            acks.on_acked(ReplicaId(0), Op(op), Checksum(op));
         }
         assert_eq!(acks.acks[0].entries.len(), 500);
-        acks.executed(ReplicaId(0), Op(500));
-        acks.acked(ReplicaId(0), Op(501), Checksum(501));
+        acks.on_executed(ReplicaId(0), Op(500));
+        acks.on_acked(ReplicaId(0), Op(501), Checksum(501));
         assert_eq!(acks.acks[0].entries.len(), ACKS_KEPT);
     }
 }

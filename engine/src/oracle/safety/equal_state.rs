@@ -5,20 +5,20 @@
 //! Exception: if the entries themselves differ, I1 reports it.
 
 use crate::ids::{Checksum, Op, ReplicaId};
-use crate::oracle::canon::Record;
-use crate::oracle::property::Property;
+use crate::oracle::canonical_log::Record;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
 
 /// Compares a state digest with the first one recorded at that op. Returns whether they match.
-pub(in crate::oracle) fn executed(
+pub(in crate::oracle) fn check_execution(
     record: &Record,
     op: Op,
     digest: Checksum,
     replica: ReplicaId,
     report: &mut Report,
 ) -> bool {
-    report.compared(Property::EqualState);
+    report.count_check(Invariant::EqualState);
     if record.digest == digest {
         return true;
     }
@@ -29,7 +29,7 @@ pub(in crate::oracle) fn executed(
         others.to_string()
     };
     report.violated(
-        Property::EqualState,
+        Invariant::EqualState,
         Some(op),
         others.with(replica),
         format!(
@@ -37,7 +37,7 @@ pub(in crate::oracle) fn executed(
             record.digest
         ),
         |owners| {
-            let entry = owners.entry(op, record.checksum);
+            let entry = owners.describe_entry(op, record.checksum);
             if others.is_empty() {
                 return format!(
                     "R{replica} replayed {entry} after a restart and reached a different state"
@@ -53,35 +53,35 @@ pub(in crate::oracle) fn executed(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::oracle::testing::{World, chain, fork};
+    use crate::oracle::testing::{FakeCluster, chain, fork};
 
     #[test]
     fn equal_state_digests_pass() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(3);
-        assert_eq!(world.found(Property::EqualState), 0);
-        assert_eq!(world.compared(Property::EqualState), 6);
+        assert_eq!(world.violation_count(Invariant::EqualState), 0);
+        assert_eq!(world.check_count(Invariant::EqualState), 6);
     }
 
     #[test]
     fn different_states_after_the_same_entry_are_a_violation() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute(0, &chain(1)[0], 7);
         world.execute(2, &chain(1)[0], 8);
-        assert_eq!(world.found(Property::EqualState), 1);
-        assert_eq!(world.found(Property::Agreement), 0);
+        assert_eq!(world.violation_count(Invariant::EqualState), 1);
+        assert_eq!(world.violation_count(Invariant::Agreement), 0);
         assert_eq!(
-            world.kept()[0].replicas,
+            world.violations()[0].replicas,
             [0, 2].map(ReplicaId).into_iter().collect()
         );
     }
 
     #[test]
     fn different_entries_violate_agreement_not_equal_state() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute(0, &chain(1)[0], 7);
         world.execute(1, &fork(&chain(1)[0]), 8);
-        assert_eq!(world.found(Property::EqualState), 0);
-        assert_eq!(world.found(Property::Agreement), 1);
+        assert_eq!(world.violation_count(Invariant::EqualState), 0);
+        assert_eq!(world.violation_count(Invariant::Agreement), 1);
     }
 }

@@ -9,7 +9,7 @@
 //! that they ended may continue. Each client's next request then sets a new watermark.
 
 use crate::ids::{ClientId, Op, ReplicaId, RequestNumber};
-use crate::oracle::property::Property;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
 use crate::vsr::message::{Header, Operation};
@@ -34,7 +34,7 @@ pub(in crate::oracle) struct ExactlyOnce {
 
 impl ExactlyOnce {
     /// Handles the permitted loss of executed ops above `head` in a group that acks from memory.
-    pub(in crate::oracle) fn lost_above(&mut self, head: Op) {
+    pub(in crate::oracle) fn truncate_above(&mut self, head: Op) {
         for session in &mut self.sessions {
             session.is_unknown = true;
             // The session's registration was lost too.
@@ -53,13 +53,13 @@ impl ExactlyOnce {
     }
 
     /// Records that a session was evicted from a full client table.
-    pub(in crate::oracle) fn evicted(&mut self, client: ClientId, epoch: Op) {
+    pub(in crate::oracle) fn on_session_evicted(&mut self, client: ClientId, epoch: Op) {
         let session = self.session(client);
         session.evicted |= session.epoch == epoch;
     }
 
     /// Checks a request against its client's session when its op is first executed.
-    pub(in crate::oracle) fn appended(
+    pub(in crate::oracle) fn check_first_execution(
         &mut self,
         header: &Header,
         effect: bool,
@@ -79,7 +79,7 @@ impl ExactlyOnce {
                 };
                 return;
             }
-            Operation::Machine => report.compared(Property::ExactlyOnce),
+            Operation::Machine => report.count_check(Invariant::ExactlyOnce),
         }
         let (client, request, op) = (header.client, header.request, header.op);
         if std::mem::take(&mut session.is_unknown) && header.session >= session.epoch {
@@ -114,12 +114,12 @@ impl ExactlyOnce {
             return;
         };
         report.violated(
-            Property::ExactlyOnce,
+            Invariant::ExactlyOnce,
             Some(op),
             ReplicaSet::one(replica),
             text,
             |owners| {
-                let entry = owners.entry(op, header.checksum);
+                let entry = owners.describe_entry(op, header.checksum);
                 if is_over {
                     format!("{entry} took effect after its session had ended")
                 } else if request == last {
@@ -137,38 +137,38 @@ mod tests {
     use super::*;
     use crate::ids::Tick;
     use crate::oracle::explain::causes::Causes;
-    use crate::oracle::explain::request_owners::People;
-    use crate::oracle::testing::{GROUP, World, next};
-    use crate::oracle::violation::Book;
-    use crate::vsr::events::note::Note;
+    use crate::oracle::explain::request_owners::RequestOwners;
+    use crate::oracle::testing::{FakeCluster, GROUP, next_header};
+    use crate::oracle::violation::ViolationLog;
+    use crate::vsr::events::protocol::ProtocolEvent;
 
-    fn ask(world: &mut World, session: u64, request: u64, effect: bool) {
-        let header = next(world.last.as_ref(), session, request);
+    fn execute_request(world: &mut FakeCluster, session: u64, request: u64, effect: bool) {
+        let header = next_header(world.last.as_ref(), session, request);
         world.execute_with(0, &header, 0, effect);
         world.last = Some(header);
     }
 
     #[test]
     fn request_numbers_may_increase_with_gaps() {
-        let mut world = World::new(3);
-        ask(&mut world, 0, 0, true);
+        let mut world = FakeCluster::new(3);
+        execute_request(&mut world, 0, 0, true);
         for request in [1, 2, 5] {
-            ask(&mut world, 1, request, true);
+            execute_request(&mut world, 1, request, true);
         }
-        ask(&mut world, 1, 5, false);
-        assert_eq!(world.found(Property::ExactlyOnce), 0);
-        assert_eq!(world.compared(Property::ExactlyOnce), 3);
+        execute_request(&mut world, 1, 5, false);
+        assert_eq!(world.violation_count(Invariant::ExactlyOnce), 0);
+        assert_eq!(world.check_count(Invariant::ExactlyOnce), 3);
     }
 
     #[test]
     fn a_request_that_takes_effect_twice_is_a_violation() {
-        let mut world = World::new(3);
-        ask(&mut world, 0, 0, true);
-        ask(&mut world, 1, 1, true);
-        ask(&mut world, 1, 1, true);
-        assert_eq!(world.found(Property::ExactlyOnce), 1);
+        let mut world = FakeCluster::new(3);
+        execute_request(&mut world, 0, 0, true);
+        execute_request(&mut world, 1, 1, true);
+        execute_request(&mut world, 1, 1, true);
+        assert_eq!(world.violation_count(Invariant::ExactlyOnce), 1);
         assert!(
-            world.kept()[0]
+            world.violations()[0]
                 .text
                 .contains("after request #1 of the same")
         );
@@ -176,33 +176,33 @@ mod tests {
 
     #[test]
     fn request_applied_in_a_replaced_session_is_a_violation() {
-        let mut world = World::new(3);
-        ask(&mut world, 0, 0, true);
-        ask(&mut world, 0, 0, true);
-        ask(&mut world, 1, 1, true);
-        assert!(world.kept()[0].text.contains("now has session 2"));
+        let mut world = FakeCluster::new(3);
+        execute_request(&mut world, 0, 0, true);
+        execute_request(&mut world, 0, 0, true);
+        execute_request(&mut world, 1, 1, true);
+        assert!(world.violations()[0].text.contains("now has session 2"));
     }
 
     #[test]
     fn next_request_after_data_loss_resets_the_session_watermark() {
         let mut exactly_once = ExactlyOnce::default();
-        let mut log = Book::default();
-        let (owners, causes) = (People::default(), Causes::default());
+        let mut log = ViolationLog::default();
+        let (owners, causes) = (RequestOwners::default(), Causes::default());
         let mut ask = |exactly_once: &mut ExactlyOnce, session, request| {
             let mut report = Report {
                 tick: Tick(0),
                 group: GROUP,
-                book: &mut log,
-                people: &owners,
+                violation_log: &mut log,
+                owners: &owners,
                 causes: &causes,
             };
-            let header = next(None, session, request);
-            exactly_once.appended(&header, true, ReplicaId(0), &mut report);
-            log.found(Property::ExactlyOnce)
+            let header = next_header(None, session, request);
+            exactly_once.check_first_execution(&header, true, ReplicaId(0), &mut report);
+            log.violation_count(Invariant::ExactlyOnce)
         };
         ask(&mut exactly_once, 0, 0);
         ask(&mut exactly_once, 1, 7);
-        exactly_once.lost_above(Op(1));
+        exactly_once.truncate_above(Op(1));
         assert_eq!(ask(&mut exactly_once, 1, 5), 0, "requests 5 to 7 were lost");
         assert_eq!(ask(&mut exactly_once, 1, 6), 0);
         assert_eq!(
@@ -214,18 +214,18 @@ mod tests {
 
     #[test]
     fn request_of_an_evicted_session_must_not_take_effect() {
-        let mut world = World::new(3);
-        ask(&mut world, 0, 0, true);
-        world.note(
+        let mut world = FakeCluster::new(3);
+        execute_request(&mut world, 0, 0, true);
+        world.protocol_event(
             0,
-            Note::SessionEvicted {
+            ProtocolEvent::SessionEvicted {
                 client: ClientId(0),
                 session: Op(1),
             },
         );
-        ask(&mut world, 1, 1, false);
-        assert_eq!(world.found(Property::ExactlyOnce), 0);
-        ask(&mut world, 1, 1, true);
-        assert!(world.kept()[0].text.contains("was evicted"));
+        execute_request(&mut world, 1, 1, false);
+        assert_eq!(world.violation_count(Invariant::ExactlyOnce), 0);
+        execute_request(&mut world, 1, 1, true);
+        assert!(world.violations()[0].text.contains("was evicted"));
     }
 }

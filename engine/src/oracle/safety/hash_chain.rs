@@ -6,32 +6,32 @@
 //! executed, so there is nothing to compare.
 
 use crate::ids::ReplicaId;
-use crate::oracle::canon::Canon;
-use crate::oracle::property::Property;
+use crate::oracle::canonical_log::CanonicalLog;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
 use crate::vsr::message::Header;
 
 /// Checks an entry's checksum, parent and timestamp when its op is first executed.
-pub(in crate::oracle) fn appended(
+pub(in crate::oracle) fn check_first_execution(
     header: &Header,
     replica: ReplicaId,
-    canonical: &Canon,
+    canonical: &CanonicalLog,
     report: &mut Report,
 ) {
     let op = header.op;
-    if header.identity() != header.checksum {
+    if header.compute_checksum() != header.checksum {
         report.violated(
-            Property::HashChain,
+            Invariant::HashChain,
             Some(op),
             ReplicaSet::one(replica),
             format!(
                 "R{replica} executed op {op} with checksum {}, but its header hashes to {}",
                 header.checksum,
-                header.identity()
+                header.compute_checksum()
             ),
             |owners| {
-                let entry = owners.entry(op, header.checksum);
+                let entry = owners.describe_entry(op, header.checksum);
                 format!("R{replica} executed {entry} with an invalid checksum")
             },
         );
@@ -39,10 +39,10 @@ pub(in crate::oracle) fn appended(
     let Some(before) = canonical.checksum(op.previous()) else {
         return;
     };
-    report.compared(Property::HashChain);
+    report.count_check(Invariant::HashChain);
     if header.parent != before {
         report.violated(
-            Property::HashChain,
+            Invariant::HashChain,
             Some(op),
             ReplicaSet::one(replica),
             format!(
@@ -52,8 +52,8 @@ pub(in crate::oracle) fn appended(
             ),
             |owners| {
                 let (entry, before) = (
-                    owners.entry(op, header.checksum),
-                    owners.entry(op.previous(), before),
+                    owners.describe_entry(op, header.checksum),
+                    owners.describe_entry(op.previous(), before),
                 );
                 format!(
                     "R{replica} executed {entry} after {before}, which is not its parent in the hash chain"
@@ -67,7 +67,7 @@ pub(in crate::oracle) fn appended(
     if parent_timestamp.is_some_and(|parent_timestamp| header.timestamp_micros <= parent_timestamp)
     {
         report.violated(
-            Property::HashChain,
+            Invariant::HashChain,
             Some(op),
             ReplicaSet::one(replica),
             format!(
@@ -78,8 +78,8 @@ pub(in crate::oracle) fn appended(
             ),
             |owners| {
                 let (entry, before) = (
-                    owners.entry(op, header.checksum),
-                    owners.entry(op.previous(), before),
+                    owners.describe_entry(op, header.checksum),
+                    owners.describe_entry(op.previous(), before),
                 );
                 format!("{entry} follows {before} but does not have a later timestamp")
             },
@@ -90,44 +90,48 @@ pub(in crate::oracle) fn appended(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::oracle::testing::{World, chain, fork};
+    use crate::oracle::testing::{FakeCluster, chain, fork};
 
     #[test]
     fn valid_hash_chain_passes() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(4);
-        assert_eq!(world.found(Property::HashChain), 0);
-        assert_eq!(world.compared(Property::HashChain), 4);
+        assert_eq!(world.violation_count(Invariant::HashChain), 0);
+        assert_eq!(world.check_count(Invariant::HashChain), 4);
     }
 
     #[test]
     fn a_parent_that_was_not_executed_is_a_violation() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         let headers = chain(2);
         world.execute(0, &fork(&headers[0]), 1);
         world.execute(0, &headers[1], 2);
-        assert_eq!(world.kept()[0].property, Property::HashChain);
-        assert!(world.kept()[0].text.contains("with parent"));
+        assert_eq!(world.violations()[0].property, Invariant::HashChain);
+        assert!(world.violations()[0].text.contains("with parent"));
     }
 
     #[test]
     fn non_increasing_timestamp_is_a_violation() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         let mut headers = chain(2);
         headers[1].timestamp_micros = headers[0].timestamp_micros;
-        let second = headers[1].clone().sealed();
+        let second = headers[1].clone().with_checksum();
         world.execute(0, &headers[0], 1);
         world.execute(0, &second, 2);
-        assert_eq!(world.found(Property::HashChain), 1);
-        assert!(world.kept()[0].text.starts_with("op 2 has timestamp 1, "));
+        assert_eq!(world.violation_count(Invariant::HashChain), 1);
+        assert!(
+            world.violations()[0]
+                .text
+                .starts_with("op 2 has timestamp 1, ")
+        );
     }
 
     #[test]
     fn wrong_header_checksum_is_a_violation() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         let mut header = chain(1)[0].clone();
         header.timestamp_micros += 1;
         world.execute(0, &header, 1);
-        assert!(world.kept()[0].text.contains("hashes to"));
+        assert!(world.violations()[0].text.contains("hashes to"));
     }
 }

@@ -56,7 +56,7 @@ pub trait Sequential {
 
 /// The result of a linearizability search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Searched {
+pub enum SearchResult {
     /// The history is linearizable.
     Fits,
     /// The history is not linearizable.
@@ -73,31 +73,31 @@ pub enum Searched {
 
 /// Searches for a linearization of `history`, trying at most `steps_max` operations.
 #[must_use]
-pub fn search<S: Sequential>(history: &[Operation], object: &mut S, steps_max: u64) -> Searched {
-    let mut remaining = Left::new(history);
+pub fn search<S: Sequential>(
+    history: &[Operation],
+    object: &mut S,
+    steps_max: u64,
+) -> SearchResult {
+    let mut remaining = Remaining::new(history);
     // Memoised dead ends, as (set of linearized operations, state digest). Only dead ends need
     // storing, because a path never revisits its own states.
     let mut dead_ends = BTreeSet::new();
     let mut done: u128 = 0;
-    let mut stack: Vec<Done<S::Undo>> = Vec::new();
+    let mut stack: Vec<StackFrame<S::Undo>> = Vec::new();
     let mut furthest: Option<(usize, usize)> = None;
     let mut steps = 0;
     let mut candidates = remaining.candidates(history);
     loop {
         let Some(ending) = remaining.next_to_end() else {
-            return Searched::Fits;
+            return SearchResult::Fits;
         };
         if furthest.is_none_or(|(longest, _)| stack.len() > longest) {
             furthest = Some((stack.len(), ending));
         }
         let mut advanced = false;
-        while let Some(Choice {
-            place: index,
-            happens,
-        }) = candidates.pop()
-        {
+        while let Some(Choice { index, happens }) = candidates.pop() {
             if steps == steps_max {
-                return Searched::GaveUp { steps };
+                return SearchResult::GaveUp { steps };
             }
             steps += 1;
             let undo = happens.then(|| object.apply(&history[index]));
@@ -105,7 +105,7 @@ pub fn search<S: Sequential>(history: &[Operation], object: &mut S, steps_max: u
                 continue;
             }
             let undo = undo.flatten();
-            let after = done ^ name(index);
+            let after = done ^ operation_hash(index);
             if !dead_ends.is_empty() && dead_ends.contains(&(after, object.digest())) {
                 if let Some(undo) = undo {
                     object.take_back(undo);
@@ -113,11 +113,11 @@ pub fn search<S: Sequential>(history: &[Operation], object: &mut S, steps_max: u
                 continue;
             }
             done = after;
-            remaining.take(index);
-            stack.push(Done {
-                place: index,
+            remaining.remove(index);
+            stack.push(StackFrame {
+                index,
                 undo,
-                others: std::mem::take(&mut candidates),
+                alternatives: std::mem::take(&mut candidates),
             });
             candidates = remaining.candidates(history);
             advanced = true;
@@ -128,35 +128,35 @@ pub fn search<S: Sequential>(history: &[Operation], object: &mut S, steps_max: u
         }
         let Some(last) = stack.pop() else {
             let (longest, blocked) = furthest.unwrap_or_default();
-            return Searched::FitsNot { longest, blocked };
+            return SearchResult::FitsNot { longest, blocked };
         };
         dead_ends.insert((done, object.digest()));
         if let Some(undo) = last.undo {
             object.take_back(undo);
         }
-        remaining.put_back(last.place);
-        done ^= name(last.place);
-        candidates = last.others;
+        remaining.restore(last.index);
+        done ^= operation_hash(last.index);
+        candidates = last.alternatives;
     }
 }
 
 /// A search step: linearize an operation, or decide that one without a reply had no effect.
 #[derive(Clone, Copy)]
 struct Choice {
-    place: usize,
+    index: usize,
     happens: bool,
 }
 
 /// An entry of the backtracking stack: the choice made, and the alternatives not yet tried.
-struct Done<U> {
-    place: usize,
+struct StackFrame<U> {
+    index: usize,
     undo: Option<U>,
-    others: Vec<Choice>,
+    alternatives: Vec<Choice>,
 }
 
 /// Hashes an operation's index. A set of operations is represented by the XOR of these hashes, and
 /// 128 bits make collisions negligible.
-fn name(index: usize) -> u128 {
+fn operation_hash(index: usize) -> u128 {
     let index = index as u64;
     let half = |salt: u64| u128::from(mix(salt, index));
     half(0x6c69_6e65) << 64 | half(0x6172_697a)
@@ -164,23 +164,23 @@ fn name(index: usize) -> u128 {
 
 /// The invocations and completions not yet linearized, as a doubly linked list in time order.
 /// Operations must be restored in the reverse order of their removal.
-struct Left {
+struct Remaining {
     /// The nodes of the circular list, by time. The last element is the sentinel.
-    moments: Vec<Moment>,
+    nodes: Vec<ListNode>,
     /// The node of each operation's invocation. `end` has the node of its completion.
     begin: Vec<usize>,
     end: Vec<Option<usize>>,
 }
 
 #[derive(Clone, Copy)]
-struct Moment {
-    place: usize,
-    ends: bool,
-    before: usize,
-    after: usize,
+struct ListNode {
+    index: usize,
+    is_completion: bool,
+    prev: usize,
+    next: usize,
 }
 
-impl Left {
+impl Remaining {
     fn new(history: &[Operation]) -> Self {
         let mut times: Vec<(u64, bool, usize)> = Vec::with_capacity(2 * history.len());
         for (index, operation) in history.iter().enumerate() {
@@ -191,7 +191,7 @@ impl Left {
         sort_by(&mut times, Ord::cmp);
         let head = times.len();
         let mut list = Self {
-            moments: Vec::with_capacity(head + 1),
+            nodes: Vec::with_capacity(head + 1),
             begin: vec![0; history.len()],
             end: vec![None; history.len()],
         };
@@ -201,38 +201,38 @@ impl Left {
             } else {
                 list.begin[index] = at;
             }
-            list.moments.push(Moment {
-                place: index,
-                ends,
-                before: if at == 0 { head } else { at - 1 },
-                after: at + 1,
+            list.nodes.push(ListNode {
+                index,
+                is_completion: ends,
+                prev: if at == 0 { head } else { at - 1 },
+                next: at + 1,
             });
         }
-        list.moments.push(Moment {
-            place: usize::MAX,
-            ends: false,
-            before: head.saturating_sub(1),
-            after: 0,
+        list.nodes.push(ListNode {
+            index: usize::MAX,
+            is_completion: false,
+            prev: head.saturating_sub(1),
+            next: 0,
         });
         list
     }
 
     fn head(&self) -> usize {
-        self.moments.len() - 1
+        self.nodes.len() - 1
     }
 
     /// Returns the remaining operation that ends first, if any of them has an end time.
     fn next_to_end(&self) -> Option<usize> {
-        let ends = self.walk().find(|node| node.ends);
-        ends.map(|node| node.place)
+        let ends = self.iter().find(|node| node.is_completion);
+        ends.map(|node| node.index)
     }
 
-    fn walk(&self) -> impl Iterator<Item = &Moment> {
+    fn iter(&self) -> impl Iterator<Item = &ListNode> {
         let head = self.head();
-        let mut at = self.moments[head].after;
+        let mut at = self.nodes[head].next;
         std::iter::from_fn(move || {
-            let node = (at != head).then(|| &self.moments[at])?;
-            at = node.after;
+            let node = (at != head).then(|| &self.nodes[at])?;
+            at = node.next;
             Some(node)
         })
     }
@@ -242,41 +242,49 @@ impl Left {
     /// a reply are tried after them. If the next operation to end has no reply, it most likely
     /// never took effect, so that is tried first.
     fn candidates(&self, history: &[Operation]) -> Vec<Choice> {
-        let begun = self.walk().take_while(|node| !node.ends);
-        let mut indices: Vec<usize> = begun.map(|node| node.place).collect();
+        let begun = self.iter().take_while(|node| !node.is_completion);
+        let mut indices: Vec<usize> = begun.map(|node| node.index).collect();
         sort_by_key(&mut indices, |&index| {
             let operation = &history[index];
             let answered = operation.answered.as_ref();
             std::cmp::Reverse(answered.map_or((Op(u64::MAX), 0), |(at, _)| (operation.said, *at)))
         });
         let happen = indices.into_iter().map(|index| Choice {
-            place: index,
+            index,
             happens: true,
         });
         let over = self.next_to_end();
         let expired = over.filter(|&index| history[index].answered.is_none());
         let never = expired.map(|index| Choice {
-            place: index,
+            index,
             happens: false,
         });
         happen.chain(never).collect()
     }
 
-    fn take(&mut self, index: usize) {
+    fn remove(&mut self, index: usize) {
         let ends = self.end[index];
         for at in std::iter::once(self.begin[index]).chain(ends) {
-            let Moment { before, after, .. } = self.moments[at];
-            self.moments[before].after = after;
-            self.moments[after].before = before;
+            let ListNode {
+                prev: before,
+                next: after,
+                ..
+            } = self.nodes[at];
+            self.nodes[before].next = after;
+            self.nodes[after].prev = before;
         }
     }
 
-    fn put_back(&mut self, index: usize) {
+    fn restore(&mut self, index: usize) {
         let ends = self.end[index];
         for at in ends.into_iter().chain([self.begin[index]]) {
-            let Moment { before, after, .. } = self.moments[at];
-            self.moments[before].after = at;
-            self.moments[after].before = at;
+            let ListNode {
+                prev: before,
+                next: after,
+                ..
+            } = self.nodes[at];
+            self.nodes[before].next = at;
+            self.nodes[after].prev = at;
         }
     }
 }

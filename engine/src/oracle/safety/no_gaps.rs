@@ -11,9 +11,9 @@
 //! - Injected disk faults do not count against the replica.
 
 use crate::ids::{Op, ReplicaId};
-use crate::oracle::faults::Faults;
-use crate::oracle::patrol::Patrol;
-use crate::oracle::property::Property;
+use crate::oracle::faults::DamagedOps;
+use crate::oracle::invariant::Invariant;
+use crate::oracle::log_scanner::LogScanner;
 use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
@@ -31,11 +31,11 @@ struct Jump {
 pub(in crate::oracle) struct NoGaps {
     last: Vec<Option<Op>>,
     jumps: Vec<Jump>,
-    patrol: Patrol,
+    scanner: LogScanner,
 }
 
 impl NoGaps {
-    fn last(&mut self, replica: ReplicaId) -> &mut Option<Op> {
+    fn last_executed(&mut self, replica: ReplicaId) -> &mut Option<Op> {
         let index = usize::from(replica.0);
         if self.last.len() <= index {
             self.last.resize(index + 1, None);
@@ -44,16 +44,21 @@ impl NoGaps {
     }
 
     /// Resets a replica's state at the start of a new incarnation.
-    pub(in crate::oracle) fn booted(&mut self, replica: ReplicaId) {
-        *self.last(replica) = None;
+    pub(in crate::oracle) fn on_booted(&mut self, replica: ReplicaId) {
+        *self.last_executed(replica) = None;
         // A jump can only be checked against the checkpoint of the incarnation that made it.
         self.jumps.retain(|jump| jump.replica != replica);
     }
 
     /// Records an execution. An out-of-sequence op is checked at the end of the tick.
-    pub(in crate::oracle) fn executed(&mut self, replica: ReplicaId, op: Op, report: &mut Report) {
-        report.compared(Property::NoGaps);
-        let last = self.last(replica);
+    pub(in crate::oracle) fn on_executed(
+        &mut self,
+        replica: ReplicaId,
+        op: Op,
+        report: &mut Report,
+    ) {
+        report.count_check(Invariant::NoGaps);
+        let last = self.last_executed(replica);
         let before = last.replace(op);
         if before.map(Op::next) != Some(op) {
             self.jumps.push(Jump {
@@ -66,7 +71,7 @@ impl NoGaps {
 
     /// Checks that each out-of-sequence op of this tick directly follows a loaded checkpoint. Skips
     /// replicas that have since gone down, because their loaded checkpoint is no longer known.
-    pub(in crate::oracle) fn settle(&mut self, members: &[MemberView], report: &mut Report) {
+    pub(in crate::oracle) fn check_jumps(&mut self, members: &[MemberView], report: &mut Report) {
         for jump in self.jumps.drain(..) {
             let member = members
                 .iter()
@@ -87,14 +92,14 @@ impl NoGaps {
                 |before| format!("right after op {before}"),
             );
             report.violated(
-                Property::NoGaps,
+                Invariant::NoGaps,
                 Some(jump.op),
                 ReplicaSet::one(jump.replica),
                 format!("R{} executed op {} {after}", jump.replica, jump.op),
                 |owners| {
                     let Jump { replica, op, .. } = jump;
                     let due = jump.before.unwrap_or(member.restored).next();
-                    let (entry, due_entry) = (owners.entry_at(op), owners.entry_at(due));
+                    let (entry, due_entry) = (owners.describe_op(op), owners.describe_op(due));
                     if op > due {
                         format!("R{replica} executed {entry} but skipped {due_entry}")
                     } else {
@@ -106,32 +111,38 @@ impl NoGaps {
     }
 
     /// Checks that the last executed op is in the log after a replica's commit point moves.
-    pub(in crate::oracle) fn moved(
+    pub(in crate::oracle) fn check_last_executed(
         member: &MemberView,
-        faults: &Faults,
+        faults: &DamagedOps,
         logs: &dyn Logs,
         report: &mut Report,
     ) {
         if member.up {
-            present(member, member.commit_min, faults, logs, report);
+            check_present(member, member.commit_min, faults, logs, report);
         }
     }
 
     /// Checks the next op of the round-robin background scan.
-    pub(in crate::oracle) fn walk(
+    pub(in crate::oracle) fn scan_next(
         &mut self,
         members: &[MemberView],
-        faults: &Faults,
+        faults: &DamagedOps,
         logs: &dyn Logs,
         report: &mut Report,
     ) {
-        if let Some((member, op)) = self.patrol.next(members, Op(1)) {
-            present(member, op, faults, logs, report);
+        if let Some((member, op)) = self.scanner.next(members, Op(1)) {
+            check_present(member, op, faults, logs, report);
         }
     }
 }
 
-fn present(member: &MemberView, op: Op, faults: &Faults, logs: &dyn Logs, report: &mut Report) {
+fn check_present(
+    member: &MemberView,
+    op: Op,
+    faults: &DamagedOps,
+    logs: &dyn Logs,
+    report: &mut Report,
+) {
     let replica = member.replica;
     if op <= member.checkpoint || op <= member.restored || faults.contains(replica, op) {
         return;
@@ -141,13 +152,13 @@ fn present(member: &MemberView, op: Op, faults: &Faults, logs: &dyn Logs, report
     if member.needs_state && member.writes_pending > 0 {
         return;
     }
-    report.compared(Property::NoGaps);
+    report.count_check(Invariant::NoGaps);
     let group = member.group;
     let is_there = logs.checksum_at(replica, group, op).is_some()
         || member.needs_state && logs.durable_checksum(replica, group, op).is_some();
     if !is_there {
         report.violated(
-            Property::NoGaps,
+            Invariant::NoGaps,
             Some(op),
             ReplicaSet::one(replica),
             format!(
@@ -155,7 +166,7 @@ fn present(member: &MemberView, op: Op, faults: &Faults, logs: &dyn Logs, report
                 member.commit_min
             ),
             |owners| {
-                let entry = owners.entry_at(op);
+                let entry = owners.describe_op(op);
                 format!("R{replica} executed past {entry} but does not have that entry")
             },
         );
@@ -165,29 +176,29 @@ fn present(member: &MemberView, op: Op, faults: &Faults, logs: &dyn Logs, report
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::oracle::testing::{GROUP, World, chain};
+    use crate::oracle::testing::{FakeCluster, GROUP, chain};
 
     #[test]
     fn sequential_execution_passes_across_restarts() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(3);
         world.tick();
         world.restart(1);
         world.execute(1, &chain(1)[0], 1);
         world.tick();
-        assert_eq!(world.found(Property::NoGaps), 0);
-        assert!(world.compared(Property::NoGaps) >= 10);
+        assert_eq!(world.violation_count(Invariant::NoGaps), 0);
+        assert!(world.check_count(Invariant::NoGaps) >= 10);
     }
 
     #[test]
     fn a_skipped_op_and_a_repeated_op_are_violations() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         let headers = chain(3);
         world.execute(0, &headers[0], 1);
         world.execute(0, &headers[2], 3);
         world.execute(0, &headers[2], 3);
         world.tick();
-        let texts: Vec<&str> = world.kept().iter().map(|v| v.text.as_str()).collect();
+        let texts: Vec<&str> = world.violations().iter().map(|v| v.text.as_str()).collect();
         assert_eq!(
             texts[..2],
             [
@@ -199,7 +210,7 @@ mod tests {
 
     #[test]
     fn execution_may_resume_after_a_loaded_checkpoint() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         for header in &chain(6) {
             world.execute(0, header, header.op.0);
         }
@@ -209,43 +220,43 @@ mod tests {
         world.members[1].checkpoint = Op(4);
         world.execute(1, &chain(5)[4], 5);
         world.tick();
-        assert_eq!(world.found(Property::NoGaps), 0);
+        assert_eq!(world.violation_count(Invariant::NoGaps), 0);
     }
 
     #[test]
     fn entry_lost_to_injected_damage_is_exempt() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(3);
         world.tick();
         world.logs.remove(1, 2);
-        world.oracles.fault(ReplicaId(1), GROUP, Op(2));
+        world.oracles.record_disk_damage(ReplicaId(1), GROUP, Op(2));
         for _ in 0..20 {
             world.tick();
         }
-        assert_eq!(world.found(Property::NoGaps), 0);
+        assert_eq!(world.violation_count(Invariant::NoGaps), 0);
     }
 
     #[test]
     fn entry_only_on_disk_suffices_during_state_transfer() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(3);
         world.tick();
-        world.logs.forget(1, 2);
+        world.logs.drop_from_memory(1, 2);
         world.members[1].needs_state = true;
         for _ in 0..20 {
             world.tick();
         }
-        assert_eq!(world.found(Property::NoGaps), 0);
+        assert_eq!(world.violation_count(Invariant::NoGaps), 0);
         world.members[1].needs_state = false;
         for _ in 0..20 {
             world.tick();
         }
-        assert!(world.found(Property::NoGaps) > 0);
+        assert!(world.violation_count(Invariant::NoGaps) > 0);
     }
 
     #[test]
     fn pending_write_is_not_a_gap_during_state_transfer() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(3);
         world.tick();
         world.logs.remove(2, 2);
@@ -254,26 +265,26 @@ mod tests {
         for _ in 0..20 {
             world.tick();
         }
-        assert_eq!(world.found(Property::NoGaps), 0);
+        assert_eq!(world.violation_count(Invariant::NoGaps), 0);
         world.members[2].writes_pending = 0;
         for _ in 0..20 {
             world.tick();
         }
-        assert!(world.found(Property::NoGaps) > 0);
+        assert!(world.violation_count(Invariant::NoGaps) > 0);
     }
 
     #[test]
     fn an_executed_op_that_vanishes_is_a_violation() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(3);
         world.tick();
         world.logs.remove(1, 2);
         for _ in 0..20 {
             world.tick();
         }
-        assert!(world.found(Property::NoGaps) > 0);
+        assert!(world.violation_count(Invariant::NoGaps) > 0);
         assert_eq!(
-            world.kept()[0].text,
+            world.violations()[0].text,
             "R1 executed up to op 3 but has no entry at op 2"
         );
     }

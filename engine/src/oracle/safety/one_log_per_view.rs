@@ -4,7 +4,7 @@
 
 use std::collections::VecDeque;
 
-use crate::oracle::property::Property;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
 use std::rc::Rc;
@@ -40,8 +40,13 @@ impl OneLogPerView {
     }
 
     /// Checks that a replica acting as primary is the designated primary of `view`.
-    pub(in crate::oracle) fn leads(&self, replica: ReplicaId, view: View, report: &mut Report) {
-        report.compared(Property::OneLogPerView);
+    pub(in crate::oracle) fn check_primary(
+        &self,
+        replica: ReplicaId,
+        view: View,
+        report: &mut Report,
+    ) {
+        report.count_check(Invariant::OneLogPerView);
         let primary = view.primary(self.replica_count);
         if replica != primary {
             let text = format!(
@@ -49,14 +54,14 @@ impl OneLogPerView {
                 self.replica_count
             );
             let one = ReplicaSet::one(replica);
-            report.violated(Property::OneLogPerView, None, one, text, |_| {
+            report.violated(Invariant::OneLogPerView, None, one, text, |_| {
                 format!("R{replica} acts as primary of view {view}, which belongs to R{primary}")
             });
         }
     }
 
     /// Checks that a view is started by its primary, and always with the same log.
-    pub(in crate::oracle) fn started(
+    pub(in crate::oracle) fn on_view_started(
         &mut self,
         replica: ReplicaId,
         view: View,
@@ -64,7 +69,7 @@ impl OneLogPerView {
         suffix: &[Rc<Header>],
         report: &mut Report,
     ) {
-        self.leads(replica, view, report);
+        self.check_primary(replica, view, report);
         let checksum = suffix.last().map(|header| header.checksum);
         let Some(before) = self.starts.iter().find(|start| start.view == view) else {
             self.starts.push_back(Start {
@@ -92,7 +97,7 @@ impl OneLogPerView {
             );
             let both = ReplicaSet::one(replica).with(before.by);
             let first = before.by;
-            report.violated(Property::OneLogPerView, Some(head), both, text, |_| {
+            report.violated(Invariant::OneLogPerView, Some(head), both, text, |_| {
                 if first == replica {
                     format!("R{replica} started view {view} twice, with different logs")
                 } else {
@@ -106,45 +111,45 @@ impl OneLogPerView {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::oracle::testing::{World, chain, fork};
-    use crate::vsr::events::note::Note;
+    use crate::oracle::testing::{FakeCluster, chain, fork};
+    use crate::vsr::events::protocol::ProtocolEvent;
 
     #[test]
     fn primary_must_be_view_mod_replica_count() {
-        let mut world = World::new(3);
-        let lead = |view, primary| Note::BecameNormal {
+        let mut world = FakeCluster::new(3);
+        let lead = |view, primary| ProtocolEvent::BecameNormal {
             view: View(view),
             head: Op(0),
             primary,
         };
-        world.note(1, lead(4, true));
-        world.note(2, lead(4, false));
-        assert_eq!(world.found(Property::OneLogPerView), 0);
-        world.note(2, lead(4, true));
+        world.protocol_event(1, lead(4, true));
+        world.protocol_event(2, lead(4, false));
+        assert_eq!(world.violation_count(Invariant::OneLogPerView), 0);
+        world.protocol_event(2, lead(4, true));
         assert_eq!(
-            world.kept()[0].text,
+            world.violations()[0].text,
             "R2 acts as primary of view 4, which belongs to R1 (4 mod 3)"
         );
     }
 
     #[test]
     fn view_may_start_twice_with_the_same_log() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.start_view(1, &chain(3), 1);
         world.start_view(1, &chain(3), 2);
-        assert_eq!(world.found(Property::OneLogPerView), 0);
-        assert_eq!(world.compared(Property::OneLogPerView), 2);
+        assert_eq!(world.violation_count(Invariant::OneLogPerView), 0);
+        assert_eq!(world.check_count(Invariant::OneLogPerView), 2);
     }
 
     #[test]
     fn a_view_that_starts_with_two_heads_is_a_violation() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         let mut headers = chain(3);
         world.start_view(1, &headers, 1);
         headers[2] = fork(&headers[2]);
         world.start_view(1, &headers, 1);
         world.start_view(1, &chain(2), 1);
-        assert_eq!(world.found(Property::OneLogPerView), 2);
-        assert!(world.kept()[0].text.contains("another head at op 3"));
+        assert_eq!(world.violation_count(Invariant::OneLogPerView), 2);
+        assert!(world.violations()[0].text.contains("another head at op 3"));
     }
 }

@@ -11,8 +11,8 @@
 //! - The disk may hold more than memory does: a truncated entry remains until its slot is reused.
 
 use crate::ids::Op;
-use crate::oracle::faults::Faults;
-use crate::oracle::property::Property;
+use crate::oracle::faults::DamagedOps;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
@@ -20,18 +20,18 @@ use crate::vsr::ReplicaSet;
 /// Checks that each idle replica's in-memory log matches its disk (I18). `member` and `op` are the
 /// position of the background scan.
 #[derive(Debug, Default)]
-pub(in crate::oracle) struct SaneStorage {
+pub(in crate::oracle) struct StorageConsistency {
     member: usize,
     op: Op,
-    told: ReplicaSet,
+    reported: ReplicaSet,
 }
 
-impl SaneStorage {
+impl StorageConsistency {
     /// Checks the next op of the round-robin background scan.
-    pub(in crate::oracle) fn walk(
+    pub(in crate::oracle) fn scan_next(
         &mut self,
         members: &[MemberView],
-        faults: &Faults,
+        faults: &DamagedOps,
         logs: &dyn Logs,
         report: &mut Report,
     ) {
@@ -42,7 +42,7 @@ impl SaneStorage {
         let op = self.op.next().max(member.checkpoint.next());
         if is_idle(member) && op <= member.head {
             self.op = op;
-            self.compare(member, op, faults, logs, report);
+            self.check_entry(member, op, faults, logs, report);
         } else {
             self.op = Op(0);
             self.member = (self.member + 1) % members.len();
@@ -50,25 +50,25 @@ impl SaneStorage {
     }
 
     /// Checks every op above the checkpoint on every idle replica.
-    pub(in crate::oracle) fn at_rest(
+    pub(in crate::oracle) fn check_after_convergence(
         &mut self,
         members: &[MemberView],
-        faults: &Faults,
+        faults: &DamagedOps,
         logs: &dyn Logs,
         report: &mut Report,
     ) {
         for member in members.iter().filter(|member| is_idle(member)) {
             for op in (member.checkpoint.0 + 1..=member.head.0).map(Op) {
-                self.compare(member, op, faults, logs, report);
+                self.check_entry(member, op, faults, logs, report);
             }
         }
     }
 
-    fn compare(
+    fn check_entry(
         &mut self,
         member: &MemberView,
         op: Op,
-        faults: &Faults,
+        faults: &DamagedOps,
         logs: &dyn Logs,
         report: &mut Report,
     ) {
@@ -76,25 +76,25 @@ impl SaneStorage {
         let Some(held) = logs.checksum_at(replica, group, op) else {
             return;
         };
-        report.compared(Property::SaneStorage);
+        report.count_check(Invariant::StorageConsistency);
         let stored = logs.stored_checksum(replica, group, op);
-        if stored == Some(held) || faults.contains(replica, op) || self.told.contains(replica) {
+        if stored == Some(held) || faults.contains(replica, op) || self.reported.contains(replica) {
             return;
         }
         // Report each replica once: a journal bug usually affects many entries.
-        self.told = self.told.with(replica);
+        self.reported = self.reported.with(replica);
         let on_disk = stored.map_or("nothing".to_owned(), |other| other.to_string());
         report.violated(
-            Property::SaneStorage,
+            Invariant::StorageConsistency,
             Some(op),
             ReplicaSet::one(replica),
             format!(
                 "R{replica} has op {op} as {held} with no write in flight, but its disk has {on_disk} there"
             ),
             |owners| {
-                let entry = owners.entry(op, held);
+                let entry = owners.describe_entry(op, held);
                 let instead = match stored {
-                    Some(other) => format!("has {} instead", owners.entry(op, other)),
+                    Some(other) => format!("has {} instead", owners.describe_entry(op, other)),
                     None => "does not have it".to_string(),
                 };
                 format!("R{replica} considers {entry} durable, but its disk {instead}")
@@ -111,9 +111,9 @@ fn is_idle(member: &MemberView) -> bool {
 mod tests {
     use super::*;
     use crate::ids::ReplicaId;
-    use crate::oracle::testing::{GROUP, World, chain, fork};
+    use crate::oracle::testing::{FakeCluster, GROUP, chain, fork};
 
-    fn walk(world: &mut World) {
+    fn run_full_scan(world: &mut FakeCluster) {
         for _ in 0..60 {
             world.tick();
         }
@@ -121,56 +121,56 @@ mod tests {
 
     #[test]
     fn matching_memory_and_disk_pass() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(5);
-        walk(&mut world);
-        assert_eq!(world.found(Property::SaneStorage), 0);
-        assert!(world.compared(Property::SaneStorage) >= 15);
+        run_full_scan(&mut world);
+        assert_eq!(world.violation_count(Invariant::StorageConsistency), 0);
+        assert!(world.check_count(Invariant::StorageConsistency) >= 15);
     }
 
     #[test]
     fn missing_or_different_disk_entry_is_reported_once() {
         for other in [None, Some(fork(&chain(3)[2]))] {
-            let mut world = World::new(3);
+            let mut world = FakeCluster::new(3);
             world.execute_everywhere(5);
             world
                 .logs
-                .stored(1, Op(3), other.map(|header| header.checksum));
-            walk(&mut world);
-            assert_eq!(world.found(Property::SaneStorage), 1);
-            assert_eq!(world.kept()[0].op, Some(Op(3)));
-            walk(&mut world);
-            assert_eq!(world.found(Property::SaneStorage), 1);
+                .override_disk_read(1, Op(3), other.map(|header| header.checksum));
+            run_full_scan(&mut world);
+            assert_eq!(world.violation_count(Invariant::StorageConsistency), 1);
+            assert_eq!(world.violations()[0].op, Some(Op(3)));
+            run_full_scan(&mut world);
+            assert_eq!(world.violation_count(Invariant::StorageConsistency), 1);
         }
     }
 
     #[test]
     fn every_entry_is_checked_after_convergence() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.execute_everywhere(5);
-        world.logs.stored(2, Op(5), None);
-        world.at_rest();
-        assert_eq!(world.found(Property::SaneStorage), 1);
-        assert_eq!(world.compared(Property::SaneStorage), 15);
+        world.logs.override_disk_read(2, Op(5), None);
+        world.check_after_convergence();
+        assert_eq!(world.violation_count(Invariant::StorageConsistency), 1);
+        assert_eq!(world.check_count(Invariant::StorageConsistency), 15);
     }
 
     #[test]
     fn pending_writes_checkpoints_and_injected_damage_are_exempt() {
-        type Change = fn(&mut World);
+        type Change = fn(&mut FakeCluster);
         let exemptions: [Change; 5] = [
             |world| world.members[1].writes_pending = 1,
             |world| world.members[1].paused = true,
             |world| world.members[1].up = false,
             |world| world.members[1].checkpoint = Op(3),
-            |world| world.oracles.fault(ReplicaId(1), GROUP, Op(3)),
+            |world| world.oracles.record_disk_damage(ReplicaId(1), GROUP, Op(3)),
         ];
         for exempt in exemptions {
-            let mut world = World::new(3);
+            let mut world = FakeCluster::new(3);
             world.execute_everywhere(5);
-            world.logs.stored(1, Op(3), None);
+            world.logs.override_disk_read(1, Op(3), None);
             exempt(&mut world);
-            walk(&mut world);
-            assert_eq!(world.found(Property::SaneStorage), 0);
+            run_full_scan(&mut world);
+            assert_eq!(world.violation_count(Invariant::StorageConsistency), 0);
         }
     }
 }

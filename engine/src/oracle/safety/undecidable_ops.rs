@@ -12,7 +12,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use crate::ids::{Checksum, Op, ReplicaId, View};
-use crate::oracle::property::Property;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
 use crate::vsr::message::{DoViewChange, DvcEntry, Vote};
@@ -27,7 +27,7 @@ const VIEWS_KEPT: usize = 4;
 
 /// The distinct DoViewChange messages that one replica sent for one view.
 #[derive(Debug)]
-struct Brought {
+struct ViewVotes {
     view: View,
     votes: VecDeque<Rc<DoViewChange>>,
 }
@@ -56,7 +56,7 @@ impl Voter<'_> {
             .map(move |vote| vote.entries.iter().find(|entry| entry.op == op))
     }
 
-    fn identity(&self, op: Op) -> Option<Checksum> {
+    fn checksum_at(&self, op: Op) -> Option<Checksum> {
         self.entries(op)
             .flatten()
             .find_map(|entry| entry.header.as_ref().map(|header| header.checksum))
@@ -70,7 +70,7 @@ impl Voter<'_> {
     }
 
     /// Whether any of this replica's DoViewChange messages counts as a nack of `op`.
-    fn denies(&self, op: Op, checksum: Option<Checksum>, canonical: View) -> bool {
+    fn nacks(&self, op: Op, checksum: Option<Checksum>, canonical: View) -> bool {
         self.votes.iter().any(|vote| {
             let entry = vote.entries.iter().find(|entry| entry.op == op);
             if op <= vote.commit_max {
@@ -99,32 +99,32 @@ impl Voter<'_> {
 
 /// Checks that a view change never truncates an op that may have been committed (I17).
 #[derive(Debug)]
-pub(in crate::oracle) struct HonestStall {
+pub(in crate::oracle) struct SafeTruncation {
     quorums: Quorums,
     /// The recent DoViewChange messages of each replica, latest view last.
-    brought: Vec<VecDeque<Brought>>,
+    votes_by_replica: Vec<VecDeque<ViewVotes>>,
 }
 
-impl HonestStall {
+impl SafeTruncation {
     pub(in crate::oracle) fn new(replica_count: u8, quorums: Quorums) -> Self {
         Self {
             quorums,
-            brought: (0..replica_count).map(|_| VecDeque::new()).collect(),
+            votes_by_replica: (0..replica_count).map(|_| VecDeque::new()).collect(),
         }
     }
 
     /// Records a DoViewChange that a replica sent.
-    pub(in crate::oracle) fn voted(
+    pub(in crate::oracle) fn on_do_view_change(
         &mut self,
         replica: ReplicaId,
         view: View,
         vote: &Rc<DoViewChange>,
     ) {
-        let Some(views) = self.brought.get_mut(usize::from(replica.0)) else {
+        let Some(views) = self.votes_by_replica.get_mut(usize::from(replica.0)) else {
             return;
         };
         if views.back().is_none_or(|latest| latest.view != view) {
-            views.push_back(Brought {
+            views.push_back(ViewVotes {
                 view,
                 votes: VecDeque::new(),
             });
@@ -149,8 +149,8 @@ impl HonestStall {
     }
 
     /// Returns the voters in `view` that lost no acked op, if they form a view change quorum.
-    pub(in crate::oracle) fn quorum_that_forgot_nothing(&self, view: View) -> Option<ReplicaSet> {
-        let trusted = (0_u8..).zip(&self.brought).filter(|(_, views)| {
+    pub(in crate::oracle) fn trusted_quorum(&self, view: View) -> Option<ReplicaSet> {
+        let trusted = (0_u8..).zip(&self.votes_by_replica).filter(|(_, views)| {
             let sent = views.iter().rfind(|sent| sent.view == view);
             sent.is_some_and(|sent| sent.votes.iter().all(|vote| vote.trusted))
         });
@@ -159,7 +159,7 @@ impl HonestStall {
     }
 
     /// Checks that the votes justify ending the new view's log at `head`.
-    pub(in crate::oracle) fn started(
+    pub(in crate::oracle) fn on_view_started(
         &self,
         by: ReplicaId,
         view: View,
@@ -167,7 +167,7 @@ impl HonestStall {
         report: &mut Report,
     ) {
         let voters: Vec<Voter> = (0_u8..)
-            .zip(&self.brought)
+            .zip(&self.votes_by_replica)
             .filter_map(|(replica, views)| {
                 let sent = views.iter().rfind(|sent| sent.view == view)?;
                 Some(Voter {
@@ -180,20 +180,20 @@ impl HonestStall {
         if !enough || !voters.iter().any(|voter| voter.replica == by) {
             return;
         }
-        report.compared(Property::HonestStall);
+        report.count_check(Invariant::SafeTruncation);
         let op = head.next();
-        let all = Canonical::of(&voters);
+        let all = BestLog::of(&voters);
         if op > all.head {
             return;
         }
-        let checksum = all.identity(&voters, op);
+        let checksum = all.checksum_at(&voters, op);
         let copies = voters.iter().any(|voter| voter.has_copy(op, checksum));
-        if copies || self.some_set_denies(&voters, by, op) {
+        if copies || self.any_quorum_truncates(&voters, by, op) {
             return;
         }
         let nackers: ReplicaSet = voters
             .iter()
-            .filter(|voter| voter.denies(op, checksum, all.log_view))
+            .filter(|voter| voter.nacks(op, checksum, all.log_view))
             .map(|voter| voter.replica)
             .collect();
         let text = format!(
@@ -207,10 +207,10 @@ impl HonestStall {
             },
         );
         let by = ReplicaSet::one(by);
-        report.violated(Property::HonestStall, Some(op), by, text, |owners| {
+        report.violated(Invariant::SafeTruncation, Some(op), by, text, |owners| {
             let entry = checksum.map_or_else(
-                || owners.entry_at(op),
-                |checksum| owners.entry(op, checksum),
+                || owners.describe_op(op),
+                |checksum| owners.describe_entry(op, checksum),
             );
             format!("{by} started view {view} without {entry}, which might have been committed")
         });
@@ -219,7 +219,7 @@ impl HonestStall {
     /// Whether some view change quorum of `voters` that includes the primary justifies truncating
     /// `op`. Trying every subset is affordable: there are at most 512, and this runs only if an op
     /// without a known copy was truncated.
-    fn some_set_denies(&self, voters: &[Voter], by: ReplicaId, op: Op) -> bool {
+    fn any_quorum_truncates(&self, voters: &[Voter], by: ReplicaId, op: Op) -> bool {
         (0_u32..1 << voters.len()).any(|set| {
             let chosen: Vec<&Voter> = (0..voters.len())
                 .filter(|&index| set & (1 << index) != 0)
@@ -230,14 +230,14 @@ impl HonestStall {
             {
                 return false;
             }
-            let canonical = Canonical::of(chosen.iter().copied());
+            let canonical = BestLog::of(chosen.iter().copied());
             if canonical.head < op {
                 return true;
             }
-            let checksum = canonical.identity(chosen.iter().copied(), op);
+            let checksum = canonical.checksum_at(chosen.iter().copied(), op);
             let nacks = chosen
                 .iter()
-                .filter(|voter| voter.denies(op, checksum, canonical.log_view))
+                .filter(|voter| voter.nacks(op, checksum, canonical.log_view))
                 .count();
             nacks >= usize::from(self.quorums.nack)
         })
@@ -245,12 +245,12 @@ impl HonestStall {
 }
 
 /// The highest log_view among a set of voters, and the highest head within that log_view.
-struct Canonical {
+struct BestLog {
     log_view: View,
     head: Op,
 }
 
-impl Canonical {
+impl BestLog {
     fn of<'a>(voters: impl IntoIterator<Item = &'a Voter<'a>> + Clone) -> Self {
         let views = voters.clone().into_iter().map(Voter::log_view);
         let log_view = views.max().unwrap_or_default();
@@ -264,7 +264,7 @@ impl Canonical {
         }
     }
 
-    fn identity<'a>(
+    fn checksum_at<'a>(
         &self,
         voters: impl IntoIterator<Item = &'a Voter<'a>>,
         op: Op,
@@ -272,7 +272,7 @@ impl Canonical {
         voters
             .into_iter()
             .filter(|voter| voter.log_view() == self.log_view)
-            .find_map(|voter| voter.identity(op))
+            .find_map(|voter| voter.checksum_at(op))
     }
 }
 

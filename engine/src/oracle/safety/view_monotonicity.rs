@@ -13,7 +13,7 @@
 //! held to that view like any other replica (protocol section 9).
 
 use crate::ids::{Incarnation, ReplicaId, View};
-use crate::oracle::property::Property;
+use crate::oracle::invariant::Invariant;
 use crate::oracle::view::MemberView;
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
@@ -21,39 +21,39 @@ use crate::vsr::message::{Message, MessageKind};
 
 /// The highest view that a replica's messages have bound it to, and its last observed views.
 #[derive(Clone, Copy, Debug)]
-struct Promise {
+struct ViewState {
     view: View,
-    by: MessageKind,
+    bound_by: MessageKind,
     incarnation: Incarnation,
     seen: View,
     durable: View,
     durable_log: View,
     /// The replica's disk was wiped and has not been rebuilt yet.
-    must_be_silent: bool,
+    awaits_rebuild: bool,
 }
 
-impl Default for Promise {
+impl Default for ViewState {
     fn default() -> Self {
         Self {
             view: View(0),
-            by: MessageKind::Prepare,
+            bound_by: MessageKind::Prepare,
             incarnation: Incarnation(0),
             seen: View(0),
             durable: View(0),
             durable_log: View(0),
-            must_be_silent: false,
+            awaits_rebuild: false,
         }
     }
 }
 
 /// Checks that no replica returns to an older view (I7).
 #[derive(Debug, Default)]
-pub(in crate::oracle) struct ViewsRise {
-    promises: Vec<Promise>,
+pub(in crate::oracle) struct MonotonicViews {
+    replicas: Vec<ViewState>,
 }
 
 /// Whether sending a message of this kind binds the sender to the message's view.
-fn promises(kind: MessageKind) -> bool {
+fn binds_to_view(kind: MessageKind) -> bool {
     match kind {
         MessageKind::Prepare
         | MessageKind::PrepareOk
@@ -79,31 +79,31 @@ fn promises(kind: MessageKind) -> bool {
     }
 }
 
-impl ViewsRise {
-    fn promise(&mut self, replica: ReplicaId) -> &mut Promise {
+impl MonotonicViews {
+    fn state_of(&mut self, replica: ReplicaId) -> &mut ViewState {
         let index = usize::from(replica.0);
-        if self.promises.len() <= index {
-            self.promises.resize(index + 1, Promise::default());
+        if self.replicas.len() <= index {
+            self.replicas.resize(index + 1, ViewState::default());
         }
-        &mut self.promises[index]
+        &mut self.replicas[index]
     }
 
     /// Resets a replica's recorded views, after its disk lost the superblock.
-    pub(in crate::oracle) fn forget(&mut self, replica: ReplicaId) {
-        *self.promise(replica) = Promise::default();
+    pub(in crate::oracle) fn reset(&mut self, replica: ReplicaId) {
+        *self.state_of(replica) = ViewState::default();
     }
 
-    pub(in crate::oracle) fn wiped(&mut self, replica: ReplicaId) {
-        self.forget(replica);
-        self.promise(replica).must_be_silent = true;
+    pub(in crate::oracle) fn on_disk_wiped(&mut self, replica: ReplicaId) {
+        self.reset(replica);
+        self.state_of(replica).awaits_rebuild = true;
     }
 
-    pub(in crate::oracle) fn rebuilt(&mut self, replica: ReplicaId) {
-        self.promise(replica).must_be_silent = false;
+    pub(in crate::oracle) fn on_rebuilt(&mut self, replica: ReplicaId) {
+        self.state_of(replica).awaits_rebuild = false;
     }
 
     /// Checks that a binding message is not from an older view or a replica awaiting its rebuild.
-    pub(in crate::oracle) fn sent(
+    pub(in crate::oracle) fn on_sent(
         &mut self,
         replica: ReplicaId,
         message: &Message,
@@ -111,20 +111,20 @@ impl ViewsRise {
         report: &mut Report,
     ) {
         let kind = message.kind();
-        if !promises(kind) {
+        if !binds_to_view(kind) {
             return;
         }
-        report.compared(Property::ViewsRise);
-        let state = self.promise(replica);
+        report.count_check(Invariant::MonotonicViews);
+        let state = self.state_of(replica);
         let is_non_voting =
             matches!(message, Message::DoViewChange(dvc) if dvc.rebuilding && !dvc.trusted);
-        if state.must_be_silent && !is_non_voting {
+        if state.awaits_rebuild && !is_non_voting {
             let text = format!(
                 "R{replica} sent a {} in view {view} before its wiped disk was rebuilt",
                 kind.name()
             );
             let one = ReplicaSet::one(replica);
-            report.violated(Property::ViewsRise, None, one, text, |_| {
+            report.violated(Invariant::MonotonicViews, None, one, text, |_| {
                 format!("R{replica} took part in view {view} before its wiped disk was rebuilt")
             });
             return;
@@ -132,7 +132,7 @@ impl ViewsRise {
         if view >= state.view {
             if view > state.view {
                 state.view = view;
-                state.by = kind;
+                state.bound_by = kind;
             }
             return;
         }
@@ -140,18 +140,18 @@ impl ViewsRise {
             "R{replica} sent a {} in view {view} after joining view {} with a {}",
             kind.name(),
             state.view,
-            state.by.name()
+            state.bound_by.name()
         );
         let (one, joined) = (ReplicaSet::one(replica), state.view);
-        report.violated(Property::ViewsRise, None, one, text, |_| {
+        report.violated(Invariant::MonotonicViews, None, one, text, |_| {
             format!("R{replica} had joined view {joined} but went back to view {view}")
         });
     }
 
     /// Checks that a replica's view, durable view and durable log_view have not decreased.
-    pub(in crate::oracle) fn moved(&mut self, member: &MemberView, report: &mut Report) {
+    pub(in crate::oracle) fn on_state_changed(&mut self, member: &MemberView, report: &mut Report) {
         let replica = member.replica;
-        let state = self.promise(replica);
+        let state = self.state_of(replica);
         let before = *state;
         let same_incarnation = member.up && before.incarnation == member.incarnation;
         if member.up {
@@ -181,7 +181,7 @@ impl ViewsRise {
         for (applies, (what, location), from, to) in comparisons {
             if applies && to < from {
                 report.violated(
-                    Property::ViewsRise,
+                    Invariant::MonotonicViews,
                     None,
                     ReplicaSet::one(replica),
                     format!("the {what} of R{replica} decreased from {from} to {to}"),
@@ -196,8 +196,8 @@ impl ViewsRise {
 mod tests {
     use super::*;
     use crate::ids::{Checksum, Op};
-    use crate::oracle::testing::{GROUP, World};
-    use crate::vsr::events::note::Note;
+    use crate::oracle::testing::{FakeCluster, GROUP};
+    use crate::vsr::events::protocol::ProtocolEvent;
     use crate::vsr::message::Message;
 
     fn ack() -> Message {
@@ -209,19 +209,19 @@ mod tests {
 
     #[test]
     fn ack_in_an_older_view_after_restart_is_a_violation() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.send(2, 1, Message::Commit { commit_max: Op(0) });
         world.restart(2);
         world.send(2, 0, ack());
         assert_eq!(
-            world.kept()[0].text,
+            world.violations()[0].text,
             "R2 sent a PrepareOk in view 0 after joining view 1 with a Commit"
         );
     }
 
     #[test]
     fn view_may_decrease_after_an_ignored_superblock_fsync() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.send(2, 1, Message::Commit { commit_max: Op(0) });
         world.members[2].durable_view = View(1);
         world.tick();
@@ -231,32 +231,32 @@ mod tests {
         world.boot(2);
         world.send(2, 0, ack());
         world.tick();
-        assert_eq!(world.found(Property::ViewsRise), 0);
+        assert_eq!(world.violation_count(Invariant::MonotonicViews), 0);
     }
 
     #[test]
     fn wiped_replica_may_ack_only_after_it_is_rebuilt() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.send(2, 1, Message::Commit { commit_max: Op(0) });
         world.crash(2);
         world.oracles.disk_wiped(ReplicaId(2));
         world.boot(2);
         world.send(2, 0, Message::RequestRebuild);
-        assert_eq!(world.found(Property::ViewsRise), 0);
+        assert_eq!(world.violation_count(Invariant::MonotonicViews), 0);
         world.send(2, 0, ack());
         assert_eq!(
-            world.kept()[0].text,
+            world.violations()[0].text,
             "R2 sent a PrepareOk in view 0 before its wiped disk was rebuilt"
         );
         let (view, head) = (View(0), Op(1));
-        world.note(2, Note::Rebuilt { view, head });
+        world.protocol_event(2, ProtocolEvent::Rebuilt { view, head });
         world.send(2, 0, ack());
-        assert_eq!(world.found(Property::ViewsRise), 1);
+        assert_eq!(world.violation_count(Invariant::MonotonicViews), 1);
     }
 
     #[test]
     fn restart_is_detected_despite_a_reused_incarnation_number() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.members[1].view = View(4);
         world.tick();
         world.members[1].up = false;
@@ -264,11 +264,11 @@ mod tests {
         world.members[1].up = true;
         world.members[1].view = View(3);
         world.tick();
-        assert_eq!(world.found(Property::ViewsRise), 0);
+        assert_eq!(world.violation_count(Invariant::MonotonicViews), 0);
         world.members[1].view = View(2);
         world.tick();
         assert_eq!(
-            world.found(Property::ViewsRise),
+            world.violation_count(Invariant::MonotonicViews),
             1,
             "the view decreased without a restart"
         );
@@ -276,40 +276,40 @@ mod tests {
 
     #[test]
     fn network_duplicate_from_an_older_view_is_ignored() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.send(2, 0, ack());
         world.send(2, 1, Message::Commit { commit_max: Op(0) });
-        world.carry(2, 0, ack(), true);
-        assert_eq!(world.found(Property::ViewsRise), 0);
+        world.send_packet(2, 0, ack(), true);
+        assert_eq!(world.violation_count(Invariant::MonotonicViews), 0);
         world.send(2, 0, ack());
-        assert_eq!(world.found(Property::ViewsRise), 1);
+        assert_eq!(world.violation_count(Invariant::MonotonicViews), 1);
     }
 
     #[test]
     fn start_view_change_for_an_older_view_is_allowed() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.send(2, 1, ack());
         world.send(2, 0, Message::StartViewChange);
         world.send(2, 1, ack());
         world.send(0, 0, ack());
-        assert_eq!(world.found(Property::ViewsRise), 0);
-        assert_eq!(world.compared(Property::ViewsRise), 3);
+        assert_eq!(world.violation_count(Invariant::MonotonicViews), 0);
+        assert_eq!(world.check_count(Invariant::MonotonicViews), 3);
     }
 
     #[test]
     fn restart_may_lower_the_view_but_not_the_durable_view() {
-        let mut world = World::new(3);
+        let mut world = FakeCluster::new(3);
         world.members[1].view = View(5);
         world.members[1].durable_view = View(3);
         world.tick();
         world.restart(1);
         world.members[1].view = View(3);
         world.tick();
-        assert_eq!(world.found(Property::ViewsRise), 0);
+        assert_eq!(world.violation_count(Invariant::MonotonicViews), 0);
         world.members[1].durable_view = View(2);
         world.tick();
         assert_eq!(
-            world.kept()[0].text,
+            world.violations()[0].text,
             "the durable view of R1 decreased from 3 to 2"
         );
     }

@@ -4,10 +4,10 @@
 
 use serde::Serialize;
 
-use super::quantity;
+use super::parse_quantity;
 use super::tools::Tools;
-use crate::scenario::problem::{Problem, shown};
-use crate::scenario::script::TimedAct;
+use crate::scenario::problem::{Problem, excerpt_for_error};
+use crate::scenario::script::TimedAction;
 use crate::scenario::script::verb::Verb;
 
 /// The unit that a challenge's budget is counted in.
@@ -31,14 +31,14 @@ pub struct Budget {
 
 impl Budget {
     pub(super) fn parse(text: &str) -> Result<Self, Problem> {
-        let (max, unit) = match quantity(text) {
+        let (max, unit) = match parse_quantity(text) {
             Some((max, "" | "action" | "actions")) => (max, Unit::Action),
             Some((max, "link" | "links" | "cut" | "cuts" | "one-way cut" | "one-way cuts")) => {
                 (max, Unit::Link)
             }
             _ => {
                 return Err(Problem::new(
-                    shown(text),
+                    excerpt_for_error(text),
                     "a budget, such as 2 actions or 3 links",
                 ));
             }
@@ -60,7 +60,7 @@ impl Budget {
     }
 
     /// Returns the total cost of `acts`, which are the actions of one tick.
-    pub(crate) fn cost(self, acts: &[TimedAct], tools: &Tools) -> usize {
+    pub(crate) fn cost(self, acts: &[TimedAction], tools: &Tools) -> usize {
         let (mut actions, mut directions) = (0, 0);
         let (mut heals, mut joins, mut cuts) = (false, false, false);
         // A fault on both directions of a link costs one action.
@@ -68,7 +68,7 @@ impl Budget {
         for verb in acts.iter().map(|act| act.action.verb) {
             match verb {
                 Verb::Join(_) => joins = true,
-                _ if tools.heals(verb) => heals = true,
+                _ if tools.allows_as_heal(verb) => heals = true,
                 Verb::Cut(links) | Verb::Mute(links) => {
                     cuts = true;
                     actions += 1;

@@ -1,7 +1,7 @@
 //! The conditions of a challenge's goal: any script condition, plus three that only goals can use.
 
 use crate::scenario::problem::Problem;
-use crate::scenario::script::awaited::Awaited;
+use crate::scenario::script::group_condition::GroupCondition;
 use crate::scenario::suggest;
 use crate::scenario::values::Cluster;
 
@@ -9,7 +9,7 @@ use crate::scenario::values::Cluster;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Term {
     /// A script condition. Conditions such as `new-view` count from the end of the setup script.
-    Script(Awaited),
+    Script(GroupCondition),
     /// At least two running replicas are each primary of their own view.
     TwoPrimaries,
     /// A write sent by an action was acknowledged and then lost from the log.
@@ -18,7 +18,7 @@ pub enum Term {
     NoCommits,
 }
 
-const NAMED: [(&str, Term); 3] = [
+const GOAL_ONLY_TERMS: [(&str, Term); 3] = [
     ("two-primaries", Term::TwoPrimaries),
     ("lost-write", Term::LostWrite),
     ("no-commits", Term::NoCommits),
@@ -27,17 +27,18 @@ const NAMED: [(&str, Term); 3] = [
 impl Term {
     /// `word` must be lowercase.
     pub(super) fn parse(word: &str, cluster: Cluster) -> Result<Self, Problem> {
-        if let Some(&(_, term)) = NAMED.iter().find(|(name, _)| *name == word) {
+        if let Some(&(_, term)) = GOAL_ONLY_TERMS.iter().find(|(name, _)| *name == word) {
             return Ok(term);
         }
-        let awaited =
-            Awaited::parse(&word.replace("violation-i", "violation-I")).map_err(|problem| {
-                let names = NAMED.map(|(name, _)| name);
+        let awaited = GroupCondition::parse(&word.replace("violation-i", "violation-I")).map_err(
+            |problem| {
+                let names = GOAL_ONLY_TERMS.map(|(name, _)| name);
                 Problem::new(
                     problem.found,
-                    suggest::expected(word, names, problem.expected),
+                    suggest::closest_or(word, names, problem.expected),
                 )
-            })?;
+            },
+        )?;
         awaited.check(cluster)?;
         Ok(Self::Script(awaited))
     }

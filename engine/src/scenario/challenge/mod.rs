@@ -11,7 +11,7 @@ pub use goal::Term;
 pub use library::CHALLENGES;
 pub use tools::Tools;
 
-use super::problem::{Problem, number_u32, shown};
+use super::problem::{Problem, excerpt_for_error, parse_u32};
 use super::values::{Cluster, Values};
 use crate::error::InputError;
 
@@ -58,7 +58,7 @@ impl Challenge {
     /// Whether a story's header fields define a challenge. An ordinary summary may also have
     /// sentences that start with "Goal:" and "Tools:", so at least one defining field must have a
     /// valid value.
-    pub(crate) fn is_stated(fields: &[(&str, String)]) -> bool {
+    pub(crate) fn is_defined_by(fields: &[(&str, String)]) -> bool {
         let has = |wanted| fields.iter().any(|(name, _)| *name == wanted);
         let cluster = Values::default().cluster;
         let is_valid = |(name, value): &(&str, String)| {
@@ -97,7 +97,7 @@ impl Challenge {
         {
             self.limit_ticks = None;
             return Err(Problem::new(
-                shown(&value),
+                excerpt_for_error(&value),
                 "a time limit longer than the hold",
             ));
         }
@@ -106,13 +106,13 @@ impl Challenge {
 }
 
 /// Splits `30 s` or `30s` into a positive number and its unit.
-fn quantity(text: &str) -> Option<(u32, &str)> {
+fn parse_quantity(text: &str) -> Option<(u32, &str)> {
     let (digits, unit) = text.split_at(text.bytes().take_while(u8::is_ascii_digit).count());
-    Some((number_u32(digits, 1, ATTEMPT_TICKS_MAX).ok()?, unit.trim()))
+    Some((parse_u32(digits, 1, ATTEMPT_TICKS_MAX).ok()?, unit.trim()))
 }
 
 fn parse_duration(text: &str) -> Result<u32, Problem> {
-    let ticks = match quantity(text) {
+    let ticks = match parse_quantity(text) {
         Some((count, "" | "tick" | "ticks")) => count,
         Some((count, "s" | "sec" | "second" | "seconds")) => count * 100,
         Some((count, "min" | "minute" | "minutes")) => count * 6_000,
@@ -120,7 +120,7 @@ fn parse_duration(text: &str) -> Result<u32, Problem> {
     };
     if ticks > ATTEMPT_TICKS_MAX {
         return Err(Problem::new(
-            shown(text),
+            excerpt_for_error(text),
             "a duration of up to 60 min, such as 30 s or 250 ticks",
         ));
     }

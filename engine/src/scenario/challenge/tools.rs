@@ -1,6 +1,6 @@
 //! Which actions a challenge allows. A tool covers every verb that the page's control of that name can produce.
 
-use crate::scenario::problem::{Problem, shown};
+use crate::scenario::problem::{Problem, excerpt_for_error};
 use crate::scenario::script::verb::{ALIASES, Verb};
 use crate::scenario::suggest;
 
@@ -42,13 +42,13 @@ impl Tools {
         let name = text.split('.').next().unwrap_or_default();
         let covers = |&tool: &&str| match GROUPS.iter().find(|(group, _)| *group == tool) {
             Some((_, verbs)) => verbs.contains(&name),
-            None => verb_named(tool) == name,
+            None => resolve_verb_alias(tool) == name,
         };
-        self.heals(verb) || self.names().iter().any(covers)
+        self.allows_as_heal(verb) || self.names().iter().any(covers)
     }
 
     /// Whether the `heal` tool is allowed and `verb` removes a fault.
-    pub(super) fn heals(&self, verb: Verb) -> bool {
+    pub(super) fn allows_as_heal(&self, verb: Verb) -> bool {
         let removes_fault = match verb {
             Verb::Heal
             | Verb::Join(_)
@@ -82,7 +82,10 @@ impl Tools {
             }
             let name = known().find(|&name| name == word).ok_or_else(|| {
                 let some = "a tool, such as crash, restart, partition, one-way, clog, heal or send";
-                Problem::new(shown(word), suggest::expected(word, known(), some))
+                Problem::new(
+                    excerpt_for_error(word),
+                    suggest::closest_or(word, known(), some),
+                )
             })?;
             let group = GROUPS.iter().find(|(_, verbs)| verbs[0] == name);
             let name = group.map_or(name, |(tool, _)| tool);
@@ -94,7 +97,7 @@ impl Tools {
     }
 }
 
-fn verb_named(tool: &str) -> &str {
+fn resolve_verb_alias(tool: &str) -> &str {
     let alias = ALIASES.iter().find(|(alias, _)| *alias == tool);
     alias.map_or(tool, |(_, verb)| verb)
 }

@@ -85,7 +85,7 @@ fn partition_rate_implies_uniform_size_mode() {
 
 /// Invalid URLs, each with the text that its error must quote and the text that it must give as
 /// expected.
-const MISTAKES: &[(&str, &str, &str)] = &[
+const INVALID_URLS: &[(&str, &str, &str)] = &[
     ("", "v: missing", "v=1"),
     ("seed=1", "v: missing", "v=1"),
     ("v=2", "v: 2", "v=1"),
@@ -415,7 +415,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
 
 #[test]
 fn url_errors_name_the_found_and_expected_value() {
-    for (text, named, expected) in MISTAKES {
+    for (text, named, expected) in INVALID_URLS {
         let message = error_of(text);
         assert!(
             message.contains(named),
@@ -478,7 +478,7 @@ mod properties {
         #[test]
         fn conditions_round_trip(awaited in strategies::awaited()) {
             let text = awaited.to_string();
-            prop_assert_eq!(super::super::super::Awaited::from_text(&text), Ok(awaited));
+            prop_assert_eq!(super::super::super::GroupCondition::from_text(&text), Ok(awaited));
         }
 
         #[test]
@@ -491,7 +491,7 @@ mod properties {
 
         #[test]
         fn decode_never_panics_on_random_url_tokens(
-            text in vec(prop::sample::select(ALPHABET), 0..120),
+            text in vec(prop::sample::select(URL_TOKENS), 0..120),
         ) {
             let text: String = text.concat();
             let _ = decode(&format!("v=1&act={text}"));
@@ -500,7 +500,7 @@ mod properties {
         }
     }
 
-    const ALPHABET: &[&str] = &[
+    const URL_TOKENS: &[&str] = &[
         "v=1",
         "&",
         "=",
@@ -563,7 +563,7 @@ fn typo_in_a_url_suggests_the_intended_word() {
 }
 
 /// Returns a run of several minutes with `count` actions typical of a user of the page.
-fn typical_acts(count: usize) -> Run {
+fn run_with_typical_actions(count: usize) -> Run {
     let acts = [
         "crash.0",
         "restart.0",
@@ -592,7 +592,7 @@ fn typical_acts(count: usize) -> Run {
 #[test]
 fn urls_stay_within_their_length_budget() {
     for (acts, budget) in [(20, 450), (100, 1_900), (250, 4_800)] {
-        let length = encode(&typical_acts(acts)).len();
+        let length = encode(&run_with_typical_actions(acts)).len();
         assert!(length <= budget, "{acts} actions take {length} characters");
     }
 }

@@ -3,7 +3,7 @@
 use crate::scenario::link::keys;
 
 /// Tracking parameters that websites and email programs append to URLs, in addition to `utm_*`.
-const FOLLOWING: [&str; 58] = [
+const TRACKING_KEYS: [&str; 58] = [
     "_ga",
     "_gl",
     "_hsenc",
@@ -67,7 +67,7 @@ const FOLLOWING: [&str; 58] = [
 /// Keys that affect only how the page shows a run. Most belong in the query, but people also write
 /// them after the `#`. `text` carries the cards of a custom story, and `challenge` names a built-in
 /// challenge.
-const SHOWING: [&str; 8] = [
+const DISPLAY_KEYS: [&str; 8] = [
     "autoplay",
     "challenge",
     "embed",
@@ -79,29 +79,29 @@ const SHOWING: [&str; 8] = [
 ];
 
 /// Returns the run key that matches `text`, ignoring case.
-pub(super) fn own_key(text: &str) -> Option<&'static str> {
+pub(super) fn run_key(text: &str) -> Option<&'static str> {
     keys().find(|key| key.eq_ignore_ascii_case(text))
 }
 
 /// Whether `text` is a tracking or display key, which does not affect the run.
-pub(super) fn is_passed_over(text: &str) -> bool {
+pub(super) fn is_ignored_key(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     text.starts_with("utm_")
-        || FOLLOWING.contains(&text.as_str())
-        || SHOWING.contains(&text.as_str())
+        || TRACKING_KEYS.contains(&text.as_str())
+        || DISPLAY_KEYS.contains(&text.as_str())
 }
 
 /// Whether `text` is a run, tracking or display key.
 pub(super) fn is_key(text: &str) -> bool {
-    own_key(text).is_some() || is_passed_over(text)
+    run_key(text).is_some() || is_ignored_key(text)
 }
 
 /// Whether `text` is a prefix of a run or tracking key.
-pub(super) fn begins_key(text: &str) -> bool {
+pub(super) fn is_key_prefix(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     let begins = |key: &str| key.starts_with(&text);
     keys().any(begins)
         || "utm_".starts_with(&text)
         || text.starts_with("utm_")
-        || FOLLOWING.iter().any(|key| begins(key))
+        || TRACKING_KEYS.iter().any(|key| begins(key))
 }

@@ -1,7 +1,7 @@
 //! Protects the text of `send` actions that was typed into a URL. URL repair would lowercase it,
 //! drop its spaces, or end the URL at its first non-ASCII letter.
 
-use super::coding::without_percent;
+use super::unescape::decode_percent;
 use crate::scenario::script::message_text::to_hex;
 
 /// Rewrites the text of each `send` action as hex if repair could change it.
@@ -11,13 +11,13 @@ pub(super) fn with_hex_messages(text: &str) -> String {
     let mut out = parts.next().unwrap_or_default().to_owned();
     for part in parts {
         out += VERB;
-        out += encoded(part).as_deref().unwrap_or(part);
+        out += hex_encode_message(part).as_deref().unwrap_or(part);
     }
     out
 }
 
 /// Hex-encodes one message if needed. `part` starts at the client's digit, right after `.send.c`.
-fn encoded(part: &str) -> Option<String> {
+fn hex_encode_message(part: &str) -> Option<String> {
     let (client, rest) = part
         .split_once('.')
         .filter(|(client, _)| client.len() == 1)?;
@@ -34,5 +34,5 @@ fn encoded(part: &str) -> Option<String> {
     let end = rest.char_indices().find(|&it| !is_text(it));
     let (typed, rest) = rest.split_at(end.map_or(rest.len(), |(at, _)| at));
     let is_fragile = typed.contains(|letter| !matches!(letter, 'a'..='z' | '0'..='9' | '-'));
-    is_fragile.then(|| format!("{client}.hex.{}{rest}", to_hex(&without_percent(typed))))
+    is_fragile.then(|| format!("{client}.hex.{}{rest}", to_hex(&decode_percent(typed))))
 }

@@ -2,24 +2,24 @@
 //! line wrapping, changed case and tracking parameters before strict decoding. Input that could
 //! mean two different runs is an error.
 
-mod belonging;
-pub(super) mod coding;
+mod continuation;
 mod keys;
 mod messages;
 mod pairs;
-mod place;
+mod scan;
+pub(super) mod unescape;
 
 use super::link::decode;
-use super::problem::shown;
+use super::problem::excerpt_for_error;
 use super::run::Run;
 use crate::error::InputError;
-pub use coding::text_from_bytes;
-pub(super) use pairs::small_action;
-use pairs::{Mended, mended};
-use place::{BYTES_MAX, Place, places};
+pub(super) use pairs::normalize_action_case;
+use pairs::{RepairedUrl, repair};
+use scan::{BYTES_MAX, UrlMatch, find_matches};
+pub use unescape::text_from_bytes;
 
 /// The maximum number of URLs examined in one text. A text with more does not single out one run.
-const PLACES_MAX: usize = 1_000;
+const URLS_MAX: usize = 1_000;
 
 /// The maximum length of the text to search. The URL in it has a separate limit.
 pub const TEXT_BYTES_MAX: usize = 16 << 20;
@@ -45,24 +45,24 @@ pub fn find_link(text: &str) -> Result<FoundLink, InputError> {
         let expected = format!("at most {TEXT_BYTES_MAX}");
         return Err(InputError::new("URL", found, expected));
     }
-    let text = coding::undone(&messages::with_hex_messages(text));
-    let text = listed(&text).unwrap_or(text);
+    let text = unescape::unescape_all(&messages::with_hex_messages(text));
+    let text = join_listed_pairs(&text).unwrap_or(text);
     let mut best: Option<Candidate> = None;
-    for url_match in places(&text).take(PLACES_MAX) {
+    for url_match in find_matches(&text).take(URLS_MAX) {
         let candidate = Candidate {
             rank: Rank::of(&url_match),
-            link: read(&url_match),
-            is_clash: false,
+            link: decode_match(&url_match),
+            is_ambiguous: false,
         };
         let best = match &mut best {
-            Some(best) => best.or(candidate),
+            Some(best) => best.keep_best(candidate),
             none => none.insert(candidate),
         };
-        if best.is_clash && best.rank == Rank::Link {
+        if best.is_ambiguous && best.rank == Rank::Complete {
             break;
         }
     }
-    best.map_or_else(|| Err(none_in(&text)), |best| best.link)
+    best.map_or_else(|| Err(no_url_error(&text)), |best| best.link)
 }
 
 /// A possible result of the search for a URL.
@@ -70,20 +70,20 @@ struct Candidate {
     rank: Rank,
     link: Result<FoundLink, InputError>,
     /// Whether two URLs of this rank encode different runs.
-    is_clash: bool,
+    is_ambiguous: bool,
 }
 
 impl Candidate {
     /// Replaces `self` with `other` if that ranks higher, or has the same rank and is the only
     /// valid one.
-    fn or(&mut self, other: Self) -> &Self {
+    fn keep_best(&mut self, other: Self) -> &Self {
         match (&self.link, &other.link) {
             _ if other.rank > self.rank => *self = other,
-            _ if other.rank < self.rank || self.is_clash => {}
+            _ if other.rank < self.rank || self.is_ambiguous => {}
             (Err(_), Ok(_)) => *self = other,
             (Ok(one), Ok(another)) if one.run != another.run => {
-                self.link = Err(two_links(&one.link, &another.link));
-                self.is_clash = true;
+                self.link = Err(two_urls_error(&one.link, &another.link));
+                self.is_ambiguous = true;
             }
             _ => {}
         }
@@ -97,50 +97,57 @@ enum Rank {
     /// In the query string of a URL, where `v=` may be another site's parameter.
     Query,
     /// Only the `v=` key, with no other pairs.
-    FormAlone,
+    VersionOnly,
     /// A URL that was truncated with an ellipsis for display.
     Shortened,
     /// A complete share URL.
-    Link,
+    Complete,
 }
 
 impl Rank {
-    fn of(url_match: &Place) -> Self {
-        match url_match.sure().contains('&') {
+    fn of(url_match: &UrlMatch) -> Self {
+        match url_match.certain_text().contains('&') {
             _ if url_match.is_query => Self::Query,
             _ if url_match.is_shortened => Self::Shortened,
-            true => Self::Link,
-            false => Self::FormAlone,
+            true => Self::Complete,
+            false => Self::VersionOnly,
         }
     }
 }
 
 /// Decodes the most likely valid extent of a matched URL. If none is valid, returns the error for
 /// the part that certainly belongs to the URL.
-fn read(url_match: &Place) -> Result<FoundLink, InputError> {
+fn decode_match(url_match: &UrlMatch) -> Result<FoundLink, InputError> {
     // Generated URLs always end with one of these keys.
-    let last = url_match.sure().rsplit('&').next().unwrap_or_default();
+    let last = url_match
+        .certain_text()
+        .rsplit('&')
+        .next()
+        .unwrap_or_default();
     if url_match.is_shortened && !last.starts_with("epoch=") && !last.starts_with("hash=") {
         let expected = "the full URL (this one looks truncated)";
         return Err(InputError::new("URL", "ends with an ellipsis", expected));
     }
-    let mut readings = url_match.readings().map(read_text);
+    let mut readings = url_match.candidates().map(repair_and_decode);
     readings
         .find_map(Result::ok)
-        .map_or_else(|| read_text(url_match.sure()), Ok)
+        .map_or_else(|| repair_and_decode(url_match.certain_text()), Ok)
 }
 
 /// Decodes text that consists only of `key=value` pairs joined by `&`.
 pub(super) fn read_pairs(text: &str) -> Result<FoundLink, InputError> {
-    read_text(&coding::undone(text))
+    repair_and_decode(&unescape::unescape_all(text))
 }
 
-fn read_text(text: &str) -> Result<FoundLink, InputError> {
+fn repair_and_decode(text: &str) -> Result<FoundLink, InputError> {
     if text.len() > BYTES_MAX {
         // Fails with the length error, without repairing the text first.
         decode(text)?;
     }
-    let Mended { link, left_out } = mended(text)?;
+    let RepairedUrl {
+        link,
+        ignored_keys: left_out,
+    } = repair(text)?;
     Ok(FoundLink {
         run: decode(&link)?,
         link,
@@ -149,9 +156,9 @@ fn read_text(text: &str) -> Result<FoundLink, InputError> {
 }
 
 /// If the text is only whitespace-separated `key=value` pairs, joins them with `&`.
-fn listed(text: &str) -> Option<String> {
+fn join_listed_pairs(text: &str) -> Option<String> {
     let is_pair = |word: &str| {
-        let key = word.split_once('=').and_then(|(key, _)| keys::own_key(key));
+        let key = word.split_once('=').and_then(|(key, _)| keys::run_key(key));
         key.is_some() && !word.contains('&')
     };
     let words = || text.split_whitespace();
@@ -159,30 +166,34 @@ fn listed(text: &str) -> Option<String> {
         .then(|| words().collect::<Vec<_>>().join("&"))
 }
 
-fn two_links(one: &str, other: &str) -> InputError {
-    let found = format!("two different URLs, {} and {}", shown(one), shown(other));
+fn two_urls_error(one: &str, other: &str) -> InputError {
+    let found = format!(
+        "two different URLs, {} and {}",
+        excerpt_for_error(one),
+        excerpt_for_error(other)
+    );
     InputError::new("URL", found, "only one")
 }
 
 /// Builds the error for a text without a share URL. If the text has known keys, the error is that
 /// `v=` is missing.
-fn none_in(text: &str) -> InputError {
+fn no_url_error(text: &str) -> InputError {
     let mut words = text.split(|letter: char| letter.is_whitespace() || "#\"'<>?".contains(letter));
     let pairs = words.find(|word| {
         let mut keys = word.split('&').filter_map(|pair| pair.split_once('='));
-        keys.any(|(key, _)| keys::own_key(key).is_some_and(|key| key != "v"))
+        keys.any(|(key, _)| keys::run_key(key).is_some_and(|key| key != "v"))
     });
     match pairs.map(decode) {
         Some(Err(error)) => error,
         _ => InputError::new(
             "URL",
-            format!("no run found in {}", shown(text.trim())),
+            format!("no run found in {}", excerpt_for_error(text.trim())),
             "a URL containing a run, such as v=1&seed=211",
         ),
     }
 }
 
 #[cfg(test)]
-mod broken_tests;
-#[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod wrapping_tests;

@@ -1,27 +1,27 @@
 //! Repairs the `key=value` pairs of a pasted URL: fixes case, and drops tracking parameters and
 //! duplicates.
 
-use super::keys::{is_passed_over, own_key};
+use super::keys::{is_ignored_key, run_key};
 use crate::collections::sort_by;
 use crate::error::InputError;
-use crate::scenario::problem::shown;
+use crate::scenario::problem::excerpt_for_error;
 use crate::scenario::script::{parse_acts, parse_story};
 use crate::scenario::setting::Setting;
 use crate::vsr::message::MessageKind;
 
 /// A URL fragment that is ready for strict decoding.
 #[derive(Debug)]
-pub(super) struct Mended {
+pub(super) struct RepairedUrl {
     pub(super) link: String,
     /// The keys that were dropped.
-    pub(super) left_out: Vec<String>,
+    pub(super) ignored_keys: Vec<String>,
 }
 
 /// Repairs a URL fragment. Anything that cannot be repaired is left for the decoder to report.
 ///
 /// # Errors
 /// If a key has two different values.
-pub(super) fn mended(text: &str) -> Result<Mended, InputError> {
+pub(super) fn repair(text: &str) -> Result<RepairedUrl, InputError> {
     // A trailing `&=_-%` is kept as evidence of truncation. Other punctuation belongs to the
     // sentence.
     let is_of_link = |last: char| last.is_ascii_alphanumeric() || "&=_-%".contains(last);
@@ -33,14 +33,14 @@ pub(super) fn mended(text: &str) -> Result<Mended, InputError> {
     let pairs = text.split('&').filter(|part| !part.is_empty());
     for part in pairs.chain(is_truncated.then_some("")) {
         let pair = part.split_once('=');
-        let Some((key, value)) = pair.and_then(|(key, value)| Some((own_key(key)?, value))) else {
+        let Some((key, value)) = pair.and_then(|(key, value)| Some((run_key(key)?, value))) else {
             match part.split('=').next() {
-                Some(key) if is_passed_over(key) => left_out.push(key.to_owned()),
+                Some(key) if is_ignored_key(key) => left_out.push(key.to_owned()),
                 _ => parts.push(part.to_owned()),
             }
             continue;
         };
-        let value = mended_value(key, value);
+        let value = repair_value(key, value);
         match given.iter().find(|&&(other, _)| other == key) {
             None => {
                 parts.push(format!("{key}={value}"));
@@ -48,25 +48,29 @@ pub(super) fn mended(text: &str) -> Result<Mended, InputError> {
             }
             Some((_, other)) if *other == value => {}
             Some((_, other)) => {
-                let found = format!("given twice, as {} and as {}", shown(other), shown(&value));
+                let found = format!(
+                    "given twice, as {} and as {}",
+                    excerpt_for_error(other),
+                    excerpt_for_error(&value)
+                );
                 return Err(InputError::new(key, found, "one value"));
             }
         }
     }
     sort_by(&mut left_out, Ord::cmp);
     left_out.dedup();
-    Ok(Mended {
+    Ok(RepairedUrl {
         link: parts.join("&"),
-        left_out,
+        ignored_keys: left_out,
     })
 }
 
-fn mended_value(key: &str, value: &str) -> String {
+fn repair_value(key: &str, value: &str) -> String {
     match key {
         "act" if parse_acts(key, value).is_ok() => value.to_owned(),
         "do" if parse_story(key, value).is_ok() => value.to_owned(),
         "act" | "do" => {
-            let actions: Vec<String> = value.split('_').map(small_action).collect();
+            let actions: Vec<String> = value.split('_').map(normalize_action_case).collect();
             actions.join("_")
         }
         "mutations" => value.to_ascii_uppercase(),
@@ -75,7 +79,7 @@ fn mended_value(key: &str, value: &str) -> String {
             // The strict URL syntax has no percent sign.
             let setting = Setting::from_name(key).filter(|_| value.ends_with('%'));
             let number = setting.and_then(|setting| {
-                let number = setting.parse_for_link(&value).ok()?;
+                let number = setting.parse_for_url(&value).ok()?;
                 Some(setting.text_for_link(number))
             });
             number.unwrap_or(value)
@@ -85,7 +89,7 @@ fn mended_value(key: &str, value: &str) -> String {
 
 /// Lowercases an action, except for mutation, message type and invariant names, which get their
 /// canonical case.
-pub(in crate::scenario) fn small_action(action: &str) -> String {
+pub(in crate::scenario) fn normalize_action_case(action: &str) -> String {
     let action = action.to_ascii_lowercase();
     let mut words: Vec<String> = Vec::new();
     for word in action.split('.') {
@@ -95,7 +99,7 @@ pub(in crate::scenario) fn small_action(action: &str) -> String {
         } else if (has("mutate") || has("disable-rule")) && word != "off" {
             word.to_ascii_uppercase()
         } else if has("filter") || has("hold") {
-            let kinds: Vec<&str> = word.split('-').map(kind).collect();
+            let kinds: Vec<&str> = word.split('-').map(canonical_message_type).collect();
             kinds.join("-")
         } else {
             word.replace("violation-i", "violation-I")
@@ -106,7 +110,7 @@ pub(in crate::scenario) fn small_action(action: &str) -> String {
 }
 
 /// Returns the canonical spelling of a message type, or `text` if it is not one.
-fn kind(text: &str) -> &str {
+fn canonical_message_type(text: &str) -> &str {
     let mut names = MessageKind::ALL.into_iter().map(MessageKind::name);
     let name = names.find(|name| name.eq_ignore_ascii_case(text));
     name.unwrap_or(text)

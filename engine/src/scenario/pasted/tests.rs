@@ -4,11 +4,11 @@ use super::*;
 
 const ADDRESS: &str = "https://example.org/vsr/";
 
-/// The run that every entry of [`FORMS`] encodes.
+/// The run that every entry of [`PASTED_VARIANTS`] encodes.
 const LINK: &str = "v=1&seed=211&act=100.crash.1_200.heal&at=400";
 
 /// Named variants of [`LINK`] as users might paste it. `§` stands for the site's address.
-const FORMS: &[(&str, &str)] = &[
+const PASTED_VARIANTS: &[(&str, &str)] = &[
     (
         "the text alone",
         "v=1&seed=211&act=100.crash.1_200.heal&at=400",
@@ -376,7 +376,7 @@ const FORMS: &[(&str, &str)] = &[
 ];
 
 /// URLs with ignored keys, each with the repaired URL and the notice.
-const PASSED_OVER: &[(&str, &str, &str)] = &[
+const IGNORED_KEY_CASES: &[(&str, &str, &str)] = &[
     (
         "v=1&seed=5&fbclid=IwAR0x_-y",
         "v=1&seed=5",
@@ -413,7 +413,7 @@ const PASSED_OVER: &[(&str, &str, &str)] = &[
 ];
 
 /// URLs with a nonstandard value, each with the repaired URL.
-const VALUES: &[(&str, &str)] = &[
+const VALUE_REPAIR_CASES: &[(&str, &str)] = &[
     ("v=1&faults=Light", "v=1&faults=light"),
     (
         "V=1&FAULTS=HEAVY&PARTITION-MODE=Isolate-Single",
@@ -442,7 +442,7 @@ const VALUES: &[(&str, &str)] = &[
 ];
 
 /// Ambiguous or invalid inputs, each with its error message.
-const REFUSED: &[(&str, &str)] = &[
+const REJECTED_CASES: &[(&str, &str)] = &[
     (
         "v=1&seed=1 and v=1&seed=2",
         "URL: two different URLs, v=1&seed=1 and v=1&seed=2; expected only one",
@@ -498,7 +498,7 @@ const REFUSED: &[(&str, &str)] = &[
     ),
 ];
 
-fn of(text: &str) -> Result<FoundLink, String> {
+fn find(text: &str) -> Result<FoundLink, String> {
     find_link(&text.replace('§', ADDRESS)).map_err(|error| error.to_string())
 }
 
@@ -506,8 +506,8 @@ fn of(text: &str) -> Result<FoundLink, String> {
 fn every_pasted_variant_decodes_to_the_same_run() {
     let expected = decode(LINK).unwrap();
     let mut wrong = Vec::new();
-    for (form, text) in FORMS {
-        match of(text) {
+    for (form, text) in PASTED_VARIANTS {
+        match find(text) {
             Ok(found) if found.run == expected && found.passed_over.is_none() => {
                 assert_eq!(decode(&found.link), Ok(found.run), "{form}");
             }
@@ -522,8 +522,8 @@ fn every_pasted_variant_decodes_to_the_same_run() {
 
 #[test]
 fn tracking_parameters_are_ignored_with_a_notice() {
-    for (text, link, passed_over) in PASSED_OVER {
-        let found = of(text).unwrap();
+    for (text, link, passed_over) in IGNORED_KEY_CASES {
+        let found = find(text).unwrap();
         assert_eq!(
             (found.link.as_str(), found.passed_over.as_deref()),
             (*link, Some(*passed_over)),
@@ -534,9 +534,9 @@ fn tracking_parameters_are_ignored_with_a_notice() {
 
 #[test]
 fn url_repair_normalizes_values_without_changing_them() {
-    for (text, link) in VALUES {
+    for (text, link) in VALUE_REPAIR_CASES {
         assert_eq!(
-            of(text).map(|found| found.link),
+            find(text).map(|found| found.link),
             Ok((*link).to_owned()),
             "{text}"
         );
@@ -545,9 +545,9 @@ fn url_repair_normalizes_values_without_changing_them() {
 
 #[test]
 fn ambiguous_or_invalid_input_gives_one_error() {
-    for (text, message) in REFUSED {
+    for (text, message) in REJECTED_CASES {
         assert_eq!(
-            of(text).map(|found| found.link),
+            find(text).map(|found| found.link),
             Err((*message).to_owned()),
             "{text}"
         );

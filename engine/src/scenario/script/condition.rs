@@ -1,5 +1,5 @@
 //! Conditions for story triggers, expectations and "run until": parsing, formatting, and evaluation against
-//! one group through [`Observed`].
+//! one group through [`ObservedCluster`].
 
 use std::fmt;
 
@@ -10,7 +10,7 @@ use super::targets::{
 };
 use crate::ids::{Checksum, ClientId, GroupId, Op, Process, ReplicaId, RequestNumber, View};
 use crate::process_set::ProcessSet;
-use crate::scenario::problem::{Problem, number, number_u32, shown};
+use crate::scenario::problem::{Problem, excerpt_for_error, parse_u32, parse_u64};
 use crate::scenario::suggest;
 use crate::scenario::values::Cluster;
 use crate::vsr::io::Status;
@@ -54,7 +54,7 @@ pub struct ClientFacts {
 
 /// A read-only view of a cluster for evaluating conditions. The methods are called every tick, so
 /// they must be cheap.
-pub trait Observed {
+pub trait ObservedCluster {
     /// Returns the size of the cluster.
     fn cluster(&self) -> Cluster;
     /// Returns all current consensus groups.
@@ -80,14 +80,14 @@ pub trait Observed {
 
 /// A group's counters at the start of a wait, for conditions such as `new-view` and `reply`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Since {
+pub struct GroupBaseline {
     replies: u64,
     views_started: u64,
     commit_max: Op,
 }
 
-impl Since {
-    pub(in crate::scenario) fn of(observed: &impl Observed, group: GroupId) -> Self {
+impl GroupBaseline {
+    pub(in crate::scenario) fn of(observed: &impl ObservedCluster, group: GroupId) -> Self {
         Self {
             replies: observed.replies(group),
             views_started: observed.views_started(group),
@@ -99,13 +99,13 @@ impl Since {
 /// A predicate on the cluster, optionally negated, such as `not-r1-primary`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Condition {
-    pub claim: Claim,
+    pub claim: Predicate,
     /// Whether the predicate is negated.
     pub is_denied: bool,
 }
 
-impl From<Claim> for Condition {
-    fn from(claim: Claim) -> Self {
+impl From<Predicate> for Condition {
+    fn from(claim: Predicate) -> Self {
         let is_denied = false;
         Self { claim, is_denied }
     }
@@ -114,7 +114,7 @@ impl From<Claim> for Condition {
 impl Condition {
     /// Whether the condition holds in a group. `since` is the group's state at the start of the
     /// wait.
-    pub fn holds(&self, group: GroupId, now: &impl Observed, since: &Since) -> bool {
+    pub fn holds(&self, group: GroupId, now: &impl ObservedCluster, since: &GroupBaseline) -> bool {
         self.claim.holds(group, now, since) != self.is_denied
     }
 
@@ -125,7 +125,7 @@ impl Condition {
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         let negated = text.strip_prefix("not-");
         Ok(Self {
-            claim: Claim::parse(negated.unwrap_or(text))?,
+            claim: Predicate::parse(negated.unwrap_or(text))?,
             is_denied: negated.is_some(),
         })
     }
@@ -140,7 +140,7 @@ impl fmt::Display for Condition {
 
 /// A predicate on the cluster. Unless it names replicas, it applies to the running replicas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Claim {
+pub enum Predicate {
     /// `primary`: some replica is the primary of its view.
     Primary,
     /// `no-primary`: no replica is the primary of its view.
@@ -180,14 +180,14 @@ pub enum Claim {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReplicaCondition {
     /// The predicate to test.
-    pub what: ReplicaWhat,
+    pub what: ReplicaPredicate,
     /// The view that the replica must also be in, from a suffix such as `-v1`.
     pub in_view: Option<View>,
 }
 
 /// A predicate on one replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ReplicaWhat {
+pub enum ReplicaPredicate {
     /// `up`: the replica is running.
     Up,
     /// `down`: the replica is crashed.
@@ -220,18 +220,18 @@ pub enum ReplicaWhat {
     Session(ClientId),
 }
 
-impl Claim {
-    fn holds(&self, group: GroupId, now: &impl Observed, since: &Since) -> bool {
+impl Predicate {
+    fn holds(&self, group: GroupId, now: &impl ObservedCluster, since: &GroupBaseline) -> bool {
         match *self {
-            Self::Primary => up(now, group).any(|(_, facts)| facts.primary),
-            Self::NoPrimary => !up(now, group).any(|(_, facts)| facts.primary),
-            Self::View(view) => every(now, group, |_, facts| facts.view == view),
+            Self::Primary => running_replicas(now, group).any(|(_, facts)| facts.primary),
+            Self::NoPrimary => !running_replicas(now, group).any(|(_, facts)| facts.primary),
+            Self::View(view) => all_running(now, group, |_, facts| facts.view == view),
             Self::NewView => now.views_started(group) > since.views_started,
             Self::Reply => now.replies(group) > since.replies,
             Self::Replies(count) => now.replies(group) >= count,
             Self::Replied(client, request) => now.client(group, client).replied >= request,
             Self::Executed(client, request, replicas) if replicas.is_empty() => {
-                every(now, group, |replica, _| {
+                all_running(now, group, |replica, _| {
                     now.executed(group, replica, client) >= request
                 })
             }
@@ -242,7 +242,7 @@ impl Claim {
                 let facts = now.client(group, client);
                 facts.has_session && facts.sessions >= count
             }
-            Self::Acks(count) => up(now, group).any(|(_, facts)| facts.acks >= count),
+            Self::Acks(count) => running_replicas(now, group).any(|(_, facts)| facts.acks >= count),
             Self::Commit => commit_max(now, group) > since.commit_max,
             Self::CommitAt(op) => commit_max(now, group) >= op,
             Self::SameLog(replicas) => same_log(now, group, replicas),
@@ -263,7 +263,7 @@ impl Claim {
             Self::Replica(replica, condition) => {
                 check_process(Process::Replica(replica), cluster)?;
                 match condition.what {
-                    ReplicaWhat::Executed(id, _) | ReplicaWhat::Session(id) => client(id),
+                    ReplicaPredicate::Executed(id, _) | ReplicaPredicate::Session(id) => client(id),
                     _ => Ok(()),
                 }
             }
@@ -279,7 +279,7 @@ impl Claim {
             ["view", view] => parse_view(view).map(Self::View),
             ["new", "view"] => Ok(Self::NewView),
             ["reply"] => Ok(Self::Reply),
-            ["replies", count] => number(count, 1, u64::from(u32::MAX)).map(Self::Replies),
+            ["replies", count] => parse_u64(count, 1, u64::from(u32::MAX)).map(Self::Replies),
             ["replied", client, request] => parse_request(client, request)
                 .map(|(client, request)| Self::Replied(client, request)),
             ["executed", client, request, replicas @ ..] if replicas.len() <= 1 => {
@@ -291,14 +291,14 @@ impl Claim {
             }
             ["session", client] => parse_client(client).map(|client| Self::Session(client, 1)),
             ["session", client, count] => parse_client(client)
-                .and_then(|client| Ok(Self::Session(client, number_u32(count, 2, u32::MAX)?))),
+                .and_then(|client| Ok(Self::Session(client, parse_u32(count, 2, u32::MAX)?))),
             ["acks", count] => parse_acks(count).map(Self::Acks),
             ["commit"] => Ok(Self::Commit),
             ["commit", op] => parse_op(op).map(Self::CommitAt),
             ["same", "log"] => Ok(Self::SameLog(ProcessSet::default())),
             ["same", "log", replicas] => parse_replicas(replicas).map(Self::SameLog),
             ["violation"] => Ok(Self::Violation(None)),
-            ["violation", invariant] => parse_property(invariant).map(Self::Violation),
+            ["violation", invariant] => parse_invariant(invariant).map(Self::Violation),
             [replica, rest @ ..] if replica.starts_with('r') && !rest.is_empty() => {
                 let replica = parse_replica(&replica[1..]);
                 replica.and_then(|replica| {
@@ -315,41 +315,41 @@ impl Claim {
                  down, primary, normal, view-change, recovering, voted-v1, view-1, head-5, disk-5, \
                  commit-5, acks-1, executed-c0-2 or session-c0 (append -v1 to primary, normal, \
                  view-change or recovering to name a view); prefix not- to negate";
-            Problem::new(shown(text), suggest::corrected(text, all))
+            Problem::new(excerpt_for_error(text), suggest::corrected(text, all))
         })
     }
 }
 
 impl ReplicaCondition {
-    fn holds(self, group: GroupId, replica: ReplicaId, now: &impl Observed) -> bool {
+    fn holds(self, group: GroupId, replica: ReplicaId, now: &impl ObservedCluster) -> bool {
         let facts = now.replica(group, replica);
         if self.in_view.is_some_and(|view| view != facts.view) {
             return false;
         }
         match self.what {
-            ReplicaWhat::Down => return !facts.up,
-            ReplicaWhat::Disk(op) => return now.is_on_disk(group, replica, op),
+            ReplicaPredicate::Down => return !facts.up,
+            ReplicaPredicate::Disk(op) => return now.is_on_disk(group, replica, op),
             _ => {}
         }
         facts.up
             && match self.what {
-                ReplicaWhat::Up => true,
-                ReplicaWhat::Down | ReplicaWhat::Disk(_) => false,
-                ReplicaWhat::Primary => facts.primary,
-                ReplicaWhat::Normal => facts.status == Status::Normal,
-                ReplicaWhat::ViewChange => facts.status == Status::ViewChange,
-                ReplicaWhat::Recovering => {
+                ReplicaPredicate::Up => true,
+                ReplicaPredicate::Down | ReplicaPredicate::Disk(_) => false,
+                ReplicaPredicate::Primary => facts.primary,
+                ReplicaPredicate::Normal => facts.status == Status::Normal,
+                ReplicaPredicate::ViewChange => facts.status == Status::ViewChange,
+                ReplicaPredicate::Recovering => {
                     matches!(facts.status, Status::Recovering | Status::RecoveringHead)
                 }
-                ReplicaWhat::Voted(view) => facts.voted >= view,
-                ReplicaWhat::View(view) => facts.view >= view,
-                ReplicaWhat::Head(op) => facts.head >= op,
-                ReplicaWhat::Commit(op) => facts.commit_min >= op,
-                ReplicaWhat::Acks(count) => facts.acks >= count,
-                ReplicaWhat::Executed(client, request) => {
+                ReplicaPredicate::Voted(view) => facts.voted >= view,
+                ReplicaPredicate::View(view) => facts.view >= view,
+                ReplicaPredicate::Head(op) => facts.head >= op,
+                ReplicaPredicate::Commit(op) => facts.commit_min >= op,
+                ReplicaPredicate::Acks(count) => facts.acks >= count,
+                ReplicaPredicate::Executed(client, request) => {
                     now.executed(group, replica, client) >= request
                 }
-                ReplicaWhat::Session(client) => now.remembers(group, replica, client),
+                ReplicaPredicate::Session(client) => now.remembers(group, replica, client),
             }
     }
 
@@ -361,23 +361,23 @@ impl ReplicaCondition {
             })
         };
         match words {
-            ["up"] => plain(ReplicaWhat::Up),
-            ["down"] => plain(ReplicaWhat::Down),
-            ["voted", view] => plain(ReplicaWhat::Voted(parse_named_view(view)?)),
-            ["view", view] if *view != "change" => plain(ReplicaWhat::View(parse_view(view)?)),
-            ["head", op] => plain(ReplicaWhat::Head(parse_op(op)?)),
-            ["disk", op] => plain(ReplicaWhat::Disk(parse_op(op)?)),
-            ["commit", op] => plain(ReplicaWhat::Commit(parse_op(op)?)),
-            ["acks", count] => plain(ReplicaWhat::Acks(parse_acks(count)?)),
+            ["up"] => plain(ReplicaPredicate::Up),
+            ["down"] => plain(ReplicaPredicate::Down),
+            ["voted", view] => plain(ReplicaPredicate::Voted(parse_prefixed_view(view)?)),
+            ["view", view] if *view != "change" => plain(ReplicaPredicate::View(parse_view(view)?)),
+            ["head", op] => plain(ReplicaPredicate::Head(parse_op(op)?)),
+            ["disk", op] => plain(ReplicaPredicate::Disk(parse_op(op)?)),
+            ["commit", op] => plain(ReplicaPredicate::Commit(parse_op(op)?)),
+            ["acks", count] => plain(ReplicaPredicate::Acks(parse_acks(count)?)),
             ["executed", client, request] => {
                 let (client, request) = parse_request(client, request)?;
-                plain(ReplicaWhat::Executed(client, request))
+                plain(ReplicaPredicate::Executed(client, request))
             }
-            ["session", client] => plain(ReplicaWhat::Session(parse_client(client)?)),
-            ["view", "change"] => plain(ReplicaWhat::ViewChange),
-            ["primary"] => plain(ReplicaWhat::Primary),
-            ["normal"] => plain(ReplicaWhat::Normal),
-            ["recovering"] => plain(ReplicaWhat::Recovering),
+            ["session", client] => plain(ReplicaPredicate::Session(parse_client(client)?)),
+            ["view", "change"] => plain(ReplicaPredicate::ViewChange),
+            ["primary"] => plain(ReplicaPredicate::Primary),
+            ["normal"] => plain(ReplicaPredicate::Normal),
+            ["recovering"] => plain(ReplicaPredicate::Recovering),
             [status @ .., view]
                 if matches!(
                     status,
@@ -385,7 +385,7 @@ impl ReplicaCondition {
                 ) =>
             {
                 Ok(Self {
-                    in_view: Some(parse_named_view(view)?),
+                    in_view: Some(parse_prefixed_view(view)?),
                     ..Self::parse(status)?
                 })
             }
@@ -394,7 +394,7 @@ impl ReplicaCondition {
     }
 }
 
-impl fmt::Display for Claim {
+impl fmt::Display for Predicate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Primary => f.write_str("primary"),
@@ -427,20 +427,22 @@ impl fmt::Display for Claim {
 impl fmt::Display for ReplicaCondition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.what {
-            ReplicaWhat::Up => f.write_str("up")?,
-            ReplicaWhat::Down => f.write_str("down")?,
-            ReplicaWhat::Primary => f.write_str("primary")?,
-            ReplicaWhat::Normal => f.write_str("normal")?,
-            ReplicaWhat::ViewChange => f.write_str("view-change")?,
-            ReplicaWhat::Recovering => f.write_str("recovering")?,
-            ReplicaWhat::Voted(view) => write!(f, "voted-v{view}")?,
-            ReplicaWhat::View(view) => write!(f, "view-{view}")?,
-            ReplicaWhat::Head(op) => write!(f, "head-{op}")?,
-            ReplicaWhat::Disk(op) => write!(f, "disk-{op}")?,
-            ReplicaWhat::Commit(op) => write!(f, "commit-{op}")?,
-            ReplicaWhat::Acks(count) => write!(f, "acks-{count}")?,
-            ReplicaWhat::Executed(client, request) => write!(f, "executed-c{client}-{request}")?,
-            ReplicaWhat::Session(client) => write!(f, "session-c{client}")?,
+            ReplicaPredicate::Up => f.write_str("up")?,
+            ReplicaPredicate::Down => f.write_str("down")?,
+            ReplicaPredicate::Primary => f.write_str("primary")?,
+            ReplicaPredicate::Normal => f.write_str("normal")?,
+            ReplicaPredicate::ViewChange => f.write_str("view-change")?,
+            ReplicaPredicate::Recovering => f.write_str("recovering")?,
+            ReplicaPredicate::Voted(view) => write!(f, "voted-v{view}")?,
+            ReplicaPredicate::View(view) => write!(f, "view-{view}")?,
+            ReplicaPredicate::Head(op) => write!(f, "head-{op}")?,
+            ReplicaPredicate::Disk(op) => write!(f, "disk-{op}")?,
+            ReplicaPredicate::Commit(op) => write!(f, "commit-{op}")?,
+            ReplicaPredicate::Acks(count) => write!(f, "acks-{count}")?,
+            ReplicaPredicate::Executed(client, request) => {
+                write!(f, "executed-c{client}-{request}")?
+            }
+            ReplicaPredicate::Session(client) => write!(f, "session-c{client}")?,
         }
         match self.in_view {
             Some(view) => write!(f, "-v{view}"),
@@ -449,7 +451,10 @@ impl fmt::Display for ReplicaCondition {
     }
 }
 
-fn up(now: &impl Observed, group: GroupId) -> impl Iterator<Item = (ReplicaId, ReplicaFacts)> {
+fn running_replicas(
+    now: &impl ObservedCluster,
+    group: GroupId,
+) -> impl Iterator<Item = (ReplicaId, ReplicaFacts)> {
     (0..now.cluster().replicas)
         .map(move |replica| (ReplicaId(replica), now.replica(group, ReplicaId(replica))))
         .filter(|(_, facts)| facts.up)
@@ -457,13 +462,13 @@ fn up(now: &impl Observed, group: GroupId) -> impl Iterator<Item = (ReplicaId, R
 
 /// Whether `holds` is true for every running replica. False if none is running, so that a condition
 /// never passes vacuously.
-fn every(
-    now: &impl Observed,
+fn all_running(
+    now: &impl ObservedCluster,
     group: GroupId,
     holds: impl Fn(ReplicaId, ReplicaFacts) -> bool,
 ) -> bool {
     let mut some = false;
-    for (replica, facts) in up(now, group) {
+    for (replica, facts) in running_replicas(now, group) {
         if !holds(replica, facts) {
             return false;
         }
@@ -472,18 +477,18 @@ fn every(
     some
 }
 
-fn commit_max(now: &impl Observed, group: GroupId) -> Op {
-    up(now, group)
+fn commit_max(now: &impl ObservedCluster, group: GroupId) -> Op {
+    running_replicas(now, group)
         .map(|(_, facts)| facts.commit_max)
         .max()
         .unwrap_or_default()
 }
 
-fn same_log(now: &impl Observed, group: GroupId, replicas: ProcessSet) -> bool {
+fn same_log(now: &impl ObservedCluster, group: GroupId, replicas: ProcessSet) -> bool {
     if replicas_of(replicas).any(|replica| !now.replica(group, replica).up) {
         return false;
     }
-    let mut compared = up(now, group).filter(|&(replica, _)| {
+    let mut compared = running_replicas(now, group).filter(|&(replica, _)| {
         replicas.is_empty() || replicas.contains(Process::Replica(replica))
     });
     let Some((_, first)) = compared.next() else {
@@ -499,23 +504,23 @@ fn same_log(now: &impl Observed, group: GroupId, replicas: ProcessSet) -> bool {
 }
 
 fn parse_view(text: &str) -> Result<View, Problem> {
-    number_u32(text, 0, u32::MAX).map(View)
+    parse_u32(text, 0, u32::MAX).map(View)
 }
 
-fn parse_named_view(text: &str) -> Result<View, Problem> {
+fn parse_prefixed_view(text: &str) -> Result<View, Problem> {
     let digits = text
         .strip_prefix('v')
-        .ok_or_else(|| Problem::new(shown(text), "a view, such as v1"))?;
+        .ok_or_else(|| Problem::new(excerpt_for_error(text), "a view, such as v1"))?;
     parse_view(digits)
 }
 
 fn parse_acks(text: &str) -> Result<u8, Problem> {
-    let count = number(text, 1, 8)?;
-    u8::try_from(count).map_err(|_| Problem::new(shown(text), "1 to 8"))
+    let count = parse_u64(text, 1, 8)?;
+    u8::try_from(count).map_err(|_| Problem::new(excerpt_for_error(text), "1 to 8"))
 }
 
 fn parse_request(client: &str, request: &str) -> Result<(ClientId, RequestNumber), Problem> {
-    let request = number(request, 1, u64::from(u32::MAX))?;
+    let request = parse_u64(request, 1, u64::from(u32::MAX))?;
     Ok((parse_client(client)?, RequestNumber(request)))
 }
 
@@ -524,15 +529,15 @@ fn parse_replicas(text: &str) -> Result<ProcessSet, Problem> {
     if replicas_of(set).count() == set.iter().count() {
         Ok(set)
     } else {
-        Err(Problem::new(shown(text), "replicas"))
+        Err(Problem::new(excerpt_for_error(text), "replicas"))
     }
 }
 
-fn parse_property(text: &str) -> Result<Option<u8>, Problem> {
+fn parse_invariant(text: &str) -> Result<Option<u8>, Problem> {
     let digits = text
         .strip_prefix('I')
-        .ok_or_else(|| Problem::new(shown(text), "an invariant, such as I4"))?;
-    let invariant = number(digits, 0, 18)?;
+        .ok_or_else(|| Problem::new(excerpt_for_error(text), "an invariant, such as I4"))?;
+    let invariant = parse_u64(digits, 0, 18)?;
     Ok(u8::try_from(invariant).ok())
 }
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::scenario::problem::number_u32;
+use crate::scenario::problem::parse_u32;
 
 /// A consensus group's name in scripts: `meta` for the metadata group, or `g0`, `g1`, ... for the
 /// existing topic partitions in order of their ids.
@@ -20,7 +20,7 @@ impl GroupName {
         if text == "meta" {
             return Some(Self::Metadata);
         }
-        let index = number_u32(text.strip_prefix('g')?, 0, 999).ok()?;
+        let index = parse_u32(text.strip_prefix('g')?, 0, 999).ok()?;
         u16::try_from(index).ok().map(Self::Partition)
     }
 }

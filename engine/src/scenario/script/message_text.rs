@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use crate::scenario::problem::{Problem, shown};
+use crate::scenario::problem::{Problem, excerpt_for_error};
 
 /// The maximum length of a message, in bytes of UTF-8.
 pub const MESSAGE_BYTES_MAX: usize = 100;
@@ -39,7 +39,8 @@ impl MessageText {
             _ => None,
         };
         let expected = "one word, such as hello, or UTF-8 bytes in hex, such as hex.486921";
-        let text = text.ok_or_else(|| Problem::new(shown(&words.join(".")), expected))?;
+        let text =
+            text.ok_or_else(|| Problem::new(excerpt_for_error(&words.join(".")), expected))?;
         Self::new(&text).ok_or_else(|| {
             let expected = format!("1 to {MESSAGE_BYTES_MAX} bytes of UTF-8");
             Problem::new(format!("a message of {} bytes", text.len()), expected)
@@ -89,9 +90,9 @@ impl fmt::Debug for MessageText {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{Action, Telling, Verb, encode, find_link};
+    use crate::scenario::{Action, ParsedStory, Verb, encode, find_link};
 
-    fn sent(url: &str) -> String {
+    fn sent_text(url: &str) -> String {
         match find_link(url).unwrap().run.acts[0].action.verb {
             Verb::Send(_, text) => text.as_str().to_owned(),
             other => panic!("{other}"),
@@ -116,7 +117,7 @@ mod tests {
                     format!("See #{url}."),
                     format!("{start}\n> {end}"),
                 ] {
-                    assert_eq!(sent(&pasted), text, "{pasted}");
+                    assert_eq!(sent_text(&pasted), text, "{pasted}");
                 }
             }
         }
@@ -130,11 +131,11 @@ mod tests {
             ("caf%C3%A9%20noir", "café noir"),
         ] {
             assert_eq!(
-                sent(&format!("v=1&act=9.send.c0.{typed}_10.HEAL&at=20")),
+                sent_text(&format!("v=1&act=9.send.c0.{typed}_10.HEAL&at=20")),
                 text
             );
         }
-        let story = Telling::read("# Title\n\n## Card\n\n    send.c0.Hé\n\nText.\n").unwrap();
+        let story = ParsedStory::read("# Title\n\n## Card\n\n    send.c0.Hé\n\nText.\n").unwrap();
         assert!(encode(&story.run).contains("send.c0.hex.48c3a9"));
     }
 

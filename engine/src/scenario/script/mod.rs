@@ -1,8 +1,8 @@
 //! Parses and formats scripts: actions with their triggers, joined by `_`. A run has two scripts: the story,
 //! which runs in sequence, and the user's actions, which run at fixed ticks.
 
-pub(super) mod awaited;
 pub(super) mod condition;
+pub(super) mod group_condition;
 pub(super) mod group_name;
 pub(super) mod message_text;
 pub(super) mod skew;
@@ -12,7 +12,7 @@ pub(super) mod verb;
 
 use std::fmt;
 
-use super::problem::{Problem, number, shown};
+use super::problem::{Problem, excerpt_for_error, parse_u64};
 use super::values::Cluster;
 use crate::collections::sort_by_key;
 use crate::error::InputError;
@@ -30,7 +30,7 @@ pub struct StoryAction {
 
 /// A user's action, which runs at a fixed tick regardless of the story.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TimedAct {
+pub struct TimedAction {
     /// At least 1, which is the first tick.
     pub tick: Tick,
     pub action: Action,
@@ -49,7 +49,7 @@ impl fmt::Display for StoryAction {
     }
 }
 
-impl fmt::Display for TimedAct {
+impl fmt::Display for TimedAction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{}", self.tick, self.action)
     }
@@ -75,12 +75,16 @@ pub(super) fn parse_story_action(text: &str) -> Result<StoryAction, Problem> {
 ///
 /// # Errors
 /// The first invalid action.
-pub fn parse_acts(what: &str, text: &str) -> Result<Vec<TimedAct>, InputError> {
+pub fn parse_acts(what: &str, text: &str) -> Result<Vec<TimedAction>, InputError> {
     let mut acts = parse_each(what, text, |part| {
         let (trigger, action) = split_trigger(part)?;
-        let tick = number(trigger, 1, TICK_MAX)
-            .map_err(|_| Problem::new(shown(trigger), format!("a tick from 1 to {TICK_MAX}")))?;
-        Ok(TimedAct {
+        let tick = parse_u64(trigger, 1, TICK_MAX).map_err(|_| {
+            Problem::new(
+                excerpt_for_error(trigger),
+                format!("a tick from 1 to {TICK_MAX}"),
+            )
+        })?;
+        Ok(TimedAction {
             tick: Tick(tick),
             action: Action::parse(action)?,
         })
@@ -97,7 +101,7 @@ pub fn write_story(actions: &[StoryAction]) -> String {
 
 /// Formats the user's actions in script syntax.
 #[must_use]
-pub fn write_acts(acts: &[TimedAct]) -> String {
+pub fn write_acts(acts: &[TimedAction]) -> String {
     joined(acts)
 }
 
@@ -110,7 +114,7 @@ fn joined<T: fmt::Display>(parts: &[T]) -> String {
 /// `when-primary.meta.crash.0`, which is unambiguous because no verb has such a name.
 fn split_trigger(part: &str) -> Result<(&str, &str), Problem> {
     let expected = "TRIGGER.VERB, such as 120.crash.2";
-    let none = || Problem::new(shown(part), expected);
+    let none = || Problem::new(excerpt_for_error(part), expected);
     let (trigger, action) = part.split_once('.').ok_or_else(none)?;
     let (word, rest) = action.split_once('.').unwrap_or((action, ""));
     if trigger.starts_with("when-") && GroupName::parse(word).is_some() {
@@ -133,7 +137,11 @@ fn parse_each<T>(
         .enumerate()
         .map(|(index, part)| {
             parse(part).map_err(|problem| {
-                problem.at(format!("{what}, action {} ({})", index + 1, shown(part)))
+                problem.at(format!(
+                    "{what}, action {} ({})",
+                    index + 1,
+                    excerpt_for_error(part)
+                ))
             })
         })
         .collect()

@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use crate::scenario::problem::{Problem, number_u32, shown};
+use crate::scenario::problem::{Problem, excerpt_for_error, parse_u32};
 
 /// The maximum clock offset: one day.
 pub const OFFSET_MS_MAX: u32 = 86_400_000;
@@ -23,23 +23,29 @@ impl Skew {
     pub(in crate::scenario) fn parse(words: &[&str]) -> Result<Self, Problem> {
         match words {
             [offset] => Ok(Self {
-                offset_ms: signed(offset, OFFSET_MS_MAX)?,
+                offset_ms: parse_signed(offset, OFFSET_MS_MAX)?,
                 drift_ppm: 0,
             }),
             [offset, drift] => {
-                let wrong = || Problem::new(shown(drift), "a drift in ppm, such as d20 or dm20");
-                let drift_ppm = signed(drift.strip_prefix('d').ok_or_else(wrong)?, DRIFT_PPM_MAX)?;
+                let wrong = || {
+                    Problem::new(
+                        excerpt_for_error(drift),
+                        "a drift in ppm, such as d20 or dm20",
+                    )
+                };
+                let drift_ppm =
+                    parse_signed(drift.strip_prefix('d').ok_or_else(wrong)?, DRIFT_PPM_MAX)?;
                 // A drift of zero must be omitted, so that each skew has one spelling.
                 if drift_ppm == 0 {
                     return Err(wrong());
                 }
                 Ok(Self {
-                    offset_ms: signed(offset, OFFSET_MS_MAX)?,
+                    offset_ms: parse_signed(offset, OFFSET_MS_MAX)?,
                     drift_ppm,
                 })
             }
             _ => Err(Problem::new(
-                shown(&words.join(".")),
+                excerpt_for_error(&words.join(".")),
                 "an offset in milliseconds and a drift, such as 500.d20",
             )),
         }
@@ -47,16 +53,16 @@ impl Skew {
 }
 
 /// Parses an integer, with the prefix `m` if it is negative.
-fn signed(text: &str, high: u32) -> Result<i32, Problem> {
+fn parse_signed(text: &str, high: u32) -> Result<i32, Problem> {
     let wrong = || {
         let expected = format!("a whole number up to {high}, prefixed with m if negative");
-        Problem::new(shown(text), expected)
+        Problem::new(excerpt_for_error(text), expected)
     };
     let (sign, low, digits) = match text.strip_prefix('m') {
         Some(digits) => (-1, 1, digits),
         None => (1, 0, text),
     };
-    let value = number_u32(digits, low, high).map_err(|_| wrong())?;
+    let value = parse_u32(digits, low, high).map_err(|_| wrong())?;
     i32::try_from(value)
         .map(|value| sign * value)
         .map_err(|_| wrong())

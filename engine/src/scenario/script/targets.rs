@@ -6,7 +6,7 @@ use std::fmt;
 use crate::error::InputError;
 use crate::ids::{CLIENTS_MAX, ClientId, Op, Process, REPLICAS_MAX, ReplicaId};
 use crate::process_set::ProcessSet;
-use crate::scenario::problem::{Problem, number, shown};
+use crate::scenario::problem::{Problem, excerpt_for_error, parse_u64};
 use crate::scenario::suggest;
 use crate::scenario::values::Cluster;
 use crate::vsr::kind::KindSet;
@@ -16,7 +16,7 @@ use crate::vsr::message::MessageKind;
 pub(crate) fn parse_processes(text: &str) -> Result<ProcessSet, Problem> {
     let wrong = || {
         Problem::new(
-            shown(text),
+            excerpt_for_error(text),
             "replica digits and c-prefixed clients, such as 01 or 2c0",
         )
     };
@@ -86,11 +86,11 @@ pub(crate) fn check_process(process: Process, cluster: Cluster) -> Result<(), Pr
 
 /// Parses a replica, such as `2`.
 pub(crate) fn parse_replica(text: &str) -> Result<ReplicaId, Problem> {
-    let value = number(text, 0, u64::from(REPLICAS_MAX - 1))
+    let value = parse_u64(text, 0, u64::from(REPLICAS_MAX - 1))
         .ok()
         .filter(|_| text.len() == 1)
         .and_then(|value| u8::try_from(value).ok())
-        .ok_or_else(|| Problem::new(shown(text), "a replica, 0 to 8"))?;
+        .ok_or_else(|| Problem::new(excerpt_for_error(text), "a replica, 0 to 8"))?;
     Ok(ReplicaId(value))
 }
 
@@ -99,41 +99,46 @@ pub(crate) fn parse_client(text: &str) -> Result<ClientId, Problem> {
     match parse_processes(text).map(|set| set.iter().collect::<Vec<_>>()) {
         Ok(members) => match members.as_slice() {
             [Process::Client(client)] => Ok(*client),
-            _ => Err(Problem::new(shown(text), "a client, c0 to c7")),
+            _ => Err(Problem::new(excerpt_for_error(text), "a client, c0 to c7")),
         },
-        Err(_) => Err(Problem::new(shown(text), "a client, c0 to c7")),
+        Err(_) => Err(Problem::new(excerpt_for_error(text), "a client, c0 to c7")),
     }
 }
 
 /// Parses an op number, written as `op5` or `5`.
 pub(crate) fn parse_op(text: &str) -> Result<Op, Problem> {
-    number(
+    parse_u64(
         text.strip_prefix("op").unwrap_or(text),
         1,
         u64::from(u32::MAX),
     )
     .ok()
     .map(Op)
-    .ok_or_else(|| Problem::new(shown(text), "an op number of at least 1, such as op5"))
+    .ok_or_else(|| {
+        Problem::new(
+            excerpt_for_error(text),
+            "an op number of at least 1, such as op5",
+        )
+    })
 }
 
 /// The part of an op's WAL entry to corrupt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum WalPart {
     Prepare,
     /// The redundant copy of the header, which is stored apart from the prepare.
     Header,
     Both,
 }
 
-impl Part {
+impl WalPart {
     pub const ALL: [Self; 3] = [Self::Prepare, Self::Header, Self::Both];
 
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         Self::ALL
             .into_iter()
             .find(|part| part.name() == text)
-            .ok_or_else(|| Problem::new(shown(text), "prepare, header or both"))
+            .ok_or_else(|| Problem::new(excerpt_for_error(text), "prepare, header or both"))
     }
 
     fn name(self) -> &'static str {
@@ -145,7 +150,7 @@ impl Part {
     }
 }
 
-impl fmt::Display for Part {
+impl fmt::Display for WalPart {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name())
     }
@@ -185,7 +190,12 @@ impl Links {
     }
 
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
-        let wrong = || Problem::new(shown(text), "a network link, such as 0to1, c0to1 or 0to12");
+        let wrong = || {
+            Problem::new(
+                excerpt_for_error(text),
+                "a network link, such as 0to1, c0to1 or 0to12",
+            )
+        };
         let (from, to) = text.split_once("to").ok_or_else(wrong)?;
         let set = Self {
             from: parse_processes(from).map_err(|_| wrong())?,
@@ -233,7 +243,12 @@ impl fmt::Display for Links {
 
 /// Parses the two sides of a network partition, such as `01-2`.
 pub(crate) fn parse_sides(text: &str) -> Result<Links, Problem> {
-    let wrong = || Problem::new(shown(text), "two sides that do not overlap, such as 01-2");
+    let wrong = || {
+        Problem::new(
+            excerpt_for_error(text),
+            "two sides that do not overlap, such as 01-2",
+        )
+    };
     let (from, to) = text.split_once('-').ok_or_else(wrong)?;
     let from = parse_processes(from).map_err(|_| wrong())?;
     let to = parse_processes(to).map_err(|_| wrong())?;
@@ -272,7 +287,10 @@ pub(crate) fn parse_kinds(text: &str) -> Result<KindSet, Problem> {
                 .map(MessageKind::name)
                 .collect();
             let some = "all, none, or message types joined by -, such as Prepare-Commit";
-            Problem::new(shown(text), suggest::corrected_with(text, &names, some))
+            Problem::new(
+                excerpt_for_error(text),
+                suggest::corrected_with(text, &names, some),
+            )
         })
 }
 
@@ -298,12 +316,15 @@ impl PacketName {
     pub(crate) fn parse(link: &str, packet: &str) -> Result<Self, Problem> {
         let links: Vec<_> = Links::parse(link)?.iter().collect();
         let [(from, to)] = links.as_slice() else {
-            return Err(Problem::new(shown(link), "a single link, such as 0to1"));
+            return Err(Problem::new(
+                excerpt_for_error(link),
+                "a single link, such as 0to1",
+            ));
         };
         Ok(Self {
             from: *from,
             to: *to,
-            number: number(packet, 1, u64::from(u32::MAX))?,
+            number: parse_u64(packet, 1, u64::from(u32::MAX))?,
         })
     }
 

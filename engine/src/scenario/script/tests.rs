@@ -2,13 +2,13 @@
 
 use super::*;
 use crate::scenario::script::verb::{ALIASES, USAGES};
-use crate::scenario::{Action, Awaited};
+use crate::scenario::{Action, GroupCondition};
 
-const PAGE: &str = include_str!("../../../../docs/scripts.md");
+const DOCS: &str = include_str!("../../../../docs/scripts.md");
 
 /// Returns the code spans in the first column of the table under `heading`.
 fn examples(heading: &str) -> Vec<&'static str> {
-    let (_, section) = PAGE.split_once(heading).expect("the docs have the heading");
+    let (_, section) = DOCS.split_once(heading).expect("the docs have the heading");
     let section = section.split("\n## ").next().unwrap_or_default();
     let cells = section.lines().filter(|line| line.starts_with("| `"));
     let cells = cells.filter_map(|line| line.split('|').nth(1));
@@ -48,14 +48,14 @@ fn verb_examples_round_trip() {
 #[test]
 fn docs_list_every_trigger_and_condition() {
     for story in examples("## Triggers") {
-        assert_eq!(again(story), story);
+        assert_eq!(round_trip(story), story);
     }
     let shown = examples("## Conditions");
     for condition in &shown {
-        Awaited::from_text(condition).unwrap_or_else(|error| panic!("{error}"));
+        GroupCondition::from_text(condition).unwrap_or_else(|error| panic!("{error}"));
     }
     // The error for an invalid condition lists all valid ones.
-    let help = Awaited::from_text("?").unwrap_err().expected;
+    let help = GroupCondition::from_text("?").unwrap_err().expected;
     let (of_cluster, of_replica) = help
         .split_once("; or, for one replica, r1- followed by ")
         .unwrap();
@@ -83,7 +83,7 @@ fn aliases_parse_as_the_verbs_that_the_docs_pair_them_with() {
 }
 
 /// Parses a script and formats it again.
-fn again(script: &str) -> String {
+fn round_trip(script: &str) -> String {
     write_story(&parse_story("do", script).unwrap())
 }
 
@@ -99,7 +99,7 @@ fn scripts_with_optional_arguments_round_trip() {
         "a0.hold.0to1.Prepare.op5_a0.filter.0to1.Prepare-Reply.op6.g1_a0.filter.0to1.none.op6",
         "a0.set.jitter.no_a0.write.c0.meta_a0.read.c0.meta",
     ] {
-        assert_eq!(again(script), script);
+        assert_eq!(round_trip(script), script);
     }
 }
 
@@ -107,7 +107,7 @@ fn scripts_with_optional_arguments_round_trip() {
 fn op_prefix_is_optional_and_output_is_canonical() {
     let script = "a0.corrupt.1.5.both_a0.misdirect.1.5.op6_when-r1-head-op5.expect-commit-op5";
     assert_eq!(
-        again(script),
+        round_trip(script),
         "a0.corrupt.1.op5.both_a0.misdirect.1.op5.op6_when-r1-head-5.expect-commit-5"
     );
 }
@@ -155,7 +155,7 @@ fn script_errors_name_the_found_and_expected_value() {
         "not-r3-up",
         "r0-session-c1",
     ] {
-        let condition = Awaited::from_text(condition).unwrap();
+        let condition = GroupCondition::from_text(condition).unwrap();
         assert!(condition.check(cluster).is_err(), "{condition}");
     }
 }

@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use super::awaited::Awaited;
+use super::group_condition::GroupCondition;
 use crate::ids::{TICK_MAX, Tick};
-use crate::scenario::problem::{Problem, number, number_u32, shown};
+use crate::scenario::problem::{Problem, excerpt_for_error, parse_u32, parse_u64};
 use crate::scenario::values::Cluster;
 
 /// When a story's action runs, once the previous action has completed.
@@ -15,21 +15,21 @@ pub enum Trigger {
     /// `a10`: this many ticks after the previous action. `a0` runs in the same tick.
     After(u32),
     /// `when-reply`, `when-primary.meta`: as soon as the condition holds.
-    When(Awaited),
+    When(GroupCondition),
 }
 
 impl Trigger {
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         if let Some(condition) = text.strip_prefix("when-") {
-            return Awaited::parse(condition).map(Self::When);
+            return GroupCondition::parse(condition).map(Self::When);
         }
         let parsed = match text.strip_prefix('a') {
-            Some(ticks) => number_u32(ticks, 0, 10_000_000).map(Self::After),
-            None => number(text, 0, TICK_MAX).map(|tick| Self::At(Tick(tick))),
+            Some(ticks) => parse_u32(ticks, 0, 10_000_000).map(Self::After),
+            None => parse_u64(text, 0, TICK_MAX).map(|tick| Self::At(Tick(tick))),
         };
         parsed.map_err(|_| {
             Problem::new(
-                shown(text),
+                excerpt_for_error(text),
                 "a trigger: a tick (120), a delay after the previous action (a10), or a condition \
                  (when-primary)",
             )

@@ -7,7 +7,7 @@ use super::group_name::GroupName;
 use super::message_text::MessageText;
 use super::skew::Skew;
 use super::targets::{
-    Links, OP_KINDS, PacketName, Part, check_process, kinds_text, parse_client, parse_kinds,
+    Links, OP_KINDS, PacketName, WalPart, check_process, kinds_text, parse_client, parse_kinds,
     parse_op, parse_replica, parse_sides,
 };
 use crate::error::InputError;
@@ -16,7 +16,7 @@ use crate::journal::COPIES;
 use crate::prng::Stream;
 use crate::scenario::faults::Profile;
 use crate::scenario::mutations::parse_mutation;
-use crate::scenario::problem::{Problem, number_u32, shown};
+use crate::scenario::problem::{Problem, excerpt_for_error, parse_u32};
 use crate::scenario::rate::parse_rate;
 use crate::scenario::setting::Setting;
 use crate::scenario::suggest;
@@ -60,7 +60,7 @@ macro_rules! verbs {
                         $($(let $value: $type = $read;)+)?
                         Ok(Self::$verb $(($($value),+))?)
                     })+
-                    _ => Err(wrong_verb(name, words)),
+                    _ => Err(usage_error(name, words)),
                 }
             }
 
@@ -137,7 +137,7 @@ verbs! {
 
     /// Restarts a crashed replica with the given cluster size, which may be wrong.
     "boot" ["boot.2.5"] "a replica and the cluster size to start it with"
-    [at, count] => Boot(at: ReplicaId = parse_replica(at)?, count: u8 = parse_count(at, count)?), ".{at}.{count}";
+    [at, count] => Boot(at: ReplicaId = parse_replica(at)?, count: u8 = parse_replica_count(at, count)?), ".{at}.{count}";
 
     /// Freezes a replica. It keeps its memory, and incoming messages queue.
     "pause" ["pause.1"] "one replica"
@@ -171,7 +171,7 @@ verbs! {
     "delay" ["delay.0to2.3.exact"] "links, ticks and exact, for a fixed latency"
     [links, ticks, "exact"] => DelayExactly(
         links: Links = Links::parse(links)?,
-        ticks: u32 = number_u32(ticks, 1, ACTION_TICKS_MAX)?
+        ticks: u32 = parse_u32(ticks, 1, ACTION_TICKS_MAX)?
     ), ".{links}.{ticks}.exact";
 
     /// Sets the message types that these links drop. An empty set clears the filter. If an op is
@@ -181,8 +181,8 @@ verbs! {
     [links, types, op @ ..] if op.len() <= 1 => Filter(
         links: Links = Links::parse(links)?,
         kinds: KindSet = parse_kinds(types)?,
-        op: Option<Op> = parse_op_of(types, kinds, op)?
-    ), ".{links}.{}{}", kinds_text(kinds), of_op(op);
+        op: Option<Op> = parse_optional_op(types, kinds, op)?
+    ), ".{links}.{}{}", kinds_text(kinds), op_suffix(op);
 
     /// Queues these message types until released, optionally for one op only.
     "hold" group ["hold.1to0.DoViewChange", "hold.0to1.Prepare.op5"]
@@ -190,8 +190,8 @@ verbs! {
     [links, types, op @ ..] if op.len() <= 1 => Hold(
         links: Links = Links::parse(links)?,
         kinds: KindSet = parse_kinds_to_hold(links, types)?,
-        op: Option<Op> = parse_op_of(types, kinds, op)?
-    ), ".{links}.{}{}", kinds_text(kinds), of_op(op);
+        op: Option<Op> = parse_optional_op(types, kinds, op)?
+    ), ".{links}.{}{}", kinds_text(kinds), op_suffix(op);
 
     /// Releases held packets and stops holding.
     "release" ["release.1to0"] "links"
@@ -218,7 +218,7 @@ verbs! {
     [at, op, part] => Corrupt(
         at: ReplicaId = parse_replica(at)?,
         op: Op = parse_op(op)?,
-        part: Part = Part::parse(part)?
+        part: WalPart = WalPart::parse(part)?
     ), ".{at}.op{op}.{part}";
 
     /// Corrupts the snapshot that a replica's superblock references.
@@ -251,13 +251,13 @@ verbs! {
 
     /// Sets whether a disk ignores fsync.
     "lie" ["lie.1", "lie.1.off"] "a replica, optionally followed by off"
-    [at, off @ ..] if is_off(off) => Lie(at: ReplicaId = parse_replica(at)?, on: bool = off.is_empty()), ".{at}{}", or_off(on);
+    [at, off @ ..] if is_optional_off(off) => Lie(at: ReplicaId = parse_replica(at)?, on: bool = off.is_empty()), ".{at}{}", off_suffix(on);
 
     /// Multiplies a disk's latency. A factor of 1 restores it.
     "slow" ["slow.1.20"] "a replica and a slowdown factor"
     [at, factor] => Slow(
         at: ReplicaId = parse_replica(at)?,
-        factor: u32 = number_u32(factor, 1, SLOW_FACTOR_MAX)?
+        factor: u32 = parse_u32(factor, 1, SLOW_FACTOR_MAX)?
     ), ".{at}.{factor}";
 
     /// Makes a disk's next fsync fail and drop the writes that it covered.
@@ -270,7 +270,7 @@ verbs! {
 
     /// Sets whether a disk is full.
     "fill" ["fill.1", "fill.1.off"] "a replica, optionally followed by off"
-    [at, off @ ..] if is_off(off) => Fill(at: ReplicaId = parse_replica(at)?, on: bool = off.is_empty()), ".{at}{}", or_off(on);
+    [at, off @ ..] if is_optional_off(off) => Fill(at: ReplicaId = parse_replica(at)?, on: bool = off.is_empty()), ".{at}{}", off_suffix(on);
 
     /// Sets the offset and drift of a replica's wall clock. They survive crashes and do not affect timers.
     "skew" ["skew.1.m500", "skew.1.500.d20"]
@@ -286,7 +286,7 @@ verbs! {
     [client, to @ ..] if to.len() <= 1 => Write(
         client: ClientId = parse_client(client)?,
         to: Option<ReplicaId> = parse_target(to)?
-    ), ".c{client}{}", to_replica(to);
+    ), ".c{client}{}", target_suffix(to);
 
     /// Queues a client write of this text. The message is pinned, so the retention limit does not
     /// remove it.
@@ -305,7 +305,7 @@ verbs! {
     [client, to @ ..] if to.len() <= 1 => Read(
         client: ClientId = parse_client(client)?,
         to: Option<ReplicaId> = parse_target(to)?
-    ), ".c{client}{}", to_replica(to);
+    ), ".c{client}{}", target_suffix(to);
 
     /// Makes an idle client add a partition to the first topic.
     "create" ["create.c0"] "one client"
@@ -318,7 +318,7 @@ verbs! {
     /// Makes every client register and send this many writes. Completes when all writes have
     /// replies and every running replica has executed them.
     "warm" group ["warm.3"] "a number of writes"
-    [writes] => Warm(writes: u32 = number_u32(writes, 1, 1_000)?), ".{writes}";
+    [writes] => Warm(writes: u32 = parse_u32(writes, 1, 1_000)?), ".{writes}";
 
     /// Sets the probability per tick, in ppm, that an idle client sends a request.
     "load" ["load.20000"] "a rate in ppm"
@@ -337,14 +337,14 @@ verbs! {
 
     /// Disables a protocol rule on every replica (`true`) or restores it (`false`).
     "mutate" ["mutate.M03", "mutate.M03.off"] "a mutation, optionally followed by off"
-    [mutation, off @ ..] if is_off(off) => Mutate(
+    [mutation, off @ ..] if is_optional_off(off) => Mutate(
         mutation: Mutation = parse_mutation(mutation)?,
         on: bool = off.is_empty()
-    ), ".{}{}", mutation.name(), or_off(on);
+    ), ".{}{}", mutation.name(), off_suffix(on);
 
     /// Reseeds all future random draws with a positive number.
     "luck" ["luck.5"] "a positive number to reseed with"
-    [luck] => Luck(luck: u32 = number_u32(luck, 1, u32::MAX)?), ".{luck}";
+    [luck] => Luck(luck: u32 = parse_u32(luck, 1, u32::MAX)?), ".{luck}";
 
     /// Starts the quiesce phase: fault injection stops, and a core of replicas is healed and must converge.
     "settle" ["settle"] "no arguments"
@@ -361,19 +361,19 @@ verbs! {
     [condition, ticks @ ..] if ticks.len() <= 1 => Expect(
         condition: Condition = Condition::parse(condition)?,
         ticks: Option<u32> = ticks.first().map(|ticks| parse_ticks(ticks)).transpose()?
-    ), "{condition}{}", within(ticks);
+    ), "{condition}{}", timeout_suffix(ticks);
 
     /// Asserts that a condition stays false from now on (`true`), or ends that assertion (`false`).
     "never-" group ["never-new-view", "never-new-view.off"] "a condition, optionally followed by off"
-    [condition, off @ ..] if is_off(off) => Never(
+    [condition, off @ ..] if is_optional_off(off) => Never(
         condition: Condition = Condition::parse(condition)?,
         on: bool = off.is_empty()
-    ), "{condition}{}", or_off(on);
+    ), "{condition}{}", off_suffix(on);
 
     /// Reseeds one PRNG stream and leaves the others alone.
     "luck" ["luck.5.network"] "a positive number and the one stream to reseed"
     [luck, stream] => Reseed(
-        luck: u32 = number_u32(luck, 1, u32::MAX)?,
+        luck: u32 = parse_u32(luck, 1, u32::MAX)?,
         stream: Stream = parse_stream(stream)?
     ), ".{luck}.{}", stream.name();
 
@@ -381,8 +381,8 @@ verbs! {
     /// are numbered from 1.
     "pick" ["pick.3.2"] "a poll of this tick and a position in its ready set"
     [poll, task] => Pick(
-        poll: u32 = number_u32(poll, 1, u32::MAX)?,
-        task: u32 = number_u32(task, 1, u32::MAX)?
+        poll: u32 = parse_u32(poll, 1, u32::MAX)?,
+        task: u32 = parse_u32(task, 1, u32::MAX)?
     ), ".{poll}.{task}";
 }
 
@@ -452,7 +452,7 @@ fn parse_stream(text: &str) -> Result<Stream, Problem> {
     let stream = Stream::ALL.into_iter().find(|it| it.name() == text);
     stream.ok_or_else(|| {
         let names = Stream::ALL.map(Stream::name).join(", ");
-        Problem::new(shown(text), format!("one of {names}"))
+        Problem::new(excerpt_for_error(text), format!("one of {names}"))
     })
 }
 
@@ -461,10 +461,10 @@ fn parse_copy(text: &str) -> Result<u8, Problem> {
         .parse()
         .ok()
         .filter(|&copy: &u8| u32::from(copy) < COPIES);
-    copy.ok_or_else(|| Problem::new(shown(text), "a superblock copy from 0 to 3"))
+    copy.ok_or_else(|| Problem::new(excerpt_for_error(text), "a superblock copy from 0 to 3"))
 }
 
-fn wrong_verb(name: &str, words: &[&str]) -> Problem {
+fn usage_error(name: &str, words: &[&str]) -> Problem {
     let usages = USAGES.iter().filter(|usage| usage.name == name);
     let usages =
         usages.map(|usage| format!("{}: {}", usage.arguments, usage.examples.join(" or ")));
@@ -472,109 +472,112 @@ fn wrong_verb(name: &str, words: &[&str]) -> Problem {
     if usages.is_empty() {
         let some = "a verb, such as crash.2, cut.01-2, heal or write.c0";
         let known = names().chain(ALIASES.map(|(alias, _)| alias));
-        return Problem::new(shown(name), suggest::expected(name, known, some));
+        return Problem::new(
+            excerpt_for_error(name),
+            suggest::closest_or(name, known, some),
+        );
     }
     let found = match words {
         [] => format!("{name} without arguments"),
-        _ if name.ends_with('-') => shown(&format!("{name}{}", words.join("."))),
-        _ => shown(&format!("{name}.{}", words.join("."))),
+        _ if name.ends_with('-') => excerpt_for_error(&format!("{name}{}", words.join("."))),
+        _ => excerpt_for_error(&format!("{name}.{}", words.join("."))),
     };
     Problem::new(found, usages.join("; "))
 }
 
 /// A verb argument that may refer to replicas or clients, which must exist in the cluster.
-trait Named {
+trait VerbArgument {
     fn check_in(&self, _cluster: Cluster) -> Result<(), Problem> {
         Ok(())
     }
 }
 
-impl Named for ReplicaId {
+impl VerbArgument for ReplicaId {
     fn check_in(&self, cluster: Cluster) -> Result<(), Problem> {
         check_process(Process::Replica(*self), cluster)
     }
 }
 
-impl Named for ClientId {
+impl VerbArgument for ClientId {
     fn check_in(&self, cluster: Cluster) -> Result<(), Problem> {
         check_process(Process::Client(*self), cluster)
     }
 }
 
-impl Named for Links {
+impl VerbArgument for Links {
     fn check_in(&self, cluster: Cluster) -> Result<(), Problem> {
         self.check(cluster)
     }
 }
 
-impl Named for PacketName {
+impl VerbArgument for PacketName {
     fn check_in(&self, cluster: Cluster) -> Result<(), Problem> {
         self.check(cluster)
     }
 }
 
-impl Named for Condition {
+impl VerbArgument for Condition {
     fn check_in(&self, cluster: Cluster) -> Result<(), Problem> {
         self.check(cluster)
     }
 }
 
-impl<T: Named> Named for Option<T> {
+impl<T: VerbArgument> VerbArgument for Option<T> {
     fn check_in(&self, cluster: Cluster) -> Result<(), Problem> {
         self.as_ref()
             .map_or(Ok(()), |named| named.check_in(cluster))
     }
 }
 
-impl Named for bool {}
-impl Named for u8 {}
-impl Named for u32 {}
-impl Named for Op {}
-impl Named for Part {}
-impl Named for Stream {}
-impl Named for KindSet {}
-impl Named for Skew {}
-impl Named for MessageText {}
-impl Named for Setting {}
-impl Named for Profile {}
-impl Named for Mutation {}
+impl VerbArgument for bool {}
+impl VerbArgument for u8 {}
+impl VerbArgument for u32 {}
+impl VerbArgument for Op {}
+impl VerbArgument for WalPart {}
+impl VerbArgument for Stream {}
+impl VerbArgument for KindSet {}
+impl VerbArgument for Skew {}
+impl VerbArgument for MessageText {}
+impl VerbArgument for Setting {}
+impl VerbArgument for Profile {}
+impl VerbArgument for Mutation {}
 
-fn is_off(words: &[&str]) -> bool {
+fn is_optional_off(words: &[&str]) -> bool {
     matches!(words, [] | ["off"])
 }
 
-fn or_off(on: bool) -> &'static str {
+fn off_suffix(on: bool) -> &'static str {
     if on { "" } else { ".off" }
 }
 
-fn within(ticks: Option<u32>) -> String {
+fn timeout_suffix(ticks: Option<u32>) -> String {
     ticks.map_or(String::new(), |ticks| format!(".{ticks}"))
 }
 
-fn of_op(op: Option<Op>) -> String {
+fn op_suffix(op: Option<Op>) -> String {
     op.map_or(String::new(), |op| format!(".op{op}"))
 }
 
-fn to_replica(to: Option<ReplicaId>) -> String {
+fn target_suffix(to: Option<ReplicaId>) -> String {
     to.map_or(String::new(), |to| format!(".to{to}"))
 }
 
 fn parse_ticks(text: &str) -> Result<u32, Problem> {
-    number_u32(text, 0, ACTION_TICKS_MAX)
+    parse_u32(text, 0, ACTION_TICKS_MAX)
 }
 
 fn parse_kinds_to_hold(links: Links, types: &str) -> Result<KindSet, Problem> {
     let kinds = parse_kinds(types)?;
     if kinds.is_empty() {
         let expected = format!("message types to hold (use release.{links} to release them)");
-        return Err(Problem::new(shown(types), expected));
+        return Err(Problem::new(excerpt_for_error(types), expected));
     }
     Ok(kinds)
 }
 
 /// Parses the optional op of a filter or hold. An op is only valid with message types that refer to
 /// a single op.
-fn parse_op_of(types: &str, kinds: KindSet, op: &[&str]) -> Result<Option<Op>, Problem> {
+fn parse_optional_op(types: &str, kinds: KindSet, op: &[&str]) -> Result<Option<Op>, Problem> {
     let &[op] = op else { return Ok(None) };
     let op = parse_op(op)?;
     let single_op_kinds = KindSet::from_iter(OP_KINDS);
@@ -582,21 +585,21 @@ fn parse_op_of(types: &str, kinds: KindSet, op: &[&str]) -> Result<Option<Op>, P
         return Ok(Some(op));
     }
     let expected = format!("message types that refer to a single op: {single_op_kinds}");
-    Err(Problem::new(shown(types), expected))
+    Err(Problem::new(excerpt_for_error(types), expected))
 }
 
 fn parse_other_op(op: Op, text: &str) -> Result<Op, Problem> {
     let other = parse_op(text)?;
     if other == op {
         let expected = "a different op, whose slot is overwritten";
-        return Err(Problem::new(shown(text), expected));
+        return Err(Problem::new(excerpt_for_error(text), expected));
     }
     Ok(other)
 }
 
 /// Parses a cluster size, which must be large enough to include `replica`.
-fn parse_count(replica: ReplicaId, count: &str) -> Result<u8, Problem> {
-    let count = number_u32(count, u32::from(replica.0) + 1, u32::from(REPLICAS_MAX))?;
+fn parse_replica_count(replica: ReplicaId, count: &str) -> Result<u8, Problem> {
+    let count = parse_u32(count, u32::from(replica.0) + 1, u32::from(REPLICAS_MAX))?;
     Ok(u8::try_from(count).unwrap_or(REPLICAS_MAX))
 }
 
@@ -604,7 +607,7 @@ fn parse_target(words: &[&str]) -> Result<Option<ReplicaId>, Problem> {
     let &[target] = words else { return Ok(None) };
     let replica = target
         .strip_prefix("to")
-        .ok_or_else(|| Problem::new(shown(target), "a target replica, such as to1"))?;
+        .ok_or_else(|| Problem::new(excerpt_for_error(target), "a target replica, such as to1"))?;
     parse_replica(replica).map(Some)
 }
 
@@ -613,8 +616,8 @@ fn parse_setting(name: &str) -> Result<Setting, Problem> {
         let all = Setting::ALL.into_iter();
         let changing = all.filter(|setting| setting.changes_while_running());
         let some = "a setting, such as crash, loss or heartbeat";
-        let expected = suggest::expected(name, changing.map(Setting::name), some);
-        Problem::new(shown(name), expected)
+        let expected = suggest::closest_or(name, changing.map(Setting::name), some);
+        Problem::new(excerpt_for_error(name), expected)
     })?;
     if !setting.changes_while_running() {
         let expected = "a setting that can change during a run, such as loss or heartbeat";
@@ -643,7 +646,8 @@ impl Action {
     /// # Errors
     /// If the verb is unknown or its arguments are invalid.
     pub fn from_text(text: &str) -> Result<Self, InputError> {
-        Self::parse(text).map_err(|problem| problem.at(format!("action {}", shown(text))))
+        Self::parse(text)
+            .map_err(|problem| problem.at(format!("action {}", excerpt_for_error(text))))
     }
 
     /// Checks that the replicas and clients in the action exist in the cluster.

@@ -3,10 +3,10 @@
 use super::*;
 use crate::scenario::{Run, Setting, decode, encode};
 
-const EDITIONS: [Profile; 3] = [Profile::Swarm, Profile::Swarm2, Profile::Swarm3];
+const SWARM_PROFILES: [Profile; 3] = [Profile::Swarm, Profile::Swarm2, Profile::Swarm3];
 
 /// Settings that `swarm-2` randomizes and `swarm` leaves off.
-const SINCE_2: [Setting; 6] = [
+const ADDED_IN_SWARM_2: [Setting; 6] = [
     Setting::SyncFail,
     Setting::ReadFail,
     Setting::DiskFull,
@@ -16,9 +16,9 @@ const SINCE_2: [Setting; 6] = [
 ];
 
 /// Settings that `swarm` and `swarm-2` choose differently.
-const OTHERWISE: [Setting; 3] = [Setting::Jitter, Setting::Sessions, Setting::Plane];
+const CHANGED_IN_SWARM_2: [Setting; 3] = [Setting::Jitter, Setting::Sessions, Setting::Plane];
 
-fn drawn_by(profile: Profile, seed: u64) -> Run {
+fn run_with_profile(profile: Profile, seed: u64) -> Run {
     let mut run = Run {
         seed,
         ..Run::default()
@@ -27,14 +27,14 @@ fn drawn_by(profile: Profile, seed: u64) -> Run {
     run
 }
 
-fn drawn(seed: u64) -> Run {
-    drawn_by(Profile::Swarm, seed)
+fn swarm_run(seed: u64) -> Run {
+    run_with_profile(Profile::Swarm, seed)
 }
 
 #[test]
 fn swarm_runs_are_valid_and_have_short_urls() {
-    for (seed, profile) in (0..2_000).zip(EDITIONS.into_iter().cycle()) {
-        let run = drawn_by(profile, seed);
+    for (seed, profile) in (0..2_000).zip(SWARM_PROFILES.into_iter().cycle()) {
+        let run = run_with_profile(profile, seed);
         assert_eq!(run.validate(), Ok(()), "seed {seed}");
         let link = encode(&run);
         let faults = profile.name();
@@ -46,7 +46,7 @@ fn swarm_runs_are_valid_and_have_short_urls() {
 #[test]
 fn swarm_varies_settings_and_covers_all_cluster_sizes() {
     let runs: Vec<Run> = (0..500)
-        .map(|seed| drawn_by(Profile::Swarm3, seed))
+        .map(|seed| run_with_profile(Profile::Swarm3, seed))
         .collect();
     let constant = [
         Setting::Lie,
@@ -84,8 +84,8 @@ fn swarm_varies_settings_and_covers_all_cluster_sizes() {
 fn swarm_2_extends_the_original_swarm_profile() {
     let mut small_fast_runs = 0;
     for seed in 0..200 {
-        let (first, second) = (drawn(seed), drawn_by(Profile::Swarm2, seed));
-        for setting in SINCE_2 {
+        let (first, second) = (swarm_run(seed), run_with_profile(Profile::Swarm2, seed));
+        for setting in ADDED_IN_SWARM_2 {
             let before = setting.read(&first);
             assert_eq!(before, 0, "`swarm` URLs must keep their meaning");
         }
@@ -108,9 +108,9 @@ fn swarm_2_extends_the_original_swarm_profile() {
             );
             continue;
         }
-        let others = Setting::ALL
-            .into_iter()
-            .filter(|setting| !SINCE_2.contains(setting) && !OTHERWISE.contains(setting));
+        let others = Setting::ALL.into_iter().filter(|setting| {
+            !ADDED_IN_SWARM_2.contains(setting) && !CHANGED_IN_SWARM_2.contains(setting)
+        });
         for setting in others {
             let (before, now) = (setting.read(&first), setting.read(&second));
             assert_eq!(before, now, "{}", setting.name());
@@ -125,7 +125,7 @@ fn explicit_settings_override_and_adjust_swarm_settings() {
         let read = |rest: &str| decode(&format!("v=1&seed={seed}&faults=swarm&{rest}"));
         let run = read("replicas=5&loss=0&delay-min=50&heartbeat=90000").unwrap();
         assert_eq!(run.cluster.replicas, 5);
-        assert_eq!(run.cluster.clients, drawn(seed).cluster.clients);
+        assert_eq!(run.cluster.clients, swarm_run(seed).cluster.clients);
         assert_eq!(run.faults.network.loss_per_million, 0);
         assert_eq!(run.faults.network.delay_mean_ticks, 50);
         assert_eq!(run.knobs.heartbeat_wait_ticks, 100_000);
@@ -154,7 +154,7 @@ fn swarm_ignores_url_key_order_and_keeps_story_cluster_size() {
 
 #[test]
 fn swarm_settings_for_seed_211_do_not_change() {
-    let run = drawn(211);
+    let run = swarm_run(211);
     let values: Vec<String> = Setting::ALL
         .into_iter()
         .map(|setting| {
@@ -186,7 +186,7 @@ fn swarm_settings_for_seed_211_do_not_change() {
 #[test]
 fn swarm_3_only_adds_settings_that_swarm_2_leaves_off() {
     for seed in 0..200 {
-        let mut run = drawn_by(Profile::Swarm3, seed);
+        let mut run = run_with_profile(Profile::Swarm3, seed);
         for setting in [
             Setting::Ordered,
             Setting::SnapshotRot,
@@ -195,6 +195,6 @@ fn swarm_3_only_adds_settings_that_swarm_2_leaves_off() {
             setting.write(0, &mut run);
         }
         run.faults.profile = Profile::Swarm2;
-        assert_eq!(run, drawn_by(Profile::Swarm2, seed));
+        assert_eq!(run, run_with_profile(Profile::Swarm2, seed));
     }
 }

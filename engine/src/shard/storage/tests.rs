@@ -5,20 +5,25 @@ use std::task::{Context, Waker};
 
 use super::sync;
 use crate::ids::{GROUP_PARTITION_0, ReplicaId, Tick};
-use crate::run::Session;
+use crate::run::Simulation;
 use crate::testing::{
-    ask, assert_converges, converged, count_notes, hashes, picked, played, session,
+    assert_converges, count_protocol_events, filter_map_events, hashes, inspect_replica, simulate,
+    simulate_to_convergence, simulation_from_url,
 };
 use crate::trace::EventKind;
 use crate::vsr::Replica;
-use crate::vsr::events::host_note::{HostNote, Newcomer};
-use crate::vsr::events::note::{Note, StateNote};
+use crate::vsr::events::host::{Allocation, HostEvent};
+use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 
-const ONE: ReplicaId = ReplicaId(1);
+const R1: ReplicaId = ReplicaId(1);
 
 /// Returns the tick of the first event at or after `since` that matches `predicate`.
-fn first(session: &Session, since: Tick, predicate: impl Fn(&EventKind) -> bool) -> Option<Tick> {
-    let ticks = picked(session, |event| {
+fn first_event_tick(
+    session: &Simulation,
+    since: Tick,
+    predicate: impl Fn(&EventKind) -> bool,
+) -> Option<Tick> {
+    let ticks = filter_map_events(session, |event| {
         (event.tick >= since && predicate(&event.kind)).then_some(event.tick)
     });
     ticks.first().copied()
@@ -28,23 +33,24 @@ fn first(session: &Session, since: Tick, predicate: impl Fn(&EventKind) -> bool)
 
 #[test]
 fn failed_fsync_stops_the_replica_and_it_restarts_after_100_ticks() {
-    let session = converged("v=1&load=0.5&act=300.fail-sync.1", 1_000);
+    let session = simulate_to_convergence("v=1&load=0.5&act=300.fail-sync.1", 1_000);
     let failed = |kind: &EventKind| {
         matches!(
             kind,
             EventKind::Noted {
-                replica: ONE,
-                note: Note::Hosting(HostNote::SyncFailed),
+                replica: R1,
+                note: ProtocolEvent::Hosting(HostEvent::SyncFailed),
                 ..
             }
         )
     };
-    let failed = first(&session, Tick(300), failed).expect("there is always something to sync");
-    let stopped = first(&session, Tick(0), |kind| {
-        matches!(kind, EventKind::Stopped { replica: ONE, .. })
+    let failed =
+        first_event_tick(&session, Tick(300), failed).expect("there is always something to sync");
+    let stopped = first_event_tick(&session, Tick(0), |kind| {
+        matches!(kind, EventKind::Stopped { replica: R1, .. })
     });
-    let restarted = first(&session, Tick(0), |kind| {
-        matches!(kind, EventKind::Restarted { replica: ONE, .. })
+    let restarted = first_event_tick(&session, Tick(0), |kind| {
+        matches!(kind, EventKind::Restarted { replica: R1, .. })
     });
     assert_eq!(stopped, Some(failed));
     assert_eq!(restarted, Some(Tick(failed.0 + 100)));
@@ -59,17 +65,17 @@ fn ops_acked_after_a_failed_fsync_survive_power_loss() {
     for seed in 1..=8 {
         let script = "300.fail-sync.1_330.crash.1_340.restart.1";
         let link = format!("v=1&seed={seed}&clients=4&load=1&delay-mean=1&act={script}");
-        failed += converged(&link, 400).totals().failed_syncs;
+        failed += simulate_to_convergence(&link, 400).totals().failed_syncs;
     }
     assert_eq!(failed, 8);
 }
 
 #[test]
 fn successful_fsync_after_a_failed_one_never_returns() {
-    let session = session("v=1&load=0");
+    let session = simulation_from_url("v=1&load=0");
     let simulator = session.simulator();
-    let (bus, world) = (simulator.bus(ONE), simulator.world());
-    world.disk(ONE).set_sync_failing(true);
+    let (bus, world) = (simulator.bus(R1), simulator.world());
+    world.disk(R1).set_sync_failing(true);
     let mut syncs = [(); 2].map(|()| Box::pin(sync(&bus, GROUP_PARTITION_0)));
     let mut context = Context::from_waker(Waker::noop());
     let mut are_pending = || {
@@ -82,7 +88,7 @@ fn successful_fsync_after_a_failed_one_never_returns() {
     world.clock.advance(10_000_000);
     while let Some(fired) = world.clock.fire_next() {
         if let Some(alarm) = fired.alarm {
-            world.disk(ONE).complete(alarm.number);
+            world.disk(R1).complete(alarm.number);
         }
     }
     assert!(are_pending());
@@ -93,16 +99,16 @@ fn successful_fsync_after_a_failed_one_never_returns() {
 fn script_can_wait_for_the_restart_after_a_failed_fsync() {
     let script = "0.warm.1_a0.fail-sync.1_a0.write.c0_when-r1-down.write.c1\
                   _when-r1-normal.write.c2_a0.expect-same-log";
-    let session = played(&format!("v=1&clients=3&load=0&do={script}"), 600);
-    assert_eq!(session.simulator().story_stuck(), None);
-    assert_eq!(session.simulator().story_done(), 6);
+    let session = simulate(&format!("v=1&clients=3&load=0&do={script}"), 600);
+    assert_eq!(session.simulator().story_failure(), None);
+    assert_eq!(session.simulator().story_actions_done(), 6);
     assert_eq!(session.totals().replies, 3 + 3);
 }
 
 #[test]
 fn failed_fsync_during_boot_restarts_the_boot() {
     let script = "300.crash.1_310.fail-sync.1_320.restart.1";
-    let session = converged(&format!("v=1&load=0.5&act={script}"), 1_000);
+    let session = simulate_to_convergence(&format!("v=1&load=0.5&act={script}"), 1_000);
     let totals = session.totals();
     assert_eq!((totals.failed_syncs, totals.restarts), (1, 2));
 }
@@ -111,15 +117,15 @@ fn failed_fsync_during_boot_restarts_the_boot() {
 fn quiesce_phase_restarts_replicas_stopped_by_a_failed_fsync() {
     for seed in 1..=10 {
         let script = "300.fail-sync.0_300.fail-sync.1_300.fail-sync.2_310.settle";
-        converged(&format!("v=1&seed={seed}&load=1&act={script}"), 320);
+        simulate_to_convergence(&format!("v=1&seed={seed}&load=1&act={script}"), 320);
     }
 }
 
 #[test]
 fn single_stepping_through_failed_fsyncs_keeps_the_run_hash() {
     let link = "v=1&partitions=3&clients=4&load=1&act=200.fail-sync.0_400.fail-sync.1";
-    let whole = played(link, 800);
-    let mut stepped = session(link);
+    let whole = simulate(link, 800);
+    let mut stepped = simulation_from_url(link);
     while stepped.cursor().tick < Tick(800) {
         stepped.advance_event(10);
     }
@@ -137,69 +143,79 @@ fn boot_retries_failed_reads() {
     for wait in 0..12 {
         let script = format!("2000.crash.1_2010.restart.1_{}.fail-read.1", 2010 + wait);
         let link = format!("v=1&pipeline=4&slots=16&load=1&act={script}");
-        let session = converged(&link, 3_000);
+        let session = simulate_to_convergence(&link, 3_000);
         failed += session.totals().failed_reads;
         assert_eq!(session.totals().transfers, 0, "{wait}");
-        assert_eq!(count_notes(&session, is_unreadable), 0, "{wait}");
+        assert_eq!(count_protocol_events(&session, is_unreadable), 0, "{wait}");
     }
     assert!(failed >= 8, "{failed}");
 }
 
-fn is_unreadable(_: ReplicaId, note: &Note) -> bool {
-    matches!(note, Note::State(StateNote::StateUnreadable { .. }))
+fn is_unreadable(_: ReplicaId, note: &ProtocolEvent) -> bool {
+    matches!(
+        note,
+        ProtocolEvent::State(SnapshotEvent::StateUnreadable { .. })
+    )
 }
 
 #[test]
 fn repair_server_retries_a_failed_read_without_a_second_request() {
     let script = "100.crash.1_400.crash.2_400.fail-read.0_410.restart.1";
-    let session = converged(&format!("v=1&load=0.3&delay-mean=1&act={script}"), 1_500);
-    let is_asking =
-        |replica, note: &Note| replica == ONE && matches!(note, Note::RepairRequested { .. });
+    let session =
+        simulate_to_convergence(&format!("v=1&load=0.3&delay-mean=1&act={script}"), 1_500);
+    let is_asking = |replica, note: &ProtocolEvent| {
+        replica == R1 && matches!(note, ProtocolEvent::RepairRequested { .. })
+    };
     assert_eq!(session.totals().failed_reads, 1);
-    assert_eq!(count_notes(&session, is_asking), 1);
+    assert_eq!(count_protocol_events(&session, is_asking), 1);
 }
 
 // Full disks.
 
-fn checkpoint(session: &Session, replica: ReplicaId) -> u64 {
-    ask(session, replica, GROUP_PARTITION_0, Replica::checkpoint).0
+fn checkpoint(session: &Simulation, replica: ReplicaId) -> u64 {
+    inspect_replica(session, replica, GROUP_PARTITION_0, Replica::checkpoint).0
 }
 
 #[test]
 fn full_disk_blocks_checkpoints_until_space_is_freed() {
-    let mut session = played(
+    let mut session = simulate(
         "v=1&load=1&delay-mean=1&act=200.fill.1_4000.fill.1.off",
         200,
     );
-    let before = checkpoint(&session, ONE);
+    let before = checkpoint(&session, R1);
     session.advance_ticks(3_799);
-    assert_eq!(checkpoint(&session, ONE), before);
+    assert_eq!(checkpoint(&session, R1), before);
     assert!(
         checkpoint(&session, ReplicaId(2)) > before + 100,
         "the other replicas keep checkpointing"
     );
-    let is_waiting = |replica, note: &Note| {
+    let is_waiting = |replica, note: &ProtocolEvent| {
         let newcomer = match note {
-            Note::Hosting(HostNote::NoRoom { newcomer }) => newcomer,
+            ProtocolEvent::Hosting(HostEvent::NoRoom { newcomer }) => newcomer,
             _ => return false,
         };
-        replica == ONE && matches!(newcomer, Newcomer::Snapshot { .. })
+        replica == R1 && matches!(newcomer, Allocation::Snapshot { .. })
     };
     assert_eq!(
-        count_notes(&session, is_waiting),
+        count_protocol_events(&session, is_waiting),
         1,
         "the full disk is reported once"
     );
     session.advance_ticks(1_000);
-    let behind = checkpoint(&session, ReplicaId(2)) - checkpoint(&session, ONE);
+    let behind = checkpoint(&session, ReplicaId(2)) - checkpoint(&session, R1);
     assert!(behind <= 32, "{behind}");
     assert_converges(&mut session);
 }
 
 #[test]
 fn primary_with_a_full_disk_is_replaced() {
-    let mut session = played("v=1&load=1&delay-mean=1&act=200.fill.0", 4_000);
-    assert!(ask(&session, ONE, GROUP_PARTITION_0, Replica::is_primary));
+    let mut session = simulate("v=1&load=1&delay-mean=1&act=200.fill.0", 4_000);
+    assert!(inspect_replica(
+        &session,
+        R1,
+        GROUP_PARTITION_0,
+        Replica::is_primary
+    ));
     let replies = session.totals().replies;
     session.advance_ticks(500);
     assert!(session.totals().replies > replies + 20);
@@ -211,7 +227,7 @@ fn cluster_with_full_disks_stalls_until_space_is_freed() {
     let fill = "200.fill.0_200.fill.1_200.fill.2";
     let free = "6000.fill.0.off_6000.fill.1.off_6000.fill.2.off";
     let link = format!("v=1&load=1&delay-mean=1&act={fill}_{free}");
-    let mut session = played(&link, 3_000);
+    let mut session = simulate(&link, 3_000);
     let replies = session.totals().replies;
     session.advance_ticks(2_900);
     assert_eq!(session.totals().replies, replies);
@@ -224,7 +240,7 @@ fn cluster_with_full_disks_stalls_until_space_is_freed() {
 fn rebuild_on_a_full_disk_waits_until_space_is_freed() {
     let script = "300.crash.1_301.wipe.1_302.fill.1_303.restart.1";
     let link = format!("v=1&load=0.5&partitions=2&act={script}_2000.fill.1.off");
-    let mut session = played(&link, 1_999);
+    let mut session = simulate(&link, 1_999);
     assert_eq!(session.totals().rebuilds, 0);
     session.advance_ticks(1_500);
     assert_eq!(session.totals().rebuilds, 3);
@@ -233,10 +249,10 @@ fn rebuild_on_a_full_disk_waits_until_space_is_freed() {
 
 #[test]
 fn a_write_that_waited_for_a_superblock_does_not_overwrite_a_newer_op() {
-    converged("v=1&seed=5002589&faults=swarm-3", 7_900);
+    simulate_to_convergence("v=1&seed=5002589&faults=swarm-3", 7_900);
 }
 
 #[test]
 fn a_quorum_recovers_from_tearing_the_overwrite_of_a_truncated_entry() {
-    converged("v=1&seed=5005159&faults=swarm-3", 1_300);
+    simulate_to_convergence("v=1&seed=5005159&faults=swarm-3", 1_300);
 }

@@ -13,12 +13,19 @@ use crate::sim::client::round_trip::RoundTrip;
 use crate::trace::EventKind;
 use crate::vsr::message::{Frame, Message, Operation, Reply, Request};
 
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{
+    Connection as Lane, ConnectionEffect as LaneEffect, ConnectionState as LaneState,
+    SubmitError as NotSubmitted,
+};
+
 /// Default time that a client waits for a reply before it retries at the next replica.
 pub const REQUEST_TIMEOUT_TICKS: u32 = 200;
 
 /// An output of a client connection. The caller must perform these in order.
 #[derive(Clone, Debug)]
-pub enum LaneEffect {
+pub enum ConnectionEffect {
     Send {
         to: ReplicaId,
         group: GroupId,
@@ -31,7 +38,7 @@ pub enum LaneEffect {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum LaneState {
+pub enum ConnectionState {
     /// No session. The connection registers one on its next tick.
     Idle,
     /// A register request is in flight.
@@ -44,7 +51,7 @@ pub enum LaneState {
 
 /// Why a connection cannot accept a request now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NotSubmitted {
+pub enum SubmitError {
     /// The connection has not finished registering.
     NoSession,
     /// The previous request is still in flight.
@@ -56,7 +63,7 @@ pub enum NotSubmitted {
     },
 }
 
-impl fmt::Display for NotSubmitted {
+impl fmt::Display for SubmitError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::NoSession => write!(f, "the client has no session yet"),
@@ -79,22 +86,22 @@ struct InFlight {
     last_sent: Tick,
     sends: u32,
     /// Whether the replica rejected the request until the client logs in.
-    is_turned_away: bool,
+    needs_login: bool,
 }
 
 /// A request to send as soon as the session is registered.
 #[derive(Clone, Debug)]
-pub(in crate::sim) struct First {
+pub(in crate::sim) struct DeferredRequest {
     pub(in crate::sim) body: Rc<[u8]>,
     pub(in crate::sim) target: Option<ReplicaId>,
 }
 
 /// One client's session with one group.
 #[derive(Clone, Debug)]
-pub struct Lane {
+pub struct Connection {
     id: ClientId,
     group: GroupId,
-    first: Option<First>,
+    deferred: Option<DeferredRequest>,
     replica_count: u8,
     request_timeout_ticks: u32,
     session: Option<Op>,
@@ -109,7 +116,7 @@ pub struct Lane {
     round_trip: RoundTrip,
 }
 
-impl Lane {
+impl Connection {
     /// Creates a connection with no session, targeting the primary of view 0.
     #[must_use]
     pub fn new(
@@ -121,7 +128,7 @@ impl Lane {
         Self {
             id,
             group,
-            first: None,
+            deferred: None,
             replica_count,
             request_timeout_ticks,
             session: None,
@@ -136,51 +143,51 @@ impl Lane {
     }
 
     /// Stores a request to send once the session is registered.
-    pub(in crate::sim) fn begin_with(&mut self, request: First) {
-        self.first = Some(request);
+    pub(in crate::sim) fn defer(&mut self, request: DeferredRequest) {
+        self.deferred = Some(request);
     }
 
     /// Abandons the current session, registers a new one, and then sends `request`.
-    pub(in crate::sim) fn reopen_with(
+    pub(in crate::sim) fn register_again_with(
         &mut self,
         now: Tick,
-        request: First,
-        out: &mut Vec<LaneEffect>,
+        request: DeferredRequest,
+        out: &mut Vec<ConnectionEffect>,
     ) {
         self.session = None;
         self.request = RequestNumber(0);
-        self.begin_with(request);
+        self.defer(request);
         self.register(now, out);
     }
 
     /// Registers a session if there is none, or retries a timed-out request at the next replica.
-    pub fn tick(&mut self, now: Tick, out: &mut Vec<LaneEffect>) {
-        if self.state() == LaneState::Idle {
+    pub fn tick(&mut self, now: Tick, out: &mut Vec<ConnectionEffect>) {
+        if self.state() == ConnectionState::Idle {
             self.register(now, out);
         } else if now >= self.next_due() {
-            self.target = self.after(self.target);
+            self.target = self.next_replica(self.target);
             self.send(now, out);
         }
     }
 
     /// Handles the rejection of a request because the client is not logged in.
-    pub(in crate::sim) fn on_turned_away(&mut self, session: Op, request: RequestNumber) {
+    pub(in crate::sim) fn on_login_required(&mut self, session: Op, request: RequestNumber) {
         if let Some(in_flight) = &mut self.in_flight {
             let sent = &in_flight.request;
-            in_flight.is_turned_away |= (sent.session, sent.request) == (session, request);
+            in_flight.needs_login |= (sent.session, sent.request) == (session, request);
         }
     }
 
     /// Handles a successful login at `replica`, resending any request that it rejected for lack of
     /// a login.
-    pub(in crate::sim) fn on_let_in(
+    pub(in crate::sim) fn on_logged_in(
         &mut self,
         now: Tick,
         replica: ReplicaId,
-        out: &mut Vec<LaneEffect>,
+        out: &mut Vec<ConnectionEffect>,
     ) {
         let mut in_flight = self.in_flight.iter();
-        if self.target == replica && in_flight.any(|in_flight| in_flight.is_turned_away) {
+        if self.target == replica && in_flight.any(|in_flight| in_flight.needs_login) {
             self.send(now, out);
         }
     }
@@ -194,16 +201,16 @@ impl Lane {
         now: Tick,
         body: Rc<[u8]>,
         target: Option<ReplicaId>,
-        out: &mut Vec<LaneEffect>,
-    ) -> Result<(), NotSubmitted> {
-        let session = self.session.ok_or(NotSubmitted::NoSession)?;
+        out: &mut Vec<ConnectionEffect>,
+    ) -> Result<(), SubmitError> {
+        let session = self.session.ok_or(SubmitError::NoSession)?;
         if self.in_flight.is_some() {
             let request = self.request;
-            return Err(NotSubmitted::Waiting { request });
+            return Err(SubmitError::Waiting { request });
         }
         if let Some(replica) = target {
             if replica.0 >= self.replica_count {
-                return Err(NotSubmitted::NoSuchReplica { replica });
+                return Err(SubmitError::NoSuchReplica { replica });
             }
             self.target = replica;
         }
@@ -213,7 +220,7 @@ impl Lane {
     }
 
     /// Handles a message from a replica. Ignores stale and duplicate replies.
-    pub fn on_frame(&mut self, now: Tick, frame: &Frame, out: &mut Vec<LaneEffect>) {
+    pub fn on_frame(&mut self, now: Tick, frame: &Frame, out: &mut Vec<ConnectionEffect>) {
         let Process::Replica(from) = frame.from else {
             return;
         };
@@ -225,8 +232,8 @@ impl Lane {
             Message::Eviction {
                 session, request, ..
             } => {
-                if self.awaits(*session, *request) {
-                    self.follow(from, frame.view);
+                if self.is_in_flight(*session, *request) {
+                    self.update_target(from, frame.view);
                     self.lose_session(now, out);
                 }
             }
@@ -258,17 +265,17 @@ impl Lane {
         from: ReplicaId,
         view: View,
         reply: &Rc<Reply>,
-        out: &mut Vec<LaneEffect>,
+        out: &mut Vec<ConnectionEffect>,
     ) {
         if reply.client != self.id {
             return;
         }
         let is_expected = match self.state() {
-            LaneState::Registering => {
+            ConnectionState::Registering => {
                 reply.request == RequestNumber(0) && reply.session > self.newest_session
             }
-            LaneState::Waiting => self.awaits(reply.session, reply.request),
-            LaneState::Idle | LaneState::Registered => false,
+            ConnectionState::Waiting => self.is_in_flight(reply.session, reply.request),
+            ConnectionState::Idle | ConnectionState::Registered => false,
         };
         if !is_expected {
             return;
@@ -276,7 +283,7 @@ impl Lane {
         let Some(in_flight) = self.in_flight.take() else {
             return;
         };
-        self.follow(from, view);
+        self.update_target(from, view);
         self.replies += 1;
         let latency_ticks = now.0.saturating_sub(in_flight.first_sent.0);
         if in_flight.sends == 1 {
@@ -287,14 +294,14 @@ impl Lane {
             self.newest_session = reply.session;
             self.request = RequestNumber(0);
         }
-        out.push(LaneEffect::Event(EventKind::Replied {
+        out.push(ConnectionEffect::Event(EventKind::Replied {
             client: self.id,
             group: self.group,
             reply: Rc::clone(reply),
             view,
             latency_ticks,
         }));
-        if let Some(First { body, target }) = self.first.take() {
+        if let Some(DeferredRequest { body, target }) = self.deferred.take() {
             // Cannot fail: the session was just registered, and the caller validated the target.
             let _ = self.submit(now, body, target, out);
         }
@@ -302,25 +309,28 @@ impl Lane {
 
     /// Whether the given state machine request is in flight. Any rejection of that request ends the
     /// session, even for a stale or reused request number, because a retry could never succeed.
-    fn awaits(&self, session: Op, request: RequestNumber) -> bool {
-        self.state() == LaneState::Waiting
+    fn is_in_flight(&self, session: Op, request: RequestNumber) -> bool {
+        self.state() == ConnectionState::Waiting
             && self.session == Some(session)
             && self.request == request
     }
 
     /// Drops the session and registers again. The outcome of the request in flight is unknown, so
     /// it is never retried.
-    fn lose_session(&mut self, now: Tick, out: &mut Vec<LaneEffect>) {
+    fn lose_session(&mut self, now: Tick, out: &mut Vec<ConnectionEffect>) {
         self.session = None;
         self.in_flight = None;
         self.request = RequestNumber(0);
         let (client, group) = (self.id, self.group);
-        out.push(LaneEffect::Event(EventKind::SessionLost { client, group }));
+        out.push(ConnectionEffect::Event(EventKind::SessionLost {
+            client,
+            group,
+        }));
         self.register(now, out);
     }
 
     /// Updates the last known primary from a reply. Replies from older views are ignored.
-    fn follow(&mut self, from: ReplicaId, view: View) {
+    fn update_target(&mut self, from: ReplicaId, view: View) {
         if view > self.view {
             self.view = view;
             self.target = view.primary(self.replica_count);
@@ -329,7 +339,7 @@ impl Lane {
         }
     }
 
-    fn register(&mut self, now: Tick, out: &mut Vec<LaneEffect>) {
+    fn register(&mut self, now: Tick, out: &mut Vec<ConnectionEffect>) {
         self.start(now, Op(0), Operation::Register, Rc::from([]), out);
     }
 
@@ -339,7 +349,7 @@ impl Lane {
         session: Op,
         operation: Operation,
         body: Rc<[u8]>,
-        out: &mut Vec<LaneEffect>,
+        out: &mut Vec<ConnectionEffect>,
     ) {
         let request = Rc::new(Request {
             client: self.id,
@@ -354,17 +364,17 @@ impl Lane {
             first_sent: now,
             last_sent: now,
             sends: 0,
-            is_turned_away: false,
+            needs_login: false,
         });
         self.send(now, out);
     }
 
-    fn send(&mut self, now: Tick, out: &mut Vec<LaneEffect>) {
+    fn send(&mut self, now: Tick, out: &mut Vec<ConnectionEffect>) {
         let Some(in_flight) = &mut self.in_flight else {
             return;
         };
         let request = &in_flight.request;
-        out.push(LaneEffect::Event(EventKind::Requested {
+        out.push(ConnectionEffect::Event(EventKind::Requested {
             client: self.id,
             group: self.group,
             to: self.target,
@@ -373,13 +383,13 @@ impl Lane {
             attempts: in_flight.sends,
             body_checksum: request.body_checksum,
         }));
-        out.push(LaneEffect::Send {
+        out.push(ConnectionEffect::Send {
             to: self.target,
             group: self.group,
             message: Message::Request(Rc::clone(request)),
         });
         in_flight.last_sent = now;
-        in_flight.is_turned_away = false;
+        in_flight.needs_login = false;
         in_flight.sends += 1;
     }
 
@@ -388,12 +398,12 @@ impl Lane {
         let timeout = u64::from(self.request_timeout_ticks.max(1));
         match (&self.in_flight, self.state()) {
             (Some(in_flight), _) => Tick(in_flight.last_sent.0.saturating_add(timeout)),
-            (None, LaneState::Idle) => Tick(0),
+            (None, ConnectionState::Idle) => Tick(0),
             (None, _) => Tick(u64::MAX),
         }
     }
 
-    fn after(&self, replica: ReplicaId) -> ReplicaId {
+    fn next_replica(&self, replica: ReplicaId) -> ReplicaId {
         ReplicaId((replica.0 + 1) % self.replica_count)
     }
 
@@ -405,16 +415,16 @@ impl Lane {
     /// Whether [`Lane::submit`] would accept a request.
     #[must_use]
     pub fn is_ready(&self) -> bool {
-        self.state() == LaneState::Registered
+        self.state() == ConnectionState::Registered
     }
 
     #[must_use]
-    pub fn state(&self) -> LaneState {
+    pub fn state(&self) -> ConnectionState {
         match (self.session, &self.in_flight) {
-            (None, None) => LaneState::Idle,
-            (None, Some(_)) => LaneState::Registering,
-            (Some(_), None) => LaneState::Registered,
-            (Some(_), Some(_)) => LaneState::Waiting,
+            (None, None) => ConnectionState::Idle,
+            (None, Some(_)) => ConnectionState::Registering,
+            (Some(_), None) => ConnectionState::Registered,
+            (Some(_), Some(_)) => ConnectionState::Waiting,
         }
     }
 
@@ -448,7 +458,7 @@ impl Lane {
 
     /// Returns the tick at which the request in flight was first sent.
     #[must_use]
-    pub fn since(&self) -> Option<Tick> {
+    pub fn first_sent_at(&self) -> Option<Tick> {
         self.in_flight.as_ref().map(|flight| flight.first_sent)
     }
 
@@ -466,8 +476,8 @@ impl Lane {
 
     /// Returns the body of the state machine request that is in flight or waiting for a session.
     #[must_use]
-    pub fn waiting_for(&self) -> Option<&Rc<[u8]>> {
-        if let Some(first) = &self.first {
+    pub fn pending_body(&self) -> Option<&Rc<[u8]>> {
+        if let Some(first) = &self.deferred {
             return Some(&first.body);
         }
         let flight = self.in_flight.as_ref()?;

@@ -4,25 +4,25 @@
 use std::rc::Rc;
 
 use crate::ids::{ClientId, GROUP_METADATA, REPLICAS_MAX, ReplicaId, Tick};
-use crate::sim::client::connection::LaneEffect;
-use crate::vsr::login::{Login, Proof};
+use crate::sim::client::connection::ConnectionEffect;
+use crate::vsr::login::{Credentials, Login};
 use crate::vsr::message::{Message, Rejection};
 
 /// A client's login state at one replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Door {
+struct ReplicaLogin {
     /// The login that awaits a reply.
-    asked: Option<Asked>,
+    pending: Option<PendingLogin>,
     /// The account index of the last successful login.
-    entered_by: Option<u32>,
+    logged_in_as: Option<u32>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Asked {
+struct PendingLogin {
     number: u64,
-    at: Tick,
+    sent_at: Tick,
     /// The account index, or `None` for a login that is expected to fail.
-    by: Option<u32>,
+    account: Option<u32>,
 }
 
 /// One client's account and its login state at each replica.
@@ -30,27 +30,31 @@ struct Asked {
 pub(in crate::sim) struct Logins {
     client: ClientId,
     /// The account that the client started with, which always exists.
-    given: Proof,
-    account: Proof,
+    initial_account: Credentials,
+    account: Credentials,
     /// Identifies the current account: the number of account switches so far.
-    accounts: u32,
+    account_index: u32,
     /// Login requests sent so far.
     count: u64,
     retry_ticks: u32,
-    doors: [Door; REPLICAS_MAX as usize],
+    replicas: [ReplicaLogin; REPLICAS_MAX as usize],
 }
 
 impl Logins {
     /// Creates the state of a client that is not logged in anywhere.
-    pub(in crate::sim) fn new(client: ClientId, initial_account: Proof, retry_ticks: u32) -> Self {
+    pub(in crate::sim) fn new(
+        client: ClientId,
+        initial_account: Credentials,
+        retry_ticks: u32,
+    ) -> Self {
         Self {
             client,
             account: initial_account.clone(),
-            given: initial_account,
-            accounts: 0,
+            initial_account,
+            account_index: 0,
             count: 0,
             retry_ticks,
-            doors: [Door::default(); REPLICAS_MAX as usize],
+            replicas: [ReplicaLogin::default(); REPLICAS_MAX as usize],
         }
     }
 
@@ -64,58 +68,62 @@ impl Logins {
         &mut self,
         now: Tick,
         to: ReplicaId,
-        account: Proof,
-        out: &mut Vec<LaneEffect>,
+        account: Credentials,
+        out: &mut Vec<ConnectionEffect>,
     ) {
         self.account = account;
-        self.accounts += 1;
+        self.account_index += 1;
         for replica in (0..REPLICAS_MAX).map(ReplicaId) {
-            if replica == to || self.door(replica).entered_by.is_some() {
+            if replica == to || self.replica_mut(replica).logged_in_as.is_some() {
                 self.log_in(now, replica, out);
             }
         }
     }
 
     /// Sends credentials that should be rejected, without changing the current account.
-    pub(in crate::sim) fn try_out(
+    pub(in crate::sim) fn try_invalid_login(
         &mut self,
         now: Tick,
         to: ReplicaId,
-        proof: Proof,
-        out: &mut Vec<LaneEffect>,
+        proof: Credentials,
+        out: &mut Vec<ConnectionEffect>,
     ) {
-        self.ask(now, to, (proof, None), out);
+        self.send_login(now, to, (proof, None), out);
     }
 
     /// Returns the index of the account that the client is logged in with at a replica, or else of
     /// the current account.
-    pub(in crate::sim) fn known_as(&mut self, at: ReplicaId) -> u32 {
-        let account_index = self.accounts;
-        self.door(at).entered_by.unwrap_or(account_index)
+    pub(in crate::sim) fn account_at(&mut self, at: ReplicaId) -> u32 {
+        let account_index = self.account_index;
+        self.replica_mut(at).logged_in_as.unwrap_or(account_index)
     }
 
-    fn log_in(&mut self, now: Tick, to: ReplicaId, out: &mut Vec<LaneEffect>) {
-        let account = (self.account.clone(), Some(self.accounts));
-        self.ask(now, to, account, out);
+    fn log_in(&mut self, now: Tick, to: ReplicaId, out: &mut Vec<ConnectionEffect>) {
+        let account = (self.account.clone(), Some(self.account_index));
+        self.send_login(now, to, account, out);
     }
 
-    fn ask(
+    fn send_login(
         &mut self,
         at: Tick,
         to: ReplicaId,
-        (proof, by): (Proof, Option<u32>),
-        out: &mut Vec<LaneEffect>,
+        (proof, by): (Credentials, Option<u32>),
+        out: &mut Vec<ConnectionEffect>,
     ) {
         self.count += 1;
         let number = self.count;
-        self.door(to).asked = Some(Asked { number, at, by });
+        self.replica_mut(to).pending = Some(PendingLogin {
+            number,
+            sent_at: at,
+            account: by,
+        });
         let login = Login {
             client: self.client,
             number,
             proof,
         };
         // Logins go to the metadata group, which stores the users.
-        out.push(LaneEffect::Send {
+        out.push(ConnectionEffect::Send {
             to,
             group: GROUP_METADATA,
             message: Message::Login(Rc::new(login)),
@@ -125,21 +133,22 @@ impl Logins {
     /// Handles a request rejected for a missing login or for using another user's session, and logs
     /// in if needed. Returns `true` if the session is unusable: the client is already logged in
     /// with the right account.
-    pub(in crate::sim) fn on_turned_away(
+    pub(in crate::sim) fn on_request_rejected(
         &mut self,
         now: Tick,
         from: ReplicaId,
         rejection: Rejection,
-        out: &mut Vec<LaneEffect>,
+        out: &mut Vec<ConnectionEffect>,
     ) -> bool {
-        let (account_index, retry) = (self.accounts, u64::from(self.retry_ticks.max(1)));
-        let state = self.door(from);
-        if rejection == Rejection::SessionOfAnother && state.entered_by == Some(account_index) {
+        let (account_index, retry) = (self.account_index, u64::from(self.retry_ticks.max(1)));
+        let state = self.replica_mut(from);
+        if rejection == Rejection::SessionOfAnother && state.logged_in_as == Some(account_index) {
             return true;
         }
-        let is_fresh = |pending: Asked| now.0.saturating_sub(pending.at.0) < retry;
-        let is_pending = |pending: Asked| pending.by == Some(account_index) && is_fresh(pending);
-        if !state.asked.is_some_and(is_pending) {
+        let is_fresh = |pending: PendingLogin| now.0.saturating_sub(pending.sent_at.0) < retry;
+        let is_pending =
+            |pending: PendingLogin| pending.account == Some(account_index) && is_fresh(pending);
+        if !state.pending.is_some_and(is_pending) {
             self.log_in(now, from, out);
         }
         false
@@ -147,35 +156,35 @@ impl Logins {
 
     /// Handles a login reply. Returns `true` if the client is now logged in with its current
     /// account. Stale and duplicate replies are ignored.
-    pub(in crate::sim) fn on_answer(
+    pub(in crate::sim) fn on_login_reply(
         &mut self,
         now: Tick,
         from: ReplicaId,
         (number, is_accepted): (u64, bool),
-        out: &mut Vec<LaneEffect>,
+        out: &mut Vec<ConnectionEffect>,
     ) -> bool {
-        let account_index = self.accounts;
-        let state = self.door(from);
-        let Some(pending) = state.asked.filter(|pending| pending.number == number) else {
+        let account_index = self.account_index;
+        let state = self.replica_mut(from);
+        let Some(pending) = state.pending.filter(|pending| pending.number == number) else {
             return false;
         };
-        state.asked = None;
-        let is_own = pending.by == Some(account_index);
+        state.pending = None;
+        let is_own = pending.account == Some(account_index);
         if is_accepted {
-            state.entered_by = pending.by;
+            state.logged_in_as = pending.account;
         }
         match (is_accepted, is_own) {
             // A login that was expected to fail succeeded, so log back in with the current account.
             (true, false) => self.log_in(now, from, out),
-            (false, true) => self.switch(now, from, self.given.clone(), out),
+            (false, true) => self.switch(now, from, self.initial_account.clone(), out),
             (true, true) | (false, false) => {}
         }
         is_accepted && is_own
     }
 
-    fn door(&mut self, replica: ReplicaId) -> &mut Door {
-        let last = self.doors.len() - 1;
-        &mut self.doors[usize::from(replica.0).min(last)]
+    fn replica_mut(&mut self, replica: ReplicaId) -> &mut ReplicaLogin {
+        let last = self.replicas.len() - 1;
+        &mut self.replicas[usize::from(replica.0).min(last)]
     }
 }
 
@@ -183,15 +192,15 @@ impl Logins {
 mod tests {
     use super::*;
 
-    const THERE: ReplicaId = ReplicaId(1);
-    const ELSEWHERE: ReplicaId = ReplicaId(2);
+    const R1: ReplicaId = ReplicaId(1);
+    const R2: ReplicaId = ReplicaId(2);
 
-    struct Bench {
+    struct Fixture {
         logins: Logins,
-        out: Vec<LaneEffect>,
+        out: Vec<ConnectionEffect>,
     }
 
-    impl Bench {
+    impl Fixture {
         fn new() -> Self {
             Self {
                 logins: Logins::new(ClientId(0), password("root"), 200),
@@ -202,38 +211,39 @@ mod tests {
         /// Returns the receiver, number and user name of each login sent since the last call.
         fn sent(&mut self) -> Vec<(ReplicaId, u64, String)> {
             let shown = |effect| match effect {
-                LaneEffect::Send {
+                ConnectionEffect::Send {
                     to,
                     message: Message::Login(login),
                     ..
                 } => match &login.proof {
-                    Proof::Password { name, .. } => (to, login.number, name.to_string()),
-                    Proof::Token { .. } => (to, login.number, "token".to_string()),
+                    Credentials::Password { name, .. } => (to, login.number, name.to_string()),
+                    Credentials::Token { .. } => (to, login.number, "token".to_string()),
                 },
                 other => panic!("{other:?}"),
             };
             self.out.drain(..).map(shown).collect()
         }
 
-        fn turned_away(&mut self, now: u64, by: ReplicaId, rejection: Rejection) -> bool {
+        fn reject_request(&mut self, now: u64, by: ReplicaId, rejection: Rejection) -> bool {
             let now = Tick(now);
             self.logins
-                .on_turned_away(now, by, rejection, &mut self.out)
+                .on_request_rejected(now, by, rejection, &mut self.out)
         }
 
-        fn answer(&mut self, from: ReplicaId, number: u64, is_accepted: bool) -> bool {
+        fn reply_to_login(&mut self, from: ReplicaId, number: u64, is_accepted: bool) -> bool {
             let answer = (number, is_accepted);
-            self.logins.on_answer(Tick(9), from, answer, &mut self.out)
+            self.logins
+                .on_login_reply(Tick(9), from, answer, &mut self.out)
         }
 
         fn switch(&mut self, name: &str) {
             self.logins
-                .switch(Tick(9), THERE, password(name), &mut self.out);
+                .switch(Tick(9), R1, password(name), &mut self.out);
         }
     }
 
-    fn password(name: &str) -> Proof {
-        Proof::Password {
+    fn password(name: &str) -> Credentials {
+        Credentials::Password {
             name: Rc::from(name),
             password: Rc::from(*b"secret"),
         }
@@ -245,70 +255,75 @@ mod tests {
 
     #[test]
     fn login_is_resent_only_after_its_timeout() {
-        let mut fixture = Bench::new();
+        let mut fixture = Fixture::new();
         for now in [1, 200, 201] {
-            assert!(!fixture.turned_away(now, THERE, Rejection::NotLoggedIn));
+            assert!(!fixture.reject_request(now, R1, Rejection::NotLoggedIn));
         }
-        let sent = [login(THERE, 1, "root"), login(THERE, 2, "root")];
+        let sent = [login(R1, 1, "root"), login(R1, 2, "root")];
         assert_eq!(fixture.sent(), sent);
-        assert!(!fixture.answer(THERE, 1, true), "the first login timed out");
-        assert!(fixture.answer(THERE, 2, true));
-        assert!(!fixture.answer(THERE, 2, true), "a duplicate");
+        assert!(
+            !fixture.reply_to_login(R1, 1, true),
+            "the first login timed out"
+        );
+        assert!(fixture.reply_to_login(R1, 2, true));
+        assert!(!fixture.reply_to_login(R1, 2, true), "a duplicate");
     }
 
     #[test]
     fn account_switch_logs_in_again_at_every_logged_in_replica() {
-        let mut fixture = Bench::new();
-        fixture.turned_away(1, ELSEWHERE, Rejection::NotLoggedIn);
-        fixture.answer(ELSEWHERE, 1, true);
+        let mut fixture = Fixture::new();
+        fixture.reject_request(1, R2, Rejection::NotLoggedIn);
+        fixture.reply_to_login(R2, 1, true);
         fixture.sent();
         fixture.switch("ann");
-        let sent = [login(THERE, 2, "ann"), login(ELSEWHERE, 3, "ann")];
+        let sent = [login(R1, 2, "ann"), login(R2, 3, "ann")];
         assert_eq!(fixture.sent(), sent);
         assert_eq!(
-            fixture.logins.known_as(ELSEWHERE),
+            fixture.logins.account_at(R2),
             0,
             "unchanged until the login succeeds"
         );
-        assert!(fixture.answer(ELSEWHERE, 3, true));
-        assert_eq!(fixture.logins.known_as(ELSEWHERE), 1);
+        assert!(fixture.reply_to_login(R2, 3, true));
+        assert_eq!(fixture.logins.account_at(R2), 1);
     }
 
     #[test]
     fn rejected_login_falls_back_to_the_initial_account() {
-        let mut fixture = Bench::new();
+        let mut fixture = Fixture::new();
         fixture.switch("ann");
-        assert!(!fixture.answer(THERE, 1, false));
-        let sent = [login(THERE, 1, "ann"), login(THERE, 2, "root")];
+        assert!(!fixture.reply_to_login(R1, 1, false));
+        let sent = [login(R1, 1, "ann"), login(R1, 2, "root")];
         assert_eq!(fixture.sent(), sent);
     }
 
     #[test]
     fn invalid_login_attempt_does_not_change_the_account() {
-        let mut fixture = Bench::new();
+        let mut fixture = Fixture::new();
         for is_right in [false, true] {
             let out = &mut fixture.out;
-            fixture.logins.try_out(Tick(1), THERE, password("ann"), out);
+            fixture
+                .logins
+                .try_invalid_login(Tick(1), R1, password("ann"), out);
             let number = fixture.logins.count;
-            assert!(!fixture.answer(THERE, number, is_right));
+            assert!(!fixture.reply_to_login(R1, number, is_right));
         }
         let sent = [
-            login(THERE, 1, "ann"),
-            login(THERE, 2, "ann"),
-            login(THERE, 3, "root"),
+            login(R1, 1, "ann"),
+            login(R1, 2, "ann"),
+            login(R1, 3, "root"),
         ];
         assert_eq!(fixture.sent(), sent);
     }
 
     #[test]
     fn session_is_dropped_only_if_logged_in_with_the_current_account() {
-        let mut fixture = Bench::new();
+        let mut fixture = Fixture::new();
         fixture.switch("ann");
-        fixture.answer(THERE, 1, true);
-        assert!(fixture.turned_away(10, THERE, Rejection::SessionOfAnother));
+        fixture.reply_to_login(R1, 1, true);
+        assert!(fixture.reject_request(10, R1, Rejection::SessionOfAnother));
         fixture.sent();
         // The client has not logged in with the new account at this replica yet.
-        assert!(!fixture.turned_away(10, ELSEWHERE, Rejection::SessionOfAnother));
-        assert_eq!(fixture.sent(), [login(ELSEWHERE, 2, "ann")]);
+        assert!(!fixture.reject_request(10, R2, Rejection::SessionOfAnother));
+        assert_eq!(fixture.sent(), [login(R2, 2, "ann")]);
     }
 }

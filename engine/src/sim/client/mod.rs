@@ -11,9 +11,9 @@ use std::rc::Rc;
 
 use crate::collections::VecMap;
 use crate::ids::{ClientId, GroupId, Process, ReplicaId, Tick};
-use crate::sim::client::connection::{First, Lane, LaneEffect, NotSubmitted};
+use crate::sim::client::connection::{Connection, ConnectionEffect, DeferredRequest, SubmitError};
 use crate::sim::client::logins::Logins;
-use crate::vsr::login::Proof;
+use crate::vsr::login::Credentials;
 use crate::vsr::message::{Frame, Message, Rejection};
 
 #[derive(Clone, Debug)]
@@ -22,13 +22,13 @@ pub struct Client {
     replica_count: u8,
     request_timeout_ticks: u32,
     /// Sorted by group. A `Vec`, because there are few connections and every tick visits them all.
-    lanes: Vec<(GroupId, Lane)>,
+    connections: Vec<(GroupId, Connection)>,
     /// Requests waiting for their group's connection to become free. Empty queues are removed.
     queues: VecMap<GroupId, VecDeque<Rc<[u8]>>>,
     /// `None` if the cluster requires no login.
     logins: Option<Logins>,
     /// For each group, the index of the account that opened the session (see `Logins::account_at`).
-    opened_as: VecMap<GroupId, u32>,
+    session_accounts: VecMap<GroupId, u32>,
 }
 
 impl Client {
@@ -39,52 +39,55 @@ impl Client {
             id,
             replica_count,
             request_timeout_ticks,
-            lanes: Vec::new(),
+            connections: Vec::new(),
             queues: VecMap::new(),
             logins: None,
-            opened_as: VecMap::new(),
+            session_accounts: VecMap::new(),
         }
     }
 
     /// Sets the account that the client logs in with.
     #[must_use]
-    pub fn with_account(mut self, account: Proof) -> Self {
+    pub fn with_account(mut self, account: Credentials) -> Self {
         self.logins = Some(Logins::new(self.id, account, self.request_timeout_ticks));
         self
     }
 
     /// Returns the connection to `group`, creating it if needed. A new connection registers a
     /// session on its next tick.
-    pub fn open(&mut self, group: GroupId) -> &mut Lane {
-        let index = self.lanes.partition_point(|(known, _)| *known < group);
+    pub fn open(&mut self, group: GroupId) -> &mut Connection {
+        let index = self
+            .connections
+            .partition_point(|(known, _)| *known < group);
         if self
-            .lanes
+            .connections
             .get(index)
             .is_none_or(|(known, _)| *known != group)
         {
             let (count, timeout) = (self.replica_count, self.request_timeout_ticks);
-            let connection = Lane::new(self.id, group, count, timeout);
-            self.lanes.insert(index, (group, connection));
+            let connection = Connection::new(self.id, group, count, timeout);
+            self.connections.insert(index, (group, connection));
         }
-        &mut self.lanes[index].1
+        &mut self.connections[index].1
     }
 
-    fn lane_mut(&mut self, group: GroupId) -> Option<&mut Lane> {
-        let mut connections = self.lanes.iter_mut();
+    fn connection_mut(&mut self, group: GroupId) -> Option<&mut Connection> {
+        let mut connections = self.connections.iter_mut();
         let found = connections.find(|(known, _)| *known == group);
         found.map(|(_, connection)| connection)
     }
 
     /// Closes the connections to all groups not in `groups`, since a deleted group never replies.
-    pub fn keep(&mut self, groups: &[GroupId]) {
-        self.lanes.retain(|(group, _)| groups.contains(group));
+    pub fn retain_groups(&mut self, groups: &[GroupId]) {
+        self.connections.retain(|(group, _)| groups.contains(group));
         self.queues.retain(|group, _| groups.contains(group));
-        self.opened_as.retain(|group, _| groups.contains(group));
+        self.session_accounts
+            .retain(|group, _| groups.contains(group));
     }
 
     /// Advances every connection by one tick.
-    pub fn tick(&mut self, now: Tick, out: &mut Vec<LaneEffect>) {
-        for (_, connection) in &mut self.lanes {
+    pub fn tick(&mut self, now: Tick, out: &mut Vec<ConnectionEffect>) {
+        for (_, connection) in &mut self.connections {
             connection.tick(now, out);
         }
     }
@@ -93,7 +96,7 @@ impl Client {
     #[must_use]
     pub fn next_due(&self) -> Tick {
         let due = self
-            .lanes
+            .connections
             .iter()
             .map(|(_, connection)| connection.next_due())
             .min();
@@ -112,22 +115,22 @@ impl Client {
         group: GroupId,
         body: Rc<[u8]>,
         target: Option<ReplicaId>,
-        out: &mut Vec<LaneEffect>,
-    ) -> Result<(), NotSubmitted> {
-        if !self.must_reopen(group)
-            && let Some(connection) = self.lane_mut(group)
+        out: &mut Vec<ConnectionEffect>,
+    ) -> Result<(), SubmitError> {
+        if !self.needs_new_session(group)
+            && let Some(connection) = self.connection_mut(group)
         {
             return connection.submit(now, body, target, out);
         }
         if let Some(replica) = target.filter(|replica| replica.0 >= self.replica_count) {
-            return Err(NotSubmitted::NoSuchReplica { replica });
+            return Err(SubmitError::NoSuchReplica { replica });
         }
-        if let Some(connection) = self.lane_mut(group) {
-            connection.reopen_with(now, First { body, target }, out);
+        if let Some(connection) = self.connection_mut(group) {
+            connection.register_again_with(now, DeferredRequest { body, target }, out);
             return Ok(());
         }
         let connection = self.open(group);
-        connection.begin_with(First { body, target });
+        connection.defer(DeferredRequest { body, target });
         connection.tick(now, out);
         Ok(())
     }
@@ -139,13 +142,13 @@ impl Client {
         now: Tick,
         group: GroupId,
         body: Rc<[u8]>,
-        out: &mut Vec<LaneEffect>,
+        out: &mut Vec<ConnectionEffect>,
     ) {
         self.queues.entry(group).or_default().push_back(body);
         self.submit_queued(now, group, out);
     }
 
-    fn submit_queued(&mut self, now: Tick, group: GroupId, out: &mut Vec<LaneEffect>) {
+    fn submit_queued(&mut self, now: Tick, group: GroupId, out: &mut Vec<ConnectionEffect>) {
         if !self.is_ready(group) {
             return;
         }
@@ -165,27 +168,27 @@ impl Client {
     /// Whether an idle connection needs a new session, because the client is logged in at the
     /// target replica with a different account than the one that opened the session. Records that
     /// account for the new session.
-    fn must_reopen(&mut self, group: GroupId) -> bool {
+    fn needs_new_session(&mut self, group: GroupId) -> bool {
         let Some(target) = self
-            .lane(group)
+            .connection(group)
             .filter(|it| it.is_ready())
-            .map(Lane::target)
+            .map(Connection::target)
         else {
             return false;
         };
         let Some(logins) = &mut self.logins else {
             return false;
         };
-        let account = logins.known_as(target);
-        self.opened_as.insert(group, account).unwrap_or(0) != account
+        let account = logins.account_at(target);
+        self.session_accounts.insert(group, account).unwrap_or(0) != account
     }
 
     /// Handles a message from a replica.
-    pub fn on_frame(&mut self, now: Tick, frame: &Frame, out: &mut Vec<LaneEffect>) {
-        if self.logins.is_some() && self.is_about_login(now, frame, out) {
+    pub fn on_frame(&mut self, now: Tick, frame: &Frame, out: &mut Vec<ConnectionEffect>) {
+        if self.logins.is_some() && self.handle_login_message(now, frame, out) {
             return;
         }
-        if let Some(connection) = self.lane_mut(frame.group) {
+        if let Some(connection) = self.connection_mut(frame.group) {
             connection.on_frame(now, frame, out);
             self.submit_queued(now, frame.group, out);
         }
@@ -193,16 +196,21 @@ impl Client {
 
     /// Handles login replies and login-related rejections. Returns `false` if the connection should
     /// handle the message instead.
-    fn is_about_login(&mut self, now: Tick, frame: &Frame, out: &mut Vec<LaneEffect>) -> bool {
+    fn handle_login_message(
+        &mut self,
+        now: Tick,
+        frame: &Frame,
+        out: &mut Vec<ConnectionEffect>,
+    ) -> bool {
         let (Some(logins), Process::Replica(from)) = (&mut self.logins, frame.from) else {
             return false;
         };
         match &frame.message {
             Message::LoginReply { login, answer } => {
                 let answer = (*login, answer.is_ok());
-                if logins.on_answer(now, from, answer, out) {
-                    for (_, connection) in &mut self.lanes {
-                        connection.on_let_in(now, from, out);
+                if logins.on_login_reply(now, from, answer, out) {
+                    for (_, connection) in &mut self.connections {
+                        connection.on_logged_in(now, from, out);
                     }
                 }
                 true
@@ -212,11 +220,11 @@ impl Client {
                 request,
                 rejection: rejection @ (Rejection::NotLoggedIn | Rejection::SessionOfAnother),
             } => {
-                if logins.on_turned_away(now, from, *rejection, out) {
+                if logins.on_request_rejected(now, from, *rejection, out) {
                     return false;
                 }
-                if let Some(connection) = self.lane_mut(frame.group) {
-                    connection.on_turned_away(*session, *request);
+                if let Some(connection) = self.connection_mut(frame.group) {
+                    connection.on_login_required(*session, *request);
                 }
                 true
             }
@@ -225,24 +233,34 @@ impl Client {
     }
 
     /// Logs in with a different account from now on. Does nothing if the cluster requires no login.
-    pub fn switch_account(&mut self, now: Tick, account: Proof, out: &mut Vec<LaneEffect>) {
-        let to = self.asks_first();
+    pub fn switch_account(
+        &mut self,
+        now: Tick,
+        account: Credentials,
+        out: &mut Vec<ConnectionEffect>,
+    ) {
+        let to = self.login_target();
         if let Some(logins) = &mut self.logins {
             logins.switch(now, to, account, out);
         }
     }
 
     /// Attempts a login with credentials that should be rejected.
-    pub fn try_out(&mut self, now: Tick, proof: Proof, out: &mut Vec<LaneEffect>) {
-        let to = self.asks_first();
+    pub fn try_invalid_login(
+        &mut self,
+        now: Tick,
+        proof: Credentials,
+        out: &mut Vec<ConnectionEffect>,
+    ) {
+        let to = self.login_target();
         if let Some(logins) = &mut self.logins {
-            logins.try_out(now, to, proof, out);
+            logins.try_invalid_login(now, to, proof, out);
         }
     }
 
     /// Returns the replica to log in at: the target of the first connection, or else R0.
-    fn asks_first(&self) -> ReplicaId {
-        let first = self.lanes.first();
+    fn login_target(&self) -> ReplicaId {
+        let first = self.connections.first();
         first.map_or(ReplicaId(0), |(_, connection)| connection.target())
     }
 
@@ -252,7 +270,7 @@ impl Client {
         if let Some(logins) = &mut self.logins {
             logins.set_retry_ticks(ticks);
         }
-        for (_, connection) in &mut self.lanes {
+        for (_, connection) in &mut self.connections {
             connection.set_request_timeout_ticks(ticks);
         }
     }
@@ -264,8 +282,8 @@ impl Client {
 
     /// Returns the connection to `group`, if one is open.
     #[must_use]
-    pub fn lane(&self, group: GroupId) -> Option<&Lane> {
-        let mut connections = self.lanes.iter();
+    pub fn connection(&self, group: GroupId) -> Option<&Connection> {
+        let mut connections = self.connections.iter();
         let found = connections.find(|(known, _)| *known == group);
         found.map(|(_, connection)| connection)
     }
@@ -279,7 +297,7 @@ impl Client {
     /// Whether every connection has a session and no request in flight.
     #[must_use]
     pub fn is_idle(&self) -> bool {
-        self.lanes
+        self.connections
             .iter()
             .all(|(_, connection)| connection.is_ready())
     }
@@ -287,7 +305,7 @@ impl Client {
     /// Whether [`Client::submit`] would accept a request for `group`.
     #[must_use]
     pub fn is_ready(&self, group: GroupId) -> bool {
-        self.lane(group).is_none_or(Lane::is_ready)
+        self.connection(group).is_none_or(Connection::is_ready)
     }
 }
 
@@ -299,7 +317,7 @@ mod tests {
     };
     use crate::vsr::message::{Message, Operation, Reply};
 
-    fn answer(group: GroupId, session: u64, request: u64) -> Frame {
+    fn reply_frame(group: GroupId, session: u64, request: u64) -> Frame {
         Frame {
             group,
             from: Process::Replica(ReplicaId(0)),
@@ -319,9 +337,9 @@ mod tests {
     }
 
     /// Drains `out` and returns the group and operation of each request sent.
-    fn sent(out: &mut Vec<LaneEffect>) -> Vec<(GroupId, Operation)> {
+    fn sent(out: &mut Vec<ConnectionEffect>) -> Vec<(GroupId, Operation)> {
         let sent = out.drain(..).filter_map(|effect| match effect {
-            LaneEffect::Send {
+            ConnectionEffect::Send {
                 group,
                 message: Message::Request(request),
                 ..
@@ -343,9 +361,9 @@ mod tests {
         client.submit(Tick(2), group, body, None, &mut out).unwrap();
         assert_eq!(sent(&mut out), [(group, Operation::Register)]);
         assert!(!client.is_ready(group));
-        client.on_frame(Tick(3), &answer(group, 5, 0), &mut out);
+        client.on_frame(Tick(3), &reply_frame(group, 5, 0), &mut out);
         assert_eq!(sent(&mut out), [(group, Operation::Machine)]);
-        client.on_frame(Tick(4), &answer(group, 5, 1), &mut out);
+        client.on_frame(Tick(4), &reply_frame(group, 5, 1), &mut out);
         assert!(client.is_ready(group));
     }
 
@@ -357,11 +375,14 @@ mod tests {
         client.open(GROUP_PARTITION_0);
         client.tick(Tick(1), &mut out);
         assert_eq!(sent(&mut out).len(), 2);
-        client.on_frame(Tick(2), &answer(GROUP_PARTITION_0, 5, 0), &mut out);
+        client.on_frame(Tick(2), &reply_frame(GROUP_PARTITION_0, 5, 0), &mut out);
         assert!(client.is_ready(GROUP_PARTITION_0));
         assert!(!client.is_ready(GROUP_METADATA));
-        assert_eq!(client.lane(GROUP_PARTITION_0).unwrap().session(), Op(5));
-        assert_eq!(client.lane(GROUP_METADATA).unwrap().session(), Op(0));
+        assert_eq!(
+            client.connection(GROUP_PARTITION_0).unwrap().session(),
+            Op(5)
+        );
+        assert_eq!(client.connection(GROUP_METADATA).unwrap().session(), Op(0));
     }
 
     #[test]
@@ -375,8 +396,8 @@ mod tests {
             Some(replica),
             &mut Vec::new(),
         );
-        assert_eq!(refused, Err(NotSubmitted::NoSuchReplica { replica }));
-        assert!(client.lane(GROUP_METADATA).is_none());
+        assert_eq!(refused, Err(SubmitError::NoSuchReplica { replica }));
+        assert!(client.connection(GROUP_METADATA).is_none());
     }
 
     #[test]
@@ -392,8 +413,8 @@ mod tests {
         assert_eq!(sent(&mut out), [(group, Operation::Register)]);
         assert_eq!(client.queued(group), 2);
         for (request, body) in (0..).zip([Some(7), Some(8), None]) {
-            client.on_frame(Tick(2), &answer(group, 5, request), &mut out);
-            let in_flight = client.lane(group).unwrap().waiting_for();
+            client.on_frame(Tick(2), &reply_frame(group, 5, request), &mut out);
+            let in_flight = client.connection(group).unwrap().pending_body();
             assert_eq!(in_flight.map(|body| body[0]), body);
         }
         assert_eq!((client.queued(group), client.is_ready(group)), (0, true));
@@ -403,7 +424,7 @@ mod tests {
 
     #[test]
     fn unauthenticated_client_logs_in_and_resends_the_request() {
-        let account = Proof::Password {
+        let account = Credentials::Password {
             name: Rc::from("root"),
             password: Rc::from(*b"root"),
         };
@@ -412,13 +433,13 @@ mod tests {
         let group = GROUP_PARTITION_0;
         client.open(group);
         client.tick(Tick(1), &mut out);
-        client.on_frame(Tick(2), &answer(group, 5, 0), &mut out);
+        client.on_frame(Tick(2), &reply_frame(group, 5, 0), &mut out);
         let body: Rc<[u8]> = Rc::from([7]);
         client.submit(Tick(3), group, body, None, &mut out).unwrap();
         out.clear();
         let say = |message| Frame {
             message,
-            ..answer(group, 5, 1)
+            ..reply_frame(group, 5, 1)
         };
         let refusal = Message::Eviction {
             session: Op(5),
@@ -426,7 +447,7 @@ mod tests {
             rejection: Rejection::NotLoggedIn,
         };
         client.on_frame(Tick(4), &say(refusal), &mut out);
-        let [LaneEffect::Send { message, .. }] = &out[..] else {
+        let [ConnectionEffect::Send { message, .. }] = &out[..] else {
             panic!("{out:?}");
         };
         assert!(matches!(message, Message::Login(_)), "{message:?}");
@@ -435,7 +456,7 @@ mod tests {
         let answer = Ok(crate::ids::UserId(1));
         let welcome = Message::LoginReply { login, answer };
         client.on_frame(Tick(5), &say(welcome), &mut out);
-        let [_, LaneEffect::Send { message, .. }] = &out[..] else {
+        let [_, ConnectionEffect::Send { message, .. }] = &out[..] else {
             panic!("{out:?}");
         };
         let Message::Request(request) = message else {

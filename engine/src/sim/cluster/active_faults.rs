@@ -2,15 +2,15 @@
 
 use super::Cluster;
 use crate::ids::{GroupId, Process, ReplicaId};
-use crate::oracle::{DiskFacts, Pace, Weather, undecidable};
+use crate::oracle::{ActiveFaults, DurableState, Timing, prove_view_change_stall};
 
 /// A link with a smaller capacity than this counts as lossy, because bursts evict packets.
 const LOSSLESS_CAPACITY_MIN: u32 = 32;
 
-impl Weather for Cluster {
-    fn pace(&self) -> Pace {
+impl ActiveFaults for Cluster {
+    fn pace(&self) -> Timing {
         let (knobs, network) = (&self.run.knobs, &self.run.faults.network);
-        Pace {
+        Timing {
             heartbeat_ticks: knobs.heartbeat_ticks,
             heartbeat_wait_ticks: knobs.heartbeat_wait_ticks,
             vote_expiry_ticks: knobs.vote_expiry_ticks,
@@ -28,7 +28,7 @@ impl Weather for Cluster {
 
     fn is_hale(&self, replica: ReplicaId) -> bool {
         let (node, disk) = (self.node(replica), self.disk(replica));
-        let has_healthy_disk = !disk.lies() && disk.slow_factor() == 1 && !disk.is_full();
+        let has_healthy_disk = !disk.ignores_fsync() && disk.slow_factor() == 1 && !disk.is_full();
         let is_delayed = disk.slow_ticks_left() > 0 || self.old_timer_ticks(replica) > 0;
         node.up
             && !node.paused
@@ -38,17 +38,17 @@ impl Weather for Cluster {
     }
 
     fn is_free(&self, from: Process, to: Process) -> bool {
-        self.network.is_free(self.tick.0, from, to)
+        self.network.is_healthy(self.tick.0, from, to)
     }
 
     fn proven_stall(&self, group: GroupId, core: &[ReplicaId]) -> Option<String> {
-        let disks: Vec<DiskFacts> = core
+        let disks: Vec<DurableState> = core
             .iter()
             .filter_map(|&replica| self.storage(replica, group).facts())
             .collect();
         let count = self.run.cluster.replicas;
         // The checkers have borrowed the record, so the quiesce phase decides what caused a loss.
-        undecidable(&disks, count, self.quorums()).map(|stall| stall.to_string())
+        prove_view_change_stall(&disks, count, self.quorums()).map(|stall| stall.to_string())
     }
 }
 

@@ -4,15 +4,16 @@
 use super::Cluster;
 use super::node::INBOX_FRAMES_MAX;
 use crate::ids::{Checksum, GROUP_METADATA, GroupId, Op, ReplicaId};
-use crate::oracle::{ClusterView, FullestLink, Logs, MemberView, Replicas, Timers};
+use crate::oracle::{ClusterView, FullestLink, Logs, MemberView, Timers};
 use crate::shard::{Group, GroupHandle};
 use crate::sim::world::SimBus;
+use crate::vsr::ReplicaSet;
 
 impl Cluster {
     /// Updates `groups` and `members` at the end of a tick. Returns whether a metadata op was
     /// executed, which may have created or deleted groups.
     pub(crate) fn refresh(&mut self) -> bool {
-        self.dirty = self.dirty.union(self.world.take_moved());
+        self.dirty = self.dirty.union(self.world.take_dirty());
         if self.dirty.is_empty() {
             self.mark_unchanged();
             return false;
@@ -23,8 +24,8 @@ impl Cluster {
     }
 
     pub(crate) fn mark_unchanged(&mut self) {
-        self.dirty = Replicas::NONE;
-        self.changed.fill(Replicas::NONE);
+        self.dirty = ReplicaSet::NONE;
+        self.changed.fill(ReplicaSet::NONE);
     }
 
     /// A group is added or removed as soon as any replica executes the op that creates or deletes
@@ -37,7 +38,7 @@ impl Cluster {
         }
         self.groups_op = executed;
         self.groups = vec![GROUP_METADATA];
-        self.groups.extend(auditors.groups_alive());
+        self.groups.extend(auditors.live_groups());
         self.members.clear();
         true
     }
@@ -51,7 +52,7 @@ impl Cluster {
             members = groups
                 .flat_map(|&group| replicas.clone().map(move |r| MemberView::down(r, group)))
                 .collect();
-            self.dirty = Replicas::ALL;
+            self.dirty = ReplicaSet::ALL;
         }
         let dirty = self.dirty.intersection(replicas.collect());
         let mut changed = std::mem::take(&mut self.changed);
@@ -61,7 +62,7 @@ impl Cluster {
             let dirty = dirty.iter();
             dirty
                 .filter(|it| self.refresh_member(&mut members[usize::from(it.0)]))
-                .collect::<Replicas>()
+                .collect::<ReplicaSet>()
         }));
         (self.members, self.changed) = (members, changed);
     }
@@ -85,7 +86,7 @@ impl Cluster {
             }
             assign(member, &now)
         };
-        let Some(mut has_changed) = node.host.look_at(id, update) else {
+        let Some(mut has_changed) = node.host.with_group(id, update) else {
             let durable = node.durable.get(&id).copied().unwrap_or_default();
             let now = MemberView {
                 incarnation: durable.incarnation,
@@ -97,7 +98,7 @@ impl Cluster {
             return assign(member, &now);
         };
         if member.up && id == GROUP_METADATA {
-            let fill = node.mesh.take_fill();
+            let fill = node.mesh.take_queue_depths();
             let channel_max = self.run.shards.channel_frames_max as usize;
             // A high-water mark is reported only if it exceeds the limit.
             let if_over = |high, max| if high > max { count(high) } else { 0 };
@@ -114,7 +115,7 @@ impl Cluster {
     /// Runs the end-of-tick checkers if a replica's state changed or a periodic check is due.
     pub(crate) fn check_invariants(&mut self) {
         let has_changed = self.changed.iter().any(|changed| !changed.is_empty());
-        if !has_changed && !self.record().oracles.look_in(self.tick) {
+        if !has_changed && !self.record().oracles.is_check_due(self.tick) {
             return;
         }
         let fullest = self.network.take_fullest();
@@ -132,7 +133,7 @@ impl Cluster {
         if record.oracles.link_limit() > self.run.faults.network.link_capacity {
             record.oracles.set_link_limit(self.link_limit());
         }
-        record.tell_violations();
+        record.record_violations();
     }
 
     /// The most packets that a link may carry. Lowering the capacity drops none that are in flight.
@@ -173,22 +174,22 @@ pub(crate) fn running_member(replica: ReplicaId, group: &Group) -> MemberView {
         durable_log_view: state.durable().log_view,
         head: state.log().head(),
         held: state.log().held_through(),
-        view_change_wait: state.view_change_wait(),
+        view_change_wait: state.view_change_timeout(),
         commit_min: state.commit_min(),
         commit_max: state.commit_max(),
         checkpoint: state.checkpoint(),
-        restored: state.restored(),
+        restored: state.restored_checkpoint(),
         digest: state.digest(&group.machine),
         timers: timers.map(|(timer, _, _)| timer).collect::<Timers>(),
         abdicated: state.has_abdicated(),
         trusted: state.is_trusted(),
         holes: state.log().held_through() < state.log().head(),
         fetchable: state.lacks_bodies(),
-        needs_state: state.needs_state(),
+        needs_state: state.needs_snapshot(),
         writes_pending: count(group.writes_pending()),
         pipeline: count(state.acks().count()),
         sessions: count(state.sessions().len()),
-        ..MemberView::down(replica, state.roster().group)
+        ..MemberView::down(replica, state.config().group)
     }
 }
 
@@ -209,9 +210,12 @@ fn count(number: usize) -> u32 {
 impl Logs for Cluster {
     fn checksum_at(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum> {
         let host = &self.node(replica).host;
-        let held = host.look_at(group, |group| {
+        let held = host.with_group(group, |group| {
             let state = &group.group().borrow().replica;
-            state.log().held(op).filter(|_| op > state.checkpoint())
+            state
+                .log()
+                .held_checksum(op)
+                .filter(|_| op > state.checkpoint())
         });
         held.flatten()
     }
@@ -228,7 +232,7 @@ impl Logs for Cluster {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{go, simulator};
+    use crate::testing::{simulator, step_ticks};
 
     #[test]
     fn cached_member_views_match_fresh_copies() {
@@ -237,7 +241,7 @@ mod tests {
         let mut simulator = simulator(link);
         let mut compared = 0;
         for _ in 0..3_000 {
-            go(&mut simulator, 1);
+            step_ticks(&mut simulator, 1);
             for member in &simulator.cluster.members {
                 let Some(group) = simulator.group(member.replica, member.group) else {
                     assert!(!member.up);

@@ -6,7 +6,7 @@ use super::storage::Storage;
 use crate::ids::{Op, ReplicaId};
 use crate::journal::{self, Block, Window};
 use crate::oracle::BrokenAssumption;
-use crate::sim::disk::faults::Outage;
+use crate::sim::disk::faults::CrashLoss;
 
 impl Cluster {
     /// Erases the disk of a crashed replica. Its view change votes stay on record, because later
@@ -17,7 +17,7 @@ impl Cluster {
             *durable = durable.after_wipe();
         }
         let record = &mut *self.record_mut();
-        record.counted.wipes += 1;
+        record.counters.wipes += 1;
         record.oracles.disk_wiped(replica);
     }
 
@@ -29,8 +29,8 @@ impl Cluster {
                 continue;
             }
             let record = &mut *self.record_mut();
-            for op in lost.unwritten() {
-                record.oracles.fault(replica, group.id(), op);
+            for op in lost.unsynced_ops() {
+                record.oracles.record_disk_damage(replica, group.id(), op);
             }
         }
     }
@@ -41,7 +41,7 @@ impl Cluster {
     pub(super) fn report_lost_writes(
         &self,
         replica: ReplicaId,
-        outage: &Outage<Block>,
+        outage: &CrashLoss<Block>,
     ) -> (u32, u32) {
         for &address in &outage.torn {
             let storage = self.storage(replica, journal::group(address));
@@ -50,9 +50,9 @@ impl Cluster {
             }
         }
         let record = &mut *self.record_mut();
-        record.counted.torn_writes += outage.torn.len() as u64;
-        record.counted.disk_faults += outage.unkept.len() as u64;
-        if outage.broke_promises() {
+        record.counters.torn_writes += outage.torn.len() as u64;
+        record.counters.disk_faults += outage.unkept.len() as u64;
+        if outage.lost_synced_writes() {
             let broken = BrokenAssumption::IgnoredFsync(replica);
             record.oracles.assumption_broken(self.tick, broken);
         }
@@ -70,7 +70,7 @@ impl Cluster {
                     let oldest = (kept.0 + 1).min(op.0.saturating_sub(slots));
                     let laps = std::iter::successors(Some(op.0), |op| op.checked_sub(slots));
                     for op in laps.take_while(|&op| op >= oldest) {
-                        oracles.disk_lied(replica, group, Op(op));
+                        oracles.record_ignored_fsync(replica, group, Op(op));
                     }
                 }
                 Block::Superblock(_) => oracles.superblock_lost(replica, group),
@@ -86,15 +86,15 @@ impl Cluster {
     pub(crate) fn report_damage(&self, storage: Storage, op: Op) {
         let Storage { replica, group, .. } = storage;
         let record = &mut *self.record_mut();
-        record.counted.disk_faults += 1;
-        record.oracles.fault(replica, group, op);
+        record.counters.disk_faults += 1;
+        record.oracles.record_disk_damage(replica, group, op);
         // The damage also hits the next op for this slot, whose write may be in flight. After a
         // state transfer, that op can be more than one lap of the WAL ahead.
         let slots = self.run.knobs.journal_slots;
         let checkpoint = storage.checkpoint().unwrap_or_default();
         let in_window = Window { checkpoint, slots }.op_at(journal::slot(op, slots));
         for next in [Op(op.0 + u64::from(slots)), in_window] {
-            record.oracles.fault(replica, group, next);
+            record.oracles.record_disk_damage(replica, group, next);
         }
     }
 }

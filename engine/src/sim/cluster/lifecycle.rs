@@ -9,27 +9,27 @@ use super::node::new_mesh;
 use super::{Cluster, secrets_of};
 use crate::ids::{GROUP_METADATA, GroupId, Incarnation, Op, ReplicaId, Tick};
 use crate::journal::{self, Block, COPIES, Zone};
+use crate::shard::auth::Authenticator;
 use crate::shard::boot::{Boot, start_group};
 use crate::shard::bus::MessageBus;
-use crate::shard::front::Front;
 use crate::shard::start::{boot_and_run, start_pumps};
 use crate::shard::{METADATA_SHARD, TaskKind};
 use crate::sim::disk::Disk;
-use crate::sim::disk::faults::Outage;
+use crate::sim::disk::faults::CrashLoss;
 use crate::sim::world::SimBus;
 use crate::trace::EventKind;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Durability, Superblock};
 use crate::vsr::mutation::{Mutation, Rules};
-use crate::vsr::{Replica, Roster};
+use crate::vsr::{Replica, ReplicaConfig};
 
 /// The supervisor's delay before it restarts a process that exited. One second is long enough to
 /// see, and shorter than the backups' default timeout for the primary.
 const SUPERVISOR_WAIT_TICKS: u64 = 100;
 
 impl Cluster {
-    fn roster(&self, replica: ReplicaId, group: GroupId) -> Roster {
-        Roster {
+    fn roster(&self, replica: ReplicaId, group: GroupId) -> ReplicaConfig {
+        ReplicaConfig {
             replica,
             replica_count: self.run.cluster.replicas,
             group,
@@ -62,7 +62,7 @@ impl Cluster {
         start_pumps(&bus, &boot);
     }
 
-    fn format_group(&mut self, roster: Roster, bus: &SimBus, boot: &Boot<SimBus>) {
+    fn format_group(&mut self, roster: ReplicaConfig, bus: &SimBus, boot: &Boot<SimBus>) {
         let superblock = Superblock {
             durability: match roster.group {
                 GROUP_METADATA => Durability::Persisted,
@@ -82,7 +82,7 @@ impl Cluster {
     }
 
     /// Creates the context that all tasks of one incarnation share.
-    fn new_process(&mut self, roster: Roster, incarnation: Incarnation) -> Rc<Boot<SimBus>> {
+    fn new_process(&mut self, roster: ReplicaConfig, incarnation: Incarnation) -> Rc<Boot<SimBus>> {
         let replica = roster.replica;
         let node = self.node(replica);
         let boot = Rc::new(Boot {
@@ -94,7 +94,7 @@ impl Cluster {
             retention: self.run.workload.retention,
             mesh: Rc::clone(&node.mesh),
             host: Rc::clone(&node.host),
-            front: secrets_of(&self.run).map(|secrets| Rc::new(Front::new(secrets))),
+            front: secrets_of(&self.run).map(|secrets| Rc::new(Authenticator::new(secrets))),
         });
         self.node_mut(replica).boot = Some(Rc::clone(&boot));
         boot
@@ -132,10 +132,10 @@ impl Cluster {
     /// runs. Returns whether a restart was scheduled.
     #[inline]
     pub(crate) fn stop_failed_replicas(&mut self) -> bool {
-        if !self.record().is_anybody_done_for() {
+        if !self.record().has_pending_stops() {
             return false;
         }
-        let (halted, exited) = self.record_mut().take_done_for();
+        let (halted, exited) = self.record_mut().take_pending_stops();
         for replica in halted {
             if self.node(replica).up {
                 self.crash(replica);
@@ -156,7 +156,7 @@ impl Cluster {
     /// the livelock is an engine bug.
     #[cold]
     pub(crate) fn halt_spinning_replica(&mut self) -> bool {
-        if self.record().mutation_hits[Mutation::BusyWait.place()] == 0 {
+        if self.record().mutation_hits[Mutation::BusyWait.index()] == 0 {
             return false;
         }
         let owner = self.world.executor.first_ready_owner();
@@ -164,8 +164,10 @@ impl Cluster {
             return false;
         };
         let rule = "tasks must go idle within the poll budget";
-        self.bus(replica)
-            .note(GROUP_METADATA, Note::RuleBroken { rule, op: Op(0) });
+        self.bus(replica).note(
+            GROUP_METADATA,
+            ProtocolEvent::RuleBroken { rule, op: Op(0) },
+        );
         self.stop_failed_replicas();
         self.world.count_step();
         true
@@ -188,7 +190,7 @@ impl Cluster {
     fn end_process(
         &mut self,
         replica: ReplicaId,
-        end: fn(&Disk<Block>) -> Outage<Block>,
+        end: fn(&Disk<Block>) -> CrashLoss<Block>,
     ) -> (u32, u32) {
         self.world.probe.record(|| self.crash_effect(replica));
         self.world.executor.abort_owner(u16::from(replica.0));
@@ -238,7 +240,7 @@ impl Cluster {
         node.since = self.tick;
         node.starts_again = None;
         node.incarnation = incarnation;
-        let roster = Roster {
+        let roster = ReplicaConfig {
             replica_count,
             ..self.roster(replica, GROUP_METADATA)
         };

@@ -17,22 +17,23 @@ use std::rc::Rc;
 use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, Tick, formatted_groups};
 use crate::journal::Block;
 use crate::machine::Genesis;
-use crate::oracle::{Bounds, MemberView, Oracles, Replicas, Roster};
+use crate::oracle::{Bounds, ClusterConfig, MemberView, Oracles};
 use crate::prng::Seeds;
 use crate::scenario::{Action, GroupName, Run, Verb};
 use crate::shard::Group;
-use crate::shard::secrets::Secrets;
+use crate::shard::secrets::SecretHasher;
 use crate::sim::disk::{Disk, DiskOptions};
 use crate::sim::network::Network;
 use crate::sim::network::packet::Payload;
 use crate::sim::record::Record;
-use crate::sim::runtime::executor::ChoiceSource;
+use crate::sim::runtime::executor::TaskPicker;
 use crate::sim::world::World;
 use crate::trace::Recorder;
+use crate::vsr::ReplicaSet;
 use crate::vsr::message::{Frame, MessageKind};
 use crate::vsr::quorum::Quorums;
 use crate::workload::{AuditorOptions, Auditors};
-use node::{INBOX_FRAMES_MAX, Place};
+use node::{INBOX_FRAMES_MAX, Node};
 use storage::Storage;
 
 /// The password of the user `root`. The workload never changes it.
@@ -40,12 +41,12 @@ pub(super) const ROOT_PASSWORD: &[u8] = b"root";
 
 /// A frame as the network carries it, with its checksum computed once.
 #[derive(Clone)]
-pub struct Parcel {
+pub struct WireFrame {
     pub frame: Rc<Frame>,
     checksum: u64,
 }
 
-impl Payload for Parcel {
+impl Payload for WireFrame {
     fn kind(&self) -> MessageKind {
         self.frame.message.kind()
     }
@@ -70,9 +71,9 @@ pub(crate) struct Cluster {
     pub(crate) tick: Tick,
     pub(crate) world: Rc<World>,
     /// Picks the next task to poll.
-    pub(crate) scheduler: ChoiceSource,
-    pub(crate) network: Network<Parcel>,
-    pub(crate) nodes: Vec<Place>,
+    pub(crate) scheduler: TaskPicker,
+    pub(crate) network: Network<WireFrame>,
+    pub(crate) nodes: Vec<Node>,
     /// The existing groups in ascending order, so the metadata group is first.
     pub(crate) groups: Vec<GroupId>,
     /// The metadata op that `groups` reflects.
@@ -85,9 +86,9 @@ pub(crate) struct Cluster {
     /// replica.
     pub(crate) members: Vec<MemberView>,
     /// The replicas that ran, or were affected by an action, in this tick.
-    pub(crate) dirty: Replicas,
+    pub(crate) dirty: ReplicaSet,
     /// For each group, the replicas whose entry in `members` changed in this tick.
-    changed: Vec<Replicas>,
+    changed: Vec<ReplicaSet>,
 }
 
 impl Cluster {
@@ -111,14 +112,14 @@ impl Cluster {
         let world = World::new(replicas, seeds.disk, DiskOptions::default(), record);
         Self {
             tick: Tick(0),
-            scheduler: ChoiceSource::new(seeds.executor),
+            scheduler: TaskPicker::new(seeds.executor),
             network: Network::new(seeds.network, replicas, clients, run.faults.network),
-            nodes: (0..replicas).map(|_| Place::new(&world, &run)).collect(),
+            nodes: (0..replicas).map(|_| Node::new(&world, &run)).collect(),
             groups: formatted_groups(run.cluster.partitions).collect(),
             groups_op: Op(0),
             timeouts_changed: None,
             members: Vec::new(),
-            dirty: Replicas::ALL,
+            dirty: ReplicaSet::ALL,
             changed: Vec::new(),
             world: Rc::new(world),
             run,
@@ -135,11 +136,11 @@ impl Cluster {
         Quorums::of(self.run.cluster.replicas)
     }
 
-    pub(crate) fn node(&self, replica: ReplicaId) -> &Place {
+    pub(crate) fn node(&self, replica: ReplicaId) -> &Node {
         &self.nodes[usize::from(replica.0)]
     }
 
-    fn node_mut(&mut self, replica: ReplicaId) -> &mut Place {
+    fn node_mut(&mut self, replica: ReplicaId) -> &mut Node {
         &mut self.nodes[usize::from(replica.0)]
     }
 
@@ -209,14 +210,14 @@ impl Cluster {
 }
 
 /// The hasher for passwords and tokens, if the run has logins enabled.
-pub(super) fn secrets_of(run: &Run) -> Option<Secrets> {
+pub(super) fn secrets_of(run: &Run) -> Option<SecretHasher> {
     let is_on = run.workload.shell;
-    is_on.then(|| Secrets::new(Seeds::derive(run.seed).workload))
+    is_on.then(|| SecretHasher::new(Seeds::derive(run.seed).workload))
 }
 
 fn genesis_of(run: &Run) -> Genesis {
     let secrets = secrets_of(run);
-    let root_password = secrets.map(|secrets| secrets.of_password(ROOT_PASSWORD));
+    let root_password = secrets.map(|secrets| secrets.hash_password(ROOT_PASSWORD));
     Genesis {
         partitions: run.cluster.partitions,
         durability: run.workload.durability,
@@ -225,9 +226,9 @@ fn genesis_of(run: &Run) -> Genesis {
 }
 
 /// The cluster size and queue limits that the invariant checkers enforce.
-pub(super) fn oracle_roster(run: &Run) -> Roster {
+pub(super) fn oracle_roster(run: &Run) -> ClusterConfig {
     let count = run.cluster.replicas;
-    Roster {
+    ClusterConfig {
         replica_count: count,
         quorums: Quorums::of(count),
         bounds: Bounds {

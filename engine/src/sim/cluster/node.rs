@@ -7,7 +7,7 @@ use crate::collections::VecMap;
 use crate::ids::{GroupId, Incarnation, Op, Tick, View};
 use crate::scenario::Run;
 use crate::shard::boot::Boot;
-use crate::shard::{Group, Host, Mesh, Room};
+use crate::shard::{Group, Host, MailboxCapacity, Mesh};
 use crate::sim::runtime::timer::ReplicaClock;
 use crate::sim::world::{SimBus, World};
 
@@ -15,7 +15,7 @@ use crate::sim::world::{SimBus, World};
 pub const INBOX_FRAMES_MAX: usize = 8_192;
 
 /// The simulated machine of one replica. It outlives crashes of the replica's process.
-pub struct Place {
+pub struct Node {
     /// Whether the process is running. A paused process counts as running.
     pub up: bool,
     pub paused: bool,
@@ -24,7 +24,7 @@ pub struct Place {
     /// The tick at which the supervisor restarts the process, if it exited by itself.
     pub starts_again: Option<Tick>,
     pub incarnation: Incarnation,
-    pub(in crate::sim) durable: VecMap<GroupId, Known>,
+    pub(in crate::sim) durable: VecMap<GroupId, DurableState>,
     pub(in crate::sim) mesh: Rc<Mesh>,
     /// The context of the running process. `None` while the replica is down.
     pub(in crate::sim) boot: Option<Rc<Boot<SimBus>>>,
@@ -35,7 +35,7 @@ pub struct Place {
 /// Per-group state that survives a crash. The fields other than `voted` are copied from the
 /// superblock, and describe the replica while it is down or booting.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Known {
+pub struct DurableState {
     /// The highest view for which any incarnation of the replica sent a DoViewChange.
     pub voted: View,
     pub incarnation: Incarnation,
@@ -44,7 +44,7 @@ pub struct Known {
     pub checkpoint: Op,
 }
 
-impl Known {
+impl DurableState {
     pub(super) fn after_wipe(self) -> Self {
         Self {
             voted: self.voted,
@@ -54,7 +54,7 @@ impl Known {
     }
 }
 
-impl Place {
+impl Node {
     pub(super) fn new(world: &World, run: &Run) -> Self {
         Self {
             up: false,
@@ -83,7 +83,7 @@ impl Place {
 
     /// The number of frames and completions queued for the replica's shards.
     #[must_use]
-    pub fn inbox(&self) -> usize {
+    pub fn inbox_len(&self) -> usize {
         self.mesh.inbox_len() + self.mesh.channel_len()
     }
 
@@ -95,7 +95,7 @@ impl Place {
 
 /// Creates the empty inboxes and inter-shard channels of a new process.
 pub(super) fn new_mesh(run: &Run) -> Rc<Mesh> {
-    let capacity = Room {
+    let capacity = MailboxCapacity {
         inbox_frames: INBOX_FRAMES_MAX,
         channel_frames: run.shards.channel_frames_max as usize,
     };

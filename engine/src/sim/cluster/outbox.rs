@@ -47,7 +47,7 @@ impl Cluster {
         }
         // Reuse the buffer, so that the next send does not allocate.
         outbox.append(&mut waiting);
-        self.world.keep_outgoing(replica, outbox);
+        self.world.restore_outgoing(replica, outbox);
     }
 
     /// Whether a link can take another part of a response. An empty link always can.

@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use super::node::Place;
+use super::node::Node;
 use crate::collections::sort_by_key;
 use crate::ids::{Checksum, GroupId, Op, ReplicaId};
 use crate::journal::{self, Block, Sector, Zone, open_superblock};
-use crate::oracle::{DiskFacts, Slot, SlotFact};
+use crate::oracle::{DurableSlot, DurableState, Slot};
 use crate::sim::disk::Disk;
 use crate::vsr::io::Superblock;
 use crate::vsr::message::Prepare;
@@ -17,7 +17,7 @@ pub(crate) struct Storage<'a> {
     pub(crate) replica: ReplicaId,
     pub(crate) group: GroupId,
     pub(crate) disk: &'a Disk<Block>,
-    pub(crate) node: &'a Place,
+    pub(crate) node: &'a Node,
     pub(super) wal_slots: u32,
 }
 
@@ -45,7 +45,7 @@ impl Storage<'_> {
 
     /// The op that was written to `address`, even if the block has since been corrupted.
     pub(crate) fn op_at(self, address: u64) -> Option<Op> {
-        self.disk.pristine(address)?.op()
+        self.disk.original_content(address)?.op()
     }
 
     pub(crate) fn block_state(self, op: Op, zone: Zone) -> BlockState {
@@ -67,7 +67,7 @@ impl Storage<'_> {
         let mut prepares: Vec<Rc<Prepare>> = found
             .filter_map(|(address, sector)| Some((address, sector.block()?.prepare()?)))
             .filter(|(address, prepare)| {
-                journal::place(*address) == journal::slot(prepare.header.op, slots)
+                journal::block_index(*address) == journal::slot(prepare.header.op, slots)
             })
             .map(|(_, prepare)| prepare)
             .collect();
@@ -115,7 +115,7 @@ impl Storage<'_> {
     /// disk.
     pub(crate) fn has_snapshot(self) -> bool {
         match self.node.group(self.group) {
-            Some(running) => running.borrow().replica.has_state(),
+            Some(running) => running.borrow().replica.has_checkpoint_state(),
             None => !self.is_snapshot_corrupt(),
         }
     }
@@ -162,7 +162,7 @@ impl Storage<'_> {
 
     /// The log that the replica could contribute to a view change, for stall proofs. It includes
     /// entries that are lost on disk but still in memory.
-    pub(crate) fn facts(self) -> Option<DiskFacts> {
+    pub(crate) fn facts(self) -> Option<DurableState> {
         let superblock = self.superblock()?;
         let prepares = self.prepares();
         let own_head = prepares
@@ -185,7 +185,7 @@ impl Storage<'_> {
             self.slot_fact(&superblock, op, held.as_deref())
         });
         let running = self.node.group(self.group);
-        Some(DiskFacts {
+        Some(DurableState {
             replica: self.replica,
             trusted: running.is_none_or(|running| running.borrow().replica.is_trusted()),
             log_view: superblock.log_view,
@@ -209,7 +209,7 @@ impl Storage<'_> {
     }
 
     /// Classifies the WAL slot of `op`. `held` is its prepare, if that is readable.
-    fn slot_fact(self, superblock: &Superblock, op: Op, held: Option<&Prepare>) -> SlotFact {
+    fn slot_fact(self, superblock: &Superblock, op: Op, held: Option<&Prepare>) -> DurableSlot {
         let mut suffix = superblock.suffix.iter().map(Rc::as_ref);
         let own = held
             .map(|prepare| prepare.header.as_ref())
@@ -230,7 +230,7 @@ impl Storage<'_> {
                 }
             }
         };
-        SlotFact { op, vouched, slot }
+        DurableSlot { op, vouched, slot }
     }
 
     /// Whether the redundant header in the prepare's slot is a different entry with the same op

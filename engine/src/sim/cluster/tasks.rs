@@ -20,7 +20,9 @@ fn block_name(address: u64, block: &Block) -> String {
     match block {
         Block::Prepare(prepare) => format!("{group} op {} prepare", prepare.header.op),
         Block::Header(header) => format!("{group} op {} header", header.op),
-        Block::Superblock(_) => format!("{group} superblock copy {}", journal::place(address)),
+        Block::Superblock(_) => {
+            format!("{group} superblock copy {}", journal::block_index(address))
+        }
         Block::Snapshot(snapshot) => format!("{group} snapshot of op {}", snapshot.op()),
     }
 }

@@ -3,13 +3,13 @@
 
 use std::rc::Rc;
 
-use super::{Cluster, Parcel};
+use super::{Cluster, WireFrame};
 use crate::ids::{ClientId, GROUP_METADATA, Process, ReplicaId, ShardId, Tick};
 use crate::prng::{Purpose, Rng};
 use crate::sim::network::packet::{Arrival, Packet, Payload, SubmitReport};
 use crate::sim::world::Outgoing;
 use crate::trace::schedule::ScheduleEffect;
-use crate::trace::{EventKind, Fate};
+use crate::trace::{EventKind, PacketOutcome};
 use crate::vsr::message::Frame;
 
 /// A sender and a receiver.
@@ -23,7 +23,7 @@ impl Cluster {
         if matches!(frame.to, Process::Replica(to) if to.0 >= self.run.cluster.replicas) {
             return;
         }
-        let payload = Parcel {
+        let payload = WireFrame {
             checksum: frame.checksum().0,
             frame: Rc::clone(&frame),
         };
@@ -36,11 +36,11 @@ impl Cluster {
 
     /// Handles a packet that has reached the end of its link. A frame for a replica goes to an
     /// inbox, and a frame for a client is returned.
-    pub(crate) fn deliver(&mut self, arrival: Arrival<Parcel>) -> Option<(ClientId, Rc<Frame>)> {
+    pub(crate) fn deliver(&mut self, arrival: Arrival<WireFrame>) -> Option<(ClientId, Rc<Frame>)> {
         let (from, to, packet) = (arrival.from, arrival.to, arrival.packet);
         let frame = Rc::clone(&packet.payload.frame);
         let fate = match (arrival.fate, to) {
-            (Fate::Delivered, Process::Replica(replica)) => {
+            (PacketOutcome::Delivered, Process::Replica(replica)) => {
                 self.dirty = self.dirty.with(replica);
                 self.push_to_inbox(replica, from, &packet)
             }
@@ -51,7 +51,7 @@ impl Cluster {
             self.record_sent(Rc::clone(&frame), &copy, packet.cause, true);
             self.record_eviction((from, to), copy);
         }
-        if fate != Fate::Delivered {
+        if fate != PacketOutcome::Delivered {
             return None;
         }
         self.record_mut().fold(packet.payload.checksum);
@@ -61,10 +61,15 @@ impl Cluster {
         }
     }
 
-    fn push_to_inbox(&self, replica: ReplicaId, from: Process, packet: &Packet<Parcel>) -> Fate {
+    fn push_to_inbox(
+        &self,
+        replica: ReplicaId,
+        from: Process,
+        packet: &Packet<WireFrame>,
+    ) -> PacketOutcome {
         let node = self.node(replica);
         if !node.up || !node.host.hosts(GROUP_METADATA) {
-            return Fate::TargetDown;
+            return PacketOutcome::TargetDown;
         }
         let entry = self.entry_shard(replica, from, packet.draw_key);
         let frame = packet.payload.frame.as_ref().clone();
@@ -75,9 +80,9 @@ impl Cluster {
                 entry,
                 owner: node.mesh.owner(packet.payload.group()),
             });
-            Fate::Delivered
+            PacketOutcome::Delivered
         } else {
-            Fate::InboxFull
+            PacketOutcome::InboxFull
         }
     }
 
@@ -94,7 +99,7 @@ impl Cluster {
         ShardId(u8::try_from(rng.below(u32::from(count))).unwrap_or(0))
     }
 
-    pub(crate) fn record_duplicate(&self, link: Link, report: SubmitReport<Parcel>) {
+    pub(crate) fn record_duplicate(&self, link: Link, report: SubmitReport<WireFrame>) {
         // The report has only the duplicate's packet number, so look up its frame.
         let mut packets = self.network.packets();
         let copy = packets.find(|it| (it.from, it.to) == link && it.packet.number == report.number);
@@ -105,14 +110,14 @@ impl Cluster {
         self.record_eviction(link, report);
     }
 
-    fn record_eviction(&self, link: Link, report: SubmitReport<Parcel>) {
+    fn record_eviction(&self, link: Link, report: SubmitReport<WireFrame>) {
         if let Some(evicted) = report.evicted {
-            self.record_ended(link, &evicted, Fate::Evicted);
+            self.record_ended(link, &evicted, PacketOutcome::Evicted);
         }
     }
 
     /// Records that a packet left the network, delivered or not.
-    pub(crate) fn record_ended(&self, link: Link, packet: &Packet<Parcel>, fate: Fate) {
+    pub(crate) fn record_ended(&self, link: Link, packet: &Packet<WireFrame>, fate: PacketOutcome) {
         self.world.push(EventKind::Ended {
             from: link.0,
             to: link.1,
@@ -123,7 +128,13 @@ impl Cluster {
         });
     }
 
-    fn record_sent(&self, frame: Rc<Frame>, sent: &SubmitReport<Parcel>, cause: u64, copy: bool) {
+    fn record_sent(
+        &self,
+        frame: Rc<Frame>,
+        sent: &SubmitReport<WireFrame>,
+        cause: u64,
+        copy: bool,
+    ) {
         self.world.push(EventKind::Sent {
             frame,
             packet: sent.number,

@@ -5,15 +5,15 @@ use std::collections::BTreeSet;
 
 use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, ReplicaId};
 use crate::journal::{self, Zone};
-use crate::run::Session;
-use crate::testing::{assert_converges, hosting, session};
-use crate::vsr::events::host_note::HostNote;
+use crate::run::Simulation;
+use crate::testing::{assert_converges, hosting_events, simulation_from_url};
+use crate::vsr::events::host::HostEvent;
 
 /// Metadata ops between two checkpoints of the default cluster.
 const INTERVAL: u16 = 16;
 
 /// Creates, writes to and deletes a topic partition, `rounds` times.
-fn churn(session: &mut Session, rounds: u32) {
+fn churn(session: &mut Simulation, rounds: u32) {
     for _ in 0..rounds {
         for action in ["create.c0", "write.c0.g1", "delete.c0"] {
             session.act(action).unwrap();
@@ -23,33 +23,33 @@ fn churn(session: &mut Session, rounds: u32) {
 }
 
 /// Returns the groups that have any block on the replica's disk.
-fn groups_on_disk(session: &Session, replica: ReplicaId) -> BTreeSet<GroupId> {
+fn groups_on_disk(session: &Simulation, replica: ReplicaId) -> BTreeSet<GroupId> {
     let disk = session.simulator().world().disk(replica);
     let blocks = disk.scan(0..u64::MAX).into_iter();
     blocks.map(|(address, _)| journal::group(address)).collect()
 }
 
-fn count_host_events(session: &Session, replica: ReplicaId, wanted: HostNote) -> usize {
-    let notes = hosting(session).into_iter();
+fn count_host_events(session: &Simulation, replica: ReplicaId, wanted: HostEvent) -> usize {
+    let notes = hosting_events(session).into_iter();
     notes
         .filter(|&(of, _, note)| of == replica && note == wanted)
         .count()
 }
 
 /// Asserts that no replica initializes a group twice, which could discard ops that it acked.
-fn assert_groups_initialized_once(session: &Session) {
+fn assert_groups_initialized_once(session: &Simulation) {
     let mut founded = BTreeSet::new();
-    for (replica, group, note) in hosting(session) {
-        let is_new = note != HostNote::Founded || founded.insert((replica, group));
+    for (replica, group, note) in hosting_events(session) {
+        let is_new = note != HostEvent::Created || founded.insert((replica, group));
         assert!(is_new, "{replica} initialized {group} twice");
     }
 }
 
 /// Returns the number of groups tracked by the record, and the maximum number on any disk and in
 /// any node's per-group state.
-fn retained_group_counts(session: &Session) -> [usize; 3] {
+fn retained_group_counts(session: &Simulation) -> [usize; 3] {
     let simulator = session.simulator();
-    let places = simulator.places().iter();
+    let places = simulator.nodes().iter();
     let disks = (0..3).map(|replica| groups_on_disk(session, ReplicaId(replica)).len());
     [
         simulator
@@ -66,8 +66,9 @@ fn retained_group_counts(session: &Session) -> [usize; 3] {
 
 #[test]
 fn retained_state_stays_bounded_under_partition_churn() {
-    let mut session =
-        session("v=1&seed=4&clients=4&plane=mixed&load=0.3&crash=0.001&restart=0.01&faults=light");
+    let mut session = simulation_from_url(
+        "v=1&seed=4&clients=4&plane=mixed&load=0.3&crash=0.001&restart=0.01&faults=light",
+    );
     session.keep_histories();
     let (mut ever, mut most) = (BTreeSet::new(), [0; 3]);
     let mut compared = 0;
@@ -94,18 +95,18 @@ fn retained_state_stays_bounded_under_partition_churn() {
 
 #[test]
 fn disk_space_is_freed_once_a_durable_checkpoint_contains_the_deletion() {
-    let mut session = session("v=1&seed=6&load=0");
+    let mut session = simulation_from_url("v=1&seed=6&load=0");
     churn(&mut session, 1);
     session.advance_ticks(300);
     let one = ReplicaId(1);
-    assert_eq!(count_host_events(&session, one, HostNote::Removed), 1);
+    assert_eq!(count_host_events(&session, one, HostEvent::Removed), 1);
     assert_eq!(
         groups_on_disk(&session, one).len(),
         3,
         "the deleted group is kept for WAL replay"
     );
     churn(&mut session, 2 * u32::from(INTERVAL));
-    let freed = count_host_events(&session, one, HostNote::Freed);
+    let freed = count_host_events(&session, one, HostEvent::Freed);
     assert!(freed >= usize::from(INTERVAL), "{freed}");
     assert!(groups_on_disk(&session, one).len() <= 2 + usize::from(INTERVAL));
     assert_converges(&mut session);
@@ -115,7 +116,7 @@ fn disk_space_is_freed_once_a_durable_checkpoint_contains_the_deletion() {
 fn restarted_replica_frees_groups_deleted_while_it_was_down() {
     // The short outage is covered by log repair, and the long one needs state transfer.
     for rounds in [2, 40] {
-        let mut session = session("v=1&seed=8&load=0");
+        let mut session = simulation_from_url("v=1&seed=8&load=0");
         session.act("create.c0").unwrap();
         session.advance_ticks(100);
         let two = ReplicaId(2);
@@ -133,7 +134,7 @@ fn restarted_replica_frees_groups_deleted_while_it_was_down() {
         session.advance_ticks(1_000);
         churn(&mut session, u32::from(INTERVAL));
         assert!(!groups_on_disk(&session, two).contains(&old), "{rounds}");
-        assert!(!session.simulator().places()[2].host().hosts(old));
+        assert!(!session.simulator().nodes()[2].host().hosts(old));
         let record = session.simulator().world().record.borrow();
         assert!(record.groups().all(|id| id != old), "{rounds}");
         drop(record);
@@ -143,17 +144,17 @@ fn restarted_replica_frees_groups_deleted_while_it_was_down() {
 }
 
 /// Runs to the end of the tick in which the replica next frees a group, and returns that group.
-fn run_until_group_freed(session: &mut Session, replica: ReplicaId) -> GroupId {
-    let before = count_host_events(session, replica, HostNote::Freed);
+fn run_until_group_freed(session: &mut Simulation, replica: ReplicaId) -> GroupId {
+    let before = count_host_events(session, replica, HostEvent::Freed);
     for _ in 0..100 {
         for action in ["create.c0", "write.c0.g1", "delete.c0"] {
             session.act(action).unwrap();
             for _ in 0..40 {
                 session.advance_ticks(1);
-                if count_host_events(session, replica, HostNote::Freed) > before {
-                    let mut notes = hosting(session).into_iter();
+                if count_host_events(session, replica, HostEvent::Freed) > before {
+                    let mut notes = hosting_events(session).into_iter();
                     let last =
-                        notes.rfind(|&(of, _, note)| (of, note) == (replica, HostNote::Freed));
+                        notes.rfind(|&(of, _, note)| (of, note) == (replica, HostEvent::Freed));
                     return last.unwrap().1;
                 }
             }
@@ -167,7 +168,7 @@ fn crash_does_not_revive_a_freed_group() {
     let one = ReplicaId(1);
     let (mut lost, mut kept) = (0, 0);
     for ticks_after in 0..8 {
-        let mut session = session("v=1&seed=11&load=0");
+        let mut session = simulation_from_url("v=1&seed=11&load=0");
         let freed = run_until_group_freed(&mut session, one);
         session.advance_ticks(ticks_after);
         session.act("crash.1").unwrap();
@@ -183,7 +184,7 @@ fn crash_does_not_revive_a_freed_group() {
             !groups_on_disk(&session, one).contains(&freed),
             "freed again"
         );
-        assert!(!session.simulator().places()[1].host().hosts(freed));
+        assert!(!session.simulator().nodes()[1].host().hosts(freed));
         assert_groups_initialized_once(&session);
         assert_converges(&mut session);
     }
@@ -192,7 +193,7 @@ fn crash_does_not_revive_a_freed_group() {
 
 #[test]
 fn deleted_group_keeps_its_data_until_the_deletion_is_replayed() {
-    let mut session = session("v=1&seed=12&load=0");
+    let mut session = simulation_from_url("v=1&seed=12&load=0");
     session.act("create.c0").unwrap();
     session.advance_ticks(100);
     let (one, group) = (ReplicaId(1), session.simulator().group_ids()[2]);
@@ -212,34 +213,42 @@ fn deleted_group_keeps_its_data_until_the_deletion_is_replayed() {
         session.act(action).unwrap();
         session.advance_ticks(ticks);
     }
-    assert_eq!(count_host_events(&session, one, HostNote::Removed), 1);
-    assert!(session.simulator().places()[1].host().hosts(group));
+    assert_eq!(count_host_events(&session, one, HostEvent::Removed), 1);
+    assert!(session.simulator().nodes()[1].host().hosts(group));
     assert_groups_initialized_once(&session);
     session.act("heal").unwrap();
     session.advance_ticks(1_000);
-    assert_eq!(count_host_events(&session, one, HostNote::Removed), 2);
+    assert_eq!(count_host_events(&session, one, HostEvent::Removed), 2);
     assert_converges(&mut session);
 }
 
 #[test]
 fn group_is_freed_only_after_a_checkpoint_and_when_no_task_writes_to_it() {
-    let mut session = session("v=1&seed=1&load=0");
+    let mut session = simulation_from_url("v=1&seed=1&load=0");
     session.advance_ticks(100);
-    let (host, group) = (session.simulator().places()[0].host(), GROUP_PARTITION_0);
+    let (host, group) = (session.simulator().nodes()[0].host(), GROUP_PARTITION_0);
     let writing = host.get(group).unwrap().writers().take();
     let mut after = host.catalogue().unwrap().as_ref().clone();
     after.op = Op(9);
     after.alive.remove(&group);
     host.publish(after);
     let is_awaited = true;
-    assert_eq!(host.take_free(Op(9)), (vec![], is_awaited), "still hosted");
+    assert_eq!(
+        host.take_reclaimable(Op(9)),
+        (vec![], is_awaited),
+        "still hosted"
+    );
     assert!(host.remove(group).is_ok());
-    assert!(!host.begin(group), "a removed group cannot boot again");
-    assert_eq!(host.take_free(Op(8)), (vec![], false));
-    assert_eq!(host.take_free(Op(9)), (vec![], is_awaited));
+    assert!(!host.begin_open(group), "a removed group cannot boot again");
+    assert_eq!(host.take_reclaimable(Op(8)), (vec![], false));
+    assert_eq!(host.take_reclaimable(Op(9)), (vec![], is_awaited));
     drop(writing);
-    assert_eq!(host.take_free(Op(9)), (vec![group], false));
-    assert_eq!(host.take_free(Op(9)), (vec![], false), "freed only once");
+    assert_eq!(host.take_reclaimable(Op(9)), (vec![group], false));
+    assert_eq!(
+        host.take_reclaimable(Op(9)),
+        (vec![], false),
+        "freed only once"
+    );
 }
 
 #[test]
@@ -247,7 +256,8 @@ fn corrupt_metadata_snapshot_does_not_recreate_a_freed_group() {
     // Without the snapshot, the replica knows only the initial configuration, which includes this
     // topic partition.
     let (one, freed) = (ReplicaId(1), GroupId(2));
-    let mut session = session("v=1&seed=13&partitions=2&load=0&act=20.write.c0.g1_60.delete.c0");
+    let mut session =
+        simulation_from_url("v=1&seed=13&partitions=2&load=0&act=20.write.c0.g1_60.delete.c0");
     session.advance_ticks(100);
     churn(&mut session, 2 * u32::from(INTERVAL));
     assert!(!groups_on_disk(&session, one).contains(&freed));
@@ -259,7 +269,7 @@ fn corrupt_metadata_snapshot_does_not_recreate_a_freed_group() {
     }
     session.act("restart.1").unwrap();
     session.advance_ticks(500);
-    let notes = hosting(&session);
-    assert!(!notes.contains(&(one, freed, HostNote::Founded)));
+    let notes = hosting_events(&session);
+    assert!(!notes.contains(&(one, freed, HostEvent::Created)));
     assert_converges(&mut session);
 }

@@ -4,16 +4,16 @@
 use std::ops::Range;
 
 use crate::collections::VecSet;
-use crate::sim::disk::sparse::Shelf;
-use crate::sim::disk::{Disk, State, Stored, Volatile};
+use crate::sim::disk::sparse::SparseArray;
+use crate::sim::disk::{CachedWrite, Disk, State, Stored};
 
 /// The blocks removed by one discard.
 pub(in crate::sim) struct Discarded<B> {
     /// The discard's position in the sequence of completed writes.
     pub(in crate::sim) completed: u64,
-    durable: Shelf<Stored<B>>,
+    durable: SparseArray<Stored<B>>,
     damaged: VecSet<u64>,
-    volatile: Vec<Volatile<B>>,
+    volatile: Vec<CachedWrite<B>>,
 }
 
 impl<B: Clone> Disk<B> {
@@ -39,12 +39,13 @@ impl<B: Clone> Disk<B> {
     #[must_use]
     pub fn holds_any(&self, range: &Range<u64>) -> bool {
         let state = self.state.borrow();
-        let is_here =
-            |durable: &Shelf<Stored<B>>, damaged: &VecSet<u64>, volatile: &[Volatile<B>]| {
-                durable.range(range.clone()).next().is_some()
-                    || damaged.range(range.clone()).next().is_some()
-                    || volatile.iter().any(|entry| range.contains(&entry.address))
-            };
+        let is_here = |durable: &SparseArray<Stored<B>>,
+                       damaged: &VecSet<u64>,
+                       volatile: &[CachedWrite<B>]| {
+            durable.range(range.clone()).next().is_some()
+                || damaged.range(range.clone()).next().is_some()
+                || volatile.iter().any(|entry| range.contains(&entry.address))
+        };
         let mut freed = state.discarded.iter();
         is_here(&state.durable, &state.damaged, &state.volatile)
             || freed.any(|freed| is_here(&freed.durable, &freed.damaged, &freed.volatile))
@@ -53,7 +54,7 @@ impl<B: Clone> Disk<B> {
 
 impl<B> State<B> {
     /// Undoes the discards that no fsync has made durable yet.
-    pub(in crate::sim) fn bring_back_discarded(&mut self) {
+    pub(in crate::sim) fn restore_discarded(&mut self) {
         for freed in std::mem::take(&mut self.discarded) {
             self.durable.extend(freed.durable);
             self.damaged.extend(freed.damaged);

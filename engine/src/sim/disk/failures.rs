@@ -4,12 +4,12 @@
 use std::ops::Range;
 
 use crate::shard::bus::DiskFull;
-use crate::sim::disk::faults::Outage;
-use crate::sim::disk::{Disk, Operation, Standing, State, count};
+use crate::sim::disk::faults::CrashLoss;
+use crate::sim::disk::{Disk, Operation, State, SyncState, count};
 
 /// Pending and past I/O errors.
 #[derive(Debug, Default)]
-pub(in crate::sim) struct Failures {
+pub(in crate::sim) struct IoErrors {
     next_sync: bool,
     next_read: bool,
     is_full: bool,
@@ -17,21 +17,21 @@ pub(in crate::sim) struct Failures {
     has_sync_failed: bool,
 }
 
-impl Failures {
+impl IoErrors {
     /// Consumes a pending fsync failure. Returns whether the completing fsync fails.
-    pub(in crate::sim) fn strikes_sync(&mut self) -> bool {
+    pub(in crate::sim) fn take_sync_failure(&mut self) -> bool {
         let fails = std::mem::take(&mut self.next_sync);
         self.has_sync_failed |= fails;
         fails
     }
 
     /// Consumes a pending read failure. Returns whether the completing read fails.
-    pub(in crate::sim) fn strikes_read(&mut self) -> bool {
+    pub(in crate::sim) fn take_read_failure(&mut self) -> bool {
         std::mem::take(&mut self.next_read)
     }
 
     /// Clears past errors, so that the next process does not see them.
-    pub(in crate::sim) fn begin_anew(&mut self) {
+    pub(in crate::sim) fn reset_for_new_process(&mut self) {
         self.has_sync_failed = false;
     }
 }
@@ -90,25 +90,25 @@ impl<B: Clone> Disk<B> {
     /// system flushes the cache, except for writes covered by a failed fsync, and then drops it, so
     /// later reads come from the disk. A disk that ignores fsync resets after a failed one, and
     /// loses its cache as in a power loss.
-    pub fn end_process(&self) -> Outage<B> {
+    pub fn end_process(&self) -> CrashLoss<B> {
         let state = &mut *self.state.borrow_mut();
         let in_flight = std::mem::take(&mut state.in_flight);
         let is_write =
             |(_, operation): &&(u64, Operation<B>)| matches!(operation, Operation::Write { .. });
         let interrupted = in_flight.iter().filter(is_write).count();
-        if state.troubles.lies {
-            state.bring_back_discarded();
+        if state.faults.ignores_fsync {
+            state.restore_discarded();
         } else {
             state.make_durable(u64::MAX);
         }
-        state.failures.begin_anew();
+        state.failures.reset_for_new_process();
         let left = std::mem::take(&mut state.volatile);
         let writes_lost = count(interrupted + left.len());
         let unkept = left
             .into_iter()
-            .filter(|entry| entry.standing == Standing::Reported)
+            .filter(|entry| entry.sync_state == SyncState::FalselySynced)
             .map(|entry| (entry.address, entry.block.content));
-        Outage {
+        CrashLoss {
             writes_lost,
             torn: Vec::new(),
             unkept: unkept.collect(),
@@ -119,11 +119,11 @@ impl<B: Clone> Disk<B> {
 impl<B> State<B> {
     /// Marks the writes covered by a failed fsync as clean, so that they are never persisted.
     /// Returns their number.
-    pub(in crate::sim) fn forget(&mut self, covers: u64) -> u32 {
+    pub(in crate::sim) fn mark_sync_failed(&mut self, covers: u64) -> u32 {
         let mut writes = 0;
         for entry in &mut self.volatile {
-            if entry.completed <= covers && entry.standing == Standing::Dirty {
-                entry.standing = Standing::Forgotten;
+            if entry.completed <= covers && entry.sync_state == SyncState::Dirty {
+                entry.sync_state = SyncState::SyncFailed;
                 writes += 1;
             }
         }

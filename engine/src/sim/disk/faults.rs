@@ -3,12 +3,16 @@
 
 use crate::collections::sort_by;
 use crate::prng::{Draw, Purpose, Rng};
-use crate::sim::disk::sparse::Shelf;
-use crate::sim::disk::{Block, Disk, Operation, Standing, State, Stored, count};
+use crate::sim::disk::sparse::SparseArray;
+use crate::sim::disk::{Block, Disk, Operation, State, Stored, SyncState, count};
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{CrashLoss as Outage, DiskFaultRates as DiskDice, ProposedFault as Whim};
 
 /// Probabilities of random disk faults, in ppm. A zero rate uses no random draw.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct DiskDice {
+pub struct DiskFaultRates {
     /// Probability that a crash tears a write that is in flight or not synced.
     pub tear_per_million: u32,
     /// Probability that a written block is corrupted.
@@ -19,7 +23,7 @@ pub struct DiskDice {
 
 /// A random fault proposed for a block that has just become durable.
 #[derive(Clone, Debug)]
-pub enum Whim {
+pub enum ProposedFault {
     /// Corrupt the block.
     Rot { address: u64 },
     /// Move the block to a wrong address.
@@ -32,7 +36,7 @@ pub enum Whim {
 
 /// The writes lost in a crash or process exit.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Outage<B> {
+pub struct CrashLoss<B> {
     /// The number of writes that were in flight or not durable.
     pub writes_lost: u32,
     /// The sorted addresses that torn writes left corrupt.
@@ -42,51 +46,51 @@ pub struct Outage<B> {
 }
 
 /// A disk's active faults and random fault rates.
-pub(in crate::sim) struct Troubles {
-    pub(in crate::sim) dice: DiskDice,
-    pub(in crate::sim) lies: bool,
-    pub(in crate::sim) tears: bool,
+pub(in crate::sim) struct FaultState {
+    pub(in crate::sim) rates: DiskFaultRates,
+    pub(in crate::sim) ignores_fsync: bool,
+    pub(in crate::sim) tears_on_crash: bool,
     pub(in crate::sim) slow_factor: u32,
     pub(in crate::sim) slow_until_micros: u64,
     crashes: u64,
-    whims: Vec<Whim>,
+    proposed: Vec<ProposedFault>,
 }
 
-impl Default for Troubles {
+impl Default for FaultState {
     fn default() -> Self {
         Self {
-            dice: DiskDice::default(),
-            lies: false,
-            tears: false,
+            rates: DiskFaultRates::default(),
+            ignores_fsync: false,
+            tears_on_crash: false,
             slow_factor: 1,
             slow_until_micros: 0,
             crashes: 0,
-            whims: Vec::new(),
+            proposed: Vec::new(),
         }
     }
 }
 
 impl<B: Clone> Disk<B> {
     /// Sets the random fault rates for future writes and crashes.
-    pub fn set_dice(&self, rates: DiskDice) {
-        self.state.borrow_mut().troubles.dice = rates;
+    pub fn set_fault_rates(&self, rates: DiskFaultRates) {
+        self.state.borrow_mut().faults.rates = rates;
     }
 
     /// Returns and clears the random faults proposed since the last call.
     #[must_use]
-    pub fn take_whims(&self) -> Vec<Whim> {
-        std::mem::take(&mut self.state.borrow_mut().troubles.whims)
+    pub fn take_proposed_faults(&self) -> Vec<ProposedFault> {
+        std::mem::take(&mut self.state.borrow_mut().faults.proposed)
     }
 
     #[must_use]
-    pub fn has_whims(&self) -> bool {
-        !self.state.borrow().troubles.whims.is_empty()
+    pub fn has_proposed_faults(&self) -> bool {
+        !self.state.borrow().faults.proposed.is_empty()
     }
 
     /// Returns the last durable write to an address, even if it has since been corrupted. For the
     /// simulator only: a replica must never see this.
     #[must_use]
-    pub fn pristine(&self, address: u64) -> Option<B> {
+    pub fn original_content(&self, address: u64) -> Option<B> {
         let state = self.state.borrow();
         let stored = state.durable.get(address);
         stored.map(|stored| stored.block.content.clone())
@@ -124,7 +128,7 @@ impl<B: Clone> Disk<B> {
     /// flight.
     pub fn wipe(&self) {
         let mut state = self.state.borrow_mut();
-        state.durable = Shelf::default();
+        state.durable = SparseArray::default();
         state.volatile.clear();
         state.damaged.clear();
     }
@@ -133,14 +137,21 @@ impl<B: Clone> Disk<B> {
     /// the block overwrites `to`. Returns `false` if `from` holds no block.
     pub fn misdirect(&self, from: u64, to: u64) -> bool {
         let mut state = self.state.borrow_mut();
-        let Some(Stored { block, before }) = state.durable.remove(from) else {
+        let Some(Stored {
+            block,
+            previous: before,
+        }) = state.durable.remove(from)
+        else {
             return false;
         };
         state.damaged.remove(&from);
         state.damaged.remove(&to);
         if let Some(block) = before {
             let before = None;
-            *state.durable.place(from) = Some(Stored { block, before });
+            *state.durable.slot_mut(from) = Some(Stored {
+                block,
+                previous: before,
+            });
         }
         let overwritten = state.durable.remove(to).map(|stored| stored.block);
         let write = overwritten.as_ref().map_or(0, |older| older.write);
@@ -150,51 +161,51 @@ impl<B: Clone> Disk<B> {
         };
         let stored = Stored {
             block: stray,
-            before: overwritten,
+            previous: overwritten,
         };
-        *state.durable.place(to) = Some(stored);
+        *state.durable.slot_mut(to) = Some(stored);
         true
     }
 
     /// Sets whether the next crash tears every write that is not durable.
-    pub fn set_tearing(&self, tears: bool) {
-        self.state.borrow_mut().troubles.tears = tears;
+    pub fn set_tears_on_crash(&self, tears: bool) {
+        self.state.borrow_mut().faults.tears_on_crash = tears;
     }
 
     /// Whether the next crash tears every write that is not durable.
     #[must_use]
-    pub fn tears(&self) -> bool {
-        self.state.borrow().troubles.tears
+    pub fn tears_on_crash(&self) -> bool {
+        self.state.borrow().faults.tears_on_crash
     }
 
     /// Sets whether the disk ignores fsync: it reports success, but a crash loses the writes. Once
     /// this is switched off, the next fsync persists everything still cached.
-    pub fn set_lying(&self, ignores: bool) {
-        self.state.borrow_mut().troubles.lies = ignores;
+    pub fn set_ignores_fsync(&self, ignores: bool) {
+        self.state.borrow_mut().faults.ignores_fsync = ignores;
     }
 
     #[must_use]
-    pub fn lies(&self) -> bool {
-        self.state.borrow().troubles.lies
+    pub fn ignores_fsync(&self) -> bool {
+        self.state.borrow().faults.ignores_fsync
     }
 
     /// Multiplies the latency of future operations by `factor`.
     pub fn set_slow_factor(&self, factor: u32) {
-        self.state.borrow_mut().troubles.slow_factor = factor;
+        self.state.borrow_mut().faults.slow_factor = factor;
     }
 
     #[must_use]
     pub fn slow_factor(&self) -> u32 {
-        self.state.borrow().troubles.slow_factor
+        self.state.borrow().faults.slow_factor
     }
 
     /// Simulates power loss. In-flight operations never complete, unsynced writes are lost, and
     /// torn writes leave their sectors corrupt.
-    pub fn crash(&self) -> Outage<B> {
+    pub fn crash(&self) -> CrashLoss<B> {
         let mut state = self.state.borrow_mut();
-        state.troubles.crashes += 1;
-        state.troubles.slow_until_micros = 0;
-        state.bring_back_discarded();
+        state.faults.crashes += 1;
+        state.faults.slow_until_micros = 0;
+        state.restore_discarded();
         let in_flight = std::mem::take(&mut state.in_flight);
         let cached = std::mem::take(&mut state.volatile);
         let in_flight = in_flight.iter().filter_map(|(number, operation)| {
@@ -208,11 +219,11 @@ impl<B: Clone> Disk<B> {
         let mut writes_lost = count(exposed.len());
         for entry in cached {
             writes_lost += 1;
-            match entry.standing {
-                Standing::Reported => unkept.push((entry.address, entry.block.content)),
-                Standing::Dirty => exposed.push((entry.block.write, entry.address)),
+            match entry.sync_state {
+                SyncState::FalselySynced => unkept.push((entry.address, entry.block.content)),
+                SyncState::Dirty => exposed.push((entry.block.write, entry.address)),
                 // The cache was no longer going to write this block, so it cannot be torn.
-                Standing::Forgotten => {}
+                SyncState::SyncFailed => {}
             }
         }
         exposed.retain(|&(write, _)| state.is_torn(write));
@@ -220,9 +231,9 @@ impl<B: Clone> Disk<B> {
         sort_by(&mut torn, Ord::cmp);
         torn.dedup();
         state.damaged.extend(torn.iter().copied());
-        state.troubles.tears = false;
-        state.failures.begin_anew();
-        Outage {
+        state.faults.tears_on_crash = false;
+        state.failures.reset_for_new_process();
+        CrashLoss {
             writes_lost,
             torn,
             unkept,
@@ -232,36 +243,38 @@ impl<B: Clone> Disk<B> {
 
 impl<B> State<B> {
     fn is_torn(&self, write: u64) -> bool {
-        let troubles = &self.troubles;
-        let chance = troubles.dice.tear_per_million;
-        if troubles.tears || chance == 0 {
-            return troubles.tears;
+        let troubles = &self.faults;
+        let chance = troubles.rates.tear_per_million;
+        if troubles.tears_on_crash || chance == 0 {
+            return troubles.tears_on_crash;
         }
         let key = [u64::from(self.replica) << 48 | troubles.crashes, write];
         Draw::keyed(self.seed, Purpose::Tear, key).chance(chance)
     }
 
     /// Randomly proposes corruption or misdirection for a write that has just become durable.
-    pub(in crate::sim) fn roll_whims(&mut self, address: u64, write: u64) {
-        let rates = self.troubles.dice;
+    pub(in crate::sim) fn propose_faults(&mut self, address: u64, write: u64) {
+        let rates = self.faults.rates;
         let key = [u64::from(self.replica), write];
         if rates.rot_per_million > 0
             && Draw::keyed(self.seed, Purpose::Rot, key).chance(rates.rot_per_million)
         {
-            self.troubles.whims.push(Whim::Rot { address });
+            self.faults.proposed.push(ProposedFault::Rot { address });
         }
         if rates.misdirect_per_million > 0 {
             let mut rng = Rng::keyed(self.seed, Purpose::Misdirect, key);
             if rng.chance(rates.misdirect_per_million) {
-                self.troubles.whims.push(Whim::Misdirect { address, rng });
+                self.faults
+                    .proposed
+                    .push(ProposedFault::Misdirect { address, rng });
             }
         }
     }
 }
 
-impl<B> Outage<B> {
+impl<B> CrashLoss<B> {
     /// Whether any write that the disk had reported as durable was lost.
-    pub fn broke_promises(&self) -> bool {
+    pub fn lost_synced_writes(&self) -> bool {
         !self.unkept.is_empty()
     }
 }

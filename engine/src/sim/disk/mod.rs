@@ -18,9 +18,9 @@ use crate::journal::Sector;
 use crate::prng::{Draw, Purpose};
 use crate::shard::bus::{ReadFailed, SyncFailed};
 use crate::sim::disk::discard::Discarded;
-use crate::sim::disk::failures::Failures;
-use crate::sim::disk::faults::Troubles;
-use crate::sim::disk::sparse::Shelf;
+use crate::sim::disk::failures::IoErrors;
+use crate::sim::disk::faults::FaultState;
+use crate::sim::disk::sparse::SparseArray;
 use crate::sim::runtime::oneshot::{Promise, Resolver, promise};
 use crate::sim::runtime::timer::{Alarm, Clock};
 
@@ -83,15 +83,15 @@ pub(super) struct State<B> {
     pub(super) in_flight: Vec<(u64, Operation<B>)>,
     /// The write cache, in completion order. Old versions are kept, because an fsync in flight may
     /// cover a write whose address has since been overwritten.
-    pub(super) volatile: Vec<Volatile<B>>,
-    pub(super) durable: Shelf<Stored<B>>,
+    pub(super) volatile: Vec<CachedWrite<B>>,
+    pub(super) durable: SparseArray<Stored<B>>,
     /// Corrupt addresses. This is an overlay, so the simulator still knows the original contents
     /// without copying them. A durable rewrite clears the corruption.
     pub(super) damaged: VecSet<u64>,
     /// Discarded blocks that a crash would restore.
     pub(super) discarded: Vec<Discarded<B>>,
-    pub(super) troubles: Troubles,
-    pub(super) failures: Failures,
+    pub(super) faults: FaultState,
+    pub(super) failures: IoErrors,
 }
 
 pub(super) enum Operation<B> {
@@ -111,22 +111,22 @@ pub(super) enum Operation<B> {
     },
 }
 
-pub(super) struct Volatile<B> {
+pub(super) struct CachedWrite<B> {
     pub(super) address: u64,
     pub(super) completed: u64,
-    pub(super) standing: Standing,
+    pub(super) sync_state: SyncState,
     pub(super) block: Block<B>,
 }
 
 /// The fsync state of a cached write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Standing {
+pub(super) enum SyncState {
     /// No fsync has covered the write yet. The next one will.
     Dirty,
     /// An ignored fsync reported the write as durable.
-    Reported,
+    FalselySynced,
     /// A failed fsync marked the write clean, so no later fsync persists it.
-    Forgotten,
+    SyncFailed,
 }
 
 #[derive(Clone)]
@@ -140,7 +140,7 @@ pub(super) struct Block<B> {
 /// A durable block and its previous version, which reappears if the write is misdirected.
 pub(super) struct Stored<B> {
     pub(super) block: Block<B>,
-    pub(super) before: Option<Block<B>>,
+    pub(super) previous: Option<Block<B>>,
 }
 
 impl<B: Clone> Disk<B> {
@@ -156,11 +156,11 @@ impl<B: Clone> Disk<B> {
                 writes_completed: 0,
                 in_flight: Vec::new(),
                 volatile: Vec::new(),
-                durable: Shelf::default(),
+                durable: SparseArray::default(),
                 damaged: VecSet::new(),
                 discarded: Vec::new(),
-                troubles: Troubles::default(),
-                failures: Failures::default(),
+                faults: FaultState::default(),
+                failures: IoErrors::default(),
             })),
         }
     }
@@ -211,7 +211,7 @@ impl<B: Clone> Disk<B> {
 
     /// Ticks until every operation that began while the disk was slow has completed.
     pub(super) fn slow_ticks_left(&self) -> u64 {
-        let until = self.state.borrow().troubles.slow_until_micros;
+        let until = self.state.borrow().faults.slow_until_micros;
         until
             .saturating_sub(self.clock.now_micros())
             .div_ceil(crate::ids::TICK_MICROS)
@@ -222,8 +222,8 @@ impl<B: Clone> Disk<B> {
         state.operations += 1;
         let number = state.operations;
         let micros = state.latency_micros(&operation);
-        if state.troubles.slow_factor > 1 {
-            let until = &mut state.troubles.slow_until_micros;
+        if state.faults.slow_factor > 1 {
+            let until = &mut state.faults.slow_until_micros;
             *until = (*until).max(self.clock.now_micros() + micros);
         }
         state.in_flight.push((number, operation));
@@ -249,8 +249,8 @@ impl<B: Clone> Disk<B> {
                 CompletionKind::Wrote { address }
             }
             Operation::Sync { covers, resolver } => {
-                if state.failures.strikes_sync() {
-                    let writes = state.forget(covers);
+                if state.failures.take_sync_failure() {
+                    let writes = state.mark_sync_failed(covers);
                     resolver.resolve(Err(SyncFailed));
                     CompletionKind::SyncFailed { writes }
                 } else {
@@ -259,7 +259,7 @@ impl<B: Clone> Disk<B> {
                     CompletionKind::Synced { writes }
                 }
             }
-            Operation::Read { resolver, .. } if state.failures.strikes_read() => {
+            Operation::Read { resolver, .. } if state.failures.take_read_failure() => {
                 resolver.resolve(Err(ReadFailed));
                 CompletionKind::ReadFailed
             }
@@ -342,35 +342,35 @@ impl<B: Clone> State<B> {
             Operation::Read { .. } => (options.read_min_micros, options.read_mean_micros),
         };
         let key = [u64::from(self.replica), self.operations];
-        let micros = Draw::keyed(self.seed, Purpose::Disk, key).exponential_from(min, mean);
-        micros * u64::from(self.troubles.slow_factor)
+        let micros = Draw::keyed(self.seed, Purpose::Disk, key).exponential_at_least(min, mean);
+        micros * u64::from(self.faults.slow_factor)
     }
 
     fn put_volatile(&mut self, write: u64, address: u64, content: B) {
         self.writes_completed += 1;
         let completed = self.writes_completed;
         let block = Block { write, content };
-        self.volatile.push(Volatile {
+        self.volatile.push(CachedWrite {
             address,
             completed,
-            standing: Standing::Dirty,
+            sync_state: SyncState::Dirty,
             block,
         });
     }
 
     pub(super) fn make_durable(&mut self, covers: u64) -> u32 {
-        if self.troubles.lies {
-            return self.report_durable(covers);
+        if self.faults.ignores_fsync {
+            return self.pretend_to_sync(covers);
         }
         self.discarded.retain(|freed| freed.completed > covers);
         let (mut writes, mut index) = (0, 0);
         while let Some(entry) = self.volatile.get(index) {
-            if entry.completed > covers || entry.standing == Standing::Forgotten {
+            if entry.completed > covers || entry.sync_state == SyncState::SyncFailed {
                 index += 1;
                 continue;
             }
-            let Volatile { address, block, .. } = self.volatile.remove(index);
-            self.roll_whims(address, block.write);
+            let CachedWrite { address, block, .. } = self.volatile.remove(index);
+            self.propose_faults(address, block.write);
             self.store(address, block);
             writes += 1;
         }
@@ -379,15 +379,15 @@ impl<B: Clone> State<B> {
 
     /// Simulates an ignored fsync: marks the covered writes as synced without persisting them. Only
     /// the newest marked write to each address stays in the cache.
-    fn report_durable(&mut self, covers: u64) -> u32 {
+    fn pretend_to_sync(&mut self, covers: u64) -> u32 {
         let mut writes = 0;
         for entry in &mut self.volatile {
-            if entry.completed <= covers && entry.standing == Standing::Dirty {
-                entry.standing = Standing::Reported;
+            if entry.completed <= covers && entry.sync_state == SyncState::Dirty {
+                entry.sync_state = SyncState::FalselySynced;
                 writes += 1;
             }
         }
-        let is_reported = |entry: &Volatile<B>| entry.standing == Standing::Reported;
+        let is_reported = |entry: &CachedWrite<B>| entry.sync_state == SyncState::FalselySynced;
         let mut newest: BTreeMap<u64, u64> = BTreeMap::new();
         for entry in self.volatile.iter().filter(|entry| is_reported(entry)) {
             let write = newest.entry(entry.address).or_default();
@@ -402,16 +402,19 @@ impl<B: Clone> State<B> {
     /// Persists a block and clears any corruption at its address, unless a newer write is already
     /// stored there.
     fn store(&mut self, address: u64, block: Block<B>) {
-        let slot = self.durable.place(address);
+        let slot = self.durable.slot_mut(address);
         let before = match slot {
             Some(stored) if stored.block.write > block.write => {
-                stored.before = Some(block);
+                stored.previous = Some(block);
                 return;
             }
             Some(_) => slot.take().map(|stored| stored.block),
             None => None,
         };
-        *slot = Some(Stored { block, before });
+        *slot = Some(Stored {
+            block,
+            previous: before,
+        });
         self.damaged.remove(&address);
     }
 

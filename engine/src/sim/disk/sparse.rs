@@ -6,36 +6,36 @@ use std::ops::Range;
 use crate::collections::VecMap;
 
 /// Addresses per page.
-const PAGE: u64 = 64;
+const PAGE_LEN: u64 = 64;
 
-pub(in crate::sim) struct Shelf<T> {
+pub(in crate::sim) struct SparseArray<T> {
     /// Pages by page number. Empty pages are removed.
     pages: VecMap<u64, Vec<Option<T>>>,
 }
 
-impl<T> Default for Shelf<T> {
+impl<T> Default for SparseArray<T> {
     fn default() -> Self {
         let pages = VecMap::new();
         Self { pages }
     }
 }
 
-impl<T> Shelf<T> {
+impl<T> SparseArray<T> {
     pub(in crate::sim) fn get(&self, address: u64) -> Option<&T> {
-        self.pages.get(&(address / PAGE))?[within(address)].as_ref()
+        self.pages.get(&(address / PAGE_LEN))?[offset_in_page(address)].as_ref()
     }
 
     /// Returns the slot for `address`, allocating its page if needed.
-    pub(in crate::sim) fn place(&mut self, address: u64) -> &mut Option<T> {
-        let page = self.pages.entry(address / PAGE);
-        let page = page.or_insert_with(|| (0..PAGE).map(|_| None).collect());
-        &mut page[within(address)]
+    pub(in crate::sim) fn slot_mut(&mut self, address: u64) -> &mut Option<T> {
+        let page = self.pages.entry(address / PAGE_LEN);
+        let page = page.or_insert_with(|| (0..PAGE_LEN).map(|_| None).collect());
+        &mut page[offset_in_page(address)]
     }
 
     pub(in crate::sim) fn remove(&mut self, address: u64) -> Option<T> {
-        let number = address / PAGE;
+        let number = address / PAGE_LEN;
         let page = self.pages.get_mut(&number)?;
-        let value = page[within(address)].take();
+        let value = page[offset_in_page(address)].take();
         if page.iter().all(Option::is_none) {
             self.pages.remove(&number);
         }
@@ -46,8 +46,8 @@ impl<T> Shelf<T> {
     pub(in crate::sim) fn range(&self, range: Range<u64>) -> impl Iterator<Item = (u64, &T)> {
         let pages = self
             .pages
-            .range(range.start / PAGE..range.end.div_ceil(PAGE));
-        let slots = pages.flat_map(|(&number, page)| (number * PAGE..).zip(page));
+            .range(range.start / PAGE_LEN..range.end.div_ceil(PAGE_LEN));
+        let slots = pages.flat_map(|(&number, page)| (number * PAGE_LEN..).zip(page));
         slots
             .filter(move |(address, _)| range.contains(address))
             .filter_map(|(address, value)| Some((address, value.as_ref()?)))
@@ -58,7 +58,7 @@ impl<T> Shelf<T> {
         let addresses: Vec<u64> = self.range(range).map(|(address, _)| address).collect();
         let mut taken = Self::default();
         for address in addresses {
-            *taken.place(address) = self.remove(address);
+            *taken.slot_mut(address) = self.remove(address);
         }
         taken
     }
@@ -66,17 +66,17 @@ impl<T> Shelf<T> {
     /// Inserts all values of `other`, overwriting existing ones.
     pub(in crate::sim) fn extend(&mut self, other: Self) {
         for (number, page) in other.pages {
-            for (address, value) in (number * PAGE..).zip(page) {
+            for (address, value) in (number * PAGE_LEN..).zip(page) {
                 if value.is_some() {
-                    *self.place(address) = value;
+                    *self.slot_mut(address) = value;
                 }
             }
         }
     }
 }
 
-fn within(address: u64) -> usize {
-    (address % PAGE) as usize
+fn offset_in_page(address: u64) -> usize {
+    (address % PAGE_LEN) as usize
 }
 
 #[cfg(test)]
@@ -87,7 +87,7 @@ mod tests {
     use crate::prng::{Purpose, Rng};
 
     /// Returns an address in the first few pages or, occasionally, a distant one.
-    fn drawn(rng: &mut Rng) -> u64 {
+    fn random_address(rng: &mut Rng) -> u64 {
         let near = u64::from(rng.below(200));
         if rng.chance(100_000) {
             near << 40
@@ -99,9 +99,9 @@ mod tests {
     #[test]
     fn sparse_array_behaves_like_a_btree_map() {
         let mut rng = Rng::keyed(1, Purpose::Disk, [0, 0]);
-        let (mut array, mut map) = (Shelf::default(), BTreeMap::new());
+        let (mut array, mut map) = (SparseArray::default(), BTreeMap::new());
         for value in 0..20_000_u32 {
-            let address = drawn(&mut rng);
+            let address = random_address(&mut rng);
             match rng.below(20) {
                 0 => {
                     let range = address..address + 90;
@@ -118,7 +118,7 @@ mod tests {
                 }
                 1..8 => assert_eq!(array.remove(address), map.remove(&address)),
                 _ => assert_eq!(
-                    array.place(address).replace(value),
+                    array.slot_mut(address).replace(value),
                     map.insert(address, value)
                 ),
             }

@@ -5,7 +5,7 @@ use std::pin::Pin;
 use std::task::{Context, Poll, Waker};
 
 use super::*;
-use crate::sim::runtime::executor::{ChoiceSource, Executor, Turn};
+use crate::sim::runtime::executor::{Executor, PollOutcome, TaskPicker};
 
 pub(in crate::sim) struct Fixture {
     pub(in crate::sim) clock: Clock,
@@ -226,7 +226,7 @@ fn a_formatted_block_is_durable_at_once_and_can_be_overwritten() {
 fn a_task_that_awaits_the_disk_is_woken_by_its_alarm() {
     let fixture = fixture();
     let executor = Executor::new();
-    let mut choices = ChoiceSource::new(1);
+    let mut choices = TaskPicker::new(1);
     let disk = fixture.disk.clone();
     executor.spawn(1, async move {
         disk.write(1, 10).await;
@@ -239,7 +239,7 @@ fn a_task_that_awaits_the_disk_is_woken_by_its_alarm() {
     });
     let mut completions = 0;
     loop {
-        while executor.poll_one(&mut choices).expect("no livelock") != Turn::Idle {}
+        while executor.poll_one(&mut choices).expect("no livelock") != PollOutcome::Idle {}
         let Some(deadline) = fixture.clock.next_deadline_micros() else {
             break;
         };

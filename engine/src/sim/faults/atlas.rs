@@ -9,7 +9,7 @@ use super::nemesis::ReplicaView;
 use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, Tick};
 use crate::journal::{self, Block, Sector, Zone};
 use crate::oracle::BrokenAssumption;
-use crate::scenario::{Action, Part, Setting, Verb};
+use crate::scenario::{Action, Setting, Verb, WalPart};
 use crate::sim::cluster::Cluster;
 use crate::sim::cluster::storage::{BlockState, Storage};
 use crate::vsr::io::{Durability, Status};
@@ -57,7 +57,7 @@ pub(crate) fn is_survivable(cluster: &Cluster, action: Action) -> bool {
         }
         Verb::Corrupt(replica, op, part) => {
             is_within_budget(cluster, replica, group, op)
-                && (part == Part::Prepare || prepare_matches_header(storage(replica), op))
+                && (part == WalPart::Prepare || prepare_matches_header(storage(replica), op))
         }
         Verb::Wipe(replica) => may_wipe(cluster, replica),
         Verb::CorruptSnapshot(replica) => may_lose_snapshot(cluster, replica, group),
@@ -101,14 +101,14 @@ fn written_ops(storage: Storage) -> impl Iterator<Item = Op> {
     slots.extend(disk.addresses(journal::zone(storage.group, Zone::Prepares)));
     slots
         .into_iter()
-        .filter_map(move |address| disk.pristine(address)?.op())
+        .filter_map(move |address| disk.original_content(address)?.op())
 }
 
 /// Whether the slot's prepare is the one in its header, or visibly corrupt. Otherwise, corrupting
 /// the header would make a stale prepare look like the last write to the slot.
 fn prepare_matches_header(storage: Storage, op: Op) -> bool {
     let disk = storage.disk;
-    let header = disk.pristine(storage.address(op, Zone::Headers));
+    let header = disk.original_content(storage.address(op, Zone::Headers));
     match disk.durable(storage.address(op, Zone::Prepares)) {
         Sector::Damaged => true,
         Sector::Block(prepare) => {
@@ -177,11 +177,11 @@ pub(super) fn nemesis_view(cluster: &Cluster, replica: ReplicaId) -> ReplicaView
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::played;
+    use crate::testing::simulate;
 
     fn allows(link: &str, action: &str) -> bool {
         let action = Action::from_text(action).unwrap();
-        is_survivable(&played(link, 300).simulator().cluster, action)
+        is_survivable(&simulate(link, 300).simulator().cluster, action)
     }
 
     #[test]

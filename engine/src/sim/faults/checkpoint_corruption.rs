@@ -20,7 +20,7 @@ pub(super) fn snapshot_refusal(storage: Storage) -> Option<String> {
 pub(super) fn corrupt_snapshot(cluster: &Cluster, storage: Storage) {
     if let Some(snapshot) = storage.snapshot() {
         storage.disk.damage(snapshot.address);
-        cluster.record_mut().counted.disk_faults += 1;
+        cluster.record_mut().counters.disk_faults += 1;
     }
 }
 
@@ -64,7 +64,7 @@ pub(super) fn corrupt_superblock(cluster: &Cluster, storage: Storage, copy: u8) 
     storage.disk.damage(address);
     let Storage { replica, group, .. } = storage;
     let record = &mut *cluster.record_mut();
-    record.counted.disk_faults += 1;
+    record.counters.disk_faults += 1;
     if !is_redundant {
         record.oracles.superblock_lost(replica, group);
     }

@@ -7,7 +7,7 @@ use super::checkpoint_corruption::{
 };
 use crate::ids::{GroupId, Op, ReplicaId};
 use crate::journal::Zone;
-use crate::scenario::{Part, Verb};
+use crate::scenario::{Verb, WalPart};
 use crate::sim::cluster::Cluster;
 use crate::sim::cluster::storage::{BlockState, Storage};
 
@@ -21,7 +21,7 @@ pub(crate) fn refusal(cluster: &Cluster, verb: Verb, group: GroupId) -> Option<S
         Verb::CorruptSuperblock(replica, copy) => superblock_refusal(storage(replica), copy),
         Verb::Punch(replica, op) => {
             let is_absent = |&zone| storage(replica).block_state(op, zone) == BlockState::Absent;
-            let is_gone = zones(Part::Both).iter().all(is_absent);
+            let is_gone = zones(WalPart::Both).iter().all(is_absent);
             is_gone.then(|| no_such_block(replica, op))
         }
         Verb::Misdirect(replica, op, to) => misdirect_refusal(storage(replica), op, to),
@@ -29,13 +29,13 @@ pub(crate) fn refusal(cluster: &Cluster, verb: Verb, group: GroupId) -> Option<S
             if !cluster.node(replica).up {
                 return Some(format!("R{replica} is down and has no writes in flight"));
             }
-            let tears = cluster.disk(replica).tears();
+            let tears = cluster.disk(replica).tears_on_crash();
             tears.then(|| format!("R{replica}'s next crash is already set to tear writes"))
         }
         Verb::Wipe(replica) if cluster.node(replica).up => Some(format!(
             "R{replica} is running; crash it before wiping its disk"
         )),
-        Verb::Lie(replica, ignores) => match (cluster.disk(replica).lies(), ignores) {
+        Verb::Lie(replica, ignores) => match (cluster.disk(replica).ignores_fsync(), ignores) {
             (true, true) => Some(format!("R{replica}'s disk already ignores fsync")),
             (false, false) => Some(format!("R{replica}'s disk already honours fsync")),
             (true, false) | (false, true) => None,
@@ -58,7 +58,7 @@ pub(crate) fn refusal(cluster: &Cluster, verb: Verb, group: GroupId) -> Option<S
     }
 }
 
-fn corrupt_refusal(storage: Storage, op: Op, part: Part) -> Option<String> {
+fn corrupt_refusal(storage: Storage, op: Op, part: WalPart) -> Option<String> {
     let replica = storage.replica;
     let rings = zones(part).iter();
     let states: Vec<BlockState> = rings.map(|&zone| storage.block_state(op, zone)).collect();
@@ -98,7 +98,7 @@ pub(crate) fn apply(cluster: &Cluster, verb: Verb, group: GroupId) {
             cluster.report_damage(storage(replica), op);
         }
         Verb::Punch(replica, op) => {
-            for &zone in zones(Part::Both) {
+            for &zone in zones(WalPart::Both) {
                 if storage(replica).block_state(op, zone) != BlockState::Absent {
                     let address = storage(replica).address(op, zone);
                     cluster.disk(replica).erase(address);
@@ -115,12 +115,12 @@ pub(crate) fn apply(cluster: &Cluster, verb: Verb, group: GroupId) {
                 cluster.report_damage(storage(replica), overwritten);
             }
         }
-        Verb::Tear(replica) => cluster.disk(replica).set_tearing(true),
+        Verb::Tear(replica) => cluster.disk(replica).set_tears_on_crash(true),
         Verb::CorruptSnapshot(replica) => corrupt_snapshot(cluster, storage(replica)),
         Verb::CorruptSuperblock(replica, copy) => {
             corrupt_superblock(cluster, storage(replica), copy)
         }
-        Verb::Lie(replica, ignores) => cluster.disk(replica).set_lying(ignores),
+        Verb::Lie(replica, ignores) => cluster.disk(replica).set_ignores_fsync(ignores),
         Verb::Slow(replica, factor) => cluster.disk(replica).set_slow_factor(factor),
         Verb::FailSync(replica) => cluster.disk(replica).set_sync_failing(true),
         Verb::FailRead(replica) => cluster.disk(replica).set_read_failing(true),
@@ -133,11 +133,11 @@ fn no_such_block(replica: ReplicaId, op: Op) -> String {
     format!("R{replica}'s disk has no such block for op {op}")
 }
 
-fn zones(part: Part) -> &'static [Zone] {
+fn zones(part: WalPart) -> &'static [Zone] {
     match part {
-        Part::Prepare => &[Zone::Prepares],
-        Part::Header => &[Zone::Headers],
-        Part::Both => &[Zone::Prepares, Zone::Headers],
+        WalPart::Prepare => &[Zone::Prepares],
+        WalPart::Header => &[Zone::Headers],
+        WalPart::Both => &[Zone::Prepares, Zone::Headers],
     }
 }
 

@@ -1,7 +1,7 @@
 //! Undoes injected faults, for some replicas or for the whole cluster. Damaged data stays damaged.
 
 use crate::ids::{ClientId, Process, ReplicaId};
-use crate::oracle::Weather;
+use crate::oracle::ActiveFaults;
 use crate::scenario::Verb;
 use crate::sim::cluster::Cluster;
 
@@ -15,7 +15,7 @@ fn repairs(cluster: &Cluster, replica: ReplicaId) -> impl Iterator<Item = Verb> 
     let (node, disk) = (cluster.node(replica), cluster.disk(replica));
     let needs_reboot = cluster.has_wrong_cluster_size(replica);
     let repairs = [
-        (disk.lies(), Verb::Lie(replica, false)),
+        (disk.ignores_fsync(), Verb::Lie(replica, false)),
         (disk.slow_factor() != 1, Verb::Slow(replica, 1)),
         (disk.is_full(), Verb::Fill(replica, false)),
         (node.paused, Verb::Resume(replica)),
@@ -39,7 +39,7 @@ pub(crate) fn is_healed(cluster: &Cluster) -> bool {
 pub(crate) fn heal_core(cluster: &mut Cluster, core: &[ReplicaId]) {
     for &replica in core {
         let disk = cluster.disk(replica);
-        disk.set_lying(false);
+        disk.set_ignores_fsync(false);
         disk.set_slow_factor(1);
         disk.set_full(false);
         disk.set_sync_failing(false);

@@ -20,7 +20,7 @@ const KINDS: [MessageKind; 8] = [
 ];
 
 /// Probability that a replica is isolated in both directions until the next redraw of all holds.
-const ALONE_PER_MILLION: u32 = 200_000;
+const ISOLATED_PER_MILLION: u32 = 200_000;
 /// Probability that a link between non-isolated replicas holds some message types.
 const BAD_LINK_PER_MILLION: u32 = 300_000;
 /// Probability that a link with holds includes any given message type.
@@ -29,12 +29,12 @@ const HELD_PER_MILLION: u32 = 300_000;
 impl<P: Payload> Network<P> {
     /// Draws this tick's hold fault, if any: a random link either holds one more message type or
     /// releases all, with equal probability.
-    pub(in crate::sim) fn roll_hold(&self, now: u64) -> Option<NetworkFault> {
+    pub(in crate::sim) fn draw_hold(&self, now: u64) -> Option<NetworkFault> {
         let count = u32::from(self.replica_count);
         if count < 2 {
             return None;
         }
-        let mut rng = Rng::strike(
+        let mut rng = Rng::keyed_if_fires(
             self.seed,
             Purpose::Hold,
             [now, 0],
@@ -50,7 +50,7 @@ impl<P: Payload> Network<P> {
                 Some(NetworkFault::HoldBegan { from, to, kinds })
             }
             None => {
-                let held = self.links[link_index(from, to)].profile.held;
+                let held = self.links[link_index(from, to)].random.held;
                 (!held.is_empty()).then_some(NetworkFault::HoldEnded { from, to })
             }
         }
@@ -59,15 +59,16 @@ impl<P: Payload> Network<P> {
     /// Occasionally redraws the holds on all links between replicas. Some replicas are isolated,
     /// and some other links hold a few message types. Each period thus has its own connectivity
     /// (votes may pass while Prepares do not), and held messages arrive one period late.
-    pub(in crate::sim) fn roll_hold_all(&self, now: u64) -> Vec<NetworkFault> {
+    pub(in crate::sim) fn redraw_all_holds(&self, now: u64) -> Vec<NetworkFault> {
         let per_million = self.options.hold_all_per_million;
-        let Some(mut rng) = Rng::strike(self.seed, Purpose::Hold, [now, 1], per_million) else {
+        let Some(mut rng) = Rng::keyed_if_fires(self.seed, Purpose::Hold, [now, 1], per_million)
+        else {
             return Vec::new();
         };
         let replicas = 0..self.replica_count;
         let isolated: Vec<bool> = replicas
             .clone()
-            .map(|_| rng.chance(ALONE_PER_MILLION))
+            .map(|_| rng.chance(ISOLATED_PER_MILLION))
             .collect();
         let is_alone = |replica: u8| isolated[usize::from(replica)];
         let pairs = replicas.clone().flat_map(|from| {
@@ -83,7 +84,7 @@ impl<P: Payload> Network<P> {
                 .filter(|_| holds_all || is_bad && rng.chance(HELD_PER_MILLION));
             let kinds: KindSet = held.collect();
             let (from, to) = (replica(from), replica(to));
-            if !self.links[link_index(from, to)].profile.held.is_empty() {
+            if !self.links[link_index(from, to)].random.held.is_empty() {
                 faults.push(NetworkFault::HoldEnded { from, to });
             }
             if !kinds.is_empty() {
@@ -102,7 +103,7 @@ fn replica(index: u8) -> Process {
 mod tests {
     use super::*;
     use crate::scenario::network::NetworkOptions;
-    use crate::sim::simulator::Parcel;
+    use crate::sim::simulator::WireFrame;
     use std::collections::BTreeSet;
 
     #[test]
@@ -111,11 +112,11 @@ mod tests {
             hold_per_million: 500_000,
             ..NetworkOptions::none()
         };
-        let mut network: Network<Parcel> = Network::new(7, 3, 2, options);
-        assert!(!network.do_dice_rest());
+        let mut network: Network<WireFrame> = Network::new(7, 3, 2, options);
+        assert!(!network.are_random_faults_off());
         let (mut held, mut ended) = (BTreeSet::new(), 0);
         for now in 0..4_000 {
-            let Some(fault) = network.roll_hold(now) else {
+            let Some(fault) = network.draw_hold(now) else {
                 continue;
             };
             match fault {
@@ -138,7 +139,7 @@ mod tests {
             hold_all_per_million: 100_000,
             ..NetworkOptions::none()
         };
-        let mut network: Network<Parcel> = Network::new(7, 5, 2, options);
+        let mut network: Network<WireFrame> = Network::new(7, 5, 2, options);
         let (mut draws, mut held) = (0, [0; KINDS.len() + 1]);
         for now in 0..4_000 {
             let faults = network.tick_faults(now);

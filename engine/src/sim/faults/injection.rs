@@ -4,15 +4,15 @@
 use std::collections::VecDeque;
 
 use super::atlas::{allows_random_fault, nemesis_view};
-use super::nemesis::{Chances, Decision, NemesisOptions, ReplicaView};
+use super::nemesis::{CrashRates, Decision, NemesisOptions, ReplicaView};
 use super::random_damage::{self, TemporaryFaults};
 use crate::collections::VecMap;
 use crate::ids::Tick;
 use crate::scenario::network::NetworkOptions;
-use crate::scenario::{Action, ClockFaults, DiskFaults, Skew, TimedAct, Verb};
+use crate::scenario::{Action, ClockFaults, DiskFaults, Skew, TimedAction, Verb};
 use crate::sim::cluster::Cluster;
 use crate::sim::network::NetworkFault;
-use crate::trace::{Act, Actor, EventKind};
+use crate::trace::{Actor, EventKind, SourcedAction};
 
 /// How long a view change counts as recent: the time for a few packets and writes in sequence.
 const RECENT_VIEW_CHANGE_TICKS: u64 = 20;
@@ -53,7 +53,7 @@ impl FaultInjector {
         }
     }
 
-    pub(crate) fn restrict_to(&mut self, kept: &[TimedAct]) {
+    pub(crate) fn restrict_to(&mut self, kept: &[TimedAction]) {
         let mut mask = VecMap::<Tick, Vec<Action>>::new();
         for act in kept {
             mask.entry(act.tick).or_default().push(act.action);
@@ -68,14 +68,14 @@ impl FaultInjector {
 
     /// Whether drawing can be skipped: all rates are zero and no temporary fault has yet to end.
     pub(crate) fn is_idle(&self, cluster: &Cluster) -> bool {
-        cluster.network.do_dice_rest()
+        cluster.network.are_random_faults_off()
             && self.are_disks_idle(cluster)
-            && cluster.run.faults.power_rests()
+            && cluster.run.faults.has_no_crashes_or_restarts()
     }
 
     fn are_disks_idle(&self, cluster: &Cluster) -> bool {
         let mut end_ticks = self.disks.iter().flat_map(TemporaryFaults::end_ticks);
-        cluster.run.faults.disk.are_none() && end_ticks.next().is_none()
+        cluster.run.faults.disk.is_disabled() && end_ticks.next().is_none()
     }
 
     /// Draws this tick's faults on the first call in the tick. Returns whether any are pending.
@@ -93,7 +93,7 @@ impl FaultInjector {
     fn draw_all(&mut self, cluster: &mut Cluster) {
         let before = cluster.tick.0 - 1;
         cluster.network.end_clogs(before);
-        let network = cluster.network.roll_faults(before);
+        let network = cluster.network.draw_faults(before);
         let disks = self.draw_disk_faults(cluster);
         let (crashes, clocks) = (draw_crashes(cluster), draw_clock_skew(cluster));
         if network.is_empty() && disks.is_empty() && crashes.is_empty() && clocks.is_empty() {
@@ -174,16 +174,16 @@ fn draw_clock_skew(cluster: &Cluster) -> Vec<Verb> {
 /// Draws this tick's crashes and restarts.
 fn draw_crashes(cluster: &Cluster) -> Vec<Decision> {
     let faults = &cluster.run.faults;
-    if faults.power_rests() {
+    if faults.has_no_crashes_or_restarts() {
         return Vec::new();
     }
     let quorums = cluster.quorums();
     let options = NemesisOptions {
-        each: Chances {
+        each: CrashRates {
             crash_per_million: faults.crash_per_million,
             restart_per_million: faults.restart_per_million,
         },
-        cluster: Chances {
+        cluster: CrashRates {
             crash_per_million: faults.cluster_crash_per_million,
             restart_per_million: faults.cluster_restart_per_million,
         },
@@ -217,7 +217,7 @@ fn is_view_change_recent(cluster: &Cluster) -> bool {
 pub(crate) fn inject_network_fault(cluster: &mut Cluster, fault: &NetworkFault) {
     if let Some(verb) = fault.verb() {
         let (action, by) = (Action::of(verb), Actor::Nemesis);
-        let act = Box::new(Act { action, by });
+        let act = Box::new(SourcedAction { action, by });
         cluster.world.push(EventKind::Acted(act));
     }
     cluster.network.apply_fault(cluster.tick.0 - 1, fault);

@@ -5,15 +5,19 @@
 use serde::Serialize;
 
 use crate::ids::ReplicaId;
-use crate::prng::{Purpose, Rng, Throw};
+use crate::prng::{Purpose, Rng, TickTrials};
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::CrashRates as Chances;
 
 /// Settings for random crashes and restarts. Probabilities are in ppm per tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct NemesisOptions {
     /// Probabilities drawn separately for each replica.
-    pub each: Chances,
+    pub each: CrashRates,
     /// Probabilities drawn once per tick for the whole cluster, regardless of its size.
-    pub cluster: Chances,
+    pub cluster: CrashRates,
     /// Probability of a mass crash, in which each replica crashes with probability 1/2.
     pub half_crash_per_million: u32,
     /// Whether random crashes may hit a primary.
@@ -29,7 +33,7 @@ pub struct NemesisOptions {
 
 /// Crash and restart probabilities, in ppm per tick.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Chances {
+pub struct CrashRates {
     pub crash_per_million: u32,
     pub restart_per_million: u32,
 }
@@ -54,7 +58,7 @@ pub enum Decision {
 
 /// A cluster-wide random draw. The discriminant is its PRNG key, chosen above every replica id.
 #[derive(Clone, Copy)]
-enum ClusterDie {
+enum ClusterDraw {
     Crash = 1 << 8,
     Restart = 2 << 8,
     HalfCrash = 3 << 8,
@@ -65,8 +69,8 @@ impl NemesisOptions {
     #[must_use]
     pub fn none(survivors_min: u8) -> Self {
         Self {
-            each: Chances::default(),
-            cluster: Chances::default(),
+            each: CrashRates::default(),
+            cluster: CrashRates::default(),
             half_crash_per_million: 0,
             crash_primary: false,
             crash_stability_ticks: 300,
@@ -79,21 +83,21 @@ impl NemesisOptions {
     /// tick `now`. That is the common case, and it saves gathering each replica's full state. `up`
     /// says which replicas are running, in id order.
     pub fn may_decide(&self, seed: u64, now: u64, up: impl Iterator<Item = bool>) -> bool {
-        let throw = Throw::of(seed, Purpose::Crash, now);
+        let throw = TickTrials::of(seed, Purpose::Crash, now);
         let of_cluster = [
-            (ClusterDie::Restart, self.cluster.restart_per_million),
-            (ClusterDie::Crash, self.cluster.crash_per_million),
-            (ClusterDie::HalfCrash, self.half_crash_per_million),
+            (ClusterDraw::Restart, self.cluster.restart_per_million),
+            (ClusterDraw::Crash, self.cluster.crash_per_million),
+            (ClusterDraw::HalfCrash, self.half_crash_per_million),
         ];
         let each = |up| match up {
             true => self.each.crash_per_million,
             false => self.each.restart_per_million,
         };
         let mut replicas = (0..).zip(up);
-        replicas.any(|(id, up)| throw.strikes(id, each(up)))
+        replicas.any(|(id, up)| throw.fires(id, each(up)))
             || of_cluster
                 .into_iter()
-                .any(|(draw, per_million)| throw.strikes(draw as u64, per_million))
+                .any(|(draw, per_million)| throw.fires(draw as u64, per_million))
     }
 
     /// Draws the restarts and then the crashes of tick `now`. `replicas` must be in id order.
@@ -124,17 +128,17 @@ impl NemesisOptions {
         let mut candidates: Vec<ReplicaId> = stable.map(|(id, _)| id).collect();
         if self.each.restart_per_million > 0 {
             candidates.retain(|&id| {
-                let is_hit = roll(seed, now, id, self.each.restart_per_million);
+                let is_hit = draw_for_replica(seed, now, id, self.each.restart_per_million);
                 if is_hit {
                     decisions.push(Decision::Restart(id));
                 }
                 !is_hit
             });
         }
-        let hit = hit(
+        let hit = draw_for_cluster(
             seed,
             now,
-            ClusterDie::Restart,
+            ClusterDraw::Restart,
             self.cluster.restart_per_million,
         );
         decisions.extend(
@@ -163,7 +167,7 @@ impl NemesisOptions {
         for (id, view) in with_ids(replicas) {
             if self.each.crash_per_million > 0
                 && may_crash(view, voters)
-                && roll(seed, now, id, self.each.crash_per_million)
+                && draw_for_replica(seed, now, id, self.each.crash_per_million)
             {
                 voters -= usize::from(view.votes());
                 decisions.push(Decision::Crash(id));
@@ -171,10 +175,10 @@ impl NemesisOptions {
                 candidates.push((id, view));
             }
         }
-        if let Some(mut rng) = hit(
+        if let Some(mut rng) = draw_for_cluster(
             seed,
             now,
-            ClusterDie::HalfCrash,
+            ClusterDraw::HalfCrash,
             self.half_crash_per_million,
         ) {
             candidates.retain(|(id, view)| {
@@ -186,8 +190,12 @@ impl NemesisOptions {
                 !is_hit
             });
         }
-        let Some(mut rng) = hit(seed, now, ClusterDie::Crash, self.cluster.crash_per_million)
-        else {
+        let Some(mut rng) = draw_for_cluster(
+            seed,
+            now,
+            ClusterDraw::Crash,
+            self.cluster.crash_per_million,
+        ) else {
             return;
         };
         // For this draw, the minimum uptime of a replica that never crashed counts from the start
@@ -217,14 +225,14 @@ fn with_ids(replicas: &[ReplicaView]) -> impl Iterator<Item = (ReplicaId, &Repli
 
 /// Draws one replica's crash or restart. The two can share a key, because a replica is either up or
 /// down.
-fn roll(seed: u64, now: u64, replica: ReplicaId, per_million: u32) -> bool {
+fn draw_for_replica(seed: u64, now: u64, replica: ReplicaId, per_million: u32) -> bool {
     let key = [now, u64::from(replica.0)];
-    Rng::strike(seed, Purpose::Crash, key, per_million).is_some()
+    Rng::keyed_if_fires(seed, Purpose::Crash, key, per_million).is_some()
 }
 
 /// Makes a cluster-wide draw. If the fault occurs, returns the PRNG for picking its victims.
-fn hit(seed: u64, now: u64, draw: ClusterDie, per_million: u32) -> Option<Rng> {
-    Rng::strike(seed, Purpose::Crash, [now, draw as u64], per_million)
+fn draw_for_cluster(seed: u64, now: u64, draw: ClusterDraw, per_million: u32) -> Option<Rng> {
+    Rng::keyed_if_fires(seed, Purpose::Crash, [now, draw as u64], per_million)
 }
 
 fn pick(replicas: &[ReplicaId], rng: &mut Rng) -> Option<ReplicaId> {
@@ -236,19 +244,19 @@ fn pick(replicas: &[ReplicaId], rng: &mut Rng) -> Option<ReplicaId> {
 mod tests {
     use super::*;
 
-    const CERTAIN: Chances = Chances {
+    const CERTAIN: CrashRates = CrashRates {
         crash_per_million: 1_000_000,
         restart_per_million: 1_000_000,
     };
 
-    fn certain() -> NemesisOptions {
+    fn always_per_replica() -> NemesisOptions {
         NemesisOptions {
             each: CERTAIN,
             ..NemesisOptions::none(2)
         }
     }
 
-    fn certain_of_cluster() -> NemesisOptions {
+    fn always_per_cluster() -> NemesisOptions {
         NemesisOptions {
             cluster: CERTAIN,
             ..NemesisOptions::none(2)
@@ -279,7 +287,7 @@ mod tests {
             can_vote: false,
             ..up()
         };
-        let decide = |replicas: &[ReplicaView]| certain().decide(1, 9, replicas);
+        let decide = |replicas: &[ReplicaView]| always_per_replica().decide(1, 9, replicas);
         let first = vec![Decision::Crash(ReplicaId(0))];
         assert_eq!(decide(&[up(), up(), up()]), first);
         assert_eq!(
@@ -297,11 +305,11 @@ mod tests {
             ..up()
         };
         let replicas = [primary, up(), up()];
-        let decided = certain().decide(1, 9, &replicas);
+        let decided = always_per_replica().decide(1, 9, &replicas);
         assert_eq!(decided, [Decision::Crash(ReplicaId(1))]);
         let enabled = NemesisOptions {
             crash_primary: true,
-            ..certain()
+            ..always_per_replica()
         };
         let decided = enabled.decide(1, 9, &replicas);
         assert_eq!(decided, [Decision::Crash(ReplicaId(0))]);
@@ -314,7 +322,7 @@ mod tests {
             ..up()
         };
         let replicas = [restarted, up(), up(), down(300)];
-        let decide = |now| certain().decide(1, now, &replicas);
+        let decide = |now| always_per_replica().decide(1, now, &replicas);
         assert_eq!(decide(599), [Decision::Crash(ReplicaId(1))]);
         assert_eq!(
             decide(600),
@@ -328,7 +336,7 @@ mod tests {
     #[test]
     fn crashes_match_their_rate_and_are_independent_per_replica() {
         let options = NemesisOptions {
-            each: Chances {
+            each: CrashRates {
                 crash_per_million: 100_000,
                 restart_per_million: 0,
             },
@@ -363,7 +371,7 @@ mod tests {
     fn cluster_wide_crash_picks_one_victim_uniformly() {
         let mut victims = [0; 5];
         for now in 500..1_500 {
-            let decided = certain_of_cluster().decide(1, now, &[up(); 5]);
+            let decided = always_per_cluster().decide(1, now, &[up(); 5]);
             let [Decision::Crash(victim)] = decided[..] else {
                 panic!("{decided:?}");
             };
@@ -378,7 +386,7 @@ mod tests {
     #[test]
     fn cluster_wide_crash_rate_is_independent_of_cluster_size() {
         let options = NemesisOptions {
-            cluster: Chances {
+            cluster: CrashRates {
                 crash_per_million: 10_000,
                 restart_per_million: 0,
             },
@@ -399,7 +407,7 @@ mod tests {
             is_primary: true,
             ..up()
         };
-        let decide = |now, replicas: &[ReplicaView]| certain_of_cluster().decide(1, now, replicas);
+        let decide = |now, replicas: &[ReplicaView]| always_per_cluster().decide(1, now, replicas);
         assert_eq!(
             decide(499, &[up(); 3]),
             [],
@@ -446,14 +454,14 @@ mod tests {
 
     #[test]
     fn precheck_never_misses_a_crash_or_restart() {
-        let chances = Chances {
+        let chances = CrashRates {
             crash_per_million: 20_000,
             restart_per_million: 30_000,
         };
         let replicas = [up(), up(), up(), down(0)];
         for (each, cluster) in [
-            (chances, Chances::default()),
-            (Chances::default(), chances),
+            (chances, CrashRates::default()),
+            (CrashRates::default(), chances),
             (chances, chances),
         ] {
             let options = NemesisOptions {

@@ -2,11 +2,11 @@
 
 use crate::ids::{GroupId, Op, ReplicaId, Tick};
 use crate::journal::{self, Block, COPIES, Zone};
-use crate::prng::{Purpose, Rng, Throw};
-use crate::scenario::{Action, DiskFaults, GroupName, Part, Verb};
+use crate::prng::{Purpose, Rng, TickTrials};
+use crate::scenario::{Action, DiskFaults, GroupName, Verb, WalPart};
 use crate::sim::cluster::Cluster;
 use crate::sim::disk::Disk;
-use crate::sim::disk::faults::Whim;
+use crate::sim::disk::faults::ProposedFault;
 
 /// The shortest and longest time for which a disk ignores fsync after a random fault.
 const IGNORE_FSYNC_TICKS: (u32, u32) = (20, 200);
@@ -42,7 +42,7 @@ impl TemporaryFaults {
             Some(Verb::Lie(replica, false))
         } else if self.ignore_fsync.is_none()
             && !cluster.run.faults.disk.atlas
-            && let Some(rng) = draw(Purpose::Lie)
+            && let Some(rng) = draw(Purpose::IgnoreFsync)
         {
             self.ignore_fsync = end_after(IGNORE_FSYNC_TICKS, rng);
             Some(Verb::Lie(replica, true))
@@ -87,12 +87,15 @@ pub(super) fn may_draw(cluster: &Cluster, active: &[TemporaryFaults]) -> bool {
     let mut end_ticks = active.iter().flat_map(TemporaryFaults::end_ticks);
     let has_io_faults = faults.rot_per_million > 0 || faults.misdirect_per_million > 0;
     let is_drawn = |(purpose, per_million): (Purpose, u32)| {
-        let draw = Throw::of(cluster.seeds.disk, purpose, cluster.tick.0);
+        let draw = TickTrials::of(cluster.seeds.disk, purpose, cluster.tick.0);
         let mut replicas = 0..u64::from(cluster.run.cluster.replicas);
-        per_million > 0 && replicas.any(|replica| draw.strikes(replica, per_million))
+        per_million > 0 && replicas.any(|replica| draw.fires(replica, per_million))
     };
     end_ticks.any(|end| end <= cluster.tick)
-        || has_io_faults && cluster.replica_ids().any(|it| cluster.disk(it).has_whims())
+        || has_io_faults
+            && cluster
+                .replica_ids()
+                .any(|it| cluster.disk(it).has_proposed_faults())
         || rates(faults).into_iter().any(is_drawn)
 }
 
@@ -103,7 +106,7 @@ pub(super) fn draw(cluster: &Cluster, active: &mut [TemporaryFaults]) -> Vec<Act
     let mut actions = Vec::new();
     for (replica, active) in cluster.replica_ids().zip(active) {
         if faults.rot_per_million > 0 || faults.misdirect_per_million > 0 {
-            let drawn = cluster.disk(replica).take_whims().into_iter();
+            let drawn = cluster.disk(replica).take_proposed_faults().into_iter();
             actions.extend(drawn.filter_map(|fault| action_of(cluster, replica, fault)));
         }
         let verbs = active.draw(cluster, replica);
@@ -115,8 +118,8 @@ pub(super) fn draw(cluster: &Cluster, active: &mut [TemporaryFaults]) -> Vec<Act
 }
 
 /// Converts a fault that a disk drew during I/O to an action. Returns `None` for a deleted group.
-fn action_of(cluster: &Cluster, replica: ReplicaId, fault: Whim) -> Option<Action> {
-    let (Whim::Rot { address } | Whim::Misdirect { address, .. }) = fault;
+fn action_of(cluster: &Cluster, replica: ReplicaId, fault: ProposedFault) -> Option<Action> {
+    let (ProposedFault::Rot { address } | ProposedFault::Misdirect { address, .. }) = fault;
     let verb = verb_of(replica, cluster.disk(replica), fault)?;
     action_in(cluster, journal::group(address), verb)
 }
@@ -132,7 +135,7 @@ fn draw_fault(cluster: &Cluster, replica: ReplicaId, purpose: Purpose) -> Option
     let mut rates = rates(&cluster.run.faults.disk).into_iter();
     let (_, per_million) = rates.find(|&(of, _)| of == purpose)?;
     let key = [cluster.tick.0, u64::from(replica.0)];
-    Rng::strike(cluster.seeds.disk, purpose, key, per_million)
+    Rng::keyed_if_fires(cluster.seeds.disk, purpose, key, per_million)
 }
 
 fn draw_if_down(cluster: &Cluster, replica: ReplicaId, purpose: Purpose) -> Option<Rng> {
@@ -158,7 +161,7 @@ fn draw_corruption(cluster: &Cluster, replica: ReplicaId, purpose: Purpose) -> O
 /// missing here is never drawn.
 fn rates(faults: &DiskFaults) -> [(Purpose, u32); 8] {
     [
-        (Purpose::Lie, faults.lie_per_million),
+        (Purpose::IgnoreFsync, faults.lie_per_million),
         (Purpose::Slow, faults.slow_per_million),
         (Purpose::DiskFull, faults.full_per_million),
         (Purpose::Wipe, faults.wipe_per_million),
@@ -170,17 +173,17 @@ fn rates(faults: &DiskFaults) -> [(Purpose, u32); 8] {
 }
 
 /// The verb that applies a randomly drawn fault. Snapshots and superblocks have their own rates.
-fn verb_of(replica: ReplicaId, disk: &Disk<Block>, fault: Whim) -> Option<Verb> {
+fn verb_of(replica: ReplicaId, disk: &Disk<Block>, fault: ProposedFault) -> Option<Verb> {
     match fault {
-        Whim::Rot { address } => match disk.durable(address).block()? {
+        ProposedFault::Rot { address } => match disk.durable(address).block()? {
             Block::Prepare(prepare) => {
-                Some(Verb::Corrupt(replica, prepare.header.op, Part::Prepare))
+                Some(Verb::Corrupt(replica, prepare.header.op, WalPart::Prepare))
             }
-            Block::Header(header) => Some(Verb::Corrupt(replica, header.op, Part::Header)),
+            Block::Header(header) => Some(Verb::Corrupt(replica, header.op, WalPart::Header)),
             Block::Superblock(_) | Block::Snapshot(_) => None,
         },
         // The prepare is the misdirected write. It becomes visible once its header is written.
-        Whim::Misdirect { address, mut rng } => {
+        ProposedFault::Misdirect { address, mut rng } => {
             let op = disk.durable(address).block()?.header()?.op;
             let zone = journal::zone(journal::group(address), Zone::Prepares);
             let targets: Vec<Op> = disk

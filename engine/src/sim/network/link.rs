@@ -1,42 +1,46 @@
 //! One directed link: its packets in flight, and three independent layers of faults.
 
 use crate::sim::network::packet::{Packet, Payload};
-use crate::sim::network::sets::GroupKinds;
-use crate::trace::Fate;
+use crate::sim::network::sets::ScopedKinds;
+use crate::trace::PacketOutcome;
 use crate::vsr::kind::KindSet;
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::BLOCKED_MAX as WAITING_MAX;
 
 /// The end tick of a clog that lasts until it is healed.
 pub const FOR_EVER: u64 = u64::MAX;
 
 /// Maximum number of packets blocked by a clog or hold on one link. They do not count towards the
 /// link's capacity, so they need their own limit to bound memory.
-pub const WAITING_MAX: usize = 1_024;
+pub const BLOCKED_MAX: usize = 1_024;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Link<P> {
-    pub(crate) user: UserLayer,
-    pub(crate) profile: ProfileLayer,
-    pub(crate) types: TypeLayer,
+    pub(crate) manual: ManualFaults,
+    pub(crate) random: RandomFaults,
+    pub(crate) types: MessageTypeFaults,
     /// The number of packets sent so far, including duplicates.
-    pub(crate) numbered: u64,
+    pub(crate) packets_sent: u64,
     /// The number of packets sent so far, excluding duplicates.
     pub(crate) originals: u64,
     /// On an ordered link, the latest arrival tick drawn so far. Later packets queue behind it.
     pub(crate) ordered_until: u64,
     /// Packets in transit, sorted by number.
-    travelling: Vec<Packet<P>>,
+    in_transit: Vec<Packet<P>>,
     /// Due packets blocked by a clog or hold, in the order they were blocked.
-    waiting: Vec<Packet<P>>,
+    blocked: Vec<Packet<P>>,
     /// The earliest due tick of the packets in transit, cached so that an idle link costs one
     /// comparison.
     due_tick: u64,
     /// The message types of the blocked packets, cached so that an idle link needs no scan.
-    waiting_kinds: KindSet,
+    blocked_kinds: KindSet,
 }
 
 /// Link faults set by actions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct UserLayer {
+pub(crate) struct ManualFaults {
     pub(crate) cut: bool,
     /// The tick at which delivery resumes.
     pub(crate) clogged_until: u64,
@@ -48,7 +52,7 @@ pub(crate) struct UserLayer {
 
 /// Link faults injected at random.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct ProfileLayer {
+pub(crate) struct RandomFaults {
     pub(crate) partitioned: bool,
     /// The tick at which delivery resumes.
     pub(crate) clogged_until: u64,
@@ -58,31 +62,31 @@ pub(crate) struct ProfileLayer {
 
 /// Filters and holds that actions set on message types.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct TypeLayer {
-    pub(crate) filtered: GroupKinds,
-    pub(crate) held: GroupKinds,
+pub(crate) struct MessageTypeFaults {
+    pub(crate) filtered: ScopedKinds,
+    pub(crate) held: ScopedKinds,
 }
 
 /// A packet removed from a link.
 pub(crate) struct Taken<P> {
     pub(crate) packet: Packet<P>,
     /// `Some(Evicted)` if the packet was dropped because too many are blocked.
-    pub(crate) overflow: Option<Fate>,
+    pub(crate) overflow: Option<PacketOutcome>,
 }
 
 impl<P> Default for Link<P> {
     fn default() -> Self {
         Self {
-            user: UserLayer::default(),
-            profile: ProfileLayer::default(),
-            types: TypeLayer::default(),
-            numbered: 0,
+            manual: ManualFaults::default(),
+            random: RandomFaults::default(),
+            types: MessageTypeFaults::default(),
+            packets_sent: 0,
             originals: 0,
             ordered_until: 0,
-            travelling: Vec::new(),
-            waiting: Vec::new(),
+            in_transit: Vec::new(),
+            blocked: Vec::new(),
             due_tick: u64::MAX,
-            waiting_kinds: KindSet::default(),
+            blocked_kinds: KindSet::default(),
         }
     }
 }
@@ -96,36 +100,36 @@ impl<P: Payload> Link<P> {
         capacity: u32,
         victim: impl FnOnce(u32) -> u32,
     ) -> Option<Packet<P>> {
-        let in_transit = u32::try_from(self.travelling.len()).unwrap_or(u32::MAX);
+        let in_transit = u32::try_from(self.in_transit.len()).unwrap_or(u32::MAX);
         let evicted = if in_transit > 0 && in_transit >= capacity {
-            Some(self.travelling.remove(victim(in_transit) as usize))
+            Some(self.in_transit.remove(victim(in_transit) as usize))
         } else {
             None
         };
         self.due_tick = self.due_tick.min(packet.due_tick);
-        self.travelling.push(packet);
+        self.in_transit.push(packet);
         if evicted.is_some() {
-            self.note_due();
+            self.update_due_tick();
         }
         evicted
     }
 
     /// Whether the link has nothing to deliver at `now`.
     pub(crate) fn is_quiet(&self, now: u64) -> bool {
-        self.due_tick > now && (self.holds_all_that_wait() || self.is_clogged(now))
+        self.due_tick > now && (self.are_all_blocked_held() || self.is_clogged(now))
     }
 
     /// Whether every blocked packet has a held type. This avoids scanning held packets, which can
     /// be numerous and long-lived.
-    fn holds_all_that_wait(&self) -> bool {
-        let held = self.types.held.everywhere().union(self.profile.held);
-        self.waiting_kinds.without(held).is_empty()
+    fn are_all_blocked_held(&self) -> bool {
+        let held = self.types.held.in_all_groups().union(self.random.held);
+        self.blocked_kinds.without(held).is_empty()
     }
 
     /// Returns the earliest tick at which the link may deliver again, after it has been drained at
     /// `now`.
     pub(crate) fn next_ready(&self, now: u64) -> u64 {
-        let blocked = match self.holds_all_that_wait() {
+        let blocked = match self.are_all_blocked_held() {
             true => u64::MAX,
             false => self.clogged_until(),
         };
@@ -139,27 +143,27 @@ impl<P: Payload> Link<P> {
         }
         let clogged = self.is_clogged(now);
         if (clogged || self.holds_any())
-            && let Some(packet) = self.keep_back(now, clogged)
+            && let Some(packet) = self.block_due_packets(now, clogged)
         {
             return Some(Taken {
                 packet,
-                overflow: Some(Fate::Evicted),
+                overflow: Some(PacketOutcome::Evicted),
             });
         }
         let due = |packet: &Packet<P>| packet.due_tick <= now;
-        let in_transit = first(&self.travelling, due);
-        let blocked = if clogged || self.holds_all_that_wait() {
+        let in_transit = first_eligible(&self.in_transit, due);
+        let blocked = if clogged || self.are_all_blocked_held() {
             None
         } else {
-            first(&self.waiting, |packet| !self.holds(packet))
+            first_eligible(&self.blocked, |packet| !self.holds(packet))
         };
         let packet = match (in_transit, blocked) {
             (Some((order, index)), other) if other.is_none_or(|(later, _)| order < later) => {
-                let packet = self.travelling.remove(index);
-                self.note_due();
+                let packet = self.in_transit.remove(index);
+                self.update_due_tick();
                 packet
             }
-            (_, Some((_, index))) => self.take_waiting(index),
+            (_, Some((_, index))) => self.take_blocked(index),
             (_, None) => return None,
         };
         Some(Taken {
@@ -170,55 +174,55 @@ impl<P: Payload> Link<P> {
 
     /// Moves due packets that a clog or hold stops to the blocked list. Returns a packet that
     /// exceeds the list's limit.
-    fn keep_back(&mut self, now: u64, clogged: bool) -> Option<Packet<P>> {
+    fn block_due_packets(&mut self, now: u64, clogged: bool) -> Option<Packet<P>> {
         if self.due_tick > now {
             return None;
         }
         let mut index = 0;
         let mut overflow = None;
-        while let Some(packet) = self.travelling.get(index) {
+        while let Some(packet) = self.in_transit.get(index) {
             let passes = packet.express || !(clogged || self.holds(packet));
             if packet.due_tick > now || passes {
                 index += 1;
                 continue;
             }
-            let packet = self.travelling.remove(index);
-            if self.waiting.len() >= WAITING_MAX {
+            let packet = self.in_transit.remove(index);
+            if self.blocked.len() >= BLOCKED_MAX {
                 overflow = Some(packet);
                 break;
             }
-            self.waiting_kinds.insert(packet.payload.kind());
-            self.waiting.push(packet);
+            self.blocked_kinds.insert(packet.payload.kind());
+            self.blocked.push(packet);
         }
-        self.note_due();
+        self.update_due_tick();
         overflow
     }
 
     /// Returns the fault that would drop `packet` if it were delivered now.
-    pub(crate) fn stops(&self, packet: &Packet<P>) -> Option<Fate> {
-        if self.user.cut {
-            Some(Fate::Cut)
-        } else if self.profile.partitioned {
-            Some(Fate::Partitioned)
-        } else if is_in(&self.types.filtered, packet) {
-            Some(Fate::Filtered)
+    pub(crate) fn drop_reason(&self, packet: &Packet<P>) -> Option<PacketOutcome> {
+        if self.manual.cut {
+            Some(PacketOutcome::Cut)
+        } else if self.random.partitioned {
+            Some(PacketOutcome::Partitioned)
+        } else if matches_packet(&self.types.filtered, packet) {
+            Some(PacketOutcome::Filtered)
         } else {
             None
         }
     }
 
     fn holds(&self, packet: &Packet<P>) -> bool {
-        is_in(&self.types.held, packet) || self.profile.held.contains(packet.payload.kind())
+        matches_packet(&self.types.held, packet) || self.random.held.contains(packet.payload.kind())
     }
 
     /// Whether any message type is held, by an action or at random.
     pub(crate) fn holds_any(&self) -> bool {
-        !self.types.held.is_empty() || !self.profile.held.is_empty()
+        !self.types.held.is_empty() || !self.random.held.is_empty()
     }
 
     /// Whether the link is neither cut, partitioned nor clogged.
     pub(crate) fn is_open(&self, now: u64) -> bool {
-        !self.user.cut && !self.profile.partitioned && !self.is_clogged(now)
+        !self.manual.cut && !self.random.partitioned && !self.is_clogged(now)
     }
 
     pub(crate) fn is_clogged(&self, now: u64) -> bool {
@@ -227,66 +231,66 @@ impl<P: Payload> Link<P> {
 
     /// Returns the tick at which both manual and random clogs have ended.
     pub(crate) fn clogged_until(&self) -> u64 {
-        self.user.clogged_until.max(self.profile.clogged_until)
+        self.manual.clogged_until.max(self.random.clogged_until)
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.travelling.is_empty() && self.waiting.is_empty()
+        self.in_transit.is_empty() && self.blocked.is_empty()
     }
 
-    pub(crate) fn travelling(&self) -> &[Packet<P>] {
-        &self.travelling
+    pub(crate) fn in_transit(&self) -> &[Packet<P>] {
+        &self.in_transit
     }
 
-    pub(crate) fn waiting(&self) -> &[Packet<P>] {
-        &self.waiting
+    pub(crate) fn blocked(&self) -> &[Packet<P>] {
+        &self.blocked
     }
 
     pub(crate) fn find(&mut self, number: u64) -> Option<&mut Packet<P>> {
-        let in_transit = self.travelling.iter_mut();
-        let mut all = in_transit.chain(&mut self.waiting);
+        let in_transit = self.in_transit.iter_mut();
+        let mut all = in_transit.chain(&mut self.blocked);
         all.find(|packet| packet.number == number)
     }
 
     /// Removes a packet by number, whether in transit or blocked.
     pub(crate) fn take(&mut self, number: u64) -> Option<Packet<P>> {
         let named = |packet: &Packet<P>| packet.number == number;
-        if let Some(index) = self.travelling.iter().position(named) {
-            let packet = self.travelling.remove(index);
-            self.note_due();
+        if let Some(index) = self.in_transit.iter().position(named) {
+            let packet = self.in_transit.remove(index);
+            self.update_due_tick();
             return Some(packet);
         }
-        let index = self.waiting.iter().position(named)?;
-        Some(self.take_waiting(index))
+        let index = self.blocked.iter().position(named)?;
+        Some(self.take_blocked(index))
     }
 
     /// Reinserts a removed packet for delivery at `now`, bypassing clogs, holds and random faults.
-    pub(crate) fn hand_on(&mut self, now: u64, mut packet: Packet<P>) {
+    pub(crate) fn expedite(&mut self, now: u64, mut packet: Packet<P>) {
         packet.due_tick = now;
         packet.express = true;
         let number = packet.number;
         let index = self
-            .travelling
+            .in_transit
             .partition_point(|other| other.number < number);
-        self.travelling.insert(index, packet);
-        self.note_due();
+        self.in_transit.insert(index, packet);
+        self.update_due_tick();
     }
 
-    fn take_waiting(&mut self, index: usize) -> Packet<P> {
-        let packet = self.waiting.remove(index);
-        let kinds = self.waiting.iter().map(|packet| packet.payload.kind());
-        self.waiting_kinds = kinds.collect();
+    fn take_blocked(&mut self, index: usize) -> Packet<P> {
+        let packet = self.blocked.remove(index);
+        let kinds = self.blocked.iter().map(|packet| packet.payload.kind());
+        self.blocked_kinds = kinds.collect();
         packet
     }
 
-    fn note_due(&mut self) {
-        let due = self.travelling.iter().map(|packet| packet.due_tick);
+    fn update_due_tick(&mut self) {
+        let due = self.in_transit.iter().map(|packet| packet.due_tick);
         self.due_tick = due.min().unwrap_or(u64::MAX);
     }
 }
 
 #[inline]
-fn is_in<P: Payload>(kinds: &GroupKinds, packet: &Packet<P>) -> bool {
+fn matches_packet<P: Payload>(kinds: &ScopedKinds, packet: &Packet<P>) -> bool {
     let payload = &packet.payload;
     !kinds.is_empty() && kinds.contains(payload.kind(), payload.group(), payload.op())
 }
@@ -294,7 +298,7 @@ fn is_in<P: Payload>(kinds: &GroupKinds, packet: &Packet<P>) -> bool {
 /// Returns the sort key and index of the eligible packet that comes first in the random delivery
 /// order.
 #[inline]
-fn first<P>(
+fn first_eligible<P>(
     packets: &[Packet<P>],
     may_go: impl Fn(&Packet<P>) -> bool,
 ) -> Option<((u64, u64), usize)> {

@@ -18,10 +18,12 @@ use crate::process_set::{PROCESSES_MAX, ProcessSet};
 use crate::scenario::network::{NetworkOptions, PartitionMode};
 use crate::scenario::{Links, Verb};
 use crate::sim::network::link::Link;
-use crate::sim::network::packet::{Arrival, Packet, PacketView, Payload, Place, SubmitReport};
+use crate::sim::network::packet::{
+    Arrival, Packet, PacketState, PacketView, Payload, SubmitReport,
+};
 use crate::sim::network::partition::Partition;
 use crate::sim::network::sets::LinkSet;
-use crate::trace::Fate;
+use crate::trace::PacketOutcome;
 use crate::vsr::kind::{KindSet, MessageKind};
 
 /// The network between the processes of a cluster.
@@ -33,7 +35,7 @@ pub struct Network<P> {
     /// A flat matrix over all possible processes, with a row per sender and a column per receiver.
     pub(crate) links: Vec<Link<P>>,
     /// Sorted indices of the links that exist in this cluster.
-    pub(crate) live: Vec<usize>,
+    pub(crate) link_indices: Vec<usize>,
     /// Links that carry at least one packet.
     pub(crate) busy: LinkSet,
     pub(crate) cursor: Cursor,
@@ -132,7 +134,7 @@ impl<P: Payload> Network<P> {
             stable_until: u64::from(options.unpartition_stability_ticks),
             options,
             links: (0..link_count).map(|_| Link::default()).collect(),
-            live,
+            link_indices: live,
             busy: LinkSet::default(),
             cursor: Cursor { tick: 0, link: 0 },
             partition: None,
@@ -157,7 +159,7 @@ impl<P: Payload> Network<P> {
         let delays = |options: &NetworkOptions| (options.delay_min_ticks, options.delay_mean_ticks);
         if delays(&options) != delays(&self.options) {
             // A lower latency must take effect at once, not after the slowest packet in flight.
-            for &index in &self.live {
+            for &index in &self.link_indices {
                 self.links[index].ordered_until = 0;
             }
         }
@@ -167,8 +169,8 @@ impl<P: Payload> Network<P> {
     /// Releases all random holds, so that switching them off also ends their effects.
     pub fn end_holds(&mut self) {
         self.next_ready = 0;
-        for &index in &self.live {
-            self.links[index].profile.held = KindSet::default();
+        for &index in &self.link_indices {
+            self.links[index].random.held = KindSet::default();
         }
     }
 
@@ -199,16 +201,18 @@ impl<P: Payload> Network<P> {
     ) -> SubmitReport<P> {
         let (seed, options) = (self.seed, &self.options);
         let link = &mut self.links[index];
-        link.numbered += 1;
+        link.packets_sent += 1;
         let key = [index as u64, draw_key];
         let mut rng = Rng::keyed(seed, Purpose::Delay, key);
         let min = options.delay_min_ticks.max(1);
-        let mut drawn = rng.draw().exponential_from(min, options.delay_mean_ticks);
+        let mut drawn = rng
+            .draw()
+            .exponential_at_least(min, options.delay_mean_ticks);
         let mut order = rng.next_u64();
         if options.ordered {
             // A packet that replaces an evicted one adds no delay. Otherwise overload would push
             // the arrival time out until every packet is evicted before it is due.
-            if link.travelling().len() >= options.link_capacity as usize {
+            if link.in_transit().len() >= options.link_capacity as usize {
                 drawn = u64::from(min);
             }
             // The user's delay is added afterwards, so that healing it unblocks the link
@@ -218,10 +222,10 @@ impl<P: Payload> Network<P> {
             // Ties are broken by packet number.
             order = u64::MAX;
         }
-        let exact = link.user.exact_delay_ticks.map(u64::from);
-        let delay = exact.unwrap_or(drawn + u64::from(link.user.extra_delay_ticks));
+        let exact = link.manual.exact_delay_ticks.map(u64::from);
+        let delay = exact.unwrap_or(drawn + u64::from(link.manual.extra_delay_ticks));
         let packet = Packet {
-            number: link.numbered,
+            number: link.packets_sent,
             draw_key,
             send_tick: now,
             due_tick: now + delay,
@@ -237,7 +241,7 @@ impl<P: Payload> Network<P> {
         let evicted = link.push(packet, options.link_capacity, |queued| {
             Draw::keyed(seed, Purpose::Evict, key).below(queued)
         });
-        let count = link.travelling().len();
+        let count = link.in_transit().len();
         if self.fullest.is_none_or(|(_, most)| count > most) {
             self.fullest = Some((index, count));
         }
@@ -279,7 +283,7 @@ impl<P: Payload> Network<P> {
                 }
                 return Some(match taken.overflow {
                     Some(fate) => arrival(index, taken.packet, fate, None),
-                    None => self.decide(now, index, taken.packet),
+                    None => self.decide_delivery(now, index, taken.packet),
                 });
             }
             self.cursor.link = index + 1;
@@ -292,26 +296,26 @@ impl<P: Payload> Network<P> {
         None
     }
 
-    fn decide(&mut self, now: u64, index: usize, mut packet: Packet<P>) -> Arrival<P> {
+    fn decide_delivery(&mut self, now: u64, index: usize, mut packet: Packet<P>) -> Arrival<P> {
         let link = &self.links[index];
-        let loss = link.user.loss_per_million;
+        let loss = link.manual.loss_per_million;
         let loss = loss.unwrap_or(self.options.loss_per_million);
-        if let Some(fate) = link.stops(&packet) {
+        if let Some(fate) = link.drop_reason(&packet) {
             return arrival(index, packet, fate, None);
         }
-        if !packet.express && self.happens(Purpose::Loss, index, &packet, loss) {
-            return arrival(index, packet, Fate::Lost, None);
+        if !packet.express && self.draw_packet_fault(Purpose::Loss, index, &packet, loss) {
+            return arrival(index, packet, PacketOutcome::Lost, None);
         }
         let replay = self.options.replay_per_million;
         let copied = !packet.express
             && !packet.is_copy
-            && self.happens(Purpose::Duplicate, index, &packet, replay);
+            && self.draw_packet_fault(Purpose::Duplicate, index, &packet, replay);
         let cause = packet.cause;
         let copy = copied.then(|| self.send_copy(now, index, &mut packet, cause));
-        arrival(index, packet, Fate::Delivered, copy)
+        arrival(index, packet, PacketOutcome::Delivered, copy)
     }
 
-    fn happens(
+    fn draw_packet_fault(
         &self,
         purpose: Purpose,
         index: usize,
@@ -319,13 +323,13 @@ impl<P: Payload> Network<P> {
         per_million: u32,
     ) -> bool {
         let key = [index as u64, packet.draw_key];
-        Rng::strike(self.seed, purpose, key, per_million).is_some()
+        Rng::keyed_if_fires(self.seed, purpose, key, per_million).is_some()
     }
 
     /// Draws and applies random faults at the end of a tick. Returns the changes, to be recorded.
     pub fn tick_faults(&mut self, now: u64) -> Vec<NetworkFault> {
         let mut faults = self.end_clogs(now);
-        let drawn = self.roll_faults(now);
+        let drawn = self.draw_faults(now);
         for fault in &drawn {
             self.apply_fault(now, fault);
         }
@@ -340,10 +344,10 @@ impl<P: Payload> Network<P> {
             return Vec::new();
         }
         let ended = clogs.extract_if(.., |&mut index| {
-            links[index].profile.clogged_until <= now + 1
+            links[index].random.clogged_until <= now + 1
         });
         let faults = ended.map(|index| {
-            let (from, to) = ends(index);
+            let (from, to) = endpoints(index);
             NetworkFault::ClogEnded { from, to }
         });
         faults.collect()
@@ -352,27 +356,27 @@ impl<P: Payload> Network<P> {
     /// Draws this tick's random faults without applying them, so that the caller can filter them.
     #[must_use]
     #[inline(never)]
-    pub fn roll_faults(&self, now: u64) -> Vec<NetworkFault> {
-        let partition = self.roll_partition(now);
+    pub fn draw_faults(&self, now: u64) -> Vec<NetworkFault> {
+        let partition = self.draw_partition(now);
         let mut faults: Vec<NetworkFault> = partition.into_iter().collect();
         if self.options.clog_per_million > 0 {
             // All links share one PRNG stream per tick, and each draws from it whether clogged or
             // not. A stream per link would dominate the cost of an idle link.
             let mut rng = Rng::keyed(self.seed, Purpose::Clog, [now, 0]);
-            for &link in &self.live {
+            for &link in &self.link_indices {
                 if rng.chance(self.options.clog_per_million) {
                     faults.extend(self.begin_clog(now, link));
                 }
             }
         }
-        faults.extend(self.roll_hold(now));
-        faults.extend(self.roll_hold_all(now));
+        faults.extend(self.draw_hold(now));
+        faults.extend(self.redraw_all_holds(now));
         faults
     }
 
     /// Whether no random partition, clog or hold can begin or end under the current options.
     #[must_use]
-    pub fn do_dice_rest(&self) -> bool {
+    pub fn are_random_faults_off(&self) -> bool {
         let options = &self.options;
         let may_partition = match self.partition {
             Some(_) => options.unpartition_per_million > 0,
@@ -388,7 +392,7 @@ impl<P: Payload> Network<P> {
         !may_partition && rates == [0; 3] && self.clogs.is_empty()
     }
 
-    fn roll_partition(&self, now: u64) -> Option<NetworkFault> {
+    fn draw_partition(&self, now: u64) -> Option<NetworkFault> {
         let options = &self.options;
         let per_million = match self.partition {
             Some(_) => options.unpartition_per_million,
@@ -398,7 +402,7 @@ impl<P: Payload> Network<P> {
         if now < self.stable_until {
             return None;
         }
-        let mut rng = Rng::strike(self.seed, Purpose::Partition, [now, 0], per_million)?;
+        let mut rng = Rng::keyed_if_fires(self.seed, Purpose::Partition, [now, 0], per_million)?;
         if let Some(active) = self.partition {
             return Some(NetworkFault::PartitionEnded(active));
         }
@@ -411,13 +415,13 @@ impl<P: Payload> Network<P> {
     /// one.
     #[inline(never)]
     fn begin_clog(&self, now: u64, index: usize) -> Option<NetworkFault> {
-        if self.links[index].profile.clogged_until > now + 1 {
+        if self.links[index].random.clogged_until > now + 1 {
             return None;
         }
         // Key 0 belongs to the shared per-tick stream. It cannot collide, because index 0 would be
         // a link from a process to itself.
         let mut rng = Rng::keyed(self.seed, Purpose::Clog, [now, index as u64]);
-        let (from, to) = ends(index);
+        let (from, to) = endpoints(index);
         let ticks = rng.exponential(self.options.clog_mean_ticks).max(1);
         Some(NetworkFault::ClogBegan { from, to, ticks })
     }
@@ -427,9 +431,9 @@ impl<P: Payload> Network<P> {
         self.next_ready = 0;
         match *fault {
             NetworkFault::PartitionBegan(partition) => {
-                for &index in &self.live {
-                    let (from, to) = ends(index);
-                    self.links[index].profile.partitioned = partition.parts(from, to);
+                for &index in &self.link_indices {
+                    let (from, to) = endpoints(index);
+                    self.links[index].random.partitioned = partition.blocks(from, to);
                 }
                 self.partition = Some(partition);
                 let stable = u64::from(self.options.partition_stability_ticks);
@@ -438,29 +442,29 @@ impl<P: Payload> Network<P> {
             NetworkFault::PartitionEnded(_) => self.end_partition(now),
             NetworkFault::ClogBegan { from, to, ticks } => {
                 let index = link_index(from, to);
-                self.links[index].profile.clogged_until = now + 1 + ticks;
+                self.links[index].random.clogged_until = now + 1 + ticks;
                 if !self.clogs.contains(&index) {
                     self.clogs.push(index);
                 }
             }
             NetworkFault::ClogEnded { from, to } => {
                 let index = link_index(from, to);
-                self.links[index].profile.clogged_until = 0;
+                self.links[index].random.clogged_until = 0;
                 self.clogs.retain(|&clogged| clogged != index);
             }
             NetworkFault::HoldBegan { from, to, kinds } => {
-                let held = &mut self.links[link_index(from, to)].profile.held;
+                let held = &mut self.links[link_index(from, to)].random.held;
                 *held = held.union(kinds);
             }
             NetworkFault::HoldEnded { from, to } => {
-                self.links[link_index(from, to)].profile.held = KindSet::default();
+                self.links[link_index(from, to)].random.held = KindSet::default();
             }
         }
     }
 
     pub(crate) fn end_partition(&mut self, now: u64) {
-        for &index in &self.live {
-            self.links[index].profile.partitioned = false;
+        for &index in &self.link_indices {
+            self.links[index].random.partitioned = false;
         }
         self.partition = None;
         let stable = u64::from(self.options.unpartition_stability_ticks);
@@ -476,11 +480,14 @@ impl<P: Payload> Network<P> {
     /// Iterates over all packets, link by link. Within a link, packets in transit precede blocked
     /// ones.
     pub fn packets(&self) -> impl Iterator<Item = PacketView<'_, P>> {
-        self.live.iter().flat_map(|&index| {
-            let (from, to) = ends(index);
+        self.link_indices.iter().flat_map(|&index| {
+            let (from, to) = endpoints(index);
             let link = &self.links[index];
-            let travelling = link.travelling().iter().map(|p| (Place::Travelling, p));
-            let waiting = link.waiting().iter().map(|p| (Place::Waiting, p));
+            let travelling = link
+                .in_transit()
+                .iter()
+                .map(|p| (PacketState::InTransit, p));
+            let waiting = link.blocked().iter().map(|p| (PacketState::Blocked, p));
             travelling
                 .chain(waiting)
                 .map(move |(place, packet)| PacketView {
@@ -495,9 +502,9 @@ impl<P: Payload> Network<P> {
     /// Returns the number of packets on all links.
     #[must_use]
     pub fn packet_count(&self) -> usize {
-        let links = self.live.iter().map(|&index| &self.links[index]);
+        let links = self.link_indices.iter().map(|&index| &self.links[index]);
         links
-            .map(|link| link.travelling().len() + link.waiting().len())
+            .map(|link| link.in_transit().len() + link.blocked().len())
             .sum()
     }
 
@@ -505,29 +512,31 @@ impl<P: Payload> Network<P> {
     /// number. Blocked packets do not count. Returns `None` if nothing was sent.
     pub fn take_fullest(&mut self) -> Option<(Process, Process, u32)> {
         let (index, count) = self.fullest.take()?;
-        let (from, to) = ends(index);
+        let (from, to) = endpoints(index);
         Some((from, to, u32::try_from(count).unwrap_or(u32::MAX)))
     }
 
     /// Iterates over the cluster's links in a fixed order, as of tick `now`.
     pub fn links(&self, now: u64) -> impl Iterator<Item = LinkView> {
-        self.live.iter().map(move |&index| self.view(now, index))
+        self.link_indices
+            .iter()
+            .map(move |&index| self.view(now, index))
     }
 
     /// Returns the link from `from` to `to`, or `None` if there is no such link.
     #[must_use]
     pub fn link(&self, now: u64, from: Process, to: Process) -> Option<LinkView> {
         let index = link_index(from, to);
-        self.live.binary_search(&index).ok()?;
+        self.link_indices.binary_search(&index).ok()?;
         Some(self.view(now, index))
     }
 
     /// Whether a link is healthy: no cut, partition, clog, filter, hold, loss override or
     /// above-average delay. Network-wide random loss still applies.
     #[must_use]
-    pub fn is_free(&self, now: u64, from: Process, to: Process) -> bool {
+    pub fn is_healthy(&self, now: u64, from: Process, to: Process) -> bool {
         let link = &self.links[link_index(from, to)];
-        let (user, types) = (&link.user, &link.types);
+        let (user, types) = (&link.manual, &link.types);
         let mean = self.options.delay_mean_ticks;
         link.is_open(now)
             && types.filtered.is_empty()
@@ -551,7 +560,7 @@ impl<P: Payload> Network<P> {
         link.is_open(now)
             && !types.filtered.contains(kind, group, None)
             && !types.held.contains(kind, group, None)
-            && !link.profile.held.contains(kind)
+            && !link.random.held.contains(kind)
     }
 
     /// Returns the number of packets in flight, for flow control. Packets sent under a longer delay
@@ -562,39 +571,39 @@ impl<P: Payload> Network<P> {
         const MEANS_MAX: u64 = 23;
         let link = &self.links[link_index(from, to)];
         let added = link
-            .user
+            .manual
             .exact_delay_ticks
-            .unwrap_or(link.user.extra_delay_ticks);
+            .unwrap_or(link.manual.extra_delay_ticks);
         let longest = MEANS_MAX * u64::from(self.options.delay_mean_ticks) + u64::from(added);
-        let packets = link.travelling().iter();
+        let packets = link.in_transit().iter();
         packets
             .filter(|it| it.due_tick - it.send_tick <= longest)
             .count()
     }
 
     fn view(&self, now: u64, index: usize) -> LinkView {
-        let (from, to) = ends(index);
+        let (from, to) = endpoints(index);
         let link = &self.links[index];
         let count = |packets: &[Packet<P>]| u32::try_from(packets.len()).unwrap_or(u32::MAX);
         LinkView {
             from,
             to,
-            cut: link.user.cut,
-            partitioned: link.profile.partitioned,
-            filtered: link.types.filtered.somewhere(),
-            held_kinds: link.types.held.somewhere().union(link.profile.held),
+            cut: link.manual.cut,
+            partitioned: link.random.partitioned,
+            filtered: link.types.filtered.in_any_group(),
+            held_kinds: link.types.held.in_any_group().union(link.random.held),
             clogged_until: link.is_clogged(now).then(|| link.clogged_until()),
-            extra_delay_ticks: link.user.extra_delay_ticks,
-            exact_delay_ticks: link.user.exact_delay_ticks,
-            loss_per_million: link.user.loss_per_million,
-            travelling: count(link.travelling()),
-            waiting: count(link.waiting()),
+            extra_delay_ticks: link.manual.extra_delay_ticks,
+            exact_delay_ticks: link.manual.exact_delay_ticks,
+            loss_per_million: link.manual.loss_per_million,
+            travelling: count(link.in_transit()),
+            waiting: count(link.blocked()),
         }
     }
 
     #[must_use]
     pub fn processes(&self) -> ProcessSet {
-        let both = self.live.iter().map(|&index| ends(index));
+        let both = self.link_indices.iter().map(|&index| endpoints(index));
         both.flat_map(|(from, to)| [from, to]).collect()
     }
 }
@@ -639,7 +648,7 @@ pub(crate) fn link_index(from: Process, to: Process) -> usize {
     usize::from(from.index()) * usize::from(PROCESSES_MAX) + usize::from(to.index())
 }
 
-fn ends(index: usize) -> (Process, Process) {
+fn endpoints(index: usize) -> (Process, Process) {
     let columns = usize::from(PROCESSES_MAX);
     let process = |position: usize| {
         let position = u8::try_from(position).ok();
@@ -653,10 +662,10 @@ fn ends(index: usize) -> (Process, Process) {
 fn arrival<P>(
     index: usize,
     packet: Packet<P>,
-    fate: Fate,
+    fate: PacketOutcome,
     copy: Option<SubmitReport<P>>,
 ) -> Arrival<P> {
-    let (from, to) = ends(index);
+    let (from, to) = endpoints(index);
     Arrival {
         from,
         to,

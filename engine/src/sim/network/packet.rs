@@ -2,8 +2,12 @@
 //! op and checksum.
 
 use crate::ids::{GroupId, Op, Process};
-use crate::trace::Fate;
+use crate::trace::PacketOutcome;
 use crate::vsr::message::MessageKind;
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::PacketState as Place;
 
 /// The parts of a message that the network inspects. Cloning must be cheap.
 pub trait Payload: Clone {
@@ -43,11 +47,11 @@ pub struct Packet<P> {
 
 /// The state of a packet on a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum PacketState {
     /// Not due yet.
-    Travelling,
+    InTransit,
     /// Due, but blocked by a clog or hold.
-    Waiting,
+    Blocked,
 }
 
 /// The result of sending a packet.
@@ -67,7 +71,7 @@ pub struct Arrival<P> {
     pub to: Process,
     pub packet: Packet<P>,
     /// `Delivered` if the network passed the packet on, or else the reason it was dropped.
-    pub fate: Fate,
+    pub fate: PacketOutcome,
     /// The random duplicate of this packet, if one was sent.
     pub copy: Option<SubmitReport<P>>,
 }
@@ -77,6 +81,6 @@ pub struct Arrival<P> {
 pub struct PacketView<'a, P> {
     pub from: Process,
     pub to: Process,
-    pub place: Place,
+    pub place: PacketState,
     pub packet: &'a Packet<P>,
 }

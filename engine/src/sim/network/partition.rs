@@ -19,7 +19,7 @@ pub struct Partition {
 impl Partition {
     /// Whether the partition drops packets from `from` to `to`.
     #[must_use]
-    pub fn parts(&self, from: Process, to: Process) -> bool {
+    pub fn blocks(&self, from: Process, to: Process) -> bool {
         let there = self.muted.contains(from) && self.others.contains(to);
         let back = self.others.contains(from) && self.muted.contains(to);
         there || (back && self.both_ways)
@@ -41,10 +41,10 @@ pub(crate) fn draw(
         PartitionMode::None => return None,
         PartitionMode::UniformSize => {
             let size = rng.between(1, u32::from(replica_count) - 1);
-            members(rng, replica_count, size)
+            random_subset(rng, replica_count, size)
         }
-        PartitionMode::UniformPartition => coins(rng, replica_count),
-        PartitionMode::IsolateSingle => members(rng, replica_count, 1),
+        PartitionMode::UniformPartition => random_side(rng, replica_count),
+        PartitionMode::IsolateSingle => random_subset(rng, replica_count, 1),
     };
     let rest = replicas(replica_count)
         .filter(|&replica| !some.contains(replica))
@@ -63,7 +63,7 @@ pub(crate) fn draw(
 }
 
 /// Returns a uniformly random set of `size` replicas.
-fn members(rng: &mut Rng, replica_count: u8, size: u32) -> ProcessSet {
+fn random_subset(rng: &mut Rng, replica_count: u8, size: u32) -> ProcessSet {
     let mut missing = size;
     let mut left = u32::from(replica_count);
     let drawn = replicas(replica_count).filter(|_| {
@@ -77,7 +77,7 @@ fn members(rng: &mut Rng, replica_count: u8, size: u32) -> ProcessSet {
 
 /// Assigns each replica to a side by coin flip. If all land on one side, moves a random replica to
 /// the other.
-fn coins(rng: &mut Rng, replica_count: u8) -> ProcessSet {
+fn random_side(rng: &mut Rng, replica_count: u8) -> ProcessSet {
     let side: ProcessSet = replicas(replica_count)
         .filter(|_| rng.below(2) == 1)
         .collect();
@@ -85,7 +85,7 @@ fn coins(rng: &mut Rng, replica_count: u8) -> ProcessSet {
     if !side.is_empty() && side.len() != count {
         return side;
     }
-    let turned = members(rng, replica_count, 1);
+    let turned = random_subset(rng, replica_count, 1);
     if side.is_empty() {
         return turned;
     }
@@ -109,7 +109,12 @@ mod tests {
         PartitionMode::IsolateSingle,
     ];
 
-    fn drawn(mode: PartitionMode, symmetry: PartitionSymmetry, seed: u64, count: u8) -> Partition {
+    fn draw_with_seed(
+        mode: PartitionMode,
+        symmetry: PartitionSymmetry,
+        seed: u64,
+        count: u8,
+    ) -> Partition {
         let mut rng = Rng::keyed(seed, Purpose::Partition, [0, 0]);
         draw(&mut rng, count, mode, symmetry).expect("two sides")
     }
@@ -119,7 +124,7 @@ mod tests {
         let mut compared = 0;
         for mode in MODES {
             for (seed, count) in (0..200).flat_map(|seed| [(seed, 2), (seed, 3), (seed, 7)]) {
-                let partition = drawn(mode, PartitionSymmetry::Symmetric, seed, count);
+                let partition = draw_with_seed(mode, PartitionSymmetry::Symmetric, seed, count);
                 assert!(!partition.muted.is_empty() && !partition.others.is_empty());
                 assert_eq!(
                     partition.muted.len() + partition.others.len(),
@@ -137,7 +142,7 @@ mod tests {
         let mut alone = [0; 5];
         let mut sizes = [0; 5];
         for seed in 0..1_000 {
-            let single = drawn(
+            let single = draw_with_seed(
                 PartitionMode::IsolateSingle,
                 PartitionSymmetry::Symmetric,
                 seed,
@@ -146,7 +151,7 @@ mod tests {
             assert_eq!(single.muted.len(), 1);
             let replica = single.muted.iter().next().expect("one");
             alone[usize::from(replica.index())] += 1;
-            let sized = drawn(
+            let sized = draw_with_seed(
                 PartitionMode::UniformSize,
                 PartitionSymmetry::Symmetric,
                 seed,
@@ -165,14 +170,14 @@ mod tests {
         let [a, b] = [a, b].map(|replica| Process::Replica(ReplicaId(replica)));
         let mut ways = [0; 2];
         for seed in 0..100 {
-            let partition = drawn(
+            let partition = draw_with_seed(
                 PartitionMode::IsolateSingle,
                 PartitionSymmetry::Asymmetric,
                 seed,
                 2,
             );
-            assert_ne!(partition.parts(a, b), partition.parts(b, a));
-            ways[usize::from(partition.parts(a, b))] += 1;
+            assert_ne!(partition.blocks(a, b), partition.blocks(b, a));
+            ways[usize::from(partition.blocks(a, b))] += 1;
         }
         assert!(ways.iter().all(|&count| count > 30), "{ways:?}");
     }

@@ -5,17 +5,17 @@ use crate::vsr::kind::{KindSet, MessageKind};
 
 /// A set of message types, each applying to all groups, one group, or one op.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct GroupKinds {
-    everywhere: KindSet,
-    within: Vec<(GroupId, KindSet)>,
-    of_ops: Vec<(Option<GroupId>, Op, KindSet)>,
+pub(crate) struct ScopedKinds {
+    all_groups: KindSet,
+    by_group: Vec<(GroupId, KindSet)>,
+    by_op: Vec<(Option<GroupId>, Op, KindSet)>,
 }
 
 /// A bitset of link indices.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct LinkSet([u64; 5]);
 
-impl GroupKinds {
+impl ScopedKinds {
     /// Whether the set matches a message with this type, group and op.
     pub(crate) fn contains(&self, kind: MessageKind, group: GroupId, op: Option<Op>) -> bool {
         let is_of_op = |&(in_group, of, kinds): &(Option<GroupId>, Op, KindSet)| {
@@ -23,31 +23,31 @@ impl GroupKinds {
                 && in_group.is_none_or(|in_group| in_group == group)
                 && kinds.contains(kind)
         };
-        self.everywhere.contains(kind)
-            || self.within(group).contains(kind)
-            || self.of_ops.iter().any(is_of_op)
+        self.all_groups.contains(kind)
+            || self.in_group_only(group).contains(kind)
+            || self.by_op.iter().any(is_of_op)
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.everywhere.is_empty() && self.within.is_empty() && self.of_ops.is_empty()
+        self.all_groups.is_empty() && self.by_group.is_empty() && self.by_op.is_empty()
     }
 
     /// Returns the types set specifically for `group`.
-    fn within(&self, group: GroupId) -> KindSet {
-        let known = self.within.iter().find(|&&(known, _)| known == group);
+    fn in_group_only(&self, group: GroupId) -> KindSet {
+        let known = self.by_group.iter().find(|&&(known, _)| known == group);
         known.map(|&(_, kinds)| kinds).unwrap_or_default()
     }
 
     /// Returns the types that apply to all groups.
-    pub(crate) fn everywhere(&self) -> KindSet {
-        self.everywhere
+    pub(crate) fn in_all_groups(&self) -> KindSet {
+        self.all_groups
     }
 
     /// Returns the types that apply to at least one group or op.
-    pub(crate) fn somewhere(&self) -> KindSet {
-        let within = self.within.iter().map(|&(_, kinds)| kinds);
-        let of_ops = self.of_ops.iter().map(|&(_, _, kinds)| kinds);
-        within.chain(of_ops).fold(self.everywhere, KindSet::union)
+    pub(crate) fn in_any_group(&self) -> KindSet {
+        let within = self.by_group.iter().map(|&(_, kinds)| kinds);
+        let of_ops = self.by_op.iter().map(|&(_, _, kinds)| kinds);
+        within.chain(of_ops).fold(self.all_groups, KindSet::union)
     }
 
     /// Replaces the types of one group. With `None`, replaces the whole set, including per-group
@@ -56,33 +56,33 @@ impl GroupKinds {
         match group {
             None => {
                 *self = Self {
-                    everywhere: kinds,
+                    all_groups: kinds,
                     ..Self::default()
                 };
             }
             Some(group) => {
-                self.within.retain(|&(known, _)| known != group);
+                self.by_group.retain(|&(known, _)| known != group);
                 if !kinds.is_empty() {
-                    self.within.push((group, kinds));
+                    self.by_group.push((group, kinds));
                 }
             }
         }
     }
 
     /// Replaces the types for one op. Entries that apply to all ops are unchanged.
-    pub(crate) fn set_of_op(&mut self, kinds: KindSet, group: Option<GroupId>, op: Op) {
-        self.of_ops
+    pub(crate) fn set_for_op(&mut self, kinds: KindSet, group: Option<GroupId>, op: Op) {
+        self.by_op
             .retain(|&(in_group, of, _)| (in_group, of) != (group, op));
         if !kinds.is_empty() {
-            self.of_ops.push((group, op, kinds));
+            self.by_op.push((group, op, kinds));
         }
     }
 
     /// Adds types for one group, or for all groups with `None`.
     pub(crate) fn add(&mut self, kinds: KindSet, group: Option<GroupId>) {
         match group {
-            None => self.everywhere = self.everywhere.union(kinds),
-            Some(group) => self.set(self.within(group).union(kinds), Some(group)),
+            None => self.all_groups = self.all_groups.union(kinds),
+            Some(group) => self.set(self.in_group_only(group).union(kinds), Some(group)),
         }
     }
 }
@@ -130,15 +130,15 @@ mod tests {
     fn per_group_message_types_do_not_match_other_groups() {
         let (meta, first) = (GroupId(0), GroupId(1));
         let one = |kind| KindSet::from_iter([kind]);
-        let mut set = GroupKinds::default();
+        let mut set = ScopedKinds::default();
         set.set(one(MessageKind::Commit), Some(meta));
         set.add(one(MessageKind::Prepare), Some(meta));
         assert!(set.contains(MessageKind::Commit, meta, None));
         assert!(!set.contains(MessageKind::Commit, first, None));
         set.add(one(MessageKind::Reply), None);
         assert!(set.contains(MessageKind::Reply, first, None));
-        assert_eq!(set.somewhere().to_string(), "Prepare-Reply-Commit");
-        assert_eq!(set.everywhere().to_string(), "Reply");
+        assert_eq!(set.in_any_group().to_string(), "Prepare-Reply-Commit");
+        assert_eq!(set.in_all_groups().to_string(), "Reply");
         set.set(KindSet::default(), Some(meta));
         assert!(!set.contains(MessageKind::Commit, meta, None) && !set.is_empty());
         set.set(one(MessageKind::Commit), Some(meta));
@@ -150,18 +150,18 @@ mod tests {
     fn per_op_message_types_do_not_match_other_ops() {
         let (meta, first) = (GroupId(0), GroupId(1));
         let prepare = KindSet::from_iter([MessageKind::Prepare]);
-        let mut set = GroupKinds::default();
-        set.set_of_op(prepare, Some(meta), Op(5));
+        let mut set = ScopedKinds::default();
+        set.set_for_op(prepare, Some(meta), Op(5));
         let is_in =
-            |set: &GroupKinds, group, op| set.contains(MessageKind::Prepare, group, Some(op));
+            |set: &ScopedKinds, group, op| set.contains(MessageKind::Prepare, group, Some(op));
         assert!(
             is_in(&set, meta, Op(5)) && !is_in(&set, meta, Op(6)) && !is_in(&set, first, Op(5))
         );
         assert!(!set.contains(MessageKind::Prepare, meta, None));
-        assert_eq!(set.somewhere(), prepare);
-        set.set_of_op(prepare, None, Op(7));
+        assert_eq!(set.in_any_group(), prepare);
+        set.set_for_op(prepare, None, Op(7));
         assert!(is_in(&set, first, Op(7)));
-        set.set_of_op(KindSet::default(), Some(meta), Op(5));
+        set.set_for_op(KindSet::default(), Some(meta), Op(5));
         assert!(!is_in(&set, meta, Op(5)) && !set.is_empty());
         set.set(KindSet::default(), None);
         assert!(set.is_empty());

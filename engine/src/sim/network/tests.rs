@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::*;
 use crate::scenario::network::PartitionSymmetry;
-use crate::sim::network::link::WAITING_MAX;
+use crate::sim::network::link::BLOCKED_MAX;
 use crate::vsr::message::MessageKind;
 
 /// A payload that is its own checksum.
@@ -47,7 +47,7 @@ pub(crate) fn network(replicas: u8, options: NetworkOptions) -> Network<TestPayl
 }
 
 /// An arrival: tick, link index, packet number and outcome.
-pub(crate) type ArrivalRecord = (u64, usize, u64, Fate);
+pub(crate) type ArrivalRecord = (u64, usize, u64, PacketOutcome);
 
 pub(crate) fn drain(net: &mut Network<TestPayload>, now: u64) -> Vec<ArrivalRecord> {
     let mut records = Vec::new();
@@ -82,7 +82,7 @@ fn run(
     (records, faults)
 }
 
-fn count(records: &[ArrivalRecord], fate: Fate) -> usize {
+fn count(records: &[ArrivalRecord], fate: PacketOutcome) -> usize {
     records.iter().filter(|it| it.3 == fate).count()
 }
 
@@ -98,7 +98,7 @@ fn every_packet_arrives_once_and_respects_the_minimum_delay() {
     let mut delays = Vec::new();
     for now in 1..=400 {
         while let Some(arrival) = net.next_due(now) {
-            assert_eq!(arrival.fate, Fate::Delivered);
+            assert_eq!(arrival.fate, PacketOutcome::Delivered);
             let packet = &arrival.packet;
             assert_eq!(packet.due_tick, now);
             assert_eq!(packet.cause, packet.send_tick);
@@ -174,7 +174,7 @@ fn loss_and_duplication_match_their_configured_rates() {
     let mut net = network(3, options);
     let (records, _) = run(&mut net, 3_000);
     let sent = 1_000 * 18;
-    let lost = count(&records, Fate::Lost);
+    let lost = count(&records, PacketOutcome::Lost);
     assert!((1_700..2_100).contains(&lost), "{lost} of {sent}");
     let copies = records.len() + net.packet_count() - sent;
     assert!((720..920).contains(&copies), "{copies} of {sent}");
@@ -244,7 +244,7 @@ fn clogged_packets_have_a_limit_separate_from_link_capacity() {
     let mut net = network(2, options);
     net.clog(0, r(0), r(1), 0).expect("the link exists");
     let mut evicted = 0;
-    let rounds = WAITING_MAX as u64 + 10;
+    let rounds = BLOCKED_MAX as u64 + 10;
     for round in 0..rounds {
         let now = round * 40;
         let report = net.submit(now, r(0), r(1), prepare(round), 0);
@@ -252,12 +252,12 @@ fn clogged_packets_have_a_limit_separate_from_link_capacity() {
         let records: Vec<ArrivalRecord> = (now + 1..now + 40)
             .flat_map(|tick| drain(&mut net, tick))
             .collect();
-        evicted += count(&records, Fate::Evicted);
-        assert_eq!(records.len(), count(&records, Fate::Evicted));
+        evicted += count(&records, PacketOutcome::Evicted);
+        assert_eq!(records.len(), count(&records, PacketOutcome::Evicted));
     }
-    assert_eq!((net.packet_count(), evicted), (WAITING_MAX, 10));
+    assert_eq!((net.packet_count(), evicted), (BLOCKED_MAX, 10));
     assert_eq!(net.heal(rounds * 40), 1);
-    assert_eq!(drain(&mut net, rounds * 40).len(), WAITING_MAX);
+    assert_eq!(drain(&mut net, rounds * 40).len(), BLOCKED_MAX);
 }
 
 #[test]
@@ -275,7 +275,7 @@ fn random_partitions_are_temporary_and_never_affect_clients() {
     let (records, faults) = run(&mut net, 5_000);
     let stopped: Vec<&ArrivalRecord> = records
         .iter()
-        .filter(|it| it.3 == Fate::Partitioned)
+        .filter(|it| it.3 == PacketOutcome::Partitioned)
         .collect();
     assert!(stopped.len() > 1_000);
     let between_replicas = |it: &&ArrivalRecord| it.1 / 17 < 5 && it.1 % 17 < 5;
@@ -496,15 +496,15 @@ fn removing_a_delay_unblocks_an_ordered_link() {
 
 #[test]
 fn backups_rarely_need_repair_on_ordered_links() {
-    use crate::testing::{converged, count_notes};
-    use crate::vsr::events::note::Note::{Appended, Filled};
+    use crate::testing::{count_protocol_events, simulate_to_convergence};
+    use crate::vsr::events::protocol::ProtocolEvent::{Appended, Filled};
 
     let repaired_percent = |link| {
-        let session = converged(link, 1_000);
-        let repaired = count_notes(&session, |_, note| {
+        let session = simulate_to_convergence(link, 1_000);
+        let repaired = count_protocol_events(&session, |_, note| {
             matches!(note, Filled { repair: true, .. })
         });
-        let copies = count_notes(&session, |_, note| {
+        let copies = count_protocol_events(&session, |_, note| {
             matches!(note, Appended { .. } | Filled { .. })
         });
         100 * repaired / copies

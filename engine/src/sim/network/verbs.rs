@@ -6,16 +6,20 @@ use thiserror::Error;
 
 use crate::ids::{GroupId, Op, Process};
 use crate::process_set::ProcessSet;
-use crate::sim::network::link::{FOR_EVER, Link, ProfileLayer, TypeLayer, UserLayer};
+use crate::sim::network::link::{FOR_EVER, Link, ManualFaults, MessageTypeFaults, RandomFaults};
 use crate::sim::network::packet::{Packet, Payload, SubmitReport};
-use crate::sim::network::sets::GroupKinds;
+use crate::sim::network::sets::ScopedKinds;
 use crate::sim::network::{Network, link_index};
-use crate::trace::Fate;
+use crate::trace::PacketOutcome;
 use crate::vsr::kind::KindSet;
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::NetworkActionError as NetworkRefusal;
 
 /// Why a network action was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-pub enum NetworkRefusal {
+pub enum NetworkActionError {
     #[error("there is no link {from}to{to}")]
     NoLink { from: Process, to: Process },
     #[error("there is no link from {from} to {to}")]
@@ -36,26 +40,26 @@ pub enum NetworkRefusal {
         number: u64,
     },
     /// A cut, partition or filter would drop the packet.
-    #[error("packet {from}to{to}.{number} cannot be delivered: {}", stopped_by(*.fate))]
+    #[error("packet {from}to{to}.{number} cannot be delivered: {}", drop_reason_text(*.fate))]
     WouldBeStopped {
         from: Process,
         to: Process,
         number: u64,
-        fate: Fate,
+        fate: PacketOutcome,
     },
 }
 
-fn stopped_by(fate: Fate) -> &'static str {
+fn drop_reason_text(fate: PacketOutcome) -> &'static str {
     match fate {
-        Fate::Cut => "the link is cut",
-        Fate::Partitioned => "a network partition blocks the link",
-        Fate::Filtered => "its message type is filtered",
-        Fate::Delivered
-        | Fate::Lost
-        | Fate::Evicted
-        | Fate::TargetDown
-        | Fate::Dropped
-        | Fate::InboxFull => "the receiver cannot accept it",
+        PacketOutcome::Cut => "the link is cut",
+        PacketOutcome::Partitioned => "a network partition blocks the link",
+        PacketOutcome::Filtered => "its message type is filtered",
+        PacketOutcome::Delivered
+        | PacketOutcome::Lost
+        | PacketOutcome::Evicted
+        | PacketOutcome::TargetDown
+        | PacketOutcome::Dropped
+        | PacketOutcome::InboxFull => "the receiver cannot accept it",
     }
 }
 
@@ -64,9 +68,9 @@ impl<P: Payload> Network<P> {
     ///
     /// # Errors
     /// Fails if the sides overlap, have no links between them, or are already cut.
-    pub fn cut(&mut self, a: ProcessSet, b: ProcessSet) -> Result<(), NetworkRefusal> {
-        let mut links = self.between(a, b)?;
-        links.extend(self.between(b, a)?);
+    pub fn cut(&mut self, a: ProcessSet, b: ProcessSet) -> Result<(), NetworkActionError> {
+        let mut links = self.links_between(a, b)?;
+        links.extend(self.links_between(b, a)?);
         self.set_cut(&links, true)
     }
 
@@ -74,8 +78,8 @@ impl<P: Payload> Network<P> {
     ///
     /// # Errors
     /// Fails if the sides overlap, have no links between them, or are already cut.
-    pub fn mute(&mut self, from: ProcessSet, to: ProcessSet) -> Result<(), NetworkRefusal> {
-        let links = self.between(from, to)?;
+    pub fn mute(&mut self, from: ProcessSet, to: ProcessSet) -> Result<(), NetworkActionError> {
+        let links = self.links_between(from, to)?;
         self.set_cut(&links, true)
     }
 
@@ -83,38 +87,42 @@ impl<P: Payload> Network<P> {
     ///
     /// # Errors
     /// Fails if the sides overlap, have no links between them, or no link is cut.
-    pub fn join(&mut self, a: ProcessSet, b: ProcessSet) -> Result<(), NetworkRefusal> {
-        let mut links = self.between(a, b)?;
-        links.extend(self.between(b, a)?);
+    pub fn join(&mut self, a: ProcessSet, b: ProcessSet) -> Result<(), NetworkActionError> {
+        let mut links = self.links_between(a, b)?;
+        links.extend(self.links_between(b, a)?);
         self.set_cut(&links, false)
     }
 
-    fn set_cut(&mut self, links: &[usize], cut: bool) -> Result<(), NetworkRefusal> {
+    fn set_cut(&mut self, links: &[usize], cut: bool) -> Result<(), NetworkActionError> {
         let mut changed = false;
         for &index in links {
-            let user = &mut self.links[index].user;
+            let user = &mut self.links[index].manual;
             changed |= user.cut != cut;
             user.cut = cut;
         }
         match (changed, cut) {
             (true, _) => Ok(()),
-            (false, true) => Err(NetworkRefusal::CutAlready),
-            (false, false) => Err(NetworkRefusal::NotCut),
+            (false, true) => Err(NetworkActionError::CutAlready),
+            (false, false) => Err(NetworkActionError::NotCut),
         }
     }
 
-    fn between(&self, from: ProcessSet, to: ProcessSet) -> Result<Vec<usize>, NetworkRefusal> {
+    fn links_between(
+        &self,
+        from: ProcessSet,
+        to: ProcessSet,
+    ) -> Result<Vec<usize>, NetworkActionError> {
         let both = from.intersection(to);
         if !both.is_empty() {
-            return Err(NetworkRefusal::BothSides(both));
+            return Err(NetworkActionError::BothSides(both));
         }
         let pairs = from.iter().flat_map(|a| to.iter().map(move |b| (a, b)));
         let links: Vec<usize> = pairs
             .map(|(a, b)| link_index(a, b))
-            .filter(|index| self.live.binary_search(index).is_ok())
+            .filter(|index| self.link_indices.binary_search(index).is_ok())
             .collect();
         if links.is_empty() {
-            return Err(NetworkRefusal::NothingBetween { from, to });
+            return Err(NetworkActionError::NothingBetween { from, to });
         }
         Ok(links)
     }
@@ -130,9 +138,9 @@ impl<P: Payload> Network<P> {
         from: Process,
         to: Process,
         ticks: u64,
-    ) -> Result<(), NetworkRefusal> {
+    ) -> Result<(), NetworkActionError> {
         let link = self.link_mut(from, to)?;
-        link.user.clogged_until = match ticks {
+        link.manual.clogged_until = match ticks {
             0 => FOR_EVER,
             _ => now.saturating_add(ticks),
         };
@@ -148,8 +156,8 @@ impl<P: Payload> Network<P> {
         from: Process,
         to: Process,
         extra_ticks: u32,
-    ) -> Result<(), NetworkRefusal> {
-        let user = &mut self.link_mut(from, to)?.user;
+    ) -> Result<(), NetworkActionError> {
+        let user = &mut self.link_mut(from, to)?.manual;
         user.extra_delay_ticks = extra_ticks;
         user.exact_delay_ticks = None;
         Ok(())
@@ -164,8 +172,8 @@ impl<P: Payload> Network<P> {
         from: Process,
         to: Process,
         ticks: u32,
-    ) -> Result<(), NetworkRefusal> {
-        let user = &mut self.link_mut(from, to)?.user;
+    ) -> Result<(), NetworkActionError> {
+        let user = &mut self.link_mut(from, to)?.manual;
         user.extra_delay_ticks = 0;
         user.exact_delay_ticks = Some(ticks);
         Ok(())
@@ -180,8 +188,8 @@ impl<P: Payload> Network<P> {
         from: Process,
         to: Process,
         loss_per_million: Option<u32>,
-    ) -> Result<(), NetworkRefusal> {
-        self.link_mut(from, to)?.user.loss_per_million = loss_per_million;
+    ) -> Result<(), NetworkActionError> {
+        self.link_mut(from, to)?.manual.loss_per_million = loss_per_million;
         Ok(())
     }
 
@@ -196,11 +204,11 @@ impl<P: Payload> Network<P> {
         to: Process,
         kinds: KindSet,
         (group, op): (Option<GroupId>, Option<Op>),
-    ) -> Result<(), NetworkRefusal> {
+    ) -> Result<(), NetworkActionError> {
         let filtered = &mut self.link_mut(from, to)?.types.filtered;
         match op {
             None => filtered.set(kinds, group),
-            Some(op) => filtered.set_of_op(kinds, group, op),
+            Some(op) => filtered.set_for_op(kinds, group, op),
         }
         Ok(())
     }
@@ -215,11 +223,11 @@ impl<P: Payload> Network<P> {
         to: Process,
         kinds: KindSet,
         (group, op): (Option<GroupId>, Option<Op>),
-    ) -> Result<(), NetworkRefusal> {
+    ) -> Result<(), NetworkActionError> {
         let held = &mut self.link_mut(from, to)?.types.held;
         match op {
             None => held.add(kinds, group),
-            Some(op) => held.set_of_op(kinds, group, op),
+            Some(op) => held.set_for_op(kinds, group, op),
         }
         Ok(())
     }
@@ -228,13 +236,13 @@ impl<P: Payload> Network<P> {
     ///
     /// # Errors
     /// Fails if the link does not exist or holds no message type.
-    pub fn release(&mut self, from: Process, to: Process) -> Result<(), NetworkRefusal> {
+    pub fn release(&mut self, from: Process, to: Process) -> Result<(), NetworkActionError> {
         let link = self.link_mut(from, to)?;
         if !link.holds_any() {
-            return Err(NetworkRefusal::NothingHeld { from, to });
+            return Err(NetworkActionError::NothingHeld { from, to });
         }
-        link.types.held = GroupKinds::default();
-        link.profile.held = KindSet::default();
+        link.types.held = ScopedKinds::default();
+        link.random.held = KindSet::default();
         Ok(())
     }
 
@@ -247,9 +255,9 @@ impl<P: Payload> Network<P> {
         from: Process,
         to: Process,
         number: u64,
-    ) -> Result<Packet<P>, NetworkRefusal> {
+    ) -> Result<Packet<P>, NetworkActionError> {
         let link = self.link_mut(from, to)?;
-        let missing = NetworkRefusal::NoPacket { from, to, number };
+        let missing = NetworkActionError::NoPacket { from, to, number };
         let packet = link.take(number).ok_or(missing)?;
         if link.is_empty() {
             self.busy.remove(link_index(from, to));
@@ -268,9 +276,9 @@ impl<P: Payload> Network<P> {
         to: Process,
         number: u64,
         cause: u64,
-    ) -> Result<SubmitReport<P>, NetworkRefusal> {
+    ) -> Result<SubmitReport<P>, NetworkActionError> {
         let link = self.link_mut(from, to)?;
-        let missing = NetworkRefusal::NoPacket { from, to, number };
+        let missing = NetworkActionError::NoPacket { from, to, number };
         let packet = link.find(number).ok_or(missing)?;
         let mut original = packet.clone();
         packet.copies += 1;
@@ -288,12 +296,12 @@ impl<P: Payload> Network<P> {
         from: Process,
         to: Process,
         number: u64,
-    ) -> Result<(), NetworkRefusal> {
+    ) -> Result<(), NetworkActionError> {
         let link = self.link_mut(from, to)?;
-        let missing = NetworkRefusal::NoPacket { from, to, number };
+        let missing = NetworkActionError::NoPacket { from, to, number };
         let packet = link.find(number).cloned().ok_or(missing)?;
-        if let Some(fate) = link.stops(&packet) {
-            return Err(NetworkRefusal::WouldBeStopped {
+        if let Some(fate) = link.drop_reason(&packet) {
+            return Err(NetworkActionError::WouldBeStopped {
                 from,
                 to,
                 number,
@@ -301,7 +309,7 @@ impl<P: Payload> Network<P> {
             });
         }
         link.take(number);
-        link.hand_on(now, packet);
+        link.expedite(now, packet);
         self.cursor.link = self.cursor.link.min(link_index(from, to));
         Ok(())
     }
@@ -323,21 +331,21 @@ impl<P: Payload> Network<P> {
             }
         }
         let Self { clogs, links, .. } = self;
-        clogs.retain(|&index| links[index].profile.clogged_until > 0);
-        let mut live = self.live.iter();
-        let is_partitioned = live.any(|&index| self.links[index].profile.partitioned);
+        clogs.retain(|&index| links[index].random.clogged_until > 0);
+        let mut live = self.link_indices.iter();
+        let is_partitioned = live.any(|&index| self.links[index].random.partitioned);
         if self.partition.is_some() && !is_partitioned {
             self.end_partition(now);
         }
         healed
     }
 
-    fn link_mut(&mut self, from: Process, to: Process) -> Result<&mut Link<P>, NetworkRefusal> {
+    fn link_mut(&mut self, from: Process, to: Process) -> Result<&mut Link<P>, NetworkActionError> {
         self.next_ready = 0;
         let index = link_index(from, to);
-        match self.live.binary_search(&index) {
+        match self.link_indices.binary_search(&index) {
             Ok(_) => Ok(&mut self.links[index]),
-            Err(_) => Err(NetworkRefusal::NoLink { from, to }),
+            Err(_) => Err(NetworkActionError::NoLink { from, to }),
         }
     }
 }
@@ -345,18 +353,18 @@ impl<P: Payload> Network<P> {
 impl<P: Payload> Link<P> {
     /// Clears the link's faults and returns whether any was active. An expired clog does not count.
     fn heal(&mut self, now: u64) -> bool {
-        let user = UserLayer {
+        let user = ManualFaults {
             clogged_until: 0,
-            ..self.user
+            ..self.manual
         };
-        let healthy = user == UserLayer::default()
-            && !self.profile.partitioned
-            && self.profile.held.is_empty()
+        let healthy = user == ManualFaults::default()
+            && !self.random.partitioned
+            && self.random.held.is_empty()
             && !self.is_clogged(now)
-            && self.types == TypeLayer::default();
-        self.user = UserLayer::default();
-        self.profile = ProfileLayer::default();
-        self.types = TypeLayer::default();
+            && self.types == MessageTypeFaults::default();
+        self.manual = ManualFaults::default();
+        self.random = RandomFaults::default();
+        self.types = MessageTypeFaults::default();
         !healthy
     }
 }

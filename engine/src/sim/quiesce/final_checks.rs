@@ -15,7 +15,7 @@ pub(crate) fn audit_durability(cluster: &Cluster) {
         let record = &mut *cluster.record_mut();
         let oracles = &mut record.oracles;
         oracles.audit_durability(cluster.tick, group, checkpoints, &has_copy);
-        record.tell_violations();
+        record.record_violations();
     }
 }
 
@@ -25,7 +25,7 @@ fn newest_snapshot(cluster: &Cluster, group: GroupId) -> Op {
     let checkpoints = intact.filter_map(|storage| match storage.node.group(group) {
         Some(running) => {
             let running = &running.borrow().replica;
-            Some(running.checkpoint().max(running.restored()))
+            Some(running.checkpoint().max(running.restored_checkpoint()))
         }
         None => storage.checkpoint(),
     });
@@ -48,13 +48,13 @@ pub(super) fn audit_state_machines(cluster: &Cluster) {
                 continue;
             };
             let group = group.borrow();
-            record.counted.replicas_compared += 1;
+            record.counters.replicas_compared += 1;
             let executed = group.replica.commit_min();
             let auditors = &mut record.auditors;
             auditors.check_machine(id, replica, executed, &group.machine);
         }
     }
-    record.counted.messages_compared = record.auditors.messages_compared();
+    record.counters.messages_compared = record.auditors.messages_compared();
 }
 
 /// Lists the acknowledged ops that are lost, if there are any.

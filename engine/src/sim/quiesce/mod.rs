@@ -8,7 +8,7 @@ pub(super) mod timeouts;
 
 use crate::digest::checksum_words;
 use crate::ids::{Checksum, GroupId, ReplicaId, Tick};
-use crate::oracle::{ClusterView, Replicas, Unconverged, converged};
+use crate::oracle::{ClusterView, Unconverged, check_converged};
 use crate::prng::{Purpose, Rng};
 use crate::scenario::{Setting, Verb};
 use crate::sim::client_pool::ClientPool;
@@ -17,6 +17,7 @@ use crate::sim::faults::healing;
 use crate::sim::faults::injection::FaultInjector;
 use crate::sim::settings;
 use crate::sim::stall_cause::{ExpectedStall, StallCause};
+use crate::vsr::ReplicaSet;
 use timeouts::{convergence_ticks, unusable_timeouts};
 
 /// The time until the deadline is split into this many intervals. A provable stall ends the wait
@@ -37,7 +38,7 @@ pub enum Outcome {
 
 /// The state of the quiesce phase, in which a healed core of replicas must converge.
 #[derive(Clone, Debug)]
-pub struct Settle {
+pub struct Quiesce {
     /// The replicas that were healed.
     pub core: Vec<ReplicaId>,
     /// The tick by which the core must converge.
@@ -54,7 +55,7 @@ pub struct Settle {
     pub(super) is_heal_due: bool,
 }
 
-impl Settle {
+impl Quiesce {
     /// Stops fault injection and background load, and heals a random core. After a `stalled`
     /// attempt, the core is the whole cluster.
     pub(super) fn begin(
@@ -166,7 +167,7 @@ impl Settle {
             return None;
         }
         let mut record = cluster.record_mut();
-        record.counted.stalls_permanent.count(stall.cause);
+        record.counters.stalls_permanent.count(stall.cause);
         let proof = record.oracles.with_broken_assumptions(stall.proof);
         Some(Outcome::Excused(proof))
     }
@@ -177,10 +178,10 @@ impl Settle {
             let (cause, proof) = (StallCause::Timeouts, format!("{text}, and {reason}"));
             return self.on_expected_stall(cluster, ExpectedStall { cause, proof });
         }
-        let core: Replicas = self.core.iter().copied().collect();
+        let core: ReplicaSet = self.core.iter().copied().collect();
         let why = Unconverged { text };
         let oracles = &mut cluster.record_mut().oracles;
-        oracles.stuck(cluster.tick, group, core, &why);
+        oracles.report_stuck(cluster.tick, group, core, &why);
         Some(Outcome::Stuck(oracles.with_broken_assumptions(why.text)))
     }
 
@@ -203,15 +204,15 @@ impl Settle {
     /// Runs the final checks and sets the outcome.
     fn finish(&mut self, cluster: &Cluster, clients: &ClientPool, outcome: Outcome) {
         if let (Outcome::Converged, Some(stall)) = (&outcome, &self.stall) {
-            let counted = &mut cluster.record_mut().counted;
+            let counted = &mut cluster.record_mut().counters;
             counted.stalls_recovered.count(stall.cause);
         }
         for members in cluster.members.chunks(cluster.nodes.len()) {
             let group = members[0].group;
             if self.unconverged_in(cluster, clients, group).is_none() {
                 let oracles = &mut cluster.record_mut().oracles;
-                oracles.converged(cluster.tick, group);
-                oracles.at_rest(&ClusterView {
+                oracles.record_convergence(cluster.tick, group);
+                oracles.check_after_convergence(&ClusterView {
                     members,
                     ..cluster.view()
                 });
@@ -219,7 +220,7 @@ impl Settle {
         }
         final_checks::audit_durability(cluster);
         final_checks::audit_state_machines(cluster);
-        cluster.record_mut().tell_violations();
+        cluster.record_mut().record_violations();
         self.outcome = Some(outcome);
     }
 
@@ -241,7 +242,7 @@ impl Settle {
         group: GroupId,
     ) -> Option<Unconverged> {
         let roster = oracle_roster(&cluster.run);
-        if let Err(why) = converged(&cluster.view(), group, &self.core, &roster) {
+        if let Err(why) = check_converged(&cluster.view(), group, &self.core, &roster) {
             return Some(why);
         }
         let waiting = clients.all.iter().find(|client| !client.is_ready(group))?;

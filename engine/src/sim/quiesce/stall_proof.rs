@@ -2,10 +2,13 @@
 //! unreachable. A stall caused by the protocol must never get a proof.
 
 use crate::ids::{GROUP_METADATA, GroupId, Process, ReplicaId};
-use crate::oracle::{DiskFacts, Replicas, Stall, Unconverged, Weather, lost_body, undecidable};
+use crate::oracle::{
+    ActiveFaults, DurableState, Stall, Unconverged, prove_missing_body, prove_view_change_stall,
+};
 use crate::scenario::GroupName;
 use crate::sim::cluster::Cluster;
 use crate::sim::stall_cause::{ExpectedStall, StallCause};
+use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 use crate::vsr::message::MessageKind;
 
@@ -37,7 +40,7 @@ fn prove_group(
     let storages = || core.iter().map(|&replica| cluster.storage(replica, group));
     let (wiped, voters) = split_wiped(cluster, core, group);
     let disks = voters.iter().map(|&it| cluster.storage(it, group).facts());
-    let disks: Vec<DiskFacts> = disks.flatten().collect();
+    let disks: Vec<DurableState> = disks.flatten().collect();
     let count = cluster.run.cluster.replicas;
     // The first topic partition is the default, and is left unnamed.
     let prefix = match cluster.group_name(group) {
@@ -65,18 +68,18 @@ fn prove_group(
     }
     let can_rebuild = voters.len() < core.len() && can_rebuild_others(cluster, &voters, group);
     let stall = if can_rebuild {
-        lost_body(&disks)
+        prove_missing_body(&disks)
     } else {
-        match undecidable(&disks, count, cluster.quorums()) {
+        match prove_view_change_stall(&disks, count, cluster.quorums()) {
             // Wiped replicas report their logs too, so a complete cluster can always merge.
             Some(Stall::TooFewTrusted { .. }) if core.len() == usize::from(count) => {
-                lost_body(&disks)
+                prove_missing_body(&disks)
             }
             stall => stall,
         }
     };
     if let Some(stall) = stall.filter(|stall| is_caused_by_faults(cluster, stall, &disks, group)) {
-        let wiped = Replicas::from_iter(wiped);
+        let wiped = ReplicaSet::from_iter(wiped);
         let proof = match wiped.is_empty() {
             true => stall.to_string(),
             false => format!("{stall} ({wiped} lost all data in a disk wipe)"),
@@ -102,7 +105,7 @@ fn split_wiped(
 /// A replica refuses to start from a disk that was formatted for another cluster size.
 fn wrong_cluster_size(cluster: &Cluster, replica: ReplicaId) -> Option<String> {
     let superblock = cluster.storage(replica, GROUP_METADATA).superblock()?;
-    let size = superblock.roster().replica_count;
+    let size = superblock.config().replica_count;
     (size != cluster.run.cluster.replicas)
         .then(|| format!("R{replica}'s disk was wiped and formatted for a cluster of {size}"))
 }
@@ -142,7 +145,7 @@ fn unreachable_primary(cluster: &Cluster, core: &[ReplicaId], group: GroupId) ->
 fn is_caused_by_faults(
     cluster: &Cluster,
     stall: &Stall,
-    core: &[DiskFacts],
+    core: &[DurableState],
     group: GroupId,
 ) -> bool {
     let Stall::BodyLost { op } = *stall else {
@@ -152,7 +155,7 @@ fn is_caused_by_faults(
     let mut replicas = cluster.replica_ids();
     core.len() < usize::from(cluster.run.cluster.replicas)
         || record.oracles.was_wiped(group, op)
-        || replicas.any(|replica| record.oracles.is_excused(replica, group, op))
+        || replicas.any(|replica| record.oracles.is_damaged(replica, group, op))
 }
 
 /// Whether the voters can rebuild the wiped replicas, even if they are too few for a view change.

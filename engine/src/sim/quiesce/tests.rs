@@ -1,14 +1,17 @@
 //! Verdicts of whole runs: false alarms, stalls and data loss.
 
-use crate::oracle::Property;
+use crate::oracle::Invariant;
 use crate::run::VerdictKind;
-use crate::testing::{assert_converges, assert_verdict, converged, ended, played, refusals};
+use crate::testing::{
+    assert_converges, assert_verdict, rejection_reasons, simulate, simulate_and_quiesce,
+    simulate_to_convergence,
+};
 
 #[test]
 fn link_capacity_may_change_during_a_run() {
     let busy = "v=1&clients=8&load=1&delay-mean=10";
-    converged(&format!("{busy}&capacity=2&act=50.profile.heavy"), 400);
-    let lowered = converged(&format!("{busy}&act=100.set.capacity.2"), 400);
+    simulate_to_convergence(&format!("{busy}&capacity=2&act=50.profile.heavy"), 400);
+    let lowered = simulate_to_convergence(&format!("{busy}&act=100.set.capacity.2"), 400);
     assert_eq!(
         lowered
             .simulator()
@@ -23,7 +26,7 @@ fn link_capacity_may_change_during_a_run() {
 
 #[test]
 fn running_timer_keeps_its_deadline_when_its_timeout_is_lowered() {
-    converged(
+    simulate_to_convergence(
         "v=1&heartbeat-wait=9000&view-change-wait=60&abdicate=100&act=100.crash.0_200.set.heartbeat-wait.120",
         4_000,
     );
@@ -35,7 +38,7 @@ fn repair_does_not_wait_for_packets_from_before_a_delay_was_lifted() {
         ("delay.01to2.1000000", "heal"),
         ("set.delay-mean.9000", "set.delay-mean.3"),
     ] {
-        converged(
+        simulate_to_convergence(
             &format!("v=1&repair-retry=10&act=1.crash.2_300.restart.2_301.{on}_2000.{off}"),
             3_500,
         );
@@ -45,7 +48,7 @@ fn repair_does_not_wait_for_packets_from_before_a_delay_was_lifted() {
 #[test]
 fn cluster_tolerates_one_disk_ignoring_fsync_across_wal_wraps() {
     for seed in 1..=4 {
-        converged(
+        simulate_to_convergence(
             &format!("v=1&seed={seed}&clients=3&act=100.lie.1_2500.crash.1_2600.restart.1"),
             3_000,
         );
@@ -54,7 +57,7 @@ fn cluster_tolerates_one_disk_ignoring_fsync_across_wal_wraps() {
 
 #[test]
 fn a_violation_names_the_disk_that_ignored_fsync() {
-    let session = played(
+    let session = simulate(
         "v=1&replicas=1&act=100.lie.0_500.crash.0_510.restart.0",
         2_000,
     );
@@ -71,19 +74,23 @@ fn a_violation_names_the_disk_that_ignored_fsync() {
 
 #[test]
 fn actions_work_without_a_topic_partition() {
-    let session = converged(
+    let session = simulate_to_convergence(
         "v=1&act=110.delete.c0_300.crash.1_310.filter.0to2.Commit_320.write.c0",
         400,
     );
     assert_eq!(session.totals().crashes, 1);
-    assert_eq!(refusals(&session).len(), 1, "only the write needs g0");
+    assert_eq!(
+        rejection_reasons(&session).len(),
+        1,
+        "only the write needs g0"
+    );
 }
 
 #[test]
 fn data_loss_allowed_by_replicated_durability_is_counted() {
     let script = "0.warm.3_a100.slow.0.1000_a0.slow.1.1000_a0.slow.2.1000_a0.write.c0_when-replied-c0-4.crash.0\
         _a0.crash.1_a0.crash.2_a0.slow.0.1_a0.slow.1.1_a0.slow.2.1_a10.restart.0_a0.restart.1_a0.restart.2";
-    let session = converged(
+    let session = simulate_to_convergence(
         &format!("v=1&load=0&delay-mean=1&durability=replicated&do={script}"),
         2_000,
     );
@@ -100,21 +107,21 @@ fn data_loss_allowed_by_replicated_durability_is_counted() {
 fn heal_clears_disk_faults_and_requires_every_replica_to_converge() {
     for seed in 1..=5 {
         let faults = "10.fill.0_10.slow.1.50_10.lie.2_10.pause.3_10.crash.4_10.cut.0-12";
-        let mut session = played(
+        let mut session = simulate(
             &format!("v=1&seed={seed}&replicas=5&load=1&act={faults}"),
             100,
         );
         session.act("write.c0.queued").unwrap();
         session.heal();
         assert_converges(&mut session);
-        assert_eq!(session.simulator().settling().unwrap().core.len(), 5);
+        assert_eq!(session.simulator().quiesce_state().unwrap().core.len(), 5);
     }
 }
 
 #[test]
 fn a_permanent_stall_says_which_data_is_gone() {
     let faults = "a0.crash.0_a0.crash.1_a0.crash.2_a0.corrupt.0.op3.both_a0.corrupt.1.op3.both_a0.corrupt.2.op3.both";
-    let session = ended(&format!("v=1&load=0&do=0.warm.4_{faults}"), 500);
+    let session = simulate_and_quiesce(&format!("v=1&load=0&do=0.warm.4_{faults}"), 500);
     assert_verdict(&session, VerdictKind::Excused);
     assert!(
         session
@@ -122,7 +129,7 @@ fn a_permanent_stall_says_which_data_is_gone() {
             .text
             .contains("Acknowledged but lost: op 3 in g0")
     );
-    assert_eq!(session.simulator().settling().unwrap().core.len(), 3);
+    assert_eq!(session.simulator().quiesce_state().unwrap().core.len(), 3);
     assert_eq!(session.totals().stalls_permanent.named().len(), 1);
 }
 
@@ -130,15 +137,15 @@ fn a_permanent_stall_says_which_data_is_gone() {
 fn durability_is_audited_while_every_replica_is_down() {
     let script =
         "0.warm.1_a0.cut.0-12_a0.slow.0.1000_a0.write.c0_a50.crash.0_a0.crash.1_a0.crash.2";
-    let mut session = played(&format!("v=1&load=0&mutations=M01-M17&do={script}"), 400);
+    let mut session = simulate(&format!("v=1&load=0&mutations=M01-M17&do={script}"), 400);
     assert_eq!(session.violations(), []);
     session.search_histories();
-    assert_eq!(session.violations()[0].property, Property::Durability);
+    assert_eq!(session.violations()[0].property, Invariant::Durability);
 }
 
 #[test]
 fn unusable_timeouts_are_reported_and_reset() {
-    let session = converged(
+    let session = simulate_to_convergence(
         "v=1&view-change-wait=100000&vote-resend=7000&vote-expiry=8000&probe=7000&act=200.crash.0_200.crash.1_200.crash.2",
         300,
     );
@@ -149,13 +156,13 @@ fn unusable_timeouts_are_reported_and_reset() {
 fn delayed_vote_may_depose_a_healthy_primary() {
     let script =
         "10.hold.1to2.StartViewChange_10.mute.0-1_700.join.0-1_800.mute.0-2_4000.release.1to2";
-    let session = ended(&format!("v=1&load=0&act={script}"), 4_200);
+    let session = simulate_and_quiesce(&format!("v=1&load=0&act={script}"), 4_200);
     assert!(session.totals().view_changes > 0);
 }
 
 #[test]
 fn liveness_deadline_allows_for_synchronized_retries_on_a_short_pipeline() {
-    converged(
+    simulate_to_convergence(
         "v=1&clients=8&pipeline=1&load=1&delay-mean=1&retry=3000&view-change-wait=60",
         100,
     );
@@ -163,7 +170,7 @@ fn liveness_deadline_allows_for_synchronized_retries_on_a_short_pipeline() {
 
 #[test]
 fn a_short_retry_timeout_does_not_make_state_transfer_alternate() {
-    converged(
+    simulate_to_convergence(
         "v=1&seed=2109703&clients=6&retry=50&heartbeat=13&heartbeat-wait=125&vote-resend=13&prepare-resend=7\
          &abdicate=250&probe=25&act=37.create.c5_297.profile.heavy_297.set.partition.0_516.fill.2\
          _517.set.repair-retry.1_576.create.c3_629.crash.0_1245.crash.2_1246.corrupt-snapshot.2",
@@ -173,22 +180,22 @@ fn a_short_retry_timeout_does_not_make_state_transfer_alternate() {
 
 #[test]
 fn executed_op_is_not_checked_against_a_later_incarnations_checkpoint() {
-    converged("v=1&seed=4004100&faults=swarm-3", 10_000);
+    simulate_to_convergence("v=1&seed=4004100&faults=swarm-3", 10_000);
 }
 
 #[test]
 fn retries_of_deleted_groups_do_not_starve_metadata_repair() {
-    converged("v=1&seed=4000622&faults=swarm-3", 10_000);
+    simulate_to_convergence("v=1&seed=4000622&faults=swarm-3", 10_000);
 }
 
 #[test]
 fn state_transfer_backoff_does_not_outlast_a_stalled_view() {
-    converged("v=1&seed=7001500&faults=swarm-3", 10_000);
+    simulate_to_convergence("v=1&seed=7001500&faults=swarm-3", 10_000);
 }
 
 #[test]
 fn expected_stall_does_not_count_towards_the_availability_deadline() {
-    let session = converged("v=1&seed=8006565&faults=swarm-3", 10_000);
+    let session = simulate_to_convergence("v=1&seed=8006565&faults=swarm-3", 10_000);
     assert_eq!(
         session.totals().stalls_recovered.named(),
         [("missing-body", 1)]
@@ -197,25 +204,25 @@ fn expected_stall_does_not_count_towards_the_availability_deadline() {
 
 #[test]
 fn a_quorum_may_take_several_views_to_fetch_a_snapshot() {
-    converged("v=1&seed=9204455&faults=swarm-3", 10_000);
+    simulate_to_convergence("v=1&seed=9204455&faults=swarm-3", 10_000);
 }
 
 #[test]
 fn the_last_reachable_copy_of_an_op_is_served_after_state_transfer() {
-    converged("v=1&seed=9207145&faults=swarm-3", 10_000);
+    simulate_to_convergence("v=1&seed=9207145&faults=swarm-3", 10_000);
 }
 
 #[test]
 fn a_new_state_transfer_does_not_wait_for_the_source_of_an_abandoned_one() {
-    converged("v=1&seed=10001397&faults=swarm-3", 10_000);
+    simulate_to_convergence("v=1&seed=10001397&faults=swarm-3", 10_000);
 }
 
 #[test]
 fn a_delayed_start_view_causes_no_ack_of_a_truncated_entry() {
-    converged("v=1&seed=10606135&faults=swarm-3", 2_200);
+    simulate_to_convergence("v=1&seed=10606135&faults=swarm-3", 2_200);
 }
 
 #[test]
 fn fault_atlas_counts_a_corrupt_prepare_before_its_header_is_written() {
-    converged("v=1&seed=10802162&faults=swarm-3", 10_000);
+    simulate_to_convergence("v=1&seed=10802162&faults=swarm-3", 10_000);
 }

@@ -2,32 +2,34 @@
 
 use super::Record;
 use crate::ids::Op;
-use crate::oracle::{Property, Replicas, Searched, Violation};
+use crate::oracle::{Invariant, SearchResult, Violation};
 use crate::trace::EventKind;
-use crate::workload::{AuditProperty, Auditors, Histories};
+use crate::vsr::ReplicaSet;
+use crate::workload::{AuditInvariant, Auditors, Histories};
 
 impl Record {
-    pub(super) fn show_auditors(&mut self, kind: &EventKind) {
-        let Some(group) = kind.group().filter(|_| Auditors::are_told_by(kind)) else {
+    pub(super) fn audit_event(&mut self, kind: &EventKind) {
+        let Some(group) = kind.group().filter(|_| Auditors::is_relevant(kind)) else {
             return;
         };
-        let before = self.auditors.answers_compared();
+        let before = self.auditors.replies_checked();
         self.auditors.observe(group, kind);
-        let answers = self.auditors.answers_compared() - before;
-        self.oracles.compared(Property::Linearizability, answers);
+        let answers = self.auditors.replies_checked() - before;
+        self.oracles
+            .count_checks(Invariant::Linearizability, answers);
     }
 
-    pub(super) fn take_findings(&mut self) {
+    pub(super) fn report_audit_findings(&mut self) {
         if !self.auditors.have_findings() {
             return;
         }
         for (group, finding) in self.auditors.take_findings() {
             self.oracles.report(Violation {
-                property: property_of(finding.property),
+                property: to_invariant(finding.property),
                 tick: self.tick,
                 group,
                 op: (finding.op > Op(0)).then_some(finding.op),
-                replicas: Replicas::NONE,
+                replicas: ReplicaSet::NONE,
                 text: finding.text,
             });
         }
@@ -35,50 +37,50 @@ impl Record {
 
     /// Runs the linearizability checker on the client histories, if any were kept, and stops
     /// keeping them.
-    pub fn search_histories(&mut self) {
+    pub fn check_linearizability(&mut self) {
         if let Some(histories) = self.histories.take() {
-            self.search(histories);
+            self.check_histories(histories);
         }
     }
 
-    pub(super) fn search(&mut self, mut histories: Histories) {
+    pub(super) fn check_histories(&mut self, mut histories: Histories) {
         for group in histories.groups() {
-            if self.oracles.may_have_lost(group) && histories.excuse(group) {
-                self.counted.histories_excused += 1;
+            if self.oracles.has_permitted_loss(group) && histories.discard(group) {
+                self.counters.histories_excused += 1;
             }
         }
         for finding in histories.search() {
             let operations = finding.operations as u64;
-            self.counted.histories += 1;
-            self.counted.history_ops += operations;
-            self.counted.history_longest = self.counted.history_longest.max(operations);
+            self.counters.histories += 1;
+            self.counters.history_ops += operations;
+            self.counters.history_longest = self.counters.history_longest.max(operations);
             match finding.searched {
-                Searched::GaveUp { .. } => self.counted.histories_given_up += 1,
-                Searched::Fits | Searched::FitsNot { .. } => {
-                    self.oracles.compared(Property::Linearizability, 1);
+                SearchResult::GaveUp { .. } => self.counters.histories_given_up += 1,
+                SearchResult::Fits | SearchResult::FitsNot { .. } => {
+                    self.oracles.count_checks(Invariant::Linearizability, 1);
                 }
             }
             if let Some(text) = finding.text {
                 self.oracles.report(Violation {
-                    property: Property::Linearizability,
+                    property: Invariant::Linearizability,
                     tick: self.tick,
                     group: finding.group,
                     op: None,
-                    replicas: Replicas::NONE,
+                    replicas: ReplicaSet::NONE,
                     text,
                 });
             }
         }
-        self.tell_violations();
+        self.record_violations();
     }
 }
 
-fn property_of(property: AuditProperty) -> Property {
+fn to_invariant(property: AuditInvariant) -> Invariant {
     match property {
-        AuditProperty::I4 => Property::Durability,
-        AuditProperty::I5 => Property::ExactlyOnce,
-        AuditProperty::I6 => Property::Linearizability,
-        AuditProperty::I9 => Property::EqualState,
-        AuditProperty::I10 => Property::NoGaps,
+        AuditInvariant::I4 => Invariant::Durability,
+        AuditInvariant::I5 => Invariant::ExactlyOnce,
+        AuditInvariant::I6 => Invariant::Linearizability,
+        AuditInvariant::I9 => Invariant::EqualState,
+        AuditInvariant::I10 => Invariant::NoGaps,
     }
 }

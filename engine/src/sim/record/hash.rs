@@ -4,12 +4,12 @@ use std::fmt::Write as _;
 
 use super::Record;
 use crate::digest::checksum_bytes;
-use crate::trace::{Act, EventKind};
-use crate::vsr::events::note::Note;
+use crate::trace::{EventKind, SourcedAction};
+use crate::vsr::events::protocol::ProtocolEvent;
 
 /// Initial buffer size for an action's text. It fits most actions, which matters because random
 /// faults are frequent.
-const ACT_BYTES: usize = 64;
+const ACTION_TEXT_CAPACITY: usize = 64;
 
 impl Record {
     #[must_use]
@@ -24,12 +24,12 @@ impl Record {
 
     pub(super) fn fold_event(&mut self, kind: &EventKind) {
         match kind {
-            EventKind::Acted(act) => self.fold_act(act),
-            EventKind::Skipped(skipped) => self.fold_act(&skipped.act),
+            EventKind::Acted(act) => self.fold_action(act),
+            EventKind::Skipped(skipped) => self.fold_action(&skipped.act),
             EventKind::Replied { reply, .. } => self.fold(reply.checksum.0),
             EventKind::Noted {
                 replica,
-                note: Note::Executed { prepare, .. },
+                note: ProtocolEvent::Executed { prepare, .. },
                 ..
             } => self.fold(prepare.header.checksum.0 ^ u64::from(replica.0)),
             _ => {}
@@ -37,8 +37,8 @@ impl Record {
     }
 
     /// Mixes an action into the run hash, in its URL encoding.
-    fn fold_act(&mut self, act: &Act) {
-        let mut text = String::with_capacity(ACT_BYTES);
+    fn fold_action(&mut self, act: &SourcedAction) {
+        let mut text = String::with_capacity(ACTION_TEXT_CAPACITY);
         write!(text, "{}", act.action).expect("a string takes any text");
         self.hash.fold(checksum_bytes(text.as_bytes()).0);
     }

@@ -6,7 +6,7 @@ mod hash;
 mod tests;
 mod totals;
 
-pub use totals::{Tally, Totals};
+pub use totals::{GroupCounters, Totals};
 
 use super::requests::RequestTracker;
 use crate::collections::VecMap;
@@ -18,6 +18,10 @@ use crate::vsr::message::MessageKind;
 use crate::vsr::mutation::Mutation;
 use crate::workload::{Auditors, Histories};
 
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::GroupCounters as Tally;
+
 /// The sink for a run's events. It owns the counters, the run hash, the checkers and the event log.
 pub struct Record {
     recorder: Recorder,
@@ -25,11 +29,11 @@ pub struct Record {
     pub oracles: Oracles,
     /// Compare the replies to clients with a reference model.
     pub auditors: Auditors,
-    tallies: VecMap<GroupId, Tally>,
+    group_counters: VecMap<GroupId, GroupCounters>,
     /// Client histories for the linearizability checker, if enabled.
     pub histories: Option<Histories>,
     /// All counters except those that the invariant checkers maintain.
-    pub(super) counted: Totals,
+    pub(super) counters: Totals,
     /// Messages delivered, by type.
     pub delivered: [u64; MessageKind::ALL.len()],
     /// Random crashes, excluding scripted ones.
@@ -47,8 +51,8 @@ pub struct Record {
     pub(crate) tracker: RequestTracker,
     hash: RunHash,
     /// The number of violations already recorded as events.
-    told: usize,
-    last: u64,
+    violations_recorded: usize,
+    last_event: u64,
     tick: Tick,
     step: u32,
 }
@@ -60,9 +64,9 @@ impl Record {
             recorder,
             oracles,
             auditors,
-            tallies: VecMap::new(),
+            group_counters: VecMap::new(),
             histories: None,
-            counted: Totals::default(),
+            counters: Totals::default(),
             delivered: [0; MessageKind::ALL.len()],
             dice_crashes: 0,
             dice_restarts: 0,
@@ -72,8 +76,8 @@ impl Record {
             stopped: Vec::new(),
             tracker: RequestTracker::default(),
             hash: RunHash::default(),
-            told: 0,
-            last: 0,
+            violations_recorded: 0,
+            last_event: 0,
             tick: Tick(0),
             step: 0,
         }
@@ -83,13 +87,13 @@ impl Record {
     pub fn enter_tick(&mut self, tick: Tick) {
         self.tick = tick;
         self.step = 0;
-        self.recorder.at(tick, 1);
+        self.recorder.set_position(tick, 1);
     }
 
     /// Ends the current step of the tick and starts the next.
     pub fn next_step(&mut self) {
         self.step += 1;
-        self.recorder.at(self.tick, self.step + 1);
+        self.recorder.set_position(self.tick, self.step + 1);
     }
 
     /// Marks the end of this tick's steps.
@@ -107,17 +111,17 @@ impl Record {
     /// next send.
     #[must_use]
     pub fn last_number(&self) -> u64 {
-        self.last
+        self.last_event
     }
 
     /// Whether any replica must be halted or must exit.
     #[must_use]
-    pub fn is_anybody_done_for(&self) -> bool {
+    pub fn has_pending_stops(&self) -> bool {
         !self.halted.is_empty() || !self.stopped.is_empty()
     }
 
     /// Returns and clears the replicas that must be halted, and those whose process must exit.
-    pub fn take_done_for(&mut self) -> (Vec<ReplicaId>, Vec<ReplicaId>) {
+    pub fn take_pending_stops(&mut self) -> (Vec<ReplicaId>, Vec<ReplicaId>) {
         let (halted, stopped) = (&mut self.halted, &mut self.stopped);
         (std::mem::take(halted), std::mem::take(stopped))
     }
@@ -135,25 +139,25 @@ impl Record {
         self.tracker.observe(&kind);
         let event = self.recorder.stamp(kind);
         let number = event.number;
-        self.last = number;
+        self.last_event = number;
         self.oracles.observe(&event);
-        self.show_auditors(&event.kind);
+        self.audit_event(&event.kind);
         if let Some(histories) = &mut self.histories {
             histories.observe(&event);
         }
         self.recorder.keep(event);
-        self.tell_violations();
+        self.record_violations();
         number
     }
 
     /// Records an event for each new violation, including those that no event triggered.
-    pub fn tell_violations(&mut self) {
-        self.take_findings();
-        while let Some(violation) = self.oracles.violations().get(self.told) {
+    pub fn record_violations(&mut self) {
+        self.report_audit_findings();
+        while let Some(violation) = self.oracles.violations().get(self.violations_recorded) {
             let event = self
                 .recorder
-                .stamp(EventKind::Violated(Box::new(violation.told())));
-            self.told += 1;
+                .stamp(EventKind::Violated(Box::new(violation.to_event())));
+            self.violations_recorded += 1;
             self.recorder.keep(event);
         }
     }
@@ -162,19 +166,19 @@ impl Record {
     pub fn groups(&self) -> impl Iterator<Item = GroupId> {
         let histories = self.histories.iter().flat_map(Histories::groups);
         let others = self.oracles.groups().chain(self.auditors.groups());
-        let tallies = self.tallies.keys().copied();
+        let tallies = self.group_counters.keys().copied();
         histories.chain(others).chain(tallies)
     }
 
     /// Drops the state of a group that can produce no more events, after checking its history for
     /// linearizability. Totals and violations are kept.
-    pub fn let_go(&mut self, group: GroupId) {
+    pub fn drop_group(&mut self, group: GroupId) {
         let history = self.histories.as_mut().map(|kept| kept.take(group));
         if let Some(history) = history {
-            self.search(history);
+            self.check_histories(history);
         }
-        self.oracles.let_go(group);
-        self.auditors.let_go(group);
-        self.tallies.remove(&group);
+        self.oracles.remove_group(group);
+        self.auditors.stop_auditing(group);
+        self.group_counters.remove(&group);
     }
 }

@@ -3,14 +3,15 @@
 use super::*;
 use crate::ids::{GROUP_PARTITION_0, Op};
 use crate::machine::Genesis;
-use crate::oracle::{Bounds, Property, Replicas, Roster, Violation};
-use crate::trace::Class;
-use crate::vsr::events::note::Note;
+use crate::oracle::{Bounds, ClusterConfig, Invariant, Violation};
+use crate::trace::EventClass;
+use crate::vsr::ReplicaSet;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::quorum::Quorums;
 use crate::workload::AuditorOptions;
 
 fn record() -> Record {
-    let roster = Roster {
+    let roster = ClusterConfig {
         replica_count: 3,
         quorums: Quorums::of(3),
         bounds: Bounds {
@@ -33,7 +34,7 @@ fn failed_assertion() -> EventKind {
     EventKind::Noted {
         replica: ReplicaId(1),
         group: GROUP_PARTITION_0,
-        note: Note::RuleBroken {
+        note: ProtocolEvent::RuleBroken {
             rule: "commits are contiguous",
             op: Op(7),
         },
@@ -50,13 +51,13 @@ fn violation_is_recorded_right_after_the_event_that_triggered_it() {
         client: crate::ids::ClientId(0),
     });
     let rows = record.recorder().rows(0, 10, 3);
-    let read: Vec<(Class, u64)> = rows.iter().map(|row| (row.class, row.number)).collect();
+    let read: Vec<(EventClass, u64)> = rows.iter().map(|row| (row.class, row.number)).collect();
     assert_eq!(
         read,
         [
-            (Class::Violation, 0),
-            (Class::Violation, 1),
-            (Class::Client, 2)
+            (EventClass::Violation, 0),
+            (EventClass::Violation, 1),
+            (EventClass::Client, 2)
         ]
     );
     assert!(
@@ -65,7 +66,7 @@ fn violation_is_recorded_right_after_the_event_that_triggered_it() {
         rows[1].text
     );
     assert!(rows[1].big && rows[1].tick == Tick(9));
-    assert_eq!(record.recorder().marks(0, 10, 3).len(), 2);
+    assert_eq!(record.recorder().timeline_rows(0, 10, 3).len(), 2);
 }
 
 #[test]
@@ -80,15 +81,15 @@ fn violation_affects_neither_causal_links_nor_the_run_hash() {
 fn violation_found_outside_an_event_is_recorded_once_at_end_of_tick() {
     let mut record = record();
     record.oracles.report(Violation {
-        property: Property::Convergence,
+        property: Invariant::Convergence,
         tick: Tick(0),
         group: GROUP_PARTITION_0,
         op: None,
-        replicas: Replicas::NONE,
+        replicas: ReplicaSet::NONE,
         text: "it did not converge".to_owned(),
     });
     assert_eq!(record.recorder().next_number(), 0);
-    record.tell_violations();
-    record.tell_violations();
+    record.record_violations();
+    record.record_violations();
     assert_eq!(record.recorder().next_number(), 1);
 }

@@ -4,9 +4,9 @@ use super::Record;
 use crate::ids::{CLIENTS_MAX, ClientId, GROUP_METADATA, GroupId, Op, ReplicaId};
 use crate::scenario::Verb;
 use crate::sim::stall_cause::StallCounts;
-use crate::trace::{Actor, EventKind, Fate};
-use crate::vsr::events::host_note::HostNote;
-use crate::vsr::events::note::{Note, StateNote};
+use crate::trace::{Actor, EventKind, PacketOutcome};
+use crate::vsr::events::host::HostEvent;
+use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 use crate::vsr::login::LoginRefusal;
 use crate::vsr::message::Rejection;
 
@@ -97,7 +97,7 @@ pub struct Totals {
 
 /// Counters for one group, which story conditions test.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Tally {
+pub struct GroupCounters {
     /// Replies accepted by clients, excluding session registrations.
     pub replies: u64,
     pub views_started: u64,
@@ -114,21 +114,21 @@ impl Record {
         Totals {
             ops_compared: self.oracles.ops_compared(),
             metadata_ops_compared: self.oracles.ops_compared_in(GROUP_METADATA),
-            ops_mended: self.oracles.ops_mended(),
+            ops_mended: self.oracles.ops_repaired(),
             acked_ops_lost: self.oracles.losses().map(|(_, loss)| loss.count).sum(),
-            ..self.counted
+            ..self.counters
         }
     }
 
     #[must_use]
-    pub fn tally(&self, group: GroupId) -> Tally {
-        self.tallies.get(&group).copied().unwrap_or_default()
+    pub fn group_counters(&self, group: GroupId) -> GroupCounters {
+        self.group_counters.get(&group).copied().unwrap_or_default()
     }
 
     /// Returns the number of sessions that a client has registered in a group.
     #[must_use]
     pub fn sessions_opened(&self, group: GroupId, client: ClientId) -> u32 {
-        self.tally(group).sessions[usize::from(client.0)]
+        self.group_counters(group).sessions[usize::from(client.0)]
     }
 
     pub(super) fn count(&mut self, kind: &EventKind) {
@@ -137,97 +137,104 @@ impl Record {
             | EventKind::Requested { .. }
             | EventKind::Stopped { .. }
             | EventKind::Violated(_) => {}
-            EventKind::SessionLost { .. } => self.counted.sessions_lost += 1,
+            EventKind::SessionLost { .. } => self.counters.sessions_lost += 1,
             EventKind::Ended { fate, kind, .. } => match fate {
-                Fate::Delivered => {
-                    self.counted.delivered += 1;
+                PacketOutcome::Delivered => {
+                    self.counters.delivered += 1;
                     self.delivered[*kind as usize] += 1;
                 }
-                Fate::Lost => {
-                    self.counted.lost += 1;
-                    self.counted.dice_lost += 1;
+                PacketOutcome::Lost => {
+                    self.counters.lost += 1;
+                    self.counters.dice_lost += 1;
                 }
-                Fate::Cut
-                | Fate::Partitioned
-                | Fate::Filtered
-                | Fate::Evicted
-                | Fate::TargetDown
-                | Fate::Dropped
-                | Fate::InboxFull => self.counted.lost += 1,
+                PacketOutcome::Cut
+                | PacketOutcome::Partitioned
+                | PacketOutcome::Filtered
+                | PacketOutcome::Evicted
+                | PacketOutcome::TargetDown
+                | PacketOutcome::Dropped
+                | PacketOutcome::InboxFull => self.counters.lost += 1,
             },
             EventKind::Noted {
                 replica,
                 group,
                 note,
-            } => self.count_note(*replica, *group, note),
+            } => self.count_protocol_event(*replica, *group, note),
             EventKind::Acted(act) => {
-                self.counted.acts += 1;
+                self.counters.acts += 1;
                 if act.by == Actor::Nemesis {
-                    self.counted.injected += 1;
+                    self.counters.injected += 1;
                     self.dice_crashes += u64::from(matches!(act.action.verb, Verb::Crash(_)));
                     self.dice_restarts += u64::from(matches!(act.action.verb, Verb::Restart(_)));
                 }
             }
             EventKind::Skipped(skipped) => {
-                self.counted.acts_refused += u64::from(skipped.act.by != Actor::Nemesis);
+                self.counters.acts_refused += u64::from(skipped.act.by != Actor::Nemesis);
             }
-            EventKind::Crashed { .. } => self.counted.crashes += 1,
-            EventKind::Restarted { .. } => self.counted.restarts += 1,
+            EventKind::Crashed { .. } => self.counters.crashes += 1,
+            EventKind::Restarted { .. } => self.counters.restarts += 1,
             EventKind::Replied { group, reply, .. } => {
                 if reply.request.0 > 0 {
-                    self.counted.replies += 1;
-                    self.tallies.entry(*group).or_default().replies += 1;
+                    self.counters.replies += 1;
+                    self.group_counters.entry(*group).or_default().replies += 1;
                 } else {
-                    let tally = self.tallies.entry(*group).or_default();
+                    let tally = self.group_counters.entry(*group).or_default();
                     tally.sessions[usize::from(reply.client.0)] += 1;
                 }
             }
         }
     }
 
-    fn count_note(&mut self, replica: ReplicaId, group: GroupId, note: &Note) {
+    fn count_protocol_event(&mut self, replica: ReplicaId, group: GroupId, note: &ProtocolEvent) {
         match note {
-            Note::Executed { prepare, .. } => {
+            ProtocolEvent::Executed { prepare, .. } => {
                 let op = prepare.header.op;
-                let executed = &mut self.tallies.entry(group).or_default().executed;
-                self.counted.commits += op.0.saturating_sub(executed.0);
+                let executed = &mut self.group_counters.entry(group).or_default().executed;
+                self.counters.commits += op.0.saturating_sub(executed.0);
                 *executed = op.max(*executed);
             }
-            Note::ViewEntered { .. } | Note::LogAdopted { .. } => self.view_moved = Some(self.tick),
-            Note::ViewStarted { .. } => {
-                self.view_moved = Some(self.tick);
-                self.counted.view_changes += 1;
-                self.tallies.entry(group).or_default().views_started += 1;
+            ProtocolEvent::ViewEntered { .. } | ProtocolEvent::LogAdopted { .. } => {
+                self.view_moved = Some(self.tick)
             }
-            Note::Filled { repair: true, .. } => self.counted.repairs += 1,
-            Note::State(StateNote::Checkpointed { .. }) => self.counted.checkpoints += 1,
-            Note::State(StateNote::TransferFinished { .. }) => self.counted.transfers += 1,
-            Note::Rebuilt { .. } => self.counted.rebuilds += 1,
-            Note::Hosting(HostNote::Overflow { .. }) => self.counted.overflows += 1,
-            Note::Hosting(HostNote::SyncFailed) => {
-                self.counted.failed_syncs += 1;
+            ProtocolEvent::ViewStarted { .. } => {
+                self.view_moved = Some(self.tick);
+                self.counters.view_changes += 1;
+                self.group_counters.entry(group).or_default().views_started += 1;
+            }
+            ProtocolEvent::Filled { repair: true, .. } => self.counters.repairs += 1,
+            ProtocolEvent::State(SnapshotEvent::Checkpointed { .. }) => {
+                self.counters.checkpoints += 1
+            }
+            ProtocolEvent::State(SnapshotEvent::TransferFinished { .. }) => {
+                self.counters.transfers += 1
+            }
+            ProtocolEvent::Rebuilt { .. } => self.counters.rebuilds += 1,
+            ProtocolEvent::Hosting(HostEvent::Overflow { .. }) => self.counters.overflows += 1,
+            ProtocolEvent::Hosting(HostEvent::SyncFailed) => {
+                self.counters.failed_syncs += 1;
                 self.stopped.push(replica);
             }
-            Note::Hosting(HostNote::ReadFailed) => self.counted.failed_reads += 1,
-            Note::Hosting(HostNote::NoRoom { .. }) => self.counted.waits_for_room += 1,
-            Note::LoginJudged(judged) => match judged.answer {
-                Ok(_) => self.counted.logins += 1,
-                Err(refusal) => self.counted.logins_refused[refusal.place()] += 1,
+            ProtocolEvent::Hosting(HostEvent::ReadFailed) => self.counters.failed_reads += 1,
+            ProtocolEvent::Hosting(HostEvent::NoRoom { .. }) => self.counters.waits_for_room += 1,
+            ProtocolEvent::LoginJudged(judged) => match judged.answer {
+                Ok(_) => self.counters.logins += 1,
+                Err(refusal) => self.counters.logins_refused[refusal.index()] += 1,
             },
-            Note::RequestRejected { rejection, .. } => match rejection {
-                Rejection::NotLoggedIn => self.counted.not_logged_in += 1,
-                Rejection::SessionOfAnother => self.counted.sessions_of_others += 1,
+            ProtocolEvent::RequestRejected { rejection, .. } => match rejection {
+                Rejection::NotLoggedIn => self.counters.not_logged_in += 1,
+                Rejection::SessionOfAnother => self.counters.sessions_of_others += 1,
                 Rejection::NoSession
                 | Rejection::SessionTooOld
                 | Rejection::RequestTooOld
                 | Rejection::NumberReused => {}
             },
-            Note::RuleBroken { .. } | Note::Hosting(HostNote::OtherRoster { .. }) => {
+            ProtocolEvent::RuleBroken { .. }
+            | ProtocolEvent::Hosting(HostEvent::OtherRoster { .. }) => {
                 self.halted.push(replica);
             }
-            Note::Mutated { mutation } => {
-                self.counted.mutated += 1;
-                self.mutation_hits[mutation.place()] += 1;
+            ProtocolEvent::Mutated { mutation } => {
+                self.counters.mutated += 1;
+                self.mutation_hits[mutation.index()] += 1;
             }
             _ => {}
         }

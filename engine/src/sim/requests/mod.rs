@@ -9,7 +9,7 @@ use serde::Serialize;
 use crate::digest::checksum_bytes;
 use crate::ids::{ClientId, GroupId, Op, Tick, View};
 use crate::trace::{Actor, EventKind};
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Header, Reply};
 
 const REQUESTS_KEPT: usize = 128;
@@ -30,7 +30,7 @@ pub enum RequestState {
 }
 
 #[derive(Debug)]
-pub(crate) struct Tracked {
+pub(crate) struct TrackedRequest {
     pub client: ClientId,
     pub group: GroupId,
     pub body: Rc<[u8]>,
@@ -51,7 +51,7 @@ struct ViewStart {
 
 #[derive(Debug, Default)]
 pub(crate) struct RequestTracker {
-    requests: VecDeque<Tracked>,
+    requests: VecDeque<TrackedRequest>,
     /// Recent view changes, kept because a deposed primary can reply after the view that loses the
     /// write has started.
     views: VecDeque<ViewStart>,
@@ -69,7 +69,7 @@ impl RequestTracker {
         {
             self.requests.remove(oldest);
         }
-        self.requests.push_back(Tracked {
+        self.requests.push_back(TrackedRequest {
             client,
             group,
             body,
@@ -82,7 +82,7 @@ impl RequestTracker {
     }
 
     /// The tracked requests, oldest first.
-    pub fn requests(&self) -> &VecDeque<Tracked> {
+    pub fn requests(&self) -> &VecDeque<TrackedRequest> {
         &self.requests
     }
 
@@ -93,7 +93,7 @@ impl RequestTracker {
             EventKind::Noted {
                 group,
                 note:
-                    Note::ViewStarted {
+                    ProtocolEvent::ViewStarted {
                         view, head, suffix, ..
                     },
                 ..
@@ -156,7 +156,7 @@ impl RequestTracker {
                 }
             }
             EventKind::Noted {
-                note: Note::Executed { prepare, .. },
+                note: ProtocolEvent::Executed { prepare, .. },
                 ..
             } => {
                 for request in &mut self.requests {
@@ -170,7 +170,7 @@ impl RequestTracker {
     }
 }
 
-impl Tracked {
+impl TrackedRequest {
     /// Marks an acknowledged request as kept or lost, according to the highest later view whose
     /// initial log covers its op.
     fn check(&mut self, views: &VecDeque<ViewStart>) {

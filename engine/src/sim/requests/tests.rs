@@ -2,10 +2,10 @@
 
 use super::RequestState::{self, Acknowledged, Lost, Pending, Unknown};
 use crate::frame::frame;
-use crate::run::Session;
-use crate::testing::{assert_converges, played, refusals, session};
+use crate::run::Simulation;
+use crate::testing::{assert_converges, rejection_reasons, simulate, simulation_from_url};
 
-fn states(session: &Session) -> Vec<RequestState> {
+fn states(session: &Simulation) -> Vec<RequestState> {
     frame(session)
         .data
         .writes
@@ -14,15 +14,15 @@ fn states(session: &Session) -> Vec<RequestState> {
         .collect()
 }
 
-fn read_back(session: &mut Session) -> Vec<String> {
-    session.press("read-back.c0").unwrap();
+fn read_back(session: &mut Simulation) -> Vec<String> {
+    session.apply_text("read-back.c0").unwrap();
     session.advance_ticks(1_500);
     frame(session).data.read.unwrap().texts.unwrap()
 }
 
 #[test]
 fn user_message_survives_retention_state_transfer_and_failover() {
-    let mut run = session(
+    let mut run = simulation_from_url(
         "v=1&load=0.2&retention=4&slots=16&pipeline=4&act=50.crash.1_100.send.c0.hello_100.send.c0.hello\
          _100.send.c0.hex.f09fa680_1500.restart.1_2500.crash.0",
     );
@@ -49,11 +49,11 @@ fn a_write_to_an_isolated_primary_is_lost_only_without_the_quorum_rule() {
     // Before and after the other replicas start view 1.
     for tick in [110, 900] {
         let url = format!("v=1&load=0&act=100.cut.0-12_{tick}.send.c0.hello_1000.crash.0");
-        let mut broken = played(&format!("{url}&mutations=M01"), 1_000);
+        let mut broken = simulate(&format!("{url}&mutations=M01"), 1_000);
         assert_eq!(states(&broken), [Lost]);
         assert!(read_back(&mut broken).is_empty());
         assert!(frame(&broken).violations[0].words.contains("“hello”"));
-        let mut correct = played(&url, 1_000);
+        let mut correct = simulate(&url, 1_000);
         assert_eq!(read_back(&mut correct), ["hello"]);
         assert_eq!(states(&correct), [Acknowledged]);
     }
@@ -63,16 +63,16 @@ fn a_write_to_an_isolated_primary_is_lost_only_without_the_quorum_rule() {
 fn an_evicted_session_leaves_the_outcome_unknown() {
     let url =
         "v=1&clients=2&sessions=1&load=0&act=1.cut.c1-012_100.heal_900.send.c0.a_900.send.c0.b";
-    assert_eq!(states(&played(url, 1_200)), [Unknown, Acknowledged]);
+    assert_eq!(states(&simulate(url, 1_200)), [Unknown, Acknowledged]);
 }
 
 #[test]
 fn a_read_returns_the_latest_32_messages() {
-    let mut run = session("v=1");
+    let mut run = simulation_from_url("v=1");
     run.keep_histories();
     let texts: Vec<_> = (0..40).map(|number| number.to_string()).collect();
     for text in &texts {
-        run.press(&format!("send.c0.{text}")).unwrap();
+        run.apply_text(&format!("send.c0.{text}")).unwrap();
     }
     assert_eq!(read_back(&mut run), texts[8..]);
     run.search_histories();
@@ -81,8 +81,8 @@ fn a_read_returns_the_latest_32_messages() {
 
 #[test]
 fn metadata_group_rejects_user_messages() {
-    let run = played("v=1&act=9.send.c0.hello.meta_9.read-back.c0.meta", 10);
-    assert_eq!(refusals(&run).len(), 2);
+    let run = simulate("v=1&act=9.send.c0.hello.meta_9.read-back.c0.meta", 10);
+    assert_eq!(rejection_reasons(&run).len(), 2);
     assert_eq!(states(&run), []);
 }
 
@@ -90,7 +90,7 @@ fn metadata_group_rejects_user_messages() {
 fn event_text_escapes_control_characters() {
     let action = crate::scenario::Action::from_text("send.c0.hex.c3a90a1be280a8").unwrap();
     assert_eq!(
-        crate::trace::act_in_brief(action),
+        crate::trace::action_summary(action),
         r"C0 sends “é\n\u{1b}\u{2028}”"
     );
 }

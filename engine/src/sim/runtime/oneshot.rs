@@ -65,13 +65,13 @@ impl<T> Future for Promise<T> {
         if let Some(value) = cell.value.take() {
             return Poll::Ready(value);
         }
-        remember(&mut cell.waker, context.waker());
+        store_waker(&mut cell.waker, context.waker());
         Poll::Pending
     }
 }
 
 /// Stores the waker of the latest poll, cloning it only if it changed.
-pub(crate) fn remember(kept: &mut Option<Waker>, waker: &Waker) {
+pub(crate) fn store_waker(kept: &mut Option<Waker>, waker: &Waker) {
     match kept {
         Some(known) if known.will_wake(waker) => {}
         Some(_) | None => *kept = Some(waker.clone()),

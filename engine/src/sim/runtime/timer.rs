@@ -10,7 +10,11 @@ use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
 use crate::scenario::Skew;
-use crate::sim::runtime::oneshot::remember;
+use crate::sim::runtime::oneshot::store_waker;
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::FiredTimer as Fired;
 
 /// The wall-clock time at which every run starts: 2026-01-01T00:00:00Z, in Unix microseconds.
 pub const EPOCH_REALTIME_MICROS: u64 = 1_767_225_600_000_000;
@@ -42,7 +46,7 @@ pub struct Alarm {
 
 /// A timer that fired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Fired {
+pub struct FiredTimer {
     /// The timer's position in creation order.
     pub sequence: u64,
     /// The deadline, in microseconds since the start of the run.
@@ -75,17 +79,17 @@ struct Inner {
 #[derive(Default)]
 struct Timers {
     heap: BinaryHeap<Timer>,
-    set: u64,
+    next_sequence: u64,
     cancelled: usize,
 }
 
 struct Timer {
     deadline_micros: u64,
     sequence: u64,
-    what: What,
+    kind: TimerKind,
 }
 
-enum What {
+enum TimerKind {
     Sleep(Rc<SleepCell>),
     Alarm(Alarm),
 }
@@ -134,7 +138,7 @@ impl Clock {
             waker: RefCell::default(),
         });
         if state == SleepState::Waiting {
-            self.set(duration_micros, What::Sleep(Rc::clone(&cell)));
+            self.set(duration_micros, TimerKind::Sleep(Rc::clone(&cell)));
         }
         Sleep {
             clock: Rc::clone(&self.inner),
@@ -145,18 +149,18 @@ impl Clock {
     /// Sets an alarm, which [`Clock::fire_next`] returns when it is due. Alarms cannot be
     /// cancelled, so the owner must ignore stale ones.
     pub fn set_alarm(&self, duration_micros: u64, alarm: Alarm) -> u64 {
-        self.set(duration_micros, What::Alarm(alarm))
+        self.set(duration_micros, TimerKind::Alarm(alarm))
     }
 
-    fn set(&self, duration_micros: u64, kind: What) -> u64 {
+    fn set(&self, duration_micros: u64, kind: TimerKind) -> u64 {
         let deadline_micros = self.now_micros().saturating_add(duration_micros);
         let mut timers = self.inner.timers.borrow_mut();
-        let sequence = timers.set;
-        timers.set += 1;
+        let sequence = timers.next_sequence;
+        timers.next_sequence += 1;
         timers.heap.push(Timer {
             deadline_micros,
             sequence,
-            what: kind,
+            kind,
         });
         let next = self.inner.next_micros.get().min(deadline_micros);
         self.inner.next_micros.set(next);
@@ -170,21 +174,21 @@ impl Clock {
 
     /// Fires the earliest due timer and wakes its task. Ties fire in creation order. Firing one at
     /// a time lets the caller pause between any two.
-    pub fn fire_next(&self) -> Option<Fired> {
+    pub fn fire_next(&self) -> Option<FiredTimer> {
         let now = self.now_micros();
         while self.inner.next_micros.get() <= now {
             let mut timers = self.inner.timers.borrow_mut();
             let timer = timers.heap.pop()?;
             self.inner.next_micros.set(timers.next_micros());
-            let fired = Fired {
+            let fired = FiredTimer {
                 sequence: timer.sequence,
                 deadline_micros: timer.deadline_micros,
-                alarm: match timer.what {
-                    What::Sleep(_) => None,
-                    What::Alarm(alarm) => Some(alarm),
+                alarm: match timer.kind {
+                    TimerKind::Sleep(_) => None,
+                    TimerKind::Alarm(alarm) => Some(alarm),
                 },
             };
-            let What::Sleep(cell) = timer.what else {
+            let TimerKind::Sleep(cell) = timer.kind else {
                 return Some(fired);
             };
             if cell.state.get() == SleepState::Cancelled {
@@ -213,9 +217,11 @@ impl Clock {
     /// of the run.
     pub(in crate::sim) fn deadline_of(&self, task: &Waker) -> Option<u64> {
         let timers = self.inner.timers.borrow();
-        let own = timers.heap.iter().filter(|timer| match &timer.what {
-            What::Sleep(cell) => cell.waker.borrow().as_ref().map(Waker::data) == Some(task.data()),
-            What::Alarm(_) => false,
+        let own = timers.heap.iter().filter(|timer| match &timer.kind {
+            TimerKind::Sleep(cell) => {
+                cell.waker.borrow().as_ref().map(Waker::data) == Some(task.data())
+            }
+            TimerKind::Alarm(_) => false,
         });
         own.map(|timer| timer.deadline_micros).min()
     }
@@ -253,9 +259,9 @@ impl Timers {
 
 impl Timer {
     fn is_cancelled(&self) -> bool {
-        match &self.what {
-            What::Sleep(cell) => cell.state.get() == SleepState::Cancelled,
-            What::Alarm(_) => false,
+        match &self.kind {
+            TimerKind::Sleep(cell) => cell.state.get() == SleepState::Cancelled,
+            TimerKind::Alarm(_) => false,
         }
     }
 
@@ -294,7 +300,7 @@ impl Future for Sleep {
         if self.cell.state.get() == SleepState::Fired {
             return Poll::Ready(());
         }
-        remember(&mut self.cell.waker.borrow_mut(), context.waker());
+        store_waker(&mut self.cell.waker.borrow_mut(), context.waker());
         Poll::Pending
     }
 }

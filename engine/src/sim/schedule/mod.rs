@@ -5,11 +5,11 @@ mod tests;
 
 use crate::ids::Checksum;
 use crate::prng::Stream;
-use crate::sim::cluster::node::Place;
+use crate::sim::cluster::node::Node;
 use crate::sim::cluster::tasks::task_key;
-use crate::sim::runtime::executor::{Livelock, POLLS_PER_ROUND_MAX, Turn};
+use crate::sim::runtime::executor::{Livelock, POLLS_PER_ROUND_MAX, PollOutcome};
 use crate::sim::simulator::{Phase, Simulator};
-use crate::trace::schedule::{Moment, TaskPoll, TaskView, TickPhase, TickSchedule};
+use crate::trace::schedule::{ScheduleEntry, TaskPoll, TaskView, TickPhase, TickSchedule};
 
 /// The most polls of a round that are traced one by one. The rest become a single [`Moment`],
 /// because a spinning task is polled 100,000 times.
@@ -20,7 +20,7 @@ struct Tracer<'a> {
     polls_before: u64,
     /// The tasks as of the last captured [`Moment`].
     tasks: Vec<TaskView>,
-    moments: Vec<Moment>,
+    moments: Vec<ScheduleEntry>,
 }
 
 impl Simulator {
@@ -38,7 +38,8 @@ impl Simulator {
         self.cluster.world.probe.is_on.set(false);
         let mut seeds = self.cluster.seeds;
         let swarm = ("swarm", Checksum(seeds.swarm));
-        let streams = Stream::ALL.map(|stream| (stream.name(), Checksum(*seeds.of_mut(stream))));
+        let streams =
+            Stream::ALL.map(|stream| (stream.name(), Checksum(*seeds.stream_mut(stream))));
         Ok(TickSchedule {
             tick: self.cluster.tick,
             shards: self.cluster.run.shards.count,
@@ -52,7 +53,7 @@ impl Simulator {
 }
 
 impl Tracer<'_> {
-    fn run(mut self) -> Result<Vec<Moment>, Livelock> {
+    fn run(mut self) -> Result<Vec<ScheduleEntry>, Livelock> {
         self.capture(TickPhase::Start, None, 0);
         self.finish(Phase::BetweenTicks)?;
         self.finish(Phase::InjectFaults)?;
@@ -101,7 +102,7 @@ impl Tracer<'_> {
         let simulator = &mut *self.simulator;
         let ready = simulator.cluster.world.executor.ready_set();
         let drawn = simulator.cluster.scheduler.peek(&ready)?;
-        let Ok(Turn::Polled { task, .. }) = simulator.poll_task() else {
+        let Ok(PollOutcome::Polled { task, .. }) = simulator.poll_task() else {
             return None;
         };
         let task = self.tasks.iter().find(|it| it.id == task_key(task))?;
@@ -123,7 +124,7 @@ impl Tracer<'_> {
         let next_event = world.record.borrow().recorder().next_number();
         let last = self.moments.last();
         let first_event = last.map_or(next_event, |last| last.events.end);
-        self.moments.push(Moment {
+        self.moments.push(ScheduleEntry {
             phase,
             poll,
             omitted_polls,
@@ -146,7 +147,7 @@ impl Tracer<'_> {
     }
 }
 
-fn inbox_depths(node: &Place) -> Vec<usize> {
+fn inbox_depths(node: &Node) -> Vec<usize> {
     let mailboxes = node.mesh.shards().map(|shard| node.mesh.mailbox(shard));
     mailboxes
         .map(|it| it.inbox_len() + it.channel_len())

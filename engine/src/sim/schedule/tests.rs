@@ -4,17 +4,17 @@ use std::collections::BTreeSet;
 
 use super::*;
 use crate::run::VerdictKind;
-use crate::testing::{assert_verdict, hashes, played, session};
+use crate::testing::{assert_verdict, hashes, simulate, simulation_from_url};
 use crate::trace::schedule::ScheduleEffect;
 
 const BUSY: &str = "v=1&seed=7&clients=3&partitions=2&shards=4&load=0.5&faults=light";
 
 fn trace_ticks(link: &str, ticks: u32) -> Vec<TickSchedule> {
-    let mut session = session(link);
+    let mut session = simulation_from_url(link);
     (0..ticks).map(|_| session.trace_tick().unwrap()).collect()
 }
 
-fn moments(ticks: &[TickSchedule]) -> impl Iterator<Item = &Moment> {
+fn moments(ticks: &[TickSchedule]) -> impl Iterator<Item = &ScheduleEntry> {
     ticks.iter().flat_map(|tick| &tick.moments)
 }
 
@@ -25,7 +25,7 @@ fn polls(ticks: &[TickSchedule]) -> Vec<&TaskPoll> {
 #[test]
 fn tracing_changes_no_hash_even_from_the_middle_of_a_tick() {
     let link = format!("{BUSY}&act=30.crash.1_40.restart.1_60.pause.2_70.resume.2");
-    let (mut plain, mut observed) = (session(&link), session(&link));
+    let (mut plain, mut observed) = (simulation_from_url(&link), simulation_from_url(&link));
     for tick in 0..150 {
         plain.advance_ticks(1);
         if tick % 3 > 0 || observed.advance_event(1) {
@@ -64,7 +64,7 @@ fn every_cross_shard_hop_is_traced() {
         .filter(|it| matches!(it, ScheduleEffect::Hop { .. }))
         .count();
     assert!(hops > 0);
-    assert_eq!(hops as u64, played(BUSY, 50).totals().hops);
+    assert_eq!(hops as u64, simulate(BUSY, 50).totals().hops);
 }
 
 #[test]
@@ -82,20 +82,20 @@ fn pick_action_overrides_one_poll_and_the_last_pick_wins() {
 
 #[test]
 fn out_of_range_pick_does_not_change_the_schedule() {
-    let picked = played(&format!("{BUSY}&act=1.pick.1.999_1.pick.20.1"), 40);
-    assert_eq!(picked.schedule_hash(), played(BUSY, 40).schedule_hash());
+    let picked = simulate(&format!("{BUSY}&act=1.pick.1.999_1.pick.20.1"), 40);
+    assert_eq!(picked.schedule_hash(), simulate(BUSY, 40).schedule_hash());
 }
 
 #[test]
 fn reseeding_a_stream_changes_only_its_seed() {
     let plain = trace_ticks(BUSY, 1).remove(0).seeds;
-    let schedule = played(BUSY, 40).schedule_hash();
+    let schedule = simulate(BUSY, 40).schedule_hash();
     for stream in Stream::ALL {
         let link = format!("{BUSY}&act=1.reseed.5.{}", stream.name());
         let mut seeds = trace_ticks(&link, 1).remove(0).seeds;
         seeds.retain(|seed| !plain.contains(seed));
         assert_eq!((seeds.len(), seeds[0].0), (1, stream.name()));
-        let is_same = played(&link, 40).schedule_hash() == schedule;
+        let is_same = simulate(&link, 40).schedule_hash() == schedule;
         match stream {
             Stream::Network
             | Stream::Workload
@@ -132,7 +132,7 @@ fn a_crash_lists_dropped_tasks_and_unsynced_writes() {
 #[test]
 fn spinning_task_fails_the_run_without_hanging_the_simulator() {
     let link = "v=1&story=spin&mutations=M72";
-    let plain = played(link, 20);
+    let plain = simulate(link, 20);
     assert_verdict(&plain, VerdictKind::Violation);
     assert!(plain.verdict().text.contains("poll budget"));
     assert_eq!(plain.cursor().tick.0, 20);
@@ -149,7 +149,7 @@ fn borrow_held_across_await_fails_only_under_some_schedules() {
     let outcomes = |mutations: &str| -> BTreeSet<bool> {
         let link = |seed| format!("v=1&story=borrow{mutations}&act=1.reseed.{seed}.executor");
         (1..=16)
-            .map(|seed| played(&link(seed), 150).violations().is_empty())
+            .map(|seed| simulate(&link(seed), 150).violations().is_empty())
             .collect()
     };
     assert_eq!(outcomes(""), BTreeSet::from([true]));

@@ -6,29 +6,29 @@ use std::rc::Rc;
 use super::refusal::validate;
 use super::{ScriptRunner, links};
 use crate::ids::GroupId;
-use crate::oracle::Replicas;
 use crate::prng::Stream;
-use crate::scenario::{Awaited, Setting, Verb};
+use crate::scenario::{GroupCondition, Setting, Verb};
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::Cluster;
 use crate::sim::faults::injection::FaultInjector;
 use crate::sim::faults::{atlas, damage};
 use crate::sim::observe::Observer;
-use crate::sim::quiesce::Settle;
+use crate::sim::quiesce::Quiesce;
 use crate::sim::settings;
-use crate::trace::{Act, Actor, EventKind, Skipped};
+use crate::trace::{Actor, EventKind, RejectedAction, SourcedAction};
+use crate::vsr::ReplicaSet;
 
 impl ScriptRunner {
     /// Executes one action, or records why it was rejected.
     pub(crate) fn execute(
         &mut self,
-        act: Act,
+        act: SourcedAction,
         cluster: &mut Cluster,
         clients: &mut ClientPool,
         faults: &mut FaultInjector,
-        quiesce: &mut Option<Settle>,
+        quiesce: &mut Option<Quiesce>,
     ) {
-        let Act { action, by } = act;
+        let SourcedAction { action, by } = act;
         let (story, verb) = (&mut self.story, action.verb);
         let accepted =
             validate(action, cluster, clients, story, quiesce.is_some()).and_then(|group| {
@@ -42,13 +42,13 @@ impl ScriptRunner {
                     story.refuse(action, &reason);
                 }
                 let because = Rc::from(reason);
-                let skipped = Box::new(Skipped { act, because });
+                let skipped = Box::new(RejectedAction { act, because });
                 cluster.world.push(EventKind::Skipped(skipped));
                 return;
             }
         };
         cluster.world.push(EventKind::Acted(Box::new(act)));
-        cluster.dirty = Replicas::ALL;
+        cluster.dirty = ReplicaSet::ALL;
         if matches!(by, Actor::Person | Actor::Story) {
             quiesce.take_if(|it| it.is_disturbed_by(verb));
         }
@@ -56,12 +56,12 @@ impl ScriptRunner {
         match verb {
             Verb::Never(condition, on) => {
                 let (observer, group) = (Observer { cluster, clients }, action.group);
-                story.forbid(&observer, Awaited { condition, group }, on);
+                story.forbid(&observer, GroupCondition { condition, group }, on);
             }
             Verb::EndStory => story.cancel(),
             Verb::Settle => {
                 story.is_over |= by == Actor::Person;
-                *quiesce = Some(Settle::begin(None, cluster, clients, faults));
+                *quiesce = Some(Quiesce::begin(None, cluster, clients, faults));
             }
             _ => apply(cluster, clients, verb, group),
         }

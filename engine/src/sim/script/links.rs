@@ -3,15 +3,15 @@
 use crate::ids::GroupId;
 use crate::scenario::{PacketName, Verb};
 use crate::sim::cluster::Cluster;
-use crate::sim::network::verbs::NetworkRefusal;
-use crate::trace::Fate;
+use crate::sim::network::verbs::NetworkActionError;
+use crate::trace::PacketOutcome;
 
 /// Applies a network verb. Any other verb succeeds without an effect.
 pub(super) fn apply(
     cluster: &mut Cluster,
     verb: Verb,
     group: Option<GroupId>,
-) -> Result<(), NetworkRefusal> {
+) -> Result<(), NetworkActionError> {
     let (network, now) = (&mut cluster.network, cluster.tick.0);
     match verb {
         Verb::Cut(links) => network.cut(links.from, links.to),
@@ -39,7 +39,7 @@ pub(super) fn apply(
         }
         Verb::Drop(PacketName { from, to, number }) => {
             let packet = network.drop_packet(from, to, number)?;
-            cluster.record_ended((from, to), &packet, Fate::Dropped);
+            cluster.record_ended((from, to), &packet, PacketOutcome::Dropped);
             Ok(())
         }
         Verb::Dup(PacketName { from, to, number }) => {

@@ -6,7 +6,7 @@ mod links;
 pub(super) mod refusal;
 mod story;
 
-use crate::scenario::{Action, Run, TimedAct, Verb};
+use crate::scenario::{Action, Run, TimedAction, Verb};
 use crate::sim::cluster::Cluster;
 use crate::sim::observe::Observer;
 use story::StoryRunner;
@@ -29,7 +29,7 @@ impl ScriptRunner {
     }
 
     /// The user actions that have not run yet, in tick order.
-    pub(crate) fn pending<'a>(&self, run: &'a Run) -> &'a [TimedAct] {
+    pub(crate) fn pending<'a>(&self, run: &'a Run) -> &'a [TimedAction] {
         run.acts.get(self.next_user_action..).unwrap_or_default()
     }
 

@@ -3,7 +3,7 @@
 use super::links;
 use super::story::StoryRunner;
 use crate::ids::{GROUP_METADATA, GroupId};
-use crate::scenario::{Action, Awaited, GroupName, Run, Setting, Verb};
+use crate::scenario::{Action, GroupCondition, GroupName, Run, Setting, Verb};
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::Cluster;
 use crate::sim::faults::damage;
@@ -22,7 +22,7 @@ pub(crate) fn validate(
         let name = action.group.unwrap_or(GroupName::Partition(0));
         return Err(format!("group {name} does not exist at this tick"));
     };
-    let awaited = |condition| Awaited {
+    let awaited = |condition| GroupCondition {
         condition,
         group: action.group,
     };

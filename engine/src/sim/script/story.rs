@@ -3,7 +3,7 @@
 //! every tick.
 
 use crate::ids::Tick;
-use crate::scenario::{Action, Awaited, Baseline, Run, StoryAction, Trigger, Verb};
+use crate::scenario::{Action, Baseline, GroupCondition, Run, StoryAction, Trigger, Verb};
 use crate::sim::observe::Observer;
 
 /// How long a story waits for a condition by default, in view change timeouts.
@@ -31,7 +31,7 @@ pub(crate) struct StoryRunner {
 /// A condition that must stay false.
 #[derive(Debug)]
 struct Forbidden {
-    condition: Awaited,
+    condition: GroupCondition,
     since: Tick,
     baseline: Baseline,
 }
@@ -80,7 +80,7 @@ impl StoryRunner {
     pub(super) fn refusal_to_forbid(
         &self,
         observer: &Observer,
-        condition: Awaited,
+        condition: GroupCondition,
         on: bool,
     ) -> Option<String> {
         let mut forbidden = self.forbidden.iter();
@@ -95,7 +95,7 @@ impl StoryRunner {
         }
     }
 
-    pub(super) fn forbid(&mut self, observer: &Observer, condition: Awaited, on: bool) {
+    pub(super) fn forbid(&mut self, observer: &Observer, condition: GroupCondition, on: bool) {
         let baseline = Baseline::of(observer);
         let (since, forbidden) = (observer.cluster.tick, &mut self.forbidden);
         if on {
@@ -182,7 +182,7 @@ impl StoryRunner {
         let Verb::Expect(condition, ticks) = action.action.verb else {
             return Readiness::Ready;
         };
-        let awaited = Awaited {
+        let awaited = GroupCondition {
             condition,
             group: action.action.group,
         };

@@ -2,8 +2,8 @@
 //! allows. A larger chunk is never slower, even on a link with little capacity.
 
 use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId};
-use crate::run::Session;
-use crate::testing::{ask, converged, played};
+use crate::run::Simulation;
+use crate::testing::{inspect_replica, simulate, simulate_to_convergence};
 use crate::vsr::Replica;
 use crate::vsr::message::MessageKind;
 
@@ -14,14 +14,14 @@ fn catch_up(chunk: u64, capacity: u32) -> (u64, u64, u64, u64) {
         "v=1&seed=211&load=0&retry=100&delay-mean=1&slots=8192&repair-chunk={chunk}&capacity={capacity}\
          &act=100.crash.1_100.load.1000000_3100.load.0_3200.restart.1"
     );
-    let mut session = played(&link, 3_200);
-    let head = ask(
+    let mut session = simulate(&link, 3_200);
+    let head = inspect_replica(
         &session,
         ReplicaId(0),
         GROUP_PARTITION_0,
         Replica::commit_min,
     );
-    let is_behind = |session: &Session| {
+    let is_behind = |session: &Simulation| {
         let group = session.simulator().group(ReplicaId(1), GROUP_PARTITION_0);
         group.is_none_or(|group| group.borrow().replica.commit_min() < head)
     };
@@ -59,9 +59,9 @@ fn repair_serves_an_entry_from_memory_if_its_write_was_misdirected() {
     // R2 can reach only R1, whose disk has op 4 in the slot of op 3.
     let script = "0.warm.1_a0.crash.2_a1.warm.3_a0.misdirect.1.op4.op3_a0.cut.2-0_a100.restart.2";
     let link = format!("v=1&seed=211&clients=1&load=0&retry=100&delay-mean=1&do={script}");
-    let session = played(&link, 600);
+    let session = simulate(&link, 600);
     let executed = |replica| {
-        ask(
+        inspect_replica(
             &session,
             ReplicaId(replica),
             GROUP_PARTITION_0,
@@ -85,6 +85,6 @@ fn stale_start_view_does_not_roll_back_a_state_transfer() {
     );
     let link =
         format!("v=1&seed=211&load=0&retry=100&delay-mean=1&slots=16&pipeline=4&do={script}");
-    let session = converged(&link, 4_000);
+    let session = simulate_to_convergence(&link, 4_000);
     assert!(session.totals().transfers > 0);
 }

@@ -4,25 +4,29 @@
 use crate::ids::{Process, ReplicaId, Tick};
 use crate::scenario::Verb;
 use crate::sim::simulator::Simulator;
-use crate::testing::{converged, go, notes, picked, simulator};
+use crate::testing::{
+    filter_map_events, recorded_protocol_events, simulate_to_convergence, simulator, step_ticks,
+};
 use crate::trace::{Actor, EventKind};
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 
 #[test]
 fn view_change_crashes_occur_only_early_in_a_view() {
     let link = "v=1&seed=5&load=0.2&min-survivors=0&crash-primary=yes&restart=0.02&crash-stability=0\
                 &restart-stability=0&view-change-crash=0.1&act=400.crash.0_600.restart.0";
-    let session = converged(link, 20_000);
-    let views = notes(&session).into_iter().filter_map(|it| {
-        use Note::{LogAdopted, ViewEntered, ViewStarted};
-        let is_new = matches!(
-            it.note,
-            ViewEntered { .. } | ViewStarted { .. } | LogAdopted { .. }
-        );
-        is_new.then_some(it.tick)
-    });
+    let session = simulate_to_convergence(link, 20_000);
+    let views = recorded_protocol_events(&session)
+        .into_iter()
+        .filter_map(|it| {
+            use ProtocolEvent::{LogAdopted, ViewEntered, ViewStarted};
+            let is_new = matches!(
+                it.note,
+                ViewEntered { .. } | ViewStarted { .. } | LogAdopted { .. }
+            );
+            is_new.then_some(it.tick)
+        });
     let views: Vec<Tick> = views.collect();
-    let crashes = picked(&session, |event| match &event.kind {
+    let crashes = filter_map_events(&session, |event| match &event.kind {
         EventKind::Acted(act) if act.by == Actor::Nemesis => match act.action.verb {
             Verb::Crash(_) => Some(event.tick),
             _ => None,
@@ -38,9 +42,9 @@ fn view_change_crashes_occur_only_early_in_a_view() {
 
 #[test]
 fn cluster_tolerates_randomly_delayed_message_types() {
-    let session = converged("v=1&seed=5&load=0.2&hold=0.02", 20_000);
+    let session = simulate_to_convergence("v=1&seed=5&load=0.2&hold=0.02", 20_000);
     let (mut held, mut released) = (0, 0);
-    picked(&session, |event| match &event.kind {
+    filter_map_events(&session, |event| match &event.kind {
         EventKind::Acted(act) if act.by == Actor::Nemesis => {
             held += u32::from(matches!(act.action.verb, Verb::Hold(..)));
             released += u32::from(matches!(act.action.verb, Verb::Release(_)));
@@ -65,9 +69,9 @@ fn zero_hold_rate_releases_random_holds_but_not_manual_ones() {
         let holding = links.filter(|link| !link.held_kinds.is_empty());
         holding.map(|link| (link.from, link.to)).collect::<Vec<_>>()
     };
-    go(&mut simulator, 999);
+    step_ticks(&mut simulator, 999);
     assert!(holding(&simulator).len() > 1);
-    go(&mut simulator, 1);
+    step_ticks(&mut simulator, 1);
     let [zero, one] = [0, 1].map(|replica| Process::Replica(ReplicaId(replica)));
     assert_eq!(holding(&simulator), [(zero, one)]);
 }

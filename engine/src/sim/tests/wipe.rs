@@ -2,31 +2,35 @@
 //! proven to be unavoidable.
 
 use crate::ids::{GROUP_METADATA, ReplicaId};
-use crate::oracle::Property;
-use crate::run::{Session, VerdictKind};
+use crate::oracle::Invariant;
+use crate::run::{Simulation, VerdictKind};
 use crate::testing::{
-    ask, assert_verdict, converged, count_notes, ended, hashes, hosting, played, refusals, session,
+    assert_verdict, count_protocol_events, hashes, hosting_events, inspect_replica,
+    rejection_reasons, simulate, simulate_and_quiesce, simulate_to_convergence,
+    simulation_from_url,
 };
 use crate::vsr::Replica;
-use crate::vsr::events::host_note::HostNote;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::host::HostEvent;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::Status;
 
 /// Returns one replica id for each time that a replica initialized a new, empty group.
-fn group_initializers(session: &Session) -> Vec<ReplicaId> {
-    let notes = hosting(session).into_iter();
-    let founded = notes.filter(|(_, _, note)| *note == HostNote::Founded);
+fn group_initializers(session: &Simulation) -> Vec<ReplicaId> {
+    let notes = hosting_events(session).into_iter();
+    let founded = notes.filter(|(_, _, note)| *note == HostEvent::Created);
     founded.map(|(replica, ..)| replica).collect()
 }
 
-fn rebuild_count(session: &Session) -> usize {
-    count_notes(session, |_, note| matches!(note, Note::Rebuilt { .. }))
+fn rebuild_count(session: &Simulation) -> usize {
+    count_protocol_events(session, |_, note| {
+        matches!(note, ProtocolEvent::Rebuilt { .. })
+    })
 }
 
 #[test]
 fn wiped_backup_rebuilds_every_group_under_load() {
     let script = "a300.crash.2_a20.wipe.2_a20.restart.2";
-    let session = converged(&format!("v=1&partitions=2&load=1&do={script}"), 3_000);
+    let session = simulate_to_convergence(&format!("v=1&partitions=2&load=1&do={script}"), 3_000);
     let totals = session.totals();
     assert_eq!((totals.wipes, totals.rebuilds), (1, 3));
     assert!(totals.replies > 100);
@@ -42,7 +46,7 @@ fn a_wiped_primary_is_replaced_and_rebuilt() {
     for replicas in [3, 4, 5] {
         let script = "a300.crash.0_a1.wipe.0_a1.restart.0";
         let link = format!("v=1&replicas={replicas}&load=1&do={script}");
-        let session = converged(&link, 4_000);
+        let session = simulate_to_convergence(&link, 4_000);
         assert_eq!(session.totals().rebuilds, 2, "{replicas}");
         assert!(session.totals().view_changes >= 2);
     }
@@ -54,7 +58,8 @@ fn rebuild_completes_despite_crashes_and_a_second_wipe() {
         let script = format!(
             "a300.crash.1_a1.wipe.1_a1.restart.1_a{pause}.crash.1_a1.restart.1_a{pause}.crash.1_a1.wipe.1_a1.restart.1"
         );
-        let session = converged(&format!("v=1&partitions=2&load=1&do={script}"), 3_000);
+        let session =
+            simulate_to_convergence(&format!("v=1&partitions=2&load=1&do={script}"), 3_000);
         assert!(session.totals().rebuilds >= 3, "{pause}");
         assert_eq!(group_initializers(&session), [], "{pause}");
     }
@@ -64,7 +69,7 @@ fn rebuild_completes_despite_crashes_and_a_second_wipe() {
 fn rebuild_uses_state_transfer_for_checkpointed_ops() {
     let script = "a2000.crash.2_a1.wipe.2_a1.restart.2";
     let link = format!("v=1&pipeline=4&slots=16&clients=4&load=1&do={script}");
-    let session = converged(&link, 6_000);
+    let session = simulate_to_convergence(&link, 6_000);
     assert!(session.totals().transfers > 0);
 }
 
@@ -78,25 +83,25 @@ const LAST_COPY_IS_REBUILT: &str = "v=1&load=0&retry=100&delay-mean=1&do=0.warm.
 
 #[test]
 fn acked_write_survives_on_a_rebuilt_replica_alone() {
-    let session = converged(LAST_COPY_IS_REBUILT, 10_000);
+    let session = simulate_to_convergence(LAST_COPY_IS_REBUILT, 10_000);
     assert_eq!(session.totals().replies, 2);
-    assert_eq!(session.simulator().story_stuck(), None);
+    assert_eq!(session.simulator().story_failure(), None);
 }
 
 #[test]
 fn write_lost_after_a_wipe_is_a_violation() {
     let link = format!("{LAST_COPY_IS_REBUILT}&mutations=M03");
-    let session = played(&link, 10_000);
+    let session = simulate(&link, 10_000);
     let found = session.violations();
-    let found: Vec<Property> = found.iter().map(|found| found.property).collect();
-    assert!(found.contains(&Property::CommitsRise), "{found:?}");
-    assert!(found.contains(&Property::Durability), "{found:?}");
+    let found: Vec<Invariant> = found.iter().map(|found| found.property).collect();
+    assert!(found.contains(&Invariant::MonotonicCommits), "{found:?}");
+    assert!(found.contains(&Invariant::Durability), "{found:?}");
 }
 
 #[test]
 fn wiping_two_of_three_replicas_is_an_expected_stall() {
     let script = "a300.crash.1_a1.crash.2_a1.wipe.1_a1.wipe.2_a1.restart.1_a1.restart.2";
-    let session = ended(&format!("v=1&load=1&do={script}"), 2_000);
+    let session = simulate_and_quiesce(&format!("v=1&load=1&do={script}"), 2_000);
     assert_verdict(&session, VerdictKind::Excused);
 }
 
@@ -108,7 +113,7 @@ fn restarted_primary_cannot_rebuild_a_peer_before_a_view_change() {
     let mut excused = 0;
     for seed in 1..=12 {
         let link = format!("v=1&seed={seed}&replicas=4&load=0.1&do={script}");
-        let verdict = ended(&link, 1_000).verdict();
+        let verdict = simulate_and_quiesce(&link, 1_000).verdict();
         assert_eq!(verdict.kind, VerdictKind::Converged, "{link}");
         excused += u32::from(
             verdict
@@ -127,7 +132,7 @@ fn wiped_replica_cannot_vote_out_a_partially_connected_primary() {
     let mut excused = 0;
     for seed in 1..=20 {
         let link = format!("v=1&seed={seed}&replicas=5&load=0&do={script}");
-        let verdict = ended(&link, 1_000).verdict();
+        let verdict = simulate_and_quiesce(&link, 1_000).verdict();
         excused += u32::from(verdict.text.contains("only the primary R0"));
     }
     assert!(excused > 0, "some run's core excludes R0");
@@ -137,7 +142,7 @@ fn wiped_replica_cannot_vote_out_a_partially_connected_primary() {
 fn two_replica_cluster_rebuilds_a_wiped_backup_but_not_a_wiped_primary() {
     for (wiped, expected) in [(1, VerdictKind::Converged), (0, VerdictKind::Excused)] {
         let script = format!("a300.crash.{wiped}_a1.wipe.{wiped}_a1.restart.{wiped}");
-        let session = ended(&format!("v=1&replicas=2&load=1&do={script}"), 2_000);
+        let session = simulate_and_quiesce(&format!("v=1&replicas=2&load=1&do={script}"), 2_000);
         assert_verdict(&session, expected);
     }
 }
@@ -145,24 +150,24 @@ fn two_replica_cluster_rebuilds_a_wiped_backup_but_not_a_wiped_primary() {
 #[test]
 fn wiped_single_replica_stalls_instead_of_starting_empty() {
     let script = "a300.crash.0_a1.wipe.0_a1.restart.0";
-    let session = ended(&format!("v=1&replicas=1&load=1&do={script}"), 1_000);
+    let session = simulate_and_quiesce(&format!("v=1&replicas=1&load=1&do={script}"), 1_000);
     assert_verdict(&session, VerdictKind::Excused);
-    let status = ask(&session, ReplicaId(0), GROUP_METADATA, Replica::status);
+    let status = inspect_replica(&session, ReplicaId(0), GROUP_METADATA, Replica::status);
     assert_eq!(status, Status::Rebuilding);
 }
 
 #[test]
 fn wiping_a_running_replica_is_rejected() {
-    let session = played("v=1&load=0&act=10.wipe.1", 20);
+    let session = simulate("v=1&load=0&act=10.wipe.1", 20);
     assert_eq!(session.totals().wipes, 0);
     let expected = "R1 is running; crash it before wiping its disk";
-    assert_eq!(refusals(&session), [expected]);
+    assert_eq!(rejection_reasons(&session), [expected]);
 }
 
 #[test]
 fn groups_created_before_a_wipe_are_rebuilt_and_later_ones_start_empty() {
     let script = "1.warm.2_a50.create.c0_a100.crash.0_a1.wipe.0_a1.restart.0_a1500.create.c1";
-    let session = converged(&format!("v=1&load=0&clients=2&do={script}"), 4_000);
+    let session = simulate_to_convergence(&format!("v=1&load=0&clients=2&do={script}"), 4_000);
     assert_eq!(rebuild_count(&session), 3);
     let group_initializers = group_initializers(&session);
     let by_zero = group_initializers
@@ -175,7 +180,7 @@ fn groups_created_before_a_wipe_are_rebuilt_and_later_ones_start_empty() {
 fn group_is_rebuilt_if_its_creation_precedes_the_wipe_but_commits_later() {
     let script = "1.warm.2_a50.create.c0_a100.hold.1to0.PrepareOk.meta_a0.hold.2to0.PrepareOk.meta_a1.create.c0_a20.crash.2_a1.wipe.2_a1.restart.2\
                   _a400.release.1to0_a0.release.2to0";
-    let session = converged(&format!("v=1&load=0&do={script}"), 3_000);
+    let session = simulate_to_convergence(&format!("v=1&load=0&do={script}"), 3_000);
     let group_initializers = group_initializers(&session);
     let by_two = group_initializers
         .iter()
@@ -198,7 +203,7 @@ fn wipes_among_heavy_faults_lose_nothing() {
             "v=1&seed={seed}&replicas={replicas}&clients=3&partitions=2&faults=heavy&load=1\
              &pipeline=4&slots=16&do={script}"
         );
-        let session = ended(&link, 3_000);
+        let session = simulate_and_quiesce(&link, 3_000);
         assert_ne!(session.verdict().kind, VerdictKind::Stuck, "{link}");
         rebuilds += session.totals().rebuilds;
     }
@@ -211,7 +216,7 @@ fn random_wipes_hit_one_disk_at_a_time_and_need_three_replicas() {
         let link = format!(
             "v=1&seed=4&replicas={replicas}&load=0.3&crash=0.01&restart=0.02&wipe=0.02&min-survivors=1"
         );
-        let mut session = session(&link);
+        let mut session = simulation_from_url(&link);
         let mut wipes = 0;
         for _ in 0..6_000 {
             session.advance_ticks(1);
@@ -231,13 +236,13 @@ fn random_wipes_hit_one_disk_at_a_time_and_need_three_replicas() {
 #[test]
 fn runs_with_wipes_are_deterministic() {
     let link = "v=1&seed=3&clients=2&partitions=2&faults=heavy&load=1&do=a200.crash.1_a10.wipe.1_a10.restart.1";
-    let [one, other] = [(); 2].map(|()| hashes(&played(link, 1_500)));
+    let [one, other] = [(); 2].map(|()| hashes(&simulate(link, 1_500)));
     assert_eq!(one, other);
 }
 
 #[test]
 fn replicated_durability_survives_a_wipe_and_a_primary_restart() {
     let link = "v=1&durability=replicated&act=500.crash.2_500.wipe.2_510.crash.0_550.restart.0_550.restart.2";
-    let session = crate::testing::converged(link, 3_000);
+    let session = crate::testing::simulate_to_convergence(link, 3_000);
     assert_eq!(session.simulator().loss_report(), None);
 }

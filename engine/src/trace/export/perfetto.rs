@@ -8,15 +8,15 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use crate::ids::{ClientId, Process, ReplicaId, ShardId, TICK_MICROS, Tick};
-use crate::trace::event::{Event, EventKind, Fate};
+use crate::trace::event::{Event, EventKind, PacketOutcome};
 use crate::trace::schedule::TickSchedule;
 use crate::trace::text::Row;
 use crate::trace::text::labels::group;
 
 /// The trace's only process id. Its threads are the tracks.
-const CLUSTER: u32 = 1;
+const CLUSTER_PID: u32 = 1;
 /// The track for actions and injected faults.
-const WORLD: u32 = 0;
+const SIMULATOR_TRACK: u32 = 0;
 
 /// One element of `traceEvents` in the Chrome trace event format.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -62,8 +62,18 @@ impl Perfetto {
     #[must_use]
     pub fn tracks(replicas: u8, clients: u8) -> Vec<TraceEvent> {
         let mut tracks = vec![
-            named("process_name", WORLD, "name", Value::Text("cluster".into())),
-            named("thread_name", WORLD, "name", Value::Text("world".into())),
+            metadata_event(
+                "process_name",
+                SIMULATOR_TRACK,
+                "name",
+                Value::Text("cluster".into()),
+            ),
+            metadata_event(
+                "thread_name",
+                SIMULATOR_TRACK,
+                "name",
+                Value::Text("world".into()),
+            ),
         ];
         let replicas = (0..replicas).map(|replica| Process::Replica(ReplicaId(replica)));
         let clients = (0..clients).map(|client| Process::Client(ClientId(client)));
@@ -73,8 +83,8 @@ impl Perfetto {
                 Process::Client(_) => "client",
             };
             let (tid, name) = (track(process), Value::Text(format!("{kind} {process}")));
-            tracks.push(named("thread_name", tid, "name", name));
-            tracks.push(named(
+            tracks.push(metadata_event("thread_name", tid, "name", name));
+            tracks.push(metadata_event(
                 "thread_sort_index",
                 tid,
                 "sort_index",
@@ -91,7 +101,7 @@ impl Perfetto {
         let tracks = all.map(|(replica, shard)| {
             let tid = shard_track(ReplicaId(replica), ShardId(shard));
             let name = Value::Text(format!("replica {replica} shard {shard}"));
-            named("thread_name", tid, "name", name)
+            metadata_event("thread_name", tid, "name", name)
         });
         tracks.collect()
     }
@@ -108,7 +118,7 @@ impl Perfetto {
                 ph: "X",
                 ts: schedule.tick.0 * TICK_MICROS + index * width,
                 dur: Some(width),
-                pid: CLUSTER,
+                pid: CLUSTER_PID,
                 tid: shard_track(poll.task.replica, poll.task.shard),
                 id: None,
                 bp: None,
@@ -132,7 +142,7 @@ impl Perfetto {
             ph: "B",
             ts: tick.0 * TICK_MICROS,
             dur: None,
-            pid: CLUSTER,
+            pid: CLUSTER_PID,
             tid: track(Process::Replica(replica)),
             id: None,
             bp: None,
@@ -142,15 +152,15 @@ impl Perfetto {
 
     /// Converts one event to trace events. `row` supplies its description.
     pub fn event(&mut self, event: &Event, row: &Row) -> Vec<TraceEvent> {
-        let ts = self.place(event);
-        let tid = owner(row).map_or(WORLD, track);
+        let ts = self.next_timestamp(event);
+        let tid = owner(row).map_or(SIMULATOR_TRACK, track);
         let mut slice = TraceEvent {
             name: title(&event.kind),
             cat: Some("event"),
             ph: "X",
             ts,
             dur: Some(1),
-            pid: CLUSTER,
+            pid: CLUSTER_PID,
             tid,
             id: None,
             bp: None,
@@ -176,7 +186,7 @@ impl Perfetto {
             args: BTreeMap::new(),
             ..slice.clone()
         });
-        let down = down(&event.kind).map(|ph| TraceEvent {
+        let down = down_slice_phase(&event.kind).map(|ph| TraceEvent {
             name: "down".into(),
             ph,
             dur: None,
@@ -188,7 +198,7 @@ impl Perfetto {
         [down, Some(slice), arrow].into_iter().flatten().collect()
     }
 
-    fn place(&mut self, event: &Event) -> u64 {
+    fn next_timestamp(&mut self, event: &Event) -> u64 {
         if self.tick == event.tick.0 {
             self.in_tick += 1;
         } else {
@@ -215,21 +225,21 @@ impl Perfetto {
                 ..
             } => {
                 let sent = self.sent.remove(&(*from, *to, *packet))?;
-                (*fate == Fate::Delivered).then_some(("f", sent))
+                (*fate == PacketOutcome::Delivered).then_some(("f", sent))
             }
             _ => None,
         }
     }
 }
 
-fn named(name: &str, tid: u32, key: &'static str, value: Value) -> TraceEvent {
+fn metadata_event(name: &str, tid: u32, key: &'static str, value: Value) -> TraceEvent {
     TraceEvent {
         name: name.into(),
         cat: None,
         ph: "M",
         ts: 0,
         dur: None,
-        pid: CLUSTER,
+        pid: CLUSTER_PID,
         tid,
         id: None,
         bp: None,
@@ -255,11 +265,11 @@ pub(in crate::trace) fn owner(row: &Row) -> Option<Process> {
 fn title(kind: &EventKind) -> String {
     match kind {
         EventKind::Sent { frame, .. } => format!("send {}", frame.message.kind().name()),
-        EventKind::Ended { kind, fate, .. } if *fate == Fate::Delivered => {
+        EventKind::Ended { kind, fate, .. } if *fate == PacketOutcome::Delivered => {
             format!("receive {}", kind.name())
         }
         EventKind::Ended { kind, .. } => format!("lose {}", kind.name()),
-        EventKind::Noted { note, .. } => note_title(note),
+        EventKind::Noted { note, .. } => protocol_event_title(note),
         EventKind::Acted(act) => act.action.to_string(),
         EventKind::Skipped(skipped) => format!("{} (rejected)", skipped.act.action),
         EventKind::Crashed { .. } => "crash".into(),
@@ -273,13 +283,13 @@ fn title(kind: &EventKind) -> String {
 }
 
 /// Returns a protocol event's variant name.
-fn note_title(note: &crate::vsr::events::note::Note) -> String {
+fn protocol_event_title(note: &crate::vsr::events::protocol::ProtocolEvent) -> String {
     let text = format!("{note:?}");
     let end = text.find(|c: char| !c.is_ascii_alphanumeric());
     text[..end.unwrap_or(text.len())].to_owned()
 }
 
-fn down(kind: &EventKind) -> Option<&'static str> {
+fn down_slice_phase(kind: &EventKind) -> Option<&'static str> {
     match kind {
         EventKind::Crashed { .. } | EventKind::Stopped { .. } => Some("B"),
         EventKind::Restarted { .. } => Some("E"),

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use super::perfetto::owner;
 use crate::ids::Process;
-use crate::trace::event::{Event, EventKind, Fate};
+use crate::trace::event::{Event, EventKind, PacketOutcome};
 use crate::trace::text::Row;
 use crate::trace::text::labels::group;
 
@@ -15,17 +15,17 @@ pub const HEADER: &str = "(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n";
 
 /// A ShiViz host: a replica or client, or `None` for the simulator.
 type Host = Option<Process>;
-type Vector = BTreeMap<Host, u64>;
+type VectorClock = BTreeMap<Host, u64>;
 
 /// Converts a stream of events to ShiViz log entries. Vector clocks start at the first event
 /// converted.
 #[derive(Debug, Default)]
 pub struct ShiViz {
-    clocks: BTreeMap<Host, Vector>,
+    clocks: BTreeMap<Host, VectorClock>,
     /// The sender's vector clock for each packet in flight.
-    sent: BTreeMap<(Process, Process, u64), Vector>,
+    sent: BTreeMap<(Process, Process, u64), VectorClock>,
     /// The vector clock of the latest action, which causes any crash or restart that follows it.
-    acted: Vector,
+    last_action: VectorClock,
 }
 
 impl ShiViz {
@@ -40,18 +40,18 @@ impl ShiViz {
                 ..
             } => {
                 let carried = self.sent.remove(&(*from, *to, *packet));
-                if *fate != Fate::Delivered {
+                if *fate != PacketOutcome::Delivered {
                     return None;
                 }
                 carried
             }
             EventKind::Crashed { .. } | EventKind::Stopped { .. } | EventKind::Restarted { .. } => {
-                Some(self.acted.clone())
+                Some(self.last_action.clone())
             }
             _ => None,
         };
         let host = owner(row);
-        let clock = self.tick(host, received.as_ref());
+        let clock = self.advance_clock(host, received.as_ref());
         let group = row.group.map(|id| format!("{} ", group(id)));
         let text = format!(
             "{}.{} {}{}\n{} {}\n",
@@ -66,14 +66,14 @@ impl ShiViz {
             EventKind::Sent { frame, packet, .. } => {
                 self.sent.insert((frame.from, frame.to, *packet), clock);
             }
-            EventKind::Acted(_) => self.acted = clock,
+            EventKind::Acted(_) => self.last_action = clock,
             _ => {}
         }
         Some(text)
     }
 
     /// Merges a received clock into the host's vector clock, increments it, and returns the result.
-    fn tick(&mut self, host: Host, received: Option<&Vector>) -> Vector {
+    fn advance_clock(&mut self, host: Host, received: Option<&VectorClock>) -> VectorClock {
         let clock = self.clocks.entry(host).or_default();
         for (&other, &time) in received.into_iter().flatten() {
             let known = clock.entry(other).or_default();
@@ -92,7 +92,7 @@ fn name(host: Host) -> String {
     }
 }
 
-fn json(clock: &Vector) -> String {
+fn json(clock: &VectorClock) -> String {
     let times: Vec<String> = clock
         .iter()
         .map(|(&host, time)| format!("\"{}\":{time}", name(host)))

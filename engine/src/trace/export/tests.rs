@@ -10,7 +10,7 @@ use crate::ids::{
     ClientId, GROUP_PARTITION_0, Incarnation, Op, Process, ReplicaId, RequestNumber, Tick,
 };
 use crate::scenario::{Action, Verb};
-use crate::testing::played;
+use crate::testing::simulate;
 use crate::trace::text::tests::{CHECKSUM, sent};
 use crate::trace::*;
 use crate::vsr::message::{Message, MessageKind};
@@ -18,7 +18,7 @@ use crate::vsr::message::{Message, MessageKind};
 const REPLICA_0: Process = Process::Replica(ReplicaId(0));
 const REPLICA_1: Process = Process::Replica(ReplicaId(1));
 
-fn ended(packet: u64, fate: Fate) -> EventKind {
+fn ended(packet: u64, fate: PacketOutcome) -> EventKind {
     EventKind::Ended {
         group: crate::ids::GROUP_PARTITION_0,
         from: REPLICA_0,
@@ -36,7 +36,7 @@ fn short_run() -> Recorder {
         recovering: false,
         anyone: false,
     };
-    recorder.at(Tick(1), 1);
+    recorder.set_position(Tick(1), 1);
     recorder.push(EventKind::Requested {
         group: crate::ids::GROUP_PARTITION_0,
         client: ClientId(0),
@@ -48,11 +48,11 @@ fn short_run() -> Recorder {
     });
     recorder.push(sent(REPLICA_0, REPLICA_1, 1, message()));
     recorder.push(sent(REPLICA_0, REPLICA_1, 2, message()));
-    recorder.at(Tick(4), 1);
-    recorder.push(ended(1, Fate::Delivered));
-    recorder.at(Tick(5), 1);
-    recorder.push(ended(2, Fate::Lost));
-    recorder.push(EventKind::Acted(Box::new(Act {
+    recorder.set_position(Tick(4), 1);
+    recorder.push(ended(1, PacketOutcome::Delivered));
+    recorder.set_position(Tick(5), 1);
+    recorder.push(ended(2, PacketOutcome::Lost));
+    recorder.push(EventKind::Acted(Box::new(SourcedAction {
         action: Action::of(Verb::Crash(ReplicaId(1))),
         by: Actor::Person,
     })));
@@ -61,12 +61,12 @@ fn short_run() -> Recorder {
         writes_lost: 0,
         writes_torn: 0,
     });
-    recorder.at(Tick(9), 1);
+    recorder.set_position(Tick(9), 1);
     recorder.push(EventKind::Restarted {
         replica: ReplicaId(1),
         incarnation: Incarnation(2),
     });
-    recorder.push(EventKind::Violated(Box::new(Violated {
+    recorder.push(EventKind::Violated(Box::new(ViolationSummary {
         property: "I4",
         name: "Durability",
         group: GROUP_PARTITION_0,
@@ -81,14 +81,14 @@ fn check(found: &[String], expected: &Expect) {
     expected.assert_eq(&(found.join("\n") + "\n"));
 }
 
-fn pairs(recorder: &Recorder) -> Vec<(Event, Row)> {
+fn events_with_rows(recorder: &Recorder) -> Vec<(Event, Row)> {
     let rows = recorder.rows(0, usize::MAX, 3);
     recorder.events().iter().cloned().zip(rows).collect()
 }
 
 #[test]
 fn text_export_prints_one_line_per_event() {
-    let lines: Vec<String> = pairs(&short_run())
+    let lines: Vec<String> = events_with_rows(&short_run())
         .iter()
         .map(|(_, row)| row.to_string())
         .collect();
@@ -110,7 +110,7 @@ fn text_export_prints_one_line_per_event() {
 
 #[test]
 fn json_lines_export_includes_event_fields() {
-    let lines: Vec<String> = pairs(&short_run())
+    let lines: Vec<String> = events_with_rows(&short_run())
         .into_iter()
         .map(|(_, row)| serde_json::to_string(&Line::Event(Box::new(row))).unwrap())
         .collect();
@@ -129,7 +129,7 @@ fn json_lines_export_includes_event_fields() {
 fn perfetto_has_tracks_slices_and_arrows() {
     let mut export = Perfetto::default();
     let mut elements = Perfetto::tracks(2, 1);
-    for (event, row) in pairs(&short_run()) {
+    for (event, row) in events_with_rows(&short_run()) {
         elements.extend(export.event(&event, &row));
     }
     let lines: Vec<String> = elements
@@ -169,7 +169,7 @@ fn perfetto_has_tracks_slices_and_arrows() {
 fn shiviz_has_vector_clocks() {
     let mut export = ShiViz::default();
     let mut text = SHIVIZ_HEADER.to_owned();
-    for (event, row) in pairs(&short_run()) {
+    for (event, row) in events_with_rows(&short_run()) {
         text += &export.entry(&event, &row).unwrap_or_default();
     }
     expect![[r#"
@@ -198,9 +198,9 @@ fn shiviz_has_vector_clocks() {
 /// Returns the events of a simulated run with crashes and packet loss.
 fn real_run() -> Vec<(Event, Row)> {
     let link = "v=1&seed=3&faults=light&clients=4&crash=0.01&restart=0.05&load=1";
-    let session = played(link, 4_000);
+    let session = simulate(link, 4_000);
     let record = session.simulator().world().record.borrow();
-    pairs(record.recorder())
+    events_with_rows(record.recorder())
 }
 
 #[test]

@@ -1,32 +1,32 @@
 //! Event text for checkpoints and state transfer.
 
-use super::labels::{count, parts};
-use crate::vsr::events::note::{StateNote, TransferCause, TransferEnd};
+use super::labels::{chunks, count};
+use crate::vsr::events::protocol::{SnapshotEvent, TransferCause, TransferEnd};
 
 /// Describes a checkpoint or state transfer event, as a phrase whose subject is the replica.
-pub(in crate::trace) fn note(note: &StateNote) -> String {
+pub(in crate::trace) fn describe(note: &SnapshotEvent) -> String {
     match note {
-        StateNote::SnapshotTaken { op, bytes, .. } => {
+        SnapshotEvent::SnapshotTaken { op, bytes, .. } => {
             format!("took a snapshot at op {op}: {}", count(*bytes, "byte"))
         }
-        StateNote::SnapshotWritten { op, .. } => {
+        SnapshotEvent::SnapshotWritten { op, .. } => {
             format!("wrote the snapshot at op {op}; the superblock update is next")
         }
-        StateNote::Checkpointed { op, limit } => {
+        SnapshotEvent::Checkpointed { op, limit } => {
             format!("completed the checkpoint at op {op}: the WAL now has room up to op {limit}")
         }
-        StateNote::AckWithheld { op, until } => format!(
+        SnapshotEvent::AckWithheld { op, until } => format!(
             "withheld its ack for op {op} until the checkpoint at op {until} is durable, so that a commit \
              implies a quorum has that checkpoint"
         ),
-        StateNote::StateUnreadable { checkpoint } => format!(
+        SnapshotEvent::StateUnreadable { checkpoint } => format!(
             "cannot read its snapshot at op {checkpoint}: it has the later log but needs state transfer"
         ),
-        StateNote::TransferStarted { wanted, cause } => format!(
+        SnapshotEvent::TransferStarted { wanted, cause } => format!(
             "started state transfer for op {wanted} or later: {}",
             transfer_cause(*cause)
         ),
-        StateNote::TransferPinned {
+        SnapshotEvent::TransferPinned {
             op,
             from,
             chunks,
@@ -35,7 +35,7 @@ pub(in crate::trace) fn note(note: &StateNote) -> String {
             "is fetching the snapshot at op {op} from R{from}: {}",
             count(u64::from(*chunks), "chunk")
         ),
-        StateNote::TransferPinned {
+        SnapshotEvent::TransferPinned {
             op,
             from,
             chunks,
@@ -44,25 +44,25 @@ pub(in crate::trace) fn note(note: &StateNote) -> String {
             "is fetching the snapshot at op {op} from R{from}: {}, {kept} already received",
             count(u64::from(*chunks), "chunk")
         ),
-        StateNote::TransferChunk {
+        SnapshotEvent::TransferChunk {
             op,
             index,
             have,
             of,
         } => format!("received chunk {index} of the snapshot at op {op}: {have} of {of}"),
-        StateNote::TransferServed {
+        SnapshotEvent::TransferServed {
             to, op, count: 0, ..
         } => format!("offered R{to} its snapshot at op {op} and retained it for the transfer"),
-        StateNote::TransferServed {
+        SnapshotEvent::TransferServed {
             to,
             op,
             first,
             count,
         } => format!(
             "sent R{to} {} of the snapshot at op {op}",
-            parts(*first, *count)
+            chunks(*first, *count)
         ),
-        StateNote::TransferAbandoned { op, because } => {
+        SnapshotEvent::TransferAbandoned { op, because } => {
             let because = match because {
                 TransferEnd::TargetGone => "no replica has it any more",
                 TransferEnd::OtherContent => "the chunks do not match the offered snapshot",
@@ -70,7 +70,7 @@ pub(in crate::trace) fn note(note: &StateNote) -> String {
             };
             format!("abandoned the transfer of the snapshot at op {op}: {because}")
         }
-        StateNote::TransferFinished { op, executed } => {
+        SnapshotEvent::TransferFinished { op, executed } => {
             format!("finished state transfer and advanced from op {executed} to op {op}")
         }
     }

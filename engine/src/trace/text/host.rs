@@ -2,36 +2,36 @@
 //! disk errors.
 
 use crate::ids::ReplicaId;
-use crate::vsr::Roster;
-use crate::vsr::events::host_note::{HostNote, Newcomer};
+use crate::vsr::ReplicaConfig;
+use crate::vsr::events::host::{Allocation, HostEvent};
 use crate::vsr::message::MessageKind;
 
 /// Describes a replica-level event, as a phrase whose subject is the replica.
-pub(in crate::trace) fn told(note: HostNote) -> String {
+pub(in crate::trace) fn describe(note: HostEvent) -> String {
     match note {
-        HostNote::Founded => {
+        HostEvent::Created => {
             "created this group locally, in view 0 with an empty log"
                 .to_string()
         }
-        HostNote::Removed => {
+        HostEvent::Removed => {
             "deleted this group locally".to_string()
         }
-        HostNote::OtherRoster { disk, started } => format!(
+        HostEvent::OtherRoster { disk, started } => format!(
             "refused to start: its disk belongs to {}, but it was started as {}",
-            place(disk),
-            place(started)
+            describe_configuration(disk),
+            describe_configuration(started)
         ),
-        HostNote::Parked { kind, from } => {
+        HostEvent::Parked { kind, from } => {
             format!(
                 "buffered {} until this group is created locally",
-                whose(from, kind)
+                describe_message(from, kind)
             )
         }
-        HostNote::ParkingFull { kind, from } => format!(
+        HostEvent::ParkingFull { kind, from } => format!(
             "dropped {}: this group is not created yet and its buffer is full",
-            whose(from, kind)
+            describe_message(from, kind)
         ),
-        HostNote::Overflow {
+        HostEvent::Overflow {
             kind,
             from,
             entry,
@@ -39,44 +39,44 @@ pub(in crate::trace) fn told(note: HostNote) -> String {
             room,
         } => format!(
             "dropped {} on shard {entry}: the channel to shard {owner} is full (capacity {room})",
-            whose(from, kind)
+            describe_message(from, kind)
         ),
-        HostNote::Gone { kind, from } => {
-            format!("dropped {}: this group was deleted", whose(from, kind))
+        HostEvent::Gone { kind, from } => {
+            format!("dropped {}: this group was deleted", describe_message(from, kind))
         }
-        HostNote::Freed => {
+        HostEvent::Freed => {
             "freed this deleted group's disk space: a durable checkpoint covers the deletion"
                 .to_string()
         }
-        HostNote::SyncFailed => {
+        HostEvent::SyncFailed => {
             "stopped after a failed fsync: the page cache may hold data that is not on disk, so a retry \
              is unsafe"
                 .to_string()
         }
-        HostNote::ReadFailed => {
+        HostEvent::ReadFailed => {
             "got a disk read error and will retry: the data may still be intact"
                 .to_string()
         }
-        HostNote::NoRoom { newcomer } => format!(
+        HostEvent::NoRoom { newcomer } => format!(
             "ran out of disk space: {}",
             match newcomer {
-                Newcomer::Snapshot { op } => format!(
+                Allocation::Snapshot { op } => format!(
                     "the snapshot at op {op} must wait, so no checkpoint can free WAL slots"
                 ),
-                Newcomer::Group => "this group cannot be created yet".to_string(),
+                Allocation::Group => "this group cannot be created yet".to_string(),
             }
         ),
     }
 }
 
-fn place(config: Roster) -> String {
+fn describe_configuration(config: ReplicaConfig) -> String {
     format!(
         "R{} in a cluster of {}",
         config.replica, config.replica_count
     )
 }
 
-fn whose(from: Option<ReplicaId>, kind: MessageKind) -> String {
+fn describe_message(from: Option<ReplicaId>, kind: MessageKind) -> String {
     let whose = from.map_or("a client's".to_string(), |from| format!("R{from}'s"));
     format!("{whose} {}", kind.name())
 }
@@ -86,8 +86,8 @@ mod tests {
     use super::*;
     use crate::ids::{GROUP_METADATA, Op, ShardId};
 
-    fn roster(replica_count: u8) -> Roster {
-        Roster {
+    fn cluster_config(replica_count: u8) -> ReplicaConfig {
+        ReplicaConfig {
             replica: ReplicaId(1),
             replica_count,
             group: GROUP_METADATA,
@@ -98,33 +98,33 @@ mod tests {
     fn describes_every_host_event() {
         let (kind, from) = (MessageKind::Prepare, Some(ReplicaId(2)));
         let texts = [
-            HostNote::Founded,
-            HostNote::Removed,
-            HostNote::OtherRoster {
-                disk: roster(5),
-                started: roster(3),
+            HostEvent::Created,
+            HostEvent::Removed,
+            HostEvent::OtherRoster {
+                disk: cluster_config(5),
+                started: cluster_config(3),
             },
-            HostNote::Parked { kind, from },
-            HostNote::ParkingFull { kind, from: None },
-            HostNote::Overflow {
+            HostEvent::Parked { kind, from },
+            HostEvent::ParkingFull { kind, from: None },
+            HostEvent::Overflow {
                 kind,
                 from,
                 entry: ShardId(2),
                 owner: ShardId(1),
                 room: 8,
             },
-            HostNote::Gone { kind, from },
-            HostNote::Freed,
-            HostNote::SyncFailed,
-            HostNote::ReadFailed,
-            HostNote::NoRoom {
-                newcomer: Newcomer::Snapshot { op: Op(48) },
+            HostEvent::Gone { kind, from },
+            HostEvent::Freed,
+            HostEvent::SyncFailed,
+            HostEvent::ReadFailed,
+            HostEvent::NoRoom {
+                newcomer: Allocation::Snapshot { op: Op(48) },
             },
-            HostNote::NoRoom {
-                newcomer: Newcomer::Group,
+            HostEvent::NoRoom {
+                newcomer: Allocation::Group,
             },
         ]
-        .map(told);
+        .map(describe);
         assert_eq!(
             texts,
             [

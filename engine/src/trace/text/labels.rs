@@ -49,10 +49,10 @@ pub(in crate::trace) fn count(number: u64, thing: &str) -> String {
 /// Formats replicas as `R0`, `R0 and R2` or `R0, R1 and R2`.
 pub(in crate::trace) fn list(replicas: &[ReplicaId]) -> String {
     let names: Vec<String> = replicas.iter().map(|id| format!("R{id}")).collect();
-    joined(&names)
+    join_with_and(&names)
 }
 
-pub(in crate::trace) fn joined(names: &[String]) -> String {
+pub(in crate::trace) fn join_with_and(names: &[String]) -> String {
     match names {
         [] => String::new(),
         [one] => one.clone(),
@@ -179,13 +179,20 @@ pub(in crate::trace) fn message(frame: &Frame) -> String {
             let who = if *leads { ", as its primary" } else { "" };
             format!("RebuildAnswer for incarnation {answers} from view {view}{who}")
         }
-        Message::Login(login) => format!("Login #{} {}", login.number, login::shown(login)),
+        Message::Login(login) => format!(
+            "Login #{} {}",
+            login.number,
+            login::describe_credentials(login)
+        ),
         Message::LoginReply { login, answer } => {
-            format!("LoginReply for login #{login} ({})", login::answer(*answer))
+            format!(
+                "LoginReply for login #{login} ({})",
+                login::describe_result(*answer)
+            )
         }
         Message::RequestStateChunk {
             first, count: many, ..
-        } => format!("RequestStateChunk for {}", parts(*first, *many)),
+        } => format!("RequestStateChunk for {}", chunks(*first, *many)),
         Message::StateChunk { index, bytes, .. } => {
             format!("StateChunk {index} ({} B)", bytes.len())
         }
@@ -193,7 +200,7 @@ pub(in crate::trace) fn message(frame: &Frame) -> String {
 }
 
 /// Formats a range of snapshot chunks as `chunk 3` or `chunks 3 to 9`.
-pub(in crate::trace) fn parts(first: u32, many: u32) -> String {
+pub(in crate::trace) fn chunks(first: u32, many: u32) -> String {
     match many {
         0 | 1 => format!("chunk {first}"),
         many => format!("chunks {first} to {}", first + many - 1),

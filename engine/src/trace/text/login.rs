@@ -1,25 +1,25 @@
 //! Event text for login attempts and their results. It must never include a secret.
 
 use crate::ids::UserId;
-use crate::vsr::login::{Login, LoginJudged, LoginRefusal, Proof};
+use crate::vsr::login::{Credentials, Login, LoginOutcome, LoginRefusal};
 
 /// Describes a login's credentials without revealing them, such as `as root with a password`.
-pub(in crate::trace) fn shown(login: &Login) -> String {
+pub(in crate::trace) fn describe_credentials(login: &Login) -> String {
     match &login.proof {
-        Proof::Password { name, .. } => format!("as {name} with a password"),
-        Proof::Token { .. } => "with an access token".to_string(),
+        Credentials::Password { name, .. } => format!("as {name} with a password"),
+        Credentials::Token { .. } => "with an access token".to_string(),
     }
 }
 
 /// Describes the result of a login: the user id, or the reason for rejection.
-pub(in crate::trace) fn answer(answer: Result<UserId, LoginRefusal>) -> String {
+pub(in crate::trace) fn describe_result(answer: Result<UserId, LoginRefusal>) -> String {
     match answer {
         Ok(user) => format!("logged in as user {user}"),
-        Err(refusal) => self::refusal(refusal).to_string(),
+        Err(refusal) => self::describe_rejection(refusal).to_string(),
     }
 }
 
-fn refusal(refusal: LoginRefusal) -> &'static str {
+fn describe_rejection(refusal: LoginRefusal) -> &'static str {
     match refusal {
         LoginRefusal::UnknownUser => "unknown user",
         LoginRefusal::WrongPassword => "wrong password",
@@ -30,17 +30,17 @@ fn refusal(refusal: LoginRefusal) -> &'static str {
 }
 
 /// Describes a replica's decision on a login, as a phrase whose subject is the replica.
-pub(in crate::trace) fn told(judged: &LoginJudged) -> String {
+pub(in crate::trace) fn describe(judged: &LoginOutcome) -> String {
     let client = judged.login.client;
     match judged.answer {
         Ok(user) => format!(
             "accepted C{client}'s login {}: user {user}",
-            shown(&judged.login)
+            describe_credentials(&judged.login)
         ),
         Err(reason) => format!(
             "rejected C{client}'s login {}: {}",
-            shown(&judged.login),
-            refusal(reason)
+            describe_credentials(&judged.login),
+            describe_rejection(reason)
         ),
     }
 }
@@ -52,8 +52,8 @@ mod tests {
     use super::*;
     use crate::ids::{ClientId, Op};
 
-    fn judged(proof: Proof, answer: Result<UserId, LoginRefusal>) -> LoginJudged {
-        LoginJudged {
+    fn login_decision(proof: Credentials, answer: Result<UserId, LoginRefusal>) -> LoginOutcome {
+        LoginOutcome {
             login: Rc::new(Login {
                 client: ClientId(2),
                 number: 7,
@@ -69,18 +69,19 @@ mod tests {
     #[test]
     fn login_results_are_described_without_secrets() {
         let secret: Rc<[u8]> = Rc::from(*b"hunter2");
-        let password = || Proof::Password {
+        let password = || Credentials::Password {
             name: Rc::from("root"),
             password: Rc::clone(&secret),
         };
-        let token = || Proof::Token {
+        let token = || Credentials::Token {
             token: Rc::clone(&secret),
         };
         let mut texts = vec![
-            super::told(&judged(password(), Ok(UserId(1)))),
-            super::told(&judged(token(), Ok(UserId(2)))),
+            super::describe(&login_decision(password(), Ok(UserId(1)))),
+            super::describe(&login_decision(token(), Ok(UserId(2)))),
         ];
-        let refused = LoginRefusal::ALL.map(|refusal| super::told(&judged(token(), Err(refusal))));
+        let refused = LoginRefusal::ALL
+            .map(|refusal| super::describe(&login_decision(token(), Err(refusal))));
         texts.extend(refused);
         assert_eq!(
             texts,

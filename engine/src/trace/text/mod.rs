@@ -14,12 +14,12 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::class::{Class, class_of, is_big};
-use super::event::{Act, Actor, Event, EventKind, Fate, Skipped};
+use super::class::{EventClass, class_of, is_major};
+use super::event::{Actor, Event, EventKind, PacketOutcome, RejectedAction, SourcedAction};
 use crate::collections::sort_by;
 
 use crate::ids::{ClientId, GroupId, Op, Process, ReplicaId, Tick, View};
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, Message, MessageKind};
 use labels::numeral;
 
@@ -31,7 +31,7 @@ pub struct Row {
     pub tick: Tick,
     /// The step within the tick, or zero for the end of the tick.
     pub step: u32,
-    pub class: Class,
+    pub class: EventClass,
     /// Whether this is a major event, which the timeline shows and screen readers announce.
     pub big: bool,
     /// The replica at which the event occurred.
@@ -43,7 +43,7 @@ pub struct Row {
     /// The packet's name in scripts, such as `0to1.57`.
     pub packet: Option<String>,
     /// Whether the packet was delivered, or why it was dropped.
-    pub fate: Option<Fate>,
+    pub fate: Option<PacketOutcome>,
     /// The packet's sender.
     pub from: Option<String>,
     /// The packet's receiver.
@@ -144,7 +144,7 @@ impl<'a> Context<'a> {
     }
 
     /// Returns the replicas whose acks for `op` the primary has counted.
-    fn holders(&self, primary: ReplicaId, group: GroupId, op: Op) -> Vec<ReplicaId> {
+    fn acked_by(&self, primary: ReplicaId, group: GroupId, op: Op) -> Vec<ReplicaId> {
         let mut ackers: Vec<ReplicaId> = self
             .earlier()
             .filter_map(|event| {
@@ -156,7 +156,7 @@ impl<'a> Context<'a> {
                 else {
                     return None;
                 };
-                let Note::AckCounted {
+                let ProtocolEvent::AckCounted {
                     op: acked, from, ..
                 } = note
                 else {
@@ -180,7 +180,7 @@ pub fn describe(event: &Event, context: &Context) -> Row {
         tick: event.tick,
         step: event.step,
         class: class_of(&event.kind),
-        big: is_big(&event.kind),
+        big: is_major(&event.kind),
         replica: None,
         client: None,
         text: String::new(),
@@ -208,9 +208,9 @@ pub fn describe(event: &Event, context: &Context) -> Row {
             cause,
             copy,
         } => {
-            packet_of(&mut row, (frame.from, frame.to), *packet);
-            frame_of(&mut row, frame, *cause);
-            said_by(&mut row, frame.from);
+            set_packet_fields(&mut row, (frame.from, frame.to), *packet);
+            set_frame_fields(&mut row, frame, *cause);
+            set_subject(&mut row, frame.from);
             let wait = due.0.saturating_sub(event.tick.0);
             let (what, to) = (labels::message(frame), labels::process(frame.to));
             let verb = if *copy {
@@ -228,16 +228,23 @@ pub fn describe(event: &Event, context: &Context) -> Row {
             fate,
             ..
         } => {
-            packet_of(&mut row, (*from, *to), *packet);
+            set_packet_fields(&mut row, (*from, *to), *packet);
             row.kind = Some(*kind);
             row.fate = Some(*fate);
             let sent = context.frame((*from, *to), *packet);
             if let Some((frame, cause)) = sent {
-                frame_of(&mut row, frame, cause);
+                set_frame_fields(&mut row, frame, cause);
             }
             let what = sent.map_or(kind.name().to_string(), |(frame, _)| labels::message(frame));
-            said_by(&mut row, if *fate == Fate::Delivered { *to } else { *from });
-            row.text = end_of(&what, *from, *to, *fate);
+            set_subject(
+                &mut row,
+                if *fate == PacketOutcome::Delivered {
+                    *to
+                } else {
+                    *from
+                },
+            );
+            row.text = describe_packet_outcome(&what, *from, *to, *fate);
         }
         EventKind::Noted {
             replica,
@@ -245,24 +252,24 @@ pub fn describe(event: &Event, context: &Context) -> Row {
             note,
         } => {
             row.replica = Some(*replica);
-            about(&mut row, note);
-            row.text = if let Note::CommitAdvanced { commit_max } = note {
+            set_protocol_event_fields(&mut row, note);
+            row.text = if let ProtocolEvent::CommitAdvanced { commit_max } = note {
                 row.commit = Some(*commit_max);
-                committed((*replica, *group), *commit_max, context)
+                describe_commit((*replica, *group), *commit_max, context)
             } else {
-                reasons::note(*replica, note, context.replica_count)
+                reasons::describe(*replica, note, context.replica_count)
             };
         }
         EventKind::Acted(act) => {
             row.by = Some(act.by);
             row.act = Some(act.action.to_string());
-            row.text = act_text(act);
+            row.text = describe_sourced_action(act);
         }
         EventKind::Skipped(skipped) => {
-            let Skipped { act, because } = &**skipped;
+            let RejectedAction { act, because } = &**skipped;
             row.by = Some(act.by);
             row.refused = Some(because.to_string());
-            row.text = format!("{}; rejected: {because}", act_text(act));
+            row.text = format!("{}; rejected: {because}", describe_sourced_action(act));
         }
         EventKind::Crashed {
             replica,
@@ -309,7 +316,7 @@ pub fn describe(event: &Event, context: &Context) -> Row {
             row.text = format!("restarted as incarnation {incarnation}");
         }
         EventKind::Requested { .. } | EventKind::Replied { .. } | EventKind::SessionLost { .. } => {
-            client_row(&mut row, &event.kind);
+            describe_client_event(&mut row, &event.kind);
         }
         EventKind::Violated(violated) => {
             row.replica = violated.replica;
@@ -321,13 +328,13 @@ pub fn describe(event: &Event, context: &Context) -> Row {
     row
 }
 
-fn packet_of(row: &mut Row, (from, to): (Process, Process), number: u64) {
+fn set_packet_fields(row: &mut Row, (from, to): (Process, Process), number: u64) {
     row.packet = Some(format!("{from}to{to}.{number}"));
     row.from = Some(from.to_string());
     row.to = Some(to.to_string());
 }
 
-fn frame_of(row: &mut Row, frame: &Frame, cause: u64) {
+fn set_frame_fields(row: &mut Row, frame: &Frame, cause: u64) {
     row.kind = Some(frame.message.kind());
     row.cause = Some(cause);
     row.op = frame.message.op();
@@ -338,31 +345,31 @@ fn frame_of(row: &mut Row, frame: &Frame, cause: u64) {
     }
 }
 
-fn said_by(row: &mut Row, process: Process) {
+fn set_subject(row: &mut Row, process: Process) {
     match process {
         Process::Replica(replica) => row.replica = Some(replica),
         Process::Client(client) => row.client = Some(client),
     }
 }
 
-fn end_of(what: &str, from: Process, to: Process, fate: Fate) -> String {
+fn describe_packet_outcome(what: &str, from: Process, to: Process, fate: PacketOutcome) -> String {
     let (from, to) = (labels::process(from), labels::process(to));
     let why = match fate {
-        Fate::Delivered => return format!("received from {from}: {what}"),
-        Fate::Lost => "random packet loss".to_string(),
-        Fate::Cut => "the link is cut".to_string(),
-        Fate::Partitioned => "random network partition".to_string(),
-        Fate::Filtered => "its message type is filtered".to_string(),
-        Fate::Evicted => "the link's queue overflowed".to_string(),
-        Fate::TargetDown => format!("{to} is down"),
-        Fate::Dropped => "dropped by a drop action".to_string(),
-        Fate::InboxFull => format!("{to}'s inbox is full"),
+        PacketOutcome::Delivered => return format!("received from {from}: {what}"),
+        PacketOutcome::Lost => "random packet loss".to_string(),
+        PacketOutcome::Cut => "the link is cut".to_string(),
+        PacketOutcome::Partitioned => "random network partition".to_string(),
+        PacketOutcome::Filtered => "its message type is filtered".to_string(),
+        PacketOutcome::Evicted => "the link's queue overflowed".to_string(),
+        PacketOutcome::TargetDown => format!("{to} is down"),
+        PacketOutcome::Dropped => "dropped by a drop action".to_string(),
+        PacketOutcome::InboxFull => format!("{to}'s inbox is full"),
     };
     format!("could not deliver {what} to {to}: {why}")
 }
 
-fn act_text(act: &Act) -> String {
-    let what = script::act(act.action);
+fn describe_sourced_action(act: &SourcedAction) -> String {
+    let what = script::describe_action(act.action);
     match act.by {
         Actor::Person => format!("you: {what}"),
         Actor::Story => format!("story: {what}"),
@@ -371,7 +378,7 @@ fn act_text(act: &Act) -> String {
     }
 }
 
-fn client_row(row: &mut Row, kind: &EventKind) {
+fn describe_client_event(row: &mut Row, kind: &EventKind) {
     match kind {
         EventKind::Requested {
             client,
@@ -430,72 +437,73 @@ fn client_row(row: &mut Row, kind: &EventKind) {
 }
 
 /// Sets the view, op and client that a protocol event concerns, for filtering and navigation.
-fn about(row: &mut Row, note: &Note) {
+fn set_protocol_event_fields(row: &mut Row, note: &ProtocolEvent) {
     let (view, op, client) = match note {
-        Note::MessageIgnored { kind, .. } => {
+        ProtocolEvent::MessageIgnored { kind, .. } => {
             row.kind = Some(*kind);
             (None, None, None)
         }
-        Note::RequestDropped { client, .. } | Note::RequestRejected { client, .. } => {
-            (None, None, Some(*client))
-        }
-        Note::LoginJudged(judged) => (None, None, Some(judged.login.client)),
-        Note::ReplyRepeated { op, client, .. } | Note::Prepared { op, client, .. } => {
-            (None, Some(*op), Some(*client))
-        }
-        Note::Appended { op, .. }
-        | Note::Filled { op, .. }
-        | Note::WrittenAgain { op }
-        | Note::Journaled { op, .. }
-        | Note::Acked { op, .. }
-        | Note::AckCounted { op, .. }
-        | Note::OpDecided { op, .. } => (None, Some(*op), None),
-        Note::CommitAdvanced { commit_max } => (None, Some(*commit_max), None),
-        Note::Executed { prepare, .. } => {
+        ProtocolEvent::RequestDropped { client, .. }
+        | ProtocolEvent::RequestRejected { client, .. } => (None, None, Some(*client)),
+        ProtocolEvent::LoginJudged(judged) => (None, None, Some(judged.login.client)),
+        ProtocolEvent::ReplyRepeated { op, client, .. }
+        | ProtocolEvent::Prepared { op, client, .. } => (None, Some(*op), Some(*client)),
+        ProtocolEvent::Appended { op, .. }
+        | ProtocolEvent::Filled { op, .. }
+        | ProtocolEvent::WrittenAgain { op }
+        | ProtocolEvent::Journaled { op, .. }
+        | ProtocolEvent::Acked { op, .. }
+        | ProtocolEvent::AckCounted { op, .. }
+        | ProtocolEvent::OpDecided { op, .. } => (None, Some(*op), None),
+        ProtocolEvent::CommitAdvanced { commit_max } => (None, Some(*commit_max), None),
+        ProtocolEvent::Executed { prepare, .. } => {
             let header = &prepare.header;
             (Some(header.view), Some(header.op), Some(header.client))
         }
-        Note::LeaveVoted { view, .. }
-        | Note::VoteWithdrawn { view }
-        | Note::LeaveCounted { view, .. }
-        | Note::ViewEntered { view, .. }
-        | Note::Merged { view, .. }
-        | Note::Probed { view, .. } => (Some(*view), None, None),
-        Note::ViewStarted { view, head, .. }
-        | Note::BecameNormal { view, head, .. }
-        | Note::LogAdopted { view, head, .. }
-        | Note::SuperblockDurable { view, head, .. }
-        | Note::Booted { view, head, .. } => (Some(*view), Some(*head), None),
-        Note::EntryDropped { op, view, .. } | Note::Abdicated { view, op } => {
+        ProtocolEvent::LeaveVoted { view, .. }
+        | ProtocolEvent::VoteWithdrawn { view }
+        | ProtocolEvent::LeaveCounted { view, .. }
+        | ProtocolEvent::ViewEntered { view, .. }
+        | ProtocolEvent::Merged { view, .. }
+        | ProtocolEvent::Probed { view, .. } => (Some(*view), None, None),
+        ProtocolEvent::ViewStarted { view, head, .. }
+        | ProtocolEvent::BecameNormal { view, head, .. }
+        | ProtocolEvent::LogAdopted { view, head, .. }
+        | ProtocolEvent::SuperblockDurable { view, head, .. }
+        | ProtocolEvent::Booted { view, head, .. } => (Some(*view), Some(*head), None),
+        ProtocolEvent::EntryDropped { op, view, .. } | ProtocolEvent::Abdicated { view, op } => {
             (Some(*view), Some(*op), None)
         }
-        Note::Proven { from }
-        | Note::RepairRequested { from, .. }
-        | Note::RepairServed { from, .. } => (None, Some(*from), None),
-        Note::ProbeAnswered { head, .. } | Note::TrustRegained { head } => {
+        ProtocolEvent::Proven { from }
+        | ProtocolEvent::RepairRequested { from, .. }
+        | ProtocolEvent::RepairServed { from, .. } => (None, Some(*from), None),
+        ProtocolEvent::ProbeAnswered { head, .. } | ProtocolEvent::TrustRegained { head } => {
             (None, Some(*head), None)
         }
-        Note::SessionOpened { client, session } | Note::SessionEvicted { client, session } => {
+        ProtocolEvent::SessionOpened { client, session }
+        | ProtocolEvent::SessionEvicted { client, session } => {
             (None, Some(*session), Some(*client))
         }
-        Note::RebuildBegan { .. } | Note::LifeRecorded { .. } | Note::VoteVoid { .. } => {
-            (None, None, None)
-        }
-        Note::RebuildAimed { view, head } | Note::Rebuilt { view, head } => {
+        ProtocolEvent::RebuildBegan { .. }
+        | ProtocolEvent::LifeRecorded { .. }
+        | ProtocolEvent::VoteVoid { .. } => (None, None, None),
+        ProtocolEvent::RebuildAimed { view, head } | ProtocolEvent::Rebuilt { view, head } => {
             (Some(*view), Some(*head), None)
         }
-        Note::State(note) => (None, Some(note.op()), None),
-        Note::Forfeited { view, .. } => (Some(*view), None, None),
-        Note::TimerFired { .. } | Note::Mutated { .. } | Note::Hosting(_) => (None, None, None),
-        Note::RuleBroken { op, .. } => (None, (*op != Op(0)).then_some(*op), None),
+        ProtocolEvent::State(note) => (None, Some(note.op()), None),
+        ProtocolEvent::Forfeited { view, .. } => (Some(*view), None, None),
+        ProtocolEvent::TimerFired { .. }
+        | ProtocolEvent::Mutated { .. }
+        | ProtocolEvent::Hosting(_) => (None, None, None),
+        ProtocolEvent::RuleBroken { op, .. } => (None, (*op != Op(0)).then_some(*op), None),
     };
     row.view = view;
     row.op = op;
     row.client = client;
 }
 
-fn committed((replica, group): (ReplicaId, GroupId), op: Op, context: &Context) -> String {
-    let ackers = context.holders(replica, group, op);
+fn describe_commit((replica, group): (ReplicaId, GroupId), op: Op, context: &Context) -> String {
+    let ackers = context.acked_by(replica, group, op);
     let quorum = crate::vsr::quorum::Quorums::of(context.replica_count).replication;
     let share = format!(
         "{} of {} is a quorum",

@@ -5,30 +5,34 @@ use super::host;
 use super::labels::{self, count, ops};
 use super::login;
 use crate::ids::{Incarnation, Op, ReplicaId, View};
-use crate::vsr::events::note::{
-    Backing, EnterCause, Ignored, LeaveCause, MergeOutcome, Note, RequestDropped,
+use crate::vsr::events::protocol::{
+    AckDurability, EnterCause, Ignored, LeaveCause, MergeOutcome, ProtocolEvent, RequestDropped,
 };
 use crate::vsr::io::Status;
 use crate::vsr::message::{Operation, Prepare, Vote};
 use crate::vsr::quorum::Quorums;
 
 /// Describes a protocol event, as a phrase whose subject is the replica.
-pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8) -> String {
+pub(in crate::trace) fn describe(
+    replica: ReplicaId,
+    note: &ProtocolEvent,
+    replica_count: u8,
+) -> String {
     match note {
-        Note::MessageIgnored { kind, from, reason } => {
+        ProtocolEvent::MessageIgnored { kind, from, reason } => {
             let whose = from.map_or("a client's".to_string(), |from| format!("R{from}'s"));
-            format!("ignored {whose} {}: {}", kind.name(), ignored(reason))
+            format!("ignored {whose} {}: {}", kind.name(), ignore_reason(reason))
         }
-        Note::RequestDropped {
+        ProtocolEvent::RequestDropped {
             client,
             request,
             reason,
         } => format!(
             "dropped {} from C{client}: {}",
             labels::request(*request),
-            dropped(reason)
+            drop_reason(reason)
         ),
-        Note::RequestRejected {
+        ProtocolEvent::RequestRejected {
             client,
             request,
             rejection,
@@ -37,7 +41,7 @@ pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8)
             labels::request(*request),
             labels::rejection(*rejection)
         ),
-        Note::ReplyRepeated {
+        ProtocolEvent::ReplyRepeated {
             client,
             request,
             op,
@@ -45,19 +49,22 @@ pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8)
             "resent C{client} the cached reply to {}, already executed as op {op}",
             labels::request(*request)
         ),
-        Note::Prepared { op, client, .. } => {
+        ProtocolEvent::Prepared { op, client, .. } => {
             format!("prepared C{client}'s request as op {op}")
         }
-        Note::Appended { op, .. } => format!("appended op {op} to its log"),
-        Note::Filled { op, repair, .. } => {
+        ProtocolEvent::Appended { op, .. } => format!("appended op {op} to its log"),
+        ProtocolEvent::Filled { op, repair, .. } => {
             let by = if *repair { "repair" } else { "a Prepare" };
             format!("filled in op {op} through {by}")
         }
-        Note::Journaled { op, .. } => format!("wrote op {op} to its WAL and fsynced it"),
-        Note::Acked {
+        ProtocolEvent::Journaled { op, .. } => format!("wrote op {op} to its WAL and fsynced it"),
+        ProtocolEvent::Acked {
             op, to, backing, ..
-        } => format!("acked op {op} to R{to}: {}", backed_by(*backing)),
-        Note::AckCounted {
+        } => format!(
+            "acked op {op} to R{to}: {}",
+            describe_ack_durability(*backing)
+        ),
+        ProtocolEvent::AckCounted {
             op,
             from,
             have,
@@ -70,38 +77,38 @@ pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8)
             };
             format!("counted {whose} ack for op {op}: {have} of {need}")
         }
-        Note::Executed {
+        ProtocolEvent::Executed {
             prepare, effect, ..
-        } => executed(prepare, *effect),
-        Note::CommitAdvanced { commit_max } => format!("committed op {commit_max}"),
-        Note::SessionOpened { client, session } => {
+        } => describe_execution(prepare, *effect),
+        ProtocolEvent::CommitAdvanced { commit_max } => format!("committed op {commit_max}"),
+        ProtocolEvent::SessionOpened { client, session } => {
             format!("opened session {session} for C{client}")
         }
-        Note::SessionEvicted { client, session } => {
+        ProtocolEvent::SessionEvicted { client, session } => {
             format!(
                 "evicted C{client}'s session {session}: the table is full and it was the least recently used"
             )
         }
-        Note::LeaveVoted { view, cause } => format!(
+        ProtocolEvent::LeaveVoted { view, cause } => format!(
             "voted to leave view {view}: {}",
             leave_cause(*view, *cause, replica_count)
         ),
-        Note::VoteWithdrawn { view } => format!(
+        ProtocolEvent::VoteWithdrawn { view } => format!(
             "withdrew its vote to leave view {view}: it heard from R{} again",
             view.primary(replica_count)
         ),
-        Note::LeaveCounted {
+        ProtocolEvent::LeaveCounted {
             view,
             from,
             have,
             need,
         } => format!("counted R{from}'s vote to leave view {view}: {have} of {need}"),
-        Note::ViewEntered { from, view, cause } => {
+        ProtocolEvent::ViewEntered { from, view, cause } => {
             let cause = enter_cause(*cause, replica_count);
             format!("began a view change from view {from} to view {view}: {cause}")
         }
-        Note::Merged { view, outcome } => merged(*view, *outcome),
-        Note::OpDecided {
+        ProtocolEvent::Merged { view, outcome } => describe_merge(*view, *outcome),
+        ProtocolEvent::OpDecided {
             op,
             kept,
             copies,
@@ -109,26 +116,26 @@ pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8)
             own,
         } => {
             let is_proof = *nacks >= Quorums::of(replica_count).nack;
-            decided(*op, (*kept, is_proof), (*copies, *nacks), *own)
+            describe_op_decision(*op, (*kept, is_proof), (*copies, *nacks), *own)
         }
-        Note::ViewStarted {
+        ProtocolEvent::ViewStarted {
             view,
             head,
             commit_max,
             ..
         } => format!(
             "started view {view} ({}): head op {head}, committed up to op {commit_max}",
-            ring(*view, replica_count)
+            primary_formula(*view, replica_count)
         ),
-        Note::BecameNormal {
+        ProtocolEvent::BecameNormal {
             view,
             head,
             primary: true,
         } => format!(
             "became primary of view {view} ({}): head op {head}",
-            ring(*view, replica_count)
+            primary_formula(*view, replica_count)
         ),
-        Note::BecameNormal {
+        ProtocolEvent::BecameNormal {
             view,
             head,
             primary: false,
@@ -136,7 +143,7 @@ pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8)
             "became a backup of R{} in view {view}: head op {head}",
             view.primary(replica_count)
         ),
-        Note::LogAdopted {
+        ProtocolEvent::LogAdopted {
             view,
             head_before,
             head,
@@ -144,32 +151,32 @@ pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8)
             "adopted R{}'s log for view {view}: head op {head}, previously op {head_before}",
             view.primary(replica_count)
         ),
-        Note::EntryDropped { op, view, .. } => {
+        ProtocolEvent::EntryDropped { op, view, .. } => {
             format!("truncated op {op} from view {view}: that entry is not in the new log")
         }
-        Note::Abdicated { view, op } => format!(
+        ProtocolEvent::Abdicated { view, op } => format!(
             "abdicated in view {view} and stopped sending heartbeats: op {op} is not committing"
         ),
-        Note::Proven { from } => {
+        ProtocolEvent::Proven { from } => {
             format!("verified the hash chain from its head down to op {from}")
         }
-        Note::Probed { view, attempts } => match attempts {
+        ProtocolEvent::Probed { view, attempts } => match attempts {
             0 => format!("probed for the current view (last known: view {view})"),
             unanswered => format!(
                 "probed for the current view (last known: view {view}; {} unanswered)",
                 count(u64::from(*unanswered), "probe")
             ),
         },
-        Note::ProbeAnswered { to, head } => {
+        ProtocolEvent::ProbeAnswered { to, head } => {
             format!("sent R{to} the current view: head op {head}")
         }
-        Note::RepairRequested { to, from, through } => {
+        ProtocolEvent::RepairRequested { to, from, through } => {
             format!("requested repair from R{to} for {}", ops(*from, *through))
         }
-        Note::WrittenAgain { op } => {
+        ProtocolEvent::WrittenAgain { op } => {
             format!("rewrote op {op}: its copy on disk was unreadable")
         }
-        Note::RepairServed {
+        ProtocolEvent::RepairServed {
             to,
             from,
             through,
@@ -178,7 +185,7 @@ pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8)
             "served R{to}'s repair request for {}: {held} found",
             ops(*from, *through)
         ),
-        Note::SuperblockDurable {
+        ProtocolEvent::SuperblockDurable {
             view,
             log_view,
             commit_max,
@@ -187,7 +194,7 @@ pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8)
             "persisted its superblock: view {view}, log_view {log_view}, head op {head}, committed up to \
              op {commit_max}"
         ),
-        Note::Booted {
+        ProtocolEvent::Booted {
             incarnation,
             view,
             log_view,
@@ -204,26 +211,26 @@ pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8)
                  op {head}{found}"
             )
         }
-        Note::RebuildBegan { incarnation } => format!(
+        ProtocolEvent::RebuildBegan { incarnation } => format!(
             "started with a wiped disk as incarnation {incarnation}: it cannot vote or ack until it is \
              rebuilt"
         ),
-        Note::LifeRecorded { of, incarnation } => format!(
+        ProtocolEvent::LifeRecorded { of, incarnation } => format!(
             "recorded incarnation {incarnation} of R{of}, whose disk was wiped: its earlier votes are \
              invalid"
         ),
-        Note::VoteVoid { of, voted, counts } => format!(
+        ProtocolEvent::VoteVoid { of, voted, counts } => format!(
             "discarded the DoViewChange from R{of}'s incarnation {voted}: its disk was wiped before \
              incarnation {counts}"
         ),
-        Note::RebuildAimed { view, head } => {
+        ProtocolEvent::RebuildAimed { view, head } => {
             format!("must rebuild up to op {head}, the head of view {view}")
         }
-        Note::Rebuilt { view, head } => {
+        ProtocolEvent::Rebuilt { view, head } => {
             format!("finished rebuilding view {view} up to op {head} and can vote and ack again")
         }
-        Note::State(note) => checkpoint::note(note),
-        Note::Forfeited {
+        ProtocolEvent::State(note) => checkpoint::describe(note),
+        ProtocolEvent::Forfeited {
             view,
             ours,
             theirs,
@@ -231,17 +238,17 @@ pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8)
         } => format!(
             "forfeited view {view}: R{by} has a checkpoint at op {theirs}, and its own log ends at op {ours}"
         ),
-        Note::TrustRegained { head } => {
+        ProtocolEvent::TrustRegained { head } => {
             format!("has the full log of a started view up to op {head} and can nack again")
         }
-        Note::TimerFired { timer } => labels::timer(*timer).to_string(),
-        Note::RuleBroken { rule, op } => match op.0 {
+        ProtocolEvent::TimerFired { timer } => labels::timer(*timer).to_string(),
+        ProtocolEvent::RuleBroken { rule, op } => match op.0 {
             0 => format!("halted on a failed assertion: {rule}"),
             op => format!("halted on a failed assertion at op {op}: {rule}"),
         },
-        Note::Hosting(note) => host::told(*note),
-        Note::LoginJudged(judged) => login::told(judged),
-        Note::Mutated { mutation } => format!(
+        ProtocolEvent::Hosting(note) => host::describe(*note),
+        ProtocolEvent::LoginJudged(judged) => login::describe(judged),
+        ProtocolEvent::Mutated { mutation } => format!(
             "skipped disabled rule {}: {}",
             mutation.name(),
             mutation.instead().trim_end_matches('.')
@@ -251,18 +258,18 @@ pub(in crate::trace) fn note(replica: ReplicaId, note: &Note, replica_count: u8)
 
 /// Describes how durable an op really was when it was acked. With a rule disabled, this can be less
 /// than the protocol requires.
-fn backed_by(backing: Backing) -> &'static str {
+fn describe_ack_durability(backing: AckDurability) -> &'static str {
     match backing {
-        Backing::Disk => "it is durable, and every earlier op is recorded on disk",
-        Backing::Checkpoint => "a durable checkpoint covers it",
-        Backing::Memory => "it is in memory, and this group does not wait for fsync",
-        Backing::Writing => "the write has started but is not durable yet",
-        Backing::Gap => "it is durable, but an earlier op is not",
-        Backing::OtherLog => "it is durable, but this view's log_view is not",
+        AckDurability::Disk => "it is durable, and every earlier op is recorded on disk",
+        AckDurability::Checkpoint => "a durable checkpoint covers it",
+        AckDurability::Memory => "it is in memory, and this group does not wait for fsync",
+        AckDurability::Writing => "the write has started but is not durable yet",
+        AckDurability::Gap => "it is durable, but an earlier op is not",
+        AckDurability::OtherLog => "it is durable, but this view's log_view is not",
     }
 }
 
-fn ignored(reason: &Ignored) -> String {
+fn ignore_reason(reason: &Ignored) -> String {
     match reason {
         Ignored::OlderView { view, ours } => {
             format!("view {view} is older than the local view {ours}")
@@ -327,7 +334,7 @@ fn ignored(reason: &Ignored) -> String {
     }
 }
 
-fn dropped(reason: &RequestDropped) -> String {
+fn drop_reason(reason: &RequestDropped) -> String {
     match reason {
         RequestDropped::NotPrimary { primary, status } => match status {
             Status::Normal => format!("the primary is R{primary}"),
@@ -337,7 +344,10 @@ fn dropped(reason: &RequestDropped) -> String {
             }
         },
         RequestDropped::PipelineFull { waiting } => {
-            format!("the pipeline is full, {} for a quorum", waits(*waiting))
+            format!(
+                "the pipeline is full, {} for a quorum",
+                ops_waiting(*waiting)
+            )
         }
         RequestDropped::JournalFull { slots } => {
             format!("all {slots} WAL slots are in use until the next checkpoint")
@@ -353,17 +363,17 @@ fn dropped(reason: &RequestDropped) -> String {
         }
         RequestDropped::PipelineHalved { waiting, peer } => format!(
             "{} for a quorum, and the pipeline is halved during state transfer to R{peer}",
-            waits(*waiting)
+            ops_waiting(*waiting)
         ),
     }
 }
 
-fn waits(waiting: u32) -> String {
+fn ops_waiting(waiting: u32) -> String {
     let verb = if waiting == 1 { "is" } else { "are" };
     format!("{} {verb} waiting", count(u64::from(waiting), "op"))
 }
 
-fn executed(prepare: &Prepare, effect: bool) -> String {
+fn describe_execution(prepare: &Prepare, effect: bool) -> String {
     let header = &prepare.header;
     let what = match header.operation {
         Operation::Root => "the root entry".to_string(),
@@ -380,7 +390,7 @@ fn executed(prepare: &Prepare, effect: bool) -> String {
     }
 }
 
-fn ring(view: View, replica_count: u8) -> String {
+fn primary_formula(view: View, replica_count: u8) -> String {
     format!(
         "R{} = view {view} mod {replica_count}",
         view.primary(replica_count)
@@ -436,7 +446,7 @@ fn enter_cause(cause: EnterCause, replica_count: u8) -> String {
     }
 }
 
-fn merged(view: View, outcome: MergeOutcome) -> String {
+fn describe_merge(view: View, outcome: MergeOutcome) -> String {
     match outcome {
         MergeOutcome::AwaitingVotes { have, need } => {
             format!("has {have} of {need} DoViewChange messages for view {view}")
@@ -471,7 +481,12 @@ fn merged(view: View, outcome: MergeOutcome) -> String {
 
 /// Describes whether the view change's log merge kept an op. `is_proof` says whether the nacks
 /// reach the nack quorum, which proves that the op was never committed.
-fn decided(op: Op, (kept, is_proof): (bool, bool), (copies, nacks): (u8, u8), own: Vote) -> String {
+fn describe_op_decision(
+    op: Op,
+    (kept, is_proof): (bool, bool),
+    (copies, nacks): (u8, u8),
+    own: Vote,
+) -> String {
     let copies = match copies {
         0 => "no copies".to_string(),
         1 => "1 copy".to_string(),

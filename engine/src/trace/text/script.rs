@@ -1,31 +1,31 @@
 //! Descriptions of script actions, triggers and expectations.
 
-use super::labels::{self, joined, list, numeral, ticks};
+use super::labels::{self, join_with_and, list, numeral, ticks};
 use crate::ids::{Op, Process, ReplicaId};
 use crate::machine::codec::quoted;
 use crate::process_set::ProcessSet;
 use crate::scenario::{
-    Action, Awaited, Claim, Condition, GroupName, Links, PacketName, Part, ReplicaCondition,
-    ReplicaWhat, Skew, StoryAction, Trigger, Verb, kinds_text, millionths_to_text,
+    Action, Condition, GroupCondition, GroupName, Links, PacketName, Predicate, ReplicaCondition,
+    ReplicaPredicate, Skew, StoryAction, Trigger, Verb, WalPart, kinds_text, millionths_to_text,
 };
 use crate::vsr::kind::KindSet;
 
 /// Describes a story action with its trigger: `When R1 is primary of view 1: C3 writes to R1`.
 #[must_use]
-pub fn step(action: &StoryAction) -> String {
-    let what = act(action.action);
+pub fn describe_story_action(action: &StoryAction) -> String {
+    let what = describe_action(action.action);
     match action.trigger {
         Trigger::At(tick) if tick.0 == 0 => format!("At the start: {what}"),
         Trigger::At(tick) => format!("At tick {tick}: {what}"),
         Trigger::After(0) => format!("Then: {what}"),
         Trigger::After(wait) => format!("{} later: {what}", ticks(u64::from(wait))),
-        Trigger::When(awaited) => format!("When {}: {what}", self::awaited(awaited)),
+        Trigger::When(awaited) => format!("When {}: {what}", self::describe_awaited(awaited)),
     }
 }
 
 /// Describes an action. For one that disables a rule, also says what replicas do instead.
-pub(in crate::trace) fn act(action: Action) -> String {
-    let what = act_in_brief(action);
+pub(in crate::trace) fn describe_action(action: Action) -> String {
+    let what = action_summary(action);
     match action.verb {
         Verb::Mutate(mutation, true) => {
             format!("{what}: {}", mutation.instead().trim_end_matches('.'))
@@ -36,11 +36,11 @@ pub(in crate::trace) fn act(action: Action) -> String {
 
 /// Describes an action briefly, with its group if it names one: `crash R2`.
 #[must_use]
-pub fn act_in_brief(Action { verb, group }: Action) -> String {
-    in_group(done(verb), group)
+pub fn action_summary(Action { verb, group }: Action) -> String {
+    in_group(describe_verb(verb), group)
 }
 
-fn done(verb: Verb) -> String {
+fn describe_verb(verb: Verb) -> String {
     match verb {
         Verb::Crash(replica) => format!("crash R{replica}"),
         Verb::Restart(replica) => format!("restart R{replica}"),
@@ -49,34 +49,44 @@ fn done(verb: Verb) -> String {
         }
         Verb::Pause(replica) => format!("pause R{replica}"),
         Verb::Resume(replica) => format!("resume R{replica}"),
-        Verb::Cut(Links { from, to }) => format!("partition {} from {}", side(from), side(to)),
+        Verb::Cut(Links { from, to }) => format!(
+            "partition {} from {}",
+            describe_processes(from),
+            describe_processes(to)
+        ),
         Verb::Mute(Links { from, to }) => {
             format!(
                 "block messages from {} to {} (one-way partition)",
-                side(from),
-                side(to)
+                describe_processes(from),
+                describe_processes(to)
             )
         }
-        Verb::Join(Links { from, to }) => format!("reconnect {} with {}", side(from), side(to)),
-        Verb::Clog(links, 0) => format!("clog the link from {} until healed", between(links)),
+        Verb::Join(Links { from, to }) => format!(
+            "reconnect {} with {}",
+            describe_processes(from),
+            describe_processes(to)
+        ),
+        Verb::Clog(links, 0) => {
+            format!("clog the link from {} until healed", describe_links(links))
+        }
         Verb::Clog(links, wait) => {
             format!(
                 "clog the link from {} for {}",
-                between(links),
+                describe_links(links),
                 ticks(u64::from(wait))
             )
         }
         Verb::Delay(links, wait) => {
             format!(
                 "delay the link from {} by {}",
-                between(links),
+                describe_links(links),
                 ticks(u64::from(wait))
             )
         }
         Verb::DelayExactly(links, wait) => {
             format!(
                 "fix the latency from {} at {}",
-                between(links),
+                describe_links(links),
                 ticks(u64::from(wait))
             )
         }
@@ -84,15 +94,23 @@ fn done(verb: Verb) -> String {
             let what = op.map_or("all messages".to_string(), |op| {
                 format!("all messages for op {op}")
             });
-            format!("allow {what} from {}", between(links))
+            format!("allow {what} from {}", describe_links(links))
         }
         Verb::Filter(links, kinds, op) => {
-            format!("drop {} from {}", packets(kinds, op), between(links))
+            format!(
+                "drop {} from {}",
+                describe_message_types(kinds, op),
+                describe_links(links)
+            )
         }
         Verb::Hold(links, kinds, op) => {
-            format!("hold {} from {}", packets(kinds, op), between(links))
+            format!(
+                "hold {} from {}",
+                describe_message_types(kinds, op),
+                describe_links(links)
+            )
         }
-        Verb::Release(links) => format!("release held messages from {}", between(links)),
+        Verb::Release(links) => format!("release held messages from {}", describe_links(links)),
         Verb::Drop(PacketName { from, to, number }) => {
             let (from, to) = (labels::process(from), labels::process(to));
             format!("drop packet #{number} from {from} to {to}")
@@ -108,8 +126,8 @@ fn done(verb: Verb) -> String {
         Verb::Heal => "heal the network".to_string(),
         Verb::Corrupt(replica, op, part) => {
             let what = match part {
-                Part::Both => "the prepare and header".to_string(),
-                Part::Prepare | Part::Header => format!("the {part}"),
+                WalPart::Both => "the prepare and header".to_string(),
+                WalPart::Prepare | WalPart::Header => format!("the {part}"),
             };
             format!("corrupt {what} of op {op} on R{replica}'s disk")
         }
@@ -137,7 +155,7 @@ fn done(verb: Verb) -> String {
         Verb::Slow(replica, factor) => {
             format!("slow R{replica}'s disk by a factor of {factor}")
         }
-        Verb::Skew(replica, skew) => format!("set R{replica}'s clock {}", skewed(skew)),
+        Verb::Skew(replica, skew) => format!("set R{replica}'s clock {}", describe_skew(skew)),
         Verb::Write(client, None) => format!("C{client} writes"),
         Verb::Write(client, Some(to)) => format!("C{client} writes to R{to}"),
         Verb::Enqueue(client) => format!("C{client} queues a write"),
@@ -179,18 +197,18 @@ fn done(verb: Verb) -> String {
 }
 
 /// Formats a set of processes as `R0 and R1` or `C0`.
-fn side(set: ProcessSet) -> String {
+fn describe_processes(set: ProcessSet) -> String {
     let names: Vec<String> = set.iter().map(labels::process).collect();
-    joined(&names)
+    join_with_and(&names)
 }
 
 /// Formats links as `R0 to R1 and R2`.
-fn between(Links { from, to }: Links) -> String {
-    format!("{} to {}", side(from), side(to))
+fn describe_links(Links { from, to }: Links) -> String {
+    format!("{} to {}", describe_processes(from), describe_processes(to))
 }
 
 /// Formats message types as `Prepare and Commit messages` or `Prepare messages for op 5`.
-fn packets(kinds: KindSet, op: Option<Op>) -> String {
+fn describe_message_types(kinds: KindSet, op: Option<Op>) -> String {
     let kinds = kinds_text(kinds).replace('-', " and ") + " messages";
     match op {
         None => kinds,
@@ -199,7 +217,7 @@ fn packets(kinds: KindSet, op: Option<Op>) -> String {
 }
 
 /// Formats a clock skew as `500 ms behind, gaining 20 ppm`.
-fn skewed(skew: Skew) -> String {
+fn describe_skew(skew: Skew) -> String {
     let offset_ms = skew.offset_ms.unsigned_abs();
     let is = match skew.offset_ms {
         0 => "to the correct time".to_string(),
@@ -225,7 +243,7 @@ fn expectation(expected: Condition, within: Option<u32>) -> String {
     }
 }
 
-pub(crate) fn awaited(awaited: Awaited) -> String {
+pub(crate) fn describe_awaited(awaited: GroupCondition) -> String {
     let what = condition(awaited.condition);
     in_group(what, awaited.group)
 }
@@ -248,58 +266,64 @@ fn condition(condition: Condition) -> String {
     }
 }
 
-fn claim(claim: Claim) -> String {
+fn claim(claim: Predicate) -> String {
     match claim {
-        Claim::Primary => "there is a primary".to_string(),
-        Claim::NoPrimary => "there is no primary".to_string(),
-        Claim::View(view) => format!("all replicas are in view {view}"),
-        Claim::NewView => "a new view starts".to_string(),
-        Claim::Reply => "a client gets a reply".to_string(),
-        Claim::Replies(replies) => format!("the reply count reaches {replies}"),
-        Claim::Replied(client, request) => {
+        Predicate::Primary => "there is a primary".to_string(),
+        Predicate::NoPrimary => "there is no primary".to_string(),
+        Predicate::View(view) => format!("all replicas are in view {view}"),
+        Predicate::NewView => "a new view starts".to_string(),
+        Predicate::Reply => "a client gets a reply".to_string(),
+        Predicate::Replies(replies) => format!("the reply count reaches {replies}"),
+        Predicate::Replied(client, request) => {
             format!("C{client} has the reply to {}", labels::request(request))
         }
-        Claim::Executed(client, request, replicas) => {
+        Predicate::Executed(client, request, replicas) => {
             let who = if replicas.is_empty() {
                 "all replicas".to_string()
             } else {
-                members(replicas)
+                describe_replicas(replicas)
             };
             format!("{who} executed C{client}'s {}", labels::request(request))
         }
-        Claim::Session(client, 0 | 1) => format!("C{client} has a session"),
-        Claim::Session(client, count) => format!("C{client} has opened {count} sessions"),
-        Claim::Acks(acks) => format!("a primary has counted {}", others(acks)),
-        Claim::Commit => "an op commits".to_string(),
-        Claim::CommitAt(op) => format!("op {op} is committed"),
-        Claim::SameLog(replicas) if replicas.is_empty() => {
+        Predicate::Session(client, 0 | 1) => format!("C{client} has a session"),
+        Predicate::Session(client, count) => format!("C{client} has opened {count} sessions"),
+        Predicate::Acks(acks) => format!("a primary has counted {}", describe_acks(acks)),
+        Predicate::Commit => "an op commits".to_string(),
+        Predicate::CommitAt(op) => format!("op {op} is committed"),
+        Predicate::SameLog(replicas) if replicas.is_empty() => {
             "all replicas have the same, fully executed log".to_string()
         }
-        Claim::SameLog(replicas) => {
-            format!("{} have the same, fully executed log", members(replicas))
+        Predicate::SameLog(replicas) => {
+            format!(
+                "{} have the same, fully executed log",
+                describe_replicas(replicas)
+            )
         }
-        Claim::Violation(None) => "an invariant is violated".to_string(),
-        Claim::Violation(Some(property)) => format!("I{property} is violated"),
-        Claim::Replica(replica, asked) => about(replica, asked),
+        Predicate::Violation(None) => "an invariant is violated".to_string(),
+        Predicate::Violation(Some(property)) => format!("I{property} is violated"),
+        Predicate::Replica(replica, asked) => describe_replica_condition(replica, asked),
     }
 }
 
-fn about(replica: ReplicaId, ReplicaCondition { what, in_view }: ReplicaCondition) -> String {
+fn describe_replica_condition(
+    replica: ReplicaId,
+    ReplicaCondition { what, in_view }: ReplicaCondition,
+) -> String {
     let (is, preposition) = match what {
-        ReplicaWhat::Up => ("is up".to_string(), "in"),
-        ReplicaWhat::Down => ("is down".to_string(), "in"),
-        ReplicaWhat::Primary => ("is primary".to_string(), ""),
-        ReplicaWhat::Normal => ("has normal status".to_string(), "in"),
-        ReplicaWhat::ViewChange => ("is in a view change".to_string(), "to"),
-        ReplicaWhat::Recovering => ("is recovering".to_string(), "in"),
-        ReplicaWhat::Voted(view) => (format!("has sent DoViewChange for view {view}"), "in"),
-        ReplicaWhat::View(view) => (format!("has reached view {view}"), "in"),
-        ReplicaWhat::Head(op) => (format!("has a log up to op {op}"), "in"),
-        ReplicaWhat::Disk(op) => (format!("has op {op} on disk"), "in"),
-        ReplicaWhat::Session(client) => (format!("has a session for C{client}"), "in"),
-        ReplicaWhat::Commit(op) => (format!("has executed op {op}"), "in"),
-        ReplicaWhat::Acks(acks) => (format!("has counted {}", others(acks)), "in"),
-        ReplicaWhat::Executed(client, request) => {
+        ReplicaPredicate::Up => ("is up".to_string(), "in"),
+        ReplicaPredicate::Down => ("is down".to_string(), "in"),
+        ReplicaPredicate::Primary => ("is primary".to_string(), ""),
+        ReplicaPredicate::Normal => ("has normal status".to_string(), "in"),
+        ReplicaPredicate::ViewChange => ("is in a view change".to_string(), "to"),
+        ReplicaPredicate::Recovering => ("is recovering".to_string(), "in"),
+        ReplicaPredicate::Voted(view) => (format!("has sent DoViewChange for view {view}"), "in"),
+        ReplicaPredicate::View(view) => (format!("has reached view {view}"), "in"),
+        ReplicaPredicate::Head(op) => (format!("has a log up to op {op}"), "in"),
+        ReplicaPredicate::Disk(op) => (format!("has op {op} on disk"), "in"),
+        ReplicaPredicate::Session(client) => (format!("has a session for C{client}"), "in"),
+        ReplicaPredicate::Commit(op) => (format!("has executed op {op}"), "in"),
+        ReplicaPredicate::Acks(acks) => (format!("has counted {}", describe_acks(acks)), "in"),
+        ReplicaPredicate::Executed(client, request) => {
             let request = labels::request(request);
             (format!("has executed C{client}'s {request}"), "in")
         }
@@ -312,14 +336,14 @@ fn about(replica: ReplicaId, ReplicaCondition { what, in_view }: ReplicaConditio
 }
 
 /// Formats an ack count as `an ack from one backup` or `acks from two backups`.
-fn others(acks: u8) -> String {
+fn describe_acks(acks: u8) -> String {
     match acks {
         1 => "an ack from one backup".to_string(),
         acks => format!("acks from {} backups", numeral(acks)),
     }
 }
 
-fn members(set: ProcessSet) -> String {
+fn describe_replicas(set: ProcessSet) -> String {
     let replicas: Vec<ReplicaId> = set
         .iter()
         .filter_map(|process| match process {
@@ -345,7 +369,7 @@ mod tests {
         let described: Vec<String> = parse_story("do", script)
             .unwrap()
             .iter()
-            .map(step)
+            .map(describe_story_action)
             .collect();
         assert_eq!(
             described,
@@ -435,7 +459,11 @@ mod tests {
             ("skew.1.5.dm20", "set R1's clock 5 ms ahead, losing 20 ppm"),
             ("skew.1.0", "set R1's clock to the correct time"),
         ] {
-            assert_eq!(act(Action::from_text(text).unwrap()), words, "{text}");
+            assert_eq!(
+                describe_action(Action::from_text(text).unwrap()),
+                words,
+                "{text}"
+            );
         }
     }
 
@@ -443,7 +471,7 @@ mod tests {
     fn built_in_story_descriptions_contain_no_script_syntax() {
         for story in BUILT_IN {
             for action in story.run().story.actions() {
-                let described = step(action);
+                let described = describe_story_action(action);
                 let raw = action.action.to_string();
                 assert!(
                     !raw.contains('.') || !described.contains(&raw),

@@ -55,7 +55,7 @@ fn request(operation: Operation) -> Message {
     }))
 }
 
-pub(in crate::trace) fn noted(replica: u8, note: Note) -> EventKind {
+pub(in crate::trace) fn protocol_event(replica: u8, note: ProtocolEvent) -> EventKind {
     EventKind::Noted {
         replica: ReplicaId(replica),
         group: GROUP_PARTITION_0,
@@ -89,7 +89,7 @@ pub(in crate::trace) fn sent(
 /// Records the events at tick 100, and compares their class, subject and text with the snapshot.
 pub(in crate::trace) fn check(kinds: Vec<EventKind>, expected: &Expect) {
     let mut recorder = Recorder::new(Recording::Everything, 1_000);
-    recorder.at(Tick(100), 0);
+    recorder.set_position(Tick(100), 0);
     for kind in kinds {
         recorder.push(kind);
     }
@@ -207,15 +207,15 @@ fn describes_messages() {
 #[test]
 fn describes_every_packet_outcome() {
     let fates = [
-        Fate::Delivered,
-        Fate::Lost,
-        Fate::Cut,
-        Fate::Partitioned,
-        Fate::Filtered,
-        Fate::Evicted,
-        Fate::TargetDown,
-        Fate::Dropped,
-        Fate::InboxFull,
+        PacketOutcome::Delivered,
+        PacketOutcome::Lost,
+        PacketOutcome::Cut,
+        PacketOutcome::Partitioned,
+        PacketOutcome::Filtered,
+        PacketOutcome::Evicted,
+        PacketOutcome::TargetDown,
+        PacketOutcome::Dropped,
+        PacketOutcome::InboxFull,
     ];
     let ack = Message::PrepareOk {
         op: Op(7),
@@ -236,7 +236,7 @@ fn describes_every_packet_outcome() {
         to: C0,
         packet: 4,
         kind: MessageKind::Reply,
-        fate: Fate::Delivered,
+        fate: PacketOutcome::Delivered,
     });
     check(
         kinds,
@@ -258,13 +258,16 @@ fn describes_every_packet_outcome() {
 
 #[test]
 fn row_of_a_rejected_action_includes_the_reason() {
-    let act = Act {
+    let act = SourcedAction {
         action: Action::from_text("crash.2").unwrap(),
         by: Actor::Person,
     };
     let because = Rc::from("2 is down already");
     let mut recorder = Recorder::new(Recording::Everything, 8);
-    recorder.push(EventKind::Skipped(Box::new(Skipped { act, because })));
+    recorder.push(EventKind::Skipped(Box::new(RejectedAction {
+        act,
+        because,
+    })));
     let row = &recorder.rows(0, 1, 3)[0];
     assert_eq!(row.by, Some(Actor::Person));
     assert_eq!(row.refused.as_deref(), Some("2 is down already"));
@@ -272,7 +275,7 @@ fn row_of_a_rejected_action_includes_the_reason() {
 
 #[test]
 fn describes_actions_crashes_and_client_events() {
-    let act = |text: &str, by| Act {
+    let act = |text: &str, by| SourcedAction {
         action: Action::from_text(text).unwrap(),
         by,
     };
@@ -300,7 +303,7 @@ fn describes_actions_crashes_and_client_events() {
         EventKind::Acted(Box::new(act("cut.01-2", Actor::Story))),
         EventKind::Acted(Box::new(act("clog.0to2.200", Actor::Nemesis))),
         EventKind::Acted(Box::new(act("heal", Actor::Settle))),
-        EventKind::Skipped(Box::new(Skipped {
+        EventKind::Skipped(Box::new(RejectedAction {
             act: act("crash.2", Actor::Person),
             because: Rc::from("2 is down already"),
         })),
@@ -356,7 +359,7 @@ fn commit_description_ignores_acks_from_other_groups() {
     let counted = |group: u64, from| EventKind::Noted {
         replica: ReplicaId(0),
         group: GroupId(group),
-        note: Note::AckCounted {
+        note: ProtocolEvent::AckCounted {
             op: Op(4),
             from: ReplicaId(from),
             have: 2,
@@ -367,7 +370,10 @@ fn commit_description_ignores_acks_from_other_groups() {
     recorder.push(counted(1, 0));
     recorder.push(counted(2, 2));
     recorder.push(counted(1, 1));
-    recorder.push(noted(0, Note::CommitAdvanced { commit_max: Op(4) }));
+    recorder.push(protocol_event(
+        0,
+        ProtocolEvent::CommitAdvanced { commit_max: Op(4) },
+    ));
     let row = recorder.rows(3, 1, 3).remove(0);
     assert_eq!(
         row.text,
@@ -380,9 +386,9 @@ fn commit_description_ignores_acks_from_other_groups() {
 #[test]
 fn packet_row_includes_link_cause_view_and_op() {
     let mut recorder = Recorder::default();
-    recorder.push(noted(
+    recorder.push(protocol_event(
         0,
-        Note::TimerFired {
+        ProtocolEvent::TimerFired {
             timer: Timer::Heartbeat,
         },
     ));
@@ -393,7 +399,7 @@ fn packet_row_includes_link_cause_view_and_op() {
         to: R1,
         packet: 57,
         kind: MessageKind::Commit,
-        fate: Fate::Lost,
+        fate: PacketOutcome::Lost,
     });
     let row = recorder.rows(2, 1, 3).remove(0);
     assert_eq!(row.packet.as_deref(), Some("0to1.57"));
@@ -403,7 +409,7 @@ fn packet_row_includes_link_cause_view_and_op() {
     );
     assert_eq!(
         (row.kind, row.fate),
-        (Some(MessageKind::Commit), Some(Fate::Lost))
+        (Some(MessageKind::Commit), Some(PacketOutcome::Lost))
     );
     assert_eq!(
         (row.cause, row.view, row.op),

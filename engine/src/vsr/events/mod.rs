@@ -1,6 +1,15 @@
 //! The events that a replica emits, and the reasons that they carry.
 
-pub mod host_note;
-pub mod note;
+pub mod host;
+pub mod protocol;
 pub mod reason;
-pub mod state_note;
+pub mod snapshot;
+
+#[doc(hidden)]
+pub use snapshot as state_note;
+
+#[doc(hidden)]
+pub use protocol as note;
+
+#[doc(hidden)]
+pub use host as host_note;

@@ -6,10 +6,14 @@ use crate::ids::{Incarnation, Op, ReplicaId, View};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::status::Status;
 
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::AckDurability as Backing;
+
 /// How durable an op was on a replica when that replica acked it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Backing {
+pub enum AckDurability {
     /// The entry is fsynced, and every earlier op is recorded on disk.
     Disk,
     /// The durable checkpoint covers the op.

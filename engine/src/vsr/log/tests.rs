@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use super::{Log, SlotState, Unfilled};
+use super::{FillError, Log, SlotState};
 use crate::ids::{GROUP_PARTITION_0, Op};
 use crate::vsr::entry::{Header, Prepare};
 use crate::vsr::testing::{chain_after, entry_after};
@@ -167,7 +167,7 @@ fn entry_that_breaks_the_hash_chain_is_dropped() {
     assert_eq!(log.state(Op(2)), SlotState::Missing);
     assert_eq!(log.proven_from(), Op(3));
     assert_eq!(log.held_through(), Op(1), "repair restarts at the gap");
-    assert_eq!(log.fill(&stale[1]), Err(Unfilled::OtherIdentity));
+    assert_eq!(log.fill(&stale[1]), Err(FillError::ChecksumMismatch));
     log.fill(&theirs[1]).unwrap();
     log.prove(Op(0));
     assert_eq!(log.proven_from(), Op(1));
@@ -191,12 +191,12 @@ fn fill_rejects_duplicate_conflicting_and_above_head_entries() {
     let other = fork(&entries[..1], 1, 3);
     let mut log = log_of(&entries[..1]);
     log.install(&headers(&entries), Op(3));
-    assert_eq!(log.fill(&entries[0]), Err(Unfilled::Duplicate));
-    assert_eq!(log.fill(&other[1]), Err(Unfilled::OtherIdentity));
+    assert_eq!(log.fill(&entries[0]), Err(FillError::Duplicate));
+    assert_eq!(log.fill(&other[1]), Err(FillError::ChecksumMismatch));
     assert_eq!(log.fill(&entries[1]), Ok(()));
-    assert_eq!(log.fill(&entries[1]), Err(Unfilled::Duplicate));
+    assert_eq!(log.fill(&entries[1]), Err(FillError::Duplicate));
     let above = entry_after(&entries[2].header, 0, "above");
-    assert_eq!(log.fill(&above), Err(Unfilled::AboveHead));
+    assert_eq!(log.fill(&above), Err(FillError::AboveHead));
 }
 
 #[test]
@@ -205,7 +205,7 @@ fn fill_rejects_entry_that_is_not_the_parent_of_the_verified_chain() {
     let other = fork(&entries[..1], 1, 3);
     let mut log = Log::new(GROUP_PARTITION_0);
     log.install(&headers(&entries[2..]), Op(3));
-    assert_eq!(log.fill(&other[1]), Err(Unfilled::OtherIdentity));
+    assert_eq!(log.fill(&other[1]), Err(FillError::ChecksumMismatch));
     assert_eq!(log.fill(&entries[1]), Ok(()));
 }
 
@@ -242,7 +242,7 @@ fn repair_cursor_stops_at_the_first_gap() {
 fn headers_from_stops_at_the_first_gap_and_omits_op_zero() {
     let entries = chain(0, 4);
     let mut log = log_of(&entries[..2]);
-    log.rejoin(Rc::clone(&entries[3]));
+    log.insert_recovered(Rc::clone(&entries[3]));
     assert_eq!(log.headers_from(Op(0)), headers(&entries[..2]));
     assert_eq!(log.headers_from(Op(2)), headers(&entries[1..2]));
     assert_eq!(log.headers_from(Op(3)), []);
@@ -254,9 +254,9 @@ fn learned_headers_do_not_replace_entries_recovered_at_boot() {
     let entries = chain(0, 3);
     let other = fork(&entries[..1], 1, 3);
     let mut log = Log::new(GROUP_PARTITION_0);
-    log.rejoin(Rc::clone(&entries[1]));
-    log.learn(&other[1].header);
-    log.learn(&other[2].header);
+    log.insert_recovered(Rc::clone(&entries[1]));
+    log.insert_header(&other[1].header);
+    log.insert_header(&other[2].header);
     assert_eq!(states(&log), [SlotState::Missing, SYNCED, SlotState::Known]);
     assert_eq!(log.identity(Op(2)), Some(entries[1].header.checksum));
     assert_eq!(log.held_through(), Op(0));
@@ -340,15 +340,15 @@ fn half_written_entry_is_rewritten_once_after_it_is_verified() {
     let entries = chain(0, 3);
     let mut log = Log::new(GROUP_PARTITION_0);
     for entry in &entries {
-        log.rejoin(Rc::clone(entry));
+        log.insert_recovered(Rc::clone(entry));
     }
     log.mark_damaged(Op(2));
     assert_eq!(states(&log), [SYNCED, HELD, SYNCED]);
     log.set_proven_from(Op(3));
-    assert_eq!(log.take_settled(), [], "op 2 is not verified yet");
+    assert_eq!(log.take_proven_disputed(), [], "op 2 is not verified yet");
     log.set_proven_from(Op(2));
-    assert_eq!(log.take_settled(), [Rc::clone(&entries[1])]);
-    assert_eq!(log.take_settled(), []);
+    assert_eq!(log.take_proven_disputed(), [Rc::clone(&entries[1])]);
+    assert_eq!(log.take_proven_disputed(), []);
     assert!(log.is_damaged(Op(2)), "the rewrite is not synced yet");
     assert!(log.mark_synced(Op(2), entries[1].header.checksum));
     assert!(!log.is_damaged(Op(2)));

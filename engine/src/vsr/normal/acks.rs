@@ -10,9 +10,9 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, Op};
 use crate::vsr::entry::Header;
-use crate::vsr::events::note::Note;
-use crate::vsr::events::reason::Backing;
-use crate::vsr::events::state_note::StateNote;
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::events::reason::AckDurability;
+use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::replica::assertions::precondition;
@@ -57,7 +57,7 @@ impl Replica {
         if !self.log.mark_synced(op, checksum) {
             return;
         }
-        ctx.note(Note::Journaled { op, checksum });
+        ctx.emit(ProtocolEvent::Journaled { op, checksum });
         self.rebuild_step(ctx);
     }
 
@@ -107,7 +107,8 @@ impl Replica {
             return false;
         }
         if op <= self.checkpoint() {
-            return self.has_state() && !self.mutations.contains(Mutation::CheckpointNotAcked);
+            return self.has_checkpoint_state()
+                && !self.mutations.contains(Mutation::CheckpointNotAcked);
         }
         if op <= self.durable.head() {
             return self.is_stored(op);
@@ -123,7 +124,7 @@ impl Replica {
             return;
         }
         self.advance_stored_through();
-        let drops_delayed_ack = self.mutations.contains(Mutation::LateWriteForgotten)
+        let drops_delayed_ack = self.mutations.contains(Mutation::DropDelayedSelfAck)
             && self.status() == Status::Normal
             && self.is_primary();
         let in_order = !drops_delayed_ack && !self.mutations.contains(Mutation::AckOutOfOrder);
@@ -140,7 +141,7 @@ impl Replica {
                 self.phase.pending_acks.entries.remove(index);
                 self.send_ack(op, checksum, ctx);
             } else if drops_delayed_ack && self.log.is_synced(op) {
-                self.record_mutation_hit(Mutation::LateWriteForgotten, ctx);
+                self.record_mutation_hit(Mutation::DropDelayedSelfAck, ctx);
                 self.phase.pending_acks.entries.remove(index);
             } else if is_out_of_order && in_order {
                 // No later op can be acked either.
@@ -157,7 +158,7 @@ impl Replica {
         if op > self.ack_limit() && op > self.phase.pending_acks.withheld && self.is_stored(op) {
             self.phase.pending_acks.withheld = op;
             let until = self.next_checkpoint();
-            ctx.note_state(StateNote::AckWithheld { op, until });
+            ctx.emit_snapshot_event(SnapshotEvent::AckWithheld { op, until });
         }
     }
 
@@ -172,7 +173,7 @@ impl Replica {
             return;
         }
         let primary = self.primary();
-        let acked = Note::Acked {
+        let acked = ProtocolEvent::Acked {
             op,
             checksum,
             to: primary,
@@ -180,33 +181,33 @@ impl Replica {
         };
         if self.is_primary() {
             if op > self.commit_max {
-                ctx.note(acked);
+                ctx.emit(acked);
                 self.count_ack(op, primary, ctx);
                 self.advance_commit(ctx);
             }
             return;
         }
         if self.status() == Status::Normal {
-            ctx.note(acked);
+            ctx.emit(acked);
             self.send(primary, Message::PrepareOk { op, checksum }, ctx);
         }
     }
 
     /// Returns where the entry at `op` is actually stored at the time of its ack, for the invariant
     /// checkers.
-    fn ack_backing(&self, op: Op) -> Backing {
+    fn ack_backing(&self, op: Op) -> AckDurability {
         if op <= self.checkpoint() {
-            Backing::Checkpoint
+            AckDurability::Checkpoint
         } else if self.acks_from_memory() {
-            Backing::Memory
+            AckDurability::Memory
         } else if !self.log.is_synced(op) {
-            Backing::Writing
+            AckDurability::Writing
         } else if self.durable.log_view != self.log_view {
-            Backing::OtherLog
+            AckDurability::OtherLog
         } else if op > self.stored_through.max(self.durable.head()) {
-            Backing::Gap
+            AckDurability::Gap
         } else {
-            Backing::Disk
+            AckDurability::Disk
         }
     }
 }

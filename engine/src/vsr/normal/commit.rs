@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use crate::ids::Op;
 use crate::vsr::entry::{Operation, Prepare};
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::Effect;
 use crate::vsr::message::{Message, Rejection};
 use crate::vsr::mutation::Mutation;
@@ -30,13 +30,13 @@ impl Replica {
         let dropped = self.log.prove(self.commit_min);
         Self::emit_dropped_entries(dropped, ctx);
         if self.log.proven_from() < before {
-            ctx.note(Note::Proven {
+            ctx.emit(ProtocolEvent::Proven {
                 from: self.log.proven_from(),
             });
         }
         // Only a view's log can resolve a disputed slot. The log recovered at boot cannot.
         if self.may_repair() {
-            for prepare in self.log.take_settled() {
+            for prepare in self.log.take_proven_disputed() {
                 self.write_prepare(&prepare, ctx);
             }
         }
@@ -52,9 +52,9 @@ impl Replica {
     /// Executes every op that is committed, held and proven, in order. If that makes a state
     /// transfer unnecessary, restarts log repair, which was suspended.
     pub(in crate::vsr) fn execute(&mut self, ctx: &mut Context<'_>) {
-        let needed_state = self.needs_state();
+        let needed_state = self.needs_snapshot();
         self.execute_ready(ctx);
-        if needed_state && !self.needs_state() {
+        if needed_state && !self.needs_snapshot() {
             self.repair_step(ctx);
         }
     }
@@ -67,8 +67,8 @@ impl Replica {
                 return;
             };
             let op = prepare.header.op;
-            let may_execute =
-                op >= self.log.proven_from() || self.skips(Mutation::ExecuteUnproven, ctx);
+            let may_execute = op >= self.log.proven_from()
+                || self.mutation_applies(Mutation::ExecuteUnproven, ctx);
             if !may_execute {
                 return;
             }
@@ -85,14 +85,14 @@ impl Replica {
     /// Returns the next entry to execute, if its body is held.
     fn next_entry_to_execute(&self, next: Op, ctx: &mut Context<'_>) -> Option<Rc<Prepare>> {
         let found = self.log.prepare(next).map(Rc::clone);
-        let may_skip = self.mutations.contains(Mutation::SkipHoles) && !self.needs_state();
+        let may_skip = self.mutations.contains(Mutation::ExecutePastGaps) && !self.needs_snapshot();
         if found.is_some() || !may_skip {
             return found;
         }
         let mut after = (next.0 + 1..=self.commit_max.0).map(Op);
         let other = after.find_map(|op| self.log.prepare(op));
         other
-            .filter(|_| self.skips(Mutation::SkipHoles, ctx))
+            .filter(|_| self.mutation_applies(Mutation::ExecutePastGaps, ctx))
             .cloned()
     }
 
@@ -104,8 +104,8 @@ impl Replica {
             "only a proven, committed op may be executed"
         );
         let header = &prepare.header;
-        let execute_duplicate =
-            self.sessions.has_executed(header) && self.skips(Mutation::ExecuteAgain, ctx);
+        let execute_duplicate = self.sessions.has_executed(header)
+            && self.mutation_applies(Mutation::ExecuteDuplicates, ctx);
         let mut executed = self
             .sessions
             .execute(prepare, execute_duplicate, ctx.machine);
@@ -115,22 +115,22 @@ impl Replica {
         );
         if is_refused
             && header.operation == Operation::Machine
-            && self.skips(Mutation::SessionJudgedOnce, ctx)
+            && self.mutation_applies(Mutation::SkipSessionRecheck, ctx)
         {
             ctx.machine.apply(prepare);
             executed.effect = true;
         }
         let digest = self.digest(ctx.machine);
-        ctx.note(Note::Executed {
+        ctx.emit(ProtocolEvent::Executed {
             prepare: Rc::clone(prepare),
             effect: executed.effect,
             digest,
         });
         if let Some((client, session)) = executed.evicted {
-            ctx.note(Note::SessionEvicted { client, session });
+            ctx.emit(ProtocolEvent::SessionEvicted { client, session });
         }
         if header.operation == Operation::Register {
-            ctx.note(Note::SessionOpened {
+            ctx.emit(ProtocolEvent::SessionOpened {
                 client: header.client,
                 session: header.op,
             });

@@ -8,12 +8,12 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, Op, ReplicaId};
 use crate::vsr::entry::{Header, Prepare};
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, LeaveCause, RequestDropped};
 use crate::vsr::io::Effect;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::knobs::RESEND_DOUBLINGS_MAX;
-use crate::vsr::log::{SlotState, Unfilled};
+use crate::vsr::log::{FillError, SlotState};
 use crate::vsr::message::{Message, Rejection, Reply, Request};
 use crate::vsr::mutation::Mutation;
 use crate::vsr::phase::OwnVote;
@@ -28,8 +28,9 @@ impl Replica {
     // Primary.
 
     pub(super) fn on_request(&mut self, request: &Rc<Request>, ctx: &mut Context<'_>) {
-        let accepts = self.takes_requests()
-            || (self.is_starting_view() && self.skips(Mutation::TakenEarly, ctx));
+        let accepts = self.accepts_requests()
+            || (self.is_starting_view()
+                && self.mutation_applies(Mutation::AcceptRequestsEarly, ctx));
         if !accepts {
             let reason = RequestDropped::NotPrimary {
                 primary: self.primary(),
@@ -46,14 +47,14 @@ impl Replica {
                 None => self.prepare(request, ctx),
                 Some(RequestDropped::PipelineFull { .. })
                     if self.log.head() < self.journal_limit()
-                        && self.skips(Mutation::UnboundedPipeline, ctx) =>
+                        && self.mutation_applies(Mutation::UnboundedPipeline, ctx) =>
                 {
                     self.prepare(request, ctx);
                 }
                 Some(reason) => {
                     if matches!(reason, RequestDropped::JournalFull { .. }) {
                         self.timers
-                            .ensure(Timer::Abdicate, self.knobs.abdicate_ticks);
+                            .start_if_stopped(Timer::Abdicate, self.knobs.abdicate_ticks);
                     }
                     Self::drop_request(request, reason, ctx);
                 }
@@ -66,26 +67,27 @@ impl Replica {
 
     /// Whether this replica is a primary that currently accepts client requests.
     #[must_use]
-    pub fn takes_requests(&self) -> bool {
+    pub fn accepts_requests(&self) -> bool {
         self.is_normal_primary() && self.is_durable()
     }
 
     /// Mutation M69: whether a request is dropped because its client skipped a request number.
     fn rejects_request_number_gap(&self, request: &Request, ctx: &mut Context<'_>) -> bool {
-        self.sessions.has_gap_before(request) && self.skips(Mutation::GapsRefused, ctx)
+        self.sessions.has_gap_before(request)
+            && self.mutation_applies(Mutation::RejectRequestNumberGaps, ctx)
     }
 
     /// Mutation M26: serves a read from the local state, bypassing the log. Returns whether it did.
     /// The reply carries the last executed op.
     fn serve_local_read(&self, request: &Request, ctx: &mut Context<'_>) -> bool {
-        let is_enabled = self.mutations.contains(Mutation::ReadAlone);
+        let is_enabled = self.mutations.contains(Mutation::ServeLocalReads);
         let result = is_enabled
             .then(|| ctx.machine.read(&request.body))
             .flatten();
         let (Some(result), Some(checksum)) = (result, self.log.identity(self.commit_min)) else {
             return false;
         };
-        self.record_mutation_hit(Mutation::ReadAlone, ctx);
+        self.record_mutation_hit(Mutation::ServeLocalReads, ctx);
         let reply = Reply {
             client: request.client,
             session: request.session,
@@ -105,9 +107,9 @@ impl Replica {
     /// Checks a request against the session table.
     fn check_session(&self, request: &Request, ctx: &mut Context<'_>) -> Verdict {
         use Rejection::{NumberReused, RequestTooOld};
-        match self.sessions.judge(request, self.commit_min) {
+        match self.sessions.classify(request, self.commit_min) {
             Verdict::Duplicate(_) | Verdict::Rejected(RequestTooOld | NumberReused)
-                if self.skips(Mutation::ExecuteAgain, ctx) =>
+                if self.mutation_applies(Mutation::ExecuteDuplicates, ctx) =>
             {
                 Verdict::New
             }
@@ -122,7 +124,7 @@ impl Replica {
     }
 
     fn drop_request(request: &Request, reason: RequestDropped, ctx: &mut Context<'_>) {
-        ctx.note(Note::RequestDropped {
+        ctx.emit(ProtocolEvent::RequestDropped {
             client: request.client,
             request: request.request,
             reason,
@@ -130,7 +132,7 @@ impl Replica {
     }
 
     fn resend_cached_reply(&mut self, reply: Rc<Reply>, ctx: &mut Context<'_>) {
-        ctx.note(Note::ReplyRepeated {
+        ctx.emit(ProtocolEvent::ReplyRepeated {
             client: reply.client,
             request: reply.request,
             op: reply.op,
@@ -143,7 +145,7 @@ impl Replica {
     }
 
     fn reject(&mut self, request: &Request, rejection: Rejection, ctx: &mut Context<'_>) {
-        ctx.note(Note::RequestRejected {
+        ctx.emit(ProtocolEvent::RequestRejected {
             client: request.client,
             request: request.request,
             rejection,
@@ -197,7 +199,7 @@ impl Replica {
         precondition!(
             self,
             ctx,
-            self.takes_requests(),
+            self.accepts_requests(),
             "only the primary of a started view may prepare a request"
         );
         precondition!(
@@ -221,11 +223,13 @@ impl Replica {
             );
         };
         let mut timestamp_micros = ctx.now_micros.max(parent.timestamp_micros + 1);
-        if timestamp_micros > ctx.now_micros && self.skips(Mutation::ClockAlone, ctx) {
+        if timestamp_micros > ctx.now_micros
+            && self.mutation_applies(Mutation::NonMonotonicTimestamps, ctx)
+        {
             timestamp_micros = ctx.now_micros;
         }
         let header = Header {
-            group: self.roster.group,
+            group: self.config.group,
             op: head.next(),
             parent: parent.checksum,
             view: self.view,
@@ -238,12 +242,12 @@ impl Replica {
             body_checksum: request.body_checksum,
             checksum: Checksum(0),
         }
-        .sealed();
+        .with_checksum();
         let prepare = Rc::new(Prepare {
             header: Rc::new(header),
             body: Rc::clone(&request.body),
         });
-        ctx.note(Note::Prepared {
+        ctx.emit(ProtocolEvent::Prepared {
             op: prepare.header.op,
             checksum: prepare.header.checksum,
             client: request.client,
@@ -261,8 +265,8 @@ impl Replica {
         );
         self.start_prepare_resend_timer();
         self.timers
-            .ensure(Timer::Abdicate, self.knobs.abdicate_ticks);
-        if self.mutations.contains(Mutation::ReplyAtPrepare) {
+            .start_if_stopped(Timer::Abdicate, self.knobs.abdicate_ticks);
+        if self.mutations.contains(Mutation::ReplyBeforeCommit) {
             self.advance_commit(ctx);
         }
     }
@@ -276,7 +280,7 @@ impl Replica {
     ) {
         let kind = MessageKind::PrepareOk;
         let from = Some(sender.replica);
-        if sender.view < self.view && !self.mutations.contains(Mutation::StaleAckCounts) {
+        if sender.view < self.view && !self.mutations.contains(Mutation::CountStaleAcks) {
             let reason = Ignored::OlderView {
                 view: sender.view,
                 ours: self.view,
@@ -292,7 +296,8 @@ impl Replica {
         }
         let is_uncommitted = op > self.commit_max && op <= self.log.head();
         let matches_entry = sender.view == self.view && self.log.identity(op) == Some(checksum);
-        let counts = is_uncommitted && (matches_entry || self.skips(Mutation::StaleAckCounts, ctx));
+        let counts = is_uncommitted
+            && (matches_entry || self.mutation_applies(Mutation::CountStaleAcks, ctx));
         if !counts {
             return self.ignore(kind, from, Ignored::StaleAck { op }, ctx);
         }
@@ -311,19 +316,20 @@ impl Replica {
         let Some(&known) = self.phase.acks.get(index) else {
             return;
         };
-        let from = if known.contains(from) && self.skips(Mutation::AcksAreCounted, ctx) {
-            let mut others = (0..self.roster.replica_count).map(ReplicaId);
-            others.find(|&other| !known.contains(other)).unwrap_or(from)
-        } else {
-            from
-        };
+        let from =
+            if known.contains(from) && self.mutation_applies(Mutation::CountDuplicateAcks, ctx) {
+                let mut others = (0..self.config.replica_count).map(ReplicaId);
+                others.find(|&other| !known.contains(other)).unwrap_or(from)
+            } else {
+                from
+            };
         let ackers = &mut self.phase.acks[index];
         if ackers.insert(from) {
-            ctx.note(Note::AckCounted {
+            ctx.emit(ProtocolEvent::AckCounted {
                 op,
                 from,
                 have: ackers.len(),
-                need: self.quorums_in_force().replication,
+                need: self.effective_quorums().replication,
             });
         }
     }
@@ -331,8 +337,8 @@ impl Replica {
     /// Whether this many acks commit an op.
     fn has_commit_quorum(&self, ackers: u8, ctx: &mut Context<'_>) -> bool {
         ackers >= self.quorums.replication
-            || (ackers > 0 && self.skips(Mutation::CommitAlone, ctx))
-            || self.skips(Mutation::ReplyAtPrepare, ctx)
+            || (ackers > 0 && self.mutation_applies(Mutation::CommitWithoutQuorum, ctx))
+            || self.mutation_applies(Mutation::ReplyBeforeCommit, ctx)
     }
 
     /// Commits ops in order, for as long as the next one has a replication quorum of acks.
@@ -353,7 +359,7 @@ impl Replica {
         if self.commit_max == before {
             return;
         }
-        ctx.note(Note::CommitAdvanced {
+        ctx.emit(ProtocolEvent::CommitAdvanced {
             commit_max: self.commit_max,
         });
         if self.has_abdicated() {
@@ -390,12 +396,12 @@ impl Replica {
         if self.has_abdicated() {
             return;
         }
-        ctx.note(Note::TimerFired {
+        ctx.emit(ProtocolEvent::TimerFired {
             timer: Timer::PrepareResend,
         });
         self.phase.resend_attempts += 1;
         self.start_prepare_resend_timer();
-        if self.skips(Mutation::SentOnce, ctx) {
+        if self.mutation_applies(Mutation::NoPrepareRetransmit, ctx) {
             return;
         }
         self.resend_unacked_prepares(ctx);
@@ -413,8 +419,8 @@ impl Replica {
             let Some(prepare) = self.log.prepare(op).map(Rc::clone) else {
                 continue;
             };
-            for to in (0..self.roster.replica_count).map(ReplicaId) {
-                if to != self.roster.replica && !ackers.contains(to) {
+            for to in (0..self.config.replica_count).map(ReplicaId) {
+                if to != self.config.replica && !ackers.contains(to) {
                     let message = Message::Prepare {
                         prepare: Rc::clone(&prepare),
                         commit_max: self.commit_max,
@@ -434,7 +440,7 @@ impl Replica {
         if self.has_abdicated() || !self.is_durable() {
             return;
         }
-        ctx.note(Note::TimerFired {
+        ctx.emit(ProtocolEvent::TimerFired {
             timer: Timer::Heartbeat,
         });
         self.broadcast(
@@ -450,10 +456,13 @@ impl Replica {
     /// space for a checkpoint.
     pub(super) fn on_abdicate_due(&mut self, ctx: &mut Context<'_>) {
         let is_idle = self.phase.acks.is_empty() && self.log.head() < self.journal_limit();
-        if !self.is_normal_primary() || is_idle || self.skips(Mutation::NeverAbdicates, ctx) {
+        if !self.is_normal_primary()
+            || is_idle
+            || self.mutation_applies(Mutation::NeverAbdicates, ctx)
+        {
             return;
         }
-        ctx.note(Note::Abdicated {
+        ctx.emit(ProtocolEvent::Abdicated {
             view: self.view,
             op: self.commit_max.next(),
         });
@@ -489,7 +498,7 @@ impl Replica {
         let head = self.log.head();
         if op == head.next() {
             let is_child = self.log.identity(head) == Some(prepare.header.parent);
-            if is_child || self.skips(Mutation::ParentUnchecked, ctx) {
+            if is_child || self.mutation_applies(Mutation::ParentUnchecked, ctx) {
                 self.append(sender, prepare, ctx);
             } else {
                 let reason = Ignored::BrokenChain { op };
@@ -517,7 +526,7 @@ impl Replica {
             let reason = Ignored::JournalFull { slots };
             return self.ignore(MessageKind::Prepare, Some(sender.replica), reason, ctx);
         }
-        ctx.note(Note::Appended {
+        ctx.emit(ProtocolEvent::Appended {
             op: prepare.header.op,
             checksum: prepare.header.checksum,
         });
@@ -542,9 +551,9 @@ impl Replica {
         let has_slot =
             prepare.header.op.0 <= self.checkpoint().0 + u64::from(self.knobs.journal_slots);
         if !has_slot {
-            self.record_mutation_hit(Mutation::SlotsFreeAtCommit, ctx);
+            self.record_mutation_hit(Mutation::ReuseSlotBeforeCheckpoint, ctx);
         }
-        if self.status() == Status::Normal && self.skips(Mutation::AckBeforeSync, ctx) {
+        if self.status() == Status::Normal && self.mutation_applies(Mutation::AckBeforeSync, ctx) {
             self.send_ack(prepare.header.op, prepare.header.checksum, ctx);
         }
     }
@@ -557,7 +566,7 @@ impl Replica {
         let is_known = self.log.identity(op) == Some(checksum);
         // A Prepare may only supply the body for a known header. Other gaps are left to repair.
         let reason = match self.log.state(op) {
-            SlotState::Contained => Ignored::Contained {
+            SlotState::Checkpointed => Ignored::Contained {
                 op,
                 checkpoint: self.log.floor(),
             },
@@ -589,29 +598,31 @@ impl Replica {
             let slots = self.knobs.journal_slots;
             return Err(Ignored::JournalFull { slots });
         }
-        if self.log.prepare(op).is_none() && self.skips(Mutation::OldNewsBelowHead, ctx) {
+        if self.log.prepare(op).is_none()
+            && self.mutation_applies(Mutation::DiscardEntriesBelowHead, ctx)
+        {
             return Err(Ignored::Duplicate { op });
         }
         let mut filled = self.log.fill(prepare);
-        if filled == Err(Unfilled::OtherIdentity)
+        if filled == Err(FillError::ChecksumMismatch)
             && self.log.prepare(op).is_none()
-            && self.skips(Mutation::AnyBodyFills, ctx)
+            && self.mutation_applies(Mutation::SkipRepairChecksum, ctx)
         {
-            filled = self.log.fill_with_any(prepare);
+            filled = self.log.fill_unchecked(prepare);
         }
         filled.map_err(|unfilled| match unfilled {
-            Unfilled::Duplicate => Ignored::Duplicate { op },
-            Unfilled::OtherIdentity => Ignored::OtherIdentity { op },
-            Unfilled::AboveHead => Ignored::Gap {
+            FillError::Duplicate => Ignored::Duplicate { op },
+            FillError::ChecksumMismatch => Ignored::OtherIdentity { op },
+            FillError::AboveHead => Ignored::Gap {
                 op,
                 head: self.log.head(),
             },
-            Unfilled::BelowFloor => Ignored::Contained {
+            FillError::BelowFloor => Ignored::Contained {
                 op,
                 checkpoint: self.log.floor(),
             },
         })?;
-        ctx.note(Note::Filled {
+        ctx.emit(ProtocolEvent::Filled {
             op,
             checksum: prepare.header.checksum,
             repair,
@@ -640,7 +651,7 @@ impl Replica {
         let Some(to) = self.peer_in_older_view.take() else {
             return;
         };
-        if !self.is_durable() || self.skips(Mutation::HeartbeatNotPassedOn, ctx) {
+        if !self.is_durable() || self.mutation_applies(Mutation::NoHeartbeatForwarding, ctx) {
             return;
         }
         let commit_max = self.commit_max;
@@ -660,7 +671,7 @@ impl Replica {
         let from = Some(sender.replica);
         if sender.view < self.view {
             let may_append = kind == MessageKind::Prepare && self.is_normal_backup();
-            if may_append && self.skips(Mutation::OldPrimaryHeard, ctx) {
+            if may_append && self.mutation_applies(Mutation::AcceptOldViewPrepare, ctx) {
                 return true;
             }
             let reason = Ignored::OlderView {

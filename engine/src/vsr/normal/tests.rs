@@ -4,23 +4,23 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, Op, ReplicaId, RequestNumber, View};
 use crate::vsr::entry::Prepare;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, RequestDropped};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::knobs::Knobs;
 use crate::vsr::message::Message;
 use crate::vsr::status::Status;
-use crate::vsr::testing::{Cluster, SMALL, entry_after, request};
+use crate::vsr::testing::{Cluster, SMALL_WAL, entry_after, request};
 
 /// Returns three replicas with client 0 registered at op 1.
-fn three() -> Cluster {
+fn three_replicas() -> Cluster {
     let mut cluster = Cluster::new(3);
-    cluster.warm(0);
+    cluster.warm_up(0);
     cluster
 }
 
 fn prepare_at(cluster: &Cluster, r: u8, op: u64) -> Rc<Prepare> {
-    let held = cluster.at(r).log().prepare(Op(op));
+    let held = cluster.replica(r).log().prepare(Op(op));
     Rc::clone(held.expect("holds the op"))
 }
 
@@ -35,7 +35,7 @@ fn ack(cluster: &Cluster, op: u64) -> Message {
     }
 }
 
-fn offer(prepare: &Rc<Prepare>, commit_max: u64) -> Message {
+fn prepare_message(prepare: &Rc<Prepare>, commit_max: u64) -> Message {
     Message::Prepare {
         prepare: Rc::clone(prepare),
         commit_max: Op(commit_max),
@@ -44,35 +44,35 @@ fn offer(prepare: &Rc<Prepare>, commit_max: u64) -> Message {
 
 #[test]
 fn primary_counts_towards_the_quorum_only_after_its_fsync() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.slow_disk(0);
     cluster.isolate(2);
     let write = cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     assert_eq!(cluster.acks_sent(1), [1, 2]);
-    assert_eq!(cluster.at(0).commit_max(), Op(1));
-    assert_eq!(cluster.replies(&write), 0);
+    assert_eq!(cluster.replica(0).commit_max(), Op(1));
+    assert_eq!(cluster.reply_count(&write), 0);
     cluster.finish_op(0, 2);
-    assert_eq!(cluster.at(0).commit_max(), Op(2));
-    assert_eq!(cluster.replies(&write), 1);
+    assert_eq!(cluster.replica(0).commit_max(), Op(2));
+    assert_eq!(cluster.reply_count(&write), 1);
 }
 
 #[test]
 fn the_primary_alone_does_not_commit() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.isolate(0);
     let write = cluster.write(0, 0);
     cluster.run(400);
-    assert_eq!(cluster.at(0).commit_max(), Op(1));
-    assert_eq!(cluster.replies(&write), 0);
+    assert_eq!(cluster.replica(0).commit_max(), Op(1));
+    assert_eq!(cluster.reply_count(&write), 0);
 }
 
 #[test]
 fn backup_acks_only_after_fsync() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.slow_disk(1);
     cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     assert_eq!(cluster.acks_sent(1), [1]);
     cluster.finish_op(1, 2);
     assert_eq!(cluster.acks_sent(1), [1, 2]);
@@ -82,12 +82,12 @@ fn backup_acks_only_after_fsync() {
 fn backup_acks_in_op_order_when_writes_complete_out_of_order() {
     // Story a56: after out-of-order acks, a crash leaves a gap that looks like an op never
     // received.
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.slow_disk(1);
     for _ in 0..3 {
         cluster.write(0, 0);
     }
-    cluster.settle();
+    cluster.run_until_idle();
     cluster.finish_op(1, 4);
     cluster.finish_op(1, 3);
     assert_eq!(cluster.acks_sent(1), [1], "op 2 is not on the disk");
@@ -97,37 +97,37 @@ fn backup_acks_in_op_order_when_writes_complete_out_of_order() {
 
 #[test]
 fn primary_counts_its_own_acks_in_op_order() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.slow_disk(0);
     cluster.isolate(2);
     cluster.write(0, 0);
     cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     let own = |cluster: &Cluster| -> Vec<bool> {
-        let acks = cluster.at(0).acks();
+        let acks = cluster.replica(0).acks();
         acks.map(|(_, holders)| holders.contains(ReplicaId(0)))
             .collect()
     };
     cluster.finish_op(0, 3);
     assert_eq!(own(&cluster), [false, false]);
-    assert_eq!(cluster.at(0).commit_max(), Op(1));
+    assert_eq!(cluster.replica(0).commit_max(), Op(1));
     cluster.finish_op(0, 2);
-    assert_eq!(cluster.at(0).commit_max(), Op(3));
+    assert_eq!(cluster.replica(0).commit_max(), Op(3));
 }
 
 #[test]
 fn op_with_a_quorum_commits_only_after_the_previous_op() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.isolate(0);
     cluster.write(0, 0);
     cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     let (second, third) = (ack(&cluster, 2), ack(&cluster, 3));
     cluster.inject(1, 0, 0, third.clone());
     cluster.inject(2, 0, 0, third);
-    assert_eq!(cluster.at(0).commit_max(), Op(1), "op 2 has no quorum");
+    assert_eq!(cluster.replica(0).commit_max(), Op(1), "op 2 has no quorum");
     cluster.inject(2, 0, 0, second);
-    assert_eq!(cluster.at(0).commit_max(), Op(3));
+    assert_eq!(cluster.replica(0).commit_max(), Op(3));
     assert_eq!(cluster.applied(0), [Op(2), Op(3)]);
 }
 
@@ -135,59 +135,59 @@ fn op_with_a_quorum_commits_only_after_the_previous_op() {
 fn duplicate_acks_count_once() {
     // Story a39: three copies of one backup's ack must not form a quorum.
     let mut cluster = Cluster::new(5);
-    cluster.warm(0);
+    cluster.warm_up(0);
     cluster.isolate(0);
     cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     let acked = ack(&cluster, 2);
     for _ in 0..3 {
         cluster.inject(1, 0, 0, acked.clone());
     }
-    assert_eq!(cluster.at(0).commit_max(), Op(1));
+    assert_eq!(cluster.replica(0).commit_max(), Op(1));
     cluster.inject(4, 0, 0, acked);
-    assert_eq!(cluster.at(0).commit_max(), Op(2));
+    assert_eq!(cluster.replica(0).commit_max(), Op(2));
 }
 
 #[test]
 fn ack_with_the_wrong_checksum_does_not_count() {
     // Story a38: a stale ack for an entry that has since been replaced at the same op.
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.isolate(0);
     cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     let stale = Message::PrepareOk {
         op: Op(2),
         checksum: Checksum(666),
     };
     cluster.inject(1, 0, 0, stale);
-    assert_eq!(cluster.at(0).commit_max(), Op(1));
+    assert_eq!(cluster.replica(0).commit_max(), Op(1));
     assert!(
         cluster
-            .ignored(0)
+            .ignore_reasons(0)
             .contains(&Ignored::StaleAck { op: Op(2) })
     );
 }
 
 #[test]
 fn a_backup_ignores_a_prepare_beyond_the_next_op() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.hold(0, 1);
     cluster.write(0, 0);
     cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     cluster.take(0, 1, MessageKind::Prepare);
     cluster.deliver(0, 1, MessageKind::Prepare);
-    assert_eq!(cluster.at(1).log().head(), Op(1));
+    assert_eq!(cluster.replica(1).log().head(), Op(1));
     let gap = Ignored::Gap {
         op: Op(3),
         head: Op(1),
     };
-    assert_eq!(cluster.ignored(1), [gap]);
+    assert_eq!(cluster.ignore_reasons(1), [gap]);
 }
 
 #[test]
 fn a_backup_ignores_a_prepare_with_another_parent() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     let unlinked = entry_after(
         &entry_after(&prepare_at(&cluster, 1, 1).header, 0, "a").header,
         0,
@@ -196,33 +196,36 @@ fn a_backup_ignores_a_prepare_with_another_parent() {
     let mut header = unlinked.header.as_ref().clone();
     header.op = Op(2);
     let unlinked = Rc::new(Prepare {
-        header: Rc::new(header.sealed()),
+        header: Rc::new(header.with_checksum()),
         body: Rc::clone(&unlinked.body),
     });
-    cluster.inject(0, 1, 0, offer(&unlinked, 1));
-    assert_eq!(cluster.at(1).log().head(), Op(1));
-    assert_eq!(cluster.ignored(1), [Ignored::BrokenChain { op: Op(2) }]);
+    cluster.inject(0, 1, 0, prepare_message(&unlinked, 1));
+    assert_eq!(cluster.replica(1).log().head(), Op(1));
+    assert_eq!(
+        cluster.ignore_reasons(1),
+        [Ignored::BrokenChain { op: Op(2) }]
+    );
 }
 
 #[test]
 fn backup_accepts_prepares_only_from_its_primary() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     let next = entry_after(&prepare_at(&cluster, 1, 1).header, 0, "next");
-    cluster.inject(2, 1, 0, offer(&next, 2));
-    assert_eq!(cluster.at(1).log().head(), Op(1));
-    assert_eq!(cluster.at(1).commit_max(), Op(1));
-    assert_eq!(cluster.ignored(1), [Ignored::NotFromPrimary]);
+    cluster.inject(2, 1, 0, prepare_message(&next, 2));
+    assert_eq!(cluster.replica(1).log().head(), Op(1));
+    assert_eq!(cluster.replica(1).commit_max(), Op(1));
+    assert_eq!(cluster.ignore_reasons(1), [Ignored::NotFromPrimary]);
 }
 
 #[test]
 fn prepare_or_heartbeat_from_a_newer_view_only_triggers_request_start_view() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     let next = entry_after(&prepare_at(&cluster, 1, 1).header, 3, "next");
     let commit_max = Op(2);
-    for message in [offer(&next, 2), Message::Commit { commit_max }] {
+    for message in [prepare_message(&next, 2), Message::Commit { commit_max }] {
         cluster.inject(0, 1, 3, message);
     }
-    let backup = cluster.at(1);
+    let backup = cluster.replica(1);
     assert_eq!(backup.view(), View(0));
     assert_eq!(backup.status(), Status::Normal);
     assert_eq!(backup.log().head(), Op(1));
@@ -236,54 +239,54 @@ fn prepare_or_heartbeat_from_a_newer_view_only_triggers_request_start_view() {
 
 #[test]
 fn message_from_an_older_view_is_ignored() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.inject(2, 1, 4, Message::StartViewChange);
-    cluster.settle();
+    cluster.run_until_idle();
     let commit_max = Op(9);
     cluster.inject(0, 1, 3, Message::Commit { commit_max });
-    assert_eq!(cluster.at(1).commit_max(), Op(1));
+    assert_eq!(cluster.replica(1).commit_max(), Op(1));
     let older = Ignored::OlderView {
         view: View(3),
-        ours: cluster.at(1).view(),
+        ours: cluster.replica(1).view(),
     };
-    assert!(cluster.ignored(1).contains(&older));
+    assert!(cluster.ignore_reasons(1).contains(&older));
 }
 
 #[test]
 fn duplicate_of_a_synced_prepare_is_acked_again() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.write(0, 0);
-    cluster.settle();
-    let again = offer(&prepare_at(&cluster, 0, 2), 2);
+    cluster.run_until_idle();
+    let again = prepare_message(&prepare_at(&cluster, 0, 2), 2);
     cluster.inject(0, 1, 0, again);
     assert_eq!(cluster.acks_sent(1), [1, 2, 2]);
     assert!(
         cluster
-            .ignored(1)
+            .ignore_reasons(1)
             .contains(&Ignored::Duplicate { op: Op(2) })
     );
 }
 
 #[test]
 fn duplicate_prepare_is_not_acked_while_its_write_is_pending() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.slow_disk(1);
     cluster.write(0, 0);
-    cluster.settle();
-    let again = offer(&prepare_at(&cluster, 0, 2), 1);
+    cluster.run_until_idle();
+    let again = prepare_message(&prepare_at(&cluster, 0, 2), 1);
     cluster.inject(0, 1, 0, again);
     assert_eq!(cluster.acks_sent(1), [1]);
 }
 
 #[test]
 fn duplicate_prepare_is_not_acked_before_the_previous_op_is_synced() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.slow_disk(1);
     cluster.write(0, 0);
     cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     cluster.finish_op(1, 3);
-    let again = offer(&prepare_at(&cluster, 0, 3), 1);
+    let again = prepare_message(&prepare_at(&cluster, 0, 3), 1);
     cluster.inject(0, 1, 0, again);
     assert_eq!(cluster.acks_sent(1), [1]);
 }
@@ -295,10 +298,10 @@ fn unacked_prepares_are_resent_with_exponential_backoff_and_jitter() {
         ..Knobs::default()
     };
     let mut cluster = Cluster::with_knobs(3, knobs);
-    cluster.warm(0);
+    cluster.warm_up(0);
     cluster.isolate(0);
     cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     let mut intervals = Vec::new();
     let mut waited = 0_u32;
     while intervals.len() < 8 {
@@ -320,12 +323,12 @@ fn unacked_prepares_are_resent_with_exponential_backoff_and_jitter() {
 #[test]
 fn prepares_are_resent_only_to_backups_that_have_not_acked() {
     let mut cluster = Cluster::new(5);
-    cluster.warm(0);
+    cluster.warm_up(0);
     for absent in 2..5 {
         cluster.isolate(absent);
     }
     cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     let before = cluster.sent.len();
     cluster.run(60);
     let again = cluster.sent[before..].iter();
@@ -340,55 +343,55 @@ fn prepares_are_resent_only_to_backups_that_have_not_acked() {
 
 #[test]
 fn heartbeats_go_out_every_fifty_ticks_and_carry_the_commit_point() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.write(0, 0);
-    cluster.settle();
-    assert_eq!(cluster.at(1).commit_min(), Op(1));
+    cluster.run_until_idle();
+    assert_eq!(cluster.replica(1).commit_min(), Op(1));
     let before = cluster.count_sent(0, MessageKind::Commit);
     cluster.run(100);
     assert_eq!(cluster.count_sent(0, MessageKind::Commit) - before, 4);
-    assert_eq!(cluster.at(1).commit_min(), Op(2));
-    cluster.assert_one_log();
+    assert_eq!(cluster.replica(1).commit_min(), Op(2));
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn primary_that_cannot_commit_stops_its_heartbeats() {
     // Story a32: the primary can send but not receive.
-    let mut cluster = three();
-    cluster.mute(1, 0);
-    cluster.mute(2, 0);
+    let mut cluster = three_replicas();
+    cluster.cut_one_way(1, 0);
+    cluster.cut_one_way(2, 0);
     cluster.write(0, 0);
     cluster.run(999);
-    assert!(!cluster.at(0).has_abdicated());
+    assert!(!cluster.replica(0).has_abdicated());
     cluster.run(1);
-    assert!(cluster.at(0).has_abdicated());
+    assert!(cluster.replica(0).has_abdicated());
     let before = cluster.count_sent(0, MessageKind::Commit);
     let is_replaced =
-        |cluster: &Cluster| cluster.at(1).view() == View(1) && cluster.leader() == Some(1);
+        |cluster: &Cluster| cluster.replica(1).view() == View(1) && cluster.primary() == Some(1);
     assert!(cluster.run_until(600, is_replaced));
     assert_eq!(cluster.count_sent(0, MessageKind::Commit), before);
 }
 
 #[test]
 fn an_idle_primary_never_abdicates() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.run(3_000);
-    assert!(!cluster.at(0).has_abdicated());
-    assert_eq!(cluster.at(1).view(), View(0));
+    assert!(!cluster.replica(0).has_abdicated());
+    assert_eq!(cluster.replica(1).view(), View(0));
 }
 
 #[test]
 fn late_commit_cancels_abdication_and_resumes_retransmission() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.isolate(0);
     cluster.write(0, 0);
     cluster.write(0, 0);
     cluster.tick_at(0, 2_000);
-    cluster.settle();
-    assert!(cluster.at(0).has_abdicated());
+    cluster.run_until_idle();
+    assert!(cluster.replica(0).has_abdicated());
     let late = ack(&cluster, 2);
     cluster.inject(1, 0, 0, late);
-    assert!(!cluster.at(0).has_abdicated());
+    assert!(!cluster.replica(0).has_abdicated());
     let before = cluster.count_sent(0, MessageKind::Prepare);
     cluster.tick_at(0, 60);
     assert!(cluster.count_sent(0, MessageKind::Prepare) > before, "op 3");
@@ -397,17 +400,17 @@ fn late_commit_cancels_abdication_and_resumes_retransmission() {
 #[test]
 fn abdicated_primary_and_one_backup_resume_committing() {
     // One of three replicas is down, so the view-change quorum of two needs both of the others.
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.crash(2);
     cluster.cut(0, 1);
     let write = cluster.write(0, 0);
     cluster.run(2_000);
-    assert!(cluster.at(0).has_abdicated());
+    assert!(cluster.replica(0).has_abdicated());
     cluster.heal();
     let has_committed = |cluster: &Cluster| {
-        cluster
-            .leader()
-            .is_some_and(|r| cluster.at(r).commit_max() >= Op(2) && !cluster.at(r).has_abdicated())
+        cluster.primary().is_some_and(|r| {
+            cluster.replica(r).commit_max() >= Op(2) && !cluster.replica(r).has_abdicated()
+        })
     };
     assert!(
         cluster.run_until(5_000, has_committed),
@@ -418,29 +421,32 @@ fn abdicated_primary_and_one_backup_resume_committing() {
 
 #[test]
 fn retry_gets_its_cached_reply_even_if_the_pipeline_is_full() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     let first = cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     cluster.isolate(0);
     for _ in 0..8 {
         cluster.write(0, 0);
     }
     let ninth = cluster.write(0, 0);
     let full = RequestDropped::PipelineFull { waiting: 8 };
-    assert_eq!(cluster.dropped(), [full]);
-    assert_eq!(cluster.replies(&ninth), 0);
-    cluster.ask(0, &first);
-    assert_eq!(cluster.replies(&first), 2);
+    assert_eq!(cluster.request_drop_reasons(), [full]);
+    assert_eq!(cluster.reply_count(&ninth), 0);
+    cluster.send_request(0, &first);
+    assert_eq!(cluster.reply_count(&first), 2);
 }
 
 #[test]
 fn in_flight_request_is_not_prepared_twice() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.isolate(0);
     let write = cluster.write(0, 0);
-    cluster.ask(0, &write);
-    assert_eq!(cluster.at(0).log().head(), Op(2));
-    assert_eq!(cluster.dropped(), [RequestDropped::InFlight { op: Op(2) }]);
+    cluster.send_request(0, &write);
+    assert_eq!(cluster.replica(0).log().head(), Op(2));
+    assert_eq!(
+        cluster.request_drop_reasons(),
+        [RequestDropped::InFlight { op: Op(2) }]
+    );
 }
 
 #[test]
@@ -450,15 +456,15 @@ fn a_write_prepared_for_a_session_evicted_meanwhile_has_no_effect() {
         ..Knobs::default()
     };
     let mut cluster = Cluster::with_knobs(3, knobs);
-    let session = cluster.open(0, 0);
+    let session = cluster.open_session(0, 0);
     cluster.isolate(0);
-    cluster.ask(0, &request(1, Op(0), 0, ""));
+    cluster.send_request(0, &request(1, Op(0), 0, ""));
     let late = request(0, session, 1, "late");
-    cluster.ask(0, &late);
+    cluster.send_request(0, &late);
     cluster.heal();
     cluster.run(200);
-    assert_eq!(cluster.at(0).commit_min(), Op(3));
-    assert_eq!(cluster.replies(&late), 0);
+    assert_eq!(cluster.replica(0).commit_min(), Op(3));
+    assert_eq!(cluster.reply_count(&late), 0);
     for r in 0..3 {
         assert_eq!(cluster.applied(r), [], "at replica {r}");
     }
@@ -466,7 +472,7 @@ fn a_write_prepared_for_a_session_evicted_meanwhile_has_no_effect() {
 
 #[test]
 fn timestamps_increase_even_if_the_clock_does_not() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     for _ in 0..3 {
         cluster.write(0, 0);
     }
@@ -481,51 +487,58 @@ fn timestamps_increase_even_if_the_clock_does_not() {
 
 #[test]
 fn primary_with_a_full_wal_drops_requests_until_it_checkpoints() {
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(0);
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(0);
     cluster.slow_disk(0);
     for _ in 0..5 {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
     }
-    assert_eq!(cluster.at(0).commit_min(), Op(6));
+    assert_eq!(cluster.replica(0).commit_min(), Op(6));
     let write = cluster.write(0, 0);
     assert_eq!(
-        cluster.dropped(),
+        cluster.request_drop_reasons(),
         [RequestDropped::JournalFull { slots: 6 }]
     );
-    assert_eq!(cluster.replies(&write), 0);
+    assert_eq!(cluster.reply_count(&write), 0);
     cluster.fast_disk(0);
-    cluster.ask(0, &write);
-    cluster.settle();
-    assert_eq!(cluster.replies(&write), 1);
+    cluster.send_request(0, &write);
+    cluster.run_until_idle();
+    assert_eq!(cluster.reply_count(&write), 1);
 }
 
 #[test]
 fn only_the_primary_replies_and_only_after_the_commit() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.slow_disk(1);
     cluster.slow_disk(2);
     let write = cluster.write(0, 0);
-    cluster.settle();
-    assert_eq!(cluster.replies(&write), 0);
+    cluster.run_until_idle();
+    assert_eq!(cluster.reply_count(&write), 0);
     cluster.fast_disk(1);
     cluster.fast_disk(2);
     cluster.run(100);
-    assert_eq!(cluster.replies(&write), 1);
-    assert!(cluster.told.iter().all(|(sender, _, _)| *sender == 0));
+    assert_eq!(cluster.reply_count(&write), 1);
+    assert!(
+        cluster
+            .client_messages
+            .iter()
+            .all(|(sender, _, _)| *sender == 0)
+    );
 }
 
 #[test]
 fn each_counted_ack_emits_an_event_with_quorum_progress() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     let counted: Vec<(u8, u8)> = cluster
-        .notes
+        .events
         .iter()
         .filter_map(|(_, note)| match note {
-            Note::AckCounted { op, have, need, .. } if *op == Op(2) => Some((*have, *need)),
+            ProtocolEvent::AckCounted { op, have, need, .. } if *op == Op(2) => {
+                Some((*have, *need))
+            }
             _ => None,
         })
         .collect();
@@ -535,19 +548,19 @@ fn each_counted_ack_emits_an_event_with_quorum_progress() {
 #[test]
 fn prepare_that_arrives_after_its_commit_is_executed_on_arrival() {
     let mut cluster = Cluster::new(3);
-    cluster.warm(1);
+    cluster.warm_up(1);
     cluster.hold(0, 2);
-    cluster.mute(2, 0);
-    cluster.mute(2, 1);
+    cluster.cut_one_way(2, 0);
+    cluster.cut_one_way(2, 1);
     cluster.write(0, 0);
-    cluster.settle();
-    assert_eq!(cluster.at(0).commit_max(), Op(3));
+    cluster.run_until_idle();
+    assert_eq!(cluster.replica(0).commit_max(), Op(3));
     cluster.tick(u64::from(cluster.knobs().heartbeat_ticks));
     cluster.deliver(0, 2, MessageKind::Commit);
-    cluster.settle();
-    let behind = cluster.at(2);
+    cluster.run_until_idle();
+    let behind = cluster.replica(2);
     assert_eq!((behind.commit_min(), behind.commit_max()), (Op(2), Op(3)));
     cluster.deliver(0, 2, MessageKind::Prepare);
-    cluster.settle();
-    assert_eq!(cluster.at(2).commit_min(), Op(3));
+    cluster.run_until_idle();
+    assert_eq!(cluster.replica(2).commit_min(), Op(3));
 }

@@ -2,18 +2,18 @@
 //! mismatch is always rejected, because quorums of different cluster configurations need not intersect.
 
 use crate::ids::Process;
+use crate::vsr::config::ReplicaConfig;
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::message::Frame;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::replica::{Context, Replica};
-use crate::vsr::roster::Roster;
 use crate::vsr::superblock::Superblock;
 
 impl Superblock {
     /// The cluster configuration that this disk was formatted for.
     #[must_use]
-    pub fn roster(&self) -> Roster {
-        Roster {
+    pub fn config(&self) -> ReplicaConfig {
+        ReplicaConfig {
             replica: self.replica,
             replica_count: self.replica_count,
             group: self.group,
@@ -24,9 +24,9 @@ impl Superblock {
     /// rebuilding holds no promises, so its replica count is ignored. This lets a wiped replica
     /// that was started with the wrong count be restarted with the right one.
     #[must_use]
-    pub fn is_for(&self, config: Roster) -> bool {
-        let found = self.roster();
-        let with_same_count = Roster {
+    pub fn matches_config(&self, config: ReplicaConfig) -> bool {
+        let found = self.config();
+        let with_same_count = ReplicaConfig {
             replica_count: config.replica_count,
             ..found
         };
@@ -47,17 +47,18 @@ impl Replica {
             Process::Replica(from) => Some(from),
             Process::Client(_) => None,
         };
-        if frame.group != self.roster.group || frame.to != Process::Replica(self.roster.replica) {
+        if frame.group != self.config.group || frame.to != Process::Replica(self.config.replica) {
             self.ignore(kind, None, Ignored::Foreign, ctx);
             return None;
         }
-        let (theirs, ours) = (frame.replica_count, self.roster.replica_count);
-        let accepts_size = theirs == ours || self.skips(Mutation::AnyRoster, ctx);
+        let (theirs, ours) = (frame.replica_count, self.config.replica_count);
+        let accepts_size =
+            theirs == ours || self.mutation_applies(Mutation::SkipClusterSizeCheck, ctx);
         if !accepts_size {
             self.ignore(kind, from, Ignored::OtherRoster { theirs, ours }, ctx);
             return None;
         }
-        if from.is_some_and(|from| from.0 >= ours || from == self.roster.replica) {
+        if from.is_some_and(|from| from.0 >= ours || from == self.config.replica) {
             self.ignore(kind, from, Ignored::Foreign, ctx);
             return None;
         }
@@ -69,18 +70,18 @@ impl Replica {
 mod tests {
     use super::*;
     use crate::ids::GROUP_METADATA;
-    use crate::vsr::testing::roster;
+    use crate::vsr::testing::replica_config;
 
     #[test]
     fn disk_matches_only_its_own_replica_id_count_and_group() {
-        let disk = Replica::format(roster(1, 3));
-        assert!(disk.is_for(roster(1, 3)));
-        let other_group = Roster {
+        let disk = Replica::format(replica_config(1, 3));
+        assert!(disk.matches_config(replica_config(1, 3)));
+        let other_group = ReplicaConfig {
             group: GROUP_METADATA,
-            ..roster(1, 3)
+            ..replica_config(1, 3)
         };
-        for other in [roster(0, 3), roster(1, 5), other_group] {
-            assert!(!disk.is_for(other), "{other:?}");
+        for other in [replica_config(0, 3), replica_config(1, 5), other_group] {
+            assert!(!disk.matches_config(other), "{other:?}");
         }
     }
 
@@ -88,9 +89,9 @@ mod tests {
     fn disk_awaiting_rebuild_matches_any_replica_count() {
         let disk = Superblock {
             rebuilding: true,
-            ..Replica::format(roster(1, 5))
+            ..Replica::format(replica_config(1, 5))
         };
-        assert!(disk.is_for(roster(1, 3)));
-        assert!(!disk.is_for(roster(0, 3)));
+        assert!(disk.matches_config(replica_config(1, 3)));
+        assert!(!disk.matches_config(replica_config(0, 3)));
     }
 }

@@ -10,8 +10,9 @@ use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, ReplicaId, View};
 use crate::prng::Rng;
+use crate::vsr::config::ReplicaConfig;
 use crate::vsr::entry::{Header, Prepare};
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, LeaveCause, TransferCause};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::{Message, StartView};
@@ -19,7 +20,6 @@ use crate::vsr::mutation::{Mutation, Rules};
 use crate::vsr::recovery::earlier_acks::EarlierAcks;
 use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
-use crate::vsr::roster::Roster;
 use crate::vsr::status::Status;
 use crate::vsr::superblock::{Checkpoint, Durability, Superblock};
 use crate::vsr::sync::snapshot::Snapshot;
@@ -50,7 +50,7 @@ impl Replica {
     /// Returns the superblock of a freshly formatted disk: view 0, an empty log and `persisted`
     /// durability.
     #[must_use]
-    pub fn format(roster: Roster) -> Superblock {
+    pub fn format(roster: ReplicaConfig) -> Superblock {
         Superblock {
             sequence: 1,
             replica: roster.replica,
@@ -72,23 +72,23 @@ impl Replica {
     /// Starts a replica on a freshly formatted disk. There is nothing to recover, so it begins in
     /// normal status.
     pub fn start(
-        roster: Roster,
+        roster: ReplicaConfig,
         rules: impl Into<Rules>,
         superblock: Superblock,
         jitter: Rng,
         ctx: &mut Context<'_>,
     ) -> Self {
         let mut replica = Self::new(roster, rules.into(), superblock, jitter);
-        replica.timers.enter(ctx.now_ticks);
+        replica.timers.set_now(ctx.now_ticks);
         replica.transition_to_normal_from_format(ctx);
         replica
     }
 
     /// Restarts a replica from its disk, which must match its configuration
-    /// ([`Superblock::is_for`]). The replica executes its proven, committed ops and enters
+    /// ([`Superblock::matches_config`]). The replica executes its proven, committed ops and enters
     /// recovering status. It persists its new incarnation before it probes its peers.
     pub fn boot(
-        roster: Roster,
+        roster: ReplicaConfig,
         rules: impl Into<Rules>,
         recovered: Recovered,
         jitter: Rng,
@@ -96,15 +96,15 @@ impl Replica {
     ) -> Self {
         let incarnation = Incarnation(recovered.superblock.incarnation.0 + 1);
         let mut replica = Self::new(roster, rules.into(), recovered.superblock, jitter);
-        replica.timers.enter(ctx.now_ticks);
+        replica.timers.set_now(ctx.now_ticks);
         replica.incarnation = incarnation;
         // Ops acked from memory are gone, and the replica cannot tell how many there were.
         let mut lost_memory = replica.acks_from_memory();
-        if lost_memory && replica.skips(Mutation::ForgottenAcksDeny, ctx) {
+        if lost_memory && replica.mutation_applies(Mutation::NackAfterLosingMemory, ctx) {
             lost_memory = false;
         }
         if replica.recover_log(&recovered.prepares, &recovered.damaged) {
-            replica.record_mutation_hit(Mutation::CutAtHole, ctx);
+            replica.record_mutation_hit(Mutation::TruncateAtGap, ctx);
         }
         // Corruption above the head may hide entries that were acked.
         let is_head_uncertain = replica.log.damaged_max() > Some(replica.log.head());
@@ -117,7 +117,7 @@ impl Replica {
         }
         let lowest = replica.log.floor().0 + 1;
         let unproven = replica.log.proven_from().0.saturating_sub(lowest);
-        ctx.note(Note::Booted {
+        ctx.emit(ProtocolEvent::Booted {
             incarnation,
             view: replica.view,
             log_view: replica.log_view,
@@ -125,7 +125,7 @@ impl Replica {
             unproven: u32::try_from(unproven).unwrap_or(u32::MAX),
         });
         replica.restore_checkpoint(recovered.snapshot, ctx);
-        if replica.needs_state() {
+        if replica.needs_snapshot() {
             let (head, checkpoint) = (replica.log.head(), replica.log.floor());
             let wanted = Op(head
                 .0
@@ -152,14 +152,14 @@ impl Replica {
             self.log.skip_to(suffix_first.previous());
         }
         for header in suffix.iter() {
-            self.log.learn(header);
+            self.log.insert_header(header);
         }
-        let ends_at_gap = self.mutations.contains(Mutation::CutAtHole);
+        let ends_at_gap = self.mutations.contains(Mutation::TruncateAtGap);
         let mut is_cut = false;
         for prepare in prepares {
             let header = &prepare.header;
             if header.op <= self.log.floor() {
-                self.log.remember(header);
+                self.log.track_in_wal(header);
                 continue;
             }
             let belongs = if header.op > suffix_head {
@@ -173,7 +173,7 @@ impl Replica {
                 true
             };
             if belongs {
-                self.log.rejoin(Rc::clone(prepare));
+                self.log.insert_recovered(Rc::clone(prepare));
             }
         }
         for slot in damaged {
@@ -185,7 +185,7 @@ impl Replica {
                 && header.op > suffix_head
                 && header.view == self.log_view
             {
-                self.log.learn(header);
+                self.log.insert_header(header);
             }
         }
         self.log.set_proven_from(self.log.head());
@@ -220,12 +220,12 @@ impl Replica {
     pub(super) fn trust_nacks_if_caught_up(&mut self, ctx: &mut Context<'_>) {
         if self.earlier_acks == EarlierAcks::Refetching
             && self.status() == Status::Normal
-            && !self.needs_state()
+            && !self.needs_snapshot()
             && self.log.held_through() >= self.log.head()
         {
             self.earlier_acks = EarlierAcks::Covered;
             let head = self.log.head();
-            ctx.note(Note::TrustRegained { head });
+            ctx.emit(ProtocolEvent::TrustRegained { head });
         }
     }
 
@@ -235,7 +235,7 @@ impl Replica {
         if self.phase.probe_attempts > 0 {
             return;
         }
-        if self.roster.replica_count == 1 {
+        if self.config.replica_count == 1 {
             // A single replica has no peers to probe.
             self.phase.probe_attempts = self.knobs.probe_attempts_max + 1;
             self.vote_to_leave(LeaveCause::ProbesUnanswered { attempts: 0 }, ctx);
@@ -255,7 +255,7 @@ impl Replica {
                     || self.has_voted()
                     || self.earlier_acks.is_unconfirmed())
                     && !self.is_primary()
-                    && !self.needs_state() =>
+                    && !self.needs_snapshot() =>
             {
                 self.probe_view(ctx);
             }
@@ -265,7 +265,7 @@ impl Replica {
     }
 
     fn probe_all(&mut self, ctx: &mut Context<'_>) {
-        ctx.note(Note::Probed {
+        ctx.emit(ProtocolEvent::Probed {
             view: self.view,
             attempts: self.phase.probe_attempts,
         });
@@ -285,7 +285,7 @@ impl Replica {
     /// Requests the view's log from the primary, or from all replicas if the primary is
     /// unresponsive.
     fn probe_view(&mut self, ctx: &mut Context<'_>) {
-        ctx.note(Note::Probed {
+        ctx.emit(ProtocolEvent::Probed {
             view: self.view,
             attempts: self.phase.probe_attempts,
         });
@@ -318,11 +318,11 @@ impl Replica {
             ours: self.view,
         };
         self.ignore(kind, Some(sender.replica), reason, ctx);
-        if self.skips(Mutation::NewerViewIgnored, ctx) {
+        if self.mutation_applies(Mutation::NewerViewIgnored, ctx) {
             return;
         }
         let may_drop = kind == MessageKind::Prepare && self.status() == Status::Normal;
-        if may_drop && self.skips(Mutation::DropFirst, ctx) {
+        if may_drop && self.mutation_applies(Mutation::TruncateOnNewerView, ctx) {
             let start = StartView {
                 commit_max: self.commit_max,
                 suffix: Vec::new(),
@@ -352,7 +352,7 @@ impl Replica {
     pub(super) fn record_lag(&mut self, op: Op) {
         self.phase.known_view_head = self.phase.known_view_head.max(op);
         self.timers
-            .ensure(Timer::Probe, 2 * self.knobs.prepare_resend_ticks);
+            .start_if_stopped(Timer::Probe, 2 * self.knobs.prepare_resend_ticks);
     }
 
     // Responding to probes.
@@ -407,11 +407,11 @@ impl Replica {
             self.log_view == self.view && self.is_durable(),
             "a view's log must be durable before it is shared"
         );
-        ctx.note(Note::ProbeAnswered {
+        ctx.emit(ProtocolEvent::ProbeAnswered {
             to,
             head: self.log.head(),
         });
-        let start = self.start_view(incarnation);
+        let start = self.build_start_view(incarnation);
         self.send(to, Message::StartView(Rc::new(start)), ctx);
     }
 }

@@ -8,7 +8,7 @@
 
 use super::{Context, Replica};
 use crate::ids::Op;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::phase::OwnVote;
 use crate::vsr::status::Status;
 use crate::vsr::timeout::Timer;
@@ -38,7 +38,7 @@ impl Replica {
         ctx: &mut Context<'_>,
     ) {
         self.is_halted = true;
-        ctx.note(Note::RuleBroken { rule, op });
+        ctx.emit(ProtocolEvent::RuleBroken { rule, op });
     }
 
     /// Whether a failed precondition or state invariant is reported. After an earlier failure it

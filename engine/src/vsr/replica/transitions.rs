@@ -13,7 +13,7 @@
 use super::assertions::precondition;
 use super::{Context, Replica};
 use crate::ids::{Op, View};
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::EnterCause;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::phase::{LeaveVotes, OwnVote, Phase};
@@ -29,7 +29,7 @@ impl Replica {
             "only a booting replica may start on a formatted disk"
         );
         self.status = Status::Normal;
-        ctx.note(Note::BecameNormal {
+        ctx.emit(ProtocolEvent::BecameNormal {
             view: View(0),
             head: Op(0),
             primary: self.is_primary(),
@@ -59,11 +59,11 @@ impl Replica {
             self.is_recovering(),
             "only a booting replica may start a rebuild"
         );
-        if self.skips(Mutation::WipedIsEmpty, ctx) {
+        if self.mutation_applies(Mutation::SkipRebuildAfterWipe, ctx) {
             return;
         }
         self.status = Status::Rebuilding;
-        ctx.note(Note::RebuildBegan {
+        ctx.emit(ProtocolEvent::RebuildBegan {
             incarnation: self.incarnation,
         });
     }
@@ -87,28 +87,31 @@ impl Replica {
             view > self.view,
             "a view change must increase the view"
         );
-        ctx.note(Note::ViewEntered {
+        ctx.emit(ProtocolEvent::ViewEntered {
             from: self.view,
             view,
             cause,
         });
         if self.status == Status::ViewChange {
             self.failed_views = self.failed_views.saturating_add(1);
-            if self.failed_views >= u32::from(self.roster.replica_count) {
-                self.record_mutation_hit(Mutation::NoBackOff, ctx);
+            if self.failed_views >= u32::from(self.config.replica_count) {
+                self.record_mutation_hit(Mutation::NoViewChangeBackoff, ctx);
             }
         }
         self.status = Status::ViewChange;
         self.reset_for_view(view);
         self.timers
-            .start(Timer::ViewChangeWait, self.view_change_wait());
+            .start(Timer::ViewChangeWait, self.view_change_timeout());
         self.timers
             .start(Timer::DoViewChangeResend, self.knobs.vote_resend_ticks);
         if !self.is_primary() {
             self.timers.start(Timer::Probe, self.knobs.probe_ticks);
         }
         self.write_superblock(ctx);
-        if self.mutations.contains(Mutation::LogBeforeView) {
+        if self
+            .mutations
+            .contains(Mutation::SendDoViewChangeBeforeSync)
+        {
             self.send_do_view_change(ctx);
         }
     }
@@ -169,7 +172,7 @@ impl Replica {
         self.status = Status::Normal;
         self.normal_since = self.timers.now();
         self.timers.stop(Timer::Probe);
-        ctx.note(Note::Rebuilt { view, head });
+        ctx.emit(ProtocolEvent::Rebuilt { view, head });
         self.emit_became_normal(ctx);
         self.reset_heartbeat_timeout();
         // A crash before this write completes only repeats the rebuild. Any view entered meanwhile
@@ -194,11 +197,11 @@ impl Replica {
         }
         self.cancel_repair();
         self.pause_transfer();
-        self.phase = Phase::new(self.roster.replica_count);
+        self.phase = Phase::new(self.config.replica_count);
     }
 
     pub(in crate::vsr) fn emit_became_normal(&self, ctx: &mut Context<'_>) {
-        ctx.note(Note::BecameNormal {
+        ctx.emit(ProtocolEvent::BecameNormal {
             view: self.view,
             head: self.log.head(),
             primary: self.is_primary(),

@@ -20,9 +20,9 @@ impl Sessions {
             out = out
                 .u64(u64::from(client.0))
                 .u64(session.epoch.0)
-                .u64(session.watermark.0)
-                .u64(session.commit_last.0);
-            let opened_by = &session.opened_by;
+                .u64(session.latest_request.0)
+                .u64(session.last_op.0);
+            let opened_by = &session.owner;
             // Both lengths share one word, so a session without an owner takes no extra space.
             out = out
                 .u64((opened_by.len() as u64) << 32 | session.replies.len() as u64)
@@ -70,9 +70,9 @@ fn read_session(input: &mut Reader<'_>) -> Result<(ClientId, Session), Malformed
     let client = ClientId(u8::try_from(input.u64()?).map_err(|_| Malformed)?);
     let mut session = Session {
         epoch: Op(input.u64()?),
-        opened_by: Rc::from([]),
-        watermark: RequestNumber(input.u64()?),
-        commit_last: Op(input.u64()?),
+        owner: Rc::from([]),
+        latest_request: RequestNumber(input.u64()?),
+        last_op: Op(input.u64()?),
         replies: VecDeque::new(),
     };
     let lengths = input.u64()?;
@@ -80,7 +80,7 @@ fn read_session(input: &mut Reader<'_>) -> Result<(ClientId, Session), Malformed
     if replies > REPLIES_KEPT as u64 {
         return Err(Malformed);
     }
-    session.opened_by = read_bytes(input, lengths >> 32)?;
+    session.owner = read_bytes(input, lengths >> 32)?;
     for _ in 0..replies {
         let body = Checksum(input.u64()?);
         let reply = Reply {

@@ -22,11 +22,11 @@ struct Session {
     epoch: Op,
     /// The body of the registration, which is opaque here. With logins enabled, it holds the user's
     /// id.
-    opened_by: Rc<[u8]>,
+    owner: Rc<[u8]>,
     /// The highest request number executed so far.
-    watermark: RequestNumber,
+    latest_request: RequestNumber,
     /// The last op that took effect in this session. The session with the lowest is evicted first.
-    commit_last: Op,
+    last_op: Op,
     /// The cached replies, oldest first, each with the checksum of its request's body.
     replies: VecDeque<(Checksum, Rc<Reply>)>,
 }
@@ -77,7 +77,7 @@ impl Sessions {
     /// Classifies a request before it is prepared. `executed` is the last op that this replica has
     /// executed.
     #[must_use]
-    pub fn judge(&self, request: &Request, executed: Op) -> Verdict {
+    pub fn classify(&self, request: &Request, executed: Op) -> Verdict {
         if request.operation == Operation::Register {
             return Verdict::New;
         }
@@ -94,7 +94,7 @@ impl Sessions {
         if request.session > session.epoch {
             return Verdict::Rejected(Rejection::NoSession);
         }
-        if request.request > session.watermark {
+        if request.request > session.latest_request {
             return Verdict::New;
         }
         let cached = session
@@ -115,7 +115,7 @@ impl Sessions {
     #[must_use]
     pub fn has_gap_before(&self, request: &Request) -> bool {
         let session = self.sessions.get(&request.client);
-        session.is_some_and(|session| request.request.0 > session.watermark.0 + 1)
+        session.is_some_and(|session| request.request.0 > session.latest_request.0 + 1)
     }
 
     /// Returns whether the entry's request, or a later one of the same session, has already been
@@ -124,7 +124,7 @@ impl Sessions {
     pub fn has_executed(&self, header: &Header) -> bool {
         header.operation == Operation::Machine
             && self.sessions.get(&header.client).is_some_and(|session| {
-                session.epoch == header.session && header.request <= session.watermark
+                session.epoch == header.session && header.request <= session.latest_request
             })
     }
 
@@ -144,7 +144,7 @@ impl Sessions {
                 evicted: None,
             },
             Operation::Register => self.register(prepare),
-            Operation::Machine => self.run(prepare, execute_duplicates, machine),
+            Operation::Machine => self.execute_request(prepare, execute_duplicates, machine),
         };
         let answer = match &executed.answer {
             Ok(reply) => checksum_bytes(&reply.result).0,
@@ -161,13 +161,15 @@ impl Sessions {
         let client = prepare.header.client;
         let is_known = self.sessions.contains_key(&client);
         let is_full = self.sessions.len() as u64 >= u64::from(self.sessions_max);
-        let evicted = (is_full && !is_known).then(|| self.evict()).flatten();
+        let evicted = (is_full && !is_known)
+            .then(|| self.evict_oldest())
+            .flatten();
         let epoch = prepare.header.op;
         let session = Session {
             epoch,
-            opened_by: Rc::clone(&prepare.body),
-            watermark: RequestNumber(0),
-            commit_last: epoch,
+            owner: Rc::clone(&prepare.body),
+            latest_request: RequestNumber(0),
+            last_op: epoch,
             replies: VecDeque::new(),
         };
         self.sessions.insert(client, session);
@@ -187,17 +189,17 @@ impl Sessions {
 
     /// Evicts the session whose last op is oldest. There are no ties, because each op belongs to
     /// one client.
-    fn evict(&mut self) -> Option<(ClientId, Op)> {
+    fn evict_oldest(&mut self) -> Option<(ClientId, Op)> {
         let (&client, session) = self
             .sessions
             .iter()
-            .min_by_key(|(_, session)| session.commit_last)?;
+            .min_by_key(|(_, session)| session.last_op)?;
         let epoch = session.epoch;
         self.sessions.remove(&client);
         Some((client, epoch))
     }
 
-    fn run(
+    fn execute_request(
         &mut self,
         prepare: &Prepare,
         execute_duplicates: bool,
@@ -215,7 +217,7 @@ impl Sessions {
         if session.epoch != header.session {
             return no_effect(Rejection::SessionTooOld);
         }
-        if header.request <= session.watermark && !execute_duplicates {
+        if header.request <= session.latest_request && !execute_duplicates {
             return no_effect(Rejection::RequestTooOld);
         }
         let reply = Rc::new(Reply {
@@ -226,8 +228,8 @@ impl Sessions {
             checksum: header.checksum,
             result: machine.apply(prepare),
         });
-        session.watermark = session.watermark.max(header.request);
-        session.commit_last = header.op;
+        session.latest_request = session.latest_request.max(header.request);
+        session.last_op = header.op;
         if session.replies.len() == REPLIES_KEPT {
             session.replies.pop_front();
         }
@@ -251,15 +253,15 @@ impl Sessions {
     pub fn iter(&self) -> impl Iterator<Item = (ClientId, Op, RequestNumber)> + '_ {
         self.sessions
             .iter()
-            .map(|(&client, session)| (client, session.epoch, session.watermark))
+            .map(|(&client, session)| (client, session.epoch, session.latest_request))
     }
 
     /// Returns the body of a session's registration, which identifies its user, or `None` if the
     /// client has no such session.
     #[must_use]
-    pub fn opened_by(&self, client: ClientId, epoch: Op) -> Option<&[u8]> {
+    pub fn session_owner(&self, client: ClientId, epoch: Op) -> Option<&[u8]> {
         let session = self.sessions.get(&client)?;
-        (session.epoch == epoch).then_some(&session.opened_by)
+        (session.epoch == epoch).then_some(&session.owner)
     }
 
     #[must_use]

@@ -7,12 +7,12 @@ use crate::digest::checksum_bytes;
 use crate::ids::{Checksum, ClientId, GROUP_PARTITION_0, Op, RequestNumber};
 use crate::vsr::entry::{Header, Prepare};
 use crate::vsr::message::Rejection;
-use crate::vsr::testing::{Echo, request};
+use crate::vsr::testing::{EchoMachine, request};
 
 /// A session table with its state machine and the last executed op.
 struct Table {
     sessions: Sessions,
-    machine: Echo,
+    machine: EchoMachine,
     op: u64,
 }
 
@@ -20,7 +20,7 @@ impl Table {
     fn new(sessions_max: u32) -> Self {
         Self {
             sessions: Sessions::new(sessions_max),
-            machine: Echo::default(),
+            machine: EchoMachine::default(),
             op: 0,
         }
     }
@@ -39,7 +39,7 @@ impl Table {
             ..Header::root(GROUP_PARTITION_0)
         };
         let prepare = Prepare {
-            header: Rc::new(header.sealed()),
+            header: Rc::new(header.with_checksum()),
             body: Rc::clone(&sent.body),
         };
         self.sessions.execute(&prepare, false, &mut self.machine)
@@ -53,9 +53,9 @@ impl Table {
             .session
     }
 
-    fn judge(&self, client: u8, session: Op, number: u64, body: &str) -> Verdict {
+    fn classify(&self, client: u8, session: Op, number: u64, body: &str) -> Verdict {
         let sent = request(client, session, number, body);
-        self.sessions.judge(&sent, Op(self.op))
+        self.sessions.classify(&sent, Op(self.op))
     }
 
     fn clients(&self) -> Vec<u8> {
@@ -78,7 +78,10 @@ fn a_duplicate_gets_its_cached_reply_and_is_not_executed_again() {
     let mut table = Table::new(8);
     let session = table.register(0);
     let first = table.execute(0, session, 1, "pay").answer.unwrap();
-    assert_eq!(table.judge(0, session, 1, "pay"), Verdict::Duplicate(first));
+    assert_eq!(
+        table.classify(0, session, 1, "pay"),
+        Verdict::Duplicate(first)
+    );
     let again = table.execute(0, session, 1, "pay");
     assert_eq!(again.answer, Err(Rejection::RequestTooOld));
     assert!(!again.effect);
@@ -91,10 +94,10 @@ fn request_numbers_may_leave_gaps() {
     // primary.
     let mut table = Table::new(8);
     let session = table.register(0);
-    assert_eq!(table.judge(0, session, 7, "b"), Verdict::New);
+    assert_eq!(table.classify(0, session, 7, "b"), Verdict::New);
     assert!(table.execute(0, session, 7, "b").effect);
-    assert_eq!(table.judge(0, session, 9, "c"), Verdict::New);
-    let skipped = table.judge(0, session, 5, "a");
+    assert_eq!(table.classify(0, session, 9, "c"), Verdict::New);
+    let skipped = table.classify(0, session, 5, "a");
     assert_eq!(skipped, Verdict::Rejected(Rejection::RequestTooOld));
 }
 
@@ -103,7 +106,7 @@ fn request_number_reused_with_another_body_is_rejected() {
     let mut table = Table::new(8);
     let session = table.register(0);
     table.execute(0, session, 1, "pay ten");
-    let reused = table.judge(0, session, 1, "pay twenty");
+    let reused = table.classify(0, session, 1, "pay twenty");
     assert_eq!(reused, Verdict::Rejected(Rejection::NumberReused));
 }
 
@@ -115,10 +118,10 @@ fn request_older_than_the_cached_replies_is_rejected() {
     for number in 1..=last {
         table.execute(0, session, number, "x");
     }
-    let oldest = table.judge(0, session, 1, "x");
+    let oldest = table.classify(0, session, 1, "x");
     assert_eq!(oldest, Verdict::Rejected(Rejection::RequestTooOld));
     for number in 2..=last {
-        let Verdict::Duplicate(reply) = table.judge(0, session, number, "x") else {
+        let Verdict::Duplicate(reply) = table.classify(0, session, number, "x") else {
             panic!("the reply to request {number} should be cached");
         };
         assert_eq!(reply.request, RequestNumber(number));
@@ -137,7 +140,7 @@ fn full_table_evicts_the_least_recently_used_session() {
     assert_eq!(executed.evicted, Some((ClientId(2), sessions[2])));
     let executed = table.execute(7, Op(0), 0, "");
     assert_eq!(executed.evicted, Some((ClientId(0), sessions[0])));
-    let rejected = table.judge(1, sessions[1], 1, "x");
+    let rejected = table.classify(1, sessions[1], 1, "x");
     assert_eq!(rejected, Verdict::Rejected(Rejection::NoSession));
 }
 
@@ -149,9 +152,9 @@ fn registering_again_replaces_the_session_without_evicting_others() {
     let executed = table.execute(0, Op(0), 0, "");
     assert_eq!(executed.evicted, None);
     let new = executed.answer.unwrap().session;
-    let rejected = table.judge(0, old, 1, "x");
+    let rejected = table.classify(0, old, 1, "x");
     assert_eq!(rejected, Verdict::Rejected(Rejection::SessionTooOld));
-    assert_eq!(table.judge(0, new, 1, "x"), Verdict::New);
+    assert_eq!(table.classify(0, new, 1, "x"), Verdict::New);
 }
 
 #[test]
@@ -169,7 +172,7 @@ fn duplicate_request_does_not_delay_eviction_of_its_session() {
 fn the_session_is_checked_again_at_execution() {
     let mut table = Table::new(1);
     let gone = table.register(0);
-    assert_eq!(table.judge(0, gone, 1, "x"), Verdict::New);
+    assert_eq!(table.classify(0, gone, 1, "x"), Verdict::New);
     let replaced = table.register(1);
     let executed = table.execute(0, gone, 1, "x");
     assert_eq!(executed.answer, Err(Rejection::NoSession));
@@ -185,9 +188,9 @@ fn the_session_is_checked_again_at_execution() {
 fn request_is_not_rejected_while_its_registration_awaits_execution() {
     let mut table = Table::new(8);
     table.register(0);
-    assert_eq!(table.judge(1, Op(2), 1, "x"), Verdict::Ahead);
+    assert_eq!(table.classify(1, Op(2), 1, "x"), Verdict::Ahead);
     let session = table.register(1);
-    assert_eq!(table.judge(1, session, 1, "x"), Verdict::New);
+    assert_eq!(table.classify(1, session, 1, "x"), Verdict::New);
 }
 
 #[test]
@@ -195,9 +198,9 @@ fn session_number_that_the_client_never_registered_is_rejected() {
     let mut table = Table::new(8);
     let session = table.register(0);
     table.execute(0, session, 1, "x");
-    let made_up = table.judge(0, Op(2), 1, "x");
+    let made_up = table.classify(0, Op(2), 1, "x");
     assert_eq!(made_up, Verdict::Rejected(Rejection::NoSession));
-    let other_client = table.judge(1, Op(1), 1, "x");
+    let other_client = table.classify(1, Op(1), 1, "x");
     assert_eq!(other_client, Verdict::Rejected(Rejection::NoSession));
 }
 

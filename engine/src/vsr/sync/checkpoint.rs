@@ -6,11 +6,11 @@ use std::rc::Rc;
 use crate::ids::{Checksum, Op};
 use crate::vsr::entry::Header;
 use crate::vsr::events::reason::{TransferCause, TransferEnd};
-use crate::vsr::events::state_note::StateNote;
+use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::io::Effect;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::replica::{Context, Replica};
-use crate::vsr::superblock::{Checkpoint, SNAPSHOT_PLACES};
+use crate::vsr::superblock::{Checkpoint, SNAPSHOT_AREAS};
 use crate::vsr::sync::snapshot::Snapshot;
 
 /// A replica's snapshots: durable, being written, and queued.
@@ -42,7 +42,7 @@ impl Snapshots {
     }
 
     fn keep(&mut self, snapshot: Rc<Snapshot>) {
-        if self.kept.len() >= SNAPSHOT_PLACES as usize {
+        if self.kept.len() >= SNAPSHOT_AREAS as usize {
             self.kept.remove(0);
         }
         self.kept.push(snapshot);
@@ -56,7 +56,7 @@ impl Replica {
     /// checkpoint.
     #[must_use]
     pub fn journal_limit(&self) -> Op {
-        let reusable_through = if self.mutations.contains(Mutation::SlotsFreeAtCommit) {
+        let reusable_through = if self.mutations.contains(Mutation::ReuseSlotBeforeCheckpoint) {
             self.commit_min.max(self.checkpoint())
         } else {
             self.checkpoint()
@@ -78,7 +78,7 @@ impl Replica {
     /// Whether the state machine has reached the durable checkpoint. It has not if the snapshot was
     /// corrupt at boot.
     #[must_use]
-    pub fn has_state(&self) -> bool {
+    pub fn has_checkpoint_state(&self) -> bool {
         self.commit_min >= self.checkpoint()
     }
 
@@ -101,7 +101,7 @@ impl Replica {
             ctx.machine.snapshot(),
             self.sessions.encode(),
         );
-        ctx.note_state(StateNote::SnapshotTaken {
+        ctx.emit_snapshot_event(SnapshotEvent::SnapshotTaken {
             op: snapshot.op(),
             checksum: snapshot.checksum,
             bytes: snapshot.bytes(),
@@ -134,7 +134,7 @@ impl Replica {
     }
 
     fn free_snapshot_area(&self) -> u32 {
-        (self.durable.checkpoint.place + 1) % SNAPSHOT_PLACES
+        (self.durable.checkpoint.place + 1) % SNAPSHOT_AREAS
     }
 
     /// Writes a superblock that references a newly durable snapshot, after installing the snapshot
@@ -154,7 +154,7 @@ impl Replica {
             );
         };
         let place = self.free_snapshot_area();
-        ctx.note_state(StateNote::SnapshotWritten { op, place });
+        ctx.emit_snapshot_event(SnapshotEvent::SnapshotWritten { op, place });
         if op > self.commit_min && !self.install_fetched_snapshot(&snapshot, ctx) {
             self.snapshots.writing = None;
             self.abandon_transfer(TransferEnd::OtherContent, ctx);
@@ -192,7 +192,7 @@ impl Replica {
         self.log
             .rebase(Rc::clone(&checkpoint.header), self.knobs.journal_slots);
         self.state_server.remove_expired(self.timers.now());
-        ctx.note_state(StateNote::Checkpointed {
+        ctx.emit_snapshot_event(SnapshotEvent::Checkpointed {
             op: checkpoint.op(),
             limit: self.journal_limit(),
         });
@@ -216,7 +216,7 @@ impl Replica {
         if checkpoint == Op(0) {
             return;
         }
-        let found = found.filter(|snapshot| snapshot.is_that_of(&self.durable.checkpoint));
+        let found = found.filter(|snapshot| snapshot.matches_checkpoint(&self.durable.checkpoint));
         if let Some(snapshot) = found
             && self.load_snapshot(&snapshot, ctx)
         {
@@ -225,7 +225,7 @@ impl Replica {
         }
         self.commit_min = Op(0);
         self.restored_checkpoint = Op(0);
-        ctx.note_state(StateNote::StateUnreadable { checkpoint });
+        ctx.emit_snapshot_event(SnapshotEvent::StateUnreadable { checkpoint });
         self.require_snapshot(checkpoint, TransferCause::Unreadable, ctx);
     }
 
@@ -246,7 +246,7 @@ impl Replica {
         self.commit_min = snapshot.op();
         self.commit_max = self.commit_max.max(snapshot.op());
         self.restored_checkpoint = snapshot.op();
-        if self.skips(Mutation::StateWithoutSessions, ctx) {
+        if self.mutation_applies(Mutation::SnapshotWithoutSessions, ctx) {
             return true;
         }
         self.sessions = sessions;

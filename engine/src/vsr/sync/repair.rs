@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, Op, ReplicaId};
 use crate::vsr::entry::Prepare;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, TransferEnd};
 use crate::vsr::io::Effect;
 use crate::vsr::kind::MessageKind;
@@ -37,7 +37,7 @@ pub(in crate::vsr) struct Repair {
 
 /// An outstanding RequestPrepares.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct RepairAsked {
+pub struct RepairRequest {
     /// The peer that was asked.
     pub to: ReplicaId,
     /// The first requested op.
@@ -73,7 +73,7 @@ impl Replica {
         if !self.may_repair() {
             return;
         }
-        if self.needs_state() {
+        if self.needs_snapshot() {
             self.cancel_repair();
             return self.transfer_step(ctx);
         }
@@ -88,11 +88,11 @@ impl Replica {
         }
         let Some((hole, through)) = self.next_missing_range() else {
             let wait = self.repair.trailing_ticks;
-            return self.timers.ensure(Timer::RepairRetry, wait);
+            return self.timers.start_if_stopped(Timer::RepairRetry, wait);
         };
         let unexecuted = self.commit_min.next();
         let is_ahead = unexecuted < hole;
-        let from = if is_ahead && self.skips(Mutation::RepairFromExecuted, ctx) {
+        let from = if is_ahead && self.mutation_applies(Mutation::RepairFromExecuted, ctx) {
             if self.repair.last_start.0 == unexecuted && self.timers.is_running(Timer::RepairRetry)
             {
                 // Nothing was executed since the last request, so wait for the retry timer.
@@ -119,18 +119,18 @@ impl Replica {
         let (before, times) = self.repair.last_start;
         self.repair.last_start = (from, if before == from { times + 1 } else { 1 });
         self.timers.start(Timer::RepairRetry, timeout_ticks);
-        ctx.note(Note::RepairRequested { to, from, through });
+        ctx.emit(ProtocolEvent::RepairRequested { to, from, through });
         self.send(to, Message::RequestPrepares { from, to: through }, ctx);
     }
 
     /// The outstanding repair request, if there is one.
     #[must_use]
-    pub fn repair_asked(&self) -> Option<RepairAsked> {
+    pub fn pending_repair(&self) -> Option<RepairRequest> {
         let Request {
             to, from, through, ..
         } = self.repair.request?;
         let (_, times) = self.repair.last_start;
-        Some(RepairAsked {
+        Some(RepairRequest {
             to,
             from,
             through,
@@ -174,15 +174,15 @@ impl Replica {
 
     /// Returns the peer to request bodies from: the primary first, then each other replica in turn.
     fn repair_peer(&self) -> Option<ReplicaId> {
-        let count = self.roster.replica_count;
+        let count = self.config.replica_count;
         let first = self.primary().0 + self.repair.peer_offset;
         (0..count)
             .map(|step| ReplicaId((first + step) % count))
-            .find(|&peer| peer != self.roster.replica)
+            .find(|&peer| peer != self.config.replica)
     }
 
     fn next_peer(&mut self) {
-        self.repair.peer_offset = (self.repair.peer_offset + 1) % self.roster.replica_count;
+        self.repair.peer_offset = (self.repair.peer_offset + 1) % self.config.replica_count;
     }
 
     /// Restarts repair from the lowest missing op after a timeout, with the next peer if this one
@@ -293,10 +293,10 @@ impl Replica {
         let Some(prepare) = held.filter(|held| held.header.checksum == checksum) else {
             return;
         };
-        if !self.log.is_synced(op) || self.skips(Mutation::DamageStays, ctx) {
+        if !self.log.is_synced(op) || self.mutation_applies(Mutation::NoCorruptSlotRewrite, ctx) {
             return;
         }
-        ctx.note(Note::WrittenAgain { op });
+        ctx.emit(ProtocolEvent::WrittenAgain { op });
         ctx.effects.push(Effect::WritePrepare(prepare));
     }
 
@@ -316,7 +316,7 @@ impl Replica {
             .filter_map(|op| Some((op, self.log.on_disk(op)?)))
             .collect();
         let executed = entries.partition_point(|&(op, _)| op <= self.commit_min);
-        if executed < entries.len() && self.skips(Mutation::ServesExecutedAlone, ctx) {
+        if executed < entries.len() && self.mutation_applies(Mutation::ServeOnlyExecutedOps, ctx) {
             entries.truncate(executed);
         }
         if entries.is_empty() {
@@ -327,7 +327,7 @@ impl Replica {
                 ctx,
             );
         } else {
-            ctx.note(Note::RepairServed {
+            ctx.emit(ProtocolEvent::RepairServed {
                 to: sender.replica,
                 from,
                 through: last,

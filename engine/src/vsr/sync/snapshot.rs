@@ -9,6 +9,10 @@ use crate::ids::{Checksum, GroupId, Op};
 use crate::vsr::entry::Header;
 use crate::vsr::superblock::Checkpoint;
 
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::SnapshotManifest as StateTarget;
+
 /// A group's serialized state after executing one op.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Snapshot {
@@ -24,7 +28,7 @@ pub struct Snapshot {
 
 /// Describes a snapshot offered for state transfer, with the checksum of each chunk.
 #[derive(Debug, PartialEq, Eq)]
-pub struct StateTarget {
+pub struct SnapshotManifest {
     /// The header of the snapshot's last executed op.
     pub header: Rc<Header>,
     /// The snapshot's checksum.
@@ -71,7 +75,7 @@ impl Snapshot {
 
     /// Whether this is the snapshot that `checkpoint` references, and its checksum is valid.
     #[must_use]
-    pub fn is_that_of(&self, checkpoint: &Checkpoint) -> bool {
+    pub fn matches_checkpoint(&self, checkpoint: &Checkpoint) -> bool {
         self.header == checkpoint.header
             && self.checksum == checkpoint.snapshot
             && self.checksum == checksum_of(&self.header, &self.machine, &self.sessions)
@@ -79,14 +83,14 @@ impl Snapshot {
 
     /// Returns the manifest for transferring this snapshot in chunks of `chunk_bytes`.
     #[must_use]
-    pub fn target(&self, chunk_bytes: u32) -> StateTarget {
+    pub fn manifest(&self, chunk_bytes: u32) -> SnapshotManifest {
         let chunk_bytes = chunk_bytes.max(1);
         let halves = [&self.machine, &self.sessions];
         let chunks = halves.into_iter().flat_map(|half| {
             let parts = half.chunks(to_usize(chunk_bytes));
             parts.map(checksum_bytes)
         });
-        StateTarget {
+        SnapshotManifest {
             header: Rc::clone(&self.header),
             checksum: self.checksum,
             machine_bytes: to_u32(self.machine.len()),
@@ -111,7 +115,7 @@ impl Snapshot {
     }
 }
 
-impl StateTarget {
+impl SnapshotManifest {
     /// The last op that the snapshot includes.
     #[must_use]
     pub fn op(&self) -> Op {
@@ -141,7 +145,7 @@ impl StateTarget {
     }
 
     /// A checksum of the whole manifest.
-    pub(in crate::vsr) fn fold(&self) -> Checksum {
+    pub(in crate::vsr) fn digest(&self) -> Checksum {
         let head = [
             self.header.checksum.0,
             self.checksum.0,
@@ -196,7 +200,7 @@ mod tests {
         for (machine, sessions) in [("", ""), ("a", ""), ("", "b"), ("abcdefgh", "ijklm")] {
             let snapshot = snapshot(machine.as_bytes(), sessions.as_bytes());
             for chunk_bytes in 1..10 {
-                let target = snapshot.target(chunk_bytes);
+                let target = snapshot.manifest(chunk_bytes);
                 let parts = split(&snapshot, chunk_bytes);
                 let checksums: Vec<_> = parts.iter().map(|part| checksum_bytes(part)).collect();
                 assert_eq!(*target.chunks, *checksums);
@@ -208,7 +212,7 @@ mod tests {
     #[test]
     fn wrong_or_missing_chunks_fail_to_assemble() {
         let wanted = snapshot(b"abcd", b"ef");
-        let target = wanted.target(2);
+        let target = wanted.manifest(2);
         let other = split(&snapshot(b"abcx", b"ef"), 2);
         assert_eq!(target.assemble(&other), None);
         assert_eq!(target.assemble(&split(&wanted, 2)[..1]), None);
@@ -216,8 +220,8 @@ mod tests {
 
     #[test]
     fn identical_chunks_of_two_snapshots_have_equal_checksums() {
-        let older = snapshot(b"aabbcc", b"s").target(2);
-        let newer = snapshot(b"aabbccdd", b"s").target(2);
+        let older = snapshot(b"aabbcc", b"s").manifest(2);
+        let newer = snapshot(b"aabbccdd", b"s").manifest(2);
         assert_eq!(older.chunks[..3], newer.chunks[..3]);
         assert_eq!(
             older.chunks[3], newer.chunks[4],
@@ -233,13 +237,13 @@ mod tests {
             snapshot: good.checksum,
             place: 1,
         };
-        assert!(good.is_that_of(&checkpoint));
+        assert!(good.matches_checkpoint(&checkpoint));
         let corrupt = Snapshot {
             machine: Rc::from(*b"abx"),
             ..snapshot(b"abc", b"d")
         };
-        assert!(!corrupt.is_that_of(&checkpoint));
+        assert!(!corrupt.matches_checkpoint(&checkpoint));
         checkpoint.snapshot = Checksum(7);
-        assert!(!good.is_that_of(&checkpoint));
+        assert!(!good.matches_checkpoint(&checkpoint));
     }
 }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, Op, ReplicaId};
 use crate::vsr::events::reason::Ignored;
-use crate::vsr::events::state_note::StateNote;
+use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutation;
@@ -77,7 +77,7 @@ impl Replica {
             return Some(Rc::clone(kept));
         }
         let pinned = self.state_server.find(checksum)?;
-        if self.skips(Mutation::FinishLineMoves, ctx) {
+        if self.mutation_applies(Mutation::UnpinnedSnapshot, ctx) {
             return None;
         }
         Some(Rc::clone(pinned))
@@ -112,13 +112,13 @@ impl Replica {
     }
 
     fn offer(&mut self, to: ReplicaId, snapshot: &Snapshot, ctx: &mut Context<'_>) {
-        ctx.note_state(StateNote::TransferServed {
+        ctx.emit_snapshot_event(SnapshotEvent::TransferServed {
             to,
             op: snapshot.op(),
             first: 0,
             count: 0,
         });
-        let target = Rc::new(snapshot.target(self.knobs.state_chunk_bytes));
+        let target = Rc::new(snapshot.manifest(self.knobs.state_chunk_bytes));
         self.send(to, Message::StateTransferTarget(target), ctx);
     }
 
@@ -149,7 +149,7 @@ impl Replica {
             Some((index, bytes))
         });
         let chunks: Vec<_> = chunks.collect();
-        ctx.note_state(StateNote::TransferServed {
+        ctx.emit_snapshot_event(SnapshotEvent::TransferServed {
             to,
             op: snapshot.op(),
             first,

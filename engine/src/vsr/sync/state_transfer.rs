@@ -10,14 +10,14 @@ use std::rc::Rc;
 use crate::digest::checksum_bytes;
 use crate::ids::{Checksum, Op, ReplicaId};
 use crate::vsr::entry::Header;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, TransferCause, TransferEnd};
-use crate::vsr::events::state_note::StateNote;
+use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::replica::{Context, Replica, Sender};
-use crate::vsr::sync::snapshot::{Snapshot, StateTarget};
+use crate::vsr::sync::snapshot::{Snapshot, SnapshotManifest};
 use crate::vsr::timeout::Timer;
 
 /// Each switch back to an abandoned snapshot multiplies the timeout for offers, up to `REVERSALS_MAX` times.
@@ -36,7 +36,7 @@ pub(in crate::vsr) struct Transfer {
     /// Whether the avoided source has offered the pinned snapshot again.
     avoided_has_snapshot: bool,
     /// The newest other snapshot on offer, as a fallback if the pinned one becomes unavailable.
-    offer: Option<(ReplicaId, Rc<StateTarget>)>,
+    offer: Option<(ReplicaId, Rc<SnapshotManifest>)>,
     request: Option<ChunkRequest>,
     /// The tick of the last RequestStateTransfer broadcast.
     broadcast_at: u64,
@@ -49,7 +49,7 @@ pub(in crate::vsr) struct Transfer {
 /// The snapshot that is being fetched, and the chunks received so far.
 #[derive(Debug)]
 struct Download {
-    target: Rc<StateTarget>,
+    target: Rc<SnapshotManifest>,
     chunks: Vec<Option<Rc<[u8]>>>,
     have: u32,
     /// Whether a chunk has arrived since we last considered switching to another snapshot.
@@ -67,7 +67,7 @@ struct ChunkRequest {
 
 impl Download {
     /// Starts fetching `target`, reusing any identical chunks of the previous snapshot.
-    fn new(target: Rc<StateTarget>, before: Option<Self>) -> Self {
+    fn new(target: Rc<SnapshotManifest>, before: Option<Self>) -> Self {
         let kept: Vec<(Checksum, Rc<[u8]>)> = before.map(Self::into_chunks).unwrap_or_default();
         let find = |checksum: &Checksum| {
             let same = kept.iter().find(|(known, _)| known == checksum);
@@ -131,7 +131,7 @@ impl Replica {
 
     /// Whether this replica can catch up only by state transfer.
     #[must_use]
-    pub fn needs_state(&self) -> bool {
+    pub fn needs_snapshot(&self) -> bool {
         self.commit_min < self.transfer.wanted || self.commit_min < self.log.floor()
     }
 
@@ -171,7 +171,7 @@ impl Replica {
         let wanted = wanted.max(self.commit_min.next());
         if wanted > self.transfer.wanted {
             self.transfer.wanted = wanted;
-            ctx.note_state(StateNote::TransferStarted { wanted, cause });
+            ctx.emit_snapshot_event(SnapshotEvent::TransferStarted { wanted, cause });
         }
     }
 
@@ -204,7 +204,7 @@ impl Replica {
             return;
         };
         self.require_snapshot_if_out_of_reach(first, head, checkpoint, ctx);
-        if self.needs_state() && first > self.journal_limit().next() {
+        if self.needs_snapshot() && first > self.journal_limit().next() {
             self.log.skip_to(first.previous());
         }
     }
@@ -319,10 +319,10 @@ impl Replica {
     }
 
     pub(in crate::vsr) fn on_state_retry_due(&mut self, ctx: &mut Context<'_>) {
-        if !self.may_repair() || !self.needs_state() {
+        if !self.may_repair() || !self.needs_snapshot() {
             return;
         }
-        ctx.note(Note::TimerFired {
+        ctx.emit(ProtocolEvent::TimerFired {
             timer: Timer::StateRetry,
         });
         match self.transfer.request.take() {
@@ -350,13 +350,13 @@ impl Replica {
     pub(in crate::vsr) fn on_state_target(
         &mut self,
         sender: Sender,
-        target: Rc<StateTarget>,
+        target: Rc<SnapshotManifest>,
         ctx: &mut Context<'_>,
     ) {
         let kind = MessageKind::StateTransferTarget;
         let from = Some(sender.replica);
         let is_awaited = self.may_repair()
-            && self.needs_state()
+            && self.needs_snapshot()
             && !self.snapshots.has_pending_beyond(self.commit_min);
         if !is_awaited {
             return self.ignore(kind, from, Ignored::StateUnasked, ctx);
@@ -391,7 +391,7 @@ impl Replica {
     fn record_other_offer(
         &mut self,
         from: ReplicaId,
-        target: Rc<StateTarget>,
+        target: Rc<SnapshotManifest>,
         ctx: &mut Context<'_>,
     ) {
         let newest = self.transfer.offer.as_ref();
@@ -404,20 +404,20 @@ impl Replica {
         }
     }
 
-    fn pin(&mut self, from: ReplicaId, target: Rc<StateTarget>, ctx: &mut Context<'_>) {
+    fn pin(&mut self, from: ReplicaId, target: Rc<SnapshotManifest>, ctx: &mut Context<'_>) {
         self.pause_transfer();
         let mut before = self.transfer.pinned.take();
         if let Some(before) = &before {
             let abandoned = self.transfer.abandoned.replace(before.target.checksum);
             self.transfer.reversals += u32::from(abandoned == Some(target.checksum));
-            ctx.note_state(StateNote::TransferAbandoned {
+            ctx.emit_snapshot_event(SnapshotEvent::TransferAbandoned {
                 op: before.target.op(),
                 because: TransferEnd::TargetGone,
             });
         }
-        before.take_if(|it| it.have > 0 && self.skips(Mutation::FinishLineMoves, ctx));
+        before.take_if(|it| it.have > 0 && self.mutation_applies(Mutation::UnpinnedSnapshot, ctx));
         let pinned = Download::new(target, before);
-        ctx.note_state(StateNote::TransferPinned {
+        ctx.emit_snapshot_event(SnapshotEvent::TransferPinned {
             op: pinned.target.op(),
             from,
             chunks: pinned.target.len(),
@@ -445,7 +445,7 @@ impl Replica {
     ) {
         let kind = MessageKind::StateChunk;
         let from = Some(sender.replica);
-        let is_awaited = self.may_repair() && self.needs_state();
+        let is_awaited = self.may_repair() && self.needs_snapshot();
         let pinned = self.transfer.pinned.as_mut();
         let pinned = pinned.filter(|pinned| {
             is_awaited && pinned.target.checksum == snapshot && !pinned.has(index)
@@ -460,7 +460,7 @@ impl Replica {
         pinned.chunks[position] = Some(bytes);
         pinned.have += 1;
         pinned.has_progressed = true;
-        ctx.note_state(StateNote::TransferChunk {
+        ctx.emit_snapshot_event(SnapshotEvent::TransferChunk {
             op: pinned.target.op(),
             index,
             have: pinned.have,
@@ -507,7 +507,7 @@ impl Replica {
         self.transfer.offer = None;
         if let Some(pinned) = self.transfer.pinned.take() {
             let op = pinned.target.op();
-            ctx.note_state(StateNote::TransferAbandoned { op, because });
+            ctx.emit_snapshot_event(SnapshotEvent::TransferAbandoned { op, because });
         }
     }
 
@@ -530,7 +530,7 @@ impl Replica {
         }
         self.pause_transfer();
         self.transfer = Transfer::default();
-        ctx.note_state(StateNote::TransferFinished { op, executed });
+        ctx.emit_snapshot_event(SnapshotEvent::TransferFinished { op, executed });
         self.rebuild_step(ctx);
         if self.is_normal_backup() {
             self.phase.known_view_head = self.phase.known_view_head.max(self.commit_max);

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use super::{Cluster, Node, roster};
+use super::{Cluster, Node, replica_config};
 use crate::ids::{Checksum, Op, ReplicaId};
 use crate::vsr::entry::Prepare;
 use crate::vsr::io::Input;
@@ -34,11 +34,11 @@ impl Cluster {
     /// Undoes `slow_disk`, then runs the cluster until it is idle.
     pub(crate) fn fast_disk(&mut self, r: u8) {
         self.slow_disks.remove(&r);
-        self.settle();
+        self.run_until_idle();
     }
 
     /// Completes the oldest pending write. Returns false if there is none.
-    pub(super) fn write_next(&mut self, r: u8) -> bool {
+    pub(super) fn finish_oldest_write(&mut self, r: u8) -> bool {
         let Some(write) = self.node(r).writes.pop_front() else {
             return false;
         };
@@ -81,7 +81,7 @@ impl Cluster {
             Write::Superblock(superblock) => {
                 let sequence = superblock.sequence;
                 self.node(r).superblock = superblock.as_ref().clone();
-                self.node(r).is_blank = false;
+                self.node(r).is_wiped = false;
                 self.input(r, Input::SuperblockSynced { sequence });
             }
             Write::Snapshot(area, snapshot) => {
@@ -93,7 +93,7 @@ impl Cluster {
     }
 
     /// Overwrites the WAL slot of `op` on a crashed replica. `None` empties the slot.
-    pub(crate) fn tamper(&mut self, r: u8, op: u64, entry: Option<Rc<Prepare>>) {
+    pub(crate) fn overwrite_slot(&mut self, r: u8, op: u64, entry: Option<Rc<Prepare>>) {
         assert!(!self.is_up(r), "the replica must be down");
         let slot = self.slot(op);
         match entry {
@@ -103,8 +103,8 @@ impl Cluster {
     }
 
     /// Makes the WAL slot of `op` unreadable on a crashed replica.
-    pub(crate) fn damage(&mut self, r: u8, op: u64) {
-        self.tamper(r, op, None);
+    pub(crate) fn corrupt_slot(&mut self, r: u8, op: u64) {
+        self.overwrite_slot(r, op, None);
         self.node(r).damaged.insert(Op(op));
     }
 
@@ -118,35 +118,35 @@ impl Cluster {
     /// Erases a crashed replica's whole disk.
     pub(crate) fn wipe(&mut self, r: u8) {
         assert!(!self.is_up(r), "the replica must be down");
-        let config = roster(r, self.count());
+        let config = replica_config(r, self.replica_count());
         let node = self.node(r);
         node.superblock = Replica::format(config);
         node.slots.clear();
         node.snapshots.clear();
-        node.is_blank = true;
+        node.is_wiped = true;
     }
 
     /// Returns whether the replica's disk was never wiped, or has been rebuilt since.
-    pub(crate) fn is_whole(&self, r: u8) -> bool {
+    pub(crate) fn is_disk_intact(&self, r: u8) -> bool {
         let node = &self.nodes[usize::from(r)];
-        !node.is_blank && !node.superblock.rebuilding
+        !node.is_wiped && !node.superblock.rebuilding
     }
 
     /// Boots a replica from its disk.
     pub(crate) fn restart(&mut self, r: u8) {
         assert!(!self.is_up(r), "only a crashed replica restarts");
-        self.node(r).lives += 1;
-        self.begin(r, true);
+        self.node(r).boot_count += 1;
+        self.start_replica(r, true);
     }
 
-    pub(super) fn serve(
+    pub(super) fn serve_prepares(
         &mut self,
         r: u8,
         to: ReplicaId,
         range: (Op, Op, Op),
         entries: &[(Op, Checksum)],
     ) {
-        let view = self.at(r).view();
+        let view = self.replica(r).view();
         let (from, through, checkpoint) = range;
         let mut has_first = false;
         for (op, checksum) in entries {
@@ -166,7 +166,7 @@ impl Cluster {
     }
 
     /// Returns the prepares in a replica's on-disk WAL, in op order.
-    pub(crate) fn ring(&self, r: u8) -> Vec<Rc<Prepare>> {
+    pub(crate) fn wal_prepares(&self, r: u8) -> Vec<Rc<Prepare>> {
         let mut prepares: Vec<_> = self.nodes[usize::from(r)].slots.values().cloned().collect();
         prepares.sort_by_key(|prepare| prepare.header.op);
         prepares
@@ -193,7 +193,7 @@ impl Cluster {
     }
 
     /// Describes a replica's pending disk writes, oldest first.
-    pub(crate) fn waiting(&self, r: u8) -> Vec<String> {
+    pub(crate) fn pending_writes(&self, r: u8) -> Vec<String> {
         let writes = self.nodes[usize::from(r)].writes.iter();
         let name = |write: &Write| match write {
             Write::Prepare(prepare) => format!("prepare {}", prepare.header.op),

@@ -5,9 +5,9 @@ use std::rc::Rc;
 
 use super::Cluster;
 use crate::ids::{Checksum, Op, View};
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, RequestDropped};
-use crate::vsr::events::state_note::StateNote;
+use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::{Message, Rejection, StartView};
 use crate::vsr::status::Status;
@@ -19,31 +19,31 @@ impl Cluster {
         self.sent.iter().filter(is_match).count()
     }
 
-    pub(crate) fn ignored(&self, r: u8) -> Vec<Ignored> {
-        let events = self.notes.iter().filter(|(emitter, _)| *emitter == r);
+    pub(crate) fn ignore_reasons(&self, r: u8) -> Vec<Ignored> {
+        let events = self.events.iter().filter(|(emitter, _)| *emitter == r);
         events
             .filter_map(|(_, note)| match note {
-                Note::MessageIgnored { reason, .. } => Some(*reason),
+                ProtocolEvent::MessageIgnored { reason, .. } => Some(*reason),
                 _ => None,
             })
             .collect()
     }
 
-    pub(crate) fn dropped(&self) -> Vec<RequestDropped> {
-        let events = self.notes.iter();
+    pub(crate) fn request_drop_reasons(&self) -> Vec<RequestDropped> {
+        let events = self.events.iter();
         events
             .filter_map(|(_, note)| match note {
-                Note::RequestDropped { reason, .. } => Some(*reason),
+                ProtocolEvent::RequestDropped { reason, .. } => Some(*reason),
                 _ => None,
             })
             .collect()
     }
 
     pub(crate) fn rejections(&self) -> Vec<Rejection> {
-        let events = self.notes.iter();
+        let events = self.events.iter();
         events
             .filter_map(|(_, note)| match note {
-                Note::RequestRejected { rejection, .. } => Some(*rejection),
+                ProtocolEvent::RequestRejected { rejection, .. } => Some(*rejection),
                 _ => None,
             })
             .collect()
@@ -69,18 +69,20 @@ impl Cluster {
     }
 
     /// Returns the primary in normal status with the highest view, if any.
-    pub(crate) fn leader(&self) -> Option<u8> {
-        (0..self.count())
+    pub(crate) fn primary(&self) -> Option<u8> {
+        (0..self.replica_count())
             .filter(|&r| self.is_up(r))
-            .filter(|&r| self.at(r).status() == Status::Normal && self.at(r).is_primary())
-            .max_by_key(|&r| self.at(r).view())
+            .filter(|&r| self.replica(r).status() == Status::Normal && self.replica(r).is_primary())
+            .max_by_key(|&r| self.replica(r).view())
     }
 
     /// Returns the header checksum of every op that any replica has executed.
     pub(crate) fn executed(&self) -> BTreeMap<Op, Checksum> {
-        let notes = self.notes.iter();
+        let notes = self.events.iter();
         let executed = notes.filter_map(|(_, note)| match note {
-            Note::Executed { prepare, .. } => Some((prepare.header.op, prepare.header.checksum)),
+            ProtocolEvent::Executed { prepare, .. } => {
+                Some((prepare.header.op, prepare.header.checksum))
+            }
             _ => None,
         });
         executed.collect()
@@ -88,10 +90,10 @@ impl Cluster {
 
     /// Asserts that all replicas executed the same entry and reached the same state at each op, and
     /// that each replica applied its ops in ascending order.
-    pub(crate) fn assert_one_log(&self) {
+    pub(crate) fn assert_replicas_agree(&self) {
         let mut executed: BTreeMap<Op, (Checksum, Checksum)> = BTreeMap::new();
-        for (r, note) in &self.notes {
-            let Note::Executed {
+        for (r, note) in &self.events {
+            let ProtocolEvent::Executed {
                 prepare, digest, ..
             } = note
             else {
@@ -101,7 +103,7 @@ impl Cluster {
             let theirs = *executed.entry(op).or_insert(ours);
             assert_eq!(ours, theirs, "op {op} at {r}");
         }
-        for r in (0..self.count()).filter(|&r| self.is_up(r)) {
+        for r in (0..self.replica_count()).filter(|&r| self.is_up(r)) {
             assert!(self.applied(r).is_sorted(), "{:?}", self.applied(r));
         }
     }
@@ -112,28 +114,28 @@ impl Cluster {
     }
 
     /// Clears the recorded events and replica-to-replica messages.
-    pub(crate) fn forget(&mut self) {
-        self.notes.clear();
+    pub(crate) fn clear_history(&mut self) {
+        self.events.clear();
         self.sent.clear();
     }
 
     /// Returns a replica's checkpoint and state transfer events, in order.
-    pub(crate) fn states(&self, r: u8) -> Vec<StateNote> {
-        let events = self.notes.iter().filter(|(emitter, _)| *emitter == r);
+    pub(crate) fn state_events(&self, r: u8) -> Vec<SnapshotEvent> {
+        let events = self.events.iter().filter(|(emitter, _)| *emitter == r);
         events
             .filter_map(|(_, note)| match note {
-                Note::State(note) => Some(*note),
+                ProtocolEvent::State(note) => Some(*note),
                 _ => None,
             })
             .collect()
     }
 
     /// Returns the op of each snapshot that a replica installed through state transfer.
-    pub(crate) fn taken_over(&self, r: u8) -> Vec<u64> {
-        let notes = self.states(r).into_iter();
+    pub(crate) fn finished_transfers(&self, r: u8) -> Vec<u64> {
+        let notes = self.state_events(r).into_iter();
         notes
             .filter_map(|note| match note {
-                StateNote::TransferFinished { op, .. } => Some(op.0),
+                SnapshotEvent::TransferFinished { op, .. } => Some(op.0),
                 _ => None,
             })
             .collect()

@@ -9,19 +9,19 @@ use crate::vsr::message::{Frame, Message};
 impl Cluster {
     /// Partitions two replicas in both directions, dropping the messages in flight between them.
     pub(crate) fn cut(&mut self, a: u8, b: u8) {
-        self.mute(a, b);
-        self.mute(b, a);
+        self.cut_one_way(a, b);
+        self.cut_one_way(b, a);
     }
 
     /// Partitions the link from `from` to `to` in that direction only.
-    pub(crate) fn mute(&mut self, from: u8, to: u8) {
+    pub(crate) fn cut_one_way(&mut self, from: u8, to: u8) {
         self.cut.insert((from, to));
         self.links.remove(&(from, to));
     }
 
     /// Partitions replica `r` from all other replicas.
     pub(crate) fn isolate(&mut self, r: u8) {
-        for other in (0..self.count()).filter(|&other| other != r) {
+        for other in (0..self.replica_count()).filter(|&other| other != r) {
             self.cut(r, other);
         }
     }
@@ -33,9 +33,9 @@ impl Cluster {
 
     /// Drops every future Commit, Prepare and RepairPrepare from `from`, so that it can take part
     /// in view changes but cannot send heartbeats or entries.
-    pub(crate) fn pass_votes_alone(&mut self, from: u8) {
+    pub(crate) fn block_heartbeats_and_prepares(&mut self, from: u8) {
         use MessageKind::{Commit, Prepare, RepairPrepare};
-        for to in (0..self.count()).filter(|&to| to != from) {
+        for to in (0..self.replica_count()).filter(|&to| to != from) {
             for kind in [Commit, Prepare, RepairPrepare] {
                 self.block(from, to, kind);
             }
@@ -79,7 +79,7 @@ impl Cluster {
     }
 
     /// Drops every message in flight.
-    pub(crate) fn lose_all(&mut self) {
+    pub(crate) fn drop_in_flight(&mut self) {
         self.links.clear();
     }
 
@@ -89,7 +89,7 @@ impl Cluster {
             group: GROUP_PARTITION_0,
             from: Process::Replica(ReplicaId(from)),
             to: Process::Replica(ReplicaId(to)),
-            replica_count: self.count(),
+            replica_count: self.replica_count(),
             view: View(view),
             incarnation: Incarnation(1),
             message,

@@ -11,7 +11,7 @@ use crate::ids::{
 };
 use crate::prng::{Purpose, Rng};
 use crate::vsr::entry::{Header, Operation, Prepare};
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Effect, Input, Malformed, StateMachine};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::knobs::Knobs;
@@ -19,7 +19,7 @@ use crate::vsr::message::{Frame, Message, Reply, Request};
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::superblock::{Durability, Superblock};
 use crate::vsr::sync::snapshot::Snapshot;
-use crate::vsr::{Context, Recovered, Replica, Roster};
+use crate::vsr::{Context, Recovered, Replica, ReplicaConfig};
 
 mod disk;
 mod inspect;
@@ -29,12 +29,12 @@ use disk::Write;
 
 /// A state machine that replies with the request body and records the order of the applied ops.
 #[derive(Debug, Default)]
-pub(crate) struct Echo {
+pub(crate) struct EchoMachine {
     digest: u64,
     pub(crate) applied: Vec<Op>,
 }
 
-impl StateMachine for Echo {
+impl StateMachine for EchoMachine {
     fn apply(&mut self, prepare: &Prepare) -> Rc<[u8]> {
         self.applied.push(prepare.header.op);
         self.digest = mix(self.digest, prepare.header.checksum.0);
@@ -68,7 +68,7 @@ struct Node {
     /// Ticks elapsed on this node, including its downtime.
     ticks: u64,
     replica: Option<Replica>,
-    machine: Echo,
+    machine: EchoMachine,
     superblock: Superblock,
     /// The WAL's prepares, by slot index.
     slots: BTreeMap<u64, Rc<Prepare>>,
@@ -77,8 +77,8 @@ struct Node {
     snapshots: BTreeMap<u32, Rc<Snapshot>>,
     writes: VecDeque<Write>,
     /// The number of boots so far. Unlike the superblock's incarnation, it survives a disk wipe.
-    lives: u32,
-    is_blank: bool,
+    boot_count: u32,
+    is_wiped: bool,
 }
 
 /// The replicas of one group, with the network between them.
@@ -91,18 +91,18 @@ pub(crate) struct Cluster {
     held: BTreeSet<(u8, u8)>,
     slow_disks: BTreeSet<u8>,
     /// Every message sent to a client, in order, as (replica, client, message).
-    pub(crate) told: Vec<(u8, ClientId, Message)>,
+    pub(crate) client_messages: Vec<(u8, ClientId, Message)>,
     /// Every protocol event emitted, in order, with the replica that emitted it.
-    pub(crate) notes: Vec<(u8, Note)>,
+    pub(crate) events: Vec<(u8, ProtocolEvent)>,
     /// Every message sent between replicas, as (from, to, view, message).
     pub(crate) sent: Vec<(u8, u8, View, Message)>,
     /// Each client's session and latest request number.
-    numbers: BTreeMap<ClientId, (Op, u64)>,
+    client_sessions: BTreeMap<ClientId, (Op, u64)>,
     ticks: u64,
 }
 
-pub(crate) fn roster(replica: u8, replica_count: u8) -> Roster {
-    Roster {
+pub(crate) fn replica_config(replica: u8, replica_count: u8) -> ReplicaConfig {
+    ReplicaConfig {
         replica: ReplicaId(replica),
         replica_count,
         group: GROUP_PARTITION_0,
@@ -139,7 +139,7 @@ pub(crate) fn entry_after(parent: &Header, view: u32, body: &str) -> Rc<Prepare>
         ..Header::root(GROUP_PARTITION_0)
     };
     Rc::new(Prepare {
-        header: Rc::new(header.sealed()),
+        header: Rc::new(header.with_checksum()),
         body: Rc::from(body.as_bytes()),
     })
 }
@@ -155,7 +155,7 @@ pub(crate) fn chain_after(parent: &Header, view: u32, length: u64) -> Vec<Rc<Pre
 }
 
 /// A WAL of six slots and a pipeline of two, which gives a checkpoint every second op.
-pub(crate) const SMALL: Knobs = Knobs {
+pub(crate) const SMALL_WAL: Knobs = Knobs {
     journal_slots: 6,
     pipeline_max: 2,
     repair_chunk_max: 2,
@@ -166,14 +166,14 @@ pub(crate) const SMALL: Knobs = Knobs {
 
 /// Returns three connected replicas, of which R2 needs a state transfer: it was partitioned while
 /// the WALs of the others wrapped around.
-pub(crate) fn laggard(knobs: Knobs) -> Cluster {
+pub(crate) fn cluster_with_lagging_backup(knobs: Knobs) -> Cluster {
     let writes = 3 * u64::from(knobs.journal_slots);
     let mut cluster = Cluster::with_knobs(3, knobs);
-    cluster.warm(0);
+    cluster.warm_up(0);
     cluster.isolate(2);
     for _ in 0..writes {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
     }
     cluster.heal();
     cluster
@@ -185,29 +185,29 @@ impl Cluster {
     }
 
     pub(crate) fn with_knobs(replica_count: u8, knobs: Knobs) -> Self {
-        Self::of(replica_count, knobs, Durability::Persisted)
+        Self::with_durability(replica_count, knobs, Durability::Persisted)
     }
 
     /// Creates a cluster with `replicated` durability, which acks ops before they are fsynced.
     pub(crate) fn replicated(replica_count: u8) -> Self {
-        Self::of(replica_count, Knobs::default(), Durability::Replicated)
+        Self::with_durability(replica_count, Knobs::default(), Durability::Replicated)
     }
 
-    fn of(replica_count: u8, knobs: Knobs, durability: Durability) -> Self {
+    fn with_durability(replica_count: u8, knobs: Knobs, durability: Durability) -> Self {
         let nodes = (0..replica_count).map(|r| Node {
             ticks: 0,
             replica: None,
-            machine: Echo::default(),
+            machine: EchoMachine::default(),
             superblock: Superblock {
                 durability,
-                ..Replica::format(roster(r, replica_count))
+                ..Replica::format(replica_config(r, replica_count))
             },
             slots: BTreeMap::new(),
             damaged: BTreeSet::new(),
             snapshots: BTreeMap::new(),
             writes: VecDeque::new(),
-            lives: 1,
-            is_blank: false,
+            boot_count: 1,
+            is_wiped: false,
         });
         let mut cluster = Self {
             nodes: nodes.collect(),
@@ -217,14 +217,14 @@ impl Cluster {
             blocked: BTreeSet::new(),
             held: BTreeSet::new(),
             slow_disks: BTreeSet::new(),
-            told: Vec::new(),
-            notes: Vec::new(),
+            client_messages: Vec::new(),
+            events: Vec::new(),
             sent: Vec::new(),
-            numbers: BTreeMap::new(),
+            client_sessions: BTreeMap::new(),
             ticks: 0,
         };
         for r in 0..replica_count {
-            cluster.begin(r, false);
+            cluster.start_replica(r, false);
         }
         cluster
     }
@@ -233,7 +233,7 @@ impl Cluster {
         &self.knobs
     }
 
-    pub(crate) fn count(&self) -> u8 {
+    pub(crate) fn replica_count(&self) -> u8 {
         u8::try_from(self.nodes.len()).unwrap()
     }
 
@@ -242,7 +242,7 @@ impl Cluster {
     }
 
     /// Returns replica `r`. Panics if it is down.
-    pub(crate) fn at(&self, r: u8) -> &Replica {
+    pub(crate) fn replica(&self, r: u8) -> &Replica {
         self.nodes[usize::from(r)]
             .replica
             .as_ref()
@@ -251,7 +251,7 @@ impl Cluster {
 
     pub(crate) fn leave_votes(&self, r: u8) -> ReplicaSet {
         let now = self.nodes[usize::from(r)].ticks;
-        self.at(r).leave_votes(now)
+        self.replica(r).leave_votes(now)
     }
 
     pub(crate) fn applied(&self, r: u8) -> &[Op] {
@@ -268,13 +268,13 @@ impl Cluster {
 
     // Inputs.
 
-    fn begin(&mut self, r: u8, is_boot: bool) {
-        let config = roster(r, self.count());
+    fn start_replica(&mut self, r: u8, is_boot: bool) {
+        let config = replica_config(r, self.replica_count());
         let knobs = self.knobs.clone();
         let now_micros = self.ticks * 10_000;
         let node = self.node(r);
         let now_ticks = node.ticks;
-        let mut machine = Echo::default();
+        let mut machine = EchoMachine::default();
         let mut effects = Vec::new();
         let incarnation = u64::from(node.superblock.incarnation.0);
         let jitter = Rng::keyed(7, Purpose::Jitter, [u64::from(r), incarnation]);
@@ -285,8 +285,8 @@ impl Cluster {
             effects: &mut effects,
         };
         let superblock = node.superblock.clone();
-        let replica = if is_boot && node.is_blank {
-            let incarnation = Incarnation(node.lives);
+        let replica = if is_boot && node.is_wiped {
+            let incarnation = Incarnation(node.boot_count);
             let wiped = (incarnation, superblock.durability);
             Replica::boot_wiped(config, knobs, wiped, jitter, &mut ctx)
         } else if is_boot {
@@ -334,7 +334,9 @@ impl Cluster {
         for effect in effects {
             match effect {
                 Effect::SendReplica { to, view, message } => self.send(r, to, view, message),
-                Effect::SendClient { to, message, .. } => self.told.push((r, to, message)),
+                Effect::SendClient { to, message, .. } => {
+                    self.client_messages.push((r, to, message))
+                }
                 Effect::WritePrepare(prepare) => {
                     self.node(r).writes.push_back(Write::Prepare(prepare));
                 }
@@ -351,25 +353,25 @@ impl Cluster {
                     through,
                     entries,
                     checkpoint,
-                } => self.serve(r, to, (from, through, checkpoint), &entries),
+                } => self.serve_prepares(r, to, (from, through, checkpoint), &entries),
                 Effect::Note(note) => {
-                    if let Note::RuleBroken { rule, op } = &note {
+                    if let ProtocolEvent::RuleBroken { rule, op } = &note {
                         panic!("replica {r} failed an assertion at op {op}: {rule}");
                     }
-                    self.notes.push((r, note));
+                    self.events.push((r, note));
                 }
             }
         }
     }
 
     fn send(&mut self, r: u8, to: ReplicaId, view: View, message: Message) {
-        self.watch_promise(r, view, &message);
-        let incarnation = self.at_or_booting(r);
+        self.assert_view_durable_before_send(r, view, &message);
+        let incarnation = self.incarnation_of(r);
         let frame = Frame {
             group: GROUP_PARTITION_0,
             from: Process::Replica(ReplicaId(r)),
             to: Process::Replica(to),
-            replica_count: self.count(),
+            replica_count: self.replica_count(),
             view,
             incarnation,
             message: message.clone(),
@@ -381,7 +383,7 @@ impl Cluster {
         }
     }
 
-    fn at_or_booting(&self, r: u8) -> Incarnation {
+    fn incarnation_of(&self, r: u8) -> Incarnation {
         let node = &self.nodes[usize::from(r)];
         node.replica
             .as_ref()
@@ -390,7 +392,7 @@ impl Cluster {
 
     /// Asserts that a message which depends on `view` and `log_view` is sent only after the
     /// superblock on disk holds them (protocol section 2).
-    fn watch_promise(&self, r: u8, view: View, message: &Message) {
+    fn assert_view_durable_before_send(&self, r: u8, view: View, message: &Message) {
         let disk = &self.nodes[usize::from(r)].superblock;
         let log_view = match message {
             Message::DoViewChange(dvc) => dvc.log_view,
@@ -430,7 +432,7 @@ impl Cluster {
     pub(crate) fn tick(&mut self, ticks: u64) {
         for _ in 0..ticks {
             self.ticks += 1;
-            for r in 0..self.count() {
+            for r in 0..self.replica_count() {
                 self.input(r, Input::Tick);
             }
         }
@@ -446,33 +448,33 @@ impl Cluster {
     /// Advances time. After each tick, delivers all messages and completes all writes that are not
     /// held.
     pub(crate) fn run(&mut self, ticks: u64) {
-        self.settle();
+        self.run_until_idle();
         for _ in 0..ticks {
             self.tick(1);
-            self.settle();
+            self.run_until_idle();
         }
     }
 
     /// Runs until `condition` holds, for at most `ticks` ticks. Returns whether it holds.
     pub(crate) fn run_until(&mut self, ticks: u64, condition: impl Fn(&Self) -> bool) -> bool {
-        self.settle();
+        self.run_until_idle();
         for _ in 0..ticks {
             if condition(self) {
                 return true;
             }
             self.tick(1);
-            self.settle();
+            self.run_until_idle();
         }
         condition(self)
     }
 
     /// Delivers messages and completes writes until only held ones remain. Time does not advance.
-    pub(crate) fn settle(&mut self) {
+    pub(crate) fn run_until_idle(&mut self) {
         loop {
-            let before = self.sent.len() + self.notes.len();
+            let before = self.sent.len() + self.events.len();
             let mut moved = false;
-            for r in 0..self.count() {
-                while !self.slow_disks.contains(&r) && self.write_next(r) {
+            for r in 0..self.replica_count() {
+                while !self.slow_disks.contains(&r) && self.finish_oldest_write(r) {
                     moved = true;
                 }
             }
@@ -482,7 +484,7 @@ impl Cluster {
                     moved |= self.deliver_all(from, to) > 0;
                 }
             }
-            if !moved && before == self.sent.len() + self.notes.len() {
+            if !moved && before == self.sent.len() + self.events.len() {
                 return;
             }
         }
@@ -491,12 +493,12 @@ impl Cluster {
     // Clients.
 
     /// Delivers a client request to replica `r`.
-    pub(crate) fn ask(&mut self, r: u8, request: &Rc<Request>) {
+    pub(crate) fn send_request(&mut self, r: u8, request: &Rc<Request>) {
         let frame = Frame {
             group: GROUP_PARTITION_0,
             from: Process::Client(request.client),
             to: Process::Replica(ReplicaId(r)),
-            replica_count: self.count(),
+            replica_count: self.replica_count(),
             view: View(0),
             incarnation: Incarnation(0),
             message: Message::Request(Rc::clone(request)),
@@ -506,26 +508,26 @@ impl Cluster {
 
     /// Registers `client` at primary `r` and returns its session number. Panics if there is no
     /// reply.
-    pub(crate) fn open(&mut self, r: u8, client: u8) -> Op {
-        self.ask(r, &request(client, Op(0), 0, ""));
-        self.settle();
+    pub(crate) fn open_session(&mut self, r: u8, client: u8) -> Op {
+        self.send_request(r, &request(client, Op(0), 0, ""));
+        self.run_until_idle();
         let reply = self
             .last_reply(client)
             .expect("the registration gets a reply");
         assert_eq!(reply.request, RequestNumber(0));
         let session = reply.session;
-        self.numbers.insert(ClientId(client), (session, 0));
+        self.client_sessions.insert(ClientId(client), (session, 0));
         session
     }
 
     /// Tries to register `client` at primary `r`. Returns whether the client got a reply.
-    pub(crate) fn try_open(&mut self, r: u8, client: u8) -> bool {
-        self.ask(r, &request(client, Op(0), 0, ""));
-        self.settle();
+    pub(crate) fn try_open_session(&mut self, r: u8, client: u8) -> bool {
+        self.send_request(r, &request(client, Op(0), 0, ""));
+        self.run_until_idle();
         let Some(session) = self.last_reply(client).map(|reply| reply.session) else {
             return false;
         };
-        self.numbers.insert(ClientId(client), (session, 0));
+        self.client_sessions.insert(ClientId(client), (session, 0));
         true
     }
 
@@ -537,44 +539,51 @@ impl Cluster {
     /// stay pending.
     pub(crate) fn write(&mut self, r: u8, client: u8) -> Rc<Request> {
         let (session, number) = self
-            .numbers
+            .client_sessions
             .get_mut(&ClientId(client))
             .expect("the client has a session");
         *number += 1;
         let next = request(client, *session, *number, &format!("write {number}"));
-        self.ask(r, &next);
+        self.send_request(r, &next);
         next
     }
 
     /// Registers client 0 (op 1), then commits `writes` more ops and executes them on every
     /// replica.
-    pub(crate) fn warm(&mut self, writes: u64) {
-        self.open(0, 0);
+    pub(crate) fn warm_up(&mut self, writes: u64) {
+        self.open_session(0, 0);
         for _ in 0..writes {
             self.write(0, 0);
-            self.settle();
+            self.run_until_idle();
         }
         self.run(u64::from(self.knobs.heartbeat_ticks));
-        for r in 0..self.count() {
-            assert_eq!(self.at(r).commit_min(), Op(writes + 1), "at replica {r}");
+        for r in 0..self.replica_count() {
+            assert_eq!(
+                self.replica(r).commit_min(),
+                Op(writes + 1),
+                "at replica {r}"
+            );
         }
     }
 
     pub(crate) fn last_reply(&self, client: u8) -> Option<&Reply> {
-        self.told.iter().rev().find_map(|(_, to, message)| {
-            let Message::Reply(reply) = message else {
-                return None;
-            };
-            (*to == ClientId(client)).then_some(reply.as_ref())
-        })
+        self.client_messages
+            .iter()
+            .rev()
+            .find_map(|(_, to, message)| {
+                let Message::Reply(reply) = message else {
+                    return None;
+                };
+                (*to == ClientId(client)).then_some(reply.as_ref())
+            })
     }
 
-    pub(crate) fn replies(&self, request: &Request) -> usize {
+    pub(crate) fn reply_count(&self, request: &Request) -> usize {
         let is_reply = |message: &Message| {
             matches!(message, Message::Reply(reply)
             if reply.client == request.client && reply.request == request.request)
         };
-        let messages = self.told.iter();
+        let messages = self.client_messages.iter();
         messages.filter(|(_, _, message)| is_reply(message)).count()
     }
 }

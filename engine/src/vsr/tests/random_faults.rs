@@ -5,24 +5,24 @@ use std::collections::BTreeMap;
 
 use crate::ids::{Checksum, Op};
 use crate::prng::{Purpose, Rng};
-use crate::vsr::events::note::Note;
-use crate::vsr::events::state_note::StateNote;
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::knobs::Knobs;
 use crate::vsr::message::Message;
 use crate::vsr::status::Status;
-use crate::vsr::testing::{Cluster, SMALL};
+use crate::vsr::testing::{Cluster, SMALL_WAL};
 
 const CLIENTS: u8 = 3;
 const SEEDS: u64 = 300;
 
-struct Storm {
+struct FaultyCluster {
     cluster: Cluster,
     rng: Rng,
-    open: Vec<u8>,
+    registered_clients: Vec<u8>,
 }
 
-impl Storm {
+impl FaultyCluster {
     fn new(seed: u64) -> Self {
         let mut rng = Rng::keyed(seed, Purpose::Pick, [0, 0]);
         let count = u8::try_from(rng.between(2, 5)).unwrap();
@@ -32,39 +32,39 @@ impl Storm {
             journal_slots: pipeline_max * rng.between(3, 5),
             repair_chunk_max: rng.between(1, 4),
             state_chunk_bytes: rng.between(8, 64),
-            ..SMALL
+            ..SMALL_WAL
         };
         Self {
             cluster: Cluster::with_knobs(count, knobs),
             rng,
-            open: Vec::new(),
+            registered_clients: Vec::new(),
         }
     }
 
-    fn replica(&mut self) -> u8 {
-        let count = u32::from(self.cluster.count());
+    fn random_replica(&mut self) -> u8 {
+        let count = u32::from(self.cluster.replica_count());
         u8::try_from(self.rng.below(count)).unwrap()
     }
 
     /// Sends the primary a write from a random client, or registers that client if it has no
     /// session.
-    fn ask(&mut self) {
-        let Some(primary) = self.cluster.leader() else {
+    fn send_random_request(&mut self) {
+        let Some(primary) = self.cluster.primary() else {
             return;
         };
         let client = u8::try_from(self.rng.below(u32::from(CLIENTS))).unwrap();
-        if self.open.contains(&client) {
+        if self.registered_clients.contains(&client) {
             self.cluster.write(primary, client);
-        } else if self.cluster.try_open(primary, client) {
-            self.open.push(client);
+        } else if self.cluster.try_open_session(primary, client) {
+            self.registered_clients.push(client);
         }
     }
 
-    fn disturb(&mut self) {
-        let (a, b) = (self.replica(), self.replica());
+    fn inject_random_fault(&mut self) {
+        let (a, b) = (self.random_replica(), self.random_replica());
         match self.rng.below(14) {
             0 if a != b => self.cluster.cut(a, b),
-            1 if a != b => self.cluster.mute(a, b),
+            1 if a != b => self.cluster.cut_one_way(a, b),
             2 if a != b => {
                 let kinds = MessageKind::ALL;
                 let kind = kinds[self.rng.below(u32::try_from(kinds.len()).unwrap()) as usize];
@@ -77,19 +77,19 @@ impl Storm {
             9 | 10 => self.cluster.slow_disk(a),
             11 => self.cluster.fast_disk(a),
             12 if a != b => self.cluster.hold(a, b),
-            13 => self.cluster.lose_all(),
+            13 => self.cluster.drop_in_flight(),
             _ => {}
         }
     }
 
     fn step(&mut self) {
         for _ in 0..self.rng.below(4) {
-            self.ask();
+            self.send_random_request();
             if self.rng.below(3) == 0 {
-                self.cluster.settle();
+                self.cluster.run_until_idle();
             }
         }
-        for r in 0..self.cluster.count() {
+        for r in 0..self.cluster.replica_count() {
             for _ in 0..self.rng.below(4) {
                 let pick = self.rng.below(64);
                 self.cluster.finish_any(r, pick);
@@ -99,10 +99,10 @@ impl Storm {
         self.cluster.run(ticks);
     }
 
-    fn rage(&mut self, steps: u32) {
+    fn run_with_faults(&mut self, steps: u32) {
         for _ in 0..steps {
             if self.rng.below(2) == 0 {
-                self.disturb();
+                self.inject_random_fault();
             }
             self.step();
         }
@@ -110,14 +110,14 @@ impl Storm {
 
     /// Crashes a random replica, wipes its disk and restarts it. Does nothing while an earlier wipe
     /// is still being rebuilt.
-    fn wipe_one(&mut self) {
-        let r = self.replica();
+    fn wipe_random_replica(&mut self) {
+        let r = self.random_replica();
         let is_intact = |other: u8| {
             let cluster = &self.cluster;
-            cluster.is_whole(other)
-                && (!cluster.is_up(other) || cluster.at(other).status() != Status::Rebuilding)
+            cluster.is_disk_intact(other)
+                && (!cluster.is_up(other) || cluster.replica(other).status() != Status::Rebuilding)
         };
-        if (0..self.cluster.count()).all(is_intact) {
+        if (0..self.cluster.replica_count()).all(is_intact) {
             if self.cluster.is_up(r) {
                 self.cluster.crash(r);
             }
@@ -126,33 +126,33 @@ impl Storm {
         }
     }
 
-    fn calm(&mut self) -> bool {
+    fn heal_and_converge(&mut self) -> bool {
         self.cluster.heal();
-        for r in 0..self.cluster.count() {
+        for r in 0..self.cluster.replica_count() {
             self.cluster.fast_disk(r);
             if !self.cluster.is_up(r) {
                 self.cluster.restart(r);
             }
         }
-        self.cluster.run_until(60_000, is_one)
+        self.cluster.run_until(60_000, has_converged)
     }
 }
 
-fn is_one(cluster: &Cluster) -> bool {
-    let first = cluster.at(0);
+fn has_converged(cluster: &Cluster) -> bool {
+    let first = cluster.replica(0);
     let same = |r: u8| {
-        let replica = cluster.at(r);
+        let replica = cluster.replica(r);
         replica.status() == Status::Normal
             && replica.view() == first.view()
             && replica.log().head() == first.log().head()
             && replica.commit_min() == replica.log().head()
     };
-    (0..cluster.count()).all(same)
+    (0..cluster.replica_count()).all(same)
 }
 
 fn describe(cluster: &Cluster) -> String {
     let line = |r: u8| {
-        let replica = cluster.at(r);
+        let replica = cluster.replica(r);
         format!(
             "{r}: {:?} view {} log_view {} floor {} held {} head {} executed {} of {} checkpoint {} needs state {}\n",
             replica.status(),
@@ -164,10 +164,10 @@ fn describe(cluster: &Cluster) -> String {
             replica.commit_min(),
             replica.commit_max(),
             replica.checkpoint(),
-            replica.needs_state(),
+            replica.needs_snapshot(),
         )
     };
-    (0..cluster.count()).map(line).collect()
+    (0..cluster.replica_count()).map(line).collect()
 }
 
 #[test]
@@ -176,21 +176,21 @@ fn healed_cluster_converges_after_random_faults() {
     let mut transfers = 0;
     let mut forfeits = 0;
     for seed in 0..SEEDS {
-        let mut faulty = Storm::new(seed);
-        faulty.rage(60);
-        let converged = faulty.calm();
+        let mut faulty = FaultyCluster::new(seed);
+        faulty.run_with_faults(60);
+        let converged = faulty.heal_and_converge();
         let cluster = &faulty.cluster;
-        cluster.assert_one_log();
+        cluster.assert_replicas_agree();
         assert!(converged, "seed {seed}:\n{}", describe(cluster));
-        for r in 0..cluster.count() {
+        for r in 0..cluster.replica_count() {
             let slots = faulty.cluster.slots();
-            assert!(cluster.at(r).log().len() <= slots, "seed {seed}");
+            assert!(cluster.replica(r).log().len() <= slots, "seed {seed}");
         }
-        for (_, note) in &cluster.notes {
+        for (_, note) in &cluster.events {
             match note {
-                Note::State(StateNote::Checkpointed { .. }) => checkpoints += 1,
-                Note::State(StateNote::TransferFinished { .. }) => transfers += 1,
-                Note::Forfeited { .. } => forfeits += 1,
+                ProtocolEvent::State(SnapshotEvent::Checkpointed { .. }) => checkpoints += 1,
+                ProtocolEvent::State(SnapshotEvent::TransferFinished { .. }) => transfers += 1,
+                ProtocolEvent::Forfeited { .. } => forfeits += 1,
                 _ => {}
             }
         }
@@ -200,8 +200,8 @@ fn healed_cluster_converges_after_random_faults() {
 }
 
 /// Returns the op and header checksum of every reply that was sent to a client.
-fn told(cluster: &Cluster) -> Vec<(Op, Checksum)> {
-    let replies = cluster.told.iter();
+fn acknowledged_ops(cluster: &Cluster) -> Vec<(Op, Checksum)> {
+    let replies = cluster.client_messages.iter();
     let ops = replies.filter_map(|(_, _, message)| match message {
         Message::Reply(reply) => Some((reply.op, reply.checksum)),
         _ => None,
@@ -213,26 +213,29 @@ fn told(cluster: &Cluster) -> Vec<(Op, Checksum)> {
 fn successive_disk_wipes_lose_no_acknowledged_op() {
     let (mut wipes, mut rebuilt) = (0, 0);
     for seed in 0..SEEDS {
-        let mut faulty = Storm::new(seed);
+        let mut faulty = FaultyCluster::new(seed);
         let count = [3, 5, 7, 9][usize::try_from(seed % 4).unwrap()];
         faulty.cluster = Cluster::with_knobs(count, faulty.cluster.knobs().clone());
         for _ in 0..8 {
-            faulty.rage(8);
-            faulty.wipe_one();
+            faulty.run_with_faults(8);
+            faulty.wipe_random_replica();
         }
-        let converged = faulty.calm();
+        let converged = faulty.heal_and_converge();
         let cluster = &faulty.cluster;
-        cluster.assert_one_log();
+        cluster.assert_replicas_agree();
         assert!(converged, "seed {seed}:\n{}", describe(cluster));
         let executed: BTreeMap<Op, Checksum> = cluster.executed();
-        for (op, checksum) in told(cluster) {
+        for (op, checksum) in acknowledged_ops(cluster) {
             assert_eq!(executed.get(&op), Some(&checksum), "seed {seed}, op {op}");
-            assert!(cluster.at(0).commit_min() >= op, "seed {seed}, op {op}");
+            assert!(
+                cluster.replica(0).commit_min() >= op,
+                "seed {seed}, op {op}"
+            );
         }
-        for (_, note) in &cluster.notes {
+        for (_, note) in &cluster.events {
             match note {
-                Note::RebuildBegan { .. } => wipes += 1,
-                Note::Rebuilt { .. } => rebuilt += 1,
+                ProtocolEvent::RebuildBegan { .. } => wipes += 1,
+                ProtocolEvent::Rebuilt { .. } => rebuilt += 1,
                 _ => {}
             }
         }

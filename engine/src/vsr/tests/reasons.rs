@@ -7,12 +7,14 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, Incarnation, Op, Process, ReplicaId, View};
 use crate::vsr::entry::Header;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, MergeOutcome, RequestDropped};
 use crate::vsr::io::Input;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::{DoViewChange, Frame, Message, Rejection, StartView};
-use crate::vsr::testing::{Cluster, SMALL, chain_after, entry_after, laggard, request};
+use crate::vsr::testing::{
+    Cluster, SMALL_WAL, chain_after, cluster_with_lagging_backup, entry_after, request,
+};
 
 const IGNORED: [&str; 26] = [
     "older-view",
@@ -43,7 +45,7 @@ const IGNORED: [&str; 26] = [
     "other-roster",
 ];
 
-fn ignored(reason: Ignored) -> &'static str {
+fn ignore_reason_name(reason: Ignored) -> &'static str {
     match reason {
         Ignored::OlderView { .. } => IGNORED[0],
         Ignored::NewerView { .. } => IGNORED[1],
@@ -83,7 +85,7 @@ const DROPPED: [&str; 6] = [
     "pipeline-halved",
 ];
 
-fn dropped(reason: RequestDropped) -> &'static str {
+fn drop_reason_name(reason: RequestDropped) -> &'static str {
     match reason {
         RequestDropped::NotPrimary { .. } => DROPPED[0],
         RequestDropped::PipelineFull { .. } => DROPPED[1],
@@ -102,7 +104,7 @@ const REJECTED: [&str; 4] = [
     "number-reused",
 ];
 
-fn rejected(reason: Rejection) -> &'static str {
+fn rejection_name(reason: Rejection) -> &'static str {
     match reason {
         Rejection::NoSession => REJECTED[0],
         Rejection::SessionTooOld => REJECTED[1],
@@ -124,7 +126,7 @@ const MERGED: [&str; 7] = [
     "awaiting-rest",
 ];
 
-fn merged(outcome: MergeOutcome) -> &'static str {
+fn merge_outcome_name(outcome: MergeOutcome) -> &'static str {
     match outcome {
         MergeOutcome::AwaitingVotes { .. } => MERGED[0],
         MergeOutcome::AwaitingCopy { .. } => MERGED[1],
@@ -136,20 +138,20 @@ fn merged(outcome: MergeOutcome) -> &'static str {
     }
 }
 
-fn all(names: &[&'static str]) -> BTreeSet<&'static str> {
+fn name_set(names: &[&'static str]) -> BTreeSet<&'static str> {
     names.iter().copied().collect()
 }
 
-fn three() -> Cluster {
+fn three_replicas() -> Cluster {
     let mut cluster = Cluster::new(3);
-    cluster.warm(2);
+    cluster.warm_up(2);
     cluster
 }
 
 fn header_at(cluster: &Cluster, r: u8, op: u64) -> Rc<Header> {
     Rc::clone(
         cluster
-            .at(r)
+            .replica(r)
             .log()
             .header(Op(op))
             .expect("the header is in the log"),
@@ -166,7 +168,7 @@ fn start_view(commit_max: u64, suffix: &[Rc<Header>]) -> Message {
     }))
 }
 
-fn offer(prepare: Rc<crate::vsr::message::Prepare>) -> Message {
+fn prepare_message(prepare: Rc<crate::vsr::message::Prepare>) -> Message {
     let commit_max = Op(0);
     Message::Prepare {
         prepare,
@@ -175,10 +177,10 @@ fn offer(prepare: Rc<crate::vsr::message::Prepare>) -> Message {
 }
 
 /// Sends a backup the messages that it must ignore, and returns its reasons.
-fn at_a_backup() -> Vec<Ignored> {
-    let mut cluster = three();
+fn ignored_by_backup() -> Vec<Ignored> {
+    let mut cluster = three_replicas();
     let head = header_at(&cluster, 1, 3);
-    let held = Rc::clone(cluster.at(1).log().prepare(Op(3)).unwrap());
+    let held = Rc::clone(cluster.replica(1).log().prepare(Op(3)).unwrap());
     let chain = chain_after(&head, 0, 2);
     let fork = entry_after(&header_at(&cluster, 1, 2), 0, "fork");
     let unlinked = chain_after(&fork.header, 0, 1).remove(0);
@@ -186,10 +188,10 @@ fn at_a_backup() -> Vec<Ignored> {
     for (from, view, message) in [
         (0, 3, Message::Commit { commit_max }),
         (2, 0, Message::Commit { commit_max }),
-        (0, 0, offer(Rc::clone(&chain[1]))),
-        (0, 0, offer(unlinked)),
-        (0, 0, offer(fork)),
-        (0, 0, offer(held)),
+        (0, 0, prepare_message(Rc::clone(&chain[1]))),
+        (0, 0, prepare_message(unlinked)),
+        (0, 0, prepare_message(fork)),
+        (0, 0, prepare_message(held)),
         (0, 0, start_view(3, &[head])),
         (
             2,
@@ -213,18 +215,18 @@ fn at_a_backup() -> Vec<Ignored> {
     }
     cluster.inject(2, 1, 2, Message::StartViewChange);
     cluster.inject(0, 1, 0, Message::Commit { commit_max });
-    cluster.ignored(1)
+    cluster.ignore_reasons(1)
 }
 
 /// Returns the reasons why a primary, a primary-elect and a recovering replica ignore messages.
-fn elsewhere() -> Vec<Ignored> {
-    let mut cluster = three();
+fn ignored_by_primary_or_recovering_replica() -> Vec<Ignored> {
+    let mut cluster = three_replicas();
     let (op, checksum) = (Op(9), Checksum(1));
     cluster.inject(1, 0, 0, Message::PrepareOk { op, checksum });
     cluster.crash(2);
     cluster.isolate(2);
     cluster.restart(2);
-    cluster.settle();
+    cluster.run_until_idle();
     cluster.inject(1, 2, 4, Message::StartViewChange);
     let head = header_at(&cluster, 0, 3);
     cluster.inject(0, 2, 0, start_view(3, &[head]));
@@ -232,10 +234,10 @@ fn elsewhere() -> Vec<Ignored> {
     cluster.crash(0);
     cluster.heal();
     cluster.slow_disk(1);
-    let elected = |cluster: &Cluster| cluster.at(1).view() == View(1);
+    let elected = |cluster: &Cluster| cluster.replica(1).view() == View(1);
     assert!(cluster.run_until(3_000, elected));
     cluster.finish_superblock(1);
-    cluster.settle();
+    cluster.run_until_idle();
     cluster.run(200);
     cluster.fast_disk(1);
     let log = Rc::new(DoViewChange {
@@ -250,32 +252,39 @@ fn elsewhere() -> Vec<Ignored> {
         checkpoint: Op(0),
         lives: Default::default(),
     });
-    let view = cluster.at(1).view().0;
+    let view = cluster.replica(1).view().0;
     cluster.inject(2, 1, view, Message::DoViewChange(log));
-    [cluster.ignored(0), cluster.ignored(1), cluster.ignored(2)].concat()
+    [
+        cluster.ignore_reasons(0),
+        cluster.ignore_reasons(1),
+        cluster.ignore_reasons(2),
+    ]
+    .concat()
 }
 
 /// Returns the ignore reasons of a backup whose WAL fills up because its checkpoint write is slow.
-fn with_a_full_journal() -> Vec<Ignored> {
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(0);
+fn ignored_with_full_journal() -> Vec<Ignored> {
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(0);
     cluster.slow_disk(1);
     for _ in 0..6 {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
     }
-    assert_eq!(cluster.at(1).log().head(), Op(6));
-    cluster.ignored(1)
+    assert_eq!(cluster.replica(1).log().head(), Op(6));
+    cluster.ignore_reasons(1)
 }
 
 /// Returns the ignore reasons for state transfer messages that are unsolicited, do not match the
 /// offered snapshot, or name a snapshot that is gone.
-fn of_states() -> Vec<Ignored> {
-    let mut cluster = laggard(SMALL);
+fn ignored_during_state_transfer() -> Vec<Ignored> {
+    let mut cluster = cluster_with_lagging_backup(SMALL_WAL);
     cluster.block(0, 2, MessageKind::StateChunk);
     cluster.block(1, 2, MessageKind::StateChunk);
-    assert!(cluster.run_until(200, |cluster| cluster.at(2).transfer_progress().is_some()));
-    let snapshot = cluster.at(0).durable().checkpoint.snapshot;
+    assert!(cluster.run_until(200, |cluster| {
+        cluster.replica(2).transfer_progress().is_some()
+    }));
+    let snapshot = cluster.replica(0).durable().checkpoint.snapshot;
     let bytes: Rc<[u8]> = Rc::from(*b"something else");
     for (snapshot, index) in [(snapshot, 0), (Checksum(7), 0)] {
         let bytes = Rc::clone(&bytes);
@@ -294,14 +303,19 @@ fn of_states() -> Vec<Ignored> {
     };
     cluster.inject(2, 0, 0, message);
     let old = entry_after(&Header::root(crate::ids::GROUP_PARTITION_0), 0, "old");
-    cluster.inject(0, 1, 0, offer(old));
-    [cluster.ignored(0), cluster.ignored(1), cluster.ignored(2)].concat()
+    cluster.inject(0, 1, 0, prepare_message(old));
+    [
+        cluster.ignore_reasons(0),
+        cluster.ignore_reasons(1),
+        cluster.ignore_reasons(2),
+    ]
+    .concat()
 }
 
 /// Returns the ignore reasons of two wiped replicas. They cannot respond to each other's
 /// RequestRebuild, and the third replica's response is not enough.
-fn of_rebuilding() -> Vec<Ignored> {
-    let mut cluster = three();
+fn ignored_while_rebuilding() -> Vec<Ignored> {
+    let mut cluster = three_replicas();
     for r in [1, 2] {
         cluster.crash(r);
         cluster.wipe(r);
@@ -314,13 +328,13 @@ fn of_rebuilding() -> Vec<Ignored> {
         lives: Rc::default(),
     };
     cluster.inject(0, 1, 0, unsolicited);
-    [cluster.ignored(1), cluster.ignored(2)].concat()
+    [cluster.ignore_reasons(1), cluster.ignore_reasons(2)].concat()
 }
 
 /// Returns the ignore reason for a message from a replica that was configured with another cluster
 /// size.
-fn of_another_roster() -> Vec<Ignored> {
-    let mut cluster = three();
+fn ignored_for_other_cluster_size() -> Vec<Ignored> {
+    let mut cluster = three_replicas();
     cluster.input(
         1,
         Input::Frame(Frame {
@@ -334,36 +348,36 @@ fn of_another_roster() -> Vec<Ignored> {
         }),
     );
     assert_eq!(
-        cluster.at(1).view(),
+        cluster.replica(1).view(),
         View(0),
         "the message does not change the view"
     );
-    cluster.ignored(1)
+    cluster.ignore_reasons(1)
 }
 
 #[test]
 fn every_reason_to_ignore_a_message_is_triggered() {
-    let seen: BTreeSet<&str> = at_a_backup()
+    let seen: BTreeSet<&str> = ignored_by_backup()
         .into_iter()
-        .chain(elsewhere())
-        .chain(with_a_full_journal())
-        .chain(of_states())
-        .chain(of_rebuilding())
-        .chain(of_another_roster())
-        .map(ignored)
+        .chain(ignored_by_primary_or_recovering_replica())
+        .chain(ignored_with_full_journal())
+        .chain(ignored_during_state_transfer())
+        .chain(ignored_while_rebuilding())
+        .chain(ignored_for_other_cluster_size())
+        .map(ignore_reason_name)
         .collect();
-    assert_eq!(seen, all(&IGNORED));
+    assert_eq!(seen, name_set(&IGNORED));
 }
 
 #[test]
 fn every_reason_to_drop_a_request_is_triggered() {
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(0);
-    cluster.ask(1, &request(0, Op(1), 1, "to a backup"));
-    cluster.ask(0, &request(0, Op(9), 1, "of a session to come"));
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(0);
+    cluster.send_request(1, &request(0, Op(1), 1, "to a backup"));
+    cluster.send_request(0, &request(0, Op(9), 1, "of a session to come"));
     cluster.isolate(0);
     let first = cluster.write(0, 0);
-    cluster.ask(0, &first);
+    cluster.send_request(0, &first);
     cluster.write(0, 0);
     cluster.write(0, 0);
     cluster.heal();
@@ -379,45 +393,53 @@ fn every_reason_to_drop_a_request_is_triggered() {
     cluster.slow_disk(0);
     for _ in 0..7 {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
     }
-    let seen: BTreeSet<&str> = cluster.dropped().into_iter().map(dropped).collect();
-    assert_eq!(seen, all(&DROPPED));
+    let seen: BTreeSet<&str> = cluster
+        .request_drop_reasons()
+        .into_iter()
+        .map(drop_reason_name)
+        .collect();
+    assert_eq!(seen, name_set(&DROPPED));
 }
 
 #[test]
 fn every_rejection_is_triggered_and_sent_to_the_client() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     for _ in 0..6 {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
     }
     let old = Op(1);
-    cluster.ask(0, &request(0, old, 8, "another body"));
-    cluster.ask(0, &request(0, old, 1, "write 1"));
-    cluster.ask(0, &request(5, old, 1, "of nobody"));
-    cluster.open(0, 0);
-    cluster.ask(0, &request(0, old, 9, "of an older session"));
-    let seen: BTreeSet<&str> = cluster.rejections().into_iter().map(rejected).collect();
-    assert_eq!(seen, all(&REJECTED));
+    cluster.send_request(0, &request(0, old, 8, "another body"));
+    cluster.send_request(0, &request(0, old, 1, "write 1"));
+    cluster.send_request(0, &request(5, old, 1, "of nobody"));
+    cluster.open_session(0, 0);
+    cluster.send_request(0, &request(0, old, 9, "of an older session"));
+    let seen: BTreeSet<&str> = cluster
+        .rejections()
+        .into_iter()
+        .map(rejection_name)
+        .collect();
+    assert_eq!(seen, name_set(&REJECTED));
     let evictions = cluster
-        .told
+        .client_messages
         .iter()
         .filter_map(|(_, _, message)| match message {
-            Message::Eviction { rejection, .. } => Some(rejected(*rejection)),
+            Message::Eviction { rejection, .. } => Some(rejection_name(*rejection)),
             _ => None,
         });
-    assert_eq!(evictions.collect::<BTreeSet<&str>>(), all(&REJECTED));
+    assert_eq!(evictions.collect::<BTreeSet<&str>>(), name_set(&REJECTED));
 }
 
 /// Sends R1, the primary of view 1, two DoViewChanges that list the header of op 4 but cannot read
 /// its body.
 fn merge_of_damaged_logs() -> Cluster {
     use crate::vsr::message::{DvcEntry, Vote};
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.isolate(1);
     cluster.inject(2, 1, 1, Message::StartViewChange);
-    cluster.settle();
+    cluster.run_until_idle();
     let lost = chain_after(&header_at(&cluster, 1, 3), 0, 1);
     let entries = [header_at(&cluster, 1, 3), Rc::clone(&lost[0].header)];
     let votes = [Vote::Present, Vote::Abstain];
@@ -447,34 +469,34 @@ fn merge_of_damaged_logs() -> Cluster {
 #[test]
 fn every_log_merge_outcome_is_triggered() {
     let stuck = merge_of_damaged_logs();
-    let mut primary_crashed = three();
+    let mut primary_crashed = three_replicas();
     primary_crashed.crash(0);
     primary_crashed.run(1_000);
     let mut two_restarted = Cluster::replicated(3);
-    two_restarted.warm(1);
+    two_restarted.warm_up(1);
     for r in [0, 1] {
         two_restarted.crash(r);
         two_restarted.restart(r);
     }
     two_restarted.run(1_500);
-    let mut prepares_blocked = three();
-    prepares_blocked.pass_votes_alone(0);
+    let mut prepares_blocked = three_replicas();
+    prepares_blocked.block_heartbeats_and_prepares(0);
     prepares_blocked.write(0, 0);
     prepares_blocked.run(5_000);
     let clusters = [stuck, primary_crashed, two_restarted, prepares_blocked].into_iter();
-    let notes = clusters.flat_map(|cluster| cluster.notes);
+    let notes = clusters.flat_map(|cluster| cluster.events);
     let seen: BTreeSet<&str> = notes
         .filter_map(|(_, note)| match note {
-            Note::Merged { outcome, .. } => Some(merged(outcome)),
+            ProtocolEvent::Merged { outcome, .. } => Some(merge_outcome_name(outcome)),
             _ => None,
         })
         .collect();
-    assert_eq!(seen, all(&MERGED));
+    assert_eq!(seen, name_set(&MERGED));
 }
 
 #[test]
 fn message_with_wrong_group_sender_or_receiver_is_ignored() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     let frame = |from: Process, to: Process, group: u64, message: Message| Frame {
         group: crate::ids::GroupId(group),
         from,
@@ -498,8 +520,8 @@ fn message_with_wrong_group_sender_or_receiver_is_ignored() {
     ] {
         cluster.input(1, Input::Frame(foreign));
     }
-    assert_eq!(cluster.ignored(1), [Ignored::Foreign; 6]);
-    assert_eq!(cluster.at(1).view(), View(0));
+    assert_eq!(cluster.ignore_reasons(1), [Ignored::Foreign; 6]);
+    assert_eq!(cluster.replica(1).view(), View(0));
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use crate::ids::{GROUP_PARTITION_0, Op, View};
 use crate::vsr::entry::Header;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::{DoViewChange, DvcEntry, Message, Rejection, Vote};
@@ -15,109 +15,110 @@ use crate::vsr::status::Status;
 use crate::vsr::testing::{Cluster, chain_after};
 use crate::vsr::view_change::dvc_merge::merge;
 
-const WAIT: u64 = 500;
+const TIMEOUT_TICKS: u64 = 500;
 
 /// Returns three replicas with ops 1 and 2 committed.
-fn three() -> Cluster {
+fn three_replicas() -> Cluster {
     let mut cluster = Cluster::replicated(3);
-    cluster.warm(1);
+    cluster.warm_up(1);
     cluster
 }
 
-fn outcomes(cluster: &Cluster) -> Vec<MergeOutcome> {
-    let notes = cluster.notes.iter();
+fn merge_outcomes(cluster: &Cluster) -> Vec<MergeOutcome> {
+    let notes = cluster.events.iter();
     notes
         .filter_map(|(_, note)| match note {
-            Note::Merged { outcome, .. } => Some(*outcome),
+            ProtocolEvent::Merged { outcome, .. } => Some(*outcome),
             _ => None,
         })
         .collect()
 }
 
-fn has_regained(cluster: &Cluster, r: u8) -> bool {
-    let is_match =
-        |(emitter, note): &(u8, Note)| *emitter == r && matches!(note, Note::TrustRegained { .. });
-    cluster.notes.iter().any(is_match)
+fn has_regained_trust(cluster: &Cluster, r: u8) -> bool {
+    let is_match = |(emitter, note): &(u8, ProtocolEvent)| {
+        *emitter == r && matches!(note, ProtocolEvent::TrustRegained { .. })
+    };
+    cluster.events.iter().any(is_match)
 }
 
 /// Returns a cluster in which R0 and R1 acked op 3 and the client got its reply. R1 has the op only
 /// in memory, and R2 never received it.
-fn answered_from_the_memory_of_one() -> Cluster {
-    let mut cluster = three();
+fn cluster_with_op_acked_from_memory() -> Cluster {
+    let mut cluster = three_replicas();
     cluster.block(0, 2, MessageKind::Prepare);
     cluster.slow_disk(1);
     let write = cluster.write(0, 0);
-    cluster.settle();
-    assert_eq!(cluster.replies(&write), 1);
-    assert_eq!(cluster.at(0).commit_max(), Op(3));
-    assert_eq!(cluster.at(2).log().head(), Op(2));
+    cluster.run_until_idle();
+    assert_eq!(cluster.reply_count(&write), 1);
+    assert_eq!(cluster.replica(0).commit_max(), Op(3));
+    assert_eq!(cluster.replica(2).log().head(), Op(2));
     cluster
 }
 
 #[test]
 fn only_replicated_durability_acks_before_fsync() {
     for (mut cluster, acked) in [(Cluster::replicated(3), 1), (Cluster::new(3), 0)] {
-        cluster.warm(1);
+        cluster.warm_up(1);
         cluster.slow_disk(1);
         let before = cluster.acks_sent(1).len();
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
         assert_eq!(cluster.acks_sent(1).len() - before, acked);
-        assert!(!cluster.at(1).log().is_synced(Op(3)));
+        assert!(!cluster.replica(1).log().is_synced(Op(3)));
     }
 }
 
 #[test]
 fn nacks_of_restarted_replica_do_not_count() {
-    let mut cluster = answered_from_the_memory_of_one();
+    let mut cluster = cluster_with_op_acked_from_memory();
     cluster.crash(1);
     cluster.crash(0);
     cluster.fast_disk(1);
     cluster.restart(1);
-    cluster.run(6 * WAIT);
+    cluster.run(6 * TIMEOUT_TICKS);
     let waits = MergeOutcome::AwaitingTrust {
         trusted: 1,
         need: 2,
     };
-    assert!(outcomes(&cluster).contains(&waits));
+    assert!(merge_outcomes(&cluster).contains(&waits));
     assert_eq!(
-        cluster.leader(),
+        cluster.primary(),
         None,
         "op 3 may be lost, so no view starts"
     );
     cluster.heal();
     cluster.restart(0);
-    assert!(cluster.run_until(40 * WAIT, |cluster| cluster.leader().is_some()));
+    assert!(cluster.run_until(40 * TIMEOUT_TICKS, |cluster| cluster.primary().is_some()));
     cluster.run(200);
     let kept = |outcome: &MergeOutcome| matches!(outcome, MergeOutcome::ChosenAtRisk { head, .. } if *head == Op(3));
-    assert!(outcomes(&cluster).iter().any(kept));
-    cluster.assert_one_log();
+    assert!(merge_outcomes(&cluster).iter().any(kept));
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn lost_op_is_reported_and_a_new_view_starts() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.block(0, 2, MessageKind::Prepare);
     cluster.slow_disk(0);
     cluster.slow_disk(1);
     let write = cluster.write(0, 0);
-    cluster.settle();
-    assert_eq!(cluster.replies(&write), 1);
+    cluster.run_until_idle();
+    assert_eq!(cluster.reply_count(&write), 1);
     for r in [0, 1] {
         cluster.crash(r);
         cluster.fast_disk(r);
         cluster.restart(r);
     }
     cluster.heal();
-    assert!(cluster.run_until(40 * WAIT, |cluster| cluster.leader().is_some()));
+    assert!(cluster.run_until(40 * TIMEOUT_TICKS, |cluster| cluster.primary().is_some()));
     let reported = |outcome: &MergeOutcome| matches!(outcome, MergeOutcome::ChosenAtRisk { head, .. } if *head == Op(2));
-    assert!(outcomes(&cluster).iter().any(reported));
+    assert!(merge_outcomes(&cluster).iter().any(reported));
 }
 
 #[test]
 fn view_starts_after_losing_an_op_known_to_be_committed() {
     // R2 learns that op 3 is committed, but never receives its header or body.
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     for kind in [MessageKind::Prepare, MessageKind::StartView] {
         cluster.block(0, 2, kind);
     }
@@ -125,40 +126,40 @@ fn view_starts_after_losing_an_op_known_to_be_committed() {
     cluster.slow_disk(1);
     cluster.write(0, 0);
     cluster.run(100);
-    assert_eq!(cluster.at(2).commit_max(), Op(3));
-    assert_eq!(cluster.at(2).log().head(), Op(2));
+    assert_eq!(cluster.replica(2).commit_max(), Op(3));
+    assert_eq!(cluster.replica(2).log().head(), Op(2));
     for r in [0, 1] {
         cluster.crash(r);
         cluster.fast_disk(r);
         cluster.restart(r);
     }
     cluster.heal();
-    assert!(cluster.run_until(40 * WAIT, |cluster| cluster.leader().is_some()));
+    assert!(cluster.run_until(40 * TIMEOUT_TICKS, |cluster| cluster.primary().is_some()));
     cluster.run(200);
-    cluster.assert_one_log();
-    assert!(cluster.at(2).commit_max() <= cluster.at(2).log().head());
+    cluster.assert_replicas_agree();
+    assert!(cluster.replica(2).commit_max() <= cluster.replica(2).log().head());
 }
 
 #[test]
 fn restarted_replica_nacks_count_again_once_it_holds_the_current_log() {
-    let mut cluster = answered_from_the_memory_of_one();
+    let mut cluster = cluster_with_op_acked_from_memory();
     cluster.crash(1);
     cluster.fast_disk(1);
     cluster.restart(1);
-    assert!(!has_regained(&cluster, 1));
-    assert!(cluster.run_until(WAIT, |cluster| has_regained(cluster, 1)));
-    assert_eq!(cluster.at(1).log().head(), Op(3));
+    assert!(!has_regained_trust(&cluster, 1));
+    assert!(cluster.run_until(TIMEOUT_TICKS, |cluster| has_regained_trust(cluster, 1)));
+    assert_eq!(cluster.replica(1).log().head(), Op(3));
     cluster.crash(0);
     cluster.heal();
-    assert!(cluster.run_until(6 * WAIT, |cluster| cluster.leader().is_some()));
+    assert!(cluster.run_until(6 * TIMEOUT_TICKS, |cluster| cluster.primary().is_some()));
     let at_risk = |outcome: &MergeOutcome| matches!(outcome, MergeOutcome::ChosenAtRisk { .. });
-    assert!(!outcomes(&cluster).iter().any(at_risk));
-    assert_eq!(cluster.at(2).log().head(), Op(3));
+    assert!(!merge_outcomes(&cluster).iter().any(at_risk));
+    assert_eq!(cluster.replica(2).log().head(), Op(3));
 }
 
 #[test]
 fn restarted_replica_stays_untrusted_while_its_log_has_a_gap() {
-    let mut cluster = answered_from_the_memory_of_one();
+    let mut cluster = cluster_with_op_acked_from_memory();
     cluster.crash(1);
     cluster.fast_disk(1);
     cluster.cut(1, 2);
@@ -166,52 +167,52 @@ fn restarted_replica_stays_untrusted_while_its_log_has_a_gap() {
         cluster.block(0, 1, kind);
     }
     cluster.restart(1);
-    cluster.run(WAIT);
-    assert_eq!(cluster.at(1).status(), Status::Normal);
-    assert_eq!(cluster.at(1).log().head(), Op(3));
-    assert!(!has_regained(&cluster, 1));
+    cluster.run(TIMEOUT_TICKS);
+    assert_eq!(cluster.replica(1).status(), Status::Normal);
+    assert_eq!(cluster.replica(1).log().head(), Op(3));
+    assert!(!has_regained_trust(&cluster, 1));
 }
 
 #[test]
 fn single_replica_reports_possible_data_loss_after_restart() {
     let mut cluster = Cluster::replicated(1);
-    cluster.warm(1);
+    cluster.warm_up(1);
     cluster.crash(0);
     cluster.restart(0);
-    assert!(cluster.run_until(6 * WAIT, |cluster| cluster.leader() == Some(0)));
+    assert!(cluster.run_until(6 * TIMEOUT_TICKS, |cluster| cluster.primary() == Some(0)));
     let at_risk = |outcome: &MergeOutcome| matches!(outcome, MergeOutcome::ChosenAtRisk { .. });
-    assert!(outcomes(&cluster).iter().all(at_risk));
-    assert!(!outcomes(&cluster).is_empty());
+    assert!(merge_outcomes(&cluster).iter().all(at_risk));
+    assert!(!merge_outcomes(&cluster).is_empty());
 }
 
 #[test]
 fn client_is_evicted_when_a_crash_loses_its_session() {
     let mut cluster = Cluster::replicated(1);
-    cluster.warm(1);
+    cluster.warm_up(1);
     cluster.slow_disk(0);
-    let session = cluster.open(0, 1);
+    let session = cluster.open_session(0, 1);
     cluster.crash(0);
     cluster.fast_disk(0);
     cluster.restart(0);
-    assert!(cluster.run_until(6 * WAIT, |cluster| cluster.leader() == Some(0)));
+    assert!(cluster.run_until(6 * TIMEOUT_TICKS, |cluster| cluster.primary() == Some(0)));
     assert!(
-        cluster.at(0).log().head() < session,
+        cluster.replica(0).log().head() < session,
         "the registration never reached the disk"
     );
     let write = cluster.write(0, 1);
-    cluster.settle();
-    assert_eq!(cluster.replies(&write), 0);
+    cluster.run_until_idle();
+    assert_eq!(cluster.reply_count(&write), 0);
     let is_eviction = |message: &Message| {
         matches!(message, Message::Eviction { session: named, rejection, .. }
             if *named == session && *rejection == Rejection::NoSession)
     };
     assert!(
         cluster
-            .told
+            .client_messages
             .iter()
             .any(|(_, _, message)| is_eviction(message))
     );
-    assert!(cluster.open(0, 1) > session);
+    assert!(cluster.open_session(0, 1) > session);
 }
 
 /// Wipes R2 and restarts the primary. R1 is then the only replica that remembers all its acks.
@@ -225,23 +226,26 @@ fn wipe_a_backup_and_restart_the_primary(cluster: &mut Cluster) {
 
 #[test]
 fn wiped_replica_sends_its_log_when_the_view_change_needs_all_logs() {
-    let mut cluster = answered_from_the_memory_of_one();
+    let mut cluster = cluster_with_op_acked_from_memory();
     cluster.fast_disk(1);
     cluster.heal();
     wipe_a_backup_and_restart_the_primary(&mut cluster);
-    assert!(cluster.run_until(10 * WAIT, |cluster| cluster.is_whole(2)));
+    assert!(cluster.run_until(10 * TIMEOUT_TICKS, |cluster| cluster.is_disk_intact(2)));
     cluster.run(200);
-    assert_eq!(cluster.at(2).commit_min(), Op(3));
-    cluster.assert_one_log();
+    assert_eq!(cluster.replica(2).commit_min(), Op(3));
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn a_wiped_replica_persists_the_view_before_it_sends_its_log() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     wipe_a_backup_and_restart_the_primary(&mut cluster);
-    cluster.settle();
+    cluster.run_until_idle();
     cluster.slow_disk(2);
-    assert!(cluster.run_until(10 * WAIT, |cluster| cluster.at(2).view() == View(1)));
+    assert!(
+        cluster.run_until(10 * TIMEOUT_TICKS, |cluster| cluster.replica(2).view()
+            == View(1))
+    );
     cluster.run(200);
     assert_eq!(cluster.count_sent(2, MessageKind::DoViewChange), 0);
     cluster.finish_superblock(2);
@@ -252,7 +256,7 @@ fn a_wiped_replica_persists_the_view_before_it_sends_its_log() {
 
 #[test]
 fn wiped_replica_ignores_start_view_older_than_its_promised_view() {
-    let mut cluster = three();
+    let mut cluster = three_replicas();
     cluster.crash(2);
     cluster.wipe(2);
     cluster.block(0, 2, MessageKind::StartView);
@@ -260,30 +264,29 @@ fn wiped_replica_ignores_start_view_older_than_its_promised_view() {
     cluster.run(50);
     let (_, _, delayed) = cluster.start_views(0).pop().unwrap();
     // R2 keeps the rebuild responses from view 0, and view 1 cannot start without R2's log.
-    cluster.mute(2, 0);
-    cluster.mute(2, 1);
+    cluster.cut_one_way(2, 0);
+    cluster.cut_one_way(2, 1);
     cluster.crash(0);
     cluster.restart(0);
-    assert!(cluster.run_until(
-        10 * WAIT,
-        |cluster| cluster.count_sent(2, MessageKind::DoViewChange) > 0
-    ));
+    assert!(cluster.run_until(10 * TIMEOUT_TICKS, |cluster| {
+        cluster.count_sent(2, MessageKind::DoViewChange) > 0
+    }));
     cluster.inject(0, 2, 0, Message::StartView(delayed));
-    assert_eq!(cluster.at(2).view(), View(1));
-    assert_eq!(cluster.at(2).log().head(), Op(0));
+    assert_eq!(cluster.replica(2).view(), View(1));
+    assert_eq!(cluster.replica(2).log().head(), Op(0));
 }
 
 #[test]
 fn wiped_replicas_do_not_count_towards_the_view_change_quorum() {
-    let empty = Past {
+    let empty = ReplicaHistory {
         acked: 0,
-        landed: 0,
+        surviving: 0,
         has_restarted: true,
     };
-    let restarted = vote_of(empty, &[]);
+    let restarted = do_view_change_for(empty, &[]);
     let wiped = DoViewChange {
         rebuilding: true,
-        ..vote_of(empty, &[])
+        ..do_view_change_for(empty, &[])
     };
     let merged = merge(&[&restarted, &wiped, &wiped], 3, Mutations::NONE).unwrap();
     assert_eq!(
@@ -294,39 +297,41 @@ fn wiped_replicas_do_not_count_towards_the_view_change_quorum() {
 
 /// One replica's history in view 0.
 #[derive(Clone, Copy, Debug)]
-struct Past {
+struct ReplicaHistory {
     /// The replica acked ops 1 to `acked`.
     acked: u64,
     /// A bit set of the acked ops that the replica still has: all of them, unless it restarted.
-    landed: u64,
+    surviving: u64,
     has_restarted: bool,
 }
 
 const OPS: u64 = 2;
 
-fn pasts() -> Vec<Past> {
+fn all_replica_histories() -> Vec<ReplicaHistory> {
     let mut pasts = Vec::new();
     for acked in 0..=OPS {
         let all = (1 << acked) - 1;
-        pasts.push(Past {
+        pasts.push(ReplicaHistory {
             acked,
-            landed: all,
+            surviving: all,
             has_restarted: false,
         });
-        pasts.extend((0..=all).map(|landed| Past {
+        pasts.extend((0..=all).map(|landed| ReplicaHistory {
             acked,
-            landed,
+            surviving: landed,
             has_restarted: true,
         }));
     }
     pasts
 }
 
-fn vote_of(past: Past, log: &[Rc<Header>]) -> DoViewChange {
-    let head = (1..=OPS).rev().find(|op| past.landed >> (op - 1) & 1 == 1);
+fn do_view_change_for(past: ReplicaHistory, log: &[Rc<Header>]) -> DoViewChange {
+    let head = (1..=OPS)
+        .rev()
+        .find(|op| past.surviving >> (op - 1) & 1 == 1);
     let head = head.unwrap_or(0);
     let entries = (1..=head).map(|op| {
-        let is_held = past.landed >> (op - 1) & 1 == 1;
+        let is_held = past.surviving >> (op - 1) & 1 == 1;
         DvcEntry {
             op: Op(op),
             header: is_held.then(|| Rc::clone(&log[usize::try_from(op - 1).unwrap()])),
@@ -348,7 +353,7 @@ fn vote_of(past: Past, log: &[Rc<Header>]) -> DoViewChange {
 }
 
 /// Returns the last op that a replication quorum acked.
-fn committed(pasts: &[Past], quorums: Quorums) -> u64 {
+fn committed(pasts: &[ReplicaHistory], quorums: Quorums) -> u64 {
     let acked = |op: &u64| {
         let holders = pasts.iter().filter(|past| past.acked >= *op).count();
         holders >= usize::from(quorums.replication)
@@ -360,7 +365,7 @@ fn committed(pasts: &[Past], quorums: Quorums) -> u64 {
 fn merge_never_silently_drops_an_acknowledged_op() {
     let chain = chain_after(&Header::root(GROUP_PARTITION_0), 0, OPS);
     let log: Vec<Rc<Header>> = chain.iter().map(|p| Rc::clone(&p.header)).collect();
-    let every = pasts();
+    let every = all_replica_histories();
     let quorums = Quorums::of(3);
     let (mut kept, mut at_risk, mut lost) = (0_u32, 0_u32, 0_u32);
     for (a, b, c) in every.iter().flat_map(|a| {
@@ -371,7 +376,10 @@ fn merge_never_silently_drops_an_acknowledged_op() {
     }) {
         let history = [*a, *b, *c];
         let needed = committed(&history, quorums);
-        let votes: Vec<DoViewChange> = history.iter().map(|past| vote_of(*past, &log)).collect();
+        let votes: Vec<DoViewChange> = history
+            .iter()
+            .map(|past| do_view_change_for(*past, &log))
+            .collect();
         for silent in 0..=3 {
             let heard = votes
                 .iter()

@@ -4,7 +4,7 @@
 //! primary.
 
 use crate::ids::{Op, ReplicaId};
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::EnterCause;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::replica::{Context, Replica};
@@ -20,13 +20,13 @@ impl Replica {
         ctx: &mut Context<'_>,
     ) -> bool {
         let is_candidate = self.status() == Status::ViewChange && self.is_primary();
-        let full_round_failed = self.failed_views >= u32::from(self.roster.replica_count);
+        let full_round_failed = self.failed_views >= u32::from(self.config.replica_count);
         let ours = self.executable_through();
         let is_behind = is_candidate && !full_round_failed && checkpoint > ours;
-        if !is_behind || self.skips(Mutation::TurnTakenBehind, ctx) {
+        if !is_behind || self.mutation_applies(Mutation::NeverForfeitView, ctx) {
             return false;
         }
-        ctx.note(Note::Forfeited {
+        ctx.emit(ProtocolEvent::Forfeited {
             view: self.view,
             ours,
             theirs: checkpoint,

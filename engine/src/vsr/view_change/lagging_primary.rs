@@ -70,8 +70,8 @@ impl Replica {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{converged, count_notes};
-    use crate::vsr::events::note::Note;
+    use crate::testing::{count_protocol_events, simulate_to_convergence};
+    use crate::vsr::events::protocol::ProtocolEvent;
     use crate::vsr::kind::MessageKind;
     use crate::vsr::testing::Cluster;
 
@@ -80,11 +80,11 @@ mod tests {
         let link = "v=1&act=100.lie.0_200.create.c0_1000.crash.0_1100.restart.0";
         // With R2 down, the view change needs the vote of R0 itself.
         for link in [link.to_owned(), format!("{link}_1400.crash.2")] {
-            let session = converged(&link, 3_000);
-            let votes = count_notes(&session, |_, note| {
+            let session = simulate_to_convergence(&link, 3_000);
+            let votes = count_protocol_events(&session, |_, note| {
                 matches!(
                     note,
-                    Note::LeaveVoted {
+                    ProtocolEvent::LeaveVoted {
                         cause: LeaveCause::PrimaryBehind { .. },
                         ..
                     }
@@ -97,7 +97,7 @@ mod tests {
     #[test]
     fn delayed_heartbeats_among_current_ones_cause_no_vote() {
         let mut cluster = Cluster::new(3);
-        cluster.warm(3);
+        cluster.warm_up(3);
         for _ in 0..20 {
             cluster.run(60);
             cluster.inject(0, 1, 0, Message::Commit { commit_max: Op(0) });

@@ -54,7 +54,9 @@ impl Replica {
         Inventory {
             executed,
             header: header.cloned(),
-            bodies: later.filter(|&op| self.log.held(op).is_some()).collect(),
+            bodies: later
+                .filter(|&op| self.log.held_checksum(op).is_some())
+                .collect(),
         }
     }
 
@@ -75,7 +77,7 @@ impl Replica {
 
 #[cfg(test)]
 mod tests {
-    use crate::testing::converged;
+    use crate::testing::simulate_to_convergence;
 
     /// R2 learns from a StartView that ops are committed. Then R0 and R1 crash before either has written them.
     const LOSS: &str = "v=1&durability=replicated&load=0&delay-mean=1&heartbeat=10&heartbeat-wait=50\
@@ -85,7 +87,7 @@ mod tests {
 
     #[test]
     fn group_recovers_from_lost_commits_and_reports_them() {
-        let session = converged(LOSS, 1_000);
+        let session = simulate_to_convergence(LOSS, 1_000);
         assert_eq!(session.totals().acked_ops_lost, 2);
     }
 
@@ -96,7 +98,12 @@ mod tests {
             let script = format!(
                 "{LOSS}_a0.filter.01to2.StartView_when-r1-primary.cut.01-2{writes}_a100.pause.1_a0.join.01-2"
             );
-            assert_eq!(converged(&script, 2_000).totals().acked_ops_lost, 2);
+            assert_eq!(
+                simulate_to_convergence(&script, 2_000)
+                    .totals()
+                    .acked_ops_lost,
+                2
+            );
         }
     }
 }

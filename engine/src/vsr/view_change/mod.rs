@@ -11,7 +11,7 @@ use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, ReplicaId};
 use crate::vsr::entry::Header;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{EnterCause, Ignored, LeaveCause, MergeOutcome};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::log::SlotState;
@@ -38,16 +38,17 @@ impl Replica {
         }
         let ticks = self.knobs.heartbeat_wait_ticks;
         self.vote_to_leave(LeaveCause::PrimarySilent { ticks }, ctx);
-        if self.skips(Mutation::SilenceIsBorne, ctx) {
+        if self.mutation_applies(Mutation::NoProbeOnPrimaryTimeout, ctx) {
             return;
         }
         // The primary may still reach other replicas, which then make progress without us.
-        self.timers.ensure(Timer::Probe, self.knobs.probe_ticks);
+        self.timers
+            .start_if_stopped(Timer::Probe, self.knobs.probe_ticks);
     }
 
     pub(super) fn on_view_change_timeout(&mut self, ctx: &mut Context<'_>) {
         if self.status() == Status::ViewChange {
-            let ticks = self.view_change_wait();
+            let ticks = self.view_change_timeout();
             self.vote_to_leave(LeaveCause::ViewChangeTooLong { ticks }, ctx);
         }
     }
@@ -55,11 +56,11 @@ impl Replica {
     /// The view-change timeout in ticks, including backoff. It doubles after every `replica_count`
     /// failed views, so that each replica gets a turn as primary first, up to 16×.
     #[must_use]
-    pub fn view_change_wait(&self) -> u32 {
-        if self.mutations.contains(Mutation::NoBackOff) {
+    pub fn view_change_timeout(&self) -> u32 {
+        if self.mutations.contains(Mutation::NoViewChangeBackoff) {
             return self.knobs.view_change_wait_ticks;
         }
-        let rounds = self.failed_views / u32::from(self.roster.replica_count);
+        let rounds = self.failed_views / u32::from(self.config.replica_count);
         self.knobs.view_change_wait_ticks << rounds.min(WAIT_DOUBLINGS_MAX)
     }
 
@@ -90,7 +91,7 @@ impl Replica {
             self.can_vote(),
             "only a voting replica may vote to leave a view"
         );
-        ctx.note(Note::LeaveVoted {
+        ctx.emit(ProtocolEvent::LeaveVoted {
             view: self.view,
             cause,
         });
@@ -99,13 +100,13 @@ impl Replica {
     }
 
     pub(super) fn withdraw_vote(&mut self, ctx: &mut Context<'_>) {
-        if !self.has_voted() || self.skips(Mutation::VoteStands, ctx) {
+        if !self.has_voted() || self.mutation_applies(Mutation::NeverWithdrawVote, ctx) {
             return;
         }
         self.phase.own_vote = OwnVote::NotCast;
-        self.phase.leave_votes.withdraw(self.roster.replica);
+        self.phase.leave_votes.withdraw(self.config.replica);
         self.timers.stop(Timer::StartViewChangeResend);
-        ctx.note(Note::VoteWithdrawn { view: self.view });
+        ctx.emit(ProtocolEvent::VoteWithdrawn { view: self.view });
     }
 
     /// Broadcasts our vote to leave the view, if we have cast one, and schedules its
@@ -117,7 +118,7 @@ impl Replica {
         }
         self.phase
             .leave_votes
-            .record(self.roster.replica, self.timers.now());
+            .record(self.config.replica, self.timers.now());
         let ticks = self.retry_interval(self.knobs.vote_resend_ticks);
         self.timers.start(Timer::StartViewChangeResend, ticks);
         if self.durable.view == self.view {
@@ -134,11 +135,11 @@ impl Replica {
         self.phase.leave_votes.record(sender.replica, now);
         let have = self.leave_votes(now);
         if have != before {
-            ctx.note(Note::LeaveCounted {
+            ctx.emit(ProtocolEvent::LeaveCounted {
                 view: self.view,
                 from: sender.replica,
                 have: have.len(),
-                need: self.quorums_in_force().view_change,
+                need: self.effective_quorums().view_change,
             });
         }
         self.leave_if_quorum(ctx);
@@ -151,24 +152,24 @@ impl Replica {
         let have = self.leave_votes(now).len();
         let need = self.votes_needed_to_leave();
         let has_quorum = have >= self.quorums.view_change
-            || (have >= need && self.skips(Mutation::OneVoteLeaves, ctx))
-            || (have >= need && self.skips(Mutation::SmallViewQuorum, ctx));
+            || (have >= need && self.mutation_applies(Mutation::ViewChangeOnOneVote, ctx))
+            || (have >= need && self.mutation_applies(Mutation::SmallViewQuorum, ctx));
         if !has_quorum {
             return;
         }
         let expiry_ticks = self.knobs.vote_expiry_ticks;
         if self.phase.leave_votes.unexpired(now, expiry_ticks).len() < need {
-            self.record_mutation_hit(Mutation::VotesStay, ctx);
+            self.record_mutation_hit(Mutation::VotesNeverExpire, ctx);
         }
         self.transition_to_view_change(self.view.next(), EnterCause::Votes { have, need }, ctx);
     }
 
     /// The view-change quorum, unless a mutation lowers it.
     fn votes_needed_to_leave(&self) -> u8 {
-        if self.mutations.contains(Mutation::OneVoteLeaves) {
+        if self.mutations.contains(Mutation::ViewChangeOnOneVote) {
             return 1;
         }
-        self.quorums_in_force().view_change
+        self.effective_quorums().view_change
     }
 
     /// Enters the sender's view if a StartViewChange or DoViewChange comes from a higher one.
@@ -200,11 +201,11 @@ impl Replica {
         if sender.view > self.view {
             let by = sender.replica;
             let mutation = if kind == MessageKind::DoViewChange {
-                Mutation::LogDoesNotPull
+                Mutation::IgnoreNewerDoViewChange
             } else {
-                Mutation::VoteDoesNotPull
+                Mutation::IgnoreNewerStartViewChange
             };
-            if self.skips(mutation, ctx) {
+            if self.mutation_applies(mutation, ctx) {
                 return false;
             }
             self.transition_to_view_change(sender.view, EnterCause::Pulled { by, kind }, ctx);
@@ -235,12 +236,14 @@ impl Replica {
         }
         self.timers
             .start(Timer::DoViewChangeResend, self.knobs.vote_resend_ticks);
-        let may_send = self.is_durable() || self.skips(Mutation::LogBeforeView, ctx);
+        let may_send =
+            self.is_durable() || self.mutation_applies(Mutation::SendDoViewChangeBeforeSync, ctx);
         if !may_send {
             return;
         }
         let (head, executed) = (self.log.head(), self.commit_min);
-        let dvc = if executed < head && self.skips(Mutation::ExecutedAloneIsBrought, ctx) {
+        let dvc = if executed < head && self.mutation_applies(Mutation::ReportOnlyExecutedOps, ctx)
+        {
             self.build_do_view_change(executed, executed)
         } else {
             self.build_do_view_change(head, self.reported_commit())
@@ -249,7 +252,7 @@ impl Replica {
         self.record_vote_mutations(&dvc, ctx);
         self.broadcast(&Message::DoViewChange(Rc::clone(&dvc)), ctx);
         if self.is_primary() {
-            self.record_do_view_change(self.roster.replica, self.incarnation, dvc, ctx);
+            self.record_do_view_change(self.config.replica, self.incarnation, dvc, ctx);
         }
     }
 
@@ -286,13 +289,14 @@ impl Replica {
     /// because it may have held an acked entry (story a21).
     fn vote_on(&self, op: Op) -> Vote {
         match self.log.state(op) {
-            SlotState::Held { .. } | SlotState::Contained => Vote::Present,
+            SlotState::Held { .. } | SlotState::Checkpointed => Vote::Present,
             SlotState::Known | SlotState::Missing
-                if self.log.is_damaged(op) && !self.mutations.contains(Mutation::RotIsAbsence) =>
+                if self.log.is_damaged(op)
+                    && !self.mutations.contains(Mutation::NackCorruptSlot) =>
             {
                 Vote::Abstain
             }
-            SlotState::Known if self.mutations.contains(Mutation::NameAloneAbstains) => {
+            SlotState::Known if self.mutations.contains(Mutation::AbstainOnMissingBody) => {
                 Vote::Abstain
             }
             // The slot is readable, and this body was never written to it.
@@ -307,10 +311,10 @@ impl Replica {
             entries.any(|it| it.vote == vote && self.log.is_damaged(it.op) == is_corrupt)
         };
         if has_vote(Vote::Nack, true) {
-            self.record_mutation_hit(Mutation::RotIsAbsence, ctx);
+            self.record_mutation_hit(Mutation::NackCorruptSlot, ctx);
         }
         if has_vote(Vote::Abstain, false) {
-            self.record_mutation_hit(Mutation::NameAloneAbstains, ctx);
+            self.record_mutation_hit(Mutation::AbstainOnMissingBody, ctx);
         }
     }
 
@@ -372,7 +376,7 @@ impl Replica {
 
     /// Tries to choose the view's log from the DoViewChange messages, once they include our own.
     fn merge(&mut self, ctx: &mut Context<'_>) {
-        if self.phase.do_view_changes[usize::from(self.roster.replica.0)].is_none() {
+        if self.phase.do_view_changes[usize::from(self.config.replica.0)].is_none() {
             return;
         }
         let logs = self.valid_do_view_changes(ctx);
@@ -389,10 +393,10 @@ impl Replica {
         };
         if let Some(outcome) = self.reason_to_await_all_logs(&merge, logs.len()) {
             let view = self.view;
-            return ctx.note(Note::Merged { view, outcome });
+            return ctx.emit(ProtocolEvent::Merged { view, outcome });
         }
         for decision in &merge.decisions {
-            ctx.note(Note::OpDecided {
+            ctx.emit(ProtocolEvent::OpDecided {
                 op: decision.op,
                 kept: decision.kept,
                 copies: decision.copies,
@@ -400,7 +404,7 @@ impl Replica {
                 own: self.vote_on(decision.op),
             });
         }
-        ctx.note(Note::Merged {
+        ctx.emit(ProtocolEvent::Merged {
             view: self.view,
             outcome: merge.outcome,
         });
@@ -412,7 +416,7 @@ impl Replica {
     /// which would make every view fail in the same way. Waiting lets the other replicas nack the
     /// op.
     fn reason_to_await_all_logs(&self, merge: &Merge, logs: usize) -> Option<MergeOutcome> {
-        let has_all_logs = logs == usize::from(self.roster.replica_count);
+        let has_all_logs = logs == usize::from(self.config.replica_count);
         let is_chosen = matches!(merge.outcome, MergeOutcome::Chosen { .. });
         let is_overdue = self.phase.stage == ViewChangeStage::CollectingOverdue;
         if !is_chosen || self.failed_views == 0 || is_overdue || has_all_logs {
@@ -437,12 +441,12 @@ impl Replica {
         };
         let merged = (merge.suffix.clone(), head, commit_max);
         let own = self.own_log();
-        let (suffix, head, commit_max) = if own != merged && self.skips(Mutation::OwnLogAlone, ctx)
-        {
-            own
-        } else {
-            merged
-        };
+        let (suffix, head, commit_max) =
+            if own != merged && self.mutation_applies(Mutation::SkipLogMerge, ctx) {
+                own
+            } else {
+                merged
+            };
         precondition!(
             self,
             ctx,
@@ -480,7 +484,7 @@ impl Replica {
         // A long-delayed StartView can repeat the view whose log we already have.
         let is_new_log = self.log_view != self.view;
         let may_forget =
-            self.acks_from_memory() || self.mutations.contains(Mutation::ExecutedAloneIsBrought);
+            self.acks_from_memory() || self.mutations.contains(Mutation::ReportOnlyExecutedOps);
         if is_new_log && may_forget {
             // If a quorum lost its memory, ops that were known to be committed may be gone.
             self.commit_max = self.commit_max.min(head);
@@ -532,20 +536,20 @@ impl Replica {
         );
         if self.phase.stage == ViewChangeStage::LogChosen {
             self.phase.stage = ViewChangeStage::Announced;
-            ctx.note(Note::ViewStarted {
+            ctx.emit(ProtocolEvent::ViewStarted {
                 view: self.view,
                 head: self.log.head(),
                 commit_max: self.commit_max,
                 suffix: self.suffix(),
             });
-            let start = self.start_view(Incarnation(0));
+            let start = self.build_start_view(Incarnation(0));
             self.broadcast(&Message::StartView(Rc::new(start)), ctx);
         }
         self.repair_step(ctx);
         self.finish_view_start(ctx);
     }
 
-    pub(super) fn start_view(&self, requester_incarnation: Incarnation) -> StartView {
+    pub(super) fn build_start_view(&self, requester_incarnation: Incarnation) -> StartView {
         // A backup's `commit_max` can exceed its head.
         StartView {
             commit_max: self.commit_max.min(self.log.head()),

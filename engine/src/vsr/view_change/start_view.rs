@@ -16,7 +16,7 @@ use std::rc::Rc;
 
 use crate::ids::{Incarnation, ReplicaId, View};
 use crate::vsr::entry::Header;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::StartView;
@@ -40,10 +40,10 @@ impl Replica {
         let rejection = self.reason_to_reject_start_view(sender, start);
         if rejection.is_none() {
             if sender.view < self.view {
-                self.record_mutation_hit(Mutation::OlderViewInstalled, ctx);
+                self.record_mutation_hit(Mutation::AdoptOlderView, ctx);
             }
             if self.is_recovering() && !self.covers_earlier_acks(sender.view, start) {
-                self.record_mutation_hit(Mutation::OldLetterCounts, ctx);
+                self.record_mutation_hit(Mutation::AcceptStaleStartView, ctx);
             }
         }
         let is_current_view = self.status() == Status::Normal && self.view == sender.view;
@@ -62,12 +62,12 @@ impl Replica {
 
     fn reason_to_reject_start_view(&self, sender: Sender, start: &StartView) -> Option<Ignored> {
         let ours = self.view;
-        if sender.view < ours && !self.mutations.contains(Mutation::OlderViewInstalled) {
+        if sender.view < ours && !self.mutations.contains(Mutation::AdoptOlderView) {
             let view = sender.view;
             return Some(Ignored::OlderView { view, ours });
         }
-        let primary = sender.view.primary(self.roster.replica_count);
-        if primary == self.roster.replica {
+        let primary = sender.view.primary(self.config.replica_count);
+        if primary == self.config.replica {
             return Some(Ignored::NotFromPrimary);
         }
         let nothing_new = |ours| {
@@ -106,7 +106,8 @@ impl Replica {
     /// Whether a StartView, together with our own log, covers every op that an earlier incarnation
     /// acked in that view. This is trivially true if our log is from an older view.
     fn covers_all_acked(&self, view: View, start: &StartView) -> bool {
-        self.covers_earlier_acks(view, start) || self.mutations.contains(Mutation::OldLetterCounts)
+        self.covers_earlier_acks(view, start)
+            || self.mutations.contains(Mutation::AcceptStaleStartView)
     }
 
     fn covers_earlier_acks(&self, view: View, start: &StartView) -> bool {
@@ -135,7 +136,7 @@ impl Replica {
         precondition!(
             self,
             ctx,
-            view.primary(self.roster.replica_count) != self.roster.replica,
+            view.primary(self.config.replica_count) != self.config.replica,
             "a primary must not adopt a StartView for its own view"
         );
         let head_before = self.log.head();
@@ -151,7 +152,7 @@ impl Replica {
         } else {
             start.head()
         };
-        ctx.note(Note::LogAdopted {
+        ctx.emit(ProtocolEvent::LogAdopted {
             view,
             head_before,
             head,
@@ -178,7 +179,8 @@ impl Replica {
             self.record_lag(self.commit_max);
         }
         if self.earlier_acks.is_unconfirmed() {
-            self.timers.ensure(Timer::Probe, self.knobs.probe_ticks);
+            self.timers
+                .start_if_stopped(Timer::Probe, self.knobs.probe_ticks);
         }
     }
 
@@ -189,12 +191,13 @@ impl Replica {
         start: &StartView,
         ctx: &mut Context<'_>,
     ) -> Option<Vec<Rc<Header>>> {
-        if !self.mutations.contains(Mutation::HeadAloneNamed) {
+        if !self.mutations.contains(Mutation::IgnoreStartViewHeaders) {
             return None;
         }
         let ours = |header: &Rc<Header>| Rc::clone(self.log.header(header.op).unwrap_or(header));
         let kept: Vec<_> = start.suffix.iter().map(ours).collect();
-        (kept != start.suffix && self.skips(Mutation::HeadAloneNamed, ctx)).then_some(kept)
+        (kept != start.suffix && self.mutation_applies(Mutation::IgnoreStartViewHeaders, ctx))
+            .then_some(kept)
     }
 
     /// Keeps our own log, which is from the same view as the StartView and longer.

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use crate::collections::VecMap;
 use crate::ids::{Op, Tick, UserId};
 use crate::machine::metadata::Command;
-use crate::vsr::login::{LoginJudged, LoginRefusal, Proof};
+use crate::vsr::login::{Credentials, LoginOutcome, LoginRefusal};
 use crate::workload::model::metadata::{MetadataModel, TokenRow, UserRow};
 
 /// Number of past credential states to keep. Logins at a replica that lags further are not checked.
@@ -27,8 +27,8 @@ pub(in crate::workload) struct Accounts {
     /// In op order. Never empty.
     states: VecDeque<State>,
     /// The credential that a client most recently asked to change, and the tick of that request.
-    changing: Option<(Tick, Proof)>,
-    judged_again: u64,
+    pending_change: Option<(Tick, Credentials)>,
+    logins_checked: u64,
 }
 
 #[derive(Debug)]
@@ -50,35 +50,40 @@ impl Accounts {
     pub(in crate::workload) fn new(model: &MetadataModel, root_password: &Rc<[u8]>) -> Self {
         let mut accounts = Self {
             secrets: VecMap::new(),
-            states: VecDeque::from([State::of(model, Op(0))]),
-            changing: None,
-            judged_again: 0,
+            states: VecDeque::from([State::from_model(model, Op(0))]),
+            pending_change: None,
+            logins_checked: 0,
         };
         for root in &model.users {
-            accounts.learn(&Rc::from(root.hash.as_slice()), root_password, Op(0));
+            accounts.record_secret(&Rc::from(root.hash.as_slice()), root_password, Op(0));
         }
         accounts
     }
 
     /// Records the plaintext secret behind a hash. `learnt_at` is the last executed metadata op.
-    pub(in crate::workload) fn learn(&mut self, hash: &Rc<[u8]>, secret: &Rc<[u8]>, learnt_at: Op) {
+    pub(in crate::workload) fn record_secret(
+        &mut self,
+        hash: &Rc<[u8]>,
+        secret: &Rc<[u8]>,
+        learnt_at: Op,
+    ) {
         if self.secrets.len() >= SECRETS_MAX {
-            self.forget(learnt_at);
+            self.prune_secrets(learnt_at);
         }
         let secret = Rc::clone(secret);
         self.secrets
             .insert(Rc::clone(hash), Secret { secret, learnt_at });
     }
 
-    fn forget(&mut self, now: Op) {
+    fn prune_secrets(&mut self, now: Op) {
         let states = &self.states;
-        let is_kept = |hash: &[u8]| states.iter().any(|state| state.holds(hash));
+        let is_kept = |hash: &[u8]| states.iter().any(|state| state.contains_hash(hash));
         self.secrets
             .retain(|hash, secret| secret.learnt_at.0 + LOST_AFTER_OPS > now.0 || is_kept(hash));
     }
 
     /// Remembers the credential that a metadata request may invalidate, if any.
-    pub(in crate::workload) fn asked(&mut self, now: Tick, body: &[u8]) {
+    pub(in crate::workload) fn on_request(&mut self, now: Tick, body: &[u8]) {
         let newest = self.newest();
         let proof = match Command::decode(body) {
             Ok(
@@ -87,28 +92,28 @@ impl Accounts {
                 | Command::DeleteUser { user },
             ) => {
                 let row = newest.users.iter().find(|row| row.id == user);
-                row.and_then(|row| self.by_password(row))
+                row.and_then(|row| self.password_credential(row))
             }
             Ok(Command::DeleteToken { user, name }) => {
                 let mut rows = newest.tokens.iter();
-                let row = rows.find(|row| row.of == user && row.name == name);
-                row.and_then(|row| self.by_token(row))
+                let row = rows.find(|row| row.user == user && row.name == name);
+                row.and_then(|row| self.token_credential(row))
             }
             _ => None,
         };
         if let Some(proof) = proof {
-            self.changing = Some((now, proof));
+            self.pending_change = Some((now, proof));
         }
     }
 
     /// Returns a credential that a recent request may invalidate at any moment.
-    pub(in crate::workload) fn changing(&self, now: Tick) -> Option<&Proof> {
-        let (since, proof) = self.changing.as_ref()?;
+    pub(in crate::workload) fn pending_change(&self, now: Tick) -> Option<&Credentials> {
+        let (since, proof) = self.pending_change.as_ref()?;
         (now.0 <= since.0 + CHANGE_TICKS).then_some(proof)
     }
 
     /// Records the model's users and tokens as of op `executed`, if they changed.
-    pub(in crate::workload) fn follow(&mut self, executed: Op, model: &MetadataModel) {
+    pub(in crate::workload) fn update(&mut self, executed: Op, model: &MetadataModel) {
         let newest = self.newest();
         if newest.users == model.users && newest.tokens == model.tokens {
             return;
@@ -116,15 +121,15 @@ impl Accounts {
         if self.states.len() == STATES_MAX {
             self.states.pop_front();
         }
-        self.states.push_back(State::of(model, executed));
-        self.changing = None;
+        self.states.push_back(State::from_model(model, executed));
+        self.pending_change = None;
     }
 
     /// Describes how a login's result differs from the expected one. Returns `None` if it matches
     /// or cannot be checked.
-    pub(in crate::workload) fn difference(&mut self, judged: &LoginJudged) -> Option<String> {
-        let expected = self.right_answer(judged)?;
-        self.judged_again += 1;
+    pub(in crate::workload) fn check_login(&mut self, judged: &LoginOutcome) -> Option<String> {
+        let expected = self.expected_result(judged)?;
+        self.logins_checked += 1;
         if expected == judged.answer {
             return None;
         }
@@ -135,12 +140,12 @@ impl Accounts {
     }
 
     /// Returns the expected result of a login, or `None` if the state needed has been discarded.
-    fn right_answer(&self, judged: &LoginJudged) -> Option<Result<UserId, LoginRefusal>> {
+    fn expected_result(&self, judged: &LoginOutcome) -> Option<Result<UserId, LoginRefusal>> {
         let (before, now) = (self.state_at(judged.since)?, self.state_at(judged.at)?);
         Some(match &judged.login.proof {
-            Proof::Password { name, password } => {
+            Credentials::Password { name, password } => {
                 let (before, now) = (before.user(name), now.user(name));
-                let is_same = before.map(UserRow::login) == now.map(UserRow::login);
+                let is_same = before.map(UserRow::login_fields) == now.map(UserRow::login_fields);
                 match now {
                     _ if !is_same => Err(LoginRefusal::Changed),
                     None => Err(LoginRefusal::UnknownUser),
@@ -148,18 +153,18 @@ impl Accounts {
                     Some(_) => Err(LoginRefusal::WrongPassword),
                 }
             }
-            Proof::Token { token } => {
+            Credentials::Token { token } => {
                 let is_it = |row: &&TokenRow| {
                     self.secret_of(&row.hash)
                         .is_some_and(|secret| secret == token)
                 };
                 let before = before.tokens.iter().find(is_it);
                 let now = now.tokens.iter().find(is_it);
-                let is_same = before.map(TokenRow::login) == now.map(TokenRow::login);
+                let is_same = before.map(TokenRow::login_fields) == now.map(TokenRow::login_fields);
                 match now {
                     _ if !is_same => Err(LoginRefusal::Changed),
                     None => Err(LoginRefusal::UnknownToken),
-                    Some(row) if row.is_good(judged.now_micros) => Ok(row.of),
+                    Some(row) if row.is_unexpired(judged.now_micros) => Ok(row.user),
                     Some(_) => Err(LoginRefusal::ExpiredToken),
                 }
             }
@@ -180,62 +185,74 @@ impl Accounts {
         self.secrets.get(hash).map(|known| &known.secret)
     }
 
-    pub(in crate::workload) fn judged_again(&self) -> u64 {
-        self.judged_again
+    pub(in crate::workload) fn logins_checked(&self) -> u64 {
+        self.logins_checked
     }
 
     /// Returns the passwords and tokens that are currently valid.
-    pub(in crate::workload) fn good(&self, now_micros: u64) -> Vec<Proof> {
+    pub(in crate::workload) fn valid_credentials(&self, now_micros: u64) -> Vec<Credentials> {
         let state = self.newest();
-        let users = state.users.iter().filter_map(|row| self.by_password(row));
-        let tokens = state.tokens.iter().filter(|row| row.is_good(now_micros));
-        let tokens = tokens.filter_map(|row| self.by_token(row));
+        let users = state
+            .users
+            .iter()
+            .filter_map(|row| self.password_credential(row));
+        let tokens = state
+            .tokens
+            .iter()
+            .filter(|row| row.is_unexpired(now_micros));
+        let tokens = tokens.filter_map(|row| self.token_credential(row));
         users.chain(tokens).collect()
     }
 
     /// Returns the credentials of users that have been deleted or renamed.
-    pub(in crate::workload) fn of_gone_users(&self) -> Vec<Proof> {
+    pub(in crate::workload) fn deleted_user_credentials(&self) -> Vec<Credentials> {
         let (newest, states) = (self.newest(), self.states.iter());
         let users = states.flat_map(|state| &state.users);
         let gone = users.filter(|row| newest.user(&row.name).is_none());
-        gone.filter_map(|row| self.by_password(row)).collect()
+        gone.filter_map(|row| self.password_credential(row))
+            .collect()
     }
 
     /// Returns the credentials of deleted tokens.
-    pub(in crate::workload) fn of_gone_tokens(&self) -> Vec<Proof> {
+    pub(in crate::workload) fn deleted_token_credentials(&self) -> Vec<Credentials> {
         let (newest, states) = (self.newest(), self.states.iter());
         let tokens = states.flat_map(|state| &state.tokens);
         let is_there = |row: &TokenRow| newest.tokens.iter().any(|other| other.hash == row.hash);
         let gone = tokens.filter(|row| !is_there(row));
-        gone.filter_map(|row| self.by_token(row)).collect()
+        gone.filter_map(|row| self.token_credential(row)).collect()
     }
 
-    pub(in crate::workload) fn of_expired_tokens(&self, now_micros: u64) -> Vec<Proof> {
+    pub(in crate::workload) fn expired_token_credentials(
+        &self,
+        now_micros: u64,
+    ) -> Vec<Credentials> {
         let tokens = self.newest().tokens.iter();
-        let expired = tokens.filter(|row| !row.is_good(now_micros));
-        expired.filter_map(|row| self.by_token(row)).collect()
+        let expired = tokens.filter(|row| !row.is_unexpired(now_micros));
+        expired
+            .filter_map(|row| self.token_credential(row))
+            .collect()
     }
 
-    pub(in crate::workload) fn names(&self) -> Vec<Rc<str>> {
+    pub(in crate::workload) fn user_names(&self) -> Vec<Rc<str>> {
         let users = self.newest().users.iter();
         users.map(|row| Rc::from(row.name.as_str())).collect()
     }
 
-    fn by_password(&self, row: &UserRow) -> Option<Proof> {
-        Some(Proof::Password {
+    fn password_credential(&self, row: &UserRow) -> Option<Credentials> {
+        Some(Credentials::Password {
             name: Rc::from(row.name.as_str()),
             password: Rc::clone(self.secret_of(&row.hash)?),
         })
     }
 
-    fn by_token(&self, row: &TokenRow) -> Option<Proof> {
+    fn token_credential(&self, row: &TokenRow) -> Option<Credentials> {
         let token = Rc::clone(self.secret_of(&row.hash)?);
-        Some(Proof::Token { token })
+        Some(Credentials::Token { token })
     }
 }
 
 impl State {
-    fn of(model: &MetadataModel, from: Op) -> Self {
+    fn from_model(model: &MetadataModel, from: Op) -> Self {
         Self {
             from,
             users: model.users.clone(),
@@ -247,7 +264,7 @@ impl State {
         self.users.iter().find(|row| row.name == name)
     }
 
-    fn holds(&self, hash: &[u8]) -> bool {
+    fn contains_hash(&self, hash: &[u8]) -> bool {
         let is_of_user = self.users.iter().any(|row| row.hash == hash);
         is_of_user || self.tokens.iter().any(|row| row.hash == hash)
     }
@@ -255,18 +272,18 @@ impl State {
 
 impl UserRow {
     /// The fields that a password login depends on.
-    fn login(&self) -> (UserId, &[u8]) {
+    fn login_fields(&self) -> (UserId, &[u8]) {
         (self.id, &self.hash)
     }
 }
 
 impl TokenRow {
     /// The fields that a token login depends on.
-    fn login(&self) -> (UserId, Option<u64>) {
-        (self.of, self.expiry_micros)
+    fn login_fields(&self) -> (UserId, Option<u64>) {
+        (self.user, self.expiry_micros)
     }
 
-    fn is_good(&self, now_micros: u64) -> bool {
+    fn is_unexpired(&self, now_micros: u64) -> bool {
         self.expiry_micros.is_none_or(|expiry| now_micros < expiry)
     }
 }

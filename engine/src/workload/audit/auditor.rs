@@ -11,16 +11,16 @@ use crate::digest::checksum_bytes;
 use crate::ids::{Checksum, ClientId, Op, RequestNumber};
 use crate::machine::Genesis;
 use crate::machine::codec::{Answer, Command};
-use crate::oracle::Replicas;
 use crate::trace::EventKind;
-use crate::vsr::events::note::{MergeOutcome, Note};
+use crate::vsr::ReplicaSet;
+use crate::vsr::events::protocol::{MergeOutcome, ProtocolEvent};
 use crate::vsr::message::{Header, Operation, Prepare, Reply};
 use crate::vsr::mutation::Mutation;
 use crate::workload::model::metadata::MetadataModel;
 use crate::workload::model::partition::PartitionModel;
-use crate::workload::model::reference::{Expected, Reference};
-use crate::workload::model::sessions::{Sessions, Standing};
-use crate::workload::ops::Known;
+use crate::workload::model::reference::{Expected, ReferenceModel};
+use crate::workload::model::sessions::{RequestStatus, Sessions};
+use crate::workload::ops::PartitionSummary;
 use crate::workload::outcome::{Coverage, Outcome};
 
 /// Maximum number of findings buffered between calls of [`Auditor::take_findings`]. One bug often
@@ -32,7 +32,7 @@ const REGISTERS_MAX: usize = 16;
 
 /// The invariants that the auditor checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub enum AuditProperty {
+pub enum AuditInvariant {
     /// Durability: acknowledged writes are not lost.
     I4,
     /// Each request executes exactly once.
@@ -48,7 +48,7 @@ pub enum AuditProperty {
 /// An invariant violation found in a reply, a committed entry or a replica's final state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuditFinding {
-    pub property: AuditProperty,
+    pub property: AuditInvariant,
     pub op: Op,
     pub client: Option<ClientId>,
     /// A one-sentence description for the user.
@@ -58,37 +58,37 @@ pub struct AuditFinding {
 /// Checks one consensus group against its reference model.
 #[derive(Debug)]
 pub struct Auditor {
-    pub(in crate::workload) reference: Reference,
+    pub(in crate::workload) model: ReferenceModel,
     sessions: Sessions,
     /// The last op that the reference model executed.
     pub(in crate::workload) executed: Op,
     /// Set when an op was skipped or lost. The model then no longer mirrors the group, so replies
     /// are not compared with it.
-    pub(in crate::workload) lost_track: bool,
+    pub(in crate::workload) is_out_of_sync: bool,
     /// Set when the group reports that it may have lost committed ops, which ends the audit.
     has_lost_ops: bool,
     /// Set when a mutation lets primaries serve reads locally instead of through the log.
-    reads_alone: bool,
+    has_local_reads: bool,
     /// The highest op whose reply a client accepted.
     pub(in crate::workload) acknowledged: Op,
     /// The offset just past the last acknowledged message.
     pub(in crate::workload) acknowledged_messages: u64,
     /// For each offset, the replicas whose copy of the message has been verified.
-    pub(in crate::workload) holders: VecMap<u64, Replicas>,
-    under_way: VecMap<(ClientId, Op, RequestNumber), UnderWay>,
-    registers: VecMap<ClientId, Registers>,
+    pub(in crate::workload) verified_replicas: VecMap<u64, ReplicaSet>,
+    in_flight: VecMap<(ClientId, Op, RequestNumber), InFlightRequest>,
+    registrations: VecMap<ClientId, Registrations>,
     findings: Vec<AuditFinding>,
-    answers_compared: u64,
+    replies_checked: u64,
     coverage: Coverage,
 }
 
 /// A state machine request whose client has not accepted a reply yet.
 #[derive(Debug)]
-struct UnderWay {
+struct InFlightRequest {
     body_checksum: Checksum,
     /// The highest acknowledged op when the request was first sent. The request's op must be
     /// higher.
-    after: Op,
+    acked_when_sent: Op,
     executed: Option<Executed>,
     /// Set when no reply is expected any more, usually because the client lost its session. The
     /// outcome is then unknown.
@@ -105,41 +105,41 @@ struct Executed {
 
 /// A client's most recently executed session registrations.
 #[derive(Debug, Default)]
-struct Registers {
+struct Registrations {
     recent: Vec<(Op, Checksum)>,
-    forgot: bool,
+    is_truncated: bool,
 }
 
 impl Auditor {
     /// Creates the auditor of a topic partition that retains `retention` messages and allows
     /// `sessions_max` open sessions.
     #[must_use]
-    pub fn of_partition(sessions_max: u32, retention: u32) -> Self {
+    pub fn for_partition(sessions_max: u32, retention: u32) -> Self {
         let model = PartitionModel::new(retention);
-        Self::new(sessions_max, Reference::Partition(model))
+        Self::new(sessions_max, ReferenceModel::Partition(model))
     }
 
     #[must_use]
-    pub fn of_metadata(sessions_max: u32, genesis: &Genesis) -> Self {
+    pub fn for_metadata(sessions_max: u32, genesis: &Genesis) -> Self {
         let model = MetadataModel::new(genesis);
-        Self::new(sessions_max, Reference::Metadata(model))
+        Self::new(sessions_max, ReferenceModel::Metadata(model))
     }
 
-    fn new(sessions_max: u32, reference: Reference) -> Self {
+    fn new(sessions_max: u32, reference: ReferenceModel) -> Self {
         Self {
-            reference,
+            model: reference,
             sessions: Sessions::new(sessions_max),
             executed: Op(0),
-            lost_track: false,
+            is_out_of_sync: false,
             has_lost_ops: false,
-            reads_alone: false,
+            has_local_reads: false,
             acknowledged: Op(0),
             acknowledged_messages: 0,
-            holders: VecMap::new(),
-            under_way: VecMap::new(),
-            registers: VecMap::new(),
+            verified_replicas: VecMap::new(),
+            in_flight: VecMap::new(),
+            registrations: VecMap::new(),
             findings: Vec::new(),
-            answers_compared: 0,
+            replies_checked: 0,
             coverage: Coverage::default(),
         }
     }
@@ -147,14 +147,14 @@ impl Auditor {
     /// Whether an auditor needs this event.
     #[must_use]
     #[inline]
-    pub fn is_told_by(event: &EventKind) -> bool {
+    pub fn is_relevant(event: &EventKind) -> bool {
         match event {
             EventKind::Requested { attempts, .. } => *attempts == 0,
             EventKind::Replied { .. } | EventKind::SessionLost { .. } => true,
             EventKind::Noted { note, .. } => match note {
-                Note::Executed { .. } => true,
-                Note::Mutated { .. } => reads_alone(note),
-                Note::Merged { .. } => cut_at_risk(note).is_some(),
+                ProtocolEvent::Executed { .. } => true,
+                ProtocolEvent::Mutated { .. } => is_local_read(note),
+                ProtocolEvent::Merged { .. } => head_after_possible_loss(note).is_some(),
                 _ => false,
             },
             EventKind::Sent { .. }
@@ -185,16 +185,17 @@ impl Auditor {
             EventKind::Replied { client, reply, .. } => self.on_replied(*client, reply),
             EventKind::SessionLost { client, .. } => self.on_session_lost(*client),
             EventKind::Noted {
-                note: Note::Executed {
-                    prepare, effect, ..
-                },
+                note:
+                    ProtocolEvent::Executed {
+                        prepare, effect, ..
+                    },
                 ..
             } => self.on_committed(prepare, *effect),
-            EventKind::Noted { note, .. } if reads_alone(note) => self.reads_alone = true,
+            EventKind::Noted { note, .. } if is_local_read(note) => self.has_local_reads = true,
             EventKind::Noted { note, .. }
-                if cut_at_risk(note).is_some_and(|op| op < self.executed) =>
+                if head_after_possible_loss(note).is_some_and(|op| op < self.executed) =>
             {
-                self.lost_track = true;
+                self.is_out_of_sync = true;
                 self.has_lost_ops = true;
             }
             EventKind::Requested { .. }
@@ -221,13 +222,13 @@ impl Auditor {
         if request == RequestNumber(0) {
             return;
         }
-        let sent = UnderWay {
+        let sent = InFlightRequest {
             body_checksum,
-            after: self.acknowledged,
+            acked_when_sent: self.acknowledged,
             executed: None,
             abandoned: false,
         };
-        self.under_way.insert((client, session, request), sent);
+        self.in_flight.insert((client, session, request), sent);
     }
 
     /// Records that a replica executed an entry. `effect` is false if the replica skipped it as a
@@ -238,12 +239,12 @@ impl Auditor {
             return;
         }
         if header.op != self.executed.next() {
-            self.lost_track = true;
+            self.is_out_of_sync = true;
             let text = format!(
                 "op {} was executed right after op {}",
                 header.op, self.executed
             );
-            self.find(AuditProperty::I10, header, text);
+            self.report_entry(AuditInvariant::I10, header, text);
         }
         self.executed = header.op;
         match header.operation {
@@ -256,22 +257,22 @@ impl Auditor {
     fn register(&mut self, header: &Header) {
         let client = header.client;
         self.sessions.register(client, header.op);
-        let registers = self.registers.entry(client).or_default();
+        let registers = self.registrations.entry(client).or_default();
         if registers.recent.len() == REGISTERS_MAX {
             registers.recent.remove(0);
-            registers.forgot = true;
+            registers.is_truncated = true;
         }
         registers.recent.push((header.op, header.checksum));
         // Requests from the client's older sessions can no longer take effect.
         let of_client = (client, Op(0), RequestNumber(0))..(client, header.op, RequestNumber(0));
         let dead: Vec<_> = self
-            .under_way
+            .in_flight
             .range(of_client)
             .map(|(key, _)| *key)
             .collect();
         for key in dead {
-            if self.under_way.get(&key).is_some_and(|sent| sent.abandoned) {
-                self.under_way.remove(&key);
+            if self.in_flight.get(&key).is_some_and(|sent| sent.abandoned) {
+                self.in_flight.remove(&key);
             }
         }
     }
@@ -279,43 +280,45 @@ impl Auditor {
     fn execute(&mut self, prepare: &Prepare, effect: bool) {
         let header = &prepare.header;
         let (client, session, request) = (header.client, header.session, header.request);
-        let status = self.sessions.standing(client, session, request);
+        let status = self.sessions.request_status(client, session, request);
         self.check_effect(header, status, effect);
         if !effect {
             return;
         }
         // Mirror the replica even if it was wrong to apply the entry, so that one bug is reported
         // once.
-        self.sessions.executed(client, session, request, header.op);
-        let expected = self.reference.apply(prepare);
+        self.sessions
+            .record_execution(client, session, request, header.op);
+        let expected = self.model.apply(prepare);
         self.match_request(prepare, status, expected);
     }
 
-    fn check_effect(&mut self, header: &Header, status: Standing, effect: bool) {
-        if self.lost_track {
+    fn check_effect(&mut self, header: &Header, status: RequestStatus, effect: bool) {
+        if self.is_out_of_sync {
             return;
         }
         let (client, request) = (header.client, header.request);
         let wrong = match (status, effect) {
-            (Standing::Good, true) | (Standing::Dead | Standing::Repeated, false) => return,
-            (Standing::Good, false) => "had no effect although its session was open",
-            (Standing::Dead, true) => "took effect after its session had ended",
-            (Standing::Repeated, true) => "took effect twice",
+            (RequestStatus::New, true)
+            | (RequestStatus::SessionExpired | RequestStatus::Duplicate, false) => return,
+            (RequestStatus::New, false) => "had no effect although its session was open",
+            (RequestStatus::SessionExpired, true) => "took effect after its session had ended",
+            (RequestStatus::Duplicate, true) => "took effect twice",
         };
         let text = format!("C{client}'s request #{request} at op {}", header.op);
-        self.find(AuditProperty::I5, header, format!("{text} {wrong}"));
+        self.report_entry(AuditInvariant::I5, header, format!("{text} {wrong}"));
     }
 
     /// Checks that an applied entry matches a request that its client sent, including the body.
-    fn match_request(&mut self, prepare: &Prepare, status: Standing, expected: Expected) {
+    fn match_request(&mut self, prepare: &Prepare, status: RequestStatus, expected: Expected) {
         let header = &prepare.header;
         let key = (header.client, header.session, header.request);
-        let Some(sent) = self.under_way.get_mut(&key) else {
+        let Some(sent) = self.in_flight.get_mut(&key) else {
             // `check_effect` already reported duplicates and expired sessions, whose requests may
             // no longer be in flight.
-            if status == Standing::Good && !self.lost_track {
+            if status == RequestStatus::New && !self.is_out_of_sync {
                 let text = format!("op {} is a request that its client never sent", header.op);
-                self.find(AuditProperty::I6, header, text);
+                self.report_entry(AuditInvariant::I6, header, text);
             }
             return;
         };
@@ -330,108 +333,113 @@ impl Auditor {
             expected,
         });
         if sent.abandoned {
-            self.under_way.remove(&key);
+            self.in_flight.remove(&key);
         }
         if altered {
             let text = format!(
                 "the body of op {} differs from what its client sent",
                 header.op
             );
-            self.find(AuditProperty::I6, header, text);
+            self.report_entry(AuditInvariant::I6, header, text);
         }
     }
 
     /// Checks a reply that a client accepted.
     pub fn on_replied(&mut self, client: ClientId, reply: &Reply) {
         if let Ok(Answer::Noted { consumer, offset }) = Answer::decode(&reply.result)
-            && self.reference.partition().is_some()
+            && self.model.partition().is_some()
         {
-            self.check_note(client, reply, (consumer, offset));
+            self.check_unreplicated_offset(client, reply, (consumer, offset));
         } else if reply.op > self.executed {
-            self.find_unfounded(client, reply);
+            self.report_premature_reply(client, reply);
         } else if reply.request == RequestNumber(0) {
             self.check_register(client, reply);
         } else {
-            self.check_answer(client, reply);
+            self.check_reply(client, reply);
             let key = (client, reply.session, reply.request);
-            self.under_way.remove(&key);
+            self.in_flight.remove(&key);
         }
         self.acknowledged = self.acknowledged.max(reply.op);
-        self.answers_compared += 1;
+        self.replies_checked += 1;
     }
 
     /// Checks a reply served from the primary's memory, outside the log. It must match the request,
     /// and its offset must refer to an existing message.
-    fn check_note(&mut self, client: ClientId, reply: &Reply, stored: (u8, Option<u64>)) {
+    fn check_unreplicated_offset(
+        &mut self,
+        client: ClientId,
+        reply: &Reply,
+        stored: (u8, Option<u64>),
+    ) {
         let key = (client, reply.session, reply.request);
         let (consumer, offset) = stored;
         let get = Command::GetNotedOffset { consumer };
         let store = offset.map(|offset| Command::NoteOffset { consumer, offset });
         let request = [Some(get), store].into_iter().flatten().find(|command| {
-            let sent = self.under_way.get(&key);
+            let sent = self.in_flight.get(&key);
             sent.is_some_and(|sent| sent.body_checksum == checksum_bytes(&command.encode()))
         });
-        let model = self.reference.partition();
+        let model = self.model.partition();
         let next = model.map_or(0, PartitionModel::next_offset);
         let wrong = match (request, offset) {
             (None, _) => Some("got an in-memory offset that it did not request".to_owned()),
-            (Some(_), Some(offset)) if offset >= next && !self.lost_track => Some(format!(
+            (Some(_), Some(offset)) if offset >= next && !self.is_out_of_sync => Some(format!(
                 "got in-memory offset {offset}, but the topic ends before offset {next}"
             )),
             (Some(_), _) => None,
         };
         if let Some(wrong) = wrong {
             let text = format!("C{client} {wrong}");
-            self.find_answer(AuditProperty::I6, client, reply, text);
+            self.report_reply(AuditInvariant::I6, client, reply, text);
         } else if let Some(request) = request
-            && let Some((action, outcome)) = Outcome::of(&request.encode(), &reply.result)
+            && let Some((action, outcome)) = Outcome::classify(&request.encode(), &reply.result)
         {
-            self.coverage.count(action, outcome);
+            self.coverage.record(action, outcome);
         }
-        self.under_way.remove(&key);
+        self.in_flight.remove(&key);
     }
 
     /// Reports a reply for an op that no replica has executed: the acknowledged write could still
     /// be lost.
-    fn find_unfounded(&mut self, client: ClientId, reply: &Reply) {
+    fn report_premature_reply(&mut self, client: ClientId, reply: &Reply) {
         let text = format!(
             "C{client} got a reply for op {}, which no replica has executed",
             reply.op
         );
-        self.find_answer(AuditProperty::I4, client, reply, text);
+        self.report_reply(AuditInvariant::I4, client, reply, text);
         let key = (client, reply.session, reply.request);
-        if let Some(sent) = self.under_way.get_mut(&key) {
+        if let Some(sent) = self.in_flight.get_mut(&key) {
             sent.abandoned = true;
         }
     }
 
     fn check_register(&mut self, client: ClientId, reply: &Reply) {
-        let known = self.registers.get(&client);
+        let known = self.registrations.get(&client);
         let is_known =
             known.is_some_and(|known| known.recent.contains(&(reply.op, reply.checksum)));
         let may_be_older = known.is_some_and(|known| {
-            known.forgot && known.recent.first().is_some_and(|(op, _)| reply.op < *op)
+            known.is_truncated && known.recent.first().is_some_and(|(op, _)| reply.op < *op)
         });
         if reply.session != reply.op || !(is_known || may_be_older) {
             let text = format!(
                 "C{client} got session {} from op {}, which did not open it",
                 reply.session, reply.op
             );
-            self.find_answer(AuditProperty::I6, client, reply, text);
+            self.report_reply(AuditInvariant::I6, client, reply, text);
         }
     }
 
-    fn check_answer(&mut self, client: ClientId, reply: &Reply) {
+    fn check_reply(&mut self, client: ClientId, reply: &Reply) {
         let key = (client, reply.session, reply.request);
-        let Some(sent) = self.under_way.get(&key) else {
+        let Some(sent) = self.in_flight.get(&key) else {
             let text = format!("C{client} got a reply to a request that it never sent");
-            self.find_answer(AuditProperty::I6, client, reply, text);
+            self.report_reply(AuditInvariant::I6, client, reply, text);
             return;
         };
-        let (acked_when_sent, executed) = (sent.after, sent.executed.clone());
+        let (acked_when_sent, executed) = (sent.acked_when_sent, sent.executed.clone());
         let is_in_log = executed.as_ref().is_some_and(|it| it.op == reply.op);
-        if self.reads_alone && !is_in_log {
-            return self.check_read_alone(client, reply, acked_when_sent);
+        if self.has_local_reads && !is_in_log {
+            return self.check_local_read(client, reply, acked_when_sent);
         }
         if reply.op <= acked_when_sent {
             let text = format!(
@@ -439,9 +447,9 @@ impl Auditor {
                  was sent",
                 reply.request, reply.op
             );
-            self.find_answer(AuditProperty::I6, client, reply, text);
+            self.report_reply(AuditInvariant::I6, client, reply, text);
         }
-        if self.lost_track {
+        if self.is_out_of_sync {
             return;
         }
         let Some(executed) = executed
@@ -451,40 +459,40 @@ impl Auditor {
                 "request #{} of C{client} got the reply for op {}, which is a different request",
                 reply.request, reply.op
             );
-            self.find_answer(AuditProperty::I6, client, reply, text);
+            self.report_reply(AuditInvariant::I6, client, reply, text);
             return;
         };
-        if let Some(difference) = executed.expected.difference(&reply.result) {
+        if let Some(difference) = executed.expected.describe_mismatch(&reply.result) {
             let text = format!(
                 "C{client} got a wrong reply at op {}: {difference}",
                 reply.op
             );
-            self.find_answer(AuditProperty::I6, client, reply, text);
-        } else if let Some((action, outcome)) = Outcome::of(&executed.body, &reply.result) {
-            self.coverage.count(action, outcome);
+            self.report_reply(AuditInvariant::I6, client, reply, text);
+        } else if let Some((action, outcome)) = Outcome::classify(&executed.body, &reply.result) {
+            self.coverage.record(action, outcome);
         }
-        if let Some(end) = executed.expected.messages_sent_up_to() {
+        if let Some(end) = executed.expected.sent_end_offset() {
             self.acknowledged_messages = self.acknowledged_messages.max(end);
         }
     }
 
     /// Checks a read that bypassed the log. The state that it saw must include every op
     /// acknowledged before the read was sent.
-    fn check_read_alone(&mut self, client: ClientId, reply: &Reply, acked_when_sent: Op) {
+    fn check_local_read(&mut self, client: ClientId, reply: &Reply, acked_when_sent: Op) {
         if reply.op < acked_when_sent {
             let text = format!(
                 "stale read: C{client} saw the state at op {}, although op {acked_when_sent} was acknowledged \
                  before the read was sent",
                 reply.op
             );
-            self.find_answer(AuditProperty::I6, client, reply, text);
+            self.report_reply(AuditInvariant::I6, client, reply, text);
         }
     }
 
     /// Records that a client lost its session. Its in-flight requests may or may not execute.
     pub fn on_session_lost(&mut self, client: ClientId) {
         let mut settled = Vec::new();
-        for (key, sent) in self.under_way.iter_mut() {
+        for (key, sent) in self.in_flight.iter_mut() {
             if key.0 == client {
                 sent.abandoned = true;
                 if sent.executed.is_some() {
@@ -493,12 +501,12 @@ impl Auditor {
             }
         }
         for key in settled {
-            self.under_way.remove(&key);
+            self.in_flight.remove(&key);
         }
     }
 
-    fn find(&mut self, property: AuditProperty, header: &Header, text: String) {
-        self.keep(AuditFinding {
+    fn report_entry(&mut self, property: AuditInvariant, header: &Header, text: String) {
+        self.push_finding(AuditFinding {
             property,
             op: header.op,
             client: Some(header.client),
@@ -506,14 +514,14 @@ impl Auditor {
         });
     }
 
-    fn find_answer(
+    fn report_reply(
         &mut self,
-        property: AuditProperty,
+        property: AuditInvariant,
         client: ClientId,
         reply: &Reply,
         text: String,
     ) {
-        self.keep(AuditFinding {
+        self.push_finding(AuditFinding {
             property,
             op: reply.op,
             client: Some(client),
@@ -521,7 +529,7 @@ impl Auditor {
         });
     }
 
-    pub(in crate::workload) fn keep(&mut self, finding: AuditFinding) {
+    pub(in crate::workload) fn push_finding(&mut self, finding: AuditFinding) {
         if self.findings.len() < FINDINGS_MAX {
             self.findings.push(finding);
         }
@@ -534,17 +542,17 @@ impl Auditor {
 
     /// Whether the auditor's bookkeeping is bounded by the number of clients rather than requests.
     #[cfg(test)]
-    pub(in crate::workload) fn is_small(&self) -> bool {
+    pub(in crate::workload) fn is_memory_bounded(&self) -> bool {
         let clients = usize::from(crate::ids::CLIENTS_MAX);
-        self.under_way.len() <= 2 * clients && self.registers.len() <= clients
+        self.in_flight.len() <= 2 * clients && self.registrations.len() <= clients
     }
 
     /// Returns the partition state that the request generator needs, or the default for the
     /// metadata group.
     #[must_use]
-    pub fn known(&self) -> Known {
-        let model = self.reference.partition();
-        model.map(PartitionModel::known).unwrap_or_default()
+    pub fn partition_summary(&self) -> PartitionSummary {
+        let model = self.model.partition();
+        model.map(PartitionModel::summary).unwrap_or_default()
     }
 
     /// The last op that the reference model executed.
@@ -567,23 +575,23 @@ impl Auditor {
 
     /// The number of replies checked against the model, which is used to detect a vacuous run.
     #[must_use]
-    pub fn answers_compared(&self) -> u64 {
-        self.answers_compared
+    pub fn replies_checked(&self) -> u64 {
+        self.replies_checked
     }
 }
 
 /// Whether the event shows a primary serving a read locally, which only a mutation allows.
-fn reads_alone(note: &Note) -> bool {
-    let mutation = Mutation::ReadAlone;
-    *note == Note::Mutated { mutation }
+fn is_local_read(note: &ProtocolEvent) -> bool {
+    let mutation = Mutation::ServeLocalReads;
+    *note == ProtocolEvent::Mutated { mutation }
 }
 
 /// Returns the new log head if a view change reports that ops above it may be lost, which can
 /// happen in a group that acknowledges from memory (protocol section 9). The log then continues as
 /// if those ops never existed, so replies can no longer be checked against it.
-fn cut_at_risk(note: &Note) -> Option<Op> {
+fn head_after_possible_loss(note: &ProtocolEvent) -> Option<Op> {
     match note {
-        Note::Merged {
+        ProtocolEvent::Merged {
             outcome: MergeOutcome::ChosenAtRisk { head, .. },
             ..
         } => Some(*head),

@@ -6,17 +6,17 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use super::accounts::Accounts;
-use super::auditor::{AuditFinding, AuditProperty, Auditor};
+use super::auditor::{AuditFinding, AuditInvariant, Auditor};
 use crate::collections::{VecMap, sort_by};
 use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, Tick};
 use crate::machine::metadata::Command;
 use crate::machine::{Genesis, Machine};
-use crate::shard::secrets::Hashed;
+use crate::shard::secrets::HashedSecret;
 use crate::trace::EventKind;
-use crate::vsr::events::note::Note;
-use crate::vsr::login::LoginJudged;
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::login::LoginOutcome;
 use crate::workload::model::metadata::MetadataModel;
-use crate::workload::ops::Known;
+use crate::workload::ops::PartitionSummary;
 use crate::workload::outcome::Coverage;
 
 /// Number of most recently deleted groups that are still audited. Events of older deleted groups
@@ -45,25 +45,25 @@ pub struct Auditors {
     /// Set when logins are enabled.
     accounts: Option<Accounts>,
     /// Accumulated coverage of the auditors that have been removed.
-    past: Coverage,
-    answers_compared: u64,
-    unaudited: u64,
+    removed_coverage: Coverage,
+    replies_checked: u64,
+    unaudited_events: u64,
 }
 
 impl Auditors {
     /// Creates the auditors for a newly formatted cluster.
     #[must_use]
     pub fn new(options: AuditorOptions) -> Self {
-        let metadata = Auditor::of_metadata(options.sessions_max, &options.genesis);
+        let metadata = Auditor::for_metadata(options.sessions_max, &options.genesis);
         Self {
             options,
             groups: VecMap::from([(GROUP_METADATA, metadata)]),
             deleted: VecDeque::new(),
             findings: Vec::new(),
             accounts: None,
-            past: Coverage::default(),
-            answers_compared: 0,
-            unaudited: 0,
+            removed_coverage: Coverage::default(),
+            replies_checked: 0,
+            unaudited_events: 0,
         }
     }
 
@@ -76,51 +76,51 @@ impl Auditors {
     }
 
     /// Records a metadata request, and the plaintext secrets behind the hashes that will be logged.
-    pub fn asked(&mut self, now: Tick, body: &[u8], hashed: &[Hashed]) {
+    pub fn on_metadata_request(&mut self, now: Tick, body: &[u8], hashed: &[HashedSecret]) {
         let executed = self.executed(GROUP_METADATA);
         if let Some(accounts) = &mut self.accounts {
-            accounts.asked(now, body);
-            for Hashed { secret, hash } in hashed {
-                accounts.learn(hash, secret, executed);
+            accounts.on_request(now, body);
+            for HashedSecret { secret, hash } in hashed {
+                accounts.record_secret(hash, secret, executed);
             }
         }
     }
 
     /// Whether any auditor needs this event.
     #[must_use]
-    pub fn are_told_by(event: &EventKind) -> bool {
+    pub fn is_relevant(event: &EventKind) -> bool {
         let is_login = matches!(
             event,
             EventKind::Noted {
-                note: Note::LoginJudged(_),
+                note: ProtocolEvent::LoginJudged(_),
                 ..
             }
         );
-        is_login || Auditor::is_told_by(event)
+        is_login || Auditor::is_relevant(event)
     }
 
     /// Processes an event of a group or its clients. Irrelevant events are ignored.
     pub fn observe(&mut self, group: GroupId, event: &EventKind) {
         if let EventKind::Noted {
-            note: Note::LoginJudged(judged),
+            note: ProtocolEvent::LoginJudged(judged),
             ..
         } = event
         {
-            self.judge_again(judged);
+            self.check_login(judged);
             return;
         }
-        if !Auditor::is_told_by(event) {
+        if !Auditor::is_relevant(event) {
             return;
         }
         let is_execution = matches!(
             event,
             EventKind::Noted {
-                note: Note::Executed { .. },
+                note: ProtocolEvent::Executed { .. },
                 ..
             }
         );
-        if !self.groups.contains_key(&group) && !self.begin(group, is_execution) {
-            self.unaudited += 1;
+        if !self.groups.contains_key(&group) && !self.start_auditing(group, is_execution) {
+            self.unaudited_events += 1;
             return;
         }
         let Some(auditor) = self.groups.get_mut(&group) else {
@@ -129,61 +129,61 @@ impl Auditors {
         auditor.observe(event);
         let findings = auditor.take_findings();
         if matches!(event, EventKind::Replied { .. }) {
-            self.answers_compared += 1;
+            self.replies_checked += 1;
         }
         for finding in findings {
-            self.keep(group, finding);
+            self.push_finding(group, finding);
         }
         if group == GROUP_METADATA && is_execution {
-            self.follow_deletions();
-            self.follow_accounts();
+            self.track_deletions();
+            self.update_accounts();
         }
     }
 
-    fn follow_accounts(&mut self) {
+    fn update_accounts(&mut self) {
         let metadata = self.groups.get(&GROUP_METADATA);
         if let (Some(accounts), Some(metadata)) = (&mut self.accounts, metadata)
-            && let Some(model) = metadata.reference.metadata()
+            && let Some(model) = metadata.model.metadata()
         {
-            accounts.follow(metadata.executed(), model);
+            accounts.update(metadata.executed(), model);
         }
     }
 
     /// Checks a login's result against the users and tokens that existed at the time.
-    fn judge_again(&mut self, judged: &LoginJudged) {
-        if self.has_lost_track_of_groups() {
+    fn check_login(&mut self, judged: &LoginOutcome) {
+        if self.is_metadata_model_out_of_sync() {
             return;
         }
         let Some(accounts) = &mut self.accounts else {
             return;
         };
-        let before = accounts.judged_again();
-        let difference = accounts.difference(judged);
-        self.answers_compared += accounts.judged_again() - before;
+        let before = accounts.logins_checked();
+        let difference = accounts.check_login(judged);
+        self.replies_checked += accounts.logins_checked() - before;
         if let Some(text) = difference {
             let finding = AuditFinding {
-                property: AuditProperty::I6,
+                property: AuditInvariant::I6,
                 op: judged.at,
                 client: Some(judged.login.client),
                 text,
             };
-            self.keep(GROUP_METADATA, finding);
+            self.push_finding(GROUP_METADATA, finding);
         }
     }
 
     /// Starts auditing a group and returns `true`, unless the metadata model has no such group.
-    fn begin(&mut self, group: GroupId, is_execution: bool) -> bool {
-        if !self.is_alive(group) && !self.has_lost_track_of_groups() {
+    fn start_auditing(&mut self, group: GroupId, is_execution: bool) -> bool {
+        if !self.is_alive(group) && !self.is_metadata_model_out_of_sync() {
             // A group id encodes the metadata op that created it, which must have executed already.
             let created_at = Op(group.0 >> 8);
             if created_at > self.executed(GROUP_METADATA) && is_execution {
                 let text = format!(
                     "group {group} executed an op before metadata op {created_at} created it"
                 );
-                self.keep(
+                self.push_finding(
                     GROUP_METADATA,
                     AuditFinding {
-                        property: AuditProperty::I10,
+                        property: AuditInvariant::I10,
                         op: created_at,
                         client: None,
                         text,
@@ -197,7 +197,7 @@ impl Auditors {
             retention,
             ..
         } = self.options;
-        let auditor = Auditor::of_partition(sessions_max, retention);
+        let auditor = Auditor::for_partition(sessions_max, retention);
         self.groups.insert(group, auditor);
         true
     }
@@ -208,33 +208,33 @@ impl Auditors {
     }
 
     /// Stops auditing a deleted group.
-    pub fn let_go(&mut self, group: GroupId) {
+    pub fn stop_auditing(&mut self, group: GroupId) {
         self.deleted.retain(|&other| other != group);
         if let Some(auditor) = self.groups.remove(&group) {
-            self.past.add(auditor.coverage());
+            self.removed_coverage.add(auditor.coverage());
         }
     }
 
     /// Records newly deleted groups, and stops auditing all but the latest `DELETED_MAX` of them.
-    fn follow_deletions(&mut self) {
+    fn track_deletions(&mut self) {
         let is_gone = |group: &GroupId| {
             *group != GROUP_METADATA && !self.is_alive(*group) && !self.deleted.contains(group)
         };
         let gone: Vec<GroupId> = self.groups.keys().copied().filter(is_gone).collect();
         self.deleted.extend(gone);
         while self.deleted.len() > DELETED_MAX {
-            self.let_go(self.deleted[0]);
+            self.stop_auditing(self.deleted[0]);
         }
     }
 
-    fn keep_findings_of(&mut self, group: GroupId) {
+    fn collect_findings(&mut self, group: GroupId) {
         let found = self.groups.get_mut(&group).map(Auditor::take_findings);
         for finding in found.unwrap_or_default() {
-            self.keep(group, finding);
+            self.push_finding(group, finding);
         }
     }
 
-    fn keep(&mut self, group: GroupId, finding: AuditFinding) {
+    fn push_finding(&mut self, group: GroupId, finding: AuditFinding) {
         if self.findings.len() < FINDINGS_MAX {
             self.findings.push((group, finding));
         }
@@ -251,7 +251,7 @@ impl Auditors {
     ) {
         if let Some(auditor) = self.groups.get_mut(&group) {
             auditor.check_machine(replica, executed, machine);
-            self.keep_findings_of(group);
+            self.collect_findings(group);
         }
     }
 
@@ -281,7 +281,7 @@ impl Auditors {
 
     /// Returns a group's auditor, which exists from the group's first event.
     #[must_use]
-    pub fn of(&self, group: GroupId) -> Option<&Auditor> {
+    pub fn get(&self, group: GroupId) -> Option<&Auditor> {
         self.groups.get(&group)
     }
 
@@ -290,13 +290,13 @@ impl Auditors {
     #[must_use]
     pub fn is_alive(&self, group: GroupId) -> bool {
         self.metadata_model()
-            .is_some_and(|model| model.is_alive(group))
+            .is_some_and(|model| model.has_partition(group))
     }
 
     /// Returns the existing topic partitions in id order, as of the latest metadata op that any
     /// replica has executed.
     #[must_use]
-    pub fn groups_alive(&self) -> Vec<GroupId> {
+    pub fn live_groups(&self) -> Vec<GroupId> {
         let rows = self.metadata_model().map(|model| &model.partitions);
         let mut groups: Vec<GroupId> = rows.into_iter().flatten().map(|row| row.group).collect();
         sort_by(&mut groups, Ord::cmp);
@@ -305,23 +305,23 @@ impl Auditors {
 
     /// Builds a request that deletes the topic containing partition `group`, if that exists.
     #[must_use]
-    pub fn delete_topic_of(&self, group: GroupId) -> Option<Rc<[u8]>> {
+    pub fn delete_topic_request(&self, group: GroupId) -> Option<Rc<[u8]>> {
         let mut rows = self.metadata_model()?.partitions.iter();
-        let of = rows.find(|row| row.group == group)?.of;
+        let of = rows.find(|row| row.group == group)?.topic;
         Some(Command::DeleteTopic { of }.encode())
     }
 
     /// Returns the state of a topic partition that the request generator needs.
     #[must_use]
-    pub fn known(&self, group: GroupId) -> Known {
+    pub fn partition_summary(&self, group: GroupId) -> PartitionSummary {
         self.groups
             .get(&group)
-            .map(Auditor::known)
+            .map(Auditor::partition_summary)
             .unwrap_or_default()
     }
 
     pub(in crate::workload) fn metadata_model(&self) -> Option<&MetadataModel> {
-        self.groups.get(&GROUP_METADATA)?.reference.metadata()
+        self.groups.get(&GROUP_METADATA)?.model.metadata()
     }
 
     pub(in crate::workload) fn accounts(&self) -> Option<&Accounts> {
@@ -330,8 +330,8 @@ impl Auditors {
 
     /// The number of login results checked against the model.
     #[must_use]
-    pub fn logins_judged(&self) -> u64 {
-        self.accounts().map_or(0, Accounts::judged_again)
+    pub fn logins_checked(&self) -> u64 {
+        self.accounts().map_or(0, Accounts::logins_checked)
     }
 
     /// The last op that the group's reference model executed.
@@ -340,15 +340,15 @@ impl Auditors {
         self.groups.get(&group).map_or(Op(0), Auditor::executed)
     }
 
-    fn has_lost_track_of_groups(&self) -> bool {
+    fn is_metadata_model_out_of_sync(&self) -> bool {
         let metadata = self.groups.get(&GROUP_METADATA);
-        metadata.is_some_and(|auditor| auditor.lost_track)
+        metadata.is_some_and(|auditor| auditor.is_out_of_sync)
     }
 
     /// Returns the outcome counts of the accepted replies, summed over all groups.
     #[must_use]
     pub fn coverage(&self) -> Coverage {
-        let mut all = self.past.clone();
+        let mut all = self.removed_coverage.clone();
         for auditor in self.groups.values() {
             all.add(auditor.coverage());
         }
@@ -357,14 +357,14 @@ impl Auditors {
 
     /// The number of replies checked against a model, which is used to detect a vacuous run.
     #[must_use]
-    pub fn answers_compared(&self) -> u64 {
-        self.answers_compared
+    pub fn replies_checked(&self) -> u64 {
+        self.replies_checked
     }
 
     /// The number of events ignored because their group was unknown or deleted long ago.
     #[must_use]
-    pub fn unaudited(&self) -> u64 {
-        self.unaudited
+    pub fn unaudited_events(&self) -> u64 {
+        self.unaudited_events
     }
 }
 

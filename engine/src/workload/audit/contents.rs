@@ -1,12 +1,12 @@
 //! Compares each replica's final state with its group's reference model. The cost grows with the size of the
 //! state.
 
-use super::auditor::{AuditFinding, AuditProperty, Auditor};
+use super::auditor::{AuditFinding, AuditInvariant, Auditor};
 use crate::digest::checksum_bytes;
 use crate::ids::{Op, ReplicaId};
 use crate::machine::Machine;
 use crate::machine::metadata::Catalogue;
-use crate::oracle::Replicas;
+use crate::vsr::ReplicaSet;
 
 impl Auditor {
     /// Compares a replica's state machine, as of op `executed`, with the model.
@@ -24,14 +24,14 @@ impl Auditor {
     /// Compares a replica's streams and users with the model. A lagging replica is skipped, because
     /// the model keeps only its latest state.
     pub fn check_catalogue(&mut self, replica: ReplicaId, executed: Op, catalogue: &Catalogue) {
-        let Some(model) = self.reference.metadata() else {
+        let Some(model) = self.model.metadata() else {
             return;
         };
-        if self.lost_track || executed != self.executed || *catalogue == model.catalogue() {
+        if self.is_out_of_sync || executed != self.executed || *catalogue == model.catalogue() {
             return;
         }
         let text = format!("R{replica}'s streams or users do not match the log");
-        self.find_contents(AuditProperty::I9, executed, text);
+        self.report_state_mismatch(AuditInvariant::I9, executed, text);
     }
 
     /// Compares a replica's messages and their offsets with the log up to op `executed`. The cost
@@ -42,32 +42,35 @@ impl Auditor {
         executed: Op,
         messages: impl Iterator<Item = (u64, &'a [u8])>,
     ) {
-        let Some(model) = self.reference.partition() else {
+        let Some(model) = self.model.partition() else {
             return;
         };
-        if self.lost_track || model.keeps_nothing() {
+        if self.is_out_of_sync || model.has_zero_retention() {
             return;
         }
         let (mut first, mut next) = (None, 0);
         for (offset, payload) in messages {
-            let is_known = !model.has_forgotten(offset);
+            let is_known = !model.has_discarded(offset);
             if is_known && model.message(offset) != Some(checksum_bytes(payload)) {
                 let text = format!("R{replica} has the wrong message at offset {offset}");
-                self.find_contents(AuditProperty::I9, executed, text);
+                self.report_state_mismatch(AuditInvariant::I9, executed, text);
                 return;
             }
             if is_known {
-                let holders = self.holders.entry(offset).or_insert(Replicas::NONE);
+                let holders = self
+                    .verified_replicas
+                    .entry(offset)
+                    .or_insert(ReplicaSet::NONE);
                 *holders = holders.with(replica);
             }
             first.get_or_insert(offset);
             next = offset.saturating_add(1);
         }
-        let oldest = model.oldest_readable_of(next);
+        let oldest = model.oldest_retained_at(next);
         if let Some(first) = first.filter(|first| *first != oldest) {
             let text =
                 format!("R{replica} retains messages from offset {first}; expected {oldest}");
-            self.find_contents(AuditProperty::I9, executed, text);
+            self.report_state_mismatch(AuditInvariant::I9, executed, text);
             return;
         }
         let expected_end = model.next_offset();
@@ -76,29 +79,29 @@ impl Auditor {
                 "R{replica}'s messages end at offset {next}, but acknowledged messages end at offset {}",
                 self.acknowledged_messages
             );
-            self.find_contents(AuditProperty::I4, executed, text);
+            self.report_state_mismatch(AuditInvariant::I4, executed, text);
         } else if executed == self.executed && next != expected_end {
             let text = format!("R{replica} has {next} of {expected_end} messages");
-            self.find_contents(AuditProperty::I9, executed, text);
+            self.report_state_mismatch(AuditInvariant::I9, executed, text);
         }
     }
 
     /// The number of messages that were verified on at least two replicas.
     #[must_use]
     pub fn messages_compared(&self) -> u64 {
-        let holders = self.holders.values();
+        let holders = self.verified_replicas.values();
         holders.filter(|holders| holders.len() > 1).count() as u64
     }
 
     /// Whether there are acknowledged messages that replicas can be checked against.
     #[must_use]
     pub fn can_compare_messages(&self) -> bool {
-        !self.lost_track && self.acknowledged_messages > 0
+        !self.is_out_of_sync && self.acknowledged_messages > 0
     }
 
-    fn find_contents(&mut self, property: AuditProperty, op: Op, text: String) {
+    fn report_state_mismatch(&mut self, property: AuditInvariant, op: Op, text: String) {
         let client = None;
-        self.keep(AuditFinding {
+        self.push_finding(AuditFinding {
             property,
             op,
             client,

@@ -11,7 +11,7 @@ use std::rc::Rc;
 use crate::collections::VecMap;
 use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, RequestNumber};
 use crate::machine;
-use crate::oracle::{Operation, Searched, search};
+use crate::oracle::{Operation, SearchResult, search};
 use crate::trace::{Event, EventKind};
 use crate::vsr::message::{Message, Reply};
 use crate::workload::model::sequential::PartitionModel;
@@ -32,15 +32,15 @@ pub struct Histories {
 
 #[derive(Debug, Default)]
 struct History {
-    operations: Vec<Kept>,
+    operations: Vec<RecordedOperation>,
     /// Indices of the operations that await a reply, by client, session and request number.
-    open: VecMap<(ClientId, Op, RequestNumber), usize>,
+    pending: VecMap<(ClientId, Op, RequestNumber), usize>,
     /// Set once an operation exceeds `HISTORY_MAX`. Nothing more is recorded.
-    is_over: bool,
+    is_full: bool,
 }
 
 #[derive(Debug)]
-struct Kept {
+struct RecordedOperation {
     client: ClientId,
     invoked: u64,
     /// `None` until the request's first packet is sent, later in the same tick.
@@ -50,7 +50,7 @@ struct Kept {
     /// after that.
     void_from: Option<u64>,
     /// The op number in the reply.
-    said: Op,
+    reply_op: Op,
 }
 
 /// The result of checking one group's history for linearizability.
@@ -59,7 +59,7 @@ pub struct HistoryFinding {
     pub group: GroupId,
     /// The number of operations checked, excluding reads that got no reply.
     pub operations: usize,
-    pub searched: Searched,
+    pub searched: SearchResult,
     /// A one-sentence explanation if the history is not linearizable.
     pub text: Option<String>,
 }
@@ -90,14 +90,16 @@ impl Histories {
                 ..
             } if *request > RequestNumber(0) => {
                 let key = (*client, *session, *request);
-                self.of(*group).invoked(key, event.number);
+                self.history_mut(*group)
+                    .record_invocation(key, event.number);
             }
             EventKind::Sent { frame, .. } => {
                 if let (Process::Client(_), Message::Request(request)) =
                     (frame.from, &frame.message)
                 {
                     let key = (request.client, request.session, request.request);
-                    self.of(frame.group).sent(key, &request.body);
+                    self.history_mut(frame.group)
+                        .record_body(key, &request.body);
                 }
             }
             EventKind::Replied {
@@ -106,7 +108,8 @@ impl Histories {
                 reply,
                 ..
             } if reply.request == RequestNumber(0) => {
-                self.of(*group).opened(*client, reply.session, event.number);
+                self.history_mut(*group)
+                    .record_new_session(*client, reply.session, event.number);
             }
             EventKind::Replied {
                 group,
@@ -115,7 +118,8 @@ impl Histories {
                 ..
             } => {
                 let key = (*client, reply.session, reply.request);
-                self.of(*group).answered(key, event.number, reply);
+                self.history_mut(*group)
+                    .record_reply(key, event.number, reply);
             }
             EventKind::Requested { .. }
             | EventKind::Ended { .. }
@@ -130,7 +134,7 @@ impl Histories {
         }
     }
 
-    fn of(&mut self, group: GroupId) -> &mut History {
+    fn history_mut(&mut self, group: GroupId) -> &mut History {
         self.groups.entry(group).or_default()
     }
 
@@ -148,7 +152,7 @@ impl Histories {
     }
 
     /// Discards a group's history without checking it. Returns whether there was one.
-    pub fn excuse(&mut self, group: GroupId) -> bool {
+    pub fn discard(&mut self, group: GroupId) -> bool {
         self.groups.remove(&group).is_some()
     }
 
@@ -164,57 +168,57 @@ impl Histories {
         groups
             .filter_map(|(&group, history)| {
                 let operations = history.operations();
-                (!operations.is_empty()).then(|| judge(group, &operations, self.retention))
+                (!operations.is_empty()).then(|| check_history(group, &operations, self.retention))
             })
             .collect()
     }
 }
 
 impl History {
-    fn invoked(&mut self, key: (ClientId, Op, RequestNumber), number: u64) {
+    fn record_invocation(&mut self, key: (ClientId, Op, RequestNumber), number: u64) {
         if self.operations.len() == HISTORY_MAX {
-            self.is_over = true;
+            self.is_full = true;
         }
-        if self.is_over {
+        if self.is_full {
             return;
         }
-        self.open.insert(key, self.operations.len());
-        self.operations.push(Kept {
+        self.pending.insert(key, self.operations.len());
+        self.operations.push(RecordedOperation {
             client: key.0,
             invoked: number,
             body: None,
             answered: None,
             void_from: None,
-            said: Op(0),
+            reply_op: Op(0),
         });
     }
 
-    fn sent(&mut self, key: (ClientId, Op, RequestNumber), body: &Rc<[u8]>) {
-        if let Some(&index) = self.open.get(&key) {
+    fn record_body(&mut self, key: (ClientId, Op, RequestNumber), body: &Rc<[u8]>) {
+        if let Some(&index) = self.pending.get(&key) {
             let recorded = &mut self.operations[index];
             recorded.body.get_or_insert_with(|| Rc::clone(body));
         }
     }
 
-    fn answered(&mut self, key: (ClientId, Op, RequestNumber), number: u64, reply: &Reply) {
-        if self.is_over {
+    fn record_reply(&mut self, key: (ClientId, Op, RequestNumber), number: u64, reply: &Reply) {
+        if self.is_full {
             return;
         }
-        if let Some(index) = self.open.remove(&key) {
+        if let Some(index) = self.pending.remove(&key) {
             let recorded = &mut self.operations[index];
             recorded.answered = Some((number, Rc::clone(&reply.result)));
-            recorded.said = reply.op;
+            recorded.reply_op = reply.op;
         }
     }
 
     /// Records a client's new session, after which pending requests of its older sessions cannot
     /// take effect.
-    fn opened(&mut self, client: ClientId, session: Op, number: u64) {
-        if self.is_over {
+    fn record_new_session(&mut self, client: ClientId, session: Op, number: u64) {
+        if self.is_full {
             return;
         }
         let older = (client, Op(0), RequestNumber(0))..(client, session, RequestNumber(0));
-        for (_, index) in self.open.drain(older) {
+        for (_, index) in self.pending.drain(older) {
             self.operations[index].void_from = Some(number);
         }
     }
@@ -231,22 +235,24 @@ impl History {
                     body: Rc::clone(recorded.body.as_ref()?),
                     answered: recorded.answered.clone(),
                     void_from: recorded.void_from,
-                    said: recorded.said,
+                    said: recorded.reply_op,
                 })
             })
             .filter(|operation| {
-                operation.answered.is_some() || PartitionModel::changes(&operation.body)
+                operation.answered.is_some() || PartitionModel::is_write(&operation.body)
             })
             .collect()
     }
 }
 
-fn judge(group: GroupId, operations: &[Operation], retention: u32) -> HistoryFinding {
+fn check_history(group: GroupId, operations: &[Operation], retention: u32) -> HistoryFinding {
     let mut model = PartitionModel::new(retention);
     let searched = search(operations, &mut model, STEPS_MAX);
     let text = match searched {
-        Searched::FitsNot { longest, blocked } => Some(words(operations, longest, blocked)),
-        Searched::Fits | Searched::GaveUp { .. } => None,
+        SearchResult::FitsNot { longest, blocked } => {
+            Some(describe_violation(operations, longest, blocked))
+        }
+        SearchResult::Fits | SearchResult::GaveUp { .. } => None,
     };
     HistoryFinding {
         group,
@@ -256,7 +262,7 @@ fn judge(group: GroupId, operations: &[Operation], retention: u32) -> HistoryFin
     }
 }
 
-fn words(operations: &[Operation], longest: usize, blocked: usize) -> String {
+fn describe_violation(operations: &[Operation], longest: usize, blocked: usize) -> String {
     let operation = operations.get(blocked);
     let what = operation.map_or_else(String::new, |operation| {
         let body = machine::describe(&operation.body);

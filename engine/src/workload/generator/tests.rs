@@ -10,7 +10,7 @@ use crate::machine::codec::{Command as PartitionCommand, POLL_MAX};
 use crate::machine::metadata::{self, TopicPath};
 use crate::vsr::io::Durability;
 use crate::workload::outcome::Coverage;
-use crate::workload::testing::Honest;
+use crate::workload::testing::FakeCluster;
 
 const LOAD: Load = Load {
     per_million: 1_000_000,
@@ -20,25 +20,25 @@ const LOAD: Load = Load {
     batch: None,
 };
 
-fn of_plane(seed: u64, plane: Plane) -> Generator {
+fn generator_for(seed: u64, plane: Plane) -> Generator {
     Generator::new(seed, Load { plane, ..LOAD })
 }
 
 /// Generates and executes requests one at a time, from pseudo-random clients. Returns each request
 /// with its reply.
-fn play(
-    cluster: &mut Honest,
+fn run_requests(
+    cluster: &mut FakeCluster,
     generator: &mut Generator,
     clients: u8,
     requests: u64,
-) -> Vec<(Drawn, Rc<[u8]>)> {
+) -> Vec<(GeneratedRequest, Rc<[u8]>)> {
     let mut results = Vec::new();
     for n in 0..requests {
         let client = u8::try_from(mix(requests, n) % u64::from(clients)).unwrap();
         let client = ClientId(client);
         let free = cluster.groups();
         if let Some(request) = generator.next(client, &free, &cluster.auditors) {
-            let result = cluster.ask(client, request.group, &request.body);
+            let result = cluster.round_trip(client, request.group, &request.body);
             results.push((request, result));
         }
     }
@@ -57,25 +57,25 @@ fn every_outcome_is_targeted_and_reached() {
         (Plane::Consumer, 5_000),
         (Plane::Producer, 500),
     ] {
-        let mut cluster = Honest::new(1, 64);
-        let mut generator = of_plane(3, plane);
+        let mut cluster = FakeCluster::new(1, 64);
+        let mut generator = generator_for(3, plane);
         let mut coverage = Coverage::default();
-        for (request, result) in play(&mut cluster, &mut generator, 8, requests) {
-            let outcome = Outcome::of(&request.body, &result);
+        for (request, result) in run_requests(&mut cluster, &mut generator, 8, requests) {
+            let outcome = Outcome::classify(&request.body, &result);
             assert_eq!(
                 outcome,
                 Some((request.action, request.aimed_at)),
                 "{request:?}"
             );
-            coverage.count(request.action, request.aimed_at);
+            coverage.record(request.action, request.aimed_at);
         }
         assert_eq!(cluster.auditors.take_findings(), []);
         assert_eq!(cluster.auditors.coverage(), coverage);
         let missing: Vec<_> = coverage.missing().collect();
         match plane {
             Plane::Uniform => assert_eq!(missing, []),
-            Plane::Metadata => assert!(missing.iter().all(|(of, _)| of.is_of_partition())),
-            Plane::Partition => assert!(!missing.iter().any(|(of, _)| of.is_of_partition())),
+            Plane::Metadata => assert!(missing.iter().all(|(of, _)| of.targets_partition())),
+            Plane::Partition => assert!(!missing.iter().any(|(of, _)| of.targets_partition())),
             Plane::Producer => {
                 let there = |action| !missing.iter().any(|&(of, _)| of == action);
                 assert!(
@@ -94,23 +94,23 @@ fn every_outcome_is_targeted_and_reached() {
 #[test]
 fn other_clients_and_scripts_do_not_perturb_a_clients_requests() {
     for plane in Plane::ALL {
-        let cluster = Honest::new(3, 64);
+        let cluster = FakeCluster::new(3, 64);
         let free = cluster.groups();
-        let mut alone = of_plane(7, plane);
-        let mut crowded = of_plane(7, plane);
+        let mut alone = generator_for(7, plane);
+        let mut crowded = generator_for(7, plane);
         for n in 0..200 {
             crowded.next(ClientId(1), &free, &cluster.auditors);
             if n % 3 == 0 {
                 crowded.next_send(ClientId(0));
-                crowded.next_poll(ClientId(0), Known::default());
+                crowded.next_poll(ClientId(0), PartitionSummary::default());
             }
             assert_eq!(
                 alone.next(ClientId(0), &free, &cluster.auditors),
                 crowded.next(ClientId(0), &free, &cluster.auditors)
             );
         }
-        let mut other_seed = of_plane(8, plane);
-        let mut ours = of_plane(7, plane);
+        let mut other_seed = generator_for(8, plane);
+        let mut ours = generator_for(7, plane);
         let first = |generator: &mut Generator| -> Vec<_> {
             (0..20)
                 .map(|_| generator.next(ClientId(0), &free, &cluster.auditors))
@@ -124,8 +124,8 @@ fn other_clients_and_scripts_do_not_perturb_a_clients_requests() {
 fn the_same_seed_gives_the_same_requests() {
     for plane in Plane::ALL {
         let [one, other] = [0, 1].map(|_| {
-            let mut cluster = Honest::new(2, 64);
-            play(&mut cluster, &mut of_plane(5, plane), 3, 2_000)
+            let mut cluster = FakeCluster::new(2, 64);
+            run_requests(&mut cluster, &mut generator_for(5, plane), 3, 2_000)
         });
         assert_eq!(one, other);
     }
@@ -135,11 +135,11 @@ fn the_same_seed_gives_the_same_requests() {
 fn action_frequencies_match_their_weights() {
     for plane in Plane::ALL {
         let sum: u32 = plane.weights().iter().sum();
-        let mut cluster = Honest::new(1, 64);
+        let mut cluster = FakeCluster::new(1, 64);
         let mut counts = [0_u32; Action::COUNT];
         let requests = 10_000;
-        for (request, _) in play(&mut cluster, &mut of_plane(1, plane), 4, requests) {
-            counts[request.action.place()] += 1;
+        for (request, _) in run_requests(&mut cluster, &mut generator_for(1, plane), 4, requests) {
+            counts[request.action.index()] += 1;
         }
         for (count, weight) in counts.into_iter().zip(plane.weights()) {
             let expected = weight * 10_000 / sum;
@@ -153,14 +153,14 @@ fn action_frequencies_match_their_weights() {
 fn only_message_presets_skip_the_metadata_group() {
     for plane in Plane::ALL {
         let has_messages_alone = matches!(plane, Plane::Partition | Plane::Producer);
-        assert_eq!(plane.asks_metadata(), !has_messages_alone);
+        assert_eq!(plane.uses_metadata(), !has_messages_alone);
     }
 }
 
 #[test]
 fn requests_go_only_to_idle_live_groups() {
-    let mut cluster = Honest::new(2, 64);
-    let mut generator = of_plane(1, Plane::Mixed);
+    let mut cluster = FakeCluster::new(2, 64);
+    let mut generator = generator_for(1, Plane::Mixed);
     let (mut to_metadata, mut to_partitions) = (0, 0);
     for _ in 0..500 {
         assert_eq!(generator.next(ClientId(0), &[], &cluster.auditors), None);
@@ -174,7 +174,7 @@ fn requests_go_only_to_idle_live_groups() {
         let partition = [GroupId(2)];
         if let Some(request) = generator.next(ClientId(0), &partition, &cluster.auditors) {
             assert_eq!(request.group, GroupId(2));
-            cluster.ask(ClientId(0), request.group, &request.body);
+            cluster.round_trip(ClientId(0), request.group, &request.body);
             to_partitions += 1;
         }
     }
@@ -185,9 +185,14 @@ fn requests_go_only_to_idle_live_groups() {
 
 #[test]
 fn requests_are_spread_over_all_partitions() {
-    let mut cluster = Honest::new(4, 64);
+    let mut cluster = FakeCluster::new(4, 64);
     let mut groups: BTreeMap<GroupId, u32> = BTreeMap::new();
-    for (request, _) in play(&mut cluster, &mut of_plane(1, Plane::Partition), 2, 1_000) {
+    for (request, _) in run_requests(
+        &mut cluster,
+        &mut generator_for(1, Plane::Partition),
+        2,
+        1_000,
+    ) {
         *groups.entry(request.group).or_default() += 1;
     }
     assert_eq!(groups.len(), 4);
@@ -196,10 +201,10 @@ fn requests_are_spread_over_all_partitions() {
 
 #[test]
 fn message_payloads_are_unique() {
-    let mut cluster = Honest::new(2, 64);
-    let mut generator = of_plane(1, Plane::Mixed);
+    let mut cluster = FakeCluster::new(2, 64);
+    let mut generator = generator_for(1, Plane::Mixed);
     let (mut seen, mut sizes) = (BTreeSet::new(), BTreeSet::new());
-    let mut bodies: Vec<_> = play(&mut cluster, &mut generator, 8, 2_000)
+    let mut bodies: Vec<_> = run_requests(&mut cluster, &mut generator, 8, 2_000)
         .into_iter()
         .map(|(request, _)| request.body)
         .collect();
@@ -219,16 +224,16 @@ fn message_payloads_are_unique() {
 /// them.
 #[test]
 fn workload_renames_and_deletes_only_its_own_entities() {
-    let mut cluster = Honest::new(3, 64);
+    let mut cluster = FakeCluster::new(3, 64);
     let stream = metadata::Command::CreateStream { name: "mine" }.encode();
-    cluster.ask(ClientId(7), GROUP_METADATA, &stream);
+    cluster.round_trip(ClientId(7), GROUP_METADATA, &stream);
     let topic = metadata::Command::CreateTopic {
         stream: crate::ids::StreamId(2),
         name: "mine",
         durability: Durability::Persisted,
         partitions: 1,
     };
-    cluster.ask(ClientId(7), GROUP_METADATA, &topic.encode());
+    cluster.round_trip(ClientId(7), GROUP_METADATA, &topic.encode());
     let user = metadata::Command::CreateUser {
         name: "me",
         password: metadata::Password {
@@ -237,8 +242,13 @@ fn workload_renames_and_deletes_only_its_own_entities() {
         },
         permissions: 7,
     };
-    cluster.ask(ClientId(7), GROUP_METADATA, &user.encode());
-    play(&mut cluster, &mut of_plane(1, Plane::Metadata), 3, 10_000);
+    cluster.round_trip(ClientId(7), GROUP_METADATA, &user.encode());
+    run_requests(
+        &mut cluster,
+        &mut generator_for(1, Plane::Metadata),
+        3,
+        10_000,
+    );
     let metadata = cluster.machine(GROUP_METADATA).metadata().unwrap().clone();
     let all = metadata.catalogue();
     let names: Vec<&str> = all.streams.iter().map(|of| of.name.as_str()).collect();
@@ -276,8 +286,8 @@ fn persisted_topic_ratio_is_respected() {
             batch: None,
             ..LOAD
         };
-        let mut cluster = Honest::new(1, 64);
-        let results = play(&mut cluster, &mut Generator::new(2, load), 4, 8_000);
+        let mut cluster = FakeCluster::new(1, 64);
+        let results = run_requests(&mut cluster, &mut Generator::new(2, load), 4, 8_000);
         let durabilities: Vec<Durability> = results
             .iter()
             .filter_map(
@@ -304,15 +314,15 @@ fn requests_are_valid_for_empty_and_huge_partitions() {
         (u64::MAX, u64::MAX),
     ] {
         for consumers in [0, u8::MAX] {
-            let known = Known {
+            let known = PartitionSummary {
                 first_offset,
                 next_offset,
                 consumers,
             };
             let mut rng = Rng::keyed(1, Purpose::Workload, [0, 0]);
-            for action in Action::ALL.into_iter().filter(|of| of.is_of_partition()) {
+            for action in Action::ALL.into_iter().filter(|of| of.targets_partition()) {
                 for outcome in action.outcomes() {
-                    let body = ops::aim_at_partition(action, *outcome, known, &mut rng);
+                    let body = ops::build_partition_request(action, *outcome, known, &mut rng);
                     assert!(body.is_none_or(|body| PartitionCommand::decode(&body).is_ok()));
                 }
             }
@@ -327,8 +337,8 @@ fn requests_are_valid_for_empty_and_huge_partitions() {
 
 #[test]
 fn scripted_poll_reads_a_retained_offset() {
-    let mut generator = of_plane(1, Plane::Partition);
-    let known = Known {
+    let mut generator = generator_for(1, Plane::Partition);
+    let known = PartitionSummary {
         first_offset: 100,
         next_offset: 110,
         consumers: 0,
@@ -352,7 +362,7 @@ fn request_rate_matches_the_load_setting() {
                 ..LOAD
             },
         );
-        let wants = |&tick: &u64| generator.wants(Tick(tick), ClientId(1));
+        let wants = |&tick: &u64| generator.should_send(Tick(tick), ClientId(1));
         (0..10_000).filter(wants).count()
     };
     assert_eq!(asks(0), 0);
@@ -370,37 +380,41 @@ fn clients_send_in_different_ticks() {
         },
     );
     let differ = |&tick: &u64| {
-        generator.wants(Tick(tick), ClientId(0)) != generator.wants(Tick(tick), ClientId(1))
+        generator.should_send(Tick(tick), ClientId(0))
+            != generator.should_send(Tick(tick), ClientId(1))
     };
     assert!((400..600).contains(&(0..1_000).filter(differ).count()));
 }
 
 #[test]
 fn scripted_messages_have_their_own_labels() {
-    let mut generator = of_plane(1, Plane::Partition);
+    let mut generator = generator_for(1, Plane::Partition);
     let body = generator.next_send(ClientId(2));
     let Ok(PartitionCommand::SendMessages { payloads }) = PartitionCommand::decode(&body) else {
         panic!("no send");
     };
     assert_eq!(payloads.iter().next(), Some(b"c2-w1.1".as_slice()));
-    let mut cluster = Honest::new(1, 64);
-    cluster.ask(ClientId(2), GROUP_PARTITION_0, &body);
+    let mut cluster = FakeCluster::new(1, 64);
+    cluster.round_trip(ClientId(2), GROUP_PARTITION_0, &body);
     assert_eq!(cluster.auditors.take_findings(), []);
 }
 
 #[test]
 fn workload_never_deletes_a_scripted_topic() {
-    let mut cluster = Honest::new(1, 64);
-    let mut generator = of_plane(1, Plane::Metadata);
+    let mut cluster = FakeCluster::new(1, 64);
+    let mut generator = generator_for(1, Plane::Metadata);
     let body = generator.next_create_topic(ClientId(3), Durability::Replicated, 9);
-    cluster.ask(ClientId(3), GROUP_METADATA, &body);
-    let groups = cluster.auditors.groups_alive();
+    cluster.round_trip(ClientId(3), GROUP_METADATA, &body);
+    let groups = cluster.auditors.live_groups();
     assert_eq!(groups, [1, 0x201, 0x202, 0x203, 0x204].map(GroupId));
-    play(&mut cluster, &mut generator, 3, 3_000);
-    assert_eq!(cluster.auditors.groups_alive()[..5], groups);
-    assert_eq!(cluster.auditors.delete_topic_of(GroupId(0x301)), None);
-    let body = cluster.auditors.delete_topic_of(GroupId(0x203)).unwrap();
-    cluster.ask(ClientId(3), GROUP_METADATA, &body);
+    run_requests(&mut cluster, &mut generator, 3, 3_000);
+    assert_eq!(cluster.auditors.live_groups()[..5], groups);
+    assert_eq!(cluster.auditors.delete_topic_request(GroupId(0x301)), None);
+    let body = cluster
+        .auditors
+        .delete_topic_request(GroupId(0x203))
+        .unwrap();
+    cluster.round_trip(ClientId(3), GROUP_METADATA, &body);
     assert!(
         groups[1..]
             .iter()

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use crate::digest::checksum_bytes;
 use crate::ids::Checksum;
 use crate::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
-use crate::workload::ops::{CONSUMERS, Known};
+use crate::workload::ops::{CONSUMERS, PartitionSummary};
 
 /// Tracks the checksums of a topic partition's latest messages, and its consumer offsets.
 #[derive(Debug)]
@@ -83,7 +83,7 @@ impl PartitionModel {
                 Expected::Deleted
             }
             Command::Poll { from, count } => {
-                let first = from.max(self.oldest_readable());
+                let first = from.max(self.oldest_retained());
                 let read = (0..u64::from(count)).map_while(|n| self.message(first.checked_add(n)?));
                 Expected::Messages {
                     first,
@@ -115,20 +115,20 @@ impl PartitionModel {
     }
 
     /// Returns the oldest retained offset of a partition whose messages end at `next_offset`.
-    pub(in crate::workload) fn oldest_readable_of(&self, next_offset: u64) -> u64 {
+    pub(in crate::workload) fn oldest_retained_at(&self, next_offset: u64) -> u64 {
         next_offset - next_offset.min(self.retention)
     }
 
-    fn oldest_readable(&self) -> u64 {
-        self.oldest_readable_of(self.next_offset)
+    fn oldest_retained(&self) -> u64 {
+        self.oldest_retained_at(self.next_offset)
     }
 
-    pub(in crate::workload) fn keeps_nothing(&self) -> bool {
+    pub(in crate::workload) fn has_zero_retention(&self) -> bool {
         self.retention == 0
     }
 
     /// Whether the model has already discarded the message at `offset`.
-    pub(in crate::workload) fn has_forgotten(&self, offset: u64) -> bool {
+    pub(in crate::workload) fn has_discarded(&self, offset: u64) -> bool {
         let oldest = self
             .messages
             .front()
@@ -144,10 +144,10 @@ impl PartitionModel {
     }
 
     /// Returns the state that the request generator needs.
-    pub(in crate::workload) fn known(&self) -> Known {
+    pub(in crate::workload) fn summary(&self) -> PartitionSummary {
         let with_offset = (0..CONSUMERS).filter(|&consumer| self.offset(consumer).is_some());
-        Known {
-            first_offset: self.oldest_readable(),
+        PartitionSummary {
+            first_offset: self.oldest_retained(),
             next_offset: self.next_offset,
             consumers: with_offset.fold(0, |bits, consumer| bits | 1 << consumer),
         }
@@ -161,7 +161,7 @@ impl PartitionModel {
 
 impl Expected {
     /// Describes how `result` differs from the expected reply, or returns `None` if it matches.
-    pub(in crate::workload) fn difference(&self, result: &[u8]) -> Option<String> {
+    pub(in crate::workload) fn describe_mismatch(&self, result: &[u8]) -> Option<String> {
         let Ok(answer) = Answer::decode(result) else {
             return Some(format!("malformed {}-byte reply", result.len()));
         };
@@ -171,7 +171,7 @@ impl Expected {
             Answer::Stored => Self::Stored,
             Answer::Deleted => Self::Deleted,
             Answer::Messages { first, payloads } => {
-                if let Some(wrong) = self.wrong_message(first, payloads) {
+                if let Some(wrong) = self.find_wrong_message(first, payloads) {
                     return Some(wrong);
                 }
                 Self::Messages {
@@ -184,10 +184,10 @@ impl Expected {
                 return Some("an in-memory offset, which is not in the log".to_owned());
             }
         };
-        (actual != *self).then(|| format!("{}; expected {}", actual.words(), self.words()))
+        (actual != *self).then(|| format!("{}; expected {}", actual.describe(), self.describe()))
     }
 
-    fn wrong_message(&self, given_first: u64, payloads: Payloads<'_>) -> Option<String> {
+    fn find_wrong_message(&self, given_first: u64, payloads: Payloads<'_>) -> Option<String> {
         let Self::Messages { first, checksums } = self else {
             return None;
         };
@@ -206,7 +206,7 @@ impl Expected {
         None
     }
 
-    fn words(&self) -> String {
+    fn describe(&self) -> String {
         match self {
             Self::Refused(Refusal::Undecodable) => "a malformed-command error".to_owned(),
             Self::Refused(Refusal::OutOfRange { next }) => {

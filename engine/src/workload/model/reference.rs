@@ -7,7 +7,7 @@ use crate::vsr::message::Prepare;
 
 /// The reference model of one consensus group.
 #[derive(Debug)]
-pub(in crate::workload) enum Reference {
+pub(in crate::workload) enum ReferenceModel {
     Metadata(MetadataModel),
     Partition(PartitionModel),
 }
@@ -19,7 +19,7 @@ pub(in crate::workload) enum Expected {
     Partition(partition::Expected),
 }
 
-impl Reference {
+impl ReferenceModel {
     /// Executes a log entry and returns the expected reply.
     pub(in crate::workload) fn apply(&mut self, prepare: &Prepare) -> Expected {
         match self {
@@ -47,13 +47,13 @@ impl Reference {
 
 impl Expected {
     /// Describes how `result` differs from the expected reply, or returns `None` if it matches.
-    pub(in crate::workload) fn difference(&self, result: &[u8]) -> Option<String> {
+    pub(in crate::workload) fn describe_mismatch(&self, result: &[u8]) -> Option<String> {
         match self {
-            Self::Partition(expected) => expected.difference(result),
+            Self::Partition(expected) => expected.describe_mismatch(result),
             Self::Metadata(expected) => match Answer::decode(result) {
                 Ok(actual) if actual == *expected => None,
                 Ok(actual) => {
-                    let (actual_text, expected_text) = (actual.words(), expected.words());
+                    let (actual_text, expected_text) = (actual.describe(), expected.describe());
                     if actual_text == expected_text {
                         // The short descriptions hide the difference, so print both in full.
                         Some(format!("{actual:?}; expected {expected:?}"))
@@ -67,7 +67,7 @@ impl Expected {
     }
 
     /// For a reply to a send, returns the offset just past the last appended message.
-    pub(in crate::workload) fn messages_sent_up_to(&self) -> Option<u64> {
+    pub(in crate::workload) fn sent_end_offset(&self) -> Option<u64> {
         match self {
             Self::Partition(partition::Expected::Sent { first, count }) => {
                 Some(first + u64::from(*count))

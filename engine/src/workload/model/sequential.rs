@@ -40,7 +40,7 @@ impl PartitionModel {
     }
 
     /// Whether the command can modify the partition.
-    pub(in crate::workload) fn changes(body: &[u8]) -> bool {
+    pub(in crate::workload) fn is_write(body: &[u8]) -> bool {
         match Command::decode(body) {
             Ok(
                 Command::SendMessages { .. }
@@ -78,7 +78,7 @@ impl PartitionModel {
         }
     }
 
-    fn is_pinned_poll(&self, answer: Answer<'_>) -> bool {
+    fn matches_pinned_poll(&self, answer: Answer<'_>) -> bool {
         let Answer::Messages { first: 0, payloads } = answer else {
             return false;
         };
@@ -89,7 +89,7 @@ impl PartitionModel {
     }
 
     /// Whether `answer` is the correct reply to this poll in the current state.
-    fn is_poll(&self, (from, count): (u64, u32), answer: Answer<'_>) -> bool {
+    fn matches_poll(&self, (from, count): (u64, u32), answer: Answer<'_>) -> bool {
         let Answer::Messages { first, payloads } = answer else {
             return false;
         };
@@ -146,10 +146,10 @@ impl Sequential for PartitionModel {
                 })
             }
             Command::Poll { from, count } => answer
-                .is_none_or(|answer| self.is_poll((from, count), answer))
+                .is_none_or(|answer| self.matches_poll((from, count), answer))
                 .then_some(Undo::Nothing),
             Command::PollPinned => answer
-                .is_none_or(|answer| self.is_pinned_poll(answer))
+                .is_none_or(|answer| self.matches_pinned_poll(answer))
                 .then_some(Undo::Nothing),
             Command::GetOffset { consumer } => {
                 let expected = Answer::Offset(self.offsets.get(&consumer).copied());

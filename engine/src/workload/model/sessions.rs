@@ -20,12 +20,12 @@ struct Session {
 
 /// Whether a committed request should be applied to the state machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::workload) enum Standing {
-    Good,
+pub(in crate::workload) enum RequestStatus {
+    New,
     /// The client has no session, or the request belongs to an older session.
-    Dead,
+    SessionExpired,
     /// This request or a later one has already been applied.
-    Repeated,
+    Duplicate,
 }
 
 impl Sessions {
@@ -49,21 +49,23 @@ impl Sessions {
         });
     }
 
-    pub(in crate::workload) fn standing(
+    pub(in crate::workload) fn request_status(
         &self,
         client: ClientId,
         epoch: Op,
         request: RequestNumber,
-    ) -> Standing {
+    ) -> RequestStatus {
         match self.open.iter().find(|session| session.client == client) {
-            Some(session) if session.epoch == epoch && request > session.highest => Standing::Good,
-            Some(session) if session.epoch == epoch => Standing::Repeated,
-            Some(_) | None => Standing::Dead,
+            Some(session) if session.epoch == epoch && request > session.highest => {
+                RequestStatus::New
+            }
+            Some(session) if session.epoch == epoch => RequestStatus::Duplicate,
+            Some(_) | None => RequestStatus::SessionExpired,
         }
     }
 
     /// Records that a request was applied at `op`.
-    pub(in crate::workload) fn executed(
+    pub(in crate::workload) fn record_execution(
         &mut self,
         client: ClientId,
         epoch: Op,

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use super::{Aim, is_own, pick};
+use super::{RequestBuilder, is_created_by_workload, pick};
 use crate::ids::ConsumerGroupId;
 use crate::machine::metadata::{
     CONSUMER_GROUPS_OF_TOPIC_MAX, Command, ConsumerGroupPath, MEMBERS_MAX, TopicPath,
@@ -10,10 +10,10 @@ use crate::machine::metadata::{
 use crate::prng::Rng;
 use crate::workload::outcome::Outcome;
 
-impl Aim<'_> {
+impl RequestBuilder<'_> {
     pub(super) fn create_consumer_group(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
         let fits = |of: &TopicPath| {
-            let count = self.names_of(*of).len();
+            let count = self.consumer_group_names(*of).len();
             match target {
                 Outcome::Success => count < CONSUMER_GROUPS_OF_TOPIC_MAX,
                 Outcome::ConsumerGroupsFull => count >= CONSUMER_GROUPS_OF_TOPIC_MAX,
@@ -26,18 +26,18 @@ impl Aim<'_> {
             _ => pick(&candidates, rng)?,
         };
         let name = match target {
-            Outcome::NameTaken => pick(&self.names_of(of), rng)?,
-            _ => self.fresh.as_str(),
+            Outcome::NameTaken => pick(&self.consumer_group_names(of), rng)?,
+            _ => self.unused_name.as_str(),
         };
         Some(Command::CreateConsumerGroup { of, name }.encode())
     }
 
     pub(super) fn delete_consumer_group(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
         let own = self
-            .known
+            .model
             .consumer_groups
             .iter()
-            .filter(|row| is_own(&row.name));
+            .filter(|row| is_created_by_workload(&row.name));
         let own: Vec<ConsumerGroupPath> = own.map(|row| row.path).collect();
         let path = match target {
             Outcome::Success => pick(&own, rng)?,
@@ -51,7 +51,7 @@ impl Aim<'_> {
         let is_full = |members, is_member: bool| !is_member && members >= MEMBERS_MAX;
         let path = match target {
             Outcome::Success => {
-                self.fullest_or_any(self.consumer_groups_where(has_capacity), rng)?
+                self.pick_fullest_or_random(self.consumer_groups_where(has_capacity), rng)?
             }
             Outcome::AlreadyMember => {
                 pick(&self.consumer_groups_where(|_, is_member| is_member), rng)?
@@ -64,7 +64,7 @@ impl Aim<'_> {
 
     /// Picks the fullest group half of the time, so that groups occasionally reach the member
     /// limit.
-    fn fullest_or_any(
+    fn pick_fullest_or_random(
         &self,
         groups: Vec<ConsumerGroupPath>,
         rng: &mut Rng,
@@ -72,7 +72,7 @@ impl Aim<'_> {
         if rng.below(2) == 0 {
             return pick(&groups, rng);
         }
-        let members = |path: &ConsumerGroupPath| self.known.members_of(path.consumer_group).len();
+        let members = |path: &ConsumerGroupPath| self.model.members_of(path.consumer_group).len();
         groups.into_iter().max_by_key(members)
     }
 
@@ -89,15 +89,15 @@ impl Aim<'_> {
 
     /// Returns the consumer groups that satisfy `fits(member_count, is_this_client_a_member)`.
     fn consumer_groups_where(&self, fits: impl Fn(usize, bool) -> bool) -> Vec<ConsumerGroupPath> {
-        let rows = self.known.consumer_groups.iter().filter(|row| {
-            let members = self.known.members_of(row.path.consumer_group);
+        let rows = self.model.consumer_groups.iter().filter(|row| {
+            let members = self.model.members_of(row.path.consumer_group);
             fits(members.len(), members.contains(&self.client))
         });
         rows.map(|row| row.path).collect()
     }
 
     fn missing_consumer_group(&self, target: Outcome, rng: &mut Rng) -> Option<ConsumerGroupPath> {
-        let rows = &self.known.consumer_groups;
+        let rows = &self.model.consumer_groups;
         let of = match target {
             Outcome::ConsumerGroupNotFound => pick(&self.topics(), rng)?,
             _ => self.missing_topic(target, rng)?,
@@ -107,13 +107,13 @@ impl Aim<'_> {
             .filter(|row| row.path.of == of)
             .map(|row| row.path.consumer_group.0)
             .collect();
-        let last_id = self.known.made.consumer_groups;
-        let consumer_group = ConsumerGroupId(super::missing(last_id, &existing, rng));
+        let last_id = self.model.last_ids.consumer_groups;
+        let consumer_group = ConsumerGroupId(super::missing_id(last_id, &existing, rng));
         Some(ConsumerGroupPath { of, consumer_group })
     }
 
-    fn names_of(&self, of: TopicPath) -> Vec<&str> {
-        let rows = self.known.consumer_groups.iter();
+    fn consumer_group_names(&self, of: TopicPath) -> Vec<&str> {
+        let rows = self.model.consumer_groups.iter();
         rows.filter(|row| row.path.of == of)
             .map(|row| row.name.as_str())
             .collect()

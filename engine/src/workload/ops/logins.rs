@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use super::pick;
 use crate::prng::Rng;
-use crate::vsr::login::{LoginRefusal, Proof};
+use crate::vsr::login::{Credentials, LoginRefusal};
 use crate::workload::audit::accounts::Accounts;
 
 /// Percentage of login attempts that are meant to be rejected.
@@ -19,35 +19,35 @@ const REFUSALS: [LoginRefusal; 4] = [
 ];
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum DrawnLogin {
+pub enum GeneratedLogin {
     /// The client uses these credentials from now on.
-    Switch(Proof),
+    Switch(Credentials),
     /// The client tries these credentials once, and keeps its current account.
-    TryOut(Proof),
+    TryOut(Credentials),
 }
 
 /// Generates a login attempt. Falls back to a wrong password if the chosen error is impossible in
 /// the current state.
-pub(in crate::workload) fn draw(
+pub(in crate::workload) fn generate(
     accounts: &Accounts,
     now_micros: u64,
     rng: &mut Rng,
-) -> Option<DrawnLogin> {
+) -> Option<GeneratedLogin> {
     if rng.below(100) >= REFUSED_PERCENT {
-        return pick(&accounts.good(now_micros), rng).map(DrawnLogin::Switch);
+        return pick(&accounts.valid_credentials(now_micros), rng).map(GeneratedLogin::Switch);
     }
     let proof = match pick(&REFUSALS, rng)? {
-        LoginRefusal::UnknownUser => pick(&accounts.of_gone_users(), rng),
-        LoginRefusal::UnknownToken => pick(&accounts.of_gone_tokens(), rng),
-        LoginRefusal::ExpiredToken => pick(&accounts.of_expired_tokens(now_micros), rng),
+        LoginRefusal::UnknownUser => pick(&accounts.deleted_user_credentials(), rng),
+        LoginRefusal::UnknownToken => pick(&accounts.deleted_token_credentials(), rng),
+        LoginRefusal::ExpiredToken => pick(&accounts.expired_token_credentials(now_micros), rng),
         LoginRefusal::WrongPassword | LoginRefusal::Changed => None,
     };
     let proof = match proof {
         Some(proof) => proof,
-        None => Proof::Password {
-            name: pick(&accounts.names(), rng)?,
+        None => Credentials::Password {
+            name: pick(&accounts.user_names(), rng)?,
             password: Rc::from(rng.next_u64().to_le_bytes()),
         },
     };
-    Some(DrawnLogin::TryOut(proof))
+    Some(GeneratedLogin::TryOut(proof))
 }

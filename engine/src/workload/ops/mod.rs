@@ -21,23 +21,23 @@ mod partition;
 mod streams;
 mod users;
 
-pub use partition::Known;
-pub(super) use partition::{CONSUMERS, aim_at_partition, as_note, poll, send};
+pub use partition::PartitionSummary;
+pub(super) use partition::{CONSUMERS, build_partition_request, poll, send, to_unreplicated};
 
 /// Percentage of requests that target an outcome other than success.
-const UNUSUAL_PERCENT: u32 = 25;
+const NON_SUCCESS_PERCENT: u32 = 25;
 /// Requests for a missing entity choose among this many of the highest deleted ids.
-const GONE_MAX: usize = 16;
+const DELETED_IDS_MAX: usize = 16;
 /// Name prefix of the entities that the workload creates.
-const OWN: &str = "wl-";
+const WORKLOAD_PREFIX: &str = "wl-";
 
 /// Picks the outcome that a request will target.
-pub(super) fn draw_outcome(action: Action, rng: &mut Rng) -> Outcome {
+pub(super) fn pick_target_outcome(action: Action, rng: &mut Rng) -> Outcome {
     let (others, bound) = match action.outcomes() {
         [_, others @ ..] => (others, u32::try_from(others.len()).unwrap_or(0)),
         [] => (&[][..], 0),
     };
-    if bound > 0 && rng.below(100) < UNUSUAL_PERCENT {
+    if bound > 0 && rng.below(100) < NON_SUCCESS_PERCENT {
         pick(others, rng).unwrap_or(Outcome::Success)
     } else {
         Outcome::Success
@@ -46,7 +46,7 @@ pub(super) fn draw_outcome(action: Action, rng: &mut Rng) -> Outcome {
 
 /// Builds a request that targets `wanted`. If the current state makes that impossible, falls back
 /// to the action's other outcomes in order, starting with success.
-pub(super) fn first_that_can(
+pub(super) fn build_with_fallback(
     action: Action,
     wanted: Outcome,
     mut build: impl FnMut(Outcome) -> Option<Rc<[u8]>>,
@@ -57,20 +57,20 @@ pub(super) fn first_that_can(
 }
 
 /// Builds one client's metadata request from the reference model's state.
-pub(super) struct Aim<'a> {
-    pub(super) known: &'a MetadataModel,
+pub(super) struct RequestBuilder<'a> {
+    pub(super) model: &'a MetadataModel,
     /// Set when logins are enabled. Clients then send plaintext secrets instead of hashes.
     pub(super) accounts: Option<&'a Accounts>,
     pub(super) client: ClientId,
     /// A name that no entity has.
-    pub(super) fresh: String,
+    pub(super) unused_name: String,
     /// Fraction of new topics that are `persisted`, in ppm.
     pub(super) ack_quorum_ratio_per_million: u32,
 }
 
-impl Aim<'_> {
+impl RequestBuilder<'_> {
     /// Builds a metadata request that targets the outcome, or returns `None` if that is impossible.
-    pub(super) fn body(&self, action: Action, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
+    pub(super) fn build(&self, action: Action, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
         match action {
             Action::SendMessages
             | Action::Poll
@@ -121,40 +121,52 @@ impl Aim<'_> {
     }
 
     fn streams(&self) -> Vec<StreamId> {
-        self.known.streams.iter().map(|row| row.id).collect()
+        self.model.streams.iter().map(|row| row.id).collect()
     }
 
-    fn own_streams(&self) -> Vec<StreamId> {
-        let rows = self.known.streams.iter().filter(|row| is_own(&row.name));
+    fn workload_streams(&self) -> Vec<StreamId> {
+        let rows = self
+            .model
+            .streams
+            .iter()
+            .filter(|row| is_created_by_workload(&row.name));
         rows.map(|row| row.id).collect()
     }
 
     fn topics(&self) -> Vec<TopicPath> {
-        self.known.topics.iter().map(|row| row.path).collect()
+        self.model.topics.iter().map(|row| row.path).collect()
     }
 
-    fn own_topics(&self) -> Vec<TopicPath> {
-        let rows = self.known.topics.iter().filter(|row| is_own(&row.name));
+    fn workload_topics(&self) -> Vec<TopicPath> {
+        let rows = self
+            .model
+            .topics
+            .iter()
+            .filter(|row| is_created_by_workload(&row.name));
         rows.map(|row| row.path).collect()
     }
 
     fn users(&self) -> Vec<UserId> {
-        self.known.users.iter().map(|row| row.id).collect()
+        self.model.users.iter().map(|row| row.id).collect()
     }
 
-    fn own_users(&self) -> Vec<UserId> {
-        let rows = self.known.users.iter().filter(|row| is_own(&row.name));
+    fn workload_users(&self) -> Vec<UserId> {
+        let rows = self
+            .model
+            .users
+            .iter()
+            .filter(|row| is_created_by_workload(&row.name));
         rows.map(|row| row.id).collect()
     }
 
     fn missing_stream(&self, rng: &mut Rng) -> StreamId {
-        let existing: Vec<u32> = self.known.streams.iter().map(|row| row.id.0).collect();
-        StreamId(missing(self.known.made.streams, &existing, rng))
+        let existing: Vec<u32> = self.model.streams.iter().map(|row| row.id.0).collect();
+        StreamId(missing_id(self.model.last_ids.streams, &existing, rng))
     }
 
     fn missing_user(&self, rng: &mut Rng) -> UserId {
-        let existing: Vec<u32> = self.known.users.iter().map(|row| row.id.0).collect();
-        UserId(missing(self.known.made.users, &existing, rng))
+        let existing: Vec<u32> = self.model.users.iter().map(|row| row.id.0).collect();
+        UserId(missing_id(self.model.last_ids.users, &existing, rng))
     }
 
     /// Returns a path whose stream or topic does not exist, whichever `target` requires.
@@ -162,16 +174,16 @@ impl Aim<'_> {
         match target {
             Outcome::StreamNotFound => Some(TopicPath {
                 stream: self.missing_stream(rng),
-                topic: TopicId(rng.between(1, self.known.made.topics)),
+                topic: TopicId(rng.between(1, self.model.last_ids.topics)),
             }),
             Outcome::TopicNotFound => {
                 let stream = pick(&self.streams(), rng)?;
-                let rows = self.known.topics.iter();
+                let rows = self.model.topics.iter();
                 let existing: Vec<u32> = rows
                     .filter(|row| row.path.stream == stream)
                     .map(|row| row.path.topic.0)
                     .collect();
-                let topic = TopicId(missing(self.known.made.topics, &existing, rng));
+                let topic = TopicId(missing_id(self.model.last_ids.topics, &existing, rng));
                 Some(TopicPath { stream, topic })
             }
             _ => None,
@@ -179,19 +191,19 @@ impl Aim<'_> {
     }
 }
 
-fn is_own(name: &str) -> bool {
-    name.starts_with(OWN)
+fn is_created_by_workload(name: &str) -> bool {
+    name.starts_with(WORKLOAD_PREFIX)
 }
 
 /// Returns a unique name for the entity that the client's `n`th request creates.
-pub(super) fn fresh_name(client: ClientId, prefix: &str, n: u64) -> String {
-    format!("{OWN}c{client}-{prefix}{n}")
+pub(super) fn unique_name(client: ClientId, prefix: &str, n: u64) -> String {
+    format!("{WORKLOAD_PREFIX}c{client}-{prefix}{n}")
 }
 
 /// Picks the id of a deleted entity, or else an id far above any allocated so far.
-fn missing(last_id: u32, existing: &[u32], rng: &mut Rng) -> u32 {
+fn missing_id(last_id: u32, existing: &[u32], rng: &mut Rng) -> u32 {
     let deleted = (1..=last_id).rev().filter(|id| !existing.contains(id));
-    let recent: Vec<u32> = deleted.take(GONE_MAX).collect();
+    let recent: Vec<u32> = deleted.take(DELETED_IDS_MAX).collect();
     pick(&recent, rng).unwrap_or(last_id + 1_000)
 }
 

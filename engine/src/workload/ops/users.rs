@@ -4,7 +4,7 @@
 
 use std::rc::Rc;
 
-use super::{Aim, is_own, pick};
+use super::{RequestBuilder, is_created_by_workload, pick};
 use crate::ids::UserId;
 use crate::machine::metadata::{Command, Password, ROOT, TOKENS_MAX, USERS_MAX};
 use crate::prng::Rng;
@@ -15,51 +15,51 @@ const SECRET_BYTES: usize = 16;
 /// A generated token that expires is valid for 1 to 1,000 of these steps.
 const EXPIRY_STEP_MICROS: u64 = 100_000;
 
-impl Aim<'_> {
+impl RequestBuilder<'_> {
     pub(super) fn create_user(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
-        let is_full = self.known.users.len() >= USERS_MAX;
+        let is_full = self.model.users.len() >= USERS_MAX;
         let name = match target {
-            Outcome::Success if !is_full => self.fresh.as_str(),
-            Outcome::UsersFull if is_full => self.fresh.as_str(),
+            Outcome::Success if !is_full => self.unused_name.as_str(),
+            Outcome::UsersFull if is_full => self.unused_name.as_str(),
             Outcome::NameTaken => pick(&self.user_names(None), rng)?,
             _ => return None,
         };
-        let (hash, salt) = (draw_secret(rng), draw_secret(rng));
+        let (hash, salt) = (random_secret(rng), random_secret(rng));
         let command = Command::CreateUser {
             name,
             password: Password {
                 hash: &hash,
                 salt: &salt,
             },
-            permissions: draw_permissions(rng),
+            permissions: random_permissions(rng),
         };
         Some(command.encode())
     }
 
     pub(super) fn update_user(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
-        let user = self.own_user_for(target, rng)?;
+        let user = self.pick_user_for(target, rng)?;
         let name = match target {
             Outcome::NameTaken => pick(&self.user_names(Some(user)), rng)?,
-            _ => self.fresh.as_str(),
+            _ => self.unused_name.as_str(),
         };
         let command = Command::UpdateUser {
             user,
             name,
-            permissions: draw_permissions(rng),
+            permissions: random_permissions(rng),
         };
         Some(command.encode())
     }
 
     pub(super) fn change_password(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
-        let user = self.own_user_for(target, rng)?;
+        let user = self.pick_user_for(target, rng)?;
         let (mut current, hash, salt) = (
-            draw_secret(rng).to_vec(),
-            draw_secret(rng),
-            draw_secret(rng),
+            random_secret(rng).to_vec(),
+            random_secret(rng),
+            random_secret(rng),
         );
         if target == Outcome::Success {
-            let row = self.known.users.iter().find(|row| row.id == user)?;
-            current = self.as_sent(&row.hash)?;
+            let row = self.model.users.iter().find(|row| row.id == user)?;
+            current = self.credential_for(&row.hash)?;
         }
         let command = Command::ChangePassword {
             user,
@@ -73,22 +73,22 @@ impl Aim<'_> {
     }
 
     pub(super) fn delete_user(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
-        let user = self.own_user_for(target, rng)?;
+        let user = self.pick_user_for(target, rng)?;
         Some(Command::DeleteUser { user }.encode())
     }
 
     pub(super) fn create_token(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
-        let tokens = &self.known.tokens;
+        let tokens = &self.model.tokens;
         let is_full = tokens.len() >= TOKENS_MAX;
         let existing: Vec<_> = tokens
             .iter()
-            .map(|row| (row.of, &row.name, &row.hash))
+            .map(|row| (row.user, &row.name, &row.hash))
             .collect();
         let user = match target {
             Outcome::UserNotFound => self.missing_user(rng),
             _ => pick(&self.users(), rng)?,
         };
-        let hash = draw_secret(rng);
+        let hash = random_secret(rng);
         let taken_token;
         let (user, name, hash) = match target {
             Outcome::Success if is_full => return None,
@@ -99,26 +99,30 @@ impl Aim<'_> {
             }
             Outcome::TokenTaken => {
                 let (_, _, taken) = pick(&existing, rng)?;
-                taken_token = self.as_sent(taken)?;
-                (user, self.fresh.as_str(), taken_token.as_slice())
+                taken_token = self.credential_for(taken)?;
+                (user, self.unused_name.as_str(), taken_token.as_slice())
             }
-            _ => (user, self.fresh.as_str(), &hash[..]),
+            _ => (user, self.unused_name.as_str(), &hash[..]),
         };
         let command = Command::CreateToken {
             user,
             name,
             hash,
-            expiry_micros: self.draw_expiry(target, rng),
+            expiry_micros: self.random_expiry(target, rng),
         };
         Some(command.encode())
     }
 
     pub(super) fn delete_token(&self, target: Outcome, rng: &mut Rng) -> Option<Rc<[u8]>> {
-        let own = self.known.tokens.iter().filter(|row| is_own(&row.name));
-        let own: Vec<_> = own.map(|row| (row.of, row.name.as_str())).collect();
+        let own = self
+            .model
+            .tokens
+            .iter()
+            .filter(|row| is_created_by_workload(&row.name));
+        let own: Vec<_> = own.map(|row| (row.user, row.name.as_str())).collect();
         let (user, name) = match target {
-            Outcome::UserNotFound => (self.missing_user(rng), self.fresh.as_str()),
-            Outcome::TokenNotFound => (pick(&self.users(), rng)?, self.fresh.as_str()),
+            Outcome::UserNotFound => (self.missing_user(rng), self.unused_name.as_str()),
+            Outcome::TokenNotFound => (pick(&self.users(), rng)?, self.unused_name.as_str()),
             _ => pick(&own, rng)?,
         };
         Some(Command::DeleteToken { user, name }.encode())
@@ -126,7 +130,7 @@ impl Aim<'_> {
 
     /// Returns the value that a client must send to match a stored hash: the plaintext secret when
     /// logins are enabled, otherwise the hash itself.
-    fn as_sent(&self, hash: &[u8]) -> Option<Vec<u8>> {
+    fn credential_for(&self, hash: &[u8]) -> Option<Vec<u8>> {
         match self.accounts {
             None => Some(hash.to_vec()),
             Some(accounts) => accounts.secret_of(hash).map(|secret| secret.to_vec()),
@@ -135,33 +139,33 @@ impl Aim<'_> {
 
     /// Picks a missing user, root, or a user that the workload created, whichever `target`
     /// requires.
-    fn own_user_for(&self, target: Outcome, rng: &mut Rng) -> Option<UserId> {
+    fn pick_user_for(&self, target: Outcome, rng: &mut Rng) -> Option<UserId> {
         match target {
             Outcome::UserNotFound => Some(self.missing_user(rng)),
             Outcome::RootProtected => Some(ROOT),
-            _ => pick(&self.own_users(), rng),
+            _ => pick(&self.workload_users(), rng),
         }
     }
 
     fn user_names(&self, except: Option<UserId>) -> Vec<&str> {
-        let rows = self.known.users.iter();
+        let rows = self.model.users.iter();
         rows.filter(|row| Some(row.id) != except)
             .map(|row| row.name.as_str())
             .collect()
     }
 
     /// Picks a future expiry time or none, or a past time if `target` is `Expired`.
-    fn draw_expiry(&self, target: Outcome, rng: &mut Rng) -> Option<u64> {
+    fn random_expiry(&self, target: Outcome, rng: &mut Rng) -> Option<u64> {
         if target == Outcome::Expired {
             return Some(1);
         }
         let steps = u64::from(rng.between(0, 1_000));
-        let now = self.known.now_micros;
+        let now = self.model.now_micros;
         (steps > 0 && now > 0).then(|| now.saturating_add(steps * EXPIRY_STEP_MICROS))
     }
 }
 
-fn draw_secret(rng: &mut Rng) -> [u8; SECRET_BYTES] {
+fn random_secret(rng: &mut Rng) -> [u8; SECRET_BYTES] {
     let mut secret = [0; SECRET_BYTES];
     for chunk in secret.chunks_mut(8) {
         let word = rng.next_u64().to_le_bytes();
@@ -170,6 +174,6 @@ fn draw_secret(rng: &mut Rng) -> [u8; SECRET_BYTES] {
     secret
 }
 
-fn draw_permissions(rng: &mut Rng) -> u8 {
+fn random_permissions(rng: &mut Rng) -> u8 {
     u8::try_from(rng.below(256)).unwrap_or(0)
 }

@@ -2,8 +2,8 @@
 
 use super::*;
 
-fn identity() -> Identity {
-    Identity {
+fn header() -> Header {
+    Header {
         sweep: "faults=swarm".into(),
         epoch: 2,
         engine: "0123".into(),
@@ -15,7 +15,7 @@ fn identity() -> Identity {
 }
 
 fn file(rows: &[u64]) -> String {
-    let mut text = line(&identity());
+    let mut text = line(&header());
     for &seed in rows {
         text += &line(&Row {
             seed,
@@ -30,12 +30,12 @@ fn file(rows: &[u64]) -> String {
     text
 }
 
-fn held(text: &str, identity: &Identity) -> Result<Held, String> {
+fn parse(text: &str, identity: &Header) -> Result<Contents, String> {
     let mut taken = Vec::new();
-    let identities = Identities {
-        now: identity.clone(),
-        second: identity.clone(),
-        first: Identity {
+    let identities = HeaderVersions {
+        current: identity.clone(),
+        epoch_2: identity.clone(),
+        epoch_1: Header {
             sweep: "epoch 1 flags".into(),
             epoch: 1,
             ..identity.clone()
@@ -58,10 +58,10 @@ fn truncation_at_any_byte_keeps_complete_lines() {
     for length in 0..=text.len() {
         let torn = &text[..length];
         let whole = torn.matches('\n').count();
-        let contents = held(torn, &identity()).unwrap();
+        let contents = parse(torn, &header()).unwrap();
         assert_eq!(contents.seeds.len(), whole.saturating_sub(1));
         let good = torn.rfind('\n').map_or(0, |end| end + 1);
-        assert_eq!(contents.whole_bytes, good as u64);
+        assert_eq!(contents.complete_bytes, good as u64);
         let is_torn = good > 0 && good < length;
         assert_eq!(contents.unreadable, u64::from(is_torn), "{torn}");
     }
@@ -70,28 +70,28 @@ fn truncation_at_any_byte_keeps_complete_lines() {
 #[test]
 fn shard_files_can_be_concatenated_even_if_torn() {
     let joined = file(&[1, 3]) + &file(&[2, 3]);
-    let all = held(&joined, &identity()).unwrap();
+    let all = parse(&joined, &header()).unwrap();
     assert_eq!(all.seeds, BTreeSet::from([1, 2, 3]));
     let first = file(&[1, 3]);
     let joined = first[..first.len() - 9].to_owned() + &file(&[2, 5]);
-    let torn = held(&joined, &identity()).unwrap();
+    let torn = parse(&joined, &header()).unwrap();
     assert_eq!(torn.seeds, BTreeSet::from([1, 2, 5]));
     assert_eq!(torn.unreadable, 1);
-    assert_eq!(torn.whole_bytes, joined.len() as u64);
+    assert_eq!(torn.complete_bytes, joined.len() as u64);
 }
 
 #[test]
 fn other_sweeps_header_after_torn_line_is_rejected() {
-    let other = line(&Identity {
+    let other = line(&Header {
         sweep: "faults=swarm&replicas=9".into(),
-        ..identity()
+        ..header()
     });
     let first = file(&[1, 3]);
     for text in [
         first.clone() + &other,
         first[..first.len() - 9].to_owned() + &other,
     ] {
-        let refusal = held(&text, &identity()).unwrap_err();
+        let refusal = parse(&text, &header()).unwrap_err();
         assert!(refusal.contains("another sweep, faults=swarm&replicas=9"));
     }
 }
@@ -100,15 +100,15 @@ fn other_sweeps_header_after_torn_line_is_rejected() {
 fn files_without_sweep_header_are_rejected() {
     let headless = file(&[1]).split_inclusive('\n').nth(1).unwrap().to_owned();
     for text in ["hello\n", "{}\n", "[1]\n", "precious notes", &headless] {
-        let refusal = held(text, &identity()).unwrap_err();
+        let refusal = parse(text, &header()).unwrap_err();
         assert!(refusal.contains("not a sweep header"), "{text}: {refusal}");
     }
-    let other = Identity {
+    let other = Header {
         ticks: 501,
-        ..identity()
+        ..header()
     };
     assert!(
-        held(&file(&[1]), &other)
+        parse(&file(&[1]), &other)
             .unwrap_err()
             .contains("another sweep")
     );
@@ -116,14 +116,14 @@ fn files_without_sweep_header_are_rejected() {
 
 #[test]
 fn file_from_another_build_is_detected() {
-    let of = |epoch, engine: &str| Identity {
+    let of = |epoch, engine: &str| Header {
         epoch,
         engine: engine.into(),
-        ..identity()
+        ..header()
     };
-    assert_eq!(held(&file(&[1]), &identity()).unwrap().other_build, None);
+    assert_eq!(parse(&file(&[1]), &header()).unwrap().other_build, None);
     for ours in [of(2, "4567"), of(3, "4567"), of(3, "0123")] {
-        let contents = held(&file(&[1]), &ours).unwrap();
+        let contents = parse(&file(&[1]), &ours).unwrap();
         assert_eq!((contents.other_build, contents.seeds.len()), (Some(2), 1));
     }
 }
@@ -132,10 +132,10 @@ fn file_from_another_build_is_detected() {
 fn epoch_1_header_format_is_recognized() {
     let text = file(&[1]).replace("\"epoch\":2,", "");
     assert!(
-        held(&text, &identity())
+        parse(&text, &header())
             .unwrap_err()
             .contains("another sweep")
     );
     let text = text.replace("faults=swarm", "epoch 1 flags");
-    assert_eq!(held(&text, &identity()).unwrap().other_build, Some(1));
+    assert_eq!(parse(&text, &header()).unwrap().other_build, Some(1));
 }

@@ -48,5 +48,5 @@ fn sweep_stopped_before_any_result_is_vacuous() {
     let tally = Tally::default();
     assert_eq!(tally.exit_code(End::Early), 3);
     // A shard may have no seeds at all.
-    assert_eq!(tally.exit_code(End::Whole), 0);
+    assert_eq!(tally.exit_code(End::Complete), 0);
 }

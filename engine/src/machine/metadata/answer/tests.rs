@@ -37,7 +37,7 @@ fn stream_view() -> StreamView {
     }
 }
 
-fn answers() -> Vec<Answer> {
+fn sample_replies() -> Vec<Answer> {
     let others = [
         Answer::Done,
         Answer::StreamCreated(StreamId(1)),
@@ -77,14 +77,14 @@ fn error_list_is_indexed_by_wire_code() {
 
 #[test]
 fn replies_round_trip() {
-    for answer in answers() {
+    for answer in sample_replies() {
         assert_eq!(Answer::decode(&answer.encode()), Ok(answer));
     }
 }
 
 #[test]
 fn truncated_or_padded_input_is_rejected() {
-    for answer in answers() {
+    for answer in sample_replies() {
         let result = answer.encode();
         for cut in 0..result.len() {
             assert_eq!(Answer::decode(&result[..cut]), Err(Malformed), "{answer:?}");
@@ -97,7 +97,7 @@ fn truncated_or_padded_input_is_rejected() {
 
 #[test]
 fn every_reply_has_a_distinct_description() {
-    let answers = answers();
+    let answers = sample_replies();
     let descriptions: BTreeSet<String> = answers
         .iter()
         .map(|answer| describe_answer(&answer.encode()))
@@ -118,11 +118,11 @@ mod arbitrary {
     proptest! {
         #[test]
         fn corrupt_reply_is_rejected_or_round_trips(
-            which in 0..answers().len(),
+            which in 0..sample_replies().len(),
             flips in vec((any::<prop::sample::Index>(), any::<u8>()), 0..4),
             noise in vec(prop_oneof![0_u8..4, any::<u8>()], 0..30),
         ) {
-            let mut altered = answers()[which].encode().to_vec();
+            let mut altered = sample_replies()[which].encode().to_vec();
             for (position, byte) in flips {
                 let position = position.index(altered.len());
                 altered[position] = byte;

@@ -8,7 +8,7 @@ use crate::machine::wire::NAME_BYTES_MAX;
 use crate::machine::{codec, describe};
 
 /// Returns one command of each variant, in tag order.
-fn one_of_each() -> Vec<Command<'static>> {
+fn sample_commands() -> Vec<Command<'static>> {
     let (stream, user, of) = (StreamId(7), UserId(9), topic(7, 300));
     let path = consumer_group(of, 5);
     vec![
@@ -61,7 +61,7 @@ fn one_of_each() -> Vec<Command<'static>> {
 
 #[test]
 fn commands_round_trip() {
-    let commands = one_of_each();
+    let commands = sample_commands();
     let tags: Vec<u8> = commands.iter().map(|command| command.encode()[0]).collect();
     let all: Vec<u8> = (TAG_MIN..=GET_CATALOGUE).collect();
     assert_eq!(tags, all);
@@ -72,7 +72,7 @@ fn commands_round_trip() {
 
 #[test]
 fn truncated_or_padded_input_is_rejected() {
-    for command in one_of_each() {
+    for command in sample_commands() {
         let body = command.encode();
         for cut in 0..body.len() {
             assert_eq!(Command::decode(&body[..cut]), Err(Malformed), "{command:?}");
@@ -84,7 +84,7 @@ fn truncated_or_padded_input_is_rejected() {
 
 #[test]
 fn metadata_and_partition_reject_each_others_commands() {
-    for command in one_of_each() {
+    for command in sample_commands() {
         assert_eq!(codec::Command::decode(&command.encode()), Err(Malformed));
     }
     for tag in 0..TAG_MIN {
@@ -142,7 +142,7 @@ fn out_of_range_counts_and_flags_are_rejected() {
 
 #[test]
 fn every_command_has_a_distinct_description() {
-    let commands = one_of_each();
+    let commands = sample_commands();
     let descriptions: BTreeSet<String> = commands
         .iter()
         .map(|command| describe(&command.encode()))

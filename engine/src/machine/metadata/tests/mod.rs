@@ -1,16 +1,16 @@
 //! Tests of metadata commands and queries, and of the partition changes reported to the host.
 
-use super::testing::{Bench, consumer_group, entry, password, topic};
+use super::testing::{Fixture, consumer_group, log_entry, password, topic};
 use super::*;
 use crate::ids::GROUP_METADATA;
 use crate::vsr::message::Header;
 
-mod refusals;
+mod errors;
 mod snapshots;
 
 const STREAM: StreamId = StreamId(2);
 const USER: UserId = UserId(2);
-const NOWHERE: TopicPath = TopicPath {
+const MISSING_STREAM: TopicPath = TopicPath {
     stream: StreamId(99),
     topic: TopicId(1),
 };
@@ -20,32 +20,32 @@ const NOWHERE: TopicPath = TopicPath {
 /// - consumer group 1 `g` on topic `t`, with client 0 as its member
 /// - stream 3 `r`
 /// - user 2 `alice` with token `k`, and user 3 `bob`
-fn furnished() -> Bench {
-    let mut fixture = Bench::default();
-    fixture.must(Command::CreateStream { name: "s" });
+fn populated_fixture() -> Fixture {
+    let mut fixture = Fixture::default();
+    fixture.execute_ok(Command::CreateStream { name: "s" });
     create_topic(&mut fixture, STREAM, "t", 2);
     create_topic(&mut fixture, STREAM, "u", 0);
-    fixture.must(Command::CreateStream { name: "r" });
+    fixture.execute_ok(Command::CreateStream { name: "r" });
     for name in ["alice", "bob"] {
-        fixture.must(Command::CreateUser {
+        fixture.execute_ok(Command::CreateUser {
             name,
             password: password(b"hash"),
             permissions: 1,
         });
     }
-    fixture.must(create_token(USER, "k", b"shown", None));
-    fixture.must(Command::CreateConsumerGroup {
+    fixture.execute_ok(create_token(USER, "k", b"shown", None));
+    fixture.execute_ok(Command::CreateConsumerGroup {
         of: topic(2, 2),
         name: "g",
     });
-    fixture.must(Command::JoinConsumerGroup {
+    fixture.execute_ok(Command::JoinConsumerGroup {
         path: consumer_group(topic(2, 2), 1),
     });
     fixture
 }
 
-fn create_topic(fixture: &mut Bench, stream: StreamId, name: &str, partitions: u8) -> Answer {
-    fixture.ask(Command::CreateTopic {
+fn create_topic(fixture: &mut Fixture, stream: StreamId, name: &str, partitions: u8) -> Answer {
+    fixture.execute(Command::CreateTopic {
         stream,
         name,
         durability: Durability::Replicated,
@@ -75,9 +75,9 @@ fn create_user(name: &str) -> Command<'_> {
     }
 }
 
-fn assert_refused(fixture: &mut Bench, command: Command<'_>, refusal: Refusal) {
+fn assert_rejected(fixture: &mut Fixture, command: Command<'_>, refusal: Refusal) {
     let before = fixture.metadata.clone();
-    let answer = fixture.ask(command);
+    let answer = fixture.execute(command);
     assert_eq!(answer, Answer::Refused(refusal), "{command:?}");
     assert_eq!(fixture.metadata.catalogue(), before.catalogue());
     assert_eq!(fixture.metadata.last, before.last);
@@ -107,7 +107,7 @@ fn initial_state_has_a_stream_a_topic_and_root() {
 
 #[test]
 fn partition_changes_are_reported_with_ids_derived_from_the_op() {
-    let mut fixture = furnished();
+    let mut fixture = populated_fixture();
     let created = |group, partition| {
         GroupChange::Created(PartitionGroup {
             group: GroupId(group),
@@ -123,10 +123,10 @@ fn partition_changes_are_reported_with_ids_derived_from_the_op() {
     );
     assert_eq!(fixture.metadata.take_changes(), []);
     let of = topic(2, 2);
-    let answer = fixture.must(Command::CreatePartitions { of, count: 1 });
+    let answer = fixture.execute_ok(Command::CreatePartitions { of, count: 1 });
     assert_eq!(answer, Answer::PartitionsCreated(vec![GroupId(0xa01)]));
     assert_eq!(fixture.metadata.take_changes(), [created(0xa01, 2)]);
-    fixture.must(Command::DeletePartitions { of, count: 2 });
+    fixture.execute_ok(Command::DeletePartitions { of, count: 2 });
     let deleted = |group| GroupChange::Deleted {
         group: GroupId(group),
     };
@@ -134,14 +134,14 @@ fn partition_changes_are_reported_with_ids_derived_from_the_op() {
         fixture.metadata.take_changes(),
         [deleted(0x202), deleted(0xa01)]
     );
-    fixture.must(Command::CreatePartitions { of, count: 1 });
+    fixture.execute_ok(Command::CreatePartitions { of, count: 1 });
     assert_eq!(fixture.metadata.take_changes(), [created(0xc01, 1)]);
-    fixture.must(Command::DeleteTopic { of });
+    fixture.execute_ok(Command::DeleteTopic { of });
     assert_eq!(
         fixture.metadata.take_changes(),
         [deleted(0x201), deleted(0xc01)]
     );
-    fixture.must(Command::DeleteStream {
+    fixture.execute_ok(Command::DeleteStream {
         stream: StreamId(1),
     });
     assert_eq!(fixture.metadata.take_changes(), [deleted(1)]);
@@ -150,9 +150,9 @@ fn partition_changes_are_reported_with_ids_derived_from_the_op() {
 
 #[test]
 fn ids_are_never_reused() {
-    let mut fixture = furnished();
-    fixture.must(Command::DeleteStream { stream: STREAM });
-    let answer = fixture.must(Command::CreateStream { name: "s" });
+    let mut fixture = populated_fixture();
+    fixture.execute_ok(Command::DeleteStream { stream: STREAM });
+    let answer = fixture.execute_ok(Command::CreateStream { name: "s" });
     assert_eq!(answer, Answer::StreamCreated(StreamId(4)));
     let answer = create_topic(&mut fixture, StreamId(4), "t", 1);
     let expected = Answer::TopicCreated {
@@ -160,31 +160,31 @@ fn ids_are_never_reused() {
         partitions: vec![GroupId(0xc01)],
     };
     assert_eq!(answer, expected);
-    fixture.must(Command::DeleteUser { user: UserId(3) });
-    let answer = fixture.must(create_user("bob"));
+    fixture.execute_ok(Command::DeleteUser { user: UserId(3) });
+    let answer = fixture.execute_ok(create_user("bob"));
     assert_eq!(answer, Answer::UserCreated(UserId(4)));
     let of = topic(4, 4);
-    let answer = fixture.must(Command::CreateConsumerGroup { of, name: "g" });
+    let answer = fixture.execute_ok(Command::CreateConsumerGroup { of, name: "g" });
     assert_eq!(answer, Answer::ConsumerGroupCreated(ConsumerGroupId(2)));
 }
 
 #[test]
 fn renaming_to_the_same_name_succeeds() {
-    let mut fixture = furnished();
-    fixture.must(Command::UpdateStream {
+    let mut fixture = populated_fixture();
+    fixture.execute_ok(Command::UpdateStream {
         stream: STREAM,
         name: "s",
     });
-    fixture.must(Command::UpdateTopic {
+    fixture.execute_ok(Command::UpdateTopic {
         of: topic(2, 2),
         name: "t",
     });
-    fixture.must(Command::UpdateUser {
+    fixture.execute_ok(Command::UpdateUser {
         user: USER,
         name: "alice",
         permissions: 7,
     });
-    let Answer::User(user) = fixture.must(Command::GetUser { user: USER }) else {
+    let Answer::User(user) = fixture.execute_ok(Command::GetUser { user: USER }) else {
         panic!("no user");
     };
     assert_eq!((user.name.as_str(), user.permissions), ("alice", 7));
@@ -194,15 +194,15 @@ fn renaming_to_the_same_name_succeeds() {
 
 #[test]
 fn password_change_requires_the_current_password() {
-    let mut fixture = furnished();
-    fixture.must(Command::ChangePassword {
+    let mut fixture = populated_fixture();
+    fixture.execute_ok(Command::ChangePassword {
         user: USER,
         current_hash: b"hash",
         password: password(b"new"),
     });
     let (_, alice) = fixture.metadata.user_named("alice").unwrap();
     assert_eq!(*alice.password().hash, *b"new");
-    assert_refused(
+    assert_rejected(
         &mut fixture,
         Command::ChangePassword {
             user: USER,
@@ -215,36 +215,36 @@ fn password_change_requires_the_current_password() {
 
 #[test]
 fn tokens_are_found_by_hash_and_deleted_with_their_user() {
-    let mut fixture = furnished();
-    fixture.must(create_token(USER, "j", b"soon", Some(20)));
-    let (of, token) = fixture.metadata.token_of(b"soon").unwrap();
+    let mut fixture = populated_fixture();
+    fixture.execute_ok(create_token(USER, "j", b"soon", Some(20)));
+    let (of, token) = fixture.metadata.token_by_hash(b"soon").unwrap();
     assert_eq!(of, USER);
     assert!(!token.is_expired(19));
     assert!(token.is_expired(20));
-    fixture.must(Command::DeleteToken {
+    fixture.execute_ok(Command::DeleteToken {
         user: USER,
         name: "j",
     });
-    assert!(fixture.metadata.token_of(b"soon").is_none());
-    fixture.must(Command::DeleteUser { user: USER });
-    assert!(fixture.metadata.token_of(b"shown").is_none());
-    fixture.must(create_token(UserId(3), "k", b"shown", None));
+    assert!(fixture.metadata.token_by_hash(b"soon").is_none());
+    fixture.execute_ok(Command::DeleteUser { user: USER });
+    assert!(fixture.metadata.token_by_hash(b"shown").is_none());
+    fixture.execute_ok(create_token(UserId(3), "k", b"shown", None));
 }
 
 #[test]
 fn consumer_group_rebalances_round_robin_on_every_change() {
-    let mut fixture = furnished();
+    let mut fixture = populated_fixture();
     let of = topic(2, 2);
     let path = consumer_group(of, 1);
-    fixture.must(Command::CreatePartitions { of, count: 3 });
+    fixture.execute_ok(Command::CreatePartitions { of, count: 3 });
     let join = Command::JoinConsumerGroup { path };
     let joined = |generation, partitions| Answer::Joined {
         generation,
         partitions,
     };
-    assert_eq!(fixture.ask_as(ClientId(7), join), joined(3, 0b01010));
-    assert_eq!(fixture.ask_as(ClientId(3), join), joined(4, 0b10010));
-    let Answer::Topic(view) = fixture.must(Command::GetTopic { of }) else {
+    assert_eq!(fixture.execute_as(ClientId(7), join), joined(3, 0b01010));
+    assert_eq!(fixture.execute_as(ClientId(3), join), joined(4, 0b10010));
+    let Answer::Topic(view) = fixture.execute_ok(Command::GetTopic { of }) else {
         panic!("no topic");
     };
     let members = &view.consumer_groups[0].members;
@@ -254,10 +254,10 @@ fn consumer_group_rebalances_round_robin_on_every_change() {
         expected.map(|(client, share)| (ClientId(client), share))
     );
     let leave = Command::LeaveConsumerGroup { path };
-    let left = fixture.ask_as(ClientId(0), leave);
+    let left = fixture.execute_as(ClientId(0), leave);
     assert_eq!(left, Answer::Left { generation: 5 });
-    fixture.must(Command::DeletePartitions { of, count: 4 });
-    let Answer::Stream(view) = fixture.must(Command::GetStream { stream: STREAM }) else {
+    fixture.execute_ok(Command::DeletePartitions { of, count: 4 });
+    let Answer::Stream(view) = fixture.execute_ok(Command::GetStream { stream: STREAM }) else {
         panic!("no stream");
     };
     let group = &view.topics[0].consumer_groups[0];
@@ -267,8 +267,8 @@ fn consumer_group_rebalances_round_robin_on_every_change() {
 
 #[test]
 fn catalogue_lists_everything_except_secrets() {
-    let mut fixture = furnished();
-    let Answer::Catalogue(all) = fixture.must(Command::GetCatalogue) else {
+    let mut fixture = populated_fixture();
+    let Answer::Catalogue(all) = fixture.execute_ok(Command::GetCatalogue) else {
         panic!("no catalogue");
     };
     assert_eq!(all, fixture.metadata.catalogue());
@@ -292,7 +292,7 @@ fn session_registration_does_not_change_the_metadata() {
                 operation: Operation::Register,
                 ..Header::root(GROUP_METADATA)
             }
-            .sealed(),
+            .with_checksum(),
         ),
         body: Rc::from([]),
     };
@@ -302,7 +302,7 @@ fn session_registration_does_not_change_the_metadata() {
 
 #[test]
 fn malformed_commands_are_rejected_without_effect() {
-    let mut fixture = furnished();
+    let mut fixture = populated_fixture();
     let before = fixture.metadata.catalogue();
     for body in [&[][..], &[1, 2, 3], &[128], &[255]] {
         let result = fixture.run(ClientId(0), Rc::from(body));
@@ -315,26 +315,26 @@ fn malformed_commands_are_rejected_without_effect() {
 /// The digest distinguishes diverged states even when their replies are identical.
 #[test]
 fn digest_covers_the_modified_entity() {
-    let renamed = |fixture: &Bench| {
+    let renamed = |fixture: &Fixture| {
         let mut fixture = fixture.clone();
-        fixture.must(Command::UpdateStream {
+        fixture.execute_ok(Command::UpdateStream {
             stream: STREAM,
             name: "new",
         });
-        fixture.must(Command::ChangePassword {
+        fixture.execute_ok(Command::ChangePassword {
             user: USER,
             current_hash: b"hash",
             password: password(b"new"),
         });
         fixture.metadata.digest()
     };
-    let ours = furnished();
+    let ours = populated_fixture();
     let (mut other_topic, mut other_password) = (ours.clone(), ours.clone());
     let topics = &mut other_topic.metadata.stream_mut(STREAM).unwrap().topics;
     topics.get_mut(&TopicId(2)).unwrap().durability = Durability::Persisted;
     let alice = other_password.metadata.users.get_mut(&USER).unwrap();
     alice.permissions = 0;
-    assert_eq!(renamed(&ours), renamed(&furnished()));
+    assert_eq!(renamed(&ours), renamed(&populated_fixture()));
     assert_ne!(renamed(&ours), renamed(&other_topic));
     assert_ne!(renamed(&ours), renamed(&other_password));
 }
@@ -343,7 +343,7 @@ fn digest_covers_the_modified_entity() {
 fn digest_depends_on_the_op_number() {
     let (mut one, mut other) = (Metadata::default(), Metadata::default());
     let body = Command::GetCatalogue.encode();
-    one.apply(&entry(1, ClientId(0), Rc::clone(&body)));
-    other.apply(&entry(2, ClientId(0), body));
+    one.apply(&log_entry(1, ClientId(0), Rc::clone(&body)));
+    other.apply(&log_entry(2, ClientId(0), body));
     assert_ne!(one.digest(), other.digest());
 }

@@ -6,7 +6,7 @@ use super::*;
 
 #[test]
 fn snapshot_restores_all_state_but_no_pending_changes() {
-    let ours = furnished();
+    let ours = populated_fixture();
     let mut theirs = Metadata::new(&Genesis {
         partitions: 8,
         ..Genesis::default()
@@ -20,7 +20,7 @@ fn snapshot_restores_all_state_but_no_pending_changes() {
     assert_eq!(theirs.snapshot(), snapshot);
     let (_, alice) = theirs.user_named("alice").unwrap();
     assert_eq!(*alice.password().hash, *b"hash");
-    assert!(theirs.token_of(b"shown").is_some());
+    assert!(theirs.token_by_hash(b"shown").is_some());
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn inconsistent_snapshot_is_rejected() {
         }),
     ];
     for (what, break_rule) in breaks {
-        let mut broken = furnished().metadata;
+        let mut broken = populated_fixture().metadata;
         break_rule(&mut broken);
         let mut metadata = Metadata::default();
         assert_eq!(
@@ -125,9 +125,9 @@ fn inconsistent_snapshot_is_rejected() {
 /// restored bytes.
 #[test]
 fn unsorted_or_duplicate_list_entries_are_rejected() {
-    let mut fixture = furnished();
+    let mut fixture = populated_fixture();
     let path = consumer_group(topic(2, 2), 1);
-    fixture.ask_as(ClientId(3), Command::JoinConsumerGroup { path });
+    fixture.execute_as(ClientId(3), Command::JoinConsumerGroup { path });
     let snapshot = fixture.metadata.snapshot();
     // The encoding of consumer group `g`: generation 2, with clients 0 and 3 as members.
     let written = [1, b'g', 2, 0, 0, 0, 2, 0, 3];
@@ -150,7 +150,7 @@ mod properties {
     use super::*;
     use crate::machine::metadata::testing::asked;
 
-    fn run(fixture: &mut Bench, requests: Vec<(ClientId, Rc<[u8]>)>) {
+    fn run(fixture: &mut Fixture, requests: Vec<(ClientId, Rc<[u8]>)>) {
         for (client, body) in requests {
             fixture.run(client, body);
         }
@@ -163,7 +163,7 @@ mod properties {
             after in vec(asked(), 0..30),
             other in vec(asked(), 0..10),
         ) {
-            let (mut ours, mut theirs) = (Bench::default(), Bench::default());
+            let (mut ours, mut theirs) = (Fixture::default(), Fixture::default());
             run(&mut ours, before);
             run(&mut theirs, other);
             let snapshot = ours.metadata.snapshot();
@@ -186,7 +186,7 @@ mod properties {
         /// groups.
         #[test]
         fn reported_changes_track_the_partition_groups(requests in vec(asked(), 0..120)) {
-            let mut fixture = Bench::default();
+            let mut fixture = Fixture::default();
             let mut hosted: BTreeMap<GroupId, PartitionGroup> = BTreeMap::new();
             hosted.extend(fixture.metadata.groups().into_iter().map(|group| (group.group, group)));
             for (client, body) in requests {
@@ -213,7 +213,7 @@ mod properties {
             cut in 0_usize..3,
             tail in vec(any::<u8>(), 0..2),
         ) {
-            let mut fixture = Bench::default();
+            let mut fixture = Fixture::default();
             run(&mut fixture, requests);
             let mut bytes = fixture.metadata.snapshot().to_vec();
             for (place, byte) in flips {
@@ -222,14 +222,14 @@ mod properties {
             }
             bytes.truncate(bytes.len().saturating_sub(cut));
             bytes.extend(tail);
-            let mut fixture = furnished();
+            let mut fixture = populated_fixture();
             let before = fixture.metadata.snapshot();
             match fixture.metadata.restore(&bytes) {
                 Ok(()) => {
                     prop_assert_eq!(&*fixture.metadata.snapshot(), &*bytes);
-                    fixture.ask(Command::CreateStream { name: "after" });
+                    fixture.execute(Command::CreateStream { name: "after" });
                     create_topic(&mut fixture, StreamId(1), "after", 4);
-                    fixture.ask(Command::GetCatalogue);
+                    fixture.execute(Command::GetCatalogue);
                 }
                 Err(Malformed) => prop_assert_eq!(fixture.metadata.snapshot(), before),
             }

@@ -1,15 +1,15 @@
 //! Redundant repair requests, missing ones, and the exceptions to I13.
 
 use super::*;
-use crate::oracle::testing::{World, chain, fork};
-use crate::vsr::events::note::{Ignored, Note, StateNote};
+use crate::oracle::testing::{FakeCluster, chain, fork};
+use crate::vsr::events::protocol::{Ignored, ProtocolEvent, SnapshotEvent};
 use crate::vsr::io::Timer;
 use crate::vsr::message::MessageKind;
 
-fn ask(world: &mut World, from: u64, through: u64) {
-    world.note(
+fn request_repair(world: &mut FakeCluster, from: u64, through: u64) {
+    world.protocol_event(
         1,
-        Note::RepairRequested {
+        ProtocolEvent::RepairRequested {
             to: ReplicaId(0),
             from: Op(from),
             through: Op(through),
@@ -17,10 +17,10 @@ fn ask(world: &mut World, from: u64, through: u64) {
     );
 }
 
-fn fill(world: &mut World, op: u64) {
-    world.note(
+fn receive_body(world: &mut FakeCluster, op: u64) {
+    world.protocol_event(
         1,
-        Note::Filled {
+        ProtocolEvent::Filled {
             op: Op(op),
             checksum: chain(op)[0].checksum,
             repair: true,
@@ -28,10 +28,10 @@ fn fill(world: &mut World, op: u64) {
     );
 }
 
-fn duplicate(world: &mut World, op: u64) {
-    world.note(
+fn receive_duplicate(world: &mut FakeCluster, op: u64) {
+    world.protocol_event(
         1,
-        Note::MessageIgnored {
+        ProtocolEvent::MessageIgnored {
             kind: MessageKind::RepairPrepare,
             from: Some(ReplicaId(0)),
             reason: Ignored::Duplicate { op: Op(op) },
@@ -40,8 +40,8 @@ fn duplicate(world: &mut World, op: u64) {
 }
 
 /// R0 and R2 have executed nine ops. R1 knows of nine but has only the first three bodies.
-fn lagging() -> World {
-    let mut world = World::new(3);
+fn cluster_with_lagging_replica() -> FakeCluster {
+    let mut world = FakeCluster::new(3);
     for header in &chain(9) {
         for replica in [0, 2] {
             world.execute(replica, header, header.op.0);
@@ -56,7 +56,7 @@ fn lagging() -> World {
     world
 }
 
-fn wait(world: &mut World, ticks: u64) {
+fn wait(world: &mut FakeCluster, ticks: u64) {
     for _ in 0..ticks {
         world.tick();
     }
@@ -64,45 +64,45 @@ fn wait(world: &mut World, ticks: u64) {
 
 #[test]
 fn lagging_replica_keeps_periodic_checks_frequent() {
-    let mut world = lagging();
-    wait(&mut world, LOOK_EVERY + 1);
-    let next_check = world.oracles.next_look(Tick(LOOK_EVERY));
-    assert_eq!(next_check, Tick(2 * LOOK_EVERY));
+    let mut world = cluster_with_lagging_replica();
+    wait(&mut world, CHECK_INTERVAL + 1);
+    let next_check = world.oracles.next_check_tick(Tick(CHECK_INTERVAL));
+    assert_eq!(next_check, Tick(2 * CHECK_INTERVAL));
 }
 
 #[test]
 fn refetching_the_same_ops_forever_is_a_violation() {
     // The livelock of apache/iggy#4433: commits stall, so the same range is fetched forever.
-    let mut world = World::new(3);
+    let mut world = FakeCluster::new(3);
     for _ in 0..10 {
-        ask(&mut world, 1, 4);
+        request_repair(&mut world, 1, 4);
         for op in 1..=4 {
-            duplicate(&mut world, op);
+            receive_duplicate(&mut world, op);
         }
     }
-    assert_eq!(world.found(Property::RepairProgress), 1);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 1);
     assert!(
-        world.kept()[0]
+        world.violations()[0]
             .text
             .starts_with("R1 requests repair from op 1 again"),
         "{}",
-        world.kept()[0].text
+        world.violations()[0].text
     );
 }
 
 #[test]
 fn requesting_new_or_dropped_ops_is_not_a_livelock() {
-    let mut world = World::new(3);
+    let mut world = FakeCluster::new(3);
     for from in 1..20 {
-        ask(&mut world, from, from);
-        fill(&mut world, from);
+        request_repair(&mut world, from, from);
+        receive_body(&mut world, from);
     }
     for _ in 0..10 {
-        ask(&mut world, 20, 20);
-        fill(&mut world, 20);
-        world.note(
+        request_repair(&mut world, 20, 20);
+        receive_body(&mut world, 20);
+        world.protocol_event(
             1,
-            Note::EntryDropped {
+            ProtocolEvent::EntryDropped {
                 op: Op(20),
                 checksum: chain(1)[0].checksum,
                 view: crate::ids::View(0),
@@ -111,22 +111,22 @@ fn requesting_new_or_dropped_ops_is_not_a_livelock() {
     }
     // An op that never arrives may be requested indefinitely, and a few duplicates are allowed.
     for _ in 0..50 {
-        ask(&mut world, 21, 21);
+        request_repair(&mut world, 21, 21);
     }
     for _ in 0..3 {
-        duplicate(&mut world, 21);
-        ask(&mut world, 21, 21);
+        receive_duplicate(&mut world, 21);
+        request_repair(&mut world, 21, 21);
     }
-    assert_eq!(world.found(Property::RepairProgress), 0);
-    assert!(world.compared(Property::RepairProgress) > 80);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 0);
+    assert!(world.check_count(Invariant::RepairProgress) > 80);
 }
 
 #[test]
 fn stalled_repair_is_reported_once() {
-    let mut world = lagging();
+    let mut world = cluster_with_lagging_replica();
     wait(&mut world, 20_000);
-    assert_eq!(world.found(Property::RepairProgress), 1);
-    let text = &world.kept()[0].text;
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 1);
+    let text = &world.violations()[0].text;
     assert!(
         text.starts_with("R1 has been missing the body of op 4")
             && text.contains("although R0 has it"),
@@ -136,19 +136,19 @@ fn stalled_repair_is_reported_once() {
 
 #[test]
 fn any_repaired_entry_restarts_the_deadline() {
-    let mut world = lagging();
+    let mut world = cluster_with_lagging_replica();
     for op in 5..=9 {
         wait(&mut world, 2_000);
-        fill(&mut world, op);
+        receive_body(&mut world, op);
     }
-    assert_eq!(world.found(Property::RepairProgress), 0);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 0);
     wait(&mut world, 4_000);
-    assert_eq!(world.found(Property::RepairProgress), 1);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 1);
 }
 
 /// R1 has executed three ops and needs a snapshot, which R0 and R2 have.
-fn without_its_state() -> World {
-    let mut world = lagging();
+fn cluster_needing_state_transfer() -> FakeCluster {
+    let mut world = cluster_with_lagging_replica();
     for replica in [0, 2] {
         world.members[replica].checkpoint = Op(8);
     }
@@ -162,11 +162,11 @@ fn without_its_state() -> World {
 
 #[test]
 fn stalled_state_transfer_is_a_violation() {
-    let mut world = without_its_state();
+    let mut world = cluster_needing_state_transfer();
     wait(&mut world, 20_000);
-    assert_eq!(world.found(Property::RepairProgress), 1);
-    let found = world.kept().iter();
-    let mut found = found.filter(|violation| violation.property == Property::RepairProgress);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 1);
+    let found = world.violations().iter();
+    let mut found = found.filter(|violation| violation.property == Invariant::RepairProgress);
     let text = &found.next().unwrap().text;
     assert!(
         text.starts_with("R1 has been missing all or part of a snapshot at op 4 or later"),
@@ -176,35 +176,35 @@ fn stalled_state_transfer_is_a_violation() {
 
 #[test]
 fn snapshot_chunks_and_disk_writes_count_as_progress() {
-    let mut world = without_its_state();
+    let mut world = cluster_needing_state_transfer();
     for index in 0..10 {
         wait(&mut world, 2_000);
         let (op, have, of) = (Op(8), index + 1, 10);
-        let part = StateNote::TransferChunk {
+        let part = SnapshotEvent::TransferChunk {
             op,
             index,
             have,
             of,
         };
-        world.note(1, Note::State(part));
+        world.protocol_event(1, ProtocolEvent::State(part));
     }
     world.members[1].writes_pending = 1;
     wait(&mut world, 20_000);
-    assert_eq!(world.found(Property::RepairProgress), 0);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 0);
 }
 
 #[test]
 fn state_transfer_may_stall_if_no_peer_has_a_snapshot() {
-    let mut world = without_its_state();
+    let mut world = cluster_needing_state_transfer();
     world.members[0].checkpoint = Op(0);
     world.members[2].commit_min = Op(7);
     wait(&mut world, 20_000);
-    assert_eq!(world.found(Property::RepairProgress), 0);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 0);
 }
 
 #[test]
 fn no_repair_progress_is_required_under_exempt_conditions() {
-    type Change = fn(&mut World);
+    type Change = fn(&mut FakeCluster);
     let exemptions: [(&str, Change); 10] = [
         ("down", |world| world.members[1].up = false),
         ("recovering", |world| {
@@ -214,15 +214,15 @@ fn no_repair_progress_is_required_under_exempt_conditions() {
             world.members[1].view = crate::ids::View(1);
         }),
         ("paused or slow", |world| {
-            world.weather.sick = vec![ReplicaId(1)];
+            world.active_faults.unhealthy = vec![ReplicaId(1)];
         }),
         ("the peers are paused or slow", |world| {
-            world.weather.sick = vec![ReplicaId(0), ReplicaId(2)];
+            world.active_faults.unhealthy = vec![ReplicaId(0), ReplicaId(2)];
         }),
         ("receives no messages", |world| {
             let from = [0, 2].map(|replica| Process::Replica(ReplicaId(replica)));
             let to = Process::Replica(ReplicaId(1));
-            world.weather.blocked = from.map(|from| (from, to)).into();
+            world.active_faults.blocked = from.map(|from| (from, to)).into();
         }),
         ("damaged on the peers", |world| {
             world.logs.remove(0, 4);
@@ -235,41 +235,45 @@ fn no_repair_progress_is_required_under_exempt_conditions() {
         }),
         ("not committed", |world| world.members[1].held = Op(9)),
         ("high latency", |world| {
-            world.weather.pace.delay_mean_ticks = 40;
+            world.active_faults.timing.delay_mean_ticks = 40;
         }),
     ];
     for (name, exempt) in exemptions {
-        let mut world = lagging();
+        let mut world = cluster_with_lagging_replica();
         exempt(&mut world);
         wait(&mut world, 20_000);
-        assert_eq!(world.found(Property::RepairProgress), 0, "{name}");
+        assert_eq!(
+            world.violation_count(Invariant::RepairProgress),
+            0,
+            "{name}"
+        );
     }
     // With one peer unreachable, the other must still serve the repair.
-    let mut world = lagging();
+    let mut world = cluster_with_lagging_replica();
     let ends = [0, 1].map(|replica| Process::Replica(ReplicaId(replica)));
-    world.weather.blocked = vec![(ends[0], ends[1])];
+    world.active_faults.blocked = vec![(ends[0], ends[1])];
     wait(&mut world, 20_000);
-    assert!(world.kept()[0].text.contains("although R2 has it"));
+    assert!(world.violations()[0].text.contains("although R2 has it"));
 }
 
 #[test]
 fn intermittent_faults_restart_the_repair_deadline() {
-    let mut world = lagging();
+    let mut world = cluster_with_lagging_replica();
     for _ in 0..20 {
         wait(&mut world, 2_000);
-        world.weather.sick = vec![ReplicaId(1)];
+        world.active_faults.unhealthy = vec![ReplicaId(1)];
         wait(&mut world, 20);
-        world.weather.sick.clear();
+        world.active_faults.unhealthy.clear();
     }
-    assert_eq!(world.found(Property::RepairProgress), 0);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 0);
 }
 
 #[test]
 fn packet_loss_extends_the_repair_deadline() {
-    let mut world = lagging();
-    world.weather.pace.lossy = true;
+    let mut world = cluster_with_lagging_replica();
+    world.active_faults.timing.lossy = true;
     wait(&mut world, 10_000);
-    assert_eq!(world.found(Property::RepairProgress), 0);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 0);
     wait(&mut world, 3_000);
-    assert_eq!(world.found(Property::RepairProgress), 1);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 1);
 }

@@ -6,9 +6,9 @@ use crate::prng::{Purpose, Rng};
 
 /// A register. Request `[0]` reads, `[1, n]` writes n, and `[2, n]` adds n and returns the sum.
 #[derive(Default)]
-struct Cell(u8);
+struct Register(u8);
 
-impl Sequential for Cell {
+impl Sequential for Register {
     type Undo = u8;
 
     fn apply(&mut self, operation: &Operation) -> Option<u8> {
@@ -48,12 +48,12 @@ fn operation(client: u8, body: &[u8], invoked: u64, answered: Option<(u64, u8)>)
     }
 }
 
-fn judge(history: &[Operation]) -> Searched {
-    search(history, &mut Cell::default(), 1_000_000)
+fn check_history(history: &[Operation]) -> SearchResult {
+    search(history, &mut Register::default(), 1_000_000)
 }
 
 /// Checks linearizability by trying every order, with every subset of the unanswered operations.
-fn brute(history: &[Operation], done: &mut Vec<usize>, object: &mut Cell) -> bool {
+fn brute_force(history: &[Operation], done: &mut Vec<usize>, object: &mut Register) -> bool {
     let left = |done: &[usize]| -> Vec<usize> {
         (0..history.len())
             .filter(|index| !done.contains(index))
@@ -80,7 +80,7 @@ fn brute(history: &[Operation], done: &mut Vec<usize>, object: &mut Cell) -> boo
             return false;
         };
         done.push(index);
-        let fits = brute(history, done, object);
+        let fits = brute_force(history, done, object);
         done.pop();
         object.take_back(undo);
         fits
@@ -89,10 +89,10 @@ fn brute(history: &[Operation], done: &mut Vec<usize>, object: &mut Cell) -> boo
 
 /// Generates a history of randomly overlapping operations. Most replies come from a real order, and
 /// some are corrupted.
-fn drawn(seed: u64) -> Vec<Operation> {
+fn random_history(seed: u64) -> Vec<Operation> {
     let mut rng = Rng::keyed(seed, Purpose::Workload, [1, 2]);
     let count = rng.between(1, 7);
-    let mut object = Cell::default();
+    let mut object = Register::default();
     let mut history = Vec::new();
     for n in 0..count {
         let small = |rng: &mut Rng| u8::try_from(rng.below(3)).unwrap();
@@ -135,11 +135,11 @@ fn drawn(seed: u64) -> Vec<Operation> {
 fn search_agrees_with_brute_force() {
     let (mut fit, mut unfit) = (0, 0);
     for seed in 0..2_000 {
-        let history = drawn(seed);
-        let expected = brute(&history, &mut Vec::new(), &mut Cell::default());
-        let found = judge(&history);
-        assert_eq!(found == Searched::Fits, expected, "{seed}: {history:?}");
-        assert!(!matches!(found, Searched::GaveUp { .. }));
+        let history = random_history(seed);
+        let expected = brute_force(&history, &mut Vec::new(), &mut Register::default());
+        let found = check_history(&history);
+        assert_eq!(found == SearchResult::Fits, expected, "{seed}: {history:?}");
+        assert!(!matches!(found, SearchResult::GaveUp { .. }));
         if expected {
             fit += 1;
         } else {
@@ -158,10 +158,13 @@ fn stale_read_is_reported_as_not_linearizable() {
         operation(1, &[0], 7, Some((8, 8))),
     ];
     let (longest, blocked) = (2, 2);
-    assert_eq!(judge(&history), Searched::FitsNot { longest, blocked });
+    assert_eq!(
+        check_history(&history),
+        SearchResult::FitsNot { longest, blocked }
+    );
     let mut concurrent = history.clone();
     concurrent[2].invoked = 1;
-    assert_eq!(judge(&concurrent), Searched::Fits);
+    assert_eq!(check_history(&concurrent), SearchResult::Fits);
 }
 
 #[test]
@@ -169,20 +172,23 @@ fn operation_without_reply_may_take_effect_late_or_never() {
     let lost = operation(0, &[1, 9], 1, None);
     let read = |reply| operation(1, &[0], 50, Some((51, reply)));
     for reply in [0, 9] {
-        assert_eq!(judge(&[lost.clone(), read(reply)]), Searched::Fits);
+        assert_eq!(
+            check_history(&[lost.clone(), read(reply)]),
+            SearchResult::Fits
+        );
     }
     let twice = [
         lost.clone(),
         operation(1, &[0], 50, Some((51, 0))),
         operation(1, &[0], 52, Some((53, 9))),
     ];
-    assert_eq!(judge(&twice), Searched::Fits);
+    assert_eq!(check_history(&twice), SearchResult::Fits);
     let back = [
         lost,
         operation(1, &[0], 50, Some((51, 9))),
         operation(1, &[0], 52, Some((53, 0))),
     ];
-    assert!(matches!(judge(&back), Searched::FitsNot { .. }));
+    assert!(matches!(check_history(&back), SearchResult::FitsNot { .. }));
 }
 
 #[test]
@@ -192,11 +198,11 @@ fn operation_cannot_take_effect_after_it_expires() {
         void_from,
         ..operation(0, &[1, 9], 1, None)
     };
-    let late = |void_from| judge(&[lost(void_from), read(50, 0), read(60, 9)]);
-    assert_eq!(late(None), Searched::Fits);
-    assert_eq!(late(Some(55)), Searched::Fits);
+    let late = |void_from| check_history(&[lost(void_from), read(50, 0), read(60, 9)]);
+    assert_eq!(late(None), SearchResult::Fits);
+    assert_eq!(late(Some(55)), SearchResult::Fits);
     let (longest, blocked) = (2, 2);
-    assert_eq!(late(Some(45)), Searched::FitsNot { longest, blocked });
+    assert_eq!(late(Some(45)), SearchResult::FitsNot { longest, blocked });
 }
 
 #[test]
@@ -212,14 +218,17 @@ fn many_expired_operations_take_few_search_steps() {
         });
         history.push(operation(1, &[0], begin + 5, Some((begin + 6, sum))));
     }
-    let found = search(&history, &mut Cell::default(), 10_000);
-    assert_eq!(found, Searched::Fits);
+    let found = search(&history, &mut Register::default(), 10_000);
+    assert_eq!(found, SearchResult::Fits);
 }
 
 #[test]
 fn history_without_replies_is_linearizable() {
-    assert_eq!(judge(&[]), Searched::Fits);
-    assert_eq!(judge(&[operation(0, &[0], 1, None)]), Searched::Fits);
+    assert_eq!(check_history(&[]), SearchResult::Fits);
+    assert_eq!(
+        check_history(&[operation(0, &[0], 1, None)]),
+        SearchResult::Fits
+    );
 }
 
 #[test]
@@ -229,9 +238,12 @@ fn search_gives_up_at_its_step_limit() {
         .map(|n| operation(n, &[2, 1 << (n % 8)], 1, None))
         .collect();
     history.push(operation(0, &[1, 0], 2, Some((3, 1))));
-    let found = search(&history, &mut Cell::default(), 100);
-    assert_eq!(found, Searched::GaveUp { steps: 100 });
-    assert!(matches!(judge(&history), Searched::FitsNot { .. }));
+    let found = search(&history, &mut Register::default(), 100);
+    assert_eq!(found, SearchResult::GaveUp { steps: 100 });
+    assert!(matches!(
+        check_history(&history),
+        SearchResult::FitsNot { .. }
+    ));
 }
 
 #[test]
@@ -244,6 +256,6 @@ fn long_history_takes_few_search_steps() {
         let (begin, end) = (n * 10, n * 10 + 75);
         history.push(operation(0, &[2, 1], begin + 1, Some((end, sum))));
     }
-    let found = search(&history, &mut Cell::default(), 40_000);
-    assert_eq!(found, Searched::Fits);
+    let found = search(&history, &mut Register::default(), 40_000);
+    assert_eq!(found, SearchResult::Fits);
 }

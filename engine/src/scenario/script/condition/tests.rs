@@ -2,13 +2,13 @@
 
 use super::*;
 use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0};
-use crate::scenario::{Awaited, Baseline};
+use crate::scenario::{Baseline, GroupCondition};
 
 const GROUPS: [GroupId; 2] = [GROUP_METADATA, GROUP_PARTITION_0];
 
 /// Three replicas in view 1 that have executed ops 1 to 5, with R1 as primary, and one client with
 /// two replies.
-struct Made {
+struct FakeCluster {
     replicas: Vec<ReplicaFacts>,
     executed: u64,
     replies: u64,
@@ -17,7 +17,7 @@ struct Made {
     sessions: u32,
 }
 
-impl Made {
+impl FakeCluster {
     fn new() -> Self {
         let facts = ReplicaFacts {
             up: true,
@@ -49,7 +49,7 @@ impl Made {
     }
 
     fn holds_since(&self, text: &str, since: &Baseline) -> bool {
-        Awaited::from_text(text).unwrap().holds(self, since)
+        GroupCondition::from_text(text).unwrap().holds(self, since)
     }
 
     fn check(&self, hold: &[&str], fail: &[&str]) {
@@ -62,7 +62,7 @@ impl Made {
     }
 }
 
-impl Observed for Made {
+impl ObservedCluster for FakeCluster {
     fn cluster(&self) -> Cluster {
         Cluster {
             replicas: 3,
@@ -136,7 +136,7 @@ impl Observed for Made {
 
 #[test]
 fn conditions_evaluate_correctly_on_a_healthy_cluster() {
-    Made::new().check(
+    FakeCluster::new().check(
         &[
             "primary",
             "view-1",
@@ -185,7 +185,7 @@ fn conditions_evaluate_correctly_on_a_healthy_cluster() {
 
 #[test]
 fn crashed_replica_satisfies_only_down() {
-    let mut cluster = Made::new();
+    let mut cluster = FakeCluster::new();
     cluster.replicas[1].up = false;
     cluster.check(
         &["no-primary", "r1-down", "view-1", "same-log", "same-log-02"],
@@ -195,7 +195,7 @@ fn crashed_replica_satisfies_only_down() {
 
 #[test]
 fn conditions_do_not_pass_vacuously_when_all_replicas_are_down() {
-    let mut cluster = Made::new();
+    let mut cluster = FakeCluster::new();
     for replica in &mut cluster.replicas {
         replica.up = false;
     }
@@ -207,10 +207,10 @@ fn conditions_do_not_pass_vacuously_when_all_replicas_are_down() {
 
 #[test]
 fn same_log_requires_equal_heads_and_full_execution() {
-    let mut other_entry = Made::new();
+    let mut other_entry = FakeCluster::new();
     other_entry.replicas[2].head_checksum = Checksum(0x56);
     other_entry.check(&["same-log-01"], &["same-log", "same-log-12"]);
-    let mut behind = Made::new();
+    let mut behind = FakeCluster::new();
     for replica in &mut behind.replicas {
         replica.commit_min = Op(4);
     }
@@ -219,7 +219,7 @@ fn same_log_requires_equal_heads_and_full_execution() {
 
 #[test]
 fn reply_new_view_and_commit_count_from_the_baseline() {
-    let mut cluster = Made::new();
+    let mut cluster = FakeCluster::new();
     let since = Baseline::of(&cluster);
     for text in ["reply", "new-view", "commit"] {
         assert!(!cluster.holds_since(text, &since), "{text}");
@@ -234,7 +234,7 @@ fn reply_new_view_and_commit_count_from_the_baseline() {
 
 #[test]
 fn ack_and_violation_conditions_match_the_cluster_state() {
-    let mut cluster = Made::new();
+    let mut cluster = FakeCluster::new();
     cluster.replicas[1].acks = 2;
     cluster.violated = Some(4);
     cluster.check(
@@ -245,7 +245,7 @@ fn ack_and_violation_conditions_match_the_cluster_state() {
 
 #[test]
 fn view_change_condition_checks_status_and_view() {
-    let mut cluster = Made::new();
+    let mut cluster = FakeCluster::new();
     cluster.replicas[2].status = Status::ViewChange;
     cluster.replicas[2].view = View(2);
     cluster.check(
@@ -256,7 +256,7 @@ fn view_change_condition_checks_status_and_view() {
 
 #[test]
 fn negation_inverts_a_condition_unless_its_group_is_missing() {
-    Made::new().check(
+    FakeCluster::new().check(
         &[
             "not-r0-primary",
             "not-view-2",
@@ -275,7 +275,7 @@ fn negation_inverts_a_condition_unless_its_group_is_missing() {
 
 #[test]
 fn executed_condition_checks_running_or_listed_replicas() {
-    let mut cluster = Made::new();
+    let mut cluster = FakeCluster::new();
     cluster.check(
         &["executed-c0-2-02", "executed-c0-2-1"],
         &["executed-c0-3-02"],
@@ -289,7 +289,7 @@ fn executed_condition_checks_running_or_listed_replicas() {
 
 #[test]
 fn session_conditions_check_the_client_or_the_replica() {
-    let mut cluster = Made::new();
+    let mut cluster = FakeCluster::new();
     cluster.check(
         &[
             "session-c0",
@@ -305,7 +305,7 @@ fn session_conditions_check_the_client_or_the_replica() {
 
 #[test]
 fn disk_condition_holds_for_a_crashed_replica() {
-    let mut cluster = Made::new();
+    let mut cluster = FakeCluster::new();
     cluster.check(&["r2-disk-4", "r2-disk-op4"], &["r2-disk-5", "r1-disk-1"]);
     cluster.replicas[2].up = false;
     cluster.check(&["r2-disk-4"], &["r2-head-4"]);

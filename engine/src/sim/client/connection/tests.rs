@@ -6,8 +6,8 @@ use crate::vsr::message::Rejection;
 
 /// A client of a three-replica cluster, with the effects of its latest input.
 struct Fixture {
-    client: Lane,
-    out: Vec<LaneEffect>,
+    client: Connection,
+    out: Vec<ConnectionEffect>,
 }
 
 /// A sent request: receiver, session, request number and number of earlier attempts.
@@ -16,7 +16,7 @@ type Sent = (u8, u64, u64, u32);
 impl Fixture {
     fn new() -> Self {
         Self {
-            client: Lane::new(ClientId(2), GROUP_PARTITION_0, 3, REQUEST_TIMEOUT_TICKS),
+            client: Connection::new(ClientId(2), GROUP_PARTITION_0, 3, REQUEST_TIMEOUT_TICKS),
             out: Vec::new(),
         }
     }
@@ -25,7 +25,7 @@ impl Fixture {
         let mut fixture = Self::new();
         fixture.tick(0);
         fixture.reply(3, 0, 0, session, 0);
-        assert_eq!(fixture.client.state(), LaneState::Registered);
+        assert_eq!(fixture.client.state(), ConnectionState::Registered);
         fixture
     }
 
@@ -34,7 +34,7 @@ impl Fixture {
         self.client.tick(Tick(now), &mut self.out);
     }
 
-    fn submit(&mut self, now: u64, body: &[u8], to: Option<u8>) -> Result<(), NotSubmitted> {
+    fn submit(&mut self, now: u64, body: &[u8], to: Option<u8>) -> Result<(), SubmitError> {
         self.out.clear();
         let to = to.map(ReplicaId);
         self.client
@@ -81,11 +81,12 @@ impl Fixture {
         let index = self
             .out
             .iter()
-            .position(|effect| matches!(effect, LaneEffect::Send { .. }))?;
-        let LaneEffect::Send { to, message, .. } = &self.out[index] else {
+            .position(|effect| matches!(effect, ConnectionEffect::Send { .. }))?;
+        let ConnectionEffect::Send { to, message, .. } = &self.out[index] else {
             return None;
         };
-        let (Message::Request(sent), LaneEffect::Event(event)) = (message, &self.out[index - 1])
+        let (Message::Request(sent), ConnectionEffect::Event(event)) =
+            (message, &self.out[index - 1])
         else {
             panic!("{:?}", self.out);
         };
@@ -110,14 +111,18 @@ impl Fixture {
     }
 
     fn accepted_reply(&self) -> bool {
-        let is_reply =
-            |effect: &LaneEffect| matches!(effect, LaneEffect::Event(EventKind::Replied { .. }));
+        let is_reply = |effect: &ConnectionEffect| {
+            matches!(effect, ConnectionEffect::Event(EventKind::Replied { .. }))
+        };
         self.out.iter().any(is_reply)
     }
 
     fn lost_session(&self) -> bool {
-        let is_loss = |effect: &LaneEffect| {
-            matches!(effect, LaneEffect::Event(EventKind::SessionLost { .. }))
+        let is_loss = |effect: &ConnectionEffect| {
+            matches!(
+                effect,
+                ConnectionEffect::Event(EventKind::SessionLost { .. })
+            )
         };
         self.out.iter().any(is_loss)
     }
@@ -126,15 +131,15 @@ impl Fixture {
 #[test]
 fn idle_client_registers_and_adopts_the_session_in_the_reply() {
     let mut fixture = Fixture::new();
-    assert_eq!(fixture.client.state(), LaneState::Idle);
+    assert_eq!(fixture.client.state(), ConnectionState::Idle);
     fixture.tick(1);
-    assert_eq!(fixture.client.state(), LaneState::Registering);
+    assert_eq!(fixture.client.state(), ConnectionState::Registering);
     assert_eq!(fixture.sent_request(), Some((0, 0, 0, 0)));
     fixture.reply(4, 0, 0, 9, 0);
-    assert_eq!(fixture.client.state(), LaneState::Registered);
+    assert_eq!(fixture.client.state(), ConnectionState::Registered);
     assert_eq!(fixture.client.session(), Op(9));
     let latency = fixture.out.iter().find_map(|effect| match effect {
-        LaneEffect::Event(EventKind::Replied { latency_ticks, .. }) => Some(*latency_ticks),
+        ConnectionEffect::Event(EventKind::Replied { latency_ticks, .. }) => Some(*latency_ticks),
         _ => None,
     });
     assert_eq!(latency, Some(3));
@@ -143,17 +148,17 @@ fn idle_client_registers_and_adopts_the_session_in_the_reply() {
 #[test]
 fn submit_requires_a_session_and_no_request_in_flight() {
     let mut fixture = Fixture::new();
-    assert_eq!(fixture.submit(0, b"a", None), Err(NotSubmitted::NoSession));
+    assert_eq!(fixture.submit(0, b"a", None), Err(SubmitError::NoSession));
     fixture.tick(0);
-    assert_eq!(fixture.submit(0, b"a", None), Err(NotSubmitted::NoSession));
+    assert_eq!(fixture.submit(0, b"a", None), Err(SubmitError::NoSession));
     let mut fixture = Fixture::registered(5);
     let replica = ReplicaId(3);
-    let no_such_replica = Err(NotSubmitted::NoSuchReplica { replica });
+    let no_such_replica = Err(SubmitError::NoSuchReplica { replica });
     assert_eq!(fixture.submit(10, b"a", Some(3)), no_such_replica);
     assert_eq!(fixture.submit(10, b"a", None), Ok(()));
     assert_eq!(fixture.sent_request(), Some((0, 5, 1, 0)));
     let request = RequestNumber(1);
-    let busy = Err(NotSubmitted::Waiting { request });
+    let busy = Err(SubmitError::Waiting { request });
     assert_eq!(fixture.submit(11, b"b", None), busy);
     assert!(fixture.out.is_empty());
 }
@@ -177,7 +182,7 @@ fn request_numbers_are_consecutive_and_restart_in_a_new_session() {
 fn timeout_resends_the_same_request_to_the_next_replica() {
     let mut fixture = Fixture::registered(5);
     fixture.submit(10, b"pay", None).unwrap();
-    let body = Rc::clone(fixture.client.waiting_for().unwrap());
+    let body = Rc::clone(fixture.client.pending_body().unwrap());
     fixture.tick(209);
     assert_eq!(fixture.sent_request(), None);
     fixture.tick(210);
@@ -188,9 +193,9 @@ fn timeout_resends_the_same_request_to_the_next_replica() {
     assert_eq!(fixture.sent_request(), Some((2, 5, 1, 2)));
     fixture.tick(610);
     assert_eq!(fixture.sent_request(), Some((0, 5, 1, 3)));
-    assert!(Rc::ptr_eq(&body, fixture.client.waiting_for().unwrap()));
+    assert!(Rc::ptr_eq(&body, fixture.client.pending_body().unwrap()));
     assert_eq!(fixture.client.attempts(), 4);
-    assert_eq!(fixture.client.since(), Some(Tick(10)));
+    assert_eq!(fixture.client.first_sent_at(), Some(Tick(10)));
 }
 
 #[test]
@@ -268,8 +273,8 @@ fn evicted_client_drops_its_session_and_registers_again() {
         fixture.evict(12, 5, 1, rejection);
         assert!(fixture.lost_session());
         assert_eq!(fixture.sent_request(), Some((0, 0, 0, 0)));
-        assert_eq!(fixture.client.state(), LaneState::Registering);
-        assert_eq!(fixture.client.waiting_for(), None);
+        assert_eq!(fixture.client.state(), ConnectionState::Registering);
+        assert_eq!(fixture.client.pending_body(), None);
     }
 }
 
@@ -282,7 +287,7 @@ fn evictions_for_other_requests_or_sessions_are_ignored() {
     fixture.evict(12, 5, 0, Rejection::RequestTooOld);
     fixture.evict(12, 4, 1, Rejection::SessionTooOld);
     assert!(!fixture.lost_session());
-    assert_eq!(fixture.client.state(), LaneState::Waiting);
+    assert_eq!(fixture.client.state(), ConnectionState::Waiting);
 }
 
 #[test]
@@ -291,7 +296,7 @@ fn stale_register_reply_does_not_revive_an_old_session() {
     fixture.submit(10, b"a", None).unwrap();
     fixture.evict(12, 5, 1, Rejection::SessionTooOld);
     fixture.reply(13, 0, 0, 5, 0);
-    assert_eq!(fixture.client.state(), LaneState::Registering);
+    assert_eq!(fixture.client.state(), ConnectionState::Registering);
     fixture.reply(14, 0, 0, 8, 0);
     assert_eq!(fixture.client.session(), Op(8));
 }

@@ -32,7 +32,7 @@ fn duplicate_repair_responses_are_queued_once_on_a_full_link() {
     simulator
         .cluster
         .world
-        .keep_outgoing(sender, responses.into());
+        .restore_outgoing(sender, responses.into());
     simulator.cluster.drain_outbox(sender);
     let waiting = simulator.cluster.world.take_outgoing(sender).into_iter();
     let waiting: Vec<_> = waiting.map(|it| it.frame.message.op()).collect();

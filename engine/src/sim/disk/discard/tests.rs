@@ -53,7 +53,7 @@ fn fsync_issued_after_a_discard_makes_it_durable() {
 #[test]
 fn crash_undoes_a_discard_on_a_disk_that_ignores_fsync() {
     let fixture = with_durable_blocks();
-    fixture.disk.set_lying(true);
+    fixture.disk.set_ignores_fsync(true);
     fixture.write(3, 11);
     fixture.sync();
     fixture.disk.discard(2..4);

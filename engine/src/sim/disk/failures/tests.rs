@@ -68,7 +68,7 @@ fn rewrite_after_a_failed_fsync_becomes_durable() {
 #[test]
 fn write_dropped_by_a_failed_fsync_is_not_torn_by_a_crash() {
     let fixture = after_failed_fsync();
-    fixture.disk.set_tearing(true);
+    fixture.disk.set_tears_on_crash(true);
     assert!(fixture.disk.crash().torn.is_empty());
 }
 
@@ -123,7 +123,7 @@ fn process_exit_keeps_completed_writes_except_those_of_a_failed_fsync() {
 #[test]
 fn process_exit_loses_and_reports_writes_whose_fsync_was_ignored() {
     let fixture = fixture();
-    fixture.disk.set_lying(true);
+    fixture.disk.set_ignores_fsync(true);
     fixture.write(1, 10);
     fixture.sync();
     fixture.write(2, 20);

@@ -24,7 +24,7 @@ fn corruption_is_detectable_and_persists_until_a_rewrite() {
     assert!(fixture.disk.damage(5));
     assert!(!fixture.disk.damage(5), "already corrupt");
     assert_eq!(fixture.sector(5), Damaged);
-    assert_eq!(fixture.disk.pristine(5), Some(50));
+    assert_eq!(fixture.disk.original_content(5), Some(50));
     fixture.disk.crash();
     assert_eq!(fixture.disk.scan(0..9), [(5, Damaged)]);
     fixture.write(5, 51);
@@ -86,10 +86,10 @@ fn crash_tears_only_writes_that_are_not_durable() {
     fixture.write(2, 20);
     let _in_flight = fixture.disk.write(3, 30);
     let _read = fixture.disk.read(vec![1]);
-    fixture.disk.set_tearing(true);
+    fixture.disk.set_tears_on_crash(true);
     let outage = fixture.disk.crash();
     assert_eq!((outage.writes_lost, outage.torn), (2, vec![2, 3]));
-    assert!(!fixture.disk.tears(), "applies to one crash only");
+    assert!(!fixture.disk.tears_on_crash(), "applies to one crash only");
     assert_eq!(
         fixture.disk.scan(0..9),
         [(1, Intact(10)), (2, Damaged), (3, Damaged)]
@@ -103,19 +103,19 @@ fn a_torn_rewrite_damages_the_old_block_too() {
     let fixture = fixture();
     write_and_sync(&fixture, 1, 10);
     fixture.write(1, 11);
-    fixture.disk.set_tearing(true);
+    fixture.disk.set_tears_on_crash(true);
     fixture.disk.crash();
     assert_eq!(fixture.sector(1), Damaged);
-    assert_eq!(fixture.disk.pristine(1), Some(10));
+    assert_eq!(fixture.disk.original_content(1), Some(10));
 }
 
 #[test]
 fn torn_writes_match_their_rate_and_differ_between_crashes() {
     let torn = |seed, chance| {
         let fixture = fixture_with_seed(seed);
-        fixture.disk.set_dice(DiskDice {
+        fixture.disk.set_fault_rates(DiskFaultRates {
             tear_per_million: chance,
-            ..DiskDice::default()
+            ..DiskFaultRates::default()
         });
         let mut torn = Vec::new();
         for _ in 0..20 {
@@ -140,7 +140,7 @@ fn torn_writes_match_their_rate_and_differ_between_crashes() {
 fn ignored_fsync_reports_success_but_a_crash_loses_the_writes() {
     let fixture = fixture();
     write_and_sync(&fixture, 1, 10);
-    fixture.disk.set_lying(true);
+    fixture.disk.set_ignores_fsync(true);
     fixture.write(1, 11);
     fixture.write(2, 20);
     assert_eq!(fixture.sync(), 2, "both writes are reported as synced");
@@ -150,21 +150,21 @@ fn ignored_fsync_reports_success_but_a_crash_loses_the_writes() {
         (fixture.sector(1), fixture.sector(2)),
         (Intact(11), Intact(20))
     );
-    fixture.disk.set_tearing(true);
+    fixture.disk.set_tears_on_crash(true);
     let outage = fixture.disk.crash();
     assert_eq!(outage.unkept, [(1, 11), (2, 20)]);
     assert_eq!((outage.writes_lost, outage.torn), (3, vec![3]));
     assert_eq!((fixture.sector(1), fixture.sector(2)), (Intact(10), Empty));
-    assert!(fixture.disk.lies(), "the fault outlasts the crash");
+    assert!(fixture.disk.ignores_fsync(), "the fault outlasts the crash");
 }
 
 #[test]
 fn cached_writes_become_durable_once_fsync_is_honored_again() {
     let fixture = fixture();
-    fixture.disk.set_lying(true);
+    fixture.disk.set_ignores_fsync(true);
     write_and_sync(&fixture, 1, 10);
     write_and_sync(&fixture, 1, 11);
-    fixture.disk.set_lying(false);
+    fixture.disk.set_ignores_fsync(false);
     assert_eq!(fixture.sync(), 1);
     assert_eq!(fixture.disk.crash().unkept, []);
     assert_eq!(fixture.sector(1), Intact(11));
@@ -173,7 +173,7 @@ fn cached_writes_become_durable_once_fsync_is_honored_again() {
 #[test]
 fn disk_that_ignores_fsync_caches_one_version_per_block() {
     let fixture = fixture();
-    fixture.disk.set_lying(true);
+    fixture.disk.set_ignores_fsync(true);
     for value in 0..100 {
         write_and_sync(&fixture, u64::from(value % 4), value);
     }
@@ -197,25 +197,25 @@ fn slow_disk_multiplies_latency_exactly() {
 #[test]
 fn random_corruption_and_misdirection_are_proposed_but_not_applied() {
     let fixture = fixture();
-    fixture.disk.set_dice(DiskDice {
+    fixture.disk.set_fault_rates(DiskFaultRates {
         rot_per_million: 500_000,
         misdirect_per_million: 500_000,
-        ..DiskDice::default()
+        ..DiskFaultRates::default()
     });
     for value in 0..200 {
         write_and_sync(&fixture, value, 1);
     }
-    let proposals = fixture.disk.take_whims();
+    let proposals = fixture.disk.take_proposed_faults();
     let (mut corruptions, mut misdirects) = (0, 0);
     for proposal in &proposals {
         match proposal {
-            Whim::Rot { .. } => corruptions += 1,
-            Whim::Misdirect { .. } => misdirects += 1,
+            ProposedFault::Rot { .. } => corruptions += 1,
+            ProposedFault::Misdirect { .. } => misdirects += 1,
         }
     }
     assert!((70..130).contains(&corruptions), "{corruptions}");
     assert!((70..130).contains(&misdirects), "{misdirects}");
-    assert!(fixture.disk.take_whims().is_empty());
+    assert!(fixture.disk.take_proposed_faults().is_empty());
     assert_eq!(
         fixture.sector(1),
         Intact(1),

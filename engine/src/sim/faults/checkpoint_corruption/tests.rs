@@ -2,11 +2,14 @@
 
 use super::*;
 use crate::ids::{GROUP_PARTITION_0, Op};
-use crate::run::{Session, VerdictKind};
+use crate::run::{Simulation, VerdictKind};
 use crate::scenario::Action;
-use crate::testing::{assert_verdict, converged, count_notes, ended, played, refusals};
-use crate::vsr::events::note::Note;
-use crate::vsr::events::state_note::StateNote;
+use crate::testing::{
+    assert_verdict, count_protocol_events, rejection_reasons, simulate, simulate_and_quiesce,
+    simulate_to_convergence,
+};
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::events::snapshot::SnapshotEvent;
 
 const TICKS: u32 = 1_500;
 
@@ -17,14 +20,17 @@ fn url_after_checkpoint(actions: &str) -> String {
     format!("v=1&load=0&delay-mean=1&do=0.warm.40_a20.{actions}")
 }
 
-fn storage_of_r1(session: &Session) -> Storage<'_> {
+fn storage_of_r1(session: &Simulation) -> Storage<'_> {
     let cluster = &session.simulator().cluster;
     cluster.storage(ReplicaId(1), GROUP_PARTITION_0)
 }
 
-fn unreadable_snapshots(session: &Session) -> usize {
-    count_notes(session, |_, note| {
-        matches!(note, Note::State(StateNote::StateUnreadable { .. }))
+fn unreadable_snapshots(session: &Simulation) -> usize {
+    count_protocol_events(session, |_, note| {
+        matches!(
+            note,
+            ProtocolEvent::State(SnapshotEvent::StateUnreadable { .. })
+        )
     })
 }
 
@@ -35,7 +41,7 @@ fn a_corrupt_snapshot_is_replaced_by_state_transfer() {
         "corrupt-snapshot.1 crash.1 restart.1",
         "crash.0 crash.1 corrupt-snapshot.1 restart.1 restart.0",
     ] {
-        let session = converged(&url_after_checkpoint(actions), 2 * TICKS);
+        let session = simulate_to_convergence(&url_after_checkpoint(actions), 2 * TICKS);
         assert_eq!(unreadable_snapshots(&session), 1);
         assert!(!storage_of_r1(&session).is_snapshot_corrupt());
     }
@@ -45,7 +51,7 @@ fn a_corrupt_snapshot_is_replaced_by_state_transfer() {
 fn losing_every_snapshot_stalls_the_group_and_the_verdict_says_so() {
     let actions =
         "crash.0 crash.1 crash.2 corrupt-snapshot.0 corrupt-snapshot.1 corrupt-snapshot.2";
-    let session = ended(&url_after_checkpoint(actions), TICKS);
+    let session = simulate_and_quiesce(&url_after_checkpoint(actions), TICKS);
     assert_verdict(&session, VerdictKind::Excused);
     let text = session.verdict().text;
     assert!(text.contains("snapshot of op 32"), "{text}");
@@ -56,14 +62,14 @@ fn boot_repairs_any_two_corrupt_superblock_copies() {
     for (a, b) in [(0, 1), (0, 2), (0, 3), (1, 2), (1, 3), (2, 3)] {
         let actions =
             format!("crash.1 corrupt-superblock.1.{a} corrupt-superblock.1.{b} restart.1");
-        let session = converged(&url_after_checkpoint(&actions), TICKS);
+        let session = simulate_to_convergence(&url_after_checkpoint(&actions), TICKS);
         assert_eq!(
             session
                 .simulator()
                 .world()
                 .record
                 .borrow()
-                .counted
+                .counters
                 .disk_faults,
             2
         );
@@ -79,11 +85,11 @@ fn boot_repairs_any_two_corrupt_superblock_copies() {
 fn a_replica_with_one_superblock_copy_refuses_to_start_until_it_is_wiped() {
     let actions =
         "crash.1 corrupt-superblock.1.0 corrupt-superblock.1.1 corrupt-superblock.1.2 restart.1";
-    let session = played(&url_after_checkpoint(actions), TICKS);
-    assert!(!session.simulator().places()[1].up);
+    let session = simulate(&url_after_checkpoint(actions), TICKS);
+    assert!(!session.simulator().nodes()[1].up);
     let text = format!("{:?}", session.violations());
     assert!(text.contains("corrupt-superblock.1.2"), "{text}");
-    let session = played(
+    let session = simulate(
         &url_after_checkpoint(&format!("{actions} heal wipe.1 restart.1")),
         TICKS,
     );
@@ -92,7 +98,7 @@ fn a_replica_with_one_superblock_copy_refuses_to_start_until_it_is_wiped() {
 
 #[test]
 fn fault_atlas_preserves_a_snapshot_and_two_superblock_copies() {
-    let session = played(
+    let session = simulate(
         &url_after_checkpoint(
             "crash.1 crash.2 corrupt-snapshot.1 corrupt-superblock.1.0 corrupt-superblock.1.1",
         ),
@@ -115,12 +121,12 @@ fn fault_atlas_preserves_a_snapshot_and_two_superblock_copies() {
 
 #[test]
 fn corrupting_a_missing_or_corrupt_block_is_skipped_with_a_reason() {
-    let session = played(
+    let session = simulate(
         "v=1&act=1.corrupt-snapshot.1_2.corrupt-superblock.1.3_3.corrupt-superblock.1.3",
         5,
     );
     assert_eq!(
-        refusals(&session),
+        rejection_reasons(&session),
         [
             "R1 has no snapshot yet",
             "copy 3 of R1's superblock is already corrupt"
@@ -131,5 +137,5 @@ fn corrupting_a_missing_or_corrupt_block_is_skipped_with_a_reason() {
 #[test]
 fn cluster_survives_random_corruption_within_the_fault_atlas() {
     let link = "v=1&load=0.3&crash=0.01&restart=0.05&crash-primary=yes&tear=1&snapshot-rot=0.05&superblock-rot=0.05";
-    assert!(unreadable_snapshots(&converged(link, 4_000)) > 0);
+    assert!(unreadable_snapshots(&simulate_to_convergence(link, 4_000)) > 0);
 }

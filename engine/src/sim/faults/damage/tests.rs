@@ -5,19 +5,19 @@ use std::rc::Rc;
 use super::*;
 use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0};
 use crate::journal::Sector;
-use crate::oracle::Property;
+use crate::oracle::Invariant;
 use crate::scenario::{Action, DiskFaults, Setting};
 use crate::sim::faults::{atlas, random_damage};
 use crate::sim::{Simulator, settings};
-use crate::testing::{go, simulator};
+use crate::testing::{simulator, step_ticks};
 use crate::trace::Actor;
 
 /// Returns an idle cluster in which every replica has ops 1 to 6 in its WAL.
 fn idle_cluster(keys: &str) -> Simulator {
     let mut simulator = simulator(&format!("v=1&load=0&do=1.warm.5{keys}"));
-    go(&mut simulator, 400);
+    step_ticks(&mut simulator, 400);
     for replica in simulator.cluster.replica_ids().collect::<Vec<_>>() {
-        assert_eq!(simulator.journaled(replica, GROUP_PARTITION_0).len(), 6);
+        assert_eq!(simulator.wal_prepares(replica, GROUP_PARTITION_0).len(), 6);
     }
     simulator
 }
@@ -52,9 +52,9 @@ fn sectors(simulator: &Simulator, replica: u8, op: u64) -> [Sector<Op>; 2] {
     })
 }
 
-fn violation_count(simulator: &Simulator, property: Property) -> u64 {
+fn violation_count(simulator: &Simulator, property: Invariant) -> u64 {
     let record = simulator.cluster.record();
-    record.oracles.book().found(property)
+    record.oracles.violation_log().violation_count(property)
 }
 
 const INTACT: [Sector<Op>; 2] = [Sector::Block(Op(3)); 2];
@@ -67,7 +67,7 @@ fn corrupting_a_wal_slot_exempts_its_current_and_next_op_from_checks() {
     let is_excused = |op| {
         record
             .oracles
-            .is_excused(ReplicaId(1), GROUP_PARTITION_0, Op(op))
+            .is_damaged(ReplicaId(1), GROUP_PARTITION_0, Op(op))
     };
     assert_eq!(
         [3, 27, 4, 28, 51].map(is_excused),
@@ -81,10 +81,10 @@ fn corrupting_a_stale_slot_after_state_transfer_exempts_its_next_op_from_checks(
     simulator.execute(Action::of(verb("crash.1")), Actor::Person);
     for _ in 0..36 {
         simulator.execute(Action::of(verb("write.c0")), Actor::Person);
-        go(&mut simulator, 30);
+        step_ticks(&mut simulator, 30);
     }
     simulator.execute(Action::of(verb("restart.1")), Actor::Person);
-    go(&mut simulator, 600);
+    step_ticks(&mut simulator, 600);
     let group = simulator.group(ReplicaId(1), GROUP_PARTITION_0).unwrap();
     let checkpoint = group.borrow().replica.checkpoint();
     assert!(
@@ -95,7 +95,7 @@ fn corrupting_a_stale_slot_after_state_transfer_exempts_its_next_op_from_checks(
     let record = simulator.cluster.record();
     let due = Op(if checkpoint < Op(37) { 37 } else { 53 });
     let oracles = &record.oracles;
-    assert!(oracles.is_excused(ReplicaId(1), GROUP_PARTITION_0, due));
+    assert!(oracles.is_damaged(ReplicaId(1), GROUP_PARTITION_0, due));
 }
 
 #[test]
@@ -105,11 +105,11 @@ fn power_loss_exempts_ops_acked_from_memory_from_durability_checks() {
     inject(&mut simulator, "slow.1.1000");
     for _ in 0..3 {
         simulator.execute(Action::of(verb("write.c0")), Actor::Person);
-        go(&mut simulator, 60);
+        step_ticks(&mut simulator, 60);
     }
     let group = simulator.group(ReplicaId(1), GROUP_PARTITION_0).unwrap();
     assert_eq!(group.borrow().replica.commit_min(), Op(9));
-    let mut unwritten: Vec<u64> = group.borrow().unwritten().map(|op| op.0).collect();
+    let mut unwritten: Vec<u64> = group.borrow().unsynced_ops().map(|op| op.0).collect();
     unwritten.sort_unstable();
     assert_eq!(unwritten, [7, 8, 9]);
     drop(group);
@@ -117,7 +117,7 @@ fn power_loss_exempts_ops_acked_from_memory_from_durability_checks() {
     let record = simulator.cluster.record();
     let is_excused = |op| {
         let oracles = &record.oracles;
-        oracles.is_excused(ReplicaId(1), GROUP_PARTITION_0, Op(op))
+        oracles.is_damaged(ReplicaId(1), GROUP_PARTITION_0, Op(op))
     };
     assert_eq!([6, 7, 8, 9].map(is_excused), [false, true, true, true]);
 }
@@ -141,18 +141,18 @@ fn stale_entry_left_by_a_misdirected_write_is_detected_at_every_boot() {
             .block()
             .expect("the slot is readable in both WAL rings")
     };
-    go(&mut simulator, 4_000);
+    step_ticks(&mut simulator, 4_000);
     let header = read_block(&simulator, Zone::Headers).header().unwrap();
     let older = read_block(&simulator, Zone::Prepares).prepare().unwrap();
     assert!(
         older.header.view < header.view,
         "the slot holds the stale entry"
     );
-    go(&mut simulator, 7_000);
+    step_ticks(&mut simulator, 7_000);
     let repaired = read_block(&simulator, Zone::Prepares).prepare().unwrap();
     assert_eq!(repaired.header.checksum, header.checksum);
-    assert_eq!(violation_count(&simulator, Property::CommitsRise), 0);
-    assert_eq!(violation_count(&simulator, Property::Durability), 0);
+    assert_eq!(violation_count(&simulator, Invariant::MonotonicCommits), 0);
+    assert_eq!(violation_count(&simulator, Invariant::Durability), 0);
 }
 
 #[test]
@@ -160,7 +160,7 @@ fn corruption_is_latent_until_restart_and_then_repaired() {
     let mut simulator = idle_cluster("");
     assert_eq!(sectors(&simulator, 1, 3), INTACT);
     assert_eq!(inject(&mut simulator, "corrupt.1.op3.prepare"), "");
-    go(&mut simulator, 200);
+    step_ticks(&mut simulator, 200);
     assert_eq!(
         sectors(&simulator, 1, 3),
         [Sector::Damaged, Sector::Block(Op(3))]
@@ -168,12 +168,12 @@ fn corruption_is_latent_until_restart_and_then_repaired() {
     let group = simulator.group(ReplicaId(1), GROUP_PARTITION_0).unwrap();
     assert!(group.borrow().replica.log().prepare(Op(3)).is_some());
     simulator.execute(Action::of(verb("crash.1")), Actor::Person);
-    go(&mut simulator, 10);
+    step_ticks(&mut simulator, 10);
     simulator.execute(Action::of(verb("restart.1")), Actor::Person);
-    go(&mut simulator, 2_000);
+    step_ticks(&mut simulator, 2_000);
     assert_eq!(sectors(&simulator, 1, 3), INTACT, "repaired from a peer");
-    assert_eq!(violation_count(&simulator, Property::NoGaps), 0);
-    assert_eq!(violation_count(&simulator, Property::HonestAcks), 0);
+    assert_eq!(violation_count(&simulator, Invariant::NoGaps), 0);
+    assert_eq!(violation_count(&simulator, Invariant::DurableAcks), 0);
 }
 
 #[test]
@@ -216,7 +216,7 @@ fn misdirected_prepare_lands_only_in_the_wrong_slot() {
         sectors(&simulator, 1, 6),
         [Sector::Block(Op(5)), Sector::Block(Op(6))]
     );
-    let journaled = simulator.journaled(ReplicaId(1), GROUP_PARTITION_0);
+    let journaled = simulator.wal_prepares(ReplicaId(1), GROUP_PARTITION_0);
     assert_eq!(journaled.len(), 4, "neither slot holds its own op");
     assert_eq!(
         inject(&mut simulator, "misdirect.1.op4.op28"),
@@ -256,9 +256,9 @@ fn injecting_an_already_active_disk_fault_is_rejected() {
 #[test]
 fn ignored_fsync_exempts_the_replica_from_ack_and_view_invariants() {
     let mut simulator = simulator("v=1&load=0.2&act=1.lie.1_300.crash.1_310.restart.1");
-    go(&mut simulator, 500);
-    assert_eq!(violation_count(&simulator, Property::HonestAcks), 0);
-    assert_eq!(violation_count(&simulator, Property::ViewsRise), 0);
+    step_ticks(&mut simulator, 500);
+    assert_eq!(violation_count(&simulator, Invariant::DurableAcks), 0);
+    assert_eq!(violation_count(&simulator, Invariant::MonotonicViews), 0);
     let totals = simulator.cluster.record().totals();
     assert_eq!((totals.crashes, totals.restarts), (1, 1));
 }
@@ -277,7 +277,7 @@ fn superblock_survives_torn_writes() {
             assert!(superblock.sequence >= sequence);
             sequence = superblock.sequence;
             simulator.execute(Action::of(verb("restart.1")), Actor::Person);
-            go(&mut simulator, delay);
+            step_ticks(&mut simulator, delay);
         }
         torn += simulator.cluster.record().totals().torn_writes;
     }
@@ -288,10 +288,10 @@ fn superblock_survives_torn_writes() {
 fn quiesce_phase_clears_disk_faults() {
     let script = "1.lie.0_1.slow.0.1000_50.fill.0_50.fail-sync.0_50.fail-read.0";
     let mut simulator = simulator(&format!("v=1&replicas=1&rot=0.5&act={script}"));
-    go(&mut simulator, 50);
+    step_ticks(&mut simulator, 50);
     simulator.execute(Action::of(verb("settle")), Actor::Settle);
     let disk = simulator.cluster.disk(ReplicaId(0));
-    assert!(!disk.lies());
+    assert!(!disk.ignores_fsync());
     assert_eq!(disk.slow_factor(), 1);
     assert!(!disk.is_full() && !disk.fails_sync() && !disk.fails_read());
     assert_eq!(simulator.cluster.run.faults.disk, DiskFaults::default());
@@ -346,7 +346,7 @@ fn fault_atlas_counts_a_stale_entry_as_corrupt() {
     let entry = disk.durable(address).block().unwrap().prepare().unwrap();
     let mut header = entry.header.as_ref().clone();
     header.timestamp_micros += 1;
-    header.checksum = header.identity();
+    header.checksum = header.compute_checksum();
     let older = Rc::new(crate::vsr::message::Prepare {
         header: Rc::new(header),
         body: Rc::clone(&entry.body),
@@ -391,27 +391,27 @@ fn fault_atlas_forbids_fsync_failure_while_a_peer_may_lack_acked_ops() {
         "restart.1",
     ] {
         simulator.execute(Action::of(verb(text)), Actor::Person);
-        go(&mut simulator, 40);
+        step_ticks(&mut simulator, 40);
     }
     let group = simulator.group(ReplicaId(1), GROUP_PARTITION_0).unwrap();
     assert!(group.borrow().replica.can_vote() && !group.borrow().replica.is_trusted());
     assert!(!is_allowed(&simulator));
     simulator.execute(Action::of(verb("release.02to1")), Actor::Person);
-    go(&mut simulator, 40);
+    step_ticks(&mut simulator, 40);
     assert!(group.borrow().replica.is_trusted() && is_allowed(&simulator));
 }
 
 #[test]
 fn fault_atlas_forbids_single_replica_corruption_and_ignored_fsync() {
     let mut alone = simulator("v=1&replicas=1&load=0.5&rot=1&misdirect=1");
-    go(&mut alone, 300);
+    step_ticks(&mut alone, 300);
     assert_eq!(alone.world().record.borrow().totals().disk_faults, 0);
     let mut ignoring_fsync = simulator("v=1&lie=1");
-    go(&mut ignoring_fsync, 10);
-    assert!(!ignoring_fsync.world().disk(ReplicaId(1)).lies());
+    step_ticks(&mut ignoring_fsync, 10);
+    assert!(!ignoring_fsync.world().disk(ReplicaId(1)).ignores_fsync());
     let mut ignoring_fsync = simulator("v=1&lie=1&atlas=no");
-    go(&mut ignoring_fsync, 10);
-    assert!(ignoring_fsync.world().disk(ReplicaId(1)).lies());
+    step_ticks(&mut ignoring_fsync, 10);
+    assert!(ignoring_fsync.world().disk(ReplicaId(1)).ignores_fsync());
 }
 
 #[test]
@@ -419,7 +419,7 @@ fn random_corruption_is_deterministic_and_respects_the_fault_atlas() {
     let run = || {
         let mut simulator = simulator("v=1&load=0.3&rot=0.2&misdirect=0.05&slow=0.002");
         for _ in 0..60 {
-            go(&mut simulator, 10);
+            step_ticks(&mut simulator, 10);
             for op in (1..=60).map(Op) {
                 let replicas = simulator.cluster.replica_ids();
                 let faulty = replicas.filter(|&replica| {
@@ -445,7 +445,7 @@ fn random_corruption_is_deterministic_and_respects_the_fault_atlas() {
 fn each_disk_fault_rate_injects_its_fault() {
     let faults = |keys: &str| {
         let mut simulator = simulator(&format!("v=1&clients=4&load=1{keys}"));
-        go(&mut simulator, 5_000);
+        step_ticks(&mut simulator, 5_000);
         let totals = simulator.cluster.record().totals();
         (totals.disk_faults, totals.torn_writes)
     };
@@ -463,7 +463,7 @@ fn random_faults_include_io_errors_and_temporarily_full_disks() {
         let mut ended = 0;
         let mut was_full = false;
         for _ in 0..5_000 {
-            go(&mut simulator, 1);
+            step_ticks(&mut simulator, 1);
             let is_full = simulator.cluster.disk(ReplicaId(1)).is_full();
             ended += u32::from(was_full && !is_full);
             was_full = is_full;
@@ -498,7 +498,7 @@ fn no_disk_fault_occurs_in_a_tick_predicted_to_be_idle() {
             quiet += 1;
         }
         simulator.cluster.tick.0 -= 1;
-        go(&mut simulator, 1);
+        step_ticks(&mut simulator, 1);
     }
     assert!((1_000..2_900).contains(&quiet), "{quiet}");
 }
@@ -508,7 +508,7 @@ fn zero_fault_rates_do_not_change_the_run() {
     let hash = |keys: &str| {
         let link = format!("v=1&seed=4&faults=heavy&crash=0.005&restart=0.02&load=0.3{keys}");
         let mut simulator = simulator(&link);
-        go(&mut simulator, 1_500);
+        step_ticks(&mut simulator, 1_500);
         let record = simulator.cluster.record();
         assert!(record.totals().crashes > 0);
         (

@@ -16,7 +16,7 @@ fn kinds(kinds: &[MessageKind]) -> KindSet {
     kinds.iter().copied().collect()
 }
 
-fn fates(records: &[ArrivalRecord]) -> Vec<Fate> {
+fn fates(records: &[ArrivalRecord]) -> Vec<PacketOutcome> {
     records.iter().map(|it| it.3).collect()
 }
 
@@ -26,7 +26,7 @@ fn send(
     from: Process,
     to: Process,
     payload: TestPayload,
-) -> Vec<Fate> {
+) -> Vec<PacketOutcome> {
     net.submit(0, from, to, payload, 0);
     let records: Vec<ArrivalRecord> = (1..100).flat_map(|now| drain(net, now)).collect();
     fates(&records)
@@ -37,19 +37,31 @@ fn cut_drops_both_directions_mute_drops_one_and_join_restores_them() {
     let mut net = network(3, NetworkOptions::none());
     net.cut(side(&[r(0), r(1)]), side(&[r(2)]))
         .expect("a valid action");
-    assert_eq!(send(&mut net, r(0), r(2), prepare(0)), [Fate::Cut]);
-    assert_eq!(send(&mut net, r(2), r(1), prepare(0)), [Fate::Cut]);
-    assert_eq!(send(&mut net, r(0), r(1), prepare(0)), [Fate::Delivered]);
-    assert_eq!(send(&mut net, c(0), r(2), prepare(0)), [Fate::Delivered]);
+    assert_eq!(send(&mut net, r(0), r(2), prepare(0)), [PacketOutcome::Cut]);
+    assert_eq!(send(&mut net, r(2), r(1), prepare(0)), [PacketOutcome::Cut]);
+    assert_eq!(
+        send(&mut net, r(0), r(1), prepare(0)),
+        [PacketOutcome::Delivered]
+    );
+    assert_eq!(
+        send(&mut net, c(0), r(2), prepare(0)),
+        [PacketOutcome::Delivered]
+    );
     let again = net.mute(side(&[r(2)]), side(&[r(0)]));
-    assert_eq!(again, Err(NetworkRefusal::CutAlready));
+    assert_eq!(again, Err(NetworkActionError::CutAlready));
     net.join(side(&[r(0), r(1)]), side(&[r(2)]))
         .expect("a valid action");
     net.mute(side(&[c(0)]), side(&[r(0)]))
         .expect("client links can be muted too");
-    assert_eq!(send(&mut net, c(0), r(0), prepare(0)), [Fate::Cut]);
-    assert_eq!(send(&mut net, r(0), c(0), prepare(0)), [Fate::Delivered]);
-    assert_eq!(send(&mut net, r(2), r(0), prepare(0)), [Fate::Delivered]);
+    assert_eq!(send(&mut net, c(0), r(0), prepare(0)), [PacketOutcome::Cut]);
+    assert_eq!(
+        send(&mut net, r(0), c(0), prepare(0)),
+        [PacketOutcome::Delivered]
+    );
+    assert_eq!(
+        send(&mut net, r(2), r(0), prepare(0)),
+        [PacketOutcome::Delivered]
+    );
 }
 
 #[test]
@@ -84,8 +96,14 @@ fn filter_drops_message_types_and_hold_queues_them_until_released() {
     let commit = TestPayload(MessageKind::Commit, 1);
     net.filter(r(0), r(1), kinds(&[MessageKind::Prepare]), (None, None))
         .expect("the link exists");
-    assert_eq!(send(&mut net, r(0), r(1), prepare(0)), [Fate::Filtered]);
-    assert_eq!(send(&mut net, r(0), r(1), commit), [Fate::Delivered]);
+    assert_eq!(
+        send(&mut net, r(0), r(1), prepare(0)),
+        [PacketOutcome::Filtered]
+    );
+    assert_eq!(
+        send(&mut net, r(0), r(1), commit),
+        [PacketOutcome::Delivered]
+    );
     net.filter(r(0), r(1), KindSet::default(), (None, None))
         .expect("the link exists");
     net.hold(r(0), r(1), kinds(&[MessageKind::Prepare]), (None, None))
@@ -93,11 +111,14 @@ fn filter_drops_message_types_and_hold_queues_them_until_released() {
     net.hold(r(0), r(1), kinds(&[MessageKind::Reply]), (None, None))
         .expect("the link exists");
     assert_eq!(send(&mut net, r(0), r(1), prepare(0)), []);
-    assert_eq!(send(&mut net, r(0), r(1), commit), [Fate::Delivered]);
+    assert_eq!(
+        send(&mut net, r(0), r(1), commit),
+        [PacketOutcome::Delivered]
+    );
     let view = net.link(100, r(0), r(1)).expect("the link exists");
     assert_eq!((view.waiting, view.travelling), (1, 0));
     net.release(r(0), r(1)).expect("held");
-    assert_eq!(fates(&drain(&mut net, 100)), [Fate::Delivered]);
+    assert_eq!(fates(&drain(&mut net, 100)), [PacketOutcome::Delivered]);
 }
 
 #[test]
@@ -149,7 +170,10 @@ fn packet_can_be_dropped_duplicated_or_delivered_by_number() {
     net.deliver_packet(100, r(0), r(1), 3)
         .expect("the packet is in flight");
     let arrival = net.next_due(100).expect("delivered immediately");
-    assert_eq!((arrival.packet.number, arrival.fate), (3, Fate::Delivered));
+    assert_eq!(
+        (arrival.packet.number, arrival.fate),
+        (3, PacketOutcome::Delivered)
+    );
     assert!(net.next_due(100).is_none());
     let left: Vec<u64> = net.packets().map(|view| view.packet.number).collect();
     assert_eq!(left, [4, 1]);
@@ -183,7 +207,7 @@ fn delay_and_loss_can_be_set_per_link() {
         .expect("the link exists");
     assert_eq!(
         send(&mut slow, r(1), r(0), prepare(0)),
-        [Fate::Lost, Fate::Delivered]
+        [PacketOutcome::Lost, PacketOutcome::Delivered]
     );
 }
 
@@ -239,8 +263,8 @@ fn replaying_random_faults_as_actions_gives_the_same_deliveries() {
             let (from, to) = (arrival.from, arrival.to);
             let number = arrival.packet.number;
             match arrival.fate {
-                Fate::Lost => actions.push((now, ScriptedFault::Drop(from, to, number))),
-                Fate::Delivered => expected.push((now, from, to, number)),
+                PacketOutcome::Lost => actions.push((now, ScriptedFault::Drop(from, to, number))),
+                PacketOutcome::Delivered => expected.push((now, from, to, number)),
                 _ => {}
             }
             if arrival.copy.is_some() {
@@ -263,7 +287,7 @@ fn replaying_random_faults_as_actions_gives_the_same_deliveries() {
             action.apply(&mut script, now);
         }
         while let Some(arrival) = script.next_due(now) {
-            if arrival.fate == Fate::Delivered {
+            if arrival.fate == PacketOutcome::Delivered {
                 records.push((now, arrival.from, arrival.to, arrival.packet.number));
             }
         }

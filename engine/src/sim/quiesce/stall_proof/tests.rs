@@ -16,7 +16,7 @@ fn run_for(ticks: u64, link: &str) -> Simulator {
 
 /// Whether injected faults can explain that every replica in `core` lacks the body of op 3.
 fn is_explained_by_faults(simulator: &Simulator, core: &[u8]) -> bool {
-    let disks: Vec<DiskFacts> = core
+    let disks: Vec<DurableState> = core
         .iter()
         .filter_map(|&replica| {
             simulator

@@ -2,7 +2,7 @@
 
 use std::task::Waker;
 
-use super::{ChoiceSource, Executor, TaskId, owner_of};
+use super::{Executor, TaskId, TaskPicker, owner_of};
 use crate::shard::TaskKind;
 
 pub(in crate::sim) struct LiveTask {
@@ -33,7 +33,7 @@ impl Executor {
     /// The tasks that the next poll chooses from, in wake order.
     pub(in crate::sim) fn ready_set(&self) -> Vec<TaskId> {
         let mut state = self.inner.state.borrow_mut();
-        state.admit(&self.inner.arrivals);
+        state.drain_wakeups(&self.inner.wake_queue);
         state.ready.clone()
     }
 
@@ -48,7 +48,7 @@ impl Executor {
     }
 }
 
-impl ChoiceSource {
+impl TaskPicker {
     /// The task that the seed picks next, ignoring overrides.
     pub(in crate::sim) fn peek(&self, ready: &[TaskId]) -> Option<TaskId> {
         let count = u32::try_from(ready.len()).ok().filter(|&count| count > 0)?;

@@ -18,6 +18,10 @@ use crate::prng::{Draw, Purpose};
 use crate::shard::TaskKind;
 pub(in crate::sim) use inspect::LiveTask;
 
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{PollOutcome as Turn, TaskPicker as ChoiceSource};
+
 /// The poll budget of one round, which runs tasks until none is ready. Exceeding it is a livelock.
 pub const POLLS_PER_ROUND_MAX: u32 = 100_000;
 
@@ -26,7 +30,7 @@ const MARK_TIMER: u64 = 0xFFFF_0000_0000_0001;
 const MARK_SPAWN: u64 = 0xFFFF_0000_0000_0002;
 
 /// The number of wakeups between two polls that can be queued without taking a lock.
-const ARRIVALS_UNLOCKED: usize = 64;
+const LOCK_FREE_WAKEUPS: usize = 64;
 
 /// A shared handle to the executor. Tasks may hold a clone to spawn others. That forms a reference
 /// cycle, which the creator must break with [`Executor::abort_all`].
@@ -46,7 +50,7 @@ pub struct TaskId {
 
 /// The outcome of [`Executor::poll_one`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Turn {
+pub enum PollOutcome {
     /// No task was ready.
     Idle,
     Polled {
@@ -69,7 +73,7 @@ pub struct Livelock {
 /// Picks the next ready task at random. Draws are keyed by tick and by position within the tick, so
 /// the choices of one tick never affect another's.
 #[derive(Clone, Debug)]
-pub struct ChoiceSource {
+pub struct TaskPicker {
     seed: u64,
     tick: u64,
     choices: u64,
@@ -79,18 +83,18 @@ pub struct ChoiceSource {
 }
 
 struct Inner {
-    arrivals: Arc<Arrivals>,
+    wake_queue: Arc<WakeQueue>,
     state: RefCell<State>,
 }
 
 /// Tasks woken or spawned since the last poll, in order. The queue is `Sync` because `Waker`
 /// requires it, and is outside `State` because tasks wake each other during a poll. Only one thread
 /// ever uses it, so a small lock-free array handles nearly all wakeups.
-struct Arrivals {
-    places: [AtomicU64; ARRIVALS_UNLOCKED],
+struct WakeQueue {
+    slots: [AtomicU64; LOCK_FREE_WAKEUPS],
     count: AtomicUsize,
     /// Wakeups that did not fit in the lock-free array.
-    others: Mutex<Vec<TaskId>>,
+    overflow: Mutex<Vec<TaskId>>,
 }
 
 #[derive(Default)]
@@ -117,7 +121,7 @@ struct Slot {
 struct Task {
     owner: u16,
     kind: TaskKind,
-    signal: Arc<Signal>,
+    signal: Arc<TaskWaker>,
     /// `None` while the task is being polled.
     body: Option<Body>,
 }
@@ -128,10 +132,10 @@ struct Body {
     waker: Waker,
 }
 
-struct Signal {
+struct TaskWaker {
     id: TaskId,
     queued: AtomicBool,
-    arrivals: Arc<Arrivals>,
+    wake_queue: Arc<WakeQueue>,
 }
 
 impl Executor {
@@ -139,7 +143,7 @@ impl Executor {
     pub fn new() -> Self {
         Self {
             inner: Rc::new(Inner {
-                arrivals: Arc::default(),
+                wake_queue: Arc::default(),
                 state: RefCell::default(),
             }),
         }
@@ -160,10 +164,10 @@ impl Executor {
         state.hash.fold(MARK_SPAWN);
         state.hash.fold(u64::from(owner));
         let id = state.reserve_slot();
-        let signal = Arc::new(Signal {
+        let signal = Arc::new(TaskWaker {
             id,
             queued: AtomicBool::new(true),
-            arrivals: Arc::clone(&self.inner.arrivals),
+            wake_queue: Arc::clone(&self.inner.wake_queue),
         });
         let waker = Waker::from(Arc::clone(&signal));
         state.slots[id.slot as usize].task = Some(Task {
@@ -173,7 +177,7 @@ impl Executor {
             body: Some(Body { future, waker }),
         });
         state.live += 1;
-        self.inner.arrivals.push(id);
+        self.inner.wake_queue.push(id);
         id
     }
 
@@ -186,7 +190,7 @@ impl Executor {
     #[must_use]
     pub fn has_ready(&self) -> bool {
         let mut state = self.inner.state.borrow_mut();
-        state.admit(&self.inner.arrivals);
+        state.drain_wakeups(&self.inner.wake_queue);
         !state.ready.is_empty()
     }
 
@@ -194,9 +198,9 @@ impl Executor {
     ///
     /// # Errors
     /// Returns [`Livelock`] if the round's poll budget is spent and a task is still ready.
-    pub fn poll_one(&self, choices: &mut ChoiceSource) -> Result<Turn, Livelock> {
+    pub fn poll_one(&self, choices: &mut TaskPicker) -> Result<PollOutcome, Livelock> {
         let Some((id, owner, mut body)) = self.take_next(choices)? else {
-            return Ok(Turn::Idle);
+            return Ok(PollOutcome::Idle);
         };
         let mut context = Context::from_waker(&body.waker);
         let finished = body.future.as_mut().poll(&mut context).is_ready();
@@ -210,20 +214,17 @@ impl Executor {
         } else if let Some(task) = &mut state.slots[id.slot as usize].task {
             task.body = Some(body);
         }
-        Ok(Turn::Polled {
+        Ok(PollOutcome::Polled {
             task: id,
             owner,
             finished,
         })
     }
 
-    fn take_next(
-        &self,
-        choices: &mut ChoiceSource,
-    ) -> Result<Option<(TaskId, u16, Body)>, Livelock> {
+    fn take_next(&self, choices: &mut TaskPicker) -> Result<Option<(TaskId, u16, Body)>, Livelock> {
         let mut state = self.inner.state.borrow_mut();
         let state = &mut *state;
-        state.admit(&self.inner.arrivals);
+        state.drain_wakeups(&self.inner.wake_queue);
         let Ok(ready) = u32::try_from(state.ready.len()) else {
             return Err(state.livelock());
         };
@@ -242,7 +243,7 @@ impl Executor {
         state.polls_of_round += 1;
         state.polls += 1;
         state.hash.fold(state.polls);
-        state.hash.fold(id.word());
+        state.hash.fold(id.to_bits());
         let task = state.slots[id.slot as usize]
             .task
             .as_mut()
@@ -272,7 +273,7 @@ impl Executor {
 
     fn abort_where(&self, doomed: impl Fn(u16) -> bool) {
         let mut state = self.inner.state.borrow_mut();
-        state.admit(&self.inner.arrivals);
+        state.drain_wakeups(&self.inner.wake_queue);
         let indexed = (0..).zip(&state.slots);
         let doomed_slots: Vec<u32> = indexed
             .filter(|(_, slot)| slot.task.as_ref().is_some_and(|task| doomed(task.owner)))
@@ -297,7 +298,7 @@ impl Executor {
     /// ready tasks join the back of the ready set.
     pub fn pause(&self, owner: u16, paused: bool) {
         let mut state = self.inner.state.borrow_mut();
-        state.admit(&self.inner.arrivals);
+        state.drain_wakeups(&self.inner.wake_queue);
         state.paused.retain(|&other| other != owner);
         let State {
             slots,
@@ -321,7 +322,7 @@ impl Executor {
     }
 
     /// Mixes a fired timer into the schedule hash.
-    pub fn note_timer(&self, sequence: u64) {
+    pub fn record_timer(&self, sequence: u64) {
         let mut state = self.inner.state.borrow_mut();
         state.hash.fold(MARK_TIMER);
         state.hash.fold(sequence);
@@ -360,7 +361,7 @@ impl Default for Executor {
     }
 }
 
-impl ChoiceSource {
+impl TaskPicker {
     /// Creates a picker at tick 0 from the seed of the `executor` stream.
     #[must_use]
     pub fn new(seed: u64) -> Self {
@@ -438,27 +439,27 @@ impl State {
 
     /// Moves woken tasks to the ready set, ignoring those that have finished or been aborted.
     #[inline]
-    fn admit(&mut self, wake_queue: &Arrivals) {
+    fn drain_wakeups(&mut self, wake_queue: &WakeQueue) {
         let count = wake_queue.count.load(Ordering::Relaxed);
         if count > 0 {
-            self.admit_all(wake_queue, count);
+            self.drain_wakeups_slow(wake_queue, count);
         }
     }
 
     #[inline(never)]
-    fn admit_all(&mut self, wake_queue: &Arrivals, count: usize) {
+    fn drain_wakeups_slow(&mut self, wake_queue: &WakeQueue, count: usize) {
         wake_queue.count.store(0, Ordering::Relaxed);
-        for slot in wake_queue.places.iter().take(count) {
-            self.admit_one(TaskId::of_word(slot.load(Ordering::Relaxed)));
+        for slot in wake_queue.slots.iter().take(count) {
+            self.make_ready(TaskId::from_bits(slot.load(Ordering::Relaxed)));
         }
-        if count > ARRIVALS_UNLOCKED {
+        if count > LOCK_FREE_WAKEUPS {
             let others = std::mem::take(&mut *wake_queue.lock());
-            others.into_iter().for_each(|id| self.admit_one(id));
+            others.into_iter().for_each(|id| self.make_ready(id));
         }
     }
 
     #[inline(always)]
-    fn admit_one(&mut self, id: TaskId) {
+    fn make_ready(&mut self, id: TaskId) {
         match owner_of(&self.slots, id) {
             Some(owner) if self.paused.contains(&owner) => self.parked.push(id),
             Some(_) => self.ready.push(id),
@@ -484,7 +485,7 @@ fn owner_of(slots: &[Slot], id: TaskId) -> Option<u16> {
 }
 
 impl TaskId {
-    fn word(self) -> u64 {
+    fn to_bits(self) -> u64 {
         u64::from(self.slot) << 32 | u64::from(self.generation)
     }
 
@@ -492,7 +493,7 @@ impl TaskId {
         clippy::cast_possible_truncation,
         reason = "each half is a word of 32 bits"
     )]
-    fn of_word(word: u64) -> Self {
+    fn from_bits(word: u64) -> Self {
         Self {
             slot: (word >> 32) as u32,
             generation: word as u32,
@@ -500,32 +501,32 @@ impl TaskId {
     }
 }
 
-impl Arrivals {
+impl WakeQueue {
     fn push(&self, id: TaskId) {
         let count = self.count.load(Ordering::Relaxed);
-        match self.places.get(count) {
-            Some(slot) => slot.store(id.word(), Ordering::Relaxed),
+        match self.slots.get(count) {
+            Some(slot) => slot.store(id.to_bits(), Ordering::Relaxed),
             None => self.lock().push(id),
         }
         self.count.store(count + 1, Ordering::Relaxed);
     }
 
     fn lock(&self) -> MutexGuard<'_, Vec<TaskId>> {
-        self.others.lock().unwrap_or_else(PoisonError::into_inner)
+        self.overflow.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Default for Arrivals {
+impl Default for WakeQueue {
     fn default() -> Self {
         Self {
-            places: std::array::from_fn(|_| AtomicU64::default()),
+            slots: std::array::from_fn(|_| AtomicU64::default()),
             count: AtomicUsize::default(),
-            others: Mutex::default(),
+            overflow: Mutex::default(),
         }
     }
 }
 
-impl Wake for Signal {
+impl Wake for TaskWaker {
     fn wake(self: Arc<Self>) {
         self.wake_by_ref();
     }
@@ -533,7 +534,7 @@ impl Wake for Signal {
     fn wake_by_ref(self: &Arc<Self>) {
         if !self.queued.load(Ordering::Relaxed) {
             self.queued.store(true, Ordering::Relaxed);
-            self.arrivals.push(self.id);
+            self.wake_queue.push(self.id);
         }
     }
 }

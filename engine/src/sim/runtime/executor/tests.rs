@@ -22,9 +22,9 @@ async fn yield_now() {
     .await;
 }
 
-fn run_until_idle(executor: &Executor, choices: &mut ChoiceSource) -> u32 {
+fn run_until_idle(executor: &Executor, choices: &mut TaskPicker) -> u32 {
     let mut polls = 0;
-    while executor.poll_one(choices).expect("no livelock") != Turn::Idle {
+    while executor.poll_one(choices).expect("no livelock") != PollOutcome::Idle {
         polls += 1;
     }
     polls
@@ -43,7 +43,7 @@ fn spawn_logging_task(executor: &Executor, owner: u16, log: &Log, mark: u32, tur
 
 fn interleaving(seed: u64, tick: u64) -> (Vec<u32>, u64) {
     let executor = Executor::new();
-    let mut choices = ChoiceSource::new(seed);
+    let mut choices = TaskPicker::new(seed);
     choices.enter_tick(tick);
     let log = Log::default();
     for mark in 0..6 {
@@ -71,7 +71,7 @@ fn every_ready_task_is_picked_first_about_equally_often() {
         for mark in 0..4 {
             spawn_logging_task(&executor, 0, &log, mark, 0);
         }
-        run_until_idle(&executor, &mut ChoiceSource::new(seed));
+        run_until_idle(&executor, &mut TaskPicker::new(seed));
         first[log.borrow()[0] as usize] += 1;
     }
     assert!(first.iter().all(|&count| count > 400), "{first:?}");
@@ -80,7 +80,7 @@ fn every_ready_task_is_picked_first_about_equally_often() {
 #[test]
 fn single_ready_task_uses_no_random_draw() {
     let executor = Executor::new();
-    let mut choices = ChoiceSource::new(1);
+    let mut choices = TaskPicker::new(1);
     spawn_logging_task(&executor, 0, &Log::default(), 0, 9);
     assert_eq!(run_until_idle(&executor, &mut choices), 10);
     assert_eq!(choices.choices, 0);
@@ -89,7 +89,7 @@ fn single_ready_task_uses_no_random_draw() {
 #[test]
 fn waking_twice_polls_once() {
     let executor = Executor::new();
-    let mut choices = ChoiceSource::new(1);
+    let mut choices = TaskPicker::new(1);
     let stored_waker: Rc<RefCell<Option<Waker>>> = Rc::default();
     let sink = Rc::clone(&stored_waker);
     executor.spawn(
@@ -110,7 +110,7 @@ fn waking_twice_polls_once() {
 #[test]
 fn tasks_can_spawn_tasks_and_slots_are_reused() {
     let executor = Executor::new();
-    let mut choices = ChoiceSource::new(3);
+    let mut choices = TaskPicker::new(3);
     let log = Log::default();
     let (inner, inner_log) = (executor.clone(), Rc::clone(&log));
     let parent = executor.spawn(7, async move {
@@ -128,7 +128,7 @@ fn tasks_can_spawn_tasks_and_slots_are_reused() {
 #[test]
 fn stale_waker_does_not_wake_the_task_that_reuses_its_slot() {
     let executor = Executor::new();
-    let mut choices = ChoiceSource::new(3);
+    let mut choices = TaskPicker::new(3);
     let stored_waker: Rc<RefCell<Option<Waker>>> = Rc::default();
     let sink = Rc::clone(&stored_waker);
     let first = executor.spawn(
@@ -158,7 +158,7 @@ impl Drop for LogOnDrop {
 #[test]
 fn abort_drops_only_the_tasks_of_the_given_owner() {
     let executor = Executor::new();
-    let mut choices = ChoiceSource::new(3);
+    let mut choices = TaskPicker::new(3);
     let log = Log::default();
     for owner in [1, 2, 1] {
         let guard = LogOnDrop(Rc::clone(&log), u32::from(owner));
@@ -186,7 +186,7 @@ fn a_task_cannot_abort_its_own_owner() {
     let executor = Executor::new();
     let inner = executor.clone();
     executor.spawn(4, async move { inner.abort_owner(4) });
-    run_until_idle(&executor, &mut ChoiceSource::new(0));
+    run_until_idle(&executor, &mut TaskPicker::new(0));
 }
 
 #[test]
@@ -198,7 +198,7 @@ fn waking_a_finished_task_during_an_abort_is_harmless() {
         }
     }
     let executor = Executor::new();
-    let mut choices = ChoiceSource::new(3);
+    let mut choices = TaskPicker::new(3);
     let (resolver, awaited) = promise::<u8>();
     executor.spawn(2, async move {
         awaited.await;
@@ -227,7 +227,7 @@ fn waking_a_finished_task_during_an_abort_is_harmless() {
 #[test]
 fn paused_tasks_are_not_polled_until_resumed() {
     let executor = Executor::new();
-    let mut choices = ChoiceSource::new(3);
+    let mut choices = TaskPicker::new(3);
     let log = Log::default();
     spawn_logging_task(&executor, 1, &log, 1, 0);
     executor.pause(1, true);
@@ -246,7 +246,7 @@ fn paused_tasks_are_not_polled_until_resumed() {
 #[test]
 fn exceeding_the_poll_budget_reports_a_livelock() {
     let executor = Executor::new();
-    let mut choices = ChoiceSource::new(3);
+    let mut choices = TaskPicker::new(3);
     executor.spawn(0, async {
         loop {
             yield_now().await;
@@ -274,8 +274,8 @@ fn schedule_hash_distinguishes_polls_timers_and_spawns() {
     };
     let mut hashes = vec![
         hash_after(&|_| ()),
-        hash_after(&|executor| executor.note_timer(1)),
-        hash_after(&|executor| executor.note_timer(2)),
+        hash_after(&|executor| executor.record_timer(1)),
+        hash_after(&|executor| executor.record_timer(2)),
         hash_after(&|executor| {
             executor.spawn(1, async {});
         }),
@@ -284,7 +284,7 @@ fn schedule_hash_distinguishes_polls_timers_and_spawns() {
         }),
         hash_after(&|executor| {
             executor.spawn(2, async {});
-            run_until_idle(executor, &mut ChoiceSource::new(0));
+            run_until_idle(executor, &mut TaskPicker::new(0));
         }),
     ];
     hashes.sort_unstable();

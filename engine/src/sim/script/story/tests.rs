@@ -1,15 +1,17 @@
 //! Story timing and failure conditions.
 
-use crate::run::{Session, Verdict, VerdictKind};
+use crate::run::{Simulation, Verdict, VerdictKind};
 use crate::scenario::BUILT_IN;
-use crate::testing::{assert_converges, assert_verdict, picked, played, session_of};
+use crate::testing::{
+    assert_converges, assert_verdict, filter_map_events, simulate, simulation_from_run,
+};
 use crate::trace::EventKind;
 use crate::workload::{Action, Outcome};
 
 /// Runs a script through the quiesce phase. Further URL parameters may be appended to `script`.
-fn run_script(script: &str) -> Session {
+fn run_script(script: &str) -> Simulation {
     let link = format!("v=1&load=0&retry=100&delay-mean=1&do={script}");
-    let mut session = played(&link, 8_000);
+    let mut session = simulate(&link, 8_000);
     session.settle();
     session
 }
@@ -31,7 +33,7 @@ const STALLING_STORY: &str = "a22";
 #[test]
 fn every_built_in_story_finishes_and_converges() {
     for story in BUILT_IN {
-        let mut session = session_of(story.run());
+        let mut session = simulation_from_run(story.run());
         session.advance_ticks(20_000);
         if story.name == STALLING_STORY {
             session.settle();
@@ -40,7 +42,7 @@ fn every_built_in_story_finishes_and_converges() {
             assert_converges(&mut session);
         }
         let (done, actions) = (
-            session.simulator().story_done(),
+            session.simulator().story_actions_done(),
             session.run().story.actions(),
         );
         assert_eq!(done, actions.len(), "{}", story.name);
@@ -86,7 +88,7 @@ fn rejected_story_action_fails_the_story() {
     );
     assert_eq!(session.totals().acts_refused, 3);
     assert_eq!(
-        session.simulator().story_done(),
+        session.simulator().story_actions_done(),
         5,
         "the remaining actions still run"
     );
@@ -137,8 +139,8 @@ fn forbidden_condition_fails_the_story_until_switched_off() {
 #[test]
 fn exact_delay_applies_to_every_packet() {
     let script = "0.delay.012c0c1c2c3to012c0c1c2c3.7.exact_a300.delay.012c0c1c2c3to012c0c1c2c3.0";
-    let session = played(&format!("v=1&clients=4&load=1&do={script}"), 600);
-    let sent = picked(&session, |event| match event.kind {
+    let session = simulate(&format!("v=1&clients=4&load=1&do={script}"), 600);
+    let sent = filter_map_events(&session, |event| match event.kind {
         EventKind::Sent { due, .. } => Some((event.tick.0, due.0 - event.tick.0)),
         _ => None,
     });
@@ -182,8 +184,8 @@ fn one_request_to_the_metadata_group_changes_the_catalogue() {
     assert_verdict(&session, VerdictKind::Converged);
     let record = session.simulator().world().record.borrow();
     let coverage = record.auditors.coverage();
-    assert_eq!(coverage.of(Action::CreateTopic, Outcome::Success), 1);
-    assert_eq!(coverage.of(Action::GetCatalogue, Outcome::Success), 1);
+    assert_eq!(coverage.get(Action::CreateTopic, Outcome::Success), 1);
+    assert_eq!(coverage.get(Action::GetCatalogue, Outcome::Success), 1);
 }
 
 #[test]
@@ -192,7 +194,11 @@ fn end_story_cancels_actions_from_its_own_tick_on() {
         let session = run_script(&format!(
             "0.warm.1_100.crash.0_200.crash.1&act={tick}.end-story"
         ));
-        assert_eq!(session.simulator().story_done(), done, "tick {tick}");
+        assert_eq!(
+            session.simulator().story_actions_done(),
+            done,
+            "tick {tick}"
+        );
         assert_verdict(&session, VerdictKind::Converged);
     }
 }

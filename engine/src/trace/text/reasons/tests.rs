@@ -7,13 +7,16 @@ use expect_test::expect;
 use super::*;
 use crate::ids::{ClientId, Op, RequestNumber};
 use crate::trace::event::EventKind;
-use crate::trace::text::tests::{CHECKSUM, check, noted, prepare};
+use crate::trace::text::tests::{CHECKSUM, check, prepare, protocol_event};
 use crate::vsr::io::Timer;
 use crate::vsr::message::{MessageKind, Rejection};
 use crate::vsr::mutation::Mutation;
 
-fn notes(notes: impl IntoIterator<Item = Note>) -> Vec<EventKind> {
-    notes.into_iter().map(|note| noted(1, note)).collect()
+fn events_at_r1(notes: impl IntoIterator<Item = ProtocolEvent>) -> Vec<EventKind> {
+    notes
+        .into_iter()
+        .map(|note| protocol_event(1, note))
+        .collect()
 }
 
 #[test]
@@ -64,15 +67,15 @@ fn describes_ignored_messages_and_rejected_requests() {
         Ignored::AlreadyChosen,
         Ignored::NothingToServe,
     ];
-    let mut list: Vec<Note> = reasons
+    let mut list: Vec<ProtocolEvent> = reasons
         .into_iter()
-        .map(|reason| Note::MessageIgnored {
+        .map(|reason| ProtocolEvent::MessageIgnored {
             kind: MessageKind::StartView,
             from: Some(ReplicaId(0)),
             reason,
         })
         .collect();
-    list.push(Note::MessageIgnored {
+    list.push(ProtocolEvent::MessageIgnored {
         kind: MessageKind::Request,
         from: None,
         reason: Ignored::Foreign,
@@ -93,7 +96,7 @@ fn describes_ignored_messages_and_rejected_requests() {
         RequestDropped::NumberMissing,
     ];
     let (client, request) = (ClientId(0), RequestNumber(3));
-    list.extend(dropped.map(|reason| Note::RequestDropped {
+    list.extend(dropped.map(|reason| ProtocolEvent::RequestDropped {
         client,
         request,
         reason,
@@ -104,13 +107,13 @@ fn describes_ignored_messages_and_rejected_requests() {
         Rejection::RequestTooOld,
         Rejection::NumberReused,
     ];
-    list.extend(rejections.map(|rejection| Note::RequestRejected {
+    list.extend(rejections.map(|rejection| ProtocolEvent::RequestRejected {
         client,
         request,
         rejection,
     }));
     check(
-        notes(list),
+        events_at_r1(list),
         &expect![[r#"
             Decision | 1 ignored R0's StartView: view 0 is older than the local view 1
             Decision | 1 ignored R0's StartView: view 2 is newer than the local view 1, so its log must be fetched first
@@ -154,62 +157,62 @@ fn describes_ignored_messages_and_rejected_requests() {
 #[test]
 fn describes_replication_events() {
     let (op, checksum, client) = (Op(7), CHECKSUM, ClientId(0));
-    let counted = |from, have| Note::AckCounted {
+    let counted = |from, have| ProtocolEvent::AckCounted {
         op,
         from: ReplicaId(from),
         have,
         need: 2,
     };
-    let acked = |backing| Note::Acked {
+    let acked = |backing| ProtocolEvent::Acked {
         op,
         checksum,
         to: ReplicaId(0),
         backing,
     };
-    let filled = |repair| Note::Filled {
+    let filled = |repair| ProtocolEvent::Filled {
         op,
         checksum,
         repair,
     };
-    let executed = |operation, effect| Note::Executed {
+    let executed = |operation, effect| ProtocolEvent::Executed {
         prepare: prepare(operation),
         effect,
         digest: CHECKSUM,
     };
     let session = Op(1);
     check(
-        notes([
-            Note::CommitAdvanced { commit_max: op },
-            Note::Prepared {
+        events_at_r1([
+            ProtocolEvent::CommitAdvanced { commit_max: op },
+            ProtocolEvent::Prepared {
                 op,
                 checksum,
                 client,
             },
-            Note::Appended { op, checksum },
+            ProtocolEvent::Appended { op, checksum },
             filled(true),
             filled(false),
-            Note::Journaled { op, checksum },
-            acked(Backing::Disk),
-            acked(Backing::Checkpoint),
-            acked(Backing::Memory),
-            acked(Backing::Writing),
-            acked(Backing::Gap),
-            acked(Backing::OtherLog),
+            ProtocolEvent::Journaled { op, checksum },
+            acked(AckDurability::Disk),
+            acked(AckDurability::Checkpoint),
+            acked(AckDurability::Memory),
+            acked(AckDurability::Writing),
+            acked(AckDurability::Gap),
+            acked(AckDurability::OtherLog),
             counted(1, 1),
-            Note::CommitAdvanced { commit_max: op },
+            ProtocolEvent::CommitAdvanced { commit_max: op },
             counted(2, 2),
-            Note::CommitAdvanced { commit_max: op },
+            ProtocolEvent::CommitAdvanced { commit_max: op },
             executed(Operation::Machine, true),
             executed(Operation::Machine, false),
             executed(Operation::Register, true),
             executed(Operation::Root, true),
-            Note::ReplyRepeated {
+            ProtocolEvent::ReplyRepeated {
                 client,
                 request: RequestNumber(3),
                 op,
             },
-            Note::SessionOpened { client, session },
-            Note::SessionEvicted { client, session },
+            ProtocolEvent::SessionOpened { client, session },
+            ProtocolEvent::SessionEvicted { client, session },
         ]),
         &expect![[r#"
             Replication | 1 committed op 7
@@ -242,37 +245,37 @@ fn describes_replication_events() {
 #[test]
 fn describes_view_change_events() {
     let (view, op, head) = (View(1), Op(7), Op(7));
-    let leave = |cause| Note::LeaveVoted {
+    let leave = |cause| ProtocolEvent::LeaveVoted {
         view: View(0),
         cause,
     };
-    let enter = |cause| Note::ViewEntered {
+    let enter = |cause| ProtocolEvent::ViewEntered {
         from: View(0),
         view,
         cause,
     };
-    let merged = |outcome| Note::Merged { view, outcome };
-    let decided = |kept, nacks, own| Note::OpDecided {
+    let merged = |outcome| ProtocolEvent::Merged { view, outcome };
+    let decided = |kept, nacks, own| ProtocolEvent::OpDecided {
         op,
         kept,
         copies: 1,
         nacks,
         own,
     };
-    let normal = |primary| Note::BecameNormal {
+    let normal = |primary| ProtocolEvent::BecameNormal {
         view,
         head,
         primary,
     };
     check(
-        notes([
+        events_at_r1([
             leave(LeaveCause::PrimarySilent { ticks: 500 }),
             leave(LeaveCause::ViewChangeTooLong { ticks: 500 }),
             leave(LeaveCause::PrimaryRestarted),
             leave(LeaveCause::NothingCommits { ticks: 1_000 }),
             leave(LeaveCause::ProbesUnanswered { attempts: 5 }),
-            Note::VoteWithdrawn { view: View(0) },
-            Note::LeaveCounted {
+            ProtocolEvent::VoteWithdrawn { view: View(0) },
+            ProtocolEvent::LeaveCounted {
                 view: View(0),
                 from: ReplicaId(2),
                 have: 2,
@@ -303,12 +306,12 @@ fn describes_view_change_events() {
                 head,
                 commit_max: Op(5),
             }),
-            Note::TrustRegained { head },
+            ProtocolEvent::TrustRegained { head },
             decided(true, 0, Vote::Present),
             decided(false, 2, Vote::Nack),
             decided(false, 1, Vote::Nack),
             decided(true, 1, Vote::Abstain),
-            Note::ViewStarted {
+            ProtocolEvent::ViewStarted {
                 view,
                 head,
                 commit_max: Op(5),
@@ -316,17 +319,17 @@ fn describes_view_change_events() {
             },
             normal(true),
             normal(false),
-            Note::LogAdopted {
+            ProtocolEvent::LogAdopted {
                 view,
                 head_before: Op(9),
                 head,
             },
-            Note::EntryDropped {
+            ProtocolEvent::EntryDropped {
                 op,
                 checksum: CHECKSUM,
                 view: View(0),
             },
-            Note::Abdicated { view, op },
+            ProtocolEvent::Abdicated { view, op },
         ]),
         &expect![[r#"
             ViewChange | 1 voted to leave view 0: no heartbeat from R0 for 500 ticks
@@ -365,7 +368,7 @@ fn describes_recovery_and_repair_events() {
     let view = View(1);
     let to = ReplicaId(0);
     let (from, through) = (Op(3), Op(9));
-    let booted = |unproven| Note::Booted {
+    let booted = |unproven| ProtocolEvent::Booted {
         incarnation: Incarnation(2),
         view,
         log_view: View(0),
@@ -383,7 +386,7 @@ fn describes_recovery_and_repair_events() {
         Timer::Probe,
         Timer::RepairRetry,
     ];
-    let broken = |op| Note::RuleBroken {
+    let broken = |op| ProtocolEvent::RuleBroken {
         rule: "the head follows the commit point",
         op: Op(op),
     };
@@ -391,19 +394,19 @@ fn describes_recovery_and_repair_events() {
         booted(0),
         booted(1),
         booted(2),
-        Note::Probed { view, attempts: 0 },
-        Note::Probed { view, attempts: 2 },
-        Note::ProbeAnswered { to, head: Op(7) },
-        Note::Proven { from },
-        Note::RepairRequested { to, from, through },
-        Note::RepairServed {
+        ProtocolEvent::Probed { view, attempts: 0 },
+        ProtocolEvent::Probed { view, attempts: 2 },
+        ProtocolEvent::ProbeAnswered { to, head: Op(7) },
+        ProtocolEvent::Proven { from },
+        ProtocolEvent::RepairRequested { to, from, through },
+        ProtocolEvent::RepairServed {
             to,
             from,
             through,
             held: 6,
         },
-        Note::WrittenAgain { op: Op(7) },
-        Note::SuperblockDurable {
+        ProtocolEvent::WrittenAgain { op: Op(7) },
+        ProtocolEvent::SuperblockDurable {
             view,
             log_view: View(0),
             commit_max: Op(5),
@@ -412,12 +415,12 @@ fn describes_recovery_and_repair_events() {
         broken(7),
         broken(0),
     ];
-    list.extend(timers.map(|timer| Note::TimerFired { timer }));
-    list.push(Note::Mutated {
-        mutation: Mutation::NackByOne,
+    list.extend(timers.map(|timer| ProtocolEvent::TimerFired { timer }));
+    list.push(ProtocolEvent::Mutated {
+        mutation: Mutation::TruncateOnOneNack,
     });
     check(
-        notes(list),
+        events_at_r1(list),
         &expect![[r#"
             Fault | 1 recovered from disk as incarnation 2: view 1, log_view 0, head op 7
             Fault | 1 recovered from disk as incarnation 2: view 1, log_view 0, head op 7; 1 more entry is unverified

@@ -4,27 +4,27 @@ use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, ReplicaId};
 use crate::vsr::message::{Message, StartView};
-use crate::vsr::testing::{Cluster, SMALL};
+use crate::vsr::testing::{Cluster, SMALL_WAL};
 
 fn has_counted_itself(cluster: &Cluster, op: u64) -> bool {
-    let mut acks = cluster.at(0).acks();
+    let mut acks = cluster.replica(0).acks();
     acks.any(|(at, holders)| at == Op(op) && holders.contains(ReplicaId(0)))
 }
 
 /// Returns a cluster with R2 partitioned, in which replica `r` has synced op 4 but not op 3. A
 /// pending superblock write holds the headers of both ops.
-fn with_a_gap(r: u8) -> Cluster {
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(0);
+fn cluster_with_unsynced_gap(r: u8) -> Cluster {
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(0);
     cluster.isolate(2);
     cluster.slow_disk(r);
     cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     cluster.finish_op(r, 2);
-    cluster.run(u64::from(SMALL.heartbeat_ticks));
+    cluster.run(u64::from(SMALL_WAL.heartbeat_ticks));
     cluster.write(0, 0);
     cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     cluster.finish_snapshot(r);
     cluster.finish_op(r, 4);
     cluster
@@ -32,7 +32,7 @@ fn with_a_gap(r: u8) -> Cluster {
 
 #[test]
 fn backup_acks_past_an_unsynced_op_once_its_header_is_in_the_superblock() {
-    let mut cluster = with_a_gap(1);
+    let mut cluster = cluster_with_unsynced_gap(1);
     assert_eq!(cluster.acks_sent(1), [1, 2]);
     cluster.finish_superblock(1);
     assert_eq!(cluster.acks_sent(1), [1, 2, 4]);
@@ -42,41 +42,45 @@ fn backup_acks_past_an_unsynced_op_once_its_header_is_in_the_superblock() {
 
 #[test]
 fn primary_acks_past_an_unsynced_op_once_its_header_is_in_the_superblock() {
-    let mut cluster = with_a_gap(0);
+    let mut cluster = cluster_with_unsynced_gap(0);
     assert!(!has_counted_itself(&cluster, 4));
     cluster.finish_superblock(0);
     assert!(has_counted_itself(&cluster, 4));
     assert!(!has_counted_itself(&cluster, 3));
     cluster.finish_op(0, 3);
-    assert_eq!(cluster.at(0).commit_max(), Op(4), "R0 and R1 are a quorum");
+    assert_eq!(
+        cluster.replica(0).commit_max(),
+        Op(4),
+        "R0 and R1 are a quorum"
+    );
 }
 
 #[test]
 fn checkpointed_ops_are_acked_once_the_lost_snapshot_is_fetched() {
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(3);
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(3);
     cluster.crash(2);
     cluster.lose_snapshots(2);
     for r in [0, 1] {
         cluster.hold(r, 2);
     }
     cluster.restart(2);
-    cluster.settle();
-    assert_eq!(cluster.at(2).checkpoint(), Op(4));
-    assert!(!cluster.at(2).has_state());
+    cluster.run_until_idle();
+    assert_eq!(cluster.replica(2).checkpoint(), Op(4));
+    assert!(!cluster.replica(2).has_checkpoint_state());
     // The new primary's `commit_max` (op 3) is below R2's checkpoint (op 4).
-    let header = |op| Rc::clone(cluster.at(1).log().header(Op(op)).unwrap());
+    let header = |op| Rc::clone(cluster.replica(1).log().header(Op(op)).unwrap());
     let start = StartView {
         commit_max: Op(3),
         suffix: vec![header(4)],
         answers: Incarnation(0),
         checkpoint: Op(2),
     };
-    cluster.forget();
+    cluster.clear_history();
     cluster.inject(1, 2, 1, Message::StartView(Rc::new(start)));
-    cluster.settle();
+    cluster.run_until_idle();
     assert!(cluster.acks_sent(2).is_empty());
     cluster.heal();
-    assert!(cluster.run_until(200, |cluster| cluster.at(2).has_state()));
+    assert!(cluster.run_until(200, |cluster| cluster.replica(2).has_checkpoint_state()));
     assert_eq!(cluster.acks_sent(2), [4]);
 }

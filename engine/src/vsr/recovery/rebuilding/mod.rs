@@ -27,15 +27,15 @@ use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, REPLICAS_MAX, ReplicaId, View};
 use crate::prng::Rng;
-use crate::vsr::events::note::Note;
+use crate::vsr::config::ReplicaConfig;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{EnterCause, Ignored, LeaveCause};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::log::SlotState;
-use crate::vsr::message::{DoViewChange, Lives, Message, StartView};
+use crate::vsr::message::{DoViewChange, Message, MinIncarnations, StartView};
 use crate::vsr::mutation::{Mutation, Rules};
 use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
-use crate::vsr::roster::Roster;
 use crate::vsr::status::Status;
 use crate::vsr::superblock::{Durability, Superblock};
 use crate::vsr::timeout::Timer;
@@ -94,7 +94,7 @@ impl Replica {
 
     /// Boots a replica whose disk has no superblock.
     pub fn boot_wiped(
-        roster: Roster,
+        roster: ReplicaConfig,
         rules: impl Into<Rules>,
         (incarnation, durability): (Incarnation, Durability),
         jitter: Rng,
@@ -108,9 +108,9 @@ impl Replica {
             ..Self::format(roster)
         };
         let mut replica = Self::new(roster, rules.into(), blank, jitter);
-        replica.timers.enter(ctx.now_ticks);
+        replica.timers.set_now(ctx.now_ticks);
         replica.incarnation = incarnation;
-        ctx.note(Note::Booted {
+        ctx.emit(ProtocolEvent::Booted {
             incarnation,
             view: replica.view,
             log_view: replica.log_view,
@@ -131,7 +131,7 @@ impl Replica {
     /// The head at the end of the last rebuild, if the disk was ever wiped. An earlier incarnation
     /// may have served any group created up to this op.
     #[must_use]
-    pub fn rebuilt(&self) -> Option<Op> {
+    pub fn rebuilt_head(&self) -> Option<Op> {
         self.rebuild.completed_head
     }
 
@@ -139,7 +139,7 @@ impl Replica {
     /// checkpoints keep advancing. A single-replica cluster never gets a response and stalls, since
     /// starting afresh would hide the data loss.
     pub(in crate::vsr) fn send_request_rebuild(&mut self, ctx: &mut Context<'_>) {
-        ctx.note(Note::Probed {
+        ctx.emit(ProtocolEvent::Probed {
             view: self.view,
             attempts: self.phase.probe_attempts,
         });
@@ -152,7 +152,7 @@ impl Replica {
         &mut self,
         sender: Sender,
         (answers, leads): (Incarnation, bool),
-        lives: &Lives,
+        lives: &MinIncarnations,
         ctx: &mut Context<'_>,
     ) {
         if !self.is_rebuilding() || answers != self.incarnation {
@@ -186,8 +186,8 @@ impl Replica {
     ) {
         let kind = MessageKind::StartView;
         let from = Some(sender.replica);
-        let primary = sender.view.primary(self.roster.replica_count);
-        if sender.replica != primary || primary == self.roster.replica {
+        let primary = sender.view.primary(self.config.replica_count);
+        if sender.replica != primary || primary == self.config.replica {
             return self.ignore(kind, from, Ignored::NotFromPrimary, ctx);
         }
         if start.answers != self.incarnation {
@@ -224,15 +224,15 @@ impl Replica {
     /// Adopts the offered log as the rebuild's target if enough peers have responded, none of them
     /// reports a newer view, and its sender is an active primary.
     fn adopt_offer_if_confirmed(&mut self, ctx: &mut Context<'_>) {
-        let others = (0..self.roster.replica_count).map(ReplicaId);
+        let others = (0..self.config.replica_count).map(ReplicaId);
         let answers = others.filter_map(|other| self.answer_of(other));
         let have = u8::try_from(answers.clone().count()).unwrap_or(u8::MAX);
-        let need = self.roster.replica_count - self.quorums.view_change + 1;
+        let need = self.config.replica_count - self.quorums.view_change + 1;
         let newest = answers.map(|answer| answer.view).max().unwrap_or_default();
         let Some((view, start)) = self.rebuild.offer.take() else {
             return;
         };
-        let primary = view.primary(self.roster.replica_count);
+        let primary = view.primary(self.config.replica_count);
         let primary_answer = self.answer_of(primary);
         let leads = primary_answer.is_some_and(|answer| answer.is_primary && answer.view == view);
         let is_confirmed = have >= need && view >= newest && leads;
@@ -241,7 +241,7 @@ impl Replica {
             let reason = Ignored::RebuildUnsure { have, need };
             return self.ignore(MessageKind::RebuildAnswer, Some(primary), reason, ctx);
         }
-        ctx.note(Note::RebuildAimed {
+        ctx.emit(ProtocolEvent::RebuildAimed {
             view,
             head: start.head(),
         });
@@ -258,7 +258,8 @@ impl Replica {
         if !self.is_rebuilding() || !self.is_durable() {
             return;
         }
-        self.timers.ensure(Timer::Probe, self.knobs.probe_ticks);
+        self.timers
+            .start_if_stopped(Timer::Probe, self.knobs.probe_ticks);
         let Some(target) = self.rebuild.target.clone() else {
             if self.phase.probe_attempts == 0 {
                 self.send_request_rebuild(ctx);
@@ -273,13 +274,13 @@ impl Replica {
 
     fn is_on_disk_through(&self, head: Op) -> bool {
         let is_on_disk = |op| match self.log.state(op) {
-            SlotState::Contained => true,
+            SlotState::Checkpointed => true,
             SlotState::Held { synced } => synced,
             SlotState::Known | SlotState::Missing => false,
         };
         let first = self.log.floor().next();
-        !self.needs_state()
-            && self.has_state()
+        !self.needs_snapshot()
+            && self.has_checkpoint_state()
             && self.log.head() >= head
             && (first.0..=head.0).map(Op).all(is_on_disk)
     }
@@ -287,7 +288,7 @@ impl Replica {
     /// Whether a view change may be waiting for this wiped replica. An untrusted log can force the merge to
     /// wait for every replica, while the rebuild waits for that merge to produce a primary.
     pub(in crate::vsr) fn should_promise_view(&self, view: View, dvc: &DoViewChange) -> bool {
-        let would_lead = view.primary(self.roster.replica_count) == self.roster.replica;
+        let would_lead = view.primary(self.config.replica_count) == self.config.replica;
         self.is_rebuilding() && !dvc.trusted && view > self.view && !would_lead
     }
 
@@ -300,7 +301,7 @@ impl Replica {
             self.is_rebuilding() && sender.view > self.view,
             "only a wiped replica may promise a view, and only a higher one"
         );
-        ctx.note(Note::ViewEntered {
+        ctx.emit(ProtocolEvent::ViewEntered {
             from: self.view,
             view: sender.view,
             cause: EnterCause::Pulled {
@@ -343,7 +344,7 @@ impl Replica {
             self.min_incarnations[index] = incarnation;
             let of = sender.replica;
 
-            ctx.note(Note::LifeRecorded { of, incarnation });
+            ctx.emit(ProtocolEvent::LifeRecorded { of, incarnation });
             self.write_superblock(ctx);
         }
         self.answer_rebuild_requests(ctx);
@@ -359,7 +360,7 @@ impl Replica {
         if !self.can_vote() || self.durable.view != self.view {
             return;
         }
-        for index in 0..self.roster.replica_count {
+        for index in 0..self.config.replica_count {
             let to = ReplicaId(index);
             let incarnation = self.rebuild.pending_requests[usize::from(index)];
             if incarnation.0 == 0 || self.durable.lives[usize::from(index)] != incarnation {
@@ -383,7 +384,7 @@ impl Replica {
 
     /// Returns the oldest valid incarnation of each replica, combining our record with those in the
     /// DoViewChange messages.
-    pub(in crate::vsr) fn merged_min_incarnations(&self) -> Lives {
+    pub(in crate::vsr) fn merged_min_incarnations(&self) -> MinIncarnations {
         let mut lives = self.min_incarnations;
         for (_, dvc) in self.phase.do_view_changes.iter().flatten() {
             merge_incarnations(&mut lives, &dvc.lives);
@@ -405,11 +406,11 @@ impl Replica {
             let Some((voted, dvc)) = received else {
                 continue;
             };
-            if *voted >= counts || self.skips(Mutation::FormerLifeVotes, ctx) {
+            if *voted >= counts || self.mutation_applies(Mutation::CountPreWipeVotes, ctx) {
                 valid.push(Rc::clone(dvc));
             } else {
                 let (of, voted) = (ReplicaId(index), *voted);
-                ctx.note(Note::VoteVoid { of, voted, counts });
+                ctx.emit(ProtocolEvent::VoteVoid { of, voted, counts });
             }
         }
         valid
@@ -417,7 +418,7 @@ impl Replica {
 }
 
 /// Merges two records of incarnations, keeping the higher one for each replica.
-fn merge_incarnations(lives: &mut Lives, recorded: &Lives) {
+fn merge_incarnations(lives: &mut MinIncarnations, recorded: &MinIncarnations) {
     for (incarnation, &recorded) in lives.iter_mut().zip(recorded) {
         *incarnation = recorded.max(*incarnation);
     }

@@ -124,7 +124,7 @@ impl State {
         &mut self.nodes[usize::from(id)]
     }
 
-    fn leads(&self, id: u8) -> bool {
+    fn is_primary(&self, id: u8) -> bool {
         self.node(id).is_normal() && self.node(id).view % REPLICAS == id
     }
 
@@ -260,8 +260,8 @@ impl Model {
             }
             let mut successors = Vec::new();
             for id in 0..REPLICAS {
-                self.faults(&state, id, &mut successors);
-                self.local_steps(&state, id, &mut successors);
+                self.push_fault_steps(&state, id, &mut successors);
+                self.push_local_steps(&state, id, &mut successors);
                 successors.extend(self.merges(&state, id));
                 successors.extend(
                     state
@@ -294,7 +294,7 @@ impl Model {
         !self.merges(&healed, view % REPLICAS).is_empty()
     }
 
-    fn faults(&self, state: &State, id: u8, successors: &mut Vec<State>) {
+    fn push_fault_steps(&self, state: &State, id: u8, successors: &mut Vec<State>) {
         if state.wiped.is_none() {
             successors.push(state.after(|next| {
                 next.wiped = Some(id);
@@ -316,7 +316,7 @@ impl Model {
         }
     }
 
-    fn local_steps(&self, state: &State, id: u8, successors: &mut Vec<State>) {
+    fn push_local_steps(&self, state: &State, id: u8, successors: &mut Vec<State>) {
         let Node { view, log, .. } = state.node(id);
         if log.rebuilding {
             // The implementation waits for an untrusted DoViewChange, but safety must not depend on that.
@@ -333,7 +333,7 @@ impl Model {
             .network
             .iter()
             .any(|message| matches!(message, Message::Prepare { .. }));
-        if state.leads(id) && !is_prepared {
+        if state.is_primary(id) && !is_prepared {
             successors.push(state.after(|next| {
                 next.node_mut(id).log.has_op = true;
                 next.send(Message::Prepare { view });
@@ -351,7 +351,7 @@ impl Model {
             successors.push(state.after(|next| {
                 next.node_mut(id).log.knows_wipe = true;
                 next.answers[usize::from(id)].get_or_insert(view);
-                if state.leads(id) {
+                if state.is_primary(id) {
                     next.send(Message::RebuildLog {
                         view,
                         has_op: log.has_op,
@@ -371,14 +371,14 @@ impl Model {
             }
             _ if node.log.rebuilding => None,
             Message::Prepare { view }
-                if view == node.view && node.is_normal() && !state.leads(id) =>
+                if view == node.view && node.is_normal() && !state.is_primary(id) =>
             {
                 Some(state.after(|next| {
                     next.node_mut(id).log.has_op = true;
                     next.send(Message::PrepareOk { view });
                 }))
             }
-            Message::PrepareOk { view } if view == node.view && state.leads(id) => {
+            Message::PrepareOk { view } if view == node.view && state.is_primary(id) => {
                 let first = state.committed_in.unwrap_or(view).min(view);
                 Some(state.after(|next| next.committed_in = Some(first)))
             }

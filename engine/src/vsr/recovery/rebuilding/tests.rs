@@ -4,22 +4,22 @@
 use std::rc::Rc;
 
 use crate::ids::{GROUP_PARTITION_0, Incarnation, Op, Process, ReplicaId, View};
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::io::Input;
 use crate::vsr::kind::MessageKind;
-use crate::vsr::message::{Frame, Lives, Message};
+use crate::vsr::message::{Frame, Message, MinIncarnations};
 use crate::vsr::quorum::Quorums;
 use crate::vsr::status::Status;
-use crate::vsr::testing::{Cluster, SMALL};
+use crate::vsr::testing::{Cluster, SMALL_WAL};
 
-fn wiped(cluster: &mut Cluster, r: u8) {
+fn wipe_and_restart(cluster: &mut Cluster, r: u8) {
     cluster.crash(r);
     cluster.wipe(r);
     cluster.restart(r);
 }
 
-fn acks_of(cluster: &Cluster, r: u8) -> usize {
+fn ack_count(cluster: &Cluster, r: u8) -> usize {
     let is_ack = |message: &Message| matches!(message, Message::PrepareOk { .. });
     let sent = cluster.sent.iter();
     sent.filter(|(from, _, _, message)| *from == r && is_ack(message))
@@ -27,66 +27,70 @@ fn acks_of(cluster: &Cluster, r: u8) -> usize {
 }
 
 fn is_normal(cluster: &Cluster, r: u8) -> bool {
-    cluster.at(r).status() == Status::Normal
+    cluster.replica(r).status() == Status::Normal
 }
 
 #[test]
 fn wiped_backup_rebuilds_under_load_and_acks_again() {
     let mut cluster = Cluster::new(3);
-    cluster.warm(5);
-    wiped(&mut cluster, 2);
-    let acks = acks_of(&cluster, 2);
-    assert_eq!(cluster.at(2).status(), Status::Rebuilding);
+    cluster.warm_up(5);
+    wipe_and_restart(&mut cluster, 2);
+    let acks = ack_count(&cluster, 2);
+    assert_eq!(cluster.replica(2).status(), Status::Rebuilding);
     cluster.write(0, 0);
     assert!(cluster.run_until(1_000, |cluster| is_normal(cluster, 2)));
-    assert!(cluster.at(2).rebuilt() >= Some(Op(6)));
-    cluster.settle();
+    assert!(cluster.replica(2).rebuilt_head() >= Some(Op(6)));
+    cluster.run_until_idle();
     assert!(!cluster.disk_superblock(2).rebuilding);
     cluster.write(0, 0);
     cluster.run(200);
-    assert!(acks_of(&cluster, 2) > acks);
-    assert_eq!(cluster.at(2).commit_min(), Op(8));
-    cluster.assert_one_log();
+    assert!(ack_count(&cluster, 2) > acks);
+    assert_eq!(cluster.replica(2).commit_min(), Op(8));
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn wiped_replica_neither_acks_nor_votes_until_rebuilt() {
     let mut cluster = Cluster::new(3);
-    cluster.warm(5);
+    cluster.warm_up(5);
     cluster.crash(2);
     cluster.wipe(2);
     for from in [0, 1] {
         cluster.block(from, 2, MessageKind::RepairPrepare);
     }
     cluster.restart(2);
-    let acks = acks_of(&cluster, 2);
+    let acks = ack_count(&cluster, 2);
     cluster.run(300);
     cluster.crash(0);
     cluster.run(3_000);
-    assert_eq!(cluster.at(2).status(), Status::Rebuilding);
-    assert!(!cluster.at(2).can_vote());
-    assert_eq!(acks_of(&cluster, 2), acks);
+    assert_eq!(cluster.replica(2).status(), Status::Rebuilding);
+    assert!(!cluster.replica(2).can_vote());
+    assert_eq!(ack_count(&cluster, 2), acks);
     let voted = |(from, _, _, message): &(u8, u8, View, Message)| {
         *from == 2 && matches!(message, Message::DoViewChange(_) | Message::StartViewChange)
     };
     assert!(!cluster.sent.iter().any(voted));
-    assert_eq!(cluster.at(1).view(), View(0), "one vote is not a quorum");
+    assert_eq!(
+        cluster.replica(1).view(),
+        View(0),
+        "one vote is not a quorum"
+    );
 }
 
 #[test]
 fn rebuild_needs_more_responses_than_the_primary_alone() {
     let mut cluster = Cluster::new(3);
-    cluster.warm(2);
+    cluster.warm_up(2);
     cluster.crash(2);
     cluster.wipe(2);
     cluster.cut(1, 2);
     cluster.restart(2);
     cluster.run(400);
-    assert_eq!(cluster.at(2).status(), Status::Rebuilding);
-    assert!(cluster.notes.iter().any(|(r, note)| *r == 2
+    assert_eq!(cluster.replica(2).status(), Status::Rebuilding);
+    assert!(cluster.events.iter().any(|(r, note)| *r == 2
         && matches!(
             note,
-            Note::MessageIgnored {
+            ProtocolEvent::MessageIgnored {
                 reason: Ignored::RebuildUnsure { have: 1, need: 2 },
                 ..
             }
@@ -98,9 +102,9 @@ fn rebuild_needs_more_responses_than_the_primary_alone() {
 #[test]
 fn peer_persists_the_new_incarnation_before_responding_to_a_rebuild() {
     let mut cluster = Cluster::new(3);
-    cluster.warm(1);
+    cluster.warm_up(1);
     cluster.slow_disk(0);
-    wiped(&mut cluster, 2);
+    wipe_and_restart(&mut cluster, 2);
     cluster.run(50);
     let answered = |cluster: &Cluster| {
         cluster.sent.iter().any(|(from, _, _, message)| {
@@ -117,25 +121,25 @@ fn peer_persists_the_new_incarnation_before_responding_to_a_rebuild() {
 #[test]
 fn vote_sent_before_a_wipe_is_discarded() {
     let mut cluster = Cluster::new(3);
-    cluster.warm(1);
+    cluster.warm_up(1);
     // R2's DoViewChange for view 1 reaches only R1, and arrives late.
     cluster.hold(2, 1);
-    cluster.mute(2, 0);
+    cluster.cut_one_way(2, 0);
     cluster.crash(0);
     cluster.run(700);
     cluster.restart(0);
     let has_voted = cluster.sent.iter().any(|(from, to, _, message)| {
         (*from, *to) == (2, 1) && matches!(message, Message::DoViewChange(_))
     });
-    wiped(&mut cluster, 2);
+    wipe_and_restart(&mut cluster, 2);
     cluster.run(300);
     cluster.heal();
     cluster.run(4_000);
-    cluster.assert_one_log();
+    cluster.assert_replicas_agree();
     assert!(has_voted);
-    assert!(cluster.notes.iter().any(|(_, note)| matches!(
+    assert!(cluster.events.iter().any(|(_, note)| matches!(
         note,
-        Note::VoteVoid {
+        ProtocolEvent::VoteVoid {
             of: ReplicaId(2),
             ..
         }
@@ -145,26 +149,26 @@ fn vote_sent_before_a_wipe_is_discarded() {
 #[test]
 fn a_wiped_primary_of_three_is_replaced_and_rebuilt() {
     let mut cluster = Cluster::new(3);
-    cluster.warm(3);
-    wiped(&mut cluster, 0);
+    cluster.warm_up(3);
+    wipe_and_restart(&mut cluster, 0);
     let all = |cluster: &Cluster| (0..3).all(|r| is_normal(cluster, r));
     assert!(cluster.run_until(5_000, all));
-    assert!(cluster.at(0).view() > View(0));
-    assert!(cluster.at(0).rebuilt() >= Some(Op(4)));
-    cluster.assert_one_log();
+    assert!(cluster.replica(0).view() > View(0));
+    assert!(cluster.replica(0).rebuilt_head() >= Some(Op(4)));
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn rebuild_stalls_without_enough_intact_peers() {
     for (count, victims) in [(3, &[1_u8, 2][..]), (2, &[0]), (1, &[0])] {
         let mut cluster = Cluster::new(count);
-        cluster.warm(2);
+        cluster.warm_up(2);
         for &r in victims {
-            wiped(&mut cluster, r);
+            wipe_and_restart(&mut cluster, r);
         }
         cluster.run(5_000);
         for &r in victims {
-            assert_eq!(cluster.at(r).status(), Status::Rebuilding, "{count}");
+            assert_eq!(cluster.replica(r).status(), Status::Rebuilding, "{count}");
         }
     }
 }
@@ -172,7 +176,7 @@ fn rebuild_stalls_without_enough_intact_peers() {
 #[test]
 fn rebuild_restarts_with_a_newer_incarnation_after_a_crash_or_second_wipe() {
     let mut cluster = Cluster::new(3);
-    cluster.warm(4);
+    cluster.warm_up(4);
     cluster.crash(2);
     cluster.wipe(2);
     cluster.block(0, 2, MessageKind::RepairPrepare);
@@ -182,8 +186,8 @@ fn rebuild_restarts_with_a_newer_incarnation_after_a_crash_or_second_wipe() {
     cluster.crash(2);
     cluster.restart(2);
     cluster.run(10);
-    assert_eq!(cluster.at(2).status(), Status::Rebuilding);
-    wiped(&mut cluster, 2);
+    assert_eq!(cluster.replica(2).status(), Status::Rebuilding);
+    wipe_and_restart(&mut cluster, 2);
     cluster.heal();
     assert!(cluster.run_until(2_000, |cluster| is_normal(cluster, 2)));
     assert_eq!(cluster.disk_superblock(0).lives[2], Incarnation(4));
@@ -191,23 +195,23 @@ fn rebuild_restarts_with_a_newer_incarnation_after_a_crash_or_second_wipe() {
 
 #[test]
 fn rebuild_uses_state_transfer_for_overwritten_ops() {
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(3 * u64::from(SMALL.journal_slots));
-    wiped(&mut cluster, 2);
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(3 * u64::from(SMALL_WAL.journal_slots));
+    wipe_and_restart(&mut cluster, 2);
     assert!(cluster.run_until(5_000, |cluster| is_normal(cluster, 2)));
-    assert!(cluster.at(2).checkpoint() > Op(0));
-    cluster.assert_one_log();
+    assert!(cluster.replica(2).checkpoint() > Op(0));
+    cluster.assert_replicas_agree();
 }
 
 /// Makes only the last replica enter view 1, then crashes and wipes it. Returns the cluster and
 /// that replica's undelivered DoViewChange to R1.
-fn with_a_late_vote(count: u8) -> (Cluster, Frame) {
+fn cluster_with_delayed_vote(count: u8) -> (Cluster, Frame) {
     let mut cluster = Cluster::new(count);
-    cluster.warm(1);
+    cluster.warm_up(1);
     let last = count - 1;
     cluster.hold(last, 1);
     for r in (0..last).filter(|&r| r != 1) {
-        cluster.mute(last, r);
+        cluster.cut_one_way(last, r);
     }
     for r in 1..count {
         cluster.block(0, r, MessageKind::Commit);
@@ -224,19 +228,21 @@ fn with_a_late_vote(count: u8) -> (Cluster, Frame) {
     let vote = cluster.take(last, 1, MessageKind::DoViewChange);
     cluster.crash(last);
     cluster.wipe(last);
-    cluster.mute(last, 1);
+    cluster.cut_one_way(last, 1);
     cluster.heal();
     (cluster, vote)
 }
 
 /// Rebuilds the wiped replica `r` while it can reach only the peers in `answering`.
-fn rebuilt_by(cluster: &mut Cluster, r: u8, answering: &[u8]) {
-    for other in (0..cluster.count()).filter(|other| *other != r && !answering.contains(other)) {
+fn rebuild_from_peers(cluster: &mut Cluster, r: u8, answering: &[u8]) {
+    for other in
+        (0..cluster.replica_count()).filter(|other| *other != r && !answering.contains(other))
+    {
         cluster.cut(r, other);
     }
     cluster.restart(r);
     assert!(cluster.run_until(1_000, |cluster| is_normal(cluster, r)));
-    assert_eq!(cluster.at(r).view(), View(0));
+    assert_eq!(cluster.replica(r).view(), View(0));
     cluster.heal();
 }
 
@@ -246,15 +252,15 @@ fn rebuilt_by(cluster: &mut Cluster, r: u8, answering: &[u8]) {
 #[test]
 fn vote_sent_before_a_wipe_is_discarded_even_if_its_receiver_is_wiped_too() {
     for count in [3, 5, 7, 9] {
-        let (mut cluster, vote) = with_a_late_vote(count);
+        let (mut cluster, vote) = cluster_with_delayed_vote(count);
         let last = count - 1;
         let need = usize::from(count - Quorums::of(count).view_change + 1);
         let first = [&[0, 1][..], &[last - 1]].concat();
-        rebuilt_by(&mut cluster, last, &first[..need]);
+        rebuild_from_peers(&mut cluster, last, &first[..need]);
         cluster.crash(1);
         cluster.wipe(1);
         let others: Vec<u8> = (0..count).filter(|&r| r != 1).take(need).collect();
-        rebuilt_by(&mut cluster, 1, &others);
+        rebuild_from_peers(&mut cluster, 1, &others);
         let holders = [&[0, last][..], &[last - 1]].concat();
         let holders = &holders[..need];
         for r in 0..count {
@@ -263,71 +269,71 @@ fn vote_sent_before_a_wipe_is_discarded_even_if_its_receiver_is_wiped_too() {
             }
         }
         let write = cluster.write(0, 0);
-        cluster.settle();
-        assert_eq!(cluster.replies(&write), 1, "{count}");
+        cluster.run_until_idle();
+        assert_eq!(cluster.reply_count(&write), 1, "{count}");
         cluster.input(1, Input::Frame(vote));
         cluster.run(300);
         cluster.heal();
         cluster.run(4_000);
-        cluster.assert_one_log();
+        cluster.assert_replicas_agree();
         for r in 0..count {
-            assert!(cluster.at(r).commit_min() >= Op(3), "{r} of {count}");
+            assert!(cluster.replica(r).commit_min() >= Op(3), "{r} of {count}");
         }
-        let is_void = |(r, note): &(u8, Note)| {
-            *r == 1 && matches!(note, Note::VoteVoid { of, .. } if *of == ReplicaId(last))
+        let is_void = |(r, note): &(u8, ProtocolEvent)| {
+            *r == 1 && matches!(note, ProtocolEvent::VoteVoid { of, .. } if *of == ReplicaId(last))
         };
-        assert!(cluster.notes.iter().any(is_void), "{count}");
+        assert!(cluster.events.iter().any(is_void), "{count}");
     }
 }
 
 #[test]
 fn new_primary_persists_the_incarnations_reported_in_do_view_changes() {
     let mut cluster = Cluster::new(5);
-    cluster.warm(1);
+    cluster.warm_up(1);
     cluster.crash(4);
     cluster.wipe(4);
-    rebuilt_by(&mut cluster, 4, &[0, 1, 3]);
+    rebuild_from_peers(&mut cluster, 4, &[0, 1, 3]);
     assert_eq!(cluster.disk_superblock(2).lives[4], Incarnation(0));
     cluster.crash(0);
     cluster.crash(1);
     assert!(cluster.run_until(3_000, |cluster| is_normal(cluster, 2)
-        && cluster.at(2).is_primary()));
+        && cluster.replica(2).is_primary()));
     assert_eq!(cluster.disk_superblock(2).lives[4], Incarnation(2));
 }
 
 #[test]
 fn rebuild_response_is_discarded_if_its_sender_was_wiped_since() {
     let mut cluster = Cluster::new(5);
-    cluster.warm(1);
+    cluster.warm_up(1);
     cluster.crash(4);
     cluster.wipe(4);
     cluster.isolate(4);
     cluster.restart(4);
     cluster.run(10);
-    let answer = |leads, lives: Lives| Message::RebuildAnswer {
+    let answer = |leads, lives: MinIncarnations| Message::RebuildAnswer {
         answers: Incarnation(2),
         leads,
         lives: lives.into(),
     };
-    let mut lives = Lives::default();
+    let mut lives = MinIncarnations::default();
     cluster.inject(1, 4, 0, answer(false, lives));
     cluster.inject(2, 4, 0, answer(false, lives));
     lives[1] = Incarnation(2);
     cluster.inject(0, 4, 0, answer(true, lives));
-    let start = cluster.at(0).start_view(Incarnation(2));
+    let start = cluster.replica(0).build_start_view(Incarnation(2));
     cluster.inject(0, 4, 0, Message::StartView(Rc::new(start)));
     let unsure = Ignored::RebuildUnsure { have: 2, need: 3 };
-    assert_eq!(cluster.ignored(4), [unsure]);
+    assert_eq!(cluster.ignore_reasons(4), [unsure]);
 }
 
 #[test]
 fn delayed_request_rebuild_does_not_depose_its_sender_once_primary() {
     let mut cluster = Cluster::new(3);
-    cluster.warm(2);
-    wiped(&mut cluster, 1);
+    cluster.warm_up(2);
+    wipe_and_restart(&mut cluster, 1);
     assert!(cluster.run_until(1_000, |cluster| is_normal(cluster, 1)));
     cluster.crash(0);
-    assert!(cluster.run_until(2_000, |cluster| cluster.leader() == Some(1)));
+    assert!(cluster.run_until(2_000, |cluster| cluster.primary() == Some(1)));
     cluster.restart(0);
     cluster.run(300);
     for r in [0, 2] {
@@ -337,12 +343,12 @@ fn delayed_request_rebuild_does_not_depose_its_sender_once_primary() {
             to: Process::Replica(ReplicaId(r)),
             replica_count: 3,
             view: View(0),
-            incarnation: cluster.at(1).incarnation(),
+            incarnation: cluster.replica(1).incarnation(),
             message: Message::RequestRebuild,
         };
         cluster.input(r, Input::Frame(frame));
     }
     cluster.run(100);
-    assert_eq!(cluster.leader(), Some(1));
-    assert_eq!(cluster.at(2).view(), View(1));
+    assert_eq!(cluster.primary(), Some(1));
+    assert_eq!(cluster.replica(2).view(), View(1));
 }

@@ -5,13 +5,13 @@ use std::rc::Rc;
 use super::*;
 use crate::ids::{Checksum, GROUP_METADATA, ReplicaId, View};
 use crate::prng::{Purpose, Rng};
+use crate::vsr::config::ReplicaConfig;
 use crate::vsr::entry::Prepare;
 use crate::vsr::events::reason::EnterCause;
 use crate::vsr::io::{Effect, Input, Malformed, StateMachine};
 use crate::vsr::knobs::Knobs;
 use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::replica_set::ReplicaSet;
-use crate::vsr::roster::Roster;
 
 struct EmptyMachine;
 
@@ -44,7 +44,7 @@ fn run(step: impl FnOnce(&mut Replica, &mut Context<'_>)) -> (Replica, Vec<&'sta
         machine: &mut EmptyMachine,
         effects: &mut effects,
     };
-    let config = Roster {
+    let config = ReplicaConfig {
         replica: ReplicaId(0),
         replica_count: 3,
         group: GROUP_METADATA,
@@ -54,7 +54,7 @@ fn run(step: impl FnOnce(&mut Replica, &mut Context<'_>)) -> (Replica, Vec<&'sta
     let mut replica = Replica::start(config, Knobs::DEFAULT, superblock, jitter, &mut ctx);
     step(&mut replica, &mut ctx);
     let failed = effects.iter().filter_map(|effect| match effect {
-        Effect::Note(Note::RuleBroken { rule, .. }) => Some(*rule),
+        Effect::Note(ProtocolEvent::RuleBroken { rule, .. }) => Some(*rule),
         _ => None,
     });
     (replica, failed.collect())
@@ -134,7 +134,7 @@ fn corrupted_state_fails_one_assertion_after_the_next_input() {
 #[test]
 fn invariants_stay_unchecked_after_a_mutation_is_turned_off() {
     let (_, failed) = run(|replica, ctx| {
-        replica.set_mutations(Mutations::NONE.with(Mutation::SkipHoles, true));
+        replica.set_mutations(Mutations::NONE.with(Mutation::ExecutePastGaps, true));
         replica.commit_min = Op(1);
         replica.set_mutations(Mutations::NONE);
         replica.handle(Input::Tick, ctx);

@@ -7,12 +7,12 @@ use crate::ids::{ClientId, GROUP_PARTITION_0, Op};
 use crate::vsr::entry::{Header, Operation, Prepare};
 use crate::vsr::io::Malformed;
 use crate::vsr::sessions::{REPLIES_KEPT, Sessions, Verdict};
-use crate::vsr::testing::{Echo, request};
+use crate::vsr::testing::{EchoMachine, request};
 
 /// Returns a table with two sessions, one of which has overflowed its reply cache.
 fn table() -> Sessions {
     let mut sessions = Sessions::new(3);
-    let mut machine = Echo::default();
+    let mut machine = EchoMachine::default();
     let mut execute = |op: u64, client: u8, session: u64, number: u64| {
         let sent = request(client, Op(session), number, &"x".repeat(op as usize));
         let header = Header {
@@ -25,7 +25,7 @@ fn table() -> Sessions {
             ..Header::root(GROUP_PARTITION_0)
         };
         let prepare = Prepare {
-            header: Rc::new(header.sealed()),
+            header: Rc::new(header.with_checksum()),
             body: Rc::clone(&sent.body),
         };
         sessions.execute(&prepare, false, &mut machine);
@@ -47,9 +47,9 @@ fn session_table_round_trips_with_its_cached_replies() {
     assert_eq!(after.digest(), before.digest());
     assert!(after.iter().eq(before.iter()));
     let again = request(2, Op(1), 21, &"x".repeat(9));
-    let answer = after.judge(&again, Op(9));
+    let answer = after.classify(&again, Op(9));
     assert!(matches!(answer, Verdict::Duplicate(_)), "{answer:?}");
-    assert_eq!(answer, before.judge(&again, Op(9)));
+    assert_eq!(answer, before.classify(&again, Op(9)));
 }
 
 #[test]
@@ -63,15 +63,15 @@ fn session_owner_round_trips() {
         ..Header::root(GROUP_PARTITION_0)
     };
     let prepare = Prepare {
-        header: Rc::new(header.sealed()),
+        header: Rc::new(header.with_checksum()),
         body,
     };
     let mut sessions = Sessions::new(3);
-    sessions.execute(&prepare, false, &mut Echo::default());
+    sessions.execute(&prepare, false, &mut EchoMachine::default());
     let after = sessions.decode(&sessions.encode()).unwrap();
-    assert_eq!(after.opened_by(ClientId(2), Op(1)), Some(&b"ann"[..]));
-    assert_eq!(after.opened_by(ClientId(2), Op(2)), None);
-    assert_eq!(after.opened_by(ClientId(1), Op(1)), None);
+    assert_eq!(after.session_owner(ClientId(2), Op(1)), Some(&b"ann"[..]));
+    assert_eq!(after.session_owner(ClientId(2), Op(2)), None);
+    assert_eq!(after.session_owner(ClientId(1), Op(1)), None);
     assert_eq!(after.encode(), sessions.encode());
 }
 

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, Incarnation, Op, ReplicaId, View};
 use crate::vsr::entry::Prepare;
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::io::Input;
 use crate::vsr::kind::MessageKind;
@@ -14,7 +14,7 @@ use crate::vsr::message::{Message, StartView};
 use crate::vsr::status::Status;
 use crate::vsr::testing::{Cluster, entry_after};
 
-fn small(repair_chunk_max: u32) -> Knobs {
+fn knobs_with_repair_chunk(repair_chunk_max: u32) -> Knobs {
     Knobs {
         repair_chunk_max,
         ..Knobs::default()
@@ -22,116 +22,128 @@ fn small(repair_chunk_max: u32) -> Knobs {
 }
 
 /// Returns three replicas, of which R2 is still partitioned and has missed `missed` committed ops.
-fn lagging(knobs: Knobs, missed: u64) -> Cluster {
+fn cluster_with_lagging_backup(knobs: Knobs, missed: u64) -> Cluster {
     let mut cluster = Cluster::with_knobs(3, knobs);
-    cluster.warm(0);
+    cluster.warm_up(0);
     cluster.isolate(2);
     for _ in 0..missed {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
     }
     cluster.run(50);
     cluster
 }
 
-fn requests(cluster: &Cluster) -> Vec<(u8, u64, u64)> {
-    let sent = cluster.notes.iter().filter_map(|(_, note)| match note {
-        Note::RepairRequested { to, from, through } => Some((to.0, from.0, through.0)),
+fn repair_requests(cluster: &Cluster) -> Vec<(u8, u64, u64)> {
+    let sent = cluster.events.iter().filter_map(|(_, note)| match note {
+        ProtocolEvent::RepairRequested { to, from, through } => Some((to.0, from.0, through.0)),
         _ => None,
     });
     sent.collect()
 }
 
 fn prepare_at(cluster: &Cluster, r: u8, op: u64) -> Rc<Prepare> {
-    Rc::clone(cluster.at(r).log().prepare(Op(op)).expect("holds the op"))
+    Rc::clone(
+        cluster
+            .replica(r)
+            .log()
+            .prepare(Op(op))
+            .expect("holds the op"),
+    )
 }
 
 #[test]
 fn repair_requests_the_next_chunk_before_earlier_ones_are_verified() {
     // If repair advanced only over executed or verified ops, it would request ops 2 to 5 forever.
-    let mut cluster = lagging(small(4), 10);
+    let mut cluster = cluster_with_lagging_backup(knobs_with_repair_chunk(4), 10);
     cluster.heal();
     cluster.run(200);
-    assert_eq!(requests(&cluster), [(0, 2, 5), (0, 6, 9), (0, 10, 11)]);
-    assert_eq!(cluster.at(2).commit_min(), Op(11));
-    cluster.assert_one_log();
+    assert_eq!(
+        repair_requests(&cluster),
+        [(0, 2, 5), (0, 6, 9), (0, 10, 11)]
+    );
+    assert_eq!(cluster.replica(2).commit_min(), Op(11));
+    cluster.assert_replicas_agree();
 }
 
 /// Returns a cluster in which the lagging R2 requested ops 2 to 5 from R0, and has received only
 /// ops 2 and 3.
-fn with_half_an_answer() -> Cluster {
-    let mut cluster = lagging(small(4), 10);
+fn cluster_with_partial_repair_response() -> Cluster {
+    let mut cluster = cluster_with_lagging_backup(knobs_with_repair_chunk(4), 10);
     cluster.heal();
     cluster.block(0, 2, MessageKind::RepairPrepare);
     cluster.block(0, 2, MessageKind::RepairDone);
-    assert!(cluster.run_until(200, |cluster| !requests(cluster).is_empty()));
+    assert!(cluster.run_until(200, |cluster| !repair_requests(cluster).is_empty()));
     for op in [2, 3] {
         let prepare = prepare_at(&cluster, 0, op);
         cluster.inject(0, 2, 0, Message::RepairPrepare { prepare });
     }
-    assert_eq!(requests(&cluster), [(0, 2, 5)]);
+    assert_eq!(repair_requests(&cluster), [(0, 2, 5)]);
     cluster
 }
 
 #[test]
 fn repair_resumes_after_the_last_op_of_a_partial_response() {
-    let mut cluster = with_half_an_answer();
+    let mut cluster = cluster_with_partial_repair_response();
     let (from, through) = (Op(2), Op(3));
     cluster.inject(0, 2, 0, Message::repair_done(from, through, Op(0), true));
-    assert_eq!(requests(&cluster), [(0, 2, 5), (0, 4, 7)], "at once");
+    assert_eq!(repair_requests(&cluster), [(0, 2, 5), (0, 4, 7)], "at once");
 }
 
 #[test]
 fn entries_in_flight_are_not_requested_again_before_the_timeout() {
-    let mut cluster = with_half_an_answer();
+    let mut cluster = cluster_with_partial_repair_response();
     let (from, through) = (Op(2), Op(5));
     cluster.inject(0, 2, 0, Message::repair_done(from, through, Op(0), true));
-    assert_eq!(requests(&cluster), [(0, 2, 5), (0, 6, 9)], "at once");
+    assert_eq!(repair_requests(&cluster), [(0, 2, 5), (0, 6, 9)], "at once");
     let prepare = prepare_at(&cluster, 0, 4);
     cluster.inject(0, 2, 0, Message::RepairPrepare { prepare });
     cluster.run(90);
-    assert_eq!(requests(&cluster).len(), 2);
+    assert_eq!(repair_requests(&cluster).len(), 2);
     cluster.heal();
     cluster.run(400);
-    let sent = requests(&cluster);
+    let sent = repair_requests(&cluster);
     assert_eq!(sent[2].1, 5, "op 5 is requested again: {sent:?}");
-    assert_eq!(cluster.at(2).commit_min(), Op(11));
+    assert_eq!(cluster.replica(2).commit_min(), Op(11));
 }
 
 #[test]
 fn repair_does_not_time_out_while_entries_keep_arriving() {
-    let mut cluster = lagging(small(128), 10);
+    let mut cluster = cluster_with_lagging_backup(knobs_with_repair_chunk(128), 10);
     cluster.heal();
     for r in [0, 1] {
         cluster.block(r, 2, MessageKind::RepairPrepare);
         cluster.block(r, 2, MessageKind::RepairDone);
     }
-    assert!(cluster.run_until(200, |cluster| !requests(cluster).is_empty()));
+    assert!(cluster.run_until(200, |cluster| !repair_requests(cluster).is_empty()));
     for op in 2..=11 {
         cluster.run(90);
         let prepare = prepare_at(&cluster, 0, op);
         cluster.inject(0, 2, 0, Message::RepairPrepare { prepare });
     }
-    assert_eq!(requests(&cluster), [(0, 2, 11)]);
-    cluster.settle();
-    assert_eq!(cluster.at(2).commit_min(), Op(11));
+    assert_eq!(repair_requests(&cluster), [(0, 2, 11)]);
+    cluster.run_until_idle();
+    assert_eq!(cluster.replica(2).commit_min(), Op(11));
 }
 
 #[test]
 fn repair_tries_the_next_peer_when_one_does_not_respond() {
-    let mut cluster = lagging(small(128), 3);
+    let mut cluster = cluster_with_lagging_backup(knobs_with_repair_chunk(128), 3);
     cluster.heal();
     cluster.block(0, 2, MessageKind::RepairPrepare);
     cluster.block(0, 2, MessageKind::RepairDone);
     cluster.run(1_500);
-    let sent: Vec<u8> = requests(&cluster).iter().map(|sent| sent.0).collect();
+    let sent: Vec<u8> = repair_requests(&cluster)
+        .iter()
+        .map(|sent| sent.0)
+        .collect();
     assert_eq!(sent[..2], [0, 1]);
-    assert_eq!(cluster.at(2).commit_min(), Op(4));
+    assert_eq!(cluster.replica(2).commit_min(), Op(4));
 }
 
 #[test]
 fn repair_request_is_retried_after_100_ticks_plus_jitter() {
-    let mut cluster = lagging(small(128), 3);
+    let mut cluster = cluster_with_lagging_backup(knobs_with_repair_chunk(128), 3);
     cluster.heal();
     for from in [0, 1] {
         cluster.block(from, 2, MessageKind::RepairPrepare);
@@ -139,9 +151,9 @@ fn repair_request_is_retried_after_100_ticks_plus_jitter() {
     }
     let mut at = Vec::new();
     for tick in 0..1_000_u64 {
-        let before = requests(&cluster).len();
+        let before = repair_requests(&cluster).len();
         cluster.run(1);
-        if requests(&cluster).len() > before {
+        if repair_requests(&cluster).len() > before {
             at.push(tick);
         }
     }
@@ -156,7 +168,7 @@ fn repair_request_is_retried_after_100_ticks_plus_jitter() {
 #[test]
 fn repair_serves_only_synced_entries() {
     let mut cluster = Cluster::new(3);
-    cluster.warm(1);
+    cluster.warm_up(1);
     cluster.slow_disk(0);
     cluster.write(0, 0);
     let (from, to) = (Op(2), Op(3));
@@ -173,19 +185,19 @@ fn repair_serves_only_synced_entries() {
     let to = ReplicaId(2);
     let through = Op(3);
     let held = 1;
-    let note = Note::RepairServed {
+    let note = ProtocolEvent::RepairServed {
         to,
         from,
         through,
         held,
     };
-    assert!(cluster.notes.contains(&(0, note)));
+    assert!(cluster.events.contains(&(0, note)));
 }
 
 #[test]
 fn corrupt_slot_is_rewritten_from_memory() {
     let mut cluster = Cluster::new(3);
-    cluster.warm(3);
+    cluster.warm_up(3);
     let checksum = prepare_at(&cluster, 0, 2).header.checksum;
     let (op, other) = (Op(2), Checksum(1));
     cluster.input(
@@ -195,29 +207,32 @@ fn corrupt_slot_is_rewritten_from_memory() {
             checksum: other,
         },
     );
-    let again = (0, Note::WrittenAgain { op });
+    let again = (0, ProtocolEvent::WrittenAgain { op });
     assert!(
-        !cluster.notes.contains(&again),
+        !cluster.events.contains(&again),
         "the checksum belongs to a different entry"
     );
     cluster.input(0, Input::PrepareLost { op, checksum });
-    assert!(cluster.notes.contains(&again));
+    assert!(cluster.events.contains(&again));
 }
 
 #[test]
 fn empty_repair_response_still_ends_with_repair_done() {
     let mut cluster = Cluster::new(3);
-    cluster.warm(1);
+    cluster.warm_up(1);
     let (from, to) = (Op(7), Op(9));
     cluster.inject(2, 0, 0, Message::RequestPrepares { from, to });
-    assert_eq!(cluster.ignored(0).last(), Some(&Ignored::NothingToServe));
+    assert_eq!(
+        cluster.ignore_reasons(0).last(),
+        Some(&Ignored::NothingToServe)
+    );
     assert_eq!(cluster.count_sent(0, MessageKind::RepairDone), 1);
 }
 
 #[test]
 fn repair_response_is_limited_to_one_chunk() {
-    let mut cluster = Cluster::with_knobs(3, small(4));
-    cluster.warm(9);
+    let mut cluster = Cluster::with_knobs(3, knobs_with_repair_chunk(4));
+    cluster.warm_up(9);
     let (from, to) = (Op(1), Op(u64::MAX));
     cluster.inject(2, 0, 0, Message::RequestPrepares { from, to });
     assert_eq!(cluster.count_sent(0, MessageKind::RepairPrepare), 4);
@@ -226,24 +241,24 @@ fn repair_response_is_limited_to_one_chunk() {
 #[test]
 fn repaired_entry_with_the_wrong_checksum_is_rejected() {
     // The serving peer may hold a stale entry, so the requester verifies the checksum.
-    let mut cluster = lagging(small(128), 2);
+    let mut cluster = cluster_with_lagging_backup(knobs_with_repair_chunk(128), 2);
     cluster.heal();
     cluster.block(0, 2, MessageKind::RepairPrepare);
     cluster.block(1, 2, MessageKind::RepairPrepare);
     cluster.run(120);
-    assert_eq!(cluster.at(2).log().state(Op(3)), SlotState::Known);
+    assert_eq!(cluster.replica(2).log().state(Op(3)), SlotState::Known);
     let wrong = entry_after(&prepare_at(&cluster, 0, 2).header, 0, "wrong");
     cluster.inject(1, 2, 0, Message::RepairPrepare { prepare: wrong });
-    assert_eq!(cluster.at(2).log().state(Op(3)), SlotState::Known);
+    assert_eq!(cluster.replica(2).log().state(Op(3)), SlotState::Known);
     assert!(
         cluster
-            .ignored(2)
+            .ignore_reasons(2)
             .contains(&Ignored::OtherIdentity { op: Op(3) })
     );
     let right = prepare_at(&cluster, 0, 3);
     cluster.inject(1, 2, 0, Message::RepairPrepare { prepare: right });
     assert_eq!(
-        cluster.at(2).log().state(Op(3)),
+        cluster.replica(2).log().state(Op(3)),
         SlotState::Held { synced: false }
     );
 }
@@ -251,7 +266,7 @@ fn repaired_entry_with_the_wrong_checksum_is_rejected() {
 #[test]
 fn resent_prepare_fills_a_gap_whose_header_is_known() {
     // A Prepare at or below the head is not a duplicate if its body is missing.
-    let mut cluster = lagging(small(128), 2);
+    let mut cluster = cluster_with_lagging_backup(knobs_with_repair_chunk(128), 2);
     cluster.heal();
     cluster.block(0, 2, MessageKind::RepairPrepare);
     cluster.block(1, 2, MessageKind::RepairPrepare);
@@ -269,15 +284,15 @@ fn resent_prepare_fills_a_gap_whose_header_is_known() {
     );
     let checksum = prepare_at(&cluster, 0, 3).header.checksum;
     let repair = false;
-    let filled = Note::Filled {
+    let filled = ProtocolEvent::Filled {
         op: Op(3),
         checksum,
         repair,
     };
-    assert!(cluster.notes.contains(&(2, filled)));
-    cluster.settle();
+    assert!(cluster.events.contains(&(2, filled)));
+    cluster.run_until_idle();
     assert_eq!(
-        cluster.at(2).log().state(Op(3)),
+        cluster.replica(2).log().state(Op(3)),
         SlotState::Held { synced: true }
     );
 }
@@ -285,14 +300,14 @@ fn resent_prepare_fills_a_gap_whose_header_is_known() {
 #[test]
 fn repaired_entry_is_synced_before_it_is_acked() {
     let mut cluster = Cluster::new(3);
-    cluster.warm(0);
+    cluster.warm_up(0);
     cluster.isolate(2);
-    cluster.mute(1, 0);
+    cluster.cut_one_way(1, 0);
     cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     cluster.heal();
     cluster.block(0, 2, MessageKind::Prepare);
-    cluster.mute(1, 0);
+    cluster.cut_one_way(1, 0);
     let headers = [
         Rc::clone(&prepare_at(&cluster, 0, 1).header),
         Rc::clone(&prepare_at(&cluster, 0, 2).header),
@@ -306,9 +321,9 @@ fn repaired_entry_is_synced_before_it_is_acked() {
     cluster.inject(0, 2, 0, Message::StartView(Rc::new(start)));
     cluster.finish_superblock(2);
     cluster.slow_disk(2);
-    cluster.settle();
+    cluster.run_until_idle();
     assert_eq!(
-        cluster.at(2).log().state(Op(2)),
+        cluster.replica(2).log().state(Op(2)),
         SlotState::Held { synced: false }
     );
     assert!(!cluster.acks_sent(2).contains(&2));
@@ -318,35 +333,38 @@ fn repaired_entry_is_synced_before_it_is_acked() {
 
 #[test]
 fn backup_does_not_repair_during_a_view_change() {
-    let mut cluster = lagging(small(128), 2);
+    let mut cluster = cluster_with_lagging_backup(knobs_with_repair_chunk(128), 2);
     cluster.inject(1, 2, 4, Message::StartViewChange);
-    cluster.settle();
+    cluster.run_until_idle();
     let prepare = prepare_at(&cluster, 0, 2);
     cluster.inject(0, 2, 0, Message::RepairPrepare { prepare });
     let status = Status::ViewChange;
-    assert_eq!(cluster.at(2).view(), View(4));
+    assert_eq!(cluster.replica(2).view(), View(4));
     assert_eq!(
-        cluster.ignored(2).last(),
+        cluster.ignore_reasons(2).last(),
         Some(&Ignored::WrongStatus { status })
     );
-    assert_eq!(requests(&cluster), []);
+    assert_eq!(repair_requests(&cluster), []);
 }
 
 #[test]
 fn unsolicited_repair_done_is_ignored() {
-    let mut cluster = lagging(small(128), 3);
+    let mut cluster = cluster_with_lagging_backup(knobs_with_repair_chunk(128), 3);
     let (from, through) = (Op(2), Op(3));
     cluster.inject(0, 2, 0, Message::repair_done(from, through, Op(0), true));
-    assert_eq!(cluster.ignored(2), [Ignored::Duplicate { op: through }]);
+    assert_eq!(
+        cluster.ignore_reasons(2),
+        [Ignored::Duplicate { op: through }]
+    );
     cluster.heal();
     cluster.block(0, 2, MessageKind::RepairPrepare);
     cluster.block(0, 2, MessageKind::RepairDone);
     cluster.run(110);
-    assert_eq!(requests(&cluster).len(), 1);
+    assert_eq!(repair_requests(&cluster).len(), 1);
     cluster.inject(1, 2, 0, Message::repair_done(from, through, Op(0), true));
     assert!(
         cluster
-            .ignored(2)
+            .ignore_reasons(2)
             .contains(&Ignored::StaleAck { op: through })
     );
 }

@@ -3,52 +3,53 @@
 use std::rc::Rc;
 
 use crate::ids::{Op, View};
-use crate::vsr::events::note::Note;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{EnterCause, RequestDropped, TransferCause, TransferEnd};
-use crate::vsr::events::state_note::StateNote;
+use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::knobs::Knobs;
 use crate::vsr::message::Message;
 use crate::vsr::status::Status;
-use crate::vsr::testing::{Cluster, SMALL, laggard};
+use crate::vsr::testing::{Cluster, SMALL_WAL, cluster_with_lagging_backup};
 
-const PARTS: MessageKind = MessageKind::StateChunk;
+const STATE_CHUNK: MessageKind = MessageKind::StateChunk;
 
 /// Drops all snapshot chunks on every link.
-fn block_parts(cluster: &mut Cluster) {
-    for from in 0..cluster.count() {
-        for to in 0..cluster.count() {
-            cluster.block(from, to, PARTS);
+fn block_state_chunks(cluster: &mut Cluster) {
+    for from in 0..cluster.replica_count() {
+        for to in 0..cluster.replica_count() {
+            cluster.block(from, to, STATE_CHUNK);
         }
     }
 }
 
 fn is_fetching(cluster: &Cluster, r: u8) -> bool {
-    cluster.at(r).transfer_progress().is_some()
+    cluster.replica(r).transfer_progress().is_some()
 }
 
 fn caught_up(cluster: &Cluster, r: u8) -> bool {
     let primary = cluster
-        .leader()
-        .map(|primary| cluster.at(primary).log().head());
-    cluster.at(r).status() == Status::Normal && Some(cluster.at(r).commit_min()) == primary
+        .primary()
+        .map(|primary| cluster.replica(primary).log().head());
+    cluster.replica(r).status() == Status::Normal
+        && Some(cluster.replica(r).commit_min()) == primary
 }
 
 /// Returns a cluster in which the lagging R2 has started to fetch a snapshot, but receives no
 /// chunks.
-fn starved(knobs: Knobs) -> Cluster {
-    let mut cluster = laggard(knobs);
-    block_parts(&mut cluster);
+fn cluster_with_stalled_transfer(knobs: Knobs) -> Cluster {
+    let mut cluster = cluster_with_lagging_backup(knobs);
+    block_state_chunks(&mut cluster);
     assert!(cluster.run_until(400, |cluster| is_fetching(cluster, 2)));
     cluster
 }
 
 /// Returns each snapshot that replica `r` chose to fetch, as (op, sender, chunks reused).
-fn pinned(cluster: &Cluster, r: u8) -> Vec<(u64, u8, u32)> {
-    let notes = cluster.states(r).into_iter();
+fn pinned_snapshots(cluster: &Cluster, r: u8) -> Vec<(u64, u8, u32)> {
+    let notes = cluster.state_events(r).into_iter();
     notes
         .filter_map(|note| match note {
-            StateNote::TransferPinned { op, from, kept, .. } => Some((op.0, from.0, kept)),
+            SnapshotEvent::TransferPinned { op, from, kept, .. } => Some((op.0, from.0, kept)),
             _ => None,
         })
         .collect()
@@ -56,143 +57,153 @@ fn pinned(cluster: &Cluster, r: u8) -> Vec<(u64, u8, u32)> {
 
 #[test]
 fn replica_fetches_a_snapshot_when_peers_have_overwritten_its_missing_ops() {
-    let mut cluster = laggard(SMALL);
+    let mut cluster = cluster_with_lagging_backup(SMALL_WAL);
     assert!(cluster.run_until(400, |cluster| caught_up(cluster, 2)));
-    assert_eq!(cluster.taken_over(2).len(), 1);
-    let restored = cluster.at(2).restored();
+    assert_eq!(cluster.finished_transfers(2).len(), 1);
+    let restored = cluster.replica(2).restored_checkpoint();
     assert!(restored.0 > 6 && restored.0.is_multiple_of(2));
-    assert_eq!(cluster.at(2).checkpoint(), cluster.at(0).checkpoint());
+    assert_eq!(
+        cluster.replica(2).checkpoint(),
+        cluster.replica(0).checkpoint()
+    );
     assert_eq!(cluster.applied(2), cluster.applied(0));
-    cluster.assert_one_log();
+    cluster.assert_replicas_agree();
     let write = cluster.write(0, 0);
-    cluster.settle();
-    assert_eq!(cluster.replies(&write), 1);
+    cluster.run_until_idle();
+    assert_eq!(cluster.reply_count(&write), 1);
     cluster.run(100);
-    cluster.assert_one_log();
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn replica_keeps_its_entries_until_the_fetched_snapshot_is_durable() {
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(0);
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(0);
     cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     cluster.slow_disk(2);
     for _ in 0..12 {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
         cluster.finish_prepares(2);
     }
-    let held = cluster.ring(2);
+    let held = cluster.wal_prepares(2);
     assert_eq!(held.len(), 6);
     let has_all = |cluster: &Cluster| {
-        let waiting = cluster.waiting(2);
+        let waiting = cluster.pending_writes(2);
         waiting.iter().any(|write| write == "snapshot 14")
     };
     cluster.crash(2);
     cluster.restart(2);
     cluster.finish_superblock(2);
-    assert!(cluster.run_until(1_000, |cluster| !cluster.waiting(2).is_empty()));
+    assert!(cluster.run_until(1_000, |cluster| !cluster.pending_writes(2).is_empty()));
     cluster.finish_superblock(2);
     while !has_all(&cluster) {
         cluster.run(20);
-        if cluster.waiting(2).contains(&"snapshot 2".to_string()) {
+        if cluster
+            .pending_writes(2)
+            .contains(&"snapshot 2".to_string())
+        {
             cluster.finish_snapshot(2);
             cluster.finish_superblock(2);
         }
-        assert!(cluster.ticks() < 5_000, "{:?}", cluster.waiting(2));
+        assert!(cluster.ticks() < 5_000, "{:?}", cluster.pending_writes(2));
     }
-    assert_eq!(cluster.ring(2), held);
+    assert_eq!(cluster.wal_prepares(2), held);
     cluster.finish_snapshot(2);
-    assert_eq!(cluster.ring(2), held, "the superblock is not written yet");
+    assert_eq!(
+        cluster.wal_prepares(2),
+        held,
+        "the superblock is not written yet"
+    );
     cluster.crash(2);
     cluster.restart(2);
-    assert!(cluster.at(2).restored() < Op(14));
+    assert!(cluster.replica(2).restored_checkpoint() < Op(14));
     cluster.fast_disk(2);
     assert!(cluster.run_until(1_000, |cluster| caught_up(cluster, 2)));
-    cluster.assert_one_log();
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn replica_in_state_transfer_neither_acks_nor_starts_a_view_change() {
-    let mut cluster = starved(SMALL);
+    let mut cluster = cluster_with_stalled_transfer(SMALL_WAL);
     let acks = cluster.acks_sent(2).len();
     for _ in 0..4 {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
     }
     cluster.run(1_500);
     assert_eq!(cluster.acks_sent(2).len(), acks);
-    assert_eq!(cluster.at(2).status(), Status::Normal);
-    assert_eq!(cluster.at(0).view(), View(0), "no view change happens");
-    assert!(cluster.at(2).log().len() <= 12);
+    assert_eq!(cluster.replica(2).status(), Status::Normal);
+    assert_eq!(cluster.replica(0).view(), View(0), "no view change happens");
+    assert!(cluster.replica(2).log().len() <= 12);
 }
 
 #[test]
 fn replica_in_state_transfer_votes_with_its_durable_log() {
-    let mut cluster = starved(SMALL);
-    let head = cluster.at(0).log().head();
+    let mut cluster = cluster_with_stalled_transfer(SMALL_WAL);
+    let head = cluster.replica(0).log().head();
     cluster.crash(0);
-    assert!(cluster.run_until(3_000, |cluster| cluster.leader() == Some(1)));
-    assert_eq!(cluster.at(1).log().head(), head);
-    assert!(!cluster.at(2).has_state() || cluster.at(2).needs_state());
+    assert!(cluster.run_until(3_000, |cluster| cluster.primary() == Some(1)));
+    assert_eq!(cluster.replica(1).log().head(), head);
+    assert!(!cluster.replica(2).has_checkpoint_state() || cluster.replica(2).needs_snapshot());
     cluster.heal();
     assert!(cluster.run_until(1_000, |cluster| caught_up(cluster, 2)));
-    cluster.assert_one_log();
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn state_transfer_restarts_after_a_crash() {
-    let mut cluster = starved(SMALL);
+    let mut cluster = cluster_with_stalled_transfer(SMALL_WAL);
     cluster.crash(2);
     cluster.restart(2);
-    assert_eq!(cluster.at(2).commit_min(), Op(0));
-    assert!(cluster.at(2).log().len() <= 12);
-    assert!(cluster.at(2).needs_state());
+    assert_eq!(cluster.replica(2).commit_min(), Op(0));
+    assert!(cluster.replica(2).log().len() <= 12);
+    assert!(cluster.replica(2).needs_snapshot());
     cluster.heal();
     assert!(cluster.run_until(1_000, |cluster| caught_up(cluster, 2)));
-    cluster.assert_one_log();
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn sender_pins_the_snapshot_while_it_takes_new_checkpoints() {
-    let mut cluster = starved(SMALL);
-    let [(target, from, 0)] = pinned(&cluster, 2)[..] else {
-        panic!("one target: {:?}", pinned(&cluster, 2));
+    let mut cluster = cluster_with_stalled_transfer(SMALL_WAL);
+    let [(target, from, 0)] = pinned_snapshots(&cluster, 2)[..] else {
+        panic!("one target: {:?}", pinned_snapshots(&cluster, 2));
     };
     for _ in 0..4 {
         cluster.write(0, 0);
         cluster.run(100);
     }
-    assert!(cluster.at(from).checkpoint() >= Op(target + 4));
+    assert!(cluster.replica(from).checkpoint() >= Op(target + 4));
     assert!(
         cluster.snapshot_of(from, target).is_none(),
         "the snapshot is no longer on disk"
     );
     cluster.heal();
     assert!(cluster.run_until(400, |cluster| caught_up(cluster, 2)));
-    assert_eq!(pinned(&cluster, 2).len(), 1);
-    assert_eq!(cluster.taken_over(2), [target]);
-    cluster.assert_one_log();
+    assert_eq!(pinned_snapshots(&cluster, 2).len(), 1);
+    assert_eq!(cluster.finished_transfers(2), [target]);
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn transfer_continues_from_another_peer_with_the_same_snapshot() {
-    let mut cluster = laggard(SMALL);
-    cluster.block(0, 2, PARTS);
+    let mut cluster = cluster_with_lagging_backup(SMALL_WAL);
+    cluster.block(0, 2, STATE_CHUNK);
     assert!(cluster.run_until(400, |cluster| is_fetching(cluster, 2)));
     assert!(cluster.run_until(400, |cluster| caught_up(cluster, 2)));
-    assert_eq!(pinned(&cluster, 2).len(), 1);
-    assert!(cluster.count_sent(1, PARTS) > 0);
+    assert_eq!(pinned_snapshots(&cluster, 2).len(), 1);
+    assert!(cluster.count_sent(1, STATE_CHUNK) > 0);
 }
 
 #[test]
 fn transfer_switches_to_a_newer_snapshot_and_reuses_identical_chunks() {
-    let mut cluster = laggard(SMALL);
+    let mut cluster = cluster_with_lagging_backup(SMALL_WAL);
     cluster.hold(0, 2);
     cluster.hold(1, 2);
     let has_six_chunks = |cluster: &Cluster| {
-        let progress = cluster.at(2).transfer_progress();
+        let progress = cluster.replica(2).transfer_progress();
         progress.is_some_and(|(_, have, _)| have >= 6)
     };
     for _ in 0..400 {
@@ -204,36 +215,40 @@ fn transfer_switches_to_a_newer_snapshot_and_reuses_identical_chunks() {
         cluster.run(1);
     }
     assert!(has_six_chunks(&cluster));
-    cluster.lose_all();
+    cluster.drop_in_flight();
     cluster.heal();
-    block_parts(&mut cluster);
+    block_state_chunks(&mut cluster);
     for _ in 0..6 {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
     }
     // Restarting R0 and R1 discards the snapshot that they had pinned for R2.
     for r in [0, 1] {
         cluster.crash(r);
         cluster.restart(r);
-        assert!(cluster.run_until(3_000, |cluster| cluster.leader().is_some()));
+        assert!(cluster.run_until(3_000, |cluster| cluster.primary().is_some()));
     }
     cluster.heal();
     assert!(cluster.run_until(3_000, |cluster| caught_up(cluster, 2)));
-    let targets = pinned(&cluster, 2);
+    let targets = pinned_snapshots(&cluster, 2);
     let [(first, _, 0), (second, _, kept)] = targets[..] else {
         panic!("two targets: {targets:?}");
     };
     assert!(second > first && kept >= 4, "{targets:?}");
-    assert!(cluster.states(2).contains(&StateNote::TransferAbandoned {
-        op: Op(first),
-        because: TransferEnd::TargetGone,
-    }));
-    cluster.assert_one_log();
+    assert!(
+        cluster
+            .state_events(2)
+            .contains(&SnapshotEvent::TransferAbandoned {
+                op: Op(first),
+                because: TransferEnd::TargetGone,
+            })
+    );
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn lost_snapshot_chunks_are_requested_again() {
-    let mut cluster = starved(SMALL);
+    let mut cluster = cluster_with_stalled_transfer(SMALL_WAL);
     cluster.run(1_000);
     let asked = cluster.count_sent(2, MessageKind::RequestStateChunk);
     assert!((5..=25).contains(&asked), "{asked} times in 1000 ticks");
@@ -243,55 +258,60 @@ fn lost_snapshot_chunks_are_requested_again() {
 
 #[test]
 fn state_transfer_is_abandoned_when_repair_catches_up() {
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(0);
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(0);
     cluster.isolate(2);
     for _ in 0..4 {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
     }
     cluster.heal();
-    block_parts(&mut cluster);
+    block_state_chunks(&mut cluster);
     cluster.block(2, 0, MessageKind::RequestPrepares);
     cluster.block(2, 1, MessageKind::RequestPrepares);
-    assert!(cluster.run_until(200, |cluster| cluster.at(2).lacks_bodies()));
+    assert!(cluster.run_until(200, |cluster| cluster.replica(2).lacks_bodies()));
     let evicted = Message::RepairDone {
         from: Op(2),
         through: Op(3),
         evicted: Some(Op(4)),
     };
     cluster.inject(0, 2, 0, evicted);
-    let started = StateNote::TransferStarted {
+    let started = SnapshotEvent::TransferStarted {
         wanted: Op(2),
         cause: TransferCause::Evicted {
             by: crate::ids::ReplicaId(0),
             op: Op(2),
         },
     };
-    assert!(cluster.states(2).contains(&started));
+    assert!(cluster.state_events(2).contains(&started));
     assert!(cluster.run_until(400, |cluster| is_fetching(cluster, 2)));
     for op in 2..=5 {
         let prepare = cluster
-            .ring(0)
+            .wal_prepares(0)
             .into_iter()
             .find(|held| held.header.op == Op(op));
         let prepare = prepare.expect("the op is in the WAL");
         cluster.inject(0, 2, 0, Message::RepairPrepare { prepare });
     }
-    cluster.settle();
-    assert_eq!(cluster.at(2).commit_min(), Op(5));
+    cluster.run_until_idle();
+    assert_eq!(cluster.replica(2).commit_min(), Op(5));
     assert!(!is_fetching(&cluster, 2));
-    assert!(cluster.states(2).contains(&StateNote::TransferAbandoned {
-        op: Op(4),
-        because: TransferEnd::Unneeded,
-    }));
+    assert!(
+        cluster
+            .state_events(2)
+            .contains(&SnapshotEvent::TransferAbandoned {
+                op: Op(4),
+                because: TransferEnd::Unneeded,
+            })
+    );
 }
 
 #[test]
 fn repair_resumes_when_a_late_prepare_makes_state_transfer_unnecessary() {
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(0);
-    let chain = crate::vsr::testing::chain_after(cluster.at(2).log().header(Op(1)).unwrap(), 1, 3);
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(0);
+    let chain =
+        crate::vsr::testing::chain_after(cluster.replica(2).log().header(Op(1)).unwrap(), 1, 3);
     cluster.isolate(2);
     let start = crate::vsr::message::StartView {
         commit_max: Op(2),
@@ -306,15 +326,15 @@ fn repair_resumes_when_a_late_prepare_makes_state_transfer_unnecessary() {
         evicted: Some(Op(2)),
     };
     cluster.inject(1, 2, 1, evicted);
-    assert!(cluster.at(2).needs_state());
+    assert!(cluster.replica(2).needs_snapshot());
     let asked = cluster.count_sent(2, MessageKind::RequestPrepares);
     let late = Message::Prepare {
         prepare: Rc::clone(&chain[0]),
         commit_max: Op(2),
     };
     cluster.inject(1, 2, 1, late);
-    assert!(!cluster.at(2).needs_state());
-    assert!(cluster.at(2).lacks_bodies());
+    assert!(!cluster.replica(2).needs_snapshot());
+    assert!(cluster.replica(2).lacks_bodies());
     assert_eq!(
         cluster.count_sent(2, MessageKind::RequestPrepares),
         asked + 1,
@@ -327,10 +347,10 @@ fn primary_halves_its_pipeline_during_a_state_transfer() {
     let knobs = Knobs {
         pipeline_max: 4,
         journal_slots: 12,
-        ..SMALL
+        ..SMALL_WAL
     };
     let mut cluster = Cluster::with_knobs(3, knobs);
-    cluster.warm(0);
+    cluster.warm_up(0);
     let ask = Message::RequestStateTransfer {
         wanted: Op(1),
         pinned: None,
@@ -344,91 +364,96 @@ fn primary_halves_its_pipeline_during_a_state_transfer() {
         waiting: 2,
         peer: crate::ids::ReplicaId(2),
     };
-    assert_eq!(cluster.dropped(), [halved; 2]);
+    assert_eq!(cluster.request_drop_reasons(), [halved; 2]);
     assert_eq!(
-        cluster.at(0).peer_in_transfer(),
+        cluster.replica(0).peer_in_transfer(),
         Some(crate::ids::ReplicaId(2))
     );
     cluster.tick(400);
-    assert_eq!(cluster.at(0).peer_in_transfer(), None, "R2 has timed out");
+    assert_eq!(
+        cluster.replica(0).peer_in_transfer(),
+        None,
+        "R2 has timed out"
+    );
     cluster.write(0, 0);
-    assert_eq!(cluster.at(0).log().head(), Op(4));
+    assert_eq!(cluster.replica(0).log().head(), Op(4));
 }
 
 #[test]
 fn lagging_replica_catches_up_under_load() {
     // The primary is saturated, and its small WAL wraps around quickly.
-    let mut cluster = laggard(SMALL);
+    let mut cluster = cluster_with_lagging_backup(SMALL_WAL);
     let mut writes = 0;
     for _ in 0..600 {
         cluster.write(0, 0);
         writes += 1;
         cluster.run(2);
-        if cluster.at(2).checkpoint() == cluster.at(0).checkpoint() {
+        if cluster.replica(2).checkpoint() == cluster.replica(0).checkpoint() {
             break;
         }
     }
     assert!(
         writes < 600,
         "{} of {}",
-        cluster.at(2).commit_min(),
-        cluster.at(0).commit_min()
+        cluster.replica(2).commit_min(),
+        cluster.replica(0).commit_min()
     );
     cluster.run(500);
     assert!(caught_up(&cluster, 2));
-    cluster.assert_one_log();
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn state_transfer_preserves_cached_replies() {
     // M24: the snapshot includes the session table.
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(0);
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(0);
     cluster.isolate(1);
     for _ in 0..18 {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
     }
     let last = cluster.write(0, 0);
-    cluster.settle();
+    cluster.run_until_idle();
     cluster.heal();
     assert!(cluster.run_until(400, |cluster| caught_up(cluster, 1)));
-    assert_eq!(cluster.taken_over(1).len(), 1);
+    assert_eq!(cluster.finished_transfers(1).len(), 1);
     cluster.crash(0);
-    assert!(cluster.run_until(3_000, |cluster| cluster.leader() == Some(1)));
-    cluster.ask(1, &last);
+    assert!(cluster.run_until(3_000, |cluster| cluster.primary() == Some(1)));
+    cluster.send_request(1, &last);
     cluster.run(100);
-    assert_eq!(cluster.replies(&last), 2);
+    assert_eq!(cluster.reply_count(&last), 2);
     let applied_count = cluster.applied(1).len();
     assert_eq!(applied_count, 19, "executed once");
-    cluster.assert_one_log();
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn in_memory_log_stays_bounded_however_far_a_replica_lags() {
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(0);
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(0);
     cluster.isolate(2);
     for _ in 0..500 {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
     }
     cluster.heal();
-    block_parts(&mut cluster);
+    block_state_chunks(&mut cluster);
     cluster.run(300);
-    assert!(cluster.at(2).log().head() > Op(490));
-    assert!(cluster.at(2).log().len() <= 12);
+    assert!(cluster.replica(2).log().head() > Op(490));
+    assert!(cluster.replica(2).log().len() <= 12);
     cluster.heal();
     assert!(cluster.run_until(3_000, |cluster| caught_up(cluster, 2)));
-    assert!(cluster.at(2).log().len() <= 6);
+    assert!(cluster.replica(2).log().len() <= 6);
 }
 
 #[test]
 fn log_beyond_wal_capacity_needs_state_transfer_even_if_the_primary_has_no_checkpoint() {
     // A primary that has just merged the logs may itself be lagging.
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(0);
-    let chain = crate::vsr::testing::chain_after(cluster.at(2).log().header(Op(1)).unwrap(), 1, 8);
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(0);
+    let chain =
+        crate::vsr::testing::chain_after(cluster.replica(2).log().header(Op(1)).unwrap(), 1, 8);
     let suffix: Vec<_> = chain[6..]
         .iter()
         .map(|held| Rc::clone(&held.header))
@@ -441,26 +466,27 @@ fn log_beyond_wal_capacity_needs_state_transfer_even_if_the_primary_has_no_check
         checkpoint: Op(0),
     };
     cluster.inject(1, 2, 1, Message::StartView(Rc::new(start)));
-    assert!(cluster.at(2).needs_state());
+    assert!(cluster.replica(2).needs_snapshot());
 }
 
 // Forfeiting a view.
 
-fn forfeited(cluster: &Cluster, r: u8) -> usize {
-    let is_forfeit =
-        |(emitter, note): &&(u8, Note)| *emitter == r && matches!(note, Note::Forfeited { .. });
-    cluster.notes.iter().filter(is_forfeit).count()
+fn forfeit_count(cluster: &Cluster, r: u8) -> usize {
+    let is_forfeit = |(emitter, note): &&(u8, ProtocolEvent)| {
+        *emitter == r && matches!(note, ProtocolEvent::Forfeited { .. })
+    };
+    cluster.events.iter().filter(is_forfeit).count()
 }
 
 /// Returns a cluster whose primary has crashed. The next primary, R1, was partitioned while the
 /// WALs of the others wrapped around.
-fn behind_to_lead() -> Cluster {
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(0);
+fn cluster_with_lagging_next_primary() -> Cluster {
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(0);
     cluster.isolate(1);
     for _ in 0..18 {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
     }
     cluster.heal();
     cluster.crash(0);
@@ -470,72 +496,72 @@ fn behind_to_lead() -> Cluster {
 #[test]
 fn next_primary_forfeits_its_view_if_it_needs_state_transfer() {
     // R2 becomes primary immediately, and R1 catches up as a backup.
-    let mut cluster = behind_to_lead();
-    assert!(cluster.run_until(3_000, |cluster| cluster.leader() == Some(2)));
-    assert_eq!(forfeited(&cluster, 1), 1);
-    assert_eq!(cluster.at(2).view(), View(2));
-    assert!(cluster.notes.iter().any(|(r, note)| *r == 1
+    let mut cluster = cluster_with_lagging_next_primary();
+    assert!(cluster.run_until(3_000, |cluster| cluster.primary() == Some(2)));
+    assert_eq!(forfeit_count(&cluster, 1), 1);
+    assert_eq!(cluster.replica(2).view(), View(2));
+    assert!(cluster.events.iter().any(|(r, note)| *r == 1
         && matches!(
             note,
-            Note::ViewEntered {
+            ProtocolEvent::ViewEntered {
                 cause: EnterCause::Forfeit,
                 ..
             }
         )));
     assert!(cluster.run_until(1_000, |cluster| caught_up(cluster, 1)));
-    assert_eq!(cluster.taken_over(1).len(), 1);
-    assert_eq!(cluster.at(1).log().head(), Op(19));
-    cluster.assert_one_log();
+    assert_eq!(cluster.finished_transfers(1).len(), 1);
+    assert_eq!(cluster.replica(1).log().head(), Op(19));
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn next_primary_does_not_forfeit_if_its_log_reaches_the_checkpoint() {
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(0);
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(0);
     cluster.block(0, 1, MessageKind::Commit);
     for _ in 0..4 {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
     }
     assert!(
-        cluster.at(2).checkpoint() > cluster.at(1).checkpoint()
-            || cluster.at(0).checkpoint() == Op(4)
+        cluster.replica(2).checkpoint() > cluster.replica(1).checkpoint()
+            || cluster.replica(0).checkpoint() == Op(4)
     );
     cluster.crash(0);
-    assert!(cluster.run_until(3_000, |cluster| cluster.leader() == Some(1)));
-    assert_eq!(forfeited(&cluster, 1), 0);
-    assert_eq!(cluster.at(1).view(), View(1));
+    assert!(cluster.run_until(3_000, |cluster| cluster.primary() == Some(1)));
+    assert_eq!(forfeit_count(&cluster, 1), 0);
+    assert_eq!(cluster.replica(1).view(), View(1));
 }
 
 #[test]
 fn lagging_replica_stops_forfeiting_after_n_failed_views() {
-    let mut cluster = behind_to_lead();
+    let mut cluster = cluster_with_lagging_next_primary();
     cluster.block(1, 2, MessageKind::DoViewChange);
-    assert!(cluster.run_until(20_000, |cluster| cluster.leader() == Some(1)));
+    assert!(cluster.run_until(20_000, |cluster| cluster.primary() == Some(1)));
     assert!(
-        (1..=3).contains(&forfeited(&cluster, 1)),
+        (1..=3).contains(&forfeit_count(&cluster, 1)),
         "{}",
-        forfeited(&cluster, 1)
+        forfeit_count(&cluster, 1)
     );
-    assert_eq!(cluster.taken_over(1).len(), 1);
-    cluster.assert_one_log();
+    assert_eq!(cluster.finished_transfers(1).len(), 1);
+    cluster.assert_replicas_agree();
 }
 
 #[test]
 fn local_snapshot_older_than_the_fetched_one_is_not_written() {
-    let mut cluster = Cluster::with_knobs(3, SMALL);
-    cluster.warm(0);
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(0);
     cluster.isolate(2);
     for _ in 0..5 {
         cluster.write(0, 0);
-        cluster.settle();
+        cluster.run_until_idle();
     }
-    assert_eq!(cluster.at(0).checkpoint(), Op(6));
-    let ring = cluster.ring(0);
+    assert_eq!(cluster.replica(0).checkpoint(), Op(6));
+    let ring = cluster.wal_prepares(0);
     cluster.heal();
     cluster.block(2, 0, MessageKind::RequestPrepares);
     cluster.block(2, 1, MessageKind::RequestPrepares);
-    assert!(cluster.run_until(200, |cluster| cluster.at(2).lacks_bodies()));
+    assert!(cluster.run_until(200, |cluster| cluster.replica(2).lacks_bodies()));
     cluster.slow_disk(2);
     let evicted = Message::RepairDone {
         from: Op(2),
@@ -543,28 +569,29 @@ fn local_snapshot_older_than_the_fetched_one_is_not_written() {
         evicted: Some(Op(6)),
     };
     cluster.inject(0, 2, 0, evicted);
-    let is_written = |cluster: &Cluster| cluster.waiting(2).contains(&"snapshot 6".to_owned());
+    let is_written =
+        |cluster: &Cluster| cluster.pending_writes(2).contains(&"snapshot 6".to_owned());
     assert!(cluster.run_until(400, is_written));
     for prepare in ring.into_iter().filter(|held| held.header.op <= Op(5)) {
         cluster.inject(0, 2, 0, Message::RepairPrepare { prepare });
     }
     cluster.finish_prepares(2);
     assert_eq!(
-        cluster.at(2).commit_min(),
+        cluster.replica(2).commit_min(),
         Op(5),
         "R2 took a snapshot of op 4 meanwhile"
     );
     cluster.finish_snapshot(2);
-    while cluster.at(2).checkpoint() < Op(6) {
+    while cluster.replica(2).checkpoint() < Op(6) {
         cluster.finish_superblock(2);
     }
     assert!(
         cluster
-            .waiting(2)
+            .pending_writes(2)
             .iter()
             .all(|it| !it.starts_with("snapshot"))
     );
     cluster.fast_disk(2);
-    cluster.settle();
-    assert_eq!(cluster.at(2).checkpoint(), Op(6));
+    cluster.run_until_idle();
+    assert_eq!(cluster.replica(2).checkpoint(), Op(6));
 }

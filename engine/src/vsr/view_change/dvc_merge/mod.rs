@@ -84,7 +84,7 @@ pub fn merge(
         let outcome = undecided(committed, 0, quorums.nack, all_answered);
         return Ok(waiting(outcome));
     }
-    let drops_undecided = mutations.contains(Mutation::UndecidedIsDropped);
+    let drops_undecided = mutations.contains(Mutation::TruncateUndecidedOp);
     let mut decisions = Vec::new();
     let mut head = input.commit_max;
     for op in (input.commit_max.0 + 1..=input.head_max.0).map(Op) {
@@ -259,7 +259,7 @@ impl<'a> MergeInput<'a> {
     /// raised the head. A log from an older view also nacks every op above the latest view's head,
     /// since it never saw that view.
     fn vote_above_head(&self, dvc: &DoViewChange, op: Op) -> Vote {
-        if !dvc.uncertain || self.mutations.contains(Mutation::UncertainDenies) {
+        if !dvc.uncertain || self.mutations.contains(Mutation::NackAboveUncertainHead) {
             return Vote::Nack;
         }
         if dvc.log_view < self.log_view && op > self.head_max {

@@ -16,22 +16,22 @@ use crate::vsr::testing::entry_after;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Slot {
     /// The header and the body are both readable.
-    Whole,
+    Intact,
     /// The header is known, but the body was never written.
     HeaderOnly,
     /// The slot is readable and empty: the entry was lost before it was synced.
     Empty,
     /// The header is known, but the body is unreadable.
-    Rotten,
+    CorruptBody,
     /// The header and the body are both unreadable.
     Unreadable,
 }
 
 const SLOTS: [Slot; 5] = [
-    Slot::Whole,
+    Slot::Intact,
     Slot::HeaderOnly,
     Slot::Empty,
-    Slot::Rotten,
+    Slot::CorruptBody,
     Slot::Unreadable,
 ];
 
@@ -57,13 +57,13 @@ impl Voter {
 /// The true log of every view, starting at view 0. Each log shares a prefix with the previous one
 /// and then diverges.
 #[derive(Debug)]
-struct Universe {
+struct ViewLogs {
     logs: Vec<Vec<Rc<Header>>>,
     /// `shared[v]` is the length of the common prefix of the logs of views `v` and `v + 1`.
     shared: Vec<u64>,
 }
 
-impl Universe {
+impl ViewLogs {
     fn new(shared: &[u64], length: u64) -> Self {
         let mut logs: Vec<Vec<Rc<Header>>> = Vec::new();
         for view in 0..=u32::try_from(shared.len()).unwrap() {
@@ -99,15 +99,15 @@ impl Universe {
 
     /// Returns how many ops of this view's log survive in all later views. No op beyond them can
     /// have been committed.
-    fn lasts(&self, log_view: usize) -> u64 {
+    fn surviving_prefix(&self, log_view: usize) -> u64 {
         let later = self.shared[log_view..].iter().copied().min();
         later.unwrap_or(u64::MAX)
     }
 
     /// Returns whether the protocol can produce a voter in this state.
     fn allows(&self, voter: &Voter) -> bool {
-        let is_committed_kept = voter.commit_max <= self.lasts(voter.log_view);
-        let committed = (1..=voter.commit_max).all(|op| voter.slot(op) == Slot::Whole);
+        let is_committed_kept = voter.commit_max <= self.surviving_prefix(voter.log_view);
+        let committed = (1..=voter.commit_max).all(|op| voter.slot(op) == Slot::Intact);
         let inherited = self.inherited(voter.log_view);
         let named = inherited <= voter.head()
             && (1..=inherited).all(|op| !matches!(voter.slot(op), Slot::Empty | Slot::Unreadable));
@@ -115,15 +115,15 @@ impl Universe {
         is_committed_kept && committed && named && ends_known
     }
 
-    fn vote(&self, voter: &Voter) -> DoViewChange {
+    fn do_view_change(&self, voter: &Voter) -> DoViewChange {
         let first = voter.commit_max.max(1);
         let entries = (first..=voter.head()).map(|op| {
             let header = Some(Rc::clone(self.header(voter.log_view, op)));
             let (header, vote) = match voter.slot(op) {
-                Slot::Whole => (header, Vote::Present),
+                Slot::Intact => (header, Vote::Present),
                 Slot::HeaderOnly => (header, Vote::Nack),
                 Slot::Empty => (None, Vote::Nack),
-                Slot::Rotten => (header, Vote::Abstain),
+                Slot::CorruptBody => (header, Vote::Abstain),
                 Slot::Unreadable => (None, Vote::Abstain),
             };
             DvcEntry {
@@ -148,21 +148,23 @@ impl Universe {
 
     /// Returns the voter's evidence about `op` of the canonical log, whose highest reported op is
     /// `highest`.
-    fn oath(&self, voter: &Voter, (canonical, highest): (usize, u64), op: u64) -> Oath {
+    fn evidence(&self, voter: &Voter, (canonical, highest): (usize, u64), op: u64) -> Evidence {
         if op > voter.head() {
             let is_of_a_later_view = voter.log_view < canonical && op > highest;
             return if voter.uncertain && !is_of_a_later_view {
-                Oath::Nothing
+                Evidence::Unknown
             } else {
-                Oath::NeverHeld
+                Evidence::NeverHeld
             };
         }
         let same = self.header(voter.log_view, op) == self.header(canonical, op);
         match voter.slot(op) {
-            Slot::Whole if same => Oath::Holds,
-            Slot::Rotten if same => Oath::Nothing,
-            Slot::Unreadable => Oath::Nothing,
-            Slot::Whole | Slot::Rotten | Slot::HeaderOnly | Slot::Empty => Oath::NeverHeld,
+            Slot::Intact if same => Evidence::Holds,
+            Slot::CorruptBody if same => Evidence::Unknown,
+            Slot::Unreadable => Evidence::Unknown,
+            Slot::Intact | Slot::CorruptBody | Slot::HeaderOnly | Slot::Empty => {
+                Evidence::NeverHeld
+            }
         }
     }
 
@@ -180,7 +182,7 @@ impl Universe {
         let highest = heads.map(Voter::head).max().unwrap();
         let count = |op, kind| {
             let known = (canonical, highest);
-            let reports = voters.iter().map(|voter| self.oath(voter, known, op));
+            let reports = voters.iter().map(|voter| self.evidence(voter, known, op));
             u8::try_from(reports.filter(|report| *report == kind).count()).unwrap()
         };
         let wait = |op| {
@@ -189,20 +191,20 @@ impl Universe {
             } else {
                 MergeOutcome::AwaitingCopy {
                     op: Op(op),
-                    nacks: count(op, Oath::NeverHeld),
+                    nacks: count(op, Evidence::NeverHeld),
                     need: quorums.nack,
                 }
             }
         };
         let mut head = commit_max;
-        while head < highest && count(head + 1, Oath::NeverHeld) < quorums.nack {
-            if count(head + 1, Oath::Holds) == 0 {
+        while head < highest && count(head + 1, Evidence::NeverHeld) < quorums.nack {
+            if count(head + 1, Evidence::Holds) == 0 {
                 return wait(head + 1);
             }
             head += 1;
         }
         let is_unsure = voters.iter().any(|voter| voter.uncertain);
-        if is_unsure && count(head + 1, Oath::NeverHeld) < quorums.nack {
+        if is_unsure && count(head + 1, Evidence::NeverHeld) < quorums.nack {
             return wait(head + 1);
         }
         MergeOutcome::Chosen {
@@ -214,7 +216,10 @@ impl Universe {
     /// Checks that the merge agrees with the model, and that the chosen headers come from the
     /// canonical log.
     fn check(&self, voters: &[Voter], replica_count: u8) -> Result<MergeOutcome, String> {
-        let votes: Vec<DoViewChange> = voters.iter().map(|voter| self.vote(voter)).collect();
+        let votes: Vec<DoViewChange> = voters
+            .iter()
+            .map(|voter| self.do_view_change(voter))
+            .collect();
         let senders: Vec<&DoViewChange> = votes.iter().collect();
         let merged = merge(&senders, replica_count, Mutations::NONE)
             .map_err(|conflict| format!("{conflict:?} for {voters:?}"))?;
@@ -245,7 +250,8 @@ impl Universe {
         let is_from_canonical_view = op > self.inherited(canonical);
         let nacks = voters.iter().filter(|voter| {
             is_from_canonical_view && voter.log_view < canonical
-                || !voter.uncertain && self.oath(voter, (canonical, 0), op) == Oath::NeverHeld
+                || !voter.uncertain
+                    && self.evidence(voter, (canonical, 0), op) == Evidence::NeverHeld
         });
         let others = replica_count - u8::try_from(nacks.count()).unwrap();
         others >= Quorums::of(replica_count).replication
@@ -253,14 +259,14 @@ impl Universe {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Oath {
+enum Evidence {
     Holds,
     NeverHeld,
-    Nothing,
+    Unknown,
 }
 
 /// Returns every possible voter whose log has at most `length` ops.
-fn every_voter(view_logs: &Universe, length: u32) -> Vec<Voter> {
+fn every_voter(view_logs: &ViewLogs, length: u32) -> Vec<Voter> {
     let mut logs: Vec<Vec<Slot>> = vec![Vec::new()];
     let mut longest = logs.clone();
     for _ in 0..length {
@@ -290,7 +296,7 @@ fn every_voter(view_logs: &Universe, length: u32) -> Vec<Voter> {
 }
 
 /// Calls `check` with every multiset of `size` voters. The order of the senders is irrelevant.
-fn every_set(voters: &[Voter], size: usize, check: &mut impl FnMut(&[Voter])) {
+fn for_each_voter_set(voters: &[Voter], size: usize, check: &mut impl FnMut(&[Voter])) {
     fn grow(
         voters: &[Voter],
         from: usize,
@@ -314,14 +320,14 @@ fn every_set(voters: &[Voter], size: usize, check: &mut impl FnMut(&[Voter])) {
 fn merge_matches_the_model_for_three_replicas() {
     let mut seen = [0_u32; 4];
     for shared in 0..=2 {
-        let view_logs = Universe::new(&[shared], 3);
+        let view_logs = ViewLogs::new(&[shared], 3);
         let voters = every_voter(&view_logs, if shared == 2 { 3 } else { 2 });
         for size in 1..=3 {
-            every_set(&voters, size, &mut |set| {
+            for_each_voter_set(&voters, size, &mut |set| {
                 let outcome = view_logs
                     .check(set, 3)
                     .unwrap_or_else(|why| panic!("{why}"));
-                seen[place(outcome)] += 1;
+                seen[outcome_index(outcome)] += 1;
             });
         }
     }
@@ -331,11 +337,11 @@ fn merge_matches_the_model_for_three_replicas() {
 #[test]
 fn merge_matches_the_model_for_four_and_five_replicas() {
     for (shared, length) in [(0, 1), (1, 1), (1, 2)] {
-        let view_logs = Universe::new(&[shared], 3);
+        let view_logs = ViewLogs::new(&[shared], 3);
         let voters = every_voter(&view_logs, length);
         for replica_count in 4..=5 {
             for size in 1..=usize::from(replica_count) {
-                every_set(&voters, size, &mut |set| {
+                for_each_voter_set(&voters, size, &mut |set| {
                     let checked = view_logs.check(set, replica_count);
                     checked.unwrap_or_else(|why| panic!("{why}"));
                 });
@@ -347,9 +353,9 @@ fn merge_matches_the_model_for_four_and_five_replicas() {
 #[test]
 fn merge_never_drops_an_op_that_a_replication_quorum_may_hold() {
     for shared in 0..=2 {
-        let view_logs = Universe::new(&[shared], 3);
+        let view_logs = ViewLogs::new(&[shared], 3);
         let voters = every_voter(&view_logs, 2);
-        every_set(&voters, 2, &mut |set| {
+        for_each_voter_set(&voters, 2, &mut |set| {
             if let Ok(MergeOutcome::Chosen { head, .. }) = view_logs.check(set, 3) {
                 let canonical = set.iter().map(|voter| voter.log_view).max();
                 let heads = set.iter().filter(|voter| Some(voter.log_view) == canonical);
@@ -362,7 +368,7 @@ fn merge_never_drops_an_op_that_a_replication_quorum_may_hold() {
     }
 }
 
-fn place(outcome: MergeOutcome) -> usize {
+fn outcome_index(outcome: MergeOutcome) -> usize {
     match outcome {
         MergeOutcome::AwaitingVotes { .. } => 0,
         MergeOutcome::AwaitingCopy { .. } => 1,
@@ -382,11 +388,11 @@ mod properties {
     use proptest::collection::vec;
     use proptest::prelude::*;
 
-    use super::{SLOTS, Universe, Voter};
+    use super::{SLOTS, ViewLogs, Voter};
 
     const LENGTH: u64 = 5;
 
-    fn voter(view_logs: &Universe, drawn: &(usize, u64, Vec<usize>, bool)) -> Voter {
+    fn voter(view_logs: &ViewLogs, drawn: &(usize, u64, Vec<usize>, bool)) -> Voter {
         let (log_view, commit_max, slots, uncertain) = drawn;
         let log_view = log_view % view_logs.logs.len();
         let slots = slots.iter().map(|&slot| SLOTS[slot % SLOTS.len()]);
@@ -396,13 +402,13 @@ mod properties {
             slots: slots.collect(),
             uncertain: *uncertain,
         };
-        mend(view_logs, &mut voter, *commit_max);
+        make_valid(view_logs, &mut voter, *commit_max);
         voter
     }
 
     /// Adjusts a randomly generated voter to a state that the protocol can produce.
-    fn mend(view_logs: &Universe, voter: &mut Voter, commit_max: u64) {
-        let lasts = view_logs.lasts(voter.log_view);
+    fn make_valid(view_logs: &ViewLogs, voter: &mut Voter, commit_max: u64) {
+        let lasts = view_logs.surviving_prefix(voter.log_view);
         voter.commit_max = commit_max.min(lasts).min(voter.head());
         let inherited = view_logs.inherited(voter.log_view);
         while voter.head() < inherited {
@@ -410,7 +416,7 @@ mod properties {
         }
         for (op, slot) in (1..).zip(voter.slots.iter_mut()) {
             if op <= voter.commit_max {
-                *slot = super::Slot::Whole;
+                *slot = super::Slot::Intact;
             } else if op <= inherited
                 && matches!(slot, super::Slot::Empty | super::Slot::Unreadable)
             {
@@ -418,7 +424,7 @@ mod properties {
             }
         }
         if voter.slots.last() == Some(&super::Slot::Empty) {
-            *voter.slots.last_mut().unwrap() = super::Slot::Rotten;
+            *voter.slots.last_mut().unwrap() = super::Slot::CorruptBody;
         }
     }
 
@@ -431,7 +437,7 @@ mod properties {
             shared in vec(0..LENGTH, 0..3),
             drawn in vec((0_usize..3, 0..LENGTH, vec(0_usize..5, 0..5), prop::bool::weighted(0.1)), 1..=5),
         ) {
-            let universe = Universe::new(&shared, LENGTH);
+            let universe = ViewLogs::new(&shared, LENGTH);
             let count = drawn.len().min(usize::from(replica_count));
             let voters: Vec<Voter> =
                 drawn[..count].iter().map(|drawn| voter(&universe, drawn)).collect();

@@ -28,7 +28,7 @@ fn header(prepare: &Rc<Prepare>) -> Rc<Header> {
 }
 
 /// Builds the DoViewChange of a replica whose log is `entries` and which holds every body.
-fn holds(log_view: u32, commit_max: u64, entries: &[Rc<Header>]) -> Rc<DoViewChange> {
+fn dvc_holding(log_view: u32, commit_max: u64, entries: &[Rc<Header>]) -> Rc<DoViewChange> {
     let head = entries.last().map_or(Op(0), |header| header.op);
     let first = commit_max.max(1);
     let listed = entries.iter().filter(|header| header.op.0 >= first);
@@ -65,19 +65,19 @@ fn with_entry(dvc: &DoViewChange, op: u64, change: impl Fn(&mut DvcEntry)) -> Rc
 }
 
 /// Returns a copy of `dvc` that reports `vote` for `op`.
-fn says(dvc: Rc<DoViewChange>, op: u64, vote: Vote) -> Rc<DoViewChange> {
+fn with_vote(dvc: Rc<DoViewChange>, op: u64, vote: Vote) -> Rc<DoViewChange> {
     with_entry(&dvc, op, |entry| entry.vote = vote)
 }
 
 /// Returns a copy of `dvc` that nacks `op` and lacks its header.
-fn hole(dvc: Rc<DoViewChange>, op: u64) -> Rc<DoViewChange> {
+fn with_gap(dvc: Rc<DoViewChange>, op: u64) -> Rc<DoViewChange> {
     with_entry(&dvc, op, |entry| {
         entry.header = None;
         entry.vote = Vote::Nack;
     })
 }
 
-fn uncertain(dvc: &DoViewChange) -> Rc<DoViewChange> {
+fn with_uncertain_head(dvc: &DoViewChange) -> Rc<DoViewChange> {
     Rc::new(DoViewChange {
         entries: dvc.entries.clone(),
         uncertain: true,
@@ -114,13 +114,13 @@ fn merge_waits_for_a_committed_op_that_no_log_contains() {
         commit_max: Op(3),
         entries: Vec::new(),
         inventory: None,
-        ..*holds(0, 2, &log)
+        ..*dvc_holding(0, 2, &log)
     };
-    let mut votes = vec![Rc::new(heard), holds(0, 1, &log)];
+    let mut votes = vec![Rc::new(heard), dvc_holding(0, 1, &log)];
     let outcome = merged(&votes, 3).unwrap().outcome;
     let (op, nacks, need) = (Op(3), 0, 2);
     assert_eq!(outcome, MergeOutcome::AwaitingCopy { op, nacks, need });
-    votes.push(holds(0, 2, &headers(0, 3)));
+    votes.push(dvc_holding(0, 2, &headers(0, 3)));
     let outcome = merged(&votes, 3).unwrap().outcome;
     let (head, commit_max) = (Op(3), Op(3));
     assert_eq!(outcome, MergeOutcome::Chosen { head, commit_max });
@@ -131,7 +131,7 @@ fn no_log_is_chosen_without_a_view_change_quorum() {
     let log = headers(0, 2);
     for (replica_count, need) in [(3, 2), (4, 3), (5, 3), (6, 4)] {
         for have in 0..need {
-            let votes = vec![holds(0, 0, &log); usize::from(have)];
+            let votes = vec![dvc_holding(0, 0, &log); usize::from(have)];
             let waits = MergeOutcome::AwaitingVotes { have, need };
             assert_eq!(outcome(&votes, replica_count), waits);
         }
@@ -146,7 +146,7 @@ fn the_highest_log_view_wins_over_the_longest_log() {
     let good = entry_after(&shared[0].header, 1, "good");
     let long: Vec<_> = shared.iter().chain(&unreplicated).map(header).collect();
     let short = vec![header(&shared[0]), header(&good)];
-    let votes = [holds(0, 1, &long), holds(1, 1, &short)];
+    let votes = [dvc_holding(0, 1, &long), dvc_holding(1, 1, &short)];
     let merged = merged(&votes, 3).unwrap();
     assert_eq!(merged.outcome, chosen(2, 1));
     assert_eq!(merged.suffix, short);
@@ -158,9 +158,9 @@ fn logs_are_ranked_by_log_view_not_by_the_view_of_their_last_entry() {
     let shared = chain_after(&root(), 0, 1);
     let lone = entry_after(&shared[0].header, 2, "lone");
     let votes = [
-        holds(3, 1, &[header(&shared[0])]),
-        holds(2, 1, &[header(&shared[0]), header(&lone)]),
-        holds(0, 1, &[header(&shared[0])]),
+        dvc_holding(3, 1, &[header(&shared[0])]),
+        dvc_holding(2, 1, &[header(&shared[0]), header(&lone)]),
+        dvc_holding(0, 1, &[header(&shared[0])]),
     ];
     assert_eq!(outcome(&votes, 5), chosen(1, 1));
 }
@@ -169,8 +169,8 @@ fn logs_are_ranked_by_log_view_not_by_the_view_of_their_last_entry() {
 fn op_is_truncated_only_by_a_nack_quorum() {
     // M03, with five replicas: two nacks do not truncate an op that has one copy, but three do.
     let log = headers(0, 2);
-    let holder = holds(0, 1, &log);
-    let without = holds(0, 1, &log[..1]);
+    let holder = dvc_holding(0, 1, &log);
+    let without = dvc_holding(0, 1, &log[..1]);
     let two = [holder.clone(), without.clone(), without.clone()];
     assert_eq!(outcome(&two, 5), chosen(2, 1));
     let three = [holder, without.clone(), without.clone(), without];
@@ -181,8 +181,8 @@ fn op_is_truncated_only_by_a_nack_quorum() {
 fn six_replicas_need_four_nacks_to_truncate() {
     // With only three nacks, the other three replicas could form a replication quorum.
     let log = headers(0, 2);
-    let without = holds(0, 1, &log[..1]);
-    let damaged = says(holds(0, 1, &log), 2, Vote::Abstain);
+    let without = dvc_holding(0, 1, &log[..1]);
+    let damaged = with_vote(dvc_holding(0, 1, &log), 2, Vote::Abstain);
     let votes = [without.clone(), without.clone(), without, damaged.clone()];
     let waits = MergeOutcome::AwaitingCopy {
         op: Op(2),
@@ -199,7 +199,7 @@ fn six_replicas_need_four_nacks_to_truncate() {
 fn a_header_whose_body_was_never_journaled_is_a_nack() {
     // Both survivors know the header, but neither wrote the body.
     let log = headers(0, 2);
-    let vote = says(holds(0, 1, &log), 2, Vote::Nack);
+    let vote = with_vote(dvc_holding(0, 1, &log), 2, Vote::Nack);
     assert_eq!(outcome(&[vote.clone(), vote], 3), chosen(1, 1));
 }
 
@@ -207,18 +207,18 @@ fn a_header_whose_body_was_never_journaled_is_a_nack() {
 fn unreadable_or_unlisted_op_is_not_a_nack() {
     // Story a21: the sender abstains on an unreadable slot, and on an op that it does not list.
     let log = headers(0, 2);
-    let without = holds(0, 1, &log[..1]);
+    let without = dvc_holding(0, 1, &log[..1]);
     let waits = MergeOutcome::AwaitingCopy {
         op: Op(2),
         nacks: 1,
         need: 2,
     };
-    let damaged = says(holds(0, 1, &log), 2, Vote::Abstain);
+    let damaged = with_vote(dvc_holding(0, 1, &log), 2, Vote::Abstain);
     assert_eq!(outcome(&[without.clone(), damaged], 3), waits);
     let silent = Rc::new(DoViewChange {
         entries: without.entries.clone(),
         inventory: None,
-        ..*holds(0, 1, &log)
+        ..*dvc_holding(0, 1, &log)
     });
     assert_eq!(outcome(&[without, silent], 3), waits);
 }
@@ -227,8 +227,8 @@ fn unreadable_or_unlisted_op_is_not_a_nack() {
 fn merge_is_undecidable_if_all_logs_give_neither_a_copy_nor_a_nack_quorum() {
     // Op 2 is corrupt on two of the three replicas.
     let log = headers(1, 2);
-    let damaged = says(holds(1, 1, &log), 2, Vote::Abstain);
-    let older = holds(0, 1, &headers(1, 1));
+    let damaged = with_vote(dvc_holding(1, 1, &log), 2, Vote::Abstain);
+    let older = dvc_holding(0, 1, &headers(1, 1));
     let votes = [damaged.clone(), damaged, older];
     assert_eq!(outcome(&votes, 3), MergeOutcome::Undecidable { op: Op(2) });
 }
@@ -236,8 +236,8 @@ fn merge_is_undecidable_if_all_logs_give_neither_a_copy_nor_a_nack_quorum() {
 #[test]
 fn older_log_fills_a_gap_if_the_parent_checksum_matches() {
     let log = headers(0, 3);
-    let canonical = hole(holds(2, 1, &log), 2);
-    let older = holds(1, 1, &log[..2]);
+    let canonical = with_gap(dvc_holding(2, 1, &log), 2);
+    let older = dvc_holding(1, 1, &log[..2]);
     let votes = [canonical, older];
     let merged = merged(&votes, 3).unwrap();
     assert_eq!(merged.outcome, chosen(3, 1));
@@ -248,8 +248,8 @@ fn older_log_fills_a_gap_if_the_parent_checksum_matches() {
 fn older_entry_at_a_gap_is_a_nack_if_the_parent_checksum_differs() {
     let log = headers(1, 3);
     let stale = headers(0, 2);
-    let canonical = hole(holds(1, 0, &log), 2);
-    let older = holds(0, 0, &[Rc::clone(&log[0]), Rc::clone(&stale[1])]);
+    let canonical = with_gap(dvc_holding(1, 0, &log), 2);
+    let older = dvc_holding(0, 0, &[Rc::clone(&log[0]), Rc::clone(&stale[1])]);
     assert_eq!(outcome(&[canonical, older], 3), chosen(1, 0));
 }
 
@@ -259,8 +259,8 @@ fn older_entry_at_a_gap_with_unknown_checksum_is_a_nack() {
     // no older log can have. Here a crash lost ops 2 and 3 but kept op 4.
     let log = headers(1, 4);
     let stale = headers(0, 2);
-    let canonical = hole(hole(holds(1, 0, &log), 2), 3);
-    let older = holds(0, 0, &[Rc::clone(&log[0]), Rc::clone(&stale[1])]);
+    let canonical = with_gap(with_gap(dvc_holding(1, 0, &log), 2), 3);
+    let older = dvc_holding(0, 0, &[Rc::clone(&log[0]), Rc::clone(&stale[1])]);
     assert_eq!(outcome(&[canonical, older], 3), chosen(1, 0));
 }
 
@@ -268,8 +268,8 @@ fn older_entry_at_a_gap_with_unknown_checksum_is_a_nack() {
 fn copy_in_an_older_log_counts_if_its_header_matches() {
     // The primary of view 1 merged the header, but crashed before it fetched the body.
     let log = headers(0, 2);
-    let elect = says(holds(1, 1, &log), 2, Vote::Nack);
-    let holder = holds(0, 1, &log);
+    let elect = with_vote(dvc_holding(1, 1, &log), 2, Vote::Nack);
+    let holder = dvc_holding(0, 1, &log);
     let votes = [elect, holder];
     let merged = merged(&votes, 3).unwrap();
     assert_eq!(merged.outcome, chosen(2, 1));
@@ -286,8 +286,8 @@ fn copy_in_an_older_log_counts_if_its_header_matches() {
 fn commit_max_may_come_from_an_older_log() {
     // The sender with the highest `log_view` reports a lower `commit_max` than the other sender.
     let log = headers(0, 3);
-    let canonical = holds(1, 0, &log);
-    let older = holds(0, 2, &log);
+    let canonical = dvc_holding(1, 0, &log);
+    let older = dvc_holding(0, 2, &log);
     let votes = [canonical, older];
     let merged = merged(&votes, 3).unwrap();
     assert_eq!(merged.outcome, chosen(3, 2));
@@ -297,8 +297,12 @@ fn commit_max_may_come_from_an_older_log() {
 #[test]
 fn nacks_do_not_truncate_ops_up_to_commit_max() {
     let log = headers(0, 3);
-    let forgetful = says(says(holds(0, 0, &log), 1, Vote::Nack), 2, Vote::Nack);
-    let knowing = says(holds(0, 2, &log), 2, Vote::Nack);
+    let forgetful = with_vote(
+        with_vote(dvc_holding(0, 0, &log), 1, Vote::Nack),
+        2,
+        Vote::Nack,
+    );
+    let knowing = with_vote(dvc_holding(0, 2, &log), 2, Vote::Nack);
     let votes = [forgetful.clone(), knowing, forgetful];
     assert_eq!(outcome(&votes, 3), chosen(3, 2));
 }
@@ -315,12 +319,12 @@ fn commit_number_in_a_kept_header_raises_commit_max() {
         commit: Op(2),
         ..log[1].as_ref().clone()
     };
-    log.push(Rc::new(third.sealed()));
-    let votes = [holds(0, 0, &log), holds(0, 0, &log)];
+    log.push(Rc::new(third.with_checksum()));
+    let votes = [dvc_holding(0, 0, &log), dvc_holding(0, 0, &log)];
     assert_eq!(outcome(&votes, 3), chosen(3, 2));
     let cut = [
-        says(votes[0].clone(), 3, Vote::Nack),
-        holds(0, 0, &log[..2]),
+        with_vote(votes[0].clone(), 3, Vote::Nack),
+        dvc_holding(0, 0, &log[..2]),
     ];
     assert_eq!(
         outcome(&cut, 3),
@@ -332,8 +336,8 @@ fn commit_number_in_a_kept_header_raises_commit_max() {
 #[test]
 fn uncertain_head_requires_a_nack_quorum_for_the_next_op() {
     let log = headers(0, 1);
-    let certain = holds(0, 1, &log);
-    let unsure = uncertain(&certain);
+    let certain = dvc_holding(0, 1, &log);
+    let unsure = with_uncertain_head(&certain);
     let waits = MergeOutcome::AwaitingCopy {
         op: Op(2),
         nacks: 1,
@@ -350,18 +354,18 @@ fn uncertain_head_requires_a_nack_quorum_for_the_next_op() {
 fn nack_quorum_ends_the_log_despite_an_uncertain_head() {
     // Two of the three senders never wrote op 2, although one of them knows its header.
     let log = headers(0, 2);
-    let knows_header = says(holds(0, 1, &log), 2, Vote::Nack);
-    let without = holds(0, 1, &log[..1]);
-    let unsure = uncertain(&without);
+    let knows_header = with_vote(dvc_holding(0, 1, &log), 2, Vote::Nack);
+    let without = dvc_holding(0, 1, &log[..1]);
+    let unsure = with_uncertain_head(&without);
     assert_eq!(outcome(&[knows_header, without, unsure], 3), chosen(1, 1));
 }
 
 #[test]
 fn sender_unsure_of_its_head_does_not_nack_ops_above_it() {
     let log = headers(0, 2);
-    let damaged = says(holds(0, 1, &log), 2, Vote::Abstain);
-    let unsure = uncertain(&holds(0, 1, &log[..1]));
-    let without = holds(0, 1, &log[..1]);
+    let damaged = with_vote(dvc_holding(0, 1, &log), 2, Vote::Abstain);
+    let unsure = with_uncertain_head(&dvc_holding(0, 1, &log[..1]));
+    let without = dvc_holding(0, 1, &log[..1]);
     let votes = [damaged, unsure, without];
     assert_eq!(outcome(&votes, 3), MergeOutcome::Undecidable { op: Op(2) });
 }
@@ -369,14 +373,14 @@ fn sender_unsure_of_its_head_does_not_nack_ops_above_it() {
 #[test]
 fn older_log_with_uncertain_head_still_nacks_ops_above_the_newest_log() {
     let log = headers(0, 1);
-    let canonical = holds(1, 1, &log);
-    let older = uncertain(&holds(0, 1, &log));
+    let canonical = dvc_holding(1, 1, &log);
+    let older = with_uncertain_head(&dvc_holding(0, 1, &log));
     assert_eq!(outcome(&[canonical.clone(), older], 3), chosen(1, 1));
     // The older sender may once have held an op that the canonical log lists, so it abstains on
     // that op.
     let two = headers(0, 2);
-    let damaged = says(holds(1, 1, &two), 2, Vote::Abstain);
-    let older = uncertain(&holds(0, 1, &two[..1]));
+    let damaged = with_vote(dvc_holding(1, 1, &two), 2, Vote::Abstain);
+    let older = with_uncertain_head(&dvc_holding(0, 1, &two[..1]));
     let waits = MergeOutcome::AwaitingCopy {
         op: Op(2),
         nacks: 0,
@@ -388,14 +392,14 @@ fn older_log_with_uncertain_head_still_nacks_ops_above_the_newest_log() {
 #[test]
 fn older_log_with_uncertain_head_nacks_only_readable_slots() {
     let log = headers(0, 3);
-    let corrupt = says(holds(1, 2, &log), 3, Vote::Abstain);
-    let without = says(holds(1, 2, &log), 3, Vote::Nack);
+    let corrupt = with_vote(dvc_holding(1, 2, &log), 3, Vote::Abstain);
+    let without = with_vote(dvc_holding(1, 2, &log), 3, Vote::Nack);
     for (unreadable, expected) in [
         (2, chosen(2, 2)),
         (3, MergeOutcome::Undecidable { op: Op(3) }),
         (4, chosen(2, 2)),
     ] {
-        let mut older = uncertain(&holds(0, 1, &log[..1]));
+        let mut older = with_uncertain_head(&dvc_holding(0, 1, &log[..1]));
         let above_head = (2..=unreadable).map(|op| DvcEntry {
             op: Op(op),
             header: None,
@@ -418,8 +422,8 @@ fn different_headers_with_the_same_log_view_are_a_conflict() {
     let shared = chain_after(&root(), 0, 1);
     let one = entry_after(&shared[0].header, 1, "one");
     let other = entry_after(&shared[0].header, 1, "other");
-    let a = holds(1, 1, &[header(&shared[0]), header(&one)]);
-    let b = holds(1, 1, &[header(&shared[0]), header(&other)]);
+    let a = dvc_holding(1, 1, &[header(&shared[0]), header(&one)]);
+    let b = dvc_holding(1, 1, &[header(&shared[0]), header(&other)]);
     assert_eq!(merged(&[a, b], 3), Err(Conflict { op: Op(2) }));
 }
 
@@ -431,9 +435,9 @@ fn broken_hash_chain_in_the_merged_log_is_a_conflict() {
             parent: root().checksum,
             ..log[1].as_ref().clone()
         }
-        .sealed(),
+        .with_checksum(),
     );
-    let vote = holds(0, 0, &log);
+    let vote = dvc_holding(0, 0, &log);
     assert_eq!(
         merged(&[Rc::clone(&vote), vote], 3),
         Err(Conflict { op: Op(2) })
@@ -444,7 +448,7 @@ fn broken_hash_chain_in_the_merged_log_is_a_conflict() {
 fn truncating_an_op_also_drops_later_ops_that_have_copies() {
     // Story a14: of the two uncommitted prepares, only the second reached a backup.
     let log = headers(0, 3);
-    let gapped = hole(holds(0, 1, &log), 2);
-    let without = holds(0, 1, &log[..1]);
+    let gapped = with_gap(dvc_holding(0, 1, &log), 2);
+    let without = dvc_holding(0, 1, &log[..1]);
     assert_eq!(outcome(&[gapped, without], 3), chosen(1, 1));
 }

@@ -12,13 +12,13 @@ fn hash(secret: &str) -> Rc<[u8]> {
     secret.bytes().rev().collect()
 }
 
-struct Bench {
+struct Fixture {
     model: MetadataModel,
     accounts: Accounts,
     op: Op,
 }
 
-impl Bench {
+impl Fixture {
     fn new() -> Self {
         let root_password = StoredPassword {
             hash: hash("root"),
@@ -35,10 +35,10 @@ impl Bench {
         }
     }
 
-    fn learn(&mut self, secret: &str) -> Rc<[u8]> {
+    fn record_secret(&mut self, secret: &str) -> Rc<[u8]> {
         let hash = hash(secret);
         let secret = Rc::from(secret.as_bytes());
-        self.accounts.learn(&hash, &secret, self.op);
+        self.accounts.record_secret(&hash, &secret, self.op);
         hash
     }
 
@@ -50,11 +50,11 @@ impl Bench {
             ..Header::root(GROUP_METADATA)
         };
         self.model.apply(&header, &command.encode());
-        self.accounts.follow(self.op, &self.model);
+        self.accounts.update(self.op, &self.model);
     }
 
     fn create_user(&mut self, name: &str, secret: &str) {
-        let hash = self.learn(secret);
+        let hash = self.record_secret(secret);
         self.apply(Command::CreateUser {
             name,
             password: Password {
@@ -67,47 +67,47 @@ impl Bench {
 
     /// Whether the auditor rejects `answer` for a login that started at op `since` and ended at op
     /// `at`.
-    fn is_wrong(
+    fn audit_rejects(
         &mut self,
-        proof: &Proof,
+        proof: &Credentials,
         (since, at): (u64, u64),
         answer: Result<u32, LoginRefusal>,
     ) -> bool {
-        let before = self.accounts.judged_again();
+        let before = self.accounts.logins_checked();
         let login = Login {
             client: ClientId(0),
             number: 1,
             proof: proof.clone(),
         };
-        let judged = LoginJudged {
+        let judged = LoginOutcome {
             login: Rc::new(login),
             since: Op(since),
             at: Op(at),
             now_micros: 500,
             answer: answer.map(UserId),
         };
-        let is_wrong = self.accounts.difference(&judged).is_some();
-        assert_eq!(self.accounts.judged_again(), before + 1);
+        let is_wrong = self.accounts.check_login(&judged).is_some();
+        assert_eq!(self.accounts.logins_checked(), before + 1);
         is_wrong
     }
 }
 
-fn password(name: &str, password: &str) -> Proof {
-    Proof::Password {
+fn password(name: &str, password: &str) -> Credentials {
+    Credentials::Password {
         name: Rc::from(name),
         password: Rc::from(password.as_bytes()),
     }
 }
 
-fn token(token: &str) -> Proof {
-    Proof::Token {
+fn token(token: &str) -> Credentials {
+    Credentials::Token {
         token: Rc::from(token.as_bytes()),
     }
 }
 
 #[test]
 fn login_is_checked_at_the_op_the_replica_had_executed() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     fixture.create_user("ann", "secret");
     fixture.apply(Command::DeleteUser { user: UserId(2) });
     let ann = password("ann", "secret");
@@ -120,26 +120,26 @@ fn login_is_checked_at_the_op_the_replica_had_executed() {
         ((0, 1), Err(changed)),
         ((1, 2), Err(changed)),
     ] {
-        assert!(!fixture.is_wrong(&ann, ops, answer), "{ops:?}");
+        assert!(!fixture.audit_rejects(&ann, ops, answer), "{ops:?}");
         for other in [Ok(1), Err(LoginRefusal::WrongPassword)] {
-            assert!(fixture.is_wrong(&ann, ops, other), "{ops:?}");
+            assert!(fixture.audit_rejects(&ann, ops, other), "{ops:?}");
         }
     }
-    assert!(fixture.is_wrong(&ann, (2, 2), Ok(2)), "a deleted user");
+    assert!(fixture.audit_rejects(&ann, (2, 2), Ok(2)), "a deleted user");
     assert!(
-        fixture.is_wrong(&ann, (1, 2), Ok(2)),
+        fixture.audit_rejects(&ann, (1, 2), Ok(2)),
         "deleted during the login"
     );
 }
 
 #[test]
 fn wrong_password_and_expired_token_must_be_rejected() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     let root = password("root", "toor");
-    assert!(fixture.is_wrong(&root, (0, 0), Ok(1)));
-    assert!(!fixture.is_wrong(&root, (0, 0), Err(LoginRefusal::WrongPassword)));
+    assert!(fixture.audit_rejects(&root, (0, 0), Ok(1)));
+    assert!(!fixture.audit_rejects(&root, (0, 0), Err(LoginRefusal::WrongPassword)));
     for (name, secret, expiry) in [("old", "short", 500), ("new", "long", 501)] {
-        let hash = fixture.learn(secret);
+        let hash = fixture.record_secret(secret);
         fixture.apply(Command::CreateToken {
             user: UserId(1),
             name,
@@ -147,31 +147,34 @@ fn wrong_password_and_expired_token_must_be_rejected() {
             expiry_micros: Some(expiry),
         });
     }
-    assert!(fixture.is_wrong(&token("short"), (2, 2), Ok(1)));
-    assert!(!fixture.is_wrong(&token("short"), (2, 2), Err(LoginRefusal::ExpiredToken)));
-    assert!(!fixture.is_wrong(&token("long"), (2, 2), Ok(1)));
-    assert!(fixture.is_wrong(&token("none"), (2, 2), Ok(1)));
+    assert!(fixture.audit_rejects(&token("short"), (2, 2), Ok(1)));
+    assert!(!fixture.audit_rejects(&token("short"), (2, 2), Err(LoginRefusal::ExpiredToken)));
+    assert!(!fixture.audit_rejects(&token("long"), (2, 2), Ok(1)));
+    assert!(fixture.audit_rejects(&token("none"), (2, 2), Ok(1)));
     assert_eq!(
-        fixture.accounts.good(500),
+        fixture.accounts.valid_credentials(500),
         [password("root", "root"), token("long")]
     );
-    assert_eq!(fixture.accounts.of_expired_tokens(500), [token("short")]);
+    assert_eq!(
+        fixture.accounts.expired_token_credentials(500),
+        [token("short")]
+    );
 }
 
 #[test]
 fn memory_does_not_grow_with_the_log() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     for round in 0..2_000 {
         fixture.create_user("ann", &format!("secret {round}"));
-        let user = UserId(fixture.model.made.users);
+        let user = UserId(fixture.model.last_ids.users);
         fixture.apply(Command::DeleteUser { user });
     }
     assert!(fixture.accounts.states.len() <= STATES_MAX);
     assert!(fixture.accounts.secrets.len() <= SECRETS_MAX);
     let root = password("root", "root");
     assert!(
-        !fixture.is_wrong(&root, (4_000, 4_000), Ok(1)),
+        !fixture.audit_rejects(&root, (4_000, 4_000), Ok(1)),
         "root's secret is kept"
     );
-    assert!(!fixture.accounts.of_gone_users().is_empty());
+    assert!(!fixture.accounts.deleted_user_credentials().is_empty());
 }

@@ -13,21 +13,21 @@ const C1: ClientId = ClientId(1);
 
 /// A correct single-replica partition. Tests can alter its entries and replies before the auditor
 /// sees them.
-struct Bench {
+struct Fixture {
     auditor: Auditor,
     partition: Partition,
     op: u64,
 }
 
-impl Bench {
+impl Fixture {
     /// Clients 0 and 1 have sessions 1 and 2.
     fn new() -> Self {
-        Self::that_keeps(RETENTION_DEFAULT)
+        Self::with_retention(RETENTION_DEFAULT)
     }
 
-    fn that_keeps(retention: u32) -> Self {
+    fn with_retention(retention: u32) -> Self {
         let mut fixture = Self {
-            auditor: Auditor::of_partition(8, retention),
+            auditor: Auditor::for_partition(8, retention),
             partition: Partition::new(retention),
             op: 0,
         };
@@ -60,12 +60,12 @@ impl Bench {
             ..Header::root(GROUP_PARTITION_0)
         };
         Prepare {
-            header: Rc::new(header.sealed()),
+            header: Rc::new(header.with_checksum()),
             body,
         }
     }
 
-    fn answer(prepare: &Prepare, session: Op, result: Rc<[u8]>) -> Reply {
+    fn reply_to(prepare: &Prepare, session: Op, result: Rc<[u8]>) -> Reply {
         Reply {
             client: prepare.header.client,
             session,
@@ -79,7 +79,7 @@ impl Bench {
     fn register(&mut self, client: ClientId) -> Reply {
         let prepare = self.prepare(client, 0, 0, Rc::from([]));
         self.auditor.on_committed(&prepare, true);
-        Self::answer(&prepare, prepare.header.op, Rc::from([]))
+        Self::reply_to(&prepare, prepare.header.op, Rc::from([]))
     }
 
     fn request(&mut self, client: ClientId, request: u64, body: &[u8]) {
@@ -94,26 +94,26 @@ impl Bench {
         let prepare = self.prepare(client, session, request, Rc::clone(body));
         let result = self.partition.apply(&prepare);
         self.auditor.on_committed(&prepare, true);
-        Self::answer(&prepare, Op(session), result)
+        Self::reply_to(&prepare, Op(session), result)
     }
 
     /// Sends and executes a request. Returns the correct reply without showing it to the auditor.
-    fn answered(&mut self, client: ClientId, request: u64, body: &Rc<[u8]>) -> Reply {
+    fn request_and_execute(&mut self, client: ClientId, request: u64, body: &Rc<[u8]>) -> Reply {
         self.request(client, request, body);
         self.execute(client, request, body)
     }
 
-    fn accept(&mut self, reply: &Reply) {
+    fn deliver_reply(&mut self, reply: &Reply) {
         self.auditor.on_replied(reply.client, reply);
     }
 
-    fn contents(&mut self, executed: u64, messages: &[(u64, &[u8])]) {
+    fn check_contents(&mut self, executed: u64, messages: &[(u64, &[u8])]) {
         let messages = messages.iter().copied();
         self.auditor
             .check_contents(ReplicaId(2), Op(executed), messages);
     }
 
-    fn found(&mut self) -> Vec<AuditProperty> {
+    fn take_violations(&mut self) -> Vec<AuditInvariant> {
         let findings = self.auditor.take_findings();
         findings.into_iter().map(|found| found.property).collect()
     }
@@ -154,18 +154,18 @@ fn wrong_reply_to_any_command_is_detected() {
     ];
     for command in commands {
         for wrong_reply in wrong_replies {
-            let mut fixture = Bench::new();
-            let reply = fixture.answered(C0, 1, &send("a"));
-            fixture.accept(&reply);
-            let reply = fixture.answered(C0, 2, &command.encode());
+            let mut fixture = Fixture::new();
+            let reply = fixture.request_and_execute(C0, 1, &send("a"));
+            fixture.deliver_reply(&reply);
+            let reply = fixture.request_and_execute(C0, 2, &command.encode());
             let refused = matches!(wrong_reply, Answer::Refused(_));
             if refused && reply.result == wrong_reply.encode() {
                 continue;
             }
-            fixture.accept(&with_result(&reply, wrong_reply));
+            fixture.deliver_reply(&with_result(&reply, wrong_reply));
             assert_eq!(
-                fixture.found(),
-                [AuditProperty::I6],
+                fixture.take_violations(),
+                [AuditInvariant::I6],
                 "{command:?} {wrong_reply:?}"
             );
         }
@@ -174,22 +174,22 @@ fn wrong_reply_to_any_command_is_detected() {
 
 #[test]
 fn malformed_reply_is_detected() {
-    let mut fixture = Bench::new();
-    let mut reply = fixture.answered(C0, 1, &send("a"));
+    let mut fixture = Fixture::new();
+    let mut reply = fixture.request_and_execute(C0, 1, &send("a"));
     reply.result = Rc::from([250, 1]);
-    fixture.accept(&reply);
-    assert_eq!(fixture.found(), [AuditProperty::I6]);
+    fixture.deliver_reply(&reply);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I6]);
 }
 
 #[test]
 fn altered_message_in_a_poll_is_detected() {
     let poll = Command::Poll { from: 0, count: 4 }.encode();
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     for (request, text) in [(1, "a"), (2, "b")] {
-        let reply = fixture.answered(C0, request, &send(text));
-        fixture.accept(&reply);
+        let reply = fixture.request_and_execute(C0, request, &send(text));
+        fixture.deliver_reply(&reply);
     }
-    let correct = fixture.answered(C1, 1, &poll);
+    let correct = fixture.request_and_execute(C1, 1, &poll);
     let altered: Vec<u8> = correct
         .result
         .iter()
@@ -199,10 +199,10 @@ fn altered_message_in_a_poll_is_detected() {
         result: altered.into(),
         ..correct
     };
-    fixture.accept(&altered);
+    fixture.deliver_reply(&altered);
     let findings = fixture.auditor.take_findings();
     assert_eq!(findings.len(), 1);
-    assert_eq!(findings[0].property, AuditProperty::I6);
+    assert_eq!(findings[0].property, AuditInvariant::I6);
     assert_eq!(findings[0].client, Some(C1));
     assert!(
         findings[0].text.contains("offset 1"),
@@ -215,54 +215,58 @@ fn altered_message_in_a_poll_is_detected() {
 #[test]
 fn read_missing_acknowledged_messages_is_detected() {
     let poll = Command::Poll { from: 0, count: 4 }.encode();
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     let before = fixture.partition.clone();
-    let reply = fixture.answered(C0, 1, &send("a"));
-    fixture.accept(&reply);
+    let reply = fixture.request_and_execute(C0, 1, &send("a"));
+    fixture.deliver_reply(&reply);
     fixture.partition = before;
-    let stale = fixture.answered(C1, 1, &poll);
-    fixture.accept(&stale);
-    assert_eq!(fixture.found(), [AuditProperty::I6]);
+    let stale = fixture.request_and_execute(C1, 1, &poll);
+    fixture.deliver_reply(&stale);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I6]);
 }
 
 #[test]
 fn replica_must_hold_exactly_the_retained_messages() {
     let poll = Command::Poll { from: 0, count: 9 }.encode();
-    let mut fixture = Bench::that_keeps(2);
-    let early = fixture.answered(C1, 1, &poll);
+    let mut fixture = Fixture::with_retention(2);
+    let early = fixture.request_and_execute(C1, 1, &poll);
     for request in 1..=6 {
-        let reply = fixture.answered(C0, request, &send(&format!("m{request}")));
-        fixture.accept(&reply);
+        let reply = fixture.request_and_execute(C0, request, &send(&format!("m{request}")));
+        fixture.deliver_reply(&reply);
     }
-    fixture.accept(&early);
-    let reply = fixture.answered(C1, 2, &poll);
-    fixture.accept(&reply);
-    assert_eq!(fixture.found(), []);
+    fixture.deliver_reply(&early);
+    let reply = fixture.request_and_execute(C1, 2, &poll);
+    fixture.deliver_reply(&reply);
+    assert_eq!(fixture.take_violations(), []);
     let executed = fixture.auditor.executed();
     for (messages, expected) in [
         (&[(4, b"m5".as_slice()), (5, b"m6")][..], None),
-        (&[(4, b"m5"), (5, b"other")], Some(AuditProperty::I9)),
-        (&[(5, b"m6")], Some(AuditProperty::I9)),
+        (&[(4, b"m5"), (5, b"other")], Some(AuditInvariant::I9)),
+        (&[(5, b"m6")], Some(AuditInvariant::I9)),
         (
             &[(3, b"m4"), (4, b"m5"), (5, b"m6")],
-            Some(AuditProperty::I9),
+            Some(AuditInvariant::I9),
         ),
-        (&[(3, b"m4"), (4, b"m5")], Some(AuditProperty::I4)),
+        (&[(3, b"m4"), (4, b"m5")], Some(AuditInvariant::I4)),
     ] {
-        fixture.contents(executed.0, messages);
-        assert_eq!(fixture.found(), Vec::from_iter(expected), "{messages:?}");
+        fixture.check_contents(executed.0, messages);
+        assert_eq!(
+            fixture.take_violations(),
+            Vec::from_iter(expected),
+            "{messages:?}"
+        );
     }
     // A lagging replica holds older messages. Those that the model has discarded are not checked.
-    fixture.contents(4, &[(2, b"m3"), (3, b"m4")]);
-    fixture.contents(3, &[(0, b"forgotten"), (1, b"forgotten")]);
-    assert_eq!(fixture.found(), []);
-    fixture.contents(4, &[(2, b"other"), (3, b"m4")]);
-    assert_eq!(fixture.found(), [AuditProperty::I9]);
+    fixture.check_contents(4, &[(2, b"m3"), (3, b"m4")]);
+    fixture.check_contents(3, &[(0, b"forgotten"), (1, b"forgotten")]);
+    assert_eq!(fixture.take_violations(), []);
+    fixture.check_contents(4, &[(2, b"other"), (3, b"m4")]);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I9]);
 }
 
 #[test]
 fn real_time_order_violation_is_detected() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     let premature = Reply {
         client: C1,
         session: Op(2),
@@ -271,65 +275,69 @@ fn real_time_order_violation_is_detected() {
         checksum: Checksum(0),
         result: Answer::Stored.encode(),
     };
-    fixture.accept(&premature);
-    assert_eq!(fixture.found(), [AuditProperty::I4]);
-    let reply = fixture.answered(C0, 1, &send("a"));
+    fixture.deliver_reply(&premature);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I4]);
+    let reply = fixture.request_and_execute(C0, 1, &send("a"));
     assert_eq!(reply.op, Op(3));
-    fixture.accept(&reply);
-    assert_eq!(fixture.found(), [AuditProperty::I6]);
+    fixture.deliver_reply(&reply);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I6]);
 }
 
 #[test]
 fn concurrent_requests_may_be_answered_in_any_order() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     let (a, b) = (send("a"), send("b"));
     fixture.request(C0, 1, &a);
     fixture.request(C1, 1, &b);
     let first = fixture.execute(C0, 1, &a);
     let second = fixture.execute(C1, 1, &b);
-    fixture.accept(&second);
-    fixture.accept(&first);
-    assert_eq!(fixture.found(), []);
+    fixture.deliver_reply(&second);
+    fixture.deliver_reply(&first);
+    assert_eq!(fixture.take_violations(), []);
 }
 
 #[test]
 fn reply_before_execution_is_detected() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     let body = send("a");
     fixture.request(C0, 1, &body);
     let prepare = fixture.prepare(C0, 1, 1, Rc::clone(&body));
     let result = fixture.partition.apply(&prepare);
-    fixture.accept(&Bench::answer(&prepare, Op(1), result));
-    assert_eq!(fixture.found(), [AuditProperty::I4]);
+    fixture.deliver_reply(&Fixture::reply_to(&prepare, Op(1), result));
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I4]);
     fixture.auditor.on_committed(&prepare, true);
-    assert_eq!(fixture.found(), [], "one bug is reported once");
-    assert!(fixture.auditor.under_way.is_empty());
+    assert_eq!(fixture.take_violations(), [], "one bug is reported once");
+    assert!(fixture.auditor.in_flight.is_empty());
 }
 
 #[test]
 fn reply_with_wrong_op_or_checksum_is_detected() {
     for other_op in [false, true] {
-        let mut fixture = Bench::new();
-        let first = fixture.answered(C0, 1, &send("a"));
-        let second = fixture.answered(C1, 1, &send("b"));
+        let mut fixture = Fixture::new();
+        let first = fixture.request_and_execute(C0, 1, &send("a"));
+        let second = fixture.request_and_execute(C1, 1, &send("b"));
         let mixed = Reply {
             op: if other_op { second.op } else { first.op },
             checksum: second.checksum,
             ..first
         };
-        fixture.accept(&mixed);
-        assert_eq!(fixture.found(), [AuditProperty::I6], "{other_op}");
+        fixture.deliver_reply(&mixed);
+        assert_eq!(
+            fixture.take_violations(),
+            [AuditInvariant::I6],
+            "{other_op}"
+        );
     }
 }
 
 #[test]
 fn unsolicited_reply_is_detected() {
-    let mut fixture = Bench::new();
-    let reply = fixture.answered(C0, 1, &send("a"));
-    fixture.accept(&reply);
-    assert_eq!(fixture.found(), []);
-    fixture.accept(&reply);
-    assert_eq!(fixture.found(), [AuditProperty::I6]);
+    let mut fixture = Fixture::new();
+    let reply = fixture.request_and_execute(C0, 1, &send("a"));
+    fixture.deliver_reply(&reply);
+    assert_eq!(fixture.take_violations(), []);
+    fixture.deliver_reply(&reply);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I6]);
 }
 
 #[test]
@@ -361,69 +369,73 @@ fn unreplicated_offset_reply_must_match_its_request() {
         ),
         (Command::GetOffset { consumer: 1 }, noted(1, None), false),
     ] {
-        let mut fixture = Bench::new();
-        let sent = fixture.answered(C0, 1, &send("one"));
-        fixture.accept(&sent);
+        let mut fixture = Fixture::new();
+        let sent = fixture.request_and_execute(C0, 1, &send("one"));
+        fixture.deliver_reply(&sent);
         fixture.request(C0, 2, &request.encode());
         let mut reply = with_result(&sent, answer);
         (reply.request, reply.op) = (RequestNumber(2), Op(0));
-        fixture.accept(&reply);
+        fixture.deliver_reply(&reply);
         let expected = if is_right {
             vec![]
         } else {
-            vec![AuditProperty::I6]
+            vec![AuditInvariant::I6]
         };
-        assert_eq!(fixture.found(), expected, "{request:?} {answer:?}");
-        assert!(fixture.auditor.is_small());
+        assert_eq!(
+            fixture.take_violations(),
+            expected,
+            "{request:?} {answer:?}"
+        );
+        assert!(fixture.auditor.is_memory_bounded());
     }
 }
 
 #[test]
 fn double_execution_is_detected() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     let body = send("pay");
-    let reply = fixture.answered(C0, 1, &body);
+    let reply = fixture.request_and_execute(C0, 1, &body);
     fixture.execute(C0, 1, &body);
-    assert_eq!(fixture.found(), [AuditProperty::I5]);
-    fixture.accept(&reply);
-    assert_eq!(fixture.found(), [], "one bug is reported once");
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I5]);
+    fixture.deliver_reply(&reply);
+    assert_eq!(fixture.take_violations(), [], "one bug is reported once");
 }
 
 #[test]
 fn skipping_a_duplicate_entry_is_allowed() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     let body = send("pay");
-    let reply = fixture.answered(C0, 1, &body);
+    let reply = fixture.request_and_execute(C0, 1, &body);
     let repeated = fixture.prepare(C0, 1, 1, body);
     fixture.auditor.on_committed(&repeated, false);
-    fixture.accept(&reply);
-    assert_eq!(fixture.found(), []);
-    assert_eq!(fixture.auditor.known().next_offset, 1);
+    fixture.deliver_reply(&reply);
+    assert_eq!(fixture.take_violations(), []);
+    assert_eq!(fixture.auditor.partition_summary().next_offset, 1);
 }
 
 #[test]
 fn execution_in_an_expired_session_is_detected() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     let body = send("late");
     fixture.request(C0, 1, &body);
     fixture.register(C0);
     fixture.execute(C0, 1, &body);
-    assert_eq!(fixture.found(), [AuditProperty::I5]);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I5]);
 }
 
 #[test]
 fn skipping_a_valid_request_is_detected() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     let body = send("ignored");
     fixture.request(C0, 1, &body);
     let prepare = fixture.prepare(C0, 1, 1, body);
     fixture.auditor.on_committed(&prepare, false);
-    assert_eq!(fixture.found(), [AuditProperty::I5]);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I5]);
 }
 
 #[test]
 fn full_session_table_evicts_the_least_recently_used() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     fixture.auditor.sessions = Sessions::new(2);
     fixture.register(C0);
     fixture.register(C1);
@@ -440,26 +452,26 @@ fn full_session_table_evicts_the_least_recently_used() {
     fixture.auditor.on_committed(&late, false);
     let repeated = fixture.prepare(C0, session_0, 1, body);
     fixture.auditor.on_committed(&repeated, false);
-    assert_eq!(fixture.found(), []);
+    assert_eq!(fixture.take_violations(), []);
     let late = fixture.prepare(C1, session_1, 2, send("b"));
     fixture.auditor.on_committed(&late, true);
-    assert_eq!(fixture.found(), [AuditProperty::I5]);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I5]);
 }
 
 #[test]
 fn forged_or_altered_entry_is_detected() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     fixture.execute(C0, 1, &send("forged"));
-    assert_eq!(fixture.found(), [AuditProperty::I6]);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I6]);
     fixture.request(C0, 2, &send("a"));
     fixture.execute(C0, 2, &send("b"));
-    assert_eq!(fixture.found(), [AuditProperty::I6]);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I6]);
 }
 
 #[test]
 fn write_from_a_lost_session_may_or_may_not_execute() {
     for executed in [false, true] {
-        let mut fixture = Bench::new();
+        let mut fixture = Fixture::new();
         let body = send("maybe");
         fixture.request(C0, 1, &body);
         fixture.auditor.on_session_lost(C0);
@@ -467,104 +479,104 @@ fn write_from_a_lost_session_may_or_may_not_execute() {
             fixture.execute(C0, 1, &body);
         }
         let reply = fixture.register(C0);
-        fixture.accept(&reply);
-        assert_eq!(fixture.found(), []);
-        assert!(fixture.auditor.under_way.is_empty());
+        fixture.deliver_reply(&reply);
+        assert_eq!(fixture.take_violations(), []);
+        assert!(fixture.auditor.in_flight.is_empty());
     }
 }
 
 #[test]
 fn session_without_a_registration_is_detected() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     let correct = fixture.register(C0);
-    fixture.accept(&correct);
-    assert_eq!(fixture.found(), []);
+    fixture.deliver_reply(&correct);
+    assert_eq!(fixture.take_violations(), []);
     let of_another = Reply {
         session: Op(2),
         op: Op(2),
         ..correct
     };
-    fixture.accept(&of_another);
-    assert_eq!(fixture.found(), [AuditProperty::I6]);
+    fixture.deliver_reply(&of_another);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I6]);
 }
 
 #[test]
 fn late_reply_to_an_old_registration_is_allowed() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     let mut first = fixture.register(C0);
     for _ in 0..2 * REGISTERS_MAX {
         fixture.register(C0);
     }
-    fixture.accept(&first);
-    assert_eq!(fixture.found(), []);
+    fixture.deliver_reply(&first);
+    assert_eq!(fixture.take_violations(), []);
     first.session = Op(1);
-    fixture.accept(&first);
-    assert_eq!(fixture.found(), [AuditProperty::I6]);
+    fixture.deliver_reply(&first);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I6]);
 }
 
 #[test]
 fn skipped_op_is_detected_and_stops_reply_checks() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     fixture.op += 1;
-    let reply = fixture.answered(C0, 1, &send("a"));
-    assert_eq!(fixture.found(), [AuditProperty::I10]);
-    fixture.accept(&with_result(&reply, Answer::Stored));
-    assert_eq!(fixture.found(), []);
+    let reply = fixture.request_and_execute(C0, 1, &send("a"));
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I10]);
+    fixture.deliver_reply(&with_result(&reply, Answer::Stored));
+    assert_eq!(fixture.take_violations(), []);
 }
 
 #[test]
 fn only_the_first_execution_of_an_op_updates_the_model() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     let body = send("a");
     fixture.request(C0, 1, &body);
     let prepare = fixture.prepare(C0, 1, 1, body);
     for _ in 0..3 {
         fixture.auditor.on_committed(&prepare, true);
     }
-    assert_eq!(fixture.found(), []);
-    assert_eq!(fixture.auditor.known().next_offset, 1);
+    assert_eq!(fixture.take_violations(), []);
+    assert_eq!(fixture.auditor.partition_summary().next_offset, 1);
 }
 
 #[test]
 fn replica_with_diverged_messages_is_detected() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     for (request, text) in [(1, "a"), (2, "b")] {
-        let reply = fixture.answered(C0, request, &send(text));
-        fixture.accept(&reply);
+        let reply = fixture.request_and_execute(C0, request, &send(text));
+        fixture.deliver_reply(&reply);
     }
-    fixture.answered(C0, 3, &send("c"));
+    fixture.request_and_execute(C0, 3, &send("c"));
     let (a, b, c) = (
         (0, b"a".as_slice()),
         (1, b"b".as_slice()),
         (2, b"c".as_slice()),
     );
-    fixture.contents(5, &[a, b, c]);
-    fixture.contents(4, &[a, b]);
-    fixture.contents(3, &[a]);
-    assert_eq!(fixture.found(), []);
-    fixture.contents(5, &[a, b]);
-    assert_eq!(fixture.found(), [AuditProperty::I9]);
-    fixture.contents(5, &[a]);
-    assert_eq!(fixture.found(), [AuditProperty::I4]);
-    fixture.contents(5, &[a, (1, b"x"), c]);
-    assert_eq!(fixture.found(), [AuditProperty::I9]);
-    fixture.contents(5, &[]);
-    assert_eq!(fixture.found(), [AuditProperty::I4]);
+    fixture.check_contents(5, &[a, b, c]);
+    fixture.check_contents(4, &[a, b]);
+    fixture.check_contents(3, &[a]);
+    assert_eq!(fixture.take_violations(), []);
+    fixture.check_contents(5, &[a, b]);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I9]);
+    fixture.check_contents(5, &[a]);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I4]);
+    fixture.check_contents(5, &[a, (1, b"x"), c]);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I9]);
+    fixture.check_contents(5, &[]);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I4]);
 }
 
 #[test]
 fn findings_buffer_is_bounded() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     for n in 0..500 {
         fixture.execute(C0, n + 1, &send("forged"));
     }
-    assert_eq!(fixture.found().len(), FINDINGS_MAX);
-    assert!(fixture.found().is_empty());
+    assert_eq!(fixture.take_violations().len(), FINDINGS_MAX);
+    assert!(fixture.take_violations().is_empty());
 }
 
 #[test]
 fn observe_dispatches_events_to_the_auditor() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     let body = send("a");
     let requested = |attempts| EventKind::Requested {
         group: crate::ids::GROUP_PARTITION_0,
@@ -581,7 +593,7 @@ fn observe_dispatches_events_to_the_auditor() {
     fixture.auditor.observe(&EventKind::Noted {
         replica: ReplicaId(1),
         group: GROUP_PARTITION_0,
-        note: Note::Executed {
+        note: ProtocolEvent::Executed {
             prepare: Rc::clone(&prepare),
             effect: true,
             digest: Checksum(0),
@@ -591,15 +603,15 @@ fn observe_dispatches_events_to_the_auditor() {
     let replied = EventKind::Replied {
         group: crate::ids::GROUP_PARTITION_0,
         client: C0,
-        reply: Rc::new(Bench::answer(&prepare, Op(1), result)),
+        reply: Rc::new(Fixture::reply_to(&prepare, Op(1), result)),
         view: View(0),
         latency_ticks: 3,
     };
     fixture.auditor.observe(&replied);
-    assert_eq!(fixture.found(), []);
+    assert_eq!(fixture.take_violations(), []);
     assert_eq!(fixture.auditor.acknowledged(), Op(3));
     fixture.auditor.observe(&replied);
-    assert_eq!(fixture.found(), [AuditProperty::I6]);
+    assert_eq!(fixture.take_violations(), [AuditInvariant::I6]);
     fixture.auditor.observe(&requested(0));
     let lost = EventKind::SessionLost {
         client: C0,
@@ -609,7 +621,7 @@ fn observe_dispatches_events_to_the_auditor() {
     assert!(
         fixture
             .auditor
-            .under_way
+            .in_flight
             .values()
             .all(|sent| sent.abandoned)
     );

@@ -9,7 +9,7 @@ use crate::machine::metadata::{self, TopicPath};
 use crate::scenario::Plane;
 use crate::vsr::io::Durability;
 use crate::vsr::message::Reply;
-use crate::workload::testing::Honest;
+use crate::workload::testing::FakeCluster;
 use crate::workload::{Generator, Load};
 
 const C0: ClientId = ClientId(0);
@@ -41,7 +41,7 @@ fn send(text: &str) -> Rc<[u8]> {
     send_messages(&[text.as_bytes()])
 }
 
-fn found(cluster: &mut Honest) -> Vec<(GroupId, AuditProperty)> {
+fn take_violations(cluster: &mut FakeCluster) -> Vec<(GroupId, AuditInvariant)> {
     let findings = cluster.auditors.take_findings();
     let found = findings.into_iter();
     found.map(|(group, of)| (group, of.property)).collect()
@@ -53,7 +53,7 @@ fn with_result(reply: &Reply, result: Rc<[u8]>) -> Reply {
 
 #[test]
 fn correct_cluster_has_no_findings() {
-    let mut cluster = Honest::new(2, 32);
+    let mut cluster = FakeCluster::new(2, 32);
     let load = Load {
         per_million: 0,
         plane: Plane::Mixed,
@@ -66,16 +66,16 @@ fn correct_cluster_has_no_findings() {
         let client = ClientId(u8::try_from(n % 3).unwrap());
         let groups = cluster.groups();
         if let Some(request) = generator.next(client, &groups, &cluster.auditors) {
-            cluster.ask(client, request.group, &request.body);
+            cluster.round_trip(client, request.group, &request.body);
         }
         if n % 100 == 0 {
             let group = groups[n as usize / 100 % groups.len()];
-            cluster.ask(client, group, &Rc::from(&n.to_le_bytes()[..]));
+            cluster.round_trip(client, group, &Rc::from(&n.to_le_bytes()[..]));
         }
     }
     assert_eq!(cluster.auditors.take_findings(), []);
-    assert!(cluster.auditors.answers_compared() > 10_000);
-    assert_eq!(cluster.auditors.unaudited(), 0);
+    assert!(cluster.auditors.replies_checked() > 10_000);
+    assert_eq!(cluster.auditors.unaudited_events(), 0);
     for (group, machine) in cluster.machines {
         let executed = cluster.auditors.executed(group);
         cluster
@@ -87,7 +87,7 @@ fn correct_cluster_has_no_findings() {
 
 #[test]
 fn concurrent_requests_across_groups_pass_the_audit() {
-    let mut cluster = Honest::new(2, 32);
+    let mut cluster = FakeCluster::new(2, 32);
     let (g0, g1) = (GROUP_PARTITION_0, GroupId(2));
     let stream = create_stream("s");
     let requests = [
@@ -106,11 +106,11 @@ fn concurrent_requests_across_groups_pass_the_audit() {
         .collect();
     replies.reverse();
     for (group, reply) in &replies {
-        cluster.accept(*group, reply);
+        cluster.deliver_reply(*group, reply);
     }
     assert_eq!(cluster.auditors.take_findings(), []);
-    assert_eq!(cluster.auditors.known(g0).next_offset, 2);
-    assert_eq!(cluster.auditors.known(g1).next_offset, 1);
+    assert_eq!(cluster.auditors.partition_summary(g0).next_offset, 2);
+    assert_eq!(cluster.auditors.partition_summary(g1).next_offset, 1);
 }
 
 #[test]
@@ -130,13 +130,13 @@ fn wrong_metadata_reply_is_detected() {
     ];
     for body in &requests {
         for wrong_reply in &wrong_replies {
-            let mut cluster = Honest::new(1, 32);
+            let mut cluster = FakeCluster::new(1, 32);
             cluster.request(C0, GROUP_METADATA, body);
             let reply = cluster.execute(C0, GROUP_METADATA, body);
-            cluster.accept(GROUP_METADATA, &with_result(&reply, Rc::clone(wrong_reply)));
+            cluster.deliver_reply(GROUP_METADATA, &with_result(&reply, Rc::clone(wrong_reply)));
             assert_eq!(
-                found(&mut cluster),
-                [(GROUP_METADATA, AuditProperty::I6)],
+                take_violations(&mut cluster),
+                [(GROUP_METADATA, AuditInvariant::I6)],
                 "{wrong_reply:?}"
             );
         }
@@ -145,7 +145,7 @@ fn wrong_metadata_reply_is_detected() {
 
 #[test]
 fn finding_shows_the_name_that_differs() {
-    let mut cluster = Honest::new(1, 32);
+    let mut cluster = FakeCluster::new(1, 32);
     let body = metadata::Command::GetCatalogue.encode();
     cluster.request(C0, GROUP_METADATA, &body);
     let reply = cluster.execute(C0, GROUP_METADATA, &body);
@@ -154,7 +154,7 @@ fn finding_shows_the_name_that_differs() {
     };
     "topic-2".clone_into(&mut all.streams[0].topics[0].name);
     let altered = metadata::Answer::Catalogue(all).encode();
-    cluster.accept(GROUP_METADATA, &with_result(&reply, altered));
+    cluster.deliver_reply(GROUP_METADATA, &with_result(&reply, altered));
     let findings = cluster.auditors.take_findings();
     let [(_, finding)] = findings.as_slice() else {
         panic!("{findings:?}");
@@ -164,62 +164,68 @@ fn finding_shows_the_name_that_differs() {
 
 #[test]
 fn new_group_is_audited_from_its_first_op() {
-    let mut cluster = Honest::new(1, 32);
-    cluster.ask(C0, GROUP_METADATA, &create_stream("s"));
-    cluster.ask(C0, GROUP_METADATA, &create_topic("t"));
-    let group = *cluster.auditors.groups_alive().last().unwrap();
-    assert!(cluster.auditors.of(group).is_none());
-    assert_eq!(cluster.auditors.known(group), Known::default());
-    cluster.ask(C0, group, &send("a"));
+    let mut cluster = FakeCluster::new(1, 32);
+    cluster.round_trip(C0, GROUP_METADATA, &create_stream("s"));
+    cluster.round_trip(C0, GROUP_METADATA, &create_topic("t"));
+    let group = *cluster.auditors.live_groups().last().unwrap();
+    assert!(cluster.auditors.get(group).is_none());
+    assert_eq!(
+        cluster.auditors.partition_summary(group),
+        PartitionSummary::default()
+    );
+    cluster.round_trip(C0, group, &send("a"));
     let poll = Command::Poll { from: 0, count: 1 }.encode();
     cluster.request(C1, group, &poll);
     let reply = cluster.execute(C1, group, &poll);
-    cluster.accept(group, &with_result(&reply, Answer::Stored.encode()));
-    assert_eq!(found(&mut cluster), [(group, AuditProperty::I6)]);
+    cluster.deliver_reply(group, &with_result(&reply, Answer::Stored.encode()));
+    assert_eq!(take_violations(&mut cluster), [(group, AuditInvariant::I6)]);
     assert_eq!(cluster.auditors.executed(group), Op(4));
 }
 
 #[test]
 fn group_executing_before_its_creation_is_detected() {
-    let mut cluster = Honest::new(1, 32);
+    let mut cluster = FakeCluster::new(1, 32);
     let group = GroupId(9 << 8 | 1);
     cluster.request(C0, group, &send("a"));
-    assert_eq!(found(&mut cluster), [(GROUP_METADATA, AuditProperty::I10)]);
-    assert_eq!(cluster.auditors.unaudited(), 3);
+    assert_eq!(
+        take_violations(&mut cluster),
+        [(GROUP_METADATA, AuditInvariant::I10)]
+    );
+    assert_eq!(cluster.auditors.unaudited_events(), 3);
 }
 
 #[test]
 fn only_recently_deleted_groups_are_still_audited() {
-    let mut cluster = Honest::new(1, 32);
-    cluster.ask(C0, GROUP_METADATA, &create_topic("first"));
-    let first = *cluster.auditors.groups_alive().last().unwrap();
-    cluster.ask(C0, first, &send("a"));
-    cluster.ask(C0, GROUP_METADATA, &delete_topic(2));
+    let mut cluster = FakeCluster::new(1, 32);
+    cluster.round_trip(C0, GROUP_METADATA, &create_topic("first"));
+    let first = *cluster.auditors.live_groups().last().unwrap();
+    cluster.round_trip(C0, first, &send("a"));
+    cluster.round_trip(C0, GROUP_METADATA, &delete_topic(2));
     assert!(!cluster.auditors.is_alive(first));
 
     // A lagging replica still serves the deleted group, and sends a wrong reply.
     cluster.request(C0, first, &send("b"));
     let reply = cluster.execute(C0, first, &send("b"));
-    cluster.accept(first, &with_result(&reply, Answer::Stored.encode()));
-    assert_eq!(found(&mut cluster), [(first, AuditProperty::I6)]);
+    cluster.deliver_reply(first, &with_result(&reply, Answer::Stored.encode()));
+    assert_eq!(take_violations(&mut cluster), [(first, AuditInvariant::I6)]);
 
-    let compared = cluster.auditors.answers_compared();
+    let compared = cluster.auditors.replies_checked();
     for n in 0..DELETED_MAX {
         let topic = u32::try_from(n + 3).unwrap();
-        cluster.ask(C0, GROUP_METADATA, &create_topic("next"));
-        let group = *cluster.auditors.groups_alive().last().unwrap();
-        cluster.ask(C0, group, &send("a"));
-        cluster.ask(C0, GROUP_METADATA, &delete_topic(topic));
+        cluster.round_trip(C0, GROUP_METADATA, &create_topic("next"));
+        let group = *cluster.auditors.live_groups().last().unwrap();
+        cluster.round_trip(C0, group, &send("a"));
+        cluster.round_trip(C0, GROUP_METADATA, &delete_topic(topic));
     }
-    assert!(cluster.auditors.of(first).is_none());
-    cluster.ask(C0, first, &send("c"));
-    assert!(cluster.auditors.of(first).is_none());
-    assert_eq!(cluster.auditors.unaudited(), 3);
+    assert!(cluster.auditors.get(first).is_none());
+    cluster.round_trip(C0, first, &send("c"));
+    assert!(cluster.auditors.get(first).is_none());
+    assert_eq!(cluster.auditors.unaudited_events(), 3);
     assert_eq!(cluster.auditors.take_findings(), []);
     // Each round has two metadata replies and two partition replies, counting the registration.
     let expected = compared + 4 * DELETED_MAX as u64;
-    assert_eq!(cluster.auditors.answers_compared(), expected);
-    let sends = cluster.auditors.coverage().of(
+    assert_eq!(cluster.auditors.replies_checked(), expected);
+    let sends = cluster.auditors.coverage().get(
         crate::workload::Action::SendMessages,
         crate::workload::Outcome::Success,
     );
@@ -228,7 +234,7 @@ fn only_recently_deleted_groups_are_still_audited() {
 
 #[test]
 fn memory_does_not_grow_with_request_count() {
-    let mut cluster = Honest::new(1, 16);
+    let mut cluster = FakeCluster::new(1, 16);
     let load = Load {
         per_million: 0,
         plane: Plane::Metadata,
@@ -241,25 +247,25 @@ fn memory_does_not_grow_with_request_count() {
         let client = ClientId(u8::try_from(n % 8).unwrap());
         let groups = cluster.groups();
         if let Some(request) = generator.next(client, &groups, &cluster.auditors) {
-            cluster.ask(client, request.group, &request.body);
+            cluster.round_trip(client, request.group, &request.body);
         }
         let group = groups[n as usize % groups.len()];
         if group != GROUP_METADATA {
-            cluster.ask(client, group, &send("m"));
+            cluster.round_trip(client, group, &send("m"));
         }
     }
     assert_eq!(cluster.auditors.take_findings(), []);
-    let alive = cluster.auditors.groups_alive().len();
+    let alive = cluster.auditors.live_groups().len();
     assert!(cluster.auditors.groups.len() <= 1 + alive + DELETED_MAX);
     for auditor in cluster.auditors.groups.values() {
-        assert!(auditor.is_small());
+        assert!(auditor.is_memory_bounded());
     }
 }
 
 #[test]
 fn replica_with_diverged_metadata_is_detected() {
-    let mut cluster = Honest::new(1, 32);
-    cluster.ask(C0, GROUP_METADATA, &create_stream("s"));
+    let mut cluster = FakeCluster::new(1, 32);
+    cluster.round_trip(C0, GROUP_METADATA, &create_stream("s"));
     let other = Machine::new(GROUP_METADATA, &Genesis::default(), 32);
     let ours = cluster.machine(GROUP_METADATA).clone();
     let executed = cluster.auditors.executed(GROUP_METADATA);
@@ -277,7 +283,7 @@ fn replica_with_diverged_metadata_is_detected() {
 
 #[test]
 fn findings_buffer_is_bounded_across_groups() {
-    let mut cluster = Honest::new(2, 32);
+    let mut cluster = FakeCluster::new(2, 32);
     for n in 0..100_u8 {
         for group in [GROUP_PARTITION_0, GroupId(2)] {
             cluster.request(C0, group, &send("a"));

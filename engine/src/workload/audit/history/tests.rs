@@ -5,8 +5,8 @@ use crate::ids::GROUP_PARTITION_0;
 use crate::ids::{Checksum, ReplicaId, Tick, View};
 use crate::machine::RETENTION_DEFAULT;
 use crate::machine::codec::{Answer, Command, send_messages};
-use crate::run::Session;
-use crate::testing::session;
+use crate::run::Simulation;
+use crate::testing::simulation_from_url;
 use crate::vsr::message::{Frame, Operation as Requested, Reply, Request};
 
 type Bytes = Rc<[u8]>;
@@ -14,17 +14,17 @@ type Bytes = Rc<[u8]>;
 const SESSION: Op = Op(1);
 
 /// Builds a history from synthetic events.
-struct Bench {
+struct Fixture {
     histories: Histories,
     number: u64,
 }
 
-impl Bench {
+impl Fixture {
     fn new() -> Self {
-        Self::that_keeps(RETENTION_DEFAULT)
+        Self::with_retention(RETENTION_DEFAULT)
     }
 
-    fn that_keeps(retention: u32) -> Self {
+    fn with_retention(retention: u32) -> Self {
         Self {
             histories: Histories::new(retention),
             number: 0,
@@ -76,7 +76,7 @@ impl Bench {
         });
     }
 
-    fn tell(&mut self, client: u8, request: u64, result: &Rc<[u8]>) {
+    fn reply(&mut self, client: u8, request: u64, result: &Rc<[u8]>) {
         self.event(EventKind::Replied {
             group: GROUP_PARTITION_0,
             client: ClientId(client),
@@ -93,16 +93,16 @@ impl Bench {
         });
     }
 
-    fn done(&mut self, client: u8, request: u64, body: &Rc<[u8]>, result: &Rc<[u8]>) {
+    fn round_trip(&mut self, client: u8, request: u64, body: &Rc<[u8]>, result: &Rc<[u8]>) {
         self.ask(client, request, body);
-        self.tell(client, request, result);
+        self.reply(client, request, result);
     }
 
-    fn fits(&self) -> bool {
+    fn is_linearizable(&self) -> bool {
         let findings = self.histories.search();
         findings
             .iter()
-            .all(|finding| finding.searched == Searched::Fits)
+            .all(|finding| finding.searched == SearchResult::Fits)
     }
 }
 
@@ -110,12 +110,12 @@ fn send(text: &str) -> Rc<[u8]> {
     send_messages(&[text.as_bytes()])
 }
 
-fn sent(first: u64) -> Rc<[u8]> {
+fn send_reply(first: u64) -> Rc<[u8]> {
     Answer::Sent { first, count: 1 }.encode()
 }
 
 /// Encodes a poll reply, reusing the payload encoding of a send.
-fn read(first: u64, texts: &[&str]) -> Rc<[u8]> {
+fn poll_reply(first: u64, texts: &[&str]) -> Rc<[u8]> {
     let bodies: Vec<&[u8]> = texts.iter().map(|text| text.as_bytes()).collect();
     let body = send_messages(&bodies);
     let Ok(Command::SendMessages { payloads }) = Command::decode(&body) else {
@@ -131,9 +131,9 @@ fn poll() -> Rc<[u8]> {
 #[test]
 fn any_wrong_reply_breaks_linearizability() {
     let right: [(Bytes, Bytes); 8] = [
-        (send("a"), sent(0)),
-        (send("b"), sent(1)),
-        (poll(), read(0, &["a", "b"])),
+        (send("a"), send_reply(0)),
+        (send("b"), send_reply(1)),
+        (poll(), poll_reply(0, &["a", "b"])),
         (
             Command::StoreOffset {
                 consumer: 2,
@@ -156,30 +156,30 @@ fn any_wrong_reply_breaks_linearizability() {
         ),
         (
             Command::Poll { from: 1, count: 4 }.encode(),
-            read(1, &["b"]),
+            poll_reply(1, &["b"]),
         ),
     ];
     let wrong: [(usize, Bytes); 9] = [
-        (0, sent(1)),
-        (1, sent(0)),
-        (2, read(0, &["a"])),
-        (2, read(0, &["a", "c"])),
+        (0, send_reply(1)),
+        (1, send_reply(0)),
+        (2, poll_reply(0, &["a"])),
+        (2, poll_reply(0, &["a", "c"])),
         (3, Answer::Deleted.encode()),
         (4, Answer::Offset(Some(0)).encode()),
         (6, Answer::Offset(Some(1)).encode()),
-        (7, read(0, &["b"])),
+        (7, poll_reply(0, &["b"])),
         (7, Rc::from([255])),
     ];
     let play = |corrupted: Option<&(usize, Bytes)>| {
-        let mut fixture = Bench::new();
+        let mut fixture = Fixture::new();
         for (index, (body, answer)) in right.iter().enumerate() {
             let answer = match corrupted {
                 Some((at, other)) if *at == index => other,
                 _ => answer,
             };
-            fixture.done(0, index as u64 + 1, body, answer);
+            fixture.round_trip(0, index as u64 + 1, body, answer);
         }
-        fixture.fits()
+        fixture.is_linearizable()
     };
     assert!(play(None));
     for corrupted in &wrong {
@@ -189,22 +189,22 @@ fn any_wrong_reply_breaks_linearizability() {
 
 #[test]
 fn poll_must_return_only_retained_messages() {
-    let mut fixture = Bench::that_keeps(2);
+    let mut fixture = Fixture::with_retention(2);
     for (n, text) in (0..).zip(["a", "b", "c"]) {
-        fixture.done(0, n + 1, &send(text), &sent(n));
+        fixture.round_trip(0, n + 1, &send(text), &send_reply(n));
     }
-    fixture.done(0, 4, &poll(), &read(1, &["b", "c"]));
-    assert!(fixture.fits());
-    fixture.done(0, 5, &poll(), &read(0, &["a", "b", "c"]));
-    assert!(!fixture.fits());
+    fixture.round_trip(0, 4, &poll(), &poll_reply(1, &["b", "c"]));
+    assert!(fixture.is_linearizable());
+    fixture.round_trip(0, 5, &poll(), &poll_reply(0, &["a", "b", "c"]));
+    assert!(!fixture.is_linearizable());
 }
 
 #[test]
 fn stale_read_is_detected_and_explained() {
-    let mut fixture = Bench::new();
-    fixture.done(0, 1, &send("a"), &sent(0));
-    fixture.done(0, 2, &send("b"), &sent(1));
-    fixture.done(1, 1, &poll(), &read(0, &["a"]));
+    let mut fixture = Fixture::new();
+    fixture.round_trip(0, 1, &send("a"), &send_reply(0));
+    fixture.round_trip(0, 2, &send("b"), &send_reply(1));
+    fixture.round_trip(1, 1, &poll(), &poll_reply(0, &["a"]));
     let findings = fixture.histories.search();
     assert_eq!(findings.len(), 1);
     assert_eq!(findings[0].operations, 3);
@@ -215,12 +215,12 @@ fn stale_read_is_detected_and_explained() {
         "{text}"
     );
     // The same read is valid if it was sent before the second write was acknowledged.
-    let mut fixture = Bench::new();
-    fixture.done(0, 1, &send("a"), &sent(0));
+    let mut fixture = Fixture::new();
+    fixture.round_trip(0, 1, &send("a"), &send_reply(0));
     fixture.ask(1, 1, &poll());
-    fixture.done(0, 2, &send("b"), &sent(1));
-    fixture.tell(1, 1, &read(0, &["a"]));
-    assert!(fixture.fits());
+    fixture.round_trip(0, 2, &send("b"), &send_reply(1));
+    fixture.reply(1, 1, &poll_reply(0, &["a"]));
+    assert!(fixture.is_linearizable());
 }
 
 #[test]
@@ -231,35 +231,35 @@ fn unacknowledged_write_may_appear_but_not_disappear() {
         ([&["b", "a"], &["b"]], false),
         ([&["a"], &["a"]], false),
     ] {
-        let mut fixture = Bench::new();
+        let mut fixture = Fixture::new();
         fixture.ask(0, 1, &send("a"));
-        fixture.done(1, 1, &send("b"), &sent(0));
+        fixture.round_trip(1, 1, &send("b"), &send_reply(0));
         for (n, texts) in (2..).zip(reads) {
-            fixture.done(1, n, &poll(), &read(0, texts));
+            fixture.round_trip(1, n, &poll(), &poll_reply(0, texts));
         }
-        assert_eq!(fixture.fits(), fits, "{reads:?}");
+        assert_eq!(fixture.is_linearizable(), fits, "{reads:?}");
     }
 }
 
 #[test]
 fn replies_after_the_history_limit_are_ignored() {
-    let mut fixture = Bench::new();
+    let mut fixture = Fixture::new();
     for n in 1..=HISTORY_MAX as u64 - 1 {
-        fixture.done(0, n, &send("a"), &sent(n - 1));
+        fixture.round_trip(0, n, &send("a"), &send_reply(n - 1));
     }
     fixture.ask(1, 1, &send("b"));
     // This write is past the history limit, but is ordered before C1's pending write.
     let n = HISTORY_MAX as u64;
-    fixture.done(0, n, &send("a"), &sent(n - 1));
-    fixture.tell(1, 1, &sent(n));
+    fixture.round_trip(0, n, &send("a"), &send_reply(n - 1));
+    fixture.reply(1, 1, &send_reply(n));
     let findings = fixture.histories.search();
     assert_eq!(findings[0].operations, HISTORY_MAX);
-    assert_eq!(findings[0].searched, Searched::Fits);
+    assert_eq!(findings[0].searched, SearchResult::Fits);
 }
 
 /// Runs a simulation with history recording enabled.
-fn played(link: &str, ticks: u32) -> Session {
-    let mut session = session(link);
+fn run_with_histories(link: &str, ticks: u32) -> Simulation {
+    let mut session = simulation_from_url(link);
     session.keep_histories();
     session.advance_ticks(ticks);
     session
@@ -273,7 +273,7 @@ fn real_runs_are_linearizable() {
             "v=1&seed={seed}&clients=8&load=0.5&faults=light&crash=0.002&restart=0.02\
              &crash-primary=yes"
         );
-        let mut session = played(&link, 4_000);
+        let mut session = run_with_histories(&link, 4_000);
         session.search_histories();
         let totals = session.totals();
         assert_eq!(session.violations(), [], "{link}");
@@ -285,7 +285,7 @@ fn real_runs_are_linearizable() {
 
 #[test]
 fn linearizability_checker_detects_a_tampered_reply() {
-    let session = played("v=1&seed=3&clients=4&load=1", 600);
+    let session = run_with_histories("v=1&seed=3&clients=4&load=1", 600);
     let mut histories = {
         let mut record = session.simulator().world().record.borrow_mut();
         record.histories.take().unwrap()

@@ -1,6 +1,6 @@
 //! Consumer groups in the reference model.
 
-use super::{ConsumerGroupRow, MetadataModel, need};
+use super::{ConsumerGroupRow, MetadataModel, require};
 use crate::collections::sort_by;
 use crate::ids::{ClientId, ConsumerGroupId};
 use crate::machine::metadata::{
@@ -13,14 +13,14 @@ impl MetadataModel {
         of: TopicPath,
         name: &str,
     ) -> Result<Answer, Refusal> {
-        self.need_topic(of)?;
+        self.require_topic(of)?;
         let rows = self.consumer_groups.iter().filter(|row| row.path.of == of);
         let names: Vec<&str> = rows.map(|row| row.name.as_str()).collect();
-        need(!names.contains(&name), Refusal::NameTaken)?;
+        require(!names.contains(&name), Refusal::NameTaken)?;
         let has_capacity = names.len() < CONSUMER_GROUPS_OF_TOPIC_MAX;
-        need(has_capacity, Refusal::ConsumerGroupsFull)?;
-        self.made.consumer_groups += 1;
-        let consumer_group = ConsumerGroupId(self.made.consumer_groups);
+        require(has_capacity, Refusal::ConsumerGroupsFull)?;
+        self.last_ids.consumer_groups += 1;
+        let consumer_group = ConsumerGroupId(self.last_ids.consumer_groups);
         self.consumer_groups.push(ConsumerGroupRow {
             path: ConsumerGroupPath { of, consumer_group },
             name: name.to_owned(),
@@ -33,7 +33,7 @@ impl MetadataModel {
         &mut self,
         path: ConsumerGroupPath,
     ) -> Result<Answer, Refusal> {
-        self.need_consumer_group(path)?;
+        self.require_consumer_group(path)?;
         self.drop_consumer_group(path);
         Ok(Answer::Done)
     }
@@ -43,13 +43,13 @@ impl MetadataModel {
         path: ConsumerGroupPath,
         client: ClientId,
     ) -> Result<Answer, Refusal> {
-        self.need_consumer_group(path)?;
+        self.require_consumer_group(path)?;
         let members = self.members_of(path.consumer_group);
-        need(!members.contains(&client), Refusal::AlreadyMember)?;
-        need(members.len() < MEMBERS_MAX, Refusal::MembersFull)?;
+        require(!members.contains(&client), Refusal::AlreadyMember)?;
+        require(members.len() < MEMBERS_MAX, Refusal::MembersFull)?;
         self.members.push((path.consumer_group, client));
-        let generation = self.raise_generation(path);
-        let assignments = self.shares(path);
+        let generation = self.next_generation(path);
+        let assignments = self.assignments(path);
         let own = assignments
             .into_iter()
             .find(|(member, _)| *member == client);
@@ -64,18 +64,18 @@ impl MetadataModel {
         path: ConsumerGroupPath,
         client: ClientId,
     ) -> Result<Answer, Refusal> {
-        self.need_consumer_group(path)?;
+        self.require_consumer_group(path)?;
         let membership = (path.consumer_group, client);
-        need(self.members.contains(&membership), Refusal::NotAMember)?;
+        require(self.members.contains(&membership), Refusal::NotAMember)?;
         self.members.retain(|row| *row != membership);
-        let generation = self.raise_generation(path);
+        let generation = self.next_generation(path);
         Ok(Answer::Left { generation })
     }
 
-    fn need_consumer_group(&self, path: ConsumerGroupPath) -> Result<(), Refusal> {
-        self.need_topic(path.of)?;
+    fn require_consumer_group(&self, path: ConsumerGroupPath) -> Result<(), Refusal> {
+        self.require_topic(path.of)?;
         let exists = self.consumer_groups.iter().any(|row| row.path == path);
-        need(exists, Refusal::ConsumerGroupNotFound)
+        require(exists, Refusal::ConsumerGroupNotFound)
     }
 
     /// Returns the group's members, sorted by client id.
@@ -88,7 +88,7 @@ impl MetadataModel {
 
     /// Returns each member with a bitmask of its partitions. Partition `p` belongs to the member at
     /// index `p % members.len()`.
-    pub(super) fn shares(&self, path: ConsumerGroupPath) -> Vec<(ClientId, u8)> {
+    pub(super) fn assignments(&self, path: ConsumerGroupPath) -> Vec<(ClientId, u8)> {
         let partitions = self.partitions_of(path.of).len();
         let members = self.members_of(path.consumer_group);
         let mut assignments = Vec::new();
@@ -105,7 +105,7 @@ impl MetadataModel {
     }
 
     /// Starts a new generation in the topic's consumer groups after its partition count changes.
-    pub(super) fn deal_anew(&mut self, of: TopicPath) {
+    pub(super) fn rebalance(&mut self, of: TopicPath) {
         for row in &mut self.consumer_groups {
             if row.path.of == of {
                 row.generation += 1;
@@ -113,7 +113,7 @@ impl MetadataModel {
         }
     }
 
-    fn raise_generation(&mut self, path: ConsumerGroupPath) -> u32 {
+    fn next_generation(&mut self, path: ConsumerGroupPath) -> u32 {
         let row = self.consumer_groups.iter_mut().find(|row| row.path == path);
         row.map_or(0, |row| {
             row.generation += 1;

@@ -27,13 +27,13 @@ pub(in crate::workload) struct MetadataModel {
     pub(in crate::workload) consumer_groups: Vec<ConsumerGroupRow>,
     pub(in crate::workload) members: Vec<(ConsumerGroupId, ClientId)>,
     /// The last id allocated for each kind of entity.
-    pub(in crate::workload) made: Made,
+    pub(in crate::workload) last_ids: LastIds,
     /// The timestamp of the last executed entry.
     pub(in crate::workload) now_micros: u64,
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(in crate::workload) struct Made {
+pub(in crate::workload) struct LastIds {
     pub(in crate::workload) streams: u32,
     pub(in crate::workload) topics: u32,
     pub(in crate::workload) users: u32,
@@ -55,7 +55,7 @@ pub(in crate::workload) struct TopicRow {
 
 #[derive(Debug)]
 pub(in crate::workload) struct PartitionRow {
-    pub(in crate::workload) of: TopicPath,
+    pub(in crate::workload) topic: TopicPath,
     pub(in crate::workload) group: GroupId,
 }
 
@@ -69,7 +69,7 @@ pub(in crate::workload) struct UserRow {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::workload) struct TokenRow {
-    pub(in crate::workload) of: UserId,
+    pub(in crate::workload) user: UserId,
     pub(in crate::workload) name: String,
     pub(in crate::workload) hash: Vec<u8>,
     pub(in crate::workload) expiry_micros: Option<u64>,
@@ -91,7 +91,7 @@ impl MetadataModel {
             topic: TopicId(1),
         };
         let partition = |n: u8| PartitionRow {
-            of: path,
+            topic: path,
             group: GroupId(u64::from(n)),
         };
         Self {
@@ -114,7 +114,7 @@ impl MetadataModel {
             tokens: Vec::new(),
             consumer_groups: Vec::new(),
             members: Vec::new(),
-            made: Made {
+            last_ids: LastIds {
                 streams: 1,
                 topics: 1,
                 users: 1,
@@ -145,8 +145,8 @@ impl MetadataModel {
             }
             Command::UpdateTopic { of, name } => self.update_topic(of, name),
             Command::DeleteTopic { of } => self.delete_topic(of),
-            Command::CreatePartitions { of, count } => self.more_partitions(of, count, header.op),
-            Command::DeletePartitions { of, count } => self.fewer_partitions(of, count),
+            Command::CreatePartitions { of, count } => self.create_partitions(of, count, header.op),
+            Command::DeletePartitions { of, count } => self.delete_partitions(of, count),
             Command::CreateUser {
                 name,
                 password,
@@ -169,7 +169,7 @@ impl MetadataModel {
                 hash,
                 expiry_micros,
             } => self.create_token(TokenRow {
-                of: user,
+                user,
                 name: name.to_owned(),
                 hash: hash.to_vec(),
                 expiry_micros,
@@ -180,31 +180,31 @@ impl MetadataModel {
             Command::JoinConsumerGroup { path } => self.join(path, header.client),
             Command::LeaveConsumerGroup { path } => self.leave(path, header.client),
             Command::GetStream { stream } => self
-                .need_stream(stream)
+                .require_stream(stream)
                 .map(|()| Answer::Stream(self.stream_view(stream))),
             Command::GetTopic { of } => self
-                .need_topic(of)
+                .require_topic(of)
                 .map(|()| Answer::Topic(self.topic_view(of))),
             Command::GetUser { user } => self
-                .need_user(user)
+                .require_user(user)
                 .map(|()| Answer::User(self.user_view(user))),
             Command::GetCatalogue => Ok(Answer::Catalogue(self.catalogue())),
         };
         result.unwrap_or_else(Answer::Refused)
     }
 
-    fn need_stream(&self, id: StreamId) -> Result<(), Refusal> {
-        need(self.has_stream(id), Refusal::StreamNotFound)
+    fn require_stream(&self, id: StreamId) -> Result<(), Refusal> {
+        require(self.has_stream(id), Refusal::StreamNotFound)
     }
 
-    fn need_topic(&self, of: TopicPath) -> Result<(), Refusal> {
-        self.need_stream(of.stream)?;
+    fn require_topic(&self, of: TopicPath) -> Result<(), Refusal> {
+        self.require_stream(of.stream)?;
         let exists = self.topics.iter().any(|row| row.path == of);
-        need(exists, Refusal::TopicNotFound)
+        require(exists, Refusal::TopicNotFound)
     }
 
-    fn need_user(&self, id: UserId) -> Result<(), Refusal> {
-        need(self.has_user(id), Refusal::UserNotFound)
+    fn require_user(&self, id: UserId) -> Result<(), Refusal> {
+        require(self.has_user(id), Refusal::UserNotFound)
     }
 
     fn has_stream(&self, id: StreamId) -> bool {
@@ -217,12 +217,12 @@ impl MetadataModel {
 
     /// Returns the consensus groups of a topic's partitions, by partition index.
     pub(in crate::workload) fn partitions_of(&self, of: TopicPath) -> Vec<GroupId> {
-        let rows = self.partitions.iter().filter(|row| row.of == of);
+        let rows = self.partitions.iter().filter(|row| row.topic == of);
         rows.map(|row| row.group).collect()
     }
 
     /// Whether `group` belongs to an existing topic partition.
-    pub(in crate::workload) fn is_alive(&self, group: GroupId) -> bool {
+    pub(in crate::workload) fn has_partition(&self, group: GroupId) -> bool {
         self.partitions.iter().any(|row| row.group == group)
     }
 
@@ -266,13 +266,13 @@ impl MetadataModel {
             consumer_group: row.path.consumer_group,
             name: row.name.clone(),
             generation: row.generation,
-            members: self.shares(row.path),
+            members: self.assignments(row.path),
         }
     }
 
     fn user_view(&self, user: UserId) -> UserView {
         let row = self.users.iter().find(|row| row.id == user);
-        let rows = self.tokens.iter().filter(|row| row.of == user);
+        let rows = self.tokens.iter().filter(|row| row.user == user);
         let mut tokens: Vec<_> = rows
             .map(|row| (row.name.clone(), row.expiry_micros))
             .collect();
@@ -286,7 +286,7 @@ impl MetadataModel {
     }
 }
 
-fn need(condition: bool, error: Refusal) -> Result<(), Refusal> {
+fn require(condition: bool, error: Refusal) -> Result<(), Refusal> {
     if condition { Ok(()) } else { Err(error) }
 }
 

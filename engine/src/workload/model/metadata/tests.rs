@@ -2,7 +2,7 @@
 //! commands.
 
 use super::*;
-use crate::machine::metadata::testing::{Bench, entry};
+use crate::machine::metadata::testing::{Fixture, log_entry};
 
 #[test]
 fn model_and_state_machine_start_equal() {
@@ -23,7 +23,7 @@ fn model_and_state_machine_start_equal() {
 #[test]
 fn token_expiry_uses_the_entry_timestamp() {
     let mut model = MetadataModel::new(&Genesis::default());
-    let mut fixture = Bench::default();
+    let mut fixture = Fixture::default();
     for expiry in [1, 2, 3, 4, 9] {
         let name = format!("t{expiry}");
         let body = Command::CreateToken {
@@ -34,7 +34,7 @@ fn token_expiry_uses_the_entry_timestamp() {
         }
         .encode();
         let result = fixture.run(ClientId(0), body.clone());
-        let entry = entry(fixture.op, ClientId(0), body);
+        let entry = log_entry(fixture.op, ClientId(0), body);
         let expected = model.apply(&entry.header, &entry.body);
         assert_eq!(Answer::decode(&result), Ok(expected.clone()));
         assert_eq!(expected == Answer::Done, expiry == 9);
@@ -54,17 +54,17 @@ mod properties {
         #[test]
         fn model_and_state_machine_give_the_same_replies(requests in vec(asked(), 0..150)) {
             let mut model = MetadataModel::new(&Genesis::default());
-            let mut fixture = Bench::default();
+            let mut fixture = Fixture::default();
             for (client, body) in requests {
                 let result = fixture.run(client, body.clone());
-                let entry = entry(fixture.op, client, body);
+                let entry = log_entry(fixture.op, client, body);
                 let expected = model.apply(&entry.header, &entry.body);
                 prop_assert_eq!(Answer::decode(&result), Ok(expected));
             }
             prop_assert_eq!(model.catalogue(), fixture.metadata.catalogue());
             let alive: Vec<GroupId> = fixture.metadata.groups().iter().map(|of| of.group).collect();
             for group in &alive {
-                prop_assert!(model.is_alive(*group));
+                prop_assert!(model.has_partition(*group));
             }
             prop_assert_eq!(model.partitions.len(), alive.len());
         }

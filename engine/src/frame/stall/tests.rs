@@ -1,0 +1,127 @@
+//! Tests that the diagnosis reports stalls but not ordinary requests in flight, and that the event
+//! log's explanations reflect which rules are disabled.
+
+use crate::fuzz::MUTANTS;
+use crate::run::Simulation;
+use crate::scenario::decode;
+use crate::testing::{simulate, simulation_from_run, simulation_from_url};
+use crate::vsr::mutation::{Mutation, Mutations};
+
+use super::why_nothing_commits;
+
+fn stall_text(session: &Simulation) -> Option<String> {
+    why_nothing_commits(session.simulator(), session.selected_group()).map(|why| why.text)
+}
+
+/// Advances by `ticks`, and returns the number of ticks in which a stall was reported.
+fn count_stalled_ticks(session: &mut Simulation, ticks: u32) -> u32 {
+    let is_stalled = (0..ticks).map(|_| {
+        session.advance_ticks(1);
+        u32::from(stall_text(session).is_some())
+    });
+    is_stalled.sum()
+}
+
+#[test]
+fn slow_network_is_not_a_stall() {
+    for network in ["delay-mean=3", "delay-min=20&delay-mean=40&retry=400"] {
+        let link = format!("v=1&seed=7&clients=4&load=0.2&{network}");
+        let mut session = simulation_from_url(&link);
+        let stalled_ticks = count_stalled_ticks(&mut session, 2_000);
+        assert!(stalled_ticks <= 5, "{network}: {stalled_ticks}");
+    }
+}
+
+#[test]
+fn stall_reason_names_the_missing_quorum() {
+    let link = "v=1&seed=7&clients=4&load=0.2&act=300.cut.0-12";
+    let text = stall_text(&simulate(link, 500)).unwrap();
+    assert!(
+        text.ends_with("has been acked by R0 only; it needs a quorum of 2"),
+        "{text}"
+    );
+}
+
+#[test]
+fn heavy_faults_rarely_report_a_stall() {
+    for seed in 7..12 {
+        let link = format!("v=1&seed={seed}&clients=4&faults=heavy&load=0.2");
+        let mut session = simulation_from_url(&link);
+        let mut stalls = 0;
+        let mut was_stalled = false;
+        for _ in 0..3_000 {
+            session.advance_ticks(1);
+            let is_stalled = stall_text(&session).is_some();
+            stalls += u32::from(is_stalled && !was_stalled);
+            was_stalled = is_stalled;
+        }
+        assert!(stalls <= 3, "seed {seed}: {stalls}");
+    }
+}
+
+#[test]
+fn one_slow_client_is_not_a_stall() {
+    let mut session = simulation_from_url("v=1&seed=7&clients=4&load=0.2&act=300.cut.c3-012");
+    let stalled_ticks = count_stalled_ticks(&mut session, 1_500);
+    assert!(stalled_ticks <= 5, "{stalled_ticks}");
+}
+
+#[test]
+fn stall_reason_uses_the_mutated_quorum_size() {
+    let link = "v=1&seed=7&replicas=5&act=300.crash.0_300.crash.1_300.crash.2&at=700";
+    let needs = |mutations| {
+        let mut run = decode(link).unwrap();
+        run.mutations = mutations;
+        let mut session = simulation_from_run(run);
+        session.advance_ticks(700);
+        stall_text(&session).unwrap()
+    };
+    let unmutated = needs(Mutations::NONE);
+    assert!(
+        unmutated.ends_with("a view change needs a quorum of 3"),
+        "{unmutated}"
+    );
+    let fewer = needs([Mutation::SmallViewQuorum].into_iter().collect());
+    assert!(!fewer.contains("a view change needs"), "{fewer}");
+}
+
+/// Mutations, each with a phrase that the event log must contain only when that mutation is
+/// applied.
+const MUTATION_PHRASES: &[(Mutation, &str)] = &[
+    (
+        Mutation::SmallViewQuorum,
+        "with the quorum lowered from 3 to 2",
+    ),
+    (
+        Mutation::TruncateOnOneNack,
+        "although it may have been committed",
+    ),
+    (Mutation::SkipLogViewPersist, "this view's log_view is not"),
+    (
+        Mutation::AckBeforeSync,
+        "the write has started but is not durable yet",
+    ),
+    (Mutation::SkipClusterSizeCheck, "R0 = view 3 mod 3"),
+    (
+        Mutation::AckOutOfOrder,
+        "it is durable, but an earlier op is not",
+    ),
+];
+
+#[test]
+fn event_text_reflects_disabled_rules() {
+    for &(mutation, reason) in MUTATION_PHRASES {
+        let mutant = MUTANTS.iter().find(|mutant| mutant.mutation == mutation);
+        let mutant = mutant.expect("every mutation has a scenario");
+        let count = |mutations| {
+            let mut session = simulation_from_run(mutant.story_run(mutations));
+            session.advance_ticks(2_500);
+            let record = session.simulator().world().record.borrow();
+            let replicas = session.run().cluster.replicas;
+            let rows = record.recorder().rows(0, usize::MAX, replicas);
+            rows.iter().filter(|row| row.text.contains(reason)).count()
+        };
+        assert!(count(mutant.mutations()) > 0, "{mutation:?}: {reason}");
+        assert_eq!(count(Mutations::NONE), 0, "{mutation:?}: {reason}");
+    }
+}

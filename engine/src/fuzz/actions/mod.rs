@@ -1,0 +1,119 @@
+//! Action fuzzing: draws script actions while a run plays and adds them to it, as clicks on the page do.
+//!
+//! The actions end up in the run's URL, so a failure replays and shrinks without the fuzzer, and what a seed
+//! draws may change between releases.
+
+mod arguments;
+mod fault_mix;
+mod random;
+mod sampler;
+#[cfg(test)]
+mod tests;
+mod view_change;
+
+use crate::ids::ClientId;
+use crate::run::Simulation;
+use crate::scenario::{Action, LINK_BYTES_MAX, Run, Verb};
+use random::RandomActions;
+use sampler::Sampler;
+use view_change::ViewChangeAttack;
+
+/// Leaves room in the URL for the settings and the closing actions.
+const SCRIPT_BYTES_MAX: usize = LINK_BYTES_MAX * 3 / 4;
+
+/// How actions are chosen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Strategy {
+    /// Every verb and every setting, over their full ranges, at random times.
+    Random,
+    /// Network partitions, delayed messages and crashes timed to hit view changes, with few writes.
+    ViewChange,
+}
+
+impl Strategy {
+    /// All strategies.
+    pub const ALL: [Self; 2] = [Self::Random, Self::ViewChange];
+
+    /// The name on the command line.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Random => "random",
+            Self::ViewChange => "view-change",
+        }
+    }
+
+    /// Draws the cluster and the initial settings for a seed. Random faults are off.
+    #[must_use]
+    pub fn initial_run(self, seed: u64) -> Run {
+        let mut run = Run {
+            seed,
+            ..Run::default()
+        };
+        let sampler = &mut Sampler::for_settings(seed);
+        match self {
+            Self::Random => random::configure(&mut run, sampler),
+            Self::ViewChange => view_change::configure(&mut run, sampler),
+        }
+        run
+    }
+}
+
+enum Source {
+    Random(RandomActions),
+    ViewChange(ViewChangeAttack),
+}
+
+/// Drives the fault phase of one run.
+pub(super) struct ActionFuzzer {
+    source: Source,
+    sampler: Sampler,
+    script_bytes: usize,
+}
+
+impl ActionFuzzer {
+    pub(super) fn new(strategy: Strategy, run: &Run, ticks: u32) -> Self {
+        let mut sampler = Sampler::for_actions(run.seed);
+        let source = match strategy {
+            Strategy::Random => Source::Random(RandomActions::new(ticks, &mut sampler)),
+            Strategy::ViewChange => Source::ViewChange(ViewChangeAttack::new(run, &mut sampler)),
+        };
+        Self {
+            source,
+            sampler,
+            script_bytes: 0,
+        }
+    }
+
+    /// Simulates up to `ticks` ticks, adding random actions. Returns false once the URL is full.
+    pub(super) fn advance(&mut self, session: &mut Simulation, ticks: u32) -> bool {
+        for _ in 0..ticks {
+            if self.script_bytes > SCRIPT_BYTES_MAX {
+                return false;
+            }
+            let (simulator, sampler) = (session.simulator(), &mut self.sampler);
+            let mut actions = match &mut self.source {
+                Source::Random(source) => Vec::from_iter(source.next(simulator, sampler)),
+                Source::ViewChange(source) => source.next(simulator, sampler),
+            };
+            if session.run().faults.disk.atlas {
+                actions.retain(|&action| simulator.is_within_atlas(action));
+            }
+            for action in actions {
+                self.script_bytes += session.add(action).to_string().len() + 1;
+            }
+            session.advance_ticks(1);
+        }
+        true
+    }
+
+    /// Ends the fault phase with a write, so that an idle cluster that cannot commit does not pass as converged.
+    pub(super) fn finish(&mut self, session: &mut Simulation) {
+        if let Source::Random(source) = &mut self.source {
+            for action in source.setting_resets() {
+                session.add(action);
+            }
+        }
+        session.add(Action::of(Verb::Enqueue(ClientId(0))));
+    }
+}

@@ -1,0 +1,122 @@
+//! A seeded slice of action fuzzing, and tests that it covers the verb and setting tables.
+
+use std::collections::BTreeSet;
+
+use super::arguments::draw_action;
+use super::*;
+use crate::fuzz::{FuzzOptions, FuzzRun, Limit, Reaches, ShrinkInput, shrink};
+use crate::run::VerdictKind;
+use crate::scenario::{Setting, decode};
+use crate::testing::{simulate, simulation_from_url};
+use crate::trace::{Recorder, Recording};
+use crate::vsr::mutation::Mutation;
+
+fn fuzzed(strategy: Strategy, run: Run) -> FuzzRun {
+    let options = FuzzOptions {
+        ticks: 1_000,
+        settle: true,
+        heal: run.seed.is_multiple_of(2),
+        ..FuzzOptions::default()
+    };
+    let mut fuzz_run = FuzzRun::begin(run, options, Recorder::new(Recording::Nothing, 0)).unwrap();
+    fuzz_run.fuzz_actions(strategy);
+    while !fuzz_run.advance() {}
+    fuzz_run
+}
+
+#[test]
+fn fuzzed_runs_within_the_fault_model_converge() {
+    for (strategy, seeds) in [(Strategy::Random, 100), (Strategy::ViewChange, 20)] {
+        for seed in 1..=seeds {
+            let run = fuzzed(strategy, strategy.initial_run(seed));
+            let (verdict, link) = (run.simulation().verdict(), run.simulation().link());
+            assert_eq!(
+                verdict.kind,
+                VerdictKind::Converged,
+                "{}: {link}",
+                verdict.text
+            );
+        }
+    }
+}
+
+#[test]
+fn failures_outside_the_fault_model_name_the_fault() {
+    let failures = (1..=2_000).filter_map(|seed| {
+        let mut run = Strategy::Random.initial_run(seed);
+        run.faults.disk.atlas = false;
+        run.cluster.replicas = 1;
+        let verdict = fuzzed(Strategy::Random, run).simulation().verdict();
+        verdict.kind.is_failure().then_some(verdict.text)
+    });
+    let failures: Vec<String> = failures.take(5).collect();
+    assert_eq!(failures.len(), 5);
+    for text in failures {
+        assert!(text.contains("Outside the fault model: "), "{text}");
+    }
+}
+
+#[test]
+fn draws_every_verb_and_both_bounds_of_every_setting() {
+    let session = simulate("v=1&load=1&clients=8", 100);
+    let sampler = &mut Sampler::for_actions(1);
+    let mut skipped = Vec::new();
+    let mut values = BTreeSet::new();
+    for (row, name) in Verb::row_names().enumerate() {
+        let draws = 0..if name == "set" { 20_000 } else { 5 };
+        let actions: Vec<_> = draws
+            .filter_map(|_| draw_action(row, session.simulator(), sampler))
+            .collect();
+        skipped.extend(actions.is_empty().then_some(name));
+        for action in actions {
+            if let Verb::Set(setting, value) = action.verb {
+                values.insert((setting.name(), value));
+            }
+        }
+    }
+    assert_eq!(skipped, ["mutate", "expect-", "never-"]);
+    for setting in Setting::ALL
+        .into_iter()
+        .filter(|it| it.changes_while_running())
+    {
+        let (name, (low, high)) = (setting.name(), setting.range().into_inner());
+        assert!(
+            values.contains(&(name, low)) && values.contains(&(name, high)),
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn the_url_replays_without_the_fuzzer() {
+    for strategy in Strategy::ALL {
+        for seed in 1..=5 {
+            let run = fuzzed(strategy, strategy.initial_run(seed));
+            let mut replay = simulation_from_url(&run.simulation().link());
+            replay.advance_to(run.simulation().cursor());
+            assert_eq!(replay.hash(), run.simulation().hash());
+            assert_eq!(replay.verdict(), run.simulation().verdict());
+        }
+    }
+}
+
+#[test]
+fn finds_and_shrinks_a_log_selection_bug() {
+    let found = (1..=500).find_map(|seed| {
+        let mut run = Strategy::ViewChange.initial_run(seed);
+        run.mutations = run.mutations.with(Mutation::SkipLogMerge, true);
+        let run = fuzzed(Strategy::ViewChange, run);
+        let first = run.simulation().violations().into_iter().next()?;
+        Some((decode(&run.simulation().link()).unwrap(), first))
+            .filter(|(_, first)| first.tick.0 < 300)
+    });
+    let (run, violation) = found.unwrap();
+    let input = ShrinkInput {
+        run: &run,
+        goal: &Reaches::violation_of(violation.property),
+        limit: Limit::At(violation.tick),
+        is_over: &|| false,
+    };
+    let shrunk = shrink(&input, &mut |_| {}).unwrap();
+    assert!(shrunk.run.acts.len() * 3 < run.acts.len());
+}

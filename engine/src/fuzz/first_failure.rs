@@ -1,0 +1,68 @@
+//! Finds the first failure of a run: an invariant violation or an engine fault.
+
+use std::cell::Cell;
+
+use super::goal::{EngineFails, Goal, Reaches};
+use super::probe::{Limit, play_unless};
+use crate::error::InputError;
+use crate::oracle::Invariant;
+use crate::run::Simulation;
+use crate::scenario::{Predicate, Run};
+
+/// The first failure of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FirstFailure {
+    /// This invariant was the first to be violated.
+    Broken(Invariant),
+    /// The simulator itself failed.
+    EngineFault,
+    /// The run did not fail.
+    Nothing,
+}
+
+impl FirstFailure {
+    /// Simulates a run up to `limit` and returns its first failure.
+    ///
+    /// # Errors
+    /// If the run is invalid.
+    pub fn find(run: &Run, limit: Limit) -> Result<Self, InputError> {
+        Ok(Self::find_unless(run, limit, &|| false)?.unwrap_or(Self::Nothing))
+    }
+
+    /// Like [`FirstFailure::find`], but abandons a long run and returns `None` once `stop` is true.
+    ///
+    /// # Errors
+    /// If the run is invalid.
+    pub fn find_unless(
+        run: &Run,
+        limit: Limit,
+        stop: &dyn Fn() -> bool,
+    ) -> Result<Option<Self>, InputError> {
+        let goal = AnyFailure(Cell::new(Self::Nothing));
+        Ok(play_unless(run, None, &goal, limit, stop)?.map(|_| goal.0.get()))
+    }
+}
+
+/// A goal that any failure meets. It records which failure that was.
+struct AnyFailure(Cell<FirstFailure>);
+
+impl Goal for AnyFailure {
+    fn name(&self) -> String {
+        "a violation or an engine fault".into()
+    }
+
+    fn is_met(&self, session: &Simulation) -> bool {
+        let failed = EngineFails.is_met(session)
+            || Reaches(Predicate::Violation(None).into()).is_met(session);
+        if failed {
+            let first = session.violations().first().map(|found| found.property);
+            self.0
+                .set(first.map_or(FirstFailure::EngineFault, FirstFailure::Broken));
+        }
+        failed
+    }
+
+    fn needs_histories(&self) -> bool {
+        true
+    }
+}

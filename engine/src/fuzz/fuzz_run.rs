@@ -1,0 +1,99 @@
+//! Executes one fuzzing run: a fault phase, then a quiesce phase in which a healed quorum must
+//! converge. The run advances in slices, so that the caller can report progress.
+
+use super::actions::{ActionFuzzer, Strategy};
+use crate::error::InputError;
+use crate::gates::Gates;
+use crate::run::Simulation;
+use crate::scenario::Run;
+use crate::trace::Recorder;
+
+/// Ticks per slice, which take a few milliseconds of real time.
+const SLICE_TICKS: u32 = 1_000;
+
+/// The phases of a fuzzing run, and the minimum activity required of it.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct FuzzOptions {
+    /// The length of the fault phase.
+    pub ticks: u32,
+    /// Whether a quiesce phase follows, in which the cluster must converge.
+    pub settle: bool,
+    /// Whether all faults are healed before the quiesce phase.
+    pub heal: bool,
+    /// The minimum activity, below which the verdict is vacuous.
+    pub gates: Gates,
+}
+
+/// A fuzzing run in progress.
+pub struct FuzzRun {
+    simulation: Simulation,
+    options: FuzzOptions,
+    fault_ticks_left: u32,
+    fuzzer: Option<ActionFuzzer>,
+    is_over: bool,
+}
+
+impl FuzzRun {
+    /// Starts a run at its first tick.
+    ///
+    /// # Errors
+    /// If the run is invalid.
+    pub fn begin(run: Run, options: FuzzOptions, recorder: Recorder) -> Result<Self, InputError> {
+        let mut simulation = Simulation::new(run, recorder)?;
+        simulation.set_gates(options.gates);
+        simulation.keep_histories();
+        Ok(Self {
+            simulation,
+            options,
+            fault_ticks_left: options.ticks,
+            fuzzer: None,
+            is_over: false,
+        })
+    }
+
+    /// Adds fuzzed actions to the fault phase.
+    pub fn fuzz_actions(&mut self, strategy: Strategy) {
+        self.fuzzer = Some(ActionFuzzer::new(
+            strategy,
+            self.simulation.run(),
+            self.fault_ticks_left,
+        ));
+    }
+
+    /// Whether the fault phase is still running.
+    #[must_use]
+    pub fn in_fault_phase(&self) -> bool {
+        self.fault_ticks_left > 0
+    }
+
+    /// Advances by one slice of ticks. Returns true once the run has finished.
+    pub fn advance(&mut self) -> bool {
+        if self.fault_ticks_left > 0 {
+            let slice = self.fault_ticks_left.min(SLICE_TICKS);
+            self.fault_ticks_left -= slice;
+            if let Some(fuzzer) = &mut self.fuzzer {
+                if !fuzzer.advance(&mut self.simulation, slice) || self.fault_ticks_left == 0 {
+                    self.fault_ticks_left = 0;
+                    fuzzer.finish(&mut self.simulation);
+                }
+            } else {
+                self.simulation.advance_ticks(slice);
+            }
+            if self.fault_ticks_left == 0 && self.options.heal {
+                self.simulation.heal();
+            }
+        } else if !self.is_over {
+            self.is_over = !self.options.settle || self.simulation.quiesce_for(SLICE_TICKS);
+            if self.is_over {
+                self.simulation.search_histories();
+            }
+        }
+        self.is_over
+    }
+
+    /// Returns the simulation in its current state.
+    #[must_use]
+    pub fn simulation(&self) -> &Simulation {
+        &self.simulation
+    }
+}

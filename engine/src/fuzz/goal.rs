@@ -1,0 +1,62 @@
+//! Goals: the failure or condition that a run must reach, and that shrinking preserves.
+
+use crate::oracle::Invariant;
+use crate::run::Simulation;
+use crate::scenario::{Baseline, GroupCondition, Predicate};
+
+/// A condition to look for in a run. It is evaluated at the end of every tick.
+pub trait Goal {
+    /// Returns a human-readable description of the goal.
+    fn name(&self) -> String;
+    /// Whether the simulation currently meets the goal.
+    fn is_met(&self, session: &Simulation) -> bool;
+    /// Whether the goal needs the linearizability search over client histories after the run.
+    fn needs_histories(&self) -> bool {
+        false
+    }
+}
+
+/// The goal that a script condition holds, such as the violation of an invariant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Reaches(pub GroupCondition);
+
+impl Reaches {
+    /// Returns the goal that `invariant` is violated.
+    #[must_use]
+    pub fn violation_of(invariant: Invariant) -> Self {
+        Self(Predicate::Violation(Some(invariant as u8)).into())
+    }
+}
+
+impl Goal for Reaches {
+    fn name(&self) -> String {
+        self.0.to_string()
+    }
+
+    fn is_met(&self, session: &Simulation) -> bool {
+        let simulator = session.simulator();
+        // A shrunk cluster may no longer have the replica or client that the condition names.
+        self.0.check(simulator.values().cluster).is_ok()
+            && self.0.holds(simulator, &Baseline::default())
+    }
+
+    fn needs_histories(&self) -> bool {
+        let linearizability = Invariant::Linearizability as u8;
+        matches!(self.0.condition.claim, Predicate::Violation(property)
+            if property.is_none_or(|number| number == linearizability))
+    }
+}
+
+/// The goal that the simulator itself fails, with tasks that never become idle (a livelock).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct EngineFails;
+
+impl Goal for EngineFails {
+    fn name(&self) -> String {
+        "engine fault".into()
+    }
+
+    fn is_met(&self, session: &Simulation) -> bool {
+        session.has_failed()
+    }
+}

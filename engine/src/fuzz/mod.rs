@@ -1,0 +1,47 @@
+//! Fuzzing and shrinking: finds failing runs and reduces them to short scripts.
+//!
+//! `fuzz_run` executes a run as a sweep does, and `actions` fuzzes script actions. To shrink a
+//! failure, `goal` identifies it, `probe` tests whether a candidate reproduces it, `rewrite` turns
+//! random faults into explicit actions, and `shrink` applies the reductions in `candidates` and
+//! `weaken`. `mutants` pairs each mutation with a story that exposes it, `first_failure` finds a
+//! run's first failure, and `odds` estimates failure probability over time.
+
+mod actions;
+mod candidates;
+mod compat;
+mod first_failure;
+mod fuzz_run;
+mod goal;
+mod minimise;
+mod mutants;
+mod odds;
+mod probe;
+mod regression_test;
+mod rewrite;
+mod shrink;
+mod weaken;
+
+pub use actions::Strategy;
+pub use first_failure::FirstFailure;
+pub use fuzz_run::{FuzzOptions, FuzzRun};
+pub use goal::{EngineFails, Goal, Reaches};
+pub use mutants::{MUTANTS, Mutant, Trial};
+pub use odds::{Jump, JumpSearch, OutcomeQuery, TickSample, fork_reseeded, jumps};
+pub use probe::{GoalMet, Limit, Probe, play, play_unless};
+pub use regression_test::{test_name, test_source};
+pub use rewrite::{faults_to_script, packet_faults_to_script};
+pub use shrink::{Progress, ShrinkError, ShrinkInput, Shrunk, shrink};
+
+// Names of earlier releases.
+#[doc(hidden)]
+pub use self::{
+    FirstFailure as Shown, FuzzOptions as Storm, FuzzRun as Storming, GoalMet as Found,
+    JumpSearch as Inquiry, OutcomeQuery as Question, ShrinkError as NotFound, ShrinkInput as Hunt,
+    TickSample as Moment, faults_to_script as rewrite, fork_reseeded as future_of,
+    packet_faults_to_script as spell_out_packets,
+};
+
+#[cfg(test)]
+mod rewrite_tests;
+#[cfg(test)]
+mod shrink_tests;

@@ -1,0 +1,141 @@
+//! Simulates a run until it meets a goal, and records the random faults injected along the way.
+
+use crate::error::InputError;
+use crate::fuzz::Goal;
+use crate::ids::Tick;
+use crate::run::Simulation;
+use crate::scenario::{Run, TimedAction};
+use crate::trace::{Actor, EventKind, Recorder, Recording};
+
+/// When to stop simulating a run that has not met its goal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Limit {
+    /// Stop at the end of this tick.
+    At(Tick),
+    /// Stop when the quiesce phase ends, or at this tick if it has not begun by then.
+    Settled(Tick),
+}
+
+/// The point at which a run first met its goal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct GoalMet {
+    /// The first tick at whose end the goal was met.
+    pub tick: Tick,
+    /// The run hash at that tick.
+    pub hash: u64,
+}
+
+/// The result of simulating a run in search of a goal.
+#[derive(Clone, Debug)]
+pub struct Probe {
+    /// Where the goal was met, or `None` if it never was.
+    pub found: Option<GoalMet>,
+    /// The random faults injected up to that point, as equivalent script actions.
+    pub injected: Vec<TimedAction>,
+}
+
+/// Ticks between two checks of a time limit.
+pub(super) const POLL_TICKS: u64 = 1_000;
+
+/// The capacity of the event buffer. It must hold one tick's events, a few thousand at most.
+const EVENTS_KEPT: usize = 1 << 16;
+
+/// Simulates a run until it meets `goal` or reaches `limit`. If `kept` is given, all random faults
+/// other than those are suppressed.
+///
+/// # Errors
+/// If the run is invalid.
+pub fn play(
+    run: &Run,
+    kept: Option<&[TimedAction]>,
+    goal: &dyn Goal,
+    limit: Limit,
+) -> Result<Probe, InputError> {
+    let probe = play_unless(run, kept, goal, limit, &|| false)?;
+    Ok(probe.expect("only `stop` abandons a run"))
+}
+
+/// Whether to abandon a run at this tick. Runs of the default length always finish, so that even a
+/// short time limit gives a result.
+pub(super) fn should_stop(session: &Simulation, stop: &dyn Fn() -> bool) -> bool {
+    const GRACE_TICKS: u64 = 15_000;
+    let tick = session.cursor().tick.0;
+    tick >= GRACE_TICKS && tick.is_multiple_of(POLL_TICKS) && stop()
+}
+
+/// Like [`play`], but abandons a long run and returns `None` once `stop` is true.
+///
+/// # Errors
+/// If the run is invalid.
+pub fn play_unless(
+    run: &Run,
+    kept: Option<&[TimedAction]>,
+    goal: &dyn Goal,
+    limit: Limit,
+    stop: &dyn Fn() -> bool,
+) -> Result<Option<Probe>, InputError> {
+    let recorder = Recorder::new(Recording::ActionsOnly, EVENTS_KEPT);
+    let mut session = Simulation::new(run.clone(), recorder)?;
+    if let Some(kept) = kept {
+        session.mask_faults(kept);
+    }
+    if goal.needs_histories() {
+        session.keep_histories();
+    }
+    let mut injected = Vec::new();
+    let mut next = 0;
+    let mut is_met = false;
+    while !is_met && !has_reached_limit(&session, limit) {
+        if should_stop(&session, stop) {
+            return Ok(None);
+        }
+        session.advance_ticks(1);
+        next = collect_injected_faults(&session, next, &mut injected);
+        is_met = goal.is_met(&session);
+    }
+    if !is_met {
+        session.search_histories();
+        is_met = goal.is_met(&session);
+    }
+    let found = is_met.then(|| GoalMet {
+        tick: session.cursor().tick,
+        hash: session.hash(),
+    });
+    Ok(Some(Probe { found, injected }))
+}
+
+fn has_reached_limit(session: &Simulation, limit: Limit) -> bool {
+    let tick = session.cursor().tick;
+    session.has_failed()
+        || match limit {
+            Limit::At(last) => tick >= last,
+            Limit::Settled(last) => match session.simulator().quiesce_state() {
+                Some(settle) => settle.outcome.is_some(),
+                None => tick >= last,
+            },
+        }
+}
+
+/// Appends the random faults among the events from number `next` on to `injected`. Returns the
+/// event number to continue from.
+fn collect_injected_faults(
+    session: &Simulation,
+    next: u64,
+    injected: &mut Vec<TimedAction>,
+) -> u64 {
+    let record = session.simulator().world().record.borrow();
+    let recorder = record.recorder();
+    let events = recorder.events();
+    let first = events.partition_point(|event| event.number < next);
+    for event in events.range(first..) {
+        if let EventKind::Acted(act) = &event.kind
+            && act.by == Actor::Nemesis
+        {
+            injected.push(TimedAction {
+                tick: event.tick,
+                action: act.action,
+            });
+        }
+    }
+    recorder.next_number()
+}

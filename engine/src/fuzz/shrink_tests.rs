@@ -1,0 +1,134 @@
+//! Shrinks runs with heavy faults, and checks that the results are minimal and reproducible.
+
+use std::cell::Cell;
+
+use crate::fuzz::{Goal, Limit, Reaches, ShrinkError, ShrinkInput, Shrunk, play, shrink};
+use crate::ids::Tick;
+use crate::run::Simulation;
+use crate::scenario::{GroupCondition, Run, decode, encode};
+use crate::sim::record::Totals;
+
+fn shrink_url(link: &str, goal: &dyn Goal, ticks: u64) -> Shrunk {
+    let input = ShrinkInput {
+        run: &decode(link).unwrap(),
+        goal,
+        limit: Limit::At(Tick(ticks)),
+        is_over: &|| false,
+    };
+    shrink(&input, &mut |_| ()).unwrap()
+}
+
+/// Asserts that the run meets the goal at its recorded tick and hash, and needs every action.
+fn assert_minimal(shrunk: &Shrunk, goal: &dyn Goal) {
+    let run = decode(&encode(&shrunk.run)).unwrap();
+    assert_eq!(
+        run, shrunk.run,
+        "the run survives a round trip through its URL"
+    );
+    let at = run.at.unwrap().tick;
+    let found = play(&run, None, goal, Limit::At(at))
+        .unwrap()
+        .found
+        .unwrap();
+    assert_eq!((found.tick, Some(found.hash)), (at, run.expected_hash));
+    for index in 0..run.acts.len() {
+        let mut fewer = run.clone();
+        fewer.acts.remove(index);
+        let probe = play(&fewer, None, goal, Limit::At(at)).unwrap();
+        assert_eq!(probe.found, None, "action {index} of {}", encode(&run));
+    }
+}
+
+const HEAVY: &str = "faults=heavy&crash=0.01&restart=0.02&crash-primary=yes&clients=4&replicas=5";
+
+#[test]
+fn run_with_heavy_faults_shrinks_to_a_few_actions() {
+    for (seed, condition) in [
+        (7, "r2-primary-v2"),
+        (2, "r1-primary-v1"),
+        (3, "r0-voted-v4"),
+    ] {
+        let goal = Reaches(GroupCondition::from_text(condition).unwrap());
+        let shrunk = shrink_url(&format!("v=1&seed={seed}&{HEAVY}"), &goal, 10_000);
+        assert!(shrunk.faults > 20, "{}", shrunk.faults);
+        assert!(shrunk.is_exact && shrunk.is_minimal);
+        assert!(shrunk.run.acts.len() <= 10, "{}", encode(&shrunk.run));
+        assert!(shrunk.runs < 3_000, "{}", shrunk.runs);
+        assert_eq!(shrunk.run.faults.crash_per_million, 0);
+        assert_minimal(&shrunk, &goal);
+    }
+}
+
+/// A synthetic failure: a link is clogged after at least three crashes and one restart.
+struct SyntheticFailure;
+
+impl Goal for SyntheticFailure {
+    fn name(&self) -> String {
+        "planted".into()
+    }
+
+    fn is_met(&self, session: &Simulation) -> bool {
+        let Totals {
+            crashes, restarts, ..
+        } = session.totals();
+        let network = session.simulator().network();
+        let mut links = network.links(session.cursor().tick.0);
+        crashes >= 3 && restarts >= 1 && links.any(|link| link.clogged_until.is_some())
+    }
+}
+
+#[test]
+fn shrinking_keeps_only_the_actions_that_the_goal_needs() {
+    let shrunk = shrink_url(&format!("v=1&seed=7&{HEAVY}"), &SyntheticFailure, 10_000);
+    let acts: Vec<String> = shrunk.run.acts.iter().map(ToString::to_string).collect();
+    let count = |verb: &str| acts.iter().filter(|act| act.contains(verb)).count();
+    assert_eq!(
+        (count(".crash."), count(".restart."), count(".clog.")),
+        (3, 1, 1),
+        "{acts:?}"
+    );
+    assert_eq!(acts.len(), 5, "{acts:?}");
+    assert_eq!(shrunk.run.workload.load_per_million, 0);
+    assert_eq!(shrunk.run.cluster.clients, 1);
+    assert_minimal(&shrunk, &SyntheticFailure);
+}
+
+#[test]
+fn interrupted_shrink_still_meets_the_goal() {
+    let goal = Reaches(GroupCondition::from_text("r1-primary-v1").unwrap());
+    let run = decode(&format!("v=1&seed=2&{HEAVY}")).unwrap();
+    let mut sizes = Vec::new();
+    for runs in [0, 10, 30] {
+        let polls = Cell::new(0);
+        let is_over = || polls.replace(polls.get() + 1) >= runs;
+        let input = ShrinkInput {
+            run: &run,
+            goal: &goal,
+            limit: Limit::At(Tick(10_000)),
+            is_over: &is_over,
+        };
+        let shrunk = shrink(&input, &mut |_| ()).unwrap();
+        assert!(!shrunk.is_minimal);
+        // Two more: the original run, and the one that verifies the script.
+        assert_eq!(shrunk.runs, runs + 2);
+        let limit = Limit::At(shrunk.run.at.unwrap().tick);
+        let found = play(&shrunk.run, None, &goal, limit).unwrap().found;
+        assert_eq!(found.map(|found| found.hash), shrunk.run.expected_hash);
+        sizes.push(shrunk.run.acts.len());
+    }
+    assert!(sizes[0] > sizes[2], "{sizes:?}");
+}
+
+#[test]
+fn shrinking_fails_if_the_goal_is_never_met() {
+    let goal = Reaches(GroupCondition::from_text("r1-primary-v9").unwrap());
+    let run = Run::default();
+    let limit = Limit::At(Tick(200));
+    let input = ShrinkInput {
+        run: &run,
+        goal: &goal,
+        limit,
+        is_over: &|| false,
+    };
+    assert_eq!(shrink(&input, &mut |_| ()), Err(ShrinkError::Never));
+}

@@ -1,0 +1,123 @@
+//! The table of invariants: code, name and definition.
+
+use serde::{Serialize, Serializer};
+
+/// Defines `Invariant`. Each row has the code used in URLs and output, the variant, the display
+/// name and a one-sentence definition.
+macro_rules! invariants {
+    ($($code:ident $property:ident $name:literal $meaning:literal;)+) => {
+        /// The safety and liveness invariants that every run is checked against.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        #[doc(alias = "Property")]
+        pub enum Invariant {
+            $(#[doc = $meaning] $property,)+
+        }
+
+        /// The number of invariants.
+        pub const INVARIANT_COUNT: usize = Invariant::CHECKED.len();
+
+        impl Invariant {
+            /// Every invariant, in order of code.
+            pub const CHECKED: [Self; [$(stringify!($code)),+].len()] = [$(Self::$property),+];
+
+            $(
+                /// The invariant with this code.
+                pub const $code: Self = Self::$property;
+            )+
+
+            /// Returns the invariant's code, such as `I4`.
+            #[must_use]
+            pub fn id(self) -> &'static str {
+                match self { $(Self::$property => stringify!($code),)+ }
+            }
+
+            /// Returns the invariant's display name.
+            #[must_use]
+            pub fn name(self) -> &'static str {
+                match self { $(Self::$property => $name,)+ }
+            }
+
+            /// Returns a one-sentence definition.
+            #[must_use]
+            pub fn meaning(self) -> &'static str {
+                match self { $(Self::$property => $meaning,)+ }
+            }
+        }
+    };
+}
+
+invariants! {
+    I0 Assertions "Assertions"
+        "No internal assertion of a replica fails.";
+    I1 Agreement "Agreement"
+        "All replicas execute the same entry at the same op.";
+    I2 HashChain "Hash chain"
+        "Every executed entry has the previous entry's checksum as its parent, and a later timestamp.";
+    I3 MonotonicCommits "Monotonic commits"
+        "A running replica never rolls back a commit, and no view starts without the ops that earlier \
+         views committed.";
+    I4 Durability "Durability"
+        "An op that was acknowledged to a client is in the log of every later view.";
+    I5 ExactlyOnce "Exactly once"
+        "A request takes effect at most once, and never after its session has ended.";
+    I6 Linearizability "Linearizability"
+        "All replies are consistent with a single order of operations that respects real time.";
+    I7 MonotonicViews "Monotonic views"
+        "A replica never acts in a view older than one it has joined, even after a restart.";
+    I8 OneLogPerView "One primary, one log"
+        "View v has exactly one primary, replica v mod n, and starts with exactly one log.";
+    I9 EqualState "Equal state"
+        "Replicas that have executed up to the same op have the same state.";
+    I10 NoGaps "No gaps"
+        "A replica executes every op once and in order, and keeps it.";
+    I11 DurableAcks "Durable acks"
+        "An entry that a replica acked stays on its disk until a later view replaces it.";
+    I12 Convergence "Convergence"
+        "After faults stop, the running replicas converge on one view and one log.";
+    I13 RepairProgress "Repair progress"
+        "A lagging replica catches up if a reachable peer has what it is missing.";
+    I14 NoLostWakeup "No lost wakeup"
+        "Every queued message has a wakeup pending, and every wait has a timeout.";
+    I15 BoundedQueues "Bounded queues"
+        "Links, inboxes, pipelines and session tables stay within their limits.";
+    I16 Availability "Availability"
+        "A healthy quorum replies to its clients within a time limit.";
+    I17 SafeTruncation "Safe truncation"
+        "A view change never truncates an op that may have been committed, and stalls only when it cannot \
+         decide.";
+    I18 StorageConsistency "Storage consistency"
+        "An idle replica's log matches its WAL on disk, except for injected damage.";
+    I19 StablePrimary "Stable primary"
+        "A healthy primary that is connected to a healthy quorum is not deposed.";
+}
+
+impl Serialize for Invariant {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.id())
+    }
+}
+
+impl Invariant {
+    /// Whether a client can observe a violation: a lost write, a duplicate write or a stale read.
+    #[must_use]
+    pub fn is_client_visible(self) -> bool {
+        matches!(
+            self,
+            Self::Durability | Self::ExactlyOnce | Self::Linearizability
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn invariant_codes_match_their_indices() {
+        for (index, invariant) in Invariant::CHECKED.into_iter().enumerate() {
+            assert_eq!(invariant as usize, index);
+            assert_eq!(invariant.id(), format!("I{index}"));
+            assert!(invariant.meaning().ends_with('.'));
+        }
+    }
+}

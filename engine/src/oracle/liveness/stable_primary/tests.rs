@@ -1,0 +1,197 @@
+//! View changes with and without a valid cause.
+
+use super::*;
+use crate::ids::Process;
+use crate::oracle::testing::FakeCluster;
+use crate::vsr::events::protocol::ProtocolEvent;
+
+/// Longer than the period in which a past fault can justify a view change.
+const LONG: u64 = 3_000;
+
+fn wait(world: &mut FakeCluster, ticks: u64) {
+    for _ in 0..ticks {
+        world.tick();
+    }
+}
+
+fn enter_view(world: &mut FakeCluster, by: u8, from: u32, view: u32, cause: EnterCause) {
+    let (from, view) = (View(from), View(view));
+    world.protocol_event(by, ProtocolEvent::ViewEntered { from, view, cause });
+}
+
+fn vote_and_leave_view(world: &mut FakeCluster, by: u8, from: u32) {
+    let cause = LeaveCause::PrimarySilent { ticks: 500 };
+    let view = View(from);
+    world.protocol_event(by, ProtocolEvent::LeaveVoted { view, cause });
+    let votes = EnterCause::Votes { have: 2, need: 2 };
+    enter_view(world, by, from, from + 1, votes);
+    world.tick();
+}
+
+fn block(world: &mut FakeCluster, from: u8, to: u8) {
+    let [from, to] = [from, to].map(|replica| Process::Replica(ReplicaId(replica)));
+    world.active_faults.blocked.push((from, to));
+}
+
+#[test]
+fn deposing_a_healthy_primary_is_a_violation() {
+    let mut world = FakeCluster::new(3);
+    wait(&mut world, LONG);
+    assert!(world.check_count(Invariant::StablePrimary) > 50);
+    vote_and_leave_view(&mut world, 1, 0);
+    assert_eq!(world.violation_count(Invariant::StablePrimary), 1);
+    assert_eq!(
+        world.violations()[0].text,
+        "R1 left view 0, although its primary R0 had been working with R1 and R2 for 3000 ticks: R1 \
+             had no heartbeat for 500 ticks"
+    );
+    // No further violation: R2 only follows into view 1, which never had an active primary.
+    enter_view(&mut world, 2, 0, 1, EnterCause::Votes { have: 2, need: 2 });
+    world.tick();
+    vote_and_leave_view(&mut world, 2, 1);
+    assert_eq!(world.violation_count(Invariant::StablePrimary), 1);
+}
+
+#[test]
+fn faults_outside_the_quorum_do_not_justify_a_view_change() {
+    let mut world = FakeCluster::new(5);
+    world.members[3].up = false;
+    block(&mut world, 4, 0);
+    wait(&mut world, LONG);
+    vote_and_leave_view(&mut world, 4, 0);
+    assert_eq!(world.violation_count(Invariant::StablePrimary), 1);
+    assert!(
+        world.violations()[0]
+            .text
+            .contains("working with R1 and R2 for")
+    );
+}
+
+#[test]
+fn view_change_with_a_valid_cause_is_allowed() {
+    type Change = fn(&mut FakeCluster);
+    let causes: [(&str, Change); 10] = [
+        ("the primary is down", |world| world.members[0].up = false),
+        ("the primary cannot send", |world| {
+            block(world, 0, 1);
+            block(world, 0, 2);
+        }),
+        ("the primary cannot receive", |world| {
+            block(world, 1, 0);
+            block(world, 2, 0);
+        }),
+        ("the primary's disk is slow", |world| {
+            world.active_faults.unhealthy = vec![ReplicaId(0)];
+        }),
+        ("the others are down", |world| {
+            world.members[1].up = false;
+            world.members[2].up = false;
+        }),
+        ("the others restarted", |world| {
+            world.members[1].status = Status::Recovering;
+            world.members[2].status = Status::Rebuilding;
+        }),
+        ("the others need state transfer", |world| {
+            world.members[1].needs_state = true;
+            world.members[2].needs_state = true;
+        }),
+        ("packets are lost", |world| {
+            world.active_faults.timing.lossy = true
+        }),
+        ("latency is close to the timeouts", |world| {
+            world.active_faults.timing.delay_mean_ticks = 26;
+        }),
+        ("a committed body is lost", |world| {
+            world.active_faults.stall = Some("op 2 is gone".to_owned());
+        }),
+    ];
+    for (name, cause) in causes {
+        let mut world = FakeCluster::new(3);
+        cause(&mut world);
+        wait(&mut world, LONG);
+        vote_and_leave_view(&mut world, 1, 0);
+        assert_eq!(world.violation_count(Invariant::StablePrimary), 0, "{name}");
+    }
+}
+
+#[test]
+fn past_fault_justifies_a_view_change_only_within_the_grace_period() {
+    let grace = grace_ticks(&FakeCluster::new(3).active_faults.timing);
+    assert_eq!(grace, 800 + 500 + 500 + 100);
+    for (since, found) in [(grace - 2 * CHECK_INTERVAL, 0), (grace + CHECK_INTERVAL, 1)] {
+        let mut world = FakeCluster::new(3);
+        wait(&mut world, LONG);
+        world.active_faults.unhealthy = vec![ReplicaId(0)];
+        wait(&mut world, CHECK_INTERVAL);
+        world.active_faults.unhealthy.clear();
+        wait(&mut world, since);
+        vote_and_leave_view(&mut world, 1, 0);
+        assert_eq!(
+            world.violation_count(Invariant::StablePrimary),
+            found,
+            "{since} ticks later"
+        );
+    }
+}
+
+#[test]
+fn disruption_between_periodic_checks_justifies_a_view_change() {
+    type Change = fn(&mut FakeCluster);
+    let changes: [(&str, Change); 2] = [
+        ("the primary restarts", |world| world.restart(0)),
+        ("a timeout is shortened", |world| {
+            world.active_faults.timing.heartbeat_wait_ticks = 400;
+        }),
+    ];
+    for (name, change) in changes {
+        let mut world = FakeCluster::new(3);
+        wait(&mut world, LONG + 1);
+        change(&mut world);
+        vote_and_leave_view(&mut world, 1, 0);
+        assert_eq!(world.violation_count(Invariant::StablePrimary), 0, "{name}");
+    }
+}
+
+#[test]
+fn backup_restart_does_not_mask_a_fault_on_the_primary() {
+    let mut world = FakeCluster::new(3);
+    wait(&mut world, LONG);
+    world.restart(2);
+    world.active_faults.unhealthy = vec![ReplicaId(0)];
+    wait(&mut world, CHECK_INTERVAL);
+    world.active_faults.unhealthy.clear();
+    wait(&mut world, CHECK_INTERVAL);
+    vote_and_leave_view(&mut world, 1, 0);
+    assert_eq!(world.violation_count(Invariant::StablePrimary), 0);
+}
+
+#[test]
+fn only_an_established_primary_must_not_be_deposed() {
+    for (since, found) in [(0, 0), (LONG, 1)] {
+        let mut world = FakeCluster::new(3);
+        wait(&mut world, LONG);
+        enter_view(&mut world, 1, 0, 1, EnterCause::Forfeit);
+        vote_and_leave_view(&mut world, 1, 1);
+        assert_eq!(
+            world.violation_count(Invariant::StablePrimary),
+            0,
+            "view 1 never had an active primary"
+        );
+        let (view, head, primary) = (View(2), crate::ids::Op(0), true);
+        world.protocol_event(
+            2,
+            ProtocolEvent::BecameNormal {
+                view,
+                head,
+                primary,
+            },
+        );
+        wait(&mut world, since);
+        vote_and_leave_view(&mut world, 0, 2);
+        assert_eq!(
+            world.violation_count(Invariant::StablePrimary),
+            found,
+            "{since} ticks later"
+        );
+    }
+}

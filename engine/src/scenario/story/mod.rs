@@ -1,0 +1,380 @@
+//! Parses a story from Markdown. The format is described in docs/stories.md.
+//!
+//! `front_matter` and `dialects` reduce the file to standard Markdown, `markdown` parses that,
+//! `outline` finds the title and cards, and `reader` collects their content. Errors are reported by
+//! line, and the rest of the story still runs.
+//!
+//! The page loads this parser on demand as a separate wasm module, so code used by `sim-wasm` must
+//! not call it.
+
+mod actions;
+mod card;
+mod dialects;
+mod fields;
+mod front_matter;
+mod inline;
+mod markdown;
+mod misspelled;
+mod outline;
+mod problems;
+mod reader;
+mod values;
+
+use super::challenge::Challenge;
+use super::mutations::parse_mutation;
+use super::run::{Run, Story};
+use super::stories::BuiltIn;
+use crate::error::InputError;
+use crate::vsr::mutation::Mutation;
+pub use card::{ActionButton, Answer, CARD_WORDS_MAX, Card, Formatted, Span};
+pub use fields::{Field, STORY_FIELDS};
+use fields::{Name, RawField, is_valid_term};
+pub use problems::StoryProblem;
+use problems::{LineIndex, Problems};
+use reader::Reader;
+
+/// The maximum size of a story, in bytes of UTF-8.
+pub const STORY_BYTES_MAX: usize = 64 << 10;
+
+/// A parsed story: a scripted run, and the cards that narrate it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ParsedStory {
+    pub title: String,
+    /// The summary, one paragraph per line.
+    pub hook: String,
+    /// The section of the story library, from `Topic:` or `Shelf:`. Empty if there is none.
+    pub shelf: String,
+    /// Search terms, most relevant first.
+    pub tags: Vec<String>,
+    /// `beginner`, `intermediate` or `advanced`.
+    pub level: Option<&'static str>,
+    /// The run, with the actions of all cards as its script.
+    pub run: Run,
+    /// The source line of each action of the script.
+    pub action_lines: Vec<u32>,
+    pub cards: Vec<Card>,
+    /// Emphasis, code and links in the title, summary and cards.
+    pub formatted: Vec<Formatted>,
+    /// The protocol rules that the story demonstrates, from `Rules:`.
+    pub rules: Vec<Mutation>,
+    /// The references from `Source:` fields. Links have the form `[label](url)`.
+    pub sources: Vec<String>,
+    /// Empty unless the story has `Goal:` and either `Tools:` or `Budget:`.
+    pub challenge_fields: Vec<Field>,
+    /// Errors, in line order.
+    pub problems: Vec<StoryProblem>,
+}
+
+impl ParsedStory {
+    /// Parses a story.
+    ///
+    /// # Errors
+    /// If the text is too long, or lacks a title or cards. Other errors are in [`Self::problems`].
+    pub fn read(text: &str) -> Result<Self, InputError> {
+        if text.len() > STORY_BYTES_MAX {
+            // Callers stop reading an oversized file early, so `text.len()` is not its size.
+            let kib = STORY_BYTES_MAX >> 10;
+            return Err(InputError::new(
+                "story",
+                format!("more than {kib} KiB"),
+                format!("at most {kib} KiB of Markdown"),
+            ));
+        }
+        let text = dialects::clean_lines(text);
+        let mut problems = Problems::default();
+        if let Some(offset) = text.find(char::REPLACEMENT_CHARACTER) {
+            problems.add(
+                LineIndex::new(&text).line(offset),
+                "text in an unknown encoding",
+                "a plain text file saved as UTF-8",
+            );
+        }
+        let (mut front, body) = front_matter::split(&text, &mut problems);
+        let mut blocks = markdown::blocks(&dialects::normalize(&body, &mut problems));
+        let heading = outline::take_title(&mut blocks, &front.title);
+
+        let mut reader = Reader::read(
+            &outline::with_challenge_fields(&blocks),
+            true,
+            front.fields.clone(),
+            problems.clone(),
+        );
+        reader.misspelled.append(&mut front.misspelled);
+        let is_challenge = states_challenge(&reader);
+        let first_term = terms(&reader)
+            .find_map(|(line, name, value)| is_valid_term(name, &value).then_some(line));
+        if !is_challenge {
+            // In an ordinary story, "Goal:" and "Hint:" are prose, not fields.
+            front
+                .fields
+                .retain(|field| !matches!(field.name, Name::Challenge(_)));
+            reader = Reader::read(&blocks, false, front.fields, problems.clone());
+        }
+        let title = heading.map_or(front.title, |heading| {
+            reader.format(0, heading.content.view())
+        });
+        if title.is_empty() || (reader.cards.is_empty() && !is_challenge) {
+            if let Some(line) = first_term.filter(|_| !title.is_empty()) {
+                let expected = "Goal: and at least one of Tools: and Budget:";
+                problems.add(line, "an incomplete challenge", expected);
+            }
+            return Err(not_a_story_error(&title, &problems));
+        }
+        if reader.summary.is_empty() {
+            reader.summary = front.description;
+        }
+        Ok(Self::assemble(title, reader))
+    }
+
+    /// Returns the formatting of a card's heading, paragraph or answer, if it has any. Cards are
+    /// numbered from 1.
+    #[must_use]
+    pub fn spans(&self, card: usize, text: &str) -> Option<&[Span]> {
+        let of_card = self
+            .formatted
+            .iter()
+            .filter(|formatted| formatted.card == card);
+        of_card.map(|formatted| &formatted.spans[..]).find(|spans| {
+            spans
+                .iter()
+                .flat_map(|span| span.text.bytes())
+                .eq(text.bytes())
+        })
+    }
+
+    /// Advice for the author. Unlike [`Self::problems`], it does not make the story invalid.
+    #[must_use]
+    pub fn warnings(&self) -> Vec<StoryProblem> {
+        self.cards.iter().filter_map(Card::length_warning).collect()
+    }
+
+    /// Returns the challenge that the story defines.
+    ///
+    /// # Errors
+    /// If the story is not a challenge, or a challenge field is invalid.
+    pub fn challenge(&self) -> Result<Challenge, InputError> {
+        let fields = self.challenge_fields.iter();
+        Challenge::from_fields(
+            fields.map(|field| (&*field.name, &*field.value)),
+            self.run.cluster,
+        )
+    }
+
+    fn assemble(title: String, reader: Reader) -> Self {
+        let Reader {
+            fields,
+            mut problems,
+            ..
+        } = reader;
+        let mut story = Self {
+            title,
+            hook: reader.summary,
+            cards: reader.cards,
+            formatted: reader.formatted,
+            ..Self::default()
+        };
+        let mut settings_line = None;
+        for field in &fields {
+            story.apply_field(field, &mut settings_line, &mut problems);
+        }
+        for (name, example) in [
+            (Name::Settings, "Settings: key=value"),
+            (Name::Rules, "Rules: M08"),
+        ] {
+            if let Some(&(line, _)) = reader
+                .near_misses
+                .iter()
+                .find(|(_, missed)| *missed == name)
+                && !fields.iter().any(|field| field.name == name)
+            {
+                problems.add(
+                    line,
+                    "a missing or misspelled field name",
+                    format!("a line such as {example:?}"),
+                );
+            }
+        }
+        for misspelled in &reader.misspelled {
+            misspelled.report(&fields, &mut problems);
+        }
+        story.check_challenge_fields(&mut problems);
+        for (line, action) in &reader.actions {
+            problems.check(*line, action.check(story.run.cluster));
+        }
+        for (line, action) in reader.buttons {
+            problems.check(line, action.check(story.run.cluster));
+        }
+        let (lines, actions) = reader.actions.into_iter().unzip();
+        story.action_lines = lines;
+        story.run.story = Story::custom(actions);
+        if problems.0.is_empty()
+            && let Err(error) = story.run.validate()
+        {
+            problems.add(settings_line.unwrap_or(1), error.found, error.expected);
+        }
+        story.problems = problems.0;
+        story.problems.sort_by_key(|problem| problem.line);
+        story
+    }
+
+    fn check_challenge_fields(&self, problems: &mut Problems) {
+        let mut challenge = Challenge::default();
+        for Field { line, name, value } in &self.challenge_fields {
+            let before = challenge.clone();
+            problems.check(*line, challenge.set(name, value, self.run.cluster));
+            let mut fields = self.challenge_fields.iter();
+            if matches!(name.as_str(), "budget" | "hold" | "time limit")
+                && challenge != before
+                && let Some(first) = fields.find(|first| first.name == *name)
+                && first.value != *value
+            {
+                let found = format!("a {name} that differs from the one on line {}", first.line);
+                problems.add(*line, found, format!("one {name}"));
+            }
+        }
+    }
+
+    fn apply_field(
+        &mut self,
+        field: &RawField,
+        settings_line: &mut Option<u32>,
+        problems: &mut Problems,
+    ) {
+        let line = field.line;
+        let joined = field.values.join(", ");
+        match field.name {
+            Name::Topic if !self.shelf.is_empty() => {}
+            Name::Topic | Name::Shelf => self.shelf = joined,
+            Name::Level => self.level = self.level.or(values::level(&joined)),
+            Name::Tags => {
+                let list = joined.replace(" #", ",");
+                let list = if joined.starts_with('#') {
+                    &list[1..]
+                } else {
+                    &joined
+                };
+                let tags = list.split([',', ';', '，', '、']).map(str::trim);
+                self.tags
+                    .extend(tags.filter(|tag| !tag.is_empty()).map(str::to_owned));
+            }
+            Name::Source => self.sources.extend_from_slice(&field.values),
+            Name::Rules => {
+                for name in field
+                    .values
+                    .iter()
+                    .flat_map(|value| values::rule_names(value))
+                {
+                    let rule = problems.check(line, parse_mutation(&name));
+                    self.rules
+                        .extend(rule.filter(|rule| !self.rules.contains(rule)));
+                }
+            }
+            Name::Settings => {
+                let Some(run) = problems.check(line, values::parse_settings(&joined)) else {
+                    return;
+                };
+                if let Some(first) = settings_line.replace(line)
+                    && run != self.run
+                {
+                    problems.add(
+                        line,
+                        format!("settings that differ from those on line {first}"),
+                        "all settings in one field",
+                    );
+                }
+                self.run = run;
+            }
+            Name::Challenge(name) => {
+                let values = match name {
+                    "hint" => field.values.clone(),
+                    "explanation" => vec![field.values.join("\n")],
+                    _ => vec![joined],
+                };
+                let fields = values.into_iter().map(|value| Field {
+                    line,
+                    name: name.to_owned(),
+                    value,
+                });
+                self.challenge_fields.extend(fields);
+            }
+        }
+    }
+}
+
+/// Whether the text, read as a challenge, is one. An ordinary story may have sentences that start
+/// with "Goal:" or "Tools:", so a field counts below the header only if its value is valid.
+fn states_challenge(reader: &Reader) -> bool {
+    let header_end = reader.cards.first().map_or(u32::MAX, |card| card.line);
+    let in_header = terms(reader).filter(|&(line, ..)| line < header_end);
+    let in_header: Vec<_> = in_header.map(|(_, name, value)| (name, value)).collect();
+    let is_valid = |wanted| {
+        terms(reader).any(|(_, name, value)| name == wanted && is_valid_term(name, &value))
+    };
+    let is_meant = |wanted| {
+        let mut lines = reader.misspelled.iter();
+        is_valid(wanted)
+            || lines
+                .any(|line| line.field == wanted && (line.is_certain || reader.cards.is_empty()))
+    };
+    let defining = ["goal", "tools", "budget"];
+    let [goal, tools, budget] = defining.map(is_meant);
+    Challenge::is_defined_by(&in_header)
+        || (goal && (tools || budget) && defining.into_iter().any(is_valid))
+}
+
+/// The line, name and value of each challenge field.
+fn terms(reader: &Reader) -> impl Iterator<Item = (u32, &'static str, String)> {
+    reader.fields.iter().filter_map(|field| match field.name {
+        Name::Challenge(name) => Some((field.line, name, field.values.join(", "))),
+        _ => None,
+    })
+}
+
+/// Builds the error for text without a title or cards. An earlier error, such as a wrong encoding
+/// or broken front matter, is the likely cause and takes precedence.
+fn not_a_story_error(title: &str, problems: &Problems) -> InputError {
+    if let Some(StoryProblem {
+        line,
+        found,
+        expected,
+    }) = problems.0.first()
+    {
+        return InputError::new(format!("story, line {line}"), found, expected);
+    }
+    let found = if title.is_empty() {
+        "no title"
+    } else {
+        "no cards"
+    };
+    InputError::new(
+        "story",
+        found,
+        "a \"# Title\" line, then a \"## Heading\" for each card",
+    )
+}
+
+impl BuiltIn {
+    /// Parses the story. The resulting run refers to the story by name.
+    ///
+    /// # Panics
+    /// If the text does not parse, which a test rules out.
+    #[must_use]
+    pub fn parse(&self) -> ParsedStory {
+        let mut story = ParsedStory::read(self.text).expect("a built-in story parses");
+        story.run.story = Story::built_in(self.name, story.run.story.actions().to_vec());
+        story
+    }
+
+    /// The story's run.
+    #[must_use]
+    pub fn run(&self) -> Run {
+        self.parse().run
+    }
+}
+
+#[cfg(test)]
+mod challenge_tests;
+#[cfg(test)]
+mod syntax_tests;
+#[cfg(test)]
+mod tests;

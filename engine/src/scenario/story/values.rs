@@ -1,0 +1,165 @@
+//! Parses the values of `Settings:`, `Rules:` and `Level:`.
+
+use crate::scenario::link::keys;
+use crate::scenario::pasted::unescape::normalize_char;
+use crate::scenario::pasted::{find_link, read_pairs};
+use crate::scenario::problem::{Problem, excerpt_for_error};
+use crate::scenario::run::Run;
+
+pub(super) fn is_url_key(text: &str) -> bool {
+    keys().any(|key| key.eq_ignore_ascii_case(text))
+}
+
+/// Replaces typographic characters, such as en dashes, with their ASCII equivalents.
+pub(super) fn normalize_typography(text: &str) -> String {
+    text.chars().filter_map(normalize_char).collect()
+}
+
+/// Whether the text starts with a setting, as in `load=0` or `load: 0`, or contains a share URL.
+pub(super) fn starts_with_setting(text: &str) -> bool {
+    let text = normalize_typography(text);
+    let key = text
+        .split_once(['=', ':'])
+        .map(|(key, _)| key.trim_matches([' ', '&', '#', '?', '\n']));
+    // A misspelled key counts too, so that it gets reported.
+    let is_pair = text.split_once('=').is_some_and(|(key, _)| {
+        !key.is_empty()
+            && key
+                .bytes()
+                .all(|byte| byte.is_ascii_alphabetic() || byte == b'-')
+    });
+    is_pair || key.is_some_and(is_url_key) || text.contains("#v=")
+}
+
+/// Parses a share URL, or `key=value` pairs separated by `&`, commas or spaces. Free text may
+/// follow the pairs.
+pub(super) fn parse_settings(text: &str) -> Result<Run, Problem> {
+    let text = normalize_typography(text);
+    let found = if text.contains("://") || text.contains("#v=") || text.contains("(v=") {
+        find_link(&text)
+    } else {
+        read_pairs(&split_pairs(&text)?.join("&"))
+    };
+    let run = found
+        .map_err(|error| Problem::new(format!("{}: {}", error.what, error.found), error.expected))?
+        .run;
+    if run.story.actions().is_empty() && run.acts.is_empty() {
+        Ok(run)
+    } else {
+        Err(Problem::new(
+            "settings that include a script",
+            "settings only (put the actions in cards)",
+        ))
+    }
+}
+
+fn split_pairs(text: &str) -> Result<Vec<String>, Problem> {
+    let joined = without_parentheses(text)
+        .replace("&amp;", "&")
+        .replace(['"', '\'', '“', '”', '`', '\\'], "");
+    let joined = joined
+        .split(['=', ':'])
+        .map(str::trim)
+        .collect::<Vec<_>>()
+        .join("=");
+    let words = joined.split(|c: char| c.is_whitespace() || ",;，；、。?".contains(c));
+    let words = words.map(|word| word.trim_matches(['&', '.']));
+    let words: Vec<&str> = words.filter(|word| !["", "and"].contains(word)).collect();
+    let (pairs, remark) =
+        words.split_at(words.iter().take_while(|word| word.contains('=')).count());
+    let is_wrong = match remark {
+        [] => pairs.is_empty() && text.contains('='),
+        [word] if pairs.is_empty() => !is_none(word),
+        [first, rest @ ..] => {
+            let is_broken_pair = is_url_key(first)
+                && rest
+                    .first()
+                    .is_none_or(|word| word.starts_with(char::is_numeric));
+            pairs.is_empty()
+                || is_broken_pair
+                || first.starts_with(|c: char| c.is_numeric() || c == '%')
+                || rest.iter().any(|word| word.contains('='))
+        }
+    };
+    if is_wrong {
+        let found = excerpt_for_error(remark.first().unwrap_or(&text));
+        return Err(Problem::new(
+            format!("{found} in the settings"),
+            "key=value pairs, such as clients=1&load=0",
+        ));
+    }
+    Ok(["v=1"]
+        .iter()
+        .chain(pairs)
+        .map(|&pair| pair.to_owned())
+        .collect())
+}
+
+/// Splits a list of rules such as `M06, M08` into names, dropping any remark in parentheses or
+/// after a dash or colon.
+pub(super) fn rule_names(text: &str) -> Vec<String> {
+    let words = |text: &str| -> Vec<String> {
+        let words = text.split(|c: char| !c.is_ascii_alphanumeric());
+        let words = words.filter(|word| !["", "and"].contains(word) && !is_none(word));
+        words
+            .map(|word| {
+                if is_rule_code(word) {
+                    word.to_uppercase()
+                } else {
+                    word.to_owned()
+                }
+            })
+            .collect()
+    };
+    let text = normalize_typography(text);
+    let bare = without_parentheses(&text).replace(" - ", ":");
+    let (all, listed) = (
+        words(&text),
+        words(bare.split([':', '—']).next().unwrap_or_default()),
+    );
+    let codes = |words: &[String]| words.iter().filter(|word| is_rule_code(word)).count();
+    if codes(&listed) == codes(&all) {
+        listed
+    } else {
+        all
+    }
+}
+
+pub(super) fn starts_with_rule(text: &str) -> bool {
+    rule_names(text)
+        .first()
+        .is_some_and(|word| is_rule_code(word))
+}
+
+pub(super) fn is_rule_list(text: &str) -> bool {
+    let names = rule_names(text);
+    !names.is_empty() && names.iter().all(|word| is_rule_code(word))
+}
+
+fn is_rule_code(word: &str) -> bool {
+    word.strip_prefix(['M', 'm'])
+        .is_some_and(|number| number.starts_with(char::is_numeric))
+}
+
+pub(super) fn level(text: &str) -> Option<&'static str> {
+    let text = text.trim_matches(|c: char| !c.is_alphanumeric());
+    ["beginner", "intermediate", "advanced"]
+        .into_iter()
+        .find(|level| level.eq_ignore_ascii_case(text))
+}
+
+fn is_none(word: &str) -> bool {
+    ["none", "default", "defaults", "-"]
+        .iter()
+        .any(|none| none.eq_ignore_ascii_case(word))
+}
+
+fn without_parentheses(text: &str) -> String {
+    let parts = text.split_inclusive(')');
+    parts
+        .map(|part| match part.rsplit_once('(') {
+            Some((before, _)) if part.ends_with(')') => before,
+            _ => part,
+        })
+        .collect()
+}

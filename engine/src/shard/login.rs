@@ -1,0 +1,133 @@
+//! Handles client messages when logins are enabled. A request is passed to its group or rejected at
+//! once. A login runs in its own task, because checking a password takes time.
+
+use std::rc::Rc;
+
+use crate::ids::{ClientId, GROUP_METADATA, Op};
+use crate::machine::Metadata;
+use crate::shard::auth::{Account, Authenticator};
+use crate::shard::bus::{MessageBus, Step};
+use crate::shard::group::{Group, GroupHandle};
+use crate::shard::host::Host;
+use crate::shard::requests::route_request;
+use crate::shard::task::TaskKind;
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::io::Input;
+use crate::vsr::login::{Login, LoginOutcome};
+use crate::vsr::message::{Frame, Message, Rejection, Request};
+
+/// The virtual time that a login check takes. It is the same for unknown users, so that latency
+/// does not reveal which users exist.
+const CHECK_MICROS: u64 = 20_000;
+
+/// Authenticates and authorizes the client messages that a shard receives.
+pub(super) struct ClientHandler<'a, B: MessageBus> {
+    pub(super) bus: &'a B,
+    pub(super) host: &'a Rc<Host<B>>,
+    pub(super) front: &'a Rc<Authenticator>,
+}
+
+impl<B: MessageBus> ClientHandler<'_, B> {
+    /// Handles a client's message for a group that this shard owns.
+    pub(super) fn on_client(&self, client: ClientId, group: &GroupHandle<B>, frame: Frame) {
+        match &frame.message {
+            Message::Login(login) if group.id() == GROUP_METADATA && login.client == client => {
+                self.begin_login(Rc::clone(login));
+            }
+            Message::Request(request) if request.client == client => {
+                self.on_request(group, Rc::clone(request), frame);
+            }
+            // The replica rejects any other message.
+            _ => {
+                group.handle(Input::Frame(frame));
+            }
+        }
+    }
+
+    fn on_request(&self, group: &GroupHandle<B>, request: Rc<Request>, frame: Frame) {
+        let admitted = {
+            let group = group.group().borrow();
+            let now = self.bus.realtime_micros();
+            self.front.admit(&request, group.replica.sessions(), now)
+        };
+        match admitted {
+            Ok(request) => {
+                let message = Message::Request(request);
+                route_request(self.bus, group, Frame { message, ..frame });
+            }
+            Err(rejection) => self.refuse(group, &request, rejection),
+        }
+    }
+
+    fn refuse(&self, group: &GroupHandle<B>, request: &Request, rejection: Rejection) {
+        let note = ProtocolEvent::RequestRejected {
+            client: request.client,
+            request: request.request,
+            rejection,
+        };
+        self.bus.note(group.id(), note);
+        let message = Message::Eviction {
+            session: request.session,
+            request: request.request,
+            rejection,
+        };
+        let frame = group.group().borrow().client_frame(request.client, message);
+        self.bus.send_to_client(frame);
+    }
+
+    fn begin_login(&self, login: Rc<Login>) {
+        let front = Rc::clone(self.front);
+        let look_up = |metadata: &Metadata| front.look_up(&login.proof, metadata);
+        let Some((since, before)) = with_metadata(self.host, |_, at, it| (at, look_up(it))) else {
+            return;
+        };
+        let (bus, host) = (self.bus.clone(), Rc::clone(self.host));
+        let task = Box::pin(async move {
+            bus.sleep(CHECK_MICROS).await;
+            end_login(&bus, &host, &front, login, (since, before));
+        });
+        self.bus.spawn_as(TaskKind::Login, task);
+    }
+}
+
+fn end_login<B: MessageBus>(
+    bus: &B,
+    host: &Host<B>,
+    front: &Authenticator,
+    login: Rc<Login>,
+    (since, before): (Op, Option<Account>),
+) {
+    let now_micros = bus.realtime_micros();
+    let judged = with_metadata(host, |group, at, metadata| {
+        let answer = front.authenticate(&login, before.as_ref(), metadata, now_micros);
+        let message = Message::LoginReply {
+            login: login.number,
+            answer,
+        };
+        (at, answer, group.client_frame(login.client, message))
+    });
+    let Some((at, answer, reply)) = judged else {
+        return;
+    };
+    let judged = LoginOutcome {
+        login,
+        since,
+        at,
+        now_micros,
+        answer,
+    };
+    bus.note(GROUP_METADATA, ProtocolEvent::LoginJudged(Rc::new(judged)));
+    bus.send_to_client(reply);
+    bus.step(Step::Timer);
+}
+
+/// Calls `read` with the metadata group, its last executed op and its current state.
+fn with_metadata<B: MessageBus, T>(
+    host: &Host<B>,
+    read: impl FnOnce(&Group, Op, &Metadata) -> T,
+) -> Option<T> {
+    let handle = host.get(GROUP_METADATA)?;
+    let group = handle.group().borrow();
+    let metadata = group.machine.metadata()?;
+    Some(read(&group, group.replica.commit_min(), metadata))
+}

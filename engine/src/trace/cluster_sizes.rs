@@ -1,0 +1,102 @@
+//! Tracks replicas that were booted with an explicit cluster size. Such a replica computes
+//! primaries and quorums from that size, so the descriptions of its events must do the same.
+
+use super::event::{Event, EventKind};
+use crate::ids::ReplicaId;
+use crate::scenario::Verb;
+
+/// The history of boots that overrode the cluster size.
+#[derive(Debug, Default)]
+pub(super) struct ClusterSizeOverrides {
+    boots: Vec<Boot>,
+    /// The replica and cluster size of the latest `boot` action, until that replica restarts.
+    pending: Option<(ReplicaId, u8)>,
+}
+
+#[derive(Debug)]
+struct Boot {
+    event_number: u64,
+    replica: ReplicaId,
+    /// `None` if the replica booted with the real cluster size.
+    replica_count: Option<u8>,
+}
+
+impl ClusterSizeOverrides {
+    pub(super) fn observe(&mut self, event: &Event) {
+        match &event.kind {
+            EventKind::Acted(act) => {
+                self.pending = match act.action.verb {
+                    Verb::Boot(replica, count) => Some((replica, count)),
+                    _ => None,
+                };
+            }
+            EventKind::Restarted { replica, .. } => {
+                let requested = self
+                    .pending
+                    .take()
+                    .filter(|(requested, _)| requested == replica);
+                let was_overridden = self.boots.iter().any(|start| start.replica == *replica);
+                if requested.is_some() || was_overridden {
+                    self.boots.push(Boot {
+                        event_number: event.number,
+                        replica: *replica,
+                        replica_count: requested.map(|(_, count)| count),
+                    });
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns the overridden cluster size that `replica` was using at event `number`, if any.
+    pub(super) fn size_at(&self, replica: ReplicaId, number: u64) -> Option<u8> {
+        let mut before = self.boots.iter().rev();
+        before
+            .find(|start| start.replica == replica && start.event_number <= number)?
+            .replica_count
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ids::{Incarnation, Tick};
+    use crate::scenario::Action;
+    use crate::trace::{Actor, SourcedAction};
+
+    #[test]
+    fn cluster_size_override_lasts_until_the_next_restart() {
+        let mut overrides = ClusterSizeOverrides::default();
+        let acted = |text| {
+            EventKind::Acted(Box::new(SourcedAction {
+                action: Action::from_text(text).unwrap(),
+                by: Actor::Person,
+            }))
+        };
+        let restarted = |replica| EventKind::Restarted {
+            replica: ReplicaId(replica),
+            incarnation: Incarnation(2),
+        };
+        let happened = [
+            acted("restart.1"),
+            restarted(1),
+            acted("boot.1.5"),
+            restarted(1),
+            acted("restart.1"),
+            restarted(1),
+        ];
+        for (number, kind) in (0..).zip(happened) {
+            let (tick, step) = (Tick(1), 1);
+            overrides.observe(&Event {
+                number,
+                tick,
+                step,
+                kind,
+            });
+        }
+        let counts = (0..7).map(|number| overrides.size_at(ReplicaId(1), number));
+        let expected = [None, None, None, Some(5), Some(5), None, None];
+        assert!(counts.eq(expected));
+        assert_eq!(overrides.size_at(ReplicaId(2), 4), None);
+    }
+}
