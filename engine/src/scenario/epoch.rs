@@ -3,7 +3,7 @@
 
 /// The version of this build's behaviour, incremented whenever a golden run hash changes. URLs
 /// record it, so that a URL from another version can be distinguished from a corrupt one.
-pub const EPOCH: u32 = 3;
+pub const EPOCH: u32 = 4;
 
 /// One `EPOCH COMMIT` line for each earlier released epoch. `cargo xtask dist` also reads this
 /// file.

@@ -3,6 +3,7 @@
 
 #![allow(deprecated, reason = "frozen programs use the names of their release")]
 
+mod printed_at_74866c6;
 mod printed_at_ad4e525;
 mod printed_at_ec2b105;
 mod program_at_74866c6;
