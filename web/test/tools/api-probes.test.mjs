@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { probeSource } from "../tools/api/probes.mjs";
+import { probeSource } from "../../tools/api/probes.mjs";
 
 const RELEASED = `
   pub use disk::Disk;

@@ -5,8 +5,8 @@ import { mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { epochsOnDemand } from "../tools/epochs.mjs";
-import { serve } from "../tools/server.mjs";
+import { epochsOnDemand } from "../../tools/epochs.mjs";
+import { serve } from "../../tools/server.mjs";
 
 /**
  * @param {import("node:test").TestContext} context
