@@ -1,8 +1,10 @@
 //! Holds the checkers of one consensus group, and routes each event to the checkers that need it.
 
+use std::rc::Rc;
+
 use super::canonical_log::CanonicalLog;
+use super::destroyed_copies::DestroyedCopies;
 use super::faults::DamagedOps;
-use super::invariant::Invariant;
 use super::liveness::active_faults::LazyConnectivity;
 use super::liveness::availability::Availability;
 use super::liveness::convergence;
@@ -28,17 +30,19 @@ use super::violation::Report;
 use crate::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, View};
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::protocol::{Ignored, MergeOutcome, ProtocolEvent, SnapshotEvent};
-use crate::vsr::message::{Frame, Message, MessageKind, Prepare, Reply};
-
-/// How many logs chosen despite possible data loss are remembered until their views start.
-const AT_RISK_KEPT: usize = 8;
+use crate::vsr::events::protocol::{Ignored, ProtocolEvent, SnapshotEvent};
+use crate::vsr::message::{Frame, Header, Message, MessageKind, Prepare, Reply};
 
 /// The checkers of one consensus group, and their shared state.
 #[derive(Debug)]
 pub(super) struct Group {
     pub(super) id: GroupId,
+    /// Whether the group was created with `replicated` durability.
+    pub(super) is_replicated: bool,
     pub(super) canonical_log: CanonicalLog,
+    /// Set when a permitted loss removes ops from the canonical log.
+    pub(super) has_lost_executed_ops: bool,
+    pub(super) destroyed_copies: DestroyedCopies,
     /// Each replica's current view. Tracked here because most protocol events do not carry one.
     views: Vec<View>,
     /// Each replica's state as of its last change.
@@ -55,8 +59,6 @@ pub(super) struct Group {
     no_lost_wakeup: NoLostWakeup,
     bounded_queues: BoundedQueues,
     safe_truncation: SafeTruncation,
-    /// The view and head of each log that was chosen although it may lack acknowledged ops.
-    at_risk: Vec<(View, Op)>,
     repair_progress: RepairProgress,
     pub(super) availability: Availability,
     storage_consistency: StorageConsistency,
@@ -68,7 +70,10 @@ impl Group {
         let replicas = usize::from(config.replica_count);
         Self {
             id,
+            is_replicated: false,
             canonical_log: CanonicalLog::new(id),
+            has_lost_executed_ops: false,
+            destroyed_copies: DestroyedCopies::new(config.quorums.replication),
             views: vec![View(0); replicas],
             seen: vec![None; replicas],
             agreement: Agreement::default(),
@@ -83,7 +88,6 @@ impl Group {
             no_lost_wakeup: NoLostWakeup::new(config.replica_count),
             bounded_queues: BoundedQueues::new(config.bounds),
             safe_truncation: SafeTruncation::new(config.replica_count, config.quorums),
-            at_risk: Vec::new(),
             repair_progress: RepairProgress::new(config.replica_count),
             availability: Availability::new(config),
             storage_consistency: StorageConsistency::default(),
@@ -177,11 +181,11 @@ impl Group {
             ProtocolEvent::Journaled { op, checksum } => {
                 self.durable_acks.on_entry_placed(replica, *op, *checksum);
                 self.damaged_ops.on_journaled(replica, *op);
-                self.durability.record_copy(replica, *op, *checksum);
+                self.record_copy(replica, *op, *checksum);
             }
             ProtocolEvent::Acked { op, checksum, .. } => {
                 self.durable_acks.on_acked(replica, *op, *checksum);
-                self.durability.record_copy(replica, *op, *checksum);
+                self.record_copy(replica, *op, *checksum);
             }
             ProtocolEvent::State(SnapshotEvent::TransferChunk { have, .. }) => {
                 self.availability
@@ -202,13 +206,6 @@ impl Group {
                 let view = self.view_of(replica);
                 self.monotonic_commits.on_commit(view, *commit_max);
             }
-            ProtocolEvent::Merged {
-                view,
-                outcome: MergeOutcome::ChosenAtRisk { head, .. },
-            } => {
-                self.at_risk.truncate(AT_RISK_KEPT);
-                self.at_risk.insert(0, (*view, *head));
-            }
             ProtocolEvent::ViewStarted {
                 view,
                 head,
@@ -216,10 +213,7 @@ impl Group {
                 suffix,
             } => {
                 self.set_view(replica, *view);
-                let is_at_risk = self.at_risk.contains(&(*view, *head));
-                if is_at_risk {
-                    self.on_possible_data_loss(replica, *view, *head, report);
-                }
+                self.accept_unavoidable_loss(*view, *head, suffix);
                 self.one_log_per_view
                     .on_view_started(replica, *view, *head, suffix, report);
                 self.monotonic_commits.on_view_started(
@@ -231,10 +225,12 @@ impl Group {
                 );
                 self.durability
                     .on_view_started(*view, replica, *head, *commit_max, suffix, report);
-                if !is_at_risk {
-                    self.safe_truncation
-                        .on_view_started(replica, *view, *head, report);
-                }
+                self.safe_truncation.on_view_started(
+                    replica,
+                    (*view, *head),
+                    self.is_replicated,
+                    report,
+                );
                 self.repair_progress.reset(replica);
             }
             ProtocolEvent::BecameNormal { view, primary, .. } => {
@@ -305,29 +301,35 @@ impl Group {
         }
     }
 
-    /// Handles a view that starts with a log that may lack ops acked from memory. This is allowed
-    /// only if too few voters kept all their acks to form a view change quorum.
-    fn on_possible_data_loss(&mut self, by: ReplicaId, view: View, head: Op, report: &mut Report) {
-        report.count_check(Invariant::Durability);
-        if let Some(trusted) = self.safe_truncation.trusted_quorum(view) {
-            let text = format!(
-                "R{by} started view {view} accepting possible data loss, although {trusted} voted with \
-                 intact logs"
-            );
-            let by = ReplicaSet::one(by);
-            report.violated(Invariant::Durability, Some(head), by, text, |_| {
-                format!(
-                    "{by} started view {view} accepting possible data loss, although {trusted} had intact logs"
-                )
-            });
-            return;
+    pub(super) fn record_copy(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
+        self.durability.record_copy(replica, op, checksum);
+        self.destroyed_copies.on_copy(op, checksum);
+    }
+
+    /// Releases the ops that a new view's log lacks, if faults made their loss unavoidable. Otherwise I3 and I4
+    /// report them. A view that starts after a later one is obsolete, and changes nothing.
+    fn accept_unavoidable_loss(&mut self, view: View, head: Op, suffix: &[Rc<Header>]) {
+        let executed = &self.canonical_log;
+        let replaced = suffix.iter().find(|it| {
+            executed
+                .checksum(it.op)
+                .is_some_and(|old| old != it.checksum)
+        });
+        let lost = replaced.map_or(head.next(), |header| header.op);
+        if self.destroyed_copies.permits_loss_from(lost, executed) && !self.durability.is_late(view)
+        {
+            self.truncate_above(view, lost.previous());
         }
-        if !self.durability.truncate_above(view, head) {
-            return;
-        }
+    }
+
+    /// Makes every checker forget the ops above `head`, which `view` has lost.
+    fn truncate_above(&mut self, view: View, head: Op) {
+        self.destroyed_copies.retain(Op(0), head);
+        self.durability.truncate_above(view, head);
         self.monotonic_commits.truncate_above(head);
         if self.canonical_log.truncate_above(head) {
             self.exactly_once.truncate_above(head);
+            self.has_lost_executed_ops = true;
         }
     }
 
@@ -344,6 +346,13 @@ impl Group {
         self.durable_acks.on_executed(replica, header.op);
         if self.canonical_log.is_compacted(header.op) {
             return;
+        }
+        // A log can replace a destroyed entry below its suffix, where the start of the view does not show it.
+        self.destroyed_copies.on_copy(header.op, header.checksum);
+        if let Some(old) = self.canonical_log.checksum(header.op)
+            && self.destroyed_copies.is_gone(header.op, old)
+        {
+            self.truncate_above(self.view_of(replica), header.op.previous());
         }
         let Some(record) = self.canonical_log.get(header.op) else {
             hash_chain::check_first_execution(header, replica, &self.canonical_log, report);
@@ -444,6 +453,7 @@ impl Group {
         let lowest = lowest.unwrap_or_default();
         self.canonical_log.compact_below(lowest);
         self.durability.compact_below(lowest);
+        self.destroyed_copies.retain(lowest, Op(u64::MAX));
     }
 
     /// Runs the full durability and storage checks after the cluster has converged.

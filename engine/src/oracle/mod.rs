@@ -10,6 +10,7 @@
 
 mod canonical_log;
 mod compat;
+mod destroyed_copies;
 mod explain;
 mod faults;
 mod group;
@@ -115,6 +116,8 @@ pub struct Oracles {
     past_ops_repaired: u64,
     /// Acknowledged ops lost by groups that have been removed.
     past_losses: Vec<(GroupId, Loss)>,
+    /// The group in which the latest event was a permitted loss of executed ops.
+    rolled_back: Option<GroupId>,
     violation_log: ViolationLog,
 }
 
@@ -133,6 +136,7 @@ impl Oracles {
             past_ops_compared: 0,
             past_ops_repaired: 0,
             past_losses: Vec::new(),
+            rolled_back: None,
             violation_log: ViolationLog::default(),
         }
     }
@@ -166,6 +170,9 @@ impl Oracles {
             } => {
                 let (group, mut report) = self.group_and_report(event.tick, *group);
                 group.on_protocol_event(*replica, note, &mut report);
+                if std::mem::take(&mut group.has_lost_executed_ops) {
+                    self.rolled_back = Some(group.id);
+                }
             }
             EventKind::Replied {
                 client,
@@ -292,9 +299,56 @@ impl Oracles {
         has_copy: &dyn Fn(Op, Checksum) -> bool,
     ) {
         let (group, mut report) = self.group_and_report(tick, group);
+        let destroyed = group.is_replicated.then_some(&group.destroyed_copies);
+        let faults = (&group.damaged_ops, destroyed);
         group
             .durability
-            .audit(checkpoints, has_copy, &group.damaged_ops, &mut report);
+            .audit(checkpoints, has_copy, faults, &mut report);
+    }
+
+    /// Records that a group was created with `replicated` durability.
+    pub(crate) fn set_replicated(&mut self, group: GroupId) {
+        self.group_and_report(Tick(0), group).0.is_replicated = true;
+    }
+
+    /// The groups with `replicated` durability, including deleted ones that a replica may still host.
+    pub(crate) fn replicated_groups(&self) -> Vec<GroupId> {
+        let replicated = self.groups.iter().filter(|group| group.is_replicated);
+        replicated.map(|group| group.id).collect()
+    }
+
+    /// The checksum of the entry that was executed at `op`, unless every replica has checkpointed it.
+    pub(crate) fn executed_checksum(&self, group: GroupId, op: Op) -> Option<Checksum> {
+        self.groups[self.find_group(group).ok()?]
+            .canonical_log
+            .checksum(op)
+    }
+
+    /// Records that a replica's disk holds an entry.
+    pub(crate) fn record_copy(
+        &mut self,
+        replica: ReplicaId,
+        group: GroupId,
+        entry: (Op, Checksum),
+    ) {
+        let (group, _) = self.group_and_report(Tick(0), group);
+        group.record_copy(replica, entry.0, entry.1);
+    }
+
+    /// Records that a fault destroyed a replica's copy of an entry in a `replicated` group.
+    pub(crate) fn record_destroyed_copy(
+        &mut self,
+        (replica, group): (ReplicaId, GroupId),
+        entry: (Op, Checksum),
+        was_last: bool,
+    ) {
+        let (group, _) = self.group_and_report(Tick(0), group);
+        group.destroyed_copies.record(replica, entry, was_last);
+    }
+
+    /// Returns the group that has just lost executed ops in a permitted way, if there is one.
+    pub(crate) fn take_rolled_back_group(&mut self) -> Option<GroupId> {
+        self.rolled_back.take()
     }
 
     /// Returns the groups that lost acknowledged ops in a way that is not a violation.
@@ -310,6 +364,11 @@ impl Oracles {
     /// Records a fault outside the fault atlas. Later violations name it.
     pub fn assumption_broken(&mut self, tick: Tick, fault: BrokenAssumption) {
         self.causes.assumptions.record(tick, fault);
+    }
+
+    /// Whether every fault so far was within the fault atlas.
+    pub(crate) fn is_within_atlas(&self) -> bool {
+        self.causes.assumptions.describe().is_none()
     }
 
     /// Appends the recorded faults outside the fault atlas to the description of a failure.
@@ -479,8 +538,8 @@ impl Oracles {
         self.past_ops_repaired + known.sum::<u64>()
     }
 
-    /// Whether a group lost acknowledged ops in a permitted way: disks ignored fsync, or a quorum
-    /// lost ops that it had acked from memory.
+    /// Whether a group lost acknowledged ops in a permitted way: disks ignored fsync, or faults
+    /// destroyed every copy of an op in a `replicated` group.
     #[must_use]
     pub fn has_permitted_loss(&self, group: GroupId) -> bool {
         let known = self.groups.iter().find(|known| known.id == group);

@@ -6,8 +6,8 @@
 //! - A restart may lower the executed op, because the state machine is in memory.
 //! - The cluster's highest known commit may fall when the only replica that knew it crashes.
 //! - An old view may start late with a short log, since it can no longer make progress.
-//! - An op lost to disks that ignore fsync is not required, nor are later ops (see I4). Neither are ops acked
-//!   from memory that a quorum has lost.
+//! - An op lost to disks that ignore fsync is not required, nor are later ops (see I4). Neither are the ops
+//!   of a `replicated` group from one whose every copy was destroyed.
 
 use std::collections::VecDeque;
 

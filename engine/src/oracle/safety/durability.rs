@@ -9,16 +9,19 @@
 //! - A wrong entry below the new log's commit point is reported by I1.
 //! - An op is not required if ignored fsyncs leave it on fewer disks than a replication quorum, because those
 //!   replicas nack what they acked. If the log may end before it, later ops are not required either.
-//! - A group that acks from memory may lose the ops that it reports as possibly lost with a quorum's memory.
+//! - A `replicated` group may lose an op, and the ops after it, once faults have destroyed every copy of it.
+//!   `destroyed_copies` decides that from the replicas' memories and disks.
 //!
-//! Unreadable copies and wiped disks are no exception. A replica that cannot read an op abstains, and a wiped
-//! one neither votes nor acks until it is rebuilt. Both may stall a group forever, but must never lose data.
+//! In a `persisted` group, unreadable copies and wiped disks are no exception. A replica that cannot read an op
+//! abstains, and a wiped one neither votes nor acks until it is rebuilt. Both may stall the group forever, but
+//! must never lose data.
 
 use std::collections::VecDeque;
 use std::fmt;
 use std::rc::Rc;
 
 use crate::ids::{Checksum, ClientId, Op, ReplicaId, View};
+use crate::oracle::destroyed_copies::DestroyedCopies;
 use crate::oracle::faults::DamagedOps;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::loss::Loss;
@@ -142,9 +145,8 @@ pub(in crate::oracle) struct Durability {
     destroyed: Loss,
     /// Number of acknowledged ops below `base`.
     compacted_replies: u64,
-    /// The view and head of the last log that started with possible data loss. Replies for ops
-    /// above that head may still be in flight.
-    last_truncation: Option<(View, Op)>,
+    /// The view and head of each permitted loss. Replies for ops above that head may still be in flight.
+    truncations: Vec<(View, Op)>,
 }
 
 impl Durability {
@@ -158,7 +160,7 @@ impl Durability {
             dropped: Loss::default(),
             destroyed: Loss::default(),
             compacted_replies: 0,
-            last_truncation: None,
+            truncations: Vec::new(),
         }
     }
 
@@ -233,19 +235,18 @@ impl Durability {
         }
     }
 
-    /// Drops the ops above `head` when `view` starts with possible loss of ops acked from memory,
-    /// as the group's durability mode allows. Returns false and does nothing if a later view has
-    /// already started, since `view` is then obsolete.
-    pub(in crate::oracle) fn truncate_above(&mut self, view: View, head: Op) -> bool {
-        if self.started.iter().any(|started| started.view > view) {
-            return false;
-        }
+    /// Whether a later view has already started.
+    pub(in crate::oracle) fn is_late(&self, view: View) -> bool {
+        self.started.iter().any(|started| started.view > view)
+    }
+
+    /// Drops the ops above `head`, which `view` was permitted to lose.
+    pub(in crate::oracle) fn truncate_above(&mut self, view: View, head: Op) {
         let kept = usize::try_from((head.0 + 1).saturating_sub(self.base.0)).unwrap_or(usize::MAX);
         self.drop_above(head);
         self.copies.truncate(kept);
         self.replied_max = self.replied_max.min(head);
-        self.last_truncation = Some((view, head));
-        true
+        self.truncations.push((view, head));
     }
 
     /// Returns the checksum of the entry at `op`, if a client has its reply.
@@ -274,10 +275,8 @@ impl Durability {
         report: &mut Report,
     ) {
         let (op, checksum) = (reply.op, reply.checksum);
-        if self
-            .last_truncation
-            .is_some_and(|(cut, head)| view < cut && op > head)
-        {
+        let mut truncations = self.truncations.iter();
+        if truncations.any(|&(later, head)| view < later && op > head) {
             self.dropped.add(op);
             return;
         }
@@ -343,7 +342,7 @@ impl Durability {
             head,
             suffix: Rc::clone(suffix),
         };
-        let is_late = self.started.iter().any(|other| other.view > view);
+        let is_late = self.is_late(view);
         if !is_late && self.may_end_at(head) {
             self.drop_above(head);
         }
@@ -387,13 +386,13 @@ impl Durability {
         }
     }
 
-    /// Checks that every acknowledged op is in a snapshot or has a copy, unless injected faults hit
-    /// every replica that held it.
+    /// Checks that every acknowledged op is in a snapshot or has a copy, unless injected faults took it
+    /// from a replication quorum and from every other holder. `destroyed` is given for a `replicated` group.
     pub(in crate::oracle) fn audit(
         &mut self,
         (snapshot, checkpoint): (Op, Op),
         has_copy: &dyn Fn(Op, Checksum) -> bool,
-        faults: &DamagedOps,
+        (faults, destroyed): (&DamagedOps, Option<&DestroyedCopies>),
         report: &mut Report,
     ) {
         let last_compacted = self.base.previous();
@@ -416,7 +415,11 @@ impl Durability {
                 .iter();
             let intact: ReplicaSet = holders.filter(|&it| !faults.contains(it, op)).collect();
             let is_in_corrupt_snapshot = op <= checkpoint;
-            if is_in_corrupt_snapshot || intact.is_empty() && !copies.holders.is_empty() {
+            let is_destroyed = match destroyed {
+                Some(destroyed) => destroyed.is_gone(op, copies.checksum),
+                None => intact.is_empty() && copies.holders.len() >= self.replication,
+            };
+            if is_in_corrupt_snapshot || is_destroyed {
                 self.destroyed.add(op);
                 continue;
             }

@@ -5,7 +5,7 @@
 //! Each op is checked at its first execution. The checker derives sessions from the log, and trusts replicas
 //! only about evictions.
 //!
-//! Exception: when a quorum loses ops acked from memory, their requests may take effect again and sessions
+//! Exception: when I4 permits a `replicated` group to lose ops, their requests may take effect again and sessions
 //! that they ended may continue. Each client's next request then sets a new watermark.
 
 use crate::ids::{ClientId, Op, ReplicaId, RequestNumber};

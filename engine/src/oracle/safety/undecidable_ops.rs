@@ -6,6 +6,8 @@
 //! Exceptions:
 //!
 //! - An op whose body a sender held is decidable. I3 and I4 report its loss.
+//! - A `replicated` group truncates an op without a copy once every replica has sent its log, since waiting
+//!   cannot bring one back. I3 and I4 report the loss if a copy exists after all.
 //! - A view is skipped if its primary's own DoViewChange was never sent, and so was not observed.
 
 use std::collections::VecDeque;
@@ -148,22 +150,12 @@ impl SafeTruncation {
         }
     }
 
-    /// Returns the voters in `view` that lost no acked op, if they form a view change quorum.
-    pub(in crate::oracle) fn trusted_quorum(&self, view: View) -> Option<ReplicaSet> {
-        let trusted = (0_u8..).zip(&self.votes_by_replica).filter(|(_, views)| {
-            let sent = views.iter().rfind(|sent| sent.view == view);
-            sent.is_some_and(|sent| sent.votes.iter().all(|vote| vote.trusted))
-        });
-        let trusted: ReplicaSet = trusted.map(|(replica, _)| ReplicaId(replica)).collect();
-        (trusted.len() >= self.quorums.view_change).then_some(trusted)
-    }
-
     /// Checks that the votes justify ending the new view's log at `head`.
     pub(in crate::oracle) fn on_view_started(
         &self,
         by: ReplicaId,
-        view: View,
-        head: Op,
+        (view, head): (View, Op),
+        is_replicated: bool,
         report: &mut Report,
     ) {
         let voters: Vec<Voter> = (0_u8..)
@@ -188,7 +180,8 @@ impl SafeTruncation {
         }
         let checksum = all.checksum_at(&voters, op);
         let copies = voters.iter().any(|voter| voter.has_copy(op, checksum));
-        if copies || self.any_quorum_truncates(&voters, by, op) {
+        let is_complete = voters.len() == self.votes_by_replica.len();
+        if copies || is_replicated && is_complete || self.any_quorum_truncates(&voters, by, op) {
             return;
         }
         let nackers: ReplicaSet = voters

@@ -19,6 +19,9 @@ impl Cluster {
             return false;
         }
         let has_metadata_changed = self.refresh_groups();
+        if has_metadata_changed {
+            self.report_replicated_groups();
+        }
         self.refresh_members();
         has_metadata_changed
     }

@@ -3,16 +3,94 @@
 
 use super::Cluster;
 use super::storage::Storage;
-use crate::ids::{Op, ReplicaId};
+use crate::ids::{Checksum, GroupId, Op, ReplicaId};
 use crate::journal::{self, Block, Window};
 use crate::oracle::BrokenAssumption;
 use crate::sim::disk::faults::CrashLoss;
 
+/// What one replica has of a `replicated` group, in memory or on disk.
+pub(crate) struct Copies {
+    group: GroupId,
+    /// The last op in its state machine or snapshot.
+    state: Op,
+    /// The entries after `state`.
+    entries: Vec<(Op, Checksum)>,
+}
+
 impl Cluster {
+    /// Tells the checkers which groups are `replicated`, according to the model of the metadata log.
+    pub(super) fn report_replicated_groups(&self) {
+        let record = &mut *self.record_mut();
+        for &group in &self.groups {
+            if record.auditors.is_replicated(group) {
+                record.oracles.set_replicated(group);
+            }
+        }
+    }
+
+    /// Lists a replica's copies before a fault, for [`Self::report_destroyed_copies`].
+    pub(crate) fn copies_on(&self, replica: ReplicaId) -> Vec<Copies> {
+        let oracles = &self.record().oracles;
+        let copies_in = |group| {
+            let storage = self.storage(replica, group);
+            let state = storage.state_op();
+            let mut entries = Vec::new();
+            for prepare in storage.prepares() {
+                entries.push((prepare.header.op, prepare.header.checksum));
+            }
+            if let Some(running) = self.group(replica, group) {
+                let running = running.borrow();
+                let log = running.replica.log();
+                for op in (state.max(log.floor()).0 + 1..=log.head().0).map(Op) {
+                    entries.extend(log.prepare(op).map(|it| (op, it.header.checksum)));
+                }
+                // State transfer can drop an entry from the log while it is still being written.
+                for op in running.unsynced_ops().filter(|&op| op <= log.floor()) {
+                    entries.extend(oracles.executed_checksum(group, op).map(|it| (op, it)));
+                }
+            }
+            entries.retain(|&(op, _)| op > state);
+            Copies {
+                group,
+                state,
+                entries,
+            }
+        };
+        oracles
+            .replicated_groups()
+            .into_iter()
+            .map(copies_in)
+            .collect()
+    }
+
+    /// Reports the copies that a replica had `before` a fault and no longer has.
+    pub(crate) fn report_destroyed_copies(&self, replica: ReplicaId, before: Vec<Copies>) {
+        let oracles = &mut self.record_mut().oracles;
+        for mut had in before {
+            let own = self.storage(replica, had.group);
+            for op in (own.state_op().0 + 1..=had.state.0).map(Op) {
+                let checksum = oracles.executed_checksum(had.group, op);
+                had.entries.extend(checksum.map(|it| (op, it)));
+            }
+            had.entries.retain(|&entry| !own.has_entry(entry));
+            if had.entries.is_empty() {
+                continue;
+            }
+            let state = self.storages(had.group).map(Storage::state_op).max();
+            for entry in had.entries {
+                let survives = Some(entry.0) <= state
+                    || self.storages(had.group).any(|it| it.has_entry(entry));
+                oracles.record_destroyed_copy((replica, had.group), entry, !survives);
+            }
+        }
+    }
+
     /// Erases the disk of a crashed replica. Its view change votes stay on record, because later
     /// incarnations must honour them.
     pub(crate) fn wipe(&mut self, replica: ReplicaId) {
+        let copies = self.copies_on(replica);
         self.disk(replica).wipe();
+        self.report_destroyed_copies(replica, copies);
         for durable in self.node_mut(replica).durable.values_mut() {
             *durable = durable.after_wipe();
         }
@@ -23,14 +101,13 @@ impl Cluster {
 
     /// Reports the ops that a crashing replica acked from memory and has not written to disk.
     pub(super) fn report_lost_memory(&self, replica: ReplicaId) {
-        for group in self.node(replica).host.all() {
-            let lost = group.group().borrow();
-            if !lost.replica.acks_from_memory() {
+        let oracles = &mut self.record_mut().oracles;
+        for group in oracles.replicated_groups() {
+            let Some(running) = self.group(replica, group) else {
                 continue;
-            }
-            let record = &mut *self.record_mut();
-            for op in lost.unsynced_ops() {
-                record.oracles.record_disk_damage(replica, group.id(), op);
+            };
+            for op in running.borrow().unsynced_ops() {
+                oracles.record_disk_damage(replica, group, op);
             }
         }
     }
@@ -62,6 +139,18 @@ impl Cluster {
             let storage = self.storage(replica, group);
             match block {
                 Block::Prepare(_) | Block::Header(_) => {
+                    // The copies that remain decide whether the op may be lost.
+                    if let Some(header) = block.entry() {
+                        for other in self.storages(group) {
+                            if other.durable_checksum(header.op) == Some(header.checksum) {
+                                oracles.record_copy(
+                                    other.replica,
+                                    group,
+                                    (header.op, header.checksum),
+                                );
+                            }
+                        }
+                    }
                     // The slot's previous entry may be lost too, along with the checkpoint.
                     let op = block.op().unwrap_or_default();
                     let slots = u64::from(self.run.knobs.journal_slots);

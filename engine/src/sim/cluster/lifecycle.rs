@@ -195,6 +195,7 @@ impl Cluster {
         self.world.probe.record(|| self.crash_effect(replica));
         self.world.executor.abort_owner(u16::from(replica.0));
         self.world.executor.pause(u16::from(replica.0), false);
+        let copies = self.copies_on(replica);
         self.report_lost_memory(replica);
         let outage = end(self.disk(replica));
         let writes = self.report_lost_writes(replica, &outage);
@@ -209,6 +210,7 @@ impl Cluster {
         node.mesh = new_mesh(&self.run);
         node.host = Rc::default();
         node.boot = None;
+        self.report_destroyed_copies(replica, copies);
         writes
     }
 

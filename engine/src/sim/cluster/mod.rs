@@ -110,7 +110,7 @@ impl Cluster {
         // Runs with different seeds must have different hashes, even if their events are the same.
         record.fold(run.seed);
         let world = World::new(replicas, seeds.disk, DiskOptions::default(), record);
-        Self {
+        let cluster = Self {
             tick: Tick(0),
             scheduler: TaskPicker::new(seeds.executor),
             network: Network::new(seeds.network, replicas, clients, run.faults.network),
@@ -125,7 +125,9 @@ impl Cluster {
             run,
             seeds,
             genesis,
-        }
+        };
+        cluster.report_replicated_groups();
+        cluster
     }
 
     pub(crate) fn replica_ids(&self) -> impl Iterator<Item = ReplicaId> + use<> {

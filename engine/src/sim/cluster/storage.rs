@@ -120,6 +120,24 @@ impl Storage<'_> {
         }
     }
 
+    /// The last op whose effect the replica has, in its state machine or in an intact snapshot.
+    pub(super) fn state_op(self) -> Op {
+        let running = self.node.group(self.group);
+        let executed = running.map(|it| it.borrow().replica.commit_min());
+        let snapshot = self.snapshot().filter(|it| it.is_intact).map(|it| it.op);
+        executed.max(snapshot).unwrap_or_default()
+    }
+
+    /// Whether the replica has an entry's body, in memory or readable in its WAL.
+    pub(crate) fn has_entry(self, (op, checksum): (Op, Checksum)) -> bool {
+        self.stored_checksum(op) == Some(checksum)
+            || self.node.group(self.group).is_some_and(|running| {
+                let running = running.borrow();
+                let prepare = running.replica.log().prepare(op);
+                prepare.is_some_and(|it| it.header.checksum == checksum)
+            })
+    }
+
     /// The checksum of `op`, if both its header and its prepare are durable.
     pub(super) fn durable_checksum(self, op: Op) -> Option<Checksum> {
         let prepare = self.disk.durable(self.address(op, Zone::Prepares));

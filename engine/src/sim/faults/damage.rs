@@ -86,6 +86,20 @@ fn misdirect_refusal(storage: Storage, op: Op, to: Op) -> Option<String> {
 
 /// Applies a disk fault that [`refusal`] has accepted.
 pub(crate) fn apply(cluster: &Cluster, verb: Verb, group: GroupId) {
+    let (Verb::Corrupt(replica, ..)
+    | Verb::Punch(replica, _)
+    | Verb::Misdirect(replica, ..)
+    | Verb::CorruptSnapshot(replica)
+    | Verb::CorruptSuperblock(replica, _)) = verb
+    else {
+        return change_disk(cluster, verb, group);
+    };
+    let copies = cluster.copies_on(replica);
+    change_disk(cluster, verb, group);
+    cluster.report_destroyed_copies(replica, copies);
+}
+
+fn change_disk(cluster: &Cluster, verb: Verb, group: GroupId) {
     let storage = |replica| cluster.storage(replica, group);
     match verb {
         Verb::Corrupt(replica, op, part) => {

@@ -1,19 +1,24 @@
 //! The durability and state audits at the end of a run. They read disks and memory directly, so
 //! they need no primary and work on a stalled or crashed cluster.
 
-use crate::ids::{Checksum, GroupId, Op};
-use crate::oracle::Logs;
+use crate::ids::{GroupId, Op};
 use crate::sim::cluster::Cluster;
 
 /// Checks in every group that each acknowledged op still exists on some replica.
 pub(crate) fn audit_durability(cluster: &Cluster) {
     for &group in &cluster.groups {
-        let stored = cluster.storages(group).filter_map(|it| it.checkpoint());
-        let newest = stored.max().unwrap_or_default();
-        let checkpoints = (newest_snapshot(cluster, group), newest);
-        let has_copy = |op, checksum| has_copy(cluster, group, op, checksum);
+        let snapshot = newest_snapshot(cluster, group);
+        let has_copy = |op, checksum| {
+            cluster
+                .storages(group)
+                .any(|it| it.has_entry((op, checksum)))
+        };
         let record = &mut *cluster.record_mut();
         let oracles = &mut record.oracles;
+        // Only faults outside the atlas can destroy every snapshot of a checkpoint.
+        let stored = cluster.storages(group).filter_map(|it| it.checkpoint());
+        let lost = stored.max().filter(|_| !oracles.is_within_atlas());
+        let checkpoints = (snapshot, lost.unwrap_or(snapshot));
         oracles.audit_durability(cluster.tick, group, checkpoints, &has_copy);
         record.record_violations();
     }
@@ -30,13 +35,6 @@ fn newest_snapshot(cluster: &Cluster, group: GroupId) -> Op {
         None => storage.checkpoint(),
     });
     checkpoints.max().unwrap_or_default()
-}
-
-fn has_copy(cluster: &Cluster, group: GroupId, op: Op, checksum: Checksum) -> bool {
-    cluster.replica_ids().any(|replica| {
-        cluster.checksum_at(replica, group, op) == Some(checksum)
-            || cluster.stored_checksum(replica, group, op) == Some(checksum)
-    })
 }
 
 /// Compares the state machines of every running replica with the auditors' models.

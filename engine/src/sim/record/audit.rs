@@ -9,6 +9,9 @@ use crate::workload::{AuditInvariant, Auditors, Histories};
 
 impl Record {
     pub(super) fn audit_event(&mut self, kind: &EventKind) {
+        if let Some(group) = self.oracles.take_rolled_back_group() {
+            self.auditors.on_permitted_loss(group);
+        }
         let Some(group) = kind.group().filter(|_| Auditors::is_relevant(kind)) else {
             return;
         };

@@ -13,7 +13,7 @@ use crate::machine::Genesis;
 use crate::machine::codec::{Answer, Command};
 use crate::trace::EventKind;
 use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::{MergeOutcome, ProtocolEvent};
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Header, Operation, Prepare, Reply};
 use crate::vsr::mutation::Mutation;
 use crate::workload::model::metadata::MetadataModel;
@@ -65,7 +65,7 @@ pub struct Auditor {
     /// Set when an op was skipped or lost. The model then no longer mirrors the group, so replies
     /// are not compared with it.
     pub(in crate::workload) is_out_of_sync: bool,
-    /// Set when the group reports that it may have lost committed ops, which ends the audit.
+    /// Set when faults have made the group lose executed ops, which ends the audit.
     has_lost_ops: bool,
     /// Set when a mutation lets primaries serve reads locally instead of through the log.
     has_local_reads: bool,
@@ -154,7 +154,6 @@ impl Auditor {
             EventKind::Noted { note, .. } => match note {
                 ProtocolEvent::Executed { .. } => true,
                 ProtocolEvent::Mutated { .. } => is_local_read(note),
-                ProtocolEvent::Merged { .. } => head_after_possible_loss(note).is_some(),
                 _ => false,
             },
             EventKind::Sent { .. }
@@ -192,12 +191,6 @@ impl Auditor {
                 ..
             } => self.on_committed(prepare, *effect),
             EventKind::Noted { note, .. } if is_local_read(note) => self.has_local_reads = true,
-            EventKind::Noted { note, .. }
-                if head_after_possible_loss(note).is_some_and(|op| op < self.executed) =>
-            {
-                self.is_out_of_sync = true;
-                self.has_lost_ops = true;
-            }
             EventKind::Requested { .. }
             | EventKind::Noted { .. }
             | EventKind::Sent { .. }
@@ -209,6 +202,12 @@ impl Auditor {
             | EventKind::Restarted { .. }
             | EventKind::Violated(_) => {}
         }
+    }
+
+    /// Ends the audit. The log continues as if the lost ops had never existed, and the model cannot undo them.
+    pub(super) fn on_permitted_loss(&mut self) {
+        self.is_out_of_sync = true;
+        self.has_lost_ops = true;
     }
 
     /// Records that a client sent a request for the first time.
@@ -584,19 +583,6 @@ impl Auditor {
 fn is_local_read(note: &ProtocolEvent) -> bool {
     let mutation = Mutation::ServeLocalReads;
     *note == ProtocolEvent::Mutated { mutation }
-}
-
-/// Returns the new log head if a view change reports that ops above it may be lost, which can
-/// happen in a group that acknowledges from memory (protocol section 9). The log then continues as
-/// if those ops never existed, so replies can no longer be checked against it.
-fn head_after_possible_loss(note: &ProtocolEvent) -> Option<Op> {
-    match note {
-        ProtocolEvent::Merged {
-            outcome: MergeOutcome::ChosenAtRisk { head, .. },
-            ..
-        } => Some(*head),
-        _ => None,
-    }
 }
 
 #[cfg(test)]

@@ -14,6 +14,7 @@ use crate::machine::{Genesis, Machine};
 use crate::shard::secrets::HashedSecret;
 use crate::trace::EventKind;
 use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::io::Durability;
 use crate::vsr::login::LoginOutcome;
 use crate::workload::model::metadata::MetadataModel;
 use crate::workload::ops::PartitionSummary;
@@ -138,6 +139,19 @@ impl Auditors {
             self.track_deletions();
             self.update_accounts();
         }
+    }
+
+    /// Ends the audit of a group that has lost executed ops in a way that I4 permits.
+    pub(crate) fn on_permitted_loss(&mut self, group: GroupId) {
+        if let Some(auditor) = self.groups.get_mut(&group) {
+            auditor.on_permitted_loss();
+        }
+    }
+
+    /// Whether `group` is an existing topic partition that was created with `replicated` durability.
+    pub(crate) fn is_replicated(&self, group: GroupId) -> bool {
+        self.metadata_model()
+            .is_some_and(|model| model.durability_of(group) == Some(Durability::Replicated))
     }
 
     fn update_accounts(&mut self) {

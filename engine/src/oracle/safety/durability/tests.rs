@@ -1,9 +1,9 @@
 //! Tests of I4 on synthetic events.
 
 use super::*;
+use crate::ids::Tick;
 use crate::oracle::testing::{FakeCluster, GROUP, chain, fork};
-use crate::vsr::events::protocol::{MergeOutcome, ProtocolEvent};
-use crate::vsr::message::{DoViewChange, Message};
+use crate::vsr::events::protocol::ProtocolEvent;
 
 #[test]
 fn new_view_missing_an_acknowledged_op_is_a_violation() {
@@ -187,69 +187,105 @@ fn compacted_ops_are_no_longer_tracked() {
     assert!(durability.get(Op(4)).is_some());
 }
 
-/// Acknowledges three ops, then starts view 2 with only op 1, reporting possible data loss. All
-/// three replicas vote, and those in `untrusted` have lost ops that they acked from memory.
-fn start_view_with_data_loss(world: &mut FakeCluster, untrusted: &[u8]) {
-    for header in &chain(3) {
+/// A `replicated` group that has acknowledged four ops. Faults then take op `op` from `replicas`, and with
+/// `is_gone`, the last of them had the last copy.
+fn after_faults(op: u64, replicas: &[u8], is_gone: bool) -> FakeCluster {
+    let mut world = FakeCluster::new(3);
+    world.oracles.set_replicated(GROUP);
+    for header in &chain(4) {
         world.execute(0, header, header.op.0);
         world.reply(header, 0);
     }
-    for replica in 0..3 {
-        let vote = DoViewChange {
-            log_view: View(0),
-            commit_max: Op(1),
-            head: Op(1),
-            entries: Vec::new(),
-            uncertain: false,
-            trusted: !untrusted.contains(&replica),
-            rebuilding: false,
-            inventory: None,
-            checkpoint: Op(0),
-            lives: Default::default(),
-        };
-        world.send(replica, 2, Message::DoViewChange(Rc::new(vote)));
+    world.restart(0);
+    destroy(&mut world, chain(op).last().unwrap(), replicas, is_gone);
+    world
+}
+
+fn destroy(world: &mut FakeCluster, header: &Header, replicas: &[u8], is_gone: bool) {
+    for replica in replicas {
+        let was_last = is_gone && Some(replica) == replicas.last();
+        let (at, entry) = ((ReplicaId(*replica), GROUP), (header.op, header.checksum));
+        world.oracles.record_destroyed_copy(at, entry, was_last);
     }
-    let outcome = MergeOutcome::ChosenAtRisk {
-        head: Op(1),
-        commit_max: Op(1),
-    };
-    let view = View(2);
-    world.protocol_event(2, ProtocolEvent::Merged { view, outcome });
-    world.start_view(2, &chain(1), 1);
 }
 
 #[test]
-fn ops_acked_from_memory_may_be_lost_if_a_majority_loses_them() {
-    let mut world = FakeCluster::new(3);
-    start_view_with_data_loss(&mut world, &[0, 1]);
-    assert!(world.oracles.has_permitted_loss(GROUP));
+fn op_without_a_copy_may_be_lost_with_the_ops_after_it() {
+    let mut world = after_faults(2, &[0, 1], true);
+    world.start_view(2, &chain(1), 1);
+    assert_eq!(world.oracles.losses().next().unwrap().1.count, 3);
+    assert_eq!(world.oracles.take_rolled_back_group(), Some(GROUP));
     // A reply from the old view is still in flight while a different history begins.
     world.reply(&chain(3)[2], 0);
     let other = fork(&chain(2)[1]);
     world.execute(2, &chain(1)[0], 1);
     world.execute(2, &other, 7);
+    world.reply(&other, 2);
     world.tick();
     assert_eq!(world.violations(), []);
+    world.start_view(3, &chain(1), 1);
+    assert_eq!(
+        world.violation_count(Invariant::Durability),
+        1,
+        "the new op 2 must survive"
+    );
 }
 
 #[test]
-fn ops_acknowledged_after_a_permitted_loss_must_survive() {
-    let mut world = FakeCluster::new(3);
-    start_view_with_data_loss(&mut world, &[0, 1]);
-    let other = fork(&chain(2)[1]);
-    world.reply(&other, 2);
-    world.start_view(3, &chain(1), 1);
+fn loss_is_a_violation_unless_faults_destroyed_every_copy_of_a_quorum() {
+    for (why, op, replicas, is_gone) in [
+        ("a copy survives", 2, &[0, 1][..], false),
+        ("only a later op is gone", 3, &[0, 1], true),
+        ("it never had a quorum of copies", 2, &[0], true),
+    ] {
+        let mut world = after_faults(op, replicas, is_gone);
+        world.start_view(2, &chain(1), 1);
+        assert_eq!(world.violation_count(Invariant::Durability), 1, "{why}");
+        assert!(!world.oracles.has_permitted_loss(GROUP), "{why}");
+    }
+}
+
+#[test]
+fn destroying_an_uncommitted_entry_permits_no_loss() {
+    let mut world = after_faults(2, &[], false);
+    destroy(&mut world, &fork(&chain(2)[1]), &[0, 1], true);
+    world.start_view(2, &chain(1), 1);
     assert_eq!(world.violation_count(Invariant::Durability), 1);
 }
 
 #[test]
-fn data_loss_is_a_violation_if_a_quorum_has_intact_logs() {
-    let mut world = FakeCluster::new(3);
-    start_view_with_data_loss(&mut world, &[0]);
-    assert!(world.violation_count(Invariant::Durability) > 0);
-    assert!(
-        world.violations()[0]
-            .text
-            .contains("R1 and R2 voted with intact logs")
-    );
+fn destroyed_op_that_a_delayed_message_restores_must_survive() {
+    let mut world = after_faults(2, &[0, 1], true);
+    journal(&mut world, 2, &chain(2)[1]);
+    world.start_view(2, &chain(1), 1);
+    assert_eq!(world.violation_count(Invariant::Durability), 1);
+}
+
+#[test]
+fn only_a_destroyed_entry_may_be_replaced_by_another() {
+    for (is_gone, violations) in [(true, 0), (false, 1)] {
+        let mut world = after_faults(2, &[0, 1], is_gone);
+        world.execute(2, &chain(1)[0], 1);
+        world.execute(2, &fork(&chain(2)[1]), 7);
+        assert_eq!(world.violation_count(Invariant::Agreement), violations);
+    }
+}
+
+#[test]
+fn final_audit_accepts_a_missing_op_only_if_faults_hit_a_quorum() {
+    for (holders, violations) in [(2, 0), (1, 1)] {
+        let mut world = FakeCluster::new(3);
+        let header = &chain(1)[0];
+        for replica in 0..holders {
+            journal(&mut world, replica, header);
+            world
+                .oracles
+                .record_disk_damage(ReplicaId(replica), GROUP, Op(1));
+        }
+        world.reply(header, 0);
+        world
+            .oracles
+            .audit_durability(Tick(0), GROUP, (Op(0), Op(0)), &|_, _| false);
+        assert_eq!(world.violation_count(Invariant::Durability), violations);
+    }
 }

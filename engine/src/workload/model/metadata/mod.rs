@@ -246,6 +246,11 @@ impl MetadataModel {
         }
     }
 
+    pub(in crate::workload) fn durability_of(&self, group: GroupId) -> Option<Durability> {
+        let path = self.partitions.iter().find(|row| row.group == group)?.topic;
+        Some(self.topics.iter().find(|row| row.path == path)?.durability)
+    }
+
     fn topic_view(&self, of: TopicPath) -> TopicView {
         let row = self.topics.iter().find(|row| row.path == of);
         let groups = self.consumer_groups.iter();

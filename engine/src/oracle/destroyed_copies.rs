@@ -1,0 +1,65 @@
+//! The copies of entries that injected faults destroyed in a `replicated` group. The simulator finds them by
+//! comparing memories and disks before and after each fault, so the protocol has no say in which losses I4 permits.
+
+use super::canonical_log::CanonicalLog;
+use crate::collections::VecMap;
+use crate::ids::{Checksum, Op, ReplicaId};
+use crate::vsr::ReplicaSet;
+
+#[derive(Debug, Default)]
+struct Destroyed {
+    /// The replicas that have lost a copy to a fault.
+    on: ReplicaSet,
+    /// Whether a fault took the last copy.
+    is_gone: bool,
+}
+
+#[derive(Debug)]
+pub(super) struct DestroyedCopies {
+    replication: u8,
+    entries: VecMap<(Op, Checksum), Destroyed>,
+}
+
+impl DestroyedCopies {
+    pub(super) fn new(replication: u8) -> Self {
+        let entries = VecMap::new();
+        Self {
+            replication,
+            entries,
+        }
+    }
+
+    pub(super) fn record(&mut self, replica: ReplicaId, entry: (Op, Checksum), was_last: bool) {
+        let destroyed = self.entries.entry(entry).or_default();
+        destroyed.on = destroyed.on.with(replica);
+        destroyed.is_gone = was_last;
+    }
+
+    /// Records that a replica has the entry. A message that was in flight can bring a destroyed entry back.
+    pub(super) fn on_copy(&mut self, op: Op, checksum: Checksum) {
+        if let Some(destroyed) = self.entries.get_mut(&(op, checksum)) {
+            destroyed.is_gone = false;
+        }
+    }
+
+    /// Whether faults destroyed every copy of the entry. There must have been a quorum of them: losing an entry
+    /// that was committed with fewer is the protocol's fault.
+    pub(super) fn is_gone(&self, op: Op, checksum: Checksum) -> bool {
+        let destroyed = self.entries.get(&(op, checksum));
+        destroyed.is_some_and(|it| it.is_gone && it.on.len() >= self.replication)
+    }
+
+    /// Whether a log may lack the committed entry at `op`, because that entry or an earlier one is gone. At an op
+    /// that no replica has executed, any entry may be the committed one.
+    pub(super) fn permits_loss_from(&self, op: Op, executed: &CanonicalLog) -> bool {
+        self.entries.keys().any(|&(at, checksum)| {
+            let is_committed = executed.checksum(at).is_none_or(|it| it == checksum);
+            at <= op && is_committed && self.is_gone(at, checksum)
+        })
+    }
+
+    /// Forgets the entries outside `first..=last`.
+    pub(super) fn retain(&mut self, first: Op, last: Op) {
+        self.entries.retain(|&(op, _), _| first <= op && op <= last);
+    }
+}
