@@ -1,6 +1,6 @@
 //! The quiesce phase. Fault injection stops and a random core of replicas is healed, while the rest
 //! stay broken. The core must converge. If it provably cannot, everything is healed, and then the
-//! whole cluster must converge.
+//! whole cluster must converge, unless a fault outside the fault atlas destroyed data that it needs.
 
 pub(super) mod final_checks;
 mod stall_proof;
@@ -146,6 +146,10 @@ impl Quiesce {
             let stalls: Vec<_> = self.unconverged(cluster, clients).collect();
             match stall_proof::prove(cluster, &self.core, &stalls) {
                 Ok(None) => Some(Outcome::Converged),
+                // A proof shows that data is gone, not that the faults are to blame.
+                Ok(Some(stall)) if self.must_recover(cluster) => {
+                    is_overdue.then(|| self.on_permanent_stall(cluster, stalls[0].0, stall))
+                }
                 Ok(Some(stall)) => self.on_expected_stall(cluster, stall),
                 Err((group, text)) if is_overdue => self.on_deadline(cluster, group, text),
                 Err(_) => None,
@@ -156,6 +160,29 @@ impl Quiesce {
         if let Some(outcome) = outcome {
             self.finish(cluster, clients, outcome);
         }
+    }
+
+    /// Whether no stall is expected: everything is healed, and every fault was one that the cluster must survive.
+    fn must_recover(&self, cluster: &Cluster) -> bool {
+        !can_heal_more(cluster, &self.core) && cluster.record().oracles.is_within_atlas()
+    }
+
+    fn on_permanent_stall(
+        &self,
+        cluster: &Cluster,
+        group: GroupId,
+        stall: ExpectedStall,
+    ) -> Outcome {
+        cluster
+            .record_mut()
+            .counters
+            .stalls_permanent
+            .count(stall.cause);
+        let text = format!(
+            "{}, although every fault was within the fault atlas",
+            stall.proof
+        );
+        self.report_stuck(cluster, group, text)
     }
 
     /// Schedules healing the whole cluster, or returns the final outcome if nothing is left to
@@ -178,11 +205,15 @@ impl Quiesce {
             let (cause, proof) = (StallCause::Timeouts, format!("{text}, and {reason}"));
             return self.on_expected_stall(cluster, ExpectedStall { cause, proof });
         }
+        Some(self.report_stuck(cluster, group, text))
+    }
+
+    fn report_stuck(&self, cluster: &Cluster, group: GroupId, text: String) -> Outcome {
         let core: ReplicaSet = self.core.iter().copied().collect();
         let why = Unconverged { text };
         let oracles = &mut cluster.record_mut().oracles;
         oracles.report_stuck(cluster.tick, group, core, &why);
-        Some(Outcome::Stuck(oracles.with_broken_assumptions(why.text)))
+        Outcome::Stuck(oracles.with_broken_assumptions(why.text))
     }
 
     /// Whether an interval just ended in which no log in the core advanced. Views are ignored,

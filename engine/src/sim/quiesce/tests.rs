@@ -1,5 +1,7 @@
 //! Verdicts of whole runs: false alarms, stalls and data loss.
 
+use crate::ids::{GROUP_PARTITION_0, Op};
+use crate::journal::Zone;
 use crate::oracle::Invariant;
 use crate::run::VerdictKind;
 use crate::testing::{
@@ -131,6 +133,25 @@ fn a_permanent_stall_says_which_data_is_gone() {
     );
     assert_eq!(session.simulator().quiesce_state().unwrap().core.len(), 3);
     assert_eq!(session.totals().stalls_permanent.named().len(), 1);
+}
+
+#[test]
+fn a_permanent_stall_within_the_atlas_is_a_failure() {
+    let crashes = "a50.crash.0_a0.crash.1_a0.crash.2";
+    let mut session = simulate(&format!("v=1&load=0&do=0.warm.4_{crashes}"), 500);
+    // Stands in for a bug that leaves a header without its prepare. No action is outside the atlas.
+    let cluster = &session.simulator().cluster;
+    for storage in cluster.storages(GROUP_PARTITION_0) {
+        storage.disk.damage(storage.address(Op(5), Zone::Prepares));
+        cluster.report_damage(storage, Op(5));
+    }
+    let verdict = session.finish();
+    assert_eq!(verdict.kind, VerdictKind::Stuck, "{verdict:?}");
+    assert!(
+        verdict
+            .text
+            .contains("although every fault was within the fault atlas")
+    );
 }
 
 #[test]
