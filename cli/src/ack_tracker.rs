@@ -1,5 +1,4 @@
-//! Tracks acknowledged sends during a run and checks that they can be read back at the end. Also
-//! counts log repair requests. It is independent of which rules are disabled.
+//! Checks that every acknowledged send can be read back after a run, and counts repair requests.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -21,7 +20,6 @@ pub(crate) struct RepairRange {
     pub(crate) times: u32,
 }
 
-/// Collects acknowledged sends and repair requests from a run's events.
 #[derive(Default)]
 pub(crate) struct AckTracker {
     /// Number of the first unprocessed event.
@@ -31,7 +29,7 @@ pub(crate) struct AckTracker {
     /// Bodies of the acknowledged sends.
     acked: BTreeMap<GroupId, Vec<Rc<[u8]>>>,
     repair_requests: BTreeMap<(ReplicaId, GroupId, Op, Op), u32>,
-    /// The largest repair window: ops that a replica had yet to execute when it requested repair.
+    /// The most unexecuted ops that any replica had when it requested log repair.
     window_max: u64,
 }
 
@@ -43,10 +41,9 @@ pub(crate) struct ReadBack {
 }
 
 impl AckTracker {
-    /// Processes the events since the last call. The simulation must record all events and buffer
-    /// at least one tick of them.
-    pub(crate) fn observe(&mut self, session: &Simulation) {
-        for event in session.events_since(self.next) {
+    /// Processes new events. `sim` must record all events and buffer at least one tick of them.
+    pub(crate) fn observe(&mut self, sim: &Simulation) {
+        for event in sim.events_since(self.next) {
             self.next = event.number + 1;
             match &event.kind {
                 EventKind::Sent { frame, .. } => {
@@ -83,9 +80,7 @@ impl AckTracker {
                         .repair_requests
                         .entry((*replica, *group, *from, *through))
                         .or_default() += 1;
-                    self.window_max = self
-                        .window_max
-                        .max(repair_window(session, *replica, *group));
+                    self.window_max = self.window_max.max(repair_window(sim, *replica, *group));
                 }
                 _ => {}
             }
@@ -107,15 +102,14 @@ impl AckTracker {
         self.window_max
     }
 
-    /// Counts the acknowledged messages missing from each topic partition, reading the replica that
-    /// has executed the most ops.
-    pub(crate) fn read_back(&self, session: &Simulation) -> ReadBack {
+    /// Counts acknowledged messages missing on each topic partition's most advanced replica.
+    pub(crate) fn read_back(&self, sim: &Simulation) -> ReadBack {
         let mut found = ReadBack {
             acknowledged: 0,
             lost: 0,
         };
         for (&group, bodies) in &self.acked {
-            let stored = messages(session, group);
+            let stored = messages(sim, group);
             for message in bodies.iter().flat_map(|body| payloads(body)) {
                 found.acknowledged += 1;
                 found.lost += usize::from(!stored.contains(message));
@@ -126,15 +120,15 @@ impl AckTracker {
 }
 
 /// Returns the number of ops in a replica's log that it has not executed.
-fn repair_window(session: &Simulation, replica: ReplicaId, group: GroupId) -> u64 {
-    let state = session.replica_in(group, replica);
+fn repair_window(sim: &Simulation, replica: ReplicaId, group: GroupId) -> u64 {
+    let state = sim.replica_in(group, replica);
     state.map_or(0, |state| state.head.0.saturating_sub(state.commit_min.0))
 }
 
-fn messages(session: &Simulation, group: GroupId) -> BTreeSet<Vec<u8>> {
-    let replicas = session.replicas_in(group);
+fn messages(sim: &Simulation, group: GroupId) -> BTreeSet<Vec<u8>> {
+    let replicas = sim.replicas_in(group);
     let fullest = replicas.max_by_key(|replica| replica.commit_min);
-    let messages = fullest.map(|replica| session.stored_messages(group, replica.id));
+    let messages = fullest.map(|replica| sim.stored_messages(group, replica.id));
     messages.into_iter().flatten().collect()
 }
 

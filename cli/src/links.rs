@@ -27,8 +27,7 @@ pub(crate) fn read(given: &str) -> Result<Run, InputError> {
     Ok(found.run)
 }
 
-/// Warns that a URL from another engine epoch may run differently, and names the commit that
-/// replays it exactly.
+/// Warns if the URL is from another engine version, and names the commit that replays it exactly.
 fn warn_if_other_epoch(run: &Run) {
     let epoch = run.epoch;
     if epoch == EPOCH {

@@ -24,8 +24,7 @@ use mimalloc::MiMalloc;
 
 use args::{Arguments, Command};
 
-/// A run makes many small, short-lived allocations, and a sweep does so on every core. The system
-/// allocator is slow at both.
+/// Runs make many small, short-lived allocations on every core, where the system allocator is slow.
 #[global_allocator]
 static ALLOCATOR: MiMalloc = MiMalloc;
 

@@ -17,7 +17,6 @@ use crate::output::coverage::Coverage;
 
 #[derive(Debug)]
 pub(crate) struct Outcome {
-    /// The last tick.
     pub(crate) tick: u64,
     pub(crate) hash: u64,
     pub(crate) schedule_hash: u64,
@@ -28,7 +27,7 @@ pub(crate) struct Outcome {
     pub(crate) checks: Vec<(&'static str, u64)>,
     /// Client requests by type and outcome.
     pub(crate) coverage: Coverage,
-    /// The mutations that are enabled or were hit.
+    /// The mutations (disabled protocol rules) that are active or whose code was reached.
     pub(crate) mutations: Vec<MutationState>,
     pub(crate) verdict: VerdictKind,
     /// The reason for the verdict, in one sentence. Empty if there is no verdict yet.
@@ -51,7 +50,7 @@ pub(crate) fn exit_code(verdict: VerdictKind) -> u8 {
     }
 }
 
-/// Runs the fault phase and, if `phases` asks for it, the quiesce phase.
+/// Runs with fault injection and then, if `phases` says so, heals the cluster until it converges.
 pub(crate) fn simulate(mut run: Run, phases: FuzzOptions) -> Result<Outcome, InputError> {
     let outcome = simulate_cancellable(&mut run, phases, None, &|| false)?;
     Ok(outcome.expect("nobody asked to drop it"))
@@ -87,8 +86,8 @@ pub(crate) fn simulate_cancellable(
     }
 }
 
-/// Hashes the results of a few short fixed runs and of the first ticks of `own`. Builds with equal
-/// fingerprints are assumed to give equal results.
+/// Fingerprints this build by hashing the results of a few short runs, including the start of
+/// `own`. Builds with equal fingerprints are assumed to give equal results.
 pub(crate) fn fingerprint(own: &Run) -> Result<u64, InputError> {
     const RUNS: [&str; 3] = [
         "v=1&seed=1&faults=heavy&cluster-crash=0.01&cluster-restart=0.05&crash-primary=yes&load=1",
@@ -125,8 +124,7 @@ fn null_recorder() -> Recorder {
     Recorder::new(Recording::Nothing, 0)
 }
 
-/// Runs `ticks` ticks without recording a history for the linearizability checker. Used for
-/// benchmarks and hashes.
+/// Runs `ticks` ticks without the linearizability checker, for benchmarks and golden hashes.
 pub(crate) fn simulate_ticks(run: Run, ticks: u32) -> Result<Outcome, InputError> {
     let began = Instant::now();
     let mut sim = Simulation::new(run, null_recorder())?;

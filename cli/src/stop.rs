@@ -21,8 +21,7 @@ pub(crate) struct Stop {
 }
 
 impl Stop {
-    /// Installs handlers for SIGINT and SIGTERM. A second signal exits immediately. SIGHUP is not
-    /// handled, so `nohup` still works.
+    /// Handles SIGINT and SIGTERM; a second signal exits at once. SIGHUP is left alone for `nohup`.
     pub(crate) fn on_signals() -> Self {
         let interrupted = Arc::new(AtomicBool::new(false));
         for signal in [SIGINT, SIGTERM] {
@@ -59,8 +58,7 @@ impl Stop {
         }
     }
 
-    /// Returns the exit code of a command that may have stopped early. Stopping without a result is
-    /// a failure.
+    /// Returns the exit code of a command that may have stopped early, with or without a result.
     pub(crate) fn exit_code(&self, has_result: bool) -> u8 {
         match (self.is_interrupted(), has_result) {
             (true, _) => INTERRUPTED,
@@ -73,7 +71,6 @@ impl Stop {
         self.interrupted.load(Ordering::Relaxed)
     }
 
-    /// Returns whether a signal arrived or the time limit expired.
     pub(crate) fn should_stop(&self) -> bool {
         self.is_interrupted() || self.deadline.is_some_and(|end| Instant::now() >= end)
     }

@@ -108,8 +108,7 @@ fn windows_1252(bytes: &[u8]) -> Option<String> {
     )
 }
 
-/// Loads the story in a share link. As in the web UI, the link's seed and settings override the
-/// story's.
+/// Loads the story in a share URL. As in the web UI, the URL's seed and settings take precedence.
 fn from_url(url: &str) -> Result<ParsedStory, InputError> {
     let url = url.replace("&amp;", "&");
     let (link, rest) = url.split_once("&text=").unwrap_or((&url, ""));
@@ -135,7 +134,7 @@ fn from_url(url: &str) -> Result<ParsedStory, InputError> {
     Ok(story)
 }
 
-/// The inverse of the page's `packStory`: zlib, then base64url, then a final `z`.
+/// Decodes a URL's `text=` value: zlib data in base64url, then `z`. See `packStory` in the web UI.
 fn unpack(packed: &str) -> Result<String, InputError> {
     let damaged = || {
         InputError::new(

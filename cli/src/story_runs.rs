@@ -32,12 +32,12 @@ pub(crate) struct AsWritten {
 /// The result of running a story with its rules disabled.
 pub(crate) struct WithoutRules {
     pub(crate) end: End,
-    /// The first violation of an invariant that those rules protect.
+    /// The first violation of an invariant that the disabled rules protect.
     pub(crate) violation: Option<Violation>,
 }
 
 impl AsWritten {
-    /// Runs a story to its last card, then through the quiesce phase.
+    /// Runs a story's whole script, then heals the cluster and lets it converge.
     pub(crate) fn run(story: &ParsedStory) -> Result<Self, InputError> {
         let mut sim = Simulation::new(story.run.clone(), Recorder::default())?;
         let mut cards = Vec::new();
@@ -94,7 +94,7 @@ impl WithoutRules {
             violation = broken(&sim);
         }
         if violation.is_none() {
-            // Some rules matter only in the quiesce phase.
+            // Some rules matter only once the cluster is healed and must converge.
             sim.settle();
             violation = broken(&sim);
         }
@@ -114,8 +114,7 @@ impl End {
     }
 }
 
-/// Returns whether no client got a reply, or no op was compared across replicas. An expected stall
-/// must not hide such a vacuous run.
+/// Whether the run checked nothing: no client got a reply, or no op was compared across replicas.
 fn is_vacuous(sim: &Simulation) -> bool {
     let totals = sim.totals();
     let compares = sim.run().cluster.replicas > 1;

@@ -16,8 +16,7 @@ pub(crate) struct Target {
 }
 
 impl Target {
-    /// Reads the share link. The run ends at the link's `at` position, or else after a quiesce
-    /// phase.
+    /// Reads the share URL. The run ends at the URL's `at` position, or else after quiescing.
     pub(crate) fn read(arguments: &LinkArgs) -> Result<Self, InputError> {
         let mut run = links::read(arguments.link.text())?;
         let ticks = values::ticks(&arguments.ticks)?;
@@ -27,9 +26,9 @@ impl Target {
                 limit: Limit::At(at.tick),
             });
         }
-        let last = run.acts.last().map_or(Tick(0), |act| act.tick);
+        let last = run.acts.last().map_or(Tick(0), |timed| timed.tick);
         let begin = Tick(u64::from(ticks).max(last.0) + 1);
-        let settles = |act: &TimedAction| act.action.verb == Verb::Settle;
+        let settles = |timed: &TimedAction| timed.action.verb == Verb::Settle;
         if !run.acts.iter().any(settles) {
             run.add_act(TimedAction {
                 tick: begin,
@@ -45,8 +44,7 @@ impl Target {
         })
     }
 
-    /// Returns the requested invariant, or else the first one that the run violates. Returns `None`
-    /// if stopped first.
+    /// Returns the requested invariant, or else the first one violated. `None` if stopped early.
     pub(crate) fn invariant(
         &self,
         requested: Option<&str>,

@@ -45,7 +45,6 @@ const CASES: &[(&str, &str, &[u32])] = &[
 /// Fallback arguments that Apache Iggy's simulator also accepts.
 const FALLBACK_ARGUMENTS: &[&str] = &["--seed", "211", "--ticks", "100000"];
 
-/// Times both binaries and prints the speed ratios.
 pub(crate) fn run(project: &Project, named: &str) -> Result<(), Failure> {
     let (ours, other) = (
         program::build_current(project)?,
@@ -88,9 +87,9 @@ pub(crate) fn run(project: &Project, named: &str) -> Result<(), Failure> {
 
 /// Compares the wasm engine with that of another built site, on the same runs.
 fn in_chromium(project: &Project, other: &Path) -> Result<(), Failure> {
-    let ready = setup::prepare(project, Needs::PAGE_AND_BROWSER)?;
-    site::build(project, &ready, Profile::Release)?;
-    let mut command = ready.node(project);
+    let tools = setup::prepare(project, Needs::PAGE_AND_BROWSER)?;
+    site::build(project, &tools, Profile::Release)?;
+    let mut command = tools.node(project);
     command.arg("web/tools/against.mjs").arg(other);
     for (case, link, seeds) in CASES {
         let links: Vec<_> = seeds
@@ -102,8 +101,7 @@ fn in_chromium(project: &Project, other: &Path) -> Result<(), Failure> {
     process::run("the benchmark in Chromium", &mut command)
 }
 
-/// Returns both binaries' times in seconds for each round, or `None` if either rejects the
-/// arguments.
+/// Returns both binaries' seconds for each round, or `None` if either rejects the arguments.
 fn compare(
     ours: &Path,
     other: &Path,

@@ -42,7 +42,7 @@ pub(crate) fn check(project: &Project) -> Result<Tally, Failure> {
     Ok(Tally::ONE_PASSED)
 }
 
-/// The release and the probes share a target directory, so their dependencies are checked once.
+/// Returns a `cargo` command with a shared target directory, so dependencies are checked once.
 fn cargo_in(project: &Project, folder: &Path) -> Command {
     let mut command = cargo::isolated(folder);
     command.env("CARGO_TARGET_DIR", target(project));

@@ -42,10 +42,10 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     if counts {
         return count(project, bless);
     }
-    let ready = setup::prepare(project, Needs::PAGE_AND_BROWSER)?;
-    site::build(project, &ready, Profile::Release)?;
+    let tools = setup::prepare(project, Needs::PAGE_AND_BROWSER)?;
+    site::build(project, &tools, Profile::Release)?;
     let native = native_output(project, "bench")?;
-    let mut command = ready.node(project);
+    let mut command = tools.node(project);
     command.arg("web/tools/bench.mjs").arg(native);
     if is_json {
         command.arg("--json");

@@ -23,8 +23,7 @@ pub(crate) fn folder<E: From<Failure>>(
         return Ok(path);
     }
     files::create_dir(&cache)?;
-    // A concurrent process waits here and reuses the result. On a network file system without
-    // locks, both build it.
+    // A concurrent build waits here and reuses the result, unless the file system lacks locks.
     let lock_path = cache.join(format!("{name}.lock"));
     let lock = File::create(&lock_path).map_err(|error| io_failure("write", &lock_path, &error))?;
     let _ = lock.lock();

@@ -31,8 +31,8 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     if let Some(number) = epoch {
         return epochs::publish_one(project, number.into());
     }
-    let ready = setup::prepare(project, Needs::PAGE)?;
-    site::build(project, &ready, Profile::Release)?;
+    let tools = setup::prepare(project, Needs::PAGE)?;
+    site::build(project, &tools, Profile::Release)?;
     let index = project.dist().join("index.html");
     let html = fs::read_to_string(&index)
         .map_err(|error| Failure::work(format!("cannot read {}: {error}", index.display())))?;
@@ -59,8 +59,7 @@ fn is_http_url(text: &str) -> bool {
     })
 }
 
-/// Makes the preview image's URL absolute, because link preview crawlers do not resolve relative
-/// URLs.
+/// Makes the preview image's URL absolute, because link preview crawlers need that.
 fn with_absolute_preview_url(html: &str, address: &str) -> String {
     let folder = address.trim_end_matches('/');
     html.replace(

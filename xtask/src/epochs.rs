@@ -1,6 +1,6 @@
-//! Builds the sites of earlier epochs, which replay their share URLs exactly, into `dist/v/<epoch>/`.
+//! Builds the sites of earlier epochs (engine versions), which replay old share URLs exactly.
 //!
-//! Each site is built once, from the commit in `engine/epochs.txt` by that commit's own `cargo xtask dist`, and cached.
+//! Each is built once from its commit in `engine/epochs.txt`, cached, and copied to `dist/v/N/`.
 
 use crate::cache;
 use crate::cargo;
@@ -24,10 +24,10 @@ struct Epoch {
     commit: String,
 }
 
-/// How an epoch's engine is compiled. Both builds give the same hashes.
+/// How an earlier engine version is compiled. Both builds give the same hashes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Build {
-    /// As it was released.
+    /// With its original release settings.
     Release,
     /// With little optimisation, for tests. A cached release build is used instead if there is one.
     Quick,
@@ -39,7 +39,7 @@ const QUICK_PROFILE: [(&str, &str); 3] = [
     ("CARGO_PROFILE_WASM_OPT_LEVEL", "1"),
 ];
 
-/// Why there is no build of an epoch.
+/// Why the site of an earlier engine version could not be built.
 #[derive(Debug)]
 enum Missing {
     /// This copy of the source lacks the commit. The message says how to fetch it.
@@ -62,7 +62,7 @@ impl From<Missing> for Failure {
     }
 }
 
-/// The earlier epochs, as listed in `engine/epochs.txt`.
+/// Reads the earlier engine versions from `engine/epochs.txt`.
 fn released(project: &Project) -> Result<Vec<Epoch>, Failure> {
     let path = project.root().join("engine/epochs.txt");
     let text = fs::read_to_string(&path).map_err(|error| io_failure("read", &path, &error))?;
@@ -71,8 +71,7 @@ fn released(project: &Project) -> Result<Vec<Epoch>, Failure> {
     })
 }
 
-/// Puts the builds of all earlier epochs under `dist/v/`, and prints a notice for each whose commit
-/// is missing from this clone.
+/// Copies the sites of all earlier engine versions to `dist/v/`, skipping any missing commits.
 pub(crate) fn publish_all(project: &Project, dist: &Path, kind: Build) -> Result<(), Failure> {
     for epoch in released(project)? {
         match publish(project, &epoch, dist, kind) {
@@ -95,7 +94,7 @@ pub(crate) fn publish_one(project: &Project, number: u32) -> Result<(), Failure>
     publish(project, epoch, &project.dist(), Build::Release).map_err(Failure::from)
 }
 
-/// The release build of `commit`'s site, if that commit is an earlier epoch's.
+/// Returns the release site of `commit`, if it is listed in `engine/epochs.txt`.
 pub(crate) fn site_of(project: &Project, commit: &str) -> Result<Option<PathBuf>, Failure> {
     let epochs = released(project)?;
     let epoch = epochs.iter().find(|epoch| epoch.commit == commit);
@@ -128,23 +127,23 @@ fn publish(project: &Project, epoch: &Epoch, dist: &Path, kind: Build) -> Result
     Ok(())
 }
 
-/// Builds the site of `epoch` in the folder `source`, with that commit's own commands, and returns its path.
+/// Builds an earlier engine version's site in `source` with its own xtask, and returns the path.
 fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result<PathBuf, Failure> {
     let number = epoch.number;
     program::export(project, &epoch.commit, source)?;
     eprintln!("epoch {number} is not cached: building it once into your cache folder");
     let mut command = cargo::isolated(source);
     command.args(["xtask", "dist"]);
-    // The dev profile builds only its xtask.
+    // The dev profile is used only to compile that commit's xtask.
     command.env("CARGO_PROFILE_DEV_OPT_LEVEL", "0");
     if kind == Build::Quick {
         command.envs(QUICK_PROFILE);
-        // Epochs share their dependencies. Their own crates are rebuilt, since exported files have new timestamps.
+        // Share compiled dependencies. Workspace crates are still rebuilt: their files are new.
         command.env("CARGO_TARGET_DIR", project.scratch().join("epochs"));
     }
     // Use that commit's rust-toolchain.toml.
     command.env_remove("RUSTUP_TOOLCHAIN");
-    // Epoch 1 builds with Trunk, which must not inherit the settings of a Trunk that called this.
+    // Epoch 1 builds with Trunk, which must not inherit the settings of a parent Trunk process.
     for (name, _) in env::vars_os() {
         if name.to_string_lossy().starts_with("TRUNK_") {
             command.env_remove(name);
@@ -164,7 +163,7 @@ fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result
         &log,
     )?;
     let site = source.join("dist");
-    // Drop its copies of still earlier epochs, which are published separately.
+    // Remove the nested sites of even earlier epochs, which are published separately.
     files::remove(&site.join(EPOCHS))?;
     Ok(site)
 }

@@ -3,10 +3,9 @@
 use crate::arguments::Arguments;
 use crate::failure::Failure;
 use crate::project::Project;
-use crate::setup::{self, Needs, ToolPaths};
+use crate::setup::{self, Needs};
 use crate::site::{self, Profile};
 use crate::table;
-use crate::tally::Tally;
 
 pub(crate) const HELP: &str = "\
 cargo xtask golden [--bless]
@@ -19,10 +18,10 @@ Replays every run of golden.json natively, in Node and in Chromium, and compares
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
     let is_blessing = arguments.flag("--bless");
     arguments.finish()?;
-    let ready = setup::prepare(project, Needs::PAGE_AND_BROWSER)?;
-    site::build(project, &ready, Profile::Release)?;
+    let tools = setup::prepare(project, Needs::PAGE_AND_BROWSER)?;
+    site::build(project, &tools, Profile::Release)?;
     let flags: &[&str] = if is_blessing { &["--bless"] } else { &[] };
-    let tally = table::compare(project, &ready, "golden", flags)?;
+    let tally = table::compare(project, &tools, "golden", flags)?;
     if tally.failed == 0 {
         Ok(())
     } else {
@@ -31,9 +30,4 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
             tally.failed
         )))
     }
-}
-
-/// Compares the hashes on all platforms. The site must already be built.
-pub(crate) fn compare(project: &Project, ready: &ToolPaths) -> Result<Tally, Failure> {
-    table::compare(project, ready, "golden", &[])
 }

@@ -18,14 +18,7 @@ pub(crate) fn run(what: &str, command: &mut Command) -> Result<(), Failure> {
     let status = command
         .status()
         .map_err(|error| cannot_start(what, command, &error))?;
-    if status.success() {
-        Ok(())
-    } else {
-        Err(Failure::work(format!(
-            "{what} failed ({status}): {}",
-            command_line(command)
-        )))
-    }
+    check_status(what, command, status)
 }
 
 /// Returns the trimmed stdout of `command`, or `None` if it cannot start or fails.
@@ -60,17 +53,10 @@ pub(crate) fn run_reading(
     let status = child
         .wait()
         .map_err(|error| Failure::work(format!("{what} cannot be waited for: {error}")))?;
-    if status.success() {
-        Ok(())
-    } else {
-        Err(Failure::work(format!(
-            "{what} failed ({status}): {}",
-            command_line(command)
-        )))
-    }
+    check_status(what, command, status)
 }
 
-/// Runs `command` with both output streams in the file `log`. Returns the output, and whether the command succeeded.
+/// Runs `command` with its output in the file `log`. Returns the output and the exit result.
 pub(crate) fn run_captured(
     what: &str,
     command: &mut Command,
@@ -82,8 +68,7 @@ pub(crate) fn run_captured(
     Ok((tail(log, usize::MAX), status))
 }
 
-/// Runs a long `command` with its output in the file `log`. Prints progress periodically, and the
-/// end of the log on failure.
+/// Runs `command` with its output in `log`. Prints progress, and the end of the log on failure.
 pub(crate) fn run_logged(
     what: &str,
     command: &mut Command,
@@ -163,6 +148,14 @@ fn tail(log: &Path, lines: usize) -> String {
     let text = text.unwrap_or_default();
     let all: Vec<&str> = text.lines().collect();
     all[all.len().saturating_sub(lines)..].join("\n")
+}
+
+fn check_status(what: &str, command: &Command, status: ExitStatus) -> Result<(), Failure> {
+    if status.success() {
+        return Ok(());
+    }
+    let line = command_line(command);
+    Err(Failure::work(format!("{what} failed ({status}): {line}")))
 }
 
 fn cannot_start(what: &str, command: &Command, error: &std::io::Error) -> Failure {

@@ -38,8 +38,7 @@ pub(crate) fn build_current(project: &Project) -> Result<PathBuf, Failure> {
     }
 }
 
-/// Resolves `named` to a binary: an existing file, or else a commit, whose binary is built once and
-/// cached.
+/// Resolves `named`, a file or a commit, to a binary. A commit's binary is built once and cached.
 pub(crate) fn resolve(project: &Project, named: &str) -> Result<PathBuf, Failure> {
     let path = Path::new(named);
     if path.is_file() {
@@ -81,8 +80,7 @@ fn build(project: &Project, commit: &str, source: &Path) -> Result<PathBuf, Fail
     Ok(kept)
 }
 
-/// Writes the files of a commit into `folder` without changing the repository's index or working
-/// tree.
+/// Writes a commit's files into `folder` without touching the index or the working tree.
 pub(crate) fn export(project: &Project, commit: &str, folder: &Path) -> Result<(), Failure> {
     let git = |arguments: &[&str]| {
         let mut command = Command::new("git");

@@ -48,8 +48,7 @@ impl Project {
         self.target().join("xtask")
     }
 
-    /// Reads the wasm-bindgen version from `Cargo.lock`. The CLI's version must match the crate's
-    /// exactly.
+    /// Reads the wasm-bindgen version from `Cargo.lock`. Its CLI must match the crate exactly.
     pub(crate) fn wasm_bindgen_version(&self) -> Result<String, Failure> {
         let path = self.root.join("Cargo.lock");
         let lock = fs::read_to_string(&path)

@@ -37,10 +37,10 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     let is_check = arguments.flag("--check");
     arguments.finish()?;
 
-    let ready = setup::prepare(project, Needs::PAGE)?;
+    let tools = setup::prepare(project, Needs::PAGE)?;
     let watch = is_watching.then(|| Watch::start(project));
-    site::build(project, &ready, profile)?;
-    let server = Server::start(project, &ready, port)?;
+    site::build(project, &tools, profile)?;
+    let server = Server::start(project, &tools, port)?;
     if let Some(notice) = server.notice() {
         println!("{notice}");
     }
@@ -61,7 +61,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
         thread::spawn(move || {
             loop {
                 watch.wait();
-                if let Err(failure) = site::build(&project, &ready, profile) {
+                if let Err(failure) = site::build(&project, &tools, profile) {
                     eprintln!("error: {failure}");
                 }
             }

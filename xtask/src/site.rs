@@ -47,19 +47,19 @@ pub(crate) enum Profile {
 }
 
 /// Builds the current site into `dist/`, keeping the sites of earlier epochs.
-pub(crate) fn build(project: &Project, ready: &ToolPaths, profile: Profile) -> Result<(), Failure> {
+pub(crate) fn build(project: &Project, tools: &ToolPaths, profile: Profile) -> Result<(), Failure> {
     let dist = project.dist();
     let stage = dist.join(STAGE);
     files::remove(&stage)?;
     files::create_dir(&stage)?;
-    build_into(project, ready, profile, &stage)?;
+    build_into(project, tools, profile, &stage)?;
     promote_stage(&dist, &stage)
 }
 
 /// Compiles the engine and bundles the page into the existing folder `stage`.
 pub(crate) fn build_into(
     project: &Project,
-    ready: &ToolPaths,
+    tools: &ToolPaths,
     profile: Profile,
     stage: &Path,
 ) -> Result<(), Failure> {
@@ -67,17 +67,17 @@ pub(crate) fn build_into(
     let built = compile(project, profile)?;
     for name in MODULES {
         let module = built.join(name.replace('-', "_")).with_extension("wasm");
-        let mut bindgen = ready.wasm_bindgen(project);
+        let mut bindgen = tools.wasm_bindgen(project);
         bindgen.args(["--target=web", "--no-typescript", "--out-name", name]);
         if profile == Profile::Release && name != "sim-wasm" {
-            // The engine module keeps its name section for now, because wasm-opt sorts by name.
+            // Only the engine keeps its name section here: wasm-opt needs it to sort by name.
             bindgen.arg("--remove-name-section");
         }
         bindgen.arg("--out-dir").arg(stage).arg(module);
         process::run("making the wasm module", &mut bindgen)?;
     }
     if profile == Profile::Release {
-        let mut optimise = ready.node(project);
+        let mut optimise = tools.node(project);
         optimise
             .arg("web/tools/wasm-opt.mjs")
             .arg(stage.join("sim-wasm_bg.wasm"));
@@ -86,7 +86,7 @@ pub(crate) fn build_into(
             optimise.arg(project.scratch()),
         )?;
     }
-    let mut bundle = ready.node(project);
+    let mut bundle = tools.node(project);
     bundle.arg("web/tools/build.mjs").arg(stage);
     if profile == Profile::Debug {
         bundle.arg("--debug");
@@ -136,8 +136,8 @@ pub(crate) struct Server {
 
 impl Server {
     /// Serves `dist/` at `port`, or at the next free one.
-    pub(crate) fn start(project: &Project, ready: &ToolPaths, port: u16) -> Result<Self, Failure> {
-        let mut command = ready.node(project);
+    pub(crate) fn start(project: &Project, tools: &ToolPaths, port: u16) -> Result<Self, Failure> {
+        let mut command = tools.node(project);
         command.arg("web/tools/server.mjs").arg(port.to_string());
         // The server calls xtask to build the sites of earlier epochs on demand.
         command.args(env::current_exe());
@@ -177,7 +177,6 @@ impl Server {
         self.notice.as_deref()
     }
 
-    /// Blocks until the server exits.
     pub(crate) fn wait(mut self) -> Result<(), Failure> {
         // `Child::wait` closes the server's standard input, which would end it: keep that open.
         let stdin = self.child.stdin.take();

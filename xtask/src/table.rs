@@ -14,7 +14,7 @@ use std::path::PathBuf;
 /// already be built.
 pub(crate) fn compare(
     project: &Project,
-    ready: &ToolPaths,
+    tools: &ToolPaths,
     subcommand: &str,
     flags: &[&str],
 ) -> Result<Tally, Failure> {
@@ -26,7 +26,7 @@ pub(crate) fn compare(
         )));
     }
     let tool = format!("web/tools/{subcommand}.mjs");
-    let mut command = ready.node(project);
+    let mut command = tools.node(project);
     command.arg(&tool).arg(path).args(flags);
     let mut tally = None;
     let outcome = run_reading(&tool, &mut command, |line| {

@@ -42,8 +42,7 @@ impl Tally {
         }
     }
 
-    /// Parses a tally from the last lines of `output`, in the format of its `Display`
-    /// implementation.
+    /// Parses the last lines of `output`, which are in this type's `Display` format.
     pub(crate) fn of_summary(output: &str) -> Option<Self> {
         let mut lines = output.lines().rev();
         let counts = lines.next()?.replace(',', ";");

@@ -32,18 +32,18 @@ pub(crate) fn hook(project: &Project, arguments: Arguments) -> Result<(), Failur
         return Err(arguments.usage_error("only Trunk can run this command"));
     };
     arguments.finish()?;
-    let ready = setup::prepare(project, Needs::PAGE)?;
+    let tools = setup::prepare(project, Needs::PAGE)?;
     if env::var("TRUNK_PROFILE").as_deref() != Ok("release") {
-        return site::build_into(project, &ready, Profile::Debug, &stage);
+        return site::build_into(project, &tools, Profile::Debug, &stage);
     }
-    site::build_into(project, &ready, Profile::Release, &stage)?;
+    site::build_into(project, &tools, Profile::Release, &stage)?;
     // The test of this hook reuses the builds that `cargo xtask test` made.
     let kind =
         env::var_os("VSR_QUICK_EPOCHS").map_or(epochs::Build::Release, |_| epochs::Build::Quick);
     epochs::publish_all(project, &stage, kind)
 }
 
-/// The folder of conda-forge's Trunk, if a conda installer is available. It saves minutes of compiling.
+/// Returns the folder of a prebuilt Trunk from conda-forge, if a conda client is available.
 pub(crate) fn prebuilt(project: &Project) -> Option<PathBuf> {
     conda::install(project, TRUNK.package, TRUNK.version)
 }

@@ -72,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_change_is_seen_once_and_only_in_sources() {
+    fn watcher_reports_source_changes_once_and_ignores_build_output() {
         let base = std::env::temp_dir().join(format!("vsr-watch-{}", std::process::id()));
         fs::create_dir_all(base.join("src/build")).expect("writable");
         let mut watch = Watch::over(vec![base.clone()]);

@@ -65,8 +65,7 @@ fn hash_runs(links: &[String], golden: &GoldenRun) -> Result<(u64, u64), InputEr
     Ok((combine_hashes(&hashes.0), combine_hashes(&hashes.1)))
 }
 
-/// Combines hashes with FNV-1a, matching `web/tools/table.mjs`. A single hash is returned
-/// unchanged.
+/// Combines hashes with FNV-1a, like `web/tools/table.mjs`. A single hash is left unchanged.
 fn combine_hashes(hashes: &[u64]) -> u64 {
     if let [hash] = hashes {
         return *hash;

@@ -1,5 +1,5 @@
-//! `mutants`: runs each mutation's schedule with the rule enabled and disabled, and counts how many random
-//! runs it takes to catch the mutation without that schedule.
+//! `mutants`: mutation testing. Runs each protocol rule's scripted scenario with and without the
+//! rule, and counts the random seeds needed to detect that the rule is missing.
 
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -22,22 +22,22 @@ const SEEDS_MAX: u64 = 1_000_000;
 /// Exit code when a mutation's scripted test fails.
 const FAILED: u8 = 1;
 
-/// The result of fuzzing one mutation.
 struct FuzzResult {
-    /// Maximum number of seeds.
     cap: u64,
     /// Seeds started. Less than `cap` if the mutation was caught or time ran out.
     tried: u64,
-    /// The lowest seed that caught the mutation, and its violation.
+    /// The lowest seed that detected the mutation, and the invariant violation that it caused.
     found: Option<(u64, Violation)>,
 }
 
 pub(crate) fn run(arguments: &MutantsArgs) -> Result<u8, InputError> {
-    let cap =
-        Some(whole_number("--sweep", &arguments.sweep, 0..=SEEDS_MAX)?).filter(|&cap| cap > 0);
+    let seeds_max = Some(whole_number("--sweep", &arguments.sweep, 0..=SEEDS_MAX)?)
+        .filter(|&seeds_max| seeds_max > 0);
     let end = Instant::now() + values::seconds(&arguments.seconds)?;
     if !arguments.json {
-        let seeds = cap.map_or(String::new(), |cap| format!("seeds, {cap} at most"));
+        let seeds = seeds_max.map_or(String::new(), |seeds_max| {
+            format!("seeds, {seeds_max} at most")
+        });
         out::line(format_args!(
             "{:<9} {:<6} {:<11} {:>5}  {:<34} {seeds}",
             "mutation", "story", "without", "hits", "with"
@@ -51,7 +51,7 @@ pub(crate) fn run(arguments: &MutantsArgs) -> Result<u8, InputError> {
         // Time left unused by one mutation is shared among the remaining ones.
         let left = end.saturating_duration_since(Instant::now());
         let time_limit = left / (rows - index);
-        let fuzzed = cap.map(|cap| sweep(mutant, cap, time_limit));
+        let fuzzed = seeds_max.map(|seeds_max| sweep(mutant, seeds_max, time_limit));
         if arguments.json {
             print_json(mutant, &trial, fuzzed.as_ref());
         } else {
@@ -64,9 +64,8 @@ pub(crate) fn run(arguments: &MutantsArgs) -> Result<u8, InputError> {
     Ok(if failed == 0 { 0 } else { FAILED })
 }
 
-/// Fuzzes seeds from 1 on all cores until the mutation is caught, or the seed or time limit is
-/// reached.
-fn sweep(mutant: &Mutant, cap: u64, time_limit: Duration) -> FuzzResult {
+/// Fuzzes seeds from 1 on all cores until the mutation is detected or a limit is reached.
+fn sweep(mutant: &Mutant, seeds_max: u64, time_limit: Duration) -> FuzzResult {
     let end = Instant::now() + time_limit;
     let next = AtomicU64::new(1);
     let found: Mutex<Option<(u64, Violation)>> = Mutex::new(None);
@@ -74,7 +73,7 @@ fn sweep(mutant: &Mutant, cap: u64, time_limit: Duration) -> FuzzResult {
         let is_found = || found.lock().is_ok_and(|found| found.is_some());
         while !is_found() && Instant::now() < end {
             let seed = next.fetch_add(1, Ordering::Relaxed);
-            if seed > cap {
+            if seed > seeds_max {
                 return;
             }
             if let Some(violation) = mutant.try_seed(seed)
@@ -86,8 +85,8 @@ fn sweep(mutant: &Mutant, cap: u64, time_limit: Duration) -> FuzzResult {
         }
     });
     FuzzResult {
-        cap,
-        tried: cap.min(next.into_inner() - 1),
+        cap: seeds_max,
+        tried: seeds_max.min(next.into_inner() - 1),
         found: found.into_inner().unwrap_or_default(),
     }
 }

@@ -19,7 +19,7 @@ use crate::target::Target;
 /// Upper bound on reseeded runs per tick. At this count the confidence interval is 2% wide.
 const RUNS_MAX: u32 = 10_000;
 
-/// Upper bound on the length of a reseeded run before its quiesce phase, in ticks.
+/// Maximum ticks that a reseeded run lasts before fault injection stops.
 const WITHIN_MAX: u32 = 1_000_000;
 
 pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
@@ -49,19 +49,19 @@ pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
             "runs"
         ));
     }
-    let (known, is_complete) = sampler.measure_all(target.limit, |moment| {
+    let (samples, is_complete) = sampler.measure_all(target.limit, |sample| {
         if !arguments.json {
-            out::line(row(moment));
+            out::line(row(sample));
         }
     })?;
-    let jumps = jumps(&target.run, &known)?;
+    let jumps = jumps(&target.run, &samples)?;
     if arguments.json {
-        out::line(json!({ "of": of, "moments": known, "jumps": jumps, "whole": is_complete }));
+        out::line(json!({ "of": of, "moments": samples, "jumps": jumps, "whole": is_complete }));
     } else if is_complete || !jumps.is_empty() {
-        out::text(&describe_jumps(&jumps, &known));
+        out::text(&describe_jumps(&jumps, &samples));
     }
     if !is_complete {
-        let measured = counted(known.len() as u64, "tick", "ticks");
+        let measured = counted(samples.len() as u64, "tick", "ticks");
         let text = format!(
             "{} after measuring {measured}; for a full result, raise --seconds or lower --runs",
             sampler.stop.reason()
@@ -83,8 +83,8 @@ struct Sampler<'a> {
 }
 
 impl Sampler<'_> {
-    /// Measures the probability at ticks up to the one where the original run reaches the outcome,
-    /// until every jump is located or a stop is requested. Also returns whether the search
+    /// Samples the outcome's probability at ticks up to where the original run reached it, until
+    /// every sharp change is located or a stop is requested. The flag is true if the search
     /// finished.
     fn measure_all(
         &self,
@@ -97,15 +97,15 @@ impl Sampler<'_> {
             return Ok((Vec::new(), false));
         };
         let (Limit::At(last) | Limit::Settled(last)) = limit;
-        let mut inquiry = JumpSearch::up_to(probe.found.map_or(last, |found| found.tick));
-        while let Some(tick) = inquiry.next_tick() {
-            let Some(moment) = self.measure_tick(tick)? else {
-                return Ok((inquiry.samples().to_vec(), false));
+        let mut search = JumpSearch::up_to(probe.found.map_or(last, |found| found.tick));
+        while let Some(tick) = search.next_tick() {
+            let Some(sample) = self.measure_tick(tick)? else {
+                return Ok((search.samples().to_vec(), false));
             };
-            report(&moment);
-            inquiry.record(moment);
+            report(&sample);
+            search.record(sample);
         }
-        Ok((inquiry.samples().to_vec(), true))
+        Ok((search.samples().to_vec(), true))
     }
 
     fn measure_tick(&self, tick: Tick) -> Result<Option<TickSample>, InputError> {
@@ -128,23 +128,23 @@ impl Sampler<'_> {
     }
 }
 
-fn row(moment: &TickSample) -> String {
-    let [low, high] = moment.interval().map(|share| share * 100.0);
-    let share = format!("{}/{}", moment.came.len(), moment.futures);
+fn row(sample: &TickSample) -> String {
+    let [low, high] = sample.interval().map(|share| share * 100.0);
+    let share = format!("{}/{}", sample.came.len(), sample.futures);
     format!(
         "{:>10}  {share:>9}  {low:.0} % to {high:.0} %",
-        moment.tick.0
+        sample.tick.0
     )
 }
 
 /// Describes the ticks at which the probability jumps.
-fn describe_jumps(jumps: &[Jump], known: &[TickSample]) -> String {
+fn describe_jumps(jumps: &[Jump], samples: &[TickSample]) -> String {
     if jumps.is_empty() {
         return "\nthe probability does not change significantly at any tick\n".into();
     }
     let share = |tick: Tick| {
-        let moment = known.iter().find(|moment| moment.tick == tick);
-        moment.map_or(0.0, TickSample::probability) * 100.0
+        let sample = samples.iter().find(|sample| sample.tick == tick);
+        sample.map_or(0.0, TickSample::probability) * 100.0
     };
     let mut text = String::new();
     for jump in jumps {

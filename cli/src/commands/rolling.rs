@@ -1,5 +1,5 @@
-//! The rolling restart test: producers write while each replica in turn crashes and restarts, then a consumer
-//! reads every message back. Prints one row per load and set of disabled rules.
+//! `rolling`: producers write while each replica in turn crashes and restarts, then every message
+//! is read back. Prints one row per load and set of disabled rules.
 
 use engine::error::InputError;
 use engine::ids::Tick;
@@ -110,8 +110,7 @@ impl Case {
         )
     }
 
-    /// Returns the probability per tick that an idle producer sends. It allows for the time that
-    /// producers spend waiting for replies.
+    /// Returns an idle producer's send probability per tick, allowing for request latency.
     fn load(&self) -> f64 {
         let sends_per_tick =
             f64::from(self.messages_per_second) / f64::from(BATCH) / TICKS_PER_SECOND;
@@ -139,10 +138,10 @@ fn run_case(case: &Case, disabled: &str) -> Result<Row, InputError> {
     }
     let link = sim.link();
     sim.settle();
-    let (asked, requests) = tracker.repair_stats();
+    let (range, requests) = tracker.repair_stats();
     Ok(Row {
         window_max: tracker.window_max(),
-        most_requested: asked,
+        most_requested: range,
         requests,
         read_back: tracker.read_back(&sim),
         verdict: verdict_name(sim.verdict().kind),
@@ -183,7 +182,7 @@ pub(crate) fn run(arguments: &RollingArgs) -> Result<u8, InputError> {
 
 impl Row {
     fn text(&self, case: &Case, disabled: &str) -> String {
-        let asked = self.most_requested.map_or_else(
+        let range = self.most_requested.map_or_else(
             String::new,
             |RepairRange {
                  from,
@@ -192,7 +191,7 @@ impl Row {
              }| { format!("{from} to {through}, {times}×") },
         );
         format!(
-            "{:>10} {:>10} {:>5}  {:<12} {:<8} {:>6} {:>8}  {asked:<22} {:>12} {:>7}  {}",
+            "{:>10} {:>10} {:>5}  {:<12} {:<8} {:>6} {:>8}  {range:<22} {:>12} {:>7}  {}",
             case.messages_per_second,
             case.partitions,
             case.chunk,
@@ -219,7 +218,7 @@ impl Row {
             "without": disabled,
             "window": self.window_max,
             "requests": self.requests,
-            "asked": self.most_requested.map(|asked| json!({"from": asked.from.0, "through": asked.through.0, "times": asked.times})),
+            "asked": self.most_requested.map(|range| json!({"from": range.from.0, "through": range.through.0, "times": range.times})),
             "acknowledged": self.read_back.acknowledged,
             "lost": self.read_back.lost,
             "verdict": self.verdict,

@@ -1,5 +1,5 @@
-//! `story`: runs each story as written and with its rules disabled. Prints either a report for the
-//! author, with line numbers for errors, or one table row per story.
+//! `story`: runs each story as written and with the protocol rules that it demonstrates disabled.
+//! Prints either a report for the author, with line numbers for errors, or one table row per story.
 
 use std::thread::sleep;
 use std::time::{Duration, SystemTime};
@@ -21,8 +21,7 @@ use crate::story_runs::{AsWritten, End, WithoutRules};
 const NO_VIOLATION: u8 = 1;
 const WATCH_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Runs the named stories, or all built-in ones, and returns the highest exit code. With `--watch`,
-/// reruns one file whenever it changes.
+/// Runs the named stories, or all built-in ones, and returns the highest exit code.
 pub(crate) fn run(arguments: &StoryArgs) -> Result<u8, InputError> {
     let names = &arguments.names;
     if arguments.watch {
@@ -92,8 +91,6 @@ fn mtime_and_size(name: &str) -> Option<(SystemTime, u64)> {
     Some((found.modified().ok()?, found.len()))
 }
 
-// The detailed report for a story's author.
-
 fn print_report(name: &str, story: &ParsedStory) -> Result<u8, InputError> {
     let summary: Vec<_> = story
         .hook
@@ -116,7 +113,7 @@ fn print_report(name: &str, story: &ParsedStory) -> Result<u8, InputError> {
     if !story.problems.is_empty() {
         out::line("running the story despite these errors\n");
     }
-    // Run a story that has invalid lines if possible, so that the author sees the rest.
+    // Run the story despite invalid lines if possible, so that the author sees the other results.
     if story.run.validate().is_err() {
         return Ok(out::BAD_INPUT);
     }
@@ -228,8 +225,7 @@ fn print_card_body(story: &ParsedStory, number: usize, card: &Card) {
     }
 }
 
-/// Reports story cards that appear in the same tick as the previous card, despite actions between
-/// them.
+/// Reports story cards shown in the same tick as the previous card despite actions in between.
 fn overlapping_cards(story: &ParsedStory, played: &AsWritten) -> Vec<StoryProblem> {
     let shown: Vec<_> = story.cards.iter().zip(&played.cards).collect();
     let pairs = shown.windows(2).filter_map(|pair| {
@@ -269,8 +265,6 @@ fn mutation_exit_code(mutated: Option<&WithoutRules>) -> u8 {
         _ => 0,
     }
 }
-
-// Table and JSON output.
 
 struct Row<'a> {
     name: &'a str,

@@ -1,5 +1,4 @@
-//! `trace`: prints a run's events as text or in an export format. Output is streamed, so only one tick of
-//! events is in memory.
+//! `trace`: streams a run's events as text or in an export format, one tick at a time.
 
 use engine::error::InputError;
 use engine::ids::{ReplicaId, Tick};
@@ -128,7 +127,7 @@ impl Writer {
         out::try_text(&text)
     }
 
-    /// Runs one tick, and returns its task slices if they were requested.
+    /// Runs one tick, and returns its Perfetto task slices if `--tasks` was given.
     fn advance(&mut self, sim: &mut Simulation, from: u64) -> String {
         if let Self::Perfetto {
             is_first,
@@ -157,8 +156,7 @@ impl Writer {
         json_array_items(&begun, is_first)
     }
 
-    /// Formats one event. `row` builds its description lazily: that is costly, and a history does
-    /// not need it.
+    /// Formats one event. `row` is lazy because it is costly and not every format needs it.
     fn event(&mut self, event: &Event, row: impl FnOnce() -> Row) -> String {
         match self {
             Self::Text => format!("{}\n", row()),

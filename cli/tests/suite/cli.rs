@@ -140,8 +140,7 @@ fn link_from_other_engine_epoch_replays_with_warning() {
     assert_eq!(output.status.code(), Some(0));
 }
 
-/// Invalid arguments, each with two parts of its error message: the bad input and the expected
-/// input.
+/// Invalid arguments, each with the bad input and the expected input that its error must name.
 const REFUSED: &[(&str, &str, &str)] = &[
     (
         "--seed 18446744073709551616",

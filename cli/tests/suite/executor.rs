@@ -19,9 +19,9 @@ fn json(arguments: &str) -> Value {
 }
 
 #[test]
-fn the_schedule_hash_follows_from_the_traced_polls_timers_and_spawns() {
-    let mut session = Simulation::new(decode(BUSY).unwrap(), Recorder::default()).unwrap();
-    let ticks: Vec<_> = (0..120).map(|_| session.trace_tick().unwrap()).collect();
+fn schedule_hash_can_be_recomputed_from_the_trace() {
+    let mut sim = Simulation::new(decode(BUSY).unwrap(), Recorder::default()).unwrap();
+    let ticks: Vec<_> = (0..120).map(|_| sim.trace_tick().unwrap()).collect();
     let mut hash = RunHash::default();
     let mut fold = |first, second| {
         hash.fold(first);

@@ -8,7 +8,7 @@ use base64::Engine as _;
 use engine::scenario::{EPOCH, commit_of_epoch};
 use serde_json::Value;
 
-use crate::harness::{TempFile, assert_refused, command, run_cli, stdout};
+use crate::harness::{TempFile, assert_refused, command, json_lines, run_cli, stdout};
 
 const CHALLENGE: &str = "# Failover\n\nSettings: load=0\n\nGoal: r0-down\n\nTools: crash\n\nBudget: 1\n\nTime limit: 1 s\n";
 const RIGHT: &str = "https://example.org/#v=1&load=0&act=10.crash.0";
@@ -34,12 +34,10 @@ fn grade_file(name: &str, content: impl AsRef<[u8]>, flags: &[&str]) -> Output {
 fn rows(output: &Output) -> Vec<Value> {
     let text = stdout(output);
     assert!(!text.is_empty(), "{output:?}");
-    text.lines()
-        .map(|line| serde_json::from_str(line).unwrap())
-        .collect()
+    json_lines(&text)
 }
 
-/// Each row as `name=outcome`.
+/// Formats the graded rows as `name=outcome`, joined by `|`.
 fn verdicts(output: &Output) -> String {
     let text = |row: &Value, key: &str| row[key].as_str().unwrap().to_owned();
     let rows = rows(output).into_iter();
@@ -91,7 +89,7 @@ fn workbook(sheet: &str, strings: &str) -> Vec<u8> {
 }
 
 #[test]
-fn each_record_of_an_export_gets_one_verdict() {
+fn each_csv_record_gets_one_verdict() {
     for export in [
         "name,url\n\"Roe, Zoë\",RIGHT\nBo,WRONG\nCy,\n",
         "\u{feff}sep=;\r\nNom;Réponse\r\nRoe, Zoë;ESCAPED\r\nBo;WRONG\r\nCy;\r\n",
@@ -122,14 +120,14 @@ fn commas_in_a_free_form_list_do_not_cut_names() {
 }
 
 #[test]
-fn the_chosen_title_marks_a_header_in_any_language() {
+fn column_flag_identifies_header_in_any_language() {
     let export = with_urls("Oppilas;Vastaus\nAda;RIGHT\n");
     let output = grade_file("class.csv", export, &["--column", "Vastaus"]);
     assert_eq!(verdicts(&output), "Ada=solved");
 }
 
 #[test]
-fn names_survive_every_encoding() {
+fn student_names_are_decoded_from_utf16_and_legacy_encodings() {
     let text = with_urls("name\turl\r\nZoë\tRIGHT\r\n");
     let utf16 = format!("\u{feff}{text}");
     let utf16: Vec<u8> = utf16.encode_utf16().flat_map(u16::to_le_bytes).collect();
@@ -144,7 +142,7 @@ fn names_survive_every_encoding() {
 }
 
 #[test]
-fn several_answer_columns_need_a_choice() {
+fn several_answer_columns_require_column_flag() {
     let export = with_urls("Name,Response 1,Response 2\nAda,WRONG,RIGHT\nBo,RIGHT,\n");
     assert_refused(&grade_file("class.csv", &export, &[]), "--column");
     assert_refused(
@@ -158,7 +156,7 @@ fn several_answer_columns_need_a_choice() {
 }
 
 #[test]
-fn a_workbook_gives_its_text_and_hyperlinks() {
+fn xlsx_urls_are_read_from_text_and_hyperlinks() {
     let text =
         |at: &str, text: &str| format!(r#"<c r="{at}" t="inlineStr"><is><t>{text}</t></is></c>"#);
     let cells = [
@@ -183,7 +181,7 @@ fn a_workbook_gives_its_text_and_hyperlinks() {
 }
 
 #[test]
-fn a_download_gives_one_verdict_per_student_as_folder_zip_or_files() {
+fn student_files_grade_the_same_as_folder_zip_or_arguments() {
     let files = [
         (
             "Ada Roe_11_assignsubmission_file_/notes.txt",
@@ -224,7 +222,7 @@ fn a_download_gives_one_verdict_per_student_as_folder_zip_or_files() {
 }
 
 #[test]
-fn the_gradebook_keeps_the_input_and_marks_repeats() {
+fn gradebook_keeps_input_columns_and_marks_duplicates() {
     let export = "Name;Email;Note;URL\n=1+1;a@x.org;@b;WRONG\nZoë;A@x.org;-2;RIGHT\nBo;b@x.org;\"a\n;b\";RIGHT&at=50\n";
     let list = TempFile::with_content("class.csv", with_urls(export));
     let book = TempFile::named("grades.csv");
@@ -249,7 +247,7 @@ fn the_gradebook_keeps_the_input_and_marks_repeats() {
 }
 
 #[test]
-fn a_failure_from_another_epoch_is_not_final() {
+fn failed_attempt_from_older_engine_is_marked_unverified() {
     let epoch = EPOCH - 1;
     let list =
         format!("a RIGHT&epoch={epoch}\nb WRONG&epoch={epoch}\nc WRONG&seed=9&epoch={epoch}");
@@ -260,7 +258,7 @@ fn a_failure_from_another_epoch_is_not_final() {
 }
 
 #[test]
-fn the_shared_control_run_agrees_with_the_judge() {
+fn first_idle_success_matches_judging_an_empty_attempt() {
     let text = "# Late\n\nSettings: load=0\n\nGoal: primary\n\nHold: 2 s\n\nTools: crash\n";
     let story = engine::scenario::ParsedStory::read(text).unwrap();
     let challenge = story.challenge().unwrap();
@@ -271,7 +269,7 @@ fn the_shared_control_run_agrees_with_the_judge() {
 }
 
 #[test]
-fn the_handout_url_names_the_challenge() {
+fn challenge_can_be_given_as_a_url() {
     let packed = miniz_oxide::deflate::compress_to_vec_zlib(CHALLENGE.as_bytes(), 1);
     let packed = base64::engine::general_purpose::URL_SAFE_NO_PAD.encode(packed);
     let handout = format!("https://example.org/#v=1&load=0&text={packed}z");

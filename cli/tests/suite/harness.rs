@@ -32,6 +32,13 @@ pub(crate) fn report_value(text: &str, name: &str) -> String {
     line.trim().to_owned()
 }
 
+pub(crate) fn json_lines(text: &str) -> Vec<Value> {
+    let lines = text.lines();
+    lines
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect()
+}
+
 /// Parses the totals, the last line of `sweep --json`.
 pub(crate) fn totals(output: &Output) -> Value {
     let text = stdout(output);

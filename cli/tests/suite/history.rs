@@ -13,7 +13,7 @@ use todc_utils::linearizability::WGLChecker;
 use todc_utils::linearizability::history::{Action, History};
 use todc_utils::specifications::Specification;
 
-use crate::harness::{run_cli, stderr, stdout};
+use crate::harness::{json_lines, run_cli, stderr, stdout};
 
 /// A small retention limit, so that some polls ask for expired messages.
 const RETENTION: usize = 32;
@@ -101,7 +101,7 @@ fn assert_well_formed(history: &[Value]) -> usize {
 
 fn is_linearizable(history: &[Value]) -> bool {
     let mut by_key: BTreeMap<usize, Vec<_>> = BTreeMap::new();
-    // An `info` may take effect at any later time. Taking effect last is the same as never.
+    // An `info` op (unknown outcome) may take effect at any later time or never, so put it last.
     let (unknown, known): (Vec<_>, Vec<_>) = history.iter().partition(|op| op["type"] == "info");
     for operation in known.into_iter().chain(unknown) {
         let action = match operation["type"].as_str() {
@@ -117,15 +117,15 @@ fn is_linearizable(history: &[Value]) -> bool {
         .all(WGLChecker::<TopicPartition>::is_linearizable)
 }
 
-/// Returns the verdict of the engine's linearizability checker alone. The auditor also reports I6,
-/// but it reads the log, so it finds faults that no client history shows.
+/// Returns the verdict of the engine's linearizability checker alone, without the auditor, which
+/// reads the log and so also reports I6 violations that no client history shows.
 fn engine_accepts(link: &str) -> bool {
     let run = decode(link).unwrap();
     let end = run.at.unwrap();
-    let mut session = Simulation::new(run, Recorder::new(Recording::Nothing, 0)).unwrap();
-    session.keep_histories();
-    session.advance_to(end);
-    let record = session.simulator().world().record.borrow();
+    let mut sim = Simulation::new(run, Recorder::new(Recording::Nothing, 0)).unwrap();
+    sim.keep_histories();
+    sim.advance_to(end);
+    let record = sim.simulator().world().record.borrow();
     let findings = record.histories.as_ref().unwrap().search();
     assert!(!findings.is_empty(), "{link}");
     findings.iter().all(|finding| match finding.searched {
@@ -141,10 +141,7 @@ fn check(seed: u64, settings: &str) -> (Vec<Value>, bool) {
     let output = run_cli(&format!("trace --link {link} --format history"));
     assert!(output.status.success(), "{}", stderr(&output));
     let text = stdout(&output);
-    let history: Vec<Value> = text
-        .lines()
-        .map(|line| serde_json::from_str(line).unwrap())
-        .collect();
+    let history: Vec<Value> = json_lines(&text);
     assert_well_formed(&history);
     let verdict = is_linearizable(&history);
     assert_eq!(verdict, engine_accepts(&link), "{link}");
@@ -172,7 +169,7 @@ fn both_checkers_accept_500_clean_histories() {
             && history.iter().any(reads_data)
     });
     assert_eq!(substantial.take(500).count(), 500);
-    // Five functions with invoke, ok and info, of which two can also fail.
+    // Five operation types each have invoke, ok and info entries, and two also have fail.
     assert_eq!(kinds.len(), 17, "{kinds:?}");
 }
 

@@ -48,8 +48,7 @@ fn forget_last_build(target: &Path) {
     }
 }
 
-/// Builds a `cargo install` command for the source `from`. It is unoptimized, since the binary runs
-/// only briefly.
+/// Builds a `cargo install` command. The build is unoptimized, since the binary runs only briefly.
 fn install(from: &[&str], folder: &Path, target: &Path) -> Command {
     let mut command = Command::new(env!("CARGO"));
     command.arg("install").args(from);

@@ -1,5 +1,4 @@
-//! Tests of share link input: from files and stdin, with tracking parameters, and from other engine
-//! epochs.
+//! Tests of share URL input: files, stdin, tracking parameters and other engine versions.
 
 use std::io::Write as _;
 use std::process::{Output, Stdio};

@@ -1,5 +1,4 @@
-//! End-to-end tests of the `workload-fuzz` binary. They form one test crate, so that it is linked
-//! only once.
+//! End-to-end tests of the `workload-fuzz` binary, in one crate so that they are linked only once.
 
 #![expect(clippy::unwrap_used, reason = "a panic shows where a test failed")]
 

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::harness::{run_cli, stderr, stdout};
+use crate::harness::{json_lines, run_cli, stderr, stdout};
 
 const TEXT: &str = "\"é'\\\n$x";
 const SEND: &str = "send.c0.hex.22c3a9275c0a2478";
@@ -15,12 +15,7 @@ fn a_message_survives_failover_and_every_trace_format() {
         assert!(output.status.success(), "{}", stderr(&output));
         stdout(&output)
     };
-    let lines = |format: &str| -> Vec<Value> {
-        trace(format)
-            .lines()
-            .map(|line| serde_json::from_str(line).unwrap())
-            .collect()
-    };
+    let lines = |format: &str| json_lines(&trace(format));
     let history = lines("history");
     let read = history.iter().rfind(|it| it["f"] == "read-back").unwrap();
     assert_eq!(read["value"]["messages"], json!([TEXT]));

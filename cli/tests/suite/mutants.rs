@@ -1,5 +1,4 @@
-//! Mutation testing from the CLI: the `mutants` table, and shrinking an injected bug to a
-//! regression test.
+//! Tests of the `mutants` table, and of shrinking an injected bug to a regression test.
 
 use std::path::Path;
 use std::process::Command;
@@ -11,16 +10,13 @@ use engine::scenario::decode;
 use engine::trace::{Recorder, Recording};
 use serde_json::Value;
 
-use crate::harness::{run_cli, stdout};
+use crate::harness::{json_lines, run_cli, stdout};
 
 #[test]
 fn mutants_table_has_a_passing_row_per_rule() {
     let output = run_cli("mutants --sweep 0 --json");
     let text = stdout(&output);
-    let rows: Vec<Value> = text
-        .lines()
-        .map(|line| serde_json::from_str(line).unwrap())
-        .collect();
+    let rows: Vec<Value> = json_lines(&text);
     assert_eq!(rows.len(), MUTANTS.len());
     assert!(rows.iter().all(|row| row["passed"] == true), "{text}");
     assert_eq!(output.status.code(), Some(0));
@@ -46,9 +42,7 @@ fn invalid_seed_count_is_rejected() {
 fn rolling(mutations: &str) -> Vec<Value> {
     let output = run_cli(&format!("rolling --json --mutations={mutations}"));
     assert_eq!(output.status.code(), Some(0));
-    let text = stdout(&output);
-    let rows = text.lines().map(|line| serde_json::from_str(line).unwrap());
-    rows.collect()
+    json_lines(&stdout(&output))
 }
 
 #[test]
@@ -140,9 +134,9 @@ fn passes(test: &str, invariant: Invariant) -> bool {
     let link: String = link.split("\\\n").map(str::trim_start).collect();
     let ticks = between(test, "advance_ticks(", ")").parse().unwrap();
     let recorder = Recorder::new(Recording::Nothing, 0);
-    let mut session = Simulation::new(decode(&link).unwrap(), recorder).unwrap();
-    session.advance_ticks(ticks);
-    let violations = session.violations();
+    let mut sim = Simulation::new(decode(&link).unwrap(), recorder).unwrap();
+    sim.advance_ticks(ticks);
+    let violations = sim.violations();
     violations.iter().all(|found| found.property != invariant)
 }
 
@@ -178,8 +172,7 @@ fn generated_test_compiles_and_fails_until_fixed() {
     std::fs::remove_dir_all(folder).unwrap();
 }
 
-/// Compiles and runs a generated test in a crate that depends only on the engine. Returns whether
-/// it passed.
+/// Builds and runs a generated test in a crate that depends only on the engine. True if it passes.
 fn cargo_test(folder: &Path, test: &str) -> bool {
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
     let engine = workspace.join("engine");

@@ -13,7 +13,7 @@ fn assert_same_run(arguments: &str) {
 }
 
 #[test]
-fn a_pasted_command_gives_the_link_and_hash_of_the_binary() {
+fn pasted_command_gives_same_run_as_the_binary() {
     for arguments in [
         "--seed 211 --ticks 4000 --plane metadata --faults none --journal-slots 80 --crash-prob 0.02 \
          --restart-prob 0.08 --crash-primary",
@@ -29,7 +29,7 @@ fn a_pasted_command_gives_the_link_and_hash_of_the_binary() {
 }
 
 #[test]
-fn every_flag_and_alias_gives_the_same_run_or_error_in_both() {
+fn every_flag_parses_the_same_in_web_ui_and_cli() {
     for flag in Flag::ALL.iter().filter(|flag| **flag != Flag::Ticks) {
         let value = match flag.value_name() {
             None => "",

@@ -80,7 +80,7 @@ fn each_violated_invariant_is_named_once() {
 }
 
 #[test]
-fn verbose_and_json_print_what_a_pipe_gets() {
+fn verbose_and_json_output_is_the_same_on_terminal_and_pipe() {
     let untimed = |text: String| text.replace(&report_value(&text, "wall time"), "");
     let (verbose, _) = on_terminal(&format!("{CLEAN} --verbose"));
     assert_eq!(untimed(verbose), untimed(stdout(&run_cli(CLEAN))));

@@ -1,7 +1,5 @@
-//! The little-endian encoding of topic partition commands and their results.
-//!
-//! Decoding is zero-copy and accepts only the canonical encoding. It never panics, because its
-//! input comes from the network.
+//! The little-endian encoding of topic partition commands and their results. Decoding is zero-copy,
+//! accepts only the canonical encoding, and never panics.
 
 use std::fmt;
 use std::rc::Rc;
@@ -15,8 +13,7 @@ pub const BATCH_MAX: u32 = 32;
 pub const PAYLOAD_BYTES_MAX: usize = 255;
 /// Maximum number of messages that one poll returns.
 pub const POLL_MAX: u32 = 32;
-/// Number of pinned messages (those exempt from retention) that a topic partition keeps. They all
-/// fit in one reply.
+/// Pinned (exempt from retention) messages kept per topic partition. They all fit in one reply.
 pub const PINNED_MAX: usize = POLL_MAX as usize;
 
 /// A client's request to a topic partition.
@@ -84,7 +81,6 @@ pub enum Answer<'a> {
     },
 }
 
-/// The reason that a command was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
     Undecodable,
@@ -96,8 +92,7 @@ pub enum Refusal {
     UnknownConsumer,
 }
 
-/// A validated batch of message payloads, still encoded. Send requests, poll replies and the
-/// partition's storage share this encoding.
+/// A validated batch of encoded message payloads, as used in sends, poll replies and storage.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Payloads<'a> {
     count: u32,
@@ -122,8 +117,7 @@ impl<'a> Payloads<'a> {
         })
     }
 
-    /// Returns the payload if this is a pinned message, which retention never removes to make space
-    /// for background traffic.
+    /// Returns the payload if this is a pinned message, which retention never removes.
     #[must_use]
     pub fn pinned(self) -> Option<&'a [u8]> {
         self.pinned.then(|| self.iter().next())?
@@ -278,8 +272,7 @@ pub fn send_messages(payloads: &[&[u8]]) -> Rc<[u8]> {
     Command::SendMessages { payloads }.encode()
 }
 
-/// Encodes a request that sends one pinned (exempt from retention) message of at most
-/// [`PAYLOAD_BYTES_MAX`] bytes.
+/// Encodes a send of one pinned (exempt from retention) message of up to [`PAYLOAD_BYTES_MAX`].
 pub(crate) fn send_pinned(text: &str) -> Rc<[u8]> {
     let mut builder = PayloadsBuilder::default();
     builder.push(text.as_bytes());
@@ -298,7 +291,7 @@ pub(crate) fn pinned_text(body: &[u8]) -> Option<&str> {
     std::str::from_utf8(payloads.pinned()?).ok()
 }
 
-/// Quotes a user's text for one line of output, escaping control characters, line separators and bidi overrides.
+/// Quotes text for one line of output, escaping control characters, line breaks and bidi overrides.
 pub(crate) fn quoted(text: &str) -> String {
     let mut out = String::from("“");
     for character in text.chars() {

@@ -21,7 +21,7 @@ use crate::ids::{Checksum, GROUP_METADATA, GroupId};
 use crate::vsr::io::{Malformed, StateMachine};
 use crate::vsr::message::Prepare;
 
-/// The state machine of a group.
+/// The state machine of one consensus group.
 #[derive(Clone, Debug)]
 pub enum Machine {
     Metadata(Metadata),
@@ -29,8 +29,7 @@ pub enum Machine {
 }
 
 impl Machine {
-    /// Returns a group's initial state. `retention` is the number of messages that a topic
-    /// partition keeps, and must be the same on every replica for the whole run.
+    /// Returns a group's initial state. `retention` (messages kept) must be equal on all replicas.
     #[must_use]
     pub fn new(group: GroupId, genesis: &Genesis, retention: u32) -> Self {
         if group == GROUP_METADATA {
@@ -56,9 +55,7 @@ impl Machine {
         }
     }
 
-    /// Returns the topic partitions created or deleted since the last call. Only the metadata
-    /// machine reports any. After a snapshot restore, compare [`Metadata::groups`] with the running
-    /// groups instead.
+    /// See [`Metadata::take_changes`]. A topic partition never reports any.
     pub fn take_changes(&mut self) -> Vec<GroupChange> {
         match self {
             Self::Metadata(metadata) => metadata.take_changes(),

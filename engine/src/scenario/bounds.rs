@@ -26,7 +26,6 @@ impl Values {
         }
     }
 
-    /// Checks that every setting is within its bounds and that no two conflict.
     pub(crate) fn validate_values(&self) -> Result<(), InputError> {
         for setting in Setting::ALL {
             setting
@@ -68,7 +67,7 @@ const CONSTRAINTS: [(Setting, Relation, Setting); 5] = [
         Setting::Pipeline,
     ),
     (Setting::HeartbeatWait, Relation::Above, Setting::Heartbeat),
-    // Votes that expire before they are resent never form a quorum.
+    // View change votes that expire before they are resent never form a quorum.
     (Setting::VoteExpiry, Relation::Above, Setting::VoteResend),
 ];
 

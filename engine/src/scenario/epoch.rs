@@ -1,12 +1,10 @@
-//! Epochs, the versions of the engine's behaviour. All builds of one epoch execute a run
-//! identically.
+//! Epochs: versions of the engine's behaviour. All builds of one epoch execute a run identically.
 
 /// The version of this build's behaviour, incremented whenever a golden run hash changes. URLs
 /// record it, so that a URL from another version can be distinguished from a corrupt one.
 pub const EPOCH: u32 = 4;
 
-/// One `EPOCH COMMIT` line for each earlier released epoch. `cargo xtask dist` also reads this
-/// file.
+/// One `EPOCH COMMIT` line per earlier released epoch. `cargo xtask dist` also reads this file.
 const RELEASED: &str = include_str!("../../epochs.txt");
 
 /// Returns the Git commit that released an earlier epoch, or `None` if there is none.

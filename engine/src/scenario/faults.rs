@@ -1,10 +1,9 @@
-//! The settings of random fault injection: fault profiles, and the rates of crashes, restarts, disk
-//! faults and clock skew.
+//! Random fault settings: profiles, and the rates of crashes, restarts, disk faults and clock skew.
 
 use serde::Serialize;
 
 use super::network::NetworkOptions;
-use super::problem::{Problem, excerpt_for_error};
+use super::problem::Problem;
 use super::script::skew::Skew;
 use super::suggest;
 use crate::ids::ReplicaId;
@@ -20,13 +19,12 @@ pub enum Profile {
     Light,
     /// Packet loss, high latency, network partitions of any size, and clogs.
     Heavy,
-    /// Draws the cluster size, faults, load and timeouts from the seed. The draws are frozen, because URLs
-    /// depend on them.
+    /// Derives cluster size, faults, load and timeouts from the seed. Frozen: URLs depend on it.
     Swarm,
-    /// Like `swarm`, and also draws disk I/O errors and small session tables.
+    /// Like `swarm`, plus disk I/O errors and small session tables.
     #[serde(rename = "swarm-2")]
     Swarm2,
-    /// Like `swarm-2`, and also draws ordered links and corrupt snapshots and superblocks.
+    /// Like `swarm-2`, plus ordered links and corrupt snapshots and superblocks.
     #[serde(rename = "swarm-3")]
     Swarm3,
 }
@@ -72,7 +70,7 @@ impl Profile {
                     names,
                     "none, light, heavy, swarm, swarm-2 or swarm-3",
                 );
-                Problem::new(excerpt_for_error(text), expected)
+                Problem::invalid(text, expected)
             })
     }
 }
@@ -91,8 +89,7 @@ pub struct Faults {
     pub cluster_crash_per_million: u32,
     /// Probability per tick of one restart in the whole cluster.
     pub cluster_restart_per_million: u32,
-    /// Probability per tick, shortly after a view change, of a burst that crashes each replica with
-    /// probability 0.5.
+    /// Probability per tick, soon after a view change, of crashing each replica with 50% chance.
     pub view_change_crash_per_million: u32,
     /// The minimum downtime after a random crash.
     pub crash_stability_ticks: u32,
@@ -100,8 +97,7 @@ pub struct Faults {
     pub restart_stability_ticks: u32,
     /// Whether random crashes can hit the primary.
     pub crash_primary: bool,
-    /// The minimum number of voting replicas that random crashes leave running. `None` means the
-    /// view change quorum.
+    /// Voting replicas that random crashes must leave running. `None` means the view change quorum.
     pub min_survivors: Option<u8>,
     pub disk: DiskFaults,
     pub clock: ClockFaults,
@@ -122,8 +118,7 @@ impl Faults {
     }
 }
 
-/// The limits of random clock skew. Each replica's skew is drawn at the start of the run and
-/// survives crashes. A limit of zero disables the draw.
+/// Limits of each replica's random clock skew, which is chosen at startup and survives crashes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ClockFaults {
     /// The maximum clock offset, in either direction.
@@ -164,7 +159,6 @@ pub struct DiskFaults {
 }
 
 impl DiskFaults {
-    /// Whether all disk fault rates are zero.
     #[must_use]
     pub fn is_disabled(&self) -> bool {
         let none = Self {
@@ -176,7 +170,7 @@ impl DiskFaults {
 }
 
 impl ClockFaults {
-    /// Draws one replica's clock skew. Offset and drift use separate PRNG streams.
+    /// Picks one replica's random clock skew. Offset and drift use separate PRNG streams.
     #[must_use]
     pub fn draw(self, seed: u64, replica: ReplicaId) -> Skew {
         let signed = |key: u64, max: u32| {
@@ -246,7 +240,7 @@ impl Faults {
         self.is_explicit(self.cluster_restart_per_million, self.restart_per_million)
     }
 
-    /// A swarm profile picks the per-replica rates itself, so they do not count as explicit.
+    /// Whether the user set a rate. Per-replica rates that a swarm profile picked do not count.
     fn is_explicit(&self, of_cluster_per_million: u32, of_each_per_million: u32) -> bool {
         of_cluster_per_million > 0 || (of_each_per_million > 0 && !self.profile.is_swarm())
     }

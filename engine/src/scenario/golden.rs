@@ -35,8 +35,7 @@ impl GoldenRun {
     }
 }
 
-/// All golden runs. They cover every cluster size, and a range of client counts, fault profiles,
-/// crashes, actions and stories.
+/// The runs with pinned hashes. They cover every cluster size, and a range of faults and scripts.
 pub const GOLDEN: &[GoldenRun] = &[
     golden("one-replica", "v=1&seed=1&replicas=1", 2_000),
     golden("two-replicas", "v=1&seed=2&replicas=2&clients=2", 2_000),

@@ -116,7 +116,7 @@ pub fn encode(run: &Run) -> String {
     link
 }
 
-/// Returns the run that supplies the defaults for omitted keys, and the fault profile of its story.
+/// Returns the defaults that a URL for `run` may omit, and the fault profile of its story.
 fn defaults_for(run: &Run) -> (Run, Profile) {
     let mut base = run
         .story
@@ -275,14 +275,13 @@ pub fn seed_from_text(what: &str, text: &str) -> Result<u64, InputError> {
 
 fn parse_size(text: &str, high: u8) -> Result<u8, Problem> {
     let value = parse_u64(text, 1, u64::from(high))?;
-    u8::try_from(value)
-        .map_err(|_| Problem::new(excerpt_for_error(text), format!("at most {high}")))
+    u8::try_from(value).map_err(|_| Problem::invalid(text, format!("at most {high}")))
 }
 
 fn parse_cursor(text: &str) -> Result<Cursor, Problem> {
     let wrong = || {
-        Problem::new(
-            excerpt_for_error(text),
+        Problem::invalid(
+            text,
             format!("a tick up to {TICK_MAX} with an optional step, such as 1234 or 1234.7"),
         )
     };
@@ -294,7 +293,7 @@ fn parse_cursor(text: &str) -> Result<Cursor, Problem> {
 }
 
 fn parse_hash(text: &str) -> Result<u64, Problem> {
-    let wrong = || Problem::new(excerpt_for_error(text), "16 hex digits, 0 to 9 and a to f");
+    let wrong = || Problem::invalid(text, "16 hex digits, 0 to 9 and a to f");
     let digit = |byte: u8| byte.is_ascii_digit() || (b'a'..=b'f').contains(&byte);
     if text.len() != 16 || !text.bytes().all(digit) {
         return Err(wrong());
@@ -303,6 +302,6 @@ fn parse_hash(text: &str) -> Result<u64, Problem> {
 }
 
 #[cfg(test)]
-mod docs_tests;
+pub(super) mod docs_tests;
 #[cfg(test)]
 mod tests;

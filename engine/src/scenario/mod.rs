@@ -1,5 +1,4 @@
-//! A run as data: settings, fault profile, scripted actions, URL encoding and the built-in stories. Nothing
-//! here needs a simulator.
+//! A simulation's input: settings, faults, scripted actions, URL encoding and built-in stories.
 
 mod bounds;
 pub mod challenge;

@@ -1,7 +1,6 @@
-//! Parses and formats the names of mutations (disabled protocol rules): `M03` in scripts, `M03-M09`
-//! in URLs.
+//! Parses and formats the names of mutations (disabled protocol rules), such as `M03-M09`.
 
-use super::problem::{Problem, excerpt_for_error};
+use super::problem::Problem;
 use crate::error::InputError;
 use crate::vsr::mutation::{Mutation, Mutations};
 
@@ -9,7 +8,7 @@ pub(super) fn parse_mutation(name: &str) -> Result<Mutation, Problem> {
     Mutation::from_name(name).ok_or_else(|| {
         let names: Vec<_> = Mutation::ALL.into_iter().map(Mutation::name).collect();
         let expected = format!("a mutation: {}", names.join(", "));
-        Problem::new(excerpt_for_error(name), expected)
+        Problem::invalid(name, expected)
     })
 }
 

@@ -1,13 +1,11 @@
-//! The settings of random network faults, which come from a fault profile, a URL or a swarm
-//! configuration.
+//! Settings for network latency and random network faults.
 
 use serde::Serialize;
 
 /// Network latency and fault rates. Probabilities are in ppm, and times are in ticks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct NetworkOptions {
-    /// The minimum latency. Must be at least 1, or a duplicate could arrive in the tick that
-    /// created it.
+    /// Minimum latency. At least 1, or a duplicate could arrive in the tick that created it.
     pub delay_min_ticks: u32,
     /// The mean of the exponential latency distribution, before the minimum is applied.
     pub delay_mean_ticks: u32,
@@ -15,8 +13,7 @@ pub struct NetworkOptions {
     pub loss_per_million: u32,
     /// Probability that a delivered packet is duplicated.
     pub replay_per_million: u32,
-    /// The maximum number of packets in flight on one link. Exceeding it evicts a random packet.
-    /// Clogged and held packets do not count.
+    /// Packets in flight per link before a random one is evicted. Clogged and held ones are exempt.
     pub link_capacity: u32,
     /// Probability per tick that a network partition starts.
     pub partition_per_million: u32,
@@ -26,9 +23,7 @@ pub struct NetworkOptions {
     pub partition_stability_ticks: u32,
     /// The minimum time between network partitions, and before the first.
     pub unpartition_stability_ticks: u32,
-    /// How the two sides of a network partition are chosen.
     pub partition_mode: PartitionMode,
-    /// Whether a network partition blocks both directions or only one.
     pub partition_symmetry: PartitionSymmetry,
     /// Probability per tick that a link clogs, which delays all its packets.
     pub clog_per_million: u32,
@@ -47,7 +42,6 @@ pub struct NetworkOptions {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum PartitionMode {
-    /// No partitions.
     #[default]
     None,
     /// Picks the size of one side uniformly, then that many random replicas.

@@ -15,8 +15,7 @@ pub enum Plane {
     Mixed,
     /// All request types with equal probability.
     Uniform,
-    /// Message and offset requests, while topics and consumer groups are created and deleted, and
-    /// clients join and leave the groups.
+    /// Message and offset requests, while topics, consumer groups and their members come and go.
     Lifecycle,
     /// Mostly reads, while clients join and leave consumer groups.
     Consumer,

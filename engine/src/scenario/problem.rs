@@ -7,9 +7,7 @@ use crate::error::InputError;
 /// A parse error without a location. [`Problem::at`] adds one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Problem {
-    /// The invalid input.
     pub(crate) found: String,
-    /// A description of valid input.
     pub(crate) expected: String,
 }
 
@@ -19,6 +17,11 @@ impl Problem {
             found: found.into(),
             expected: expected.into(),
         }
+    }
+
+    /// Creates an error that quotes the start of the invalid `text`.
+    pub(crate) fn invalid(text: &str, expected: impl Into<String>) -> Self {
+        Self::new(excerpt_for_error(text), expected)
     }
 
     /// Converts to an [`InputError`] located at `what`, such as a URL key or flag.
@@ -40,15 +43,9 @@ pub(crate) fn excerpt_for_error(text: &str) -> String {
     short
 }
 
-/// Parses a decimal integer in `low..=high`. Only digits are accepted, so a number has no
-/// alternative spellings.
+/// Parses a decimal integer in `low..=high`. Only digits are accepted: no sign or whitespace.
 pub(crate) fn parse_u64(text: &str, low: u64, high: u64) -> Result<u64, Problem> {
-    let wrong = || {
-        Problem::new(
-            excerpt_for_error(text),
-            format!("a whole number from {low} to {high}"),
-        )
-    };
+    let wrong = || Problem::invalid(text, format!("a whole number from {low} to {high}"));
     if text.is_empty() || !text.bytes().all(|byte| byte.is_ascii_digit()) {
         return Err(wrong());
     }

@@ -1,12 +1,10 @@
-//! Parses and formats probabilities with the 1 ppm precision of URLs. No floats are used, so `0.29`
-//! never becomes 289,999 ppm.
+//! Parses and formats probabilities in ppm, without floats, so that `0.29` is never 289,999 ppm.
 
 use super::problem::{Problem, excerpt_for_error, parse_u32};
 
 /// A probability of 1, in ppm.
 pub const MILLION: u32 = 1_000_000;
 
-/// A parsed probability.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Rate {
     /// The value, rounded to the nearest ppm.
@@ -20,7 +18,7 @@ impl Rate {
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         Self::parse_decimal(text).ok_or_else(|| {
             let expected = "a probability from 0 to 1, such as 0.02";
-            Problem::new(excerpt_for_error(text), expected)
+            Problem::invalid(text, expected)
         })
     }
 
@@ -90,12 +88,8 @@ pub(crate) fn parse_probability_ppm(text: &str) -> Result<u32, Problem> {
 
 /// Parses a rate in script syntax, which is an integer in ppm.
 pub(crate) fn parse_rate(text: &str) -> Result<u32, Problem> {
-    parse_u32(text, 0, MILLION).map_err(|_| {
-        Problem::new(
-            excerpt_for_error(text),
-            "a rate in ppm, a whole number up to 1000000",
-        )
-    })
+    parse_u32(text, 0, MILLION)
+        .map_err(|_| Problem::invalid(text, "a rate in ppm, a whole number up to 1000000"))
 }
 
 /// Formats a value in ppm as the shortest decimal, such as `0.02`.

@@ -1,5 +1,4 @@
-//! [`Run`], the complete input of a simulation. The engine's state is a pure function of the run
-//! and the tick.
+//! [`Run`], a simulation's complete input. All state is a pure function of the run and the tick.
 
 use std::ops::{Deref, DerefMut};
 
@@ -68,7 +67,6 @@ pub struct Run {
     pub seed: u64,
     /// The settings: cluster size, workload, faults, timeouts and disabled rules.
     pub values: Values,
-    /// The script of the story, if there is one.
     pub story: Story,
     /// The user's actions, ordered by tick.
     pub acts: Vec<TimedAction>,
@@ -109,8 +107,8 @@ impl DerefMut for Run {
 }
 
 impl Run {
-    /// Applies a fault profile. A swarm profile draws every setting from the seed, so set the seed and story
-    /// before this, and individual settings after.
+    /// Applies a fault profile. Set the seed and story before this, and individual settings after
+    /// it, because a swarm profile derives every setting from the seed.
     pub fn set_profile(&mut self, profile: Profile) {
         if profile.is_swarm() {
             let (cluster, plane) = (self.cluster, self.workload.plane);
@@ -126,8 +124,7 @@ impl Run {
         }
     }
 
-    /// Adjusts the settings that a swarm profile drew so that they do not conflict with explicit
-    /// ones. Call this after all other settings are applied.
+    /// Adjusts a swarm profile's random settings to fit the explicit ones. Call this last.
     pub fn reconcile(&mut self) {
         if self.faults.profile.is_swarm() {
             let mut drawn = self.clone();
@@ -155,10 +152,11 @@ impl Run {
                 .check(self.cluster)
                 .map_err(|problem| problem.at(format!("{key}, action {action}")))?;
         }
-        for act in &self.acts {
-            act.action
+        for timed in &self.acts {
+            timed
+                .action
                 .check(self.cluster)
-                .map_err(|problem| problem.at(format!("act, action {act}")))?;
+                .map_err(|problem| problem.at(format!("act, action {timed}")))?;
         }
         if self.expected_hash.is_some() && self.at.is_none() {
             let expected = "at=TICK as well, the tick that the hash applies to";

@@ -4,7 +4,7 @@
 use serde::Serialize;
 
 use super::network::PartitionMode;
-use super::problem::{Problem, excerpt_for_error, parse_u32};
+use super::problem::{Problem, parse_u32};
 use super::rate::{MILLION, Rate, millionths_to_text, parse_probability_ppm, parse_rate};
 use super::script::skew::{DRIFT_PPM_MAX, OFFSET_MS_MAX};
 use super::setting_value::{
@@ -27,7 +27,6 @@ enum Syntax {
     Word(&'static [&'static str]),
 }
 
-/// A flag that some settings have.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Flag {
     /// The setting cannot change during a run. WAL rings, tables, clocks and shards are created
@@ -39,8 +38,7 @@ enum Flag {
     InjectsFaults,
 }
 
-/// The maximum timeout. Backoff doubles a timeout up to 16 times, and the result must stay a
-/// reasonable number of ticks.
+/// Maximum timeout, low enough to stay reasonable after backoff doubles it up to 16 times.
 const TIMEOUT_TICKS_MAX: u32 = 100_000;
 
 /// Defines [`Setting`]. Each row has the variant, the URL key, the field of [`Values`], the value
@@ -111,8 +109,7 @@ settings! {
         "minimum network latency, in ticks";
     DelayMean "delay-mean" faults.network.delay_mean_ticks: Number(1, 10_000)
         "mean network latency, in ticks";
-    // A full link evicts an earlier packet. With a capacity of 1, the first of two consecutive
-    // packets would never arrive.
+    // At least 2, or the second of two consecutive packets would always evict the first.
     Capacity "capacity" faults.network.link_capacity: Number(2, 1_024)
         "maximum packets in flight per link";
     Partition "partition" faults.network.partition_per_million: Rate [InjectsFaults]
@@ -254,7 +251,6 @@ impl Setting {
         Self::RepairRetry,
     ];
 
-    /// Returns the range of valid values.
     pub(crate) fn range(self) -> std::ops::RangeInclusive<u32> {
         match self.syntax() {
             Syntax::Rate => 0..=MILLION,
@@ -263,7 +259,6 @@ impl Setting {
         }
     }
 
-    /// Whether the setting can be changed during a run.
     #[must_use]
     pub fn changes_while_running(self) -> bool {
         !self.flags().contains(&Flag::FixedAtStart)
@@ -275,8 +270,7 @@ impl Setting {
         self.flags().contains(&Flag::InjectsFaults)
     }
 
-    /// Sets the setting in `values`. A network partition rate does nothing without a partition
-    /// mode, so setting one selects `uniform-size` if the mode is `none`.
+    /// Writes the value. Enabling network partitions also picks a partition mode if there is none.
     pub fn write(self, value: u32, values: &mut Values) {
         self.put(value, values);
         let network = &mut values.faults.network;
@@ -285,7 +279,6 @@ impl Setting {
         }
     }
 
-    /// Checks that `value` is within the setting's bounds.
     pub(crate) fn check(self, value: u32) -> Result<(), Problem> {
         let (low, high) = self.range().into_inner();
         if (low..=high).contains(&value) {
@@ -329,8 +322,7 @@ impl Setting {
     pub(crate) fn parse_for_action(self, text: &str) -> Result<u32, Problem> {
         match self.syntax() {
             Syntax::Rate => parse_rate(text),
-            Syntax::Number(low, high) => parse_u32(text, low, high),
-            Syntax::Word(words) => parse_word(words, text),
+            _ => self.parse_for_url(text),
         }
     }
 
@@ -361,10 +353,7 @@ fn parse_word(words: &[&'static str], text: &str) -> Result<u32, Problem> {
         .and_then(|index| u32::try_from(index).ok())
         .ok_or_else(|| {
             let all = format!("one of {}", words.join(", "));
-            Problem::new(
-                excerpt_for_error(text),
-                suggest::closest_or(text, words.iter().copied(), all),
-            )
+            Problem::invalid(text, suggest::closest_or(text, words.iter().copied(), all))
         })
 }
 

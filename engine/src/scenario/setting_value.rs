@@ -1,5 +1,4 @@
-//! Converts setting values to and from `u32`, the representation shared by URLs, scripts and flags.
-//! Also lists the keywords of enumerated settings.
+//! Converts setting values to and from `u32`, and lists the keywords of enumerated settings.
 
 use super::network::{PartitionMode, PartitionSymmetry};
 use super::plane::Plane;
@@ -59,8 +58,7 @@ impl AsNumber for Option<u8> {
     }
 }
 
-/// Maps each enum variant to its number and keyword. Append only, because existing URLs and scripts
-/// depend on them.
+/// Maps each enum variant to its number and keyword. Append only: existing URLs depend on them.
 macro_rules! choices {
     ($($words:ident $choice:ident [$($number:literal $value:ident $word:literal),+];)+) => {$(
         pub(super) const $words: &[&str] = &[$($word),+];

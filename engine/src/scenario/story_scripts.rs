@@ -1,7 +1,7 @@
 //! The settings and script of each built-in story, without its narration. `story=ID` in a URL is
 //! resolved here, so the page's wasm engine needs neither the Markdown nor its parser.
 
-use super::problem::{Problem, excerpt_for_error};
+use super::problem::Problem;
 use super::suggest;
 
 /// One line per story: id, settings, script. A test in `stories.rs` generates it from the Markdown.
@@ -35,10 +35,7 @@ impl StoryScript {
         Self::find(name).ok_or_else(|| {
             let names = || Self::all().map(|story| story.name);
             let all = format!("one of {}", names().collect::<Vec<_>>().join(", "));
-            Problem::new(
-                excerpt_for_error(name),
-                suggest::closest_or(name, names(), all),
-            )
+            Problem::invalid(name, suggest::closest_or(name, names(), all))
         })
     }
 }

@@ -285,10 +285,9 @@ fn story() -> impl Strategy<Value = Run> {
     ]
 }
 
-/// Generates any valid run.
 pub(super) fn run() -> impl Strategy<Value = Run> {
     let settings = vec(setting_value(), 0..10);
-    let place = option::of((0..=TICK_MAX, any::<u32>(), option::of(any::<u64>())));
+    let position = option::of((0..=TICK_MAX, any::<u32>(), option::of(any::<u64>())));
     let mutations = vec(0..Mutation::ALL.len(), 0..3);
     let parts = (
         story(),
@@ -297,12 +296,21 @@ pub(super) fn run() -> impl Strategy<Value = Run> {
         option::of(0..4_usize),
         settings,
         vec(timed_act(), 0..8),
-        place,
+        position,
         mutations,
     );
     parts
         .prop_map(
-            |(mut run, (seed, partitions), epoch, profile, settings, acts, place, mutations)| {
+            |(
+                mut run,
+                (seed, partitions),
+                epoch,
+                profile,
+                settings,
+                actions,
+                position,
+                mutations,
+            )| {
                 run.mutations = mutations.into_iter().map(|at| Mutation::ALL[at]).collect();
                 run.seed = seed;
                 run.epoch = epoch;
@@ -311,18 +319,18 @@ pub(super) fn run() -> impl Strategy<Value = Run> {
                     clients: CLIENTS.max(run.cluster.clients),
                     partitions,
                 };
-                if let Some(place) = profile {
+                if let Some(position) = profile {
                     let cluster = run.cluster;
-                    run.set_profile(Profile::ALL[place]);
+                    run.set_profile(Profile::ALL[position]);
                     run.cluster = cluster;
                 }
                 for (setting, value) in settings {
                     setting.write(value, &mut run);
                 }
-                for act in acts {
-                    run.add_act(act);
+                for action in actions {
+                    run.add_act(action);
                 }
-                if let Some((tick, step, hash)) = place {
+                if let Some((tick, step, hash)) = position {
                     let tick = Tick(tick);
                     run.at = Some(Cursor { tick, step });
                     run.expected_hash = hash;

@@ -3,8 +3,7 @@
 /// The maximum number of suggestions in one error message.
 const SUGGESTIONS_MAX: usize = 3;
 
-/// Returns the "expected" part of an error about `word`: the closest `known` words, or `otherwise`
-/// if none is close.
+/// Returns the `known` words closest to `word` for an error message, or `otherwise` if none is.
 pub(crate) fn closest_or(
     word: &str,
     known: impl IntoIterator<Item = &'static str>,
@@ -21,13 +20,12 @@ pub(crate) fn closest_or(
 /// Corrects typos in the hyphen-separated words of `text`, using the words that occur in the help
 /// text `all`. Returns `all` if nothing was corrected.
 pub(crate) fn corrected(text: &str, all: &'static str) -> String {
-    let words = all.split(|letter: char| !letter.is_ascii_alphabetic());
+    let words = all.split(|c: char| !c.is_ascii_alphabetic());
     let words: Vec<&str> = words.filter(|word| word.len() > 1).collect();
     corrected_with(text, &words, all)
 }
 
-/// Corrects typos in the hyphen-separated words of `text`, using `words`. Returns `otherwise` if
-/// nothing was corrected.
+/// Fixes typos in the hyphen-separated parts of `text` from `words`, or else returns `otherwise`.
 pub(crate) fn corrected_with(text: &str, words: &[&'static str], otherwise: &str) -> String {
     let parts = text
         .split('-')
@@ -43,8 +41,7 @@ pub(crate) fn corrected_with(text: &str, words: &[&'static str], otherwise: &str
     }
 }
 
-/// Returns the known words closest to `word`, by edit distance or by shared hyphen-separated parts,
-/// as in `crash-prob` and `crash`.
+/// Returns the known words closest to `word`, by edit distance or shared hyphenated parts.
 fn closest_words(word: &str, known: &[&'static str]) -> Vec<&'static str> {
     const LETTERS_MAX: usize = 40;
     let word = normalize(word);

@@ -103,30 +103,30 @@ const _: () = assert!(
 /// The minimum number of WAL slots in a valid run.
 const SLOTS_MIN: u32 = 16;
 
-/// Draws swarm parameters from one swarm seed.
+/// Generates the random parameters of one swarm configuration from its seed.
 struct SwarmRng(u64);
 
 impl SwarmRng {
-    fn rng(&self, draw: Parameter) -> Rng {
-        Rng::keyed(self.0, Purpose::Swarm, [draw as u64, 0])
+    fn rng(&self, parameter: Parameter) -> Rng {
+        Rng::keyed(self.0, Purpose::Swarm, [parameter as u64, 0])
     }
 
-    fn between(&self, draw: Parameter, low: u32, high: u32) -> u32 {
-        self.rng(draw).between(low, high)
+    fn between(&self, parameter: Parameter, low: u32, high: u32) -> u32 {
+        self.rng(parameter).between(low, high)
     }
 
-    /// Draws `low..=high` tenths of a percent, and returns the rate in ppm.
-    fn per_mille_rate(&self, draw: Parameter, low: u32, high: u32) -> u32 {
-        self.between(draw, low, high) * 1_000
+    /// Picks a rate of `low..=high` tenths of a percent, and returns it in ppm.
+    fn per_mille_rate(&self, parameter: Parameter, low: u32, high: u32) -> u32 {
+        self.between(parameter, low, high) * 1_000
     }
 
-    fn one_of<T: Copy, const N: usize>(&self, draw: Parameter, all: [T; N]) -> T {
+    fn one_of<T: Copy, const N: usize>(&self, parameter: Parameter, all: [T; N]) -> T {
         let count = u32::try_from(N).unwrap_or(u32::MAX);
-        all[self.rng(draw).below(count) as usize]
+        all[self.rng(parameter).below(count) as usize]
     }
 
-    fn between_u8(&self, draw: Parameter, low: u8, high: u8) -> u8 {
-        let value = self.between(draw, u32::from(low), u32::from(high));
+    fn between_u8(&self, parameter: Parameter, low: u8, high: u8) -> u8 {
+        let value = self.between(parameter, u32::from(low), u32::from(high));
         u8::try_from(value).unwrap_or(high)
     }
 }
@@ -258,8 +258,7 @@ pub(super) fn draw_into(values: &mut Values, profile: Profile, seed: u64) {
     }
 }
 
-/// The highest crash probability for runs in which all replicas may be down at once. Above it, many
-/// runs commit nothing.
+/// Maximum crash rate when all replicas may be down at once. Above it, many runs commit nothing.
 const WORST_CASE_CRASH_PER_MILLION: u32 = 10_000;
 
 /// Makes the cluster small and its timeouts short. View change bugs need few replicas but many view
@@ -276,8 +275,7 @@ fn make_small_and_fast(values: &mut Values, rng: &SwarmRng) {
     faults.crash_stability_ticks = rng.one_of(Parameter::CrashStability, [0, 0, 10, 50]);
     faults.restart_stability_ticks = rng.one_of(Parameter::RestartStability, [0, 20, 50, 100]);
     if rng.one_of(Parameter::WorstCaseCrashes, [true, false]) {
-        // Some bugs need all of these faults together, since the cluster tolerates each alone.
-        // Independent draws would almost never combine them.
+        // Some bugs need all these faults at once, which independent choices would rarely give.
         faults.min_survivors = Some(0);
         faults.crash_primary = true;
         faults.crash_per_million = WORST_CASE_CRASH_PER_MILLION;
@@ -354,10 +352,10 @@ fn target_view_changes(faults: &mut Faults, rng: &SwarmRng) {
     faults.network.hold_per_million = rng.one_of(Parameter::Hold, [0, 30_000]);
 }
 
-/// Draws disk faults that the cluster must be able to recover from. Disks never ignore fsync.
+/// Picks rates of disk faults that the cluster must recover from. Disks never ignore fsync.
 fn draw_disk_faults(rng: &SwarmRng, profile: Profile) -> DiskFaults {
-    let since_2 = |draw, rates: [u32; 3]| match profile {
-        Profile::Swarm2 | Profile::Swarm3 => rng.one_of(draw, rates),
+    let since_2 = |parameter, rates: [u32; 3]| match profile {
+        Profile::Swarm2 | Profile::Swarm3 => rng.one_of(parameter, rates),
         Profile::None | Profile::Light | Profile::Heavy | Profile::Swarm => 0,
     };
     DiskFaults {
@@ -373,10 +371,10 @@ fn draw_disk_faults(rng: &SwarmRng, profile: Profile) -> DiskFaults {
     }
 }
 
-/// Draws timeouts and limits, in the proportions that protocol section 10 requires. Timeouts are
+/// Picks timeouts and limits in the proportions that protocol section 10 requires. Timeouts are
 /// divided by `timeout_divisor`, since view change bugs need many view changes.
 fn draw_knobs(rng: &SwarmRng, timeout_divisor: u32) -> Knobs {
-    let ticks = |draw, low, high| rng.between(draw, low, high).div_ceil(timeout_divisor);
+    let ticks = |parameter, low, high| rng.between(parameter, low, high).div_ceil(timeout_divisor);
     let heartbeat_ticks = ticks(Parameter::Heartbeat, 20, 80);
     let vote_resend_ticks = ticks(Parameter::VoteResend, 20, 80);
     let pipeline_max = rng.one_of(Parameter::Pipeline, [1, 2, 4, 8, 16, 32]);
@@ -401,9 +399,8 @@ fn draw_knobs(rng: &SwarmRng, timeout_divisor: u32) -> Knobs {
     }
 }
 
-/// Adjusts randomly drawn settings to fit explicit ones. For example, an explicit minimum latency
-/// raises the drawn mean. Conflicts between two explicit settings remain, and validation rejects
-/// them.
+/// Adjusts random settings to fit explicit ones: for example, an explicit minimum latency raises
+/// the random mean. Conflicts between two explicit settings are left for validation to reject.
 pub(super) fn reconcile(values: &mut Values, drawn: &Values) {
     let replicas = values.cluster.replicas;
     if replicas == drawn.cluster.replicas {
@@ -442,8 +439,8 @@ pub(super) fn reconcile(values: &mut Values, drawn: &Values) {
     );
 }
 
-/// Keeps one timeout longer than another, by adjusting whichever was not set explicitly. Each pair
-/// is the current value and the randomly drawn value.
+/// Keeps one timeout above another by adjusting the one that the user did not set. Each pair is
+/// (current value, value that the swarm profile picked).
 fn keep_timeouts_ordered(
     (longer, longer_was): (&mut u32, u32),
     (shorter, shorter_was): (&mut u32, u32),

@@ -1,5 +1,4 @@
-//! The settings of a run: cluster size, workload, random faults, and the protocol's timeouts and
-//! limits.
+//! The settings of a run: cluster size, workload, random faults, and protocol timeouts and limits.
 
 use serde::Serialize;
 
@@ -16,7 +15,6 @@ pub struct Values {
     pub cluster: Cluster,
     pub shards: Shards,
     pub workload: Workload,
-    /// The rates of randomly injected faults.
     pub faults: Faults,
     /// Timers and limits of the protocol.
     pub knobs: Knobs,
@@ -49,8 +47,7 @@ pub struct Cluster {
     pub replicas: u8,
     /// The number of clients, 1 to 8.
     pub clients: u8,
-    /// The initial number of topic partitions, 1 to 8. Each is a consensus group, in addition to
-    /// the metadata group.
+    /// Initial number of topic partitions, 1 to 8. Each is a consensus group, as is the metadata.
     pub partitions: u8,
 }
 
@@ -66,8 +63,7 @@ pub struct Workload {
     /// The fraction of new topics whose writes are acknowledged once a quorum has fsynced them.
     /// Other topics acknowledge once a quorum has them in memory.
     pub ack_quorum_ratio_per_million: u32,
-    /// The fraction of consumer offsets stored through the replicated log. The rest stay in the
-    /// primary's memory.
+    /// Fraction of consumer offsets that are replicated. The rest stay in the primary's memory.
     pub offset_quorum_ratio_per_million: u32,
     /// Whether the initial topic acknowledges writes after fsync or from memory.
     pub durability: Durability,

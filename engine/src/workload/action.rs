@@ -74,7 +74,6 @@ impl Action {
 
     pub const COUNT: usize = Self::ALL.len();
 
-    /// Returns the index in [`Action::ALL`].
     #[must_use]
     pub const fn index(self) -> usize {
         self as usize

@@ -26,8 +26,7 @@ pub struct Load {
     pub plane: Plane,
     /// Fraction of new topics that are `persisted` (fsynced before the ack), in ppm.
     pub ack_quorum_ratio_per_million: u32,
-    /// Fraction of consumer offset stores and reads that go through the log, in ppm. The rest use
-    /// only the primary's memory.
+    /// Fraction of consumer offset requests, in ppm, that use the log and not the primary's memory.
     pub offset_quorum_ratio_per_million: u32,
     /// Messages per send. `None` picks from 1 to 4 at random.
     pub batch: Option<u32>,
@@ -42,7 +41,6 @@ pub struct GeneratedRequest {
     pub body: Rc<[u8]>,
 }
 
-/// Generates the requests of all clients.
 #[derive(Clone, Debug)]
 pub struct Generator {
     seed: u64,
@@ -50,13 +48,11 @@ pub struct Generator {
     uses_metadata: bool,
     /// Number of background requests generated for each client.
     background_counts: [u64; CLIENTS_MAX as usize],
-    /// Number of scripted requests for each client. They are counted separately, so that a user's
-    /// action does not change the background workload.
+    /// Scripted requests per client, counted apart so that they do not perturb the random workload.
     scripted_counts: [u64; CLIENTS_MAX as usize],
 }
 
-/// Whether a request comes from the background workload or from a script or user action. Each
-/// origin has its own PRNG streams and message labels.
+/// The source of a request. Each has its own PRNG streams and message labels.
 #[derive(Clone, Copy)]
 enum Origin {
     Load,
@@ -65,14 +61,13 @@ enum Origin {
 
 /// Probability per tick that a client attempts a new login, in ppm.
 const LOGIN_PER_MILLION: u32 = 1_000;
-/// Probability per tick of logging in with a credential that has a change in flight, in ppm. This
-/// makes logins race with credential changes.
+/// Probability per tick, in ppm, of a login that races with a pending change of its credential.
 const LOGIN_AT_CHANGE_PER_MILLION: u32 = 5_000;
-/// PRNG key bit for scripted requests. It is above any request count.
+/// Bit set in the PRNG key of scripted requests. It is above any request count.
 const SCRIPTED_KEY: u64 = 1 << 63;
-/// PRNG key bit for deciding whether a client sends in a tick. It is above any client id.
+/// Bit set in the PRNG key that decides whether a client sends. It is above any client id.
 const SEND_KEY: u64 = 1 << 32;
-/// PRNG key bit for deciding whether an offset request goes through the log.
+/// Bit set in the PRNG key that decides whether a consumer offset request is replicated.
 const REPLICATE_KEY: u64 = 2 << 32;
 
 impl Generator {
@@ -88,7 +83,6 @@ impl Generator {
         }
     }
 
-    /// Reseeds all future requests.
     pub fn set_seed(&mut self, seed: u64) {
         self.seed = seed;
     }
@@ -127,8 +121,7 @@ impl Generator {
         group != GROUP_METADATA || self.uses_metadata
     }
 
-    /// Has the same effect as `times` calls of [`Generator::next`] while the client is busy in
-    /// every group that the workload uses.
+    /// Equivalent to `times` calls of [`Generator::next`] while the client is busy in every group.
     pub fn skip_requests(&mut self, client: ClientId, times: u64) {
         self.background_counts[usize::from(client.0)] += times;
     }
@@ -149,12 +142,7 @@ impl Generator {
         let group = pick_group(action, free, auditors, &mut rng)?;
         let target = ops::pick_target_outcome(action, &mut rng);
         let built = if action == Action::SendMessages {
-            let body = ops::send(
-                client,
-                (Origin::Load.label_prefix(), n),
-                self.load.batch,
-                &mut rng,
-            );
+            let body = self.build_send(client, Origin::Load, n, &mut rng);
             Some((target, body))
         } else if action.targets_partition() {
             let summary = auditors.partition_summary(group);
@@ -196,8 +184,7 @@ impl Generator {
                 .chance(ratio)
     }
 
-    /// Returns the client's random login attempt for this tick, which is usually `None`. Clients
-    /// never attempt one while the background workload is off.
+    /// Occasionally generates a login attempt for this tick, unless the random workload is off.
     #[must_use]
     pub fn next_login(
         &self,
@@ -225,12 +212,7 @@ impl Generator {
     /// Generates the body of a scripted write to a topic partition.
     pub fn next_send(&mut self, client: ClientId) -> Rc<[u8]> {
         let (n, mut rng) = self.begin_request(client, Origin::Scripted);
-        ops::send(
-            client,
-            (Origin::Scripted.label_prefix(), n),
-            self.load.batch,
-            &mut rng,
-        )
+        self.build_send(client, Origin::Scripted, n, &mut rng)
     }
 
     /// Generates the body of a scripted read from a topic partition.
@@ -267,6 +249,10 @@ impl Generator {
         *count += 1;
         let n = *count;
         (n, self.rng([u64::from(client.0), mark | n]))
+    }
+
+    fn build_send(&self, client: ClientId, origin: Origin, n: u64, rng: &mut Rng) -> Rc<[u8]> {
+        ops::send(client, (origin.label_prefix(), n), self.load.batch, rng)
     }
 
     fn rng(&self, key: [u64; 2]) -> Rng {

@@ -126,8 +126,7 @@ impl Outcome {
 }
 
 impl Action {
-    /// Returns the possible outcomes of a well-formed request, with success first. Add to these
-    /// lists only at the end: the generator picks a target by index.
+    /// Returns the possible outcomes, success first. Append only: the generator picks by index.
     #[must_use]
     pub const fn outcomes(self) -> &'static [Outcome] {
         use Outcome as O;

@@ -1,5 +1,4 @@
-//! End-to-end runs of the workload presets, and of more clients than session slots. Checks that the
-//! metadata group and the topic partitions get enough requests, and that no invariant fails.
+//! End-to-end runs of the workload presets, and of more clients than session slots.
 
 use super::{Action, Coverage, Outcome};
 use crate::run::{Simulation, VerdictKind};
@@ -7,27 +6,26 @@ use crate::testing::{assert_verdict, simulate_to_convergence, simulation_from_ur
 
 /// Runs a simulation to the end, checks linearizability, and asserts that no invariant failed.
 fn run_and_check_histories(link: &str) -> Simulation {
-    let mut session = simulation_from_url(link);
-    session.keep_histories();
-    session.advance_ticks(3_000);
-    session.settle();
-    session.search_histories();
-    assert_eq!(session.violations(), [], "{link}");
-    session
+    let mut sim = simulation_from_url(link);
+    sim.keep_histories();
+    sim.advance_ticks(3_000);
+    sim.settle();
+    sim.search_histories();
+    assert_eq!(sim.violations(), [], "{link}");
+    sim
 }
 
-/// Runs four seeds and returns their combined coverage. Fails on a violation or an unexpected
-/// stall.
+/// Returns the combined coverage of four seeds. Fails on a violation or an unexpected stall.
 fn coverage_of_runs(plane: &str, faults: &str) -> Coverage {
     let mut coverage = Coverage::default();
     for seed in 1..=4 {
         let link = format!(
             "v=1&seed={seed}&clients=4&partitions=2&load=0.5&plane={plane}&retention=16&{faults}"
         );
-        let session = simulate_to_convergence(&link, 3_000);
-        let record = session.simulator().world().record.borrow();
+        let sim = simulate_to_convergence(&link, 3_000);
+        let record = sim.simulator().world().record.borrow();
         let of_run = record.auditors.coverage();
-        assert_eq!(of_run.total(), session.totals().replies, "{link}");
+        assert_eq!(of_run.total(), sim.totals().replies, "{link}");
         coverage.add(&of_run);
     }
     coverage
@@ -92,17 +90,17 @@ fn unreplicated_offsets_bypass_the_log() {
         let ops = |ratio: &str| {
             let link =
                 format!("v=1&seed=5&clients=4&load=1&retry=50&offset-quorum={ratio}&{faults}");
-            let session = run_and_check_histories(&link);
-            assert_verdict(&session, VerdictKind::Converged);
-            let record = session.simulator().world().record.borrow();
+            let sim = run_and_check_histories(&link);
+            assert_verdict(&sim, VerdictKind::Converged);
+            let record = sim.simulator().world().record.borrow();
             let coverage = record.auditors.coverage();
-            let replies = session.totals().replies;
+            let replies = sim.totals().replies;
             assert_eq!(coverage.total(), replies, "{link}");
             let stored = coverage.get(Action::StoreOffset, Outcome::Success);
             let read = coverage.get(Action::GetOffset, Outcome::Success);
             assert!(stored > 4 && read > 4, "{stored} {read} {link}");
             // At least four of the commits are session registrations.
-            (replies, session.totals().commits)
+            (replies, sim.totals().commits)
         };
         let (replies, commits) = ops("1");
         assert!(commits >= replies, "{commits} {replies}");
@@ -115,10 +113,10 @@ fn unreplicated_offsets_bypass_the_log() {
 fn serial_client_has_one_request_in_flight() {
     let waiting_max = |serial: &str| {
         let link = format!("v=1&seed=2&partitions=3&load=1&plane=mixed&serial={serial}");
-        let mut session = simulation_from_url(&link);
+        let mut sim = simulation_from_url(&link);
         let waiting = (0..1_000).map(|_| {
-            session.advance_ticks(1);
-            let simulator = session.simulator();
+            sim.advance_ticks(1);
+            let simulator = sim.simulator();
             let client = &simulator.clients()[0];
             let groups = simulator.group_ids().iter();
             groups.filter(|&&group| !client.is_ready(group)).count()
@@ -153,7 +151,7 @@ fn unsynced_data_lost_in_a_full_crash_is_not_a_violation() {
             .map(|r| verb.replace('R', &r.to_string()))
             .join("_")
     };
-    let acts = [
+    let actions = [
         each("1900.slow.R.300"),
         each("2000.crash.R"),
         each("2020.restart.R"),
@@ -162,7 +160,7 @@ fn unsynced_data_lost_in_a_full_crash_is_not_a_violation() {
     for seed in 1..=6 {
         let link = format!(
             "v=1&seed={seed}&clients=4&load=1&plane=mixed&ack-quorum-ratio=0&act={}",
-            acts.join("_")
+            actions.join("_")
         );
         excused += run_and_check_histories(&link).totals().histories_excused;
     }
@@ -189,6 +187,6 @@ fn session_eviction_under_faults_stays_linearizable() {
 
 #[test]
 fn no_session_is_evicted_when_the_table_fits_all_clients() {
-    let session = run_and_check_histories("v=1&clients=5&sessions=5&load=0.3");
-    assert_eq!(session.totals().sessions_lost, 0);
+    let sim = run_and_check_histories("v=1&clients=5&sessions=5&load=0.3");
+    assert_eq!(sim.totals().sessions_lost, 0);
 }

@@ -38,8 +38,7 @@ impl Plane {
     }
 }
 
-/// Picks an item with probability proportional to its weight. Returns `None` if all weights are
-/// zero.
+/// Picks an item with probability proportional to its weight, or `None` if all are zero.
 pub(super) fn pick_weighted<T>(
     weighted: impl Iterator<Item = (u32, T)> + Clone,
     rng: &mut Rng,

@@ -1,5 +1,4 @@
-//! Finds the wasm-bindgen CLI: on PATH if its version matches the crate, otherwise built once into the cache
-//! folder. It never installs into cargo's own folder, so the user's tools stay unchanged.
+//! Finds a matching wasm-bindgen CLI on PATH, or builds one into the cache, not `~/.cargo/bin`.
 
 use crate::failure::Failure;
 use crate::project::Project;

@@ -1,4 +1,4 @@
-//! Finds Chromium for the browser tests, or installs Debian's with apt. No other download source is used.
+//! Finds Chromium for the browser tests, or installs it with apt and from no other source.
 
 use crate::failure::Failure;
 use crate::process::{run_logged, stdout_of};
@@ -60,8 +60,7 @@ fn find() -> Option<PathBuf> {
         .find(|candidate| candidate.is_file() && is_browser(candidate))
 }
 
-/// Returns whether `program` is a real browser. Some systems ship a stub that only prints
-/// installation instructions.
+/// Whether `program` is a real browser, and not a stub that prints installation instructions.
 fn is_browser(program: &Path) -> bool {
     stdout_of(Command::new(program).arg("--version"))
         .is_some_and(|version| version.contains("Chrom"))
@@ -73,8 +72,7 @@ fn install(project: &Project) -> Result<(), Failure> {
             "the browser tests need a Chromium, and there is no apt here: {ADVICE}"
         )));
     }
-    // Install only as root, which implies a container or CI. Users manage the system packages of
-    // their own machines.
+    // Install only as root, which implies a container or CI and not a user's own machine.
     if stdout_of(Command::new("id").arg("-u")).as_deref() != Some("0") {
         return Err(Failure::work(format!(
             "the browser tests need Chromium: {ADVICE}"

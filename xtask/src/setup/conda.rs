@@ -1,5 +1,4 @@
-//! Installs prebuilt tools from conda-forge if a conda client is available, which saves minutes of compiling.
-//! Every caller needs a fallback.
+//! Installs prebuilt tools from conda-forge to save compile time. Callers need a fallback.
 
 use crate::cache;
 use crate::failure::Failure;

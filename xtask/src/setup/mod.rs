@@ -39,10 +39,8 @@ impl Needs {
         trunk: false,
     };
     pub(crate) const PAGE_AND_BROWSER: Self = Self {
-        page_tools: true,
-        npm: true,
         browser: true,
-        trunk: false,
+        ..Self::PAGE
     };
 
     pub(crate) fn and(self, other: Self) -> Self {
@@ -92,7 +90,7 @@ pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<ToolPaths, Fail
     if needs.npm {
         require_node()?;
     }
-    let mut ready = ToolPaths::default();
+    let mut tools = ToolPaths::default();
     let mut failures = Vec::new();
     thread::scope(|scope| {
         let page = needs.page_tools;
@@ -105,11 +103,11 @@ pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<ToolPaths, Fail
         let trunk = needs
             .trunk
             .then(|| scope.spawn(|| trunk::find_or_install(project)));
-        ready.trunk = join_job(trunk, &mut failures);
+        tools.trunk = join_job(trunk, &mut failures);
         join_job(target, &mut failures);
-        ready.wasm_bindgen = join_job(wasm_bindgen, &mut failures);
+        tools.wasm_bindgen = join_job(wasm_bindgen, &mut failures);
         join_job(packages, &mut failures);
-        ready.chromium = join_job(browser, &mut failures);
+        tools.chromium = join_job(browser, &mut failures);
     });
     if !failures.is_empty() {
         let texts: Vec<String> = failures.iter().map(ToString::to_string).collect();
@@ -118,7 +116,7 @@ pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<ToolPaths, Fail
     if started.elapsed() > Duration::from_secs(2) {
         eprintln!("set-up took {}", format_duration(started.elapsed()));
     }
-    Ok(ready)
+    Ok(tools)
 }
 
 /// Waits for an optional job and returns its result. A failure is added to `failures`.

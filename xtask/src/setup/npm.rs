@@ -22,7 +22,7 @@ pub(crate) fn install(project: &Project) -> Result<(), Failure> {
     let mut command = Command::new(program);
     command
         .args(["ci", "--no-audit", "--no-fund"])
-        // No dependency needs an install script. In `.npmrc`, this would also disable our `prepack`.
+        // No dependency needs install scripts. Setting this in `.npmrc` would disable `prepack`.
         .arg("--ignore-scripts")
         // The build tools are dev dependencies, which NODE_ENV=production would leave out.
         .arg("--include=dev")

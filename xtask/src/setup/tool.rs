@@ -1,5 +1,4 @@
-//! Build tools from crates.io, pinned to one version. They are installed into the cache folder, so that the user's own
-//! tools stay unchanged.
+//! Installs pinned tools from crates.io into the cache folder, leaving the user's tools unchanged.
 
 use crate::cache;
 use crate::cargo;

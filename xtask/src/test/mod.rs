@@ -1,4 +1,4 @@
-//! `test`: runs every check and test, several steps at a time, and ends with a report even if some fail.
+//! `test`: runs every check and test in parallel, and ends with a report even if some fail.
 
 mod node_tests;
 mod report;
@@ -99,7 +99,7 @@ fn run_all(steps: &[&'static Step], project: &Project, started: Instant) -> Vec<
             run_in_child(step, project)
         }
     };
-    // A release build ends in a long single-threaded link, which leaves room for other steps.
+    // One extra worker, because a release build ends in a long single-threaded link.
     schedule::run(
         &jobs,
         (schedule::cores() + 1).min(4),
@@ -122,7 +122,7 @@ fn run_here(step: &Step, project: &Project) -> Outcome {
     (step.run)(project, &setup::prepare(project, step.needs)?)
 }
 
-/// A process of its own keeps the step's output in one piece.
+/// Runs a step in a child process, so that its output does not interleave with other steps.
 fn run_in_child(step: &Step, project: &Project) -> Outcome {
     let name = step.name;
     let log = project.scratch().join(format!("test-{name}.log"));
@@ -156,7 +156,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn steps_run_in_their_own_order_and_unknown_ones_are_refused() {
+    fn steps_run_in_table_order_and_unknown_names_are_rejected() {
         let arguments = Arguments::new("test", Vec::new());
         let names = ["browser", "build", "format"].map(str::to_owned);
         let steps = chosen(&names, &arguments).expect("all are steps");

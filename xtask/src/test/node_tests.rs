@@ -1,5 +1,5 @@
-//! Runs JavaScript test files in parallel, slowest first, which Node's own runner cannot do. A file that fails is
-//! retried alone, to tell a flaky test from a broken one.
+//! Runs JavaScript test files in parallel, slowest first, which Node's own runner cannot do. A
+//! failed file is retried alone, to distinguish flaky tests from broken ones.
 
 use super::schedule;
 use crate::failure::Failure;
@@ -13,10 +13,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-/// Turns a hung page into a test failure. Node 20 applies the timeout to a whole file, so it must suit the slowest machine.
+/// Fails a hung test. Node 20 applies this to a whole file, so it must suit the slowest machine.
 const TIMEOUT_MS: u32 = 1_200_000;
 
-/// Files that take much longer than their size suggests.
+/// Test files to start first, because they take much longer than their size suggests.
 const SLOW: [&str; 9] = [
     "access.test.mjs",
     "access-states.test.mjs",
@@ -32,7 +32,7 @@ const SLOW: [&str; 9] = [
 /// Runs every `*.test.mjs` below `folder`.
 pub(crate) fn run_below(
     project: &Project,
-    ready: &ToolPaths,
+    tools: &ToolPaths,
     folder: &str,
     workers: usize,
 ) -> Result<Tally, Failure> {
@@ -44,7 +44,7 @@ pub(crate) fn run_below(
         let is_slow = SLOW.iter().any(|name| file.ends_with(name));
         Reverse((is_slow, fs::metadata(file).map_or(0, |found| found.len())))
     });
-    let run = |file: &PathBuf| super::counted(run_file(project, ready, file));
+    let run = |file: &PathBuf| super::counted(run_file(project, tools, file));
     let tallies = schedule::run(&files, workers, |_, _| false, run);
     let mut total = Tally::default();
     for (file, mut tally) in files.iter().zip(tallies) {
@@ -57,11 +57,11 @@ pub(crate) fn run_below(
     judge(Ok(()), total)
 }
 
-fn run_file(project: &Project, ready: &ToolPaths, file: &Path) -> Result<Tally, Failure> {
+fn run_file(project: &Project, tools: &ToolPaths, file: &Path) -> Result<Tally, Failure> {
     let name = file.strip_prefix(project.root()).unwrap_or(file);
     let [log, tap] = ["log", "tap"].map(|kind| project.scratch().join(name).with_extension(kind));
     files::remove(&tap)?;
-    let mut command = ready.node(project);
+    let mut command = tools.node(project);
     // The spec report is printed, and the TAP report is counted.
     command.args([
         "--test",
@@ -73,7 +73,7 @@ fn run_file(project: &Project, ready: &ToolPaths, file: &Path) -> Result<Tally, 
     command.arg(format!("--test-timeout={TIMEOUT_MS}"));
     let started = Instant::now();
     let (output, status) = run_captured("node --test", command.arg(file), &log)?;
-    // After a pass, only Node's own totals follow.
+    // If the file passed, omit Node's closing totals.
     let results = output.rsplit_once("ℹ tests ").filter(|_| status.is_ok());
     let shown = results.map_or(output.as_str(), |(results, _)| results);
     println!(
@@ -85,7 +85,7 @@ fn run_file(project: &Project, ready: &ToolPaths, file: &Path) -> Result<Tally, 
     for line in fs::read_to_string(&tap).unwrap_or_default().lines() {
         tally += Tally::of_node_line(line).unwrap_or_default();
     }
-    // One file may skip all its tests.
+    // A file that skips all its tests is not a failure.
     status.map_or_else(|failure| judge(Err(failure), tally), |()| Ok(tally))
 }
 

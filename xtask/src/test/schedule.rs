@@ -9,10 +9,9 @@ pub(super) fn cores() -> usize {
     thread::available_parallelism().map_or(1, NonZero::get)
 }
 
-/// Runs up to `workers` jobs at a time, and returns their results in the order of `jobs`.
-///
-/// A free worker takes the first job that waits for no unfinished job. `waits_for(job, earlier)` is asked only about
-/// earlier jobs, so there can be no cycle.
+/// Runs up to `workers` jobs at a time, and returns their results in the order of `jobs`. A free
+/// worker takes the first unblocked job. `waits_for(job, earlier)` is called only with earlier
+/// jobs, so there can be no cycle.
 pub(super) fn run<Job: Sync, Output: Send>(
     jobs: &[Job],
     workers: usize,
@@ -33,7 +32,7 @@ pub(super) fn run<Job: Sync, Output: Send>(
                 let (job, sender, work) = (pending.remove(position), &sender, &work);
                 running += 1;
                 scope.spawn(move || {
-                    // Without a result, the loop would wait forever.
+                    // Catch a panic and send it, or the scheduling loop would wait forever.
                     let result = panic::catch_unwind(AssertUnwindSafe(|| work(&jobs[job])));
                     let _ = sender.send((job, result));
                 });

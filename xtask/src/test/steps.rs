@@ -8,13 +8,12 @@ use crate::counts;
 use crate::epochs;
 use crate::failure::Failure;
 use crate::files;
-use crate::golden;
 use crate::process::{run, run_reading, stdout_of};
 use crate::program;
 use crate::project::Project;
 use crate::setup::{Needs, ToolPaths};
 use crate::site::{self, Profile};
-use crate::stories;
+use crate::table;
 use crate::tally::Tally;
 use crate::tidy;
 use std::process::Command;
@@ -27,7 +26,7 @@ pub(crate) struct Step {
     /// The row of the report that its counts are added to.
     pub(crate) kind: &'static str,
     pub(crate) needs: Needs,
-    /// The steps whose output it uses.
+    /// The steps that must succeed first, because this step uses their output.
     inputs: &'static [&'static str],
     /// Whether it waits for all earlier steps, so that it has the machine to itself.
     pub(crate) runs_alone: bool,
@@ -78,7 +77,7 @@ pub(crate) const SETUP: Step = step("set-up", "checks", NOTHING, |_, _| Ok(Tally
 /// The steps that the name `build` selects.
 pub(crate) const BUILD: &[&str] = &["site", "cli", "epochs"];
 
-/// In order of priority: quick checks for early feedback, then the long builds, then short steps that fill the gaps.
+/// All steps by priority: quick checks, then long builds, then short steps that fill the gaps.
 /// `lints`, `docs` and `native` take the same cargo lock, so they are kept apart.
 pub(crate) const STEPS: [Step; 16] = [
     step("format", "checks", NOTHING, format),
@@ -201,8 +200,8 @@ fn native(project: &Project, _: &ToolPaths) -> Outcome {
     judge(outcome, tally)
 }
 
-fn build_site(project: &Project, ready: &ToolPaths) -> Outcome {
-    site::build(project, ready, Profile::Release)?;
+fn build_site(project: &Project, tools: &ToolPaths) -> Outcome {
+    site::build(project, tools, Profile::Release)?;
     Ok(Tally::ONE_PASSED)
 }
 
@@ -211,7 +210,7 @@ fn build_epochs(project: &Project, _: &ToolPaths) -> Outcome {
     Ok(Tally::ONE_PASSED)
 }
 
-/// Builds the release CLI for later steps, and checks `cargo install --path cli`, which reuses that build.
+/// Builds the release CLI for later steps, and tests `cargo install --path cli` with that build.
 fn install_cli(project: &Project, _: &ToolPaths) -> Outcome {
     let built = program::build_current(project)?;
     let root = project.scratch().join("installed");
@@ -242,21 +241,21 @@ fn install_cli(project: &Project, _: &ToolPaths) -> Outcome {
     Ok(Tally::ONE_PASSED)
 }
 
-fn script(project: &Project, ready: &ToolPaths) -> Outcome {
-    node_tests::run_below(project, ready, "web/test", cores())
+fn script(project: &Project, tools: &ToolPaths) -> Outcome {
+    node_tests::run_below(project, tools, "web/test", cores())
 }
 
-fn browser(project: &Project, ready: &ToolPaths) -> Outcome {
+fn browser(project: &Project, tools: &ToolPaths) -> Outcome {
     // A browser test spends part of its time waiting for frames and timers.
-    node_tests::run_below(project, ready, "web/e2e", (cores() + 1).min(8))
+    node_tests::run_below(project, tools, "web/e2e", (cores() + 1).min(8))
 }
 
-fn story_table(project: &Project, ready: &ToolPaths) -> Outcome {
-    stories::compare(project, ready)
+fn story_table(project: &Project, tools: &ToolPaths) -> Outcome {
+    table::compare(project, tools, "story", &[])
 }
 
-fn golden_table(project: &Project, ready: &ToolPaths) -> Outcome {
-    golden::compare(project, ready)
+fn golden_table(project: &Project, tools: &ToolPaths) -> Outcome {
+    table::compare(project, tools, "golden", &[])
 }
 
 /// Reports changes in instruction counts. A regression does not fail the step.

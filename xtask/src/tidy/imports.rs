@@ -55,8 +55,7 @@ fn literal_length(rest: &str, quote: char) -> usize {
     1
 }
 
-/// Returns every path in Rust `code` that starts with `root` (`crate::`, `std::`), with `{...}`
-/// groups expanded.
+/// Returns every path in `code` that starts with `root`, such as `std::`, expanding `{...}` groups.
 pub(super) fn rust_paths(code: &str, root: &str) -> Vec<Reference> {
     let mut found = Vec::new();
     for (at, _) in code.match_indices(root) {
@@ -123,8 +122,7 @@ fn members(group: &str) -> Vec<&str> {
     found
 }
 
-/// Returns every module specifier that JavaScript `code` imports, statically or as a literal in
-/// `import(...)`.
+/// Returns the modules that JavaScript `code` imports, statically or with a literal `import()`.
 pub(super) fn script_imports(code: &str) -> Vec<Reference> {
     let mut found = Vec::new();
     for opening in ["from", "import"] {

@@ -1,4 +1,4 @@
-//! Layout rules: folders stay small and match the module tree, and the engine's users go through its API.
+//! Layout rules: small folders that match the module tree, and no use of simulator internals.
 
 use super::Finding;
 use super::imports::rust_paths;
@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 const FOLDER_FILES_MAX: usize = 30;
 const SOURCE_EXTENSIONS: [&str; 6] = [".rs", ".js", ".mjs", ".ts", ".css", ".wat"];
 
-/// Counts only source files, so folders of stories or fixtures may be larger.
+/// Reports folders with too many source files. Stories and fixtures do not count.
 pub(super) fn check_folder_sizes(paths: &[String]) -> Vec<Finding> {
     let mut counts = BTreeMap::<&str, usize>::new();
     for path in paths {

@@ -1,5 +1,4 @@
-//! The tidy rules. Each is an independent function from a file's path and text to findings. Rules
-//! do no I/O, so tests can pass any text.
+//! The tidy rules. Each is a pure function from a file's path and text to findings.
 
 use super::Finding;
 use super::imports::{
@@ -70,14 +69,29 @@ impl Source<'_> {
     }
 
     pub(super) fn code(&self) -> String {
-        without_comments(
-            self.text,
-            if self.is_rust() {
-                RUST_QUOTES
-            } else {
-                SCRIPT_QUOTES
-            },
-        )
+        let quotes = if self.is_rust() {
+            RUST_QUOTES
+        } else {
+            SCRIPT_QUOTES
+        };
+        without_comments(self.text, quotes)
+    }
+
+    /// Reports each occurrence of a forbidden word in `text`.
+    fn find_words(
+        &self,
+        text: &str,
+        words: &[&str],
+        rule: &'static str,
+        reason: &'static str,
+    ) -> Vec<Finding> {
+        let mut findings = Vec::new();
+        for word in words {
+            for line in lines_with_word(text, word) {
+                findings.push(self.finding(line, rule, format!("`{word}`"), reason));
+            }
+        }
+        findings
     }
 
     pub(super) fn finding(
@@ -97,7 +111,6 @@ impl Source<'_> {
     }
 }
 
-/// Applies every rule that inspects a file's text.
 pub(super) fn check_text(source: &Source<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     if source.is_rust() || source.is_script() || source.path.ends_with(".css") {
@@ -177,17 +190,8 @@ fn check_unfinished_markers(source: &Source<'_>) -> Vec<Finding> {
         concat!("to", "do!"),
         concat!("unimpl", "emented!"),
     ];
-    let lines = marks.iter().flat_map(|mark| {
-        lines_with_word(source.text, mark)
-            .into_iter()
-            .map(move |line| (line, mark))
-    });
-    lines
-        .map(|(line, mark)| {
-            let reason = "what is not done belongs in an issue, where it is seen";
-            source.finding(line, "nothing left to do", format!("`{mark}`"), reason)
-        })
-        .collect()
+    let reason = "what is not done belongs in an issue, where it is seen";
+    source.find_words(source.text, &marks, "nothing left to do", reason)
 }
 
 /// Checks that an engine module belongs to a layer and imports from no higher layer.
@@ -252,11 +256,7 @@ fn check_engine_has_no_io(source: &Source<'_>) -> Vec<Finding> {
             findings.push(source.finding(line, "no I/O in engine", format!("`{path}`"), reason));
         }
     }
-    for print in PRINTS {
-        for line in lines_with_word(&code, print) {
-            findings.push(source.finding(line, "no I/O in engine", format!("`{print}`"), reason));
-        }
-    }
+    findings.extend(source.find_words(&code, &PRINTS, "no I/O in engine", reason));
     findings
 }
 
@@ -267,18 +267,8 @@ fn check_no_skipped_tests(source: &Source<'_>) -> Vec<Finding> {
         concat!("it.sk", "ip"),
         concat!("describe.sk", "ip"),
     ];
-    let code = source.code();
-    let lines = marks.iter().flat_map(|mark| {
-        lines_with_word(&code, mark)
-            .into_iter()
-            .map(move |line| (line, mark))
-    });
-    lines
-        .map(|(line, mark)| {
-            let reason = "a test that does not run proves nothing and looks as if it did";
-            source.finding(line, "every test runs", format!("`{mark}`"), reason)
-        })
-        .collect()
+    let reason = "a test that does not run proves nothing and looks as if it did";
+    source.find_words(&source.code(), &marks, "every test runs", reason)
 }
 
 /// Checks that a web module belongs to a layer and imports from no higher layer.
@@ -295,7 +285,7 @@ fn check_page_layers(source: &Source<'_>) -> Vec<Finding> {
             continue;
         };
         let is_below = rank(&target).is_some_and(|other| other <= own);
-        // Panels read only the store, so that rendering can never change a run.
+        // UI panels must not import the simulator, so that rendering can never change a run.
         let bypasses_store = is_in(source.path, "web/panels") && is_in(&target, "web/sim");
         if !is_below || bypasses_store {
             let detail = format!("imports {target}");
@@ -362,8 +352,7 @@ fn check_lock_file_has_no_urls(source: &Source<'_>) -> Option<Finding> {
     ))
 }
 
-/// Resolves a relative import to a path from the repository root. Returns `None` for a package
-/// import.
+/// Resolves a relative import to a path from the repository root. `None` for a package import.
 fn resolve_import(from: &str, import: &str) -> Option<String> {
     if !import.starts_with('.') {
         return None;

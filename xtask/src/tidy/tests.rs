@@ -1,5 +1,4 @@
-//! Tests each tidy rule with passing and failing text. The tests never read the repository, so they
-//! do not depend on its current source.
+//! Tests each tidy rule with passing and failing text, without reading the repository.
 
 use super::imports::{RUST_QUOTES, SCRIPT_QUOTES, rust_paths, script_imports, without_comments};
 use super::rules::{Source, check_size, check_text};
@@ -11,6 +10,11 @@ fn violations(path: &str, text: &str) -> Vec<(&'static str, usize)> {
         .iter()
         .map(|finding| (finding.rule, finding.line))
         .collect()
+}
+
+#[track_caller]
+fn assert_violates(path: &str, text: &str, rule: &str, line: usize) {
+    assert_eq!(violations(path, text), [(rule, line)]);
 }
 
 fn rust_file(code: &str) -> String {
@@ -27,19 +31,13 @@ fn a_file_opens_with_a_comment() {
         violations("cli/src/main.rs", "//! The program.\nfn main() {}\n"),
         []
     );
-    assert_eq!(
-        violations("cli/src/main.rs", "fn main() {}\n"),
-        [("module comment", 1)]
-    );
+    assert_violates("cli/src/main.rs", "fn main() {}\n", "module comment", 1);
     assert_eq!(violations("web/app.js", "/**\n * The way in.\n */\n"), []);
     assert_eq!(
         violations("web/tools/build.mjs", "#!/usr/bin/env node\n// Builds.\n"),
         []
     );
-    assert_eq!(
-        violations("web/app.js", "const a = 1;\n"),
-        [("module comment", 1)]
-    );
+    assert_violates("web/app.js", "const a = 1;\n", "module comment", 1);
 }
 
 #[test]
@@ -86,13 +84,10 @@ fn super_paths_cannot_bypass_layering() {
 
 #[test]
 fn only_tests_outside_vsr_may_import_any_layer() {
-    let session = rust_file("use crate::run::Session;");
-    assert_eq!(violations("engine/src/trace/export_tests.rs", &session), []);
-    assert_eq!(violations("engine/src/testing.rs", &session), []);
-    assert_eq!(
-        violations("engine/src/vsr/log_tests.rs", &session),
-        [("engine layers", 2)]
-    );
+    let import = rust_file("use crate::run::Session;");
+    assert_eq!(violations("engine/src/trace/export_tests.rs", &import), []);
+    assert_eq!(violations("engine/src/testing.rs", &import), []);
+    assert_violates("engine/src/vsr/log_tests.rs", &import, "engine layers", 2);
 }
 
 #[test]
@@ -105,18 +100,13 @@ fn engine_may_not_use_clocks_threads_or_io() {
         ),
         []
     );
-    assert_eq!(
-        violations(path, &rust_file("use std::{cmp, time::Instant};")),
-        [("no I/O in engine", 2)]
-    );
-    assert_eq!(
-        violations(path, &rust_file("fn f() { std::thread::yield_now() }")),
-        [("no I/O in engine", 2)]
-    );
-    assert_eq!(
-        violations(path, &rust_file("fn f() { println!() }")),
-        [("no I/O in engine", 2)]
-    );
+    for code in [
+        "use std::{cmp, time::Instant};",
+        "fn f() { std::thread::yield_now() }",
+        "fn f() { println!() }",
+    ] {
+        assert_violates(path, &rust_file(code), "no I/O in engine", 2);
+    }
     assert_eq!(
         violations("cli/src/main.rs", &rust_file("fn f() { println!() }")),
         []
@@ -138,10 +128,7 @@ fn web_layers_import_only_lower_layers() {
     assert_eq!(imports("web/app.js", "./panels/stage.js"), []);
     let dynamic = js_file("await import('../state/store.js');");
     assert_eq!(violations("web/sim/engine.js", &dynamic), up);
-    assert_eq!(
-        violations("web/words.js", &js_file("")),
-        [("page layers", 1)]
-    );
+    assert_violates("web/words.js", &js_file(""), "page layers", 1);
 }
 
 #[test]
@@ -150,61 +137,42 @@ fn architecture_doc_must_list_layers_in_order() {
     let layers = "pure/ words\n  of pure\nsim/ wasm\nstate/ store\nbrowser/\npanels/\nembed/\nmanual/\napp.js in\n";
     assert_eq!(violations("ARCHITECTURE.md", &map(layers)), []);
     let swapped = layers.replace("sim/", "state/");
-    assert_eq!(
-        violations("ARCHITECTURE.md", &map(&swapped)),
-        [("page layers", 1)]
-    );
+    assert_violates("ARCHITECTURE.md", &map(&swapped), "page layers", 1);
     let engine = "Inside `engine/src/`:\n\n```\nids.rs names\nvsr/ core\n```\n";
-    assert_eq!(
-        violations("ARCHITECTURE.md", engine),
-        [("engine layers", 1)]
-    );
+    assert_violates("ARCHITECTURE.md", engine, "engine layers", 1);
 }
 
 #[test]
 fn only_engine_js_may_load_wasm() {
     let text = js_file("const address = './sim-wasm.js?n=1';");
     assert_eq!(violations("web/sim/engine.js", &text), []);
-    assert_eq!(
-        violations("web/panels/hunt.js", &text),
-        [("single wasm entry point", 2)]
-    );
+    assert_violates("web/panels/hunt.js", &text, "single wasm entry point", 2);
     assert_eq!(violations("web/tools/golden.mjs", &text), []);
 }
 
 #[test]
 fn unfinished_work_markers_are_rejected() {
     let text = rust_file(concat!("// TO", "DO: later"));
-    assert_eq!(
-        violations("cli/src/main.rs", &text),
-        [("nothing left to do", 2)]
-    );
+    assert_violates("cli/src/main.rs", &text, "nothing left to do", 2);
     let text = rust_file(concat!("fn f() { to", "do!() }"));
-    assert_eq!(
-        violations("cli/src/main.rs", &text),
-        [("nothing left to do", 2)]
-    );
+    assert_violates("cli/src/main.rs", &text, "nothing left to do", 2);
 }
 
 #[test]
 fn skipped_or_focused_js_tests_are_rejected() {
     let text = js_file(concat!("test.on", "ly(\"a\", () => {});"));
-    assert_eq!(
-        violations("web/test/link.test.mjs", &text),
-        [("every test runs", 2)]
-    );
+    assert_violates("web/test/link.test.mjs", &text, "every test runs", 2);
     let text = js_file(concat!("test.sk", "ip(\"a\", () => {});"));
-    assert_eq!(
-        violations("web/e2e/smoke.test.mjs", &text),
-        [("every test runs", 2)]
-    );
+    assert_violates("web/e2e/smoke.test.mjs", &text, "every test runs", 2);
 }
 
 #[test]
 fn npm_lock_file_may_not_contain_registry_urls() {
-    assert_eq!(
-        violations("web/package-lock.json", "{\n  \"resolved\": \"x\"\n}"),
-        [("no registry in the lock file", 2)]
+    assert_violates(
+        "web/package-lock.json",
+        "{\n  \"resolved\": \"x\"\n}",
+        "no registry in the lock file",
+        2,
     );
     assert_eq!(
         violations("web/package-lock.json", "{\n  \"integrity\": \"x\"\n}"),
@@ -273,8 +241,5 @@ fn comments_are_blanked_and_strings_are_kept() {
 #[test]
 fn a_layer_cannot_import_upwards_through_the_crate_root() {
     let text = rust_file("use crate::Simulation;");
-    assert_eq!(
-        violations("engine/src/vsr/log.rs", &text),
-        [("engine layers", 2)]
-    );
+    assert_violates("engine/src/vsr/log.rs", &text, "engine layers", 2);
 }

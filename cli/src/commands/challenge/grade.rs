@@ -18,12 +18,12 @@ const FIRST_EPOCH_WITH_CHALLENGES: u32 = 3;
 pub(super) struct Grade {
     /// `None` if the submission is unreadable.
     pub(super) ruling: Option<Ruling>,
-    /// The attempt failed here, but may succeed on the engine that it was made with.
+    /// The attempt failed, but it was made with another engine version, where it may succeed.
     pub(super) is_other_epoch: bool,
     pub(super) reason: String,
-    /// Its position among the student's submissions, from 1, and their number, if there are several.
+    /// `(n, total)` if this is the nth of several submissions by one student, counting from 1.
     pub(super) resubmission: Option<(usize, usize)>,
-    /// A number shared by the submissions of different students that have the same actions.
+    /// Submissions by different students share this number if their actions are identical.
     pub(super) identical_group: Option<usize>,
 }
 
@@ -46,7 +46,7 @@ impl Grade {
     }
 }
 
-/// `name` is the challenge's id or file, for use in a command.
+/// Grades each submission. `name` is the challenge's id or file, quoted in suggested commands.
 pub(super) fn grade(
     name: &str,
     challenge: &Challenge,
@@ -112,7 +112,7 @@ pub(super) fn grade(
     grades
 }
 
-/// Equal for attempts that get the same ruling.
+/// Returns a deduplication key: attempts with equal keys get the same verdict.
 fn key(run: &Run) -> String {
     encode(&Run {
         at: None,
@@ -122,7 +122,7 @@ fn key(run: &Run) -> String {
     })
 }
 
-/// The indexes of each key that occurs more than once, in order of first occurrence.
+/// Returns the indexes of each repeated key, grouped in order of first occurrence.
 fn groups<'a>(keys: impl Iterator<Item = Option<&'a str>>) -> Vec<Vec<usize>> {
     let mut indexes: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
     for (index, key) in keys.enumerate() {
@@ -138,7 +138,7 @@ fn groups<'a>(keys: impl Iterator<Item = Option<&'a str>>) -> Vec<Vec<usize>> {
     groups
 }
 
-/// The run without actions is the same for every attempt, so it is replayed only once.
+/// Judges attempts in parallel. They share one control run (the challenge with no actions).
 fn judge_all<'a>(
     challenge: &Challenge,
     setup: &Run,
@@ -168,13 +168,13 @@ fn caught<T>(work: impl FnOnce() -> Result<T, InputError>) -> Result<T, String> 
     }
 }
 
-/// Whether an engine with other timing could have found the attempt solved.
+/// Whether this failure could be a success on an engine version with different timing.
 fn depends_on_engine(ruling: &Ruling) -> bool {
     match ruling.outcome {
         Outcome::Solved | Outcome::NoActions => false,
-        // The setup script may have ended earlier there.
+        // The setup script may have ended earlier on the other engine version.
         Outcome::ChangedSetup => ruling.tick > 0,
-        // The goal may have been reached before the offending action, unless it is the first.
+        // Unless the first action was the illegal one, the goal may have been reached before it.
         Outcome::OverBudget | Outcome::ForbiddenTool => ruling.spent.len() > 1,
         Outcome::NotReached | Outcome::OutOfTime | Outcome::InvalidChallenge => true,
     }

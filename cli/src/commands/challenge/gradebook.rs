@@ -1,4 +1,4 @@
-//! Writes the gradebook: the input's own columns and the grades, as CSV that Excel opens correctly.
+//! Writes the gradebook: an Excel-compatible CSV of the input's columns plus the grades.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use super::grade::Grade;
 use super::input::Submission;
 use crate::files;
 
-/// Excel spills a longer cell into the next row.
+/// Cells are truncated to this size, because Excel spills longer ones into the next row.
 const CELL_BYTES_MAX: usize = 32_000;
 
 /// Refuses a path that is not a file, or that is one of the inputs.
@@ -39,7 +39,7 @@ pub(super) fn write(
     let failed = |error: &dyn std::error::Error| {
         InputError::new("--gradebook", format!("{path}: {error}"), "a writable file")
     };
-    // Inputs with different columns share those that have the same title.
+    // Merge the columns of all input files by title.
     let mut titles: Vec<String> = Vec::new();
     let mut layouts = Vec::new();
     for rows in submissions.chunk_by(|a, b| Arc::ptr_eq(&a.source, &b.source)) {
@@ -61,8 +61,7 @@ pub(super) fn write(
         layouts.extend(std::iter::repeat_n(Arc::new(layout), rows.len()));
     }
     let has_semicolons = submissions.iter().any(|row| row.source.has_semicolons);
-    // Without the byte order mark, Excel assumes a legacy encoding. A `sep=` line would make it
-    // ignore the mark.
+    // Excel needs the byte order mark to detect UTF-8, and ignores it after a `sep=` line.
     let mut writer = csv::WriterBuilder::new()
         .delimiter(if has_semicolons { b';' } else { b',' })
         .quote_style(csv::QuoteStyle::NonNumeric)

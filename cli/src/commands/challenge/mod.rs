@@ -1,4 +1,4 @@
-//! `challenge`: lists the built-in challenges, checks a challenge file, or verifies solutions against one.
+//! `challenge`: lists the built-in challenges, validates a challenge file, or grades solutions.
 
 mod grade;
 mod gradebook;
@@ -64,7 +64,7 @@ fn verify(
         excluded: gradebook.into_iter().chain([name]).collect(),
     };
     let submissions = input::read(&given, &options)?;
-    // Released builds take a challenge only as an id or a file.
+    // Suggested commands run older releases, which do not accept a challenge as a URL.
     let is_url = crate::story_input::label(name) == "URL";
     let file = if is_url { "CHALLENGE.md" } else { name };
     let grades = grade::grade(file, challenge, setup, &submissions);
@@ -109,8 +109,7 @@ fn built_in_id(url: &str) -> Option<&'static str> {
         .find(|&id| id == wanted)
 }
 
-/// Loads a challenge. A built-in id takes precedence over a file of that name, which may be a list
-/// of solutions.
+/// Loads a challenge. A built-in id wins over a file of that name, which may be a solution list.
 fn open(name: &str) -> Result<ParsedStory, InputError> {
     if let Some((_, text)) = CHALLENGES.iter().find(|(id, _)| *id == name) {
         return ParsedStory::read(text);

@@ -119,8 +119,7 @@ fn out_of_range_counts_are_rejected() {
     }
 }
 
-/// The random bytes are biased towards valid tags and lengths, to reach the decoder's deeper
-/// branches.
+/// The bytes are biased towards valid tags and lengths, to reach the decoder's deeper branches.
 #[test]
 fn random_bytes_are_rejected_or_round_trip() {
     let (mut commands, mut answers) = (0, 0);

@@ -41,7 +41,6 @@ pub enum Answer {
     Catalogue(Catalogue),
 }
 
-/// The reason that a metadata command was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum Refusal {
@@ -145,8 +144,7 @@ pub struct ConsumerGroupView {
     pub name: String,
     /// The number of times that the consumer group has rebalanced.
     pub generation: u32,
-    /// Each member and its assigned partitions (bit n is the topic's partition n), sorted by client
-    /// id.
+    /// Members sorted by client id, each with a bitmask of its assigned partitions.
     pub members: Vec<(ClientId, u8)>,
 }
 

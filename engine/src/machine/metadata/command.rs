@@ -11,8 +11,7 @@ use crate::vsr::io::{Durability, Malformed};
 pub const PARTITIONS_AT_ONCE_MAX: u8 = 4;
 /// Maximum length of a hash or salt.
 pub const SECRET_BYTES_MAX: usize = 64;
-/// The lowest tag byte of metadata requests and replies. Topic partition tags are all lower, so the
-/// two cannot be confused.
+/// The lowest tag byte of metadata requests and replies. All topic partition tags are lower.
 pub(in crate::machine) const TAG_MIN: u8 = 128;
 
 /// Identifies a topic within its stream.
@@ -88,8 +87,7 @@ pub enum Command<'a> {
         /// A bitmask with one bit per permission.
         permissions: u8,
     },
-    /// Replaces a user's name and permissions. Errors: `UserNotFound`, `RootProtected`,
-    /// `NameTaken`.
+    /// Replaces name and permissions. Errors: `UserNotFound`, `RootProtected`, `NameTaken`.
     UpdateUser {
         user: UserId,
         name: &'a str,

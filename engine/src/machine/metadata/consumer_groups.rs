@@ -33,8 +33,7 @@ impl ConsumerGroup {
         }
     }
 
-    /// Returns the client's partitions as a bitmask. Partitions are assigned round-robin in order
-    /// of client id.
+    /// Returns a bitmask of the client's partitions, which are assigned round-robin by client id.
     fn assignment(&self, client: ClientId, partitions: usize) -> u8 {
         let owners = (0..partitions).zip(self.members.iter().cycle());
         owners

@@ -24,24 +24,18 @@ pub fn describe(body: &[u8]) -> String {
                 Durability::Persisted => "persisted",
                 Durability::Replicated => "replicated",
             };
-            let partitions = pluralize_u8(partitions, "partition");
+            let partitions = pluralize(partitions, "partition");
             format!("create {durability} topic {name} with {partitions} in stream {stream}")
         }
         Command::UpdateTopic { of, name } => format!("rename {} to {name}", describe_topic(of)),
         Command::DeleteTopic { of } => format!("delete {}", describe_topic(of)),
         Command::CreatePartitions { of, count } => {
-            format!(
-                "add {} to {}",
-                pluralize_u8(count, "partition"),
-                describe_topic(of)
-            )
+            let partitions = pluralize(count, "partition");
+            format!("add {partitions} to {}", describe_topic(of))
         }
         Command::DeletePartitions { of, count } => {
-            format!(
-                "delete {} of {}",
-                pluralize_u8(count, "partition"),
-                describe_topic(of)
-            )
+            let partitions = pluralize(count, "partition");
+            format!("delete {partitions} of {}", describe_topic(of))
         }
         Command::CreateUser { name, .. } => format!("create user {name}"),
         Command::UpdateUser {
@@ -168,10 +162,7 @@ fn describe_consumer_group(path: ConsumerGroupPath) -> String {
     )
 }
 
-fn pluralize_u8(count: u8, noun: &str) -> String {
-    pluralize(usize::from(count), noun)
-}
-
-fn pluralize(count: usize, noun: &str) -> String {
+fn pluralize(count: impl Into<usize>, noun: &str) -> String {
+    let count = count.into();
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

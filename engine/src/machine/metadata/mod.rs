@@ -1,6 +1,6 @@
-//! The metadata state machine: streams, topics, topic partitions, users, access tokens and consumer groups.
-//! It reports created and deleted partitions to its host, which runs a consensus group for each. Its state
-//! depends only on the entries executed so far.
+//! The metadata state machine: streams, topics, topic partitions, users, access tokens and consumer
+//! groups. It reports created and deleted partitions to the replica, which runs a consensus group
+//! for each. Its state depends only on the entries executed so far.
 
 use std::rc::Rc;
 
@@ -39,7 +39,7 @@ pub struct Metadata {
     users: VecMap<UserId, User>,
     last: LastIds,
     digest: u64,
-    /// Partition creations and deletions that the host has not collected yet. Not replicated state.
+    /// Partition creations and deletions not yet passed to the replica. Not replicated state.
     changes: Vec<GroupChange>,
 }
 

@@ -20,8 +20,7 @@ use crate::vsr::io::Malformed;
 
 /// Tags a metadata snapshot, so that a topic partition rejects it.
 const METADATA: u8 = b'M';
-/// Upper bound on a decoded counter. No real log reaches it, and it keeps increments from
-/// overflowing.
+/// Upper bound on a decoded counter, so that increments cannot overflow. No real log reaches it.
 const COUNT_MAX: u32 = u32::MAX / 4;
 
 pub(super) fn write(metadata: &Metadata) -> Rc<[u8]> {
@@ -75,8 +74,7 @@ pub(super) fn read(bytes: &[u8]) -> Result<Metadata, Malformed> {
 }
 
 impl Metadata {
-    /// Checks the invariants that span several entities. Ordering and per-list limits are checked
-    /// during decoding.
+    /// Checks invariants across entities. Decoding has already checked ordering and list limits.
     fn is_consistent(&self) -> bool {
         let streams = || self.streams.values();
         let topics: Vec<_> = streams().flat_map(|stream| stream.topics.iter()).collect();
@@ -163,8 +161,7 @@ impl Reader<'_> {
         check_range(self.u32()?, 0, COUNT_MAX)
     }
 
-    /// Reads a map of at most `max_len` entries. Keys must be strictly increasing, so that each map
-    /// has only one encoding.
+    /// Reads up to `max_len` entries. Keys must strictly increase, so a map has only one encoding.
     fn sorted_map<K: Ord, V>(
         &mut self,
         max_len: usize,
@@ -200,8 +197,7 @@ impl Reader<'_> {
         Ok((id, topic))
     }
 
-    /// Reads a topic's partition groups. Their ids must be increasing, because each derives from
-    /// the op that created it.
+    /// Reads a topic's partition group ids. They derive from op numbers, so they must increase.
     fn partitions(&mut self) -> Result<Vec<GroupId>, Malformed> {
         let partitions = self.groups()?;
         let are_valid_ids = partitions.iter().all(|group| group.0 & 0xff > 0);

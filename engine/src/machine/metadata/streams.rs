@@ -1,5 +1,4 @@
-//! The commands that create, rename, delete and read streams, topics and topic partitions. The
-//! metadata stores only the consensus group id of each partition.
+//! Commands that create, rename, delete and read streams, topics and topic partitions.
 
 use std::rc::Rc;
 
@@ -14,8 +13,7 @@ use crate::vsr::io::Durability;
 pub const STREAMS_MAX: usize = 8;
 pub const TOPICS_OF_STREAM_MAX: usize = 4;
 pub const PARTITIONS_OF_TOPIC_MAX: usize = 8;
-/// Maximum number of partitions across all topics. Each is a consensus group that runs on every
-/// replica.
+/// Maximum partitions across all topics. Each is a consensus group that runs on every replica.
 pub const PARTITIONS_ALIVE_MAX: usize = 12;
 pub const CONSUMER_GROUPS_OF_TOPIC_MAX: usize = 4;
 
@@ -90,8 +88,7 @@ impl Topic {
         }
     }
 
-    /// Starts a new generation in each consumer group, because a new partition count changes their
-    /// assignments.
+    /// Starts a new generation in each consumer group, since the partition assignments changed.
     fn rebalance(&mut self) {
         for group in self.consumer_groups.values_mut() {
             group.generation += 1;
@@ -270,8 +267,7 @@ impl Metadata {
     }
 }
 
-/// Returns the group ids of the partitions created by `op`. The low byte counts from 1, because id
-/// 0 is the metadata group.
+/// Returns group ids for the partitions that `op` creates. Id 0 is reserved for the metadata.
 fn new_group_ids(op: Op, count: u8) -> Vec<GroupId> {
     let indices = 1..=u64::from(count);
     indices.map(|index| GroupId(op.0 << 8 | index)).collect()

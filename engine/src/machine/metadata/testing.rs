@@ -49,7 +49,6 @@ impl Fixture {
         self.execute_as(ClientId(0), command)
     }
 
-    /// Executes a command and asserts that it succeeds.
     pub(crate) fn execute_ok(&mut self, command: Command<'_>) -> Answer {
         let answer = self.execute(command);
         assert!(
@@ -60,21 +59,21 @@ impl Fixture {
     }
 }
 
-pub(crate) fn topic(stream: u32, topic: u32) -> TopicPath {
+pub(crate) const fn topic(stream: u32, topic: u32) -> TopicPath {
     TopicPath {
         stream: StreamId(stream),
         topic: TopicId(topic),
     }
 }
 
-pub(crate) fn consumer_group(of: TopicPath, consumer_group: u32) -> ConsumerGroupPath {
+pub(crate) const fn consumer_group(of: TopicPath, consumer_group: u32) -> ConsumerGroupPath {
     ConsumerGroupPath {
         of,
         consumer_group: ConsumerGroupId(consumer_group),
     }
 }
 
-pub(crate) fn password(hash: &[u8]) -> Password<'_> {
+pub(crate) const fn password(hash: &[u8]) -> Password<'_> {
     Password {
         hash,
         salt: b"salt",
@@ -97,8 +96,7 @@ mod strategies {
     ];
     const HASHES: [&[u8]; 4] = [b"", b"h1", b"h2", b"h3"];
 
-    /// Generates a client id and a request body, which is usually a valid command and occasionally
-    /// random bytes.
+    /// Generates a client id and a request body: usually a valid command, sometimes random bytes.
     pub(crate) fn asked() -> impl Strategy<Value = (ClientId, Rc<[u8]>)> {
         let noise = prop::collection::vec(any::<u8>(), 0..12).prop_map(Rc::from);
         let body = prop_oneof![40 => any_command(), 1 => noise];

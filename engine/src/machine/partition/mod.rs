@@ -16,14 +16,12 @@ mod snapshot;
 
 /// Default number of messages that a topic partition retains.
 pub const RETENTION_DEFAULT: u32 = 128;
-/// Maximum retention in messages, chosen so that partitions and their snapshots fit in a browser
-/// tab's memory.
+/// Maximum retention in messages, so that partitions and snapshots fit in a browser tab's memory.
 pub const RETENTION_MAX: u32 = 65_536;
 
 #[derive(Clone, Debug)]
 pub struct Partition {
-    /// Number of messages to retain. It must be the same on every replica for the whole run, or
-    /// replicas would drop different messages.
+    /// Number of messages to retain. Must be equal on all replicas, or their states would diverge.
     retention: u32,
     batches: VecDeque<Batch>,
     /// The latest pinned messages, which retention does not remove.
@@ -113,7 +111,7 @@ impl Partition {
             Ok(Command::Poll { from, count }) => self.poll(from, count),
             Ok(Command::PollPinned) => self.poll_pinned(),
             Ok(Command::GetOffset { consumer }) => self.get_offset(consumer),
-            // Unreplicated offset commands are invalid in the log.
+            // These commands bypass replication, so they are invalid in the log.
             Ok(Command::NoteOffset { .. } | Command::GetNotedOffset { .. }) | Err(Malformed) => {
                 Answer::Refused(Refusal::Undecodable).encode()
             }
@@ -208,8 +206,7 @@ impl Partition {
         Answer::Messages { first: 0, payloads }.encode()
     }
 
-    /// Returns the index of the batch that contains `offset`, or the batch count if `offset` is
-    /// past the end.
+    /// Returns the index of the batch that contains `offset`, or the batch count if past the end.
     fn batch_index(&self, offset: u64) -> usize {
         if offset >= self.next_offset {
             return self.batches.len();

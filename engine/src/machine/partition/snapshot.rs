@@ -12,10 +12,9 @@ use crate::vsr::io::Malformed;
 
 /// Tags a topic partition snapshot, so that the metadata machine rejects it.
 const PARTITION: u8 = b'P';
-/// Precedes each pinned message. These come first, so a snapshot without any needs no extra bytes.
+/// Tags each pinned (exempt from retention) message. These precede the rest of the snapshot.
 const PINNED: u8 = b'!';
-/// Upper bound on a decoded offset. No real log reaches it, and it keeps offset arithmetic from
-/// overflowing.
+/// Upper bound on a decoded offset, so that arithmetic cannot overflow. No real log reaches it.
 const OFFSET_MAX: u64 = u64::MAX / 4;
 
 pub(super) fn write(partition: &Partition) -> Rc<[u8]> {

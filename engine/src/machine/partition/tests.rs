@@ -31,6 +31,17 @@ struct Fixture {
     op: u64,
 }
 
+fn store_offset(consumer: u8, offset: u64) -> Command<'static> {
+    Command::StoreOffset { consumer, offset }
+}
+
+fn with_retention(retention: u32) -> Fixture {
+    Fixture {
+        partition: Partition::new(retention),
+        op: 0,
+    }
+}
+
 impl Fixture {
     fn run(&mut self, body: Rc<[u8]>) -> Rc<[u8]> {
         self.op += 1;
@@ -94,10 +105,7 @@ fn poll_returns_at_most_the_requested_count() {
 #[test]
 fn consumer_offset_must_refer_to_an_existing_message() {
     let mut fixture = Fixture::default();
-    let store = |offset| Command::StoreOffset {
-        consumer: 2,
-        offset,
-    };
+    let store = |offset| store_offset(2, offset);
     let get = Command::GetOffset { consumer: 2 };
     let delete = Command::DeleteOffset { consumer: 2 };
     let refused = |next| Answer::Refused(Refusal::OutOfRange { next });
@@ -121,7 +129,7 @@ fn malformed_command_is_rejected_without_effect() {
         let bytes: Vec<u8> = (0..rng.below(20))
             .map(|_| u8::try_from(rng.below(256)).unwrap())
             .collect();
-        // Unreplicated offset commands decode, but are invalid in the log.
+        // Commands for in-memory consumer offsets decode, but are invalid in the log.
         let decodable = Command::decode(&bytes).is_ok_and(|command| !command.is_unreplicated());
         let result = fixture.run(bytes.into());
         let refused = Ok(Answer::Refused(Refusal::Undecodable));
@@ -147,17 +155,11 @@ fn digests_match_only_for_identical_entries() {
     assert_ne!(ours.partition.digest(), other_text.partition.digest());
     assert_ne!(ours.partition.digest(), other_split.partition.digest());
     let before = ours.partition.digest();
-    let store = Command::StoreOffset {
-        consumer: 1,
-        offset: 0,
-    };
+    let store = store_offset(1, 0);
     let mut other_consumer = ours.clone();
     ours.run(store.encode());
     assert_ne!(ours.partition.digest(), before);
-    let store = Command::StoreOffset {
-        consumer: 2,
-        offset: 0,
-    };
+    let store = store_offset(2, 0);
     other_consumer.run(store.encode());
     assert_ne!(ours.partition.digest(), other_consumer.partition.digest());
 }
@@ -187,18 +189,9 @@ fn bodies_are_shared_with_the_log_not_copied() {
 
 #[test]
 fn retention_drops_old_messages_without_renumbering() {
-    let mut fixture = Fixture {
-        partition: Partition::new(3),
-        op: 0,
-    };
+    let mut fixture = with_retention(3);
     fixture.send(&[b"a", b"b"]);
-    fixture.assert_reply(
-        Command::StoreOffset {
-            consumer: 1,
-            offset: 0,
-        },
-        Answer::Stored,
-    );
+    fixture.assert_reply(store_offset(1, 0), Answer::Stored);
     fixture.send(&[b"c"]);
     assert_eq!(fixture.partition.first_offset(), 0);
     fixture.send(&[b"d"]);
@@ -223,10 +216,7 @@ fn retention_drops_old_messages_without_renumbering() {
 
 #[test]
 fn zero_retention_still_advances_offsets() {
-    let mut fixture = Fixture {
-        partition: Partition::new(0),
-        op: 0,
-    };
+    let mut fixture = with_retention(0);
     fixture.send(&[b"a", b"b"]);
     assert_eq!(fixture.poll(0, 8), (2, vec![]));
     assert!(fixture.partition.batches.is_empty());
@@ -281,13 +271,6 @@ mod snapshots {
             }
             fixture.partition.snapshot().to_vec()
         })
-    }
-
-    fn with_retention(retention: u32) -> Fixture {
-        Fixture {
-            partition: Partition::new(retention),
-            op: 0,
-        }
     }
 
     proptest! {

@@ -1,12 +1,11 @@
-//! A challenge's budget, and the cost of actions. One use of a control on the page costs one action
-//! even if it produces several verbs, and listing many links in one verb does not make them
-//! cheaper.
+//! A challenge's budget, and the cost of actions. One click in the UI costs one action even if it
+//! produces several script actions, and faults cost the same whether listed together or separately.
 
 use serde::Serialize;
 
 use super::parse_quantity;
 use super::tools::Tools;
-use crate::scenario::problem::{Problem, excerpt_for_error};
+use crate::scenario::problem::Problem;
 use crate::scenario::script::TimedAction;
 use crate::scenario::script::verb::Verb;
 
@@ -14,7 +13,7 @@ use crate::scenario::script::verb::Verb;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Unit {
-    /// Each use of a tool.
+    /// Each fault or request that the user triggers.
     #[default]
     Action,
     /// Each direction of each network link that gets a fault. Other actions are free.
@@ -37,8 +36,8 @@ impl Budget {
                 (max, Unit::Link)
             }
             _ => {
-                return Err(Problem::new(
-                    excerpt_for_error(text),
+                return Err(Problem::invalid(
+                    text,
                     "a budget, such as 2 actions or 3 links",
                 ));
             }
@@ -60,12 +59,12 @@ impl Budget {
     }
 
     /// Returns the total cost of `acts`, which are the actions of one tick.
-    pub(crate) fn cost(self, acts: &[TimedAction], tools: &Tools) -> usize {
+    pub(crate) fn cost(self, timed: &[TimedAction], tools: &Tools) -> usize {
         let (mut actions, mut directions) = (0, 0);
         let (mut heals, mut joins, mut cuts) = (false, false, false);
         // A fault on both directions of a link costs one action.
         let mut paid = Vec::new();
-        for verb in acts.iter().map(|act| act.action.verb) {
+        for verb in timed.iter().map(|action| action.action.verb) {
             match verb {
                 Verb::Join(_) => joins = true,
                 _ if tools.allows_as_heal(verb) => heals = true,
@@ -93,8 +92,7 @@ impl Budget {
             }
         }
         match self.unit {
-            // The page replaces a network partition with a `join` and a `cut`, so that `join` is
-            // free.
+            // The UI replaces a network partition with a `join` plus a `cut`; only `cut` counts.
             Unit::Action => actions + usize::from(heals || (joins && !cuts)),
             Unit::Link => directions,
         }

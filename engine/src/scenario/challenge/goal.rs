@@ -12,7 +12,7 @@ pub enum Term {
     Script(GroupCondition),
     /// At least two running replicas are each primary of their own view.
     TwoPrimaries,
-    /// A write sent by an action was acknowledged and then lost from the log.
+    /// A write that the user sent was acknowledged and then lost from the log.
     LostWrite,
     /// No op was committed in this tick.
     NoCommits,
@@ -25,21 +25,20 @@ const GOAL_ONLY_TERMS: [(&str, Term); 3] = [
 ];
 
 impl Term {
-    /// `word` must be lowercase.
+    /// Parses one lowercase goal condition.
     pub(super) fn parse(word: &str, cluster: Cluster) -> Result<Self, Problem> {
         if let Some(&(_, term)) = GOAL_ONLY_TERMS.iter().find(|(name, _)| *name == word) {
             return Ok(term);
         }
-        let awaited = GroupCondition::parse(&word.replace("violation-i", "violation-I")).map_err(
-            |problem| {
+        let condition = GroupCondition::parse(&word.replace("violation-i", "violation-I"))
+            .map_err(|problem| {
                 let names = GOAL_ONLY_TERMS.map(|(name, _)| name);
                 Problem::new(
                     problem.found,
                     suggest::closest_or(word, names, problem.expected),
                 )
-            },
-        )?;
-        awaited.check(cluster)?;
-        Ok(Self::Script(awaited))
+            })?;
+        condition.check(cluster)?;
+        Ok(Self::Script(condition))
     }
 }

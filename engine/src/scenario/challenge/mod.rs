@@ -11,11 +11,11 @@ pub use goal::Term;
 pub use library::CHALLENGES;
 pub use tools::Tools;
 
-use super::problem::{Problem, excerpt_for_error, parse_u32};
+use super::problem::{Problem, parse_u32};
 use super::values::{Cluster, Values};
 use crate::error::InputError;
 
-/// One simulated hour. No attempt is replayed for longer.
+/// Maximum length of an attempt at a challenge: one simulated hour.
 pub const ATTEMPT_TICKS_MAX: u32 = 360_000;
 
 /// A goal for the user to reach, with limits on the actions and time that they may use.
@@ -55,9 +55,8 @@ impl Challenge {
         Ok(challenge)
     }
 
-    /// Whether a story's header fields define a challenge. An ordinary summary may also have
-    /// sentences that start with "Goal:" and "Tools:", so at least one defining field must have a
-    /// valid value.
+    /// Whether a story's header fields define a challenge. At least one of them must have a valid
+    /// value, because ordinary prose may also start with "Goal:" or "Tools:".
     pub(crate) fn is_defined_by(fields: &[(&str, String)]) -> bool {
         let has = |wanted| fields.iter().any(|(name, _)| *name == wanted);
         let cluster = Values::default().cluster;
@@ -96,8 +95,8 @@ impl Challenge {
             .is_some_and(|limit| limit <= self.hold_ticks)
         {
             self.limit_ticks = None;
-            return Err(Problem::new(
-                excerpt_for_error(&value),
+            return Err(Problem::invalid(
+                &value,
                 "a time limit longer than the hold",
             ));
         }
@@ -119,8 +118,8 @@ fn parse_duration(text: &str) -> Result<u32, Problem> {
         _ => u32::MAX,
     };
     if ticks > ATTEMPT_TICKS_MAX {
-        return Err(Problem::new(
-            excerpt_for_error(text),
+        return Err(Problem::invalid(
+            text,
             "a duration of up to 60 min, such as 30 s or 250 ticks",
         ));
     }

@@ -1,6 +1,6 @@
-//! Which actions a challenge allows. A tool covers every verb that the page's control of that name can produce.
+//! The tools (kinds of action, such as crash or partition) that a challenge allows.
 
-use crate::scenario::problem::{Problem, excerpt_for_error};
+use crate::scenario::problem::Problem;
 use crate::scenario::script::verb::{ALIASES, Verb};
 use crate::scenario::suggest;
 
@@ -14,7 +14,7 @@ const DEFAULT: [&str; 7] = [
     "read",
 ];
 
-/// Tools that cover several verbs. The first verb of each list is also an alias of the tool.
+/// Tools that allow several script verbs. The first verb is also an alias of the tool.
 const GROUPS: [(&str, &[&str]); 6] = [
     ("partition", &["cut", "mute", "join"]),
     ("one-way", &["mute", "join"]),
@@ -24,7 +24,7 @@ const GROUPS: [(&str, &[&str]); 6] = [
     ("hold", &["hold", "release"]),
 ];
 
-/// The allowed tools. The default is the page's toolbar.
+/// The kinds of action that a challenge allows. Defaults to those in the web UI's toolbar.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tools(Vec<&'static str>);
 
@@ -35,7 +35,6 @@ impl Tools {
         if self.0.is_empty() { &DEFAULT } else { &self.0 }
     }
 
-    /// Whether any of the tools covers this verb.
     #[must_use]
     pub fn allows(&self, verb: Verb) -> bool {
         let text = verb.to_string();
@@ -59,7 +58,7 @@ impl Tools {
             | Verb::Slow(_, 1)
             | Verb::Lie(_, false)
             | Verb::Fill(_, false) => true,
-            // The page unclogs a link by replacing its clog with one of a single tick.
+            // The UI unclogs a link by replacing its clog with a one-tick clog.
             Verb::Clog(_, ticks) => ticks == 1,
             Verb::Filter(_, kinds, _) => kinds.is_empty(),
             Verb::Skew(_, skew) => skew.to_string() == "0",
@@ -82,10 +81,7 @@ impl Tools {
             }
             let name = known().find(|&name| name == word).ok_or_else(|| {
                 let some = "a tool, such as crash, restart, partition, one-way, clog, heal or send";
-                Problem::new(
-                    excerpt_for_error(word),
-                    suggest::closest_or(word, known(), some),
-                )
+                Problem::invalid(word, suggest::closest_or(word, known(), some))
             })?;
             let group = GROUPS.iter().find(|(_, verbs)| verbs[0] == name);
             let name = group.map_or(name, |(tool, _)| tool);

@@ -5,8 +5,8 @@ use super::*;
 const DOCS: &str = include_str!("../../../../docs/links.md");
 
 /// Returns the code spans in the first column of the tables under `heading`.
-fn examples(heading: &str) -> Vec<&'static str> {
-    let (_, section) = DOCS.split_once(heading).expect("the docs have the heading");
+pub(in crate::scenario) fn examples(page: &'static str, heading: &str) -> Vec<&'static str> {
+    let (_, section) = page.split_once(heading).expect("the docs have the heading");
     let section = section.split("\n## ").next().unwrap_or_default();
     let cells = section.lines().filter(|line| line.starts_with("| `"));
     let cells = cells.filter_map(|line| line.split('|').nth(1));
@@ -17,19 +17,19 @@ fn examples(heading: &str) -> Vec<&'static str> {
 
 #[test]
 fn docs_have_a_working_example_of_every_url_key() {
-    let pairs = [examples("## The run"), examples("## Settings")].concat();
-    let shown = pairs.iter().map(|pair| {
+    let pairs = [examples(DOCS, "## The run"), examples(DOCS, "## Settings")].concat();
+    let documented = pairs.iter().map(|pair| {
         let key = pair
             .rsplit('&')
             .next()
             .and_then(|pair| pair.split('=').next());
         key.unwrap_or_default()
     });
-    let mut shown: Vec<&str> = shown.collect();
+    let mut documented: Vec<&str> = documented.collect();
     let mut known: Vec<&str> = keys().collect();
-    shown.sort_unstable();
+    documented.sort_unstable();
     known.sort_unstable();
-    assert_eq!(shown, known);
+    assert_eq!(documented, known);
     for pair in pairs.into_iter().filter(|&pair| pair != "v=1") {
         let run = decode(&format!("v=1&{pair}")).unwrap_or_else(|error| panic!("{error}"));
         assert_ne!(run, Run::default(), "{pair}");

@@ -61,9 +61,9 @@ fn url_setting_overrides_the_story_even_with_a_default_value() {
 #[test]
 fn actions_are_stably_sorted_by_tick() {
     let run = decode("v=1&act=20.heal_10.crash.1_20.crash.2_10.restart.1").unwrap();
-    let acts: Vec<String> = run.acts.iter().map(ToString::to_string).collect();
+    let actions: Vec<String> = run.acts.iter().map(ToString::to_string).collect();
     assert_eq!(
-        acts,
+        actions,
         ["10.crash.1", "10.restart.1", "20.heal", "20.crash.2"]
     );
 }
@@ -83,8 +83,7 @@ fn partition_rate_implies_uniform_size_mode() {
     assert!(encode(&run).contains("&partition=0.01&partition-mode=uniform-size&"));
 }
 
-/// Invalid URLs, each with the text that its error must quote and the text that it must give as
-/// expected.
+/// Invalid URLs, each with the bad input and the expected input that its error must name.
 const INVALID_URLS: &[(&str, &str, &str)] = &[
     ("", "v: missing", "v=1"),
     ("seed=1", "v: missing", "v=1"),
@@ -166,12 +165,6 @@ const INVALID_URLS: &[(&str, &str, &str)] = &[
         "mutations: M03 twice",
         "each mutation once",
     ),
-    (
-        "v=1&act=9.mutate",
-        "mutate without arguments",
-        "mutate.M03 or mutate.M03.off",
-    ),
-    ("v=1&act=9.mutate.m3", "m3", "a mutation: M01"),
     ("v=1&story=a99", "story: a99", "one of opening, a1"),
     (
         "v=1&story=a1&do=1.heal",
@@ -227,163 +220,18 @@ const INVALID_URLS: &[(&str, &str, &str)] = &[
         "a tick from 1",
     ),
     (
-        "v=1&act=9.crash",
-        "crash without arguments",
-        "one replica: crash.2",
-    ),
-    (
-        "v=1&act=9.crash.9",
-        "act, action 1 (9.crash.9): 9",
-        "a replica, 0 to 8",
-    ),
-    (
-        "v=1&act=9.crash.7",
-        "act, action 9.crash.7: replica 7",
-        "from 0 to 2",
-    ),
-    (
         "v=1&replicas=1&act=9.crash.1",
         "replica 1",
         "replica 0, the only one",
     ),
-    (
-        "v=1&act=9.write.c1",
-        "act, action 9.write.c1: client c1",
-        "client c0",
-    ),
-    (
-        "v=1&act=9.write.0",
-        "act, action 1 (9.write.0): 0",
-        "a client, c0 to c7",
-    ),
-    (
-        "v=1&act=9.write.c0.1",
-        "act, action 1",
-        "a target replica, such as to1",
-    ),
-    (
-        "v=1&act=9.boot.1",
-        "boot.1",
-        "a replica and the cluster size to start it with: boot.2.5",
-    ),
-    ("v=1&act=9.boot.2.2", "2", "a whole number from 3 to 9"),
-    ("v=1&act=9.boot.1.10", "10", "a whole number from 2 to 9"),
-    (
-        "v=1&act=9.boot.4.5",
-        "act, action 9.boot.4.5: replica 4",
-        "from 0 to 2",
-    ),
-    (
-        "v=1&act=9.cut.01-12",
-        "01-12",
-        "two sides that do not overlap",
-    ),
-    ("v=1&act=9.cut.012", "012", "two sides"),
-    ("v=1&act=9.cut.00-1", "00-1", "two sides"),
-    ("v=1&act=9.clog.0to0.5", "0to0", "a network link"),
-    ("v=1&act=9.clog.0to1", "clog.0to1", "links and ticks"),
-    ("v=1&act=9.delay.0to1.x", "x", "a whole number from 0"),
-    (
-        "v=1&act=9.filter.0to1.Ping",
-        "Ping",
-        "message types joined by -",
-    ),
-    ("v=1&act=9.hold.0to1.none", "none", "release.0to1"),
-    ("v=1&act=9.drop.0to12.5", "0to12", "a single link"),
-    ("v=1&act=9.drop.0to1.0", "0", "a whole number from 1"),
-    ("v=1&act=9.warm.0", "0", "a whole number from 1"),
-    ("v=1&act=9.load.0.5", "load.0.5", "a rate in ppm"),
-    ("v=1&act=9.load.1000001", "1000001", "a rate in ppm"),
-    ("v=1&act=9.set.slots.64", "slots", "can change during a run"),
-    (
-        "v=1&act=9.set.colour.1",
-        "colour",
-        "a setting, such as crash",
-    ),
-    (
-        "v=1&act=9.set.loss.0.5",
-        "set.loss.0.5",
-        "a setting and its value",
-    ),
-    (
-        "v=1&act=9.profile.storm",
-        "storm",
-        "none, light, heavy, swarm, swarm-2 or swarm-3",
-    ),
-    ("v=1&act=9.heal.1", "heal.1", "no arguments"),
     ("v=1&rot=2", "rot: 2", "a probability from 0 to 1"),
     ("v=1&atlas=maybe", "atlas: maybe", "no, yes"),
-    (
-        "v=1&act=9.corrupt.1.op5",
-        "corrupt.1.op5",
-        "prepare, header or both",
-    ),
-    (
-        "v=1&act=9.corrupt.1.o5.both",
-        "(9.corrupt.1.o5.both): o5",
-        "an op number of at least 1, such as op5",
-    ),
-    (
-        "v=1&act=9.corrupt.1.op5.body",
-        "body",
-        "prepare, header or both",
-    ),
-    (
-        "v=1&act=9.corrupt.3.op5.both",
-        "replica 3",
-        "a replica from 0 to 2",
-    ),
-    ("v=1&act=9.punch.1.op0", "op0", "an op number of at least 1"),
-    ("v=1&act=9.punch.1", "punch.1", "a replica and an op"),
-    (
-        "v=1&act=9.misdirect.1.op5",
-        "misdirect.1.op5",
-        "the op whose slot it overwrites",
-    ),
-    (
-        "v=1&act=9.misdirect.1.op5.op5",
-        "op5",
-        "a different op, whose slot",
-    ),
-    (
-        "v=1&act=9.tear",
-        "tear without arguments",
-        "one replica: tear.1",
-    ),
-    ("v=1&act=9.lie.1.on", "lie.1.on", "lie.1 or lie.1.off"),
-    ("v=1&act=9.slow.1", "slow.1", "a slowdown factor"),
-    ("v=1&act=9.slow.1.0", "0", "a whole number from 1 to 1000"),
-    (
-        "v=1&act=9.skew.1",
-        "skew.1",
-        "skew.1.m500 or skew.1.500.d20",
-    ),
-    ("v=1&act=9.skew.1.-5", "-5", "prefixed with m if negative"),
-    (
-        "v=1&act=9.skew.1.5.20",
-        "20",
-        "a drift in ppm, such as d20 or dm20",
-    ),
-    ("v=1&act=9.skew.7.5", "replica 7", "from 0 to 2"),
-    ("v=1&act=9.tear.1.g0", "group g0", "tear.1 without a group"),
-    (
-        "v=1&act=9.crash.1.g0",
-        "group g0",
-        "crash.1 without a group",
-    ),
-    (
-        "v=1&act=9.crash.1.meta",
-        "group meta",
-        "crash.1 without a group",
-    ),
-    ("v=1&act=9.write.c0.g1000", "g1000", "a target replica"),
     (
         "v=1&do=when-primary.meta",
         "when-primary.meta",
         "TRIGGER.VERB",
     ),
     ("v=1&partitions=9", "partitions: 9", "from 1 to 8"),
-    ("v=1&act=9.expect-reply.1.2", "1.2", "an optional timeout"),
     ("v=1&at=x", "at: x", "1234 or 1234.7"),
     ("v=1&at=99999999999", "at: 99999999999", "a tick up to"),
     ("v=1&epoch=0", "epoch: 0", "from 1"),
@@ -413,21 +261,107 @@ const INVALID_URLS: &[(&str, &str, &str)] = &[
     ),
 ];
 
+/// Like [`INVALID_URLS`], for URLs that consist of one invalid action at tick 9.
+const INVALID_ACTIONS: &[(&str, &str, &str)] = &[
+    (
+        "mutate",
+        "mutate without arguments",
+        "mutate.M03 or mutate.M03.off",
+    ),
+    ("mutate.m3", "m3", "a mutation: M01"),
+    ("crash", "crash without arguments", "one replica: crash.2"),
+    (
+        "crash.9",
+        "act, action 1 (9.crash.9): 9",
+        "a replica, 0 to 8",
+    ),
+    ("crash.7", "act, action 9.crash.7: replica 7", "from 0 to 2"),
+    ("write.c1", "act, action 9.write.c1: client c1", "client c0"),
+    (
+        "write.0",
+        "act, action 1 (9.write.0): 0",
+        "a client, c0 to c7",
+    ),
+    (
+        "write.c0.1",
+        "act, action 1",
+        "a target replica, such as to1",
+    ),
+    (
+        "boot.1",
+        "boot.1",
+        "a replica and the cluster size to start it with: boot.2.5",
+    ),
+    ("boot.2.2", "2", "a whole number from 3 to 9"),
+    ("boot.1.10", "10", "a whole number from 2 to 9"),
+    (
+        "boot.4.5",
+        "act, action 9.boot.4.5: replica 4",
+        "from 0 to 2",
+    ),
+    ("cut.01-12", "01-12", "two sides that do not overlap"),
+    ("cut.012", "012", "two sides"),
+    ("cut.00-1", "00-1", "two sides"),
+    ("clog.0to0.5", "0to0", "a network link"),
+    ("clog.0to1", "clog.0to1", "links and ticks"),
+    ("delay.0to1.x", "x", "a whole number from 0"),
+    ("filter.0to1.Ping", "Ping", "message types joined by -"),
+    ("hold.0to1.none", "none", "release.0to1"),
+    ("drop.0to12.5", "0to12", "a single link"),
+    ("drop.0to1.0", "0", "a whole number from 1"),
+    ("warm.0", "0", "a whole number from 1"),
+    ("load.0.5", "load.0.5", "a rate in ppm"),
+    ("load.1000001", "1000001", "a rate in ppm"),
+    ("set.slots.64", "slots", "can change during a run"),
+    ("set.colour.1", "colour", "a setting, such as crash"),
+    ("set.loss.0.5", "set.loss.0.5", "a setting and its value"),
+    (
+        "profile.storm",
+        "storm",
+        "none, light, heavy, swarm, swarm-2 or swarm-3",
+    ),
+    ("heal.1", "heal.1", "no arguments"),
+    ("corrupt.1.op5", "corrupt.1.op5", "prepare, header or both"),
+    (
+        "corrupt.1.o5.both",
+        "(9.corrupt.1.o5.both): o5",
+        "an op number of at least 1, such as op5",
+    ),
+    ("corrupt.1.op5.body", "body", "prepare, header or both"),
+    ("corrupt.3.op5.both", "replica 3", "a replica from 0 to 2"),
+    ("punch.1.op0", "op0", "an op number of at least 1"),
+    ("punch.1", "punch.1", "a replica and an op"),
+    (
+        "misdirect.1.op5",
+        "misdirect.1.op5",
+        "the op whose slot it overwrites",
+    ),
+    ("misdirect.1.op5.op5", "op5", "a different op, whose slot"),
+    ("tear", "tear without arguments", "one replica: tear.1"),
+    ("lie.1.on", "lie.1.on", "lie.1 or lie.1.off"),
+    ("slow.1", "slow.1", "a slowdown factor"),
+    ("slow.1.0", "0", "a whole number from 1 to 1000"),
+    ("skew.1", "skew.1", "skew.1.m500 or skew.1.500.d20"),
+    ("skew.1.-5", "-5", "prefixed with m if negative"),
+    ("skew.1.5.20", "20", "a drift in ppm, such as d20 or dm20"),
+    ("skew.7.5", "replica 7", "from 0 to 2"),
+    ("tear.1.g0", "group g0", "tear.1 without a group"),
+    ("crash.1.g0", "group g0", "crash.1 without a group"),
+    ("crash.1.meta", "group meta", "crash.1 without a group"),
+    ("write.c0.g1000", "g1000", "a target replica"),
+    ("expect-reply.1.2", "1.2", "an optional timeout"),
+];
+
 #[test]
 fn url_errors_name_the_found_and_expected_value() {
-    for (text, named, expected) in INVALID_URLS {
-        let message = error_of(text);
-        assert!(
-            message.contains(named),
-            "{text}\n  said: {message}\n  without: {named}"
-        );
-        let said = message.split("; expected ").nth(1);
-        let said = said.unwrap_or_else(|| panic!("{text}\n  said: {message}"));
-        assert!(
-            said.contains(expected),
-            "{text}\n  said: {message}\n  without: {expected}"
-        );
-        assert!(!message.contains('\n'), "{message}");
+    for (prefix, cases) in [("", INVALID_URLS), ("v=1&act=9.", INVALID_ACTIONS)] {
+        for (text, found, expected) in cases {
+            let message = error_of(&format!("{prefix}{text}"));
+            let advice = message.split("; expected ").nth(1).unwrap_or_default();
+            assert!(message.contains(found), "{text}: {message}");
+            assert!(advice.contains(expected), "{text}: {message}");
+            assert!(!message.contains('\n'), "{message}");
+        }
     }
 }
 
@@ -476,9 +410,9 @@ mod properties {
         }
 
         #[test]
-        fn conditions_round_trip(awaited in strategies::awaited()) {
-            let text = awaited.to_string();
-            prop_assert_eq!(super::super::super::GroupCondition::from_text(&text), Ok(awaited));
+        fn conditions_round_trip(condition in strategies::awaited()) {
+            let text = condition.to_string();
+            prop_assert_eq!(super::super::super::GroupCondition::from_text(&text), Ok(condition));
         }
 
         #[test]
@@ -562,9 +496,9 @@ fn typo_in_a_url_suggests_the_intended_word() {
     }
 }
 
-/// Returns a run of several minutes with `count` actions typical of a user of the page.
+/// Returns a run of several minutes with `count` typical user actions.
 fn run_with_typical_actions(count: usize) -> Run {
-    let acts = [
+    let actions = [
         "crash.0",
         "restart.0",
         "cut.01-2",
@@ -575,7 +509,7 @@ fn run_with_typical_actions(count: usize) -> Run {
         "set.loss.20000",
     ];
     let text: Vec<String> = (0..count)
-        .map(|index| format!("{}.{}", 120 + index * 97, acts[index % acts.len()]))
+        .map(|index| format!("{}.{}", 120 + index * 97, actions[index % actions.len()]))
         .collect();
     let mut run = Run {
         acts: parse_acts("act", &text.join("_")).unwrap(),
@@ -591,8 +525,11 @@ fn run_with_typical_actions(count: usize) -> Run {
 
 #[test]
 fn urls_stay_within_their_length_budget() {
-    for (acts, budget) in [(20, 450), (100, 1_900), (250, 4_800)] {
-        let length = encode(&run_with_typical_actions(acts)).len();
-        assert!(length <= budget, "{acts} actions take {length} characters");
+    for (actions, budget) in [(20, 450), (100, 1_900), (250, 4_800)] {
+        let length = encode(&run_with_typical_actions(actions)).len();
+        assert!(
+            length <= budget,
+            "{actions} actions take {length} characters"
+        );
     }
 }

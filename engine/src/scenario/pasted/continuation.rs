@@ -1,5 +1,4 @@
-//! Decides whether a word after whitespace continues a line-wrapped URL or belongs to the
-//! surrounding text.
+//! Decides whether the next word continues a line-wrapped URL or belongs to the surrounding text.
 
 use super::keys::{is_key, is_key_prefix};
 
@@ -41,14 +40,15 @@ impl Continuation {
     }
 }
 
-/// Whether `text` clearly continues a line-wrapped script: it starts with script punctuation, or
-/// contains the start of another action.
+/// Whether `text` clearly continues a wrapped script: it starts with `._-` or has a new action.
 fn continues_script(script: &str, text: &str) -> bool {
-    let mut letters = text.chars();
-    let begins_with_mark = letters.next().is_some_and(|letter| "._-".contains(letter))
-        && letters
+    let mut characters = text.chars();
+    let begins_with_mark = characters
+        .next()
+        .is_some_and(|character| "._-".contains(character))
+        && characters
             .next()
-            .is_some_and(|letter| letter.is_ascii_alphanumeric());
+            .is_some_and(|character| character.is_ascii_alphanumeric());
     let mut actions = text.split('_');
     let first = actions.next().unwrap_or_default();
     begins_with_mark
@@ -60,7 +60,7 @@ fn continues_script(script: &str, text: &str) -> bool {
 fn begins_action(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     let digits = text.strip_prefix('a').unwrap_or(&text);
-    let after = digits.trim_start_matches(|letter: char| letter.is_ascii_digit());
+    let after = digits.trim_start_matches(|character: char| character.is_ascii_digit());
     let is_number = after.len() < digits.len();
     text.starts_with("when-") || (is_number && (after.is_empty() || after.starts_with('.')))
 }

@@ -64,9 +64,8 @@ const TRACKING_KEYS: [&str; 58] = [
     "ysclid",
 ];
 
-/// Keys that affect only how the page shows a run. Most belong in the query, but people also write
-/// them after the `#`. `text` carries the cards of a custom story, and `challenge` names a built-in
-/// challenge.
+/// URL keys that affect only how a run is displayed. Most belong in the query string, but people
+/// also put them after the `#`. `text` holds a custom story, and `challenge` names a built-in one.
 const DISPLAY_KEYS: [&str; 8] = [
     "autoplay",
     "challenge",
@@ -78,7 +77,7 @@ const DISPLAY_KEYS: [&str; 8] = [
     "ui",
 ];
 
-/// Returns the run key that matches `text`, ignoring case.
+/// Returns the URL key that matches `text` ignoring case, if it is one that defines the run.
 pub(super) fn run_key(text: &str) -> Option<&'static str> {
     keys().find(|key| key.eq_ignore_ascii_case(text))
 }
@@ -91,12 +90,12 @@ pub(super) fn is_ignored_key(text: &str) -> bool {
         || DISPLAY_KEYS.contains(&text.as_str())
 }
 
-/// Whether `text` is a run, tracking or display key.
+/// Whether `text` is any known URL key, including tracking and display parameters.
 pub(super) fn is_key(text: &str) -> bool {
     run_key(text).is_some() || is_ignored_key(text)
 }
 
-/// Whether `text` is a prefix of a run or tracking key.
+/// Whether `text` is the start of a URL key that defines the run, or of a tracking parameter.
 pub(super) fn is_key_prefix(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     let begins = |key: &str| key.starts_with(&text);

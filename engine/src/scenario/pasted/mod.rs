@@ -18,7 +18,7 @@ use pairs::{RepairedUrl, repair};
 use scan::{BYTES_MAX, UrlMatch, find_matches};
 pub use unescape::text_from_bytes;
 
-/// The maximum number of URLs examined in one text. A text with more does not single out one run.
+/// The maximum number of URLs examined in one text.
 const URLS_MAX: usize = 1_000;
 
 /// The maximum length of the text to search. The URL in it has a separate limit.
@@ -27,7 +27,6 @@ pub const TEXT_BYTES_MAX: usize = 16 << 20;
 /// A share URL found in a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FoundLink {
-    /// The decoded run.
     pub run: Run,
     /// The repaired URL fragment that was decoded.
     pub link: String,
@@ -69,13 +68,12 @@ pub fn find_link(text: &str) -> Result<FoundLink, InputError> {
 struct Candidate {
     rank: Rank,
     link: Result<FoundLink, InputError>,
-    /// Whether two URLs of this rank encode different runs.
+    /// Whether two equally likely URLs encode different runs.
     is_ambiguous: bool,
 }
 
 impl Candidate {
-    /// Replaces `self` with `other` if that ranks higher, or has the same rank and is the only
-    /// valid one.
+    /// Keeps the more likely URL or, on a tie, the valid one. Two different runs are an error.
     fn keep_best(&mut self, other: Self) -> &Self {
         match (&self.link, &other.link) {
             _ if other.rank > self.rank => *self = other,
@@ -115,10 +113,10 @@ impl Rank {
     }
 }
 
-/// Decodes the most likely valid extent of a matched URL. If none is valid, returns the error for
-/// the part that certainly belongs to the URL.
+/// Decodes the first valid candidate for a possibly line-wrapped URL, or returns an error for the
+/// part that certainly belongs to it.
 fn decode_match(url_match: &UrlMatch) -> Result<FoundLink, InputError> {
-    // Generated URLs always end with one of these keys.
+    // A generated URL that is not truncated ends with `epoch=` or `hash=`.
     let last = url_match
         .certain_text()
         .rsplit('&')
@@ -144,14 +142,11 @@ fn repair_and_decode(text: &str) -> Result<FoundLink, InputError> {
         // Fails with the length error, without repairing the text first.
         decode(text)?;
     }
-    let RepairedUrl {
-        link,
-        ignored_keys: left_out,
-    } = repair(text)?;
+    let RepairedUrl { link, ignored } = repair(text)?;
     Ok(FoundLink {
         run: decode(&link)?,
         link,
-        passed_over: (!left_out.is_empty()).then(|| format!("ignored {}", left_out.join(", "))),
+        passed_over: (!ignored.is_empty()).then(|| format!("ignored {}", ignored.join(", "))),
     })
 }
 
@@ -175,10 +170,9 @@ fn two_urls_error(one: &str, other: &str) -> InputError {
     InputError::new("URL", found, "only one")
 }
 
-/// Builds the error for a text without a share URL. If the text has known keys, the error is that
-/// `v=` is missing.
+/// Builds the error for a text without a share URL. If it has URL keys, reports the missing `v=`.
 fn no_url_error(text: &str) -> InputError {
-    let mut words = text.split(|letter: char| letter.is_whitespace() || "#\"'<>?".contains(letter));
+    let mut words = text.split(|c: char| c.is_whitespace() || "#\"'<>?".contains(c));
     let pairs = words.find(|word| {
         let mut keys = word.split('&').filter_map(|pair| pair.split_once('='));
         keys.any(|(key, _)| keys::run_key(key).is_some_and(|key| key != "v"))

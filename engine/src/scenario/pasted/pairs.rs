@@ -1,5 +1,4 @@
-//! Repairs the `key=value` pairs of a pasted URL: fixes case, and drops tracking parameters and
-//! duplicates.
+//! Repairs a pasted URL's `key=value` pairs: fixes case, drops tracking parameters and duplicates.
 
 use super::keys::{is_ignored_key, run_key};
 use crate::collections::sort_by;
@@ -14,7 +13,7 @@ use crate::vsr::message::MessageKind;
 pub(super) struct RepairedUrl {
     pub(super) link: String,
     /// The keys that were dropped.
-    pub(super) ignored_keys: Vec<String>,
+    pub(super) ignored: Vec<String>,
 }
 
 /// Repairs a URL fragment. Anything that cannot be repaired is left for the decoder to report.
@@ -22,11 +21,10 @@ pub(super) struct RepairedUrl {
 /// # Errors
 /// If a key has two different values.
 pub(super) fn repair(text: &str) -> Result<RepairedUrl, InputError> {
-    // A trailing `&=_-%` is kept as evidence of truncation. Other punctuation belongs to the
-    // sentence.
+    // Strip sentence punctuation, but keep a trailing `&=_-%` as evidence of truncation.
     let is_of_link = |last: char| last.is_ascii_alphanumeric() || "&=_-%".contains(last);
     let text = text.trim_end_matches(|last| !is_of_link(last));
-    let mut left_out: Vec<String> = Vec::new();
+    let mut ignored: Vec<String> = Vec::new();
     let mut parts: Vec<String> = Vec::new();
     let mut given: Vec<(&str, String)> = Vec::new();
     let is_truncated = text.ends_with('&');
@@ -35,7 +33,7 @@ pub(super) fn repair(text: &str) -> Result<RepairedUrl, InputError> {
         let pair = part.split_once('=');
         let Some((key, value)) = pair.and_then(|(key, value)| Some((run_key(key)?, value))) else {
             match part.split('=').next() {
-                Some(key) if is_ignored_key(key) => left_out.push(key.to_owned()),
+                Some(key) if is_ignored_key(key) => ignored.push(key.to_owned()),
                 _ => parts.push(part.to_owned()),
             }
             continue;
@@ -57,11 +55,11 @@ pub(super) fn repair(text: &str) -> Result<RepairedUrl, InputError> {
             }
         }
     }
-    sort_by(&mut left_out, Ord::cmp);
-    left_out.dedup();
+    sort_by(&mut ignored, Ord::cmp);
+    ignored.dedup();
     Ok(RepairedUrl {
         link: parts.join("&"),
-        ignored_keys: left_out,
+        ignored,
     })
 }
 
@@ -87,8 +85,7 @@ fn repair_value(key: &str, value: &str) -> String {
     }
 }
 
-/// Lowercases an action, except for mutation, message type and invariant names, which get their
-/// canonical case.
+/// Lowercases an action, but gives mutation, message type and invariant names their usual case.
 pub(in crate::scenario) fn normalize_action_case(action: &str) -> String {
     let action = action.to_ascii_lowercase();
     let mut words: Vec<String> = Vec::new();

@@ -1,5 +1,4 @@
-//! Locates share URLs in a text, and rejoins those that an email program or terminal wrapped across
-//! lines.
+//! Locates share URLs in a text, and rejoins those that an email or terminal wrapped across lines.
 
 use super::continuation::Continuation;
 use super::keys::{is_key, run_key};
@@ -7,7 +6,7 @@ use super::keys::{is_key, run_key};
 /// The maximum length of a rejoined URL. The decoder's own limit is lower.
 pub(super) const BYTES_MAX: usize = 64 * 1024;
 
-/// The maximum number of uncertain lines between two lines that certainly belong to a URL.
+/// Maximum consecutive lines that are joined to a URL without clearly being part of it.
 const UNCERTAIN_LINES_MAX: usize = 8;
 
 /// A line at least this long may have been wrapped automatically.
@@ -22,9 +21,9 @@ pub(super) struct UrlMatch {
     first_word_len: usize,
     /// The length of the prefix that certainly belongs to the URL.
     certain_len: usize,
-    /// Longer possible lengths, one for each uncertain line.
+    /// Longer possible lengths of the URL, one for each following line that may continue it.
     uncertain_lens: Vec<usize>,
-    /// Whether the first uncertain line looks like the rest of a wrapped line.
+    /// Whether the URL's line is long and the next has a single word, which suggests line wrapping.
     looks_wrapped: bool,
     /// Whether the match is in a query string, where `v=` may be another site's parameter.
     pub(super) is_query: bool,
@@ -37,7 +36,7 @@ impl UrlMatch {
     pub(super) fn candidates(&self) -> impl Iterator<Item = &str> {
         let longer = self.uncertain_lens.iter().copied();
         let first = longer.clone().take(usize::from(self.looks_wrapped));
-        // A continuation that contains a run key belongs to the URL, even if it is invalid.
+        // If the wrapped part has a known URL key, it belongs to the URL even if it is invalid.
         let keys = self.text[self.first_word_len..self.certain_len].split('&');
         let is_foreign = !keys
             .filter_map(|pair| pair.split_once('='))
@@ -84,8 +83,7 @@ fn starts_with_version_key(text: &str) -> bool {
     value != after && after.is_some_and(|after| !after.starts_with(char::is_alphanumeric))
 }
 
-/// If `at` may be the `v` key of a URL, returns the URL's start, which is further left if other
-/// keys come first.
+/// If the `v` at offset `at` may be a share URL's version key, returns the offset of its first key.
 fn url_start(text: &str, at: usize) -> Option<usize> {
     let rest = &text.as_bytes()[at + 1..];
     let is_key = match rest {
@@ -119,13 +117,12 @@ fn bytes_before(text: &str, at: usize) -> &[u8] {
     &text.as_bytes()[at.saturating_sub(BYTES_MAX / 4)..at]
 }
 
-/// Whether a byte can be part of a pasted URL. This includes some invalid characters, so that the
-/// decoder reports them.
+/// Whether a byte can be in a pasted URL. Some invalid ones pass, so that the decoder reports them.
 fn is_url_byte(byte: u8) -> bool {
     byte.is_ascii_graphic() && !b"\"'<>()[]{}|`\\#".contains(&byte)
 }
 
-/// A run of characters, up to one that certainly ends a URL.
+/// A sequence of characters that may be part of a URL.
 struct Word<'a> {
     text: &'a str,
     /// The offset after the word.
@@ -170,10 +167,9 @@ fn word_at(text: &str, from: usize) -> Word<'_> {
     }
 }
 
-/// Whether a character can separate two lines of a wrapped URL: whitespace, or an email quote
-/// marker.
-fn is_wrap_filler(letter: char) -> bool {
-    letter.is_whitespace() || ">|".contains(letter)
+/// Whether a character can separate a wrapped URL's lines: whitespace or an email quote marker.
+fn is_wrap_filler(c: char) -> bool {
+    c.is_whitespace() || ">|".contains(c)
 }
 
 /// Returns the next word after offset `end`, and whether it is alone on its line.
@@ -251,7 +247,7 @@ fn join_wrapped_url(text: &str, begin: usize) -> (UrlMatch, usize) {
                 url.looks_wrapped
             };
             url.uncertain_lens.push(url.text.len());
-            // An uncertain word with more words after it on its line is part of a sentence.
+            // A word with more words after it on its line is probably prose, so stop there.
             may_continue &= is_alone;
         }
     }
@@ -266,8 +262,7 @@ fn join_wrapped_url(text: &str, begin: usize) -> (UrlMatch, usize) {
 }
 
 impl UrlMatch {
-    /// Strips the trailing `_` of Markdown italics, and the `__` that email filters put around
-    /// URLs.
+    /// Strips a trailing `_` (Markdown italics) or `__` (added around URLs by email filters).
     fn drop_italics(&mut self, before: &[u8]) {
         const ADDRESS_MAX: usize = 500;
         let before = &before[before.len().saturating_sub(ADDRESS_MAX)..];
@@ -285,7 +280,7 @@ fn normalize_separators(word: &str) -> String {
     word.replace(['?', ';'], "&")
 }
 
-/// Whether the word is a single `key=value` pair with a run key other than `v`.
+/// Whether the word is a single `key=value` pair with a known URL key other than `v`.
 fn is_run_pair(word: &str) -> bool {
     let key = word.split_once('=').and_then(|(key, _)| run_key(key));
     key.is_some_and(|key| key != "v") && !word.contains('&')

@@ -7,129 +7,51 @@ const ADDRESS: &str = "https://example.org/vsr/";
 /// The run that every entry of [`PASTED_VARIANTS`] encodes.
 const LINK: &str = "v=1&seed=211&act=100.crash.1_200.heal&at=400";
 
-/// Named variants of [`LINK`] as users might paste it. `§` stands for the site's address.
+/// Ways in which users paste a URL. `§` stands for [`ADDRESS`], and `{link}` for [`LINK`].
 const PASTED_VARIANTS: &[(&str, &str)] = &[
-    (
-        "the text alone",
-        "v=1&seed=211&act=100.crash.1_200.heal&at=400",
-    ),
-    (
-        "the fragment",
-        "#v=1&seed=211&act=100.crash.1_200.heal&at=400",
-    ),
-    (
-        "the address",
-        "§#v=1&seed=211&act=100.crash.1_200.heal&at=400",
-    ),
-    (
-        "with a query",
-        "§?embed&theme=dark#v=1&seed=211&act=100.crash.1_200.heal&at=400",
-    ),
-    (
-        "in the query",
-        "§?v=1&seed=211&act=100.crash.1_200.heal&at=400",
-    ),
-    (
-        "with white space around",
-        "\n\t §#v=1&seed=211&act=100.crash.1_200.heal&at=400 \r\n\n",
-    ),
-    (
-        "in angle brackets",
-        "<§#v=1&seed=211&act=100.crash.1_200.heal&at=400>",
-    ),
-    (
-        "in brackets",
-        "(§#v=1&seed=211&act=100.crash.1_200.heal&at=400)",
-    ),
-    (
-        "in brackets, with a full stop",
-        "(see §#v=1&seed=211&act=100.crash.1_200.heal&at=400).",
-    ),
-    (
-        "with a full stop",
-        "§#v=1&seed=211&act=100.crash.1_200.heal&at=400.",
-    ),
-    (
-        "with an ellipsis",
-        "§#v=1&seed=211&act=100.crash.1_200.heal&at=400...",
-    ),
-    (
-        "in a question",
-        "Did you see v=1&seed=211&act=100.crash.1_200.heal&at=400? It crashed.",
-    ),
-    (
-        "before a colon",
-        "§#v=1&seed=211&act=100.crash.1_200.heal&at=400: it crashes",
-    ),
-    (
-        "before a dash",
-        "§#v=1&seed=211&act=100.crash.1_200.heal&at=400—it crashes",
-    ),
+    ("the text alone", "{link}"),
+    ("the fragment", "#{link}"),
+    ("the address", "§#{link}"),
+    ("with a query", "§?embed&theme=dark#{link}"),
+    ("in the query", "§?{link}"),
+    ("with white space around", "\n\t §#{link} \r\n\n"),
+    ("in angle brackets", "<§#{link}>"),
+    ("in brackets", "(§#{link})"),
+    ("in brackets, with a full stop", "(see §#{link})."),
+    ("with a full stop", "§#{link}."),
+    ("with an ellipsis", "§#{link}..."),
+    ("in a question", "Did you see {link}? It crashed."),
+    ("before a colon", "§#{link}: it crashes"),
+    ("before a dash", "§#{link}—it crashes"),
     (
         "in a sentence",
-        "On tick 400 of §#v=1&seed=211&act=100.crash.1_200.heal&at=400, replica 1 is down.",
+        "On tick 400 of §#{link}, replica 1 is down.",
     ),
-    (
-        "in a Chinese sentence",
-        "请看§#v=1&seed=211&act=100.crash.1_200.heal&at=400，第二个副本",
-    ),
-    (
-        "in quotes",
-        "\"v=1&seed=211&act=100.crash.1_200.heal&at=400\"",
-    ),
-    (
-        "in single quotes",
-        "'v=1&seed=211&act=100.crash.1_200.heal&at=400'",
-    ),
-    (
-        "in curly quotes",
-        "“v=1&seed=211&act=100.crash.1_200.heal&at=400”",
-    ),
-    (
-        "in low quotes",
-        "„v=1&seed=211&act=100.crash.1_200.heal&at=400“",
-    ),
-    (
-        "in guillemets",
-        "« v=1&seed=211&act=100.crash.1_200.heal&at=400 »",
-    ),
-    (
-        "in back quotes",
-        "`v=1&seed=211&act=100.crash.1_200.heal&at=400`",
-    ),
-    (
-        "as code in Markdown",
-        "```\nv=1&seed=211&act=100.crash.1_200.heal&at=400\n```",
-    ),
-    (
-        "in Markdown",
-        "[this run](§#v=1&seed=211&act=100.crash.1_200.heal&at=400)",
-    ),
+    ("in a Chinese sentence", "请看§#{link}，第二个副本"),
+    ("in quotes", "\"{link}\""),
+    ("in single quotes", "'{link}'"),
+    ("in curly quotes", "“{link}”"),
+    ("in low quotes", "„{link}“"),
+    ("in guillemets", "« {link} »"),
+    ("in back quotes", "`{link}`"),
+    ("as code in Markdown", "```\n{link}\n```"),
+    ("in Markdown", "[this run](§#{link})"),
     (
         "in Markdown, with a title",
-        "[this run](§#v=1&seed=211&act=100.crash.1_200.heal&at=400 \"A crash\")",
+        "[this run](§#{link} \"A crash\")",
     ),
-    (
-        "in Markdown, twice",
-        "[§#v=1&seed=211&act=100.crash.1_200.heal&at=400](§#v=1&seed=211&act=100.crash.1_200.heal&at=400)",
-    ),
+    ("in Markdown, twice", "[§#{link}](§#{link})"),
     (
         "escaped for Markdown",
         "v=1&seed=211&act=100.crash.1\\_200.heal&at=400",
     ),
-    ("bold", "**v=1&seed=211&act=100.crash.1_200.heal&at=400**"),
-    (
-        "in italics",
-        "_§#v=1&seed=211&act=100.crash.1_200.heal&at=400_",
-    ),
+    ("bold", "**{link}**"),
+    ("in italics", "_§#{link}_"),
     (
         "in Markdown, with a part of it shown",
-        "[§#v=1&seed=21…](§#v=1&seed=211&act=100.crash.1_200.heal&at=400)",
+        "[§#v=1&seed=21…](§#{link})",
     ),
-    (
-        "in a wiki",
-        "[§#v=1&seed=211&act=100.crash.1_200.heal&at=400 this run]",
-    ),
+    ("in a wiki", "[§#{link} this run]"),
     (
         "in a chat",
         "<§#v=1&amp;seed=211&amp;act=100.crash.1_200.heal&amp;at=400|this run>",
@@ -152,7 +74,7 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
     ),
     (
         "an embed without entities",
-        "<iframe src='§?embed#v=1&seed=211&act=100.crash.1_200.heal&at=400'></iframe>",
+        "<iframe src='§?embed#{link}'></iframe>",
     ),
     (
         "percent-encoded ampersands",
@@ -174,10 +96,7 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
         "encoded letters",
         "§#%76=1&%73eed=%3211&act=100.%63rash.1_200.heal&at=400%20",
     ),
-    (
-        "an encoded #",
-        "§%23v=1&seed=211&act=100.crash.1_200.heal&at=400",
-    ),
+    ("an encoded #", "§%23{link}"),
     (
         "encoded twice",
         "§%2523v%253D1%2526seed%253D211%2526act%253D100.crash.1_200.heal%2526at%253D400",
@@ -189,11 +108,11 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
     ),
     (
         "behind a mail filter",
-        "https://filter.example/v3/__https://example.org/vsr/*v=1&seed=211&act=100.crash.1_200.heal&at=400__;Iw!!AbC$",
+        "https://filter.example/v3/__https://example.org/vsr/*{link}__;Iw!!AbC$",
     ),
     (
         "in JSON",
-        "{\"seed\": 211, \"link\": \"v=1&seed=211&act=100.crash.1_200.heal&at=400\", \"hash\": null}",
+        "{\"seed\": 211, \"link\": \"{link}\", \"hash\": null}",
     ),
     (
         "in JSON, escaped",
@@ -203,17 +122,11 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
         "in JSON within JSON",
         "\"{\\\"link\\\":\\\"https:\\/\\/example.org#v=1\\\\u0026seed=211\\\\u0026act=100.crash.1_200.heal\\\\u0026at=400\\\"}\"",
     ),
-    (
-        "a command",
-        "workload-fuzz replay --link 'v=1&seed=211&act=100.crash.1_200.heal&at=400' --json",
-    ),
-    (
-        "a command with =",
-        "workload-fuzz replay --link='v=1&seed=211&act=100.crash.1_200.heal&at=400'",
-    ),
+    ("a command", "workload-fuzz replay --link '{link}' --json"),
+    ("a command with =", "workload-fuzz replay --link='{link}'"),
     (
         "a command without quotes",
-        "$ workload-fuzz replay --link=v=1&seed=211&act=100.crash.1_200.heal&at=400",
+        "$ workload-fuzz replay --link={link}",
     ),
     (
         "a Windows command",
@@ -229,32 +142,17 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
     ),
     (
         "the output of a run",
-        "wall time         0.003 s, 9 ticks/s\nlink              v=1&seed=211&act=100.crash.1_200.heal&at=400\n",
+        "wall time         0.003 s, 9 ticks/s\nlink              {link}\n",
     ),
-    (
-        "the output of a trace",
-        "# v=1&seed=211&act=100.crash.1_200.heal&at=400\n1 0 started view 0\n",
-    ),
-    (
-        "with a note below",
-        "v=1&seed=211&act=100.crash.1_200.heal&at=400\nSecond crash comes too late\n",
-    ),
+    ("the output of a trace", "# {link}\n1 0 started view 0\n"),
+    ("with a note below", "{link}\nSecond crash comes too late\n"),
     (
         "with a note above",
-        "Second crash comes too late:\r\nv=1&seed=211&act=100.crash.1_200.heal&at=400",
+        "Second crash comes too late:\r\n{link}",
     ),
-    (
-        "with a number below",
-        "v=1&seed=211&act=100.crash.1_200.heal&at=400\n3 of 5 replicas\n",
-    ),
-    (
-        "before an ampersand",
-        "v=1&seed=211&act=100.crash.1_200.heal&at=400 & then it stops",
-    ),
-    (
-        "with questions below",
-        "v=1&seed=211&act=100.crash.1_200.heal&at=400\nQ&A tomorrow",
-    ),
+    ("with a number below", "{link}\n3 of 5 replicas\n"),
+    ("before an ampersand", "{link} & then it stops"),
+    ("with questions below", "{link}\nQ&A tomorrow"),
     (
         "wrapped",
         "§#v=1&seed=211&act=100.crash.1_200.heal&\nat=400",
@@ -279,7 +177,7 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
         "wrapped often",
         "§#v=1&seed=2\n11&act=100.cr\nash.1_20\n0.heal&at\n=400",
     ),
-    ("quoted", "> §#v=1&seed=211&act=100.crash.1_200.heal&at=400"),
+    ("quoted", "> §#{link}"),
     (
         "quoted and wrapped",
         "> Look:\n> §#v=1&seed=211&act=100.cra\n> sh.1_200.heal&at=400\n> and tell me",
@@ -308,10 +206,7 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
         "a list in a sentence",
         "With v=1, seed=211, act=100.crash.1_200.heal, at=400 it stops",
     ),
-    (
-        "with a text fragment",
-        "§#v=1&seed=211&act=100.crash.1_200.heal&at=400:~:text=replica",
-    ),
+    ("with a text fragment", "§#{link}:~:text=replica"),
     (
         "one key a line",
         "v=1\nseed=211\nact=100.crash.1_200.heal\nat=400\n",
@@ -321,10 +216,7 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
         "capitals at the start",
         "V=1&Seed=211&Act=100.Crash.1_200.Heal&At=400",
     ),
-    (
-        "with a byte order mark",
-        "\u{feff}v=1&seed=211&act=100.crash.1_200.heal&at=400",
-    ),
+    ("with a byte order mark", "\u{feff}{link}"),
     (
         "soft hyphens",
         "v=1&se\u{ad}ed=211&act=100.cra\u{ad}sh.1_200.heal&at=400",
@@ -333,14 +225,8 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
         "zero-width spaces",
         "v=1&\u{200b}seed=211&\u{200b}act=100.crash.1_200.heal\u{2060}&at=400\u{200b}",
     ),
-    (
-        "non-breaking spaces",
-        "\u{a0}v=1&seed=211&act=100.crash.1_200.heal&at=400\u{a0}(here)",
-    ),
-    (
-        "bidirectional marks",
-        "\u{202a}v=1&seed=211&act=100.crash.1_200.heal&at=400\u{202c}",
-    ),
+    ("non-breaking spaces", "\u{a0}{link}\u{a0}(here)"),
+    ("bidirectional marks", "\u{202a}{link}\u{202c}"),
     (
         "fullwidth letters",
         "ｖ＝１＆ｓｅｅｄ＝２１１＆act=100.crash.1_200.heal＆at=400",
@@ -357,21 +243,18 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
         "another order, in an address",
         "§#act=100.crash.1_200.heal&at=400&v=1&seed=211",
     ),
-    (
-        "after bold text",
-        "**Note*&v=1&seed=211&act=100.crash.1_200.heal&at=400",
-    ),
+    ("after bold text", "**Note*&{link}"),
     (
         "empty pairs",
         "v=1&&seed=211&act=100.crash.1_200.heal&at=400",
     ),
     (
         "among other addresses",
-        "https://example.com/?v=1&lang=en §#v=1&seed=211&act=100.crash.1_200.heal&at=400 https://video.example/watch?v=3xY",
+        "https://example.com/?v=1&lang=en §#{link} https://video.example/watch?v=3xY",
     ),
     (
         "next to a bare version key",
-        "Links begin with v=1: §#v=1&seed=211&act=100.crash.1_200.heal&at=400",
+        "Links begin with v=1: §#{link}",
     ),
 ];
 
@@ -499,7 +382,8 @@ const REJECTED_CASES: &[(&str, &str)] = &[
 ];
 
 fn find(text: &str) -> Result<FoundLink, String> {
-    find_link(&text.replace('§', ADDRESS)).map_err(|error| error.to_string())
+    let text = text.replace('§', ADDRESS).replace("{link}", LINK);
+    find_link(&text).map_err(|error| error.to_string())
 }
 
 #[test]

@@ -20,8 +20,7 @@ pub fn text_from_bytes(bytes: &[u8]) -> String {
     match bytes {
         [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
         [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        // Without a byte order mark, the zero bytes of ASCII characters reveal UTF-16 and its byte
-        // order.
+        // Without a byte order mark, the zero bytes in ASCII characters reveal UTF-16's byte order.
         _ => match count_zero_bytes(bytes) {
             (even, odd) if odd > even => utf16(bytes, u16::from_le_bytes),
             (even, odd) if even > odd => utf16(bytes, u16::from_be_bytes),
@@ -120,8 +119,7 @@ fn starts_with_encoded_pair(rest: &[u8]) -> bool {
     rest.starts_with(b"%3D") || rest.starts_with(b"%3d") || rest.starts_with(b"%25")
 }
 
-/// Decodes HTML entities and the escapes of source code, JSON, Markdown and shells, and normalizes
-/// each character.
+/// Decodes HTML entities and backslash or shell escapes, and normalizes each character.
 fn decode_escapes(text: &str) -> String {
     let mut plain = String::with_capacity(text.len());
     let mut rest = text;

@@ -88,8 +88,8 @@ fn url_length_limit_excludes_surrounding_text() {
     let prose = "The second crash comes too late. ".repeat(10_000);
     let found = find_link(&format!("{prose}\n{LINK}\n{prose}")).unwrap();
     assert_eq!(found.link, LINK);
-    let acts = "9.heal_".repeat(3_000);
-    let error = find_link(&format!("v=1&act={acts}9.heal")).unwrap_err();
+    let actions = "9.heal_".repeat(3_000);
+    let error = find_link(&format!("v=1&act={actions}9.heal")).unwrap_err();
     assert!(
         error.to_string().contains("bytes; expected at most 16384"),
         "{error}"

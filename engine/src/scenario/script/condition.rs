@@ -1,5 +1,4 @@
-//! Conditions for story triggers, expectations and "run until": parsing, formatting, and evaluation against
-//! one group through [`ObservedCluster`].
+//! Conditions on cluster state, used by script triggers, expectations and "run until".
 
 use std::fmt;
 
@@ -10,7 +9,7 @@ use super::targets::{
 };
 use crate::ids::{Checksum, ClientId, GroupId, Op, Process, ReplicaId, RequestNumber, View};
 use crate::process_set::ProcessSet;
-use crate::scenario::problem::{Problem, excerpt_for_error, parse_u32, parse_u64};
+use crate::scenario::problem::{Problem, parse_u32, parse_u64};
 use crate::scenario::suggest;
 use crate::scenario::values::Cluster;
 use crate::vsr::io::Status;
@@ -26,8 +25,7 @@ pub struct ReplicaFacts {
     pub log_view: View,
     /// The last op in the replica's log.
     pub head: Op,
-    /// The checksum of the head op, or of the root if the log is empty. The log is a hash chain, so
-    /// equal heads imply equal logs.
+    /// The head op's checksum, or the root's if the log is empty. Equal checksums imply equal logs.
     pub head_checksum: Checksum,
     /// The highest op that the replica has executed.
     pub commit_min: Op,
@@ -52,12 +50,9 @@ pub struct ClientFacts {
     pub sessions: u32,
 }
 
-/// A read-only view of a cluster for evaluating conditions. The methods are called every tick, so
-/// they must be cheap.
+/// Read-only cluster state for evaluating conditions. Called every tick, so it must be cheap.
 pub trait ObservedCluster {
-    /// Returns the size of the cluster.
     fn cluster(&self) -> Cluster;
-    /// Returns all current consensus groups.
     fn groups(&self) -> &[GroupId];
     /// Resolves a group name, if that group currently exists.
     fn group(&self, name: GroupName) -> Option<GroupId>;
@@ -112,8 +107,7 @@ impl From<Predicate> for Condition {
 }
 
 impl Condition {
-    /// Whether the condition holds in a group. `since` is the group's state at the start of the
-    /// wait.
+    /// Whether the condition holds. `since` has the group's counters from when waiting began.
     pub fn holds(&self, group: GroupId, now: &impl ObservedCluster, since: &GroupBaseline) -> bool {
         self.claim.holds(group, now, since) != self.is_denied
     }
@@ -160,8 +154,7 @@ pub enum Predicate {
     Executed(ClientId, RequestNumber, ProcessSet),
     /// `session-c0`, `session-c0-2`: this client has a session, and has had at least this many.
     Session(ClientId, u32),
-    /// `acks-1`: some primary has at least this many backup acks for an op that still lacks a
-    /// quorum.
+    /// `acks-1`: some primary has at least this many backup acks for an op without a quorum.
     Acks(u8),
     /// `commit`: an op has been committed since the wait began.
     Commit,
@@ -179,7 +172,6 @@ pub enum Predicate {
 /// A condition on one replica. All except `down` and `disk` require the replica to be running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReplicaCondition {
-    /// The predicate to test.
     pub what: ReplicaPredicate,
     /// The view that the replica must also be in, from a suffix such as `-v1`.
     pub in_view: Option<View>,
@@ -200,8 +192,7 @@ pub enum ReplicaPredicate {
     ViewChange,
     /// `recovering`: the replica has restarted and is probing for the current view.
     Recovering,
-    /// `voted-v1`: the replica has sent a DoViewChange for this view or a later one, in any
-    /// incarnation.
+    /// `voted-v1`: the replica has ever sent a DoViewChange for this view or a later one.
     Voted(View),
     /// `view-1`: the replica is in this view or a later one.
     View(View),
@@ -211,8 +202,7 @@ pub enum ReplicaPredicate {
     Disk(Op),
     /// `commit-5`: the replica has executed this op.
     Commit(Op),
-    /// `acks-1`: the replica, as primary, has at least this many backup acks for an op that still
-    /// lacks a quorum.
+    /// `acks-1`: this primary has at least this many backup acks for an op without a quorum.
     Acks(u8),
     /// `executed-c0-2`: the replica has executed this request.
     Executed(ClientId, RequestNumber),
@@ -315,7 +305,7 @@ impl Predicate {
                  down, primary, normal, view-change, recovering, voted-v1, view-1, head-5, disk-5, \
                  commit-5, acks-1, executed-c0-2 or session-c0 (append -v1 to primary, normal, \
                  view-change or recovering to name a view); prefix not- to negate";
-            Problem::new(excerpt_for_error(text), suggest::corrected(text, all))
+            Problem::invalid(text, suggest::corrected(text, all))
         })
     }
 }
@@ -460,21 +450,14 @@ fn running_replicas(
         .filter(|(_, facts)| facts.up)
 }
 
-/// Whether `holds` is true for every running replica. False if none is running, so that a condition
-/// never passes vacuously.
+/// Whether `holds` is true for every running replica. False, not vacuously true, if none runs.
 fn all_running(
     now: &impl ObservedCluster,
     group: GroupId,
     holds: impl Fn(ReplicaId, ReplicaFacts) -> bool,
 ) -> bool {
-    let mut some = false;
-    for (replica, facts) in running_replicas(now, group) {
-        if !holds(replica, facts) {
-            return false;
-        }
-        some = true;
-    }
-    some
+    let mut running = running_replicas(now, group).peekable();
+    running.peek().is_some() && running.all(|(replica, facts)| holds(replica, facts))
 }
 
 fn commit_max(now: &impl ObservedCluster, group: GroupId) -> Op {
@@ -510,13 +493,13 @@ fn parse_view(text: &str) -> Result<View, Problem> {
 fn parse_prefixed_view(text: &str) -> Result<View, Problem> {
     let digits = text
         .strip_prefix('v')
-        .ok_or_else(|| Problem::new(excerpt_for_error(text), "a view, such as v1"))?;
+        .ok_or_else(|| Problem::invalid(text, "a view, such as v1"))?;
     parse_view(digits)
 }
 
 fn parse_acks(text: &str) -> Result<u8, Problem> {
     let count = parse_u64(text, 1, 8)?;
-    u8::try_from(count).map_err(|_| Problem::new(excerpt_for_error(text), "1 to 8"))
+    u8::try_from(count).map_err(|_| Problem::invalid(text, "1 to 8"))
 }
 
 fn parse_request(client: &str, request: &str) -> Result<(ClientId, RequestNumber), Problem> {
@@ -529,14 +512,14 @@ fn parse_replicas(text: &str) -> Result<ProcessSet, Problem> {
     if replicas_of(set).count() == set.iter().count() {
         Ok(set)
     } else {
-        Err(Problem::new(excerpt_for_error(text), "replicas"))
+        Err(Problem::invalid(text, "replicas"))
     }
 }
 
 fn parse_invariant(text: &str) -> Result<Option<u8>, Problem> {
     let digits = text
         .strip_prefix('I')
-        .ok_or_else(|| Problem::new(excerpt_for_error(text), "an invariant, such as I4"))?;
+        .ok_or_else(|| Problem::invalid(text, "an invariant, such as I4"))?;
     let invariant = parse_u64(digits, 0, 18)?;
     Ok(u8::try_from(invariant).ok())
 }

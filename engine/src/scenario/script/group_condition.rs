@@ -1,4 +1,4 @@
-//! A condition bound to a group, with the baseline recorded when the wait began.
+//! A condition on one consensus group, and the counters that conditions like `new-view` compare to.
 
 use std::fmt;
 
@@ -22,8 +22,7 @@ pub struct GroupCondition {
 pub struct Baseline(Vec<(GroupId, GroupBaseline)>);
 
 impl Baseline {
-    /// Records the baseline. Called when a story's action completes, or when the user starts a "run
-    /// until".
+    /// Records the counters when a wait begins: after a story's action, or on "run until".
     #[must_use]
     pub fn of(observed: &impl ObservedCluster) -> Self {
         let groups = observed.groups().iter();
@@ -34,7 +33,7 @@ impl Baseline {
         )
     }
 
-    /// Returns a group's baseline, which is zero if the group did not exist then.
+    /// Returns a group's recorded counters, which are zero if the group did not exist then.
     #[must_use]
     pub fn since(&self, group: GroupId) -> GroupBaseline {
         let known = self.0.iter().find(|&&(known, _)| known == group);
@@ -63,11 +62,11 @@ impl GroupCondition {
     /// # Errors
     /// If the condition is invalid, or names a replica or client that the cluster does not have.
     pub fn for_cluster(text: &str, cluster: Cluster) -> Result<Self, InputError> {
-        let awaited = Self::from_text(text)?;
-        awaited
+        let condition = Self::from_text(text)?;
+        condition
             .check(cluster)
             .map_err(|problem| problem.at("condition"))?;
-        Ok(awaited)
+        Ok(condition)
     }
 
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {

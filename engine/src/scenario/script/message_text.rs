@@ -1,9 +1,9 @@
-//! The text of a `send` action. Scripts spell it in lowercase letters, digits and hyphens, or else as hex, so that
-//! it needs no quoting in a URL, a shell command or source code, and survives a change of case.
+//! The text of a `send` action. Scripts spell it in `a-z`, `0-9` and `-`, or else as hex, so that
+//! it needs no quoting in a URL, shell or source code, and survives a change of case.
 
 use std::fmt;
 
-use crate::scenario::problem::{Problem, excerpt_for_error};
+use crate::scenario::problem::Problem;
 
 /// The maximum length of a message, in bytes of UTF-8.
 pub const MESSAGE_BYTES_MAX: usize = 100;
@@ -39,8 +39,7 @@ impl MessageText {
             _ => None,
         };
         let expected = "one word, such as hello, or UTF-8 bytes in hex, such as hex.486921";
-        let text =
-            text.ok_or_else(|| Problem::new(excerpt_for_error(&words.join(".")), expected))?;
+        let text = text.ok_or_else(|| Problem::invalid(&words.join("."), expected))?;
         Self::new(&text).ok_or_else(|| {
             let expected = format!("1 to {MESSAGE_BYTES_MAX} bytes of UTF-8");
             Problem::new(format!("a message of {} bytes", text.len()), expected)

@@ -1,5 +1,5 @@
-//! Parses and formats scripts: actions with their triggers, joined by `_`. A run has two scripts: the story,
-//! which runs in sequence, and the user's actions, which run at fixed ticks.
+//! Parses and formats scripts: actions with their triggers, joined by `_`. A run has two scripts:
+//! the story, which runs in sequence, and the user's actions, which run at fixed ticks.
 
 pub(super) mod condition;
 pub(super) mod group_condition;
@@ -76,21 +76,17 @@ pub(super) fn parse_story_action(text: &str) -> Result<StoryAction, Problem> {
 /// # Errors
 /// The first invalid action.
 pub fn parse_acts(what: &str, text: &str) -> Result<Vec<TimedAction>, InputError> {
-    let mut acts = parse_each(what, text, |part| {
+    let mut actions = parse_each(what, text, |part| {
         let (trigger, action) = split_trigger(part)?;
-        let tick = parse_u64(trigger, 1, TICK_MAX).map_err(|_| {
-            Problem::new(
-                excerpt_for_error(trigger),
-                format!("a tick from 1 to {TICK_MAX}"),
-            )
-        })?;
+        let tick = parse_u64(trigger, 1, TICK_MAX)
+            .map_err(|_| Problem::invalid(trigger, format!("a tick from 1 to {TICK_MAX}")))?;
         Ok(TimedAction {
             tick: Tick(tick),
             action: Action::parse(action)?,
         })
     })?;
-    sort_by_key(&mut acts, |act| act.tick);
-    Ok(acts)
+    sort_by_key(&mut actions, |timed| timed.tick);
+    Ok(actions)
 }
 
 /// Formats a story's actions in script syntax.
@@ -114,7 +110,7 @@ fn joined<T: fmt::Display>(parts: &[T]) -> String {
 /// `when-primary.meta.crash.0`, which is unambiguous because no verb has such a name.
 fn split_trigger(part: &str) -> Result<(&str, &str), Problem> {
     let expected = "TRIGGER.VERB, such as 120.crash.2";
-    let none = || Problem::new(excerpt_for_error(part), expected);
+    let none = || Problem::invalid(part, expected);
     let (trigger, action) = part.split_once('.').ok_or_else(none)?;
     let (word, rest) = action.split_once('.').unwrap_or((action, ""));
     if trigger.starts_with("when-") && GroupName::parse(word).is_some() {

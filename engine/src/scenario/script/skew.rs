@@ -1,9 +1,8 @@
-//! Parses and formats clock skew: `500`, `m500`, `500.d20`, `m500.dm20`. `m` means minus, because `-`
-//! separates names in scripts.
+//! Parses and formats clock skew, such as `500.d20` or `m500`. `m` is minus, as `-` is a separator.
 
 use std::fmt;
 
-use crate::scenario::problem::{Problem, excerpt_for_error, parse_u32};
+use crate::scenario::problem::{Problem, parse_u32};
 
 /// The maximum clock offset: one day.
 pub const OFFSET_MS_MAX: u32 = 86_400_000;
@@ -27,12 +26,7 @@ impl Skew {
                 drift_ppm: 0,
             }),
             [offset, drift] => {
-                let wrong = || {
-                    Problem::new(
-                        excerpt_for_error(drift),
-                        "a drift in ppm, such as d20 or dm20",
-                    )
-                };
+                let wrong = || Problem::invalid(drift, "a drift in ppm, such as d20 or dm20");
                 let drift_ppm =
                     parse_signed(drift.strip_prefix('d').ok_or_else(wrong)?, DRIFT_PPM_MAX)?;
                 // A drift of zero must be omitted, so that each skew has one spelling.
@@ -44,8 +38,8 @@ impl Skew {
                     drift_ppm,
                 })
             }
-            _ => Err(Problem::new(
-                excerpt_for_error(&words.join(".")),
+            _ => Err(Problem::invalid(
+                &words.join("."),
                 "an offset in milliseconds and a drift, such as 500.d20",
             )),
         }
@@ -56,7 +50,7 @@ impl Skew {
 fn parse_signed(text: &str, high: u32) -> Result<i32, Problem> {
     let wrong = || {
         let expected = format!("a whole number up to {high}, prefixed with m if negative");
-        Problem::new(excerpt_for_error(text), expected)
+        Problem::invalid(text, expected)
     };
     let (sign, low, digits) = match text.strip_prefix('m') {
         Some(digits) => (-1, 1, digits),

@@ -6,7 +6,7 @@ use std::fmt;
 use crate::error::InputError;
 use crate::ids::{CLIENTS_MAX, ClientId, Op, Process, REPLICAS_MAX, ReplicaId};
 use crate::process_set::ProcessSet;
-use crate::scenario::problem::{Problem, excerpt_for_error, parse_u64};
+use crate::scenario::problem::{Problem, parse_u64};
 use crate::scenario::suggest;
 use crate::scenario::values::Cluster;
 use crate::vsr::kind::KindSet;
@@ -15,8 +15,8 @@ use crate::vsr::message::MessageKind;
 /// Parses a set of replicas and clients, such as `01` or `0c0`.
 pub(crate) fn parse_processes(text: &str) -> Result<ProcessSet, Problem> {
     let wrong = || {
-        Problem::new(
-            excerpt_for_error(text),
+        Problem::invalid(
+            text,
             "replica digits and c-prefixed clients, such as 01 or 2c0",
         )
     };
@@ -30,9 +30,9 @@ pub(crate) fn parse_processes(text: &str) -> Result<ProcessSet, Problem> {
         let digit = character.to_digit(10).ok_or_else(wrong)?;
         let digit = u8::try_from(digit).map_err(|_| wrong())?;
         let process = if client {
-            parse_client_number(digit)
+            (digit < CLIENTS_MAX).then_some(Process::Client(ClientId(digit)))
         } else {
-            parse_replica_number(digit)
+            (digit < REPLICAS_MAX).then_some(Process::Replica(ReplicaId(digit)))
         }
         .ok_or_else(wrong)?;
         if set.contains(process) {
@@ -47,7 +47,6 @@ pub(crate) fn parse_processes(text: &str) -> Result<ProcessSet, Problem> {
     Ok(set)
 }
 
-/// Checks that every process in the set exists in the cluster.
 pub(crate) fn check_processes(set: ProcessSet, cluster: Cluster) -> Result<(), Problem> {
     set.iter()
         .try_for_each(|process| check_process(process, cluster))
@@ -60,15 +59,6 @@ pub(crate) fn replicas_of(set: ProcessSet) -> impl Iterator<Item = ReplicaId> {
     })
 }
 
-fn parse_replica_number(digit: u8) -> Option<Process> {
-    (digit < REPLICAS_MAX).then_some(Process::Replica(ReplicaId(digit)))
-}
-
-fn parse_client_number(digit: u8) -> Option<Process> {
-    (digit < CLIENTS_MAX).then_some(Process::Client(ClientId(digit)))
-}
-
-/// Checks that the process exists in the cluster.
 pub(crate) fn check_process(process: Process, cluster: Cluster) -> Result<(), Problem> {
     let (kind, index, count, prefix) = match process {
         Process::Replica(ReplicaId(replica)) => ("replica", replica, cluster.replicas, ""),
@@ -90,36 +80,25 @@ pub(crate) fn parse_replica(text: &str) -> Result<ReplicaId, Problem> {
         .ok()
         .filter(|_| text.len() == 1)
         .and_then(|value| u8::try_from(value).ok())
-        .ok_or_else(|| Problem::new(excerpt_for_error(text), "a replica, 0 to 8"))?;
+        .ok_or_else(|| Problem::invalid(text, "a replica, 0 to 8"))?;
     Ok(ReplicaId(value))
 }
 
 /// Parses a client, such as `c0`.
 pub(crate) fn parse_client(text: &str) -> Result<ClientId, Problem> {
-    match parse_processes(text).map(|set| set.iter().collect::<Vec<_>>()) {
-        Ok(members) => match members.as_slice() {
-            [Process::Client(client)] => Ok(*client),
-            _ => Err(Problem::new(excerpt_for_error(text), "a client, c0 to c7")),
-        },
-        Err(_) => Err(Problem::new(excerpt_for_error(text), "a client, c0 to c7")),
+    let members = parse_processes(text).map(|set| set.iter().collect::<Vec<_>>());
+    match members.as_deref() {
+        Ok([Process::Client(client)]) => Ok(*client),
+        _ => Err(Problem::invalid(text, "a client, c0 to c7")),
     }
 }
 
 /// Parses an op number, written as `op5` or `5`.
 pub(crate) fn parse_op(text: &str) -> Result<Op, Problem> {
-    parse_u64(
-        text.strip_prefix("op").unwrap_or(text),
-        1,
-        u64::from(u32::MAX),
-    )
-    .ok()
-    .map(Op)
-    .ok_or_else(|| {
-        Problem::new(
-            excerpt_for_error(text),
-            "an op number of at least 1, such as op5",
-        )
-    })
+    let digits = text.strip_prefix("op").unwrap_or(text);
+    parse_u64(digits, 1, u64::from(u32::MAX))
+        .map(Op)
+        .map_err(|_| Problem::invalid(text, "an op number of at least 1, such as op5"))
 }
 
 /// The part of an op's WAL entry to corrupt.
@@ -138,7 +117,7 @@ impl WalPart {
         Self::ALL
             .into_iter()
             .find(|part| part.name() == text)
-            .ok_or_else(|| Problem::new(excerpt_for_error(text), "prepare, header or both"))
+            .ok_or_else(|| Problem::invalid(text, "prepare, header or both"))
     }
 
     fn name(self) -> &'static str {
@@ -190,12 +169,7 @@ impl Links {
     }
 
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
-        let wrong = || {
-            Problem::new(
-                excerpt_for_error(text),
-                "a network link, such as 0to1, c0to1 or 0to12",
-            )
-        };
+        let wrong = || Problem::invalid(text, "a network link, such as 0to1, c0to1 or 0to12");
         let (from, to) = text.split_once("to").ok_or_else(wrong)?;
         let set = Self {
             from: parse_processes(from).map_err(|_| wrong())?,
@@ -243,12 +217,7 @@ impl fmt::Display for Links {
 
 /// Parses the two sides of a network partition, such as `01-2`.
 pub(crate) fn parse_sides(text: &str) -> Result<Links, Problem> {
-    let wrong = || {
-        Problem::new(
-            excerpt_for_error(text),
-            "two sides that do not overlap, such as 01-2",
-        )
-    };
+    let wrong = || Problem::invalid(text, "two sides that do not overlap, such as 01-2");
     let (from, to) = text.split_once('-').ok_or_else(wrong)?;
     let from = parse_processes(from).map_err(|_| wrong())?;
     let to = parse_processes(to).map_err(|_| wrong())?;
@@ -282,15 +251,9 @@ pub(crate) fn parse_kinds(text: &str) -> Result<KindSet, Problem> {
         .map(MessageKind::from_name)
         .collect::<Option<KindSet>>()
         .ok_or_else(|| {
-            let names: Vec<_> = MessageKind::ALL
-                .into_iter()
-                .map(MessageKind::name)
-                .collect();
+            let names = MessageKind::ALL.map(MessageKind::name);
             let some = "all, none, or message types joined by -, such as Prepare-Commit";
-            Problem::new(
-                excerpt_for_error(text),
-                suggest::corrected_with(text, &names, some),
-            )
+            Problem::invalid(text, suggest::corrected_with(text, &names, some))
         })
 }
 
@@ -316,10 +279,7 @@ impl PacketName {
     pub(crate) fn parse(link: &str, packet: &str) -> Result<Self, Problem> {
         let links: Vec<_> = Links::parse(link)?.iter().collect();
         let [(from, to)] = links.as_slice() else {
-            return Err(Problem::new(
-                excerpt_for_error(link),
-                "a single link, such as 0to1",
-            ));
+            return Err(Problem::invalid(link, "a single link, such as 0to1"));
         };
         Ok(Self {
             from: *from,

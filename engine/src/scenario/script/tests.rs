@@ -1,25 +1,15 @@
 //! Script syntax: round trips, documentation coverage and error messages.
 
 use super::*;
+use crate::scenario::link::docs_tests::examples;
 use crate::scenario::script::verb::{ALIASES, USAGES};
 use crate::scenario::{Action, GroupCondition};
 
 const DOCS: &str = include_str!("../../../../docs/scripts.md");
 
-/// Returns the code spans in the first column of the table under `heading`.
-fn examples(heading: &str) -> Vec<&'static str> {
-    let (_, section) = DOCS.split_once(heading).expect("the docs have the heading");
-    let section = section.split("\n## ").next().unwrap_or_default();
-    let cells = section.lines().filter(|line| line.starts_with("| `"));
-    let cells = cells.filter_map(|line| line.split('|').nth(1));
-    cells
-        .flat_map(|cell| cell.split('`').skip(1).step_by(2))
-        .collect()
-}
-
 #[test]
 fn docs_have_a_valid_example_of_every_verb() {
-    let shown = examples("## Verbs");
+    let shown = examples(DOCS, "## Verbs");
     for action in &shown {
         Action::from_text(action).unwrap_or_else(|error| panic!("{error}"));
         parse_acts("act", &format!("9.{action}")).unwrap_or_else(|error| panic!("{error}"));
@@ -47,10 +37,10 @@ fn verb_examples_round_trip() {
 
 #[test]
 fn docs_list_every_trigger_and_condition() {
-    for story in examples("## Triggers") {
+    for story in examples(DOCS, "## Triggers") {
         assert_eq!(round_trip(story), story);
     }
-    let shown = examples("## Conditions");
+    let shown = examples(DOCS, "## Conditions");
     for condition in &shown {
         GroupCondition::from_text(condition).unwrap_or_else(|error| panic!("{error}"));
     }
@@ -67,7 +57,7 @@ fn docs_list_every_trigger_and_condition() {
         .filter(|word| !word.is_empty())
         .map(str::to_owned);
     for known in known.chain(of_replica) {
-        let word = known.trim_end_matches(|letter: char| letter.is_ascii_digit() || letter == '-');
+        let word = known.trim_end_matches(|c: char| c.is_ascii_digit() || c == '-');
         let is_shown = |shown: &&str| shown.starts_with(word);
         assert!(shown.iter().any(is_shown), "{known} is not in the docs");
     }
@@ -75,7 +65,7 @@ fn docs_list_every_trigger_and_condition() {
 
 #[test]
 fn aliases_parse_as_the_verbs_that_the_docs_pair_them_with() {
-    let pairs = examples("## Aliases");
+    let pairs = examples(DOCS, "## Aliases");
     assert_eq!(pairs.len(), 2 * ALIASES.len());
     for pair in pairs.chunks(2) {
         assert_eq!(Action::from_text(pair[0]).unwrap().to_string(), pair[1]);

@@ -4,7 +4,7 @@ use std::fmt;
 
 use super::group_condition::GroupCondition;
 use crate::ids::{TICK_MAX, Tick};
-use crate::scenario::problem::{Problem, excerpt_for_error, parse_u32, parse_u64};
+use crate::scenario::problem::{Problem, parse_u32, parse_u64};
 use crate::scenario::values::Cluster;
 
 /// When a story's action runs, once the previous action has completed.
@@ -28,8 +28,8 @@ impl Trigger {
             None => parse_u64(text, 0, TICK_MAX).map(|tick| Self::At(Tick(tick))),
         };
         parsed.map_err(|_| {
-            Problem::new(
-                excerpt_for_error(text),
+            Problem::invalid(
+                text,
                 "a trigger: a tick (120), a delay after the previous action (a10), or a condition \
                  (when-primary)",
             )

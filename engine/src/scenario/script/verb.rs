@@ -64,8 +64,7 @@ macro_rules! verbs {
                 }
             }
 
-            /// Builds the verb in the given row of the table, with arguments from `source`. The
-            /// arguments may be out of range.
+            /// Builds the `row`th kind of verb. The arguments from `source` are not validated.
             pub(crate) fn generate<S>(row: usize, source: &mut S) -> Option<Self>
             where
                 $($($(S: ArgumentSource<$type>,)+)?)+
@@ -76,7 +75,7 @@ macro_rules! verbs {
                 rows.get(row)?(source)
             }
 
-            /// Returns the verb name in each row of the table.
+            /// Returns the script name of each kind of verb. Names may repeat.
             pub(crate) fn row_names() -> impl Iterator<Item = &'static str> {
                 [$($name),+].into_iter()
             }
@@ -288,8 +287,7 @@ verbs! {
         to: Option<ReplicaId> = parse_target(to)?
     ), ".c{client}{}", target_suffix(to);
 
-    /// Queues a client write of this text. The message is pinned, so the retention limit does not
-    /// remove it.
+    /// Queues a client write of this text. The message is exempt from the retention limit.
     "send" group ["send.c0.hello", "send.c0.hex.486921"] "a client and a message"
     [client, text @ ..] if !text.is_empty() => Send(
         client: ClientId = parse_client(client)?,
@@ -346,7 +344,7 @@ verbs! {
     "luck" ["luck.5"] "a positive number to reseed with"
     [luck] => Luck(luck: u32 = parse_u32(luck, 1, u32::MAX)?), ".{luck}";
 
-    /// Starts the quiesce phase: fault injection stops, and a core of replicas is healed and must converge.
+    /// Stops fault injection and heals a quorum of replicas, which must then converge.
     "settle" ["settle"] "no arguments"
     [] => Settle;
 
@@ -354,8 +352,7 @@ verbs! {
     "end-story" ["end-story"] "no arguments"
     [] => EndStory;
 
-    /// Asserts that a condition becomes true within the given ticks, by default five view change
-    /// timeouts.
+    /// Asserts a condition within the given ticks, by default five view change timeouts.
     "expect-" group ["expect-same-log", "expect-no-primary.0"]
     "a condition and an optional timeout in ticks"
     [condition, ticks @ ..] if ticks.len() <= 1 => Expect(
@@ -377,8 +374,7 @@ verbs! {
         stream: Stream = parse_stream(stream)?
     ), ".{luck}.{}", stream.name();
 
-    /// Overrides which ready task the executor runs at one poll of this tick. Polls and ready tasks
-    /// are numbered from 1.
+    /// Forces the executor's nth poll of this tick to run the mth ready task. Both count from 1.
     "pick" ["pick.3.2"] "a poll of this tick and a position in its ready set"
     [poll, task] => Pick(
         poll: u32 = parse_u32(poll, 1, u32::MAX)?,
@@ -386,8 +382,7 @@ verbs! {
     ), ".{poll}.{task}";
 }
 
-/// Pairs of an alias and its verb. Output always uses the verb's canonical name, which is part of
-/// the run hash.
+/// `(alias, verb)` pairs. Output uses the canonical verb name, which is part of the run hash.
 pub(in crate::scenario) const ALIASES: [(&str, &str); 10] = [
     ("reseed", "luck"),
     ("quiesce", "settle"),
@@ -452,7 +447,7 @@ fn parse_stream(text: &str) -> Result<Stream, Problem> {
     let stream = Stream::ALL.into_iter().find(|it| it.name() == text);
     stream.ok_or_else(|| {
         let names = Stream::ALL.map(Stream::name).join(", ");
-        Problem::new(excerpt_for_error(text), format!("one of {names}"))
+        Problem::invalid(text, format!("one of {names}"))
     })
 }
 
@@ -461,7 +456,7 @@ fn parse_copy(text: &str) -> Result<u8, Problem> {
         .parse()
         .ok()
         .filter(|&copy: &u8| u32::from(copy) < COPIES);
-    copy.ok_or_else(|| Problem::new(excerpt_for_error(text), "a superblock copy from 0 to 3"))
+    copy.ok_or_else(|| Problem::invalid(text, "a superblock copy from 0 to 3"))
 }
 
 fn usage_error(name: &str, words: &[&str]) -> Problem {
@@ -472,10 +467,7 @@ fn usage_error(name: &str, words: &[&str]) -> Problem {
     if usages.is_empty() {
         let some = "a verb, such as crash.2, cut.01-2, heal or write.c0";
         let known = names().chain(ALIASES.map(|(alias, _)| alias));
-        return Problem::new(
-            excerpt_for_error(name),
-            suggest::closest_or(name, known, some),
-        );
+        return Problem::invalid(name, suggest::closest_or(name, known, some));
     }
     let found = match words {
         [] => format!("{name} without arguments"),
@@ -570,13 +562,12 @@ fn parse_kinds_to_hold(links: Links, types: &str) -> Result<KindSet, Problem> {
     let kinds = parse_kinds(types)?;
     if kinds.is_empty() {
         let expected = format!("message types to hold (use release.{links} to release them)");
-        return Err(Problem::new(excerpt_for_error(types), expected));
+        return Err(Problem::invalid(types, expected));
     }
     Ok(kinds)
 }
 
-/// Parses the optional op of a filter or hold. An op is only valid with message types that refer to
-/// a single op.
+/// Parses the optional op of a `filter` or `hold`. The message types must each refer to one op.
 fn parse_optional_op(types: &str, kinds: KindSet, op: &[&str]) -> Result<Option<Op>, Problem> {
     let &[op] = op else { return Ok(None) };
     let op = parse_op(op)?;
@@ -585,14 +576,14 @@ fn parse_optional_op(types: &str, kinds: KindSet, op: &[&str]) -> Result<Option<
         return Ok(Some(op));
     }
     let expected = format!("message types that refer to a single op: {single_op_kinds}");
-    Err(Problem::new(excerpt_for_error(types), expected))
+    Err(Problem::invalid(types, expected))
 }
 
 fn parse_other_op(op: Op, text: &str) -> Result<Op, Problem> {
     let other = parse_op(text)?;
     if other == op {
         let expected = "a different op, whose slot is overwritten";
-        return Err(Problem::new(excerpt_for_error(text), expected));
+        return Err(Problem::invalid(text, expected));
     }
     Ok(other)
 }
@@ -607,7 +598,7 @@ fn parse_target(words: &[&str]) -> Result<Option<ReplicaId>, Problem> {
     let &[target] = words else { return Ok(None) };
     let replica = target
         .strip_prefix("to")
-        .ok_or_else(|| Problem::new(excerpt_for_error(target), "a target replica, such as to1"))?;
+        .ok_or_else(|| Problem::invalid(target, "a target replica, such as to1"))?;
     parse_replica(replica).map(Some)
 }
 
@@ -617,7 +608,7 @@ fn parse_setting(name: &str) -> Result<Setting, Problem> {
         let changing = all.filter(|setting| setting.changes_while_running());
         let some = "a setting, such as crash, loss or heartbeat";
         let expected = suggest::closest_or(name, changing.map(Setting::name), some);
-        Problem::new(excerpt_for_error(name), expected)
+        Problem::invalid(name, expected)
     })?;
     if !setting.changes_while_running() {
         let expected = "a setting that can change during a run, such as loss or heartbeat";
@@ -663,7 +654,7 @@ impl Action {
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         let mut words: Vec<&str> = text.split('.').collect();
         let group = match words[..] {
-            // The message may look like a group name.
+            // The text of a `send` may look like a group name, such as `g0`.
             ["send", _, _] => None,
             _ => words.last().and_then(|word| GroupName::parse(word)),
         };

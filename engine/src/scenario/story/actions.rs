@@ -16,9 +16,8 @@ pub(super) fn words(line: &str) -> Vec<String> {
         .collect()
 }
 
-/// Parses one action of a story. Without a trigger, it runs in the same tick as the previous
-/// action. The first action of a card runs a tick later, so that the previous card still matches
-/// the cluster.
+/// Parses one action of a story. Without a trigger it runs in the same tick as the previous action,
+/// or a tick later if it starts a card, so that the previous card's state stays visible.
 pub(super) fn parse(word: &str, begins_card: bool) -> Result<StoryAction, Problem> {
     in_any_case(word, |word| parse_exact(word, begins_card))
 }
@@ -96,8 +95,7 @@ pub(super) fn resembles_action(word: &str) -> bool {
     (is_name && names_process) || head.starts_with("expect-") || is_verb_name(head)
 }
 
-/// Returns the script action in a Markdown link's target, or `None` if the target is a page, file
-/// or anchor.
+/// Returns the script action in a Markdown link's target, or `None` for a page, file or anchor.
 pub(super) fn link_action(target: &str) -> Option<String> {
     const FILES: [&str; 8] = ["md", "html", "pdf", "txt", "png", "com", "org", "io"];
     let target = normalize_typography(target);

@@ -5,8 +5,7 @@ use serde::Serialize;
 use super::fields::Name;
 use super::problems::StoryProblem;
 
-/// A card with more narration than this gets a warning, because readers watch the cluster at the
-/// same time.
+/// Longer narration on a story card gets a warning, since readers also watch the cluster.
 pub const CARD_WORDS_MAX: usize = 30;
 
 /// One step of a story. Its strings are plain text; see [`Formatted`] for emphasis and links.
@@ -87,9 +86,9 @@ pub struct Span {
 fn count_words(text: &str) -> usize {
     const WORD: usize = 6;
     let weight = |character| match character {
-        // Han
+        // Chinese characters
         '\u{3400}'..='\u{9fff}' | '\u{20000}'..='\u{3ffff}' => 3,
-        // Kana
+        // Japanese kana
         '\u{3040}'..='\u{30ff}' => 2,
         // Thai, Lao, Tibetan, Myanmar, Khmer
         '\u{e00}'..='\u{109f}' | '\u{1780}'..='\u{17ff}' => 1,

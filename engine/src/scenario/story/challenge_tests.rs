@@ -1,4 +1,4 @@
-//! Tests that every challenge field applies or is reported, and that hints stay out of the task.
+//! Tests that challenge fields are applied or reported, and that hints stay out of the task text.
 
 use super::ParsedStory;
 
@@ -16,7 +16,7 @@ fn read(body: &str) -> ParsedStory {
     ParsedStory::read(&format!("{HEADER}{body}")).unwrap_or_else(|error| panic!("{body}: {error}"))
 }
 
-/// Every term except the one at `index`.
+/// Returns all challenge field lines except the one at `index`.
 fn terms_without(index: usize) -> String {
     let mut terms = TERMS.to_vec();
     terms.remove(index);
@@ -36,7 +36,7 @@ fn task(story: &ParsedStory) -> String {
 }
 
 #[test]
-fn fields_apply_wherever_they_are_and_under_common_names() {
+fn challenge_fields_parse_in_any_position_and_spelling() {
     let expected = read(&format!("{}\n\n{CARD}", TERMS.join("\n\n")));
     for (index, line) in TERMS.into_iter().enumerate().chain([
         (0, "Goals: r4-primary"),
@@ -106,7 +106,7 @@ fn a_misspelled_field_is_reported_with_its_line() {
 }
 
 #[test]
-fn prose_in_a_challenge_stays_prose() {
+fn prose_is_not_parsed_as_challenge_field() {
     for prose in [
         "Points: 10",
         "Estimated time: 15 min",
@@ -122,7 +122,7 @@ fn prose_in_a_challenge_stays_prose() {
 }
 
 #[test]
-fn hints_and_explanations_stay_whole_and_hidden() {
+fn multi_paragraph_hints_do_not_leak_into_task_text() {
     let terms = "Goal: r4-primary\n\nTools: cut\n\n";
     let plain = read(&format!("{terms}{CARD}"));
     for (text, hints, explanation) in [

@@ -1,5 +1,4 @@
-//! Rewrites the Markdown extensions of editors and site generators as standard Markdown. Line
-//! numbers are preserved.
+//! Rewrites editor-specific Markdown extensions as standard Markdown, preserving line numbers.
 
 use std::ops::Range;
 
@@ -87,8 +86,7 @@ pub(super) fn normalize(text: &str, problems: &mut Problems) -> String {
     output
 }
 
-/// Returns the ranges of fenced blocks and code spans. Indented blocks are excluded, so that
-/// comments in them are still removed.
+/// Returns the ranges of fenced blocks and code spans. Indented blocks may still hold comments.
 fn code_ranges(text: &str) -> Vec<Range<usize>> {
     let is_code = |event: &Event<'_>| {
         matches!(
@@ -106,8 +104,7 @@ fn code_ranges(text: &str) -> Vec<Range<usize>> {
 /// The number of bytes to replace, and their replacement.
 type Rewrite = Option<(usize, String)>;
 
-/// Returns the text before the next `close` byte, if it is on this line and within
-/// [`TAG_BYTES_MAX`].
+/// Returns the text before the next `close` byte on this line, within [`TAG_BYTES_MAX`].
 fn text_before(text: &str, close: u8) -> Option<&str> {
     let mut line = text
         .bytes()
@@ -134,7 +131,7 @@ fn rewrite_html_tag(text: &str, is_line_start: bool) -> Rewrite {
     }
 }
 
-/// Pandoc, Hugo and kramdown attributes: `{#id}`, `{.class}`, `{-}`, `{: .class}`.
+/// Strips Pandoc, Hugo and kramdown attributes: `{#id}`, `{.class}`, `{-}`, `{: .class}`.
 fn strip_attributes(text: &str) -> Rewrite {
     let inside = text_before(text.strip_prefix('{')?, b'}')?;
     let name = inside.trim_start().strip_prefix(['#', '.']);
@@ -144,8 +141,7 @@ fn strip_attributes(text: &str) -> Rewrite {
     is_match.then(|| (inside.len() + 2, String::new()))
 }
 
-/// Wraps a bare URL in `<>`, like GitHub's autolinks. Otherwise `_` and `*` in it could be parsed
-/// as emphasis.
+/// Wraps a bare URL in `<>`, so that `_` and `*` in it are not parsed as emphasis.
 fn rewrite_bare_url(text: &str, before: &str) -> Rewrite {
     if !is_web_url(text) || before.ends_with(['<', '[', '"', '\'', '=']) || before.ends_with("](") {
         return None;
@@ -183,7 +179,7 @@ fn rewrite_line_prefix(text: &str, is_first_line: bool) -> Rewrite {
     } else if line.starts_with(":::") || ["[TOC]", "[toc]", "[[_TOC_]]", "\\"].contains(&line) {
         Some((line.len(), String::new()))
     } else if line.starts_with('<') && !is_web_url(&line[1..]) {
-        // An HTML block would swallow the headings and actions below it.
+        // Escape `<`, because an HTML block would swallow the headings and actions below it.
         Some((1, "\\<".to_owned()))
     } else {
         None

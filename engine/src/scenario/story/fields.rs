@@ -24,7 +24,7 @@ pub(super) const CHALLENGE_FIELDS: [&str; 7] = [
 ];
 const SENTENCE_ENDS: [char; 5] = ['.', '!', '?', '。', '？'];
 const NAME_CHARS_MAX: usize = 18;
-/// Only this much of a value is examined to tell a field from prose, which keeps the scan linear.
+/// Bytes of a value examined to distinguish a field from prose. The limit keeps the scan linear.
 const LOOKAHEAD_BYTES: usize = 160;
 /// A line shorter than this ends in a deliberate line break, not in word wrap.
 const WRAPPED_BYTES_MIN: usize = 50;
@@ -109,7 +109,7 @@ impl Name {
         }
     }
 
-    /// Whether the line `next` continues a value. `whole` is all text up to the next field.
+    /// Whether the line `next` continues a wrapped field value. `whole` ends at the next field.
     fn continues_value(self, previous: &str, next: &str, whole: &str) -> bool {
         let first_word = next.split_whitespace().next().unwrap_or_default();
         let ends_with_url = |text: &str| text.rsplit([' ', '\n']).next().is_some_and(is_web_url);
@@ -162,7 +162,7 @@ pub(super) fn is_valid_term(name: &'static str, value: &str) -> bool {
     !Name::Challenge(name).is_hidden() && Challenge::default().set(name, value, largest).is_ok()
 }
 
-/// A field with one value, or one for each item of its list.
+/// An unparsed `Name: value` field of a story. A list gives one value per item.
 #[derive(Clone)]
 pub(super) struct RawField {
     pub(super) line: u32,
@@ -170,7 +170,7 @@ pub(super) struct RawField {
     pub(super) values: Vec<String>,
 }
 
-/// Where a paragraph is, which decides the fields allowed in it.
+/// A paragraph's location in the story, which decides the fields allowed in it.
 #[derive(Clone, Copy)]
 pub(super) struct Scope {
     pub(super) region: Region,
@@ -214,8 +214,7 @@ pub(super) enum Part<'a> {
     },
 }
 
-/// Returns the field name at the start of `text`, and the text after its colon (or double colon, as
-/// in Obsidian's Dataview).
+/// Splits `Name: value` (or Obsidian's `Name:: value`) into the field name and the rest.
 pub(super) fn split_field_name(text: Inline<'_>) -> Option<(Name, Inline<'_>)> {
     let (colon, _) = text
         .text
@@ -266,7 +265,7 @@ pub(super) fn split(paragraph: Inline<'_>, scope: Scope) -> Vec<Part<'_>> {
     parts
 }
 
-/// The offsets of a field and of its value.
+/// The byte offsets of a field's name and value in a paragraph.
 struct Label {
     start: usize,
     name: Name,
@@ -276,8 +275,7 @@ struct Label {
 fn find_labels(paragraph: Inline<'_>, scope: Scope) -> Vec<Label> {
     let text = paragraph.text;
     let mut labels: Vec<Label> = Vec::new();
-    // The offset of the current line, until its first word is seen. A bullet or an emoji may
-    // precede a field.
+    // The current line's offset, until its first word. A bullet or emoji may precede a field.
     let mut line_start = Some(0);
     for (at, character) in text.char_indices() {
         if character == '\n' {
@@ -333,7 +331,7 @@ fn find_labels(paragraph: Inline<'_>, scope: Scope) -> Vec<Label> {
     labels
 }
 
-/// The field that a line of prose was probably meant to be, as in `Setings: load=0` or `Rules - M08`.
+/// Guesses which field a line was meant to be, as in `Setings: load=0` or `Rules - M08`.
 pub(super) fn misspelled_field(line: &str) -> Option<Name> {
     let is_pairs = |text: &str| {
         text.split(['=', '&', ' ']).any(is_url_key)

@@ -1,5 +1,4 @@
-//! YAML, TOML and JSON front matter. Keys that are not story fields belong to the author's site
-//! generator and are ignored.
+//! Parses a story's YAML, TOML or JSON front matter, ignoring keys meant for site generators.
 
 use toml::de::{DeTable, DeValue};
 use yaml_rust2::parser::{Event, Parser};
@@ -27,7 +26,7 @@ struct Entry {
     value: Option<String>,
 }
 
-/// The longest path of interest is `params.settings.clients`.
+/// Maximum nesting of front matter keys. The deepest one used is like `params.settings.clients`.
 const DEPTH_MAX: usize = 3;
 
 /// Returns the front matter, and the text with blank lines in its place.
@@ -56,7 +55,7 @@ pub(super) fn split(text: &str, problems: &mut Problems) -> (FrontMatter, String
             );
         }
     }
-    // Without a topic or level, the tags probably belong to a blog or an Obsidian vault.
+    // Without a topic or level, the tags are probably for a blog or Obsidian, so ignore them.
     if !front
         .fields
         .iter()
@@ -67,8 +66,7 @@ pub(super) fn split(text: &str, problems: &mut Problems) -> (FrontMatter, String
     (front, "\n".repeat(source.matches('\n').count()) + body)
 }
 
-/// Finds the front matter. Returns its opening delimiter, the text before the closing delimiter,
-/// and the text after it.
+/// Returns the front matter's opening delimiter, the text up to its end, and the remaining text.
 fn find(text: &str) -> Option<(&str, &str, &str)> {
     let (opener, rest) = text.trim_start().split_once('\n')?;
     let closers: &[&str] = match opener {
@@ -85,7 +83,7 @@ fn find(text: &str) -> Option<(&str, &str, &str)> {
             .min()?
         + 1;
     let (inside, body) = (&text[start..end], &text[end + opener.len()..]);
-    // A story may also open with a horizontal rule, and its title then resembles a YAML comment.
+    // A leading `---` may be a horizontal rule; the `# Title` after it is not a YAML comment.
     let has_other_title = body.contains("\n# ")
         || body.contains("\n==")
         || inside.to_lowercase().contains("\ntitle:");

@@ -38,7 +38,7 @@ pub(super) struct InlineBuf {
 }
 
 impl InlineBuf {
-    /// Drops control characters, which a terminal would interpret.
+    /// Appends text without control characters, which a terminal would interpret.
     pub(super) fn push(&mut self, text: &str, mark: &Mark) {
         self.text.extend(
             text.chars()
@@ -50,7 +50,7 @@ impl InlineBuf {
     /// Appends `other`, preceded by `separator` unless the buffer is empty.
     pub(super) fn append(&mut self, separator: &str, other: Inline<'_>) {
         if !self.text.is_empty() {
-            // A span that wraps continues across the line break.
+            // Keep the style across the separator if both sides share it.
             let last = self.marks.last();
             let shared = other
                 .marks
@@ -69,7 +69,6 @@ impl InlineBuf {
         self.marks.extend_from_slice(other.marks);
     }
 
-    /// The trimmed content.
     pub(super) fn view(&self) -> Inline<'_> {
         Inline {
             text: &self.text,
@@ -145,7 +144,7 @@ impl<'a> Inline<'a> {
         })
     }
 
-    /// The text on one line.
+    /// Returns the text with line breaks replaced by spaces.
     pub(super) fn plain(self) -> String {
         self.text.replace('\n', " ")
     }

@@ -60,7 +60,7 @@ struct Flattener<'a> {
     source: &'a str,
     lines: LineIndex,
     blocks: Vec<Block>,
-    /// The kind of the open block, if it is not a paragraph.
+    /// The kind of the block being parsed, or `None` for a paragraph.
     kind: Option<Kind>,
     content: InlineBuf,
     mark: Mark,

@@ -1,5 +1,4 @@
-//! Finds lines that were meant to be challenge fields but are not read as such. Left as prose, they
-//! would silently loosen the challenge or reveal a hint.
+//! Finds misspelled challenge fields. Read as prose, they would drop a limit or reveal a hint.
 
 use super::fields::{CHALLENGE_FIELDS, Name, RawField, is_valid_term};
 use super::problems::Problems;
@@ -7,7 +6,7 @@ use crate::scenario::problem::excerpt_for_error;
 
 const LABEL_WORDS_MAX: usize = 3;
 const LINE_BYTES_MAX: usize = 200;
-/// Words that are one typo away from a field name.
+/// Common words that are one typo away from a field name, and must not be reported as typos.
 const ORDINARY_WORDS: [&str; 6] = ["hit", "hunt", "held", "hole", "took", "too"];
 
 /// A line that resembles a challenge field.
@@ -15,14 +14,14 @@ const ORDINARY_WORDS: [&str; 6] = ["hit", "hunt", "held", "hole", "took", "too"]
 pub(super) struct Misspelled {
     pub(super) line: u32,
     pub(super) field: &'static str,
-    /// Both the label and the value resemble the field. If only one does, the line is an error only
-    /// in a challenge that lacks the field.
+    /// Both the label and the value look like the field. Otherwise, the line is an error only if
+    /// the challenge has no such field.
     pub(super) is_certain: bool,
     text: String,
 }
 
 impl Misspelled {
-    /// Recognises `Tols: crash`, `Tools - crash` and `Allowed: crash`, and also the field itself.
+    /// Recognises a field line, even a mistyped one such as `Tols: crash` or `Tools - crash`.
     pub(super) fn find(line: u32, text: &str) -> Option<Self> {
         let text = text.trim_start_matches(|c: char| !c.is_alphanumeric());
         let text = &text[..text.floor_char_boundary(LINE_BYTES_MAX)];
@@ -50,7 +49,7 @@ impl Misspelled {
         if Name::parse(label).is_some() || label.split_whitespace().count() > LABEL_WORDS_MAX {
             return None;
         }
-        // "Points: 10" and "Estimated time: 15 min" are about the homework, not the run.
+        // Labels like "Points: 10" or "Estimated time: 15 min" are prose, not simulation limits.
         let label = label.to_lowercase();
         let is_limit = ["limit", "max", "deadline", "timeout"]
             .iter()
@@ -63,7 +62,7 @@ impl Misspelled {
         Some(found(if is_hold { "hold" } else { field }, false))
     }
 
-    /// Adds an error unless the line is accounted for by `fields`.
+    /// Reports this line as a misspelled field, unless one of the parsed `fields` explains it.
     pub(super) fn report(&self, fields: &[RawField], problems: &mut Problems) {
         let name = Name::Challenge(self.field);
         let mut same = fields.iter().filter(|field| field.name == name);
@@ -87,7 +86,7 @@ impl Misspelled {
     }
 }
 
-/// The challenge field that `label` names, allowing for a typo, or two in a long name.
+/// Returns the challenge field that `label` names, allowing one typo, or two in a long name.
 fn resembled_field(label: &str) -> Option<&'static str> {
     match Name::parse(label) {
         Some(Name::Challenge(field)) => return Some(field),

@@ -126,8 +126,7 @@ impl ParsedStory {
         Ok(Self::assemble(title, reader))
     }
 
-    /// Returns the formatting of a card's heading, paragraph or answer, if it has any. Cards are
-    /// numbered from 1.
+    /// Returns the formatting of `text` on the given 1-based card, if it has any.
     #[must_use]
     pub fn spans(&self, card: usize, text: &str) -> Option<&[Span]> {
         let of_card = self
@@ -142,7 +141,7 @@ impl ParsedStory {
         })
     }
 
-    /// Advice for the author. Unlike [`Self::problems`], it does not make the story invalid.
+    /// Returns style advice, which unlike [`Self::problems`] does not make the story invalid.
     #[must_use]
     pub fn warnings(&self) -> Vec<StoryProblem> {
         self.cards.iter().filter_map(Card::length_warning).collect()
@@ -301,8 +300,8 @@ impl ParsedStory {
     }
 }
 
-/// Whether the text, read as a challenge, is one. An ordinary story may have sentences that start
-/// with "Goal:" or "Tools:", so a field counts below the header only if its value is valid.
+/// Whether the story defines a challenge. Prose may also start with "Goal:" or "Tools:", so below
+/// the header such a line counts only if its value is valid.
 fn states_challenge(reader: &Reader) -> bool {
     let header_end = reader.cards.first().map_or(u32::MAX, |card| card.line);
     let in_header = terms(reader).filter(|&(line, ..)| line < header_end);
@@ -330,8 +329,7 @@ fn terms(reader: &Reader) -> impl Iterator<Item = (u32, &'static str, String)> {
     })
 }
 
-/// Builds the error for text without a title or cards. An earlier error, such as a wrong encoding
-/// or broken front matter, is the likely cause and takes precedence.
+/// Builds the error for text without a title or cards, preferring an earlier error as the cause.
 fn not_a_story_error(title: &str, problems: &Problems) -> InputError {
     if let Some(StoryProblem {
         line,
@@ -365,7 +363,6 @@ impl BuiltIn {
         story
     }
 
-    /// The story's run.
     #[must_use]
     pub fn run(&self) -> Run {
         self.parse().run

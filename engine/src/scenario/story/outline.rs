@@ -28,8 +28,8 @@ pub(super) fn take_title(blocks: &mut Vec<Block>, front_matter_title: &str) -> O
     title_index(blocks, front_matter_title).map(|index| blocks.remove(index))
 }
 
-/// Returns the blocks as a challenge reads them: `## Hint` or `## Tools` starts a field, not a card,
-/// and the subheadings of a hint or explanation are part of its text.
+/// Turns headings that name challenge fields, such as `## Hint`, into paragraphs so that they do
+/// not start a card. The same goes for subheadings within a hint or explanation.
 pub(super) fn with_challenge_fields(blocks: &[Block]) -> Vec<Block> {
     let mut result = blocks.to_vec();
     for (index, block) in blocks.iter().enumerate() {
@@ -126,7 +126,7 @@ fn title_index(blocks: &[Block], front_matter_title: &str) -> Option<usize> {
             .map(|&(index, _)| index)
             .or(is_outermost.then_some(first));
     }
-    // Below a title in front matter, Pandoc users write sections with a single `#`.
+    // If front matter has the title, `#` may mark a section instead, as is usual with Pandoc.
     let repeats_title = blocks[first].content.view().text == front_matter_title;
     (first_level == 1 && (repeats_title || is_outermost)).then_some(first)
 }

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use crate::scenario::problem::Problem;
 
-/// Bounds the time and memory spent on a file that is not a story at all.
+/// Maximum errors recorded, which bounds the time and memory spent on a file that is not a story.
 pub(super) const PROBLEMS_MAX: usize = 100;
 
 /// An error in one line of a story.

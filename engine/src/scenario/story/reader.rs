@@ -23,7 +23,7 @@ pub(super) struct Reader {
     pub(super) fields: Vec<RawField>,
     /// Lines that look like a misspelled field. They are errors if the story lacks that field.
     pub(super) near_misses: Vec<(u32, Name)>,
-    /// Lines that look like a challenge field, whether or not they were read as one.
+    /// Lines that resemble a challenge field, including correctly spelled ones.
     pub(super) misspelled: Vec<Misspelled>,
     pub(super) is_challenge: bool,
     pub(super) cards: Vec<Card>,
@@ -201,8 +201,7 @@ impl Reader {
         }
     }
 
-    /// If the last field has no value, takes its value from the list, code or paragraph below it.
-    /// Returns the number of blocks consumed.
+    /// Fills an empty last field from the blocks below it. Returns the number of blocks consumed.
     fn read_values_below(&mut self, blocks: &[Block], scope: Scope) -> usize {
         let Some(mut field) = self.fields.pop_if(|field| field.values.is_empty()) else {
             return 0;
@@ -234,7 +233,7 @@ impl Reader {
         used
     }
 
-    /// Fields may be the rows or the columns of a table. Other rows are prose.
+    /// Reads story fields from a table's rows or columns. Other rows are treated as prose.
     fn read_table(&mut self, rows: &[Vec<InlineBuf>], scope: Scope) {
         let name_of = |label: &InlineBuf, value: &InlineBuf| {
             Name::parse(label.view().text).filter(|&name| scope.allows(name, value.view()))
@@ -359,7 +358,7 @@ impl Reader {
     }
 }
 
-/// Pandoc's definition lists start a value with a colon.
+/// Strips the colon that starts a value in a Pandoc definition list.
 fn strip_definition_colon(text: Inline<'_>) -> Inline<'_> {
     text.tail(text.text.trim_start_matches(':')).trim()
 }

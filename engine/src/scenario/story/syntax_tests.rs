@@ -348,7 +348,7 @@ fn ambiguous_or_wrong_text_is_reported_with_its_line() {
 }
 
 #[test]
-fn prose_that_resembles_syntax_stays_prose() {
+fn prose_is_not_mistaken_for_fields_or_actions() {
     for text in [
         "Source: the primary's log.",
         "Rule: never ack early.",

@@ -125,7 +125,7 @@ fn invalid_line_is_reported_and_the_rest_still_parses() {
 }
 
 #[test]
-fn a_long_card_is_a_warning() {
+fn story_card_over_word_limit_gives_a_warning() {
     let citation = format!("Source: {}", "word ".repeat(CARD_WORDS_MAX));
     for (text, words) in [
         ("word ".repeat(CARD_WORDS_MAX), None),
@@ -186,7 +186,7 @@ fn the_header_sets_topic_level_and_tags() {
 }
 
 #[test]
-fn prose_that_resembles_a_library_field_stays_prose() {
+fn prose_is_not_mistaken_for_level_topic_or_tags() {
     let story = with_header("Level: second-year students");
     assert!(story.hook.ends_with("Level: second-year students"));
     assert_eq!((story.level, story.problems), (None, Vec::new()));

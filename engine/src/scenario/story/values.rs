@@ -31,8 +31,7 @@ pub(super) fn starts_with_setting(text: &str) -> bool {
     is_pair || key.is_some_and(is_url_key) || text.contains("#v=")
 }
 
-/// Parses a share URL, or `key=value` pairs separated by `&`, commas or spaces. Free text may
-/// follow the pairs.
+/// Parses a share URL, or `key=value` pairs split by `&`, `,` or spaces. Free text may follow.
 pub(super) fn parse_settings(text: &str) -> Result<Run, Problem> {
     let text = normalize_typography(text);
     let found = if text.contains("://") || text.contains("#v=") || text.contains("(v=") {
@@ -95,8 +94,7 @@ fn split_pairs(text: &str) -> Result<Vec<String>, Problem> {
         .collect())
 }
 
-/// Splits a list of rules such as `M06, M08` into names, dropping any remark in parentheses or
-/// after a dash or colon.
+/// Splits a list such as `M06, M08 (remark)` into rule names, dropping any remark.
 pub(super) fn rule_names(text: &str) -> Vec<String> {
     let words = |text: &str| -> Vec<String> {
         let words = text.split(|c: char| !c.is_ascii_alphanumeric());

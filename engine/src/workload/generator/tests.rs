@@ -1,5 +1,4 @@
-//! Tests that the generator is deterministic per client, gets the outcomes that it targets, and
-//! covers every outcome of every action.
+//! Tests that the request generator is deterministic and reaches every outcome that it targets.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,12 +19,19 @@ const LOAD: Load = Load {
     batch: None,
 };
 
+fn generator_with_rate(per_million: u32) -> Generator {
+    let load = Load {
+        per_million,
+        ..LOAD
+    };
+    Generator::new(3, load)
+}
+
 fn generator_for(seed: u64, plane: Plane) -> Generator {
     Generator::new(seed, Load { plane, ..LOAD })
 }
 
-/// Generates and executes requests one at a time, from pseudo-random clients. Returns each request
-/// with its reply.
+/// Generates and executes requests from random clients, one at a time. Returns them with replies.
 fn run_requests(
     cluster: &mut FakeCluster,
     generator: &mut Generator,
@@ -150,7 +156,7 @@ fn action_frequencies_match_their_weights() {
 }
 
 #[test]
-fn only_message_presets_skip_the_metadata_group() {
+fn only_partition_and_producer_presets_skip_metadata() {
     for plane in Plane::ALL {
         let has_messages_alone = matches!(plane, Plane::Partition | Plane::Producer);
         assert_eq!(plane.uses_metadata(), !has_messages_alone);
@@ -220,8 +226,7 @@ fn message_payloads_are_unique() {
     assert_eq!(sizes, BTreeSet::from([1, 2, 3, 4]));
 }
 
-/// The workload may read and add to initial or user-created entities, but never renames or deletes
-/// them.
+/// The workload may still read initial or user-created entities, and add to them.
 #[test]
 fn workload_renames_and_deletes_only_its_own_entities() {
     let mut cluster = FakeCluster::new(3, 64);
@@ -282,8 +287,6 @@ fn persisted_topic_ratio_is_respected() {
         let load = Load {
             plane: Plane::Metadata,
             ack_quorum_ratio_per_million: ratio,
-            offset_quorum_ratio_per_million: 1_000_000,
-            batch: None,
             ..LOAD
         };
         let mut cluster = FakeCluster::new(1, 64);
@@ -354,31 +357,19 @@ fn scripted_poll_reads_a_retained_offset() {
 
 #[test]
 fn request_rate_matches_the_load_setting() {
-    let asks = |per_million| {
-        let generator = Generator::new(
-            3,
-            Load {
-                per_million,
-                ..LOAD
-            },
-        );
+    let sends = |per_million| {
+        let generator = generator_with_rate(per_million);
         let wants = |&tick: &u64| generator.should_send(Tick(tick), ClientId(1));
         (0..10_000).filter(wants).count()
     };
-    assert_eq!(asks(0), 0);
-    assert_eq!(asks(1_000_000), 10_000);
-    assert!((180..=220).contains(&asks(20_000)), "{}", asks(20_000));
+    assert_eq!(sends(0), 0);
+    assert_eq!(sends(1_000_000), 10_000);
+    assert!((180..=220).contains(&sends(20_000)), "{}", sends(20_000));
 }
 
 #[test]
 fn clients_send_in_different_ticks() {
-    let generator = Generator::new(
-        3,
-        Load {
-            per_million: 500_000,
-            ..LOAD
-        },
-    );
+    let generator = generator_with_rate(500_000);
     let differ = |&tick: &u64| {
         generator.should_send(Tick(tick), ClientId(0))
             != generator.should_send(Tick(tick), ClientId(1))

@@ -1,5 +1,4 @@
-//! The reference model of a topic partition. It must share nothing with the real state machine except wire
-//! formats.
+//! The reference model of a topic partition. It shares only wire formats with the real one.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -14,8 +13,7 @@ use crate::workload::ops::{CONSUMERS, PartitionSummary};
 pub(in crate::workload) struct PartitionModel {
     /// Number of messages that clients can still read.
     retention: u64,
-    /// The last `2 * retention` messages by offset, since a lagging replica may still hold older
-    /// ones.
+    /// The last `2 * retention` messages, since a lagging replica may still hold older ones.
     messages: VecDeque<(u64, Checksum)>,
     next_offset: u64,
     offsets: Vec<(u8, u64)>,
@@ -143,7 +141,7 @@ impl PartitionModel {
         self.messages.get(index).map(|(_, checksum)| *checksum)
     }
 
-    /// Returns the state that the request generator needs.
+    /// Returns the offset range and consumers that the request generator picks from.
     pub(in crate::workload) fn summary(&self) -> PartitionSummary {
         let with_offset = (0..CONSUMERS).filter(|&consumer| self.offset(consumer).is_some());
         PartitionSummary {

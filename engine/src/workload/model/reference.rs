@@ -1,4 +1,4 @@
-//! A common interface to the metadata and partition models: executes an entry and returns the expected reply.
+//! A common interface to the reference models of the metadata and of a topic partition.
 
 use super::metadata::MetadataModel;
 use super::partition::{self, PartitionModel};

@@ -1,5 +1,5 @@
-//! The sequential model of a topic partition, with undo, for the linearizability checker. It is separate from
-//! the auditor's model so that one bug cannot affect both.
+//! The sequential model of a topic partition, with undo, for the linearizability checker. It is
+//! separate from the auditor's model so that one bug cannot affect both.
 
 use crate::collections::VecMap;
 use crate::digest::{checksum_bytes, mix};
@@ -15,7 +15,7 @@ pub(in crate::workload) struct PartitionModel {
     messages: Vec<Checksum>,
     /// `digests[i]` is the running hash of `messages[..=i]`.
     digests: Vec<u64>,
-    /// Indices of the pinned messages.
+    /// Indices of the pinned messages, which are exempt from retention.
     pinned: Vec<usize>,
     offsets: VecMap<u8, u64>,
 }
@@ -47,7 +47,7 @@ impl PartitionModel {
                 | Command::StoreOffset { .. }
                 | Command::DeleteOffset { .. },
             ) => true,
-            // Unreplicated offsets are not part of the linearizable state.
+            // Offsets kept only in the primary's memory are not part of the linearizable state.
             Ok(
                 Command::Poll { .. }
                 | Command::PollPinned

@@ -1,5 +1,4 @@
-//! The reference model of client sessions (protocol section 8). It must share no code with the protocol's
-//! session table.
+//! The reference model of client sessions. It must share no code with the real session table.
 
 use crate::ids::{ClientId, Op, RequestNumber};
 

@@ -62,8 +62,7 @@ impl RequestBuilder<'_> {
         Some(Command::JoinConsumerGroup { path }.encode())
     }
 
-    /// Picks the fullest group half of the time, so that groups occasionally reach the member
-    /// limit.
+    /// Picks the fullest group half of the time, so that the member limit is sometimes reached.
     fn pick_fullest_or_random(
         &self,
         groups: Vec<ConsumerGroupPath>,

@@ -1,5 +1,5 @@
-//! Generates login attempts for a chosen outcome: mostly invalid credentials, and sometimes another valid
-//! account. Concurrent requests may change the outcome. It must not draw from the PRNG streams of requests.
+//! Generates login attempts: mostly with invalid credentials, sometimes as another valid account.
+//! Concurrent requests may change the outcome. It must not use the PRNG streams of requests.
 
 use std::rc::Rc;
 
@@ -10,7 +10,7 @@ use crate::workload::audit::accounts::Accounts;
 
 /// Percentage of login attempts that are meant to be rejected.
 const REFUSED_PERCENT: u32 = 70;
-/// The login errors that can be provoked without winning a race.
+/// The login errors that can be provoked deterministically, without a race.
 const REFUSALS: [LoginRefusal; 4] = [
     LoginRefusal::UnknownUser,
     LoginRefusal::WrongPassword,
@@ -26,8 +26,7 @@ pub enum GeneratedLogin {
     TryOut(Credentials),
 }
 
-/// Generates a login attempt. Falls back to a wrong password if the chosen error is impossible in
-/// the current state.
+/// Generates a login attempt, using a wrong password if the chosen error is not possible now.
 pub(in crate::workload) fn generate(
     accounts: &Accounts,
     now_micros: u64,
@@ -36,18 +35,18 @@ pub(in crate::workload) fn generate(
     if rng.below(100) >= REFUSED_PERCENT {
         return pick(&accounts.valid_credentials(now_micros), rng).map(GeneratedLogin::Switch);
     }
-    let proof = match pick(&REFUSALS, rng)? {
+    let credentials = match pick(&REFUSALS, rng)? {
         LoginRefusal::UnknownUser => pick(&accounts.deleted_user_credentials(), rng),
         LoginRefusal::UnknownToken => pick(&accounts.deleted_token_credentials(), rng),
         LoginRefusal::ExpiredToken => pick(&accounts.expired_token_credentials(now_micros), rng),
         LoginRefusal::WrongPassword | LoginRefusal::Changed => None,
     };
-    let proof = match proof {
-        Some(proof) => proof,
+    let credentials = match credentials {
+        Some(credentials) => credentials,
         None => Credentials::Password {
             name: pick(&accounts.user_names(), rng)?,
             password: Rc::from(rng.next_u64().to_le_bytes()),
         },
     };
-    Some(GeneratedLogin::TryOut(proof))
+    Some(GeneratedLogin::TryOut(credentials))
 }

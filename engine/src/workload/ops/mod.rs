@@ -33,19 +33,15 @@ const WORKLOAD_PREFIX: &str = "wl-";
 
 /// Picks the outcome that a request will target.
 pub(super) fn pick_target_outcome(action: Action, rng: &mut Rng) -> Outcome {
-    let (others, bound) = match action.outcomes() {
-        [_, others @ ..] => (others, u32::try_from(others.len()).unwrap_or(0)),
-        [] => (&[][..], 0),
-    };
-    if bound > 0 && rng.below(100) < NON_SUCCESS_PERCENT {
+    let others = action.outcomes().get(1..).unwrap_or_default();
+    if !others.is_empty() && rng.below(100) < NON_SUCCESS_PERCENT {
         pick(others, rng).unwrap_or(Outcome::Success)
     } else {
         Outcome::Success
     }
 }
 
-/// Builds a request that targets `wanted`. If the current state makes that impossible, falls back
-/// to the action's other outcomes in order, starting with success.
+/// Builds a request for the outcome `wanted`, or else for the first possible one, success first.
 pub(super) fn build_with_fallback(
     action: Action,
     wanted: Outcome,

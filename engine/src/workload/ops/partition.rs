@@ -1,5 +1,4 @@
-//! Generates topic partition requests. Each message includes its client and request number, which makes it
-//! unique.
+//! Generates topic partition requests. Messages are made unique by client and request number.
 
 use std::rc::Rc;
 
@@ -28,8 +27,7 @@ pub struct PartitionSummary {
     pub consumers: u8,
 }
 
-/// Builds a poll or consumer offset request that targets the outcome, or returns `None` if that is
-/// impossible.
+/// Builds a poll or consumer offset request with the `target` outcome, if that is possible.
 pub(in crate::workload) fn build_partition_request(
     action: Action,
     target: Outcome,

@@ -1,5 +1,4 @@
-//! Generates requests that manage streams, topics and topic partitions. Only entities that the
-//! workload created are renamed or deleted.
+//! Generates stream, topic and partition requests. The workload renames and deletes only its own.
 
 use std::rc::Rc;
 
@@ -13,8 +12,7 @@ use crate::prng::Rng;
 use crate::vsr::io::Durability;
 use crate::workload::outcome::Outcome;
 
-/// Maximum initial partition count of a generated topic. It is small because each partition is a
-/// consensus group on every replica.
+/// Maximum initial partitions of a generated topic. Small, because each is a consensus group.
 const INITIAL_PARTITIONS_MAX: usize = 3;
 
 impl RequestBuilder<'_> {
@@ -185,8 +183,7 @@ impl RequestBuilder<'_> {
         PARTITIONS_ALIVE_MAX.saturating_sub(self.model.partitions.len())
     }
 
-    /// Returns a partition count that exceeds the cluster-wide limit, if one command can request
-    /// that many.
+    /// Returns a partition count over the cluster-wide limit, if one command can request that many.
     fn excessive_partition_count(&self) -> Option<u8> {
         (self.partition_capacity() < usize::from(PARTITIONS_AT_ONCE_MAX))
             .then_some(PARTITIONS_AT_ONCE_MAX)

@@ -128,8 +128,7 @@ impl RequestBuilder<'_> {
         Some(Command::DeleteToken { user, name }.encode())
     }
 
-    /// Returns the value that a client must send to match a stored hash: the plaintext secret when
-    /// logins are enabled, otherwise the hash itself.
+    /// Returns what a client sends to match a stored hash: the secret with logins, else the hash.
     fn credential_for(&self, hash: &[u8]) -> Option<Vec<u8>> {
         match self.accounts {
             None => Some(hash.to_vec()),
@@ -137,8 +136,7 @@ impl RequestBuilder<'_> {
         }
     }
 
-    /// Picks a missing user, root, or a user that the workload created, whichever `target`
-    /// requires.
+    /// Picks a missing user, root, or a workload-created user, whichever `target` requires.
     fn pick_user_for(&self, target: Outcome, rng: &mut Rng) -> Option<UserId> {
         match target {
             Outcome::UserNotFound => Some(self.missing_user(rng)),

@@ -1,16 +1,16 @@
-//! Finds the run in a student's answer, which may be prose, HTML or a word processor's XML.
+//! Extracts the share URL from a student's answer: prose, HTML or a word processor's XML.
 
 use engine::error::InputError;
 use engine::scenario::{Run, find_link};
 
-/// Separates two texts, so that the second is not taken for the rest of a wrapped URL.
+/// Separator for joined texts, so that the second is not parsed as the rest of a wrapped URL.
 pub(super) const BOUNDARY: &str = " \" ";
 const ESCAPE_LAYERS_MAX: usize = 4;
 const BLOCK_TAGS: [&str; 14] = [
     "p", "div", "li", "td", "th", "tr", "h1", "h2", "h3", "pre", "title", "a", "w:p", "text:p",
 ];
 
-/// Whether the text seems to contain a URL of the playground, valid or not.
+/// Whether the text seems to contain a share URL, valid or not.
 pub(super) fn holds_run(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     let marks = [
@@ -25,7 +25,7 @@ pub(super) fn holds_run(text: &str) -> bool {
     marks.iter().any(|mark| text.contains(mark))
 }
 
-/// Whether the text seems to contain an attempt, and not only the URL of the handout.
+/// Whether the text seems to contain a share URL with actions, unlike the challenge's own URL.
 pub(super) fn holds_attempt(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     holds_run(&text) && (text.contains("act=") || text.contains("act%"))
@@ -37,7 +37,7 @@ pub(super) fn find_run(answer: &str) -> Result<Run, InputError> {
         Ok(found) => return Ok(found.run),
         Err(error) => error,
     };
-    // An answer may also quote the handout, or give one attempt twice with different `at=`.
+    // Allow several URLs if all those with actions are the same run, apart from `at=` and `hash=`.
     let mut attempts = text.split_whitespace().filter(|word| holds_attempt(word));
     let attempt = |word| find_link(word).map(|found| found.run).ok();
     let first = attempts.next().and_then(attempt);
@@ -58,7 +58,7 @@ pub(super) fn find_run(answer: &str) -> Result<Run, InputError> {
     first.filter(|_| is_clash).filter(is_only).ok_or(error)
 }
 
-/// Removes the challenge's text, which is not trusted and can be longer than a URL may be.
+/// Strips the `text=` parameter from URLs: it is untrusted and can exceed the URL size limit.
 fn without_story(text: &str) -> String {
     let mut parts = text.split("&text=");
     let mut rest = parts.next().unwrap_or_default().to_owned();

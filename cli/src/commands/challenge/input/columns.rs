@@ -1,20 +1,20 @@
 //! Recognises the column titles of spreadsheets, forms and learning management systems.
 
-/// A title with one of these words is a name, as in "Last name" or "What is your name?".
+/// Words that mark a column of student names, as in "Last name" or "What is your name?".
 const NAME_WORDS: &str = "name surname firstname lastname fullname nom prénom vorname nachname \
     nombre apellido apellidos nome cognome sobrenome naam voornaam achternaam namn navn imię \
     nazwisko jméno příjmení имя фамилия фио 姓名 姓 名 氏名 名前 이름";
-/// These are names only as a whole title, because "Student A" is a student.
+/// Words that mark a name column only as the whole title: "Student A" is data, not a title.
 const NAME_TITLES: &str = "student students learner pupil participant user who first last team \
     élève étudiant schüler estudiante alumno aluno студент 学生";
-/// "Course name" is not the student's.
+/// Words that rule out a student name column, as in "Course name".
 const OTHER_NAMES: &str = "course assignment quiz file section group teacher points feedback no";
 const EMAIL_WORDS: &str = "email mail courriel correo почта почты メールアドレス 邮箱";
 const ID_WORDS: &str = "id identifier username login netid matrikelnummer matricule 学号 学籍番号";
 const ANSWER_WORDS: &str = "url link solution answer submission response text réponse lien antwort \
     lösung respuesta solución enlace resposta risposta antwoord odpowiedź ответ ссылка решение \
     答案 链接 回答 解答 답변";
-/// The words that may accompany an answer word. "Link to follow" is a student's excuse.
+/// Other words allowed in an answer column's title. A cell such as "Link to follow" is data.
 const FILLER_WORDS: &str = "your the to of for a paste enter here share online full final homework \
     hw challenge question q task playground";
 const OTHER_TITLES: &str = "timestamp date time section group status state grade score comments \
@@ -52,7 +52,7 @@ pub(super) fn role(cell: &str) -> Option<Role> {
     })
 }
 
-/// Whether a line of a free-form list, which has no URL, is its header.
+/// Whether a line without a URL is the header of a plain-text list of submissions.
 pub(super) fn is_header_line(line: &str) -> bool {
     let line = line.to_lowercase();
     let words = words(&line);
@@ -61,7 +61,7 @@ pub(super) fn is_header_line(line: &str) -> bool {
         && !words.iter().any(|word| is_in(excuses, word))
 }
 
-/// Whether a row is one that Canvas or Moodle adds to the students' rows.
+/// Whether a row is one that Canvas or Moodle adds to an export, such as "Points Possible".
 pub(super) fn is_summary_row(cells: &[String]) -> bool {
     let first = cells
         .iter()
@@ -78,7 +78,7 @@ pub(super) fn is_summary_row(cells: &[String]) -> bool {
     .any(|label| first.is_some_and(|first| first.eq_ignore_ascii_case(label)))
 }
 
-/// Whether the column is Moodle's copy of the teacher's own answer.
+/// Whether the column holds the teacher's model answer, which Moodle includes in quiz exports.
 pub(super) fn is_answer_key(title: &str) -> bool {
     title.to_lowercase().starts_with("right answer")
 }

@@ -10,9 +10,9 @@ use super::{Source, too_large, too_many};
 
 /// In order of preference: a name often contains a comma, and rarely a tab.
 const SEPARATORS: [u8; 3] = *b"\t;,";
-/// Stands in for the semicolon of an HTML entity, which hand-made files leave unquoted.
+/// Placeholder for the `;` of an HTML entity, so that it is not parsed as a field separator.
 const ENTITY_END: &str = "\u{fdd0}";
-/// A last record, which only an unclosed quote can swallow.
+/// Sentinel appended as the last record. If it ends up inside a cell, a quote was never closed.
 const END: &str = "\u{fdd1}";
 
 /// Returns `None` if the text is a free-form list and not a table.
@@ -97,7 +97,7 @@ fn parse(
         .read_record(&mut record)
         .map_err(|error| super::unreadable(given, error))?
     {
-        // The position is where reading began, before any blank lines.
+        // The reader's position precedes any blank lines that it skipped.
         let start = record
             .position()
             .cloned()
@@ -108,7 +108,7 @@ fn parse(
             break;
         }
         if record.as_slice().ends_with(END) {
-            // Without multi-line cells, the text can still be read line by line.
+            // If no cell spans lines, fall back to reading the text as a plain list.
             if !is_declared && !rows.iter().any(Row::is_multiline) {
                 return Ok(Vec::new());
             }
@@ -133,7 +133,7 @@ fn parse(
     Ok(rows)
 }
 
-/// How well a separator fits. It is 0 unless it splits most of the records that have a URL.
+/// Scores how well a separator split the rows: 0 unless it split most rows that contain a URL.
 fn score(rows: &[Row]) -> usize {
     let mut widths = BTreeMap::new();
     let (mut answers, mut split, mut clean) = (0, 0, 0);
@@ -149,7 +149,7 @@ fn score(rows: &[Row]) -> usize {
     let usual = widths.iter().max_by_key(|&(_, count)| count);
     let usual = usual.map_or(0, |(&width, _)| width);
     if 2 * split <= answers {
-        // A single column is a table only if it needs CSV's quoting.
+        // Treat a single column as CSV only if a quoted cell with a URL spans several lines.
         let is_quoted = |row: &Row| row.is_multiline() && holds_run(&row.cells[0]);
         return usize::from(
             rows.iter().all(|row| row.cells.len() == 1) && rows.iter().any(is_quoted),

@@ -1,5 +1,4 @@
-//! Reads submissions from URLs, lists, spreadsheets and folders. Each record or student gives one
-//! [`Submission`], with or without a URL.
+//! Reads challenge submissions from URLs, lists, spreadsheets and folders.
 
 mod answer;
 mod archive;
@@ -32,9 +31,9 @@ pub(super) struct Submission {
     /// The first line of the record, or its row in a workbook, starting at 1.
     pub(super) line: Option<usize>,
     pub(super) name: String,
-    /// Equal for all submissions of one student, and empty if the student is unknown.
+    /// Identifies the student across submissions. Empty if the student is unknown.
     pub(super) student: String,
-    /// The record as it was read, for the gradebook.
+    /// The input row's original cells, which are copied to the gradebook.
     pub(super) cells: Vec<String>,
     /// The text to search for a URL, or why there is none.
     answer: Result<String, InputError>,
@@ -46,7 +45,7 @@ pub(super) struct Source {
     pub(super) label: Option<String>,
     /// The column titles. A record may have more cells than there are titles.
     pub(super) titles: Vec<String>,
-    /// Excel uses semicolons in locales with a decimal comma.
+    /// The input is separated by semicolons, as Excel writes CSV in locales with a decimal comma.
     pub(super) has_semicolons: bool,
 }
 
@@ -59,9 +58,9 @@ impl Submission {
 pub(super) struct Options<'a> {
     /// The title, number or letter of the column to grade.
     pub(super) column: Option<&'a str>,
-    /// The encoding of text files that are not Unicode.
+    /// The encoding to assume for text files that are not Unicode.
     pub(super) encoding: Option<&'static Encoding>,
-    /// Files that are not submissions, even inside a folder of them.
+    /// Paths to skip when reading a folder of submissions.
     pub(super) excluded: Vec<&'a str>,
 }
 
@@ -69,7 +68,7 @@ pub(super) struct Options<'a> {
 pub(super) fn read(arguments: &[&str], options: &Options) -> Result<Vec<Submission>, InputError> {
     let student_files = students::among(arguments, options);
     let mut students = Students::new(options);
-    // As in `*/answer.txt`.
+    // If file names repeat, as in `*/answer.txt`, the folder names identify the students.
     let file_names = student_files
         .iter()
         .map(|given| Path::new(given).file_name());
@@ -150,7 +149,7 @@ fn decode(bytes: &[u8], options: &Options) -> (String, bool) {
             .count();
         invalid += chunk.invalid().len();
     }
-    // One damaged character does not make the rest of a UTF-8 file something else.
+    // Mostly valid UTF-8 with a few damaged bytes is still decoded as UTF-8.
     let is_legacy = !is_unicode && invalid > 0 && (options.encoding.is_some() || invalid >= valid);
     let text = if is_legacy {
         let encoding = options.encoding.unwrap_or(WINDOWS_1252);
@@ -207,7 +206,7 @@ fn extension(name: &str) -> String {
     extension.to_string_lossy().to_lowercase()
 }
 
-/// Joins the parts of a name on one line, without characters that a terminal would interpret.
+/// Joins the parts of a student's name into one line, dropping control characters.
 fn display_name<'a>(parts: impl IntoIterator<Item = &'a str>) -> String {
     let words = parts
         .into_iter()

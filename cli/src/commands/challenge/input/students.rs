@@ -1,4 +1,4 @@
-//! Reads submissions that are one file or folder per student, as Moodle and Canvas download them.
+//! Reads submissions stored as one file or folder per student, as Moodle and Canvas export them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -26,8 +26,8 @@ const DOCUMENTS: [&str; 9] = [
 const TEXTS: [&str; 3] = ["txt", "md", "text"];
 const IMAGES: [&str; 6] = ["png", "jpg", "jpeg", "gif", "heic", "mp4"];
 
-/// The arguments that are one student's file and not a list. Text files can be either, so several
-/// of them are students' files if most have at most one URL.
+/// Returns the arguments that are a single student's file rather than a class list. Text files can
+/// be either: they count as students' files if most of them contain at most one URL.
 pub(super) fn among<'a>(arguments: &[&'a str], options: &Options) -> BTreeSet<&'a str> {
     let files = arguments
         .iter()
@@ -148,7 +148,7 @@ fn is_clutter(path: &str) -> bool {
     })
 }
 
-/// The one folder that holds all students, as after unpacking a download, or an empty string.
+/// Returns the top-level folder that wraps all submissions, or an empty string if there is none.
 fn common_folder<'a>(mut paths: impl Iterator<Item = &'a str> + Clone) -> String {
     let first = paths.clone().next().and_then(|path| path.split_once('/'));
     let Some((folder, _)) = first.filter(|(folder, _)| lms_student(folder).is_none()) else {
@@ -162,7 +162,7 @@ fn common_folder<'a>(mut paths: impl Iterator<Item = &'a str> + Clone) -> String
     root
 }
 
-/// The name and id in `Ada Lovelace_123_assignsubmission_file_` (Moodle), or in
+/// Parses the student's name and id from `Ada Lovelace_123_assignsubmission_file_` (Moodle), or
 /// `lovelaceada_LATE_123_456_answer.txt` or `lovelaceada_123_link.html` (Canvas).
 fn lms_student(file: &str) -> Option<(&str, &str)> {
     if let Some((student, _)) = file.split_once("_assignsubmission_") {
@@ -179,7 +179,7 @@ fn lms_student(file: &str) -> Option<(&str, &str)> {
     }
 }
 
-/// A file name without its extension. `ada.lee` has none.
+/// Strips a known file extension, so that a name such as `ada.lee` stays whole.
 fn stem(file: &str) -> &str {
     let known = [&LISTS[..], &DOCUMENTS, &TEXTS, &IMAGES].concat();
     let split = file
@@ -196,10 +196,10 @@ struct Student {
     failure: Option<InputError>,
 }
 
-/// Collects files by student.
+/// Groups submitted files by student.
 pub(super) struct Students<'a> {
     options: &'a Options<'a>,
-    /// By name and id.
+    /// Keyed by the student's name and id.
     students: BTreeMap<(String, String), Student>,
     bytes_read: usize,
     bytes_kept: usize,
@@ -215,8 +215,9 @@ impl<'a> Students<'a> {
         }
     }
 
-    /// Adds a file named on the command line. Its folder names the student if it is Moodle's, or if
-    /// `is_per_folder`.
+    /// Adds a file given on the command line. The student's name is parsed from the parent folder
+    /// if `is_per_folder` is set or the folder has a Moodle or Canvas name, or else from the file
+    /// name.
     pub(super) fn add_argument(
         &mut self,
         path: &Path,
@@ -237,7 +238,7 @@ impl<'a> Students<'a> {
         self.add(&path.to_string_lossy(), &name, || open(path))
     }
 
-    /// Adds a file, or a folder if `path` ends with a slash. The first component names the student.
+    /// Adds a file, or a folder if `path` ends in `/`. The path starts with the student's name.
     fn add<R: Read>(
         &mut self,
         given: &str,

@@ -9,7 +9,7 @@ use super::columns::{self, Role};
 use super::{SUBMISSIONS_MAX, Source, Submission, display_name, lines, missing_url};
 use crate::output::out;
 
-/// How far down the header may be.
+/// Number of leading rows that are searched for the header.
 const TITLE_ROWS_MAX: usize = 20;
 pub(super) const ROWS_MAX: usize = SUBMISSIONS_MAX + 2 * TITLE_ROWS_MAX;
 pub(super) const CELLS_MAX: usize = 2_000_000;
@@ -91,8 +91,8 @@ impl Table {
         widths.max().unwrap_or(0).max(self.source.titles.len())
     }
 
-    /// The row with the most column titles. One title is enough only above the first URL, since a
-    /// question or a title row may quote the handout's URL. The `wanted` column's title counts too.
+    /// Returns the index of the header: the row with the most known column titles, or `wanted`. A
+    /// header may quote the challenge URL, so later rows qualify too, but need two titles.
     fn header(&self, wanted: Option<&str>) -> Option<usize> {
         let first_run = self
             .rows
@@ -113,8 +113,8 @@ impl Table {
                 (titles.count(), index)
             })
             .filter(|&(titles, index)| titles > usize::from(index >= first_run));
-        // Of equal rows, the first that is as full as the data is the header.
-        let is_full = |index: usize| {
+        // Break ties by the number of non-empty cells, then by the earliest row.
+        let filled = |index: usize| {
             self.rows[index]
                 .cells
                 .iter()
@@ -122,12 +122,11 @@ impl Table {
                 .count()
         };
         candidates
-            .max_by_key(|&(titles, index)| (titles, is_full(index), std::cmp::Reverse(index)))
+            .max_by_key(|&(titles, index)| (titles, filled(index), std::cmp::Reverse(index)))
             .map(|(_, index)| index)
     }
 
-    /// Whether a cell is a word above nothing but email addresses, numbers or dates, which makes it
-    /// a title in any language.
+    /// Whether a cell looks like a title: a word with only emails, numbers or dates below it.
     fn heads_data(&self, index: usize, column: usize) -> bool {
         let is_data = |cell: &str| {
             let is_numeric = cell.starts_with(|c: char| c.is_ascii_digit());
@@ -147,14 +146,14 @@ impl Table {
 
     fn roles(&self) -> Vec<Option<Role>> {
         let titles = &self.source.titles;
-        // In Microsoft Forms, "ID" numbers the responses.
+        // In a Microsoft Forms export, "ID" is a response number and not a student id.
         let is_form = titles.iter().any(|title| title == "Completion time");
         let role =
             |title: &String| columns::role(title).filter(|&role| role != Role::Id || !is_form);
         titles.iter().map(role).collect()
     }
 
-    /// The column with the solutions, or `None` if each row has its URL in a different place.
+    /// Returns the column with the solution URLs, or `None` if it varies from row to row.
     fn answer_column(&self) -> Result<Option<usize>, InputError> {
         let titles = &self.source.titles;
         let counts = |holds: fn(&str) -> bool| -> Vec<(usize, usize)> {
@@ -181,7 +180,7 @@ impl Table {
             used = counts(holds_run);
         }
         let most = used.iter().map(|&(_, count)| count).max().unwrap_or(0);
-        // One URL in a column of comments does not make it a second question.
+        // Ignore columns with only a few URLs, such as comments, unless titled as an answer.
         let is_titled = |column: usize| {
             titles.get(column).and_then(|it| columns::role(it)) == Some(Role::Answer)
         };
@@ -278,13 +277,13 @@ struct Layout {
     source: Arc<Source>,
     roles: Vec<Option<Role>>,
     answer: Option<usize>,
-    /// The user chose the answer column, so no other is considered.
+    /// The answer column was given with `--column`, so other columns are not searched.
     is_chosen: bool,
 }
 
 impl Layout {
     fn submission(&self, row: Row) -> Submission {
-        // An unquoted separator in a name shifts the cells.
+        // Extra cells mean that an unquoted separator, such as a comma in a name, shifted the row.
         let is_aligned =
             (self.roles.len()..row.cells.len()).all(|column| row.cell(column).is_empty());
         let own = self.answer.map_or("", |column| row.cell(column));
@@ -341,8 +340,8 @@ impl Layout {
     fn name_from_all_cells(&self, row: &Row) -> String {
         let has_run = row.has_run();
         let parts = row.cells.iter().enumerate().map(|(column, cell)| {
-            // Only the first cell and those after a space can be part of a free-form line, such as
-            // "Roe, Ada: URL". Other text in the answer's cell is not the name.
+            // A cell with a URL can also hold the name if it came from a plain line such as "Roe,
+            // Ada: URL". Such a cell is the first, or starts with a space.
             let is_free_form = (column == 0 || cell.starts_with(' ')) && !cell.contains('\n');
             let is_answer = holds_run(cell) || (!has_run && Some(column) == self.answer);
             match (is_answer, is_free_form) {

@@ -42,7 +42,7 @@ pub(super) fn read(given: &str, bytes: &[u8]) -> Result<Vec<Table>, InputError> 
         }
         drop(reader);
         for link in workbook.hyperlinks_by_sheet_name(name).map_err(damaged)? {
-            // Excel stores the part after `#` separately.
+            // Excel stores a URL's fragment (after `#`) separately.
             let url: Vec<String> = link.target.into_iter().chain(link.location).collect();
             let (start, end) = (link.range.start, link.range.end);
             let rows = grid.rows.range(start.0..=end.0.max(start.0));
@@ -71,8 +71,8 @@ pub(super) fn read(given: &str, bytes: &[u8]) -> Result<Vec<Table>, InputError> 
     Ok(tables)
 }
 
-/// The rows of the current sheet, and the size of all sheets so far. A small file can repeat one
-/// long string in many cells.
+/// The current sheet's rows. `cells` and `bytes` count across all sheets to bound memory, because a
+/// small file can repeat one long string in many cells.
 struct Grid<'a> {
     given: &'a str,
     rows: BTreeMap<u32, Vec<String>>,
@@ -103,8 +103,8 @@ impl Grid<'_> {
         Ok(())
     }
 
-    /// Adds a link's target to its cell. A whole URL in the cell takes precedence, because Excel
-    /// keeps the old target when the text is edited.
+    /// Appends a hyperlink's target to its cell, unless the cell's text is already a complete URL:
+    /// Excel keeps the old target when the text is edited.
     fn link(&mut self, (row, column): (u32, u32), url: &str) -> Result<(), InputError> {
         let shown = self
             .rows

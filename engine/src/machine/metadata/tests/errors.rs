@@ -9,23 +9,32 @@ use super::*;
 const ERROR_CASES: [(Command<'static>, Refusal); 66] = {
     use Command as C;
     use Refusal as R;
-    const NO_TOPIC: TopicPath = TopicPath {
-        stream: STREAM,
-        topic: TopicId(1),
-    };
-    const T: TopicPath = TopicPath {
-        stream: STREAM,
-        topic: TopicId(2),
-    };
-    const U: TopicPath = TopicPath {
-        stream: STREAM,
-        topic: TopicId(3),
-    };
-    const fn group(of: TopicPath, id: u32) -> ConsumerGroupPath {
-        ConsumerGroupPath {
-            of,
-            consumer_group: ConsumerGroupId(id),
-        }
+    const NO_TOPIC: TopicPath = topic(2, 1);
+    const T: TopicPath = topic(2, 2);
+    const U: TopicPath = topic(2, 3);
+    const fn delete_group(of: TopicPath, id: u32) -> C<'static> {
+        let path = consumer_group(of, id);
+        C::DeleteConsumerGroup { path }
+    }
+    const fn join(of: TopicPath, id: u32) -> C<'static> {
+        let path = consumer_group(of, id);
+        C::JoinConsumerGroup { path }
+    }
+    const fn leave(of: TopicPath, id: u32) -> C<'static> {
+        let path = consumer_group(of, id);
+        C::LeaveConsumerGroup { path }
+    }
+    const fn create_group(of: TopicPath, name: &'static str) -> C<'static> {
+        C::CreateConsumerGroup { of, name }
+    }
+    const fn rename_stream(stream: StreamId, name: &'static str) -> C<'static> {
+        C::UpdateStream { stream, name }
+    }
+    const fn rename_topic(of: TopicPath, name: &'static str) -> C<'static> {
+        C::UpdateTopic { of, name }
+    }
+    const fn delete_token(user: UserId, name: &'static str) -> C<'static> {
+        C::DeleteToken { user, name }
     }
     const fn new_topic(stream: u32, name: &'static str) -> Command<'static> {
         C::CreateTopic {
@@ -36,12 +45,7 @@ const ERROR_CASES: [(Command<'static>, Refusal); 66] = {
         }
     }
     const fn token(user: u32, name: &'static str, hash: &'static [u8], at: u64) -> C<'static> {
-        C::CreateToken {
-            user: UserId(user),
-            name,
-            hash,
-            expiry_micros: Some(at),
-        }
+        create_token(UserId(user), name, hash, Some(at))
     }
     const fn update_user(user: u32, name: &'static str) -> C<'static> {
         C::UpdateUser {
@@ -54,10 +58,7 @@ const ERROR_CASES: [(Command<'static>, Refusal); 66] = {
         C::ChangePassword {
             user: UserId(user),
             current_hash,
-            password: Password {
-                hash: b"new",
-                salt: b"",
-            },
+            password: password(b"new"),
         }
     }
     const fn create_partitions(of: TopicPath, count: u8) -> C<'static> {
@@ -67,55 +68,21 @@ const ERROR_CASES: [(Command<'static>, Refusal); 66] = {
         C::DeletePartitions { of, count }
     }
     const LATE: u64 = u64::MAX;
+    const S0: StreamId = StreamId(0);
     const S9: StreamId = StreamId(9);
     [
         (C::CreateStream { name: "s" }, R::NameTaken),
         (C::CreateStream { name: "stream-1" }, R::NameTaken),
-        (
-            C::UpdateStream {
-                stream: S9,
-                name: "s",
-            },
-            R::StreamNotFound,
-        ),
-        (
-            C::UpdateStream {
-                stream: S9,
-                name: "x",
-            },
-            R::StreamNotFound,
-        ),
-        (
-            C::UpdateStream {
-                stream: STREAM,
-                name: "r",
-            },
-            R::NameTaken,
-        ),
-        (
-            C::DeleteStream {
-                stream: StreamId(0),
-            },
-            R::StreamNotFound,
-        ),
+        (rename_stream(S9, "s"), R::StreamNotFound),
+        (rename_stream(S9, "x"), R::StreamNotFound),
+        (rename_stream(STREAM, "r"), R::NameTaken),
+        (C::DeleteStream { stream: S0 }, R::StreamNotFound),
         (C::DeleteStream { stream: S9 }, R::StreamNotFound),
         (new_topic(9, "t"), R::StreamNotFound),
         (new_topic(2, "t"), R::NameTaken),
-        (
-            C::UpdateTopic {
-                of: MISSING_STREAM,
-                name: "t",
-            },
-            R::StreamNotFound,
-        ),
-        (
-            C::UpdateTopic {
-                of: NO_TOPIC,
-                name: "t",
-            },
-            R::TopicNotFound,
-        ),
-        (C::UpdateTopic { of: T, name: "u" }, R::NameTaken),
+        (rename_topic(MISSING_STREAM, "t"), R::StreamNotFound),
+        (rename_topic(NO_TOPIC, "t"), R::TopicNotFound),
+        (rename_topic(T, "u"), R::NameTaken),
         (C::DeleteTopic { of: MISSING_STREAM }, R::StreamNotFound),
         (C::DeleteTopic { of: NO_TOPIC }, R::TopicNotFound),
         (create_partitions(MISSING_STREAM, 4), R::StreamNotFound),
@@ -124,8 +91,8 @@ const ERROR_CASES: [(Command<'static>, Refusal); 66] = {
         (delete_partitions(NO_TOPIC, 4), R::TopicNotFound),
         (delete_partitions(T, 3), R::TooFewPartitions),
         (delete_partitions(U, 1), R::TooFewPartitions),
-        (create_user_named("root"), R::NameTaken),
-        (create_user_named("bob"), R::NameTaken),
+        (create_user("root"), R::NameTaken),
+        (create_user("bob"), R::NameTaken),
         (update_user(9, "bob"), R::UserNotFound),
         (update_user(1, "bob"), R::RootProtected),
         (update_user(1, "root"), R::RootProtected),
@@ -141,149 +108,38 @@ const ERROR_CASES: [(Command<'static>, Refusal); 66] = {
         (token(2, "j", b"shown", 0), R::TokenTaken),
         (token(3, "k", b"shown", LATE), R::TokenTaken),
         (token(2, "j", b"other", 0), R::Expired),
-        // The fixture has applied 9 ops and the timestamp equals the op number, so the time is now
-        // 10.
+        // The fixture has applied 9 ops and timestamps equal op numbers, so the time is 10.
         (token(2, "j", b"other", 10), R::Expired),
-        (
-            C::DeleteToken {
-                user: UserId(9),
-                name: "k",
-            },
-            R::UserNotFound,
-        ),
-        (
-            C::DeleteToken {
-                user: USER,
-                name: "j",
-            },
-            R::TokenNotFound,
-        ),
-        (
-            C::DeleteToken {
-                user: ROOT,
-                name: "k",
-            },
-            R::TokenNotFound,
-        ),
-        (
-            C::CreateConsumerGroup {
-                of: MISSING_STREAM,
-                name: "g",
-            },
-            R::StreamNotFound,
-        ),
-        (
-            C::CreateConsumerGroup {
-                of: NO_TOPIC,
-                name: "g",
-            },
-            R::TopicNotFound,
-        ),
-        (C::CreateConsumerGroup { of: T, name: "g" }, R::NameTaken),
-        (
-            C::DeleteConsumerGroup {
-                path: group(MISSING_STREAM, 1),
-            },
-            R::StreamNotFound,
-        ),
-        (
-            C::DeleteConsumerGroup {
-                path: group(NO_TOPIC, 1),
-            },
-            R::TopicNotFound,
-        ),
-        (
-            C::DeleteConsumerGroup { path: group(T, 2) },
-            R::ConsumerGroupNotFound,
-        ),
-        (
-            C::DeleteConsumerGroup { path: group(U, 1) },
-            R::ConsumerGroupNotFound,
-        ),
-        (
-            C::JoinConsumerGroup {
-                path: group(MISSING_STREAM, 1),
-            },
-            R::StreamNotFound,
-        ),
-        (
-            C::JoinConsumerGroup {
-                path: group(NO_TOPIC, 1),
-            },
-            R::TopicNotFound,
-        ),
-        (
-            C::JoinConsumerGroup { path: group(T, 0) },
-            R::ConsumerGroupNotFound,
-        ),
-        (
-            C::JoinConsumerGroup { path: group(U, 1) },
-            R::ConsumerGroupNotFound,
-        ),
-        (C::JoinConsumerGroup { path: group(T, 1) }, R::AlreadyMember),
-        (
-            C::LeaveConsumerGroup {
-                path: group(MISSING_STREAM, 1),
-            },
-            R::StreamNotFound,
-        ),
-        (
-            C::LeaveConsumerGroup {
-                path: group(NO_TOPIC, 1),
-            },
-            R::TopicNotFound,
-        ),
-        (
-            C::LeaveConsumerGroup { path: group(T, 2) },
-            R::ConsumerGroupNotFound,
-        ),
-        (
-            C::LeaveConsumerGroup { path: group(U, 1) },
-            R::ConsumerGroupNotFound,
-        ),
+        (delete_token(UserId(9), "k"), R::UserNotFound),
+        (delete_token(USER, "j"), R::TokenNotFound),
+        (delete_token(ROOT, "k"), R::TokenNotFound),
+        (create_group(MISSING_STREAM, "g"), R::StreamNotFound),
+        (create_group(NO_TOPIC, "g"), R::TopicNotFound),
+        (create_group(T, "g"), R::NameTaken),
+        (delete_group(MISSING_STREAM, 1), R::StreamNotFound),
+        (delete_group(NO_TOPIC, 1), R::TopicNotFound),
+        (delete_group(T, 2), R::ConsumerGroupNotFound),
+        (delete_group(U, 1), R::ConsumerGroupNotFound),
+        (join(MISSING_STREAM, 1), R::StreamNotFound),
+        (join(NO_TOPIC, 1), R::TopicNotFound),
+        (join(T, 0), R::ConsumerGroupNotFound),
+        (join(U, 1), R::ConsumerGroupNotFound),
+        (join(T, 1), R::AlreadyMember),
+        (leave(MISSING_STREAM, 1), R::StreamNotFound),
+        (leave(NO_TOPIC, 1), R::TopicNotFound),
+        (leave(T, 2), R::ConsumerGroupNotFound),
+        (leave(U, 1), R::ConsumerGroupNotFound),
         (C::GetStream { stream: S9 }, R::StreamNotFound),
-        (
-            C::GetStream {
-                stream: StreamId(0),
-            },
-            R::StreamNotFound,
-        ),
+        (C::GetStream { stream: S0 }, R::StreamNotFound),
         (C::GetTopic { of: MISSING_STREAM }, R::StreamNotFound),
         (C::GetTopic { of: NO_TOPIC }, R::TopicNotFound),
-        (
-            C::GetTopic {
-                of: TopicPath {
-                    stream: StreamId(3),
-                    topic: TopicId(2),
-                },
-            },
-            R::TopicNotFound,
-        ),
+        (C::GetTopic { of: topic(3, 2) }, R::TopicNotFound),
         (C::GetUser { user: UserId(0) }, R::UserNotFound),
         (C::GetUser { user: UserId(9) }, R::UserNotFound),
-        (
-            C::DeleteTopic {
-                of: TopicPath {
-                    stream: StreamId(1),
-                    topic: TopicId(2),
-                },
-            },
-            R::TopicNotFound,
-        ),
+        (C::DeleteTopic { of: topic(1, 2) }, R::TopicNotFound),
         (C::CreateStream { name: "r" }, R::NameTaken),
     ]
 };
-
-const fn create_user_named(name: &'static str) -> Command<'static> {
-    Command::CreateUser {
-        name,
-        password: Password {
-            hash: b"",
-            salt: b"",
-        },
-        permissions: 0,
-    }
-}
 
 #[test]
 fn invalid_commands_return_the_right_error_without_effect() {
@@ -384,7 +240,6 @@ fn partitions_are_limited_per_topic_and_per_cluster() {
     assert_eq!(fixture.metadata.groups().len(), PARTITIONS_ALIVE_MAX);
 }
 
-/// The errors documented for each command are exactly those that the tests trigger.
 #[test]
 fn every_documented_error_is_tested() {
     use Refusal as R;

@@ -1,4 +1,4 @@
-//! Tests of metadata commands and queries, and of the partition changes reported to the host.
+//! Tests of metadata commands and queries, and of the reported partition changes.
 
 use super::testing::{Fixture, consumer_group, log_entry, password, topic};
 use super::*;
@@ -10,10 +10,7 @@ mod snapshots;
 
 const STREAM: StreamId = StreamId(2);
 const USER: UserId = UserId(2);
-const MISSING_STREAM: TopicPath = TopicPath {
-    stream: StreamId(99),
-    topic: TopicId(1),
-};
+const MISSING_STREAM: TopicPath = topic(99, 1);
 
 /// Returns the initial state plus:
 /// - stream 2 `s`, with topic 2 `t` (two partitions) and topic 3 `u` (none)
@@ -53,7 +50,7 @@ fn create_topic(fixture: &mut Fixture, stream: StreamId, name: &str, partitions:
     })
 }
 
-fn create_token<'a>(
+const fn create_token<'a>(
     user: UserId,
     name: &'a str,
     hash: &'a [u8],
@@ -67,7 +64,7 @@ fn create_token<'a>(
     }
 }
 
-fn create_user(name: &str) -> Command<'_> {
+const fn create_user(name: &str) -> Command<'_> {
     Command::CreateUser {
         name,
         password: password(b""),

@@ -121,8 +121,7 @@ fn inconsistent_snapshot_is_rejected() {
     }
 }
 
-/// If accepted, the list would be silently sorted, and the next snapshot would differ from the
-/// restored bytes.
+/// Silently sorting the list would make the next snapshot differ from the restored bytes.
 #[test]
 fn unsorted_or_duplicate_list_entries_are_rejected() {
     let mut fixture = populated_fixture();
@@ -131,8 +130,8 @@ fn unsorted_or_duplicate_list_entries_are_rejected() {
     let snapshot = fixture.metadata.snapshot();
     // The encoding of consumer group `g`: generation 2, with clients 0 and 3 as members.
     let written = [1, b'g', 2, 0, 0, 0, 2, 0, 3];
-    let place = snapshot.windows(written.len()).position(|of| of == written);
-    let members = place.unwrap() + written.len() - 2;
+    let position = snapshot.windows(written.len()).position(|of| of == written);
+    let members = position.unwrap() + written.len() - 2;
     for [one, other] in [[3, 0], [3, 3], [0, 0]] {
         let mut altered = snapshot.to_vec();
         altered[members] = one;
@@ -182,7 +181,7 @@ mod properties {
             prop_assert_eq!(ours.metadata.snapshot(), theirs.metadata.snapshot());
         }
 
-        /// A host that applies every reported change ends up running exactly the existing partition
+        /// Applying every reported creation and deletion yields exactly the current partition
         /// groups.
         #[test]
         fn reported_changes_track_the_partition_groups(requests in vec(asked(), 0..120)) {

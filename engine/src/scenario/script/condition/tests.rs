@@ -6,8 +6,7 @@ use crate::scenario::{Baseline, GroupCondition};
 
 const GROUPS: [GroupId; 2] = [GROUP_METADATA, GROUP_PARTITION_0];
 
-/// Three replicas in view 1 that have executed ops 1 to 5, with R1 as primary, and one client with
-/// two replies.
+/// Three replicas in view 1 (R1 is primary) that executed ops 1 to 5. One client has two replies.
 struct FakeCluster {
     replicas: Vec<ReplicaFacts>,
     executed: u64,
@@ -128,9 +127,9 @@ impl ObservedCluster for FakeCluster {
         self.views_started
     }
 
-    fn violated(&self, property: Option<u8>) -> bool {
+    fn violated(&self, invariant: Option<u8>) -> bool {
         self.violated
-            .is_some_and(|violated| property.is_none_or(|asked| asked == violated))
+            .is_some_and(|violated| invariant.is_none_or(|wanted| wanted == violated))
     }
 }
 

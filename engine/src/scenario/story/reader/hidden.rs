@@ -1,5 +1,5 @@
-//! Reads hints and explanations. Each runs up to the next field, card, horizontal rule or script
-//! action, so that none of its paragraphs ends up in the task.
+//! Reads a challenge's hints and explanations. Each extends to the next field, card, horizontal
+//! rule or script action, so that none of its paragraphs leaks into the visible task text.
 
 use super::Reader;
 use crate::scenario::story::actions::is_script;
@@ -10,9 +10,8 @@ use crate::scenario::story::markdown::Kind;
 /// The hint or explanation being read.
 #[derive(Clone, Copy)]
 pub(super) struct Hidden {
-    /// Its index in the reader's fields.
     field: usize,
-    /// It began with a list, in which each item is a hint of its own.
+    /// The hint field began with a list, so each item is a separate hint.
     is_list: bool,
 }
 
@@ -26,8 +25,7 @@ impl Reader {
         self.fields.push(RawField { line, name, values });
     }
 
-    /// Appends a block's text to the open hint or explanation. Returns `false` if there is none, or
-    /// the text ends it.
+    /// Appends text to the current hint or explanation. Returns `false` if it is not part of one.
     pub(super) fn continue_hidden(&mut self, kind: &Kind, text: Inline<'_>) -> bool {
         let Some(mut hidden) = self.section.hidden.take() else {
             return false;
@@ -64,8 +62,7 @@ impl Reader {
     }
 }
 
-/// Whether text below a hint or explanation is part of the setup script. Actions that a colon
-/// introduces are only quoted.
+/// Whether text below a hint has script actions to run. Actions after a colon are only quoted.
 pub(in crate::scenario::story) fn is_setup(text: Inline<'_>, before: &str) -> bool {
     !before.ends_with([':', '：']) && text.lines().any(|line| is_script(line.text))
 }

@@ -13,7 +13,7 @@ use crate::scenario::story::inline::{Inline, InlineBuf, Mark};
 const BULLETS: [char; 8] = ['-', '*', '+', '•', '◦', '·', '–', '\u{f0b7}'];
 const NEEDS_CARD: &str = "a \"## Heading\" above it";
 
-/// The lines of one answer, or of one paragraph of narration.
+/// The lines read so far of one quiz answer or one paragraph of narration.
 #[derive(Default)]
 struct Pending {
     text: InlineBuf,
@@ -21,7 +21,7 @@ struct Pending {
 }
 
 impl Reader {
-    /// `number` is set for an item of an ordered list.
+    /// Reads a paragraph of a story card. `number` is set for an item of an ordered list.
     pub(super) fn read_prose(&mut self, paragraph: Inline<'_>, mut number: Option<u64>) {
         let lines = paragraph
             .lines()
@@ -31,7 +31,7 @@ impl Reader {
         let mut pending = Pending::default();
         while let Some(line) = lines.next() {
             let number = number.take();
-            // Wrapping can leave any part of a sentence alone on a line.
+            // A word alone on a line may be a wrapped part of a sentence rather than an action.
             let before = pending.text.view().text;
             let starts_sentence = before.is_empty()
                 || pending.is_right.is_some()
@@ -67,8 +67,7 @@ impl Reader {
         self.flush(pending);
     }
 
-    /// Whether the line holds script actions to run. If the card has a code block, actions outside
-    /// it may be only quoted, so they do not run.
+    /// Whether the line holds script actions to run. If the card has a code block, only that runs.
     fn is_actions(&mut self, line: Inline<'_>, before: &str) -> bool {
         let is_button = line.link().and_then(link_action).is_some();
         if is_button || !is_script(line.text) {
@@ -96,8 +95,7 @@ impl Reader {
         false
     }
 
-    /// Adds the line's action links to the card as buttons. Returns whether the line has nothing
-    /// else.
+    /// Adds the line's action links to the card as buttons. Returns `true` if that was all of it.
     fn read_buttons(&mut self, line: Inline<'_>, ends_sentence: bool) -> bool {
         let runs: Vec<_> = line
             .runs()
@@ -183,7 +181,7 @@ impl Reader {
             narration.push('\n');
         }
         narration.push_str(&text);
-        // A citation also stays on its card.
+        // Record a `Source:` line as a story field, in addition to showing it on the card.
         if let Some((name @ Name::Source, value)) = split_field_name(content)
             && name.is_plausible_value(value)
         {

@@ -86,8 +86,7 @@ impl MetadataModel {
         members
     }
 
-    /// Returns each member with a bitmask of its partitions. Partition `p` belongs to the member at
-    /// index `p % members.len()`.
+    /// Returns each member with a bitmask of its partitions, which are assigned round-robin.
     pub(super) fn assignments(&self, path: ConsumerGroupPath) -> Vec<(ClientId, u8)> {
         let partitions = self.partitions_of(path.of).len();
         let members = self.members_of(path.consumer_group);

@@ -1,6 +1,6 @@
-//! The reference model of the metadata group: flat tables and linear searches. The generator picks its
-//! targets from the same tables. It must share nothing with the real state machine except wire formats and
-//! limits.
+//! The reference model of the metadata group: flat tables and linear searches. The request
+//! generator picks its targets from the same tables. It must share nothing with the real state
+//! machine except wire formats and limits.
 
 mod consumer_groups;
 mod streams;
@@ -221,7 +221,6 @@ impl MetadataModel {
         rows.map(|row| row.group).collect()
     }
 
-    /// Whether `group` belongs to an existing topic partition.
     pub(in crate::workload) fn has_partition(&self, group: GroupId) -> bool {
         self.partitions.iter().any(|row| row.group == group)
     }

@@ -1,5 +1,4 @@
-//! Differential test: the model and the metadata state machine agree on replies and state for random
-//! commands.
+//! Differential test: the model and the metadata state machine agree on random commands.
 
 use super::*;
 use crate::machine::metadata::testing::{Fixture, log_entry};
