@@ -274,7 +274,10 @@ impl Simulator {
     pub(super) fn poll_task(&mut self) -> Result<PollOutcome, Livelock> {
         let cluster = &mut self.cluster;
         let turn = cluster.world.executor.poll_one(&mut cluster.scheduler)?;
-        if matches!(turn, PollOutcome::Polled { .. }) && cluster.stop_failed_replicas() {
+        if matches!(turn, PollOutcome::Polled { .. })
+            && cluster.record().has_pending_stops()
+            && cluster.stop_failed_replicas()
+        {
             self.wakeups.reset();
         }
         Ok(turn)

@@ -128,13 +128,10 @@ impl Cluster {
     }
 
     /// Crashes the replicas that failed an assertion or found another replica's disk, and stops
-    /// those that exit after a disk error. Call this after each poll, before another of their tasks
+    /// those that exit after a disk error. Call this after a poll, before another of their tasks
     /// runs. Returns whether a restart was scheduled.
-    #[inline]
+    #[cold]
     pub(crate) fn stop_failed_replicas(&mut self) -> bool {
-        if !self.record().has_pending_stops() {
-            return false;
-        }
         let (halted, exited) = self.record_mut().take_pending_stops();
         for replica in halted {
             if self.node(replica).up {

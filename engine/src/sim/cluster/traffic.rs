@@ -31,15 +31,20 @@ impl Cluster {
         let link = (frame.from, frame.to);
         let report = self.network.submit(now, link.0, link.1, payload, cause);
         self.record_sent(frame, &report, cause, false);
-        self.record_eviction(link, report);
+        self.record_eviction(link, &report);
     }
 
     /// Handles a packet that has reached the end of its link. A frame for a replica goes to an
     /// inbox, and a frame for a client is returned.
     pub(crate) fn deliver(&mut self, arrival: Arrival<WireFrame>) -> Option<(ClientId, Rc<Frame>)> {
-        let (from, to, packet) = (arrival.from, arrival.to, arrival.packet);
-        let frame = Rc::clone(&packet.payload.frame);
-        let fate = match (arrival.fate, to) {
+        let Arrival {
+            from,
+            to,
+            packet,
+            fate,
+            copy,
+        } = arrival;
+        let fate = match (fate, to) {
             (PacketOutcome::Delivered, Process::Replica(replica)) => {
                 self.dirty = self.dirty.with(replica);
                 self.push_to_inbox(replica, from, &packet)
@@ -47,16 +52,16 @@ impl Cluster {
             (fate, _) => fate,
         };
         self.record_ended((from, to), &packet, fate);
-        if let Some(copy) = arrival.copy {
-            self.record_sent(Rc::clone(&frame), &copy, packet.cause, true);
-            self.record_eviction((from, to), copy);
+        if let Some(copy) = copy {
+            self.record_sent(Rc::clone(&packet.payload.frame), &copy, packet.cause, true);
+            self.record_eviction((from, to), &copy);
         }
         if fate != PacketOutcome::Delivered {
             return None;
         }
         self.record_mut().fold(packet.payload.checksum);
         match to {
-            Process::Client(client) => Some((client, frame)),
+            Process::Client(client) => Some((client, packet.payload.frame)),
             Process::Replica(_) => None,
         }
     }
@@ -107,12 +112,12 @@ impl Cluster {
             let frame = Rc::clone(&packet.payload.frame);
             self.record_sent(frame, &report, packet.cause, true);
         }
-        self.record_eviction(link, report);
+        self.record_eviction(link, &report);
     }
 
-    fn record_eviction(&self, link: Link, report: SubmitReport<WireFrame>) {
-        if let Some(evicted) = report.evicted {
-            self.record_ended(link, &evicted, PacketOutcome::Evicted);
+    fn record_eviction(&self, link: Link, report: &SubmitReport<WireFrame>) {
+        if let Some(evicted) = &report.evicted {
+            self.record_ended(link, evicted, PacketOutcome::Evicted);
         }
     }
 
