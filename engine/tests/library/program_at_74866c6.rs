@@ -61,14 +61,14 @@ fn link_replays_a_configured_run() {
         .replicas(5)
         .clients(2)
         .faults(Profile::Light)
-        .set(Setting::Loss, 20_000)
+        .set(Setting::Loss, 30_000)
         .action_at(Tick(9), Verb::Crash(R1));
     let mut sim = std::thread::scope(|scope| scope.spawn(|| builder.clone()).join().unwrap())
         .build()
         .unwrap();
     sim.advance_ticks(300);
     let link = sim.link();
-    for pair in ["seed=4", "replicas=5", "loss=0.02", "act=9.crash.1"] {
+    for pair in ["seed=4", "replicas=5", "loss=0.03", "act=9.crash.1"] {
         assert!(link.split('&').any(|it| it == pair), "{pair} in {link}");
     }
 
