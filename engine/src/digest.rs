@@ -23,7 +23,7 @@ pub fn checksum_words(words: &[u64]) -> Checksum {
     Checksum(hash)
 }
 
-/// Returns the 64-bit XXH3 checksum of `bytes`.
+/// Computes a 64-bit XXH3 checksum.
 #[must_use]
 pub fn checksum_bytes(bytes: &[u8]) -> Checksum {
     Checksum(xxhash_rust::xxh3::xxh3_64(bytes))

@@ -1,5 +1,4 @@
-//! The minimum activity below which a run is vacuous, because too little happened for the checks to
-//! prove anything.
+//! Coverage requirements. A run that misses one is vacuous: too little happened to prove anything.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,9 +6,8 @@ use crate::scenario::Run;
 use crate::sim::record::Record;
 use crate::workload::{Action, Outcome};
 
-/// The minimum activity that a run needs in order not to be vacuous. By default, one op must have
-/// been executed and one compared by the end of the quiesce phase, and nothing is required before
-/// then.
+/// The minimum activity for a run's checks to be meaningful. The default requires one op executed
+/// and one compared across replicas, by the end of the quiesce phase.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Gates {
@@ -19,12 +17,11 @@ pub struct Gates {
     pub min_ops_compared: Option<u64>,
     /// Like `min_ops_compared`, for the metadata group only.
     pub min_metadata_ops_compared: Option<u64>,
-    /// Messages compared between at least two replicas at the end of the run. Applies only if
-    /// clients had messages acknowledged.
+    /// Messages compared across replicas at the end. Applies only if any were acknowledged.
     pub min_messages_compared: Option<u64>,
-    /// Checked replies that assign topic partitions to a member of a consumer group.
+    /// The minimum number of consumer group assignments that the auditor has checked.
     pub min_owners_compared: Option<u64>,
-    /// Checked replies to polls that returned messages.
+    /// The minimum number of non-empty poll results that the auditor has checked.
     pub min_polls_compared: Option<u64>,
     /// Requires that some replica's final state was compared with the auditor's model.
     pub entity_oracle: bool,
@@ -79,8 +76,7 @@ impl Gates {
         };
         // A single replica has no peer to be compared with.
         let compares = run.cluster.replicas > 1;
-        // Messages are compared only at the end, and only if the log determines the expected
-        // contents.
+        // Messages are compared only at the end, and only if the log determines their contents.
         let compares_messages = compares && is_quiesced && record.auditors.can_compare_messages();
         let min_ops = self.min_ops_compared.or(is_quiesced.then_some(1));
         let counts = [

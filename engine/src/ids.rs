@@ -1,5 +1,4 @@
-//! Ids of replicas, clients, groups, views, ops and ticks. They are fixed-width, so native and wasm builds
-//! agree.
+//! Id types. They are fixed-width, so that native and wasm builds agree.
 
 use std::fmt;
 
@@ -63,8 +62,7 @@ id!(
     RequestNumber(u64)
 );
 id!(
-    /// The number of times that a replica has booted from its disk. Identifies one lifetime of its
-    /// process.
+    /// The number of times a replica has booted, which identifies one lifetime of its process.
     Incarnation(u32)
 );
 
@@ -82,8 +80,7 @@ id!(
     ConsumerGroupId(u32)
 );
 
-/// A 64-bit checksum. Displayed and serialised as 16 hex digits, since JavaScript numbers hold only
-/// 53 bits.
+/// A 64-bit checksum. Serialised as 16 hex digits, since JavaScript numbers hold only 53 bits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Checksum(pub u64);
 
@@ -107,8 +104,7 @@ pub const GROUP_PARTITION_0: GroupId = GroupId(1);
 /// Length of a tick in microseconds of virtual time.
 pub const TICK_MICROS: u64 = 10_000;
 
-/// Returns the groups of a newly formatted cluster with this many topic partitions, metadata group
-/// first.
+/// Returns the groups of a newly formatted cluster: metadata first, then each topic partition.
 pub fn formatted_groups(partitions: u8) -> impl Iterator<Item = GroupId> {
     (0..=u64::from(partitions)).map(GroupId)
 }
@@ -122,7 +118,6 @@ impl GroupId {
 }
 
 impl Op {
-    /// Returns the next op number.
     #[must_use]
     pub fn next(self) -> Self {
         Self(self.0 + 1)
@@ -136,7 +131,6 @@ impl Op {
 }
 
 impl View {
-    /// Returns the primary of this view in a cluster of `replica_count` replicas.
     #[must_use]
     pub fn primary(self, replica_count: u8) -> ReplicaId {
         let index = self.0 % u32::from(replica_count);
@@ -169,9 +163,7 @@ impl From<ClientId> for Process {
     }
 }
 
-/// The maximum number of replicas in a cluster.
 pub const REPLICAS_MAX: u8 = 9;
-/// The maximum number of clients of a cluster.
 pub const CLIENTS_MAX: u8 = 8;
 /// The maximum number of shards per replica.
 pub const SHARDS_MAX: u8 = 4;

@@ -36,8 +36,7 @@ pub struct Seeds {
     pub jitter: u64,
 }
 
-/// A child seed that can be replaced during a run. The swarm seed is excluded, because it is only
-/// used before tick 0.
+/// A child seed that can be replaced mid-run. The swarm seed cannot: it is used before tick 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stream {
     Network,
@@ -93,7 +92,7 @@ impl Seeds {
         }
     }
 
-    /// Derives the child seeds from a run's seed.
+    /// Derives the per-subsystem seeds from a run's seed.
     #[must_use]
     pub fn derive(seed: u64) -> Self {
         let mut parent = Xoshiro256PlusPlus::seed_from_u64(seed);
@@ -110,8 +109,7 @@ impl Seeds {
         }
     }
 
-    /// Returns new child seeds, derived from these and `salt`. The swarm seed is kept, because it
-    /// determines the run's settings.
+    /// Mixes `salt` into every seed except the swarm seed, which determines the run's settings.
     #[must_use]
     pub fn reseeded(self, salt: u32) -> Self {
         let reseed = |child_seed| mix(child_seed, u64::from(salt));
@@ -209,8 +207,7 @@ pub struct Rng {
 pub struct Draw(u64);
 
 impl Draw {
-    /// Returns the first value of the stream that [`Rng::keyed`] would create from the same
-    /// arguments.
+    /// Returns the first value of the stream that [`Rng::keyed`] creates from the same arguments.
     #[must_use]
     pub fn keyed(child_seed: u64, purpose: Purpose, key: [u64; 2]) -> Self {
         Self(first_draw(stream_seed(child_seed, purpose, key)))
@@ -266,9 +263,8 @@ impl Draw {
     }
 }
 
-/// The random trials of one purpose in one tick, for cheaply testing whether any fault fires.
-/// Usually none does. A trial fires exactly when `Rng::keyed_if_fires` returns a stream for `[tick,
-/// key]`.
+/// A fast test of whether a random fault fires in one tick, which it rarely does. It agrees with
+/// `Rng::keyed_if_fires` for the key `[tick, key]`.
 #[derive(Clone, Copy, Debug)]
 pub struct TickTrials(u64);
 

@@ -4,7 +4,6 @@ use std::fmt;
 
 use crate::ids::{CLIENTS_MAX, Process, REPLICAS_MAX};
 
-/// The maximum number of replicas and clients together.
 pub const PROCESSES_MAX: u8 = REPLICAS_MAX + CLIENTS_MAX;
 
 /// A set of replicas and clients.

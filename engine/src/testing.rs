@@ -1,5 +1,4 @@
-//! Helpers for tests that simulate a whole run from its URL and inspect the verdict and events.
-//! They only do to a run what a user could.
+//! Test helpers that simulate a run from its URL and inspect the verdict and events.
 
 use crate::ids::{GroupId, ReplicaId, Tick};
 use crate::run::{Simulation, VerdictKind};
@@ -14,7 +13,6 @@ fn recorder() -> Recorder {
     Recorder::new(Recording::Everything, 1 << 20)
 }
 
-/// Creates the simulation of a URL's run, at tick 0.
 pub(crate) fn simulation_from_url(link: &str) -> Simulation {
     simulation_from_run(decode(link).unwrap())
 }
@@ -34,7 +32,6 @@ pub(crate) fn step_ticks(simulator: &mut Simulator, ticks: u32) {
     }
 }
 
-/// Simulates a URL's run for `ticks` ticks.
 pub(crate) fn simulate(link: &str, ticks: u32) -> Simulation {
     let mut session = simulation_from_url(link);
     session.advance_ticks(ticks);

@@ -1,5 +1,4 @@
-//! Checks that skipping idle ticks is unobservable: a run that skips them must match one that
-//! executes every tick.
+//! A run that skips idle ticks must match one that executes every tick.
 
 use engine::frame::frame;
 use engine::ids::Tick;

@@ -1,6 +1,5 @@
-//! Runs every built-in story with its rules disabled, and each mutation on its own story, and
-//! checks that the first violation has a plain-language description. `cargo test -p engine --test
-//! violations_in_words -- --nocapture` prints them.
+//! Every violation that a story or mutation can cause has a plain-language description. To print
+//! them, run `cargo test -p engine --test violations_in_words -- --nocapture`.
 
 #![expect(clippy::unwrap_used, reason = "a panic shows where a test failed")]
 
@@ -27,8 +26,7 @@ fn first_violation(run: Run) -> Option<ViolationFrame> {
     violations(&session).into_iter().next()
 }
 
-/// Returns each story with the rules to disable: both the story's own list and each set from the
-/// mutation table.
+/// Returns (story, rules to disable) pairs, from the stories themselves and the mutation table.
 fn mutated_stories() -> Vec<(&'static str, Mutations)> {
     let mut all: Vec<(&str, Mutations)> = BUILT_IN
         .iter()

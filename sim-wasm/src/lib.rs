@@ -66,8 +66,7 @@ impl Playground {
         self.session.advance_ticks(ticks);
     }
 
-    /// Runs one tick and returns its task schedule, poll by poll. Returns null if the engine has
-    /// failed.
+    /// Runs one tick and returns its task schedule, or null if the simulator has livelocked.
     ///
     /// # Errors
     /// Only if serialization fails.
@@ -80,8 +79,7 @@ impl Playground {
         self.session.advance_event(QUIET_TICKS_MAX)
     }
 
-    /// Advances until a script condition holds, for at most `ticks_max` ticks. Returns whether it
-    /// held.
+    /// Advances up to `ticks_max` ticks until a script condition holds. Returns whether it held.
     ///
     /// # Errors
     /// If the text is not a valid condition for this cluster.
@@ -119,8 +117,7 @@ impl Playground {
         Ok(self.session.plan(acts)?)
     }
 
-    /// Selects the consensus group to display, such as `meta` or `g0`. This does not affect the
-    /// run.
+    /// Selects the consensus group to display, such as `meta` or `g0`. The run is unaffected.
     ///
     /// # Errors
     /// If no such group exists now.
@@ -144,8 +141,7 @@ impl Playground {
         to_js(&engine::frame::catalog(self.session.current_settings()))
     }
 
-    /// Returns a replica's disk contents: its WAL rings and superblock copies. Returns null if
-    /// there is no such replica.
+    /// Returns a replica's WAL slots and superblock copies, or null if there is no such replica.
     ///
     /// # Errors
     /// Only if serialization fails.
@@ -179,8 +175,7 @@ impl Playground {
         to_js(&self.session.timeline(event_number(from), max as usize))
     }
 
-    /// Returns `{seconds, slowest}`: statistics per simulated second, and the replies with the
-    /// highest latency.
+    /// Returns `{seconds, slowest}`: per-second statistics, and the highest-latency replies.
     ///
     /// # Errors
     /// Only if serialization fails.
@@ -211,7 +206,6 @@ impl Playground {
         to_js(&self.session.verdict())
     }
 
-    /// The current tick.
     #[must_use]
     #[expect(
         clippy::cast_precision_loss,

@@ -17,7 +17,6 @@ pub(crate) fn sort_by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
     sort_by(items, |a, b| key(a).cmp(&key(b)));
 }
 
-/// Like [`sort_by_key`], but takes a comparison function.
 pub(crate) fn sort_by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> std::cmp::Ordering) {
     for (a, b) in swaps_to_sort(items.len(), &|a, b| compare(&items[a], &items[b])) {
         items.swap(a, b);

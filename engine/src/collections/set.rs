@@ -44,7 +44,6 @@ impl<T: Ord> VecSet<T> {
         self.0.range(range).map(|(item, ())| item)
     }
 
-    /// Removes the items in `range`.
     pub(crate) fn drain(&mut self, range: Range<T>) -> impl Iterator<Item = T> {
         self.0.drain(range).map(|(item, ())| item)
     }

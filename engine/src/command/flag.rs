@@ -1,5 +1,5 @@
-//! The table of flags that configure a run. A flag that Apache Iggy's `workload-fuzz` also has keeps
-//! its meaning and default from there.
+//! The table of flags that configure a run. Flags shared with Apache Iggy's `workload-fuzz` keep
+//! its meanings and defaults.
 
 use crate::scenario::Setting;
 
@@ -25,7 +25,6 @@ macro_rules! flags {
                 match self { $($(Self::$flag => $name,)*)* }
             }
 
-            /// A second accepted name.
             #[must_use]
             pub fn alias(self) -> Option<&'static str> {
                 match self { $($($(Self::$flag => Some($alias),)?)*)* _ => None }

@@ -1,4 +1,4 @@
-//! Turns flags into coverage requirements.
+//! Parses the `--min-*` and `--require-*` flags, which set the activity that a run must reach.
 
 use super::{Flag, RunFlags};
 use crate::error::InputError;

@@ -31,8 +31,8 @@ pub fn parse_ticks(text: &str) -> Result<u32, InputError> {
     whole_number("--ticks", text, 1..=TICKS_MAX)
 }
 
-/// Returns the phases with which `replay` runs a URL. Without an `at` position, the fault phase
-/// extends to the last scripted action, which may be the one that starts the quiesce phase.
+/// Returns the fault and quiesce phase options for `replay`. Unless the URL has an `at` tick, the
+/// fault phase extends to the last scripted action, which may itself start the quiesce phase.
 #[must_use]
 pub fn replay_phases(run: &Run, ticks: u32) -> FuzzOptions {
     let last_action = run.acts.last().map_or(0, |act| act.tick.0);

@@ -17,14 +17,12 @@ const COMMAND_BYTES_MAX: usize = 64 << 10;
 /// The longest fault phase of a pasted command.
 const PASTED_TICKS_MAX: u32 = 1_000_000;
 
-/// Most message deliveries simulated to find where a pasted command's run ends. The page is
-/// unresponsive meanwhile.
+/// Limits the simulation that finds where a pasted command's run ends, which blocks the web page.
 const DELIVERIES_MAX: u64 = 250_000;
 
 /// The run that a pasted text describes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pasted {
-    /// The run and its share link.
     pub found: FoundLink,
     /// Warnings to show to the user, one line each.
     pub notes: Vec<String>,
@@ -82,8 +80,7 @@ pub fn read_pasted(text: &str) -> Result<Pasted, InputError> {
         .collect();
     match (link, words.as_slice()) {
         (link, ["replay", rest @ ..]) => replay(link?, rest),
-        // A link next to a command is the command's output, so prefer it: it includes the seed that
-        // was used.
+        // A URL next to a command is the command's output. Prefer it, as it has the seed.
         (link @ Ok(_), _) | (link, []) => link.map(Pasted::from),
         _ if commands.len() > 1 => {
             let found = format!("{} different commands", commands.len());

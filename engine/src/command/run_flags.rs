@@ -12,8 +12,8 @@ use crate::scenario::{
 };
 use crate::vsr::mutation::Mutations;
 
-/// The client retry timeout, shorter than a URL's default. Iggy's clients recover a lost reply with
-/// one resend, while ours try the other replicas first.
+/// The client retry timeout. It is shorter than a URL's default because our clients try every other
+/// replica before they resend to the primary, whereas Iggy's recover a lost reply with one resend.
 const RETRY_TICKS: u32 = 50;
 
 /// The flags of one command line, apart from the seed, with their values still as text.
@@ -34,7 +34,6 @@ impl RunFlags {
         self.0.push((flag, value.to_owned()));
     }
 
-    /// Whether a flag was given.
     #[must_use]
     pub fn has(&self, flag: Flag) -> bool {
         self.value(flag).is_some()
@@ -121,11 +120,7 @@ impl RunFlags {
         Ok(run)
     }
 
-    /// Returns the length of the fault phase, whether a quiesce phase follows, and the coverage
-    /// requirements.
-    ///
-    /// # Errors
-    /// If a count is invalid.
+    /// Returns the fault phase's length, whether to quiesce afterwards, and the required coverage.
     pub fn phases(&self, run: &Run) -> Result<FuzzOptions, InputError> {
         let settle = !self.has(Flag::NoQuiesce);
         Ok(FuzzOptions {
@@ -175,7 +170,7 @@ impl RunFlags {
         Ok(pairs.join("&"))
     }
 
-    /// The given settings, in the order in which they apply.
+    /// Returns the settings that the flags override, in the order in which they apply.
     pub(super) fn overrides(&self) -> Result<Vec<Override<'_>>, InputError> {
         let mut all = Vec::new();
         for &flag in Flag::ALL {
@@ -211,7 +206,6 @@ impl RunFlags {
         Ok(all)
     }
 
-    /// The flag that gave a setting its value.
     pub(super) fn source(&self, setting: Setting) -> Option<Flag> {
         let all = self.overrides().ok()?;
         all.iter()
@@ -250,8 +244,8 @@ impl RunFlags {
     }
 }
 
-/// Returns the story or swarm fault rates that a cluster-wide rate flag resets to zero. The first
-/// is the per-replica form of the same rate, so giving both is an error.
+/// Returns the fault rates that `flag`, a cluster-wide rate, resets to zero. The first is the
+/// per-replica form of the same rate, so giving both is an error.
 fn replaced_by(flag: Flag) -> &'static [Setting] {
     match flag {
         Flag::CrashProb => &[Setting::Crash, Setting::ViewChangeCrash],
@@ -273,8 +267,7 @@ pub(super) fn story_run(name: &str) -> Result<Run, InputError> {
         })
 }
 
-/// Parses a fault profile name. As a flag, `swarm` means the newest swarm profile; in a URL it
-/// always means the first.
+/// Parses `--faults`. Here `swarm` means the newest swarm profile, but in a URL the oldest.
 fn parse_profile(name: &str) -> Result<Profile, InputError> {
     let mut profiles = Profile::ALL.into_iter();
     let profile = match name {

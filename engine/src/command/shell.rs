@@ -86,7 +86,7 @@ fn words(arguments: &str) -> Vec<String> {
                 word.get_or_insert_default();
             }
             '>' | '<' => {
-                // The file descriptor of `2>&1`.
+                // Drop the file descriptor in a redirection such as `2>&1`.
                 word.take_if(|word| word == "1" || word == "2");
                 break;
             }

@@ -1,5 +1,4 @@
-//! Support for the story editor: autocomplete terms, and the `Settings:` field that reproduces a
-//! run.
+//! Autocomplete terms for the story editor, and the `Settings:` field that reproduces a run.
 
 use serde::Serialize;
 
@@ -161,8 +160,7 @@ fn settings() -> Vec<SettingTerm> {
     settings
 }
 
-/// Returns the `Settings:` field that reproduces this run's cluster in a story, including settings
-/// made by a built-in story.
+/// Returns a story's `Settings:` field for this run, including settings made by a built-in story.
 #[must_use]
 pub fn story_settings(run: Run) -> String {
     let link = encode(&Run {

@@ -63,7 +63,7 @@ fn message_in_state(simulator: &Simulator, group: &Group, op: Op) -> Option<OpFr
     requests.clone().find_map(|request| {
         let (reply, _) = request.reply.as_ref().filter(|(reply, _)| reply.op == op)?;
         let text = pinned_text(&request.body)?;
-        // The state has no op numbers, so a lost message could be mistaken for another with the same text.
+        // Stored messages have no op numbers, so a lost one could match another with the same text.
         let is_ambiguous = request.state == RequestState::Lost
             && requests
                 .clone()

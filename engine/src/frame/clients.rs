@@ -26,7 +26,6 @@ pub struct ClientFrame {
     pub queued: usize,
 }
 
-/// Returns every client's state in `group`.
 pub(super) fn client_frames(simulator: &Simulator, group: GroupId) -> Vec<ClientFrame> {
     let clients = simulator.clients().iter();
     clients

@@ -1,5 +1,4 @@
-//! The application data that the web UI shows: what each log entry contains, the status of scripted
-//! writes, and the latest read.
+//! Application data for the web UI: log entry labels, scripted writes and the latest read.
 
 use serde::Serialize;
 
@@ -19,8 +18,7 @@ pub struct DataFrame {
     pub writes: Vec<WriteFrame>,
     /// The result of the latest `read-back` action.
     pub read: Option<ReadFrame>,
-    /// The ops of the latest user-written messages, newest first. They stay visible in the log
-    /// display.
+    /// The ops of the latest user-written messages, newest first. The UI keeps them on screen.
     pub pinned_ops: Vec<Op>,
     pub message_bytes_max: usize,
 }

@@ -1,6 +1,5 @@
-//! The displayed state of a replica's disk: active faults, the WAL's prepare and header rings, the
-//! superblock copies, and which ops are damaged. Replicas must not use this module, which sees more
-//! than a real read would.
+//! The displayed state of a replica's disk: active faults, WAL slots, superblock copies and damaged
+//! ops. Replicas must not use this module, which sees more than a real read would.
 
 use serde::Serialize;
 
@@ -16,7 +15,6 @@ const SLOTS_SHOWN: usize = 1_024;
 
 const RINGS: [Zone; 2] = [Zone::Prepares, Zone::Headers];
 
-/// A disk's active faults and pending I/O.
 #[derive(Debug, Serialize)]
 pub struct DiskStatus {
     /// The disk ignores fsync.
@@ -67,8 +65,7 @@ pub struct SlotView {
     pub header: BlockView,
 }
 
-/// The contents of one block. A damaged block shows its original op, which the simulator knows but
-/// the replica cannot read.
+/// One disk block. A damaged block shows its original op, which only the simulator knows.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 pub struct BlockView {
     pub state: BlockState,
@@ -76,7 +73,6 @@ pub struct BlockView {
     pub view: Option<View>,
 }
 
-/// The condition of a disk block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum BlockState {
@@ -109,7 +105,6 @@ pub struct DamagedOp {
     pub header: Option<(View, Checksum)>,
 }
 
-/// Returns the active faults and pending I/O of a replica's disk.
 #[must_use]
 pub fn disk_status(simulator: &Simulator, replica: ReplicaId) -> DiskStatus {
     let disk = simulator.world().disk(replica);
@@ -126,7 +121,6 @@ pub fn disk_status(simulator: &Simulator, replica: ReplicaId) -> DiskStatus {
     }
 }
 
-/// Returns one consensus group's data on a replica's disk.
 #[must_use]
 pub fn disk(session: &Simulation, replica: ReplicaId, group: GroupId) -> DiskView {
     let simulator = session.simulator();
@@ -152,8 +146,7 @@ pub fn disk(session: &Simulation, replica: ReplicaId, group: GroupId) -> DiskVie
     }
 }
 
-/// Whether `op` is corrupt or missing on disk. `is_synced` means that the replica has the op and
-/// its fsync completed.
+/// Whether `op` is corrupt or missing on disk. `is_synced` means that its fsync has completed.
 #[must_use]
 pub fn is_damaged(
     simulator: &Simulator,
@@ -167,8 +160,7 @@ pub fn is_damaged(
     let slot = journal::slot(op, slots);
     RINGS.into_iter().any(|ring| {
         let address = journal::address(group, ring, slot);
-        // A disk that ignores fsync keeps synced blocks in its cache, where they are still
-        // readable.
+        // A disk that ignores fsync still serves the block from its cache.
         let cached = disk.cached(address).and_then(|block| block.op());
         if cached == Some(op) {
             return false;
@@ -188,8 +180,7 @@ pub fn is_damaged(
     })
 }
 
-/// Returns the ops that were written but cannot be read back, in order. A crashed replica will lack
-/// these when it restarts.
+/// Returns the ops that were written but are unreadable, and so would be missing after a restart.
 #[must_use]
 pub fn damaged_ops(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> Vec<DamagedOp> {
     let disk = simulator.world().disk(replica);

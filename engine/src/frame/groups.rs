@@ -31,7 +31,7 @@ pub enum Plane {
     Partition,
 }
 
-/// Returns the name by which scripts currently refer to `group`.
+/// Returns the group's current name in scripts, such as `meta` or `g0`.
 pub(super) fn group_name(simulator: &Simulator, group: GroupId) -> String {
     let name = simulator.group_name(group);
     name.map(|name| name.to_string()).unwrap_or_default()

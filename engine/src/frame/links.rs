@@ -15,8 +15,7 @@ pub struct LinkFrame {
     pub filtered: Vec<&'static str>,
     pub held_kinds: Vec<&'static str>,
     pub clogged: bool,
-    /// The first tick at which the link delivers again. `None` if it is not clogged, or is clogged
-    /// until healed.
+    /// The tick at which a clog ends. `None` if there is no clog, or it lasts until healed.
     pub clogged_until: Option<u64>,
     pub extra_delay_ticks: u32,
     pub loss_per_million: Option<u32>,

@@ -1,5 +1,4 @@
-//! Read-only, serializable snapshots of a simulation for the web UI, and a diagnosis of why nothing
-//! is committing.
+//! Read-only, serializable snapshots of a simulation for the web UI.
 
 mod authoring;
 mod catalog;
@@ -71,7 +70,6 @@ pub struct Frame {
     pub clients: Vec<ClientFrame>,
     pub data: data::DataFrame,
     pub links: Vec<LinkFrame>,
-    /// A summary of every consensus group.
     pub groups: Vec<GroupFrame>,
     /// The name of the group that `replicas`, `clients` and `why` describe.
     pub group: String,

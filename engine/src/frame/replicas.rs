@@ -27,7 +27,7 @@ pub struct ReplicaFrame {
     pub durable_view: View,
     pub durable_log_view: View,
     pub head: Op,
-    /// The log has every op's body up to this op.
+    /// The log has no missing bodies up to this op.
     pub held: Op,
     /// Ops from here to the head are verified against the hash chain.
     pub proven_from: Op,
@@ -56,7 +56,6 @@ pub struct ReplicaFrame {
     pub disk: DiskStatus,
 }
 
-/// The skew and drift of a replica's clock.
 #[derive(Clone, Copy, Debug, Serialize)]
 pub struct ClockFrame {
     pub offset_micros: i64,
@@ -329,8 +328,7 @@ fn clock_frame(node: &ReplicaPlace) -> ClockFrame {
     }
 }
 
-/// Returns a stopped replica's WAL entries, damaged ones included, as the newest entries and the
-/// older ones that stay on screen.
+/// Returns a stopped replica's WAL entries as (newest entries, older entries kept on screen).
 fn disk_frames(
     simulator: &Simulator,
     replica: ReplicaId,

@@ -6,7 +6,6 @@ use crate::scenario::network::NetworkOptions;
 use crate::scenario::{ClockFaults, DiskFaults, Plane, Profile, Run};
 use crate::vsr::io::Durability;
 
-/// The current fault injection settings.
 #[derive(Debug, Serialize)]
 pub struct FaultsView {
     pub profile: Profile,
@@ -21,7 +20,6 @@ pub struct FaultsView {
     pub crash_primary: bool,
 }
 
-/// The current settings of the background workload.
 #[derive(Debug, Serialize)]
 pub struct WorkloadView {
     pub load_per_million: u32,

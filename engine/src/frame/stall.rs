@@ -1,6 +1,4 @@
-//! A one-line diagnosis of why a group is not committing: which quorum or timeout it is waiting
-//! for. It appears only once a client has waited much longer than usual, and is derived from the
-//! replicas' actual state rather than guessed.
+//! Diagnoses which quorum or timeout a stalled group is waiting for, from the replicas' state.
 
 use serde::Serialize;
 
@@ -19,14 +17,12 @@ const STALL_LATENCY_FACTOR: u64 = 4;
 pub struct StallReason {
     /// A machine-readable identifier.
     pub code: &'static str,
-    /// A human-readable explanation.
     pub text: String,
     /// The replica that the explanation refers to.
     pub replica: Option<ReplicaId>,
 }
 
-/// Explains why `group` is not committing, or returns `None` if no client has waited unusually
-/// long.
+/// Explains why `group` is not committing. `None` unless a client has waited unusually long.
 #[must_use]
 pub fn why_nothing_commits(simulator: &Simulator, group: GroupId) -> Option<StallReason> {
     let threshold_ticks = stall_threshold_ticks(simulator, group);
@@ -76,8 +72,7 @@ fn connections(simulator: &Simulator, group: GroupId) -> impl Iterator<Item = &C
     clients.filter_map(move |client| client.connection(group))
 }
 
-/// Returns the wait beyond which a request counts as stalled. Before the first reply there is no
-/// average latency, so the client's retry timeout is used.
+/// Returns the latency that counts as a stall. Before the first reply, it is the retry timeout.
 fn stall_threshold_ticks(simulator: &Simulator, group: GroupId) -> u64 {
     let averages = connections(simulator, group).filter_map(Connection::average_latency_ticks);
     let retry_ticks = u64::from(simulator.values().workload.retry_ticks);

@@ -1,5 +1,4 @@
-//! Invariant violations for display: each checker's technical report with its plain-language
-//! explanation.
+//! Invariant violations for display, each with a plain-language explanation.
 
 use serde::Serialize;
 
@@ -11,15 +10,13 @@ pub struct ViolationFrame {
     /// The technical report, for readers who know the protocol.
     #[serde(flatten)]
     pub violation: Violation,
-    /// A plain-language explanation without codes or hashes: which request was affected, what
-    /// happened to it, and which disabled rule caused that.
+    /// A plain-language explanation: the affected request, its fate and the disabled rule to blame.
     pub words: String,
     /// Whether a client could observe the violation.
     pub felt: bool,
 }
 
-/// Returns the violations found so far, in order of discovery. Only the first few of each invariant
-/// are kept.
+/// Returns the violations in order of discovery. Only the first few per invariant are kept.
 #[must_use]
 pub fn violations(session: &Simulation) -> Vec<ViolationFrame> {
     let record = session.simulator().world().record.borrow();

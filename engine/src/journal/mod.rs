@@ -39,8 +39,7 @@ pub enum Block {
     Snapshot(Rc<Snapshot>),
 }
 
-/// The result of reading a disk address. Checksums are modelled as perfect, so a corrupt or torn
-/// block always reads as `Damaged`.
+/// The result of reading a disk address. Checksums are perfect: corruption is always detected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sector<B> {
     /// Nothing was ever written at this address.
@@ -120,8 +119,8 @@ impl<B> Sector<B> {
         }
     }
 
-    /// Maps a readable block with `convert`. If that returns `None`, as for a block of the wrong
-    /// type, the result is `Damaged`.
+    /// Maps a readable block with `convert`. A `None`, as for the wrong block type, gives
+    /// `Damaged`.
     #[must_use]
     pub fn and_then<C>(self, convert: impl FnOnce(B) -> Option<C>) -> Sector<C> {
         match self {
@@ -146,8 +145,7 @@ pub enum Zone {
     Snapshots = 3,
 }
 
-/// A disk address holds, from its high bits to its low bits, a group id, a 2-bit zone and a 32-bit
-/// block index.
+/// From high bits to low, a disk address is a group id, a 2-bit zone and a 32-bit block index.
 const ZONE_SHIFT: u32 = 32;
 const GROUP_SHIFT: u32 = 34;
 
@@ -175,7 +173,6 @@ pub fn group(address: u64) -> GroupId {
     GroupId(address >> GROUP_SHIFT)
 }
 
-/// Returns whether an address lies in a superblock zone.
 #[must_use]
 pub fn is_superblock(address: u64) -> bool {
     zone(group(address), Zone::Superblock).contains(&address)

@@ -115,8 +115,7 @@ pub fn case(
         (RingEntry::Empty, RingEntry::Valid(_)) => Case::G,
         (RingEntry::Valid(_), RingEntry::Empty) => Case::K,
         (RingEntry::Empty, RingEntry::Empty) => Case::L,
-        // The replica crashed before the header write, leaving the header from an earlier pass
-        // around the ring.
+        // A crash before the header write left the header of an older op in this slot.
         (RingEntry::Valid(old), RingEntry::Valid(new)) if old < new => Case::M,
         (RingEntry::Valid(new), RingEntry::Valid(old)) if old < new => Case::N,
         (RingEntry::Valid(_), RingEntry::Valid(_)) if checksums_differ(header, prepare) => Case::O,
@@ -124,15 +123,13 @@ pub fn case(
     }
 }
 
-/// Returns the recovery decision for a case. `header_op` is the op in the redundant header, if that
-/// is valid.
+/// Returns the recovery decision for a case. `header_op` is the redundant header's op, if valid.
 #[must_use]
 pub fn decide(case: Case, header_op: Option<Op>, checkpoint: Op) -> Decision {
     match case {
         Case::A | Case::D | Case::K | Case::N => Decision::Fetch,
-        // An op is acked only after both rings are fsynced. If the header still belongs to a
-        // checkpointed op, the torn prepare was therefore never acked, whatever its position in the
-        // log.
+        // An op is acked only after both rings are fsynced. If the header is still that of a
+        // checkpointed op, the torn prepare was never acked, wherever it is in the log.
         Case::C if header_op.is_some_and(|op| op <= checkpoint) => Decision::Truncate,
         Case::C => Decision::Fetch,
         Case::B | Case::H | Case::I | Case::J => Decision::Truncate,

@@ -7,7 +7,6 @@ use crate::collections::sort_by_key;
 use crate::journal::Sector;
 use crate::vsr::io::Superblock;
 
-/// The number of superblock copies on disk.
 pub const COPIES: u32 = 4;
 
 /// The number of identical copies needed to open a superblock.

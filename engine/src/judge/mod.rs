@@ -1,6 +1,6 @@
-//! Judges an attempt at a challenge, for the page and the CLI alike. It replays the attempt's actions on the
-//! challenge's own setup, so nothing else in a submitted URL is trusted. A control run without those actions advances
-//! in lockstep, to catch goals that are reached anyway.
+//! Judges a player's attempt at a challenge, for the page and the CLI. It replays the attempt's
+//! actions on the challenge's own setup, so nothing else in a submitted URL is trusted. A control
+//! run without those actions advances in lockstep, to detect goals that need no action.
 
 mod replay;
 mod text;
@@ -18,7 +18,7 @@ use text::{difference, duration};
 /// Ticks to wait for the goal after the last action, unless the challenge has a time limit.
 const GRACE_TICKS: u64 = 6_000;
 
-/// Shorter stretches in which the goal is true are not reported as progress.
+/// The goal must hold for this long before the UI reports it as progress.
 const STREAK_TICKS_MIN: u64 = 200;
 
 /// How an attempt ended.
@@ -53,21 +53,21 @@ pub struct Ruling {
     pub tick: u64,
     /// The last tick of the setup script.
     pub start: u64,
-    /// Each tick that has actions, with the total cost up to it.
+    /// Each tick that has actions, with the budget used so far.
     pub spent: Vec<(u64, usize)>,
     /// The first and last tick of each stretch in which the goal was true.
     pub streaks: Vec<(u64, u64)>,
 }
 
 impl Ruling {
-    /// The total cost, in the budget's unit.
+    /// The budget used, in actions or network links.
     #[must_use]
     pub fn used(&self) -> usize {
         self.spent.last().map_or(0, |&(_, used)| used)
     }
 }
 
-/// Judges one attempt, in slices so that a page stays responsive.
+/// Judges one attempt at a challenge, a few ticks at a time so that the web page stays responsive.
 pub struct Judge {
     challenge: Challenge,
     attempt: Replay,
@@ -108,8 +108,8 @@ impl Judge {
         })
     }
 
-    /// Skips the control run, which halves the work. The ruling is the same unless
-    /// [`first_idle_success`] finds a tick up to the ruling's.
+    /// Skips the control run (the setup with no player actions), which halves the work. The ruling
+    /// differs only if [`first_idle_success`] finds a tick at or before the ruling's.
     #[must_use]
     pub fn without_control(mut self) -> Self {
         self.has_control = false;

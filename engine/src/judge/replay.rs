@@ -15,8 +15,7 @@ pub(super) struct Replay {
     pub start: Option<u64>,
     pub true_since: Option<u64>,
     baseline: Baseline,
-    /// The highest committed op seen so far. A crash can temporarily lower the running replicas'
-    /// commit number.
+    /// The highest committed op seen so far. Unlike the replicas' own, it never drops in a crash.
     committed: Op,
 }
 

@@ -1,4 +1,4 @@
-//! A goal, and the difference between two setups, in plain words.
+//! Describes a challenge's goal, and how an attempt's setup differs from the challenge's.
 
 use crate::scenario::challenge::{Challenge, Term};
 use crate::scenario::{Run, Setting};

@@ -50,22 +50,15 @@ impl Simulation {
         self.apply(Action::from_text(act)?)
     }
 
-    /// Schedules an action in script syntax, such as `crash.0`, for the next tick. If it is impossible then,
-    /// it is skipped.
-    ///
-    /// # Errors
-    /// If the text is not a valid action for this cluster.
+    /// Schedules an action such as `crash.0` for the next tick. It is skipped if impossible by
+    /// then.
     pub fn act(&mut self, act: &str) -> Result<TimedAction, InputError> {
         let action = Action::from_text(act)?;
         action.validate(self.run.cluster)?;
         Ok(self.add(action))
     }
 
-    /// Replaces the actions after the current tick with those in a script, such as
-    /// `100.crash.0_400.restart.0`.
-    ///
-    /// # Errors
-    /// If the text is not a valid script for this cluster.
+    /// Replaces all future actions with a script such as `100.crash.0_400.restart.0`.
     pub fn plan(&mut self, acts: &str) -> Result<(), InputError> {
         let now = self.simulator.tick();
         let planned = if acts.is_empty() {
@@ -102,8 +95,8 @@ impl Simulation {
     }
 }
 
-/// The script parser owns the range of every argument. A round trip through it applies those limits to a typed
-/// action, and guarantees that the share URL can express it.
+/// Validates an action by printing and reparsing it. That applies the parser's range checks, and
+/// guarantees that a share URL can express the action.
 pub(super) fn validated(action: Action, cluster: Cluster) -> Result<Action, InputError> {
     action.validate(cluster)?;
     Action::from_text(&action.to_string())

@@ -11,7 +11,6 @@ use crate::vsr::mutation::Mutation;
 
 /// # Starting
 impl Simulation {
-    /// Configures a new simulation.
     pub fn builder() -> Builder {
         Builder::default()
     }

@@ -21,7 +21,6 @@ pub use builder::Builder;
 pub use state::{MutationState, ReplicaState};
 pub use verdict::{Verdict, VerdictKind};
 
-// The released names.
 #[doc(hidden)]
 pub use self::{ActionError as NotDone, Simulation as Session};
 
@@ -74,26 +73,25 @@ impl Simulation {
         self.record().hash()
     }
 
-    /// A fingerprint of the order in which the executor polled tasks.
+    /// A fingerprint of the order in which the async executor polled tasks.
     #[must_use]
     pub fn schedule_hash(&self) -> u64 {
         self.simulator.world().executor.schedule_hash()
     }
 
-    /// Suppresses all random faults except `kept`, without changing any other random draw. Used for
+    /// Suppresses all random faults except `kept`, leaving other randomness unchanged. For
     /// shrinking.
     pub fn mask_faults(&mut self, kept: &[TimedAction]) {
         self.simulator.mask_faults(kept);
     }
 
-    /// Sets the minimum activity below which the verdict is
-    /// [`VerdictKind::Vacuous`].
+    /// Sets the minimum activity below which the verdict is [`VerdictKind::Vacuous`].
     pub fn set_gates(&mut self, gates: Gates) {
         self.gates = gates;
     }
 
-    /// Starts recording client histories for the linearizability checker. Call it at tick 0.
-    /// [`Builder::build`] does so.
+    /// Records client histories for the linearizability checker. Call it at tick 0, as
+    /// [`Builder::build`] does.
     pub fn keep_histories(&mut self) {
         let mut record = self.simulator.world().record.borrow_mut();
         record.histories = Some(Histories::new(self.run.workload.retention));

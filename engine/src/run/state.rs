@@ -21,8 +21,7 @@ pub struct ReplicaState {
     /// Whether the replica is in normal operation, a view change or recovery.
     pub status: Status,
     pub view: View,
-    /// Whether the replica acts as the primary of its view. A deposed primary does until it learns
-    /// of a newer view.
+    /// Whether the replica acts as primary, as a deposed one does until it learns of a newer view.
     pub is_primary: bool,
     /// The highest op in the replica's log, committed or not.
     pub head: Op,
@@ -104,8 +103,8 @@ impl Simulation {
         (0..self.run.cluster.replicas).filter_map(move |id| self.replica_in(group, ReplicaId(id)))
     }
 
-    /// The payloads that a replica retains in a topic partition, oldest first. Empty if it is not running that
-    /// partition.
+    /// The payloads that a replica retains in a topic partition, oldest first. Empty if it is down
+    /// or does not host the partition.
     #[must_use]
     pub fn stored_messages(&self, group: GroupId, id: ReplicaId) -> Vec<Vec<u8>> {
         let payloads = self.read_group(group, id, |group| {

@@ -78,8 +78,7 @@ fn fault_during_quiesce_cancels_it_without_violation() {
     }
 }
 
-/// Asserts equal hashes for two runs by tick and one run stepped by event. Returns the number of
-/// steps.
+/// Asserts that stepping by tick and by event give the same hashes. Returns the number of events.
 fn assert_deterministic(link: &str, ticks: u32) -> u64 {
     let [one, other] = [(); 2].map(|()| hashes(&simulate(link, ticks)));
     assert_eq!(one, other);
@@ -185,8 +184,8 @@ fn clock_skew_defaults_to_zero_and_survives_restart() {
 
 #[test]
 fn quiesce_converges_when_backups_cannot_hear_primary() {
-    // R0 is the primary and, for some seeds, is outside the healed core. First only R2 cannot hear
-    // it, so R1 keeps following it; then neither backup can.
+    // For some seeds the primary, R0, is not among the replicas that quiesce heals. In the first
+    // run only R2 cannot hear R0, so R1 keeps following it. In the second, neither backup can.
     for seed in 0..12 {
         let link = |muted| format!("v=1&seed={seed}&load=0&act=50.mute.{muted}_100.write.c0");
         simulate_to_convergence(&link("0-2"), 300);

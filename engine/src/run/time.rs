@@ -8,13 +8,11 @@ use crate::trace::schedule::TickSchedule;
 
 /// # Advancing time
 impl Simulation {
-    /// The current tick.
     #[must_use]
     pub fn now(&self) -> Tick {
         self.simulator.tick()
     }
 
-    /// Advances by one tick.
     pub fn tick(&mut self) {
         self.advance_ticks(1);
     }
@@ -104,8 +102,7 @@ impl Simulation {
         }
     }
 
-    /// Like `advance_ticks(1)`, and returns that tick's task schedule. Returns `None` if the engine
-    /// has failed.
+    /// Runs one tick and returns its task schedule, or `None` if the simulator has livelocked.
     pub fn trace_tick(&mut self) -> Option<TickSchedule> {
         let traced = self.simulator.trace_tick();
         traced
@@ -161,8 +158,7 @@ impl Simulation {
         }
     }
 
-    /// Advances to the next `stop`. Returns whether a tick ended, or `None` if the engine has
-    /// failed.
+    /// Advances to the next `stop`. Returns whether a tick ended, or `None` after a livelock.
     fn advance(&mut self, stop: StopAt) -> Option<bool> {
         match self.simulator.advance(stop) {
             Ok(ended) => Some(ended),

@@ -15,7 +15,6 @@ pub struct Verdict {
     pub text: String,
 }
 
-/// The categories of [`Verdict`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum VerdictKind {
@@ -85,7 +84,6 @@ impl Simulation {
         self.verdict()
     }
 
-    /// The violations found so far.
     #[must_use]
     pub fn violations(&self) -> Vec<Violation> {
         let record = self.record();
@@ -155,8 +153,7 @@ impl Simulation {
         self.gates.unmet_minimum(&self.run, &record, is_quiesced)
     }
 
-    /// Returns the verdict of a converged run: it may still be vacuous, or have a story that the
-    /// quiesce phase cut short.
+    /// A converged run may still be vacuous, or have a story that the quiesce phase cut short.
     fn verdict_after_convergence(&self) -> Verdict {
         let (done, actions) = (
             self.simulator.story_actions_done(),

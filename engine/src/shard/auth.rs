@@ -23,7 +23,7 @@ use crate::vsr::sessions::Sessions;
 #[doc(hidden)]
 pub use self::Authenticator as Front;
 
-/// Tracks the user as whom each client is logged in at this replica.
+/// Tracks which user each client is logged in as, on this replica.
 #[derive(Debug)]
 pub struct Authenticator {
     secrets: SecretHasher,
@@ -53,7 +53,6 @@ enum StoredCredential {
 }
 
 impl Authenticator {
-    /// Creates an authenticator with no client logged in.
     #[must_use]
     pub fn new(secrets: SecretHasher) -> Self {
         Self {
@@ -101,8 +100,7 @@ impl Authenticator {
         Ok(user)
     }
 
-    /// Records a successful login, unless a later login of the same client has already been
-    /// recorded.
+    /// Records a successful login, unless the client has since completed a newer one.
     fn record_login(&self, login: &Login, account: Account) {
         let mut known = self.logins.borrow_mut();
         let latest = known.get(&login.client).map_or(0, |known| known.number);
@@ -115,8 +113,7 @@ impl Authenticator {
         }
     }
 
-    /// Logs out every client whose user or token has been deleted. A password change keeps existing
-    /// logins.
+    /// Logs out every client whose user or token was deleted. A password change keeps logins.
     pub fn revoke_deleted(&self, metadata: &Metadata) {
         self.logins.borrow_mut().retain(|_, known| {
             let user = known.account.user;
@@ -129,8 +126,7 @@ impl Authenticator {
         });
     }
 
-    /// Returns the user as whom a client is logged in. Logs the client out if its token has
-    /// expired.
+    /// Returns the client's logged-in user. Logs the client out if its token has expired.
     #[must_use]
     pub fn user_of(&self, client: ClientId, now_micros: u64) -> Option<UserId> {
         let mut known = self.logins.borrow_mut();
@@ -174,7 +170,6 @@ impl Authenticator {
     }
 }
 
-/// Checks credentials against the account that was found for them.
 fn verify_credentials(
     credentials: &Credentials,
     found: Option<Account>,

@@ -36,8 +36,7 @@ pub use self::open_group as bring_up;
 
 /// The configuration and shared state of one incarnation of a replica.
 pub struct Boot<B: MessageBus> {
-    /// The replica's configuration in the metadata group. In other groups, only the group id
-    /// differs.
+    /// The replica's configuration in the metadata group. Other groups differ only in group id.
     pub roster: ReplicaConfig,
     /// The timeouts, limits and mutations. Actions can change them while the replica runs.
     pub rules: RefCell<Rules>,
@@ -67,7 +66,6 @@ pub fn jitter(seed: u64, roster: ReplicaConfig, incarnation: Incarnation) -> Rng
     Rng::keyed(seed, Purpose::Jitter, key)
 }
 
-/// Why a group cannot boot from disk.
 #[derive(Clone, Copy, Debug)]
 enum BootError {
     /// No superblock can be opened.
@@ -112,8 +110,8 @@ pub async fn open_group<B: MessageBus>(
             rebuild_group(bus, boot, id, Durability::Persisted).await;
             true
         }
-        // A crash may have torn the format. That is safe, because the group sends nothing until its
-        // format is durable. The catalogue supplies the durability level.
+        // A crash may have torn the group's initial formatting. That is safe, because a group sends
+        // nothing until it is durably formatted. The catalogue supplies the durability level.
         Err(BootError::Unopenable(_)) if id != GROUP_METADATA && is_blank(bus, id) => {
             match catalogued {
                 Some(durability) if may_have_served_before_wipe(boot, id) => {
@@ -226,7 +224,6 @@ async fn create_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId, durab
     start_group(bus, boot, roster, superblock);
 }
 
-/// Starts hosting a newly formatted group.
 pub fn start_group<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
@@ -290,8 +287,7 @@ async fn boot_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId) -> Resu
     Ok(())
 }
 
-/// Recovers a group's durable state. Also returns the order in which to overwrite the superblock
-/// copies.
+/// Recovers a group's durable state, and the order in which to overwrite its superblock copies.
 async fn read_disk<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
@@ -362,8 +358,7 @@ fn unreadable_slots<'a, B: MessageBus>(
         .filter(move |slot| !skips(Mutation::TruncateUnreadableTail, slot.op > last))
 }
 
-/// Checks that the superblock matches the configuration that the replica was started with. This
-/// runs before anything else is read or written.
+/// Checks the superblock against the startup configuration, before any other disk access.
 fn check_config<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
@@ -382,8 +377,7 @@ fn check_config<B: MessageBus>(
     Err(BootError::OtherRoster { disk, started })
 }
 
-/// Reads the snapshot that a checkpoint references. Returns `None` if there is none or it is
-/// unreadable.
+/// Reads the snapshot that a checkpoint references. `None` if it is absent or unreadable.
 async fn read_snapshot<B: MessageBus>(
     bus: &B,
     group: GroupId,
@@ -397,8 +391,7 @@ async fn read_snapshot<B: MessageBus>(
     found.block()?.snapshot()
 }
 
-/// Rewrites missing or corrupt redundant headers, because an entry counts as synced only if it is
-/// in both WAL rings.
+/// Rewrites missing or corrupt redundant headers: an entry is durable only if both rings have it.
 async fn rewrite_headers<B: MessageBus>(
     bus: &B,
     group: GroupId,

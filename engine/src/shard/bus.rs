@@ -1,5 +1,4 @@
-//! The interface through which a shard reaches time, tasks, the network and the disk. The simulator
-//! implements it.
+//! A shard's interface to time, tasks, the network and the disk. The simulator implements it.
 
 use std::future::Future;
 use std::ops::Range;
@@ -65,11 +64,7 @@ pub trait MessageBus: Clone + 'static {
     fn realtime_micros(&self) -> u64;
     fn send_to_replica(&self, frame: Frame);
     fn send_to_client(&self, frame: Frame);
-    /// Reserves disk space for an address range. Addresses that are already reserved or written
-    /// need no more.
-    ///
-    /// # Errors
-    /// Fails if the disk is full.
+    /// Reserves disk space for the addresses in `range` that are not yet reserved or written.
     fn allocate(&self, range: Range<u64>) -> Result<(), DiskFull>;
     /// Starts a write to reserved space. The write is not durable until it is synced.
     fn write(&self, address: u64, block: Block) -> Self::Written;
@@ -82,13 +77,11 @@ pub trait MessageBus: Clone + 'static {
     /// Atomically frees the blocks in a range. They are unreadable at once, but a crash before the
     /// next fsync restores all of them. No I/O may be in flight in the range.
     fn discard(&self, range: Range<u64>);
-    /// Reads the blocks at `addresses`.
     fn read(&self, addresses: Vec<u64>) -> Self::Read;
     /// Returns the addresses in a range that hold a durable block, whether or not it is readable.
     fn addresses(&self, range: Range<u64>) -> Vec<u64>;
     /// Notifies observers that a group has handled an input, so its state may have changed.
     fn changed(&self);
-    /// Emits a protocol event.
     fn note(&self, group: GroupId, note: ProtocolEvent);
     /// Notifies observers that a shard forwarded a message to another shard.
     fn hopped(&self);

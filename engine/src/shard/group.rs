@@ -25,8 +25,7 @@ use crate::vsr::mutation::Mutation;
 use crate::vsr::sync::snapshot::Snapshot;
 use crate::vsr::{Context, Replica};
 
-/// The state of one consensus group. It is borrowed while one input is handled, never across an
-/// await.
+/// The state of one consensus group. It is borrowed to handle one input, never across an await.
 pub struct Group {
     pub replica: Replica,
     pub machine: Machine,
@@ -53,8 +52,7 @@ struct Writes {
 }
 
 impl Writes {
-    /// Drops any queued write to a slot, which could otherwise be issued after a newer write and
-    /// overwrite it.
+    /// Drops any queued write to a slot, so that it cannot overwrite a newer write.
     fn cancel_queued(&mut self, slot: u32, slot_count: u32) {
         self.waiting
             .retain(|queued| journal::slot(queued.header.op, slot_count) != slot);
@@ -89,14 +87,12 @@ pub struct Leases(Rc<Cell<u32>>);
 pub struct Lease(Leases);
 
 impl Leases {
-    /// Acquires a lease, which is released when it is dropped.
     #[must_use]
     pub fn take(&self) -> Lease {
         self.0.set(self.0.get() + 1);
         Lease(self.clone())
     }
 
-    /// Returns whether any lease is outstanding.
     #[must_use]
     pub fn is_held(&self) -> bool {
         self.0.get() > 0
@@ -111,8 +107,7 @@ impl Drop for Lease {
 }
 
 impl Group {
-    /// Wraps a newly started replica. `effects` are its startup effects, which have not been
-    /// performed yet.
+    /// Wraps a newly started replica. `effects` are its startup effects, yet to be performed.
     #[must_use]
     pub fn new(replica: Replica, machine: Machine, effects: Vec<Effect>) -> Self {
         Self {
@@ -162,7 +157,6 @@ impl Group {
             .chain(self.writes.waiting.iter().map(of))
     }
 
-    /// Returns the number of queued and in-flight disk writes.
     #[must_use]
     pub fn writes_pending(&self) -> usize {
         let writes = &self.writes;
@@ -194,21 +188,18 @@ impl<B: MessageBus> GroupHandle<B> {
         self.id
     }
 
-    /// Prevents the group's removal until the lease is dropped. A task takes one if it uses the
-    /// group after an await.
+    /// Prevents the group's removal until the lease is dropped, for a task that awaits.
     #[must_use]
     pub fn lease(&self) -> Lease {
         self.leases.take()
     }
 
-    /// Returns whether a task holds a lease on the group.
     #[must_use]
     pub fn is_held(&self) -> bool {
         self.leases.is_held()
     }
 
-    /// Returns the leases of the tasks that write to the group's storage. They may outlive the
-    /// group's removal.
+    /// Returns the leases of the tasks writing to the group's storage, which may outlive the group.
     #[must_use]
     pub fn writers(&self) -> &Leases {
         &self.writers
@@ -219,7 +210,7 @@ impl<B: MessageBus> GroupHandle<B> {
         &self.group
     }
 
-    /// Returns a tick before which none of the group's timers is due.
+    /// Returns a lower bound on the tick at which the group's next timer fires.
     #[must_use]
     pub fn next_due(&self) -> u64 {
         let replica = &self.group.borrow().replica;
@@ -229,8 +220,7 @@ impl<B: MessageBus> GroupHandle<B> {
         replica.timers().next_due()
     }
 
-    /// Passes one input to the protocol core and performs its effects. Returns whether there were
-    /// any.
+    /// Passes one input to the replica and performs its effects. Returns whether there were any.
     pub fn handle(&self, input: Input) -> bool {
         self.bus.changed();
         {
@@ -251,8 +241,7 @@ impl<B: MessageBus> GroupHandle<B> {
         true
     }
 
-    /// Handles a disk completion: reports it to the protocol core, and starts the writes that were
-    /// queued behind it.
+    /// Reports a disk completion to the replica, and starts the writes queued behind it.
     pub fn complete(&self, completion: Completion) {
         match completion {
             Completion::Prepare { op, checksum, .. } => {
@@ -466,8 +455,7 @@ impl<B: MessageBus> GroupHandle<B> {
         self.bus.spawn_as(TaskKind::Superblock(group), task);
     }
 
-    /// Reads the requested prepares from the WAL, sends those that are still intact, and ends with
-    /// a RepairDone.
+    /// Answers a repair request: sends each prepare that is intact in the WAL, then a RepairDone.
     fn serve_prepares(
         &self,
         sender: Sender,
@@ -497,8 +485,8 @@ impl<B: MessageBus> GroupHandle<B> {
                         let message = Message::RepairPrepare { prepare };
                         bus.send_to_replica(sender.frame(receiver, view, message));
                     }
-                    // The core may rewrite the slot from memory, since the requester tries other
-                    // peers and may then ask again.
+                    // Report the loss, so that the replica can rewrite the slot from memory before
+                    // the requester, having tried other peers, asks again.
                     Sector::Block(_) | Sector::Empty | Sector::Damaged => {
                         mailbox.push_completion(Completion::PrepareLost {
                             group,

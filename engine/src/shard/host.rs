@@ -38,8 +38,8 @@ pub struct Host<B: MessageBus> {
 struct StoredGroup {
     /// The tasks that are writing to the group's storage.
     writers: Leases,
-    /// The op of the first catalogue that no longer listed the group. The deletion is at or before
-    /// this op.
+    /// The metadata op at which the group was first seen to be deleted, so at or after the
+    /// deletion.
     deleted_by: Option<Op>,
 }
 
@@ -115,8 +115,7 @@ impl<B: MessageBus> Host<B> {
     /// Stops hosting a group.
     ///
     /// # Errors
-    /// Fails if a task holds a lease on the group. The caller must wait until all leases are
-    /// dropped.
+    /// Fails if a task still holds a lease on the group.
     pub fn remove(&self, id: GroupId) -> Result<(), StillHeld> {
         let mut groups = self.groups.borrow_mut();
         let Some(index) = groups.iter().position(|group| group.id() == id) else {
@@ -168,7 +167,6 @@ impl<B: MessageBus> Host<B> {
         *self.catalogue.borrow_mut() = Some(Rc::new(catalogue));
     }
 
-    /// Returns the group if it is hosted.
     #[must_use]
     pub fn get(&self, id: GroupId) -> Option<Rc<GroupHandle<B>>> {
         let groups = self.groups.borrow();
@@ -197,8 +195,7 @@ impl<B: MessageBus> Host<B> {
         self.groups.borrow().clone()
     }
 
-    /// Returns a counter that increases whenever the set of groups may have changed. Callers use it
-    /// to invalidate cached lists.
+    /// Returns a counter that increases whenever the set of groups may have changed, for caching.
     #[must_use]
     pub fn changes(&self) -> u64 {
         self.changes.get()

@@ -21,8 +21,7 @@ fn cluster_converges_while_partitions_are_created_and_deleted() {
         created += of(HostEvent::Created);
         removed += of(HostEvent::Removed);
         assert_converges(&mut session);
-        // A replica that the quiesce phase did not wait for may learn of the last group a little
-        // later.
+        // Quiesce waits only for a quorum, so another replica may learn of the last group later.
         session.advance_ticks(200);
         let simulator = session.simulator();
         for &group in simulator.group_ids() {
@@ -70,8 +69,7 @@ fn a_replica_that_learns_late_of_a_group_starts_it_in_view_0() {
 
 #[test]
 fn messages_for_a_group_not_yet_created_are_queued() {
-    // The metadata group's messages to R2 are dropped for a while, but the new group's messages
-    // arrive.
+    // R2 misses the metadata group's messages for a while, but receives the new group's.
     let link = "v=1&seed=5&plane=metadata&load=0&act=50.filter.01to2.Prepare-Commit.meta\
                 _60.create.c0_200.write.c0.g1_260.filter.01to2.none.meta";
     let session = simulate(link, 1_500);
@@ -79,8 +77,7 @@ fn messages_for_a_group_not_yet_created_are_queued() {
     assert_served_from_parked(&session, ReplicaId(2), group);
 }
 
-/// Asserts that replica `at` queued messages for the group before it created the group, and has
-/// since executed ops in it.
+/// Asserts that replica `at` queued messages before it created the group, and then executed ops.
 pub(super) fn assert_served_from_parked(session: &Simulation, at: ReplicaId, group: GroupId) {
     let notes = hosting_events(session).into_iter();
     let events: Vec<HostEvent> = notes

@@ -16,8 +16,7 @@ use crate::vsr::io::Input;
 use crate::vsr::login::{Login, LoginOutcome};
 use crate::vsr::message::{Frame, Message, Rejection, Request};
 
-/// The virtual time that a login check takes. It is the same for unknown users, so that latency
-/// does not reveal which users exist.
+/// The duration of a login check. Unknown users take as long, so latency does not reveal them.
 const CHECK_MICROS: u64 = 20_000;
 
 /// Authenticates and authorizes the client messages that a shard receives.

@@ -13,8 +13,7 @@ use crate::vsr::message::{Message, Operation, Rejection};
 /// A topic partition and its messages.
 type Messages = (GroupId, Vec<Vec<u8>>);
 
-/// Returns the final metadata and every topic partition's messages. Packet loss, logins and retries
-/// must not affect them.
+/// Returns the final metadata and messages, which packet loss, logins and retries must not affect.
 fn final_state(session: &Simulation) -> (Catalogue, Vec<Messages>) {
     let simulator = session.simulator();
     let group = |id| simulator.group(ReplicaId(0), id).unwrap();

@@ -17,8 +17,7 @@ pub enum Completion {
         op: Op,
         checksum: Checksum,
     },
-    /// A prepare that a peer requested was not in its WAL slot, because the disk lost it or it was
-    /// overwritten.
+    /// A prepare that a peer requested is not in its WAL slot: it was lost or overwritten.
     PrepareLost {
         group: GroupId,
         op: Op,
@@ -64,7 +63,6 @@ pub enum Item {
     Frame(Frame),
 }
 
-/// The capacities of a shard's message queues.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MailboxCapacity {
     /// The maximum number of queued messages from the network.
@@ -131,8 +129,7 @@ impl Mailbox {
         self.capacity
     }
 
-    /// Queues a message from the network. Returns false, dropping the message, if the inbox is
-    /// full.
+    /// Queues a message from the network. Drops it and returns false if the inbox is full.
     pub fn push_frame(&self, frame: Frame) -> bool {
         let fits = self.frames.push(frame, self.capacity.inbox_frames);
         if fits {
@@ -141,8 +138,7 @@ impl Mailbox {
         fits
     }
 
-    /// Queues a message from another shard. Returns false, dropping the message, if the channel is
-    /// full.
+    /// Queues a message from another shard. Drops it and returns false if the channel is full.
     pub fn push_forwarded(&self, frame: Frame) -> bool {
         let fits = self.forwarded.push(frame, self.capacity.channel_frames);
         if fits {
@@ -184,8 +180,7 @@ impl Mailbox {
         self.inbox_len() + self.channel_len() == 0
     }
 
-    /// Returns the number of queued network messages and disk completions, excluding forwarded
-    /// messages.
+    /// Returns the number of queued network messages and disk completions, but not forwarded ones.
     #[must_use]
     pub fn inbox_len(&self) -> usize {
         self.frames.len() + self.completions.borrow().len()
@@ -197,8 +192,7 @@ impl Mailbox {
         self.forwarded.len()
     }
 
-    /// Returns the peak lengths of the network inbox and of the channel from other shards, and
-    /// resets both.
+    /// Returns and resets the peak lengths of (network inbox, channel from other shards).
     pub fn take_peak_lengths(&self) -> (usize, usize) {
         (
             self.frames.peak_len.replace(0),

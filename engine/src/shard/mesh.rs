@@ -9,7 +9,6 @@ use crate::ids::{GROUP_METADATA, GroupId, ShardId};
 use crate::shard::mailbox::{Mailbox, MailboxCapacity};
 use crate::vsr::message::Frame;
 
-/// The shard that owns the metadata group.
 pub const METADATA_SHARD: ShardId = ShardId(0);
 
 /// Separates the group-to-shard hash from other uses of `mix`.
@@ -24,7 +23,6 @@ pub struct Overflow {
     pub room: usize,
 }
 
-/// The queue depths of a replica's shards.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct QueueDepths {
     /// The number of messages and disk completions in all inboxes.
@@ -57,7 +55,6 @@ pub fn owner(group: GroupId, shards: u8) -> ShardId {
 }
 
 impl Mesh {
-    /// Creates an empty mailbox for each of `shards` shards.
     #[must_use]
     pub fn new(shards: u8, capacity: MailboxCapacity) -> Self {
         let mailboxes = (0..shards.max(1)).map(|_| Rc::new(Mailbox::new(capacity)));
@@ -66,18 +63,15 @@ impl Mesh {
         }
     }
 
-    /// Iterates over the shard ids in ascending order.
     pub fn shards(&self) -> impl Iterator<Item = ShardId> + use<> {
         (0..self.count()).map(ShardId)
     }
 
-    /// Returns the number of shards.
     #[must_use]
     pub fn count(&self) -> u8 {
         u8::try_from(self.mailboxes.len()).unwrap_or(u8::MAX)
     }
 
-    /// Returns the shard that owns a group.
     #[must_use]
     pub fn owner(&self, group: GroupId) -> ShardId {
         owner(group, self.count())
@@ -119,8 +113,7 @@ impl Mesh {
         })
     }
 
-    /// Returns the number of messages and disk completions in all inboxes, excluding the channels
-    /// between shards.
+    /// Returns the number of network messages and disk completions queued at all shards.
     #[must_use]
     pub fn inbox_len(&self) -> usize {
         self.mailboxes
@@ -191,8 +184,7 @@ mod tests {
 
     #[test]
     fn group_to_shard_assignment_is_stable() {
-        // The assignment affects scheduling, so changing it changes the hash of every run with
-        // several shards.
+        // The assignment affects scheduling, so a change alters every multi-shard run's hash.
         let owners = (0..=8).map(|group| owner(GroupId(group), 4).0);
         assert_eq!(owners.collect::<Vec<u8>>(), PINNED);
     }

@@ -25,8 +25,7 @@ impl Parked {
         true
     }
 
-    /// Removes and returns the queued frames of every group that matches `predicate`, in arrival
-    /// order within each group.
+    /// Removes and returns the frames of the groups that match `predicate`, each in arrival order.
     pub fn take(&mut self, mut predicate: impl FnMut(GroupId) -> bool) -> Vec<Frame> {
         let groups: Vec<GroupId> = self
             .frames

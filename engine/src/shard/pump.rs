@@ -37,17 +37,14 @@ pub struct Shard<B: MessageBus> {
     mesh: Rc<Mesh>,
     mailbox: Rc<Mailbox>,
     host: Rc<Host<B>>,
-    /// A cache of the hosted groups that this shard owns. It is valid while `changes` equals
-    /// [`Host::changes`].
+    /// This shard's hosted groups, cached for as long as `changes` equals [`Host::changes`].
     groups: Vec<Rc<GroupHandle<B>>>,
     changes: u64,
     /// The last catalogue that this shard applied.
     catalogue: Option<Rc<Catalogue>>,
-    /// The value of [`Host::changes`] when the catalogue was last applied, or `None` if it must be
-    /// applied again.
+    /// [`Host::changes`] when the catalogue was last applied. `None` forces it to be reapplied.
     catalogue_applied_at: Option<u64>,
-    /// On shard 0, the metadata progress at which the storage of deleted groups was last fully
-    /// reclaimed.
+    /// Shard 0 only: the metadata group's progress when deleted groups' storage was last all freed.
     reclaimed_at: Option<MetadataProgress>,
     parked: Parked,
 }
@@ -67,7 +64,6 @@ enum Work {
 }
 
 impl<B: MessageBus> Shard<B> {
-    /// Creates shard `id`, which owns its share of the current and future groups.
     #[must_use]
     pub fn new(bus: B, boot: Rc<Boot<B>>, id: ShardId) -> Self {
         let (mesh, host) = (Rc::clone(&boot.mesh), Rc::clone(&boot.host));
@@ -113,8 +109,7 @@ impl<B: MessageBus> Shard<B> {
         }
     }
 
-    /// Refreshes the cached group list if it is stale, and requeues the messages that were waiting
-    /// for newly hosted groups.
+    /// Refreshes the cached group list, and requeues messages that waited for a now hosted group.
     fn refresh_groups(&mut self) {
         if self.changes != self.host.changes() {
             self.groups = owned_groups(&self.host, &self.mesh, self.id);
@@ -144,8 +139,7 @@ impl<B: MessageBus> Shard<B> {
         self.bus.step(Step::Frame);
     }
 
-    /// Passes a message to its group. If logins are enabled, a client's message is authorized
-    /// first.
+    /// Passes a message to its group, first authorizing a client's message if logins are enabled.
     fn dispatch(&self, group: &GroupHandle<B>, frame: Frame) {
         match (&self.boot.front, frame.from) {
             (Some(front), Process::Client(client)) => {
@@ -206,8 +200,7 @@ impl<B: MessageBus> Shard<B> {
             .is_some_and(|catalogue| catalogue.is_deleted(id))
     }
 
-    /// Opens this shard's groups that the catalogue lists but that are not hosted yet, and removes
-    /// those that were deleted.
+    /// Opens this shard's newly created groups and removes its deleted ones, per the catalogue.
     fn apply_catalogue(&mut self) {
         if self.id == METADATA_SHARD {
             self.sync_with_metadata();
@@ -235,8 +228,7 @@ impl<B: MessageBus> Shard<B> {
         self.remove_deleted_groups();
     }
 
-    /// On shard 0, publishes the catalogue and frees the storage of deleted groups as the metadata
-    /// group advances.
+    /// On shard 0, publishes the list of groups and frees the storage of deleted ones.
     fn sync_with_metadata(&mut self) {
         let Some(metadata) = self.host.get(GROUP_METADATA) else {
             return;
@@ -259,8 +251,7 @@ impl<B: MessageBus> Shard<B> {
         }
     }
 
-    /// Publishes a new catalogue to all shards if the metadata group has executed more ops since
-    /// the last one.
+    /// Publishes the list of groups to all shards, if the metadata group has executed new ops.
     fn publish_catalogue(&self, group: &Group) {
         let op = group.replica.commit_min();
         let known = self.host.catalogue();
@@ -299,8 +290,7 @@ impl<B: MessageBus> Shard<B> {
         let gone = hosted.iter().map(|group| group.id());
         let gone: Vec<GroupId> = gone.filter(|&id| self.is_deleted(id)).collect();
         if let Some(catalogue) = &self.catalogue {
-            // Also drops the messages for groups that were deleted before this shard ever hosted
-            // them.
+            // Drop messages for groups that were deleted before this shard ever hosted them.
             drop(self.parked.take(|id| catalogue.is_deleted(id)));
         }
         for id in gone {
@@ -333,8 +323,7 @@ impl<B: MessageBus> Shard<B> {
         found.map(Rc::as_ref)
     }
 
-    /// Returns the tick at which the shard must wake without any input: for a timer, or to retry
-    /// the removal of a leased group.
+    /// Returns the tick of the next timer, or of the next attempt to remove a leased group.
     fn next_due(&self) -> u64 {
         if self.catalogue.is_some() && self.catalogue_applied_at.is_none() {
             return self.bus.ticks() + 1;
@@ -343,8 +332,7 @@ impl<B: MessageBus> Shard<B> {
         due.min().unwrap_or(u64::MAX)
     }
 
-    /// Fires the due timers of each group. Yields between groups, so that one poll performs at most
-    /// one step.
+    /// Fires each group's due timers. Yields between groups, so that one poll is at most one step.
     async fn on_timers(&self) {
         let mut has_stepped = false;
         let now = self.bus.ticks();
@@ -421,8 +409,7 @@ impl<S: Future<Output = ()> + Unpin> Alarm<S> {
     }
 }
 
-/// A future that yields the next unit of work, preferring timers, then group changes, then the
-/// mailbox.
+/// Resolves to the next unit of work: timers first, then group changes, then the mailbox.
 struct NextWork<'a, S> {
     alarm: &'a mut Alarm<S>,
     mailbox: &'a Mailbox,

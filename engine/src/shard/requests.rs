@@ -11,8 +11,7 @@ use crate::vsr::io::Input;
 use crate::vsr::message::{Frame, Message, Rejection, Reply, Request};
 use crate::vsr::sessions::Verdict;
 
-/// Replies directly to a request for a volatile consumer offset, and passes any other frame to the
-/// replica.
+/// Answers a request for an unreplicated consumer offset, and passes anything else to the replica.
 pub(super) fn route_request<B: MessageBus>(bus: &B, group: &GroupHandle<B>, frame: Frame) {
     let answer = match &frame.message {
         Message::Request(request) => reply_from_memory(&mut group.group().borrow_mut(), request),

@@ -24,8 +24,7 @@ const LANES: u32 = 1;
 const HASH_BYTES: usize = 16;
 const SALT_BYTES: usize = 16;
 
-/// The PRNG key of the salt that all tokens share, so that a token can be looked up by its hash
-/// alone.
+/// The PRNG key of the salt that all tokens share, so that a token can be looked up by hash.
 const TOKEN_SALT_KEY: [u64; 2] = [1, 0];
 /// The first word of the PRNG key for password salts, which separates them from the token salt.
 const PASSWORD_SALT_KEY: u64 = 2;
@@ -45,7 +44,6 @@ pub struct HashedBody {
     pub hashed: Vec<HashedSecret>,
 }
 
-/// A plaintext secret and its hash.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HashedSecret {
     pub secret: Rc<[u8]>,

@@ -89,8 +89,8 @@ fn a_channel_that_overflows_drops_frames_and_the_run_converges() {
 
 #[test]
 fn messages_are_queued_on_the_owning_shard_until_the_group_is_created() {
-    // The metadata group's messages to R2 are dropped for a while, but the new group's messages
-    // arrive. The two groups are on different shards.
+    // R2 misses the metadata group's messages for a while, but receives the new group's, on another
+    // shard.
     let mut session = simulation_from_url(
         "v=1&seed=5&plane=metadata&load=0&shards=4&act=50.filter.01to2.Prepare-Commit.meta\
          _60.create.c0_200.write.c0.g1_260.filter.01to2.none.meta",

@@ -51,8 +51,7 @@ fn groups_owned_by<B: MessageBus>(
         .collect()
 }
 
-/// Opens the groups in order. Stops at the first whose storage is unusable, which halts the
-/// replica.
+/// Opens the groups in order. Stops at the first with unusable storage, which halts the replica.
 async fn open_groups<B: MessageBus>(bus: &B, boot: &Boot<B>, groups: Vec<GroupId>) {
     for id in groups {
         if !open_group(bus, boot, id, None).await {

@@ -6,10 +6,9 @@ use crate::ids::{GroupId, Op, ShardId};
 use crate::shard::bus::Task;
 use crate::shard::group::Lease;
 
-/// Describes a task to observers. It has no effect on scheduling.
+/// A task's label in schedule traces. It has no effect on scheduling.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TaskKind {
-    /// Spawned without a description.
     Unnamed,
     /// A shard's event loop.
     Pump(ShardId),
@@ -37,7 +36,7 @@ pub(super) fn busy_waiting(mut task: Task) -> Task {
     }))
 }
 
-/// Wraps a task so that it holds a lease on its group across all of its awaits.
+/// Wraps a task so that it holds a lease on its group across every await, a deliberate bug.
 pub(super) fn borrowing(lease: Lease, task: Task) -> Task {
     Box::pin(async move {
         task.await;

@@ -1,6 +1,5 @@
-//! Consumer offsets that a primary keeps only in memory. A client can store one in a single round
-//! trip, without replication, at the price of losing it in a crash. Such requests must never enter
-//! the log.
+//! Consumer offsets that a primary keeps only in memory. Storing one takes a single round trip, but
+//! a crash loses it. Such requests never enter the log.
 
 use std::rc::Rc;
 

@@ -22,8 +22,7 @@ use crate::workload::{GeneratedLogin, GeneratedRequest, Generator, Load};
 
 type ConnectionId = (ClientId, GroupId);
 
-/// A warm-up in progress. It ends when every client has finished its writes and all running
-/// replicas have executed them.
+/// A script's initial writes. They end once all running replicas have executed them.
 #[derive(Clone, Debug)]
 pub struct WarmUp {
     group: GroupId,
@@ -69,8 +68,7 @@ impl ClientPool {
         }
     }
 
-    /// Runs each client's timers, and submits this tick's warm-up writes, background load and
-    /// logins.
+    /// Runs each client's timers, and submits this tick's warm-up writes, random load and logins.
     pub(crate) fn tick(&mut self, cluster: &Cluster, is_quiescing: bool) {
         self.continue_warm_up(cluster, is_quiescing);
         let now = cluster.tick;
@@ -81,7 +79,7 @@ impl ClientPool {
                 && self.generator.should_send(now, id)
                 && let Some(GeneratedRequest { group, body, .. }) = self.draw_request(cluster, id)
             {
-                // This cannot fail, because the request was drawn for a ready connection.
+                // This cannot fail, because the request was generated for a ready connection.
                 let _ = self.all[index].submit(now, group, body, None, &mut self.effects);
             }
             let generator = &mut self.generator;
@@ -100,7 +98,7 @@ impl ClientPool {
         }
     }
 
-    /// Draws a background request for a group in which the client has no request in flight.
+    /// Generates a random request for a group in which the client has no request in flight.
     fn draw_request(&mut self, cluster: &Cluster, client: ClientId) -> Option<GeneratedRequest> {
         let state = &self.all[usize::from(client.0)];
         if !self.can_take_load(cluster, state) {
@@ -153,7 +151,7 @@ impl ClientPool {
         }
     }
 
-    /// Applies a validated verb that makes a client send requests.
+    /// Executes a script action, already validated, that makes a client send requests.
     pub(crate) fn apply(&mut self, cluster: &Cluster, verb: Verb, group: GroupId) {
         match verb {
             Verb::Write(client, target) => {
@@ -263,7 +261,7 @@ impl ClientPool {
         }
     }
 
-    /// Returns the reason why the client cannot submit a request to the group now, if there is one.
+    /// Explains why the client cannot submit a request to the group now, or returns `None`.
     pub(crate) fn refusal(&self, client: ClientId, group: GroupId) -> Option<String> {
         let connection = self.all.get(usize::from(client.0))?.connection(group)?;
         if connection.is_ready() {

@@ -1,4 +1,4 @@
-//! The simulator's accessors and commands for the rest of the engine. Each delegates to a part.
+//! The simulator's accessors and commands for the rest of the engine.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -67,8 +67,7 @@ impl Simulator {
         &self.cluster.nodes
     }
 
-    /// A replica's state in a group. Returns `None` if the replica is down or has not booted the
-    /// group.
+    /// A replica's state in a group, or `None` if the replica is down or has not booted the group.
     #[must_use]
     pub fn group(&self, replica: ReplicaId, group: GroupId) -> Option<Rc<RefCell<Group>>> {
         self.cluster.group(replica, group)
@@ -157,7 +156,7 @@ impl Simulator {
         self.faults.restrict_to(kept);
     }
 
-    /// Returns the reason why an action would be rejected if it ran next. The run is not changed.
+    /// Explains why an action would be rejected if it ran next, without changing the run.
     pub fn refusal_reason(&mut self, action: Action) -> Option<String> {
         let (is_mid_tick, is_quiescing) = (!self.is_between_ticks(), self.quiesce.is_some());
         let (cluster, story) = (&mut self.cluster, &self.script.story);

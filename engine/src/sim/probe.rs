@@ -1,5 +1,4 @@
-//! Collects the effects of a tick for the schedule tracer. In a tick that is not traced, each
-//! effect costs one flag test.
+//! Collects a tick's effects for the schedule tracer, at the cost of a flag test when it is off.
 
 use std::cell::{Cell, RefCell};
 

@@ -45,7 +45,7 @@ pub(super) fn apply_disk_fault_rates(cluster: &Cluster) {
     }
 }
 
-/// Releases the random message holds if their injection is now off, since nothing else would.
+/// Releases randomly held messages once random holds are switched off, since nothing else would.
 pub(super) fn end_disabled_holds(cluster: &mut Cluster) {
     let network = &cluster.run.faults.network;
     if network.hold_per_million == 0 && network.hold_all_per_million == 0 {
@@ -53,8 +53,7 @@ pub(super) fn end_disabled_holds(cluster: &mut Cluster) {
     }
 }
 
-/// Reseeds one PRNG stream. Earlier draws are unaffected, so packets in flight keep their delivery
-/// times.
+/// Reseeds one PRNG stream. Packets already in flight keep their delivery times.
 pub(super) fn reseed(cluster: &mut Cluster, clients: &mut ClientPool, salt: u32, stream: Stream) {
     let mut reseeded = Seeds::derive(cluster.run.seed).reseeded(salt);
     let seed = *reseeded.stream_mut(stream);
@@ -66,7 +65,7 @@ pub(super) fn reseed(cluster: &mut Cluster, clients: &mut ClientPool, salt: u32,
         Stream::Executor => cluster.scheduler.set_seed(seed),
         Stream::Disk => replicas.for_each(|replica| cluster.disk(replica).set_seed(seed)),
         Stream::Jitter => replicas.for_each(|replica| reseed_jitter(cluster, replica)),
-        // These are read from `seeds` at each draw.
+        // These streams read `cluster.seeds` on every use.
         Stream::EntryShard | Stream::Faults | Stream::Clock => {}
     }
 }

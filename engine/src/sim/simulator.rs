@@ -1,5 +1,4 @@
-//! The tick loop. It runs the phases listed in docs/executor.md by calling the simulator's parts,
-//! and can stop after any event.
+//! The tick loop. It runs the phases listed in docs/executor.md, and can stop after any event.
 
 use crate::ids::{ReplicaId, TICK_MICROS, Tick};
 use crate::scenario::{Action, Run, Verb};
@@ -169,7 +168,7 @@ impl Simulator {
         self.script.begin_tick(&Observer { cluster, clients });
     }
 
-    /// Whether this tick has no action, random fault or client work. Finding out may draw the
+    /// Whether this tick has no action, random fault or client work. May generate the tick's
     /// faults.
     fn is_idle_tick(&mut self) -> bool {
         let now = self.cluster.tick;
@@ -180,14 +179,13 @@ impl Simulator {
             && !self.wakeups.has_load_at(&self.clients.generator, now)
     }
 
-    /// Returns whether any random fault was drawn for this tick and is still pending.
+    /// Generates this tick's random faults if needed, and returns whether any is still pending.
     fn draw_faults(&mut self) -> bool {
         !self.wakeups.are_faults_idle && self.faults.draw(&mut self.cluster)
     }
 
-    /// Runs the next thing that is due in this tick, and returns whether there was one. The order
-    /// is: supervisor restarts, healing after a stall, the story, the user's actions, random
-    /// faults.
+    /// Applies the next due item, and returns whether there was one. In order: supervisor restarts,
+    /// healing after a stall, story actions, user actions, random faults.
     fn inject_next(&mut self) -> bool {
         if self.cluster.restart_exited_replica() || self.heal_after_stall() {
             return true;

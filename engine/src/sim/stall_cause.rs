@@ -57,7 +57,7 @@ pub(crate) struct ExpectedStall {
     pub(crate) proof: String,
 }
 
-/// Stalls by cause. Serialized as a map by name, so that stored sweeps survive new causes.
+/// Stall counts by cause. Serialized by name, so that adding a cause keeps saved results valid.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct StallCounts([u64; StallCause::ALL.len()]);
 

@@ -10,16 +10,16 @@ use crate::sim::faults::injection::FaultInjector;
 use crate::sim::script::ScriptRunner;
 use crate::workload::Generator;
 
-/// The next wake-up of stories, supervisors and clients. The default value polls all of them.
+/// When a story, supervisor or client next needs to run. The default is the current tick.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Wakeups {
     /// Before this tick, only background load, random faults and user actions can start anything.
     pub(super) due: Tick,
-    /// A bit set of the clients for which the background load may draw a request in any tick.
+    /// A bit set of the clients that may randomly send a request in any tick.
     unblocked: u8,
-    /// A bit set of the clients that a 100% load picks in every tick, but that await a reply.
+    /// A bit set of the clients that would send every tick at 100% load, but await a reply.
     saturated: u8,
-    /// Whether drawing random faults can be skipped.
+    /// Whether no random fault can occur, so generating them can be skipped.
     pub(super) are_faults_idle: bool,
 }
 
@@ -34,8 +34,7 @@ impl Wakeups {
         let are_faults_idle = faults.is_idle(cluster);
         let (run, all) = (&cluster.run, &clients.all);
         let is_load_full = run.workload.load_per_million >= 1_000_000;
-        // Warm-ups and stories inspect the cluster in every tick, and logins are drawn in every
-        // tick.
+        // Warm-ups, stories and random logins need to run in every tick.
         let is_busy =
             clients.warm_up.is_some() || script.story.is_active(run) || run.workload.shell;
         if is_busy || is_load_full && all.iter().any(|it| clients.can_take_load(cluster, it)) {
@@ -61,13 +60,12 @@ impl Wakeups {
         *self = Self::default();
     }
 
-    /// Whether the background load draws a request for any client in `tick`.
+    /// Whether any client randomly sends a request in `tick`.
     pub(super) fn has_load_at(&self, generator: &Generator, tick: Tick) -> bool {
         clients_of(self.unblocked).any(|client| generator.should_send(tick, client))
     }
 
-    /// Advances the generator past the requests that saturated clients could not submit in idle
-    /// ticks.
+    /// Advances the request generator past the requests that busy clients skipped in idle ticks.
     pub(super) fn skip_load(&self, generator: &mut Generator, ticks: u64) {
         for client in clients_of(self.saturated) {
             generator.skip_requests(client, ticks);

@@ -21,10 +21,10 @@ use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, MessageKind};
 
-/// A frame in an outbox, waiting to enter the network.
+/// A message in an outbox, waiting to enter the network.
 pub struct Outgoing {
     pub frame: Rc<Frame>,
-    /// The number of the event that caused the frame to be sent.
+    /// The number of the event that triggered the send.
     pub cause: u64,
 }
 
@@ -43,7 +43,6 @@ pub struct World {
 }
 
 impl World {
-    /// Creates a world with one empty disk per replica.
     #[must_use]
     pub fn new(replica_count: u8, disk_seed: u64, disk: DiskOptions, record: Record) -> Self {
         let clock = Clock::new();
@@ -88,14 +87,13 @@ impl World {
         std::mem::take(&mut *outbox)
     }
 
-    /// Whether any replica's outbox has a frame.
     #[must_use]
     pub fn has_outgoing(&self) -> bool {
         let mut outboxes = self.outboxes.iter();
         outboxes.any(|outbox| !outbox.borrow().is_empty())
     }
 
-    /// Returns the frames that could not be sent yet to a replica's outbox.
+    /// Puts messages that could not be sent yet back into a replica's outbox.
     pub fn restore_outgoing(&self, replica: ReplicaId, waiting: Vec<Outgoing>) {
         *self.outboxes[usize::from(replica.0)].borrow_mut() = waiting;
     }

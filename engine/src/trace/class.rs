@@ -1,5 +1,4 @@
-//! Categorises events for the page, and selects the major ones that the timeline shows and screen
-//! readers announce.
+//! Categorises events, and selects the major ones for the timeline and screen readers.
 
 use serde::Serialize;
 
@@ -14,12 +13,10 @@ use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 pub enum EventClass {
     /// A packet was sent, delivered or dropped.
     Packet,
-    /// A replica's local decision, such as ignoring a message, or a superblock or checkpoint
-    /// update.
+    /// A replica's local decision, such as ignoring a message or taking a checkpoint.
     Decision,
     /// Progress of an op from prepare to execution.
     Replication,
-    /// A step of a view change.
     ViewChange,
     /// Log repair, state transfer or rebuilding after a wipe.
     Repair,
@@ -29,7 +26,6 @@ pub enum EventClass {
     Fault,
     /// A failed assertion or violated invariant.
     Violation,
-    /// A timer fired.
     Timer,
 }
 
@@ -126,12 +122,10 @@ fn class_of_checkpoint_event(note: &SnapshotEvent) -> EventClass {
     }
 }
 
-/// Whether an action belongs on the timeline. Crash and restart actions do not, because each
-/// produces its own event.
+/// Whether an action belongs on the timeline. Crashes and restarts have their own events instead.
 fn is_major_action(act: &SourcedAction) -> bool {
     match act.action.verb {
-        // Random clogs occur in most ticks and random clock skew is always present, so both would
-        // only clutter the timeline.
+        // Random clogs and clock skew are so frequent that they would clutter the timeline.
         Verb::Clog(..) | Verb::Skew(..) => act.by != Actor::Nemesis,
         Verb::Crash(_)
         | Verb::Restart(_)

@@ -27,7 +27,6 @@ pub struct Event {
 #[serde(rename_all = "kebab-case")]
 #[repr(u8)]
 pub enum PacketOutcome {
-    /// Delivered to the receiver.
     Delivered = 0,
     /// Dropped by random packet loss.
     Lost = 1,
@@ -54,7 +53,6 @@ pub struct SourcedAction {
     pub by: Actor,
 }
 
-/// The source of an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Actor {
@@ -97,7 +95,6 @@ impl EventKind {
     }
 }
 
-/// The kinds of [`Event`], with their details.
 #[derive(Clone, Debug)]
 pub enum EventKind {
     /// A packet entered a network link.
@@ -126,7 +123,6 @@ pub enum EventKind {
     Noted {
         replica: ReplicaId,
         group: GroupId,
-        /// The protocol event, with its reason.
         note: ProtocolEvent,
     },
     /// An action or a random fault was applied.
@@ -153,7 +149,6 @@ pub enum EventKind {
     /// A replica began to boot.
     Restarted {
         replica: ReplicaId,
-        /// The replica's new incarnation number.
         incarnation: Incarnation,
     },
     /// A client sent or resent a request.
@@ -178,7 +173,6 @@ pub enum EventKind {
         /// Ticks since the request was first sent.
         latency_ticks: u64,
     },
-    /// A client lost its session.
     SessionLost { client: ClientId, group: GroupId },
     /// An invariant was violated. This follows the event that revealed it, and is not part of the run hash.
     Violated(Box<ViolationSummary>),
@@ -194,7 +188,6 @@ pub struct ViolationSummary {
     pub group: GroupId,
     /// The replica involved, if there is exactly one.
     pub replica: Option<ReplicaId>,
-    /// The op involved, if any.
     pub op: Option<Op>,
     /// A one-sentence description.
     pub text: Rc<str>,

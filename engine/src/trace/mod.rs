@@ -1,6 +1,4 @@
-//! The event stream that checkers, the page and exports all read. `event` defines the events, `recorder`
-//! stores them, `class` categorises them, `text` describes them, and `export` writes JSON Lines, Perfetto and
-//! ShiViz.
+//! The event stream that checkers, the page and exports all read.
 
 mod class;
 mod cluster_sizes;

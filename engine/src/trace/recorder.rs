@@ -13,7 +13,6 @@ use crate::ids::Tick;
 /// Which events a simulation retains. It does not affect event numbers or invariant checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Recording {
-    /// Every event.
     Everything,
     /// Everything except packets.
     NoPackets,
@@ -23,7 +22,6 @@ pub enum Recording {
     ActionsOnly,
 }
 
-/// The default number of events to retain.
 pub const EVENTS_KEPT_DEFAULT: usize = 200_000;
 
 /// A run's event log, stored in a ring buffer.
@@ -71,8 +69,7 @@ impl Recorder {
         self.set_position(tick, 0);
     }
 
-    /// Assigns an event its number and position without storing it, so that checkers can see it
-    /// first.
+    /// Numbers an event without storing it, so that checkers can see it first.
     #[must_use]
     pub fn stamp(&mut self, kind: EventKind) -> Event {
         let event = Event {
@@ -85,7 +82,7 @@ impl Recorder {
         event
     }
 
-    /// Stores an event if the recording mode includes it, evicting the oldest when the buffer is
+    /// Stores an event if the recording mode includes it, evicting the oldest if the buffer is
     /// full.
     pub fn keep(&mut self, event: Event) {
         let wanted = match self.recording {
@@ -149,8 +146,7 @@ impl Recorder {
             .collect()
     }
 
-    /// Returns up to `max` rows for the timeline (major events and replies), starting at event
-    /// number `from`.
+    /// Returns up to `max` timeline rows (major events and replies) from event number `from` on.
     #[must_use]
     pub fn timeline_rows(&self, from: u64, max: usize, replica_count: u8) -> Vec<Row> {
         let is_mark =

@@ -1,4 +1,4 @@
-//! The schedule of one tick, poll by poll, as the Executor view and the Perfetto export read it.
+//! The task schedule of one tick, poll by poll, for the web UI and the Perfetto export.
 
 use serde::Serialize;
 
@@ -8,7 +8,7 @@ use crate::ids::{Checksum, ReplicaId, ShardId, Tick};
 #[doc(hidden)]
 pub use self::ScheduleEntry as Moment;
 
-/// A task's slot and generation.
+/// Identifies a task by its executor slot and that slot's generation.
 pub type TaskKey = (u32, u32);
 
 /// Everything that the executor did in one tick.
@@ -17,12 +17,11 @@ pub struct TickSchedule {
     pub tick: Tick,
     /// The number of shards per replica.
     pub shards: u8,
-    /// The maximum number of polls in one round.
+    /// The poll budget of one round, which runs tasks until none is ready.
     pub budget: u32,
     /// The number of polls in all earlier ticks.
     pub polls_before: u64,
-    /// The number of polls in this tick. If there are very many, `moments` lists only the first
-    /// ones.
+    /// The number of polls in this tick. If there are very many, `moments` lists only the first.
     pub polls: u64,
     /// The seed of each PRNG stream by name, as of the end of the tick.
     pub seeds: Vec<(&'static str, Checksum)>,
@@ -85,7 +84,7 @@ pub struct TaskPoll {
     pub task: TaskView,
     /// The tasks that could have run, in wake order.
     pub ready: Vec<TaskKey>,
-    /// The task that the seed picked. A `pick` action runs another.
+    /// The scheduler's random choice. It differs from `task` if a `pick` action overrode it.
     pub drawn: TaskKey,
 }
 
@@ -116,7 +115,7 @@ pub enum ScheduleEffect {
         entry: ShardId,
         owner: ShardId,
     },
-    /// The polled pump forwarded a message to the shard that owns its group.
+    /// The polled shard forwarded a message to the shard that owns its group.
     Hop {
         message: &'static str,
         owner: ShardId,

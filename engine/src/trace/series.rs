@@ -1,5 +1,4 @@
-//! Per-second statistics of a run: messages delivered by type, replies, and reply latency. Replies
-//! to session registrations are excluded.
+//! Per-second message counts and reply latencies, excluding session registrations.
 
 use serde::Serialize;
 
@@ -9,7 +8,6 @@ use crate::vsr::message::MessageKind;
 
 const TICKS_PER_SECOND: u64 = 100;
 
-/// The number of slowest replies to keep.
 const SLOWEST_KEPT: usize = 6;
 
 /// Raw samples for one second of virtual time.
@@ -55,7 +53,6 @@ pub struct TimeSeries {
 }
 
 impl TimeSeries {
-    /// Adds an event to the statistics of its second.
     pub(super) fn observe(&mut self, event: &Event) {
         match &event.kind {
             EventKind::Ended {
@@ -118,7 +115,6 @@ impl TimeSeries {
         self.seconds.iter().map(summarise).collect()
     }
 
-    /// Returns the slowest replies, slowest first.
     #[must_use]
     pub fn slowest(&self) -> &[SlowReply] {
         &self.slowest

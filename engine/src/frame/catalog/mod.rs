@@ -1,5 +1,4 @@
-//! Reference data for the web UI's lists of protocol rules, settings and invariants. Tests check
-//! that the docs match it.
+//! The web UI's lists of protocol rules, settings and invariants. Tests compare them with the docs.
 
 use serde::Serialize;
 
@@ -8,8 +7,7 @@ use crate::scenario::{Setting, Values};
 use crate::trace::rule_summary;
 use crate::vsr::mutation::Mutation;
 
-/// Section headings in display order, each with its protocol rules. A test checks that every rule
-/// is listed once.
+/// Section headings in display order, each with the ids of its protocol rules.
 const RULE_TOPICS: &[(&str, &str)] = &[
     (
         "Replication and commit",

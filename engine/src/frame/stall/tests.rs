@@ -1,5 +1,4 @@
-//! Tests that the diagnosis reports stalls but not ordinary requests in flight, and that the event
-//! log's explanations reflect which rules are disabled.
+//! Tests of the stall diagnosis, and of how the event log describes disabled rules.
 
 use crate::fuzz::MUTANTS;
 use crate::run::Simulation;
@@ -85,8 +84,7 @@ fn stall_reason_uses_the_mutated_quorum_size() {
     assert!(!fewer.contains("a view change needs"), "{fewer}");
 }
 
-/// Mutations, each with a phrase that the event log must contain only when that mutation is
-/// applied.
+/// Each mutation with a phrase that appears in the event log only under that mutation.
 const MUTATION_PHRASES: &[(Mutation, &str)] = &[
     (
         Mutation::SmallViewQuorum,

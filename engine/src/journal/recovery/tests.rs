@@ -108,8 +108,7 @@ fn each_recovery_case_has_the_expected_decision() {
     ];
     for (case, decision) in table {
         assert_eq!(decide(case, Some(Op(10)), WINDOW.checkpoint), decision);
-        // The header's op matters only in case C, where it shows which entry the torn prepare was
-        // overwriting.
+        // The header's op matters only in case C: it shows what the torn prepare was overwriting.
         let contained = if case == C { Truncate } else { decision };
         assert_eq!(decide(case, Some(Op(8)), WINDOW.checkpoint), contained);
     }
@@ -117,8 +116,7 @@ fn each_recovery_case_has_the_expected_decision() {
 
 #[test]
 fn possibly_acked_slot_is_never_truncated_or_treated_as_empty() {
-    // An acked entry was intact in both rings and within the WAL's range. Either copy may since
-    // have been corrupted.
+    // An acked entry was once intact in both rings. Either copy may have been corrupted since.
     let acked = entry(10, 1);
     let states = [
         Sector::Block(Rc::clone(&acked)),

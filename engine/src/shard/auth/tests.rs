@@ -10,8 +10,7 @@ use crate::vsr::message::{Header, Prepare};
 const ANN: ClientId = ClientId(1);
 const NOW: u64 = 1_000;
 
-/// An authenticator with a metadata state machine. Secrets in commands are hashed first, as in a
-/// real replica.
+/// An authenticator with a metadata state machine. Like a replica, it hashes secrets in commands.
 struct AuthFixture {
     front: Authenticator,
     secrets: SecretHasher,

@@ -31,8 +31,7 @@ pub enum ConnectionEffect {
         group: GroupId,
         message: Message,
     },
-    /// An event to record: [`EventKind::Requested`] just before its send, [`EventKind::Replied`] or
-    /// [`EventKind::SessionLost`].
+    /// An event to record: a request about to be sent, a reply received or a session lost.
     Event(EventKind),
 }
 
@@ -142,7 +141,6 @@ impl Connection {
         }
     }
 
-    /// Stores a request to send once the session is registered.
     pub(in crate::sim) fn defer(&mut self, request: DeferredRequest) {
         self.deferred = Some(request);
     }
@@ -170,7 +168,6 @@ impl Connection {
         }
     }
 
-    /// Handles the rejection of a request because the client is not logged in.
     pub(in crate::sim) fn on_login_required(&mut self, session: Op, request: RequestNumber) {
         if let Some(in_flight) = &mut self.in_flight {
             let sent = &in_flight.request;
@@ -178,8 +175,7 @@ impl Connection {
         }
     }
 
-    /// Handles a successful login at `replica`, resending any request that it rejected for lack of
-    /// a login.
+    /// Resends any request that `replica` had rejected because the client was not logged in.
     pub(in crate::sim) fn on_logged_in(
         &mut self,
         now: Tick,
@@ -315,8 +311,7 @@ impl Connection {
             && self.request == request
     }
 
-    /// Drops the session and registers again. The outcome of the request in flight is unknown, so
-    /// it is never retried.
+    /// Registers a new session. The request in flight has an unknown outcome, and is never retried.
     fn lose_session(&mut self, now: Tick, out: &mut Vec<ConnectionEffect>) {
         self.session = None;
         self.in_flight = None;
@@ -393,7 +388,7 @@ impl Connection {
         in_flight.sends += 1;
     }
 
-    /// Returns the next tick in which [`Lane::tick`] has work to do, assuming no other input.
+    /// Returns the next tick in which [`Self::tick`] has work to do, assuming no other input.
     pub(in crate::sim) fn next_due(&self) -> Tick {
         let timeout = u64::from(self.request_timeout_ticks.max(1));
         match (&self.in_flight, self.state()) {
@@ -412,7 +407,7 @@ impl Connection {
         self.request_timeout_ticks = ticks;
     }
 
-    /// Whether [`Lane::submit`] would accept a request.
+    /// Whether [`Self::submit`] would accept a request.
     #[must_use]
     pub fn is_ready(&self) -> bool {
         self.state() == ConnectionState::Registered

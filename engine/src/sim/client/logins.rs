@@ -11,7 +11,6 @@ use crate::vsr::message::{Message, Rejection};
 /// A client's login state at one replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct ReplicaLogin {
-    /// The login that awaits a reply.
     pending: Option<PendingLogin>,
     /// The account index of the last successful login.
     logged_in_as: Option<u32>,
@@ -41,7 +40,6 @@ pub(in crate::sim) struct Logins {
 }
 
 impl Logins {
-    /// Creates the state of a client that is not logged in anywhere.
     pub(in crate::sim) fn new(
         client: ClientId,
         initial_account: Credentials,
@@ -62,8 +60,7 @@ impl Logins {
         self.retry_ticks = ticks;
     }
 
-    /// Switches to `account`, logging in at `to` and at every replica where the client is logged
-    /// in.
+    /// Switches to `account`, logging in at `to` and wherever the client is already logged in.
     pub(in crate::sim) fn switch(
         &mut self,
         now: Tick,
@@ -91,8 +88,7 @@ impl Logins {
         self.send_login(now, to, (proof, None), out);
     }
 
-    /// Returns the index of the account that the client is logged in with at a replica, or else of
-    /// the current account.
+    /// Returns the index of the account logged in at a replica, or else of the current account.
     pub(in crate::sim) fn account_at(&mut self, at: ReplicaId) -> u32 {
         let account_index = self.account_index;
         self.replica_mut(at).logged_in_as.unwrap_or(account_index)

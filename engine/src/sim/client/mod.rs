@@ -32,7 +32,6 @@ pub struct Client {
 }
 
 impl Client {
-    /// Creates a client with no connections.
     #[must_use]
     pub fn new(id: ClientId, replica_count: u8, request_timeout_ticks: u32) -> Self {
         Self {
@@ -46,15 +45,13 @@ impl Client {
         }
     }
 
-    /// Sets the account that the client logs in with.
     #[must_use]
     pub fn with_account(mut self, account: Credentials) -> Self {
         self.logins = Some(Logins::new(self.id, account, self.request_timeout_ticks));
         self
     }
 
-    /// Returns the connection to `group`, creating it if needed. A new connection registers a
-    /// session on its next tick.
+    /// Returns the connection to `group`. A new one registers a session on its next tick.
     pub fn open(&mut self, group: GroupId) -> &mut Connection {
         let index = self
             .connections
@@ -85,7 +82,6 @@ impl Client {
             .retain(|group, _| groups.contains(group));
     }
 
-    /// Advances every connection by one tick.
     pub fn tick(&mut self, now: Tick, out: &mut Vec<ConnectionEffect>) {
         for (_, connection) in &mut self.connections {
             connection.tick(now, out);
@@ -107,8 +103,7 @@ impl Client {
     /// registers a session first.
     ///
     /// # Errors
-    /// Fails if the connection is still registering or has a request in flight, or if `target` does
-    /// not exist.
+    /// Fails if the connection is registering or busy, or if `target` does not exist.
     pub fn submit(
         &mut self,
         now: Tick,
@@ -135,8 +130,7 @@ impl Client {
         Ok(())
     }
 
-    /// Sends `body` to the group now, or queues it behind the group's in-flight and queued
-    /// requests.
+    /// Sends `body` to the group now, or queues it behind the group's earlier requests.
     pub fn enqueue(
         &mut self,
         now: Tick,
@@ -183,7 +177,6 @@ impl Client {
         self.session_accounts.insert(group, account).unwrap_or(0) != account
     }
 
-    /// Handles a message from a replica.
     pub fn on_frame(&mut self, now: Tick, frame: &Frame, out: &mut Vec<ConnectionEffect>) {
         if self.logins.is_some() && self.handle_login_message(now, frame, out) {
             return;
@@ -194,8 +187,7 @@ impl Client {
         }
     }
 
-    /// Handles login replies and login-related rejections. Returns `false` if the connection should
-    /// handle the message instead.
+    /// Handles login replies and login-related rejections. Returns `false` for other messages.
     fn handle_login_message(
         &mut self,
         now: Tick,
@@ -280,7 +272,6 @@ impl Client {
         self.id
     }
 
-    /// Returns the connection to `group`, if one is open.
     #[must_use]
     pub fn connection(&self, group: GroupId) -> Option<&Connection> {
         let mut connections = self.connections.iter();
@@ -289,7 +280,6 @@ impl Client {
     }
 
     #[must_use]
-    /// Returns the number of requests queued for `group`.
     pub fn queued(&self, group: GroupId) -> usize {
         self.queues.get(&group).map_or(0, VecDeque::len)
     }

@@ -47,14 +47,14 @@ impl ActiveFaults for Cluster {
             .filter_map(|&replica| self.storage(replica, group).facts())
             .collect();
         let count = self.run.cluster.replicas;
-        // The checkers have borrowed the record, so the quiesce phase decides what caused a loss.
+        // The checkers hold the record's borrow, so finding the loss's cause is left to quiesce.
         prove_view_change_stall(&disks, count, self.quorums()).map(|stall| stall.to_string())
     }
 }
 
 impl Cluster {
-    /// Ticks until the replica's last timer from before a change of timeouts expires. A running
-    /// timer keeps its old duration.
+    /// Ticks until all timers that the replica started before the last timeout change have expired.
+    /// A running timer keeps its old duration.
     pub(crate) fn old_timer_ticks(&self, replica: ReplicaId) -> u64 {
         let Some(changed) = self.timeouts_changed else {
             return 0;

@@ -1,5 +1,4 @@
-//! Copies the replicas' state at the end of a tick and runs the invariant checkers on the copy.
-//! Nothing here may affect the replicas.
+//! Runs the invariant checkers on a copy of the replicas' state at the end of each tick.
 
 use super::Cluster;
 use super::node::INBOX_FRAMES_MAX;
@@ -31,8 +30,8 @@ impl Cluster {
         self.changed.fill(ReplicaSet::NONE);
     }
 
-    /// A group is added or removed as soon as any replica executes the op that creates or deletes
-    /// it. A lagging replica may host a deleted group for longer.
+    /// Updates the list of groups as soon as any replica executes a creation or deletion. A lagging
+    /// replica may host a deleted group for longer.
     fn refresh_groups(&mut self) -> bool {
         let auditors = &self.world.record.borrow().auditors;
         let executed = auditors.executed(GROUP_METADATA);
@@ -46,7 +45,7 @@ impl Cluster {
         true
     }
 
-    /// Copies the state of the dirty replicas into `members`.
+    /// Copies the state of the replicas that ran in this tick into `members`.
     pub(crate) fn refresh_members(&mut self) {
         let replicas = (0..self.run.cluster.replicas).map(ReplicaId);
         let mut members = std::mem::take(&mut self.members);
@@ -70,12 +69,12 @@ impl Cluster {
         (self.members, self.changed) = (members, changed);
     }
 
-    /// Updates one replica's view in one group, and returns whether it changed. Inboxes and
-    /// channels belong to the whole replica, so their depths are reported with the metadata group.
+    /// Updates the checkers' copy of one replica's state in one group, and returns whether it
+    /// changed. Queue depths are per replica, so they are reported with the metadata group.
     fn refresh_member(&self, member: &mut MemberView) -> bool {
         let node = self.node(member.replica);
         let id = member.group;
-        // Views are large, so this updates in place and copies one only if it differs.
+        // `MemberView` is a large struct, so write it only if it differs.
         let update = |group: &GroupHandle<SimBus>| {
             let mut group = group.group().borrow_mut();
             if !group.take_changed() && member.up {
@@ -139,7 +138,7 @@ impl Cluster {
         record.record_violations();
     }
 
-    /// The most packets that a link may carry. Lowering the capacity drops none that are in flight.
+    /// The most packets allowed on a link. Packets in flight survive a lowering of the capacity.
     fn link_limit(&self) -> u32 {
         let in_flight = self.network.links(self.tick.0).map(|link| link.travelling);
         in_flight.fold(self.run.faults.network.link_capacity, u32::max)
@@ -196,7 +195,6 @@ pub(crate) fn running_member(replica: ReplicaId, group: &Group) -> MemberView {
     }
 }
 
-/// Assigns `value` to `target`, and returns whether that changed it.
 #[inline]
 fn assign<T: Copy + PartialEq>(target: &mut T, value: &T) -> bool {
     let differs = target != value;

@@ -1,5 +1,5 @@
-//! Reports data that injected faults destroyed, so that the invariant checkers do not blame the
-//! protocol for its loss.
+//! Tells the invariant checkers which data injected faults destroyed, so the protocol is not
+//! blamed.
 
 use super::Cluster;
 use super::storage::Storage;
@@ -154,7 +154,7 @@ impl Cluster {
                     // The slot's previous entry may be lost too, along with the checkpoint.
                     let op = block.op().unwrap_or_default();
                     let slots = u64::from(self.run.knobs.journal_slots);
-                    // So is every entry written to the slot after the one that survived.
+                    // Every op written to the slot after the surviving one is lost as well.
                     let kept = storage.op_at(*address).unwrap_or_default();
                     let oldest = (kept.0 + 1).min(op.0.saturating_sub(slots));
                     let laps = std::iter::successors(Some(op.0), |op| op.checked_sub(slots));
@@ -171,7 +171,7 @@ impl Cluster {
         (outage.writes_lost, torn)
     }
 
-    /// Reports damage to the WAL slot of `op`.
+    /// Tells the invariant checkers that the WAL slot of `op` was damaged.
     pub(crate) fn report_damage(&self, storage: Storage, op: Op) {
         let Storage { replica, group, .. } = storage;
         let record = &mut *self.record_mut();

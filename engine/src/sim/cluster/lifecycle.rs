@@ -100,7 +100,7 @@ impl Cluster {
         boot
     }
 
-    /// Powers a replica off. Its unsynced writes are lost.
+    /// Cuts a replica's power, losing its unsynced writes.
     pub(crate) fn crash(&mut self, replica: ReplicaId) {
         let (writes_lost, writes_torn) = self.end_process(replica, Disk::crash);
         self.world.push(EventKind::Crashed {
@@ -148,9 +148,9 @@ impl Cluster {
         will_restart
     }
 
-    /// Turns an exhausted poll budget into a failed assertion of a replica that is still busy, so
-    /// that the run can continue. Returns false if no spinning task was injected, which means that
-    /// the livelock is an engine bug.
+    /// Called when tasks exhaust the poll budget. Halts a still busy replica with a failed
+    /// assertion, so that the run can continue. Returns false if the busy-wait mutation did not
+    /// cause the livelock, which is then a simulator bug.
     #[cold]
     pub(crate) fn halt_spinning_replica(&mut self) -> bool {
         if self.record().mutation_hits[Mutation::BusyWait.index()] == 0 {
@@ -211,8 +211,7 @@ impl Cluster {
         writes
     }
 
-    /// Copies the superblock's fields, which describe the replica until it has booted the group
-    /// again.
+    /// Caches the superblock's fields, which describe the replica until it boots the group again.
     fn cache_superblock(&mut self, replica: ReplicaId, group: GroupId) {
         let Some(superblock) = self.storage(replica, group).superblock() else {
             return;
@@ -225,7 +224,6 @@ impl Cluster {
         durable.checkpoint = superblock.checkpoint.op();
     }
 
-    /// Boots a replica from its disk.
     pub(crate) fn restart(&mut self, replica: ReplicaId) {
         self.restart_with_cluster_size(replica, self.run.cluster.replicas);
     }

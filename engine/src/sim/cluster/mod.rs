@@ -39,7 +39,7 @@ use storage::Storage;
 /// The password of the user `root`. The workload never changes it.
 pub(super) const ROOT_PASSWORD: &[u8] = b"root";
 
-/// A frame as the network carries it, with its checksum computed once.
+/// A message as the network carries it, with its checksum computed once.
 #[derive(Clone)]
 pub struct WireFrame {
     pub frame: Rc<Frame>,
@@ -70,7 +70,6 @@ pub(crate) struct Cluster {
     pub(crate) seeds: Seeds,
     pub(crate) tick: Tick,
     pub(crate) world: Rc<World>,
-    /// Picks the next task to poll.
     pub(crate) scheduler: TaskPicker,
     pub(crate) network: Network<WireFrame>,
     pub(crate) nodes: Vec<Node>,
@@ -82,8 +81,7 @@ pub(crate) struct Cluster {
     genesis: Genesis,
     /// The tick at which a timeout setting last changed.
     pub(crate) timeouts_changed: Option<Tick>,
-    /// Each replica's state in each group at the end of the last tick, ordered by group and
-    /// replica.
+    /// Each replica's state in each group after the last tick, ordered by group and then replica.
     pub(crate) members: Vec<MemberView>,
     /// The replicas that ran, or were affected by an action, in this tick.
     pub(crate) dirty: ReplicaSet,

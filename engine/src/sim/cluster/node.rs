@@ -11,7 +11,7 @@ use crate::shard::{Group, Host, MailboxCapacity, Mesh};
 use crate::sim::runtime::timer::ReplicaClock;
 use crate::sim::world::{SimBus, World};
 
-/// Capacity of a shard's inbox. Further frames are dropped and counted.
+/// Capacity of a shard's inbox. Further messages are dropped and counted.
 pub const INBOX_FRAMES_MAX: usize = 8_192;
 
 /// The simulated machine of one replica. It outlives crashes of the replica's process.

@@ -111,8 +111,7 @@ impl Storage<'_> {
         self.snapshot().is_some_and(|snapshot| !snapshot.is_intact)
     }
 
-    /// Whether the replica has its checkpoint's state: in memory if it is running, otherwise on
-    /// disk.
+    /// Whether the replica has its checkpoint's snapshot: in memory if running, otherwise on disk.
     pub(crate) fn has_snapshot(self) -> bool {
         match self.node.group(self.group) {
             Some(running) => running.borrow().replica.has_checkpoint_state(),
@@ -178,8 +177,8 @@ impl Storage<'_> {
         }
     }
 
-    /// The log that the replica could contribute to a view change, for stall proofs. It includes
-    /// entries that are lost on disk but still in memory.
+    /// The log that the replica could contribute to a view change, used to prove that a stall is
+    /// unavoidable. It includes entries that are lost on disk but still in memory.
     pub(crate) fn facts(self) -> Option<DurableState> {
         let superblock = self.superblock()?;
         let prepares = self.prepares();
@@ -216,8 +215,7 @@ impl Storage<'_> {
         })
     }
 
-    /// A prepare that is unreadable on disk but still in memory. The replica rewrites it on
-    /// request.
+    /// A prepare that is unreadable on disk but still in memory, so the replica can rewrite it.
     fn rewritable_prepare(self, op: Op) -> Option<Rc<Prepare>> {
         let running = self.node.group(self.group)?;
         let running = running.borrow();
@@ -241,7 +239,8 @@ impl Storage<'_> {
                 let (checksum, parent) = (prepare.header.checksum, prepare.header.parent);
                 let is_named = vouched.is_some_and(|(named, _)| named == checksum);
                 if !is_named && self.conflicts_with_header(prepare) {
-                    // The entry in the header may have been acked, and its write misdirected.
+                    // The header's entry may have been acked, with its prepare lost to a
+                    // misdirected write.
                     Slot::Damaged
                 } else {
                     Slot::Body { checksum, parent }
@@ -251,8 +250,7 @@ impl Storage<'_> {
         DurableSlot { op, vouched, slot }
     }
 
-    /// Whether the redundant header in the prepare's slot is a different entry with the same op
-    /// number.
+    /// Whether the slot's redundant header has the prepare's op number but another checksum.
     fn conflicts_with_header(self, prepare: &Prepare) -> bool {
         let address = self.address(prepare.header.op, Zone::Headers);
         let block = self.disk.durable(address).block();

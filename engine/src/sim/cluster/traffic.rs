@@ -1,5 +1,4 @@
-//! Moves frames into the network and from there to the replicas' inboxes, and records an event when
-//! a packet is sent, delivered or lost.
+//! Moves messages through the network to the replicas' inboxes, and records each packet's events.
 
 use std::rc::Rc;
 
@@ -16,8 +15,8 @@ use crate::vsr::message::Frame;
 type Link = (Process, Process);
 
 impl Cluster {
-    /// Sends a frame. Frames to a replica that does not exist are dropped: a replica that was
-    /// booted with too large a cluster size sends those.
+    /// Sends a message. A replica booted with too large a cluster size also addresses nonexistent
+    /// peers, and those messages are dropped.
     pub(crate) fn send(&mut self, outgoing: Outgoing) {
         let frame = outgoing.frame;
         if matches!(frame.to, Process::Replica(to) if to.0 >= self.run.cluster.replicas) {
@@ -34,8 +33,7 @@ impl Cluster {
         self.record_eviction(link, &report);
     }
 
-    /// Handles a packet that has reached the end of its link. A frame for a replica goes to an
-    /// inbox, and a frame for a client is returned.
+    /// Delivers a packet to a replica's inbox, or returns it if it is for a client.
     pub(crate) fn deliver(&mut self, arrival: Arrival<WireFrame>) -> Option<(ClientId, Rc<Frame>)> {
         let Arrival {
             from,
@@ -91,8 +89,8 @@ impl Cluster {
         }
     }
 
-    /// Picks the shard that receives a packet. The draw is keyed by the link and the packet, so
-    /// that duplicating one packet with an action does not change where the others land.
+    /// Randomly picks the shard that receives a packet. The PRNG is keyed by link and packet, so
+    /// duplicating one packet does not change where the others land.
     fn entry_shard(&self, to: ReplicaId, from: Process, draw_key: u64) -> ShardId {
         let count = self.run.shards.count;
         if count <= 1 {

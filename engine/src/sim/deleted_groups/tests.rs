@@ -1,5 +1,4 @@
-//! Memory stays bounded as topic partitions are created and deleted, and a crash never revives a freed
-//! partition.
+//! Memory stays bounded as topic partitions come and go, and a crash never revives a freed one.
 
 use std::collections::BTreeSet;
 
@@ -45,8 +44,7 @@ fn assert_groups_initialized_once(session: &Simulation) {
     }
 }
 
-/// Returns the number of groups tracked by the record, and the maximum number on any disk and in
-/// any node's per-group state.
+/// Returns how many groups are retained by (the checkers, the fullest disk, the fullest node).
 fn retained_group_counts(session: &Simulation) -> [usize; 3] {
     let simulator = session.simulator();
     let places = simulator.nodes().iter();
@@ -197,8 +195,7 @@ fn deleted_group_keeps_its_data_until_the_deletion_is_replayed() {
     session.act("create.c0").unwrap();
     session.advance_ticks(100);
     let (one, group) = (ReplicaId(1), session.simulator().group_ids()[2]);
-    // After the first restart, R1's superblock records the creation as committed, but never the
-    // deletion.
+    // After the first restart, R1's superblock has the creation as committed, but not the deletion.
     for (action, ticks) in [
         ("crash.1", 10),
         ("restart.1", 300),
@@ -253,8 +250,7 @@ fn group_is_freed_only_after_a_checkpoint_and_when_no_task_writes_to_it() {
 
 #[test]
 fn corrupt_metadata_snapshot_does_not_recreate_a_freed_group() {
-    // Without the snapshot, the replica knows only the initial configuration, which includes this
-    // topic partition.
+    // Without the snapshot, the replica has only the initial metadata, which lists this partition.
     let (one, freed) = (ReplicaId(1), GroupId(2));
     let mut session =
         simulation_from_url("v=1&seed=13&partitions=2&load=0&act=20.write.c0.g1_60.delete.c0");

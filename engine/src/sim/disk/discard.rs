@@ -17,8 +17,8 @@ pub(in crate::sim) struct Discarded<B> {
 }
 
 impl<B: Clone> Disk<B> {
-    /// Frees the blocks in a range. This takes no time and no operation number, so it does not
-    /// change the random draws of other operations.
+    /// Frees the blocks in a range. It is instant and unnumbered, so the random latencies and
+    /// faults of other operations do not change.
     pub fn discard(&self, range: Range<u64>) {
         let state = &mut *self.state.borrow_mut();
         state.writes_completed += 1;

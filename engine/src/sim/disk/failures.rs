@@ -1,5 +1,4 @@
-//! I/O errors (failed fsync, failed read, full disk), and the disk's state after a process exits without
-//! power loss.
+//! I/O errors (failed fsync, failed read, full disk), and process exit without power loss.
 
 use std::ops::Range;
 
@@ -42,7 +41,6 @@ impl<B: Clone> Disk<B> {
         self.state.borrow_mut().failures.next_sync = fails;
     }
 
-    /// Whether the next fsync will fail.
     #[must_use]
     pub fn fails_sync(&self) -> bool {
         self.state.borrow().failures.next_sync
@@ -59,7 +57,6 @@ impl<B: Clone> Disk<B> {
         self.state.borrow_mut().failures.next_read = fails;
     }
 
-    /// Whether the next read will fail.
     #[must_use]
     pub fn fails_read(&self) -> bool {
         self.state.borrow().failures.next_read
@@ -75,7 +72,7 @@ impl<B: Clone> Disk<B> {
         self.state.borrow().failures.is_full
     }
 
-    /// Allocates space. Like a discard, this takes no time and no operation number.
+    /// Allocates space. It is instant, and does not affect other operations' random latencies.
     ///
     /// # Errors
     /// Fails if the disk is full, regardless of the range.
@@ -117,8 +114,8 @@ impl<B: Clone> Disk<B> {
 }
 
 impl<B> State<B> {
-    /// Marks the writes covered by a failed fsync as clean, so that they are never persisted.
-    /// Returns their number.
+    /// Marks the writes covered by a failed fsync as clean, so they never persist. Returns the
+    /// count.
     pub(in crate::sim) fn mark_sync_failed(&mut self, covers: u64) -> u32 {
         let mut writes = 0;
         for entry in &mut self.volatile {

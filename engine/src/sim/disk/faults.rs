@@ -1,5 +1,5 @@
-//! Disk faults: corruption, torn and misdirected writes, ignored fsyncs and slow I/O. Random faults are only
-//! proposed here. The simulator applies them if the fault atlas allows.
+//! Disk faults: corruption, torn and misdirected writes, ignored fsyncs and slow I/O. The disk only
+//! proposes random faults. The simulator applies those that the cluster can recover from.
 
 use crate::collections::sort_by;
 use crate::prng::{Draw, Purpose, Rng};
@@ -10,7 +10,7 @@ use crate::sim::disk::{Block, Disk, Operation, State, Stored, SyncState, count};
 #[doc(hidden)]
 pub use self::{CrashLoss as Outage, DiskFaultRates as DiskDice, ProposedFault as Whim};
 
-/// Probabilities of random disk faults, in ppm. A zero rate uses no random draw.
+/// Probabilities of random disk faults, in ppm. A zero rate does not use the PRNG.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DiskFaultRates {
     /// Probability that a crash tears a write that is in flight or not synced.
@@ -71,7 +71,6 @@ impl Default for FaultState {
 }
 
 impl<B: Clone> Disk<B> {
-    /// Sets the random fault rates for future writes and crashes.
     pub fn set_fault_rates(&self, rates: DiskFaultRates) {
         self.state.borrow_mut().faults.rates = rates;
     }
@@ -107,8 +106,7 @@ impl<B: Clone> Disk<B> {
         newest.map(|entry| entry.block.content.clone())
     }
 
-    /// Corrupts the durable block at `address` until it is rewritten. Returns `false` if it was
-    /// already corrupt.
+    /// Corrupts the durable block at `address` until it is rewritten. False if already corrupt.
     pub fn damage(&self, address: u64) -> bool {
         self.state.borrow_mut().damaged.insert(address)
     }
@@ -124,8 +122,7 @@ impl<B: Clone> Disk<B> {
             .retain(|entry| entry.address != address || entry.block.write > write);
     }
 
-    /// Erases the whole disk. Only call this while the replica is down, with no operation in
-    /// flight.
+    /// Erases the whole disk. The replica must be down, with no operation in flight.
     pub fn wipe(&self) {
         let mut state = self.state.borrow_mut();
         state.durable = SparseArray::default();
@@ -172,7 +169,6 @@ impl<B: Clone> Disk<B> {
         self.state.borrow_mut().faults.tears_on_crash = tears;
     }
 
-    /// Whether the next crash tears every write that is not durable.
     #[must_use]
     pub fn tears_on_crash(&self) -> bool {
         self.state.borrow().faults.tears_on_crash

@@ -24,8 +24,7 @@ use crate::sim::disk::sparse::SparseArray;
 use crate::sim::runtime::oneshot::{Promise, Resolver, promise};
 use crate::sim::runtime::timer::{Alarm, Clock};
 
-/// Operation latencies. Each is exponentially distributed with the given mean, and clamped to the
-/// minimum.
+/// Operation latencies: exponentially distributed with the given mean, and at least the minimum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct DiskOptions {
     pub read_min_micros: u32,
@@ -43,7 +42,6 @@ pub struct Disk<B> {
     pub(super) state: Rc<RefCell<State<B>>>,
 }
 
-/// A completed disk operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Completion {
     /// The operation's sequence number on this disk, starting at 1.
@@ -51,7 +49,6 @@ pub struct Completion {
     pub kind: CompletionKind,
 }
 
-/// The outcome of a disk operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CompletionKind {
     /// A write reached the cache. It is readable, but not yet durable.
@@ -118,7 +115,6 @@ pub(super) struct CachedWrite<B> {
     pub(super) block: Block<B>,
 }
 
-/// The fsync state of a cached write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SyncState {
     /// No fsync has covered the write yet. The next one will.
@@ -165,12 +161,11 @@ impl<B: Clone> Disk<B> {
         }
     }
 
-    /// Reseeds the random draws of future operations.
+    /// Reseeds the random latencies and faults of future operations.
     pub fn set_seed(&self, seed: u64) {
         self.state.borrow_mut().seed = seed;
     }
 
-    /// Sets the latencies of future operations.
     pub fn set_options(&self, options: DiskOptions) {
         self.state.borrow_mut().options = options;
     }
@@ -231,8 +226,7 @@ impl<B: Clone> Disk<B> {
         self.clock.set_alarm(micros, Alarm { owner, number });
     }
 
-    /// Completes the operation whose alarm fired, and wakes its task. Returns `None` if a crash
-    /// cancelled the operation.
+    /// Completes an operation and wakes its task. Returns `None` if a crash cancelled it.
     pub fn complete(&self, number: u64) -> Option<Completion> {
         let mut state = self.state.borrow_mut();
         let mut in_flight = state.in_flight.iter();
@@ -284,8 +278,8 @@ impl<B: Clone> Disk<B> {
         state.store(address, Block { write, content });
     }
 
-    /// Returns the durable, non-empty sectors in a range, in address order. This is what a boot
-    /// would read.
+    /// Returns the durable, non-empty sectors in a range in address order, as a boot would read
+    /// them.
     #[must_use]
     pub fn scan(&self, addresses: Range<u64>) -> Vec<(u64, Sector<B>)> {
         let used = self.addresses(addresses);
@@ -399,8 +393,7 @@ impl<B: Clone> State<B> {
         writes
     }
 
-    /// Persists a block and clears any corruption at its address, unless a newer write is already
-    /// stored there.
+    /// Persists a block and clears corruption at its address, unless a newer write is stored there.
     fn store(&mut self, address: u64, block: Block<B>) {
         let slot = self.durable.slot_mut(address);
         let before = match slot {

@@ -1,5 +1,4 @@
-//! A paged sparse array, ordered by address. Most addresses are adjacent, so pages cost less than a tree
-//! entry per value.
+//! A paged sparse array. Most disk addresses are adjacent, so pages are cheaper than a B-tree.
 
 use std::ops::Range;
 
@@ -53,7 +52,6 @@ impl<T> SparseArray<T> {
             .filter_map(|(address, value)| Some((address, value.as_ref()?)))
     }
 
-    /// Removes and returns the values in a range.
     pub(in crate::sim) fn take_range(&mut self, range: Range<u64>) -> Self {
         let addresses: Vec<u64> = self.range(range).map(|(address, _)| address).collect();
         let mut taken = Self::default();

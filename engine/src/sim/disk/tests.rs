@@ -28,8 +28,7 @@ impl Fixture {
         done
     }
 
-    /// Fires the next alarm and returns its completion, or `None` if a crash cancelled the
-    /// operation.
+    /// Completes the next operation. Returns `None` if a crash cancelled it.
     pub(in crate::sim) fn complete_next(&self) -> Option<Completion> {
         let deadline = self.clock.next_deadline_micros()?;
         self.clock.advance(deadline - self.clock.now_micros());

@@ -25,14 +25,13 @@ pub(crate) struct Link<P> {
     pub(crate) packets_sent: u64,
     /// The number of packets sent so far, excluding duplicates.
     pub(crate) originals: u64,
-    /// On an ordered link, the latest arrival tick drawn so far. Later packets queue behind it.
+    /// On a FIFO link, the latest arrival tick assigned so far. Later packets queue behind it.
     pub(crate) ordered_until: u64,
     /// Packets in transit, sorted by number.
     in_transit: Vec<Packet<P>>,
     /// Due packets blocked by a clog or hold, in the order they were blocked.
     blocked: Vec<Packet<P>>,
-    /// The earliest due tick of the packets in transit, cached so that an idle link costs one
-    /// comparison.
+    /// The earliest due tick in `in_transit`, cached so that an idle link costs one comparison.
     due_tick: u64,
     /// The message types of the blocked packets, cached so that an idle link needs no scan.
     blocked_kinds: KindSet,
@@ -92,8 +91,7 @@ impl<P> Default for Link<P> {
 }
 
 impl<P: Payload> Link<P> {
-    /// Adds a packet. If the link is full, evicts and returns the packet at the index that `victim`
-    /// picks.
+    /// Adds a packet. If the link is full, evicts and returns the one at the index `victim` picks.
     pub(crate) fn push(
         &mut self,
         packet: Packet<P>,
@@ -119,15 +117,13 @@ impl<P: Payload> Link<P> {
         self.due_tick > now && (self.are_all_blocked_held() || self.is_clogged(now))
     }
 
-    /// Whether every blocked packet has a held type. This avoids scanning held packets, which can
-    /// be numerous and long-lived.
+    /// Whether a hold covers every blocked packet's type. Avoids scanning the many held packets.
     fn are_all_blocked_held(&self) -> bool {
         let held = self.types.held.in_all_groups().union(self.random.held);
         self.blocked_kinds.without(held).is_empty()
     }
 
-    /// Returns the earliest tick at which the link may deliver again, after it has been drained at
-    /// `now`.
+    /// Returns the earliest tick at which the link may deliver again, once drained at `now`.
     pub(crate) fn next_ready(&self, now: u64) -> u64 {
         let blocked = match self.are_all_blocked_held() {
             true => u64::MAX,
@@ -172,8 +168,8 @@ impl<P: Payload> Link<P> {
         })
     }
 
-    /// Moves due packets that a clog or hold stops to the blocked list. Returns a packet that
-    /// exceeds the list's limit.
+    /// Moves due packets that are clogged or held to the blocked list. Returns one that overflows
+    /// it.
     fn block_due_packets(&mut self, now: u64, clogged: bool) -> Option<Packet<P>> {
         if self.due_tick > now {
             return None;
@@ -295,8 +291,7 @@ fn matches_packet<P: Payload>(kinds: &ScopedKinds, packet: &Packet<P>) -> bool {
     !kinds.is_empty() && kinds.contains(payload.kind(), payload.group(), payload.op())
 }
 
-/// Returns the sort key and index of the eligible packet that comes first in the random delivery
-/// order.
+/// Returns the sort key and index of the first eligible packet in the random delivery order.
 #[inline]
 fn first_eligible<P>(
     packets: &[Packet<P>],

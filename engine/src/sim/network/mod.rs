@@ -1,6 +1,5 @@
-//! The simulated packet network, with a directed link between each pair of processes. Random draws
-//! are keyed by link and packet, or by tick and link, so traffic on one link never changes the
-//! draws of another.
+//! The simulated packet network, with a directed link between each pair of processes. The PRNG is
+//! keyed by link, so traffic on one link never changes another's random delays and faults.
 //!
 //! Each tick, the caller applies actions (`verbs`), drains [`Network::next_due`], passes outgoing
 //! packets to [`Network::submit`], and calls [`Network::tick_faults`].
@@ -26,7 +25,6 @@ use crate::sim::network::sets::LinkSet;
 use crate::trace::PacketOutcome;
 use crate::vsr::kind::{KindSet, MessageKind};
 
-/// The network between the processes of a cluster.
 #[derive(Clone, Debug)]
 pub struct Network<P> {
     pub(super) seed: u64,
@@ -100,8 +98,7 @@ pub struct LinkView {
     pub filtered: KindSet,
     /// Message types that are held in at least one group.
     pub held_kinds: KindSet,
-    /// If the link is clogged, the tick at which delivery resumes.
-    /// [`crate::sim::network::link::FOR_EVER`] means until healed.
+    /// The tick at which a clog ends. [`link::FOR_EVER`] means until healed.
     pub clogged_until: Option<u64>,
     /// Delay added by an action.
     pub extra_delay_ticks: u32,
@@ -116,7 +113,6 @@ pub struct LinkView {
 }
 
 impl<P: Payload> Network<P> {
-    /// Creates a network with no packets and no active faults.
     #[must_use]
     pub fn new(seed: u64, replica_count: u8, client_count: u8, options: NetworkOptions) -> Self {
         let replicas = (0..replica_count).map(|replica| Process::Replica(ReplicaId(replica)));
@@ -144,7 +140,7 @@ impl<P: Payload> Network<P> {
         }
     }
 
-    /// Reseeds all future random draws.
+    /// Reseeds future random delays and faults.
     pub fn set_seed(&mut self, seed: u64) {
         self.seed = seed;
     }
@@ -215,8 +211,7 @@ impl<P: Payload> Network<P> {
             if link.in_transit().len() >= options.link_capacity as usize {
                 drawn = u64::from(min);
             }
-            // The user's delay is added afterwards, so that healing it unblocks the link
-            // immediately.
+            // Add the user's delay afterwards, so that healing it unblocks the link at once.
             link.ordered_until = link.ordered_until.max(now + drawn);
             drawn = link.ordered_until - now;
             // Ties are broken by packet number.
@@ -326,7 +321,7 @@ impl<P: Payload> Network<P> {
         Rng::keyed_if_fires(self.seed, purpose, key, per_million).is_some()
     }
 
-    /// Draws and applies random faults at the end of a tick. Returns the changes, to be recorded.
+    /// Injects this tick's random faults. Returns the changes, for the event log.
     pub fn tick_faults(&mut self, now: u64) -> Vec<NetworkFault> {
         let mut faults = self.end_clogs(now);
         let drawn = self.draw_faults(now);
@@ -353,7 +348,7 @@ impl<P: Payload> Network<P> {
         faults.collect()
     }
 
-    /// Draws this tick's random faults without applying them, so that the caller can filter them.
+    /// Generates this tick's random faults without applying them, so the caller can filter them.
     #[must_use]
     #[inline(never)]
     pub fn draw_faults(&self, now: u64) -> Vec<NetworkFault> {
@@ -411,7 +406,7 @@ impl<P: Payload> Network<P> {
             .map(NetworkFault::PartitionBegan)
     }
 
-    /// Returns `None` if the link is already clogged, so that a new clog never shortens an earlier
+    /// Starts a clog, unless the link is already clogged: a new clog must not shorten an earlier
     /// one.
     #[inline(never)]
     fn begin_clog(&self, now: u64, index: usize) -> Option<NetworkFault> {
@@ -426,7 +421,6 @@ impl<P: Payload> Network<P> {
         Some(NetworkFault::ClogBegan { from, to, ticks })
     }
 
-    /// Applies a drawn fault.
     pub fn apply_fault(&mut self, now: u64, fault: &NetworkFault) {
         self.next_ready = 0;
         match *fault {
@@ -471,14 +465,12 @@ impl<P: Payload> Network<P> {
         self.stable_until = now + 1 + stable;
     }
 
-    /// Returns the active random network partition, if any.
     #[must_use]
     pub fn partition(&self) -> Option<&Partition> {
         self.partition.as_ref()
     }
 
-    /// Iterates over all packets, link by link. Within a link, packets in transit precede blocked
-    /// ones.
+    /// Iterates over all packets, link by link, with those in transit before blocked ones.
     pub fn packets(&self) -> impl Iterator<Item = PacketView<'_, P>> {
         self.link_indices.iter().flat_map(|&index| {
             let (from, to) = endpoints(index);
@@ -499,7 +491,6 @@ impl<P: Payload> Network<P> {
         })
     }
 
-    /// Returns the number of packets on all links.
     #[must_use]
     pub fn packet_count(&self) -> usize {
         let links = self.link_indices.iter().map(|&index| &self.links[index]);
@@ -567,7 +558,7 @@ impl<P: Payload> Network<P> {
     /// than the link has now do not count, or they would block repair long after the link was
     /// healed.
     pub(super) fn backlog(&self, from: Process, to: Process) -> usize {
-        /// No exponential draw exceeds this multiple of its mean.
+        /// The exponential distribution never yields more than this multiple of its mean.
         const MEANS_MAX: u64 = 23;
         let link = &self.links[link_index(from, to)];
         let added = link

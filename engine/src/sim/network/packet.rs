@@ -1,5 +1,4 @@
-//! A packet in flight, and reports of its outcome. The network sees only a payload's type, group,
-//! op and checksum.
+//! Packets in flight, and their outcomes.
 
 use crate::ids::{GroupId, Op, Process};
 use crate::trace::PacketOutcome;
@@ -26,16 +25,15 @@ pub trait Payload: Clone {
 pub struct Packet<P> {
     /// Sequence number on the link, starting at 1. Duplicates get their own.
     pub number: u64,
-    /// Keys the packet's random draws. An original uses the link's count of originals, and a
-    /// duplicate mixes the original's key with its copy number. This is separate from `number`, so
-    /// that a manual duplicate does not change the draws of other packets.
+    /// The PRNG key for this packet's delay and faults: the link's count of originals, mixed with
+    /// the copy number for a duplicate. Unlike `number`, it is not shifted by a manual duplicate.
     pub draw_key: u64,
     pub send_tick: u64,
     pub due_tick: u64,
     /// The number of the event that triggered the send.
     pub cause: u64,
     pub payload: P,
-    /// A random rank among packets due in the same tick, so that reordering needs no extra draw.
+    /// A random rank that orders the packets due in the same tick.
     pub(crate) order: u64,
     /// The number of duplicates made of this packet.
     pub(crate) copies: u64,
@@ -45,7 +43,6 @@ pub struct Packet<P> {
     pub(crate) express: bool,
 }
 
-/// The state of a packet on a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PacketState {
     /// Not due yet.
@@ -54,7 +51,6 @@ pub enum PacketState {
     Blocked,
 }
 
-/// The result of sending a packet.
 #[derive(Clone, Debug)]
 pub struct SubmitReport<P> {
     /// The packet's sequence number on its link.

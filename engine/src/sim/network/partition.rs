@@ -1,5 +1,4 @@
-//! Random network partitions: which replicas are separated, and in which direction. Independent of the links
-//! that a user cuts.
+//! Random network partitions, which are independent of the links that a user cuts.
 
 use crate::ids::{Process, ReplicaId};
 use crate::prng::Rng;
@@ -26,8 +25,7 @@ impl Partition {
     }
 }
 
-/// Draws a partition. Returns `None` if partitions are disabled or there are fewer than two
-/// replicas.
+/// Generates a random partition. `None` if they are disabled or there is only one replica.
 pub(crate) fn draw(
     rng: &mut Rng,
     replica_count: u8,
@@ -75,8 +73,7 @@ fn random_subset(rng: &mut Rng, replica_count: u8, size: u32) -> ProcessSet {
     drawn.collect()
 }
 
-/// Assigns each replica to a side by coin flip. If all land on one side, moves a random replica to
-/// the other.
+/// Assigns each replica to a side by coin flip. If one side is empty, a random replica joins it.
 fn random_side(rng: &mut Rng, replica_count: u8) -> ProcessSet {
     let side: ProcessSet = replicas(replica_count)
         .filter(|_| rng.below(2) == 1)

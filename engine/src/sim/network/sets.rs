@@ -32,13 +32,11 @@ impl ScopedKinds {
         self.all_groups.is_empty() && self.by_group.is_empty() && self.by_op.is_empty()
     }
 
-    /// Returns the types set specifically for `group`.
     fn in_group_only(&self, group: GroupId) -> KindSet {
         let known = self.by_group.iter().find(|&&(known, _)| known == group);
         known.map(|&(_, kinds)| kinds).unwrap_or_default()
     }
 
-    /// Returns the types that apply to all groups.
     pub(crate) fn in_all_groups(&self) -> KindSet {
         self.all_groups
     }
@@ -50,8 +48,8 @@ impl ScopedKinds {
         within.chain(of_ops).fold(self.all_groups, KindSet::union)
     }
 
-    /// Replaces the types of one group. With `None`, replaces the whole set, including per-group
-    /// and per-op entries.
+    /// Replaces one group's message types. With `None`, replaces everything, per-op entries
+    /// included.
     pub(crate) fn set(&mut self, kinds: KindSet, group: Option<GroupId>) {
         match group {
             None => {

@@ -1,6 +1,5 @@
-//! Network actions. Each changes a link's manual faults or one packet, or returns why it cannot.
-//! Only healing and releasing affect random faults, and the only random draw is the delay of a
-//! duplicate.
+//! Script actions on the network. Each changes a link's manual faults or one packet, or returns why
+//! it cannot. Only healing and releasing affect random faults, and only duplication uses the PRNG.
 
 use thiserror::Error;
 

@@ -38,8 +38,7 @@ impl Record {
         }
     }
 
-    /// Runs the linearizability checker on the client histories, if any were kept, and stops
-    /// keeping them.
+    /// Checks the recorded client histories, if any, for linearizability, and stops recording.
     pub fn check_linearizability(&mut self) {
         if let Some(histories) = self.histories.take() {
             self.check_histories(histories);

@@ -1,4 +1,4 @@
-//! Folds actions, executed ops and replies into the run hash. Changing what is folded needs a new epoch.
+//! Folds actions, executed ops and replies into the run hash. Any change needs a new engine epoch.
 
 use std::fmt::Write as _;
 
@@ -7,8 +7,7 @@ use crate::digest::checksum_bytes;
 use crate::trace::{EventKind, SourcedAction};
 use crate::vsr::events::protocol::ProtocolEvent;
 
-/// Initial buffer size for an action's text. It fits most actions, which matters because random
-/// faults are frequent.
+/// Initial buffer size for an action's text. Random faults are frequent, so avoid reallocating.
 const ACTION_TEXT_CAPACITY: usize = 64;
 
 impl Record {

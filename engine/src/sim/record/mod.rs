@@ -27,7 +27,7 @@ pub struct Record {
     recorder: Recorder,
     /// The invariant checkers.
     pub oracles: Oracles,
-    /// Compare the replies to clients with a reference model.
+    /// Checkers that compare each reply with a reference model.
     pub auditors: Auditors,
     group_counters: VecMap<GroupId, GroupCounters>,
     /// Client histories for the linearizability checker, if enabled.
@@ -96,7 +96,6 @@ impl Record {
         self.recorder.set_position(self.tick, self.step + 1);
     }
 
-    /// Marks the end of this tick's steps.
     pub fn end_steps(&mut self) {
         self.recorder.end_steps(self.tick, self.step);
     }
@@ -107,14 +106,12 @@ impl Record {
         self.step
     }
 
-    /// Returns the number of the latest event other than a violation. It serves as the cause of the
-    /// next send.
+    /// Returns the number of the latest event other than a violation: the cause of the next send.
     #[must_use]
     pub fn last_number(&self) -> u64 {
         self.last_event
     }
 
-    /// Whether any replica must be halted or must exit.
     #[must_use]
     pub fn has_pending_stops(&self) -> bool {
         !self.halted.is_empty() || !self.stopped.is_empty()
@@ -126,7 +123,6 @@ impl Record {
         (std::mem::take(halted), std::mem::take(stopped))
     }
 
-    /// Returns the event log.
     #[must_use]
     pub fn recorder(&self) -> &Recorder {
         &self.recorder

@@ -35,8 +35,7 @@ pub struct Totals {
     pub ops_compared: u64,
     /// The part of `ops_compared` that belongs to the metadata group.
     pub metadata_ops_compared: u64,
-    /// Topic messages that at least two replicas held at the end, and that were compared with those
-    /// sent.
+    /// Topic messages held by two or more replicas at the end, and compared with those sent.
     pub messages_compared: u64,
     /// Disk blocks that were corrupted, torn, erased, overwritten or never persisted.
     pub disk_faults: u64,
@@ -73,11 +72,11 @@ pub struct Totals {
     pub histories_given_up: u64,
     /// Histories skipped because of expected data loss, from ignored fsyncs or acks from memory.
     pub histories_excused: u64,
-    /// Decisions changed by a disabled rule.
+    /// Protocol decisions that differed because a rule was disabled.
     pub mutated: u64,
-    /// Frames that went from the shard where they landed to the one that owns their group.
+    /// Messages forwarded from the shard that received them to the one that owns their group.
     pub hops: u64,
-    /// Frames dropped because the channel between two shards was full.
+    /// Messages dropped because the channel between two shards was full.
     pub overflows: u64,
     /// Successful logins.
     pub logins: u64,
@@ -87,11 +86,11 @@ pub struct Totals {
     pub not_logged_in: u64,
     /// Requests refused because another user had opened their session.
     pub sessions_of_others: u64,
-    /// Acknowledged ops lost to `replicated` durability or to faults outside the fault atlas.
+    /// Acknowledged ops lost to `replicated` durability, or to more faults than VSR tolerates.
     pub acked_ops_lost: u64,
-    /// Expected stalls that ended once everything was healed.
+    /// Expected stalls that ended once all faults were healed.
     pub stalls_recovered: StallCounts,
-    /// Expected stalls that remained with everything healed.
+    /// Expected stalls that persisted after all faults were healed.
     pub stalls_permanent: StallCounts,
 }
 
@@ -108,7 +107,6 @@ pub struct GroupCounters {
 }
 
 impl Record {
-    /// Returns the counters for the whole run.
     #[must_use]
     pub fn totals(&self) -> Totals {
         Totals {

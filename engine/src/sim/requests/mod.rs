@@ -1,5 +1,5 @@
-//! Tracks the requests that scripted actions submit, as opposed to background load, from the
-//! client's queue to their outcome. It only observes events, so it cannot change a run.
+//! Tracks the outcomes of scripted requests, as opposed to background load. It only observes
+//! events.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -52,8 +52,7 @@ struct ViewStart {
 #[derive(Debug, Default)]
 pub(crate) struct RequestTracker {
     requests: VecDeque<TrackedRequest>,
-    /// Recent view changes, kept because a deposed primary can reply after the view that loses the
-    /// write has started.
+    /// Recent view starts. A deposed primary can reply after the view that loses its write began.
     views: VecDeque<ViewStart>,
     actor: Option<Actor>,
 }

@@ -6,8 +6,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
-/// The receiving end. It stays pending forever if the [`Resolver`] is dropped, like I/O interrupted
-/// by a crash.
+/// The receiving end. It stays pending forever if the [`Resolver`] is dropped, as in a crash.
 pub struct Promise<T> {
     cell: Rc<RefCell<Cell<T>>>,
 }

@@ -1,5 +1,4 @@
-//! Virtual time: the global clock, its timers, and each replica's skewed wall clock. Only the simulator
-//! advances it.
+//! Virtual time: the global clock, its timers, and each replica's skewed wall clock.
 
 use std::cell::{Cell, RefCell};
 use std::cmp::Ordering;
@@ -34,8 +33,7 @@ pub struct Sleep {
     cell: Rc<SleepCell>,
 }
 
-/// A tag that identifies a timer to the code that set it. The clock returns it unchanged when the
-/// timer fires.
+/// A caller's tag for a timer, returned unchanged when the timer fires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Alarm {
     /// The replica that set the alarm.
@@ -44,7 +42,6 @@ pub struct Alarm {
     pub number: u64,
 }
 
-/// A timer that fired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FiredTimer {
     /// The timer's position in creation order.
@@ -107,7 +104,6 @@ enum SleepState {
 }
 
 impl Clock {
-    /// Creates a clock at time zero.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -125,8 +121,7 @@ impl Clock {
         EPOCH_REALTIME_MICROS + self.now_micros()
     }
 
-    /// Sleeps for `duration_micros` from this call, not from the first poll. A zero duration is
-    /// ready immediately.
+    /// Sleeps for `duration_micros` from this call, not from the first poll. Zero is ready at once.
     #[must_use]
     pub fn sleep(&self, duration_micros: u64) -> Sleep {
         let state = match duration_micros {
@@ -205,16 +200,14 @@ impl Clock {
         None
     }
 
-    /// Returns the earliest deadline, in microseconds since the start of the run. Its timer may
-    /// have been cancelled.
+    /// Returns the earliest deadline, even of a cancelled timer, in microseconds since the start.
     #[must_use]
     pub fn next_deadline_micros(&self) -> Option<u64> {
         let next = self.inner.next_micros.get();
         (next != u64::MAX).then_some(next)
     }
 
-    /// Returns the earliest deadline of a timer that wakes `task`, in microseconds since the start
-    /// of the run.
+    /// Returns the earliest deadline of a timer that wakes `task`, in microseconds since the start.
     pub(in crate::sim) fn deadline_of(&self, task: &Waker) -> Option<u64> {
         let timers = self.inner.timers.borrow();
         let own = timers.heap.iter().filter(|timer| match &timer.kind {
@@ -320,7 +313,6 @@ impl Drop for Sleep {
 }
 
 impl ReplicaClock {
-    /// Creates a replica clock with no skew.
     #[must_use]
     pub fn new(clock: Clock) -> Self {
         Self {

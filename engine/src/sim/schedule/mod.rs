@@ -11,14 +11,14 @@ use crate::sim::runtime::executor::{Livelock, POLLS_PER_ROUND_MAX, PollOutcome};
 use crate::sim::simulator::{Phase, Simulator};
 use crate::trace::schedule::{ScheduleEntry, TaskPoll, TaskView, TickPhase, TickSchedule};
 
-/// The most polls of a round that are traced one by one. The rest become a single [`Moment`],
+/// The most consecutive polls that are traced individually. The rest become one [`ScheduleEntry`],
 /// because a spinning task is polled 100,000 times.
 const ROUND_POLLS_TRACED_MAX: usize = 2_000;
 
 struct Tracer<'a> {
     simulator: &'a mut Simulator,
     polls_before: u64,
-    /// The tasks as of the last captured [`Moment`].
+    /// The tasks as of the last captured [`ScheduleEntry`].
     tasks: Vec<TaskView>,
     moments: Vec<ScheduleEntry>,
 }

@@ -1,5 +1,4 @@
-//! Validates and records one action, and dispatches it to the part of the simulator that it
-//! affects.
+//! Validates, records and dispatches one script action.
 
 use std::rc::Rc;
 
@@ -109,7 +108,7 @@ fn apply(cluster: &mut Cluster, clients: &mut ClientPool, verb: Verb, group: Gro
             cluster.run.faults.profile = profile;
             let ordered = cluster.run.faults.network.ordered;
             cluster.run.faults.network = profile.network(cluster.run.seed);
-            // Ordering is a property of the transport, so it outlasts a change of faults.
+            // FIFO ordering belongs to the transport, so a change of fault profile keeps it.
             cluster.run.faults.network.ordered = ordered;
             settings::apply(cluster, clients);
             settings::end_disabled_holds(cluster);

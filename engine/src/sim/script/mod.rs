@@ -1,5 +1,4 @@
-//! The script runner: decides when the actions of a story and of the user are due, and executes
-//! them.
+//! Executes the actions of a story and of the user when they are due.
 
 mod actions;
 mod links;

@@ -9,8 +9,7 @@ use crate::sim::cluster::Cluster;
 use crate::sim::faults::damage;
 use crate::sim::observe::Observer;
 
-/// Returns the group that an action applies to, or the reason why it cannot be executed now.
-/// Network verbs are checked separately.
+/// Returns the action's group, or why it cannot run now. Network actions are checked separately.
 pub(crate) fn validate(
     action: Action,
     cluster: &Cluster,
@@ -57,8 +56,7 @@ pub(crate) fn validate(
     refusal.map_or(Ok(group), Err)
 }
 
-/// Returns the reason why the network would refuse an action in the next tick. It tries the action
-/// and then restores the network.
+/// Explains why the network would reject an action in the next tick, by trying and undoing it.
 pub(crate) fn network_refusal(
     action: Action,
     group: GroupId,
@@ -70,7 +68,7 @@ pub(crate) fn network_refusal(
         // The packets that are due in this tick arrive before the action.
         while cluster.network.next_due(cluster.tick.0).is_some() {}
     }
-    // A partition is replaced by a join and a cut in one tick, and the cut depends on the join.
+    // Changing a partition is a join and a cut in one tick, and the cut needs the join first.
     let next_tick = cluster.tick.0 + 1;
     let acts = cluster.run.acts.iter();
     let pending = acts.filter(|act| act.tick.0 == next_tick);

@@ -39,8 +39,7 @@ struct Forbidden {
 #[derive(Clone, Copy, Debug)]
 struct Wait {
     began: Tick,
-    /// The tick at which the trigger first held. The timeout of an `expect` counts from here, even
-    /// if the trigger stops holding.
+    /// When the trigger first held. An `expect` times out from here, even if the trigger lapses.
     due: Option<Tick>,
 }
 
@@ -56,7 +55,6 @@ impl StoryRunner {
         self.refused.as_deref().or(self.stuck.as_deref())
     }
 
-    /// Records that the current action was rejected.
     pub(super) fn refuse(&mut self, action: Action, because: &str) {
         let number = self.next + 1;
         self.refused
@@ -75,8 +73,7 @@ impl StoryRunner {
         !(is_done || self.is_over || self.stuck.is_some())
     }
 
-    /// Returns the reason why a condition cannot be forbidden now, or allowed again if `on` is
-    /// false.
+    /// Explains why a `never` assertion cannot be switched on or off now, or returns `None`.
     pub(super) fn refusal_to_forbid(
         &self,
         observer: &Observer,

@@ -1,5 +1,4 @@
-//! A replica given the wrong cluster configuration refuses to start. If its disk was wiped, its peers ignore
-//! it.
+//! A replica with the wrong cluster size refuses to start, or after a wipe is ignored by peers.
 
 use crate::ids::{GROUP_METADATA, ReplicaId};
 use crate::run::Simulation;
@@ -66,7 +65,7 @@ fn peers_ignore_a_wiped_replica_started_with_the_wrong_cluster_size() {
     }
 }
 
-/// The quiesce phase heals an operator's mistake like any other fault.
+/// Starting with the wrong size is an operator error, which quiesce heals like any other fault.
 #[test]
 fn quiesce_phase_corrects_a_wrong_cluster_size() {
     let script = "a300.crash.2_a1.wipe.2_a1.boot.2.4";

@@ -1,5 +1,4 @@
-//! Random faults aimed at view changes: crashes early in a view, and messages delayed into the next
-//! one.
+//! Random faults aimed at view changes: crashes early in a view, and long-delayed messages.
 
 use crate::ids::{Process, ReplicaId, Tick};
 use crate::scenario::Verb;

@@ -1,5 +1,4 @@
-//! After a disk wipe, the replica rebuilds every group, or the cluster stalls and the stall is
-//! proven to be unavoidable.
+//! After a disk wipe, the replica rebuilds every group, or the stall is provably unavoidable.
 
 use crate::ids::{GROUP_METADATA, ReplicaId};
 use crate::oracle::Invariant;
@@ -14,7 +13,7 @@ use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::Status;
 
-/// Returns one replica id for each time that a replica initialized a new, empty group.
+/// Returns the replica of every event that created a new, empty group.
 fn group_initializers(session: &Simulation) -> Vec<ReplicaId> {
     let notes = hosting_events(session).into_iter();
     let founded = notes.filter(|(_, _, note)| *note == HostEvent::Created);

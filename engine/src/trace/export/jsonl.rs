@@ -1,5 +1,4 @@
-//! JSON Lines export: a header that identifies the run, then one record per event with its text and fields.
-//! The caller serialises the records.
+//! JSON Lines export: a header that identifies the run, then one record per event.
 
 use serde::Serialize;
 
@@ -13,9 +12,7 @@ pub enum Line {
     Run {
         /// The share URL that reproduces the run.
         link: String,
-        /// The first tick of the trace.
         from: u64,
-        /// The last tick of the trace.
         to: u64,
     },
     Event(Box<Row>),
@@ -23,8 +20,7 @@ pub enum Line {
     End {
         /// The last tick simulated.
         tick: u64,
-        /// The final run hash. It is a string because many JSON parsers keep only 53 bits of a
-        /// number.
+        /// The final run hash, as a string because many JSON parsers keep only 53 bits of a number.
         hash: String,
     },
 }

@@ -52,8 +52,7 @@ enum Value {
 pub struct Perfetto {
     tick: u64,
     in_tick: u64,
-    /// The number of the send event of each packet in flight, by sender, receiver and packet
-    /// number.
+    /// The send event's number for each packet in flight, by (sender, receiver, packet number).
     sent: BTreeMap<(Process, Process, u64), u64>,
 }
 
@@ -132,8 +131,7 @@ impl Perfetto {
         slices.collect()
     }
 
-    /// Returns the start of a "down" slice for a replica that is already down when the trace begins
-    /// at `tick`.
+    /// Opens a "down" slice for a replica that is already down when the trace begins at `tick`.
     #[must_use]
     pub fn down_already(replica: ReplicaId, tick: Tick) -> TraceEvent {
         TraceEvent {
@@ -193,8 +191,7 @@ impl Perfetto {
             args: BTreeMap::new(),
             ..slice.clone()
         });
-        // Importers require slices to nest, so the long "down" slice must begin or end before this
-        // event's slice.
+        // Slices must nest, so the long "down" slice begins or ends before this event's slice.
         [down, Some(slice), arrow].into_iter().flatten().collect()
     }
 
@@ -208,8 +205,7 @@ impl Perfetto {
         event.tick.0 * TICK_MICROS + self.in_tick.min(TICK_MICROS - 1)
     }
 
-    /// Returns the flow phase (`s` for start, `f` for finish) and flow id of a packet's send or
-    /// delivery.
+    /// Returns the flow phase (`s` start, `f` finish) and flow id of a packet's send or delivery.
     fn arrow(&mut self, event: &Event) -> Option<(&'static str, u64)> {
         match &event.kind {
             EventKind::Sent { frame, packet, .. } => {

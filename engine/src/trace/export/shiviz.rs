@@ -9,16 +9,14 @@ use crate::trace::event::{Event, EventKind, PacketOutcome};
 use crate::trace::text::Row;
 use crate::trace::text::labels::group;
 
-/// The ShiViz log header: a regex that parses entries, then an empty line in place of the execution
-/// delimiter.
+/// The ShiViz log header: a regex that parses entries, then an empty execution delimiter.
 pub const HEADER: &str = "(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n";
 
 /// A ShiViz host: a replica or client, or `None` for the simulator.
 type Host = Option<Process>;
 type VectorClock = BTreeMap<Host, u64>;
 
-/// Converts a stream of events to ShiViz log entries. Vector clocks start at the first event
-/// converted.
+/// Converts events to ShiViz log entries. Vector clocks start at the first event converted.
 #[derive(Debug, Default)]
 pub struct ShiViz {
     clocks: BTreeMap<Host, VectorClock>,

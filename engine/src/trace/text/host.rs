@@ -1,5 +1,4 @@
-//! Event text for replica-level events: creating and deleting groups, routing messages to them, and
-//! disk errors.
+//! Event text for creating and deleting groups, routing messages to them, and disk errors.
 
 use crate::ids::ReplicaId;
 use crate::vsr::ReplicaConfig;

@@ -5,8 +5,7 @@ use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, RequestNumber}
 use crate::vsr::io::{Status, Timer};
 use crate::vsr::message::{Frame, Message, Operation, Rejection};
 
-/// Formats a group as `meta`, as `g0`, `g1`, ... for the initial topic partitions, or as `#` and
-/// its id for later ones.
+/// Formats a group as `meta`, `g0`, `g1`, ... or, if it was created at runtime, `#` and its id.
 pub(crate) fn group(id: GroupId) -> String {
     match id {
         GROUP_METADATA => "meta".to_string(),
@@ -104,7 +103,6 @@ pub(in crate::trace) fn timer(timer: Timer) -> &'static str {
     }
 }
 
-/// Describes why a request was rejected.
 pub(in crate::trace) fn rejection(rejection: Rejection) -> &'static str {
     match rejection {
         Rejection::NoSession => "the client has no session",

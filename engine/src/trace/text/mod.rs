@@ -1,5 +1,5 @@
-//! Formats each event as a row of the event log, with its numbers and reason. The row names its process
-//! separately, so the text starts with what that process did. The page displays this text unchanged.
+//! Formats each event as a row of the event log. The row names its process separately, so the text
+//! starts with a verb. The page displays it unchanged.
 
 pub(super) mod checkpoint;
 pub(super) mod host;
@@ -44,17 +44,12 @@ pub struct Row {
     pub packet: Option<String>,
     /// Whether the packet was delivered, or why it was dropped.
     pub fate: Option<PacketOutcome>,
-    /// The packet's sender.
     pub from: Option<String>,
-    /// The packet's receiver.
     pub to: Option<String>,
-    /// The message type.
     pub kind: Option<MessageKind>,
     /// The number of the event that caused this one.
     pub cause: Option<u64>,
-    /// The view that the event concerns.
     pub view: Option<View>,
-    /// The op that the event concerns.
     pub op: Option<Op>,
     /// The event's consensus group, or `None` if it affects all groups.
     pub group: Option<GroupId>,
@@ -125,8 +120,7 @@ impl<'a> Context<'a> {
         self.events.range(first..last).rev()
     }
 
-    /// Finds a packet's send event, and returns its frame and the number of the event that caused
-    /// it.
+    /// Finds a packet's send event, and returns its message and the number of the causing event.
     fn frame(&self, link: (Process, Process), number: u64) -> Option<(&'a Frame, u64)> {
         self.earlier().find_map(|event| {
             let EventKind::Sent {
@@ -172,7 +166,6 @@ impl<'a> Context<'a> {
     }
 }
 
-/// Formats an event as a row of the event log.
 #[must_use]
 pub fn describe(event: &Event, context: &Context) -> Row {
     let mut row = Row {

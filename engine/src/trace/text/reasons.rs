@@ -256,8 +256,7 @@ pub(in crate::trace) fn describe(
     }
 }
 
-/// Describes how durable an op really was when it was acked. With a rule disabled, this can be less
-/// than the protocol requires.
+/// Describes how durable an op was when acked. A disabled rule can make that less than required.
 fn describe_ack_durability(backing: AckDurability) -> &'static str {
     match backing {
         AckDurability::Disk => "it is durable, and every earlier op is recorded on disk",

@@ -1,5 +1,4 @@
-//! Text snapshots of every message, packet outcome, action and client event. Update with
-//! `UPDATE_EXPECT=1`.
+//! Text snapshots of messages, packets, actions and client events. Update with `UPDATE_EXPECT=1`.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Client sessions, retries and reply validation.
+//! Tests of client sessions, retries and reply validation.
 
 use super::*;
 use crate::ids::{Checksum, GROUP_PARTITION_0, Incarnation};

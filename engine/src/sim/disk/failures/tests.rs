@@ -20,8 +20,7 @@ fn outcome<T>(fixture: &Fixture, mut promise: Promise<T>) -> T {
     }
 }
 
-/// Returns a disk with 10 durable at address 1, after a failed fsync of writes to addresses 1 and
-/// 2.
+/// Returns a disk with 10 durable at address 1, after a failed fsync of addresses 1 and 2.
 fn after_failed_fsync() -> Fixture {
     let fixture = fixture();
     fixture.write(1, 10);

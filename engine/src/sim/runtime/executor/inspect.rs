@@ -9,8 +9,7 @@ pub(in crate::sim) struct LiveTask {
     pub(in crate::sim) id: TaskId,
     pub(in crate::sim) owner: u16,
     pub(in crate::sim) kind: TaskKind,
-    /// The task is waiting for the timer, channel or I/O operation that holds a clone of this
-    /// waker.
+    /// The task waits for whichever timer, channel or I/O operation holds a clone of this waker.
     pub(in crate::sim) waker: Waker,
 }
 
@@ -49,7 +48,7 @@ impl Executor {
 }
 
 impl TaskPicker {
-    /// The task that the seed picks next, ignoring overrides.
+    /// The scheduler's next random choice, ignoring `pick` actions.
     pub(in crate::sim) fn peek(&self, ready: &[TaskId]) -> Option<TaskId> {
         let count = u32::try_from(ready.len()).ok().filter(|&count| count > 0)?;
         ready.get(self.draw(count) as usize).copied()

@@ -48,7 +48,6 @@ pub struct TaskId {
     pub generation: u32,
 }
 
-/// The outcome of [`Executor::poll_one`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PollOutcome {
     /// No task was ready.
@@ -66,19 +65,16 @@ pub enum PollOutcome {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 #[error("executor livelock: tasks were still waking each other after {polls} polls in one round")]
 pub struct Livelock {
-    /// The number of polls in the round.
     pub polls: u32,
 }
 
-/// Picks the next ready task at random. Draws are keyed by tick and by position within the tick, so
-/// the choices of one tick never affect another's.
+/// Picks the next ready task at random. The PRNG is keyed by tick, so ticks are independent.
 #[derive(Clone, Debug)]
 pub struct TaskPicker {
     seed: u64,
     tick: u64,
     choices: u64,
-    /// This tick's `pick` actions: a poll number, and the index in the ready set that replaces the
-    /// draw.
+    /// This tick's forced scheduling choices, as (poll number, index into the ready tasks).
     overrides: Vec<(u64, u32)>,
 }
 
@@ -181,7 +177,7 @@ impl Executor {
         id
     }
 
-    /// Starts a round and resets the poll budget.
+    /// Resets the poll budget, at the start of running tasks until none is ready.
     pub fn begin_round(&self) {
         self.inner.state.borrow_mut().polls_of_round = 0;
     }
@@ -235,7 +231,7 @@ impl Executor {
             return Err(state.livelock());
         }
         let index = choices.pick(ready, state.polls + 1) as usize;
-        // The list is short, and `remove` would call out of wasm to shift the elements.
+        // The list is short, and `Vec::remove` needs a memmove, which is a slow call out of wasm.
         for next in index + 1..state.ready.len() {
             state.ready.swap(next - 1, next);
         }
@@ -334,19 +330,16 @@ impl Executor {
         self.inner.state.borrow().hash.value()
     }
 
-    /// Returns the total number of polls.
     #[must_use]
     pub fn polls(&self) -> u64 {
         self.inner.state.borrow().polls
     }
 
-    /// Returns the number of live tasks.
     #[must_use]
     pub fn live(&self) -> usize {
         self.inner.state.borrow().live
     }
 
-    /// Returns the number of live tasks of `owner`.
     #[must_use]
     pub fn live_of(&self, owner: u16) -> usize {
         let state = self.inner.state.borrow();
@@ -362,7 +355,7 @@ impl Default for Executor {
 }
 
 impl TaskPicker {
-    /// Creates a picker at tick 0 from the seed of the `executor` stream.
+    /// Creates a picker at tick 0.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         Self {
@@ -390,8 +383,7 @@ impl TaskPicker {
         self.overrides.push((poll, index));
     }
 
-    /// Returns the index of the task to poll among `ready` tasks. A single ready task needs no
-    /// draw.
+    /// Returns the index of the task to poll among `ready` tasks. One task needs no random choice.
     fn pick(&mut self, ready: u32, poll: u64) -> u32 {
         if ready == 1 {
             return 0;
