@@ -236,14 +236,8 @@ impl Draw {
     /// `libm`, because the standard library's logarithm differs between targets.
     #[must_use]
     pub fn exponential(self, mean: u32) -> u64 {
-        let drawn = -libm::log(self.unit_interval()) * f64::from(mean);
-        #[expect(
-            clippy::cast_possible_truncation,
-            clippy::cast_sign_loss,
-            reason = "the draw is finite, not negative and below 23 times a u32"
-        )]
-        let floor = drawn as u64;
-        floor
+        // The result is finite, not negative and below 23 times a `u32`.
+        (-libm::log(self.unit_interval()) * f64::from(mean)) as u64
     }
 
     /// Like [`Self::exponential`], but returns at least `min`. Most results below `min` skip the
@@ -405,7 +399,7 @@ mod tests {
 
     #[test]
     fn fast_probability_trials_match_the_full_stream() {
-        let mut strikes = 0;
+        let mut fired_count = 0;
         for key in 0..10_000 {
             let mut stream = Rng::keyed(3, Purpose::IgnoreFsync, [key, 7]);
             let expected = stream.chance(250_000).then(|| stream.next_u64());
@@ -413,9 +407,9 @@ mod tests {
             assert_eq!(fired.map(|mut rng| rng.next_u64()), expected, "{key}");
             let trials = TickTrials::of(3, Purpose::IgnoreFsync, key);
             assert_eq!(trials.fires(7, 250_000), expected.is_some(), "{key}");
-            strikes += u32::from(expected.is_some());
+            fired_count += u32::from(expected.is_some());
         }
-        assert!((2_300..2_700).contains(&strikes), "{strikes}");
+        assert!((2_300..2_700).contains(&fired_count), "{fired_count}");
         assert!(Rng::keyed_if_fires(3, Purpose::IgnoreFsync, [0, 7], 0).is_none());
     }
 
@@ -464,13 +458,10 @@ mod tests {
 
     #[test]
     fn same_seed_gives_the_same_draws() {
-        let seeds = Seeds::derive(211);
-        let mut rng = Rng::keyed(seeds.network, Purpose::Delay, [3, 4]);
-        let drawn: Vec<u64> = (0..4).map(|_| rng.exponential(1_000)).collect();
-        let again: Vec<u64> = {
+        let draws = || {
             let mut rng = Rng::keyed(Seeds::derive(211).network, Purpose::Delay, [3, 4]);
-            (0..4).map(|_| rng.exponential(1_000)).collect()
+            [(); 4].map(|()| rng.exponential(1_000))
         };
-        assert_eq!(drawn, again);
+        assert_eq!(draws(), draws());
     }
 }

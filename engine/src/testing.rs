@@ -13,8 +13,8 @@ fn recorder() -> Recorder {
     Recorder::new(Recording::Everything, 1 << 20)
 }
 
-pub(crate) fn simulation_from_url(link: &str) -> Simulation {
-    simulation_from_run(decode(link).unwrap())
+pub(crate) fn simulation_from_url(url: &str) -> Simulation {
+    simulation_from_run(decode(url).unwrap())
 }
 
 pub(crate) fn simulation_from_run(run: Run) -> Simulation {
@@ -22,8 +22,8 @@ pub(crate) fn simulation_from_run(run: Run) -> Simulation {
 }
 
 /// Creates a bare simulator, for tests that need internals that `Simulation` does not expose.
-pub(crate) fn simulator(link: &str) -> Simulator {
-    Simulator::new(decode(link).unwrap(), recorder())
+pub(crate) fn simulator(url: &str) -> Simulator {
+    Simulator::new(decode(url).unwrap(), recorder())
 }
 
 pub(crate) fn step_ticks(simulator: &mut Simulator, ticks: u32) {
@@ -32,68 +32,68 @@ pub(crate) fn step_ticks(simulator: &mut Simulator, ticks: u32) {
     }
 }
 
-pub(crate) fn simulate(link: &str, ticks: u32) -> Simulation {
-    let mut session = simulation_from_url(link);
-    session.advance_ticks(ticks);
-    session
+pub(crate) fn simulate(url: &str, ticks: u32) -> Simulation {
+    let mut sim = simulation_from_url(url);
+    sim.advance_ticks(ticks);
+    sim
 }
 
 /// Simulates `ticks` ticks and the quiesce phase, and asserts that no invariant was violated.
 #[track_caller]
-pub(crate) fn simulate_and_quiesce(link: &str, ticks: u32) -> Simulation {
-    let mut session = simulate(link, ticks);
-    session.settle();
-    assert_eq!(session.violations(), [], "{link}");
-    session
+pub(crate) fn simulate_and_quiesce(url: &str, ticks: u32) -> Simulation {
+    let mut sim = simulate(url, ticks);
+    sim.quiesce();
+    assert_eq!(sim.violations(), [], "{url}");
+    sim
 }
 
 /// Simulates `ticks` ticks and the quiesce phase, and asserts convergence without violations.
 #[track_caller]
-pub(crate) fn simulate_to_convergence(link: &str, ticks: u32) -> Simulation {
-    let session = simulate_and_quiesce(link, ticks);
-    assert_verdict(&session, VerdictKind::Converged);
-    session
+pub(crate) fn simulate_to_convergence(url: &str, ticks: u32) -> Simulation {
+    let sim = simulate_and_quiesce(url, ticks);
+    assert_verdict(&sim, VerdictKind::Converged);
+    sim
 }
 
 /// Runs the quiesce phase, and asserts convergence without violations.
 #[track_caller]
-pub(crate) fn assert_converges(session: &mut Simulation) {
-    session.settle();
-    assert_eq!(session.violations(), [], "{}", session.link());
-    assert_verdict(session, VerdictKind::Converged);
+pub(crate) fn assert_converges(sim: &mut Simulation) {
+    sim.quiesce();
+    assert_eq!(sim.violations(), [], "{}", sim.link());
+    assert_verdict(sim, VerdictKind::Converged);
 }
 
 #[track_caller]
-pub(crate) fn assert_verdict(session: &Simulation, expected: VerdictKind) {
-    let verdict = session.verdict();
-    let link = session.link();
-    assert_eq!(verdict.kind, expected, "{link}: {}", verdict.text);
+pub(crate) fn assert_verdict(sim: &Simulation, expected: VerdictKind) {
+    let verdict = sim.verdict();
+    let url = sim.link();
+    assert_eq!(verdict.kind, expected, "{url}: {}", verdict.text);
 }
 
 /// Returns the run hash and the schedule hash, which are equal for identical executions.
-pub(crate) fn hashes(session: &Simulation) -> (u64, u64) {
-    (session.hash(), session.schedule_hash())
+pub(crate) fn hashes(sim: &Simulation) -> (u64, u64) {
+    (sim.hash(), sim.schedule_hash())
 }
 
 /// Calls `inspect` on a running replica's protocol state for one group.
 #[track_caller]
 pub(crate) fn inspect_replica<T>(
-    session: &Simulation,
+    sim: &Simulation,
     replica: ReplicaId,
     group: GroupId,
     inspect: impl FnOnce(&Replica) -> T,
 ) -> T {
-    let group = session.simulator().group(replica, group).unwrap();
+    let group = sim.simulator().group(replica, group).unwrap();
     let group = group.borrow();
     inspect(&group.replica)
 }
 
 /// Applies `pick` to the events so far, and returns its `Some` results in order.
 pub(crate) fn filter_map_events<T>(
-    session: &Simulation,
+    sim: &Simulation,
     pick: impl FnMut(&Event) -> Option<T>,
 ) -> Vec<T> {
-    let record = session.simulator().world().record.borrow();
+    let record = sim.record();
     record.recorder().events().iter().filter_map(pick).collect()
 }
 
@@ -104,8 +104,8 @@ pub(crate) struct RecordedProtocolEvent {
     pub(crate) note: ProtocolEvent,
 }
 
-pub(crate) fn recorded_protocol_events(session: &Simulation) -> Vec<RecordedProtocolEvent> {
-    filter_map_events(session, |event| match &event.kind {
+pub(crate) fn recorded_protocol_events(sim: &Simulation) -> Vec<RecordedProtocolEvent> {
+    filter_map_events(sim, |event| match &event.kind {
         EventKind::Noted { replica, note, .. } => Some(RecordedProtocolEvent {
             tick: event.tick,
             replica: *replica,
@@ -116,16 +116,16 @@ pub(crate) fn recorded_protocol_events(session: &Simulation) -> Vec<RecordedProt
 }
 
 pub(crate) fn count_protocol_events(
-    session: &Simulation,
+    sim: &Simulation,
     mut predicate: impl FnMut(ReplicaId, &ProtocolEvent) -> bool,
 ) -> usize {
-    let notes = recorded_protocol_events(session).into_iter();
-    notes.filter(|it| predicate(it.replica, &it.note)).count()
+    let events = recorded_protocol_events(sim).into_iter();
+    events.filter(|it| predicate(it.replica, &it.note)).count()
 }
 
 /// Returns the events about replicas hosting groups, each with its replica and group.
-pub(crate) fn hosting_events(session: &Simulation) -> Vec<(ReplicaId, GroupId, HostEvent)> {
-    filter_map_events(session, |event| match &event.kind {
+pub(crate) fn hosting_events(sim: &Simulation) -> Vec<(ReplicaId, GroupId, HostEvent)> {
+    filter_map_events(sim, |event| match &event.kind {
         EventKind::Noted {
             replica,
             group,
@@ -135,9 +135,16 @@ pub(crate) fn hosting_events(session: &Simulation) -> Vec<(ReplicaId, GroupId, H
     })
 }
 
+/// Schedules an action in script syntax, and advances by `ticks`.
+#[track_caller]
+pub(crate) fn act_and_run(sim: &mut Simulation, action: &str, ticks: u32) {
+    sim.act(action).unwrap();
+    sim.advance_ticks(ticks);
+}
+
 /// Returns the reason for each rejected action.
-pub(crate) fn rejection_reasons(session: &Simulation) -> Vec<String> {
-    filter_map_events(session, |event| match &event.kind {
+pub(crate) fn rejection_reasons(sim: &Simulation) -> Vec<String> {
+    filter_map_events(sim, |event| match &event.kind {
         EventKind::Skipped(skipped) => Some(skipped.because.to_string()),
         _ => None,
     })

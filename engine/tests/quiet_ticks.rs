@@ -23,23 +23,23 @@ const LINKS: [&str; 11] = [
 #[test]
 fn skipping_idle_ticks_matches_running_every_tick() {
     let awaited = GroupCondition::from_text("violation").unwrap();
-    for link in LINKS {
-        let session = || Simulation::new(decode(link).unwrap(), Recorder::default()).unwrap();
-        let (mut stepped, mut skipping) = (session(), session());
+    for url in LINKS {
+        let start = || Simulation::new(decode(url).unwrap(), Recorder::default()).unwrap();
+        let (mut stepped, mut skipping) = (start(), start());
         for end in [1, 17, 160, 911, 1_504, 4_000] {
             // `advance_until` checks its condition after every tick, so it never skips any.
             while stepped.cursor().tick < Tick(end) {
-                assert!(!stepped.advance_until(&awaited, 1), "{link}");
+                assert!(!stepped.advance_until(&awaited, 1), "{url}");
             }
             skipping.advance_to(Cursor {
                 tick: Tick(end),
                 step: 0,
             });
-            let frame_json = |session: &Simulation| serde_json::to_string(&frame(session)).unwrap();
+            let frame_json = |sim: &Simulation| serde_json::to_string(&frame(sim)).unwrap();
             assert_eq!(
                 frame_json(&stepped),
                 frame_json(&skipping),
-                "{link} at {end}"
+                "{url} at {end}"
             );
             assert_eq!(stepped.schedule_hash(), skipping.schedule_hash());
         }

@@ -16,14 +16,14 @@ const FAULT_PHASE_TICKS: u64 = 10_000;
 const WORDS_MAX: usize = 48;
 
 fn first_violation(run: Run) -> Option<ViolationFrame> {
-    let mut session = Simulation::new(run, Recorder::new(Recording::Nothing, 0)).unwrap();
-    while session.violations().is_empty() && session.cursor().tick < Tick(FAULT_PHASE_TICKS) {
-        session.advance_ticks(1);
+    let mut sim = Simulation::new(run, Recorder::new(Recording::Nothing, 0)).unwrap();
+    while sim.violations().is_empty() && sim.cursor().tick < Tick(FAULT_PHASE_TICKS) {
+        sim.advance_ticks(1);
     }
-    if session.violations().is_empty() {
-        session.settle();
+    if sim.violations().is_empty() {
+        sim.quiesce();
     }
-    violations(&session).into_iter().next()
+    violations(&sim).into_iter().next()
 }
 
 /// Returns (story, rules to disable) pairs, from the stories themselves and the mutation table.

@@ -3,6 +3,8 @@
 //! The page rewinds a run by restoring a snapshot of wasm memory, so this module must not hold a
 //! JavaScript value between calls. The jobs in `worker` run in separate instances, which are never
 //! rewound.
+//!
+//! A call that documents no errors fails only if serialization does.
 
 mod compat;
 mod judge;
@@ -39,7 +41,7 @@ fn reserve_memory() {
 /// A running simulation, as seen from JavaScript.
 #[wasm_bindgen]
 pub struct Playground {
-    session: Simulation,
+    sim: Simulation,
 }
 
 #[wasm_bindgen]
@@ -58,25 +60,22 @@ impl Playground {
         reserve_memory();
         let recorder = Recorder::new(Recording::Everything, EVENTS_KEPT);
         Ok(Self {
-            session: Simulation::new(run, recorder)?,
+            sim: Simulation::new(run, recorder)?,
         })
     }
 
     pub fn advance_ticks(&mut self, ticks: u32) {
-        self.session.advance_ticks(ticks);
+        self.sim.advance_ticks(ticks);
     }
 
     /// Runs one tick and returns its task schedule, or null if the simulator has livelocked.
-    ///
-    /// # Errors
-    /// Only if serialization fails.
     pub fn trace_tick(&mut self) -> Result<JsValue, JsError> {
-        to_js(&self.session.trace_tick())
+        to_js(&self.sim.trace_tick())
     }
 
     /// Advances by one event. Returns false if there was none within ten simulated seconds.
     pub fn advance_event(&mut self) -> bool {
-        self.session.advance_event(QUIET_TICKS_MAX)
+        self.sim.advance_event(QUIET_TICKS_MAX)
     }
 
     /// Advances up to `ticks_max` ticks until a script condition holds. Returns whether it held.
@@ -84,13 +83,13 @@ impl Playground {
     /// # Errors
     /// If the text is not a valid condition for this cluster.
     pub fn advance_until(&mut self, condition: &str, ticks_max: u32) -> Result<bool, JsError> {
-        let awaited = GroupCondition::for_cluster(condition, self.session.run().cluster)?;
-        Ok(self.session.advance_until(&awaited, ticks_max))
+        let awaited = GroupCondition::for_cluster(condition, self.sim.run().cluster)?;
+        Ok(self.sim.advance_until(&awaited, ticks_max))
     }
 
     /// Advances to event number `step` of `tick`, or to the end of that tick if `step` is zero.
     pub fn advance_to(&mut self, tick: u32, step: u32) {
-        self.session.advance_to(engine::scenario::Cursor {
+        self.sim.advance_to(engine::scenario::Cursor {
             tick: engine::ids::Tick(u64::from(tick)),
             step,
         });
@@ -102,7 +101,7 @@ impl Playground {
     /// # Errors
     /// If the action is invalid for this cluster or impossible now. The run is then unchanged.
     pub fn act(&mut self, act: &str) -> Result<JsValue, JsError> {
-        let act = self.session.apply_text(act)?;
+        let act = self.sim.apply_text(act)?;
         to_js(&AppliedAction {
             act: act.to_string(),
             words: action_summary(act.action),
@@ -113,8 +112,8 @@ impl Playground {
     ///
     /// # Errors
     /// If the text is not a valid script.
-    pub fn plan(&mut self, acts: &str) -> Result<(), JsError> {
-        Ok(self.session.plan(acts)?)
+    pub fn plan(&mut self, actions: &str) -> Result<(), JsError> {
+        Ok(self.sim.plan(actions)?)
     }
 
     /// Selects the consensus group to display, such as `meta` or `g0`. The run is unaffected.
@@ -122,111 +121,84 @@ impl Playground {
     /// # Errors
     /// If no such group exists now.
     pub fn select_group(&mut self, name: &str) -> Result<(), JsError> {
-        Ok(self.session.select_group(name)?)
+        Ok(self.sim.select_group(name)?)
     }
 
     /// Returns the current state for the page to render.
-    ///
-    /// # Errors
-    /// Only if serialization fails.
     pub fn frame(&self) -> Result<JsValue, JsError> {
-        to_js(&frame(&self.session))
+        to_js(&frame(&self.sim))
     }
 
     /// Rules, settings with their current values, and invariants, for grouped lists.
-    ///
-    /// # Errors
-    /// Only if serialization fails.
     pub fn catalog(&self) -> Result<JsValue, JsError> {
-        to_js(&engine::frame::catalog(self.session.current_settings()))
+        to_js(&engine::frame::catalog(self.sim.current_settings()))
     }
 
     /// Returns a replica's WAL slots and superblock copies, or null if there is no such replica.
-    ///
-    /// # Errors
-    /// Only if serialization fails.
     pub fn disk(&self, replica: u8) -> Result<JsValue, JsError> {
-        if replica >= self.session.run().cluster.replicas {
+        if replica >= self.sim.run().cluster.replicas {
             return Ok(JsValue::NULL);
         }
         let replica = engine::ids::ReplicaId(replica);
-        to_js(&disk(&self.session, replica, self.session.selected_group()))
+        to_js(&disk(&self.sim, replica, self.sim.selected_group()))
     }
 
     /// Returns the packets in flight as a flat array, with eleven numbers per packet.
     #[must_use]
     pub fn packets(&self) -> Vec<f64> {
-        packets(&self.session)
+        packets(&self.sim)
     }
 
     /// Returns up to `max` rows of the event log, starting at event number `from`.
-    ///
-    /// # Errors
-    /// Only if serialization fails.
     pub fn events(&self, from: f64, max: u32) -> Result<JsValue, JsError> {
-        to_js(&self.session.event_log(event_number(from), max as usize))
+        to_js(&self.sim.event_log(from as u64, max as usize))
     }
 
     /// Returns up to `max` timeline markers, starting at event number `from`.
-    ///
-    /// # Errors
-    /// Only if serialization fails.
     pub fn marks(&self, from: f64, max: u32) -> Result<JsValue, JsError> {
-        to_js(&self.session.timeline(event_number(from), max as usize))
+        to_js(&self.sim.timeline(from as u64, max as usize))
     }
 
     /// Returns `{seconds, slowest}`: per-second statistics, and the highest-latency replies.
-    ///
-    /// # Errors
-    /// Only if serialization fails.
     pub fn series(&self) -> Result<JsValue, JsError> {
         to_js(&Series {
-            seconds: self.session.stats_per_second(),
-            slowest: &self.session.slowest_replies(),
+            seconds: self.sim.stats_per_second(),
+            slowest: &self.sim.slowest_replies(),
         })
     }
 
     /// The share link that replays the run to its current position.
     #[must_use]
     pub fn link(&self) -> String {
-        self.session.link()
+        self.sim.link()
     }
 
     /// The run hash, 16 hex digits.
     #[must_use]
     pub fn hash(&self) -> String {
-        format!("{:016x}", self.session.hash())
+        format!("{:016x}", self.sim.hash())
     }
 
     /// Returns the verdict so far.
-    ///
-    /// # Errors
-    /// Only if serialization fails.
     pub fn verdict(&self) -> Result<JsValue, JsError> {
-        to_js(&self.session.verdict())
+        to_js(&self.sim.verdict())
     }
 
     #[must_use]
-    #[expect(
-        clippy::cast_precision_loss,
-        reason = "a run ends long before 2^53 ticks"
-    )]
+    // A run ends long before 2^53 ticks, so the cast is exact.
     pub fn tick(&self) -> f64 {
-        self.session.cursor().tick.0 as f64
+        self.sim.cursor().tick.0 as f64
     }
 
     /// The event number within the current tick, or zero at the end of the tick.
     #[must_use]
     pub fn step(&self) -> u32 {
-        self.session.cursor().step
+        self.sim.cursor().step
     }
 
     /// Returns `{steps}`: a description of each action in the story's script.
-    ///
-    /// # Errors
-    /// Only if serialization fails.
     pub fn story(&self) -> Result<JsValue, JsError> {
-        let story = &self.session.run().story;
+        let story = &self.sim.run().story;
         to_js(&StorySteps {
             steps: story.actions().iter().map(story_step).collect(),
         })
@@ -235,13 +207,13 @@ impl Playground {
     /// The number of story actions that have completed.
     #[must_use]
     pub fn story_done(&self) -> usize {
-        self.session.story_done()
+        self.sim.story_done()
     }
 
     /// All past and scheduled actions, in script syntax.
     #[must_use]
     pub fn acts(&self) -> String {
-        engine::scenario::write_acts(&self.session.run().acts)
+        engine::scenario::write_acts(&self.sim.run().acts)
     }
 }
 
@@ -333,15 +305,6 @@ pub fn command_line(link: &str) -> Result<String, JsError> {
 #[must_use]
 pub fn default_link() -> String {
     encode(&Run::default())
-}
-
-#[expect(
-    clippy::cast_possible_truncation,
-    clippy::cast_sign_loss,
-    reason = "event numbers are whole, not negative and below 2^53"
-)]
-fn event_number(from: f64) -> u64 {
-    from as u64
 }
 
 /// Converts a value to JavaScript through JSON, so that no JavaScript reference stays in wasm

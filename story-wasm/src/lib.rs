@@ -11,15 +11,11 @@ use wasm_bindgen::prelude::*;
 /// If the text is too long, or lacks a title or cards.
 #[wasm_bindgen]
 pub fn read_story(text: &str) -> Result<String, JsError> {
-    Ok(serde_json::to_string(&Story::of(&ParsedStory::read(
-        text,
-    )?))?)
+    let parsed = ParsedStory::read(text)?;
+    Ok(serde_json::to_string(&Story::of(&parsed))?)
 }
 
 /// Returns the terms that the story editor offers for autocompletion.
-///
-/// # Errors
-/// Only if serialization fails.
 #[wasm_bindgen]
 pub fn vocabulary() -> Result<String, JsError> {
     Ok(serde_json::to_string(&engine::frame::vocabulary())?)

@@ -35,7 +35,7 @@ pub fn parse_ticks(text: &str) -> Result<u32, InputError> {
 /// fault phase extends to the last scripted action, which may itself start the quiesce phase.
 #[must_use]
 pub fn replay_phases(run: &Run, ticks: u32) -> FuzzOptions {
-    let last_action = run.acts.last().map_or(0, |act| act.tick.0);
+    let last_action = run.acts.last().map_or(0, |timed| timed.tick.0);
     let ticks = run.at.map_or(last_action.max(ticks.into()), |at| at.tick.0);
     FuzzOptions {
         ticks: u32::try_from(ticks).unwrap_or(u32::MAX),

@@ -150,11 +150,8 @@ fn parse_flags(words: &[&str]) -> Result<(RunFlags, Option<u64>), InputError> {
                 let names = Flag::ALL.iter().map(|flag| flag.name()).chain(["--seed"]);
                 let expected =
                     suggest::closest_or(name, names, "a flag such as --seed or --faults");
-                return Err(InputError::new(
-                    excerpt_for_error(name),
-                    "unknown flag",
-                    expected,
-                ));
+                let name = excerpt_for_error(name);
+                return Err(InputError::new(name, "unknown flag", expected));
             }
         }
     }
@@ -188,7 +185,12 @@ fn end_of_fault_phase(mut run: Run, phases: FuzzOptions) -> Result<Pasted, Input
     let tick = Tick(phases.ticks.into());
     run.at = Some(Cursor { tick, step: 0 });
     let mut notes = Vec::new();
-    if phases.settle && run.acts.iter().all(|act| act.action.verb != Verb::Settle) {
+    if phases.settle
+        && run
+            .acts
+            .iter()
+            .all(|timed| timed.action.verb != Verb::Settle)
+    {
         run.add_act(TimedAction {
             tick: Tick(tick.0 + 1),
             action: Action::of(Verb::Settle),

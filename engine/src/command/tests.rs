@@ -83,7 +83,7 @@ fn long_pasted_run_opens_before_quiesce_with_same_final_hash() {
         .run;
     let early = pasted::run_to_end(run, phases, 0).unwrap().found.run;
     assert_eq!(early.at.unwrap().tick.0, 1_500);
-    let mut session = Simulation::new(early, Recorder::default()).unwrap();
-    session.advance_to(whole.at.unwrap());
-    assert_eq!(Some(session.hash()), whole.expected_hash);
+    let mut sim = Simulation::new(early, Recorder::default()).unwrap();
+    sim.advance_to(whole.at.unwrap());
+    assert_eq!(Some(sim.hash()), whole.expected_hash);
 }

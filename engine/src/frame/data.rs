@@ -107,12 +107,8 @@ fn decode_message_texts(result: &[u8]) -> Option<Vec<String>> {
     let Ok(Answer::Messages { payloads, .. }) = Answer::decode(result) else {
         return None;
     };
-    Some(
-        payloads
-            .iter()
-            .map(|bytes| String::from_utf8_lossy(bytes).into_owned())
-            .collect(),
-    )
+    let texts = payloads.iter().map(|bytes| String::from_utf8_lossy(bytes));
+    Some(texts.map(String::from).collect())
 }
 
 pub(super) fn entry_label(prepare: &Prepare) -> EntryLabel {

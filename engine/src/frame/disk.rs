@@ -122,8 +122,8 @@ pub fn disk_status(simulator: &Simulator, replica: ReplicaId) -> DiskStatus {
 }
 
 #[must_use]
-pub fn disk(session: &Simulation, replica: ReplicaId, group: GroupId) -> DiskView {
-    let simulator = session.simulator();
+pub fn disk(sim: &Simulation, replica: ReplicaId, group: GroupId) -> DiskView {
+    let simulator = sim.simulator();
     let written = written_slots(simulator, replica, group);
     DiskView {
         replica,
@@ -238,30 +238,15 @@ fn block_view(
     let seen = |state, block: Option<&Block>| BlockView {
         state,
         op: block.and_then(Block::op),
-        view: block.and_then(view_of),
+        view: block.and_then(Block::entry).map(|header| header.view),
     };
     match disk.durable(address) {
         Sector::Empty => seen(BlockState::Empty, None),
         Sector::Damaged => seen(BlockState::Damaged, disk.original_content(address).as_ref()),
-        Sector::Block(block) => {
-            let is_in_correct_slot = block
-                .op()
-                .is_some_and(|op| journal::slot(op, slots) == slot);
-            let state = if is_in_correct_slot {
-                BlockState::Whole
-            } else {
-                BlockState::Astray
-            };
-            seen(state, Some(&block))
-        }
-    }
-}
-
-fn view_of(block: &Block) -> Option<View> {
-    match block {
-        Block::Prepare(prepare) => Some(prepare.header.view),
-        Block::Header(header) => Some(header.view),
-        Block::Superblock(_) | Block::Snapshot(_) => None,
+        Sector::Block(block) => match block.op() {
+            Some(op) if journal::slot(op, slots) == slot => seen(BlockState::Whole, Some(&block)),
+            _ => seen(BlockState::Astray, Some(&block)),
+        },
     }
 }
 

@@ -105,18 +105,18 @@ pub struct QuiesceView {
 
 /// Captures the simulation's current state for display.
 #[must_use]
-pub fn frame(session: &Simulation) -> Frame {
-    let simulator = session.simulator();
+pub fn frame(sim: &Simulation) -> Frame {
+    let simulator = sim.simulator();
     let values = simulator.values();
-    let cursor = session.cursor();
-    let shown = session.selected_group();
+    let cursor = sim.cursor();
+    let selected = sim.selected_group();
     let count = values.cluster.replicas;
     let replicas = (0..count).map(ReplicaId);
     Frame {
         tick: cursor.tick,
         step: cursor.step,
-        hash: Checksum(session.hash()),
-        schedule_hash: Checksum(session.schedule_hash()),
+        hash: Checksum(sim.hash()),
+        schedule_hash: Checksum(sim.schedule_hash()),
         virtual_micros: simulator.world().clock.now_micros(),
         seed: values.seed.to_string(),
         replica_count: count,
@@ -128,10 +128,10 @@ pub fn frame(session: &Simulation) -> Frame {
         faults: FaultsView::from_run(values),
         workload: WorkloadView::from_run(values),
         replicas: replicas
-            .map(|replica| replica_frame(simulator, replica, shown))
+            .map(|replica| replica_frame(simulator, replica, selected))
             .collect(),
-        clients: client_frames(simulator, shown),
-        data: data::data_frame(simulator, shown),
+        clients: client_frames(simulator, selected),
+        data: data::data_frame(simulator, selected),
         links: simulator
             .network()
             .links(simulator.tick().0)
@@ -142,12 +142,12 @@ pub fn frame(session: &Simulation) -> Frame {
             .iter()
             .map(|&group| group_frame(simulator, group))
             .collect(),
-        group: group_name(simulator, shown),
-        why: why_nothing_commits(simulator, shown),
-        checks: session.checks(),
-        violations: violations(session),
-        totals: session.totals(),
-        mutations: session.mutations(),
+        group: group_name(simulator, selected),
+        why: why_nothing_commits(simulator, selected),
+        checks: sim.checks(),
+        violations: violations(sim),
+        totals: sim.totals(),
+        mutations: sim.mutations(),
         story: StoryView {
             name: values.story.name(),
             done: simulator.story_actions_done(),
@@ -155,15 +155,15 @@ pub fn frame(session: &Simulation) -> Frame {
             stuck: simulator.story_failure().map(str::to_owned),
         },
         settle: simulator.quiesce_state().map(quiesce_view),
-        verdict: session.verdict(),
+        verdict: sim.verdict(),
         next_event: simulator.world().record.borrow().recorder().next_number(),
     }
 }
 
-fn quiesce_view(settle: &Quiesce) -> QuiesceView {
+fn quiesce_view(quiesce: &Quiesce) -> QuiesceView {
     QuiesceView {
-        core: settle.core.clone(),
-        deadline: settle.deadline,
-        over: settle.outcome.is_some(),
+        core: quiesce.core.clone(),
+        deadline: quiesce.deadline,
+        over: quiesce.outcome.is_some(),
     }
 }

@@ -11,13 +11,10 @@ pub const PACKET_STRIDE: usize = 11;
 /// packet number, message type, view, op (−1 for none), send tick, delivery tick, flags (1 if held
 /// back), an unused element, and group id.
 #[must_use]
-#[expect(
-    clippy::cast_precision_loss,
-    reason = "ticks and counts stay far below 2^53, which JavaScript's numbers hold exactly"
-)]
-pub fn packets(session: &Simulation) -> Vec<f64> {
+pub fn packets(sim: &Simulation) -> Vec<f64> {
+    // Ticks and counts stay far below 2^53, so the casts are exact.
     let mut numbers = Vec::new();
-    for view in session.simulator().network().packets() {
+    for view in sim.simulator().network().packets() {
         let frame = &view.packet.payload.frame;
         let op = frame.message.op().map_or(-1.0, |op| op.0 as f64);
         let index = |process: Process| f64::from(process.index());

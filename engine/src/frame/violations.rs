@@ -18,8 +18,8 @@ pub struct ViolationFrame {
 
 /// Returns the violations in order of discovery. Only the first few per invariant are kept.
 #[must_use]
-pub fn violations(session: &Simulation) -> Vec<ViolationFrame> {
-    let record = session.simulator().world().record.borrow();
+pub fn violations(sim: &Simulation) -> Vec<ViolationFrame> {
+    let record = sim.record();
     let found = record.oracles.violations().iter();
     found
         .zip(record.oracles.summaries())

@@ -179,9 +179,6 @@ pub fn is_superblock(address: u64) -> bool {
 }
 
 /// Returns the block index of an address within its zone.
-///
-/// # Panics
-/// Never, because the index is masked to 32 bits.
 #[must_use]
 pub fn block_index(address: u64) -> u32 {
     u32::try_from(address & u64::from(u32::MAX)).expect("masked to 32 bits")

@@ -205,7 +205,7 @@ pub(crate) fn recover_slots(
     prepares: &VecMap<u32, Sector<Rc<Prepare>>>,
     window: Window,
 ) -> RecoveredWal {
-    let mut rings = RecoveredWal::default();
+    let mut wal = RecoveredWal::default();
     let op_max = highest_valid_op(prepares, window);
     let mut indexes: Vec<u32> = headers.keys().chain(prepares.keys()).copied().collect();
     sort_by(&mut indexes, Ord::cmp);
@@ -213,11 +213,11 @@ pub(crate) fn recover_slots(
     for index in indexes {
         let header = headers.get(&index).unwrap_or(&Sector::Empty);
         let prepare = prepares.get(&index).unwrap_or(&Sector::Empty);
-        rings.recover_slot(header, prepare, index, window, op_max);
+        wal.recover_slot(header, prepare, index, window, op_max);
     }
-    sort_by_key(&mut rings.prepares, |prepare| prepare.header.op);
-    sort_by_key(&mut rings.unreadable, |slot| slot.op);
-    rings
+    sort_by_key(&mut wal.prepares, |prepare| prepare.header.op);
+    sort_by_key(&mut wal.unreadable, |slot| slot.op);
+    wal
 }
 
 fn highest_valid_op(prepares: &VecMap<u32, Sector<Rc<Prepare>>>, window: Window) -> Op {
@@ -248,26 +248,18 @@ impl RecoveredWal {
         let readable = prepare.clone().block();
         match (decide(case, header_op, window.checkpoint), readable) {
             (Decision::Keep, Some(prepare)) => self.prepares.push(prepare),
-            (Decision::RewriteHeader, Some(prepare)) => self.keep_and_rewrite_header(prepare),
+            (Decision::RewriteHeader, Some(prepare)) => {
+                self.to_heal.push(Rc::clone(&prepare));
+                self.prepares.push(prepare);
+            }
             (Decision::KeepAndAbstain, Some(prepare)) => {
                 self.prepares.push(prepare);
                 self.mark_unreadable(known, index, window);
             }
             (Decision::Fetch, _) => self.mark_unreadable(known, index, window),
             (Decision::Truncate, _) => self.cut += 1,
-            (
-                Decision::Empty
-                | Decision::Keep
-                | Decision::RewriteHeader
-                | Decision::KeepAndAbstain,
-                _,
-            ) => {}
+            (Decision::Empty, _) | (_, None) => {}
         }
-    }
-
-    fn keep_and_rewrite_header(&mut self, prepare: Rc<Prepare>) {
-        self.to_heal.push(Rc::clone(&prepare));
-        self.prepares.push(prepare);
     }
 
     fn mark_unreadable(&mut self, header: Option<Rc<Header>>, index: u32, window: Window) {

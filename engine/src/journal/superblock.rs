@@ -73,14 +73,14 @@ mod tests {
     use crate::vsr::{Replica, ReplicaConfig};
 
     fn copy(sequence: u64) -> Sector<Rc<Superblock>> {
-        let roster = ReplicaConfig {
+        let config = ReplicaConfig {
             replica: ReplicaId(0),
             replica_count: 3,
             group: GROUP_PARTITION_0,
         };
         Sector::Block(Rc::new(Superblock {
             sequence,
-            ..Replica::format(roster)
+            ..Replica::format(config)
         }))
     }
 

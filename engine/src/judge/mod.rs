@@ -146,18 +146,24 @@ impl Judge {
     fn charge(&mut self) -> Option<(Outcome, String)> {
         let Challenge { tools, budget, .. } = &self.challenge;
         let tick = self.ruling.tick;
-        let acts = &self.attempt.session.run().acts[self.acts_done..];
-        let acts = &acts[..acts.iter().take_while(|act| act.tick.0 <= tick).count()];
-        acts.first()?;
-        self.acts_done += acts.len();
-        let used = self.ruling.used() + budget.cost(acts, tools);
+        let actions = &self.attempt.sim.run().acts[self.acts_done..];
+        let actions = &actions[..actions
+            .iter()
+            .take_while(|timed| timed.tick.0 <= tick)
+            .count()];
+        actions.first()?;
+        self.acts_done += actions.len();
+        let used = self.ruling.used() + budget.cost(actions, tools);
         self.ruling.spent.push((tick, used));
         if self.attempt.start.is_none() {
             let reason = format!("The action at tick {tick} comes before the setup has finished.");
             return Some((Outcome::ChangedSetup, reason));
         }
-        if let Some(act) = acts.iter().find(|act| !tools.allows(act.action.verb)) {
-            let (what, names) = (action_summary(act.action), tools.names().join(", "));
+        if let Some(timed) = actions
+            .iter()
+            .find(|timed| !tools.allows(timed.action.verb))
+        {
+            let (what, names) = (action_summary(timed.action), tools.names().join(", "));
             let reason = format!(
                 "The action at tick {tick} is not allowed: {what}. Allowed tools: {names}."
             );
@@ -183,7 +189,7 @@ impl Judge {
             self.ruling.streaks.pop_if(|streak| streak.0 == since);
             self.ruling.streaks.push((since, tick));
         }
-        let is_reached_anyway = if self.attempt.session.run().acts.is_empty() {
+        let is_reached_anyway = if self.attempt.sim.run().acts.is_empty() {
             is_reached
         } else {
             self.has_control && self.control.step(&self.challenge)
@@ -204,19 +210,19 @@ impl Judge {
     }
 
     fn check_deadline(&self) -> Option<(Outcome, String)> {
-        let (tick, session) = (self.ruling.tick, &self.attempt.session);
+        let (tick, sim) = (self.ruling.tick, &self.attempt.sim);
         let max = u64::from(ATTEMPT_TICKS_MAX);
         let Some(start) = self.attempt.start else {
-            let stuck = session.simulator().story_failure();
-            let why = stuck.or((tick >= max).then_some("it takes more than an hour"))?;
+            let stuck = sim.simulator().story_failure();
+            let reason = stuck.or((tick >= max).then_some("it takes more than an hour"))?;
             return Some((
                 Outcome::InvalidChallenge,
-                format!("This challenge's setup never finishes: {why}."),
+                format!("This challenge's setup never finishes: {reason}."),
             ));
         };
         let limit = self.challenge.limit_ticks.map(u64::from);
         let deadline = limit.map_or(max, |limit| max.min(start + limit));
-        let last = session.run().acts.last().map(|act| act.tick.0);
+        let last = sim.run().acts.last().map(|timed| timed.tick.0);
         let grace = GRACE_TICKS + u64::from(self.challenge.hold_ticks);
         if tick < deadline && (limit.is_some() || tick < last.unwrap_or(start) + grace) {
             return None;

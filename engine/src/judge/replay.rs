@@ -10,7 +10,7 @@ use crate::sim::requests::RequestState;
 use crate::trace::{Recorder, Recording};
 
 pub(super) struct Replay {
-    pub session: Simulation,
+    pub sim: Simulation,
     /// The last tick of the setup script, once it has passed.
     pub start: Option<u64>,
     pub true_since: Option<u64>,
@@ -22,10 +22,10 @@ pub(super) struct Replay {
 impl Replay {
     pub fn new(run: Run) -> Result<Self, InputError> {
         let start = run.story.actions().is_empty().then_some(0);
-        let session = Simulation::new(run, Recorder::new(Recording::Nothing, 1))?;
+        let sim = Simulation::new(run, Recorder::new(Recording::Nothing, 1))?;
         Ok(Self {
-            baseline: Baseline::of(session.simulator()),
-            session,
+            baseline: Baseline::of(sim.simulator()),
+            sim,
             start,
             true_since: None,
             committed: Op::default(),
@@ -34,8 +34,8 @@ impl Replay {
 
     /// Runs one tick. Returns whether the goal has now held for long enough.
     pub fn step(&mut self, challenge: &Challenge) -> bool {
-        self.session.advance_ticks(1);
-        let (simulator, run) = (self.session.simulator(), self.session.run());
+        self.sim.advance_ticks(1);
+        let (simulator, run) = (self.sim.simulator(), self.sim.run());
         let tick = simulator.tick().0;
         let running = || {
             (0..run.cluster.replicas)

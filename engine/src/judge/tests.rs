@@ -43,10 +43,10 @@ fn custom(fields: &str) -> ParsedStory {
     .unwrap()
 }
 
-fn judge_changed(story: &ParsedStory, acts: &str, change: impl Fn(&mut Run)) -> Ruling {
+fn judge_changed(story: &ParsedStory, actions: &str, change: impl Fn(&mut Run)) -> Ruling {
     let mut attempt = decode(&encode(&story.run)).unwrap();
-    if !acts.is_empty() {
-        attempt.acts = parse_acts("act", acts).unwrap();
+    if !actions.is_empty() {
+        attempt.acts = parse_acts("act", actions).unwrap();
     }
     change(&mut attempt);
     Judge::new(story.challenge().unwrap(), &story.run, &attempt)
@@ -54,8 +54,8 @@ fn judge_changed(story: &ParsedStory, acts: &str, change: impl Fn(&mut Run)) -> 
         .finish()
 }
 
-fn judge(story: &ParsedStory, acts: &str) -> Ruling {
-    judge_changed(story, acts, |_| ())
+fn judge(story: &ParsedStory, actions: &str) -> Ruling {
+    judge_changed(story, actions, |_| ())
 }
 
 #[test]
@@ -71,8 +71,8 @@ fn every_built_in_challenge_is_solvable_without_exact_timing() {
         assert_eq!(story.problems, [], "{id}");
         for (stretch, shift) in [(1, 0), (1, 777), (2, 13), (3, 131)] {
             let ruling = judge_changed(&story, solution, |run| {
-                for act in &mut run.acts {
-                    act.tick = Tick(act.tick.0 * stretch + shift);
+                for action in &mut run.acts {
+                    action.tick = Tick(action.tick.0 * stretch + shift);
                 }
             });
             assert_eq!(ruling.outcome, Outcome::Solved, "{id} x{stretch} +{shift}");
@@ -91,7 +91,7 @@ fn no_built_in_challenge_is_solved_by_idling_or_cheating() {
         let ruling = judge(&story, &format!("{}_{solution}", waste.join("_")));
         assert_eq!(ruling.outcome, Outcome::OverBudget, "{id}");
 
-        for act in [
+        for action in [
             "pause.1",
             "set.heartbeat.60",
             "mutate.M01",
@@ -100,8 +100,8 @@ fn no_built_in_challenge_is_solved_by_idling_or_cheating() {
             "profile.heavy",
             "end-story",
         ] {
-            let ruling = judge(&story, &format!("90.{act}_{solution}"));
-            assert_eq!(ruling.outcome, Outcome::ForbiddenTool, "{id} {act}");
+            let ruling = judge(&story, &format!("90.{action}_{solution}"));
+            assert_eq!(ruling.outcome, Outcome::ForbiddenTool, "{id} {action}");
         }
 
         let refuses = |what: &str, change: fn(&mut Run)| {
@@ -125,7 +125,7 @@ fn no_built_in_challenge_is_solved_by_idling_or_cheating() {
 
 #[test]
 fn near_misses_do_not_reach_the_goal() {
-    for (id, acts) in [
+    for (id, actions) in [
         ("failover", "100.crash.1"),
         ("two-primaries", "100.crash.0"),
         ("fewest-cuts", "100.mute.12-0"),
@@ -133,7 +133,7 @@ fn near_misses_do_not_reach_the_goal() {
         ("repair-loop", "100.crash.2_110.send.c0.a_400.restart.2"),
     ] {
         assert_eq!(
-            judge(&built_in(id), acts).outcome,
+            judge(&built_in(id), actions).outcome,
             Outcome::NotReached,
             "{id}"
         );
@@ -187,8 +187,8 @@ fn only_actions_between_the_setup_and_the_verdict_count() {
 #[test]
 fn a_goal_that_is_reached_anyway_makes_the_challenge_invalid() {
     let story = custom("Goal: primary | Hold: 2 s | Tools: crash");
-    for acts in ["", "100.crash.2"] {
-        let ruling = judge(&story, acts);
+    for actions in ["", "100.crash.2"] {
+        let ruling = judge(&story, actions);
         assert_eq!(ruling.outcome, Outcome::InvalidChallenge);
         assert!(ruling.reason.contains("doing nothing"));
     }
@@ -202,9 +202,9 @@ fn judging_does_not_change_the_run_hash() {
     let run = decode(&format!("{}&act=100.mute.0-1", encode(&story.run))).unwrap();
     let mut judge = Judge::new(story.challenge().unwrap(), &story.run, &run).unwrap();
     assert_eq!(judge.advance(700), None);
-    let mut plain = Replay::new(run).unwrap().session;
+    let mut plain = Replay::new(run).unwrap().sim;
     plain.advance_ticks(700);
-    assert_eq!(judge.attempt.session.hash(), plain.hash());
+    assert_eq!(judge.attempt.sim.hash(), plain.hash());
 }
 
 #[test]

@@ -46,32 +46,32 @@ impl Simulation {
     ///
     /// # Errors
     /// If the text is not a valid action for this cluster, or the action is impossible now.
-    pub fn apply_text(&mut self, act: &str) -> Result<TimedAction, ActionError> {
-        self.apply(Action::from_text(act)?)
+    pub fn apply_text(&mut self, text: &str) -> Result<TimedAction, ActionError> {
+        self.apply(Action::from_text(text)?)
     }
 
     /// Schedules an action such as `crash.0` for the next tick. It is skipped if impossible by
     /// then.
-    pub fn act(&mut self, act: &str) -> Result<TimedAction, InputError> {
-        let action = Action::from_text(act)?;
+    pub fn act(&mut self, text: &str) -> Result<TimedAction, InputError> {
+        let action = Action::from_text(text)?;
         action.validate(self.run.cluster)?;
         Ok(self.add(action))
     }
 
     /// Replaces all future actions with a script such as `100.crash.0_400.restart.0`.
-    pub fn plan(&mut self, acts: &str) -> Result<(), InputError> {
+    pub fn plan(&mut self, actions: &str) -> Result<(), InputError> {
         let now = self.simulator.tick();
-        let planned = if acts.is_empty() {
+        let planned = if actions.is_empty() {
             Vec::new()
         } else {
-            parse_acts("act", acts)?
+            parse_acts("act", actions)?
         };
-        for act in &planned {
-            act.action.validate(self.run.cluster)?;
+        for timed in &planned {
+            timed.action.validate(self.run.cluster)?;
         }
-        self.run.acts.retain(|act| act.tick <= now);
-        for act in planned.into_iter().filter(|act| act.tick > now) {
-            self.run.add_act(act);
+        self.run.acts.retain(|timed| timed.tick <= now);
+        for timed in planned.into_iter().filter(|timed| timed.tick > now) {
+            self.run.add_act(timed);
         }
         self.simulator.replace_actions(&self.run.acts);
         Ok(())
@@ -80,7 +80,7 @@ impl Simulation {
     /// Cancels all future actions, including the story's, and reseeds the run in the next tick.
     pub fn cancel_actions_and_reseed(&mut self, seed: u32) {
         let now = self.simulator.tick();
-        self.run.acts.retain(|act| act.tick <= now);
+        self.run.acts.retain(|timed| timed.tick <= now);
         self.simulator.replace_actions(&self.run.acts);
         self.run.story = self.simulator.truncate_story().clone();
         self.add(Action::of(Verb::Luck(seed)));
@@ -88,10 +88,10 @@ impl Simulation {
 
     pub(crate) fn add(&mut self, action: Action) -> TimedAction {
         let tick = Tick(self.simulator.tick().0 + 1);
-        let act = TimedAction { tick, action };
-        self.run.add_act(act);
-        self.simulator.add_action(act);
-        act
+        let timed = TimedAction { tick, action };
+        self.run.add_act(timed);
+        self.simulator.add_action(timed);
+        timed
     }
 }
 

@@ -145,12 +145,12 @@ impl Builder {
         run.reconcile();
         run.validate()?;
         let cluster = run.cluster;
-        for act in &mut run.acts {
-            act.action = validated(act.action, cluster)?;
-            if !(1..=TICK_MAX).contains(&act.tick.0) {
+        for timed in &mut run.acts {
+            timed.action = validated(timed.action, cluster)?;
+            if !(1..=TICK_MAX).contains(&timed.tick.0) {
                 return Err(InputError::new(
-                    format!("action {}", act.action),
-                    format!("tick {}", act.tick),
+                    format!("action {}", timed.action),
+                    format!("tick {}", timed.tick),
                     format!("a tick from 1 to {TICK_MAX}"),
                 ));
             }

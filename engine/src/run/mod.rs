@@ -21,6 +21,7 @@ pub use builder::Builder;
 pub use state::{MutationState, ReplicaState};
 pub use verdict::{Verdict, VerdictKind};
 
+// Names of earlier releases.
 #[doc(hidden)]
 pub use self::{ActionError as NotDone, Simulation as Session};
 
@@ -113,7 +114,7 @@ impl Simulation {
         &self.simulator
     }
 
-    fn record(&self) -> Ref<'_, Record> {
+    pub(crate) fn record(&self) -> Ref<'_, Record> {
         self.simulator.world().record.borrow()
     }
 }

@@ -73,8 +73,8 @@ impl Simulation {
     /// Whether a replica's process is running. A paused or booting replica is up.
     #[must_use]
     pub fn is_up(&self, id: ReplicaId) -> bool {
-        let place = self.simulator.nodes().get(usize::from(id.0));
-        place.is_some_and(|place| place.up)
+        let node = self.simulator.nodes().get(usize::from(id.0));
+        node.is_some_and(|node| node.up)
     }
 
     /// The consensus groups: the metadata group, then one per topic partition.

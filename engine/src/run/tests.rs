@@ -4,24 +4,24 @@ use super::*;
 use crate::ids::{GROUP_PARTITION_0, Tick};
 use crate::oracle::Invariant;
 use crate::testing::{
-    assert_converges, assert_verdict, hashes, rejection_reasons, simulate, simulate_and_quiesce,
-    simulate_to_convergence, simulation_from_url,
+    act_and_run, assert_converges, assert_verdict, hashes, rejection_reasons, simulate,
+    simulate_and_quiesce, simulate_to_convergence, simulation_from_url,
 };
 
 #[test]
 fn fault_free_cluster_replies_to_client() {
-    let session = simulate_to_convergence("v=1", 1_000);
-    assert!(session.totals().replies > 10, "{:?}", session.totals());
+    let sim = simulate_to_convergence("v=1", 1_000);
+    assert!(sim.totals().replies > 10, "{:?}", sim.totals());
 }
 
 #[test]
 fn unexpected_stall_gives_stuck_verdict() {
     // All replicas restart together, and with M60 a recovering replica never votes.
-    let link = "v=1&mutations=M60&view-change-wait=50&act=300.crash.0_300.crash.1_300.crash.2";
-    let mut session = simulate(link, 320);
-    session.settle();
-    assert_verdict(&session, VerdictKind::Stuck);
-    assert_eq!(session.violations()[0].property, Invariant::Convergence);
+    let url = "v=1&mutations=M60&view-change-wait=50&act=300.crash.0_300.crash.1_300.crash.2";
+    let mut sim = simulate(url, 320);
+    sim.quiesce();
+    assert_verdict(&sim, VerdictKind::Stuck);
+    assert_eq!(sim.violations()[0].property, Invariant::Convergence);
 }
 
 #[test]
@@ -35,29 +35,28 @@ fn quiesce_deadline_allows_for_slowest_timeout() {
             "probe-attempts=1000&faults=heavy&partitions=2&plane=mixed&tear=0.5&rot=0.002",
         ),
     ] {
-        let link = format!(
+        let url = format!(
             "v=1&seed={seed}&clients=4&load=0.3&crash=0.003&restart=0.03&crash-primary=yes&{slow}"
         );
-        simulate_to_convergence(&link, 2_500);
+        simulate_to_convergence(&url, 2_500);
     }
 }
 
 #[test]
 fn conflicting_setting_change_is_rejected() {
-    let mut session = simulate("v=1", 10);
-    session.act("set.vote-expiry.50").unwrap();
-    session.act("set.vote-expiry.51").unwrap();
-    session.advance_ticks(1);
-    assert_eq!(session.simulator().values().knobs.vote_expiry_ticks, 51);
+    let mut sim = simulate("v=1", 10);
+    sim.act("set.vote-expiry.50").unwrap();
+    act_and_run(&mut sim, "set.vote-expiry.51", 1);
+    assert_eq!(sim.simulator().values().knobs.vote_expiry_ticks, 51);
     let expected = "vote-expiry must be more than vote-resend, 50";
-    assert_eq!(rejection_reasons(&session), [expected]);
+    assert_eq!(rejection_reasons(&sim), [expected]);
 }
 
 #[test]
 fn story_cut_short_by_quiesce_is_stuck() {
-    let session = simulate_and_quiesce("v=1&story=a1", 100);
-    assert_verdict(&session, VerdictKind::StoryStuck);
-    let text = session.verdict().text;
+    let sim = simulate_and_quiesce("v=1&story=a1", 100);
+    assert_verdict(&sim, VerdictKind::StoryStuck);
+    let text = sim.verdict().text;
     let expected = "the quiesce phase started before action ";
     assert!(text.starts_with(expected), "{text}");
     simulate_to_convergence("v=1&story=a1", 4_000);
@@ -65,24 +64,22 @@ fn story_cut_short_by_quiesce_is_stuck() {
 
 #[test]
 fn fault_during_quiesce_cancels_it_without_violation() {
-    for act in ["crash.0", "cut.0-12", "load.500000"] {
-        let mut session = simulate("v=1&seed=1&load=0.1", 100);
-        session.act("settle").unwrap();
-        session.advance_ticks(1);
-        assert!(session.simulator().quiesce_state().is_some());
-        session.act(act).unwrap();
-        session.advance_ticks(1);
-        assert!(session.simulator().quiesce_state().is_none(), "{act}");
-        session.advance_ticks(20_000);
-        assert_converges(&mut session);
+    for action in ["crash.0", "cut.0-12", "load.500000"] {
+        let mut sim = simulate("v=1&seed=1&load=0.1", 100);
+        act_and_run(&mut sim, "settle", 1);
+        assert!(sim.simulator().quiesce_state().is_some());
+        act_and_run(&mut sim, action, 1);
+        assert!(sim.simulator().quiesce_state().is_none(), "{action}");
+        sim.advance_ticks(20_000);
+        assert_converges(&mut sim);
     }
 }
 
 /// Asserts that stepping by tick and by event give the same hashes. Returns the number of events.
-fn assert_deterministic(link: &str, ticks: u32) -> u64 {
-    let [one, other] = [(); 2].map(|()| hashes(&simulate(link, ticks)));
+fn assert_deterministic(url: &str, ticks: u32) -> u64 {
+    let [one, other] = [(); 2].map(|()| hashes(&simulate(url, ticks)));
     assert_eq!(one, other);
-    let mut stepped = simulation_from_url(link);
+    let mut stepped = simulation_from_url(url);
     let mut events = 0;
     while stepped.cursor().tick.0 < u64::from(ticks) || !stepped.simulator().is_between_ticks() {
         stepped.advance_event(1);
@@ -99,18 +96,18 @@ fn stepping_by_event_does_not_change_hashes() {
 
 #[test]
 fn multi_group_run_is_deterministic() {
-    let link = "v=1&seed=5&clients=2&partitions=4&faults=heavy&load=0.3&crash=0.01&restart=0.05";
-    assert!(assert_deterministic(link, 1_500) > 2_000);
+    let url = "v=1&seed=5&clients=2&partitions=4&faults=heavy&load=0.3&crash=0.01&restart=0.05";
+    assert!(assert_deterministic(url, 1_500) > 2_000);
 }
 
 /// Steps through a run by event, and asserts that each event records the step that produced it.
-fn assert_events_record_their_step(link: &str) {
-    let mut session = simulation_from_url(link);
+fn assert_events_record_their_step(url: &str) {
+    let mut sim = simulation_from_url(url);
     let mut seen = 0;
-    while session.cursor().tick < Tick(200) {
-        session.advance_event(1);
-        let here = session.cursor();
-        let record = session.simulator().world().record.borrow();
+    while sim.cursor().tick < Tick(200) {
+        sim.advance_event(1);
+        let here = sim.cursor();
+        let record = sim.record();
         for event in record.recorder().events().range(seen..) {
             let is_new = event.tick == here.tick;
             let expected = if is_new { here.step } else { 0 };
@@ -132,8 +129,8 @@ fn events_record_their_step_number_with_many_groups() {
 }
 
 /// Returns each replica's clock offset and drift.
-fn clocks(session: &Simulation) -> Vec<(i64, i32)> {
-    let frame = crate::frame::frame(session);
+fn clocks(sim: &Simulation) -> Vec<(i64, i32)> {
+    let frame = crate::frame::frame(sim);
     let clocks = frame.replicas.iter().map(|replica| replica.clock);
     clocks
         .map(|clock| (clock.offset_micros, clock.drift_ppm))
@@ -170,16 +167,14 @@ fn random_clock_skew_equals_scripted_skew_actions() {
 
 #[test]
 fn clock_skew_defaults_to_zero_and_survives_restart() {
-    let mut session = simulate("v=1", 5);
-    assert_eq!(clocks(&session), [(0, 0); 3]);
-    session.act("skew.1.m500").unwrap();
-    session.act("crash.1").unwrap();
-    session.act("restart.1").unwrap();
-    session.advance_ticks(20);
-    assert_eq!(clocks(&session)[1], (-500_000, 0));
-    session.act("skew.1.0").unwrap();
-    session.advance_ticks(1);
-    assert_eq!(clocks(&session)[1], (0, 0));
+    let mut sim = simulate("v=1", 5);
+    assert_eq!(clocks(&sim), [(0, 0); 3]);
+    sim.act("skew.1.m500").unwrap();
+    sim.act("crash.1").unwrap();
+    act_and_run(&mut sim, "restart.1", 20);
+    assert_eq!(clocks(&sim)[1], (-500_000, 0));
+    act_and_run(&mut sim, "skew.1.0", 1);
+    assert_eq!(clocks(&sim)[1], (0, 0));
 }
 
 #[test]
@@ -187,16 +182,16 @@ fn quiesce_converges_when_backups_cannot_hear_primary() {
     // For some seeds the primary, R0, is not among the replicas that quiesce heals. In the first
     // run only R2 cannot hear R0, so R1 keeps following it. In the second, neither backup can.
     for seed in 0..12 {
-        let link = |muted| format!("v=1&seed={seed}&load=0&act=50.mute.{muted}_100.write.c0");
-        simulate_to_convergence(&link("0-2"), 300);
-        simulate_to_convergence(&link("0-12"), 300);
+        let url = |muted| format!("v=1&seed={seed}&load=0&act=50.mute.{muted}_100.write.c0");
+        simulate_to_convergence(&url("0-2"), 300);
+        simulate_to_convergence(&url("0-12"), 300);
     }
 }
 
 #[test]
 fn rejected_action_leaves_run_unchanged() {
-    let mut session = simulate("v=1&seed=7&load=1", 50);
-    let (link, hash) = (session.link(), session.hash());
+    let mut sim = simulate("v=1&seed=7&load=1", 50);
+    let (url, hash) = (sim.link(), sim.hash());
     for (verb, because) in [
         ("restart.1", "R1 is already running"),
         ("write.c0", "C0 is still waiting"),
@@ -206,60 +201,60 @@ fn rejected_action_leaves_run_unchanged() {
         ("dup.0to1.999", "packet 0to1.999 is not in flight"),
         ("release.0to1", "no messages are held on link 0to1"),
     ] {
-        let refused = session.apply_text(verb).unwrap_err().to_string();
+        let refused = sim.apply_text(verb).unwrap_err().to_string();
         assert!(
             refused.starts_with(&format!("Action rejected: {because}")),
             "{refused}"
         );
     }
-    assert_eq!((session.link(), session.hash()), (link, hash));
+    assert_eq!((sim.link(), sim.hash()), (url, hash));
     for verb in ["cut.0-12", "crash.1", "heal"] {
-        session.apply_text(verb).unwrap();
-        session.advance_ticks(1);
+        sim.apply_text(verb).unwrap();
+        sim.advance_ticks(1);
     }
-    assert_eq!(session.run().acts.len(), 3);
+    assert_eq!(sim.run().acts.len(), 3);
 }
 
 #[test]
 fn action_is_validated_against_state_of_next_tick() {
-    let mut session = simulate("v=1&seed=7&load=1", 50);
+    let mut sim = simulate("v=1&seed=7&load=1", 50);
     let due = loop {
-        session.advance_event(1);
-        let tick = session.simulator().tick().0;
-        let mut packets = session.simulator().network().packets();
+        sim.advance_event(1);
+        let tick = sim.simulator().tick().0;
+        let mut packets = sim.simulator().network().packets();
         let due = packets.find(|view| view.packet.due_tick <= tick);
         if let Some(view) = due {
             break format!("{}to{}.{}", view.from, view.to, view.packet.number);
         }
     };
-    assert!(!session.simulator().is_between_ticks());
-    let refused = session.apply_text(&format!("drop.{due}")).unwrap_err();
+    assert!(!sim.simulator().is_between_ticks());
+    let refused = sim.apply_text(&format!("drop.{due}")).unwrap_err();
     let expected = format!("Action rejected: packet {due} is not in flight.");
     assert_eq!(refused.to_string(), expected);
 }
 
 #[test]
 fn queued_writes_are_all_eventually_sent() {
-    let mut session = simulation_from_url("v=1&seed=7&load=1");
+    let mut sim = simulation_from_url("v=1&seed=7&load=1");
     for _ in 0..14 {
-        session.apply_text("write.c0.queued").unwrap();
-        session.advance_ticks(1);
+        sim.apply_text("write.c0.queued").unwrap();
+        sim.advance_ticks(1);
     }
-    let client = &session.simulator().clients()[0];
+    let client = &sim.simulator().clients()[0];
     assert!(client.queued(GROUP_PARTITION_0) > 10);
-    session.apply_text("load.0").unwrap();
-    session.advance_ticks(1_000);
-    let client = &session.simulator().clients()[0];
+    sim.apply_text("load.0").unwrap();
+    sim.advance_ticks(1_000);
+    let client = &sim.simulator().clients()[0];
     assert_eq!(client.queued(GROUP_PARTITION_0), 0);
-    let auditors = &session.simulator().world().record.borrow().auditors;
+    let auditors = &sim.record().auditors;
     assert!(auditors.replies_checked() >= 14);
 }
 
 #[test]
 fn backup_crash_under_load_causes_no_view_change() {
-    let link = "v=1&seed=211&clients=8&load=1&delay-mean=1&act=100.crash.2";
-    let session = simulate(link, 10_000);
-    let record = session.simulator().world().record.borrow();
+    let url = "v=1&seed=211&clients=8&load=1&delay-mean=1&act=100.crash.2";
+    let sim = simulate(url, 10_000);
+    let record = sim.record();
     assert_eq!(record.group_counters(GROUP_PARTITION_0).views_started, 0);
     assert!(record.totals().replies > 1_000);
 }

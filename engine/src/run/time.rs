@@ -139,10 +139,10 @@ impl Simulation {
     }
 
     pub(super) fn is_quiesced(&self) -> bool {
-        let settling = self.simulator.quiesce_state();
+        let phase = self.simulator.quiesce_state();
         let next = Tick(self.simulator.tick().0 + 1);
-        settling.is_some_and(|settle| settle.outcome.is_some())
-            && !self.run.acts.iter().any(|act| act.tick == next)
+        phase.is_some_and(|quiesce| quiesce.outcome.is_some())
+            && !self.run.acts.iter().any(|timed| timed.tick == next)
     }
 
     /// Returns false if the simulator failed first.

@@ -86,8 +86,7 @@ impl Simulation {
 
     #[must_use]
     pub fn violations(&self) -> Vec<Violation> {
-        let record = self.record();
-        record.oracles.violations().to_vec()
+        self.record().oracles.violations().to_vec()
     }
 
     /// The status of each invariant, with how often it was checked.
@@ -120,8 +119,8 @@ impl Simulation {
         if let Some(stuck) = self.simulator.story_failure() {
             return verdict(VerdictKind::StoryStuck, stuck.to_string());
         }
-        let settle = self.simulator.quiesce_state();
-        let Verdict { kind, text } = match settle.and_then(|settle| settle.outcome.as_ref()) {
+        let quiesce = self.simulator.quiesce_state();
+        let Verdict { kind, text } = match quiesce.and_then(|quiesce| quiesce.outcome.as_ref()) {
             None => self.verdict_before_quiesce(),
             Some(Outcome::Stuck(text)) => verdict(VerdictKind::Stuck, text.clone()),
             Some(Outcome::Excused(text)) => verdict(VerdictKind::Excused, text.clone()),
@@ -129,14 +128,11 @@ impl Simulation {
         };
         let notes = [
             Some(text),
-            settle.and_then(Quiesce::stall_report),
+            quiesce.and_then(Quiesce::stall_report),
             self.simulator.loss_report(),
         ];
-        let notes: Vec<String> = notes
-            .into_iter()
-            .flatten()
-            .filter(|it| !it.is_empty())
-            .collect();
+        let mut notes: Vec<String> = notes.into_iter().flatten().collect();
+        notes.retain(|it| !it.is_empty());
         verdict(kind, notes.join(". "))
     }
 
@@ -155,10 +151,8 @@ impl Simulation {
 
     /// A converged run may still be vacuous, or have a story that the quiesce phase cut short.
     fn verdict_after_convergence(&self) -> Verdict {
-        let (done, actions) = (
-            self.simulator.story_actions_done(),
-            self.run.story.actions(),
-        );
+        let done = self.simulator.story_actions_done();
+        let actions = self.run.story.actions();
         if let Some(next) = actions.get(done)
             && !self.simulator.is_story_cancelled()
         {

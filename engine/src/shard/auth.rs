@@ -160,10 +160,10 @@ impl Authenticator {
                 if opened_by.is_some_and(|opened_by| *opened_by != user) {
                     return Err(Rejection::SessionOfAnother);
                 }
-                let sealed = self.secrets.hash_secrets(&request.body);
-                Ok(sealed.map_or_else(
+                let redacted = self.secrets.hash_secrets(&request.body);
+                Ok(redacted.map_or_else(
                     || Rc::clone(request),
-                    |sealed| with_body(request, sealed.body),
+                    |redacted| with_body(request, redacted.body),
                 ))
             }
         }

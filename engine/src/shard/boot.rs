@@ -21,7 +21,7 @@ use crate::shard::storage;
 use crate::vsr::events::host::{Allocation, HostEvent};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Checkpoint, Durability, Superblock};
-use crate::vsr::message::{Header, Prepare};
+use crate::vsr::message::Prepare;
 use crate::vsr::mutation::{Mutation, Rules};
 use crate::vsr::sync::snapshot::Snapshot;
 use crate::vsr::{Context, DamagedSlot, Recovered, Replica, ReplicaConfig};
@@ -56,11 +56,20 @@ pub struct Boot<B: MessageBus> {
     pub front: Option<Rc<Authenticator>>,
 }
 
+impl<B: MessageBus> Boot<B> {
+    fn config(&self, group: GroupId) -> ReplicaConfig {
+        ReplicaConfig {
+            group,
+            ..self.roster
+        }
+    }
+}
+
 /// Returns the PRNG for backoff jitter, keyed by group, replica and incarnation.
 #[must_use]
-pub fn jitter(seed: u64, roster: ReplicaConfig, incarnation: Incarnation) -> Rng {
+pub fn jitter(seed: u64, config: ReplicaConfig, incarnation: Incarnation) -> Rng {
     let key = [
-        roster.group.0 << 8 | u64::from(roster.replica.0),
+        config.group.0 << 8 | u64::from(config.replica.0),
         u64::from(incarnation.0),
     ];
     Rng::keyed(seed, Purpose::Jitter, key)
@@ -175,13 +184,10 @@ async fn rebuild_group<B: MessageBus>(
     if !allocate_group(bus, boot, id).await {
         return;
     }
-    let roster = ReplicaConfig {
-        group: id,
-        ..boot.roster
-    };
-    let group = make_group(bus, boot, roster, |jitter, context| {
+    let config = boot.config(id);
+    let group = make_group(bus, boot, config, |jitter, context| {
         let rules = boot.rules.borrow().clone();
-        Replica::boot_wiped(roster, rules, (boot.life, durability), jitter, context)
+        Replica::boot_wiped(config, rules, (boot.life, durability), jitter, context)
     });
     host_group(bus, boot, id, group);
 }
@@ -192,10 +198,7 @@ async fn create_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId, durab
     if !allocate_group(bus, boot, id).await {
         return;
     }
-    let roster = ReplicaConfig {
-        group: id,
-        ..boot.roster
-    };
+    let config = boot.config(id);
     let mutation = Mutation::NewGroupInheritsView;
     let is_mutated = boot.rules.borrow().mutations.contains(mutation);
     let metadata = boot.host.get(GROUP_METADATA).filter(|_| is_mutated);
@@ -207,7 +210,7 @@ async fn create_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId, durab
         durability,
         view,
         log_view: view,
-        ..Replica::format(roster)
+        ..Replica::format(config)
     };
     let shared = Rc::new(superblock.clone());
     let writes: Vec<_> = (0..COPIES)
@@ -221,30 +224,30 @@ async fn create_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId, durab
     }
     storage::sync(bus, id).await;
     bus.note(id, ProtocolEvent::Hosting(HostEvent::Created));
-    start_group(bus, boot, roster, superblock);
+    start_group(bus, boot, config, superblock);
 }
 
 pub fn start_group<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
-    roster: ReplicaConfig,
+    config: ReplicaConfig,
     superblock: Superblock,
 ) {
-    let group = make_group(bus, boot, roster, |jitter, context| {
+    let group = make_group(bus, boot, config, |jitter, context| {
         let rules = boot.rules.borrow().clone();
-        Replica::start(roster, rules, superblock, jitter, context)
+        Replica::start(config, rules, superblock, jitter, context)
     });
-    host_group(bus, boot, roster.group, group);
+    host_group(bus, boot, config.group, group);
 }
 
 /// Creates a group's state machine and replica, and collects the replica's startup effects.
 fn make_group<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
-    roster: ReplicaConfig,
+    config: ReplicaConfig,
     start: impl FnOnce(Rng, &mut Context<'_>) -> Replica,
 ) -> Group {
-    let mut machine = Machine::new(roster.group, &boot.genesis, boot.retention);
+    let mut machine = Machine::new(config.group, &boot.genesis, boot.retention);
     let mut effects = Vec::new();
     let mut context = Context {
         now_ticks: bus.ticks(),
@@ -253,7 +256,7 @@ fn make_group<B: MessageBus>(
         effects: &mut effects,
     };
     let replica = start(
-        jitter(boot.jitter_seed.get(), roster, boot.life),
+        jitter(boot.jitter_seed.get(), config, boot.life),
         &mut context,
     );
     Group::new(replica, machine, effects)
@@ -274,14 +277,11 @@ fn report_superblock_error<B: MessageBus>(bus: &B, group: GroupId, error: Superb
 }
 
 async fn boot_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId) -> Result<(), BootError> {
-    let roster = ReplicaConfig {
-        group: id,
-        ..boot.roster
-    };
-    let (found, order) = read_disk(bus, boot, roster).await?;
-    let group = make_group(bus, boot, roster, |jitter, context| {
+    let config = boot.config(id);
+    let (found, order) = read_disk(bus, boot, config).await?;
+    let group = make_group(bus, boot, config, |jitter, context| {
         let rules = boot.rules.borrow().clone();
-        Replica::boot(roster, rules, found, jitter, context)
+        Replica::boot(config, rules, found, jitter, context)
     });
     host_group(bus, boot, id, group.with_superblock_order(order));
     Ok(())
@@ -291,9 +291,9 @@ async fn boot_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId) -> Resu
 async fn read_disk<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
-    roster: ReplicaConfig,
+    config: ReplicaConfig,
 ) -> Result<(Recovered, [u32; COPIES as usize]), BootError> {
-    let group = roster.group;
+    let group = config.group;
     let copies = read_zone(bus, group, Zone::Superblock).await;
     let mut by_index: [Sector<Rc<Superblock>>; COPIES as usize] =
         std::array::from_fn(|_| Sector::Empty);
@@ -303,33 +303,37 @@ async fn read_disk<B: MessageBus>(
         }
     }
     let superblock = open_superblock(&by_index)?;
-    check_config(bus, boot, &superblock, roster)?;
+    check_config(bus, boot, &superblock, config)?;
     let journal_slots = boot.rules.borrow().knobs.journal_slots;
     let order = write_order(&by_index, &superblock);
     let prepares = read_zone(bus, group, Zone::Prepares).await;
     let headers = read_zone(bus, group, Zone::Headers).await;
-    let prepares: VecMap<u32, Sector<Rc<Prepare>>> = prepares
-        .into_iter()
-        .map(|(index, sector)| (index, sector.and_then(Block::prepare)))
-        .collect();
-    let headers: VecMap<u32, Sector<Rc<Header>>> = headers
-        .into_iter()
-        .map(|(index, sector)| (index, sector.and_then(Block::header)))
-        .collect();
+    let (prepares, headers) = (
+        by_slot(prepares, Block::prepare),
+        by_slot(headers, Block::header),
+    );
     let window = Window {
         checkpoint: superblock.checkpoint.op(),
         slots: journal_slots,
     };
-    let rings = journal::recover_slots(&headers, &prepares, window);
-    rewrite_headers(bus, group, journal_slots, &rings.to_heal).await;
-    let damaged = unreadable_slots(bus, boot, group, &rings).cloned();
+    let wal = journal::recover_slots(&headers, &prepares, window);
+    rewrite_headers(bus, group, journal_slots, &wal.to_heal).await;
+    let damaged = unreadable_slots(bus, boot, group, &wal).cloned();
     let recovered = Recovered {
         superblock: superblock.as_ref().clone(),
         damaged: damaged.collect(),
-        prepares: rings.prepares,
+        prepares: wal.prepares,
         snapshot: read_snapshot(bus, group, &superblock.checkpoint).await,
     };
     Ok((recovered, order))
+}
+
+fn by_slot<T>(
+    sectors: Vec<(u32, Sector<Block>)>,
+    convert: fn(Block) -> Option<T>,
+) -> VecMap<u32, Sector<T>> {
+    let convert = |(index, sector): (u32, Sector<Block>)| (index, sector.and_then(convert));
+    sectors.into_iter().map(convert).collect()
 }
 
 /// Returns the WAL slots on which the replica must abstain, except those that a mutation ignores.
@@ -337,7 +341,7 @@ fn unreadable_slots<'a, B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
     group: GroupId,
-    rings: &'a RecoveredWal,
+    wal: &'a RecoveredWal,
 ) -> impl Iterator<Item = &'a DamagedSlot> {
     let mutations = boot.rules.borrow().mutations;
     let skips = move |mutation, applies: bool| {
@@ -347,12 +351,12 @@ fn unreadable_slots<'a, B: MessageBus>(
         }
         is_mutated
     };
-    let readable = move |op: Op| rings.prepares.iter().any(|prepare| prepare.header.op == op);
-    let last = rings
+    let readable = move |op: Op| wal.prepares.iter().any(|prepare| prepare.header.op == op);
+    let last = wal
         .prepares
         .last()
         .map_or(Op(0), |prepare| prepare.header.op);
-    let slots = rings.unreadable.iter();
+    let slots = wal.unreadable.iter();
     slots
         .filter(move |slot| !skips(Mutation::IgnoreHeaderMismatch, readable(slot.op)))
         .filter(move |slot| !skips(Mutation::TruncateUnreadableTail, slot.op > last))

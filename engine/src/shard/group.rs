@@ -130,12 +130,12 @@ impl Group {
 
     /// Builds a frame from this replica to a client.
     pub(super) fn client_frame(&self, client: ClientId, message: Message) -> Frame {
-        let roster = self.replica.config();
+        let config = self.replica.config();
         Frame {
-            group: roster.group,
-            from: Process::Replica(roster.replica),
+            group: config.group,
+            from: Process::Replica(config.replica),
             to: Process::Client(client),
-            replica_count: roster.replica_count,
+            replica_count: config.replica_count,
             view: self.replica.view(),
             incarnation: self.replica.incarnation(),
             message,
@@ -285,18 +285,13 @@ impl<B: MessageBus> GroupHandle<B> {
     }
 
     fn perform_effects(&self) {
-        let (mut effects, incarnation, roster) = {
-            let group = &mut *self.group.borrow_mut();
-            (
-                std::mem::take(&mut group.effects),
-                group.replica.incarnation(),
-                group.replica.config(),
-            )
-        };
+        let mut effects = std::mem::take(&mut self.group.borrow_mut().effects);
+        let config = self.group.borrow().replica.config();
+        let incarnation = self.group.borrow().replica.incarnation();
         let sender = Sender {
             group: self.id,
-            from: roster.replica,
-            replica_count: roster.replica_count,
+            from: config.replica,
+            replica_count: config.replica_count,
             incarnation,
         };
         for effect in effects.drain(..) {
@@ -319,10 +314,7 @@ impl<B: MessageBus> GroupHandle<B> {
             }
             Effect::WritePrepare(prepare) => self.write_prepare(prepare),
             Effect::WriteSuperblock(superblock) => self.write_superblock(superblock),
-            Effect::WriteSnapshot {
-                place: area,
-                snapshot,
-            } => self.write_snapshot(area, snapshot),
+            Effect::WriteSnapshot { place, snapshot } => self.write_snapshot(place, snapshot),
             Effect::ServePrepares {
                 to,
                 from,
@@ -429,11 +421,7 @@ impl<B: MessageBus> GroupHandle<B> {
         if is_at_once {
             self.bus.note(self.id, ProtocolEvent::Mutated { mutation });
         }
-        let written_together = if is_at_once {
-            order.len()
-        } else {
-            order.len() / 2
-        };
+        let written_together = order.len() / if is_at_once { 1 } else { 2 };
         let (bus, mailbox, group) = (self.bus.clone(), Rc::clone(&self.mailbox), self.id);
         let writing = self.writers.take();
         let task = Box::pin(async move {

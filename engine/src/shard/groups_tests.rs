@@ -6,34 +6,34 @@ use crate::run::Simulation;
 use crate::scenario::{Baseline, GroupCondition};
 use crate::sim::Outcome;
 use crate::testing::{
-    assert_converges, filter_map_events, hashes, inspect_replica, rejection_reasons, simulate,
-    simulate_to_convergence, simulation_from_url,
+    act_and_run, assert_converges, filter_map_events, hashes, inspect_replica, rejection_reasons,
+    simulate, simulate_to_convergence, simulation_from_url,
 };
 use crate::trace::{EventKind, PacketOutcome};
 use crate::vsr::Replica;
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::ProtocolEvent;
 
-fn view_of(session: &Simulation, replica: u8, group: GroupId) -> View {
-    inspect_replica(session, ReplicaId(replica), group, Replica::view)
+fn view_of(sim: &Simulation, replica: u8, group: GroupId) -> View {
+    inspect_replica(sim, ReplicaId(replica), group, Replica::view)
 }
 
-fn advance_until(session: &mut Simulation, condition: &str, ticks: u32) {
+fn advance_until(sim: &mut Simulation, condition: &str, ticks: u32) {
     let awaited = GroupCondition::from_text(condition).unwrap();
-    assert!(session.advance_until(&awaited, ticks), "{condition}");
+    assert!(sim.advance_until(&awaited, ticks), "{condition}");
 }
 
 #[test]
 fn all_groups_converge_under_heavy_faults() {
     let (mut replies, mut views) = ([0; 4], [0; 4]);
     for seed in 0..6 {
-        let link = format!(
+        let url = format!(
             "v=1&seed={seed}&clients=3&partitions=3&faults=heavy&load=1&crash=0.005&restart=0.02\
              &crash-primary=yes&rot=0.001&tear=0.5"
         );
-        let session = simulate_to_convergence(&link, 3_000);
-        let record = session.simulator().world().record.borrow();
-        for (index, &group) in session.simulator().group_ids().iter().enumerate() {
+        let sim = simulate_to_convergence(&url, 3_000);
+        let record = sim.record();
+        for (index, &group) in sim.groups().iter().enumerate() {
             replies[index] += record.group_counters(group).replies;
             views[index] += record.group_counters(group).views_started;
         }
@@ -44,30 +44,26 @@ fn all_groups_converge_under_heavy_faults() {
 
 #[test]
 fn random_disk_faults_hit_every_partition_and_name_its_group() {
-    let link = "v=1&seed=2&clients=3&partitions=2&load=1&rot=0.1&misdirect=0.1";
-    let session = simulate(link, 1_000);
-    let hits = filter_map_events(&session, |event| match &event.kind {
+    let url = "v=1&seed=2&clients=3&partitions=2&load=1&rot=0.1&misdirect=0.1";
+    let sim = simulate(url, 1_000);
+    let hits = filter_map_events(&sim, |event| match &event.kind {
         EventKind::Acted(act) => Some(act.action.group.is_some()),
         _ => None,
     });
     let of_second = hits.iter().filter(|&&is_of_second| is_of_second).count();
     let of_first = hits.len() - of_second;
     assert!(of_first > 5 && of_second > 5, "{of_first} {of_second}");
-    assert!(
-        rejection_reasons(&session).is_empty(),
-        "{:?}",
-        rejection_reasons(&session)
-    );
+    assert_eq!(rejection_reasons(&sim), [""; 0]);
 }
 
 #[test]
 fn writes_lost_to_an_ignored_fsync_are_excused_in_the_affected_group() {
     // Only the second topic partition is written to while the disk ignores fsync.
     let writes = "1.warm.2.g1_when-r1-commit-3.g1.lie.1_a1.warm.4.g1_a1.crash.1_a50.restart.1";
-    let session = simulate(&format!("v=1&load=0&partitions=2&do={writes}"), 3_000);
-    assert_eq!(session.simulator().story_actions_done(), 5);
-    assert!(session.totals().disk_faults > 0);
-    let violations = session.violations();
+    let sim = simulate(&format!("v=1&load=0&partitions=2&do={writes}"), 3_000);
+    assert_eq!(sim.story_done(), 5);
+    assert!(sim.totals().disk_faults > 0);
+    let violations = sim.violations();
     assert!(violations.is_empty(), "{violations:?}");
 }
 
@@ -77,11 +73,11 @@ fn dropping_one_groups_heartbeats_changes_only_its_view() {
         ("meta", GROUP_METADATA, GROUP_PARTITION_0),
         ("g0", GROUP_PARTITION_0, GROUP_METADATA),
     ] {
-        let link = format!("v=1&load=0&act=10.filter.0to12.Commit.{name}");
-        let session = simulate(&link, 2_000);
+        let url = format!("v=1&load=0&act=10.filter.0to12.Commit.{name}");
+        let sim = simulate(&url, 2_000);
         for replica in 1..3 {
-            assert!(view_of(&session, replica, moved) > View(0), "{name}");
-            assert_eq!(view_of(&session, replica, still), View(0), "{name}");
+            assert!(view_of(&sim, replica, moved) > View(0), "{name}");
+            assert_eq!(view_of(&sim, replica, still), View(0), "{name}");
         }
     }
 }
@@ -89,78 +85,67 @@ fn dropping_one_groups_heartbeats_changes_only_its_view() {
 #[test]
 fn script_conditions_are_evaluated_in_the_named_group() {
     let story = "do=10.filter.0to12.Commit.meta_when-new-view.meta.crash.0_a0.expect-view-0.0";
-    let mut session = simulation_from_url(&format!("v=1&load=0&{story}"));
-    advance_until(&mut session, "r1-normal-v1.meta", 3_000);
-    assert_eq!(view_of(&session, 1, GROUP_PARTITION_0), View(0));
-    session.advance_ticks(5);
-    assert_eq!(session.simulator().story_actions_done(), 3);
-    advance_until(&mut session, "r1-primary-v1", 3_000);
+    let mut sim = simulation_from_url(&format!("v=1&load=0&{story}"));
+    advance_until(&mut sim, "r1-normal-v1.meta", 3_000);
+    assert_eq!(view_of(&sim, 1, GROUP_PARTITION_0), View(0));
+    sim.advance_ticks(5);
+    assert_eq!(sim.story_done(), 3);
+    advance_until(&mut sim, "r1-primary-v1", 3_000);
 }
 
 #[test]
 fn first_scripted_write_opens_a_session_and_unknown_groups_are_refused() {
-    let mut session = simulation_from_url(
+    let mut sim = simulation_from_url(
         "v=1&load=0&partitions=2&act=5.write.c0.g1_6.write.c0.g1_9.write.c0.g2",
     );
-    advance_until(&mut session, "replied-c0-1.g1", 400);
-    let refused = rejection_reasons(&session);
+    advance_until(&mut sim, "replied-c0-1.g1", 400);
+    let refused = rejection_reasons(&sim);
     assert!(refused[0].contains("has no session yet"), "{refused:?}");
     assert_eq!(refused[1], "group g2 does not exist at this tick");
-    assert_eq!(session.totals().replies, 1);
-    let record = session.simulator().world().record.borrow();
+    assert_eq!(sim.totals().replies, 1);
+    let record = sim.record();
     assert_eq!(record.group_counters(GroupId(2)).replies, 1);
     assert_eq!(record.group_counters(GROUP_PARTITION_0).replies, 0);
 }
 
 #[test]
 fn replica_survives_a_crash_between_booting_two_groups() {
-    let mut session =
-        simulation_from_url("v=1&partitions=4&load=0.2&act=300.crash.1_400.restart.1");
-    let booted = |session: &Simulation| {
-        let groups = session.simulator().group_ids().iter();
-        let hosted =
-            groups.filter(|&&group| session.simulator().group(ReplicaId(1), group).is_some());
+    let mut sim = simulation_from_url("v=1&partitions=4&load=0.2&act=300.crash.1_400.restart.1");
+    let booted = |sim: &Simulation| {
+        let groups = sim.groups().iter();
+        let hosted = groups.filter(|&&group| sim.simulator().group(ReplicaId(1), group).is_some());
         hosted.count()
     };
-    session.advance_ticks(400);
-    while booted(&session) < 1 {
-        session.advance_event(1);
+    sim.advance_ticks(400);
+    while booted(&sim) < 1 {
+        sim.advance_event(1);
     }
-    assert_eq!(booted(&session), 1, "metadata, and no partition yet");
-    session.act("crash.1").unwrap();
-    session.advance_ticks(50);
-    let incarnations = |session: &Simulation| {
-        let groups = session.simulator().group_ids().iter();
-        let superblocks =
-            groups.map(|&group| session.simulator().superblock_of(ReplicaId(1), group));
+    assert_eq!(booted(&sim), 1, "metadata, and no partition yet");
+    act_and_run(&mut sim, "crash.1", 50);
+    let incarnations = |sim: &Simulation| {
+        let groups = sim.groups().iter();
+        let superblocks = groups.map(|&group| sim.simulator().superblock_of(ReplicaId(1), group));
         superblocks
             .map(|superblock| superblock.unwrap().incarnation.0)
             .collect::<Vec<u32>>()
     };
     assert!(
-        incarnations(&session).ends_with(&[1, 1, 1]),
+        incarnations(&sim).ends_with(&[1, 1, 1]),
         "{:?}",
-        incarnations(&session)
+        incarnations(&sim)
     );
-    session.act("restart.1").unwrap();
-    session.advance_ticks(500);
-    assert_converges(&mut session);
-    assert!(incarnations(&session).iter().all(|&number| number >= 2));
+    act_and_run(&mut sim, "restart.1", 500);
+    assert_converges(&mut sim);
+    assert!(incarnations(&sim).iter().all(|&number| number >= 2));
 }
 
 #[test]
 fn metadata_boots_first_and_messages_queue_until_their_group_boots() {
     let timers = "heartbeat=1&heartbeat-wait=300&delay-min=1&delay-mean=2";
-    let link = format!("v=1&partitions=3&load=0.2&{timers}&act=200.crash.2_300.restart.2");
-    let session = simulate(&link, 400);
-    let record = session.simulator().world().record.borrow();
+    let url = format!("v=1&partitions=3&load=0.2&{timers}&act=200.crash.2_300.restart.2");
+    let sim = simulate(&url, 400);
     let (mut booted, mut waited) = (Vec::new(), 0);
-    for event in record
-        .recorder()
-        .events()
-        .iter()
-        .filter(|event| event.tick >= Tick(300))
-    {
+    for event in sim.events().filter(|event| event.tick >= Tick(300)) {
         match &event.kind {
             EventKind::Noted {
                 group,
@@ -198,26 +183,25 @@ fn metadata_boots_first_and_messages_queue_until_their_group_boots() {
 
 #[test]
 fn quiesce_phase_waits_for_every_group() {
-    let mut session = simulation_from_url("v=1&load=0&act=10.filter.0to12.Commit.meta");
-    advance_until(&mut session, "r1-view-change.meta", 3_000);
-    session.act("settle").unwrap();
-    session.advance_ticks(1);
-    let settling = session.simulator().quiesce_state().unwrap();
-    assert!(settling.outcome.is_none(), "{:?}", settling.outcome);
-    session.settle();
+    let mut sim = simulation_from_url("v=1&load=0&act=10.filter.0to12.Commit.meta");
+    advance_until(&mut sim, "r1-view-change.meta", 3_000);
+    act_and_run(&mut sim, "settle", 1);
+    let phase = sim.simulator().quiesce_state().unwrap();
+    assert!(phase.outcome.is_none(), "{:?}", phase.outcome);
+    sim.quiesce();
     let leader = GroupCondition::from_text("primary.meta").unwrap();
-    assert!(leader.holds(session.simulator(), &Baseline::default()));
+    assert!(leader.holds(sim.simulator(), &Baseline::default()));
     assert_eq!(
-        session.simulator().quiesce_state().unwrap().outcome,
+        sim.simulator().quiesce_state().unwrap().outcome,
         Some(Outcome::Converged)
     );
 }
 
 #[test]
 fn replies_of_every_partition_are_audited() {
-    let session = simulate("v=1&clients=2&partitions=3&load=1", 500);
-    let record = session.simulator().world().record.borrow();
-    for &group in &session.simulator().group_ids()[1..] {
+    let sim = simulate("v=1&clients=2&partitions=3&load=1", 500);
+    let record = sim.record();
+    for &group in &sim.groups()[1..] {
         let auditor = record.auditors.get(group).unwrap();
         // The auditor also compares the replies to registrations.
         assert!(
@@ -230,8 +214,8 @@ fn replies_of_every_partition_are_audited() {
 
 #[test]
 fn selecting_a_group_changes_the_display_but_not_the_run_hash() {
-    let link = "v=1&partitions=2&load=0.5";
-    let (mut watched, mut other) = (simulation_from_url(link), simulation_from_url(link));
+    let url = "v=1&partitions=2&load=0.5";
+    let (mut watched, mut other) = (simulation_from_url(url), simulation_from_url(url));
     watched.select_group("meta").unwrap();
     for _ in 0..300 {
         watched.advance_ticks(1);
@@ -243,11 +227,7 @@ fn selecting_a_group_changes_the_display_but_not_the_run_hash() {
     assert_eq!((meta.group.as_str(), first.group.as_str()), ("meta", "g0"));
     assert_eq!(meta.replicas[0].head.0, 0);
     assert!(first.replicas[0].head.0 > 1);
-    let names: Vec<&str> = meta
-        .groups
-        .iter()
-        .map(|group| group.name.as_str())
-        .collect();
+    let names = Vec::from_iter(meta.groups.iter().map(|it| &it.name));
     assert_eq!(names, ["meta", "g0", "g1"]);
     assert!(
         meta.groups
@@ -261,8 +241,8 @@ fn selecting_a_group_changes_the_display_but_not_the_run_hash() {
 
 #[test]
 fn last_field_of_a_displayed_packet_is_its_group() {
-    let session = simulate("v=1&partitions=2&load=0", 52);
-    let packets = packets(&session);
+    let sim = simulate("v=1&partitions=2&load=0", 52);
+    let packets = packets(&sim);
     let mut groups: Vec<u32> = packets
         .chunks(PACKET_STRIDE)
         .map(|packet| packet[10] as u32)

@@ -14,16 +14,21 @@ use crate::vsr::events::host::HostEvent;
 fn cluster_converges_while_partitions_are_created_and_deleted() {
     let (mut created, mut removed) = (0, 0);
     for seed in 0..4 {
-        let link = format!("v=1&seed={seed}&clients=2&plane=metadata&load=0.2");
-        let mut session = simulate(&link, 4_000);
-        let notes = hosting_events(&session);
-        let of = |wanted| notes.iter().filter(|(_, _, note)| *note == wanted).count();
+        let url = format!("v=1&seed={seed}&clients=2&plane=metadata&load=0.2");
+        let mut sim = simulate(&url, 4_000);
+        let events = hosting_events(&sim);
+        let of = |wanted| {
+            events
+                .iter()
+                .filter(|(_, _, event)| *event == wanted)
+                .count()
+        };
         created += of(HostEvent::Created);
         removed += of(HostEvent::Removed);
-        assert_converges(&mut session);
+        assert_converges(&mut sim);
         // Quiesce waits only for a quorum, so another replica may learn of the last group later.
-        session.advance_ticks(200);
-        let simulator = session.simulator();
+        sim.advance_ticks(200);
+        let simulator = sim.simulator();
         for &group in simulator.group_ids() {
             for replica in (0..3).map(ReplicaId) {
                 assert!(
@@ -39,80 +44,80 @@ fn cluster_converges_while_partitions_are_created_and_deleted() {
 #[test]
 fn mixed_metadata_and_partition_workload_converges_under_heavy_faults() {
     for seed in 0..6 {
-        let link = format!(
+        let url = format!(
             "v=1&seed={seed}&clients=3&plane=mixed&faults=heavy&load=0.5&crash=0.005&restart=0.02\
              &crash-primary=yes&tear=0.5"
         );
-        simulate_to_convergence(&link, 4_000);
+        simulate_to_convergence(&url, 4_000);
     }
 }
 
 #[test]
 fn a_replica_that_learns_late_of_a_group_starts_it_in_view_0() {
     // R2 is partitioned while the group is created and goes through a view change.
-    let mut session = simulation_from_url(
+    let mut sim = simulation_from_url(
         "v=1&seed=3&plane=metadata&load=0&act=100.cut.2-01_120.create.c0_400.write.c0.g1\
          _500.cut.0-1_501.join.01-2_520.cut.0-12_2500.heal",
     );
-    session.advance_ticks(500);
-    let group = session.simulator().group_ids()[2];
+    sim.advance_ticks(500);
+    let group = sim.groups()[2];
     assert!(group.created_by() > Op(0));
-    assert!(session.simulator().group(ReplicaId(2), group).is_none());
-    session.advance_ticks(6_000);
-    let created = hosting_events(&session);
-    let late = created.iter().find(|(replica, of, note)| {
-        (*replica, *of) == (ReplicaId(2), group) && *note == HostEvent::Created
+    assert!(sim.simulator().group(ReplicaId(2), group).is_none());
+    sim.advance_ticks(6_000);
+    let created = hosting_events(&sim);
+    let late = created.iter().find(|(replica, of, event)| {
+        (*replica, *of) == (ReplicaId(2), group) && *event == HostEvent::Created
     });
     assert!(late.is_some(), "{created:?}");
-    assert_converges(&mut session);
+    assert_converges(&mut sim);
 }
 
 #[test]
 fn messages_for_a_group_not_yet_created_are_queued() {
     // R2 misses the metadata group's messages for a while, but receives the new group's.
-    let link = "v=1&seed=5&plane=metadata&load=0&act=50.filter.01to2.Prepare-Commit.meta\
+    let url = "v=1&seed=5&plane=metadata&load=0&act=50.filter.01to2.Prepare-Commit.meta\
                 _60.create.c0_200.write.c0.g1_260.filter.01to2.none.meta";
-    let session = simulate(link, 1_500);
-    let group = session.simulator().group_ids()[2];
-    assert_served_from_parked(&session, ReplicaId(2), group);
+    let sim = simulate(url, 1_500);
+    let group = sim.groups()[2];
+    assert_served_from_parked(&sim, ReplicaId(2), group);
 }
 
 /// Asserts that replica `at` queued messages before it created the group, and then executed ops.
-pub(super) fn assert_served_from_parked(session: &Simulation, at: ReplicaId, group: GroupId) {
-    let notes = hosting_events(session).into_iter();
+pub(super) fn assert_served_from_parked(sim: &Simulation, at: ReplicaId, group: GroupId) {
+    let notes = hosting_events(sim).into_iter();
     let events: Vec<HostEvent> = notes
         .filter(|&(replica, of, _)| (replica, of) == (at, group))
-        .map(|(_, _, note)| note)
+        .map(|(_, _, event)| event)
         .collect();
     let parked = events
         .iter()
-        .position(|note| matches!(note, HostEvent::Parked { .. }));
-    let created = events.iter().position(|note| *note == HostEvent::Created);
+        .position(|event| matches!(event, HostEvent::Parked { .. }));
+    let created = events.iter().position(|event| *event == HostEvent::Created);
     assert!(parked.is_some() && parked < created, "{events:?}");
-    assert!(inspect_replica(session, at, group, Replica::commit_min) > Op(0));
+    assert!(inspect_replica(sim, at, group, Replica::commit_min) > Op(0));
 }
 
 #[test]
 fn deleted_group_stays_deleted_after_power_loss() {
-    let mut session = simulation_from_url(
+    let mut sim = simulation_from_url(
         "v=1&seed=9&plane=metadata&load=0&act=60.create.c0_300.write.c0.g1_500.delete.c0\
          _800.crash.0_800.crash.1_800.crash.2_900.restart.0_900.restart.1_900.restart.2",
     );
-    session.advance_ticks(400);
-    let group = session.simulator().group_ids()[2];
-    session.advance_ticks(3_000);
-    let simulator = session.simulator();
+    sim.advance_ticks(400);
+    let group = sim.groups()[2];
+    sim.advance_ticks(3_000);
+    let simulator = sim.simulator();
     assert_eq!(simulator.group_ids(), [GROUP_METADATA, GroupId(1)]);
     for replica in (0..3).map(ReplicaId) {
         assert!(simulator.group(replica, group).is_none(), "{replica}");
     }
-    assert_converges(&mut session);
+    assert_converges(&mut sim);
 }
 
 #[test]
 fn leased_group_cannot_be_removed() {
-    let session = simulation_from_url("v=1&seed=1&load=0");
-    let host = session.simulator().nodes()[0].host();
+    let sim = simulation_from_url("v=1&seed=1&load=0");
+    let host = sim.simulator().nodes()[0].host();
     let handle = host.get(GroupId(1)).unwrap();
     let lease = handle.lease();
     assert!(
@@ -131,8 +136,8 @@ fn stall_is_expected_when_wipes_destroy_the_metadata_that_created_a_group() {
     let script = "300.cut.2-01_2990.crash.0_2990.crash.1_2991.wipe.0_2991.wipe.1";
     let mut excused = 0;
     for seed in 0..12 {
-        let link = format!("v=1&seed={seed}&clients=2&plane=metadata&load=0.2&act={script}");
-        let verdict = simulate_and_quiesce(&link, 3_000).verdict();
+        let url = format!("v=1&seed={seed}&clients=2&plane=metadata&load=0.2&act={script}");
+        let verdict = simulate_and_quiesce(&url, 3_000).verdict();
         let has_passed = matches!(verdict.kind, VerdictKind::Converged | VerdictKind::Excused);
         assert!(has_passed, "{seed}: {}", verdict.text);
         excused += u32::from(verdict.text.contains("is down, because"));

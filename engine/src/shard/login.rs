@@ -23,7 +23,7 @@ const CHECK_MICROS: u64 = 20_000;
 pub(super) struct ClientHandler<'a, B: MessageBus> {
     pub(super) bus: &'a B,
     pub(super) host: &'a Rc<Host<B>>,
-    pub(super) front: &'a Rc<Authenticator>,
+    pub(super) auth: &'a Rc<Authenticator>,
 }
 
 impl<B: MessageBus> ClientHandler<'_, B> {
@@ -47,7 +47,7 @@ impl<B: MessageBus> ClientHandler<'_, B> {
         let admitted = {
             let group = group.group().borrow();
             let now = self.bus.realtime_micros();
-            self.front.admit(&request, group.replica.sessions(), now)
+            self.auth.admit(&request, group.replica.sessions(), now)
         };
         match admitted {
             Ok(request) => {
@@ -75,15 +75,15 @@ impl<B: MessageBus> ClientHandler<'_, B> {
     }
 
     fn begin_login(&self, login: Rc<Login>) {
-        let front = Rc::clone(self.front);
-        let look_up = |metadata: &Metadata| front.look_up(&login.proof, metadata);
+        let auth = Rc::clone(self.auth);
+        let look_up = |metadata: &Metadata| auth.look_up(&login.proof, metadata);
         let Some((since, before)) = with_metadata(self.host, |_, at, it| (at, look_up(it))) else {
             return;
         };
         let (bus, host) = (self.bus.clone(), Rc::clone(self.host));
         let task = Box::pin(async move {
             bus.sleep(CHECK_MICROS).await;
-            end_login(&bus, &host, &front, login, (since, before));
+            end_login(&bus, &host, &auth, login, (since, before));
         });
         self.bus.spawn_as(TaskKind::Login, task);
     }
@@ -92,30 +92,30 @@ impl<B: MessageBus> ClientHandler<'_, B> {
 fn end_login<B: MessageBus>(
     bus: &B,
     host: &Host<B>,
-    front: &Authenticator,
+    auth: &Authenticator,
     login: Rc<Login>,
     (since, before): (Op, Option<Account>),
 ) {
     let now_micros = bus.realtime_micros();
-    let judged = with_metadata(host, |group, at, metadata| {
-        let answer = front.authenticate(&login, before.as_ref(), metadata, now_micros);
+    let outcome = with_metadata(host, |group, at, metadata| {
+        let answer = auth.authenticate(&login, before.as_ref(), metadata, now_micros);
         let message = Message::LoginReply {
             login: login.number,
             answer,
         };
         (at, answer, group.client_frame(login.client, message))
     });
-    let Some((at, answer, reply)) = judged else {
+    let Some((at, answer, reply)) = outcome else {
         return;
     };
-    let judged = LoginOutcome {
+    let outcome = LoginOutcome {
         login,
         since,
         at,
         now_micros,
         answer,
     };
-    bus.note(GROUP_METADATA, ProtocolEvent::LoginJudged(Rc::new(judged)));
+    bus.note(GROUP_METADATA, ProtocolEvent::LoginJudged(Rc::new(outcome)));
     bus.send_to_client(reply);
     bus.step(Step::Timer);
 }

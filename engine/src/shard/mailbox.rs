@@ -113,14 +113,14 @@ impl FrameQueue {
 
 impl Mailbox {
     #[must_use]
-    pub fn new(room: MailboxCapacity) -> Self {
+    pub fn new(capacity: MailboxCapacity) -> Self {
         Self {
             frames: FrameQueue::default(),
             forwarded: FrameQueue::default(),
             completions: RefCell::default(),
             groups_changed: Cell::new(false),
             waker: RefCell::default(),
-            capacity: room,
+            capacity,
         }
     }
 

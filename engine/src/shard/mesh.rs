@@ -106,11 +106,8 @@ impl Mesh {
         if mailbox.push_forwarded(frame) {
             return Ok(());
         }
-        let capacity = mailbox.capacity().channel_frames;
-        Err(Overflow {
-            owner,
-            room: capacity,
-        })
+        let room = mailbox.capacity().channel_frames;
+        Err(Overflow { owner, room })
     }
 
     /// Returns the number of network messages and disk completions queued at all shards.
@@ -133,15 +130,15 @@ impl Mesh {
 
     /// Returns the current queue depths and their peaks since the last call, and resets the peaks.
     pub fn take_queue_depths(&self) -> QueueDepths {
-        let mut fill = QueueDepths::default();
+        let mut depths = QueueDepths::default();
         for mailbox in &self.mailboxes {
             let (inbox_high, between_high) = mailbox.take_peak_lengths();
-            fill.inbox += mailbox.inbox_len();
-            fill.between += mailbox.channel_len();
-            fill.inbox_high = fill.inbox_high.max(inbox_high);
-            fill.between_high = fill.between_high.max(between_high);
+            depths.inbox += mailbox.inbox_len();
+            depths.between += mailbox.channel_len();
+            depths.inbox_high = depths.inbox_high.max(inbox_high);
+            depths.between_high = depths.between_high.max(between_high);
         }
-        fill
+        depths
     }
 }
 
@@ -205,13 +202,13 @@ mod tests {
         assert_eq!(mesh.forward(frame(group)), Err(overflow));
         assert_eq!((mesh.inbox_len(), mesh.channel_len()), (0, 2));
         assert!(mesh.mailbox(ShardId(3)).push_frame(frame(group)));
-        let fill = QueueDepths {
+        let depths = QueueDepths {
             inbox: 1,
             between: 2,
             inbox_high: 1,
             between_high: 2,
         };
-        assert_eq!(mesh.take_queue_depths(), fill);
+        assert_eq!(mesh.take_queue_depths(), depths);
         assert!(mesh.forward(frame(GROUP_METADATA)).is_ok());
         assert_eq!(mesh.mailbox(METADATA_SHARD).channel_len(), 1);
     }

@@ -142,13 +142,13 @@ impl<B: MessageBus> Shard<B> {
     /// Passes a message to its group, first authorizing a client's message if logins are enabled.
     fn dispatch(&self, group: &GroupHandle<B>, frame: Frame) {
         match (&self.boot.front, frame.from) {
-            (Some(front), Process::Client(client)) => {
-                let gate = ClientHandler {
+            (Some(auth), Process::Client(client)) => {
+                let handler = ClientHandler {
                     bus: &self.bus,
                     host: &self.host,
-                    front,
+                    auth,
                 };
-                gate.on_client(client, group, frame);
+                handler.on_client(client, group, frame);
             }
             (None, Process::Client(_)) => route_request(&self.bus, group, frame),
             (_, Process::Replica(_)) => {
@@ -261,8 +261,8 @@ impl<B: MessageBus> Shard<B> {
         let Some(machine) = group.machine.metadata() else {
             return;
         };
-        if let Some(front) = &self.boot.front {
-            front.revoke_deleted(machine);
+        if let Some(auth) = &self.boot.front {
+            auth.revoke_deleted(machine);
         }
         // `collect` would add a sort for this type to the wasm binary.
         let mut alive = std::collections::BTreeMap::new();

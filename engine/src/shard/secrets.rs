@@ -154,9 +154,7 @@ pub fn verify_password(password: &[u8], stored: &StoredPassword) -> bool {
     hash(password, &stored.salt).is_ok_and(|given| given[..] == *stored.hash)
 }
 
-/// # Errors
-/// Fails if the salt is shorter than Argon2 allows, which means that this module did not generate
-/// it.
+/// Fails only for a salt shorter than Argon2 allows, which this module never generates.
 fn hash(secret: &[u8], salt: &[u8]) -> Result<[u8; HASH_BYTES], argon2::Error> {
     let params = Params::new(MEMORY_KIB, PASSES, LANES, Some(HASH_BYTES))?;
     let argon2 = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
@@ -220,11 +218,11 @@ mod tests {
             permissions: 3,
         }
         .encode();
-        let sealed = SECRETS.hash_secrets(&plain).unwrap();
-        assert_eq!(SECRETS.hash_secrets(&plain).unwrap(), sealed);
+        let redacted = SECRETS.hash_secrets(&plain).unwrap();
+        assert_eq!(SECRETS.hash_secrets(&plain).unwrap(), redacted);
         assert_ne!(
             SecretHasher::new(10).hash_secrets(&plain).unwrap().body,
-            sealed.body
+            redacted.body
         );
         let stored = SECRETS.hash_password(b"secret");
         let expected = Command::CreateUser {
@@ -232,9 +230,9 @@ mod tests {
             password: as_command(&stored),
             permissions: 3,
         };
-        assert_eq!(Command::decode(&sealed.body), Ok(expected));
+        assert_eq!(Command::decode(&redacted.body), Ok(expected));
         let (secret, hash) = (Rc::from(*b"secret"), stored.hash);
-        assert_eq!(sealed.hashed, [HashedSecret { secret, hash }]);
+        assert_eq!(redacted.hashed, [HashedSecret { secret, hash }]);
     }
 
     #[test]
@@ -263,8 +261,8 @@ mod tests {
             },
         ];
         for command in commands {
-            let sealed = SECRETS.hash_secrets(&command.encode()).unwrap().body;
-            let shows = sealed.windows(6).any(|part| part == b"secret");
+            let redacted = SECRETS.hash_secrets(&command.encode()).unwrap().body;
+            let shows = redacted.windows(6).any(|part| part == b"secret");
             assert!(!shows, "{command:?}");
         }
         assert_eq!(

@@ -13,8 +13,8 @@ use crate::vsr::Replica;
 use crate::vsr::events::host::HostEvent;
 
 /// Returns the last executed op and the state digest of every replica in every group.
-fn state(session: &Simulation) -> Vec<(GroupId, Op, Checksum)> {
-    let simulator = session.simulator();
+fn state(sim: &Simulation) -> Vec<(GroupId, Op, Checksum)> {
+    let simulator = sim.simulator();
     let groups = simulator.group_ids().iter();
     let of = groups.flat_map(|&id| {
         (0..3).map(ReplicaId).map(move |replica| {
@@ -35,13 +35,13 @@ const ORDERED: &str = "v=1&seed=5&partitions=3&load=0&act=50.write.c0.g0_200.wri
 fn fault_free_run_ends_in_the_same_state_with_any_shard_count() {
     let mut ends = Vec::new();
     for shards in 1..=4 {
-        let mut session = simulate(&format!("{ORDERED}&shards={shards}"), 2_500);
-        assert_eq!(session.simulator().group_ids().len(), 5, "{shards}");
-        let totals = session.totals();
+        let mut sim = simulate(&format!("{ORDERED}&shards={shards}"), 2_500);
+        assert_eq!(sim.groups().len(), 5, "{shards}");
+        let totals = sim.totals();
         assert_eq!(totals.hops > 0, shards > 1, "{shards}: {}", totals.hops);
         assert_eq!(totals.overflows, 0);
-        ends.push(state(&session));
-        assert_converges(&mut session);
+        ends.push(state(&sim));
+        assert_converges(&mut sim);
     }
     assert!(ends[0].iter().any(|&(_, op, _)| op > Op(1)));
     for (index, end) in ends.iter().enumerate() {
@@ -51,8 +51,8 @@ fn fault_free_run_ends_in_the_same_state_with_any_shard_count() {
 
 #[test]
 fn display_frame_reports_each_groups_shard() {
-    let session = simulation_from_url("v=1&seed=1&partitions=8&shards=4");
-    let frame = frame(&session);
+    let sim = simulation_from_url("v=1&seed=1&partitions=8&shards=4");
+    let frame = frame(&sim);
     assert_eq!(frame.shards.count, 4);
     assert_eq!(frame.groups[0].shard, 0);
     for group in &frame.groups {
@@ -63,12 +63,12 @@ fn display_frame_reports_each_groups_shard() {
 
 #[test]
 fn a_channel_that_overflows_drops_frames_and_the_run_converges() {
-    let link = "v=1&seed=7&partitions=4&clients=4&load=1&retry=100&shards=4&mesh=1&delay-mean=3";
-    let mut session = simulate(link, 2_000);
-    let overflows = session.totals().overflows;
+    let url = "v=1&seed=7&partitions=4&clients=4&load=1&retry=100&shards=4&mesh=1&delay-mean=3";
+    let mut sim = simulate(url, 2_000);
+    let overflows = sim.totals().overflows;
     assert!(overflows > 50, "{overflows}");
-    assert!(session.totals().commits > 50);
-    let events = hosting_events(&session);
+    assert!(sim.totals().commits > 50);
+    let events = hosting_events(&sim);
     let mut count = 0;
     for (_, group, note) in events {
         if let HostEvent::Overflow {
@@ -84,77 +84,76 @@ fn a_channel_that_overflows_drops_frames_and_the_run_converges() {
         }
     }
     assert!(count > 50, "{count}");
-    assert_converges(&mut session);
+    assert_converges(&mut sim);
 }
 
 #[test]
 fn messages_are_queued_on_the_owning_shard_until_the_group_is_created() {
     // R2 misses the metadata group's messages for a while, but receives the new group's, on another
     // shard.
-    let mut session = simulation_from_url(
+    let mut sim = simulation_from_url(
         "v=1&seed=5&plane=metadata&load=0&shards=4&act=50.filter.01to2.Prepare-Commit.meta\
          _60.create.c0_200.write.c0.g1_260.filter.01to2.none.meta",
     );
-    session.advance_ticks(250);
-    let group = session.simulator().group_ids()[2];
+    sim.advance_ticks(250);
+    let group = sim.groups()[2];
     assert_ne!(owner(group, 4), owner(GROUP_METADATA, 4));
-    assert!(session.totals().hops > 0);
-    session.advance_ticks(1_250);
-    assert_served_from_parked(&session, ReplicaId(2), group);
-    assert_converges(&mut session);
+    assert!(sim.totals().hops > 0);
+    sim.advance_ticks(1_250);
+    assert_served_from_parked(&sim, ReplicaId(2), group);
+    assert_converges(&mut sim);
 }
 
 #[test]
 fn crash_and_pause_stop_every_shard() {
-    let mut session = simulation_from_url(
+    let mut sim = simulation_from_url(
         "v=1&seed=3&partitions=4&clients=2&load=0.5&shards=4\
          &act=300.crash.1_500.restart.1_700.pause.2_900.resume.2",
     );
-    session.advance_ticks(302);
-    let live =
-        |session: &Simulation, replica| session.simulator().world().executor.live_of(replica);
-    assert_eq!(live(&session, 1), 0);
-    session.advance_ticks(300);
-    assert!(live(&session, 1) >= 4);
+    sim.advance_ticks(302);
+    let live = |sim: &Simulation, replica| sim.simulator().world().executor.live_of(replica);
+    assert_eq!(live(&sim, 1), 0);
+    sim.advance_ticks(300);
+    assert!(live(&sim, 1) >= 4);
     for group in 0..=4 {
-        let group = session.simulator().group(ReplicaId(1), GroupId(group));
+        let group = sim.simulator().group(ReplicaId(1), GroupId(group));
         assert!(group.is_some());
     }
-    session.advance_ticks(110);
-    let executed = |session: &Simulation| -> Vec<Op> {
+    sim.advance_ticks(110);
+    let executed = |sim: &Simulation| -> Vec<Op> {
         let groups = (0..=4).map(GroupId);
         let ops =
-            groups.map(|group| inspect_replica(session, ReplicaId(2), group, Replica::commit_min));
+            groups.map(|group| inspect_replica(sim, ReplicaId(2), group, Replica::commit_min));
         ops.collect()
     };
-    let before = executed(&session);
-    session.advance_ticks(150);
-    assert_eq!(executed(&session), before);
-    session.advance_ticks(500);
-    assert_ne!(executed(&session), before);
-    assert_converges(&mut session);
+    let before = executed(&sim);
+    sim.advance_ticks(150);
+    assert_eq!(executed(&sim), before);
+    sim.advance_ticks(500);
+    assert_ne!(executed(&sim), before);
+    assert_converges(&mut sim);
 }
 
 #[test]
 fn sharded_runs_with_faults_converge_deterministically() {
     for seed in 0..6 {
         let shards = 2 + seed % 3;
-        let link = format!(
+        let url = format!(
             "v=1&seed={seed}&clients=3&plane=mixed&faults=heavy&load=0.5&crash=0.005&restart=0.02\
              &crash-primary=yes&tear=0.5&partitions=2&shards={shards}"
         );
-        let (mut one, other) = (simulate(&link, 3_000), simulate(&link, 3_000));
-        assert_eq!(hashes(&one), hashes(&other), "{link}");
-        assert_eq!(one.totals(), other.totals(), "{link}");
-        assert!(one.totals().hops > 200, "{link}: {}", one.totals().hops);
+        let (mut one, other) = (simulate(&url, 3_000), simulate(&url, 3_000));
+        assert_eq!(hashes(&one), hashes(&other), "{url}");
+        assert_eq!(one.totals(), other.totals(), "{url}");
+        assert!(one.totals().hops > 200, "{url}: {}", one.totals().hops);
         assert_converges(&mut one);
     }
 }
 
 #[test]
 fn duplicating_a_packet_does_not_change_which_shard_other_packets_reach() {
-    let link = "v=1&seed=6&shards=4&partitions=4&clients=2&load=1";
-    let (mut plain, mut copied) = (simulate(link, 300), simulate(link, 300));
+    let url = "v=1&seed=6&shards=4&partitions=4&clients=2&load=1";
+    let (mut plain, mut copied) = (simulate(url, 300), simulate(url, 300));
     let ends = (
         Process::Replica(ReplicaId(0)),
         Process::Replica(ReplicaId(1)),
@@ -165,12 +164,12 @@ fn duplicating_a_packet_does_not_change_which_shard_other_packets_reach() {
     copied.act(&format!("dup.0to1.{original}")).unwrap();
     copied.act(&format!("drop.0to1.{}", original + 1)).unwrap();
     for tick in 0..300 {
-        for session in [&mut plain, &mut copied] {
-            session.advance_ticks(1);
+        for sim in [&mut plain, &mut copied] {
+            sim.advance_ticks(1);
         }
         assert_eq!(plain.schedule_hash(), copied.schedule_hash(), "{tick}");
         assert_eq!(plain.totals().hops, copied.totals().hops, "{tick}");
     }
-    let acts = copied.totals().acts - plain.totals().acts;
-    assert!(plain.totals().hops > 500 && acts == 2);
+    let actions = copied.totals().acts - plain.totals().acts;
+    assert!(plain.totals().hops > 500 && actions == 2);
 }

@@ -53,7 +53,7 @@ pub(super) async fn allocate<B: MessageBus>(
     bus: &B,
     group: GroupId,
     range: Range<u64>,
-    allocation: Allocation,
+    newcomer: Allocation,
     is_needed: impl Fn() -> bool,
 ) -> bool {
     let mut is_reported = false;
@@ -61,9 +61,7 @@ pub(super) async fn allocate<B: MessageBus>(
         if !std::mem::replace(&mut is_reported, true) {
             bus.note(
                 group,
-                ProtocolEvent::Hosting(HostEvent::NoRoom {
-                    newcomer: allocation,
-                }),
+                ProtocolEvent::Hosting(HostEvent::NoRoom { newcomer }),
             );
         }
         bus.sleep(ALLOCATE_RETRY_MICROS).await;

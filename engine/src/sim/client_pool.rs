@@ -171,11 +171,8 @@ impl ClientPool {
                 self.enqueue(cluster, (client, group), codec::send_pinned(text.as_str()));
             }
             Verb::ReadBack(client) => {
-                self.enqueue(
-                    cluster,
-                    (client, group),
-                    codec::Command::PollPinned.encode(),
-                );
+                let body = codec::Command::PollPinned.encode();
+                self.enqueue(cluster, (client, group), body);
             }
             Verb::Create(client) | Verb::Delete(client) => {
                 let (of, count) = (TopicPath::FIRST, 1);
@@ -320,15 +317,15 @@ fn with_hashed_secrets(cluster: &Cluster, client: &Client, mut event: EventKind)
     let Some(secrets) = secrets_of(&cluster.run) else {
         return event;
     };
-    let lane = client.connection(GROUP_METADATA);
-    let Some(body) = lane.and_then(|lane| lane.pending_body()) else {
+    let connection = client.connection(GROUP_METADATA);
+    let Some(body) = connection.and_then(|connection| connection.pending_body()) else {
         return event;
     };
-    let sealed = secrets.hash_secrets(body);
-    if let Some(sealed) = &sealed {
-        *body_checksum = checksum_bytes(&sealed.body);
+    let redacted = secrets.hash_secrets(body);
+    if let Some(redacted) = &redacted {
+        *body_checksum = checksum_bytes(&redacted.body);
     }
-    let hashed = sealed.map_or_else(Vec::new, |sealed| sealed.hashed);
+    let hashed = redacted.map_or_else(Vec::new, |redacted| redacted.hashed);
     let auditors = &mut cluster.record_mut().auditors;
     auditors.on_metadata_request(cluster.tick, body, &hashed);
     event

@@ -142,13 +142,13 @@ impl Simulator {
     }
 
     /// Schedules a user action for a future tick.
-    pub fn add_action(&mut self, act: TimedAction) {
-        self.cluster.run.add_act(act);
+    pub fn add_action(&mut self, timed: TimedAction) {
+        self.cluster.run.add_act(timed);
     }
 
     /// Replaces the user's actions. Those in past ticks must be unchanged.
-    pub fn replace_actions(&mut self, acts: &[TimedAction]) {
-        self.cluster.run.acts = acts.to_vec();
+    pub fn replace_actions(&mut self, actions: &[TimedAction]) {
+        self.cluster.run.acts = actions.to_vec();
     }
 
     /// Restricts random fault injection to these faults.

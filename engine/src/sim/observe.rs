@@ -101,9 +101,10 @@ impl ObservedCluster for Observer<'_> {
         self.cluster.record().group_counters(group).views_started
     }
 
-    fn violated(&self, property: Option<u8>) -> bool {
+    fn violated(&self, invariant: Option<u8>) -> bool {
         let record = self.cluster.record();
         let mut violations = record.oracles.violations().iter();
-        violations.any(|violation| property.is_none_or(|number| violation.property as u8 == number))
+        violations
+            .any(|violation| invariant.is_none_or(|number| violation.property as u8 == number))
     }
 }

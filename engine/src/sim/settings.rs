@@ -93,11 +93,11 @@ mod tests {
     const RUN: &str =
         "v=1&seed=7&clients=3&load=0.2&faults=heavy&cluster-crash=0.01&cluster-restart=0.02";
 
-    fn hashes(link: &str) -> [u64; 2] {
-        let mut session = simulation_from_url(link);
+    fn hashes(url: &str) -> [u64; 2] {
+        let mut sim = simulation_from_url(url);
         [500, 500].map(|ticks| {
-            session.advance_ticks(ticks);
-            session.hash()
+            sim.advance_ticks(ticks);
+            sim.hash()
         })
     }
 
@@ -115,11 +115,11 @@ mod tests {
     fn reseeding_changes_the_jitter_of_running_replicas() {
         // The backoff between resends of an unacked Prepare is the only randomness left.
         let resends = |salt: u32| -> Vec<Tick> {
-            let acts = format!("90.filter.0to12.Prepare_98.luck.{salt}_99.write.c0");
-            let link = format!("v=1&seed=7&delay-mean=1&load=0&do=0.warm.1&act={acts}");
-            let run = simulate(&link, 500);
-            let notes = recorded_protocol_events(&run).into_iter();
-            notes
+            let actions = format!("90.filter.0to12.Prepare_98.luck.{salt}_99.write.c0");
+            let url = format!("v=1&seed=7&delay-mean=1&load=0&do=0.warm.1&act={actions}");
+            let run = simulate(&url, 500);
+            let events = recorded_protocol_events(&run).into_iter();
+            events
                 .filter_map(|it| match it.note {
                     ProtocolEvent::TimerFired { timer, .. } if timer == Timer::PrepareResend => {
                         Some(it.tick)

@@ -174,7 +174,7 @@ impl Simulator {
         let now = self.cluster.tick;
         let user_action = self.script.pending(&self.cluster.run).first();
         now < self.wakeups.due
-            && user_action.is_none_or(|act| act.tick > now)
+            && user_action.is_none_or(|it| it.tick > now)
             && !self.draw_faults()
             && !self.wakeups.has_load_at(&self.clients.generator, now)
     }
@@ -223,11 +223,8 @@ impl Simulator {
     pub(super) fn execute(&mut self, action: Action, by: Actor) {
         self.wakeups.reset();
         let (cluster, clients) = (&mut self.cluster, &mut self.clients);
-        let (act, faults, quiesce) = (
-            SourcedAction { action, by },
-            &mut self.faults,
-            &mut self.quiesce,
-        );
+        let (faults, quiesce) = (&mut self.faults, &mut self.quiesce);
+        let act = SourcedAction { action, by };
         self.script.execute(act, cluster, clients, faults, quiesce);
         cluster.world.count_step();
     }
@@ -271,14 +268,14 @@ impl Simulator {
     #[inline(always)]
     pub(super) fn poll_task(&mut self) -> Result<PollOutcome, Livelock> {
         let cluster = &mut self.cluster;
-        let turn = cluster.world.executor.poll_one(&mut cluster.scheduler)?;
-        if matches!(turn, PollOutcome::Polled { .. })
+        let outcome = cluster.world.executor.poll_one(&mut cluster.scheduler)?;
+        if matches!(outcome, PollOutcome::Polled { .. })
             && cluster.record().has_pending_stops()
             && cluster.stop_failed_replicas()
         {
             self.wakeups.reset();
         }
-        Ok(turn)
+        Ok(outcome)
     }
 
     /// Delivers the packets that are due. Returns false if it stopped early at `step_limit`.
@@ -359,7 +356,7 @@ impl Simulator {
         let timer = cluster.world.clock.next_deadline_micros();
         let due = [
             self.wakeups.due,
-            user_action.map_or(Tick(u64::MAX), |act| act.tick),
+            user_action.map_or(Tick(u64::MAX), |it| it.tick),
             Tick(timer.map_or(u64::MAX, |micros| micros.div_ceil(TICK_MICROS))),
             Tick(cluster.network.next_ready),
             cluster.record().oracles.next_check_tick(cluster.tick),

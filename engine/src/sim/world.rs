@@ -135,8 +135,8 @@ impl SimBus {
     }
 
     fn mark_dirty(&self) {
-        let moved = &self.world.dirty;
-        moved.set(moved.get().with(self.replica));
+        let dirty = &self.world.dirty;
+        dirty.set(dirty.get().with(self.replica));
     }
 
     fn send(&self, frame: Frame) {

@@ -33,7 +33,7 @@ pub enum EventClass {
 pub fn class_of(kind: &EventKind) -> EventClass {
     match kind {
         EventKind::Sent { .. } | EventKind::Ended { .. } => EventClass::Packet,
-        EventKind::Noted { note, .. } => class_of_protocol_event(note),
+        EventKind::Noted { note: event, .. } => class_of_protocol_event(event),
         EventKind::Acted(_)
         | EventKind::Skipped(_)
         | EventKind::Crashed { .. }
@@ -46,8 +46,8 @@ pub fn class_of(kind: &EventKind) -> EventClass {
     }
 }
 
-fn class_of_protocol_event(note: &ProtocolEvent) -> EventClass {
-    match note {
+fn class_of_protocol_event(event: &ProtocolEvent) -> EventClass {
+    match event {
         ProtocolEvent::Hosting(
             HostEvent::SyncFailed | HostEvent::ReadFailed | HostEvent::NoRoom { .. },
         ) => EventClass::Fault,
@@ -67,13 +67,8 @@ fn class_of_protocol_event(note: &ProtocolEvent) -> EventClass {
         | ProtocolEvent::AckCounted { .. }
         | ProtocolEvent::CommitAdvanced { .. }
         | ProtocolEvent::Executed { .. } => EventClass::Replication,
-        ProtocolEvent::Filled { repair, .. } => {
-            if *repair {
-                EventClass::Repair
-            } else {
-                EventClass::Replication
-            }
-        }
+        ProtocolEvent::Filled { repair: true, .. } => EventClass::Repair,
+        ProtocolEvent::Filled { repair: false, .. } => EventClass::Replication,
         ProtocolEvent::LeaveVoted { .. }
         | ProtocolEvent::VoteWithdrawn { .. }
         | ProtocolEvent::LeaveCounted { .. }
@@ -97,7 +92,7 @@ fn class_of_protocol_event(note: &ProtocolEvent) -> EventClass {
         ProtocolEvent::LifeRecorded { .. }
         | ProtocolEvent::RebuildAimed { .. }
         | ProtocolEvent::Rebuilt { .. } => EventClass::Repair,
-        ProtocolEvent::State(note) => class_of_checkpoint_event(note),
+        ProtocolEvent::State(event) => class_of_checkpoint_event(event),
         ProtocolEvent::Booted { .. }
         | ProtocolEvent::RebuildBegan { .. }
         | ProtocolEvent::Mutated { .. } => EventClass::Fault,
@@ -106,8 +101,8 @@ fn class_of_protocol_event(note: &ProtocolEvent) -> EventClass {
     }
 }
 
-fn class_of_checkpoint_event(note: &SnapshotEvent) -> EventClass {
-    match note {
+fn class_of_checkpoint_event(event: &SnapshotEvent) -> EventClass {
+    match event {
         SnapshotEvent::SnapshotTaken { .. }
         | SnapshotEvent::SnapshotWritten { .. }
         | SnapshotEvent::Checkpointed { .. }
@@ -123,10 +118,10 @@ fn class_of_checkpoint_event(note: &SnapshotEvent) -> EventClass {
 }
 
 /// Whether an action belongs on the timeline. Crashes and restarts have their own events instead.
-fn is_major_action(act: &SourcedAction) -> bool {
-    match act.action.verb {
+fn is_major_action(sourced: &SourcedAction) -> bool {
+    match sourced.action.verb {
         // Random clogs and clock skew are so frequent that they would clutter the timeline.
-        Verb::Clog(..) | Verb::Skew(..) => act.by != Actor::Nemesis,
+        Verb::Clog(..) | Verb::Skew(..) => sourced.by != Actor::Nemesis,
         Verb::Crash(_)
         | Verb::Restart(_)
         | Verb::Delay(..)
@@ -186,9 +181,9 @@ pub fn is_major(kind: &EventKind) -> bool {
         | EventKind::Stopped { .. }
         | EventKind::Restarted { .. }
         | EventKind::Violated(_) => true,
-        EventKind::Acted(act) => is_major_action(act),
-        EventKind::Noted { note, .. } => matches!(
-            note,
+        EventKind::Acted(sourced) => is_major_action(sourced),
+        EventKind::Noted { note: event, .. } => matches!(
+            event,
             ProtocolEvent::ViewEntered { .. }
                 | ProtocolEvent::ViewStarted { .. }
                 | ProtocolEvent::RuleBroken { .. }

@@ -24,8 +24,8 @@ struct Boot {
 impl ClusterSizeOverrides {
     pub(super) fn observe(&mut self, event: &Event) {
         match &event.kind {
-            EventKind::Acted(act) => {
-                self.pending = match act.action.verb {
+            EventKind::Acted(sourced) => {
+                self.pending = match sourced.action.verb {
                     Verb::Boot(replica, count) => Some((replica, count)),
                     _ => None,
                 };

@@ -173,7 +173,10 @@ pub enum EventKind {
         /// Ticks since the request was first sent.
         latency_ticks: u64,
     },
-    SessionLost { client: ClientId, group: GroupId },
+    SessionLost {
+        client: ClientId,
+        group: GroupId,
+    },
     /// An invariant was violated. This follows the event that revealed it, and is not part of the run hash.
     Violated(Box<ViolationSummary>),
 }

@@ -128,8 +128,8 @@ mod tests {
 
     #[test]
     fn per_second_counts_add_up_to_the_run_totals() {
-        let session = simulate("v=1&seed=7&clients=3&load=0.2&faults=light", 1_050);
-        let record = session.simulator().world().record.borrow();
+        let sim = simulate("v=1&seed=7&clients=3&load=0.2&faults=light", 1_050);
+        let record = sim.record();
         let series = record.recorder().series();
         let seconds = series.seconds();
         assert_eq!(seconds.len(), 11);
@@ -137,7 +137,7 @@ mod tests {
         assert_eq!(u64::from(replies), record.totals().replies);
         for (index, kind) in MessageKind::ALL.into_iter().enumerate() {
             let arrived: u32 = seconds.iter().map(|second| second.delivered[index]).sum();
-            assert_eq!(u64::from(arrived), session.delivered()[index], "{kind:?}");
+            assert_eq!(u64::from(arrived), sim.delivered()[index], "{kind:?}");
         }
         let slowest = seconds.iter().map(|second| second.slowest_ticks).max();
         assert_eq!(Some(series.slowest()[0].waited_ticks), slowest);

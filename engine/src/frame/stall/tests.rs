@@ -8,15 +8,15 @@ use crate::vsr::mutation::{Mutation, Mutations};
 
 use super::why_nothing_commits;
 
-fn stall_text(session: &Simulation) -> Option<String> {
-    why_nothing_commits(session.simulator(), session.selected_group()).map(|why| why.text)
+fn stall_text(sim: &Simulation) -> Option<String> {
+    why_nothing_commits(sim.simulator(), sim.selected_group()).map(|reason| reason.text)
 }
 
 /// Advances by `ticks`, and returns the number of ticks in which a stall was reported.
-fn count_stalled_ticks(session: &mut Simulation, ticks: u32) -> u32 {
+fn count_stalled_ticks(sim: &mut Simulation, ticks: u32) -> u32 {
     let is_stalled = (0..ticks).map(|_| {
-        session.advance_ticks(1);
-        u32::from(stall_text(session).is_some())
+        sim.advance_ticks(1);
+        u32::from(stall_text(sim).is_some())
     });
     is_stalled.sum()
 }
@@ -24,17 +24,17 @@ fn count_stalled_ticks(session: &mut Simulation, ticks: u32) -> u32 {
 #[test]
 fn slow_network_is_not_a_stall() {
     for network in ["delay-mean=3", "delay-min=20&delay-mean=40&retry=400"] {
-        let link = format!("v=1&seed=7&clients=4&load=0.2&{network}");
-        let mut session = simulation_from_url(&link);
-        let stalled_ticks = count_stalled_ticks(&mut session, 2_000);
+        let url = format!("v=1&seed=7&clients=4&load=0.2&{network}");
+        let mut sim = simulation_from_url(&url);
+        let stalled_ticks = count_stalled_ticks(&mut sim, 2_000);
         assert!(stalled_ticks <= 5, "{network}: {stalled_ticks}");
     }
 }
 
 #[test]
 fn stall_reason_names_the_missing_quorum() {
-    let link = "v=1&seed=7&clients=4&load=0.2&act=300.cut.0-12";
-    let text = stall_text(&simulate(link, 500)).unwrap();
+    let url = "v=1&seed=7&clients=4&load=0.2&act=300.cut.0-12";
+    let text = stall_text(&simulate(url, 500)).unwrap();
     assert!(
         text.ends_with("has been acked by R0 only; it needs a quorum of 2"),
         "{text}"
@@ -44,13 +44,13 @@ fn stall_reason_names_the_missing_quorum() {
 #[test]
 fn heavy_faults_rarely_report_a_stall() {
     for seed in 7..12 {
-        let link = format!("v=1&seed={seed}&clients=4&faults=heavy&load=0.2");
-        let mut session = simulation_from_url(&link);
+        let url = format!("v=1&seed={seed}&clients=4&faults=heavy&load=0.2");
+        let mut sim = simulation_from_url(&url);
         let mut stalls = 0;
         let mut was_stalled = false;
         for _ in 0..3_000 {
-            session.advance_ticks(1);
-            let is_stalled = stall_text(&session).is_some();
+            sim.advance_ticks(1);
+            let is_stalled = stall_text(&sim).is_some();
             stalls += u32::from(is_stalled && !was_stalled);
             was_stalled = is_stalled;
         }
@@ -60,20 +60,20 @@ fn heavy_faults_rarely_report_a_stall() {
 
 #[test]
 fn one_slow_client_is_not_a_stall() {
-    let mut session = simulation_from_url("v=1&seed=7&clients=4&load=0.2&act=300.cut.c3-012");
-    let stalled_ticks = count_stalled_ticks(&mut session, 1_500);
+    let mut sim = simulation_from_url("v=1&seed=7&clients=4&load=0.2&act=300.cut.c3-012");
+    let stalled_ticks = count_stalled_ticks(&mut sim, 1_500);
     assert!(stalled_ticks <= 5, "{stalled_ticks}");
 }
 
 #[test]
 fn stall_reason_uses_the_mutated_quorum_size() {
-    let link = "v=1&seed=7&replicas=5&act=300.crash.0_300.crash.1_300.crash.2&at=700";
+    let url = "v=1&seed=7&replicas=5&act=300.crash.0_300.crash.1_300.crash.2&at=700";
     let needs = |mutations| {
-        let mut run = decode(link).unwrap();
+        let mut run = decode(url).unwrap();
         run.mutations = mutations;
-        let mut session = simulation_from_run(run);
-        session.advance_ticks(700);
-        stall_text(&session).unwrap()
+        let mut sim = simulation_from_run(run);
+        sim.advance_ticks(700);
+        stall_text(&sim).unwrap()
     };
     let unmutated = needs(Mutations::NONE);
     assert!(
@@ -112,10 +112,10 @@ fn event_text_reflects_disabled_rules() {
         let mutant = MUTANTS.iter().find(|mutant| mutant.mutation == mutation);
         let mutant = mutant.expect("every mutation has a scenario");
         let count = |mutations| {
-            let mut session = simulation_from_run(mutant.story_run(mutations));
-            session.advance_ticks(2_500);
-            let record = session.simulator().world().record.borrow();
-            let replicas = session.run().cluster.replicas;
+            let mut sim = simulation_from_run(mutant.story_run(mutations));
+            sim.advance_ticks(2_500);
+            let record = sim.record();
+            let replicas = sim.run().cluster.replicas;
             let rows = record.recorder().rows(0, usize::MAX, replicas);
             rows.iter().filter(|row| row.text.contains(reason)).count()
         };

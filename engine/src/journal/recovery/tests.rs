@@ -180,18 +180,18 @@ fn recovery_lists_prepares_header_rewrites_and_unreadable_slots_in_op_order() {
         (4, Sector::Damaged),
     ]
     .into();
-    let rings = recover_wal(&headers, &prepares, WINDOW);
+    let wal = recover_wal(&headers, &prepares, WINDOW);
     let ops = |found: &[Rc<Prepare>]| -> Vec<u64> {
         found.iter().map(|prepare| prepare.header.op.0).collect()
     };
-    assert_eq!(ops(&rings.prepares), [9, 10, 14]);
-    let to_heal = ops(&rings.to_heal);
+    assert_eq!(ops(&wal.prepares), [9, 10, 14]);
+    let to_heal = ops(&wal.to_heal);
     assert_eq!(to_heal, [14], "case O, op 10, waits for a view's log");
-    let unreadable: Vec<(u64, bool)> = rings
+    let unreadable: Vec<(u64, bool)> = wal
         .unreadable
         .iter()
         .map(|slot| (slot.op.0, slot.header.is_some()))
         .collect();
     assert_eq!(unreadable, [(10, true), (11, true), (12, false)]);
-    assert_eq!(rings.cut, 1, "slot 5 never had a header");
+    assert_eq!(wal.cut, 1, "slot 5 never had a header");
 }

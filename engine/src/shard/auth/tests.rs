@@ -12,9 +12,9 @@ const NOW: u64 = 1_000;
 
 /// An authenticator with a metadata state machine. Like a replica, it hashes secrets in commands.
 struct AuthFixture {
-    front: Authenticator,
+    logins: Authenticator,
     secrets: SecretHasher,
-    bench: Fixture,
+    machine: Fixture,
     number: u64,
 }
 
@@ -26,9 +26,9 @@ impl AuthFixture {
             ..Genesis::default()
         };
         Self {
-            front: Authenticator::new(secrets),
+            logins: Authenticator::new(secrets),
             secrets,
-            bench: Fixture {
+            machine: Fixture {
                 metadata: Metadata::new(&genesis),
                 op: 0,
             },
@@ -38,12 +38,12 @@ impl AuthFixture {
 
     fn execute(&mut self, command: Command<'_>) -> Answer {
         let body = command.encode();
-        let sealed = self
+        let redacted = self
             .secrets
             .hash_secrets(&body)
-            .map_or(body, |sealed| sealed.body);
-        let answer = Answer::decode(&self.bench.run(ClientId(0), sealed)).unwrap();
-        self.front.revoke_deleted(&self.bench.metadata);
+            .map_or(body, |redacted| redacted.body);
+        let answer = Answer::decode(&self.machine.run(ClientId(0), redacted)).unwrap();
+        self.logins.revoke_deleted(&self.machine.metadata);
         answer
     }
 
@@ -88,11 +88,11 @@ impl AuthFixture {
         credentials: Credentials,
         meanwhile: impl FnOnce(&mut Self),
     ) -> Result<UserId, LoginRefusal> {
-        let before = self.front.look_up(&credentials, &self.bench.metadata);
+        let before = self.logins.look_up(&credentials, &self.machine.metadata);
         meanwhile(self);
         let login = self.login(credentials);
-        self.front
-            .authenticate(&login, before.as_ref(), &self.bench.metadata, NOW)
+        self.logins
+            .authenticate(&login, before.as_ref(), &self.machine.metadata, NOW)
     }
 
     fn log_in(&mut self, credentials: Credentials) -> Result<UserId, LoginRefusal> {
@@ -100,7 +100,7 @@ impl AuthFixture {
     }
 
     fn user(&self) -> Option<UserId> {
-        self.front.user_of(ANN, NOW)
+        self.logins.user_of(ANN, NOW)
     }
 }
 
@@ -145,18 +145,18 @@ fn token_is_valid_until_it_expires() {
     let ann = auth.create_user("ann", b"secret");
     auth.create_token(ann, b"token", Some(NOW + 1));
     assert_eq!(auth.log_in(token(b"token")), Ok(ann));
-    assert_eq!(auth.front.user_of(ANN, NOW), Some(ann));
-    assert_eq!(auth.front.user_of(ANN, NOW + 1), None);
+    assert_eq!(auth.logins.user_of(ANN, NOW), Some(ann));
+    assert_eq!(auth.logins.user_of(ANN, NOW + 1), None);
     assert_eq!(
-        auth.front.user_of(ANN, NOW),
+        auth.logins.user_of(ANN, NOW),
         None,
         "the logout is permanent"
     );
     let login = auth.login(token(b"token"));
-    let found = auth.front.look_up(&login.proof, &auth.bench.metadata);
-    let metadata = &auth.bench.metadata;
+    let found = auth.logins.look_up(&login.proof, &auth.machine.metadata);
+    let metadata = &auth.machine.metadata;
     let late = auth
-        .front
+        .logins
         .authenticate(&login, found.as_ref(), metadata, NOW + 1);
     assert_eq!(late, Err(LoginRefusal::ExpiredToken));
 }
@@ -224,10 +224,10 @@ fn delayed_login_does_not_replace_a_newer_one() {
     let ann = auth.create_user("ann", b"secret");
     let early = auth.login(password("root", b"root"));
     auth.log_in(password("ann", b"secret")).unwrap();
-    let found = auth.front.look_up(&early.proof, &auth.bench.metadata);
-    let metadata = &auth.bench.metadata;
+    let found = auth.logins.look_up(&early.proof, &auth.machine.metadata);
+    let metadata = &auth.machine.metadata;
     let answer = auth
-        .front
+        .logins
         .authenticate(&early, found.as_ref(), metadata, NOW);
     assert_eq!(answer, Ok(UserId(1)));
     assert_eq!(auth.user(), Some(ann));
@@ -270,20 +270,20 @@ fn only_the_session_owner_may_send_requests() {
     let write = request(1, Operation::Machine, Rc::from([1, 2, 3]));
     let none = Sessions::new(8);
     for request in [&register, &write] {
-        let refused = auth.front.admit(request, &none, NOW);
+        let refused = auth.logins.admit(request, &none, NOW);
         assert_eq!(refused, Err(Rejection::NotLoggedIn));
     }
     auth.log_in(password("ann", b"secret")).unwrap();
-    let register = auth.front.admit(&register, &none, NOW).unwrap();
+    let register = auth.logins.admit(&register, &none, NOW).unwrap();
     assert_eq!(register.body_checksum, checksum_bytes(&register.body));
     let sessions = sessions_after(&register);
-    let admitted = auth.front.admit(&write, &sessions, NOW);
+    let admitted = auth.logins.admit(&write, &sessions, NOW);
     assert_eq!(admitted.as_ref(), Ok(&write), "the request is unchanged");
     auth.log_in(password("root", b"root")).unwrap();
-    let refused = auth.front.admit(&write, &sessions, NOW);
+    let refused = auth.logins.admit(&write, &sessions, NOW);
     assert_eq!(refused, Err(Rejection::SessionOfAnother));
     // A request for an unknown session is admitted, because the replica decides how to reject it.
-    assert_eq!(auth.front.admit(&write, &none, NOW), Ok(write));
+    assert_eq!(auth.logins.admit(&write, &none, NOW), Ok(write));
 }
 
 #[test]
@@ -299,8 +299,8 @@ fn secrets_are_hashed_before_a_request_is_replicated() {
         permissions: 0,
     };
     let write = request(1, Operation::Machine, command.encode());
-    let first = auth.front.admit(&write, &Sessions::new(8), NOW).unwrap();
-    let again = auth.front.admit(&write, &Sessions::new(8), NOW).unwrap();
+    let first = auth.logins.admit(&write, &Sessions::new(8), NOW).unwrap();
+    let again = auth.logins.admit(&write, &Sessions::new(8), NOW).unwrap();
     assert_eq!(first, again, "a retry is the same request");
     assert_eq!(
         first.body,

@@ -19,11 +19,11 @@ const R1: ReplicaId = ReplicaId(1);
 
 /// Returns the tick of the first event at or after `since` that matches `predicate`.
 fn first_event_tick(
-    session: &Simulation,
+    sim: &Simulation,
     since: Tick,
     predicate: impl Fn(&EventKind) -> bool,
 ) -> Option<Tick> {
-    let ticks = filter_map_events(session, |event| {
+    let ticks = filter_map_events(sim, |event| {
         (event.tick >= since && predicate(&event.kind)).then_some(event.tick)
     });
     ticks.first().copied()
@@ -33,7 +33,7 @@ fn first_event_tick(
 
 #[test]
 fn failed_fsync_stops_the_replica_and_it_restarts_after_100_ticks() {
-    let session = simulate_to_convergence("v=1&load=0.5&act=300.fail-sync.1", 1_000);
+    let sim = simulate_to_convergence("v=1&load=0.5&act=300.fail-sync.1", 1_000);
     let failed = |kind: &EventKind| {
         matches!(
             kind,
@@ -45,16 +45,16 @@ fn failed_fsync_stops_the_replica_and_it_restarts_after_100_ticks() {
         )
     };
     let failed =
-        first_event_tick(&session, Tick(300), failed).expect("there is always something to sync");
-    let stopped = first_event_tick(&session, Tick(0), |kind| {
+        first_event_tick(&sim, Tick(300), failed).expect("there is always something to sync");
+    let stopped = first_event_tick(&sim, Tick(0), |kind| {
         matches!(kind, EventKind::Stopped { replica: R1, .. })
     });
-    let restarted = first_event_tick(&session, Tick(0), |kind| {
+    let restarted = first_event_tick(&sim, Tick(0), |kind| {
         matches!(kind, EventKind::Restarted { replica: R1, .. })
     });
     assert_eq!(stopped, Some(failed));
     assert_eq!(restarted, Some(Tick(failed.0 + 100)));
-    let totals = session.totals();
+    let totals = sim.totals();
     assert_eq!((totals.failed_syncs, totals.crashes), (1, 0));
 }
 
@@ -64,16 +64,16 @@ fn ops_acked_after_a_failed_fsync_survive_power_loss() {
     let mut failed = 0;
     for seed in 1..=8 {
         let script = "300.fail-sync.1_330.crash.1_340.restart.1";
-        let link = format!("v=1&seed={seed}&clients=4&load=1&delay-mean=1&act={script}");
-        failed += simulate_to_convergence(&link, 400).totals().failed_syncs;
+        let url = format!("v=1&seed={seed}&clients=4&load=1&delay-mean=1&act={script}");
+        failed += simulate_to_convergence(&url, 400).totals().failed_syncs;
     }
     assert_eq!(failed, 8);
 }
 
 #[test]
 fn successful_fsync_after_a_failed_one_never_returns() {
-    let session = simulation_from_url("v=1&load=0");
-    let simulator = session.simulator();
+    let sim = simulation_from_url("v=1&load=0");
+    let simulator = sim.simulator();
     let (bus, world) = (simulator.bus(R1), simulator.world());
     world.disk(R1).set_sync_failing(true);
     let mut syncs = [(); 2].map(|()| Box::pin(sync(&bus, GROUP_PARTITION_0)));
@@ -92,24 +92,24 @@ fn successful_fsync_after_a_failed_one_never_returns() {
         }
     }
     assert!(are_pending());
-    assert_eq!(session.totals().failed_syncs, 1);
+    assert_eq!(sim.totals().failed_syncs, 1);
 }
 
 #[test]
 fn script_can_wait_for_the_restart_after_a_failed_fsync() {
     let script = "0.warm.1_a0.fail-sync.1_a0.write.c0_when-r1-down.write.c1\
                   _when-r1-normal.write.c2_a0.expect-same-log";
-    let session = simulate(&format!("v=1&clients=3&load=0&do={script}"), 600);
-    assert_eq!(session.simulator().story_failure(), None);
-    assert_eq!(session.simulator().story_actions_done(), 6);
-    assert_eq!(session.totals().replies, 3 + 3);
+    let sim = simulate(&format!("v=1&clients=3&load=0&do={script}"), 600);
+    assert_eq!(sim.simulator().story_failure(), None);
+    assert_eq!(sim.story_done(), 6);
+    assert_eq!(sim.totals().replies, 3 + 3);
 }
 
 #[test]
 fn failed_fsync_during_boot_restarts_the_boot() {
     let script = "300.crash.1_310.fail-sync.1_320.restart.1";
-    let session = simulate_to_convergence(&format!("v=1&load=0.5&act={script}"), 1_000);
-    let totals = session.totals();
+    let sim = simulate_to_convergence(&format!("v=1&load=0.5&act={script}"), 1_000);
+    let totals = sim.totals();
     assert_eq!((totals.failed_syncs, totals.restarts), (1, 2));
 }
 
@@ -123,9 +123,9 @@ fn quiesce_phase_restarts_replicas_stopped_by_a_failed_fsync() {
 
 #[test]
 fn single_stepping_through_failed_fsyncs_keeps_the_run_hash() {
-    let link = "v=1&partitions=3&clients=4&load=1&act=200.fail-sync.0_400.fail-sync.1";
-    let whole = simulate(link, 800);
-    let mut stepped = simulation_from_url(link);
+    let url = "v=1&partitions=3&clients=4&load=1&act=200.fail-sync.0_400.fail-sync.1";
+    let whole = simulate(url, 800);
+    let mut stepped = simulation_from_url(url);
     while stepped.cursor().tick < Tick(800) {
         stepped.advance_event(10);
     }
@@ -142,18 +142,18 @@ fn boot_retries_failed_reads() {
     let mut failed = 0;
     for wait in 0..12 {
         let script = format!("2000.crash.1_2010.restart.1_{}.fail-read.1", 2010 + wait);
-        let link = format!("v=1&pipeline=4&slots=16&load=1&act={script}");
-        let session = simulate_to_convergence(&link, 3_000);
-        failed += session.totals().failed_reads;
-        assert_eq!(session.totals().transfers, 0, "{wait}");
-        assert_eq!(count_protocol_events(&session, is_unreadable), 0, "{wait}");
+        let url = format!("v=1&pipeline=4&slots=16&load=1&act={script}");
+        let sim = simulate_to_convergence(&url, 3_000);
+        failed += sim.totals().failed_reads;
+        assert_eq!(sim.totals().transfers, 0, "{wait}");
+        assert_eq!(count_protocol_events(&sim, is_unreadable), 0, "{wait}");
     }
     assert!(failed >= 8, "{failed}");
 }
 
-fn is_unreadable(_: ReplicaId, note: &ProtocolEvent) -> bool {
+fn is_unreadable(_: ReplicaId, event: &ProtocolEvent) -> bool {
     matches!(
-        note,
+        event,
         ProtocolEvent::State(SnapshotEvent::StateUnreadable { .. })
     )
 }
@@ -161,90 +161,85 @@ fn is_unreadable(_: ReplicaId, note: &ProtocolEvent) -> bool {
 #[test]
 fn repair_server_retries_a_failed_read_without_a_second_request() {
     let script = "100.crash.1_400.crash.2_400.fail-read.0_410.restart.1";
-    let session =
-        simulate_to_convergence(&format!("v=1&load=0.3&delay-mean=1&act={script}"), 1_500);
-    let is_asking = |replica, note: &ProtocolEvent| {
-        replica == R1 && matches!(note, ProtocolEvent::RepairRequested { .. })
+    let sim = simulate_to_convergence(&format!("v=1&load=0.3&delay-mean=1&act={script}"), 1_500);
+    let is_asking = |replica, event: &ProtocolEvent| {
+        replica == R1 && matches!(event, ProtocolEvent::RepairRequested { .. })
     };
-    assert_eq!(session.totals().failed_reads, 1);
-    assert_eq!(count_protocol_events(&session, is_asking), 1);
+    assert_eq!(sim.totals().failed_reads, 1);
+    assert_eq!(count_protocol_events(&sim, is_asking), 1);
 }
 
 // Full disks.
 
-fn checkpoint(session: &Simulation, replica: ReplicaId) -> u64 {
-    inspect_replica(session, replica, GROUP_PARTITION_0, Replica::checkpoint).0
+fn checkpoint(sim: &Simulation, replica: ReplicaId) -> u64 {
+    inspect_replica(sim, replica, GROUP_PARTITION_0, Replica::checkpoint).0
 }
 
 #[test]
 fn full_disk_blocks_checkpoints_until_space_is_freed() {
-    let mut session = simulate(
+    let mut sim = simulate(
         "v=1&load=1&delay-mean=1&act=200.fill.1_4000.fill.1.off",
         200,
     );
-    let before = checkpoint(&session, R1);
-    session.advance_ticks(3_799);
-    assert_eq!(checkpoint(&session, R1), before);
+    let before = checkpoint(&sim, R1);
+    sim.advance_ticks(3_799);
+    assert_eq!(checkpoint(&sim, R1), before);
     assert!(
-        checkpoint(&session, ReplicaId(2)) > before + 100,
+        checkpoint(&sim, ReplicaId(2)) > before + 100,
         "the other replicas keep checkpointing"
     );
-    let is_waiting = |replica, note: &ProtocolEvent| {
-        let newcomer = match note {
+    let is_waiting = |replica, event: &ProtocolEvent| {
+        let newcomer = match event {
             ProtocolEvent::Hosting(HostEvent::NoRoom { newcomer }) => newcomer,
             _ => return false,
         };
         replica == R1 && matches!(newcomer, Allocation::Snapshot { .. })
     };
     assert_eq!(
-        count_protocol_events(&session, is_waiting),
+        count_protocol_events(&sim, is_waiting),
         1,
         "the full disk is reported once"
     );
-    session.advance_ticks(1_000);
-    let behind = checkpoint(&session, ReplicaId(2)) - checkpoint(&session, R1);
+    sim.advance_ticks(1_000);
+    let behind = checkpoint(&sim, ReplicaId(2)) - checkpoint(&sim, R1);
     assert!(behind <= 32, "{behind}");
-    assert_converges(&mut session);
+    assert_converges(&mut sim);
 }
 
 #[test]
 fn primary_with_a_full_disk_is_replaced() {
-    let mut session = simulate("v=1&load=1&delay-mean=1&act=200.fill.0", 4_000);
-    assert!(inspect_replica(
-        &session,
-        R1,
-        GROUP_PARTITION_0,
-        Replica::is_primary
-    ));
-    let replies = session.totals().replies;
-    session.advance_ticks(500);
-    assert!(session.totals().replies > replies + 20);
-    assert_eq!(session.violations(), []);
+    let mut sim = simulate("v=1&load=1&delay-mean=1&act=200.fill.0", 4_000);
+    let is_primary = inspect_replica(&sim, R1, GROUP_PARTITION_0, Replica::is_primary);
+    assert!(is_primary);
+    let replies = sim.totals().replies;
+    sim.advance_ticks(500);
+    assert!(sim.totals().replies > replies + 20);
+    assert_eq!(sim.violations(), []);
 }
 
 #[test]
 fn cluster_with_full_disks_stalls_until_space_is_freed() {
     let fill = "200.fill.0_200.fill.1_200.fill.2";
     let free = "6000.fill.0.off_6000.fill.1.off_6000.fill.2.off";
-    let link = format!("v=1&load=1&delay-mean=1&act={fill}_{free}");
-    let mut session = simulate(&link, 3_000);
-    let replies = session.totals().replies;
-    session.advance_ticks(2_900);
-    assert_eq!(session.totals().replies, replies);
-    session.advance_ticks(3_000);
-    assert!(session.totals().replies > replies + 100);
-    assert_converges(&mut session);
+    let url = format!("v=1&load=1&delay-mean=1&act={fill}_{free}");
+    let mut sim = simulate(&url, 3_000);
+    let replies = sim.totals().replies;
+    sim.advance_ticks(2_900);
+    assert_eq!(sim.totals().replies, replies);
+    sim.advance_ticks(3_000);
+    assert!(sim.totals().replies > replies + 100);
+    assert_converges(&mut sim);
 }
 
 #[test]
 fn rebuild_on_a_full_disk_waits_until_space_is_freed() {
     let script = "300.crash.1_301.wipe.1_302.fill.1_303.restart.1";
-    let link = format!("v=1&load=0.5&partitions=2&act={script}_2000.fill.1.off");
-    let mut session = simulate(&link, 1_999);
-    assert_eq!(session.totals().rebuilds, 0);
-    session.advance_ticks(1_500);
-    assert_eq!(session.totals().rebuilds, 3);
-    assert_converges(&mut session);
+    let url = format!("v=1&load=0.5&partitions=2&act={script}_2000.fill.1.off");
+    let mut sim = simulate(&url, 1_999);
+    assert_eq!(sim.totals().rebuilds, 0);
+    sim.advance_ticks(1_500);
+    assert_eq!(sim.totals().rebuilds, 3);
+    assert_converges(&mut sim);
 }
 
 #[test]

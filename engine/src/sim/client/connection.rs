@@ -233,25 +233,7 @@ impl Connection {
                     self.lose_session(now, out);
                 }
             }
-            Message::Request(_)
-            | Message::Prepare { .. }
-            | Message::PrepareOk { .. }
-            | Message::Commit { .. }
-            | Message::StartViewChange
-            | Message::DoViewChange(_)
-            | Message::StartView(_)
-            | Message::RequestStartView { .. }
-            | Message::RequestPrepares { .. }
-            | Message::RepairPrepare { .. }
-            | Message::RepairDone { .. }
-            | Message::RequestStateTransfer { .. }
-            | Message::StateTransferTarget(_)
-            | Message::RequestRebuild
-            | Message::RebuildAnswer { .. }
-            | Message::Login(_)
-            | Message::LoginReply { .. }
-            | Message::RequestStateChunk { .. }
-            | Message::StateChunk { .. } => {}
+            _ => {}
         }
     }
 

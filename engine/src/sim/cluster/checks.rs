@@ -100,14 +100,14 @@ impl Cluster {
             return assign(member, &now);
         };
         if member.up && id == GROUP_METADATA {
-            let fill = node.mesh.take_queue_depths();
+            let depths = node.mesh.take_queue_depths();
             let channel_max = self.run.shards.channel_frames_max as usize;
             // A high-water mark is reported only if it exceeds the limit.
             let if_over = |high, max| if high > max { count(high) } else { 0 };
-            let inbox_high = if_over(fill.inbox_high, INBOX_FRAMES_MAX);
-            let between_high = if_over(fill.between_high, channel_max);
-            has_changed |= assign(&mut member.inbox, &count(fill.inbox))
-                | assign(&mut member.between, &count(fill.between))
+            let inbox_high = if_over(depths.inbox_high, INBOX_FRAMES_MAX);
+            let between_high = if_over(depths.between_high, channel_max);
+            has_changed |= assign(&mut member.inbox, &count(depths.inbox))
+                | assign(&mut member.between, &count(depths.between))
                 | assign(&mut member.inbox_high, &inbox_high)
                 | assign(&mut member.between_high, &between_high);
         }

@@ -118,22 +118,22 @@ impl Cluster {
     pub(super) fn report_lost_writes(
         &self,
         replica: ReplicaId,
-        outage: &CrashLoss<Block>,
+        loss: &CrashLoss<Block>,
     ) -> (u32, u32) {
-        for &address in &outage.torn {
+        for &address in &loss.torn {
             let storage = self.storage(replica, journal::group(address));
             if let Some(op) = storage.op_at(address) {
                 self.report_damage(storage, op);
             }
         }
         let record = &mut *self.record_mut();
-        record.counters.torn_writes += outage.torn.len() as u64;
-        record.counters.disk_faults += outage.unkept.len() as u64;
-        if outage.lost_synced_writes() {
+        record.counters.torn_writes += loss.torn.len() as u64;
+        record.counters.disk_faults += loss.unkept.len() as u64;
+        if loss.lost_synced_writes() {
             let broken = BrokenAssumption::IgnoredFsync(replica);
             record.oracles.assumption_broken(self.tick, broken);
         }
-        for (address, block) in &outage.unkept {
+        for (address, block) in &loss.unkept {
             let oracles = &mut record.oracles;
             let group = journal::group(*address);
             let storage = self.storage(replica, group);
@@ -167,8 +167,8 @@ impl Cluster {
                 Block::Snapshot(_) => {}
             }
         }
-        let torn = u32::try_from(outage.torn.len()).unwrap_or(u32::MAX);
-        (outage.writes_lost, torn)
+        let torn = u32::try_from(loss.torn.len()).unwrap_or(u32::MAX);
+        (loss.writes_lost, torn)
     }
 
     /// Tells the invariant checkers that the WAL slot of `op` was damaged.

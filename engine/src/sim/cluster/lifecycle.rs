@@ -62,31 +62,31 @@ impl Cluster {
         start_pumps(&bus, &boot);
     }
 
-    fn format_group(&mut self, roster: ReplicaConfig, bus: &SimBus, boot: &Boot<SimBus>) {
+    fn format_group(&mut self, config: ReplicaConfig, bus: &SimBus, boot: &Boot<SimBus>) {
         let superblock = Superblock {
-            durability: match roster.group {
+            durability: match config.group {
                 GROUP_METADATA => Durability::Persisted,
                 _ => self.run.workload.durability,
             },
-            ..Replica::format(roster)
+            ..Replica::format(config)
         };
         let shared = Rc::new(superblock.clone());
         for copy in 0..COPIES {
-            let address = journal::address(roster.group, Zone::Superblock, copy);
-            let disk = self.disk(roster.replica);
+            let address = journal::address(config.group, Zone::Superblock, copy);
+            let disk = self.disk(config.replica);
             disk.format(address, Block::Superblock(Rc::clone(&shared)));
         }
-        let node = self.node_mut(roster.replica);
-        node.durable.entry(roster.group).or_default().incarnation = superblock.incarnation;
-        start_group(bus, boot, roster, superblock);
+        let node = self.node_mut(config.replica);
+        node.durable.entry(config.group).or_default().incarnation = superblock.incarnation;
+        start_group(bus, boot, config, superblock);
     }
 
     /// Creates the context that all tasks of one incarnation share.
-    fn new_process(&mut self, roster: ReplicaConfig, incarnation: Incarnation) -> Rc<Boot<SimBus>> {
-        let replica = roster.replica;
+    fn new_process(&mut self, config: ReplicaConfig, incarnation: Incarnation) -> Rc<Boot<SimBus>> {
+        let replica = config.replica;
         let node = self.node(replica);
         let boot = Rc::new(Boot {
-            roster,
+            roster: config,
             rules: RefCell::new(self.rules()),
             jitter_seed: Cell::new(self.seeds.jitter),
             life: incarnation,
@@ -194,8 +194,8 @@ impl Cluster {
         self.world.executor.pause(u16::from(replica.0), false);
         let copies = self.copies_on(replica);
         self.report_lost_memory(replica);
-        let outage = end(self.disk(replica));
-        let writes = self.report_lost_writes(replica, &outage);
+        let loss = end(self.disk(replica));
+        let writes = self.report_lost_writes(replica, &loss);
         drop(self.world.take_outgoing(replica));
         for group in self.groups.clone() {
             self.cache_superblock(replica, group);
@@ -237,11 +237,11 @@ impl Cluster {
         node.since = self.tick;
         node.starts_again = None;
         node.incarnation = incarnation;
-        let roster = ReplicaConfig {
+        let config = ReplicaConfig {
             replica_count,
             ..self.roster(replica, GROUP_METADATA)
         };
-        let boot = self.new_process(roster, incarnation);
+        let boot = self.new_process(config, incarnation);
         self.world.push(EventKind::Restarted {
             replica,
             incarnation,

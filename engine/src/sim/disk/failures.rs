@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use crate::shard::bus::DiskFull;
 use crate::sim::disk::faults::CrashLoss;
-use crate::sim::disk::{Disk, Operation, State, SyncState, count};
+use crate::sim::disk::{Disk, Operation, SyncState, count};
 
 /// Pending and past I/O errors.
 #[derive(Debug, Default)]
@@ -110,21 +110,6 @@ impl<B: Clone> Disk<B> {
             torn: Vec::new(),
             unkept: unkept.collect(),
         }
-    }
-}
-
-impl<B> State<B> {
-    /// Marks the writes covered by a failed fsync as clean, so they never persist. Returns the
-    /// count.
-    pub(in crate::sim) fn mark_sync_failed(&mut self, covers: u64) -> u32 {
-        let mut writes = 0;
-        for entry in &mut self.volatile {
-            if entry.completed <= covers && entry.sync_state == SyncState::Dirty {
-                entry.sync_state = SyncState::SyncFailed;
-                writes += 1;
-            }
-        }
-        writes
     }
 }
 

@@ -134,21 +134,14 @@ impl<B: Clone> Disk<B> {
     /// the block overwrites `to`. Returns `false` if `from` holds no block.
     pub fn misdirect(&self, from: u64, to: u64) -> bool {
         let mut state = self.state.borrow_mut();
-        let Some(Stored {
-            block,
-            previous: before,
-        }) = state.durable.remove(from)
-        else {
+        let Some(Stored { block, previous }) = state.durable.remove(from) else {
             return false;
         };
         state.damaged.remove(&from);
         state.damaged.remove(&to);
-        if let Some(block) = before {
-            let before = None;
-            *state.durable.slot_mut(from) = Some(Stored {
-                block,
-                previous: before,
-            });
+        if let Some(block) = previous {
+            let previous = None;
+            *state.durable.slot_mut(from) = Some(Stored { block, previous });
         }
         let overwritten = state.durable.remove(to).map(|stored| stored.block);
         let write = overwritten.as_ref().map_or(0, |older| older.write);
@@ -239,12 +232,12 @@ impl<B: Clone> Disk<B> {
 
 impl<B> State<B> {
     fn is_torn(&self, write: u64) -> bool {
-        let troubles = &self.faults;
-        let chance = troubles.rates.tear_per_million;
-        if troubles.tears_on_crash || chance == 0 {
-            return troubles.tears_on_crash;
+        let faults = &self.faults;
+        let chance = faults.rates.tear_per_million;
+        if faults.tears_on_crash || chance == 0 {
+            return faults.tears_on_crash;
         }
-        let key = [u64::from(self.replica) << 48 | troubles.crashes, write];
+        let key = [u64::from(self.replica) << 48 | faults.crashes, write];
         Draw::keyed(self.seed, Purpose::Tear, key).chance(chance)
     }
 

@@ -174,12 +174,11 @@ impl<B: Clone> Disk<B> {
     #[must_use]
     pub fn write(&self, address: u64, content: B) -> Promise<()> {
         let (resolver, done) = promise();
-        let write = Operation::Write {
+        self.start(Operation::Write {
             address,
             content,
             resolver,
-        };
-        self.start(write);
+        });
         done
     }
 
@@ -196,11 +195,10 @@ impl<B: Clone> Disk<B> {
     #[must_use]
     pub fn read(&self, addresses: Vec<u64>) -> Promise<Result<Vec<Sector<B>>, ReadFailed>> {
         let (resolver, done) = promise();
-        let read = Operation::Read {
+        self.start(Operation::Read {
             addresses,
             resolver,
-        };
-        self.start(read);
+        });
         done
     }
 
@@ -244,7 +242,7 @@ impl<B: Clone> Disk<B> {
             }
             Operation::Sync { covers, resolver } => {
                 if state.failures.take_sync_failure() {
-                    let writes = state.mark_sync_failed(covers);
+                    let writes = state.mark_covered(covers, SyncState::SyncFailed);
                     resolver.resolve(Err(SyncFailed));
                     CompletionKind::SyncFailed { writes }
                 } else {
@@ -371,16 +369,22 @@ impl<B: Clone> State<B> {
         writes
     }
 
-    /// Simulates an ignored fsync: marks the covered writes as synced without persisting them. Only
-    /// the newest marked write to each address stays in the cache.
-    fn pretend_to_sync(&mut self, covers: u64) -> u32 {
+    /// Gives the dirty writes that an fsync covers a new state, and returns their number.
+    fn mark_covered(&mut self, covers: u64, sync_state: SyncState) -> u32 {
         let mut writes = 0;
         for entry in &mut self.volatile {
             if entry.completed <= covers && entry.sync_state == SyncState::Dirty {
-                entry.sync_state = SyncState::FalselySynced;
+                entry.sync_state = sync_state;
                 writes += 1;
             }
         }
+        writes
+    }
+
+    /// Simulates an ignored fsync: marks the covered writes as synced without persisting them. Only
+    /// the newest marked write to each address stays in the cache.
+    fn pretend_to_sync(&mut self, covers: u64) -> u32 {
+        let writes = self.mark_covered(covers, SyncState::FalselySynced);
         let is_reported = |entry: &CachedWrite<B>| entry.sync_state == SyncState::FalselySynced;
         let mut newest: BTreeMap<u64, u64> = BTreeMap::new();
         for entry in self.volatile.iter().filter(|entry| is_reported(entry)) {
@@ -396,7 +400,7 @@ impl<B: Clone> State<B> {
     /// Persists a block and clears corruption at its address, unless a newer write is stored there.
     fn store(&mut self, address: u64, block: Block<B>) {
         let slot = self.durable.slot_mut(address);
-        let before = match slot {
+        let previous = match slot {
             Some(stored) if stored.block.write > block.write => {
                 stored.previous = Some(block);
                 return;
@@ -404,10 +408,7 @@ impl<B: Clone> State<B> {
             Some(_) => slot.take().map(|stored| stored.block),
             None => None,
         };
-        *slot = Some(Stored {
-            block,
-            previous: before,
-        });
+        *slot = Some(Stored { block, previous });
         self.damaged.remove(&address);
     }
 

@@ -13,8 +13,12 @@ pub(in crate::sim) struct Fixture {
 }
 
 pub(in crate::sim) fn fixture() -> Fixture {
+    fixture_with_seed(7)
+}
+
+pub(in crate::sim) fn fixture_with_seed(seed: u64) -> Fixture {
     let clock = Clock::new();
-    let disk = Disk::new(clock.clone(), 7, 1, DiskOptions::default());
+    let disk = Disk::new(clock.clone(), seed, 1, DiskOptions::default());
     Fixture { clock, disk }
 }
 
@@ -48,19 +52,19 @@ impl Fixture {
     pub(in crate::sim) fn sync(&self) -> u32 {
         drop(self.disk.sync());
         let done = self.complete_all();
-        match done[..] {
-            [
-                Completion {
-                    kind: CompletionKind::Synced { writes },
-                    ..
-                },
-            ] => writes,
-            _ => panic!("{done:?}"),
-        }
+        assert_eq!(done.len(), 1);
+        let CompletionKind::Synced { writes } = done[0].kind else {
+            panic!("{done:?}");
+        };
+        writes
     }
 
     fn read(&self, address: u64) -> Option<u32> {
         self.sector(address).block()
+    }
+
+    pub(in crate::sim) fn sectors<const N: usize>(&self, addresses: [u64; N]) -> [Sector<u32>; N] {
+        addresses.map(|address| self.sector(address))
     }
 
     pub(in crate::sim) fn sector(&self, address: u64) -> Sector<u32> {
@@ -121,9 +125,7 @@ fn operations_in_flight_at_a_crash_never_complete() {
 fn fsync_covers_only_writes_completed_before_it_was_issued() {
     let (mut covered, mut left) = (0, 0);
     for seed in 0..200 {
-        let clock = Clock::new();
-        let disk = Disk::new(clock.clone(), seed, 1, DiskOptions::default());
-        let fixture = Fixture { clock, disk };
+        let fixture = fixture_with_seed(seed);
         fixture.write(1, 10);
         let _early = fixture.disk.write(2, 20);
         let _sync = fixture.disk.sync();
@@ -164,9 +166,7 @@ fn overwrite_during_an_fsync_is_not_made_durable_by_it() {
 fn last_issued_write_to_an_address_wins() {
     let mut overtaken = 0;
     for seed in 0..100 {
-        let clock = Clock::new();
-        let disk = Disk::new(clock.clone(), seed, 1, DiskOptions::default());
-        let fixture = Fixture { clock, disk };
+        let fixture = fixture_with_seed(seed);
         let _first = fixture.disk.write(1, 10);
         let _second = fixture.disk.write(1, 11);
         let done = fixture.complete_all();
@@ -180,9 +180,7 @@ fn last_issued_write_to_an_address_wins() {
 
 #[test]
 fn write_and_fsync_take_about_one_tick() {
-    let clock = Clock::new();
-    let disk: Disk<u32> = Disk::new(clock.clone(), 3, 1, DiskOptions::default());
-    let fixture = Fixture { clock, disk };
+    let fixture = fixture_with_seed(3);
     for value in 0..500 {
         fixture.write(u64::from(value), value);
         fixture.sync();
@@ -239,13 +237,10 @@ fn a_task_that_awaits_the_disk_is_woken_by_its_alarm() {
     let mut completions = 0;
     loop {
         while executor.poll_one(&mut choices).expect("no livelock") != PollOutcome::Idle {}
-        let Some(deadline) = fixture.clock.next_deadline_micros() else {
+        if fixture.clock.next_deadline_micros().is_none() {
             break;
-        };
-        fixture.clock.advance(deadline - fixture.clock.now_micros());
-        let alarm = fixture.clock.fire_next().and_then(|fired| fired.alarm);
-        let done = fixture.disk.complete(alarm.expect("a disk alarm").number);
-        completions += u32::from(done.is_some());
+        }
+        completions += u32::from(fixture.complete_next().is_some());
     }
     assert_eq!((completions, executor.live()), (4, 0));
     assert_eq!(fixture.disk.scan(0..9), [(1, Sector::Block(10))]);

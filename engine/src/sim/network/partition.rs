@@ -99,12 +99,10 @@ fn replicas(replica_count: u8) -> impl Iterator<Item = Process> {
 mod tests {
     use super::*;
     use crate::prng::Purpose;
+    use PartitionMode::{IsolateSingle, UniformPartition, UniformSize};
+    use PartitionSymmetry::{Asymmetric, Symmetric};
 
-    const MODES: [PartitionMode; 3] = [
-        PartitionMode::UniformSize,
-        PartitionMode::UniformPartition,
-        PartitionMode::IsolateSingle,
-    ];
+    const MODES: [PartitionMode; 3] = [UniformSize, UniformPartition, IsolateSingle];
 
     fn draw_with_seed(
         mode: PartitionMode,
@@ -121,7 +119,7 @@ mod tests {
         let mut compared = 0;
         for mode in MODES {
             for (seed, count) in (0..200).flat_map(|seed| [(seed, 2), (seed, 3), (seed, 7)]) {
-                let partition = draw_with_seed(mode, PartitionSymmetry::Symmetric, seed, count);
+                let partition = draw_with_seed(mode, Symmetric, seed, count);
                 assert!(!partition.muted.is_empty() && !partition.others.is_empty());
                 assert_eq!(
                     partition.muted.len() + partition.others.len(),
@@ -139,21 +137,11 @@ mod tests {
         let mut alone = [0; 5];
         let mut sizes = [0; 5];
         for seed in 0..1_000 {
-            let single = draw_with_seed(
-                PartitionMode::IsolateSingle,
-                PartitionSymmetry::Symmetric,
-                seed,
-                5,
-            );
+            let single = draw_with_seed(IsolateSingle, Symmetric, seed, 5);
             assert_eq!(single.muted.len(), 1);
             let replica = single.muted.iter().next().expect("one");
             alone[usize::from(replica.index())] += 1;
-            let sized = draw_with_seed(
-                PartitionMode::UniformSize,
-                PartitionSymmetry::Symmetric,
-                seed,
-                5,
-            );
+            let sized = draw_with_seed(UniformSize, Symmetric, seed, 5);
             sizes[sized.muted.len() as usize] += 1;
         }
         assert!(alone.iter().all(|&count| count > 120), "{alone:?}");
@@ -167,12 +155,7 @@ mod tests {
         let [a, b] = [a, b].map(|replica| Process::Replica(ReplicaId(replica)));
         let mut ways = [0; 2];
         for seed in 0..100 {
-            let partition = draw_with_seed(
-                PartitionMode::IsolateSingle,
-                PartitionSymmetry::Asymmetric,
-                seed,
-                2,
-            );
+            let partition = draw_with_seed(IsolateSingle, Asymmetric, seed, 2);
             assert_ne!(partition.blocks(a, b), partition.blocks(b, a));
             ways[usize::from(partition.blocks(a, b))] += 1;
         }
@@ -182,11 +165,7 @@ mod tests {
     #[test]
     fn no_partition_with_one_replica_or_when_disabled() {
         let mut rng = Rng::keyed(1, Purpose::Partition, [0, 0]);
-        let symmetric = PartitionSymmetry::Symmetric;
-        assert_eq!(
-            draw(&mut rng, 1, PartitionMode::UniformSize, symmetric),
-            None
-        );
-        assert_eq!(draw(&mut rng, 3, PartitionMode::None, symmetric), None);
+        assert_eq!(draw(&mut rng, 1, UniformSize, Symmetric), None);
+        assert_eq!(draw(&mut rng, 3, PartitionMode::None, Symmetric), None);
     }
 }

@@ -189,20 +189,10 @@ fn duplicate_gets_a_new_number_and_is_not_duplicated_again() {
     let mut net = network(2, options);
     net.submit(0, r(0), r(1), prepare(7), 3);
     let arrivals: Vec<_> = (1..200)
-        .flat_map(|now| {
-            let arrivals: Vec<_> = std::iter::from_fn(|| net.next_due(now)).collect();
-            arrivals
-        })
+        .flat_map(|now| Vec::from_iter(std::iter::from_fn(|| net.next_due(now))))
         .collect();
-    let numbers: Vec<u64> = arrivals
-        .iter()
-        .map(|arrival| arrival.packet.number)
-        .collect();
-    assert_eq!(numbers, [1, 2]);
-    let copy = arrivals[0]
-        .copy
-        .as_ref()
-        .expect("the duplication rate is 100%");
+    assert!(arrivals.iter().map(|it| it.packet.number).eq([1, 2]));
+    let copy = arrivals[0].copy.as_ref().unwrap();
     assert_eq!((copy.number, arrivals[1].packet.cause), (2, 3));
     assert_eq!(copy.due_tick, arrivals[1].packet.due_tick);
     assert!(arrivals[1].copy.is_none());
@@ -366,10 +356,8 @@ fn faults_on_one_link_do_not_change_random_draws_on_others() {
         let others = |records: Vec<ArrivalRecord>| -> Vec<ArrivalRecord> {
             records.into_iter().filter(|it| it.1 != touched).collect()
         };
-        let (one, two) = (
-            others(drain(&mut plain, now)),
-            others(drain(&mut modified, now)),
-        );
+        let one = others(drain(&mut plain, now));
+        let two = others(drain(&mut modified, now));
         assert_eq!(one, two, "tick {now}");
         compared += one.len();
         send_on_all_links(&mut plain, now);
@@ -383,7 +371,7 @@ fn faults_on_one_link_do_not_change_random_draws_on_others() {
 fn manual_duplicate_does_not_change_random_draws_of_other_packets() {
     let run = |copied: bool| {
         let mut net = network(2, NetworkOptions::heavy());
-        let mut fates = Vec::new();
+        let mut outcomes = Vec::new();
         for now in 1..=400 {
             if copied && now == 31 {
                 let number = net
@@ -398,12 +386,12 @@ fn manual_duplicate_does_not_change_random_draws_of_other_packets() {
                 if packet.is_copy {
                     continue;
                 }
-                fates.push((now, arrival.from, arrival.to, packet.draw_key, arrival.fate));
+                outcomes.push((now, arrival.from, arrival.to, packet.draw_key, arrival.fate));
             }
             send_on_all_links(&mut net, now);
             net.tick_faults(now);
         }
-        fates
+        outcomes
     };
     let (plain, modified) = (run(false), run(true));
     assert!(plain.len() > 500);
@@ -500,11 +488,10 @@ fn backups_rarely_need_repair_on_ordered_links() {
     use crate::vsr::events::protocol::ProtocolEvent::{Appended, Filled};
 
     let repaired_percent = |link| {
-        let session = simulate_to_convergence(link, 1_000);
-        let repaired = count_protocol_events(&session, |_, note| {
-            matches!(note, Filled { repair: true, .. })
-        });
-        let copies = count_protocol_events(&session, |_, note| {
+        let sim = simulate_to_convergence(link, 1_000);
+        let repaired =
+            count_protocol_events(&sim, |_, note| matches!(note, Filled { repair: true, .. }));
+        let copies = count_protocol_events(&sim, |_, note| {
             matches!(note, Appended { .. } | Filled { .. })
         });
         100 * repaired / copies

@@ -62,6 +62,7 @@ fn drop_reason_text(fate: PacketOutcome) -> &'static str {
     }
 }
 
+/// Every method that names a link fails if that link does not exist.
 impl<P: Payload> Network<P> {
     /// Cuts every link between two sides, in both directions.
     ///
@@ -95,9 +96,9 @@ impl<P: Payload> Network<P> {
     fn set_cut(&mut self, links: &[usize], cut: bool) -> Result<(), NetworkActionError> {
         let mut changed = false;
         for &index in links {
-            let user = &mut self.links[index].manual;
-            changed |= user.cut != cut;
-            user.cut = cut;
+            let manual = &mut self.links[index].manual;
+            changed |= manual.cut != cut;
+            manual.cut = cut;
         }
         match (changed, cut) {
             (true, _) => Ok(()),
@@ -128,9 +129,6 @@ impl<P: Payload> Network<P> {
 
     /// Clogs a link for `ticks` ticks starting at `now`, or until healed if `ticks` is zero.
     /// Replaces any earlier manual clog.
-    ///
-    /// # Errors
-    /// Fails if the link does not exist.
     pub fn clog(
         &mut self,
         now: u64,
@@ -147,41 +145,32 @@ impl<P: Payload> Network<P> {
     }
 
     /// Adds a delay to future packets on a link. Zero removes it.
-    ///
-    /// # Errors
-    /// Fails if the link does not exist.
     pub fn delay(
         &mut self,
         from: Process,
         to: Process,
         extra_ticks: u32,
     ) -> Result<(), NetworkActionError> {
-        let user = &mut self.link_mut(from, to)?.manual;
-        user.extra_delay_ticks = extra_ticks;
-        user.exact_delay_ticks = None;
+        let manual = &mut self.link_mut(from, to)?.manual;
+        manual.extra_delay_ticks = extra_ticks;
+        manual.exact_delay_ticks = None;
         Ok(())
     }
 
     /// Gives future packets on a link a fixed delay instead of a random one.
-    ///
-    /// # Errors
-    /// Fails if the link does not exist.
     pub fn delay_exactly(
         &mut self,
         from: Process,
         to: Process,
         ticks: u32,
     ) -> Result<(), NetworkActionError> {
-        let user = &mut self.link_mut(from, to)?.manual;
-        user.extra_delay_ticks = 0;
-        user.exact_delay_ticks = Some(ticks);
+        let manual = &mut self.link_mut(from, to)?.manual;
+        manual.extra_delay_ticks = 0;
+        manual.exact_delay_ticks = Some(ticks);
         Ok(())
     }
 
     /// Overrides a link's loss rate. `None` restores the network-wide rate.
-    ///
-    /// # Errors
-    /// Fails if the link does not exist.
     pub fn set_loss(
         &mut self,
         from: Process,
@@ -194,9 +183,6 @@ impl<P: Payload> Network<P> {
 
     /// Sets the message types that a link drops when they are due, optionally only for one group or
     /// op. An empty set removes the filter.
-    ///
-    /// # Errors
-    /// Fails if the link does not exist.
     pub fn filter(
         &mut self,
         from: Process,
@@ -213,9 +199,6 @@ impl<P: Payload> Network<P> {
     }
 
     /// Adds message types that a link holds until released, optionally only for one group or op.
-    ///
-    /// # Errors
-    /// Fails if the link does not exist.
     pub fn hold(
         &mut self,
         from: Process,
@@ -352,11 +335,11 @@ impl<P: Payload> Network<P> {
 impl<P: Payload> Link<P> {
     /// Clears the link's faults and returns whether any was active. An expired clog does not count.
     fn heal(&mut self, now: u64) -> bool {
-        let user = ManualFaults {
+        let manual = ManualFaults {
             clogged_until: 0,
             ..self.manual
         };
-        let healthy = user == ManualFaults::default()
+        let healthy = manual == ManualFaults::default()
             && !self.random.partitioned
             && self.random.held.is_empty()
             && !self.is_clogged(now)

@@ -77,8 +77,8 @@ impl Record {
     }
 }
 
-fn to_invariant(property: AuditInvariant) -> Invariant {
-    match property {
+fn to_invariant(invariant: AuditInvariant) -> Invariant {
+    match invariant {
         AuditInvariant::I4 => Invariant::Durability,
         AuditInvariant::I5 => Invariant::ExactlyOnce,
         AuditInvariant::I6 => Invariant::Linearizability,

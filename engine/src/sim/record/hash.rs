@@ -23,7 +23,7 @@ impl Record {
 
     pub(super) fn fold_event(&mut self, kind: &EventKind) {
         match kind {
-            EventKind::Acted(act) => self.fold_action(act),
+            EventKind::Acted(sourced) => self.fold_action(sourced),
             EventKind::Skipped(skipped) => self.fold_action(&skipped.act),
             EventKind::Replied { reply, .. } => self.fold(reply.checksum.0),
             EventKind::Noted {
@@ -36,9 +36,9 @@ impl Record {
     }
 
     /// Mixes an action into the run hash, in its URL encoding.
-    fn fold_action(&mut self, act: &SourcedAction) {
+    fn fold_action(&mut self, sourced: &SourcedAction) {
         let mut text = String::with_capacity(ACTION_TEXT_CAPACITY);
-        write!(text, "{}", act.action).expect("a string takes any text");
+        write!(text, "{}", sourced.action).expect("a string takes any text");
         self.hash.fold(checksum_bytes(text.as_bytes()).0);
     }
 }

@@ -162,8 +162,8 @@ impl Record {
     pub fn groups(&self) -> impl Iterator<Item = GroupId> {
         let histories = self.histories.iter().flat_map(Histories::groups);
         let others = self.oracles.groups().chain(self.auditors.groups());
-        let tallies = self.group_counters.keys().copied();
-        histories.chain(others).chain(tallies)
+        let counted = self.group_counters.keys().copied();
+        histories.chain(others).chain(counted)
     }
 
     /// Drops the state of a group that can produce no more events, after checking its history for

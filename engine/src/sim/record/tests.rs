@@ -11,7 +11,7 @@ use crate::vsr::quorum::Quorums;
 use crate::workload::AuditorOptions;
 
 fn record() -> Record {
-    let roster = ClusterConfig {
+    let config = ClusterConfig {
         replica_count: 3,
         quorums: Quorums::of(3),
         bounds: Bounds {
@@ -27,7 +27,7 @@ fn record() -> Record {
         retention: 128,
         genesis: Genesis::default(),
     });
-    Record::new(Recorder::default(), Oracles::new(roster), auditors)
+    Record::new(Recorder::default(), Oracles::new(config), auditors)
 }
 
 fn failed_assertion() -> EventKind {

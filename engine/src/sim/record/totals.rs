@@ -156,14 +156,15 @@ impl Record {
             EventKind::Noted {
                 replica,
                 group,
-                note,
-            } => self.count_protocol_event(*replica, *group, note),
-            EventKind::Acted(act) => {
+                note: event,
+            } => self.count_protocol_event(*replica, *group, event),
+            EventKind::Acted(sourced) => {
                 self.counters.acts += 1;
-                if act.by == Actor::Nemesis {
+                if sourced.by == Actor::Nemesis {
                     self.counters.injected += 1;
-                    self.dice_crashes += u64::from(matches!(act.action.verb, Verb::Crash(_)));
-                    self.dice_restarts += u64::from(matches!(act.action.verb, Verb::Restart(_)));
+                    self.dice_crashes += u64::from(matches!(sourced.action.verb, Verb::Crash(_)));
+                    self.dice_restarts +=
+                        u64::from(matches!(sourced.action.verb, Verb::Restart(_)));
                 }
             }
             EventKind::Skipped(skipped) => {
@@ -176,15 +177,15 @@ impl Record {
                     self.counters.replies += 1;
                     self.group_counters.entry(*group).or_default().replies += 1;
                 } else {
-                    let tally = self.group_counters.entry(*group).or_default();
-                    tally.sessions[usize::from(reply.client.0)] += 1;
+                    let counters = self.group_counters.entry(*group).or_default();
+                    counters.sessions[usize::from(reply.client.0)] += 1;
                 }
             }
         }
     }
 
-    fn count_protocol_event(&mut self, replica: ReplicaId, group: GroupId, note: &ProtocolEvent) {
-        match note {
+    fn count_protocol_event(&mut self, replica: ReplicaId, group: GroupId, event: &ProtocolEvent) {
+        match event {
             ProtocolEvent::Executed { prepare, .. } => {
                 let op = prepare.header.op;
                 let executed = &mut self.group_counters.entry(group).or_default().executed;
@@ -214,7 +215,7 @@ impl Record {
             }
             ProtocolEvent::Hosting(HostEvent::ReadFailed) => self.counters.failed_reads += 1,
             ProtocolEvent::Hosting(HostEvent::NoRoom { .. }) => self.counters.waits_for_room += 1,
-            ProtocolEvent::LoginJudged(judged) => match judged.answer {
+            ProtocolEvent::LoginJudged(outcome) => match outcome.answer {
                 Ok(_) => self.counters.logins += 1,
                 Err(refusal) => self.counters.logins_refused[refusal.index()] += 1,
             },

@@ -88,7 +88,7 @@ impl RequestTracker {
     #[inline]
     pub fn observe(&mut self, event: &EventKind) {
         match event {
-            EventKind::Acted(act) => self.actor = Some(act.by),
+            EventKind::Acted(sourced) => self.actor = Some(sourced.by),
             EventKind::Noted {
                 group,
                 note:

@@ -5,8 +5,8 @@ use crate::frame::frame;
 use crate::run::Simulation;
 use crate::testing::{assert_converges, rejection_reasons, simulate, simulation_from_url};
 
-fn states(session: &Simulation) -> Vec<RequestState> {
-    frame(session)
+fn states(sim: &Simulation) -> Vec<RequestState> {
+    frame(sim)
         .data
         .writes
         .iter()
@@ -14,10 +14,10 @@ fn states(session: &Simulation) -> Vec<RequestState> {
         .collect()
 }
 
-fn read_back(session: &mut Simulation) -> Vec<String> {
-    session.apply_text("read-back.c0").unwrap();
-    session.advance_ticks(1_500);
-    frame(session).data.read.unwrap().texts.unwrap()
+fn read_back(sim: &mut Simulation) -> Vec<String> {
+    sim.apply_text("read-back.c0").unwrap();
+    sim.advance_ticks(1_500);
+    frame(sim).data.read.unwrap().texts.unwrap()
 }
 
 #[test]

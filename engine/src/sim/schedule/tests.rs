@@ -9,9 +9,9 @@ use crate::trace::schedule::ScheduleEffect;
 
 const BUSY: &str = "v=1&seed=7&clients=3&partitions=2&shards=4&load=0.5&faults=light";
 
-fn trace_ticks(link: &str, ticks: u32) -> Vec<TickSchedule> {
-    let mut session = simulation_from_url(link);
-    (0..ticks).map(|_| session.trace_tick().unwrap()).collect()
+fn trace_ticks(url: &str, ticks: u32) -> Vec<TickSchedule> {
+    let mut sim = simulation_from_url(url);
+    (0..ticks).map(|_| sim.trace_tick().unwrap()).collect()
 }
 
 fn moments(ticks: &[TickSchedule]) -> impl Iterator<Item = &ScheduleEntry> {
@@ -24,8 +24,8 @@ fn polls(ticks: &[TickSchedule]) -> Vec<&TaskPoll> {
 
 #[test]
 fn tracing_changes_no_hash_even_from_the_middle_of_a_tick() {
-    let link = format!("{BUSY}&act=30.crash.1_40.restart.1_60.pause.2_70.resume.2");
-    let (mut plain, mut observed) = (simulation_from_url(&link), simulation_from_url(&link));
+    let url = format!("{BUSY}&act=30.crash.1_40.restart.1_60.pause.2_70.resume.2");
+    let (mut plain, mut observed) = (simulation_from_url(&url), simulation_from_url(&url));
     for tick in 0..150 {
         plain.advance_ticks(1);
         if tick % 3 > 0 || observed.advance_event(1) {
@@ -91,21 +91,21 @@ fn reseeding_a_stream_changes_only_its_seed() {
     let plain = trace_ticks(BUSY, 1).remove(0).seeds;
     let schedule = simulate(BUSY, 40).schedule_hash();
     for stream in Stream::ALL {
-        let link = format!("{BUSY}&act=1.reseed.5.{}", stream.name());
-        let mut seeds = trace_ticks(&link, 1).remove(0).seeds;
+        let url = format!("{BUSY}&act=1.reseed.5.{}", stream.name());
+        let mut seeds = trace_ticks(&url, 1).remove(0).seeds;
         seeds.retain(|seed| !plain.contains(seed));
         assert_eq!((seeds.len(), seeds[0].0), (1, stream.name()));
-        let is_same = simulate(&link, 40).schedule_hash() == schedule;
+        let is_same = simulate(&url, 40).schedule_hash() == schedule;
         match stream {
             Stream::Network
             | Stream::Workload
             | Stream::Executor
             | Stream::EntryShard
             | Stream::Disk => {
-                assert!(!is_same, "{link}");
+                assert!(!is_same, "{url}");
             }
             Stream::Clock | Stream::Faults => {
-                assert!(is_same, "{link} never draws from this stream")
+                assert!(is_same, "{url} never draws from this stream")
             }
             Stream::Jitter => {}
         }
@@ -131,12 +131,12 @@ fn a_crash_lists_dropped_tasks_and_unsynced_writes() {
 
 #[test]
 fn spinning_task_fails_the_run_without_hanging_the_simulator() {
-    let link = "v=1&story=spin&mutations=M72";
-    let plain = simulate(link, 20);
+    let url = "v=1&story=spin&mutations=M72";
+    let plain = simulate(url, 20);
     assert_verdict(&plain, VerdictKind::Violation);
     assert!(plain.verdict().text.contains("poll budget"));
     assert_eq!(plain.cursor().tick.0, 20);
-    let ticks = trace_ticks(link, 20);
+    let ticks = trace_ticks(url, 20);
     assert!(moments(&ticks).any(|it| it.omitted_polls > 0));
     assert_eq!(
         moments(&ticks).last().unwrap().hash.0,
@@ -147,9 +147,9 @@ fn spinning_task_fails_the_run_without_hanging_the_simulator() {
 #[test]
 fn borrow_held_across_await_fails_only_under_some_schedules() {
     let outcomes = |mutations: &str| -> BTreeSet<bool> {
-        let link = |seed| format!("v=1&story=borrow{mutations}&act=1.reseed.{seed}.executor");
+        let url = |seed| format!("v=1&story=borrow{mutations}&act=1.reseed.{seed}.executor");
         (1..=16)
-            .map(|seed| simulate(&link(seed), 150).violations().is_empty())
+            .map(|seed| simulate(&url(seed), 150).violations().is_empty())
             .collect()
     };
     assert_eq!(outcomes(""), BTreeSet::from([true]));

@@ -37,7 +37,7 @@ impl ScriptRunner {
     pub(crate) fn due_story_action(&mut self, observer: &Observer) -> Option<Action> {
         let Cluster { run, tick, .. } = observer.cluster;
         let mut due = self.pending(run).iter().take_while(|it| it.tick == *tick);
-        if due.any(|act| act.action.verb == Verb::EndStory) {
+        if due.any(|timed| timed.action.verb == Verb::EndStory) {
             return None;
         }
         self.story.due_action(observer)
@@ -45,7 +45,7 @@ impl ScriptRunner {
 
     pub(crate) fn take_due_user_action(&mut self, cluster: &Cluster) -> Option<Action> {
         let next = self.pending(&cluster.run).first();
-        let action = next.filter(|act| act.tick == cluster.tick)?.action;
+        let action = next.filter(|timed| timed.tick == cluster.tick)?.action;
         self.next_user_action += 1;
         Some(action)
     }

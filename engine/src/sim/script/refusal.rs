@@ -70,9 +70,9 @@ pub(crate) fn network_refusal(
     }
     // Changing a partition is a join and a cut in one tick, and the cut needs the join first.
     let next_tick = cluster.tick.0 + 1;
-    let acts = cluster.run.acts.iter();
-    let pending = acts.filter(|act| act.tick.0 == next_tick);
-    let pending: Vec<Verb> = pending.map(|act| act.action.verb).collect();
+    let actions = cluster.run.acts.iter();
+    let pending = actions.filter(|timed| timed.tick.0 == next_tick);
+    let pending: Vec<Verb> = pending.map(|timed| timed.action.verb).collect();
     for verb in pending {
         if matches!(verb, Verb::Cut(_) | Verb::Mute(_) | Verb::Join(_)) {
             // A refused action changes nothing.

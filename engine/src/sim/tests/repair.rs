@@ -1,37 +1,35 @@
 //! Log repair. A lagging replica fetches each op's body once, in as few requests as the chunk size
 //! allows. A larger chunk is never slower, even on a link with little capacity.
 
-use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId};
+use crate::ids::{Op, ReplicaId};
 use crate::run::Simulation;
-use crate::testing::{inspect_replica, simulate, simulate_to_convergence};
-use crate::vsr::Replica;
+use crate::testing::{simulate, simulate_to_convergence};
 use crate::vsr::message::MessageKind;
+
+fn commit_min(sim: &Simulation, replica: u8) -> Op {
+    sim.replica(ReplicaId(replica)).unwrap().commit_min
+}
 
 /// Lets R1 catch up after an outage. Returns the number of ops missed, repair requests, bodies
 /// received, and ticks until R1 has executed those ops.
 fn catch_up(chunk: u64, capacity: u32) -> (u64, u64, u64, u64) {
-    let link = format!(
+    let url = format!(
         "v=1&seed=211&load=0&retry=100&delay-mean=1&slots=8192&repair-chunk={chunk}&capacity={capacity}\
          &act=100.crash.1_100.load.1000000_3100.load.0_3200.restart.1"
     );
-    let mut session = simulate(&link, 3_200);
-    let head = inspect_replica(
-        &session,
-        ReplicaId(0),
-        GROUP_PARTITION_0,
-        Replica::commit_min,
-    );
-    let is_behind = |session: &Simulation| {
-        let group = session.simulator().group(ReplicaId(1), GROUP_PARTITION_0);
-        group.is_none_or(|group| group.borrow().replica.commit_min() < head)
+    let mut sim = simulate(&url, 3_200);
+    let head = commit_min(&sim, 0);
+    let is_behind = |sim: &Simulation| {
+        sim.replica(ReplicaId(1))
+            .is_none_or(|it| it.commit_min < head)
     };
     let mut ticks = 0;
-    while is_behind(&session) {
-        session.advance_ticks(1);
+    while is_behind(&sim) {
+        sim.advance_ticks(1);
         ticks += 1;
-        assert!(ticks < 5_000, "{link}");
+        assert!(ticks < 5_000, "{url}");
     }
-    let record = session.simulator().world().record.borrow();
+    let record = sim.record();
     let delivered = |kind| record.delivered[kind as usize];
     let (requests, bodies) = (MessageKind::RequestPrepares, MessageKind::RepairPrepare);
     (head.0 - 1, delivered(requests), delivered(bodies), ticks)
@@ -58,18 +56,11 @@ fn repair_batches_requests_and_fetches_each_op_once() {
 fn repair_serves_an_entry_from_memory_if_its_write_was_misdirected() {
     // R2 can reach only R1, whose disk has op 4 in the slot of op 3.
     let script = "0.warm.1_a0.crash.2_a1.warm.3_a0.misdirect.1.op4.op3_a0.cut.2-0_a100.restart.2";
-    let link = format!("v=1&seed=211&clients=1&load=0&retry=100&delay-mean=1&do={script}");
-    let session = simulate(&link, 600);
-    let executed = |replica| {
-        inspect_replica(
-            &session,
-            ReplicaId(replica),
-            GROUP_PARTITION_0,
-            Replica::commit_min,
-        )
-    };
-    assert_eq!(executed(1), Op(5));
-    assert_eq!(executed(2), Op(5));
+    let url = format!("v=1&seed=211&clients=1&load=0&retry=100&delay-mean=1&do={script}");
+    let sim = simulate(&url, 600);
+
+    assert_eq!(commit_min(&sim, 1), Op(5));
+    assert_eq!(commit_min(&sim, 2), Op(5));
 }
 
 /// R2 misses the start of view 1, but state transfer from R0 gives it a snapshot taken in that
@@ -83,8 +74,7 @@ fn stale_start_view_does_not_roll_back_a_state_transfer() {
          _when-r1-primary-v1.load.1000000_a700.load.0_a100.filter.0to2.Prepare-{views}\
          _a600.expect-executed-c0-10-2_a0.release.1to2_a50.expect-r2-normal-v1"
     );
-    let link =
-        format!("v=1&seed=211&load=0&retry=100&delay-mean=1&slots=16&pipeline=4&do={script}");
-    let session = simulate_to_convergence(&link, 4_000);
-    assert!(session.totals().transfers > 0);
+    let url = format!("v=1&seed=211&load=0&retry=100&delay-mean=1&slots=16&pipeline=4&do={script}");
+    let sim = simulate_to_convergence(&url, 4_000);
+    assert!(sim.totals().transfers > 0);
 }

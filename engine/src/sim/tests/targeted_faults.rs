@@ -13,19 +13,17 @@ use crate::vsr::events::protocol::ProtocolEvent;
 fn view_change_crashes_occur_only_early_in_a_view() {
     let link = "v=1&seed=5&load=0.2&min-survivors=0&crash-primary=yes&restart=0.02&crash-stability=0\
                 &restart-stability=0&view-change-crash=0.1&act=400.crash.0_600.restart.0";
-    let session = simulate_to_convergence(link, 20_000);
-    let views = recorded_protocol_events(&session)
-        .into_iter()
-        .filter_map(|it| {
-            use ProtocolEvent::{LogAdopted, ViewEntered, ViewStarted};
-            let is_new = matches!(
-                it.note,
-                ViewEntered { .. } | ViewStarted { .. } | LogAdopted { .. }
-            );
-            is_new.then_some(it.tick)
-        });
+    let sim = simulate_to_convergence(link, 20_000);
+    let views = recorded_protocol_events(&sim).into_iter().filter_map(|it| {
+        use ProtocolEvent::{LogAdopted, ViewEntered, ViewStarted};
+        let is_new = matches!(
+            it.note,
+            ViewEntered { .. } | ViewStarted { .. } | LogAdopted { .. }
+        );
+        is_new.then_some(it.tick)
+    });
     let views: Vec<Tick> = views.collect();
-    let crashes = filter_map_events(&session, |event| match &event.kind {
+    let crashes = filter_map_events(&sim, |event| match &event.kind {
         EventKind::Acted(act) if act.by == Actor::Nemesis => match act.action.verb {
             Verb::Crash(_) => Some(event.tick),
             _ => None,
@@ -41,9 +39,9 @@ fn view_change_crashes_occur_only_early_in_a_view() {
 
 #[test]
 fn cluster_tolerates_randomly_delayed_message_types() {
-    let session = simulate_to_convergence("v=1&seed=5&load=0.2&hold=0.02", 20_000);
+    let sim = simulate_to_convergence("v=1&seed=5&load=0.2&hold=0.02", 20_000);
     let (mut held, mut released) = (0, 0);
-    filter_map_events(&session, |event| match &event.kind {
+    filter_map_events(&sim, |event| match &event.kind {
         EventKind::Acted(act) if act.by == Actor::Nemesis => {
             held += u32::from(matches!(act.action.verb, Verb::Hold(..)));
             released += u32::from(matches!(act.action.verb, Verb::Release(_)));
@@ -52,7 +50,7 @@ fn cluster_tolerates_randomly_delayed_message_types() {
         _ => None,
     });
     assert!(held > 100 && released > 50, "{held} {released}");
-    let totals = session.totals();
+    let totals = sim.totals();
     assert!(
         totals.view_changes > 1 && totals.replies > 100,
         "{totals:?}"

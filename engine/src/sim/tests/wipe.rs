@@ -14,27 +14,27 @@ use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::Status;
 
 /// Returns the replica of every event that created a new, empty group.
-fn group_initializers(session: &Simulation) -> Vec<ReplicaId> {
-    let notes = hosting_events(session).into_iter();
-    let founded = notes.filter(|(_, _, note)| *note == HostEvent::Created);
-    founded.map(|(replica, ..)| replica).collect()
+fn group_initializers(sim: &Simulation) -> Vec<ReplicaId> {
+    let events = hosting_events(sim).into_iter();
+    let created = events.filter(|(_, _, event)| *event == HostEvent::Created);
+    created.map(|(replica, ..)| replica).collect()
 }
 
-fn rebuild_count(session: &Simulation) -> usize {
-    count_protocol_events(session, |_, note| {
-        matches!(note, ProtocolEvent::Rebuilt { .. })
+fn rebuild_count(sim: &Simulation) -> usize {
+    count_protocol_events(sim, |_, event| {
+        matches!(event, ProtocolEvent::Rebuilt { .. })
     })
 }
 
 #[test]
 fn wiped_backup_rebuilds_every_group_under_load() {
     let script = "a300.crash.2_a20.wipe.2_a20.restart.2";
-    let session = simulate_to_convergence(&format!("v=1&partitions=2&load=1&do={script}"), 3_000);
-    let totals = session.totals();
+    let sim = simulate_to_convergence(&format!("v=1&partitions=2&load=1&do={script}"), 3_000);
+    let totals = sim.totals();
     assert_eq!((totals.wipes, totals.rebuilds), (1, 3));
     assert!(totals.replies > 100);
     assert_eq!(
-        group_initializers(&session),
+        group_initializers(&sim),
         [],
         "a wiped replica initializes no group"
     );
@@ -44,10 +44,10 @@ fn wiped_backup_rebuilds_every_group_under_load() {
 fn a_wiped_primary_is_replaced_and_rebuilt() {
     for replicas in [3, 4, 5] {
         let script = "a300.crash.0_a1.wipe.0_a1.restart.0";
-        let link = format!("v=1&replicas={replicas}&load=1&do={script}");
-        let session = simulate_to_convergence(&link, 4_000);
-        assert_eq!(session.totals().rebuilds, 2, "{replicas}");
-        assert!(session.totals().view_changes >= 2);
+        let url = format!("v=1&replicas={replicas}&load=1&do={script}");
+        let sim = simulate_to_convergence(&url, 4_000);
+        assert_eq!(sim.totals().rebuilds, 2, "{replicas}");
+        assert!(sim.totals().view_changes >= 2);
     }
 }
 
@@ -57,19 +57,18 @@ fn rebuild_completes_despite_crashes_and_a_second_wipe() {
         let script = format!(
             "a300.crash.1_a1.wipe.1_a1.restart.1_a{pause}.crash.1_a1.restart.1_a{pause}.crash.1_a1.wipe.1_a1.restart.1"
         );
-        let session =
-            simulate_to_convergence(&format!("v=1&partitions=2&load=1&do={script}"), 3_000);
-        assert!(session.totals().rebuilds >= 3, "{pause}");
-        assert_eq!(group_initializers(&session), [], "{pause}");
+        let sim = simulate_to_convergence(&format!("v=1&partitions=2&load=1&do={script}"), 3_000);
+        assert!(sim.totals().rebuilds >= 3, "{pause}");
+        assert_eq!(group_initializers(&sim), [], "{pause}");
     }
 }
 
 #[test]
 fn rebuild_uses_state_transfer_for_checkpointed_ops() {
     let script = "a2000.crash.2_a1.wipe.2_a1.restart.2";
-    let link = format!("v=1&pipeline=4&slots=16&clients=4&load=1&do={script}");
-    let session = simulate_to_convergence(&link, 6_000);
-    assert!(session.totals().transfers > 0);
+    let url = format!("v=1&pipeline=4&slots=16&clients=4&load=1&do={script}");
+    let sim = simulate_to_convergence(&url, 6_000);
+    assert!(sim.totals().transfers > 0);
 }
 
 /// R2 never receives a write. R1 acks it, loses its disk, and recovers the write in its rebuild
@@ -82,16 +81,16 @@ const LAST_COPY_IS_REBUILT: &str = "v=1&load=0&retry=100&delay-mean=1&do=0.warm.
 
 #[test]
 fn acked_write_survives_on_a_rebuilt_replica_alone() {
-    let session = simulate_to_convergence(LAST_COPY_IS_REBUILT, 10_000);
-    assert_eq!(session.totals().replies, 2);
-    assert_eq!(session.simulator().story_failure(), None);
+    let sim = simulate_to_convergence(LAST_COPY_IS_REBUILT, 10_000);
+    assert_eq!(sim.totals().replies, 2);
+    assert_eq!(sim.simulator().story_failure(), None);
 }
 
 #[test]
 fn write_lost_after_a_wipe_is_a_violation() {
-    let link = format!("{LAST_COPY_IS_REBUILT}&mutations=M03");
-    let session = simulate(&link, 10_000);
-    let found = session.violations();
+    let url = format!("{LAST_COPY_IS_REBUILT}&mutations=M03");
+    let sim = simulate(&url, 10_000);
+    let found = sim.violations();
     let found: Vec<Invariant> = found.iter().map(|found| found.property).collect();
     assert!(found.contains(&Invariant::MonotonicCommits), "{found:?}");
     assert!(found.contains(&Invariant::Durability), "{found:?}");
@@ -100,8 +99,8 @@ fn write_lost_after_a_wipe_is_a_violation() {
 #[test]
 fn wiping_two_of_three_replicas_is_an_expected_stall() {
     let script = "a300.crash.1_a1.crash.2_a1.wipe.1_a1.wipe.2_a1.restart.1_a1.restart.2";
-    let session = simulate_and_quiesce(&format!("v=1&load=1&do={script}"), 2_000);
-    assert_verdict(&session, VerdictKind::Excused);
+    let sim = simulate_and_quiesce(&format!("v=1&load=1&do={script}"), 2_000);
+    assert_verdict(&sim, VerdictKind::Excused);
 }
 
 #[test]
@@ -111,9 +110,9 @@ fn restarted_primary_cannot_rebuild_a_peer_before_a_view_change() {
     let script = "300.crash.1_301.wipe.1_302.crash.0_303.cut.012-3_304.restart.1";
     let mut excused = 0;
     for seed in 1..=12 {
-        let link = format!("v=1&seed={seed}&replicas=4&load=0.1&do={script}");
-        let verdict = simulate_and_quiesce(&link, 1_000).verdict();
-        assert_eq!(verdict.kind, VerdictKind::Converged, "{link}");
+        let url = format!("v=1&seed={seed}&replicas=4&load=0.1&do={script}");
+        let verdict = simulate_and_quiesce(&url, 1_000).verdict();
+        assert_eq!(verdict.kind, VerdictKind::Converged, "{url}");
         excused += u32::from(
             verdict
                 .text
@@ -130,8 +129,8 @@ fn wiped_replica_cannot_vote_out_a_partially_connected_primary() {
     let script = "1.warm.3_300.crash.1_301.wipe.1_302.mute.0-124_303.restart.1";
     let mut excused = 0;
     for seed in 1..=20 {
-        let link = format!("v=1&seed={seed}&replicas=5&load=0&do={script}");
-        let verdict = simulate_and_quiesce(&link, 1_000).verdict();
+        let url = format!("v=1&seed={seed}&replicas=5&load=0&do={script}");
+        let verdict = simulate_and_quiesce(&url, 1_000).verdict();
         excused += u32::from(verdict.text.contains("only the primary R0"));
     }
     assert!(excused > 0, "some run's core excludes R0");
@@ -141,34 +140,34 @@ fn wiped_replica_cannot_vote_out_a_partially_connected_primary() {
 fn two_replica_cluster_rebuilds_a_wiped_backup_but_not_a_wiped_primary() {
     for (wiped, expected) in [(1, VerdictKind::Converged), (0, VerdictKind::Excused)] {
         let script = format!("a300.crash.{wiped}_a1.wipe.{wiped}_a1.restart.{wiped}");
-        let session = simulate_and_quiesce(&format!("v=1&replicas=2&load=1&do={script}"), 2_000);
-        assert_verdict(&session, expected);
+        let sim = simulate_and_quiesce(&format!("v=1&replicas=2&load=1&do={script}"), 2_000);
+        assert_verdict(&sim, expected);
     }
 }
 
 #[test]
 fn wiped_single_replica_stalls_instead_of_starting_empty() {
     let script = "a300.crash.0_a1.wipe.0_a1.restart.0";
-    let session = simulate_and_quiesce(&format!("v=1&replicas=1&load=1&do={script}"), 1_000);
-    assert_verdict(&session, VerdictKind::Excused);
-    let status = inspect_replica(&session, ReplicaId(0), GROUP_METADATA, Replica::status);
+    let sim = simulate_and_quiesce(&format!("v=1&replicas=1&load=1&do={script}"), 1_000);
+    assert_verdict(&sim, VerdictKind::Excused);
+    let status = inspect_replica(&sim, ReplicaId(0), GROUP_METADATA, Replica::status);
     assert_eq!(status, Status::Rebuilding);
 }
 
 #[test]
 fn wiping_a_running_replica_is_rejected() {
-    let session = simulate("v=1&load=0&act=10.wipe.1", 20);
-    assert_eq!(session.totals().wipes, 0);
+    let sim = simulate("v=1&load=0&act=10.wipe.1", 20);
+    assert_eq!(sim.totals().wipes, 0);
     let expected = "R1 is running; crash it before wiping its disk";
-    assert_eq!(rejection_reasons(&session), [expected]);
+    assert_eq!(rejection_reasons(&sim), [expected]);
 }
 
 #[test]
 fn groups_created_before_a_wipe_are_rebuilt_and_later_ones_start_empty() {
     let script = "1.warm.2_a50.create.c0_a100.crash.0_a1.wipe.0_a1.restart.0_a1500.create.c1";
-    let session = simulate_to_convergence(&format!("v=1&load=0&clients=2&do={script}"), 4_000);
-    assert_eq!(rebuild_count(&session), 3);
-    let group_initializers = group_initializers(&session);
+    let sim = simulate_to_convergence(&format!("v=1&load=0&clients=2&do={script}"), 4_000);
+    assert_eq!(rebuild_count(&sim), 3);
+    let group_initializers = group_initializers(&sim);
     let by_zero = group_initializers
         .iter()
         .filter(|&&replica| replica == ReplicaId(0));
@@ -179,8 +178,8 @@ fn groups_created_before_a_wipe_are_rebuilt_and_later_ones_start_empty() {
 fn group_is_rebuilt_if_its_creation_precedes_the_wipe_but_commits_later() {
     let script = "1.warm.2_a50.create.c0_a100.hold.1to0.PrepareOk.meta_a0.hold.2to0.PrepareOk.meta_a1.create.c0_a20.crash.2_a1.wipe.2_a1.restart.2\
                   _a400.release.1to0_a0.release.2to0";
-    let session = simulate_to_convergence(&format!("v=1&load=0&do={script}"), 3_000);
-    let group_initializers = group_initializers(&session);
+    let sim = simulate_to_convergence(&format!("v=1&load=0&do={script}"), 3_000);
+    let group_initializers = group_initializers(&sim);
     let by_two = group_initializers
         .iter()
         .filter(|&&replica| replica == ReplicaId(2));
@@ -189,7 +188,7 @@ fn group_is_rebuilt_if_its_creation_precedes_the_wipe_but_commits_later() {
         (5, 1),
         "{group_initializers:?}"
     );
-    assert_eq!(rebuild_count(&session), 4);
+    assert_eq!(rebuild_count(&sim), 4);
 }
 
 #[test]
@@ -198,13 +197,13 @@ fn wipes_among_heavy_faults_lose_nothing() {
     for seed in 0..12 {
         let replicas = [3, 5][seed as usize % 2];
         let script = "a200.crash.1_a10.wipe.1_a10.restart.1_a900.crash.2_a10.wipe.2_a10.restart.2";
-        let link = format!(
+        let url = format!(
             "v=1&seed={seed}&replicas={replicas}&clients=3&partitions=2&faults=heavy&load=1\
              &pipeline=4&slots=16&do={script}"
         );
-        let session = simulate_and_quiesce(&link, 3_000);
-        assert_ne!(session.verdict().kind, VerdictKind::Stuck, "{link}");
-        rebuilds += session.totals().rebuilds;
+        let sim = simulate_and_quiesce(&url, 3_000);
+        assert_ne!(sim.verdict().kind, VerdictKind::Stuck, "{url}");
+        rebuilds += sim.totals().rebuilds;
     }
     assert!(rebuilds > 40, "{rebuilds}");
 }
@@ -212,21 +211,21 @@ fn wipes_among_heavy_faults_lose_nothing() {
 #[test]
 fn random_wipes_hit_one_disk_at_a_time_and_need_three_replicas() {
     for (replicas, expected) in [(3, true), (5, true), (2, false), (1, false)] {
-        let link = format!(
+        let url = format!(
             "v=1&seed=4&replicas={replicas}&load=0.3&crash=0.01&restart=0.02&wipe=0.02&min-survivors=1"
         );
-        let mut session = simulation_from_url(&link);
+        let mut sim = simulation_from_url(&url);
         let mut wipes = 0;
         for _ in 0..6_000 {
-            session.advance_ticks(1);
-            let simulator = session.simulator();
+            sim.advance_ticks(1);
+            let simulator = sim.simulator();
             let is_unrebuilt = |r: &u8| {
                 let superblock = simulator.superblock_of(ReplicaId(*r), GROUP_METADATA);
                 superblock.is_none_or(|superblock| superblock.rebuilding)
             };
             let unrebuilt = (0..replicas).filter(is_unrebuilt).count();
             assert!(unrebuilt <= 1, "{replicas}");
-            wipes = session.totals().wipes;
+            wipes = sim.totals().wipes;
         }
         assert_eq!(wipes > 2, expected, "{replicas}: {wipes}");
     }
@@ -234,14 +233,14 @@ fn random_wipes_hit_one_disk_at_a_time_and_need_three_replicas() {
 
 #[test]
 fn runs_with_wipes_are_deterministic() {
-    let link = "v=1&seed=3&clients=2&partitions=2&faults=heavy&load=1&do=a200.crash.1_a10.wipe.1_a10.restart.1";
-    let [one, other] = [(); 2].map(|()| hashes(&simulate(link, 1_500)));
+    let url = "v=1&seed=3&clients=2&partitions=2&faults=heavy&load=1&do=a200.crash.1_a10.wipe.1_a10.restart.1";
+    let [one, other] = [(); 2].map(|()| hashes(&simulate(url, 1_500)));
     assert_eq!(one, other);
 }
 
 #[test]
 fn replicated_durability_survives_a_wipe_and_a_primary_restart() {
-    let link = "v=1&durability=replicated&act=500.crash.2_500.wipe.2_510.crash.0_550.restart.0_550.restart.2";
-    let session = crate::testing::simulate_to_convergence(link, 3_000);
-    assert_eq!(session.simulator().loss_report(), None);
+    let url = "v=1&durability=replicated&act=500.crash.2_500.wipe.2_510.crash.0_550.restart.0_550.restart.2";
+    let sim = crate::testing::simulate_to_convergence(url, 3_000);
+    assert_eq!(sim.simulator().loss_report(), None);
 }

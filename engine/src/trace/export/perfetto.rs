@@ -60,19 +60,12 @@ impl Perfetto {
     /// Returns the metadata events that name and order the tracks.
     #[must_use]
     pub fn tracks(replicas: u8, clients: u8) -> Vec<TraceEvent> {
+        let label = |key, name: &str| {
+            metadata_event(key, SIMULATOR_TRACK, "name", Value::Text(name.into()))
+        };
         let mut tracks = vec![
-            metadata_event(
-                "process_name",
-                SIMULATOR_TRACK,
-                "name",
-                Value::Text("cluster".into()),
-            ),
-            metadata_event(
-                "thread_name",
-                SIMULATOR_TRACK,
-                "name",
-                Value::Text("world".into()),
-            ),
+            label("process_name", "cluster"),
+            label("thread_name", "world"),
         ];
         let replicas = (0..replicas).map(|replica| Process::Replica(ReplicaId(replica)));
         let clients = (0..clients).map(|client| Process::Client(ClientId(client)));
@@ -83,11 +76,12 @@ impl Perfetto {
             };
             let (tid, name) = (track(process), Value::Text(format!("{kind} {process}")));
             tracks.push(metadata_event("thread_name", tid, "name", name));
+            let index = Value::Number(u64::from(tid));
             tracks.push(metadata_event(
                 "thread_sort_index",
                 tid,
                 "sort_index",
-                Value::Number(u64::from(tid)),
+                index,
             ));
         }
         tracks
@@ -111,21 +105,17 @@ impl Perfetto {
         let width = TICK_MICROS / schedule.moments.len().max(1) as u64;
         let slices = (0..).zip(&schedule.moments).filter_map(|(index, moment)| {
             let poll = moment.poll.as_ref()?;
+            let ts = schedule.tick.0 * TICK_MICROS + index * width;
+            let tid = shard_track(poll.task.replica, poll.task.shard);
             Some(TraceEvent {
-                name: poll.task.name.clone(),
                 cat: Some("task"),
-                ph: "X",
-                ts: schedule.tick.0 * TICK_MICROS + index * width,
                 dur: Some(width),
-                pid: CLUSTER_PID,
-                tid: shard_track(poll.task.replica, poll.task.shard),
-                id: None,
-                bp: None,
                 args: BTreeMap::from([
                     ("poll", Value::Number(poll.number)),
                     ("ready", Value::Number(poll.ready.len() as u64)),
                     ("schedule_hash", Value::Text(moment.hash.to_string())),
                 ]),
+                ..trace_event(&poll.task.name, "X", ts, tid)
             })
         });
         slices.collect()
@@ -134,17 +124,10 @@ impl Perfetto {
     /// Opens a "down" slice for a replica that is already down when the trace begins at `tick`.
     #[must_use]
     pub fn down_already(replica: ReplicaId, tick: Tick) -> TraceEvent {
+        let tid = track(Process::Replica(replica));
         TraceEvent {
-            name: "down".into(),
             cat: Some("event"),
-            ph: "B",
-            ts: tick.0 * TICK_MICROS,
-            dur: None,
-            pid: CLUSTER_PID,
-            tid: track(Process::Replica(replica)),
-            id: None,
-            bp: None,
-            args: BTreeMap::new(),
+            ..trace_event("down", "B", tick.0 * TICK_MICROS, tid)
         }
     }
 
@@ -153,20 +136,14 @@ impl Perfetto {
         let ts = self.next_timestamp(event);
         let tid = owner(row).map_or(SIMULATOR_TRACK, track);
         let mut slice = TraceEvent {
-            name: title(&event.kind),
             cat: Some("event"),
-            ph: "X",
-            ts,
             dur: Some(1),
-            pid: CLUSTER_PID,
-            tid,
-            id: None,
-            bp: None,
             args: BTreeMap::from([
                 ("text", Value::Text(row.text.clone())),
                 ("number", Value::Number(event.number)),
                 ("at", Value::Text(format!("{}.{}", event.tick, event.step))),
             ]),
+            ..trace_event(&title(&event.kind), "X", ts, tid)
         };
         if let Some(packet) = &row.packet {
             slice.args.insert("packet", Value::Text(packet.clone()));
@@ -175,21 +152,14 @@ impl Perfetto {
             slice.args.insert("group", Value::Text(group(id)));
         }
         let arrow = self.arrow(event).map(|(ph, id)| TraceEvent {
-            name: "packet".into(),
             cat: Some("packet"),
-            ph,
-            dur: None,
             id: Some(id),
             bp: (ph == "f").then_some("e"),
-            args: BTreeMap::new(),
-            ..slice.clone()
+            ..trace_event("packet", ph, ts, tid)
         });
         let down = down_slice_phase(&event.kind).map(|ph| TraceEvent {
-            name: "down".into(),
-            ph,
-            dur: None,
-            args: BTreeMap::new(),
-            ..slice.clone()
+            cat: Some("event"),
+            ..trace_event("down", ph, ts, tid)
         });
         // Slices must nest, so the long "down" slice begins or ends before this event's slice.
         [down, Some(slice), arrow].into_iter().flatten().collect()
@@ -228,19 +198,25 @@ impl Perfetto {
     }
 }
 
-fn metadata_event(name: &str, tid: u32, key: &'static str, value: Value) -> TraceEvent {
+fn trace_event(name: &str, ph: &'static str, ts: u64, tid: u32) -> TraceEvent {
     TraceEvent {
         name: name.into(),
         cat: None,
-        ph: "M",
-        ts: 0,
+        ph,
+        ts,
         dur: None,
         pid: CLUSTER_PID,
         tid,
         id: None,
         bp: None,
-        args: BTreeMap::from([(key, value)]),
+        args: BTreeMap::new(),
     }
+}
+
+fn metadata_event(name: &str, tid: u32, key: &'static str, value: Value) -> TraceEvent {
+    let mut event = trace_event(name, "M", 0, tid);
+    event.args.insert(key, value);
+    event
 }
 
 /// Returns a shard's track id, which is higher than that of any process.
@@ -266,7 +242,7 @@ fn title(kind: &EventKind) -> String {
         }
         EventKind::Ended { kind, .. } => format!("lose {}", kind.name()),
         EventKind::Noted { note, .. } => protocol_event_title(note),
-        EventKind::Acted(act) => act.action.to_string(),
+        EventKind::Acted(sourced) => sourced.action.to_string(),
         EventKind::Skipped(skipped) => format!("{} (rejected)", skipped.act.action),
         EventKind::Crashed { .. } => "crash".into(),
         EventKind::Stopped { .. } => "stop".into(),

@@ -20,7 +20,7 @@ const REPLICA_1: Process = Process::Replica(ReplicaId(1));
 
 fn ended(packet: u64, fate: PacketOutcome) -> EventKind {
     EventKind::Ended {
-        group: crate::ids::GROUP_PARTITION_0,
+        group: GROUP_PARTITION_0,
         from: REPLICA_0,
         to: REPLICA_1,
         packet,
@@ -38,7 +38,7 @@ fn short_run() -> Recorder {
     };
     recorder.set_position(Tick(1), 1);
     recorder.push(EventKind::Requested {
-        group: crate::ids::GROUP_PARTITION_0,
+        group: GROUP_PARTITION_0,
         client: ClientId(0),
         to: ReplicaId(0),
         session: Op(1),
@@ -197,9 +197,9 @@ fn shiviz_has_vector_clocks() {
 
 /// Returns the events of a simulated run with crashes and packet loss.
 fn real_run() -> Vec<(Event, Row)> {
-    let link = "v=1&seed=3&faults=light&clients=4&crash=0.01&restart=0.05&load=1";
-    let session = simulate(link, 4_000);
-    let record = session.simulator().world().record.borrow();
+    let url = "v=1&seed=3&faults=light&clients=4&crash=0.01&restart=0.05&load=1";
+    let sim = simulate(url, 4_000);
+    let record = sim.record();
     events_with_rows(record.recorder())
 }
 

@@ -4,8 +4,8 @@ use super::labels::{chunks, count};
 use crate::vsr::events::protocol::{SnapshotEvent, TransferCause, TransferEnd};
 
 /// Describes a checkpoint or state transfer event, as a phrase whose subject is the replica.
-pub(in crate::trace) fn describe(note: &SnapshotEvent) -> String {
-    match note {
+pub(in crate::trace) fn describe(event: &SnapshotEvent) -> String {
+    match event {
         SnapshotEvent::SnapshotTaken { op, bytes, .. } => {
             format!("took a snapshot at op {op}: {}", count(*bytes, "byte"))
         }

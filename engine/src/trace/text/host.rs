@@ -6,8 +6,8 @@ use crate::vsr::events::host::{Allocation, HostEvent};
 use crate::vsr::message::MessageKind;
 
 /// Describes a replica-level event, as a phrase whose subject is the replica.
-pub(in crate::trace) fn describe(note: HostEvent) -> String {
-    match note {
+pub(in crate::trace) fn describe(event: HostEvent) -> String {
+    match event {
         HostEvent::Created => {
             "created this group locally, in view 0 with an empty log"
                 .to_string()

@@ -30,16 +30,16 @@ fn describe_rejection(refusal: LoginRefusal) -> &'static str {
 }
 
 /// Describes a replica's decision on a login, as a phrase whose subject is the replica.
-pub(in crate::trace) fn describe(judged: &LoginOutcome) -> String {
-    let client = judged.login.client;
-    match judged.answer {
+pub(in crate::trace) fn describe(outcome: &LoginOutcome) -> String {
+    let client = outcome.login.client;
+    match outcome.answer {
         Ok(user) => format!(
             "accepted C{client}'s login {}: user {user}",
-            describe_credentials(&judged.login)
+            describe_credentials(&outcome.login)
         ),
         Err(reason) => format!(
             "rejected C{client}'s login {}: {}",
-            describe_credentials(&judged.login),
+            describe_credentials(&outcome.login),
             describe_rejection(reason)
         ),
     }

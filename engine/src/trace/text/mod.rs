@@ -139,27 +139,18 @@ impl<'a> Context<'a> {
 
     /// Returns the replicas whose acks for `op` the primary has counted.
     fn acked_by(&self, primary: ReplicaId, group: GroupId, op: Op) -> Vec<ReplicaId> {
-        let mut ackers: Vec<ReplicaId> = self
-            .earlier()
-            .filter_map(|event| {
-                let EventKind::Noted {
-                    replica,
-                    group: within,
-                    note,
-                } = &event.kind
-                else {
-                    return None;
-                };
-                let ProtocolEvent::AckCounted {
-                    op: acked, from, ..
-                } = note
-                else {
-                    return None;
-                };
-                let same = *replica == primary && *within == group && *acked == op;
-                same.then_some(*from)
-            })
-            .collect();
+        let acks = self.earlier().filter_map(|event| match event.kind {
+            EventKind::Noted {
+                replica,
+                group: within,
+                note:
+                    ProtocolEvent::AckCounted {
+                        op: acked, from, ..
+                    },
+            } if (replica, within, acked) == (primary, group, op) => Some(from),
+            _ => None,
+        });
+        let mut ackers: Vec<ReplicaId> = acks.collect();
         sort_by(&mut ackers, Ord::cmp);
         ackers.dedup();
         ackers
@@ -229,14 +220,8 @@ pub fn describe(event: &Event, context: &Context) -> Row {
                 set_frame_fields(&mut row, frame, cause);
             }
             let what = sent.map_or(kind.name().to_string(), |(frame, _)| labels::message(frame));
-            set_subject(
-                &mut row,
-                if *fate == PacketOutcome::Delivered {
-                    *to
-                } else {
-                    *from
-                },
-            );
+            let is_delivered = *fate == PacketOutcome::Delivered;
+            set_subject(&mut row, if is_delivered { *to } else { *from });
             row.text = describe_packet_outcome(&what, *from, *to, *fate);
         }
         EventKind::Noted {
@@ -347,7 +332,7 @@ fn set_subject(row: &mut Row, process: Process) {
 
 fn describe_packet_outcome(what: &str, from: Process, to: Process, fate: PacketOutcome) -> String {
     let (from, to) = (labels::process(from), labels::process(to));
-    let why = match fate {
+    let reason = match fate {
         PacketOutcome::Delivered => return format!("received from {from}: {what}"),
         PacketOutcome::Lost => "random packet loss".to_string(),
         PacketOutcome::Cut => "the link is cut".to_string(),
@@ -358,7 +343,7 @@ fn describe_packet_outcome(what: &str, from: Process, to: Process, fate: PacketO
         PacketOutcome::Dropped => "dropped by a drop action".to_string(),
         PacketOutcome::InboxFull => format!("{to}'s inbox is full"),
     };
-    format!("could not deliver {what} to {to}: {why}")
+    format!("could not deliver {what} to {to}: {reason}")
 }
 
 fn describe_sourced_action(act: &SourcedAction) -> String {
@@ -417,15 +402,7 @@ fn describe_client_event(row: &mut Row, kind: &EventKind) {
             row.client = Some(*client);
             row.text = "lost its session; the outcome of any request in flight is unknown".into();
         }
-        EventKind::Sent { .. }
-        | EventKind::Ended { .. }
-        | EventKind::Noted { .. }
-        | EventKind::Acted(_)
-        | EventKind::Skipped(_)
-        | EventKind::Crashed { .. }
-        | EventKind::Stopped { .. }
-        | EventKind::Restarted { .. }
-        | EventKind::Violated(_) => {}
+        _ => {}
     }
 }
 
@@ -438,7 +415,7 @@ fn set_protocol_event_fields(row: &mut Row, note: &ProtocolEvent) {
         }
         ProtocolEvent::RequestDropped { client, .. }
         | ProtocolEvent::RequestRejected { client, .. } => (None, None, Some(*client)),
-        ProtocolEvent::LoginJudged(judged) => (None, None, Some(judged.login.client)),
+        ProtocolEvent::LoginJudged(outcome) => (None, None, Some(outcome.login.client)),
         ProtocolEvent::ReplyRepeated { op, client, .. }
         | ProtocolEvent::Prepared { op, client, .. } => (None, Some(*op), Some(*client)),
         ProtocolEvent::Appended { op, .. }
@@ -507,13 +484,8 @@ fn describe_commit((replica, group): (ReplicaId, GroupId), op: Op, context: &Con
     if ackers.len() < usize::from(quorum) {
         return format!("committed op {op}");
     }
-    match ackers.as_slice() {
-        [one] => format!("committed op {op}: acked by R{one}; {share}"),
-        many => format!(
-            "committed op {op}: acked by {}; {share}",
-            labels::list(many)
-        ),
-    }
+    let ackers = labels::list(&ackers);
+    format!("committed op {op}: acked by {ackers}; {share}")
 }
 
 #[cfg(all(test, not(target_arch = "wasm32")))]

@@ -15,10 +15,10 @@ use crate::vsr::quorum::Quorums;
 /// Describes a protocol event, as a phrase whose subject is the replica.
 pub(in crate::trace) fn describe(
     replica: ReplicaId,
-    note: &ProtocolEvent,
+    event: &ProtocolEvent,
     replica_count: u8,
 ) -> String {
-    match note {
+    match event {
         ProtocolEvent::MessageIgnored { kind, from, reason } => {
             let whose = from.map_or("a client's".to_string(), |from| format!("R{from}'s"));
             format!("ignored {whose} {}: {}", kind.name(), ignore_reason(reason))
@@ -229,7 +229,7 @@ pub(in crate::trace) fn describe(
         ProtocolEvent::Rebuilt { view, head } => {
             format!("finished rebuilding view {view} up to op {head} and can vote and ack again")
         }
-        ProtocolEvent::State(note) => checkpoint::describe(note),
+        ProtocolEvent::State(event) => checkpoint::describe(event),
         ProtocolEvent::Forfeited {
             view,
             ours,
@@ -246,7 +246,7 @@ pub(in crate::trace) fn describe(
             0 => format!("halted on a failed assertion: {rule}"),
             op => format!("halted on a failed assertion at op {op}: {rule}"),
         },
-        ProtocolEvent::Hosting(note) => host::describe(*note),
+        ProtocolEvent::Hosting(event) => host::describe(*event),
         ProtocolEvent::LoginJudged(judged) => login::describe(judged),
         ProtocolEvent::Mutated { mutation } => format!(
             "skipped disabled rule {}: {}",

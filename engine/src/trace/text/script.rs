@@ -49,11 +49,13 @@ fn describe_verb(verb: Verb) -> String {
         }
         Verb::Pause(replica) => format!("pause R{replica}"),
         Verb::Resume(replica) => format!("resume R{replica}"),
-        Verb::Cut(Links { from, to }) => format!(
-            "partition {} from {}",
-            describe_processes(from),
-            describe_processes(to)
-        ),
+        Verb::Cut(Links { from, to }) => {
+            format!(
+                "partition {} from {}",
+                describe_processes(from),
+                describe_processes(to)
+            )
+        }
         Verb::Mute(Links { from, to }) => {
             format!(
                 "block messages from {} to {} (one-way partition)",
@@ -61,11 +63,13 @@ fn describe_verb(verb: Verb) -> String {
                 describe_processes(to)
             )
         }
-        Verb::Join(Links { from, to }) => format!(
-            "reconnect {} with {}",
-            describe_processes(from),
-            describe_processes(to)
-        ),
+        Verb::Join(Links { from, to }) => {
+            format!(
+                "reconnect {} with {}",
+                describe_processes(from),
+                describe_processes(to)
+            )
+        }
         Verb::Clog(links, 0) => {
             format!("clog the link from {} until healed", describe_links(links))
         }
@@ -300,7 +304,7 @@ fn claim(claim: Predicate) -> String {
             )
         }
         Predicate::Violation(None) => "an invariant is violated".to_string(),
-        Predicate::Violation(Some(property)) => format!("I{property} is violated"),
+        Predicate::Violation(Some(invariant)) => format!("I{invariant} is violated"),
         Predicate::Replica(replica, asked) => describe_replica_condition(replica, asked),
     }
 }

@@ -205,7 +205,7 @@ fn describes_messages() {
 
 #[test]
 fn describes_every_packet_outcome() {
-    let fates = [
+    let outcomes = [
         PacketOutcome::Delivered,
         PacketOutcome::Lost,
         PacketOutcome::Cut,
@@ -221,8 +221,8 @@ fn describes_every_packet_outcome() {
         checksum: CHECKSUM,
     };
     let mut kinds = vec![sent(R0, R1, 57, ack)];
-    kinds.extend(fates.map(|fate| EventKind::Ended {
-        group: crate::ids::GROUP_PARTITION_0,
+    kinds.extend(outcomes.map(|fate| EventKind::Ended {
+        group: GROUP_PARTITION_0,
         from: R0,
         to: R1,
         packet: 57,
@@ -230,7 +230,7 @@ fn describes_every_packet_outcome() {
         fate,
     }));
     kinds.push(EventKind::Ended {
-        group: crate::ids::GROUP_PARTITION_0,
+        group: GROUP_PARTITION_0,
         from: R1,
         to: C0,
         packet: 4,
@@ -279,7 +279,7 @@ fn describes_actions_crashes_and_client_events() {
         by,
     };
     let requested = |session, attempts| EventKind::Requested {
-        group: crate::ids::GROUP_PARTITION_0,
+        group: GROUP_PARTITION_0,
         client: ClientId(0),
         to: ReplicaId(1),
         session: Op(session),
@@ -319,14 +319,14 @@ fn describes_actions_crashes_and_client_events() {
         requested(1, 0),
         requested(1, 2),
         EventKind::Replied {
-            group: crate::ids::GROUP_PARTITION_0,
+            group: GROUP_PARTITION_0,
             client: ClientId(0),
             reply: reply(),
             view: View(1),
             latency_ticks: 12,
         },
         EventKind::SessionLost {
-            group: crate::ids::GROUP_PARTITION_0,
+            group: GROUP_PARTITION_0,
             client: ClientId(0),
         },
     ];
@@ -393,7 +393,7 @@ fn packet_row_includes_link_cause_view_and_op() {
     ));
     recorder.push(sent(R0, R1, 57, Message::Commit { commit_max: Op(6) }));
     recorder.push(EventKind::Ended {
-        group: crate::ids::GROUP_PARTITION_0,
+        group: GROUP_PARTITION_0,
         from: R0,
         to: R1,
         packet: 57,

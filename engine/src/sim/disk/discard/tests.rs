@@ -58,9 +58,9 @@ fn crash_undoes_a_discard_on_a_disk_that_ignores_fsync() {
     fixture.sync();
     fixture.disk.discard(2..4);
     fixture.sync();
-    let outage = fixture.disk.crash();
+    let loss = fixture.disk.crash();
     assert_eq!(
-        outage.unkept,
+        loss.unkept,
         [(3, 11)],
         "the disk reported this write as durable"
     );

@@ -39,16 +39,10 @@ fn fsync_after_a_failed_fsync_succeeds_without_persisting_the_earlier_writes() {
     assert!(fixture.disk.has_sync_failed() && !fixture.disk.fails_sync());
     fixture.write(3, 30);
     assert_eq!(outcome(&fixture, fixture.disk.sync()), Ok(()));
-    assert_eq!(
-        [1, 2, 3].map(|at| fixture.sector(at)),
-        [11, 20, 30].map(Intact)
-    );
-    let outage = fixture.disk.crash();
-    assert_eq!((outage.writes_lost, outage.unkept), (2, vec![]));
-    assert_eq!(
-        [1, 2, 3].map(|at| fixture.sector(at)),
-        [Intact(10), Empty, Intact(30)]
-    );
+    assert_eq!(fixture.sectors([1, 2, 3]), [11, 20, 30].map(Intact));
+    let loss = fixture.disk.crash();
+    assert_eq!((loss.writes_lost, loss.unkept), (2, vec![]));
+    assert_eq!(fixture.sectors([1, 2, 3]), [Intact(10), Empty, Intact(30)]);
 }
 
 #[test]
@@ -58,10 +52,7 @@ fn rewrite_after_a_failed_fsync_becomes_durable() {
     assert_eq!(fixture.sync(), 1);
     assert_eq!(fixture.sector(2), Intact(21));
     fixture.disk.crash();
-    assert_eq!(
-        (fixture.sector(1), fixture.sector(2)),
-        (Intact(10), Intact(21))
-    );
+    assert_eq!(fixture.sectors([1, 2]), [Intact(10), Intact(21)]);
 }
 
 #[test]
@@ -99,8 +90,8 @@ fn process_exit_keeps_completed_writes_except_those_of_a_failed_fsync() {
     let fixture = after_failed_fsync();
     fixture.write(3, 30);
     let mut in_flight = fixture.disk.write(4, 40);
-    let outage = fixture.disk.end_process();
-    assert_eq!((outage.writes_lost, outage.torn), (3, vec![]));
+    let loss = fixture.disk.end_process();
+    assert_eq!((loss.writes_lost, loss.torn), (3, vec![]));
     assert_eq!(
         fixture.complete_all(),
         [],
@@ -109,7 +100,7 @@ fn process_exit_keeps_completed_writes_except_those_of_a_failed_fsync() {
     let mut context = Context::from_waker(Waker::noop());
     assert!(Pin::new(&mut in_flight).poll(&mut context).is_pending());
     assert_eq!(
-        [1, 2, 3, 4].map(|at| fixture.sector(at)),
+        fixture.sectors([1, 2, 3, 4]),
         [Intact(10), Empty, Intact(30), Empty],
         "reads no longer come from the cache"
     );
@@ -126,9 +117,9 @@ fn process_exit_loses_and_reports_writes_whose_fsync_was_ignored() {
     fixture.write(1, 10);
     fixture.sync();
     fixture.write(2, 20);
-    let outage = fixture.disk.end_process();
-    assert_eq!((outage.writes_lost, outage.unkept), (2, vec![(1, 10)]));
-    assert_eq!((fixture.sector(1), fixture.sector(2)), (Empty, Empty));
+    let loss = fixture.disk.end_process();
+    assert_eq!((loss.writes_lost, loss.unkept), (2, vec![(1, 10)]));
+    assert_eq!(fixture.sectors([1, 2]), [Empty, Empty]);
 }
 
 #[test]

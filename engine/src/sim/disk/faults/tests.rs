@@ -2,15 +2,7 @@
 
 use super::*;
 use crate::journal::Sector::{Block as Intact, Damaged, Empty};
-use crate::sim::disk::DiskOptions;
-use crate::sim::disk::tests::{Fixture, fixture};
-use crate::sim::runtime::timer::Clock;
-
-fn fixture_with_seed(seed: u64) -> Fixture {
-    let clock = Clock::new();
-    let disk = Disk::new(clock.clone(), seed, 1, DiskOptions::default());
-    Fixture { clock, disk }
-}
+use crate::sim::disk::tests::{Fixture, fixture, fixture_with_seed};
 
 fn write_and_sync(fixture: &Fixture, address: u64, content: u32) {
     fixture.write(address, content);
@@ -63,19 +55,13 @@ fn misdirected_write_leaves_its_target_stale_and_overwrites_another_block() {
     write_and_sync(&fixture, 6, 60);
     fixture.disk.damage(6);
     assert!(fixture.disk.misdirect(5, 6));
-    assert_eq!(
-        (fixture.sector(5), fixture.sector(6)),
-        (Intact(49), Intact(50))
-    );
+    assert_eq!(fixture.sectors([5, 6]), [Intact(49), Intact(50)]);
     write_and_sync(&fixture, 5, 51);
     write_and_sync(&fixture, 6, 61);
-    assert_eq!(
-        (fixture.sector(5), fixture.sector(6)),
-        (Intact(51), Intact(61))
-    );
+    assert_eq!(fixture.sectors([5, 6]), [Intact(51), Intact(61)]);
     write_and_sync(&fixture, 7, 70);
     assert!(fixture.disk.misdirect(7, 8));
-    assert_eq!((fixture.sector(7), fixture.sector(8)), (Empty, Intact(70)));
+    assert_eq!(fixture.sectors([7, 8]), [Empty, Intact(70)]);
     assert!(!fixture.disk.misdirect(7, 8), "address 7 is empty now");
 }
 
@@ -87,8 +73,8 @@ fn crash_tears_only_writes_that_are_not_durable() {
     let _in_flight = fixture.disk.write(3, 30);
     let _read = fixture.disk.read(vec![1]);
     fixture.disk.set_tears_on_crash(true);
-    let outage = fixture.disk.crash();
-    assert_eq!((outage.writes_lost, outage.torn), (2, vec![2, 3]));
+    let loss = fixture.disk.crash();
+    assert_eq!((loss.writes_lost, loss.torn), (2, vec![2, 3]));
     assert!(!fixture.disk.tears_on_crash(), "applies to one crash only");
     assert_eq!(
         fixture.disk.scan(0..9),
@@ -146,15 +132,12 @@ fn ignored_fsync_reports_success_but_a_crash_loses_the_writes() {
     assert_eq!(fixture.sync(), 2, "both writes are reported as synced");
     assert_eq!(fixture.sync(), 0, "no write is reported twice");
     fixture.write(3, 30);
-    assert_eq!(
-        (fixture.sector(1), fixture.sector(2)),
-        (Intact(11), Intact(20))
-    );
+    assert_eq!(fixture.sectors([1, 2]), [Intact(11), Intact(20)]);
     fixture.disk.set_tears_on_crash(true);
-    let outage = fixture.disk.crash();
-    assert_eq!(outage.unkept, [(1, 11), (2, 20)]);
-    assert_eq!((outage.writes_lost, outage.torn), (3, vec![3]));
-    assert_eq!((fixture.sector(1), fixture.sector(2)), (Intact(10), Empty));
+    let loss = fixture.disk.crash();
+    assert_eq!(loss.unkept, [(1, 11), (2, 20)]);
+    assert_eq!((loss.writes_lost, loss.torn), (3, vec![3]));
+    assert_eq!(fixture.sectors([1, 2]), [Intact(10), Empty]);
     assert!(fixture.disk.ignores_fsync(), "the fault outlasts the crash");
 }
 

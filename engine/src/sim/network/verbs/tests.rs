@@ -7,13 +7,15 @@ use crate::sim::network::tests::{
     ArrivalRecord, TestPayload, c, drain, network, prepare, r, send_on_all_links,
 };
 use crate::vsr::message::MessageKind;
+use MessageKind::{Commit, Prepare, Reply};
+use PacketOutcome::{Cut, Delivered, Filtered, Lost};
 
 fn side(processes: &[Process]) -> ProcessSet {
     processes.iter().copied().collect()
 }
 
-fn kinds(kinds: &[MessageKind]) -> KindSet {
-    kinds.iter().copied().collect()
+fn only(kind: MessageKind) -> KindSet {
+    KindSet::from_iter([kind])
 }
 
 fn fates(records: &[ArrivalRecord]) -> Vec<PacketOutcome> {
@@ -35,33 +37,19 @@ fn send(
 #[test]
 fn cut_drops_both_directions_mute_drops_one_and_join_restores_them() {
     let mut net = network(3, NetworkOptions::none());
-    net.cut(side(&[r(0), r(1)]), side(&[r(2)]))
-        .expect("a valid action");
-    assert_eq!(send(&mut net, r(0), r(2), prepare(0)), [PacketOutcome::Cut]);
-    assert_eq!(send(&mut net, r(2), r(1), prepare(0)), [PacketOutcome::Cut]);
-    assert_eq!(
-        send(&mut net, r(0), r(1), prepare(0)),
-        [PacketOutcome::Delivered]
-    );
-    assert_eq!(
-        send(&mut net, c(0), r(2), prepare(0)),
-        [PacketOutcome::Delivered]
-    );
+    net.cut(side(&[r(0), r(1)]), side(&[r(2)])).unwrap();
+    assert_eq!(send(&mut net, r(0), r(2), prepare(0)), [Cut]);
+    assert_eq!(send(&mut net, r(2), r(1), prepare(0)), [Cut]);
+    assert_eq!(send(&mut net, r(0), r(1), prepare(0)), [Delivered]);
+    assert_eq!(send(&mut net, c(0), r(2), prepare(0)), [Delivered]);
     let again = net.mute(side(&[r(2)]), side(&[r(0)]));
     assert_eq!(again, Err(NetworkActionError::CutAlready));
-    net.join(side(&[r(0), r(1)]), side(&[r(2)]))
-        .expect("a valid action");
+    net.join(side(&[r(0), r(1)]), side(&[r(2)])).unwrap();
     net.mute(side(&[c(0)]), side(&[r(0)]))
         .expect("client links can be muted too");
-    assert_eq!(send(&mut net, c(0), r(0), prepare(0)), [PacketOutcome::Cut]);
-    assert_eq!(
-        send(&mut net, r(0), c(0), prepare(0)),
-        [PacketOutcome::Delivered]
-    );
-    assert_eq!(
-        send(&mut net, r(2), r(0), prepare(0)),
-        [PacketOutcome::Delivered]
-    );
+    assert_eq!(send(&mut net, c(0), r(0), prepare(0)), [Cut]);
+    assert_eq!(send(&mut net, r(0), c(0), prepare(0)), [Delivered]);
+    assert_eq!(send(&mut net, r(2), r(0), prepare(0)), [Delivered]);
 }
 
 #[test]
@@ -93,32 +81,20 @@ fn rejected_actions_give_a_reason() {
 #[test]
 fn filter_drops_message_types_and_hold_queues_them_until_released() {
     let mut net = network(3, NetworkOptions::none());
-    let commit = TestPayload(MessageKind::Commit, 1);
-    net.filter(r(0), r(1), kinds(&[MessageKind::Prepare]), (None, None))
-        .expect("the link exists");
-    assert_eq!(
-        send(&mut net, r(0), r(1), prepare(0)),
-        [PacketOutcome::Filtered]
-    );
-    assert_eq!(
-        send(&mut net, r(0), r(1), commit),
-        [PacketOutcome::Delivered]
-    );
+    let commit = TestPayload(Commit, 1);
+    net.filter(r(0), r(1), only(Prepare), (None, None)).unwrap();
+    assert_eq!(send(&mut net, r(0), r(1), prepare(0)), [Filtered]);
+    assert_eq!(send(&mut net, r(0), r(1), commit), [Delivered]);
     net.filter(r(0), r(1), KindSet::default(), (None, None))
-        .expect("the link exists");
-    net.hold(r(0), r(1), kinds(&[MessageKind::Prepare]), (None, None))
-        .expect("the link exists");
-    net.hold(r(0), r(1), kinds(&[MessageKind::Reply]), (None, None))
-        .expect("the link exists");
+        .unwrap();
+    net.hold(r(0), r(1), only(Prepare), (None, None)).unwrap();
+    net.hold(r(0), r(1), only(Reply), (None, None)).unwrap();
     assert_eq!(send(&mut net, r(0), r(1), prepare(0)), []);
-    assert_eq!(
-        send(&mut net, r(0), r(1), commit),
-        [PacketOutcome::Delivered]
-    );
-    let view = net.link(100, r(0), r(1)).expect("the link exists");
+    assert_eq!(send(&mut net, r(0), r(1), commit), [Delivered]);
+    let view = net.link(100, r(0), r(1)).unwrap();
     assert_eq!((view.waiting, view.travelling), (1, 0));
     net.release(r(0), r(1)).expect("held");
-    assert_eq!(fates(&drain(&mut net, 100)), [PacketOutcome::Delivered]);
+    assert_eq!(fates(&drain(&mut net, 100)), [Delivered]);
 }
 
 #[test]
@@ -130,50 +106,39 @@ fn random_partitions_cuts_and_filters_are_independent() {
         ..NetworkOptions::none()
     };
     let mut net = network(2, options);
-    net.cut(side(&[r(0)]), side(&[r(1)]))
-        .expect("a valid action");
-    net.filter(r(0), r(1), kinds(&[MessageKind::Commit]), (None, None))
-        .expect("the link exists");
+    net.cut(side(&[r(0)]), side(&[r(1)])).unwrap();
+    net.filter(r(0), r(1), only(Commit), (None, None)).unwrap();
     let mut partitioned = [0; 2];
     for now in 1..=20 {
         net.tick_faults(now);
-        let view = net.link(now, r(0), r(1)).expect("the link exists");
+        let view = net.link(now, r(0), r(1)).unwrap();
         partitioned[usize::from(view.partitioned)] += 1;
-        assert!(view.cut && view.filtered == kinds(&[MessageKind::Commit]));
+        assert!(view.cut && view.filtered == only(Commit));
     }
     assert_eq!(partitioned, [10, 10]);
     net.tick_faults(21);
     net.join(side(&[r(0)]), side(&[r(1)])).expect("cut");
-    let view = net.link(21, r(0), r(1)).expect("the link exists");
+    let view = net.link(21, r(0), r(1)).unwrap();
     assert!(view.partitioned && !view.cut && !view.filtered.is_empty());
 }
 
 #[test]
 fn packet_can_be_dropped_duplicated_or_delivered_by_number() {
     let mut net = network(2, NetworkOptions::none());
-    net.hold(r(0), r(1), kinds(&[MessageKind::Prepare]), (None, None))
-        .expect("the link exists");
-    net.clog(0, r(0), r(1), 0).expect("the link exists");
+    net.hold(r(0), r(1), only(Prepare), (None, None)).unwrap();
+    net.clog(0, r(0), r(1), 0).unwrap();
     for value in 1..=3 {
         net.submit(0, r(0), r(1), prepare(value), 0);
     }
     let early: usize = (1..100).map(|now| drain(&mut net, now).len()).sum();
     assert_eq!(early, 0);
-    let dropped = net
-        .drop_packet(r(0), r(1), 2)
-        .expect("the packet is in flight");
+    let dropped = net.drop_packet(r(0), r(1), 2).unwrap();
     assert_eq!(dropped.payload.1, 2);
-    let copy = net
-        .duplicate_packet(100, r(0), r(1), 3, 9)
-        .expect("the packet is in flight");
+    let copy = net.duplicate_packet(100, r(0), r(1), 3, 9).unwrap();
     assert_eq!(copy.number, 4);
-    net.deliver_packet(100, r(0), r(1), 3)
-        .expect("the packet is in flight");
+    net.deliver_packet(100, r(0), r(1), 3).unwrap();
     let arrival = net.next_due(100).expect("delivered immediately");
-    assert_eq!(
-        (arrival.packet.number, arrival.fate),
-        (3, PacketOutcome::Delivered)
-    );
+    assert_eq!((arrival.packet.number, arrival.fate), (3, Delivered));
     assert!(net.next_due(100).is_none());
     let left: Vec<u64> = net.packets().map(|view| view.packet.number).collect();
     assert_eq!(left, [4, 1]);
@@ -185,8 +150,7 @@ fn packet_can_be_dropped_duplicated_or_delivered_by_number() {
 fn manual_delivery_over_a_cut_link_is_rejected() {
     let mut net = network(2, NetworkOptions::none());
     net.submit(0, r(0), r(1), prepare(1), 0);
-    net.cut(side(&[r(0)]), side(&[r(1)]))
-        .expect("a valid action");
+    net.cut(side(&[r(0)]), side(&[r(1)])).unwrap();
     let refusal = net.deliver_packet(1, r(0), r(1), 1).expect_err("cut");
     let expected = "packet 0to1.1 cannot be delivered: the link is cut";
     assert_eq!(refusal.to_string(), expected);
@@ -198,17 +162,13 @@ fn delay_and_loss_can_be_set_per_link() {
     let mut net = network(2, NetworkOptions::none());
     let plain = net.submit(0, r(0), r(1), prepare(0), 0).due_tick;
     let mut slow = network(2, NetworkOptions::none());
-    slow.delay(r(0), r(1), 30).expect("the link exists");
+    slow.delay(r(0), r(1), 30).unwrap();
     assert_eq!(
         slow.submit(0, r(0), r(1), prepare(0), 0).due_tick,
         plain + 30
     );
-    slow.set_loss(r(1), r(0), Some(1_000_000))
-        .expect("the link exists");
-    assert_eq!(
-        send(&mut slow, r(1), r(0), prepare(0)),
-        [PacketOutcome::Lost, PacketOutcome::Delivered]
-    );
+    slow.set_loss(r(1), r(0), Some(1_000_000)).unwrap();
+    assert_eq!(send(&mut slow, r(1), r(0), prepare(0)), [Lost, Delivered]);
 }
 
 #[test]
@@ -223,10 +183,8 @@ fn heal_clears_all_links_and_heal_among_only_the_given_ones() {
     let mut net = network(3, options);
     net.tick_faults(1);
     net.set_options(NetworkOptions::none());
-    net.cut(side(&[r(0)]), side(&[r(1), r(2), c(0)]))
-        .expect("a valid action");
-    net.hold(r(1), r(0), kinds(&[MessageKind::Commit]), (None, None))
-        .expect("the link exists");
+    net.cut(side(&[r(0)]), side(&[r(1), r(2), c(0)])).unwrap();
+    net.hold(r(1), r(0), only(Commit), (None, None)).unwrap();
     let broken = |net: &Network<TestPayload>| {
         let views = net.links(2);
         let bad = views.filter(|view| {
@@ -263,8 +221,8 @@ fn replaying_random_faults_as_actions_gives_the_same_deliveries() {
             let (from, to) = (arrival.from, arrival.to);
             let number = arrival.packet.number;
             match arrival.fate {
-                PacketOutcome::Lost => actions.push((now, ScriptedFault::Drop(from, to, number))),
-                PacketOutcome::Delivered => expected.push((now, from, to, number)),
+                Lost => actions.push((now, ScriptedFault::Drop(from, to, number))),
+                Delivered => expected.push((now, from, to, number)),
                 _ => {}
             }
             if arrival.copy.is_some() {
@@ -287,7 +245,7 @@ fn replaying_random_faults_as_actions_gives_the_same_deliveries() {
             action.apply(&mut script, now);
         }
         while let Some(arrival) = script.next_due(now) {
-            if arrival.fate == PacketOutcome::Delivered {
+            if arrival.fate == Delivered {
                 records.push((now, arrival.from, arrival.to, arrival.packet.number));
             }
         }

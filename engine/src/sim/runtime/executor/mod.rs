@@ -481,10 +481,6 @@ impl TaskId {
         u64::from(self.slot) << 32 | u64::from(self.generation)
     }
 
-    #[expect(
-        clippy::cast_possible_truncation,
-        reason = "each half is a word of 32 bits"
-    )]
     fn from_bits(word: u64) -> Self {
         Self {
             slot: (word >> 32) as u32,

@@ -10,10 +10,10 @@ use crate::workload::{Action, Outcome};
 
 /// Runs a script through the quiesce phase. Further URL parameters may be appended to `script`.
 fn run_script(script: &str) -> Simulation {
-    let link = format!("v=1&load=0&retry=100&delay-mean=1&do={script}");
-    let mut session = simulate(&link, 8_000);
-    session.settle();
-    session
+    let url = format!("v=1&load=0&retry=100&delay-mean=1&do={script}");
+    let mut sim = simulate(&url, 8_000);
+    sim.quiesce();
+    sim
 }
 
 fn verdict_of(script: &str) -> Verdict {
@@ -33,19 +33,16 @@ const STALLING_STORY: &str = "a22";
 #[test]
 fn every_built_in_story_finishes_and_converges() {
     for story in BUILT_IN {
-        let mut session = simulation_from_run(story.run());
-        session.advance_ticks(20_000);
+        let mut sim = simulation_from_run(story.run());
+        sim.advance_ticks(20_000);
         if story.name == STALLING_STORY {
-            session.settle();
-            assert_verdict(&session, VerdictKind::Excused);
+            sim.quiesce();
+            assert_verdict(&sim, VerdictKind::Excused);
         } else {
-            assert_converges(&mut session);
+            assert_converges(&mut sim);
         }
-        let (done, actions) = (
-            session.simulator().story_actions_done(),
-            session.run().story.actions(),
-        );
-        assert_eq!(done, actions.len(), "{}", story.name);
+        let actions = sim.run().story.actions();
+        assert_eq!(sim.story_done(), actions.len(), "{}", story.name);
     }
 }
 
@@ -80,25 +77,21 @@ fn warm_up_time_does_not_count_towards_the_next_timeout() {
 #[test]
 fn rejected_story_action_fails_the_story() {
     let script = "0.warm.1_a0.corrupt.1.op99.both_a0.wipe.1_a0.punch.1.op99_a0.expect-r0-up";
-    let session = run_script(script);
-    assert_verdict(&session, VerdictKind::StoryStuck);
+    let sim = run_script(script);
+    assert_verdict(&sim, VerdictKind::StoryStuck);
     assert_eq!(
-        session.verdict().text,
+        sim.verdict().text,
         "action 2 (corrupt.1.op99.both) was rejected: R1's disk has no such block for op 99"
     );
-    assert_eq!(session.totals().acts_refused, 3);
-    assert_eq!(
-        session.simulator().story_actions_done(),
-        5,
-        "the remaining actions still run"
-    );
+    assert_eq!(sim.totals().acts_refused, 3);
+    assert_eq!(sim.story_done(), 5, "the remaining actions still run");
 }
 
 #[test]
 fn rejected_user_action_does_not_fail_the_story() {
-    let session = run_script("0.warm.1_a0.expect-r0-up&act=50.restart.1_60.wipe.2");
-    assert_eq!(session.totals().acts_refused, 2);
-    assert_verdict(&session, VerdictKind::Converged);
+    let sim = run_script("0.warm.1_a0.expect-r0-up&act=50.restart.1_60.wipe.2");
+    assert_eq!(sim.totals().acts_refused, 2);
+    assert_verdict(&sim, VerdictKind::Converged);
 }
 
 #[test]
@@ -139,8 +132,8 @@ fn forbidden_condition_fails_the_story_until_switched_off() {
 #[test]
 fn exact_delay_applies_to_every_packet() {
     let script = "0.delay.012c0c1c2c3to012c0c1c2c3.7.exact_a300.delay.012c0c1c2c3to012c0c1c2c3.0";
-    let session = simulate(&format!("v=1&clients=4&load=1&do={script}"), 600);
-    let sent = filter_map_events(&session, |event| match event.kind {
+    let sim = simulate(&format!("v=1&clients=4&load=1&do={script}"), 600);
+    let sent = filter_map_events(&sim, |event| match event.kind {
         EventKind::Sent { due, .. } => Some((event.tick.0, due.0 - event.tick.0)),
         _ => None,
     });
@@ -159,9 +152,9 @@ fn log_gap_from_a_delayed_prepare_is_repaired_without_a_view_change() {
         _a0.write.c0.to0_when-replied-c0-2.write.c0.to0_when-replied-c0-3.write.c0.to0\
         _when-r0-disk-4.expect-r2-disk-4_a0.expect-r1-disk-4.200_a0.expect-executed-c0-3-01\
         _a0.release.0to1_a0.expect-same-log";
-    let session = run_script(script);
-    assert_verdict(&session, VerdictKind::Converged);
-    assert!(session.totals().repairs > 0);
+    let sim = run_script(script);
+    assert_verdict(&sim, VerdictKind::Converged);
+    assert!(sim.totals().repairs > 0);
 }
 
 /// Three clients share two sessions. The client with the oldest write is evicted, and finds out on
@@ -172,17 +165,17 @@ fn least_recently_active_client_is_evicted_and_registers_again() {
         _when-replied-c1-1.join.c2-012_when-session-c2.expect-not-r0-session-c0\
         _a0.expect-session-c0_a0.write.c0_when-not-session-c0.expect-session-c0-2\
         _a0.expect-not-r0-session-c1_a0.write.c0_when-replied-c0-1.expect-executed-c0-1-012";
-    let session = run_script(&format!("{script}&clients=3&sessions=2"));
-    assert_verdict(&session, VerdictKind::Converged);
-    assert_eq!(session.totals().sessions_lost, 1);
+    let sim = run_script(&format!("{script}&clients=3&sessions=2"));
+    assert_verdict(&sim, VerdictKind::Converged);
+    assert_eq!(sim.totals().sessions_lost, 1);
 }
 
 #[test]
 fn one_request_to_the_metadata_group_changes_the_catalogue() {
     let script = "0.write.c0.meta_when-replied-c0-1.meta.read.c0.meta_when-replied-c0-2.meta.expect-same-log.meta";
-    let session = run_script(script);
-    assert_verdict(&session, VerdictKind::Converged);
-    let record = session.simulator().world().record.borrow();
+    let sim = run_script(script);
+    assert_verdict(&sim, VerdictKind::Converged);
+    let record = sim.record();
     let coverage = record.auditors.coverage();
     assert_eq!(coverage.get(Action::CreateTopic, Outcome::Success), 1);
     assert_eq!(coverage.get(Action::GetCatalogue, Outcome::Success), 1);
@@ -191,14 +184,10 @@ fn one_request_to_the_metadata_group_changes_the_catalogue() {
 #[test]
 fn end_story_cancels_actions_from_its_own_tick_on() {
     for (tick, done) in [(99, 1), (100, 1), (101, 2)] {
-        let session = run_script(&format!(
+        let sim = run_script(&format!(
             "0.warm.1_100.crash.0_200.crash.1&act={tick}.end-story"
         ));
-        assert_eq!(
-            session.simulator().story_actions_done(),
-            done,
-            "tick {tick}"
-        );
-        assert_verdict(&session, VerdictKind::Converged);
+        assert_eq!(sim.story_done(), done, "tick {tick}");
+        assert_verdict(&sim, VerdictKind::Converged);
     }
 }

@@ -12,8 +12,8 @@ use crate::vsr::io::Timer;
 use crate::vsr::message::{MessageKind, Rejection};
 use crate::vsr::mutation::Mutation;
 
-fn events_at_r1(notes: impl IntoIterator<Item = ProtocolEvent>) -> Vec<EventKind> {
-    notes
+fn events_at_r1(events: impl IntoIterator<Item = ProtocolEvent>) -> Vec<EventKind> {
+    events
         .into_iter()
         .map(|note| protocol_event(1, note))
         .collect()
