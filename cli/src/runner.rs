@@ -7,7 +7,7 @@ use engine::Totals;
 use engine::digest::mix;
 use engine::error::InputError;
 use engine::frame::{ViolationFrame, violations};
-use engine::fuzz::{FuzzOptions, FuzzRun, Strategy};
+use engine::fuzz::{FuzzOptions, FuzzRun, ProtocolCoverage, Strategy};
 use engine::run::{MutationState, Simulation, VerdictKind};
 use engine::scenario::{Cursor, Run, decode};
 use engine::trace::{Recorder, Recording};
@@ -27,6 +27,8 @@ pub(crate) struct Outcome {
     pub(crate) checks: Vec<(&'static str, u64)>,
     /// Client requests by type and outcome.
     pub(crate) coverage: Coverage,
+    /// The protocol decisions reached. Only fuzzing runs track them.
+    pub(crate) decisions: Option<ProtocolCoverage>,
     /// The mutations (disabled protocol rules) that are active or whose code was reached.
     pub(crate) mutations: Vec<MutationState>,
     pub(crate) verdict: VerdictKind,
@@ -71,17 +73,22 @@ pub(crate) fn simulate_cancellable(
     if let Some(strategy) = actions {
         run.fuzz_actions(strategy);
     }
+    run.track_coverage();
+    let finish = |run: &FuzzRun| Outcome {
+        decisions: run.coverage(),
+        ..outcome(run.simulation(), began)
+    };
     loop {
         if run.in_fault_phase() && should_stop() {
             let is_broken = run.simulation().verdict().kind == VerdictKind::Violation;
-            return Ok(is_broken.then(|| outcome(run.simulation(), began)));
+            return Ok(is_broken.then(|| finish(&run)));
         }
         let is_done = catch_unwind(AssertUnwindSafe(|| run.advance())).unwrap_or_else(|panic| {
             script.clone_from(run.simulation().run());
             resume_unwind(panic)
         });
         if is_done {
-            return Ok(Some(outcome(run.simulation(), began)));
+            return Ok(Some(finish(&run)));
         }
     }
 }
@@ -163,6 +170,7 @@ fn outcome(sim: &Simulation, began: Instant) -> Outcome {
             .map(|check| (check.id, check.compared))
             .collect(),
         coverage: Coverage::of(&sim.coverage()),
+        decisions: None,
         mutations,
         verdict: verdict.kind,
         explanation: verdict.text,

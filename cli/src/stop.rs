@@ -1,4 +1,4 @@
-//! Stops a command early on a signal or a time limit.
+//! Stops a command early on a signal, at a time limit or at its own request.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -17,6 +17,7 @@ pub(crate) const INTERRUPTED: u8 = 130;
 /// A stop condition shared by all worker threads.
 pub(crate) struct Stop {
     interrupted: Arc<AtomicBool>,
+    requested: AtomicBool,
     deadline: Option<Instant>,
 }
 
@@ -40,6 +41,7 @@ impl Stop {
         }
         Self {
             interrupted,
+            requested: AtomicBool::new(false),
             deadline: None,
         }
     }
@@ -48,6 +50,11 @@ impl Stop {
     pub(crate) fn with_time_limit(self, limit: Option<Duration>) -> Self {
         let deadline = limit.map(|limit| Instant::now() + limit);
         Self { deadline, ..self }
+    }
+
+    /// Stops all worker threads, as the time limit would.
+    pub(crate) fn request(&self) {
+        self.requested.store(true, Ordering::Relaxed);
     }
 
     pub(crate) fn reason(&self) -> &'static str {
@@ -72,6 +79,8 @@ impl Stop {
     }
 
     pub(crate) fn should_stop(&self) -> bool {
-        self.is_interrupted() || self.deadline.is_some_and(|end| Instant::now() >= end)
+        self.is_interrupted()
+            || self.requested.load(Ordering::Relaxed)
+            || self.deadline.is_some_and(|end| Instant::now() >= end)
     }
 }

@@ -7,6 +7,7 @@ use crate::sim::{Simulator, StopAt};
 use crate::trace::{Event, EventKind, Recorder, Recording};
 use crate::vsr::Replica;
 use crate::vsr::events::host::HostEvent;
+use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 
 fn recorder() -> Recorder {
@@ -68,6 +69,13 @@ pub(crate) fn assert_verdict(sim: &Simulation, expected: VerdictKind) {
     let verdict = sim.verdict();
     let url = sim.link();
     assert_eq!(verdict.kind, expected, "{url}: {}", verdict.text);
+}
+
+/// Asserts that some replica has taken a marked branch.
+#[track_caller]
+pub(crate) fn assert_reached(session: &Simulation, mark: Mark) {
+    let record = session.simulator().world().record.borrow();
+    record.coverage.marks.assert_hit(mark);
 }
 
 /// Returns the run hash and the schedule hash, which are equal for identical executions.

@@ -152,6 +152,9 @@ pub(crate) struct SweepArgs {
     /// Time limit; print the totals so far when it expires
     #[arg(long, value_name = "SECONDS", allow_hyphen_values = true)]
     pub(crate) seconds: Option<String>,
+    /// Stop at the first seed that fails, and print the totals so far
+    #[arg(long)]
+    pub(crate) fail_fast: bool,
     /// Append each result to this JSON Lines file and skip the seeds already in it, so that an interrupted
     /// sweep can resume
     #[arg(long, value_name = "FILE")]
@@ -174,7 +177,7 @@ pub(crate) struct SweepArgs {
     pub(crate) shard_count: Option<String>,
 
     /// Also fuzz script actions: `random` draws every verb and setting change, `view-change` times faults to hit view
-    /// changes. The cluster is drawn from the seed unless flags set it
+    /// changes, `recovery` aims at the WAL and state transfer. The cluster is drawn from the seed unless flags set it
     #[arg(long, value_name = "STRATEGY", num_args = 0..=1, default_missing_value = "random", value_parser = strategies(), conflicts_with = "--story")]
     pub(crate) actions: Option<Strategy>,
     #[command(flatten)]

@@ -5,7 +5,9 @@ use std::process::{Child, Stdio};
 
 use serde_json::Value;
 
-use crate::harness::{TempFile, assert_refused, command, kill, run_cli, stderr, stdout, totals};
+use crate::harness::{
+    TempFile, assert_refused, command, kill, report_value, run_cli, stderr, stdout, totals,
+};
 
 const SHORT: &str = "--ticks 100 --no-settle --json";
 
@@ -20,6 +22,50 @@ fn resume_does_not_modify_unrelated_file() {
         assert_refused(&output, "not a sweep header");
         assert_eq!(notes.text(), text);
     }
+}
+
+#[test]
+fn fail_fast_stops_at_the_first_failure() {
+    let sweep = |flags: &str| {
+        let mut sweep = command(&format!("sweep --fail-fast --json --ticks 500 {flags}"));
+        sweep.env("RAYON_NUM_THREADS", "1").output().unwrap()
+    };
+    let failed = sweep("--seeds 1..=500 --actions view-change --mutations M01");
+    assert_eq!(failed.status.code(), Some(101));
+    let failed = totals(&failed);
+    assert_eq!(failed["verdicts"]["violation"], 1);
+    assert_eq!(failed["findings"][0]["seed"], failed["seeds"].to_string());
+    assert_eq!(failed["complete"], false);
+    assert_eq!(totals(&sweep("--seeds 1..=3"))["complete"], true);
+}
+
+#[test]
+fn protocol_coverage_names_a_seed_and_survives_resuming() {
+    let file = TempFile::with_content("coverage", "");
+    let sweep = |flags: &str| run_cli(&format!("sweep --actions view-change --ticks 300 {flags}"));
+    let coverage =
+        |flags: &str| totals(&sweep(&format!("{flags} --json")))["protocol_coverage"].take();
+    let whole = coverage("--seeds 1..=6");
+    coverage(&format!("--seeds 3..=5 --resume {}", file.path()));
+    assert_eq!(
+        coverage(&format!("--seeds 1..=6 --resume {}", file.path())),
+        whole
+    );
+
+    let decisions = whole["decisions"].as_object().unwrap();
+    assert_eq!(decisions["commit.executed"]["seeds"], 6);
+    assert!(decisions["login.refused"]["seed"].is_null());
+    let (name, rare) = decisions.iter().find(|(_, it)| it["seeds"] == 1).unwrap();
+    let seed = rare["seed"].as_str().unwrap();
+    assert_eq!(
+        coverage(&format!("--seeds {seed}..={seed}"))["decisions"][name],
+        *rare
+    );
+
+    let text = stdout(&sweep("--seeds 1..=6"));
+    let line = |name: &str| report_value(&text, &format!("  {name} "));
+    assert_eq!(line(name), format!("1 seed, first in seed {seed}"));
+    assert_eq!(line("login.refused"), "never reached");
 }
 
 #[test]

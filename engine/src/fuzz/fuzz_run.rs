@@ -2,6 +2,7 @@
 //! converge. The run advances in slices, so that the caller can report progress.
 
 use super::actions::{ActionFuzzer, Strategy};
+use super::coverage::ProtocolCoverage;
 use crate::error::InputError;
 use crate::gates::Gates;
 use crate::run::Simulation;
@@ -58,6 +59,17 @@ impl FuzzRun {
             self.simulation.run(),
             self.fault_ticks_left,
         ));
+    }
+
+    /// Starts recording which protocol decisions the run reaches. Call it before the first tick.
+    pub fn track_coverage(&mut self) {
+        ProtocolCoverage::track(&self.simulation);
+    }
+
+    /// The decisions reached so far, or `None` without [`Self::track_coverage`].
+    #[must_use]
+    pub fn coverage(&self) -> Option<ProtocolCoverage> {
+        ProtocolCoverage::of(&self.simulation)
     }
 
     /// Whether the fault phase is still running.

@@ -4,11 +4,13 @@
 //! failure, `goal` identifies it, `probe` tests whether a candidate reproduces it, `rewrite` turns
 //! random faults into explicit actions, and `shrink` applies the reductions in `candidates` and
 //! `weaken`. `mutants` pairs each mutation with a story that exposes it, `first_failure` finds a
-//! run's first failure, and `odds` estimates failure probability over time.
+//! run's first failure, and `odds` estimates failure probability over time. `coverage` names the
+//! protocol decisions that a run reached.
 
 mod actions;
 mod candidates;
 mod compat;
+mod coverage;
 mod first_failure;
 mod fuzz_run;
 mod goal;
@@ -22,6 +24,7 @@ mod shrink;
 mod weaken;
 
 pub use actions::Strategy;
+pub use coverage::ProtocolCoverage;
 pub use first_failure::FirstFailure;
 pub use fuzz_run::{FuzzOptions, FuzzRun};
 pub use goal::{EngineFails, Goal, Reaches};

@@ -9,6 +9,7 @@ use crate::collections::{VecMap, sort_by, sort_by_key};
 use crate::ids::Op;
 use crate::journal::{Sector, slot};
 use crate::vsr::DamagedSlot;
+use crate::vsr::events::mark::{Mark, Marks};
 use crate::vsr::message::{Header, Prepare};
 
 /// The cases of the WAL recovery table. [`case`] defines each letter.
@@ -196,14 +197,20 @@ pub fn recover_wal(
     window: Window,
 ) -> RecoveredWal {
     let headers = headers.clone().into_iter().collect();
-    recover_slots(&headers, &prepares.clone().into_iter().collect(), window)
+    recover_slots(
+        &headers,
+        &prepares.clone().into_iter().collect(),
+        window,
+        &Marks::default(),
+    )
 }
 
-/// [`recover_wal`] for the engine's own map type.
+/// [`recover_wal`] for the engine's own map type. Also marks the cases that it meets.
 pub(crate) fn recover_slots(
     headers: &VecMap<u32, Sector<Rc<Header>>>,
     prepares: &VecMap<u32, Sector<Rc<Prepare>>>,
     window: Window,
+    marks: &Marks,
 ) -> RecoveredWal {
     let mut wal = RecoveredWal::default();
     let op_max = highest_valid_op(prepares, window);
@@ -213,11 +220,27 @@ pub(crate) fn recover_slots(
     for index in indexes {
         let header = headers.get(&index).unwrap_or(&Sector::Empty);
         let prepare = prepares.get(&index).unwrap_or(&Sector::Empty);
-        wal.recover_slot(header, prepare, index, window, op_max);
+        let case = case(header, prepare, index, window, op_max);
+        mark_case(case, marks);
+        wal.recover_slot(header, prepare, index, window, case);
     }
     sort_by_key(&mut wal.prepares, |prepare| prepare.header.op);
     sort_by_key(&mut wal.unreadable, |slot| slot.op);
     wal
+}
+
+fn mark_case(case: Case, marks: &Marks) {
+    marks.hit(match case {
+        Case::A | Case::D => Mark::SlotUnreadable,
+        Case::B => Mark::TornAppend,
+        Case::C => Mark::PrepareCorrupt,
+        Case::E | Case::F => Mark::HeaderCorrupt,
+        Case::G | Case::M => Mark::HeaderNotWritten,
+        Case::H | Case::I | Case::J => Mark::SlotBeyondWal,
+        Case::K | Case::N => Mark::PrepareMissing,
+        Case::O => Mark::HeaderMismatch,
+        Case::L | Case::P => return,
+    });
 }
 
 fn highest_valid_op(prepares: &VecMap<u32, Sector<Rc<Prepare>>>, window: Window) -> Op {
@@ -237,9 +260,8 @@ impl RecoveredWal {
         prepare: &Sector<Rc<Prepare>>,
         index: u32,
         window: Window,
-        op_max: Op,
+        case: Case,
     ) {
-        let case = case(header, prepare, index, window, op_max);
         let known = match classify_header(header, index, window.slots) {
             RingEntry::Valid(_) => header.clone().block(),
             RingEntry::Invalid | RingEntry::Empty => None,

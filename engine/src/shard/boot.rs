@@ -19,6 +19,7 @@ use crate::shard::host::Host;
 use crate::shard::mesh::Mesh;
 use crate::shard::storage;
 use crate::vsr::events::host::{Allocation, HostEvent};
+use crate::vsr::events::mark::Marks;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Checkpoint, Durability, Superblock};
 use crate::vsr::message::Prepare;
@@ -316,7 +317,9 @@ async fn read_disk<B: MessageBus>(
         checkpoint: superblock.checkpoint.op(),
         slots: journal_slots,
     };
-    let wal = journal::recover_slots(&headers, &prepares, window);
+    let marks = Marks::default();
+    let wal = journal::recover_slots(&headers, &prepares, window, &marks);
+    bus.reached(&marks);
     rewrite_headers(bus, group, journal_slots, &wal.to_heal).await;
     let damaged = unreadable_slots(bus, boot, group, &wal).cloned();
     let recovered = Recovered {

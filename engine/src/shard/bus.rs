@@ -7,6 +7,7 @@ use std::pin::Pin;
 use crate::ids::{GroupId, ShardId};
 use crate::journal::{Block, Sector};
 use crate::shard::task::TaskKind;
+use crate::vsr::events::mark::Marks;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, MessageKind};
 
@@ -83,6 +84,8 @@ pub trait MessageBus: Clone + 'static {
     /// Notifies observers that a group has handled an input, so its state may have changed.
     fn changed(&self);
     fn note(&self, group: GroupId, note: ProtocolEvent);
+    /// Reports the rare branches that were taken, for protocol coverage.
+    fn reached(&self, _marks: &Marks) {}
     /// Notifies observers that a shard forwarded a message to another shard.
     fn hopped(&self);
     /// Like `hopped`, and also reports the destination shard and the message type.

@@ -18,6 +18,7 @@ use crate::shard::storage;
 use crate::shard::task::{TaskKind, borrowing, busy_waiting};
 use crate::shard::volatile_offsets::VolatileOffsets;
 use crate::vsr::events::host::Allocation;
+use crate::vsr::events::mark::{Mark, Marks};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Effect, Input, Superblock};
 use crate::vsr::message::{Frame, Message, Prepare};
@@ -53,11 +54,17 @@ struct Writes {
 
 impl Writes {
     /// Drops any queued write to a slot, so that it cannot overwrite a newer write.
-    fn cancel_queued(&mut self, slot: u32, slot_count: u32) {
+    fn cancel_queued(&mut self, slot: u32, slot_count: u32, marks: &Marks) {
+        let waiting = self.waiting.len();
         self.waiting
             .retain(|queued| journal::slot(queued.header.op, slot_count) != slot);
+        marks.hit_if(self.waiting.len() < waiting, Mark::WaitingWriteReplaced);
         if let Some(write) = self.slots.get_mut(&slot) {
-            write.next = None;
+            let was_queued = write.next.take().is_some();
+            marks.hit_if(
+                was_queued && self.superblocks > 0,
+                Mark::QueuedWriteOvertaken,
+            );
         }
     }
 }
@@ -234,6 +241,7 @@ impl<B: MessageBus> GroupHandle<B> {
             };
             group.replica.handle(input, &mut context);
             if group.effects.is_empty() {
+                self.bus.reached(&group.replica.marks);
                 return false;
             }
         }
@@ -297,8 +305,10 @@ impl<B: MessageBus> GroupHandle<B> {
         for effect in effects.drain(..) {
             self.perform_effect(effect, sender);
         }
+        let group = &mut *self.group.borrow_mut();
+        self.bus.reached(&group.replica.marks);
         // Reuses the emptied buffer, so that handling an input does not allocate.
-        self.group.borrow_mut().effects = effects;
+        group.effects = effects;
     }
 
     fn perform_effect(&self, effect: Effect, sender: Sender) {
@@ -331,12 +341,15 @@ impl<B: MessageBus> GroupHandle<B> {
             let group = &mut *self.group.borrow_mut();
             let slots = group.replica.knobs().journal_slots;
             let slot = journal::slot(op, slots);
-            group.writes.cancel_queued(slot, slots);
+            group
+                .writes
+                .cancel_queued(slot, slots, &group.replica.marks);
             if group.writes.superblocks > 0 {
                 group.writes.waiting.push(prepare);
                 return;
             }
             if let Some(write) = group.writes.slots.get_mut(&slot) {
+                group.replica.marks.hit(Mark::SlotBusy);
                 write.next = Some(prepare);
                 return;
             }

@@ -18,6 +18,7 @@ use crate::sim::runtime::timer::{Clock, ReplicaClock, Sleep};
 use crate::trace::EventKind;
 use crate::trace::schedule::ScheduleEffect;
 use crate::vsr::ReplicaSet;
+use crate::vsr::events::mark::Marks;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, MessageKind};
 
@@ -230,6 +231,10 @@ impl MessageBus for SimBus {
             group,
             note,
         });
+    }
+
+    fn reached(&self, marks: &Marks) {
+        self.world.record.borrow().coverage.marks.add(marks);
     }
 
     fn hopped(&self) {

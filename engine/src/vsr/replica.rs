@@ -10,6 +10,7 @@ use crate::digest::mix;
 use crate::ids::{Checksum, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View};
 use crate::prng::Rng;
 use crate::vsr::config::ReplicaConfig;
+use crate::vsr::events::mark::Marks;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::events::snapshot::SnapshotEvent;
@@ -107,6 +108,8 @@ pub struct Replica {
     /// wiped. Votes from earlier incarnations are invalid.
     pub(super) min_incarnations: [Incarnation; REPLICAS_MAX as usize],
     pub(super) rebuild: Rebuild,
+    /// The rare branches that this incarnation has taken.
+    pub(crate) marks: Marks,
     is_halted: bool,
     /// Whether any mutation has been active in this incarnation.
     was_mutated: bool,
@@ -152,6 +155,7 @@ impl Replica {
             state_server: StateServer::new(roster.replica_count),
             min_incarnations: superblock.lives,
             rebuild: Rebuild::of(&superblock),
+            marks: Marks::default(),
             is_halted: false,
             was_mutated: !mutations.is_empty(),
             durable: Rc::new(superblock),

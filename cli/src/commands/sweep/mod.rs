@@ -1,6 +1,7 @@
 //! `sweep`: runs many seeds in parallel and totals their verdicts. Finished results survive an interrupt or
 //! an engine panic in another seed.
 
+mod decisions;
 pub(crate) mod resume_file;
 pub(crate) mod totals;
 
@@ -20,6 +21,7 @@ use serde_json::json;
 use crate::args::SweepArgs;
 
 use crate::args::values;
+use crate::commands::sweep::decisions::DecisionSet;
 use crate::commands::sweep::resume_file::{Header, HeaderVersions, ResumeFile, Row};
 use crate::commands::sweep::totals::{End, SweepStats, Tally};
 use crate::output::coverage::Coverage;
@@ -232,6 +234,9 @@ impl Sweep<'_> {
             if let Some(ledger) = &mut results.resume_file {
                 ledger.write(&row)?;
             }
+            if self.arguments.fail_fast && row.verdict.is_failure() {
+                self.stop.request();
+            }
             let is_first = results.tally.count(&row);
             if is_first && row.verdict.is_failure() {
                 let (verdict, why) = (verdict_name(row.verdict), &row.explanation);
@@ -267,6 +272,7 @@ impl Sweep<'_> {
                     totals: Totals::default(),
                     checks: Vec::new(),
                     coverage: Coverage::default(),
+                    decisions: DecisionSet::default(),
                     explanation: message,
                     link: report::fault_link(&run, phases),
                 }));
@@ -278,6 +284,10 @@ impl Sweep<'_> {
             totals: outcome.totals,
             checks: outcome.checks.iter().map(|&(_, count)| count).collect(),
             coverage: outcome.coverage,
+            decisions: outcome
+                .decisions
+                .map(|it| DecisionSet::new(it.reached()))
+                .unwrap_or_default(),
             explanation: outcome.explanation,
             link: outcome.link,
         }))

@@ -14,6 +14,7 @@ use engine::run::{Gates, VerdictKind};
 use engine::scenario::commit_of_epoch;
 use serde::{Deserialize, Serialize};
 
+use crate::commands::sweep::decisions::DecisionSet;
 use crate::files;
 use crate::output::coverage::Coverage;
 use crate::output::out;
@@ -45,6 +46,8 @@ pub(crate) struct Row {
     pub(crate) checks: Vec<u64>,
     #[serde(default)]
     pub(crate) coverage: Coverage,
+    #[serde(default)]
+    pub(crate) decisions: DecisionSet,
     pub(crate) explanation: String,
     pub(crate) link: String,
 }

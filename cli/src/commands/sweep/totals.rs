@@ -8,6 +8,7 @@ use engine::oracle::Invariant;
 use engine::run::VerdictKind;
 use serde_json::json;
 
+use crate::commands::sweep::decisions::DecisionTotals;
 use crate::commands::sweep::resume_file::Row;
 use crate::output::coverage::Coverage;
 use crate::output::out;
@@ -28,6 +29,7 @@ pub(crate) struct Tally {
     /// How often each invariant was checked, in the order of `Invariant::CHECKED`.
     checks: Vec<u64>,
     coverage: Coverage,
+    decisions: DecisionTotals,
     findings: BTreeMap<FailureKind, Finding>,
 }
 
@@ -46,7 +48,7 @@ struct Finding {
 pub(crate) enum End {
     /// Every seed finished.
     Complete,
-    /// Stopped by the time limit or an error.
+    /// Stopped by the time limit, `--fail-fast` or an error.
     Early,
     /// Stopped by a signal.
     Interrupted,
@@ -75,6 +77,7 @@ impl Tally {
             *sum += count;
         }
         self.coverage.add(&row.coverage);
+        self.decisions.add(row.seed, &row.decisions);
         row.verdict != VerdictKind::Converged && self.record_failure(row)
     }
 
@@ -126,6 +129,7 @@ impl Tally {
         out::text(&report::totals(&self.totals));
         out::text(&report::list("compared", &self.named_checks()));
         out::text(&self.coverage.text());
+        out::text(&self.decisions.text());
     }
 
     /// The short form of [`Tally::print`], for a terminal.
@@ -153,6 +157,10 @@ impl Tally {
         let mut text = row("seeds", &progress)
             + &row("unfinished", &unfinished.join(", "))
             + &summary::counts(&self.totals)
+            + &row(
+                "coverage",
+                &(self.decisions.summary() + " (--verbose lists them)"),
+            )
             + &row("verdicts", &verdicts.join(", "));
         for ((verdict, id), finding) in &self.findings {
             let share = format!("in {} of {}", finding.seeds, counted(done, "seed", "seeds"));
@@ -192,6 +200,7 @@ impl Tally {
             "totals": report::totals_json(&self.totals),
             "checks": report::counts_json(&self.named_checks()),
             "coverage": self.coverage,
+            "protocol_coverage": self.decisions.json(),
             "seconds": stats.took.as_secs_f64(),
         }));
     }

@@ -1,6 +1,7 @@
 //! Numbers each event and passes it to the counters, the run hash, the checkers and the recorder.
 
 mod audit;
+mod coverage;
 mod hash;
 #[cfg(test)]
 mod tests;
@@ -49,6 +50,7 @@ pub struct Record {
     /// Replicas whose process must exit after a failed fsync.
     stopped: Vec<ReplicaId>,
     pub(crate) tracker: RequestTracker,
+    pub(crate) coverage: coverage::Reached,
     hash: RunHash,
     /// The number of violations already recorded as events.
     violations_recorded: usize,
@@ -75,6 +77,7 @@ impl Record {
             halted: Vec::new(),
             stopped: Vec::new(),
             tracker: RequestTracker::default(),
+            coverage: coverage::Reached::default(),
             hash: RunHash::default(),
             violations_recorded: 0,
             last_event: 0,

@@ -185,6 +185,7 @@ impl Record {
     }
 
     fn count_protocol_event(&mut self, replica: ReplicaId, group: GroupId, event: &ProtocolEvent) {
+        self.coverage.observe(event);
         match event {
             ProtocolEvent::Executed { prepare, .. } => {
                 let op = prepare.header.op;

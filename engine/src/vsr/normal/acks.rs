@@ -10,6 +10,7 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, Op};
 use crate::vsr::entry::Header;
+use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::AckDurability;
 use crate::vsr::events::snapshot::SnapshotEvent;
@@ -55,6 +56,7 @@ impl Replica {
     ) {
         // The log may have dropped the entry while its write was in flight.
         if !self.log.mark_synced(op, checksum) {
+            self.marks.hit(Mark::DroppedEntrySynced);
             return;
         }
         ctx.emit(ProtocolEvent::Journaled { op, checksum });

@@ -3,6 +3,7 @@
 //! A replica that lags in the metadata log may host dozens of groups that its peers have deleted. At the full rate,
 //! their retries saturate its links and starve the metadata repair that would delete them.
 
+use crate::vsr::events::mark::Mark;
 use crate::vsr::replica::{Context, Replica};
 use crate::vsr::timeout::Timer;
 
@@ -23,6 +24,7 @@ impl Replica {
         if self.phase.silent_probes <= SILENT_PROBES_MAX {
             return ticks;
         }
+        self.marks.hit(Mark::ProbeBackoff);
         let slowed = ticks.saturating_mul(SLOWDOWN);
         slowed.min(self.knobs.view_change_wait_ticks).max(ticks)
     }

@@ -12,6 +12,7 @@ use crate::ids::{Incarnation, Op, ReplicaId, View};
 use crate::prng::Rng;
 use crate::vsr::config::ReplicaConfig;
 use crate::vsr::entry::{Header, Prepare};
+use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, LeaveCause, TransferCause};
 use crate::vsr::kind::MessageKind;
@@ -113,6 +114,7 @@ impl Replica {
             is_head_uncertain,
         };
         if is_head_uncertain {
+            replica.marks.hit(Mark::UncertainHead);
             replica.transition_to_recovering_head(ctx);
         }
         let lowest = replica.log.floor().0 + 1;
@@ -149,6 +151,7 @@ impl Replica {
         let suffix_first = suffix.first().map_or(Op(1), |header| header.op);
         let suffix_head = self.durable.head();
         if suffix_first > self.journal_limit().next() {
+            self.marks.hit(Mark::SuffixBeyondWal);
             self.log.skip_to(suffix_first.previous());
         }
         for header in suffix.iter() {
@@ -178,6 +181,7 @@ impl Replica {
         }
         for slot in damaged {
             if self.held_only_a_truncated_entry(slot) {
+                self.marks.hit(Mark::TornOverwrite);
                 continue;
             }
             self.log.mark_damaged(slot.op);

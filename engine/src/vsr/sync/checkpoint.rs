@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, Op};
 use crate::vsr::entry::Header;
+use crate::vsr::events::mark::Mark;
 use crate::vsr::events::reason::{TransferCause, TransferEnd};
 use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::io::Effect;
@@ -113,6 +114,7 @@ impl Replica {
     /// it if another write is in progress.
     pub(in crate::vsr) fn write_snapshot(&mut self, snapshot: Rc<Snapshot>, ctx: &mut Context<'_>) {
         if self.snapshots.writing.is_some() {
+            self.marks.hit(Mark::SnapshotQueued);
             let next = self.snapshots.next.take();
             self.snapshots.next = next
                 .filter(|next| next.op() > snapshot.op())
@@ -127,9 +129,10 @@ impl Replica {
     /// Writes the queued snapshot, unless a fetched checkpoint has overtaken it. The checkpoint
     /// must never move backwards, because the WAL slots above an older one have been reused.
     fn write_next_snapshot(&mut self, ctx: &mut Context<'_>) {
-        let next = self.snapshots.next.take();
-        if let Some(next) = next.filter(|next| next.op() > self.checkpoint()) {
-            self.write_snapshot(next, ctx);
+        match self.snapshots.next.take() {
+            Some(next) if next.op() > self.checkpoint() => self.write_snapshot(next, ctx),
+            Some(_) => self.marks.hit(Mark::SnapshotOvertaken),
+            None => {}
         }
     }
 

@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, Op, ReplicaId};
 use crate::vsr::entry::Prepare;
+use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, TransferEnd};
 use crate::vsr::io::Effect;
@@ -315,6 +316,10 @@ impl Replica {
             .map(Op)
             .filter_map(|op| Some((op, self.log.on_disk(op)?)))
             .collect();
+        let is_skipped =
+            |&(op, _): &(Op, _)| op > self.log.floor() && self.log.prepare(op).is_none();
+        self.marks
+            .hit_if(entries.iter().any(is_skipped), Mark::SkippedEntryServed);
         let executed = entries.partition_point(|&(op, _)| op <= self.commit_min);
         if executed < entries.len() && self.mutation_applies(Mutation::ServeOnlyExecutedOps, ctx) {
             entries.truncate(executed);

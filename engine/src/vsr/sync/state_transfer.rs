@@ -10,6 +10,7 @@ use std::rc::Rc;
 use crate::digest::checksum_bytes;
 use crate::ids::{Checksum, Op, ReplicaId};
 use crate::vsr::entry::Header;
+use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, TransferCause, TransferEnd};
 use crate::vsr::events::snapshot::SnapshotEvent;
@@ -205,6 +206,7 @@ impl Replica {
         };
         self.require_snapshot_if_out_of_reach(first, head, checkpoint, ctx);
         if self.needs_snapshot() && first > self.journal_limit().next() {
+            self.marks.hit(Mark::LogSkipped);
             self.log.skip_to(first.previous());
         }
     }

@@ -16,6 +16,7 @@ use std::rc::Rc;
 
 use crate::ids::{Incarnation, ReplicaId, View};
 use crate::vsr::entry::Header;
+use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::kind::MessageKind;
@@ -79,6 +80,7 @@ impl Replica {
         let is_new = self.log_view < sender.view;
         let may_be_outdated = sender.replica != primary || self.has_executed_op_from(sender.view);
         if is_new && may_be_outdated && start.head() < self.commit_max {
+            self.marks.hit(Mark::StartViewBelowCommit);
             return Some(nothing_new(self.commit_max));
         }
         match self.status() {
@@ -159,6 +161,7 @@ impl Replica {
         });
         self.phase.pending_acks = PendingAcks::of(&start.suffix, start.commit_max);
         if own_log_is_longer {
+            self.marks.hit(Mark::OwnLogLonger);
             self.keep_own_log(start, ctx);
         } else {
             let known = (start.head(), start.commit_max);
@@ -207,6 +210,8 @@ impl Replica {
             // Every op after a StartView was prepared in its view. Repair has yet to replace any other entry.
             if header.view == self.view {
                 self.phase.pending_acks.add(&header);
+            } else {
+                self.marks.hit(Mark::LeftoverEntry);
             }
         }
         self.prove(ctx);
@@ -227,6 +232,7 @@ impl Replica {
     /// acks.
     pub(in crate::vsr) fn relay_start_view(&mut self, to: ReplicaId, ctx: &mut Context<'_>) {
         if self.can_relay_start_view() {
+            self.marks.hit(Mark::StartViewRelayed);
             self.answer_probe(to, Incarnation(0), ctx);
         } else {
             let kind = MessageKind::RequestStartView;

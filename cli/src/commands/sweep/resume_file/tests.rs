@@ -23,6 +23,7 @@ fn file(rows: &[u64]) -> String {
             totals: Totals::default(),
             checks: vec![1, 2],
             coverage: Coverage::default(),
+            decisions: Default::default(),
             explanation: String::new(),
             link: String::new(),
         });

@@ -9,6 +9,7 @@ fn row(seed: u64, verdict: VerdictKind, explanation: &str, link: &str) -> Row {
         totals: Totals::default(),
         checks: Vec::new(),
         coverage: Coverage::default(),
+        decisions: Default::default(),
         explanation: explanation.to_owned(),
         link: link.to_owned(),
     }

@@ -1,0 +1,45 @@
+//! Protocol coverage: which of the protocol's decisions a run reached. A decision is a typed event
+//! with its reason, or a mark on a rare branch.
+
+mod events;
+#[cfg(test)]
+mod tests;
+
+use crate::run::Simulation;
+use crate::vsr::events::mark::Mark;
+
+/// The protocol decisions that one run reached.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ProtocolCoverage {
+    reached: Vec<bool>,
+}
+
+impl ProtocolCoverage {
+    /// The name of every decision, such as `merge.awaiting-copy`. The list changes with the
+    /// protocol.
+    pub fn decisions() -> impl Iterator<Item = &'static str> {
+        events::NAMES.iter().chain(Mark::NAMES).copied()
+    }
+
+    /// Whether each decision was reached, in the order of [`Self::decisions`].
+    #[must_use]
+    pub fn reached(&self) -> &[bool] {
+        &self.reached
+    }
+
+    /// Starts classifying a simulation's events. Only callers of this link the event table, which
+    /// keeps it out of the page's wasm module.
+    pub(super) fn track(simulation: &Simulation) {
+        let coverage = &mut simulation.simulator().world().record.borrow_mut().coverage;
+        coverage.events = vec![false; events::NAMES.len()];
+        coverage.classify = Some(events::classify);
+    }
+
+    /// Returns `None` unless [`Self::track`] was called.
+    pub(super) fn of(simulation: &Simulation) -> Option<Self> {
+        let coverage = &simulation.simulator().world().record.borrow().coverage;
+        let marks = (0..Mark::NAMES.len()).map(|bit| coverage.marks.bits() >> bit & 1 == 1);
+        let reached = coverage.events.iter().copied().chain(marks).collect();
+        coverage.classify.map(|_| Self { reached })
+    }
+}

@@ -1,0 +1,101 @@
+//! Coverage marks: rare branches that emit no event of their own. Sweeps report which marks they
+//! reach, and a regression test asserts that its branch ran.
+//!
+//! A mark only sets a bit, so it changes no event number and no hash. The compiler reports one that
+//! is no longer set anywhere as dead code.
+
+use std::cell::Cell;
+
+macro_rules! marks {
+    ($($(#[$doc:meta])* $mark:ident $name:literal)+) => {
+        /// A rare branch of the protocol or its storage.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub(crate) enum Mark {
+            $($(#[$doc])* $mark,)+
+        }
+
+        impl Mark {
+            /// The names in a coverage report, in the order of the variants.
+            pub(crate) const NAMES: &[&str] = &[$($name),+];
+        }
+    };
+}
+
+marks! {
+    /// A newer WAL write replaced one that was queued behind a superblock write.
+    WaitingWriteReplaced "wal.waiting-write-replaced"
+    /// A WAL write was queued behind an in-flight write to the same slot.
+    SlotBusy "wal.slot-busy"
+    /// During a superblock write, a newer WAL write replaced one that was queued behind its slot.
+    QueuedWriteOvertaken "wal.queued-write-overtaken"
+    /// A WAL write completed after the log had dropped its entry.
+    DroppedEntrySynced "wal.dropped-entry-synced"
+
+    SlotUnreadable "boot.header-and-prepare-corrupt"
+    TornAppend "boot.torn-append"
+    PrepareCorrupt "boot.prepare-corrupt"
+    HeaderCorrupt "boot.header-corrupt"
+    HeaderNotWritten "boot.header-not-written"
+    PrepareMissing "boot.prepare-missing"
+    HeaderMismatch "boot.header-mismatch"
+    SlotBeyondWal "boot.op-beyond-wal"
+    /// An unreadable slot counted as empty, because its header is of a truncated entry.
+    TornOverwrite "boot.torn-overwrite-of-truncated-entry"
+    UncertainHead "boot.uncertain-head"
+    /// The superblock's suffix starts beyond the ops that the WAL can hold.
+    SuffixBeyondWal "boot.suffix-beyond-wal"
+
+    /// A probe was scheduled at the slower rate, because no peer has been heard for long.
+    ProbeBackoff "probe.backoff"
+    StartViewRelayed "start-view.relayed"
+    /// A delayed or relayed StartView of a new view ended below the commit point.
+    StartViewBelowCommit "start-view.below-commit"
+    OwnLogLonger "start-view.own-log-longer"
+    /// The longer log that a backup kept has an entry of an older view, which it must not ack.
+    LeftoverEntry "start-view.leftover-entry"
+
+    /// A snapshot was taken or fetched while another was being written.
+    SnapshotQueued "checkpoint.snapshot-queued"
+    /// A queued snapshot was discarded, because a fetched checkpoint is newer.
+    SnapshotOvertaken "checkpoint.snapshot-overtaken"
+    /// The log's floor moved up to a view's log that starts beyond the WAL.
+    LogSkipped "transfer.log-skipped"
+    /// Repair served an entry that the log had skipped, above the snapshot installed since.
+    SkippedEntryServed "repair.skipped-entry-served"
+}
+
+const _: () = assert!(Mark::NAMES.len() <= u64::BITS as usize);
+
+/// A set of coverage marks. It can be added to through a shared reference, so that any branch can
+/// set one.
+#[derive(Clone, Debug, Default)]
+pub struct Marks(Cell<u64>);
+
+impl Marks {
+    pub(crate) fn hit(&self, mark: Mark) {
+        self.hit_if(true, mark);
+    }
+
+    pub(crate) fn hit_if(&self, condition: bool, mark: Mark) {
+        self.0
+            .update(|bits| bits | u64::from(condition) << mark as u32);
+    }
+
+    pub(crate) fn add(&self, other: &Self) {
+        self.0.update(|bits| bits | other.bits());
+    }
+
+    /// One bit for each entry of [`Mark::NAMES`].
+    pub(crate) fn bits(&self) -> u64 {
+        self.0.get()
+    }
+
+    #[cfg(test)]
+    #[track_caller]
+    pub(crate) fn assert_hit(&self, mark: Mark) {
+        assert!(
+            self.bits() >> mark as u32 & 1 == 1,
+            "{mark:?} was not reached"
+        );
+    }
+}
