@@ -199,8 +199,8 @@ pub(crate) struct JsonArgs {
 }
 
 fn strategies() -> impl TypedValueParser<Value = Strategy> {
-    PossibleValuesParser::new(Strategy::ALL.map(Strategy::name)).try_map(|name| {
-        let mut all = Strategy::ALL.into_iter();
+    PossibleValuesParser::new(Strategy::all().map(Strategy::name)).try_map(|name| {
+        let mut all = Strategy::all();
         all.find(|it| it.name() == name).ok_or("unknown strategy")
     })
 }

@@ -1,9 +1,8 @@
-//! Which faults the `view-change` strategy combines in one run. Each mix aims at one class of consensus bug, because
+//! Which faults the adversary combines in one run. Each mix aims at one class of consensus bug, because
 //! all faults at once leave the cluster too broken to reach any.
 
-use super::sampler::Sampler;
 use crate::vsr::kind::MessageKind::{
-    self, Commit, DoViewChange, Prepare, PrepareOk, RepairPrepare, StartView, StartViewChange,
+    self, Commit, DoViewChange, Prepare, RepairPrepare, StartView, StartViewChange,
 };
 
 #[derive(Clone, Copy)]
@@ -31,6 +30,22 @@ pub(super) enum Fault {
     LateAcks,
     /// Deliver the target's votes, which are otherwise held back.
     LateVotes,
+    /// Hold these message types on their way to the target for a few rounds.
+    Late(&'static [MessageKind]),
+    /// Partition the primary and the target from the rest.
+    IsolateWithTarget,
+    /// Partition the target for a few rounds.
+    Outage,
+    /// Keep every client busy for a round.
+    Load,
+    /// Slow the target's disk for a few rounds.
+    SlowDisk,
+    /// Fill the target's disk for a few rounds, so that it cannot checkpoint.
+    FullDisk,
+    /// Slow all disks, and cut the power of most replicas while their writes are in flight.
+    PowerLoss,
+    /// Damage a WAL slot or a snapshot.
+    Damage,
 }
 
 /// The protocol step that ends a round of fault injection.
@@ -41,6 +56,8 @@ pub(super) enum Step {
     Reply,
     /// A few ticks pass.
     ShortDelay,
+    /// Enough ticks pass to fill a good part of a small WAL.
+    LongDelay,
 }
 
 pub(super) struct FaultMix {
@@ -55,70 +72,3 @@ pub(super) const ENTRIES: &[MessageKind] = &[Prepare, RepairPrepare];
 pub(super) const COMMITS_AND_VIEWS: &[MessageKind] =
     &[Commit, StartViewChange, DoViewChange, StartView];
 pub(super) const VOTES: &[MessageKind] = &[StartViewChange, DoViewChange];
-
-impl FaultMix {
-    pub(super) fn draw(sampler: &mut Sampler) -> Self {
-        use Fault::{
-            CrashPrimary, DiskSpike, Drop, IsolateAny, IsolatePrimary, Lag, LateAcks, LateVotes,
-            Misconfigure, Reboot, Uninformed, Wipe,
-        };
-        use Step::{Reply, ShortDelay, ViewEntered, ViewStarted};
-        let any = [
-            IsolatePrimary,
-            IsolateAny,
-            Drop(&[StartView]),
-            Drop(&[Commit]),
-            Lag,
-            Drop(&[PrepareOk]),
-            Drop(VOTES),
-            Uninformed,
-            CrashPrimary,
-            Reboot,
-            Wipe,
-            DiskSpike,
-            Misconfigure,
-            LateAcks,
-            LateVotes,
-        ];
-        let any = sampler.subset(any.map(|fault| (fault, 40)), 30);
-        let (faults, steps): (_, &[Step]) = sampler.one_of([
-            (any, &[ViewEntered, ViewStarted, Reply, ShortDelay][..]),
-            // Successive primaries prepare competing entries.
-            (vec![(IsolatePrimary, 85), (Reboot, 10)], &[ViewStarted]),
-            // Acks arrive several views late.
-            (vec![(IsolatePrimary, 100), (LateAcks, 50)], &[ViewStarted]),
-            // A vote outlives the disk of its sender.
-            (
-                vec![
-                    (Drop(&[Commit]), 30),
-                    (Lag, 50),
-                    (Wipe, 30),
-                    (LateVotes, 25),
-                ],
-                &[ViewEntered, Reply],
-            ),
-            // Only some replicas learn that a view has started.
-            (
-                vec![
-                    (Drop(&[StartView]), 60),
-                    (Uninformed, 55),
-                    (CrashPrimary, 35),
-                    (Reboot, 35),
-                ],
-                &[ViewStarted, ViewStarted, Reply],
-            ),
-            // A crash hits writes that completed out of order.
-            (
-                vec![(DiskSpike, 50), (Lag, 50), (CrashPrimary, 25), (Reboot, 35)],
-                &[Reply],
-            ),
-        ]);
-        let awaits_replies = steps.iter().any(|step| matches!(step, Reply));
-        let write_percent = sampler.one_of(if awaits_replies { [50, 80] } else { [10, 60] });
-        Self {
-            faults,
-            steps,
-            write_percent,
-        }
-    }
-}

@@ -3,9 +3,11 @@
 //! The actions end up in the run's URL, so a failure replays and shrinks without the fuzzer, and what a seed
 //! draws may change between releases.
 
+mod adversary;
 mod arguments;
 mod fault_mix;
 mod random;
+mod recovery;
 mod sampler;
 #[cfg(test)]
 mod tests;
@@ -14,9 +16,9 @@ mod view_change;
 use crate::ids::ClientId;
 use crate::run::Simulation;
 use crate::scenario::{Action, LINK_BYTES_MAX, Run, Verb};
+use adversary::Adversary;
 use random::RandomActions;
 use sampler::Sampler;
-use view_change::ViewChangeAttack;
 
 /// Leaves room in the URL for the settings and the closing actions.
 const SCRIPT_BYTES_MAX: usize = LINK_BYTES_MAX * 3 / 4;
@@ -28,11 +30,19 @@ pub enum Strategy {
     Random,
     /// Network partitions, delayed messages and crashes timed to hit view changes, with few writes.
     ViewChange,
+    /// Disk faults, power loss and state transfer on a small WAL.
+    Recovery,
 }
 
 impl Strategy {
-    /// All strategies.
+    /// The first two strategies. The array's length is part of the released API.
+    #[deprecated = "use `Strategy::all`"]
     pub const ALL: [Self; 2] = [Self::Random, Self::ViewChange];
+
+    /// All strategies.
+    pub fn all() -> impl Iterator<Item = Self> {
+        [Self::Random, Self::ViewChange, Self::Recovery].into_iter()
+    }
 
     /// The name on the command line.
     #[must_use]
@@ -40,10 +50,12 @@ impl Strategy {
         match self {
             Self::Random => "random",
             Self::ViewChange => "view-change",
+            Self::Recovery => "recovery",
         }
     }
 
-    /// Draws the cluster and the initial settings for a seed. Random faults are off.
+    /// Draws the cluster and the initial settings for a seed. Random faults are off, except that
+    /// crashes may tear writes.
     #[must_use]
     pub fn initial_run(self, seed: u64) -> Run {
         let mut run = Run {
@@ -54,6 +66,7 @@ impl Strategy {
         match self {
             Self::Random => random::configure(&mut run, sampler),
             Self::ViewChange => view_change::configure(&mut run, sampler),
+            Self::Recovery => recovery::configure(&mut run, sampler),
         }
         run
     }
@@ -61,7 +74,7 @@ impl Strategy {
 
 enum Source {
     Random(RandomActions),
-    ViewChange(ViewChangeAttack),
+    Adversary(Adversary),
 }
 
 /// Drives the fault phase of one run.
@@ -76,7 +89,14 @@ impl ActionFuzzer {
         let mut sampler = Sampler::for_actions(run.seed);
         let source = match strategy {
             Strategy::Random => Source::Random(RandomActions::new(ticks, &mut sampler)),
-            Strategy::ViewChange => Source::ViewChange(ViewChangeAttack::new(run, &mut sampler)),
+            Strategy::ViewChange => {
+                let mix = view_change::draw_mix(&mut sampler);
+                Source::Adversary(Adversary::new(run, mix, &mut sampler))
+            }
+            Strategy::Recovery => {
+                let mix = recovery::draw_mix(run.cluster.replicas, &mut sampler);
+                Source::Adversary(Adversary::new(run, mix, &mut sampler))
+            }
         };
         Self {
             source,
@@ -94,7 +114,7 @@ impl ActionFuzzer {
             let (simulator, sampler) = (session.simulator(), &mut self.sampler);
             let mut actions = match &mut self.source {
                 Source::Random(source) => Vec::from_iter(source.next(simulator, sampler)),
-                Source::ViewChange(source) => source.next(simulator, sampler),
+                Source::Adversary(source) => source.next(simulator, sampler),
             };
             if session.run().faults.disk.atlas {
                 actions.retain(|&action| simulator.is_within_atlas(action));

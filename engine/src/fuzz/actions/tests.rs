@@ -26,7 +26,11 @@ fn fuzzed(strategy: Strategy, run: Run) -> FuzzRun {
 
 #[test]
 fn fuzzed_runs_within_the_fault_model_converge() {
-    for (strategy, seeds) in [(Strategy::Random, 100), (Strategy::ViewChange, 20)] {
+    for (strategy, seeds) in [
+        (Strategy::Random, 100),
+        (Strategy::ViewChange, 20),
+        (Strategy::Recovery, 20),
+    ] {
         for seed in 1..=seeds {
             let run = fuzzed(strategy, strategy.initial_run(seed));
             let (verdict, link) = (run.simulation().verdict(), run.simulation().link());
@@ -89,7 +93,7 @@ fn draws_every_verb_and_both_bounds_of_every_setting() {
 
 #[test]
 fn the_url_replays_without_the_fuzzer() {
-    for strategy in Strategy::ALL {
+    for strategy in Strategy::all() {
         for seed in 1..=5 {
             let run = fuzzed(strategy, strategy.initial_run(seed));
             let mut replay = simulation_from_url(&run.simulation().link());

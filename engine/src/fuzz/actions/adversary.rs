@@ -1,0 +1,280 @@
+//! The adversary of the `view-change` and `recovery` strategies, which plays in rounds. A round injects faults around
+//! the current primary, sends a few writes, and ends when the protocol takes its next step.
+
+use super::arguments::draw_action;
+use super::fault_mix::{COMMITS_AND_VIEWS, ENTRIES, Fault, FaultMix, Step, VOTES};
+use super::sampler::Sampler;
+use crate::ids::{GROUP_PARTITION_0, Process, REPLICAS_MAX, ReplicaId, View};
+use crate::process_set::ProcessSet;
+use crate::scenario::{Action, Links, ObservedCluster, Run, Verb};
+use crate::sim::Simulator;
+use crate::vsr::kind::{KindSet, MessageKind};
+use crate::vsr::quorum::Quorums;
+
+/// Time for the clients to register before the first fault.
+const WARM_UP_TICKS: u64 = 30;
+/// Time for a request to reach the backups.
+const SHORT_DELAY_TICKS: u64 = 6;
+const LONG_DELAY_TICKS: u64 = 30;
+
+pub(super) struct Adversary {
+    mix: FaultMix,
+    replicas: u8,
+    /// The replica that most faults hit, so that they compound.
+    target: ReplicaId,
+
+    round: u32,
+    round_began: u64,
+    round_ends: u64,
+    /// The protocol step that ends this round early, and its counter's value when the round began.
+    awaited: Option<(Step, u64)>,
+    /// Actions of this round, each with its tick.
+    scheduled: Vec<(u64, Verb)>,
+    /// Actions that end faults, each with its round.
+    undos: Vec<(u32, Verb)>,
+}
+
+impl Adversary {
+    pub(super) fn new(run: &Run, mix: FaultMix, sampler: &mut Sampler) -> Self {
+        let replicas = run.cluster.replicas;
+        Self {
+            mix,
+            replicas,
+            target: any_replica(replicas, sampler),
+
+            round: 0,
+            round_began: 0,
+            round_ends: WARM_UP_TICKS,
+            awaited: None,
+            scheduled: Vec::new(),
+            undos: Vec::new(),
+        }
+    }
+
+    pub(super) fn next(&mut self, simulator: &Simulator, sampler: &mut Sampler) -> Vec<Action> {
+        let now = simulator.tick().0;
+        let happened = |(step, before): &mut (Step, u64)| step_counter(*step, simulator) != *before;
+        if self.awaited.take_if(happened).is_some() {
+            self.round_ends = now + sampler.one_of([0, 0, 2, 6, 12]);
+        }
+        if now >= self.round_ends && self.scheduled.is_empty() {
+            self.begin_round(simulator, sampler);
+        }
+        let due = self.scheduled.extract_if(.., |(tick, _)| *tick <= now);
+        let actions = due.map(|(_, verb)| Action::of(verb));
+        // A single replica has no links to name.
+        actions
+            .filter(|action| Action::from_text(&action.to_string()).is_ok())
+            .collect()
+    }
+
+    fn begin_round(&mut self, simulator: &Simulator, sampler: &mut Sampler) {
+        let now = simulator.tick().0;
+        self.round += 1;
+        self.round_began = now;
+        let undos = self.undos.extract_if(.., |(round, _)| *round <= self.round);
+        self.scheduled.extend(undos.map(|(_, verb)| (now, verb)));
+        let primary = replica_in_highest_view(simulator).1.primary(self.replicas);
+        for (fault, percent) in self.mix.faults.clone() {
+            if sampler.percent(percent) {
+                self.inject(fault, simulator, sampler);
+            }
+        }
+        if primary == self.target || sampler.percent(self.mix.write_percent) {
+            let idle = simulator
+                .clients()
+                .iter()
+                .filter(|it| it.is_ready(GROUP_PARTITION_0));
+            for (client, delay) in idle.zip([0, 4]).take(sampler.one_of([1, 1, 2])) {
+                self.after(delay, Verb::Write(client.id(), Some(primary)));
+            }
+        }
+        self.awaited = sampler
+            .pick(self.mix.steps)
+            .map(|&step| (step, step_counter(step, simulator)));
+        let knobs = &simulator.values().knobs;
+        self.round_ends =
+            now + u64::from(knobs.heartbeat_wait_ticks + 2 * knobs.view_change_wait_ticks);
+    }
+
+    fn inject(&mut self, fault: Fault, simulator: &Simulator, sampler: &mut Sampler) {
+        let (count, target) = (self.replicas, self.target);
+        let (newest, view) = replica_in_highest_view(simulator);
+        let primary = view.primary(count);
+        let other = any_replica(count, sampler);
+        match fault {
+            Fault::IsolatePrimary => self.isolate(primary, sampler),
+            Fault::IsolateAny => self.isolate(other, sampler),
+            Fault::Drop(kinds) => self.filter(all_links(count), kinds, 1),
+            Fault::Lag => {
+                let backups = (0..count)
+                    .map(ReplicaId)
+                    .filter(|it| ![primary, target].contains(it));
+                let backup = sampler.pick(backups).unwrap_or(other);
+                self.filter(links_to(backup, count), ENTRIES, sampler.uniform(1..=2));
+            }
+            Fault::Uninformed => self.filter(links_to(target, count), COMMITS_AND_VIEWS, 1),
+            Fault::CrashPrimary => {
+                self.after(sampler.one_of([0, 3]), Verb::Crash(primary));
+                self.undo_after(sampler.one_of([1, 1, 3]), Verb::Restart(primary));
+            }
+            Fault::Reboot => {
+                let victim = sampler.one_of([primary, target]);
+                self.after(0, Verb::Crash(victim));
+                self.after(1, Verb::Restart(victim));
+            }
+            Fault::Wipe => {
+                let victim = sampler.one_of([newest, target, target]);
+                self.after(2, Verb::Crash(victim));
+                self.after(3, Verb::Wipe(victim));
+                self.after(4, Verb::Restart(victim));
+            }
+            Fault::DiskSpike => {
+                self.after(0, Verb::Slow(target, 300));
+                self.after(4, Verb::Slow(target, 1));
+            }
+            Fault::Misconfigure => {
+                let size = sampler.pick(other.0 + 1..=REPLICAS_MAX).unwrap_or(count);
+                self.after(0, Verb::Crash(other));
+                self.after(1, Verb::Boot(other, size));
+                self.undo_after(1, Verb::Restart(other));
+            }
+            // Only a primary with writes in flight can be misled by an ack.
+            Fault::LateAcks if primary != target => {}
+            Fault::LateAcks => self.flush(
+                SHORT_DELAY_TICKS,
+                links_to(target, count),
+                &[MessageKind::PrepareOk],
+            ),
+            Fault::LateVotes => self.flush(0, links_from(&[target], count), VOTES),
+            Fault::Late(kinds) => {
+                let links = links_to(target, count);
+                self.after(0, Verb::Hold(links, kinds.iter().copied().collect(), None));
+                self.undo_after(sampler.uniform(1..=4), Verb::Release(links));
+            }
+            Fault::IsolateWithTarget => self.cut(links_from(&[primary, target], count), 1),
+            Fault::Outage => self.cut(links_from(&[target], count), sampler.uniform(1..=3)),
+            Fault::Load => {
+                self.after(0, Verb::Load(sampler.one_of([200_000, 1_000_000])));
+                self.undo_after(1, Verb::Load(0));
+            }
+            Fault::SlowDisk => {
+                self.after(0, Verb::Slow(target, sampler.one_of([10, 30, 60])));
+                self.undo_after(sampler.uniform(2..=8), Verb::Slow(target, 1));
+            }
+            Fault::FullDisk => {
+                self.after(0, Verb::Fill(target, true));
+                self.undo_after(sampler.uniform(1..=4), Verb::Fill(target, false));
+            }
+            Fault::PowerLoss => {
+                let delay = u64::from(sampler.uniform(3..=12));
+                for replica in sampler.subset::<_, Vec<_>>((0..count).map(ReplicaId), 90) {
+                    self.after(1, Verb::Slow(replica, 10));
+                    self.after(delay, Verb::Crash(replica));
+                    self.after(delay, Verb::Slow(replica, 1));
+                    self.after(delay + 1, Verb::Restart(replica));
+                }
+            }
+            Fault::Damage => {
+                let name = sampler.one_of(["corrupt", "corrupt", "misdirect", "corrupt-snapshot"]);
+                let row = Verb::row_names().position(|it| it == name);
+                // Not in the tick of a wipe, because the fault atlas checks one action at a time.
+                if let Some(action) = row.and_then(|row| draw_action(row, simulator, sampler)) {
+                    self.after(5, action.verb);
+                }
+            }
+        }
+    }
+
+    fn isolate(&mut self, member: ReplicaId, sampler: &mut Sampler) {
+        let count = self.replicas;
+        let mut minority = vec![member];
+        minority.extend(
+            (Quorums::of(count).view_change + 1..count).map(|_| any_replica(count, sampler)),
+        );
+        let sides = links_from(&minority, count);
+        self.after(
+            0,
+            sampler.one_of([Verb::Cut(sides), Verb::Cut(sides), Verb::Mute(sides)]),
+        );
+        self.undo_after(1, Verb::Join(sides));
+    }
+
+    fn cut(&mut self, sides: Links, rounds: u32) {
+        self.after(0, Verb::Cut(sides));
+        self.undo_after(rounds, Verb::Join(sides));
+    }
+
+    fn filter(&mut self, links: Links, kinds: &[MessageKind], rounds: u32) {
+        self.after(
+            0,
+            Verb::Filter(links, kinds.iter().copied().collect(), None),
+        );
+        self.undo_after(rounds, Verb::Filter(links, KindSet::default(), None));
+    }
+
+    /// Delivers the held messages, and holds back the next ones.
+    fn flush(&mut self, delay: u64, links: Links, kinds: &[MessageKind]) {
+        self.after(delay, Verb::Release(links));
+        self.after(
+            delay + 1,
+            Verb::Hold(links, kinds.iter().copied().collect(), None),
+        );
+    }
+
+    fn after(&mut self, ticks: u64, verb: Verb) {
+        self.scheduled.push((self.round_began + ticks, verb));
+    }
+
+    fn undo_after(&mut self, rounds: u32, verb: Verb) {
+        self.undos.push((self.round + rounds, verb));
+    }
+}
+
+/// Returns a counter that changes whenever the given protocol step happens.
+fn step_counter(step: Step, simulator: &Simulator) -> u64 {
+    match step {
+        Step::ViewEntered => u64::from(replica_in_highest_view(simulator).1.0),
+        Step::ViewStarted => simulator.views_started(GROUP_PARTITION_0),
+        Step::Reply => simulator.replies(GROUP_PARTITION_0),
+        Step::ShortDelay => simulator.tick().0 / SHORT_DELAY_TICKS,
+        Step::LongDelay => simulator.tick().0 / LONG_DELAY_TICKS,
+    }
+}
+
+fn any_replica(count: u8, sampler: &mut Sampler) -> ReplicaId {
+    ReplicaId(sampler.pick(0..count).unwrap_or(0))
+}
+
+/// Returns the first replica in the highest view, and that view.
+fn replica_in_highest_view(simulator: &Simulator) -> (ReplicaId, View) {
+    let replicas = (0..simulator.values().cluster.replicas).map(ReplicaId);
+    let views = replicas.filter_map(|replica| {
+        let group = simulator.group(replica, GROUP_PARTITION_0)?;
+        let view = group.borrow().replica.view();
+        Some((replica, view))
+    });
+    views
+        .rev()
+        .max_by_key(|&(_, view)| view)
+        .unwrap_or((ReplicaId(0), View(0)))
+}
+
+/// The links from these replicas to all others.
+fn links_from(senders: &[ReplicaId], count: u8) -> Links {
+    let others = (0..count).map(ReplicaId).filter(|it| !senders.contains(it));
+    Links {
+        from: senders.iter().copied().map(Process::Replica).collect(),
+        to: others.map(Process::Replica).collect(),
+    }
+}
+
+fn all_links(count: u8) -> Links {
+    let all: ProcessSet = (0..count).map(ReplicaId).map(Process::Replica).collect();
+    Links { from: all, to: all }
+}
+
+fn links_to(receiver: ReplicaId, count: u8) -> Links {
+    let Links { from, to } = links_from(&[receiver], count);
+    Links { from: to, to: from }
+}
