@@ -73,8 +73,8 @@ pub(crate) fn assert_verdict(sim: &Simulation, expected: VerdictKind) {
 
 /// Asserts that some replica has taken a marked branch.
 #[track_caller]
-pub(crate) fn assert_reached(session: &Simulation, mark: Mark) {
-    let record = session.simulator().world().record.borrow();
+pub(crate) fn assert_reached(sim: &Simulation, mark: Mark) {
+    let record = sim.simulator().world().record.borrow();
     record.coverage.marks.assert_hit(mark);
 }
 

@@ -1,16 +1,11 @@
 //! Tests of the `mutants` table, and of shrinking an injected bug to a regression test.
 
-use std::path::Path;
 use std::process::Command;
 
 use engine::fuzz::MUTANTS;
-use engine::oracle::Invariant;
-use engine::run::Simulation;
-use engine::scenario::decode;
-use engine::trace::{Recorder, Recording};
 use serde_json::Value;
 
-use crate::harness::{json_lines, run_cli, stdout};
+use crate::harness::{TempFile, json_lines, run_cli, stderr, stdout};
 
 #[test]
 fn mutants_table_has_a_passing_row_per_rule() {
@@ -123,23 +118,6 @@ fn generate_test(shrunk: &Value, invariant: &str) -> String {
     stdout(&output)
 }
 
-fn between<'a>(text: &'a str, before: &str, after: &str) -> &'a str {
-    let (_, rest) = text.split_once(before).unwrap();
-    rest.split_once(after).unwrap().0
-}
-
-/// Replays the link in a generated test, and returns whether the test would pass.
-fn passes(test: &str, invariant: Invariant) -> bool {
-    let link = between(test, "let link = \"", "\";");
-    let link: String = link.split("\\\n").map(str::trim_start).collect();
-    let ticks = between(test, "advance_ticks(", ")").parse().unwrap();
-    let recorder = Recorder::new(Recording::Nothing, 0);
-    let mut sim = Simulation::new(decode(&link).unwrap(), recorder).unwrap();
-    sim.advance_ticks(ticks);
-    let violations = sim.violations();
-    violations.iter().all(|found| found.property != invariant)
-}
-
 /// Removes the mutation from a generated test's link.
 fn without_mutation(test: &str, mutation: &str) -> String {
     let planted = format!("mutations={mutation}&");
@@ -149,50 +127,37 @@ fn without_mutation(test: &str, mutation: &str) -> String {
 
 #[test]
 fn injected_bug_shrinks_to_test_that_fails_until_fixed() {
-    let shrunk = find_and_shrink("M08", "I4");
-    let test = generate_test(&shrunk, "I4");
-    assert!(test.contains("Property::I4"), "{test}");
-    assert!(!passes(&test, Invariant::Durability), "{test}");
-    assert!(
-        passes(&without_mutation(&test, "M08"), Invariant::Durability),
-        "{test}"
-    );
+    let test = generate_test(&find_and_shrink("M08", "I4"), "I4");
+    let broken = compile_and_run(&test);
+    assert!(broken.contains("test planted ... FAILED"), "{broken}");
+    assert!(broken.contains("property: Durability"), "{broken}");
+    let fixed = compile_and_run(&without_mutation(&test, "M08"));
+    assert!(fixed.contains("test planted ... ok"), "{fixed}");
 }
 
-#[test]
-#[ignore = "builds a crate of its own and shrinks a long run: a minute or two"]
-fn generated_test_compiles_and_fails_until_fixed() {
-    let folder = std::env::temp_dir().join(format!("planted-{}", std::process::id()));
-    let test = generate_test(&find_and_shrink("M03", "I4"), "I4");
-    assert!(!cargo_test(&folder, &test), "{test}");
-    assert!(
-        cargo_test(&folder, &without_mutation(&test, "M03")),
-        "{test}"
-    );
-    std::fs::remove_dir_all(folder).unwrap();
-}
-
-/// Builds and runs a generated test in a crate that depends only on the engine. True if it passes.
-fn cargo_test(folder: &Path, test: &str) -> bool {
-    let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
-    let engine = workspace.join("engine");
-    std::fs::create_dir_all(folder.join("tests")).unwrap();
-    std::fs::create_dir_all(folder.join("src")).unwrap();
-    let manifest = format!(
-        "[package]\nname = \"planted\"\nversion = \"0.0.0\"\nedition = \"2024\"\n\
-         [dependencies]\nengine = {{ path = {engine:?} }}\n[workspace]\n"
-    );
-    std::fs::write(folder.join("Cargo.toml"), manifest).unwrap();
-    std::fs::write(folder.join("src/lib.rs"), "").unwrap();
-    std::fs::write(folder.join("tests/planted.rs"), test).unwrap();
-    std::fs::copy(workspace.join("Cargo.lock"), folder.join("Cargo.lock")).unwrap();
-    let output = Command::new(env!("CARGO"))
-        .args(["test", "--offline", "--test", "planted"])
-        .env("CARGO_TARGET_DIR", folder.join("target"))
-        .current_dir(folder)
+/// Compiles a generated test against the engine library that cargo has just built, which saves
+/// building it again. Returns the test's output.
+fn compile_and_run(test: &str) -> String {
+    let suite = std::env::current_exe().unwrap();
+    let dependencies = suite.parent().unwrap();
+    let files = std::fs::read_dir(dependencies).unwrap().map(Result::unwrap);
+    let libraries = files.filter(|file| {
+        let name = file.file_name().into_string().unwrap();
+        name.starts_with("libengine-") && name.ends_with(".rlib")
+    });
+    let engine = libraries.max_by_key(|file| file.metadata().unwrap().modified().unwrap());
+    let source = TempFile::with_content("planted.rs", test);
+    let binary = TempFile::named("planted.exe");
+    let compiled = Command::new(std::env::var_os("RUSTC").unwrap_or("rustc".into()))
+        .args(["--edition=2024", "--test", "--crate-name=planted"])
+        .arg(format!(
+            "--extern=engine={}",
+            engine.unwrap().path().display()
+        ))
+        .arg(format!("-Ldependency={}", dependencies.display()))
+        .args(["-o", &binary.path().to_string(), &source.path().to_string()])
         .output()
         .unwrap();
-    let text = stdout(&output);
-    assert!(text.contains("test planted ... "), "{output:?}");
-    output.status.success()
+    assert!(compiled.status.success(), "{}", stderr(&compiled));
+    stdout(&Command::new(binary.path().to_string()).output().unwrap())
 }

@@ -224,6 +224,22 @@ mod tests {
     }
 
     #[test]
+    fn executed_op_is_not_checked_against_a_later_incarnations_checkpoint() {
+        let mut world = FakeCluster::new(3);
+        world.execute_everywhere(6);
+        world.tick();
+        // R1 resumes after op 2 and restarts again, before the end of the tick checks that jump.
+        world.restart(1);
+        world.execute(1, &chain(3)[2], 3);
+        world.restart(1);
+        world.members[1].restored = Op(4);
+        world.members[1].checkpoint = Op(4);
+        world.execute(1, &chain(5)[4], 5);
+        world.tick();
+        assert_eq!(world.violation_count(Invariant::NoGaps), 0);
+    }
+
+    #[test]
     fn entry_lost_to_injected_damage_is_exempt() {
         let mut world = FakeCluster::new(3);
         world.execute_everywhere(3);

@@ -7,12 +7,13 @@ use super::sync;
 use crate::ids::{GROUP_PARTITION_0, ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::testing::{
-    assert_converges, count_protocol_events, filter_map_events, hashes, inspect_replica, simulate,
-    simulate_to_convergence, simulation_from_url,
+    assert_converges, assert_reached, count_protocol_events, filter_map_events, hashes,
+    inspect_replica, simulate, simulate_to_convergence, simulation_from_url,
 };
 use crate::trace::EventKind;
 use crate::vsr::Replica;
 use crate::vsr::events::host::{Allocation, HostEvent};
+use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 
 const R1: ReplicaId = ReplicaId(1);
@@ -242,12 +243,44 @@ fn rebuild_on_a_full_disk_waits_until_space_is_freed() {
     assert_converges(&mut sim);
 }
 
+// Overwriting truncated entries.
+
+/// Fast view changes, and no request but those in the script.
+const SCRIPTED: &str = "load=0&delay-mean=1&heartbeat=5&heartbeat-wait=20&retry=10000";
+
 #[test]
 fn a_write_that_waited_for_a_superblock_does_not_overwrite_a_newer_op() {
-    simulate_to_convergence("v=1&seed=5002589&faults=swarm-3", 7_900);
+    // R4 receives op 7 from three primaries. The first write is slow, the second waits for its
+    // slot, and the third for a slow superblock write. Either slow write may complete first.
+    let script = "0.warm.1_a20.cut.04-123_a0.slow.4.1000_a0.write.c0.to0_when-r4-head-7.slow.4.1\
+        _when-r1-primary.heal_when-r4-normal-v1.expect-r0-normal-v1_a8.cut.14-023_a0.write.c1.to1\
+        _when-r2-primary.slow.4.1000_a0.heal_when-r4-normal-v2.slow.4.1_a0.write.c2.to2";
+    for seed in 1..=6 {
+        let link = format!("v=1&seed={seed}&replicas=5&clients=3&{SCRIPTED}&do={script}");
+        let mut sim = simulate(&link, 2_500);
+        assert_reached(&sim, Mark::QueuedWriteOvertaken);
+        let wal = |replica| {
+            sim.simulator()
+                .wal_prepares(ReplicaId(replica), GROUP_PARTITION_0)
+        };
+        assert_eq!(wal(4), wal(2), "{link}");
+        assert_converges(&mut sim);
+    }
 }
 
 #[test]
-fn a_quorum_recovers_from_tearing_the_overwrite_of_a_truncated_entry() {
-    simulate_to_convergence("v=1&seed=5005159&faults=swarm-3", 1_300);
+fn a_torn_overwrite_of_a_truncated_entry_does_not_block_a_view_change() {
+    // R0 tears the write that replaces its op 5. Without R1, the next view needs R0's nack.
+    let script = "0.warm.1_a20.cut.0-12_a0.write.c0.to0_when-r1-primary.heal\
+        _when-r0-normal-v1.filter.1to2.Prepare_a20.slow.0.100_a0.tear.0_a0.write.c1.to1\
+        _when-r0-head-5.crash.1_a1.crash.0_a0.slow.0.1_a1.restart.0_a0.expect-r2-primary";
+    let mut sim = simulate(&format!("v=1&clients=2&{SCRIPTED}&do={script}"), 2_000);
+    assert!(inspect_replica(
+        &sim,
+        ReplicaId(2),
+        GROUP_PARTITION_0,
+        Replica::accepts_requests
+    ));
+    assert_reached(&sim, Mark::TornOverwrite);
+    assert_converges(&mut sim);
 }

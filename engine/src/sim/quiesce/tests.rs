@@ -200,16 +200,6 @@ fn a_short_retry_timeout_does_not_make_state_transfer_alternate() {
 }
 
 #[test]
-fn executed_op_is_not_checked_against_a_later_incarnations_checkpoint() {
-    simulate_to_convergence("v=1&seed=4004100&faults=swarm-3", 10_000);
-}
-
-#[test]
-fn retries_of_deleted_groups_do_not_starve_metadata_repair() {
-    simulate_to_convergence("v=1&seed=4000622&faults=swarm-3", 10_000);
-}
-
-#[test]
 fn state_transfer_backoff_does_not_outlast_a_stalled_view() {
     simulate_to_convergence("v=1&seed=7001500&faults=swarm-3", 10_000);
 }
@@ -229,21 +219,6 @@ fn a_quorum_may_take_several_views_to_fetch_a_snapshot() {
 }
 
 #[test]
-fn the_last_reachable_copy_of_an_op_is_served_after_state_transfer() {
-    simulate_to_convergence("v=1&seed=9207145&faults=swarm-3", 10_000);
-}
-
-#[test]
 fn a_new_state_transfer_does_not_wait_for_the_source_of_an_abandoned_one() {
     simulate_to_convergence("v=1&seed=10001397&faults=swarm-3", 10_000);
-}
-
-#[test]
-fn a_delayed_start_view_causes_no_ack_of_a_truncated_entry() {
-    simulate_to_convergence("v=1&seed=10606135&faults=swarm-3", 2_200);
-}
-
-#[test]
-fn fault_atlas_counts_a_corrupt_prepare_before_its_header_is_written() {
-    simulate_to_convergence("v=1&seed=10802162&faults=swarm-3", 10_000);
 }

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, View};
 use crate::vsr::entry::Header;
+use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, LeaveCause};
 use crate::vsr::kind::MessageKind;
@@ -44,6 +45,26 @@ fn has_voted(cluster: &Cluster, r: u8) -> bool {
         *emitter == r && matches!(note, ProtocolEvent::LeaveVoted { .. })
     };
     cluster.events.iter().any(voted)
+}
+
+#[test]
+fn retries_slow_down_while_no_peer_answers() {
+    // A lagging replica may host dozens of deleted groups, whose retries would fill its links.
+    let mut cluster = three_replicas(1);
+    cluster.isolate(2);
+    cluster.crash(2);
+    cluster.restart(2);
+    let mut sent_during = |ticks| {
+        cluster.clear_history();
+        cluster.run(ticks);
+        [MessageKind::RequestStartView, MessageKind::StartViewChange]
+            .map(|kind| cluster.count_sent(2, kind))
+    };
+    let [early, _, late] = [4_000, 7_000, 4_000].map(&mut sent_during);
+    for (early, late) in early.into_iter().zip(late) {
+        assert!(late > 0 && late * 4 < early, "{early}, then {late}");
+    }
+    cluster.replica(2).marks.assert_hit(Mark::ProbeBackoff);
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use crate::ids::{Op, View};
+use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{EnterCause, RequestDropped, TransferCause, TransferEnd};
 use crate::vsr::events::snapshot::SnapshotEvent;
@@ -122,6 +123,38 @@ fn replica_keeps_its_entries_until_the_fetched_snapshot_is_durable() {
     cluster.fast_disk(2);
     assert!(cluster.run_until(1_000, |cluster| caught_up(cluster, 2)));
     cluster.assert_replicas_agree();
+}
+
+#[test]
+fn entries_that_a_transfer_skipped_are_still_served() {
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    // R2 fills its WAL without a checkpoint. The others commit op 8 on the checkpoint at op 4.
+    cluster.warm_up(0);
+    cluster.slow_disk(2);
+    for op in 2..=8 {
+        if op == 6 {
+            cluster.slow_disk(0);
+            cluster.slow_disk(1);
+        }
+        cluster.write(0, 0);
+        cluster.run_until_idle();
+        (0..3).for_each(|r| cluster.finish_prepares(r));
+        cluster.run_until_idle();
+    }
+    cluster.block(2, 0, MessageKind::RequestPrepares);
+    cluster.block(2, 1, MessageKind::RequestPrepares);
+    cluster.crash(2);
+    cluster.restart(2);
+    cluster.fast_disk(2);
+    assert!(cluster.run_until(400, |cluster| cluster.finished_transfers(2) == [4]));
+
+    let (from, to) = (Op(5), Op(6));
+    cluster.inject(1, 2, 0, Message::RequestPrepares { from, to });
+    assert_eq!(cluster.count_sent(2, MessageKind::RepairPrepare), 2);
+    cluster
+        .replica(2)
+        .marks
+        .assert_hit(Mark::SkippedEntryServed);
 }
 
 #[test]
@@ -585,6 +618,7 @@ fn local_snapshot_older_than_the_fetched_one_is_not_written() {
     while cluster.replica(2).checkpoint() < Op(6) {
         cluster.finish_superblock(2);
     }
+    cluster.replica(2).marks.assert_hit(Mark::SnapshotOvertaken);
     assert!(
         cluster
             .pending_writes(2)

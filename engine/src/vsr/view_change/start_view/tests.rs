@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, View};
 use crate::vsr::entry::Header;
+use crate::vsr::events::mark::Mark;
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::log::SlotState;
@@ -90,6 +91,49 @@ fn start_view_keeps_matching_entries_and_discards_conflicting_ones() {
         Some(&4),
         "R2 acks only the synced entries"
     );
+}
+
+#[test]
+fn a_delayed_start_view_causes_no_ack_of_a_truncated_entry() {
+    let mut cluster = three_replicas(1);
+    cluster.isolate(2);
+    let shared = header_at(&cluster, 2, 2);
+    let (prepare, commit_max) = (entry_after(&shared, 0, "truncated"), Op(2));
+    let truncated = prepare.header.checksum;
+    cluster.inject(
+        0,
+        2,
+        0,
+        Message::Prepare {
+            prepare,
+            commit_max,
+        },
+    );
+    cluster.run_until_idle();
+    // R2 joins view 1 at op 5. Without op 4, it cannot tell that its op 3 was replaced.
+    let replacements = chain_after(&shared, 1, 3);
+    cluster.inject(
+        1,
+        2,
+        1,
+        start_view(5, &[Rc::clone(&replacements[2].header)]),
+    );
+    cluster.run_until_idle();
+    cluster.crash(2);
+    cluster.restart(2);
+    cluster.run_until_idle();
+    cluster.clear_history();
+
+    cluster.inject(1, 2, 1, start_view(2, &[shared]));
+    for prepare in replacements.into_iter().rev() {
+        cluster.inject(1, 2, 1, Message::RepairPrepare { prepare });
+    }
+    cluster.run_until_idle();
+    assert_eq!(cluster.replica(2).commit_min(), Op(5));
+    for (.., message) in &cluster.sent {
+        assert!(!matches!(message, Message::PrepareOk { checksum, .. } if *checksum == truncated));
+    }
+    cluster.replica(2).marks.assert_hit(Mark::LeftoverEntry);
 }
 
 #[test]
