@@ -227,11 +227,9 @@ impl Connection {
             Message::Reply(reply) => self.on_reply(now, from, frame.view, reply, out),
             Message::Eviction {
                 session, request, ..
-            } => {
-                if self.is_in_flight(*session, *request) {
-                    self.update_target(from, frame.view);
-                    self.lose_session(now, out);
-                }
+            } if self.is_in_flight(*session, *request) => {
+                self.update_target(from, frame.view);
+                self.lose_session(now, out);
             }
             _ => {}
         }
