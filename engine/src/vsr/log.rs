@@ -421,15 +421,6 @@ impl Log {
         }
     }
 
-    /// Lowers a floor that [`Self::skip_to`] set. A checkpoint's floor stays.
-    pub(super) fn undo_skip(&mut self, floor: Op) {
-        while self.anchor.is_none() && self.floor > floor {
-            self.slots.push_front(Slot::Missing);
-            self.floor = self.floor.previous();
-            self.held_through = self.floor;
-        }
-    }
-
     fn raise_floor(&mut self, floor: Op) {
         while self.floor < floor {
             self.floor = self.floor.next();
@@ -513,10 +504,8 @@ impl Log {
         if self.proven_from > executed.next() {
             return true;
         }
-        match self.header(executed.next()) {
-            Some(header) => Some(header.parent) == self.identity(executed),
-            None => true,
-        }
+        let ends = self.header(executed.next()).zip(self.identity(executed));
+        ends.is_none_or(|(next, executed)| next.parent == executed)
     }
 
     /// Whether every header is at its own op, and `held_through` ends at the first missing body.

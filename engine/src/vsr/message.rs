@@ -98,7 +98,7 @@ pub struct DoViewChange {
     pub commit_max: Op,
     pub head: Op,
     /// Ops `commit_max + 1..=head` in ascending order, preceded by `commit_max` itself if its
-    /// header is known.
+    /// header is known. With an inventory, one more entry follows for each of its bodies.
     pub entries: Vec<DvcEntry>,
     /// Whether corruption may hide entries above `head`.
     pub uncertain: bool,
@@ -116,14 +116,15 @@ pub struct DoViewChange {
     pub inventory: Option<Inventory>,
 }
 
-/// The committed ops that a replica can still supply (protocol section 9).
+/// What a replica can still supply, whether or not it is in its log (protocol section 9).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Inventory {
-    /// The last op that the replica has executed or checkpointed.
+    /// The last op that the replica has executed or has in a snapshot.
     pub executed: Op,
-    /// The header of `executed`, unless the log has skipped ahead for a state transfer.
+    /// The header of `executed`.
     pub header: Option<Rc<Header>>,
-    /// The ops after `executed`, up to `commit_max`, whose bodies the replica holds.
+    /// The ops after `executed` whose bodies the replica holds. Their headers are at the end of
+    /// [`DoViewChange::entries`].
     pub bodies: Vec<Op>,
 }
 
@@ -418,6 +419,25 @@ impl Message {
 }
 
 impl DoViewChange {
+    /// The entries that describe the sender's log, without those of its inventory.
+    pub(crate) fn log(&self) -> &[DvcEntry] {
+        let bodies = self.inventory.as_ref().map_or(0, |it| it.bodies.len());
+        &self.entries[..self.entries.len().saturating_sub(bodies)]
+    }
+
+    /// Returns the entry for `op` in the sender's log.
+    pub(crate) fn entry(&self, op: Op) -> Option<&DvcEntry> {
+        let index = op.0.checked_sub(self.log().first()?.op.0)?;
+        self.log().get(usize::try_from(index).ok()?)
+    }
+
+    /// Returns the header with this checksum, if the sender holds its body.
+    pub(super) fn body(&self, checksum: Checksum) -> Option<&Rc<Header>> {
+        let held = self.entries.iter().filter(|it| it.vote == Vote::Present);
+        held.filter_map(|it| it.header.as_ref())
+            .find(|header| header.checksum == checksum)
+    }
+
     fn mix_into(&self, hash: u64) -> u64 {
         let head = [
             u64::from(self.log_view.0),

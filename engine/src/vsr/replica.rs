@@ -6,6 +6,7 @@ mod transitions;
 
 use std::rc::Rc;
 
+use crate::collections::VecMap;
 use crate::digest::mix;
 use crate::ids::{Checksum, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View};
 use crate::prng::Rng;
@@ -18,7 +19,7 @@ use crate::vsr::io::{Effect, Input, StateMachine};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::knobs::Knobs;
 use crate::vsr::log::{DroppedEntry, Log};
-use crate::vsr::message::{Frame, Message};
+use crate::vsr::message::{Frame, Message, Prepare};
 use crate::vsr::mutation::{Mutation, Mutations, Rules};
 use crate::vsr::phase::Phase;
 use crate::vsr::quorum::Quorums;
@@ -75,6 +76,9 @@ pub struct Replica {
     /// The op of the last snapshot that this incarnation loaded.
     pub(super) restored_checkpoint: Op,
     pub(super) log: Log,
+    /// In a `replicated` group, the last entry written to the WAL at each op above the checkpoint. The
+    /// log may have skipped or dropped it, and it may be the only copy left.
+    pub(super) wal_bodies: VecMap<Op, Rc<Prepare>>,
     pub(super) sessions: Sessions,
     pub(super) timers: Timers,
     pub(super) jitter: Rng,
@@ -136,6 +140,7 @@ impl Replica {
             checkpoint: superblock.checkpoint.clone(),
             restored_checkpoint: superblock.checkpoint.op(),
             log: Log::from_checkpoint(Rc::clone(&superblock.checkpoint.header)),
+            wal_bodies: VecMap::new(),
             sessions: Sessions::new(knobs.sessions_max),
             timers: Timers::default(),
             jitter,

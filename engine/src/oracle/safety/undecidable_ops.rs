@@ -55,7 +55,7 @@ impl Voter<'_> {
     fn entries(&self, op: Op) -> impl Iterator<Item = Option<&DvcEntry>> {
         self.votes
             .iter()
-            .map(move |vote| vote.entries.iter().find(|entry| entry.op == op))
+            .map(move |vote| vote.log().iter().find(|entry| entry.op == op))
     }
 
     fn checksum_at(&self, op: Op) -> Option<Checksum> {
@@ -74,7 +74,7 @@ impl Voter<'_> {
     /// Whether any of this replica's DoViewChange messages counts as a nack of `op`.
     fn nacks(&self, op: Op, checksum: Option<Checksum>, canonical: View) -> bool {
         self.votes.iter().any(|vote| {
-            let entry = vote.entries.iter().find(|entry| entry.op == op);
+            let entry = vote.log().iter().find(|entry| entry.op == op);
             if op <= vote.commit_max {
                 return false;
             }
@@ -91,7 +91,7 @@ impl Voter<'_> {
                 // A replica with damage above its head lists every slot up to the last unreadable
                 // one, so it nacks the ops beyond that list.
                 None => {
-                    let last = vote.entries.last().map(|entry| entry.op);
+                    let last = vote.log().last().map(|entry| entry.op);
                     vote.head < op && (!vote.uncertain || last > Some(vote.head))
                 }
             }

@@ -12,7 +12,7 @@ use crate::oracle::BrokenAssumption;
 use crate::scenario::{Action, Setting, Verb, WalPart};
 use crate::sim::cluster::Cluster;
 use crate::sim::cluster::storage::{BlockState, Storage};
-use crate::vsr::io::{Durability, Status};
+use crate::vsr::io::Status;
 
 /// Whether a random fault may be injected now: it must have an effect, and be survivable if the
 /// atlas is enabled.
@@ -80,18 +80,6 @@ fn is_within_budget(cluster: &Cluster, replica: ReplicaId, group: GroupId, op: O
     let others = cluster.storages(group).filter(|it| it.replica != replica);
     let faulty = others.filter(|it| it.is_rebuilding() || !it.is_slot_healthy(op));
     faulty.count() + 1 < usize::from(replication)
-        && !is_last_durable_copy(cluster, replica, group, op)
-}
-
-/// A `replicated` group can commit an op that is on a single disk, and crashes may destroy the
-/// copies in memory.
-fn is_last_durable_copy(cluster: &Cluster, replica: ReplicaId, group: GroupId, op: Op) -> bool {
-    let superblock = cluster.storage(replica, group).superblock();
-    let copies = cluster.storages(group).filter(|it| {
-        it.block_state(op, Zone::Prepares) == BlockState::Intact || it.checkpoint() >= Some(op)
-    });
-    superblock.is_some_and(|it| it.durability == Durability::Replicated)
-        && copies.map(|it| it.replica).eq([replica])
 }
 
 /// The ops written to a WAL, including corrupt ones and those whose header is still in flight.
@@ -177,7 +165,7 @@ pub(super) fn nemesis_view(cluster: &Cluster, replica: ReplicaId) -> ReplicaView
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::simulate;
+    use crate::testing::{simulate, simulate_to_convergence};
 
     fn allows(link: &str, action: &str) -> bool {
         let action = Action::from_text(action).unwrap();
@@ -212,10 +200,16 @@ mod tests {
     }
 
     #[test]
-    fn the_only_durable_copy_of_a_replicated_op_is_protected() {
+    fn cluster_recovers_after_the_only_durable_copy_of_a_replicated_op_is_destroyed() {
         let link = "v=1&load=0&durability=replicated&do=0.warm.1_a20.slow.0.1000_a0.slow.1.1000_a0.write.c0_a50.crash.2";
-        assert!(allows(link, "corrupt.2.op2.prepare"));
-        assert!(!allows(link, "corrupt.2.op3.prepare"));
-        assert!(!allows(link, "wipe.2"));
+        for fault in ["corrupt.2.op3.prepare", "corrupt.2.op3.both", "wipe.2"] {
+            assert!(allows(link, fault), "{fault}");
+            let link = format!(
+                "{link}_a0.{fault}_a0.crash.0_a0.crash.1_a0.slow.0.1_a0.slow.1.1\
+                 _a1.restart.0_a0.restart.1_a0.restart.2"
+            );
+            let simulation = simulate_to_convergence(&link, 3_000);
+            assert_eq!(simulation.totals().acked_ops_lost, 1, "{fault}");
+        }
     }
 }

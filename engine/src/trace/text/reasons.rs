@@ -472,7 +472,7 @@ fn describe_merge(view: View, outcome: MergeOutcome) -> String {
              in a restart, and not every replica has replied"
         ),
         MergeOutcome::ChosenAtRisk { head, commit_max } => format!(
-            "chose the longest log for view {view} because too few logs are intact: head op {head}, \
+            "chose the longest surviving log for view {view} because too few logs are intact: head op {head}, \
              committed up to op {commit_max}; any acknowledged op above op {head} is lost"
         ),
     }

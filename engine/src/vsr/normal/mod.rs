@@ -548,6 +548,7 @@ impl Replica {
 
     pub(super) fn write_prepare(&mut self, prepare: &Rc<Prepare>, ctx: &mut Context<'_>) {
         ctx.effects.push(Effect::WritePrepare(Rc::clone(prepare)));
+        self.track_wal_body(prepare);
         let has_slot =
             prepare.header.op.0 <= self.checkpoint().0 + u64::from(self.knobs.journal_slots);
         if !has_slot {

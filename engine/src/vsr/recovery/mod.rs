@@ -160,6 +160,7 @@ impl Replica {
         let ends_at_gap = self.mutations.contains(Mutation::TruncateAtGap);
         let mut is_cut = false;
         for prepare in prepares {
+            self.track_wal_body(prepare);
             let header = &prepare.header;
             if header.op <= self.log.floor() {
                 self.log.track_in_wal(header);

@@ -74,10 +74,7 @@ impl Replica {
         )?;
         self.check_superblock()?;
         self.check_log()?;
-        // A `replicated` group may roll back its commit point after crashes (protocol section 9).
-        if !self.acks_from_memory() {
-            self.check_commit_point()?;
-        }
+        self.check_commit_point()?;
         self.check_status()
     }
 

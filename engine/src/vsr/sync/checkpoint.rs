@@ -36,10 +36,14 @@ impl Snapshots {
         self.kept.iter().find(|kept| kept.checksum == checksum)
     }
 
+    /// The snapshots that are waiting to become durable.
+    pub(in crate::vsr) fn pending(&self) -> impl Iterator<Item = &Rc<Snapshot>> {
+        self.writing.iter().chain(&self.next)
+    }
+
     /// Whether a snapshot beyond the op `executed` is waiting to become durable.
     pub(in crate::vsr) fn has_pending_beyond(&self, executed: Op) -> bool {
-        let mut waiting = self.writing.iter().chain(&self.next);
-        waiting.any(|snapshot| snapshot.op() > executed)
+        self.pending().any(|snapshot| snapshot.op() > executed)
     }
 
     fn keep(&mut self, snapshot: Rc<Snapshot>) {

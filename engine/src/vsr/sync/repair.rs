@@ -81,6 +81,7 @@ impl Replica {
         if self.transfer.is_active() {
             self.abandon_transfer(TransferEnd::Unneeded, ctx);
         }
+        self.repair_from_own_wal(ctx);
         if self.repair.request.is_some() {
             return;
         }
@@ -147,7 +148,7 @@ impl Replica {
     }
 
     /// The highest op in the log that fits in the WAL. Later ops wait for the next checkpoint.
-    fn last_fetchable(&self) -> Op {
+    pub(in crate::vsr) fn last_fetchable(&self) -> Op {
         self.log.head().min(self.journal_limit())
     }
 

@@ -503,6 +503,18 @@ impl Replica {
         }
     }
 
+    /// Stops waiting for a snapshot newer than `checkpoint`, which may no longer exist.
+    pub(in crate::vsr) fn cancel_transfer_beyond(&mut self, checkpoint: Op, ctx: &mut Context<'_>) {
+        self.transfer.wanted = self.transfer.wanted.min(checkpoint);
+        if self
+            .transfer
+            .progress()
+            .is_some_and(|(op, ..)| op > checkpoint)
+        {
+            self.abandon_transfer(TransferEnd::TargetGone, ctx);
+        }
+    }
+
     /// Discards the chunks received so far.
     pub(in crate::vsr) fn abandon_transfer(&mut self, because: TransferEnd, ctx: &mut Context<'_>) {
         self.pause_transfer();

@@ -120,7 +120,10 @@ impl Cluster {
         assert!(!self.is_up(r), "the replica must be down");
         let config = replica_config(r, self.replica_count());
         let node = self.node(r);
-        node.superblock = Replica::format(config);
+        node.superblock = Superblock {
+            durability: node.superblock.durability,
+            ..Replica::format(config)
+        };
         node.slots.clear();
         node.snapshots.clear();
         node.is_wiped = true;

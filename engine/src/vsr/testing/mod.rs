@@ -193,7 +193,7 @@ impl Cluster {
         Self::with_durability(replica_count, Knobs::default(), Durability::Replicated)
     }
 
-    fn with_durability(replica_count: u8, knobs: Knobs, durability: Durability) -> Self {
+    pub(crate) fn with_durability(replica_count: u8, knobs: Knobs, durability: Durability) -> Self {
         let nodes = (0..replica_count).map(|r| Node {
             ticks: 0,
             replica: None,

@@ -394,6 +394,8 @@ fn merge_never_silently_drops_an_acknowledged_op() {
                 }
                 MergeOutcome::ChosenAtRisk { head, .. } => {
                     assert_eq!(heard.len(), 3, "{history:?}");
+                    let surviving = history.iter().fold(0_u64, |all, it| all | it.surviving);
+                    assert_eq!(head.0, u64::from(surviving.trailing_ones()), "{history:?}");
                     at_risk += 1;
                     lost += u32::from(head.0 < needed);
                 }

@@ -4,8 +4,8 @@
 pub mod dvc_merge;
 pub(super) mod forfeit;
 pub(super) mod lagging_primary;
-mod lost_commits;
 pub(super) mod start_view;
+mod survivors;
 
 use std::rc::Rc;
 
@@ -271,17 +271,21 @@ impl Replica {
             header: self.log.header(op).map(Rc::clone),
             vote: self.vote_on(op),
         });
+        let mut entries = entries.collect();
+        let inventory = self
+            .acks_from_memory()
+            .then(|| self.take_inventory(&mut entries));
         DoViewChange {
             log_view: self.log_view,
             commit_max,
             head,
-            entries: entries.collect(),
+            entries,
             uncertain: hidden.is_some(),
             trusted: self.is_trusted() && !self.is_rebuilding(),
             rebuilding: self.is_rebuilding(),
             checkpoint: self.servable_checkpoint(),
             lives: self.durable.lives,
-            inventory: self.acks_from_memory().then(|| self.inventory()),
+            inventory,
         }
     }
 
@@ -307,7 +311,7 @@ impl Replica {
     /// Records a hit for each mutation that changed one of our votes in `dvc`.
     fn record_vote_mutations(&self, dvc: &DoViewChange, ctx: &mut Context<'_>) {
         let has_vote = |vote, is_corrupt| {
-            let mut entries = dvc.entries.iter();
+            let mut entries = dvc.log().iter();
             entries.any(|it| it.vote == vote && self.log.is_damaged(it.op) == is_corrupt)
         };
         if has_vote(Vote::Nack, true) {
@@ -483,14 +487,11 @@ impl Replica {
     ) {
         // A long-delayed StartView can repeat the view whose log we already have.
         let is_new_log = self.log_view != self.view;
-        let may_forget =
-            self.acks_from_memory() || self.mutations.contains(Mutation::ReportOnlyExecutedOps);
-        if is_new_log && may_forget {
-            // If a quorum lost its memory, ops that were known to be committed may be gone.
-            self.commit_max = self.commit_max.min(head);
-        }
         if is_new_log && self.acks_from_memory() {
-            self.forget_lost_commits(suffix, head);
+            self.forget_revocable_commits(checkpoint, ctx);
+        }
+        if is_new_log && self.mutations.contains(Mutation::ReportOnlyExecutedOps) {
+            self.commit_max = self.commit_max.min(head);
         }
         if is_new_log && head < self.commit_max {
             return self.fail_assertion(
@@ -522,6 +523,7 @@ impl Replica {
             );
         }
         self.prove(ctx);
+        self.repair_from_own_wal(ctx);
     }
 
     // Starting the new view.

@@ -79,9 +79,9 @@ impl Replica {
         // relayed it, or it was delayed so long that state transfer has since given us later ops.
         let is_new = self.log_view < sender.view;
         let may_be_outdated = sender.replica != primary || self.has_executed_op_from(sender.view);
-        if is_new && may_be_outdated && start.head() < self.commit_max {
+        if is_new && may_be_outdated && start.head() < self.irrevocable_commit() {
             self.marks.hit(Mark::StartViewBelowCommit);
-            return Some(nothing_new(self.commit_max));
+            return Some(nothing_new(self.irrevocable_commit()));
         }
         match self.status() {
             Status::Recovering | Status::RecoveringHead => {

@@ -347,7 +347,7 @@ fn describes_view_change_events() {
             ViewChange | 1 cannot choose the log for view 1: op 7 may have been committed, but every replica replied and none has a copy
             ViewChange | 1 merged the logs for view 1: head op 7, committed up to op 5
             ViewChange | 1 cannot choose the log for view 1 yet: it has 1 of 2 logs that lost nothing in a restart, and not every replica has replied
-            ViewChange | 1 chose the longest log for view 1 because too few logs are intact: head op 7, committed up to op 5; any acknowledged op above op 7 is lost
+            ViewChange | 1 chose the longest surviving log for view 1 because too few logs are intact: head op 7, committed up to op 5; any acknowledged op above op 7 is lost
             ViewChange | 1 has the full log of a started view up to op 7 and can nack again
             ViewChange | 1 kept op 7 in the new view: 1 copy; its own log has the op
             ViewChange | 1 ended the new log before op 7: with 2 nacks, it counts as uncommitted; its own log lacks the op

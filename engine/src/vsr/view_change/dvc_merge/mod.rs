@@ -3,11 +3,11 @@
 
 use std::rc::Rc;
 
-use super::lost_commits::{missed_rollback, rollback_point};
+use super::survivors::longest_surviving_prefix;
 use crate::ids::{Checksum, Op, View};
 use crate::vsr::entry::Header;
 use crate::vsr::events::reason::MergeOutcome;
-use crate::vsr::message::{DoViewChange, DvcEntry, Vote};
+use crate::vsr::message::{DoViewChange, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
 
 /// The merge's decision on one op above the commit point.
@@ -66,33 +66,42 @@ pub fn merge(
     let trusted = u8::try_from(trusted).unwrap_or(u8::MAX);
     // Only a view-change quorum of trusted replicas is sure to include a witness of every committed
     // op.
-    let is_at_risk = trusted < quorums.view_change;
-    if is_at_risk && !all_answered {
-        return Ok(waiting(MergeOutcome::AwaitingTrust {
-            trusted,
-            need: quorums.view_change,
-        }));
+    let merge = if trusted >= quorums.view_change {
+        merge_by_nacks(
+            &MergeInput::of(senders, mutations),
+            quorums.nack,
+            all_answered,
+        )?
+    } else {
+        let need = quorums.view_change;
+        waiting(MergeOutcome::AwaitingTrust { trusted, need })
+    };
+    let is_chosen = matches!(merge.outcome, MergeOutcome::Chosen { .. });
+    if !is_chosen && all_answered && trusted < replica_count {
+        return Ok(longest_surviving_prefix(senders));
     }
-    let mut input = MergeInput::of(senders, mutations);
-    if is_at_risk && let Some(header) = rollback_point(senders, input.commit_max) {
-        input.commit_max = header.op;
-        input.rolled_back_to = Some(header);
-    }
+    Ok(merge)
+}
+
+/// Chooses a log that has every committed op: only a nack quorum truncates one.
+fn merge_by_nacks(
+    input: &MergeInput<'_>,
+    nack_quorum: u8,
+    all_answered: bool,
+) -> Result<Merge, Conflict> {
     let committed = input.commit_max;
     if committed.0 > 0 && input.committed_header(committed).is_none() {
         // A sender knows that this op is committed, but no log received so far has its header.
-        let outcome = undecided(committed, 0, quorums.nack, all_answered);
+        let outcome = undecided(committed, 0, nack_quorum, all_answered);
         return Ok(waiting(outcome));
     }
-    let drops_undecided = mutations.contains(Mutation::TruncateUndecidedOp);
+    let drops_undecided = input.mutations.contains(Mutation::TruncateUndecidedOp);
     let mut decisions = Vec::new();
     let mut head = input.commit_max;
     for op in (input.commit_max.0 + 1..=input.head_max.0).map(Op) {
         let tally = input.tally(op)?;
         let has_copy = tally.copies > 0 && tally.header.is_some();
-        // If all replicas have reported and too few are trusted, an op that none of them holds is
-        // lost.
-        if tally.nacks >= quorums.nack || (is_at_risk && !has_copy) {
+        if tally.nacks >= nack_quorum {
             decisions.push(tally.decided(op, false));
             break;
         }
@@ -100,7 +109,7 @@ pub fn merge(
             break;
         }
         if !has_copy {
-            let mut undecided = waiting(undecided(op, tally.nacks, quorums.nack, all_answered));
+            let mut undecided = waiting(undecided(op, tally.nacks, nack_quorum, all_answered));
             undecided.decisions = decisions;
             return Ok(undecided);
         }
@@ -108,24 +117,19 @@ pub fn merge(
         head = op;
     }
     let has_uncertain = input.senders.iter().any(|dvc| dvc.uncertain);
-    if !is_at_risk && has_uncertain && !drops_undecided {
+    if has_uncertain && !drops_undecided {
         // Corruption may hide entries above a sender's head, so the op after the end needs a nack
         // quorum too.
         let end = head.next();
         let nacks = input.tally(end)?.nacks;
-        if nacks < quorums.nack {
-            return Ok(waiting(undecided(end, nacks, quorums.nack, all_answered)));
+        if nacks < nack_quorum {
+            return Ok(waiting(undecided(end, nacks, nack_quorum, all_answered)));
         }
     }
     let suffix = input.linked_suffix(head)?;
     let commit_max = highest_known_commit(input.commit_max, &suffix);
-    let outcome = if is_at_risk {
-        MergeOutcome::ChosenAtRisk { head, commit_max }
-    } else {
-        MergeOutcome::Chosen { head, commit_max }
-    };
     Ok(Merge {
-        outcome,
+        outcome: MergeOutcome::Chosen { head, commit_max },
         decisions,
         suffix,
     })
@@ -134,7 +138,7 @@ pub fn merge(
 /// Raises the reported commit number to the highest one recorded in the chosen headers, each of
 /// which refers to its own ancestors. A crash may have left every superblock with an older number,
 /// and the new primary would then have more uncommitted ops than its pipeline allows.
-fn highest_known_commit(reported: Op, chosen: &[Rc<Header>]) -> Op {
+pub(super) fn highest_known_commit(reported: Op, chosen: &[Rc<Header>]) -> Op {
     let commits = chosen.iter().map(|header| header.commit);
     commits.fold(reported, Op::max)
 }
@@ -178,8 +182,6 @@ struct MergeInput<'a> {
     senders: &'a [&'a DoViewChange],
     log_view: View,
     commit_max: Op,
-    /// The header at `commit_max`, if that was lowered because later ops are lost.
-    rolled_back_to: Option<Rc<Header>>,
     head_max: Op,
     mutations: Mutations,
 }
@@ -197,16 +199,11 @@ impl<'a> MergeInput<'a> {
         });
         let log_view = best.map(|dvc| dvc.log_view).unwrap_or_default();
         let canonical = senders.iter().filter(|dvc| dvc.log_view == log_view);
+        let commits = senders.iter().map(|dvc| valid_commit(dvc, log_view));
         Self {
             senders,
             log_view,
-            commit_max: senders
-                .iter()
-                .filter(|dvc| !missed_rollback(dvc, senders, log_view))
-                .map(|dvc| dvc.commit_max)
-                .max()
-                .unwrap_or_default(),
-            rolled_back_to: None,
+            commit_max: commits.max().unwrap_or_default(),
             head_max: canonical.map(|dvc| dvc.head).max().unwrap_or_default(),
             mutations,
         }
@@ -226,7 +223,7 @@ impl<'a> MergeInput<'a> {
     fn canonical_header(&self, op: Op) -> Result<Option<Rc<Header>>, Conflict> {
         let mut found: Option<Rc<Header>> = None;
         for dvc in self.canonical() {
-            let Some(header) = entry(dvc, op).and_then(|entry| entry.header.as_ref()) else {
+            let Some(header) = dvc.entry(op).and_then(|entry| entry.header.as_ref()) else {
                 continue;
             };
             match &found {
@@ -248,7 +245,7 @@ impl<'a> MergeInput<'a> {
         }
         let parent = self.canonical_header(op.next())?.map(|above| above.parent);
         let corroborated = self.senders.iter().find_map(|dvc| {
-            let header = entry(dvc, op)?.header.as_ref()?;
+            let header = dvc.entry(op)?.header.as_ref()?;
             (Some(header.checksum) == parent).then(|| Rc::clone(header))
         });
         Ok((corroborated, parent))
@@ -265,11 +262,11 @@ impl<'a> MergeInput<'a> {
         if dvc.log_view < self.log_view && op > self.head_max {
             return Vote::Nack;
         }
-        if let Some(listed) = entry(dvc, op) {
+        if let Some(listed) = dvc.entry(op) {
             return listed.vote;
         }
         // The log lists every slot up to its last corrupt one, so later slots are readable.
-        let lists_above = dvc.entries.last().is_some_and(|last| last.op > dvc.head);
+        let lists_above = dvc.log().last().is_some_and(|last| last.op > dvc.head);
         if lists_above {
             Vote::Nack
         } else {
@@ -300,8 +297,12 @@ impl<'a> MergeInput<'a> {
         if op > dvc.head {
             return self.vote_above_head(dvc, op);
         }
-        let Some(listed) = entry(dvc, op) else {
-            return Vote::Abstain;
+        let Some(listed) = dvc.entry(op) else {
+            return match wanted.and_then(|wanted| dvc.body(wanted)) {
+                Some(_) => Vote::Present,
+                None if dvc.inventory.is_some() => Vote::Nack,
+                None => Vote::Abstain,
+            };
         };
         let Some(header) = &listed.header else {
             return listed.vote;
@@ -342,31 +343,30 @@ impl<'a> MergeInput<'a> {
     /// Returns the header at the commit point from any log that has it. A committed header is the
     /// same everywhere.
     fn committed_header(&self, op: Op) -> Option<Rc<Header>> {
-        if self.rolled_back_to.is_some() {
-            return self.rolled_back_to.clone();
-        }
         self.canonical()
             .chain(self.senders.iter().copied())
-            .filter(|dvc| dvc.log_view == self.log_view || dvc.commit_max >= op)
-            .find_map(|dvc| entry(dvc, op)?.header.clone())
+            .filter(|dvc| dvc.log_view == self.log_view || valid_commit(dvc, self.log_view) >= op)
+            .find_map(|dvc| dvc.entry(op)?.header.clone())
+    }
+}
+
+/// Returns a sender's commit point. In a `replicated` group, a later view may have lost the ops that
+/// an older log knows to be committed, but not those that its replica has executed.
+fn valid_commit(dvc: &DoViewChange, canonical: View) -> Op {
+    match &dvc.inventory {
+        Some(inventory) if dvc.log_view < canonical => inventory.executed,
+        Some(_) | None => dvc.commit_max,
     }
 }
 
 /// Returns the view in which the log's last listed entry was prepared.
 fn last_prepared_in(dvc: &DoViewChange) -> View {
     let mut headers = dvc
-        .entries
+        .log()
         .iter()
         .rev()
         .filter_map(|entry| entry.header.as_ref());
     headers.next().map_or(View(0), |header| header.view)
-}
-
-/// Returns the entry for `op` in a DoViewChange, whose entries have consecutive ops.
-pub(super) fn entry(dvc: &DoViewChange, op: Op) -> Option<&DvcEntry> {
-    let first = dvc.entries.first()?.op;
-    let index = op.0.checked_sub(first.0)?;
-    dvc.entries.get(usize::try_from(index).ok()?)
 }
 
 #[cfg(test)]

@@ -1,0 +1,263 @@
+//! Exhaustive model of data loss in a `replicated` group (protocol section 9).
+//!
+//! It runs three real replicas through every history of two rounds. In a round, two replicas ack ops
+//! from memory, each op reaches one disk or none, and replicas crash. A view change follows. The
+//! model then works out which ops have a copy left, from the disks and memories alone, and requires the
+//! new view's log to be exactly the longest prefix of those.
+
+use crate::ids::{Checksum, Op};
+use crate::vsr::Replica;
+use crate::vsr::kind::MessageKind;
+use crate::vsr::knobs::Knobs;
+use crate::vsr::status::Status;
+use crate::vsr::superblock::Durability;
+use crate::vsr::testing::Cluster;
+
+const REPLICAS: [u8; 3] = [0, 1, 2];
+const TICKS_MAX: u64 = 2_000;
+
+const SHORT_TIMEOUTS: Knobs = Knobs {
+    heartbeat_ticks: 4,
+    heartbeat_wait_ticks: 30,
+    view_change_wait_ticks: 200,
+    prepare_resend_ticks: 1,
+    probe_ticks: 2,
+    probe_attempts_max: 1,
+    repair_retry_ticks: 2,
+    jitter: false,
+    ..Knobs::DEFAULT
+};
+
+/// Enumerates every sequence of choices, depth first, by replaying the previous one with its last
+/// choice advanced.
+#[derive(Debug, Default)]
+struct Choices {
+    /// The index taken and the number of options, at each choice.
+    path: Vec<(usize, usize)>,
+    depth: usize,
+}
+
+impl Choices {
+    fn pick<T: Copy>(&mut self, options: &[T]) -> T {
+        if self.depth == self.path.len() {
+            self.path.push((0, options.len()));
+        }
+        self.depth += 1;
+        options[self.path[self.depth - 1].0]
+    }
+
+    /// Moves to the next sequence. Returns false after the last one.
+    fn advance(&mut self) -> bool {
+        self.depth = 0;
+        while let Some((index, options)) = self.path.pop() {
+            if index + 1 < options {
+                self.path.push((index + 1, options));
+                return true;
+            }
+        }
+        false
+    }
+}
+
+struct History<'a> {
+    choices: &'a mut Choices,
+    cluster: Cluster,
+    /// The acknowledged ops that still have to survive, from op 1.
+    acked: Vec<Checksum>,
+    /// The number of ops lost in each round.
+    lost: Vec<usize>,
+}
+
+impl History<'_> {
+    /// Plays one history, and returns the number of ops lost in each round.
+    fn play(choices: &mut Choices) -> Vec<usize> {
+        let mut cluster = Cluster::with_durability(3, SHORT_TIMEOUTS, Durability::Replicated);
+        cluster.warm_up(0);
+        let acked = vec![cluster.last_reply(0).unwrap().checksum];
+        let mut history = History {
+            choices,
+            cluster,
+            acked,
+            lost: Vec::new(),
+        };
+        history.first_round();
+        history.second_round();
+        history.lost
+    }
+
+    /// Three ops are committed while a third replica lags. It may learn from a StartView that ops
+    /// which it lacks are committed. It then stays up, crashes too, or is wiped.
+    fn first_round(&mut self) {
+        let third = self.choices.pick(&[1, 2]);
+        self.commit(0, third, 3);
+        let crashed = self
+            .choices
+            .pick(&[&[0, 3 - third][..], &REPLICAS])
+            .to_vec();
+        let is_wiped = crashed.contains(&third) && self.choices.pick(&[false, true]);
+        if !is_wiped && self.choices.pick(&[false, true]) {
+            self.cluster.run(8);
+            if self
+                .cluster
+                .pending_writes(third)
+                .contains(&"superblock".to_owned())
+            {
+                self.cluster.finish_superblock(third);
+            }
+        }
+        self.crash(&crashed, is_wiped.then_some(third));
+    }
+
+    /// The view change is cut short before any repair. Or it completes, one backup misses it, and one
+    /// more op is committed. The primary then crashes, alone or not, which takes a second view change.
+    fn second_round(&mut self) {
+        let is_cut_short = self.choices.pick(&[false, true]);
+        let kind = if is_cut_short {
+            MessageKind::RepairPrepare
+        } else {
+            MessageKind::StartView
+        };
+        for (from, to) in REPLICAS
+            .into_iter()
+            .flat_map(|from| REPLICAS.map(|to| (from, to)))
+        {
+            self.cluster.block(from, to, kind);
+        }
+        let primary = self.await_new_log();
+        let backup = (primary + self.choices.pick(&[1, 2])) % 3;
+        if !is_cut_short {
+            let third = 3 - primary - backup;
+            self.cluster.heal();
+            self.cluster.block(primary, third, MessageKind::StartView);
+            self.cluster.block(backup, third, MessageKind::StartView);
+            let is_ready = |it: &Cluster| {
+                [primary, backup]
+                    .iter()
+                    .all(|&r| has_executed(it.replica(r), &self.acked))
+            };
+            assert!(
+                self.cluster.run_until(TICKS_MAX, is_ready),
+                "{:?}",
+                self.choices.path
+            );
+            self.commit(primary, third, 1);
+        }
+        let crashed = self
+            .choices
+            .pick(&[&[primary][..], &[primary, backup], &REPLICAS])
+            .to_vec();
+        self.crash(&crashed, None);
+        let is_done = |it: &Cluster| {
+            REPLICAS
+                .iter()
+                .all(|&r| has_executed(it.replica(r), &self.acked))
+        };
+        let converged = self.cluster.run_until(TICKS_MAX, is_done);
+        assert!(
+            converged,
+            "wrong log or a stall after {:?}",
+            self.choices.path
+        );
+    }
+
+    /// Commits `ops` ops on the primary and one backup. Each reaches one disk or none. The third replica
+    /// receives only the Prepares up to the last one that reaches its disk.
+    fn commit(&mut self, primary: u8, third: u8, ops: usize) {
+        let in_view =
+            self.cluster.replica(third).log_view() == self.cluster.replica(primary).view();
+        let mut options = vec![None, Some(primary), Some(3 - primary - third)];
+        options.extend(in_view.then_some(Some(third)));
+        let disks: Vec<_> = (0..ops).map(|_| self.choices.pick(&options)).collect();
+        for r in REPLICAS {
+            self.cluster.slow_disk(r);
+            self.cluster.block(r, third, MessageKind::RepairPrepare);
+        }
+        for (index, &disk) in disks.iter().enumerate() {
+            if !disks[index..].contains(&Some(third)) {
+                self.cluster.block(primary, third, MessageKind::Prepare);
+            }
+            let request = self.cluster.write(primary, 0);
+            self.cluster.run_until_idle();
+            assert_eq!(
+                self.cluster.reply_count(&request),
+                1,
+                "{:?}",
+                self.choices.path
+            );
+            self.acked
+                .push(self.cluster.last_reply(0).unwrap().checksum);
+            if let Some(r) = disk {
+                self.cluster.finish_op(r, self.acked.len() as u64);
+            }
+        }
+    }
+
+    /// Crashes and restarts replicas, and shortens `acked` to what has a copy left.
+    fn crash(&mut self, crashed: &[u8], wiped: Option<u8>) {
+        self.cluster.drop_in_flight();
+        crashed.iter().for_each(|&r| self.cluster.crash(r));
+        wiped.into_iter().for_each(|r| self.cluster.wipe(r));
+        let mut copies = Vec::new();
+        for r in REPLICAS {
+            copies.extend(self.cluster.wal_prepares(r));
+            if self.cluster.is_up(r) {
+                let log = self.cluster.replica(r).log();
+                copies.extend((1..=log.head().0).filter_map(|op| log.prepare(Op(op)).cloned()));
+            }
+        }
+        let has_copy =
+            |&&checksum: &&Checksum| copies.iter().any(|it| it.header.checksum == checksum);
+        let surviving = self.acked.iter().take_while(has_copy).count();
+        self.lost.push(self.acked.split_off(surviving).len());
+        self.cluster.heal();
+        REPLICAS.into_iter().for_each(|r| self.cluster.fast_disk(r));
+        crashed.iter().for_each(|&r| self.cluster.restart(r));
+    }
+
+    /// Runs until a primary has chosen a new log, checks that log, and returns the primary.
+    fn await_new_log(&mut self) -> u8 {
+        let log_views = REPLICAS.map(|r| self.cluster.replica(r).log_view());
+        let new_primary = |cluster: &Cluster| {
+            REPLICAS.into_iter().find(|&r| {
+                let replica = cluster.replica(r);
+                replica.is_primary() && log_views.iter().all(|&old| old < replica.log_view())
+            })
+        };
+        let started = self
+            .cluster
+            .run_until(TICKS_MAX, |it| new_primary(it).is_some());
+        assert!(started, "no view starts after {:?}", self.choices.path);
+        let primary = new_primary(&self.cluster).unwrap();
+        let log = self.cluster.replica(primary).log();
+        assert_eq!(
+            (log.head().0, log.identity(log.head())),
+            (self.acked.len() as u64, self.acked.last().copied()),
+            "wrong log after {:?}",
+            self.choices.path
+        );
+        primary
+    }
+}
+
+/// Whether a replica is in normal status, and has executed exactly the entries `acked`.
+fn has_executed(replica: &Replica, acked: &[Checksum]) -> bool {
+    let log = replica.log();
+    replica.status() == Status::Normal
+        && replica.commit_min() == log.head()
+        && log.identity(log.head()) == acked.last().copied()
+}
+
+#[test]
+fn every_history_loses_exactly_the_ops_from_the_first_one_without_a_copy() {
+    let mut choices = Choices::default();
+    let mut losses = vec![History::play(&mut choices)];
+    while choices.advance() {
+        losses.push(History::play(&mut choices));
+    }
+    for first in 0..=3 {
+        for second in 0..=1 {
+            assert!(losses.contains(&vec![first, second]), "{first}, {second}");
+        }
+    }
+    assert_eq!(losses.len(), 15_360, "docs/protocol.md gives this number");
+}
