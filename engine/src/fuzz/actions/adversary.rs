@@ -4,7 +4,7 @@
 use super::arguments::draw_action;
 use super::fault_mix::{COMMITS_AND_VIEWS, ENTRIES, Fault, FaultMix, Step, VOTES};
 use super::sampler::Sampler;
-use crate::ids::{GROUP_PARTITION_0, Process, REPLICAS_MAX, ReplicaId, View};
+use crate::ids::{GROUP_PARTITION_0, Op, Process, REPLICAS_MAX, ReplicaId, View};
 use crate::process_set::ProcessSet;
 use crate::scenario::{Action, Links, ObservedCluster, Run, Verb};
 use crate::sim::Simulator;
@@ -16,6 +16,8 @@ const WARM_UP_TICKS: u64 = 30;
 /// Time for a request to reach the backups.
 const SHORT_DELAY_TICKS: u64 = 6;
 const LONG_DELAY_TICKS: u64 = 30;
+/// Time for a reconnected replica to learn of the current view.
+const SETTLE_TICKS: u64 = 20;
 
 pub(super) struct Adversary {
     mix: FaultMix,
@@ -75,19 +77,18 @@ impl Adversary {
         let undos = self.undos.extract_if(.., |(round, _)| *round <= self.round);
         self.scheduled.extend(undos.map(|(_, verb)| (now, verb)));
         let primary = replica_in_highest_view(simulator).1.primary(self.replicas);
+        let mut may_write = true;
         for (fault, percent) in self.mix.faults.clone() {
             if sampler.percent(percent) {
                 self.inject(fault, simulator, sampler);
+                if matches!(fault, Fault::PowerLoss) {
+                    may_write = false;
+                    break;
+                }
             }
         }
-        if primary == self.target || sampler.percent(self.mix.write_percent) {
-            let idle = simulator
-                .clients()
-                .iter()
-                .filter(|it| it.is_ready(GROUP_PARTITION_0));
-            for (client, delay) in idle.zip([0, 4]).take(sampler.one_of([1, 1, 2])) {
-                self.after(delay, Verb::Write(client.id(), Some(primary)));
-            }
+        if may_write && (primary == self.target || sampler.percent(self.mix.write_percent)) {
+            self.write(&[0, 4][..sampler.one_of([1, 1, 2])], primary, simulator);
         }
         self.awaited = sampler
             .pick(self.mix.steps)
@@ -95,6 +96,15 @@ impl Adversary {
         let knobs = &simulator.values().knobs;
         self.round_ends =
             now + u64::from(knobs.heartbeat_wait_ticks + 2 * knobs.view_change_wait_ticks);
+    }
+
+    /// Schedules a write by an idle client after each delay.
+    fn write(&mut self, delays: &[u64], primary: ReplicaId, simulator: &Simulator) {
+        let clients = simulator.clients().iter();
+        let idle = clients.filter(|it| it.is_ready(GROUP_PARTITION_0));
+        for (client, &delay) in idle.zip(delays) {
+            self.after(delay, Verb::Write(client.id(), Some(primary)));
+        }
     }
 
     fn inject(&mut self, fault: Fault, simulator: &Simulator, sampler: &mut Sampler) {
@@ -166,14 +176,49 @@ impl Adversary {
                 self.after(0, Verb::Fill(target, true));
                 self.undo_after(sampler.uniform(1..=4), Verb::Fill(target, false));
             }
-            Fault::PowerLoss => {
-                let delay = u64::from(sampler.uniform(3..=12));
-                for replica in sampler.subset::<_, Vec<_>>((0..count).map(ReplicaId), 90) {
-                    self.after(1, Verb::Slow(replica, 10));
-                    self.after(delay, Verb::Crash(replica));
-                    self.after(delay, Verb::Slow(replica, 1));
-                    self.after(delay + 1, Verb::Restart(replica));
+            Fault::NoRepair => {
+                self.filter(links_to(target, count), &[MessageKind::RepairPrepare], 1)
+            }
+            Fault::Hole => {
+                let backups = (0..count)
+                    .map(ReplicaId)
+                    .filter(|it| ![primary, target].contains(it));
+                let links = links_to(sampler.pick(backups).unwrap_or(other), count);
+                let executed = simulator
+                    .world()
+                    .record
+                    .borrow()
+                    .group_counters(GROUP_PARTITION_0)
+                    .executed;
+                let op = Op(executed.0 + u64::from(sampler.uniform(3..=14)));
+                self.after(
+                    0,
+                    Verb::Filter(links, ENTRIES.iter().copied().collect(), Some(op)),
+                );
+                self.undo_after(8, Verb::Filter(links, KindSet::default(), None));
+            }
+            Fault::SlowLinks => {
+                let (ticks, rounds) = (sampler.uniform(60..=150), sampler.uniform(2..=3));
+                for links in [links_to(target, count), links_from(&[target], count)] {
+                    self.after(0, Verb::Delay(links, ticks));
+                    self.undo_after(rounds, Verb::Delay(links, 0));
                 }
+            }
+            Fault::SlowRejoin => {
+                self.after(0, Verb::Crash(target));
+                self.after(1, Verb::Restart(target));
+                let probes = &[MessageKind::RequestStartView];
+                self.filter(links_from(&[target], count), probes, sampler.uniform(1..=2));
+            }
+            Fault::PowerLoss => {
+                let crash = SETTLE_TICKS + u64::from(sampler.uniform(3..=8));
+                for replica in sampler.subset::<_, Vec<_>>((0..count).map(ReplicaId), 90) {
+                    self.after(SETTLE_TICKS, Verb::Slow(replica, 10));
+                    self.after(crash, Verb::Crash(replica));
+                    self.after(crash, Verb::Slow(replica, 1));
+                    self.after(crash + 1, Verb::Restart(replica));
+                }
+                self.write(&[SETTLE_TICKS], primary, simulator);
             }
             Fault::Damage => {
                 let name = sampler.one_of(["corrupt", "corrupt", "misdirect", "corrupt-snapshot"]);

@@ -42,7 +42,16 @@ pub(super) enum Fault {
     SlowDisk,
     /// Fill the target's disk for a few rounds, so that it cannot checkpoint.
     FullDisk,
-    /// Slow all disks, and cut the power of most replicas while their writes are in flight.
+    /// Drop the repairs sent to the target.
+    NoRepair,
+    /// Keep one upcoming op from a backup other than the target, for many rounds.
+    Hole,
+    /// Delay the target's messages in both directions, so that later ones overtake them.
+    SlowLinks,
+    /// Restart the target, and lose its first probes.
+    SlowRejoin,
+    /// Let the cluster settle, then cut the power of most replicas while they write an op. The round
+    /// gets no further fault or write.
     PowerLoss,
     /// Damage a WAL slot or a snapshot.
     Damage,

@@ -94,7 +94,7 @@ impl ActionFuzzer {
                 Source::Adversary(Adversary::new(run, mix, &mut sampler))
             }
             Strategy::Recovery => {
-                let mix = recovery::draw_mix(run.cluster.replicas, &mut sampler);
+                let mix = recovery::draw_mix(run.seed, &mut sampler);
                 Source::Adversary(Adversary::new(run, mix, &mut sampler))
             }
         };

@@ -9,80 +9,116 @@ use super::view_change;
 use crate::scenario::Run;
 use crate::vsr::io::Durability;
 use crate::vsr::kind::MessageKind::{
-    Commit, Prepare, RepairPrepare, RequestStartView, StartView, StateChunk, StateTransferTarget,
+    Commit, RequestStartView, StartView, StateChunk, StateTransferTarget,
 };
+
+/// The situation that a run's settings and faults are chosen for.
+#[derive(Clone, Copy)]
+enum Aim {
+    /// None in particular: a random subset of all faults.
+    Any,
+    /// Power fails while replicas overwrite truncated entries.
+    TornOverwrite,
+    /// Competing entries queue up for one slot of a slow disk.
+    SlotContention,
+    /// A replica falls one WAL behind, with entries that a peer lacks.
+    FallingBehind,
+    /// A state transfer is interrupted, or overtaken by late entries.
+    InterruptedTransfer,
+    /// A restarted backup with gaps in its log gets an old StartView.
+    StaleStartView,
+}
+
+impl Aim {
+    fn of(seed: u64) -> Self {
+        Sampler::for_aim(seed).one_of([
+            Self::Any,
+            Self::TornOverwrite,
+            Self::SlotContention,
+            Self::FallingBehind,
+            Self::InterruptedTransfer,
+            Self::StaleStartView,
+        ])
+    }
+}
 
 pub(super) fn configure(run: &mut Run, sampler: &mut Sampler) {
     view_change::configure(run, sampler);
-    run.cluster.replicas = sampler.one_of([3, 3, 3, 3, 4, 5, 5]);
-    run.cluster.clients = 4;
-    run.workload.retry_ticks = sampler.one_of([15, 50]);
-    run.workload.retention = 32;
+    run.workload.retention = sampler.one_of([32, 128]);
     run.knobs.journal_slots = 16;
-    run.knobs.pipeline_max = sampler.one_of([1, 2, 4, 5]);
+    run.knobs.pipeline_max = sampler.one_of([1, 2, 2, 4, 5]);
     run.knobs.repair_chunk_max = sampler.one_of([1, 2, 8]);
     run.knobs.state_chunk_bytes = sampler.one_of([256, 4_096]);
     run.faults.disk.tear_per_million = sampler.one_of([500_000, 1_000_000]);
     if sampler.percent(15) {
         run.workload.durability = Durability::Replicated;
     }
+    let (replicas, clients, retry_ticks) = match Aim::of(run.seed) {
+        Aim::Any | Aim::InterruptedTransfer => (run.cluster.replicas, 4, 15),
+        // An early retry would commit the op that the views compete for.
+        Aim::TornOverwrite => (3, 8, 150),
+        // Fewer replicas cannot change views without both the primary and the target.
+        Aim::SlotContention => (5, 8, 150),
+        Aim::FallingBehind | Aim::StaleStartView => (3, 4, 15),
+    };
+    (run.cluster.replicas, run.cluster.clients) = (replicas, clients);
+    run.workload.retry_ticks = retry_ticks;
 }
 
-pub(super) fn draw_mix(replicas: u8, sampler: &mut Sampler) -> FaultMix {
+pub(super) fn draw_mix(seed: u64, sampler: &mut Sampler) -> FaultMix {
     use Fault::{
-        CrashPrimary, Damage, Drop, FullDisk, IsolateAny, IsolatePrimary, IsolateWithTarget, Lag,
-        Late, Load, Outage, PowerLoss, Reboot, SlowDisk, Wipe,
+        CrashPrimary, Damage, Drop, FullDisk, Hole, IsolateAny, IsolatePrimary, IsolateWithTarget,
+        Lag, Late, Load, NoRepair, Outage, PowerLoss, Reboot, SlowDisk, SlowLinks, SlowRejoin,
+        Wipe,
     };
     use Step::{LongDelay, Reply, ShortDelay, ViewStarted};
-    let any = [
-        IsolatePrimary,
-        IsolateAny,
-        Outage,
-        Lag,
-        Drop(&[Commit]),
-        Drop(&[RepairPrepare]),
-        Drop(&[StateChunk]),
-        Drop(&[StateTransferTarget]),
-        Late(ENTRIES),
-        Late(&[StartView]),
-        Late(&[RequestStartView]),
-        Late(&[StateChunk, StateTransferTarget]),
-        CrashPrimary,
-        Reboot,
-        PowerLoss,
-        Wipe,
-        SlowDisk,
-        FullDisk,
-        Damage,
-    ];
-    let mut any: Vec<_> = sampler.subset(any.map(|fault| (fault, 25)), 35);
-    any.push((Load, sampler.one_of([30, 90])));
-    // Only five replicas can change views without both the primary and the target.
-    let overwrites = if replicas < 5 {
-        // Power fails while replicas overwrite truncated entries.
-        vec![(IsolatePrimary, 70), (PowerLoss, 30)]
-    } else {
-        // Competing entries queue up for one slot of a slow disk.
-        vec![(IsolateWithTarget, 80), (SlowDisk, 50), (Reboot, 5)]
-    };
-    let (faults, steps): (_, &[Step]) = sampler.one_of([
-        (any, &[ViewStarted, Reply, ShortDelay, LongDelay][..]),
-        (overwrites, &[ViewStarted]),
-        // A replica falls one WAL behind, while its peers lose their copies.
-        (
+    let (faults, steps): (_, &[Step]) = match Aim::of(seed) {
+        Aim::Any => {
+            let all = [
+                IsolatePrimary,
+                IsolateAny,
+                Outage,
+                SlowLinks,
+                Drop(&[Commit]),
+                Drop(&[StateChunk]),
+                Drop(&[StateTransferTarget]),
+                Lag,
+                NoRepair,
+                Hole,
+                Late(ENTRIES),
+                Late(&[StartView]),
+                Late(&[RequestStartView]),
+                Late(&[StateChunk, StateTransferTarget]),
+                CrashPrimary,
+                Reboot,
+                SlowRejoin,
+                Wipe,
+                SlowDisk,
+                FullDisk,
+                Damage,
+                PowerLoss,
+            ];
+            let mut faults = vec![(Load, sampler.one_of([30, 90]))];
+            faults.extend(sampler.subset::<_, Vec<_>>(all.map(|fault| (fault, 25)), 35));
+            (faults, &[ViewStarted, Reply, ShortDelay, LongDelay])
+        }
+        Aim::TornOverwrite => (vec![(PowerLoss, 30), (IsolatePrimary, 100)], &[ViewStarted]),
+        Aim::SlotContention => (
+            vec![(IsolateWithTarget, 80), (SlowDisk, 50), (Reboot, 5)],
+            &[ViewStarted],
+        ),
+        Aim::FallingBehind => (
             vec![
-                (Load, 80),
-                (FullDisk, 40),
-                (Lag, 30),
-                (Drop(&[RepairPrepare]), 60),
-                (Damage, 40),
-                (Reboot, 25),
-                (CrashPrimary, 20),
+                (Load, 90),
+                (FullDisk, 50),
+                (NoRepair, 90),
+                (Hole, 30),
+                (Damage, 15),
+                (CrashPrimary, 15),
             ],
             &[LongDelay],
         ),
-        // A state transfer is interrupted, or overtaken by late entries.
-        (
+        Aim::InterruptedTransfer => (
             vec![
                 (Load, 70),
                 (Outage, 20),
@@ -92,19 +128,17 @@ pub(super) fn draw_mix(replicas: u8, sampler: &mut Sampler) -> FaultMix {
             ],
             &[LongDelay],
         ),
-        // A restarted backup with gaps in its log gets an old StartView.
-        (
+        Aim::StaleStartView => (
             vec![
-                (Load, 40),
-                (IsolatePrimary, 40),
-                (Late(&[StartView]), 40),
-                (Drop(&[Prepare]), 15),
-                (SlowDisk, 20),
-                (Reboot, 50),
+                (Load, 80),
+                (SlowLinks, 30),
+                (NoRepair, 85),
+                (SlowRejoin, 25),
+                (IsolatePrimary, 20),
             ],
-            &[ViewStarted, Reply, ShortDelay],
+            &[LongDelay],
         ),
-    ]);
+    };
     FaultMix {
         faults,
         steps,

@@ -15,6 +15,11 @@ impl Sampler {
         Self::stream(seed, 1)
     }
 
+    /// For a choice that both the settings and the actions depend on.
+    pub(super) fn for_aim(seed: u64) -> Self {
+        Self::stream(seed, 2)
+    }
+
     fn stream(seed: u64, number: u64) -> Self {
         Self(Rng::keyed(
             Seeds::derive(seed).swarm,
