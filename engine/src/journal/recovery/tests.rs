@@ -85,6 +85,20 @@ fn every_header_and_prepare_pair_maps_to_its_recovery_case() {
 }
 
 #[test]
+fn entry_beyond_the_wal_is_discarded() {
+    let beyond = Sector::Block(entry(18, 1));
+    let headers = [(SLOT, header_of(&beyond))].into_iter().collect();
+    let prepares = [(SLOT, beyond)].into_iter().collect();
+    let marks = Marks::default();
+    let wal = recover_slots(&headers, &prepares, WINDOW, &marks);
+    marks.assert_hit(Mark::SlotBeyondWal);
+    assert_eq!(
+        (wal.prepares.len(), wal.unreadable.len(), wal.cut),
+        (0, 0, 1)
+    );
+}
+
+#[test]
 fn each_recovery_case_has_the_expected_decision() {
     use Case::{A, B, C, D, E, F, G, H, I, J, K, L, M, N, O, P};
     use Decision::{Empty, Fetch, Keep, KeepAndAbstain, RewriteHeader, Truncate};

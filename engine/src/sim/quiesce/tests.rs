@@ -198,27 +198,3 @@ fn a_short_retry_timeout_does_not_make_state_transfer_alternate() {
         1_366,
     );
 }
-
-#[test]
-fn state_transfer_backoff_does_not_outlast_a_stalled_view() {
-    simulate_to_convergence("v=1&seed=7001500&faults=swarm-3", 10_000);
-}
-
-#[test]
-fn expected_stall_does_not_count_towards_the_availability_deadline() {
-    let session = simulate_to_convergence("v=1&seed=8006565&faults=swarm-3", 10_000);
-    assert_eq!(
-        session.totals().stalls_recovered.named(),
-        [("missing-body", 1)]
-    );
-}
-
-#[test]
-fn a_quorum_may_take_several_views_to_fetch_a_snapshot() {
-    simulate_to_convergence("v=1&seed=9204455&faults=swarm-3", 10_000);
-}
-
-#[test]
-fn a_new_state_transfer_does_not_wait_for_the_source_of_an_abandoned_one() {
-    simulate_to_convergence("v=1&seed=10001397&faults=swarm-3", 10_000);
-}

@@ -211,6 +211,22 @@ fn frequent_view_changes_in_a_healthy_cluster_are_a_violation() {
 }
 
 #[test]
+fn expected_stall_does_not_count_towards_the_reply_deadline() {
+    // Some of these stalls end just before the deadline would expire.
+    for stall_ticks in (3_000..9_000).step_by(1_000) {
+        let mut world = FakeCluster::new(3);
+        world.active_faults.stall = Some("op 2 may have been committed".to_owned());
+        send_request(&mut world);
+        wait(&mut world, stall_ticks);
+        world.active_faults.stall = None;
+        wait(&mut world, 2_000);
+        assert_eq!(world.violation_count(Invariant::Availability), 0);
+        wait(&mut world, LONG);
+        assert_eq!(world.violation_count(Invariant::Availability), 1);
+    }
+}
+
+#[test]
 fn view_changes_during_an_expected_stall_are_allowed() {
     let mut world = FakeCluster::new(3);
     world.active_faults.stall = Some("op 2 may have been committed".to_owned());

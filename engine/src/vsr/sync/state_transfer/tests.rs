@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use crate::ids::{Op, View};
+use crate::ids::{Checksum, Op, View};
 use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{EnterCause, RequestDropped, TransferCause, TransferEnd};
@@ -11,6 +11,7 @@ use crate::vsr::kind::MessageKind;
 use crate::vsr::knobs::Knobs;
 use crate::vsr::message::Message;
 use crate::vsr::status::Status;
+use crate::vsr::sync::snapshot::SnapshotManifest;
 use crate::vsr::testing::{Cluster, SMALL_WAL, cluster_with_lagging_backup};
 
 const STATE_CHUNK: MessageKind = MessageKind::StateChunk;
@@ -155,6 +156,102 @@ fn entries_that_a_transfer_skipped_are_still_served() {
         .replica(2)
         .marks
         .assert_hit(Mark::SkippedEntryServed);
+}
+
+/// Makes R2 miss four ops, and tells it that the first has left the primary's WAL.
+fn force_transfer(cluster: &mut Cluster) {
+    let from = cluster.replica(2).commit_min().next();
+    cluster.heal();
+    cluster.isolate(2);
+    for _ in 0..4 {
+        cluster.write(0, 0);
+        cluster.run_until_idle();
+    }
+    cluster.heal();
+    block_state_chunks(cluster);
+    cluster.block(1, 2, MessageKind::StateTransferTarget);
+    cluster.block(2, 0, MessageKind::RequestPrepares);
+    cluster.block(2, 1, MessageKind::RequestPrepares);
+    assert!(cluster.run_until(600, |cluster| {
+        cluster
+            .replica(2)
+            .pending_repair()
+            .is_some_and(|it| it.to.0 == 0)
+    }));
+    let done = Message::repair_done(from, from.next(), cluster.replica(0).checkpoint(), false);
+    cluster.inject(0, 2, 0, done);
+    assert!(cluster.replica(2).needs_snapshot());
+}
+
+#[test]
+fn transfer_after_an_abandoned_one_keeps_asking_for_offers() {
+    // Repair overtakes the first transfer at different points of its retry cycle.
+    for ticks in (50..500).step_by(50) {
+        let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+        cluster.warm_up(0);
+        force_transfer(&mut cluster);
+        cluster.run(ticks);
+        for prepare in cluster.wal_prepares(0) {
+            cluster.inject(0, 2, 0, Message::RepairPrepare { prepare });
+        }
+        cluster.run_until_idle();
+        let (op, because) = (Op(4), TransferEnd::Unneeded);
+        assert!(
+            cluster
+                .state_events(2)
+                .contains(&SnapshotEvent::TransferAbandoned { op, because })
+        );
+
+        force_transfer(&mut cluster);
+        cluster.drop_in_flight();
+        cluster.block(0, 2, MessageKind::StateTransferTarget);
+        // A view change restarts the retry timer, so retries must be faster than a stalled view ends.
+        for _ in 0..6 {
+            cluster.clear_history();
+            cluster.run(u64::from(SMALL_WAL.abdicate_ticks / 2));
+            assert!(
+                cluster.count_sent(2, MessageKind::RequestStateTransfer) > 0,
+                "{ticks}"
+            );
+        }
+    }
+}
+
+#[test]
+fn snapshot_that_contradicts_its_offer_is_discarded() {
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    cluster.warm_up(0);
+    force_transfer(&mut cluster);
+    cluster.drop_in_flight();
+    let (snapshot, bytes) = (Checksum(1), Rc::<[u8]>::from(*b"state"));
+    let offer = SnapshotManifest {
+        header: Rc::clone(&cluster.snapshot_of(0, 4).unwrap().header),
+        checksum: snapshot,
+        machine_bytes: 5,
+        sessions_bytes: 0,
+        chunk_bytes: 16,
+        chunks: Rc::from([crate::digest::checksum_bytes(&bytes)]),
+    };
+    cluster.inject(0, 2, 0, Message::StateTransferTarget(Rc::new(offer)));
+    cluster.inject(
+        0,
+        2,
+        0,
+        Message::StateChunk {
+            snapshot,
+            index: 0,
+            bytes,
+        },
+    );
+    let (op, because) = (Op(4), TransferEnd::OtherContent);
+    assert!(
+        cluster
+            .state_events(2)
+            .contains(&SnapshotEvent::TransferAbandoned { op, because })
+    );
+    cluster.heal();
+    assert!(cluster.run_until(1_000, |cluster| caught_up(cluster, 2)));
+    cluster.assert_replicas_agree();
 }
 
 #[test]

@@ -433,4 +433,8 @@ fn relayed_start_view_below_the_local_commit_number_is_ignored() {
     };
     assert_eq!(cluster.ignore_reasons(2), [nothing]);
     assert_eq!(cluster.replica(2).view(), View(0));
+    cluster
+        .replica(2)
+        .marks
+        .assert_hit(Mark::StartViewBelowCommit);
 }
