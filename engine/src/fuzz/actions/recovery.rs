@@ -128,11 +128,12 @@ pub(super) fn draw_mix(seed: u64, sampler: &mut Sampler) -> FaultMix {
             ],
             &[LongDelay],
         ),
+        // Little load, so that repair fills the gaps and not state transfer.
         Aim::StaleStartView => (
             vec![
-                (Load, 80),
+                (Load, 10),
                 (SlowLinks, 30),
-                (NoRepair, 85),
+                (NoRepair, 75),
                 (SlowRejoin, 25),
                 (IsolatePrimary, 20),
             ],
