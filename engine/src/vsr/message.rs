@@ -229,7 +229,8 @@ pub enum Message {
     },
     /// Offers a snapshot, which the sender pins for the requester.
     StateTransferTarget(Rc<SnapshotManifest>),
-    /// Requests `count` chunks of a snapshot, starting at index `first`.
+    /// Requests `count` chunks of a snapshot, starting at index `first`. A count of zero only tells
+    /// the primary how far a transfer from another peer has come.
     RequestStateChunk {
         /// The snapshot's checksum.
         snapshot: Checksum,

@@ -98,6 +98,8 @@ pub struct Replica {
     /// A peer that has sent a heartbeat or vote from an older view since our primary's last
     /// heartbeat.
     pub(super) peer_in_older_view: Option<ReplicaId>,
+    /// When a heartbeat was last forwarded without such a sign, and to which backup.
+    pub(super) last_reminder: (u64, ReplicaId),
 
     /// Every op from the head of the durable suffix up to this one is stored, so it can be acked.
     pub(super) stored_through: Op,
@@ -151,13 +153,14 @@ impl Replica {
             earlier_acks: EarlierAcks::Covered,
             newer_view_requested_at: None,
             peer_in_older_view: None,
+            last_reminder: (0, ReplicaId(0)),
             stored_through: superblock.head(),
 
             normal_since: 0,
             repair: Repair::default(),
             snapshots: Snapshots::default(),
             transfer: Transfer::default(),
-            state_server: StateServer::new(roster.replica_count),
+            state_server: StateServer::default(),
             min_incarnations: superblock.lives,
             rebuild: Rebuild::of(&superblock),
             marks: Marks::default(),

@@ -68,6 +68,9 @@ pub(in crate::oracle) struct Availability {
     last_proof: (Tick, bool),
     /// When the last expected stall was found to be over.
     stall_end: Tick,
+    /// The start of the current wait, and the most ticks that it has been allowed. A backoff that
+    /// ends during the wait has already used up its time.
+    deadline: (Tick, u64),
     /// The healthy, mutually connected replicas, or none if they are too few for a quorum.
     core: ReplicaSet,
     core_since: Tick,
@@ -92,6 +95,7 @@ impl Availability {
             last_reply: Tick(0),
             last_proof: (Tick(0), false),
             stall_end: Tick(0),
+            deadline: (Tick(0), 0),
             core: ReplicaSet::NONE,
             core_since: Tick(0),
             timing: None,
@@ -257,6 +261,11 @@ impl Availability {
             }
         }
         let since = since.max(self.stall_end);
+        let allowed = match self.deadline {
+            (start, before) if start == since => allowed.max(before),
+            _ => allowed,
+        };
+        self.deadline = (since, allowed);
         if view.tick.0 - since.0 > allowed && !self.reported_timeout {
             self.reported_timeout = true;
             self.report_timeout(client, since, view, report);

@@ -5,7 +5,7 @@
 //! Exceptions:
 //!
 //! - A paused replica receives nothing, and a single-replica cluster has no peer to wait for.
-//! - A primary that abdicated has deliberately stopped heartbeats and resends.
+//! - A primary that abdicated has deliberately stopped its heartbeats.
 //! - A primary needs no timer to wait for its own disk. Nor does a restarted replica that is making its new
 //!   incarnation durable.
 //! - A replica that voted to leave its view resends the vote instead.

@@ -4,13 +4,14 @@
 //! in a crash. Waiting parts are deduplicated, or retries would fill a slow link with copies. Other
 //! messages are sent at once, and evict a packet if the link is full.
 
-use super::Cluster;
+use super::{Cluster, WireFrame};
 use crate::collections::VecMap;
 use crate::ids::{GroupId, Process, ReplicaId};
 use crate::process_set::ProcessSet;
 use crate::vsr::message::{Frame, Message};
 
-/// Multi-part responses may fill only half of a link, so that they do not evict other packets.
+/// Multi-part responses may fill half of a link. Other packets do not count towards that half, or
+/// the heartbeats of many groups could starve repair and state transfer.
 const RESPONSE_CAPACITY_DIVISOR: u32 = 2;
 
 impl Cluster {
@@ -53,7 +54,9 @@ impl Cluster {
     /// Whether a link can take another part of a response. An empty link always can.
     fn has_capacity(&self, from: Process, to: Process) -> bool {
         let capacity = self.network.options().link_capacity;
-        self.network.backlog(from, to) < (capacity / RESPONSE_CAPACITY_DIVISOR).max(1) as usize
+        let is_part = |packet: &WireFrame| response_part_key(&packet.frame).is_some();
+        self.network.backlog(from, to, is_part)
+            < (capacity / RESPONSE_CAPACITY_DIVISOR).max(1) as usize
     }
 }
 

@@ -554,10 +554,10 @@ impl<P: Payload> Network<P> {
             && !link.random.held.contains(kind)
     }
 
-    /// Returns the number of packets in flight, for flow control. Packets sent under a longer delay
-    /// than the link has now do not count, or they would block repair long after the link was
-    /// healed.
-    pub(super) fn backlog(&self, from: Process, to: Process) -> usize {
+    /// Returns the number of packets in flight that `counts` selects, for flow control. Packets sent
+    /// under a longer delay than the link has now do not count, or they would block repair long after
+    /// the link was healed.
+    pub(super) fn backlog(&self, from: Process, to: Process, counts: impl Fn(&P) -> bool) -> usize {
         /// The exponential distribution never yields more than this multiple of its mean.
         const MEANS_MAX: u64 = 23;
         let link = &self.links[link_index(from, to)];
@@ -568,7 +568,7 @@ impl<P: Payload> Network<P> {
         let longest = MEANS_MAX * u64::from(self.options.delay_mean_ticks) + u64::from(added);
         let packets = link.in_transit().iter();
         packets
-            .filter(|it| it.due_tick - it.send_tick <= longest)
+            .filter(|it| it.due_tick - it.send_tick <= longest && counts(&it.payload))
             .count()
     }
 

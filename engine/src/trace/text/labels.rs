@@ -189,6 +189,9 @@ pub(in crate::trace) fn message(frame: &Frame) -> String {
             )
         }
         Message::RequestStateChunk {
+            first, count: 0, ..
+        } => format!("RequestStateChunk as a progress report: chunk {first} is next"),
+        Message::RequestStateChunk {
             first, count: many, ..
         } => format!("RequestStateChunk for {}", chunks(*first, *many)),
         Message::StateChunk { index, bytes, .. } => {

@@ -328,7 +328,7 @@ fn ignore_reason(reason: &Ignored) -> String {
         Ignored::NoWitness => "this replica cannot vouch for the group's current state".to_string(),
         Ignored::RebuildUnasked => "it matches no pending rebuild request".to_string(),
         Ignored::RebuildUnsure { have, need } => format!(
-            "rebuilding has {have} of {need} replies, which must include the latest view's primary"
+            "rebuilding has {have} of {need} replies, which must include a primary and none from a later view"
         ),
     }
 }

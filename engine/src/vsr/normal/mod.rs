@@ -1,6 +1,7 @@
 //! Normal operation (protocol section 3): the primary assigns an op to a request, replicates it to a quorum,
 //! and commits it.
 
+pub(super) mod abdication;
 pub(super) mod acks;
 pub(super) mod commit;
 
@@ -9,14 +10,14 @@ use std::rc::Rc;
 use crate::ids::{Checksum, Op, ReplicaId};
 use crate::vsr::entry::{Header, Prepare};
 use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::events::reason::{Ignored, LeaveCause, RequestDropped};
+use crate::vsr::events::reason::{Ignored, RequestDropped};
 use crate::vsr::io::Effect;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::knobs::RESEND_DOUBLINGS_MAX;
 use crate::vsr::log::{FillError, SlotState};
 use crate::vsr::message::{Message, Rejection, Reply, Request};
 use crate::vsr::mutation::Mutation;
-use crate::vsr::phase::OwnVote;
+use crate::vsr::normal::abdication::CatchUpProgress;
 use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::replica_set::ReplicaSet;
@@ -362,10 +363,8 @@ impl Replica {
         ctx.emit(ProtocolEvent::CommitAdvanced {
             commit_max: self.commit_max,
         });
-        if self.has_abdicated() {
-            self.phase.own_vote = OwnVote::Cast;
-            self.withdraw_vote(ctx);
-        }
+        self.end_abdication(ctx);
+        self.phase.catch_up = CatchUpProgress::default();
         self.phase.resend_attempts = 0;
         if self.phase.acks.is_empty() {
             self.timers.stop(Timer::PrepareResend);
@@ -373,8 +372,6 @@ impl Replica {
         } else {
             self.timers
                 .start(Timer::Abdicate, self.knobs.abdicate_ticks);
-            // The retransmission timer is stopped if this primary had abdicated.
-            self.start_prepare_resend_timer();
         }
         self.execute(ctx);
         self.finish_view_start(ctx);
@@ -391,9 +388,6 @@ impl Replica {
 
     pub(super) fn on_prepare_resend_due(&mut self, ctx: &mut Context<'_>) {
         if !self.is_normal_primary() || self.phase.acks.is_empty() {
-            return;
-        }
-        if self.has_abdicated() {
             return;
         }
         ctx.emit(ProtocolEvent::TimerFired {
@@ -451,31 +445,6 @@ impl Replica {
         );
     }
 
-    /// Abdicates if the primary is stalled, because its heartbeats would otherwise prevent a view
-    /// change. It is stalled if its ops get no quorum, or if its WAL is full and the disk has no
-    /// space for a checkpoint.
-    pub(super) fn on_abdicate_due(&mut self, ctx: &mut Context<'_>) {
-        let is_idle = self.phase.acks.is_empty() && self.log.head() < self.journal_limit();
-        if !self.is_normal_primary()
-            || is_idle
-            || self.mutation_applies(Mutation::NeverAbdicates, ctx)
-        {
-            return;
-        }
-        ctx.emit(ProtocolEvent::Abdicated {
-            view: self.view,
-            op: self.commit_max.next(),
-        });
-        let ticks = self.knobs.abdicate_ticks;
-        self.abdicate(LeaveCause::NothingCommits { ticks }, ctx);
-    }
-
-    /// Whether this replica is a primary that has stopped its heartbeats because it cannot commit.
-    #[must_use]
-    pub fn has_abdicated(&self) -> bool {
-        self.phase.own_vote == OwnVote::Abdicated
-    }
-
     /// On the primary, iterates over the uncommitted ops and the replicas that have acked each.
     pub fn acks(&self) -> impl Iterator<Item = (Op, ReplicaSet)> + '_ {
         let first = self.commit_max.0 + 1;
@@ -491,10 +460,17 @@ impl Replica {
         commit_max: Op,
         ctx: &mut Context<'_>,
     ) {
-        if !self.accept_from_primary(MessageKind::Prepare, sender, commit_max, ctx) {
+        if !self.accept_from_primary(MessageKind::Prepare, sender, ctx) {
             return;
         }
         let op = prepare.header.op;
+        // A retransmission does not count as a heartbeat, because an abdicated primary sends those too.
+        if op > self.phase.newest_prepare {
+            self.phase.newest_prepare = op;
+            if !self.count_as_heartbeat(commit_max, ctx) {
+                return;
+            }
+        }
         let head = self.log.head();
         if op == head.next() {
             let is_child = self.log.identity(head) == Some(prepare.header.parent);
@@ -637,7 +613,9 @@ impl Replica {
 
     pub(super) fn on_heartbeat(&mut self, sender: Sender, commit_max: Op, ctx: &mut Context<'_>) {
         self.abdicate_if_behind(sender, commit_max, ctx);
-        if self.accept_from_primary(MessageKind::Commit, sender, commit_max, ctx) {
+        if self.accept_from_primary(MessageKind::Commit, sender, ctx)
+            && self.count_as_heartbeat(commit_max, ctx)
+        {
             self.learn_commit(commit_max, ctx);
             self.forward_heartbeat(ctx);
         } else if sender.view < self.view {
@@ -645,11 +623,15 @@ impl Replica {
         }
     }
 
-    /// Forwards the primary's heartbeat to a peer that is still in an older view, which makes that
+    /// Forwards the primary's heartbeat to a peer that may still be in an older view, which makes that
     /// peer request the new view. The primary may be unable to reach it, and without client
     /// requests nothing else would tell it.
     fn forward_heartbeat(&mut self, ctx: &mut Context<'_>) {
-        let Some(to) = self.peer_in_older_view.take() else {
+        let Some(to) = self
+            .peer_in_older_view
+            .take()
+            .or_else(|| self.backup_to_remind())
+        else {
             return;
         };
         if !self.is_durable() || self.mutation_applies(Mutation::NoHeartbeatForwarding, ctx) {
@@ -659,14 +641,26 @@ impl Replica {
         self.send(to, Message::Commit { commit_max }, ctx);
     }
 
-    /// Returns whether a message is from the primary of our view and we are in normal status. If
-    /// so, it resets the heartbeat timeout and withdraws any vote to leave the view, unless the
-    /// primary has lost its log.
+    /// Returns each other backup in turn, once per heartbeat timeout. A backup that follows an idle,
+    /// deposed primary sends nothing, so its view is unknown.
+    fn backup_to_remind(&mut self) -> Option<ReplicaId> {
+        let (at, last) = self.last_reminder;
+        let due = at.max(self.normal_since) + u64::from(self.knobs.heartbeat_wait_ticks);
+        if self.view.0 == 0 || self.timers.now() < due {
+            return None;
+        }
+        let count = self.config.replica_count;
+        let mut peers = (1..=count).map(|step| ReplicaId((last.0 + step) % count));
+        let next = peers.find(|&peer| peer != self.config.replica && peer != self.primary())?;
+        self.last_reminder = (self.timers.now(), next);
+        Some(next)
+    }
+
+    /// Returns whether a message is from the primary of our view and we are in normal status.
     fn accept_from_primary(
         &mut self,
         kind: MessageKind,
         sender: Sender,
-        commit_max: Op,
         ctx: &mut Context<'_>,
     ) -> bool {
         let from = Some(sender.replica);
@@ -698,9 +692,14 @@ impl Replica {
             return false;
         }
         self.phase.primary_incarnation = sender.incarnation;
+        true
+    }
+
+    /// Resets the heartbeat timeout and withdraws any vote to leave the view, unless the primary has
+    /// lost its log. Returns false if our vote for that reason has completed a quorum.
+    fn count_as_heartbeat(&mut self, commit_max: Op, ctx: &mut Context<'_>) -> bool {
         self.reset_heartbeat_timeout();
         self.watch_primary_commit(commit_max, ctx);
-        // Our vote may have completed a quorum.
         self.status() == Status::Normal
     }
 

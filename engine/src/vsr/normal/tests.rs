@@ -8,7 +8,7 @@ use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, RequestDropped};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::knobs::Knobs;
-use crate::vsr::message::Message;
+use crate::vsr::message::{Message, Request};
 use crate::vsr::status::Status;
 use crate::vsr::testing::{Cluster, SMALL_WAL, entry_after, request};
 
@@ -395,6 +395,142 @@ fn late_commit_cancels_abdication_and_resumes_retransmission() {
     let before = cluster.count_sent(0, MessageKind::Prepare);
     cluster.tick_at(0, 60);
     assert!(cluster.count_sent(0, MessageKind::Prepare) > before, "op 3");
+}
+
+/// Backups that take this long to vote cannot replace a primary within a test.
+const SLOW_TO_VOTE: Knobs = Knobs {
+    heartbeat_wait_ticks: 100_000,
+    ..SMALL_WAL
+};
+
+#[test]
+fn abdicated_primary_retransmits_and_resumes_its_view() {
+    let mut cluster = Cluster::with_knobs(3, SLOW_TO_VOTE);
+    cluster.warm_up(0);
+    cluster.isolate(0);
+    let write = cluster.write(0, 0);
+    cluster.run(3_000);
+    assert!(cluster.replica(0).has_abdicated());
+    cluster.heal();
+    cluster.run(cluster.knobs().resend_ticks_max().into());
+    assert_eq!(cluster.reply_count(&write), 1);
+    assert!(!cluster.replica(0).has_abdicated());
+}
+
+#[test]
+fn retransmissions_of_an_abdicated_primary_do_not_prevent_a_view_change() {
+    let knobs = Knobs {
+        prepare_resend_ticks: 1,
+        ..Knobs::DEFAULT
+    };
+    let mut cluster = Cluster::with_knobs(3, knobs);
+    cluster.warm_up(0);
+    cluster.cut_one_way(1, 0);
+    cluster.cut_one_way(2, 0);
+    cluster.write(0, 0);
+    assert!(cluster.run_until(1_600, |cluster| cluster.primary() == Some(1)));
+}
+
+#[test]
+fn primary_that_abdicated_over_a_full_wal_resumes_after_its_checkpoint() {
+    let mut cluster = Cluster::with_knobs(3, SLOW_TO_VOTE);
+    cluster.warm_up(0);
+    cluster.slow_disk(0);
+    for _ in 0..6 {
+        cluster.write(0, 0);
+        cluster.run_until_idle();
+    }
+    cluster.run(1_000);
+    assert!(cluster.replica(0).has_abdicated());
+    cluster.fast_disk(0);
+    cluster.run_until_idle();
+    assert!(!cluster.replica(0).has_abdicated());
+}
+
+/// Returns a cluster whose primary cannot commit until the last replica has caught up on `missed`
+/// ops, and the request that is waiting for it.
+fn cluster_waiting_for_a_backup(count: u8, knobs: Knobs, missed: u32) -> (Cluster, Rc<Request>) {
+    let mut cluster = Cluster::with_knobs(count, knobs);
+    cluster.warm_up(0);
+    cluster.isolate(count - 1);
+    for _ in 0..missed {
+        cluster.write(0, 0);
+        cluster.run_until_idle();
+    }
+    for r in count / 2..count - 1 {
+        cluster.crash(r);
+    }
+    cluster.heal();
+    let write = cluster.write(0, 0);
+    (cluster, write)
+}
+
+/// Delivers the last replica's messages only every `interval` ticks. Asserts that `write` takes
+/// longer than the abdication timeout, and that the primary waits for it.
+#[track_caller]
+fn assert_primary_waits(cluster: &mut Cluster, write: &Request, interval: u64) {
+    let (backup, start) = (cluster.replica_count() - 1, cluster.ticks());
+    while cluster.reply_count(write) == 0 {
+        for to in 0..backup {
+            cluster.hold(backup, to);
+            cluster.deliver_all(backup, to);
+        }
+        cluster.run(interval);
+        assert!(!cluster.replica(0).has_abdicated());
+        assert!(cluster.ticks() < 20_000, "the write never commits");
+    }
+    assert!(cluster.ticks() - start > 1_200);
+}
+
+#[test]
+fn primary_waits_for_a_backup_that_is_fetching_its_snapshot() {
+    let (mut cluster, write) = cluster_waiting_for_a_backup(3, SMALL_WAL, 18);
+    assert_primary_waits(&mut cluster, &write, 150);
+    assert_eq!(cluster.finished_transfers(2).len(), 1);
+}
+
+#[test]
+fn primary_waits_for_a_backup_that_is_fetching_a_snapshot_elsewhere() {
+    let (mut cluster, write) = cluster_waiting_for_a_backup(5, SMALL_WAL, 18);
+    cluster.block(0, 4, MessageKind::StateTransferTarget);
+    assert_primary_waits(&mut cluster, &write, 150);
+    assert_eq!(cluster.count_sent(0, MessageKind::StateChunk), 0);
+}
+
+#[test]
+fn primary_waits_for_a_backup_that_is_repairing_its_log() {
+    let knobs = Knobs {
+        repair_chunk_max: 1,
+        ..Knobs::DEFAULT
+    };
+    let (mut cluster, write) = cluster_waiting_for_a_backup(3, knobs, 26);
+    assert_primary_waits(&mut cluster, &write, 90);
+    assert!(cluster.finished_transfers(2).is_empty());
+}
+
+#[test]
+fn primary_does_not_wait_for_a_transfer_that_makes_no_progress() {
+    let (mut cluster, _) = cluster_waiting_for_a_backup(3, SMALL_WAL, 18);
+    cluster.block(0, 2, MessageKind::StateChunk);
+    assert!(cluster.run_until(1_300, |cluster| cluster.replica(0).has_abdicated()));
+    assert!(cluster.count_sent(2, MessageKind::RequestStateChunk) > 1);
+}
+
+#[test]
+fn backup_of_an_idle_deposed_primary_learns_of_the_new_view_from_another_backup() {
+    let mut cluster = Cluster::new(5);
+    cluster.warm_up(0);
+    for (old, new) in [(0, 2), (0, 3), (0, 4), (1, 2), (1, 3), (1, 4)] {
+        cluster.cut(old, new);
+    }
+    assert!(cluster.run_until(3_000, |cluster| cluster.primary() == Some(2)));
+    cluster.run(3_000);
+    cluster.heal();
+    for (old, new) in [(0, 2), (0, 3), (0, 4), (1, 2), (1, 3)] {
+        cluster.cut(old, new);
+    }
+    assert_eq!(cluster.replica(1).view(), View(0));
+    assert!(cluster.run_until(3_000, |cluster| cluster.replica(1).view() == View(2)));
 }
 
 #[test]

@@ -198,11 +198,14 @@ impl Replica {
         }
         self.log
             .rebase(Rc::clone(&checkpoint.header), self.knobs.journal_slots);
-        self.state_server.remove_expired(self.timers.now());
         ctx.emit_snapshot_event(SnapshotEvent::Checkpointed {
             op: checkpoint.op(),
             limit: self.journal_limit(),
         });
+        // A primary with no uncommitted op abdicates only because its WAL is full.
+        if self.phase.acks.is_empty() {
+            self.end_abdication(ctx);
+        }
         self.write_next_snapshot(ctx);
         self.require_snapshot_if_still_behind(ctx);
         self.repair_step(ctx);

@@ -13,6 +13,7 @@ use crate::vsr::io::Effect;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutation;
+use crate::vsr::normal::abdication::CatchUp;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::timeout::Timer;
 
@@ -311,6 +312,7 @@ impl Replica {
         to: Op,
         ctx: &mut Context<'_>,
     ) {
+        self.postpone_abdication(sender.replica, CatchUp::Log, from.0);
         let chunk = u64::from(self.knobs.repair_chunk_max);
         let last = Op(from.0.saturating_add(chunk - 1)).min(to);
         let mut entries: Vec<_> = (from.0..=last.0)

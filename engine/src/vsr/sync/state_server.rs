@@ -1,62 +1,36 @@
 //! The sending side of state transfer (protocol section 7). A replica offers only a durable
-//! checkpoint, and pins it while the receiver keeps requesting chunks, so that newer checkpoints do
-//! not restart the transfer.
+//! checkpoint, and pins it for that receiver. The pin has no timeout, so neither a newer checkpoint
+//! nor a slow network restarts the transfer. This costs at most one snapshot in memory per peer.
 
 use std::rc::Rc;
 
-use crate::ids::{Checksum, Op, ReplicaId};
+use crate::ids::{Checksum, Op, REPLICAS_MAX, ReplicaId};
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutation;
+use crate::vsr::normal::abdication::CatchUp;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::sync::snapshot::Snapshot;
 
-/// A receiver that is silent for this many retry intervals is assumed to have finished or crashed.
+/// The primary restores its full pipeline once a receiver has been silent for this many retry
+/// intervals.
 const SILENT_RETRIES: u32 = 4;
 
 /// The state transfers that this replica is serving, indexed by receiver.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(in crate::vsr) struct StateServer {
-    receivers: Vec<Option<Receiver>>,
+    receivers: [Receiver; REPLICAS_MAX as usize],
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct Receiver {
-    /// The snapshot offered to the receiver, or `None` if we had no suitable one.
     pinned: Option<Rc<Snapshot>>,
-    /// The tick at which the receiver is considered gone.
-    expires_at: u64,
-}
-
-impl StateServer {
-    pub(in crate::vsr) fn new(replica_count: u8) -> Self {
-        Self {
-            receivers: (0..replica_count).map(|_| None).collect(),
-        }
-    }
-
-    pub(in crate::vsr) fn remove_expired(&mut self, now: u64) {
-        for receiver in &mut self.receivers {
-            if receiver
-                .as_ref()
-                .is_some_and(|receiver| receiver.expires_at <= now)
-            {
-                *receiver = None;
-            }
-        }
-    }
-
-    fn receiver(&mut self, replica: ReplicaId) -> Option<&mut Option<Receiver>> {
-        self.receivers.get_mut(usize::from(replica.0))
-    }
-
-    fn find(&self, checksum: Checksum) -> Option<&Rc<Snapshot>> {
-        let pinned = self.receivers.iter().flatten();
-        let mut pinned = pinned.filter_map(|receiver| receiver.pinned.as_ref());
-        pinned.find(|pinned| pinned.checksum == checksum)
-    }
+    /// The highest op that the receiver has asked a snapshot to reach.
+    wanted: Op,
+    /// The tick at which the receiver is assumed to have finished or crashed.
+    active_until: u64,
 }
 
 impl Replica {
@@ -64,45 +38,58 @@ impl Replica {
     #[must_use]
     pub fn peer_in_transfer(&self) -> Option<ReplicaId> {
         let now = self.timers.now();
-        let receivers = (0_u8..).map(ReplicaId).zip(&self.state_server.receivers);
-        let mut active = receivers.filter(|(_, receiver)| {
-            let expires_at = receiver.as_ref().map(|receiver| receiver.expires_at);
-            expires_at.is_some_and(|expires_at| now < expires_at)
-        });
-        active.next().map(|(replica, _)| replica)
+        let mut receivers = (0_u8..).map(ReplicaId).zip(&self.state_server.receivers);
+        let active = receivers.find(|(_, receiver)| now < receiver.active_until);
+        active.map(|(replica, _)| replica)
     }
 
-    fn find_snapshot(&self, checksum: Checksum, ctx: &mut Context<'_>) -> Option<Rc<Snapshot>> {
-        if let Some(kept) = self.snapshots.find(checksum) {
-            return Some(Rc::clone(kept));
-        }
-        let pinned = self.state_server.find(checksum)?;
-        if self.mutation_applies(Mutation::UnpinnedSnapshot, ctx) {
-            return None;
-        }
-        Some(Rc::clone(pinned))
-    }
-
-    fn track_receiver(&mut self, replica: ReplicaId, pinned: Option<Rc<Snapshot>>) {
+    /// Marks a receiver as active, and returns it.
+    fn active_receiver(&mut self, replica: ReplicaId) -> &mut Receiver {
         let retries = SILENT_RETRIES * self.knobs.repair_retry_ticks;
-        let expires_at = self.timers.now() + u64::from(retries);
-        if let Some(receiver) = self.state_server.receiver(replica) {
-            *receiver = Some(Receiver { pinned, expires_at });
-        }
+        let receiver = &mut self.state_server.receivers[usize::from(replica.0)];
+        receiver.active_until = self.timers.now() + u64::from(retries);
+        receiver
+    }
+
+    /// Returns the snapshot pinned for a receiver. If there is none that reaches op `wanted`, first
+    /// pins the `preferred` one, or failing that the newest.
+    fn pin(
+        &mut self,
+        to: ReplicaId,
+        wanted: Op,
+        preferred: Option<Checksum>,
+        ctx: &mut Context<'_>,
+    ) -> Option<Rc<Snapshot>> {
+        let mut pinned = self.active_receiver(to).pinned.take();
+        pinned.take_if(|it| {
+            self.snapshots.find(it.checksum).is_none()
+                && self.mutation_applies(Mutation::UnpinnedSnapshot, ctx)
+        });
+        let preferred = preferred.and_then(|checksum| self.snapshots.find(checksum));
+        let candidates = [pinned.as_ref(), preferred, self.snapshots.newest()];
+        let pinned = candidates
+            .into_iter()
+            .flatten()
+            .find(|it| it.op() >= wanted)
+            .cloned();
+        self.active_receiver(to).pinned.clone_from(&pinned);
+        pinned
     }
 
     pub(in crate::vsr) fn on_request_state_transfer(
         &mut self,
         sender: Sender,
         wanted: Op,
-        pinned: Option<Checksum>,
+        preferred: Option<Checksum>,
         ctx: &mut Context<'_>,
     ) {
-        let same = pinned.and_then(|checksum| self.find_snapshot(checksum, ctx));
-        let newest = self.snapshots.newest().cloned();
-        let offered = same.or(newest).filter(|snapshot| snapshot.op() >= wanted);
-        self.track_receiver(sender.replica, offered.clone());
-        match offered {
+        let receiver = self.active_receiver(sender.replica);
+        // A new transfer starts from the newest snapshot. A delayed request must not release the pin.
+        if preferred.is_none() && wanted > receiver.wanted {
+            receiver.pinned = None;
+        }
+        receiver.wanted = receiver.wanted.max(wanted);
+        match self.pin(sender.replica, wanted, preferred, ctx) {
             Some(snapshot) => self.offer(sender.replica, &snapshot, ctx),
             None => {
                 let kind = MessageKind::RequestStateTransfer;
@@ -122,8 +109,8 @@ impl Replica {
         self.send(to, Message::StateTransferTarget(target), ctx);
     }
 
-    /// Sends the requested chunks. If their snapshot is no longer available, offers the newest one
-    /// instead.
+    /// Sends the requested chunks, or offers the pinned snapshot if they belong to another. A request
+    /// for no chunks only reports the sender's progress.
     pub(in crate::vsr) fn on_request_state_chunk(
         &mut self,
         sender: Sender,
@@ -132,17 +119,22 @@ impl Replica {
         ctx: &mut Context<'_>,
     ) {
         let to = sender.replica;
-        let Some(snapshot) = self.find_snapshot(checksum, ctx) else {
-            let kind = MessageKind::RequestStateChunk;
-            self.ignore(kind, Some(to), Ignored::TargetGone, ctx);
-            let newest = self.snapshots.newest().cloned();
-            self.track_receiver(to, newest.clone());
-            if let Some(newest) = newest {
-                self.offer(to, &newest, ctx);
-            }
+        self.postpone_abdication(to, CatchUp::Snapshot, first.into());
+        if count == 0 {
+            self.active_receiver(to);
             return;
+        }
+        let snapshot = match self.pin(to, Op(0), Some(checksum), ctx) {
+            Some(pinned) if pinned.checksum == checksum => pinned,
+            other => {
+                let kind = MessageKind::RequestStateChunk;
+                self.ignore(kind, Some(to), Ignored::TargetGone, ctx);
+                if let Some(other) = other {
+                    self.offer(to, &other, ctx);
+                }
+                return;
+            }
         };
-        self.track_receiver(to, Some(Rc::clone(&snapshot)));
         let last = first.saturating_add(count.min(self.knobs.repair_chunk_max));
         let chunks = (first..last).map_while(|index| {
             let bytes = snapshot.chunk(chunk_bytes, index)?;

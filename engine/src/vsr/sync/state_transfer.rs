@@ -2,13 +2,16 @@
 //! chunks when peers no longer have the bodies that it needs, or the view's log starts beyond its
 //! own WAL.
 //!
-//! If the pinned snapshot becomes unavailable, the replica switches to the newest and keeps the
-//! chunks that match. It must not drop an entry until the snapshot that replaces it is durable.
+//! One rule makes a transfer finish: a timeout never discards progress. Each peer pins one snapshot
+//! for the receiver, which keeps the chunks of every snapshot on offer. A timeout only changes which
+//! peer is asked next, so the transfer completes if one peer stays up and responds, however slowly.
+//!
+//! The receiver must not drop an entry until the snapshot that replaces it is durable.
 
 use std::rc::Rc;
 
 use crate::digest::checksum_bytes;
-use crate::ids::{Checksum, Op, ReplicaId};
+use crate::ids::{Checksum, Op, REPLICAS_MAX, ReplicaId};
 use crate::vsr::entry::Header;
 use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
@@ -21,75 +24,55 @@ use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::sync::snapshot::{Snapshot, SnapshotManifest};
 use crate::vsr::timeout::Timer;
 
-/// Each switch back to an abandoned snapshot multiplies the timeout for offers, up to `REVERSALS_MAX` times.
-const OFFER_BACKOFF: u32 = 4;
-const REVERSALS_MAX: u32 = 2;
-
 /// The state of an incoming state transfer.
 #[derive(Debug, Default)]
 pub(in crate::vsr) struct Transfer {
     /// The replica needs a snapshot at this op or later, unless it has already executed this op.
     wanted: Op,
-    pinned: Option<Download>,
-    source: Option<ReplicaId>,
-    /// A source that did not respond to its last chunk request. Other sources are preferred.
-    avoided: Option<ReplicaId>,
-    /// Whether the avoided source has offered the pinned snapshot again.
-    avoided_has_snapshot: bool,
-    /// The newest other snapshot on offer, as a fallback if the pinned one becomes unavailable.
-    offer: Option<(ReplicaId, Rc<SnapshotManifest>)>,
+    /// The snapshot that each peer has pinned for us.
+    offers: [Option<Rc<SnapshotManifest>>; REPLICAS_MAX as usize],
+    /// One for each snapshot from which chunks were requested.
+    downloads: Vec<Download>,
+    /// The peer that was last asked for chunks.
+    source: u8,
+    /// Whether the source has sent anything new since our last request.
+    made_progress: bool,
     request: Option<ChunkRequest>,
-    /// The tick of the last RequestStateTransfer broadcast.
-    broadcast_at: u64,
-    /// The snapshot that we last switched away from.
-    abandoned: Option<Checksum>,
-    /// How often we switched back to it, which shows that offers take longer than the retry timeout.
-    reversals: u32,
 }
 
-/// The snapshot that is being fetched, and the chunks received so far.
+/// A snapshot that is being fetched, and the chunks received so far.
 #[derive(Debug)]
 struct Download {
     target: Rc<SnapshotManifest>,
     chunks: Vec<Option<Rc<[u8]>>>,
     have: u32,
-    /// Whether a chunk has arrived since we last considered switching to another snapshot.
-    has_progressed: bool,
 }
 
 /// A chunk request that has not been fully answered.
 #[derive(Clone, Copy, Debug)]
 struct ChunkRequest {
+    snapshot: Checksum,
     first: u32,
     count: u32,
     sent_at: u64,
-    made_progress: bool,
 }
 
 impl Download {
-    /// Starts fetching `target`, reusing any identical chunks of the previous snapshot.
-    fn new(target: Rc<SnapshotManifest>, before: Option<Self>) -> Self {
-        let kept: Vec<(Checksum, Rc<[u8]>)> = before.map(Self::into_chunks).unwrap_or_default();
-        let find = |checksum: &Checksum| {
-            let same = kept.iter().find(|(known, _)| known == checksum);
-            same.map(|(_, bytes)| Rc::clone(bytes))
-        };
+    /// Starts fetching `target`, reusing any identical chunks of the other downloads.
+    fn new(target: Rc<SnapshotManifest>, others: &[Self]) -> Self {
+        let find = |checksum: &Checksum| others.iter().find_map(|other| other.chunk(*checksum));
         let chunks: Vec<_> = target.chunks.iter().map(find).collect();
         let have = chunks.iter().flatten().count();
         Self {
             have: u32::try_from(have).unwrap_or(u32::MAX),
-            has_progressed: false,
             target,
             chunks,
         }
     }
 
-    fn into_chunks(self) -> Vec<(Checksum, Rc<[u8]>)> {
-        let checksums = self.target.chunks.iter().copied();
-        let chunks = checksums.zip(self.chunks);
-        chunks
-            .filter_map(|(checksum, chunk)| Some((checksum, chunk?)))
-            .collect()
+    fn chunk(&self, checksum: Checksum) -> Option<Rc<[u8]>> {
+        let index = self.target.chunks.iter().position(|it| *it == checksum)?;
+        self.chunks[index].clone()
     }
 
     fn is_complete(&self) -> bool {
@@ -116,14 +99,31 @@ impl Download {
 
 impl Transfer {
     pub(in crate::vsr) fn is_active(&self) -> bool {
-        self.pinned.is_some() || self.offer.is_some()
+        !self.downloads.is_empty()
     }
 
-    /// Returns the op of the snapshot being fetched, the chunks received and the total number of
-    /// chunks.
-    pub(in crate::vsr) fn progress(&self) -> Option<(Op, u32, u32)> {
-        let pinned = self.pinned.as_ref()?;
-        Some((pinned.target.op(), pinned.have, pinned.target.len()))
+    /// The download with the most chunks.
+    fn furthest(&self) -> Option<&Download> {
+        self.downloads.iter().max_by_key(|download| download.have)
+    }
+
+    fn download(&self, snapshot: Checksum) -> Option<&Download> {
+        let mut downloads = self.downloads.iter();
+        downloads.find(|download| download.target.checksum == snapshot)
+    }
+
+    fn is_offered(&self, snapshot: Checksum) -> bool {
+        let mut offers = self.offers.iter().flatten();
+        offers.any(|offer| offer.checksum == snapshot)
+    }
+
+    /// Selects the source and returns its offer. A source keeps its turn while it makes progress,
+    /// and then passes it to the next peer with an offer.
+    fn select_source(&mut self) -> Option<Rc<SnapshotManifest>> {
+        let first = self.source + u8::from(!self.made_progress);
+        let mut peers = (first..first + REPLICAS_MAX).map(|peer| peer % REPLICAS_MAX);
+        self.source = peers.find(|&peer| self.offers[usize::from(peer)].is_some())?;
+        self.offers[usize::from(self.source)].clone()
     }
 }
 
@@ -140,7 +140,8 @@ impl Replica {
     /// of chunks.
     #[must_use]
     pub fn transfer_progress(&self) -> Option<(Op, u32, u32)> {
-        self.transfer.progress()
+        let download = self.transfer.furthest()?;
+        Some((download.target.op(), download.have, download.target.len()))
     }
 
     /// The highest op that this replica could execute without fetching anything.
@@ -245,110 +246,127 @@ impl Replica {
 
     // Fetching.
 
-    /// Cancels the outstanding request, and keeps the chunks received so far.
+    /// Cancels the outstanding request, and keeps the offers and the chunks received so far.
     pub(in crate::vsr) fn pause_transfer(&mut self) {
         self.transfer.request = None;
-        self.transfer.source = None;
         self.timers.stop(Timer::StateRetry);
     }
 
-    /// Requests the next chunks, or a snapshot offer if there is no source. Does nothing while a
-    /// response is pending.
+    /// Requests the next chunks, and more offers if the last request brought nothing. Does nothing
+    /// while a response is pending.
     pub(in crate::vsr) fn transfer_step(&mut self, ctx: &mut Context<'_>) {
-        let is_waiting = self.transfer.request.is_some()
-            || self.timers.is_running(Timer::StateRetry)
-            || self.snapshots.has_pending_beyond(self.commit_min);
-        if is_waiting {
+        if self.timers.is_running(Timer::StateRetry)
+            || self.snapshots.has_pending_beyond(self.commit_min)
+        {
             return;
         }
-        let lowest = self.oldest_useful_checkpoint();
-        let is_too_old = |pinned: &Download| pinned.target.op() < lowest;
-        // A source may be left over from an abandoned transfer.
-        if self.transfer.pinned.as_ref().is_none_or(is_too_old) {
-            self.transfer.source = None;
+        let wanted = self.oldest_useful_checkpoint();
+        for offer in &mut self.transfer.offers {
+            offer.take_if(|offer| offer.op() < wanted);
         }
-        match self.transfer.source {
-            Some(source) => {
-                // Repeat the broadcast, so that the primary keeps its pipeline halved even if it is
-                // not the source.
-                let interval = u64::from(2 * self.knobs.repair_retry_ticks);
-                if self.timers.now() >= self.transfer.broadcast_at + interval {
-                    self.request_snapshot_offers(lowest, ctx);
-                }
-                self.request_chunks(source, ctx);
+        let offer = self.transfer.select_source();
+        if let Some(offer) = &offer {
+            self.start_download(offer, ctx);
+        }
+        let mut downloads = self.transfer.downloads.iter();
+        if let Some(download) = downloads.find(|it| it.is_complete() && it.target.op() >= wanted) {
+            let chunks: Vec<_> = download.chunks.iter().flatten().cloned().collect();
+            if let Some(snapshot) = download.target.assemble(&chunks) {
+                return self.write_snapshot(Rc::new(snapshot), ctx);
             }
-            None => self.request_snapshot_offers(lowest, ctx),
+            self.abandon_transfer(TransferEnd::OtherContent, ctx);
         }
-    }
-
-    fn start_retry(&mut self, backoff: u32) {
+        if !std::mem::take(&mut self.transfer.made_progress) || offer.is_none() {
+            self.request_missing_offers(wanted, ctx);
+        }
+        if let Some(offer) = offer {
+            self.request_chunks(offer.checksum, ctx);
+        }
         let wait = self.knobs.repair_retry_ticks;
-        let jitter = self.draw_jitter(wait);
-        // A view change restarts this timer, so it must expire well before a stalled primary steps down.
-        let limit = wait.max(self.knobs.abdicate_ticks / 4);
-        let ticks = limit.min(wait * backoff) + jitter;
+        let ticks = wait + self.draw_jitter(wait);
         self.timers.start(Timer::StateRetry, ticks);
     }
 
-    fn request_snapshot_offers(&mut self, wanted: Op, ctx: &mut Context<'_>) {
-        self.start_retry(OFFER_BACKOFF.pow(self.transfer.reversals.min(REVERSALS_MAX)));
-        self.transfer.broadcast_at = self.timers.now();
-        let pinned = self.transfer.pinned.as_ref();
-        let pinned = pinned.filter(|pinned| pinned.target.op() >= wanted);
-        let pinned = pinned.map(|pinned| pinned.target.checksum);
-        self.broadcast(&Message::RequestStateTransfer { wanted, pinned }, ctx);
+    /// Asks each peer without an offer for one, preferably of the snapshot that we have most of.
+    fn request_missing_offers(&self, wanted: Op, ctx: &mut Context<'_>) {
+        let furthest = self.transfer.furthest().map(|download| &download.target);
+        let pinned = furthest
+            .filter(|it| it.op() >= wanted)
+            .map(|it| it.checksum);
+        for to in (0..self.config.replica_count).map(ReplicaId) {
+            if to != self.config.replica && self.transfer.offers[usize::from(to.0)].is_none() {
+                self.send(to, Message::RequestStateTransfer { wanted, pinned }, ctx);
+            }
+        }
     }
 
-    fn request_chunks(&mut self, to: ReplicaId, ctx: &mut Context<'_>) {
-        let Some(pinned) = &self.transfer.pinned else {
+    /// Starts fetching the source's snapshot, unless that has already begun. Downloads that no peer
+    /// offers any more are dropped once their identical chunks have been reused.
+    fn start_download(&mut self, target: &Rc<SnapshotManifest>, ctx: &mut Context<'_>) {
+        if self.transfer.download(target.checksum).is_some() {
+            return;
+        }
+        let mut others = std::mem::take(&mut self.transfer.downloads);
+        let mut download = Download::new(Rc::clone(target), &others);
+        if download.have > 0 && self.mutation_applies(Mutation::UnpinnedSnapshot, ctx) {
+            download = Download::new(download.target, &[]);
+        }
+        others.retain(|other| {
+            let is_offered = self.transfer.is_offered(other.target.checksum);
+            if !is_offered {
+                let (op, because) = (other.target.op(), TransferEnd::TargetGone);
+                ctx.emit_snapshot_event(SnapshotEvent::TransferAbandoned { op, because });
+            }
+            is_offered
+        });
+        ctx.emit_snapshot_event(SnapshotEvent::TransferPinned {
+            op: target.op(),
+            from: ReplicaId(self.transfer.source),
+            chunks: target.len(),
+            kept: download.have,
+        });
+        others.push(download);
+        self.transfer.downloads = others;
+    }
+
+    fn request_chunks(&mut self, snapshot: Checksum, ctx: &mut Context<'_>) {
+        let Some(download) = self.transfer.download(snapshot) else {
             return;
         };
-        let (first, count) = pinned.lowest_gap(self.knobs.repair_chunk_max);
-        let message = Message::RequestStateChunk {
-            snapshot: pinned.target.checksum,
-            chunk_bytes: pinned.target.chunk_bytes,
+        let (first, count) = download.lowest_gap(self.knobs.repair_chunk_max);
+        let chunk_bytes = download.target.chunk_bytes;
+        let request = |count| Message::RequestStateChunk {
+            snapshot,
+            chunk_bytes,
             first,
             count,
         };
+        let source = ReplicaId(self.transfer.source);
+        self.send(source, request(count), ctx);
+        // The primary halves its pipeline and postpones abdication even if it is not the source.
+        if source != self.primary() && !self.is_primary() {
+            self.send(self.primary(), request(0), ctx);
+        }
         self.transfer.request = Some(ChunkRequest {
+            snapshot,
             first,
             count,
             sent_at: self.timers.now(),
-            made_progress: false,
         });
-        self.start_retry(1);
-        self.send(to, message, ctx);
     }
 
     pub(in crate::vsr) fn on_state_retry_due(&mut self, ctx: &mut Context<'_>) {
-        if !self.may_repair() || !self.needs_snapshot() {
-            return;
+        self.pause_transfer();
+        if self.may_repair() && self.needs_snapshot() {
+            ctx.emit(ProtocolEvent::TimerFired {
+                timer: Timer::StateRetry,
+            });
+            self.transfer_step(ctx);
         }
-        ctx.emit(ProtocolEvent::TimerFired {
-            timer: Timer::StateRetry,
-        });
-        match self.transfer.request.take() {
-            Some(request) if request.made_progress => {}
-            Some(_) => {
-                self.transfer.avoided = self.transfer.source.take();
-                self.transfer.avoided_has_snapshot = false;
-            }
-            // No other replica has offered the pinned snapshot.
-            None => {
-                // Switching discards chunks, so a source that is slow but still delivers keeps its turn.
-                let pinned = self.transfer.pinned.as_mut();
-                let is_only_slow = pinned.is_some_and(|it| std::mem::take(&mut it.has_progressed))
-                    && self.transfer.avoided_has_snapshot;
-                if let Some((from, target)) = self.transfer.offer.take_if(|_| !is_only_slow) {
-                    return self.pin(from, target, ctx);
-                }
-                let avoided = self.transfer.avoided.take();
-                self.transfer.source = avoided.filter(|_| self.transfer.avoided_has_snapshot);
-            }
-        }
-        self.transfer_step(ctx);
     }
 
+    /// Records a peer's offer. If we were waiting for an offer, or for chunks of a snapshot that this
+    /// peer no longer has, the transfer continues at once.
     pub(in crate::vsr) fn on_state_target(
         &mut self,
         sender: Sender,
@@ -364,75 +382,23 @@ impl Replica {
             return self.ignore(kind, from, Ignored::StateUnasked, ctx);
         }
         let (head, ours) = (target.op(), self.oldest_useful_checkpoint());
+        let peer = sender.replica.0;
         if head < ours {
+            self.transfer.offers[usize::from(peer)] = None;
             return self.ignore(kind, from, Ignored::NothingNew { head, ours }, ctx);
         }
         if self.forfeit_if_behind(sender.replica, head, ctx) {
             return;
         }
-        let pinned = self.transfer.pinned.as_ref();
-        let useful = pinned.filter(|pinned| pinned.target.op() >= ours);
-        match useful.map(|pinned| pinned.target.checksum == target.checksum) {
-            None => self.pin(sender.replica, target, ctx),
-            Some(true) if self.transfer.source.is_none() => {
-                if self.transfer.avoided == from {
-                    self.transfer.avoided_has_snapshot = true;
-                    return;
-                }
-                self.transfer.source = from;
-                self.timers.stop(Timer::StateRetry);
-                self.transfer_step(ctx);
-            }
-            Some(true) => self.ignore(kind, from, Ignored::StateUnasked, ctx),
-            Some(false) => self.record_other_offer(sender.replica, target, ctx),
-        }
-    }
-
-    /// Records an offer of a snapshot other than the pinned one. If it comes from our source, that
-    /// source no longer has the pinned snapshot.
-    fn record_other_offer(
-        &mut self,
-        from: ReplicaId,
-        target: Rc<SnapshotManifest>,
-        ctx: &mut Context<'_>,
-    ) {
-        let newest = self.transfer.offer.as_ref();
-        if newest.is_none_or(|(_, newest)| newest.op() < target.op()) {
-            self.transfer.offer = Some((from, target));
-        }
-        if self.transfer.source == Some(from) {
+        let transfer = &mut self.transfer;
+        let is_pending =
+            |request: ChunkRequest| transfer.source != peer || request.snapshot == target.checksum;
+        let has_pending_request = transfer.request.is_some_and(is_pending);
+        transfer.offers[usize::from(peer)] = Some(target);
+        if !has_pending_request {
+            transfer.source = peer;
+            transfer.made_progress = true;
             self.pause_transfer();
-            self.transfer_step(ctx);
-        }
-    }
-
-    fn pin(&mut self, from: ReplicaId, target: Rc<SnapshotManifest>, ctx: &mut Context<'_>) {
-        self.pause_transfer();
-        let mut before = self.transfer.pinned.take();
-        if let Some(before) = &before {
-            let abandoned = self.transfer.abandoned.replace(before.target.checksum);
-            self.transfer.reversals += u32::from(abandoned == Some(target.checksum));
-            ctx.emit_snapshot_event(SnapshotEvent::TransferAbandoned {
-                op: before.target.op(),
-                because: TransferEnd::TargetGone,
-            });
-        }
-        before.take_if(|it| it.have > 0 && self.mutation_applies(Mutation::UnpinnedSnapshot, ctx));
-        let pinned = Download::new(target, before);
-        ctx.emit_snapshot_event(SnapshotEvent::TransferPinned {
-            op: pinned.target.op(),
-            from,
-            chunks: pinned.target.len(),
-            kept: pinned.have,
-        });
-        self.transfer.offer = None;
-        self.transfer.avoided = None;
-        self.transfer.source = Some(from);
-        let is_complete = pinned.is_complete();
-        self.transfer.pinned = Some(pinned);
-        if is_complete {
-            self.assemble_snapshot(ctx);
-        } else {
             self.transfer_step(ctx);
         }
     }
@@ -447,80 +413,54 @@ impl Replica {
     ) {
         let kind = MessageKind::StateChunk;
         let from = Some(sender.replica);
-        let is_awaited = self.may_repair() && self.needs_snapshot();
-        let pinned = self.transfer.pinned.as_mut();
-        let pinned = pinned.filter(|pinned| {
-            is_awaited && pinned.target.checksum == snapshot && !pinned.has(index)
-        });
-        let Some(pinned) = pinned else {
+        let is_awaited = self.needs_snapshot();
+        let transfer = &mut self.transfer;
+        let mut downloads = transfer.downloads.iter_mut();
+        let download = downloads.find(|it| it.target.checksum == snapshot && !it.has(index));
+        let Some(download) = download.filter(|_| is_awaited) else {
             return self.ignore(kind, from, Ignored::StateUnasked, ctx);
         };
         let position = usize::try_from(index).unwrap_or(usize::MAX);
-        if pinned.target.chunks.get(position) != Some(&checksum_bytes(&bytes)) {
+        if download.target.chunks.get(position) != Some(&checksum_bytes(&bytes)) {
             return self.ignore(kind, from, Ignored::OtherPart { index }, ctx);
         }
-        pinned.chunks[position] = Some(bytes);
-        pinned.have += 1;
-        pinned.has_progressed = true;
+        download.chunks[position] = Some(bytes);
+        download.have += 1;
         ctx.emit_snapshot_event(SnapshotEvent::TransferChunk {
-            op: pinned.target.op(),
+            op: download.target.op(),
             index,
-            have: pinned.have,
-            of: pinned.target.len(),
+            have: download.have,
+            of: download.target.len(),
         });
-        if pinned.is_complete() {
-            return self.assemble_snapshot(ctx);
-        }
-        let Some(request) = &mut self.transfer.request else {
-            return;
-        };
-        request.made_progress = true;
-        let asked_at = request.sent_at;
-        let mut wanted = request.first..request.first + request.count;
-        if wanted.all(|index| pinned.has(index)) {
-            self.transfer.request = None;
-            self.timers.stop(Timer::StateRetry);
-            self.transfer_step(ctx);
-        } else {
-            let wait = self.trailing_ticks(asked_at);
+        transfer.made_progress |= sender.replica.0 == transfer.source;
+        let request = transfer.request.filter(|it| it.snapshot == snapshot);
+        let is_answered =
+            |it: ChunkRequest| (it.first..it.first + it.count).all(|index| download.has(index));
+        if download.is_complete() || request.is_some_and(is_answered) {
+            self.pause_transfer();
+            self.repair_step(ctx);
+        } else if let Some(request) = request {
+            let wait = self.trailing_ticks(request.sent_at);
             self.timers.start(Timer::StateRetry, wait);
-        }
-    }
-
-    /// Assembles the complete snapshot and starts writing it. It is installed once it is durable.
-    fn assemble_snapshot(&mut self, ctx: &mut Context<'_>) {
-        self.pause_transfer();
-        let Some(pinned) = &self.transfer.pinned else {
-            return;
-        };
-        let chunks: Vec<Rc<[u8]>> = pinned.chunks.iter().flatten().cloned().collect();
-        match pinned.target.assemble(&chunks) {
-            Some(snapshot) => self.write_snapshot(Rc::new(snapshot), ctx),
-            None => {
-                self.abandon_transfer(TransferEnd::OtherContent, ctx);
-                self.transfer_step(ctx);
-            }
         }
     }
 
     /// Stops waiting for a snapshot newer than `checkpoint`, which may no longer exist.
     pub(in crate::vsr) fn cancel_transfer_beyond(&mut self, checkpoint: Op, ctx: &mut Context<'_>) {
         self.transfer.wanted = self.transfer.wanted.min(checkpoint);
-        if self
-            .transfer
-            .progress()
-            .is_some_and(|(op, ..)| op > checkpoint)
-        {
+        let downloads = self.transfer.downloads.iter().map(|it| &it.target);
+        let mut known = downloads.chain(self.transfer.offers.iter().flatten());
+        if known.any(|snapshot| snapshot.op() > checkpoint) {
             self.abandon_transfer(TransferEnd::TargetGone, ctx);
         }
     }
 
-    /// Discards the chunks received so far.
+    /// Discards the offers and the chunks received so far.
     pub(in crate::vsr) fn abandon_transfer(&mut self, because: TransferEnd, ctx: &mut Context<'_>) {
         self.pause_transfer();
-        self.transfer.offer = None;
-        if let Some(pinned) = self.transfer.pinned.take() {
-            let op = pinned.target.op();
+        self.transfer.offers = Default::default();
+        for download in std::mem::take(&mut self.transfer.downloads) {
+            let op = download.target.op();
             ctx.emit_snapshot_event(SnapshotEvent::TransferAbandoned { op, because });
         }
     }

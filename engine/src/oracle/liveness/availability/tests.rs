@@ -315,3 +315,19 @@ fn state_transfer_progress_extends_deadlines_only_if_commits_need_it() {
     assert_eq!(violations(&[1], 50), 2);
     assert_eq!(violations(&[1, 2], 3), 2);
 }
+
+#[test]
+fn deadline_keeps_the_longest_backoff_of_the_current_wait() {
+    let mut world = FakeCluster::new(3);
+    world.members[1].view_change_wait = 16 * 500;
+    send_request(&mut world);
+    wait(&mut world, LONG);
+    world.members[1].view_change_wait = 500;
+    wait(&mut world, 100);
+    assert_eq!(world.violation_count(Invariant::Availability), 0);
+    // The next wait gets no extra time.
+    world.reply(&chain(2)[1], 0);
+    send_request(&mut world);
+    wait(&mut world, LONG);
+    assert_eq!(world.violation_count(Invariant::Availability), 1);
+}

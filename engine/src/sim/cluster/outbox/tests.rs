@@ -7,7 +7,10 @@ use crate::scenario::decode;
 use crate::sim::StopAt;
 use crate::sim::simulator::Simulator;
 use crate::sim::world::Outgoing;
+use crate::testing::{count_protocol_events, simulate};
 use crate::trace::Recorder;
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::message::{Frame, Message};
 
 #[test]
@@ -37,4 +40,19 @@ fn duplicate_repair_responses_are_queued_once_on_a_full_link() {
     let waiting = simulator.cluster.world.take_outgoing(sender).into_iter();
     let waiting: Vec<_> = waiting.map(|it| it.frame.message.op()).collect();
     assert_eq!(waiting, [Some(Op(2)), Some(Op(3))]);
+}
+
+#[test]
+fn heartbeats_that_fill_a_link_do_not_starve_state_transfer() {
+    // R0 is the only source, and the heartbeats of its five groups keep the link to R2 over half full.
+    let link = "v=1&partitions=4&capacity=10&slots=24&load=0&do=0.crash.2_a0.load.1000000_800.load.0\
+                _a50.crash.1_a0.set.heartbeat.7_a0.delay.0to2.9.exact_a50.restart.2_a0.expect-same-log-02";
+    let session = simulate(link, 3_500);
+    let transfers = count_protocol_events(&session, |_, event| {
+        matches!(
+            event,
+            ProtocolEvent::State(SnapshotEvent::TransferFinished { .. })
+        )
+    });
+    assert_eq!(transfers, 4);
 }

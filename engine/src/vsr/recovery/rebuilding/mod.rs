@@ -202,7 +202,7 @@ impl Replica {
     }
 
     /// Returns why a StartView does not replace the rebuild's target. It does if it is from a newer
-    /// view, or if its checkpoint is beyond our head.
+    /// view, or if its checkpoint is beyond our head and no state transfer would have to start over.
     fn reason_to_keep_target(&self, view: View, start: &StartView) -> Option<Ignored> {
         let ours = self.view;
         if view < ours {
@@ -210,7 +210,8 @@ impl Replica {
         }
         self.rebuild.target.as_ref()?;
         let (head, ours) = (start.checkpoint, self.log.head());
-        (view == self.view && head <= ours).then_some(Ignored::NothingNew { head, ours })
+        let is_new = view != self.view || head > ours && !self.needs_snapshot();
+        (!is_new).then_some(Ignored::NothingNew { head, ours })
     }
 
     /// Returns a peer's response, unless that peer has since been wiped and has forgotten what it
@@ -221,21 +222,22 @@ impl Replica {
             .filter(|answer| answer.incarnation >= self.min_incarnations[index])
     }
 
-    /// Adopts the offered log as the rebuild's target if enough peers have responded, none of them
-    /// reports a newer view, and its sender is an active primary.
+    /// Adopts the offered log as the rebuild's target if its sender is an active primary, and enough
+    /// peers have responded from that view or an older one. A response from a newer view is treated as
+    /// lost, because its sender may be alone in a view that never starts.
     fn adopt_offer_if_confirmed(&mut self, ctx: &mut Context<'_>) {
-        let others = (0..self.config.replica_count).map(ReplicaId);
-        let answers = others.filter_map(|other| self.answer_of(other));
-        let have = u8::try_from(answers.clone().count()).unwrap_or(u8::MAX);
-        let need = self.config.replica_count - self.quorums.view_change + 1;
-        let newest = answers.map(|answer| answer.view).max().unwrap_or_default();
         let Some((view, start)) = self.rebuild.offer.take() else {
             return;
         };
+        let others = (0..self.config.replica_count).map(ReplicaId);
+        let answers = others.filter_map(|other| self.answer_of(other));
+        let have = answers.filter(|answer| answer.view <= view).count();
+        let have = u8::try_from(have).unwrap_or(u8::MAX);
+        let need = self.config.replica_count - self.quorums.view_change + 1;
         let primary = view.primary(self.config.replica_count);
         let primary_answer = self.answer_of(primary);
         let leads = primary_answer.is_some_and(|answer| answer.is_primary && answer.view == view);
-        let is_confirmed = have >= need && view >= newest && leads;
+        let is_confirmed = have >= need && leads;
         if !is_confirmed {
             self.rebuild.offer = Some((view, start));
             let reason = Ignored::RebuildUnsure { have, need };

@@ -352,3 +352,20 @@ fn delayed_request_rebuild_does_not_depose_its_sender_once_primary() {
     assert_eq!(cluster.primary(), Some(1));
     assert_eq!(cluster.replica(2).view(), View(1));
 }
+
+#[test]
+fn peer_that_is_alone_in_a_higher_view_does_not_block_a_rebuild() {
+    let mut cluster = Cluster::new(5);
+    cluster.warm_up(2);
+    for to in [0, 1, 2, 4] {
+        cluster.block(3, to, MessageKind::StartViewChange);
+        cluster.block(3, to, MessageKind::DoViewChange);
+    }
+    for from in [1, 2, 4] {
+        cluster.inject(from, 3, 0, Message::StartViewChange);
+    }
+    wipe_and_restart(&mut cluster, 2);
+    assert!(cluster.run_until(1_000, |cluster| is_normal(cluster, 2)));
+    let views = [2, 3].map(|r| cluster.replica(r).view());
+    assert_eq!(views, [View(0), View(1)]);
+}

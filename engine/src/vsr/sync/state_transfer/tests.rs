@@ -376,6 +376,91 @@ fn transfer_switches_to_a_newer_snapshot_and_reuses_identical_chunks() {
     cluster.assert_replicas_agree();
 }
 
+/// Lets `peer` respond to R2 once, after a silence of several retry timeouts. R2 cannot reach the
+/// other peer.
+fn respond_once(cluster: &mut Cluster, peer: u8) {
+    cluster.heal();
+    cluster.cut(1 - peer, 2);
+    cluster.hold(2, peer);
+    cluster.run(700);
+    cluster.deliver_all(2, peer);
+    cluster.run_until_idle();
+}
+
+fn commit_writes(cluster: &mut Cluster, writes: u32) {
+    for _ in 0..writes {
+        cluster.write(0, 0);
+        cluster.run_until_idle();
+    }
+}
+
+#[test]
+fn sender_keeps_its_pin_however_long_the_receiver_is_silent() {
+    let mut cluster = cluster_with_stalled_transfer(SMALL_WAL);
+    let (target, _, chunks) = cluster.replica(2).transfer_progress().unwrap();
+    for _ in 0..chunks {
+        cluster.isolate(2);
+        cluster.run(1_000);
+        commit_writes(&mut cluster, 6);
+        respond_once(&mut cluster, 0);
+    }
+    assert_eq!(cluster.finished_transfers(2).first(), Some(&target.0));
+}
+
+#[test]
+fn alternating_between_peers_with_different_snapshots_discards_no_chunk() {
+    let mut cluster = cluster_with_lagging_backup(SMALL_WAL);
+    cluster.cut(1, 2);
+    block_state_chunks(&mut cluster);
+    assert!(cluster.run_until(400, |cluster| is_fetching(cluster, 2)));
+    // R0 has pinned op 18 and R1 pins op 24. Then both snapshots leave their disks.
+    commit_writes(&mut cluster, 6);
+    cluster.heal();
+    block_state_chunks(&mut cluster);
+    assert!(cluster.run_until(400, |cluster| {
+        cluster.count_sent(1, MessageKind::StateTransferTarget) > 0
+    }));
+    commit_writes(&mut cluster, 6);
+    let mut peers = [1, 1, 0, 0].into_iter().cycle().take(40);
+    while cluster.finished_transfers(2).is_empty() {
+        respond_once(&mut cluster, peers.next().expect("the transfer finishes"));
+    }
+    let targets = pinned_snapshots(&cluster, 2);
+    assert!(
+        matches!(targets[..], [(18, 0, _), (24, 1, _)]),
+        "{targets:?}"
+    );
+}
+
+#[test]
+fn next_transfer_is_not_offered_a_pin_left_over_from_the_last() {
+    let mut cluster = cluster_with_lagging_backup(SMALL_WAL);
+    cluster.isolate(2);
+    let mut offered = |wanted| {
+        commit_writes(&mut cluster, 6);
+        let (wanted, pinned) = (Op(wanted), None);
+        cluster.inject(2, 0, 0, Message::RequestStateTransfer { wanted, pinned });
+        cluster.state_events(0).last().unwrap().op()
+    };
+    assert_eq!([2, 2, 3].map(&mut offered), [Op(24), Op(24), Op(36)]);
+}
+
+#[test]
+fn wiped_replica_finishes_its_transfer_while_the_log_moves_on() {
+    let mut cluster = cluster_with_lagging_backup(SMALL_WAL);
+    cluster.crash(2);
+    cluster.wipe(2);
+    cluster.restart(2);
+    block_state_chunks(&mut cluster);
+    assert!(cluster.run_until(400, |cluster| is_fetching(cluster, 2)));
+    let (target, _, chunks) = cluster.replica(2).transfer_progress().unwrap();
+    for _ in 0..chunks {
+        commit_writes(&mut cluster, 8);
+        respond_once(&mut cluster, 0);
+    }
+    assert_eq!(cluster.finished_transfers(2).first(), Some(&target.0));
+}
+
 #[test]
 fn lost_snapshot_chunks_are_requested_again() {
     let mut cluster = cluster_with_stalled_transfer(SMALL_WAL);

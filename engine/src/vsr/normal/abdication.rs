@@ -1,0 +1,86 @@
+//! Abdication (protocol section 3): a primary that cannot commit stops its heartbeats, so that the
+//! backups replace it. It keeps retransmitting, and resumes its view if it commits first.
+
+use crate::ids::{REPLICAS_MAX, ReplicaId};
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::events::reason::LeaveCause;
+use crate::vsr::mutation::Mutation;
+use crate::vsr::phase::OwnVote;
+use crate::vsr::replica::{Context, Replica};
+use crate::vsr::replica_set::ReplicaSet;
+use crate::vsr::timeout::Timer;
+
+/// What a lagging backup is fetching.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::vsr) enum CatchUp {
+    Log,
+    Snapshot,
+}
+
+/// The primary's record of the backups that have been catching up since its last commit.
+#[derive(Debug, Default)]
+pub(in crate::vsr) struct CatchUpProgress {
+    backups: ReplicaSet,
+    /// For each backup and `CatchUp`, one more than the highest op or chunk at which a request began.
+    next: [[u64; 2]; REPLICAS_MAX as usize],
+}
+
+impl Replica {
+    /// Abdicates if the primary is stalled, because its heartbeats would otherwise prevent a view
+    /// change. It is stalled if its ops get no quorum, or if its WAL is full and the disk has no
+    /// space for a checkpoint.
+    pub(in crate::vsr) fn on_abdicate_due(&mut self, ctx: &mut Context<'_>) {
+        let is_idle = self.phase.acks.is_empty() && self.log.head() < self.journal_limit();
+        if !self.is_normal_primary()
+            || is_idle
+            || self.mutation_applies(Mutation::NeverAbdicates, ctx)
+        {
+            return;
+        }
+        ctx.emit(ProtocolEvent::Abdicated {
+            view: self.view,
+            op: self.commit_max.next(),
+        });
+        let ticks = self.knobs.abdicate_ticks;
+        self.abdicate(LeaveCause::NothingCommits { ticks }, ctx);
+    }
+
+    /// Whether this replica is a primary that has stopped its heartbeats because it cannot commit.
+    #[must_use]
+    pub fn has_abdicated(&self) -> bool {
+        self.phase.own_vote == OwnVote::Abdicated
+    }
+
+    pub(in crate::vsr) fn end_abdication(&mut self, ctx: &mut Context<'_>) {
+        if self.has_abdicated() {
+            self.phase.own_vote = OwnVote::Cast;
+            self.withdraw_vote(ctx);
+        }
+    }
+
+    /// Restarts the abdication timeout if a backup now requests a later op or chunk than before, and
+    /// the backups that are catching up will complete the quorum. The log and the snapshot are finite,
+    /// so this cannot go on forever without a commit.
+    pub(in crate::vsr) fn postpone_abdication(
+        &mut self,
+        backup: ReplicaId,
+        what: CatchUp,
+        position: u64,
+    ) {
+        let Some(&ackers) = self.phase.acks.front() else {
+            return;
+        };
+        let progress = &mut self.phase.catch_up;
+        let next = &mut progress.next[usize::from(backup.0)][what as usize];
+        if position < *next || ackers.contains(backup) {
+            return;
+        }
+        *next = position.saturating_add(1);
+        progress.backups.insert(backup);
+        let has_quorum = ackers.union(progress.backups).len() >= self.quorums.replication;
+        if has_quorum && self.timers.is_running(Timer::Abdicate) {
+            self.timers
+                .start(Timer::Abdicate, self.knobs.abdicate_ticks);
+        }
+    }
+}
