@@ -121,9 +121,10 @@ mod tests {
             let events = recorded_protocol_events(&run).into_iter();
             events
                 .filter_map(|it| match it.note {
-                    ProtocolEvent::TimerFired { timer, .. } if timer == Timer::PrepareResend => {
-                        Some(it.tick)
-                    }
+                    ProtocolEvent::TimerFired {
+                        timer: Timer::PrepareResend,
+                        ..
+                    } => Some(it.tick),
                     _ => None,
                 })
                 .collect()

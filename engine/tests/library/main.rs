@@ -2,6 +2,7 @@
 //! at each release.
 
 #![allow(deprecated, reason = "frozen programs use the names of their release")]
+#![allow(clippy::unwrap_used, reason = "a panic shows where a test failed")]
 
 mod printed_at_74866c6;
 mod printed_at_ad4e525;
