@@ -78,6 +78,7 @@ pub(in crate::oracle) fn summarize(
                 format!("{request} was skipped although it was new and its session was open")
             }
         }
+        (Invariant::ExactlyOnce, None) => violation.text.clone(),
         (Invariant::Linearizability, Some(AuditedEvent::Replied { client, reply })) => {
             let what = match reply.request.0 {
                 0 => "to its session registration".to_string(),

@@ -2,8 +2,8 @@
 //! it commits under an expired session (protocol section 8). Request numbers increase within a session, so a
 //! watermark is enough. Register requests are excluded, since each opens a new session.
 //!
-//! Each op is checked at its first execution. The checker derives sessions from the log, and trusts replicas
-//! only about evictions.
+//! Each op is checked at its first execution. The checker derives sessions from the log, and takes evictions
+//! from the replicas. The auditor checks those, and rejected requests, against its own session table.
 //!
 //! Exception: when I4 permits a `replicated` group to lose ops, their requests may take effect again and sessions
 //! that they ended may continue. Each client's next request then sets a new watermark.

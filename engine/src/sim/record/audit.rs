@@ -15,6 +15,8 @@ impl Record {
         let Some(group) = kind.group().filter(|_| Auditors::is_relevant(kind)) else {
             return;
         };
+        let refusals = self.auditors.checks_refusal(group, kind).into();
+        self.oracles.count_checks(Invariant::ExactlyOnce, refusals);
         let before = self.auditors.replies_checked();
         self.auditors.observe(group, kind);
         let answers = self.auditors.replies_checked() - before;

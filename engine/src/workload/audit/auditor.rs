@@ -2,6 +2,8 @@
 //! (I5), real-time order (I6) and durability (I4). It keeps records only for requests in flight, and never
 //! reads a replica's state.
 
+mod rejections;
+
 use std::rc::Rc;
 
 use serde::Serialize;
@@ -22,6 +24,7 @@ use crate::workload::model::reference::{Expected, ReferenceModel};
 use crate::workload::model::sessions::{RequestStatus, Sessions};
 use crate::workload::ops::PartitionSummary;
 use crate::workload::outcome::{Coverage, Outcome};
+pub(crate) use rejections::Refusal;
 
 /// Maximum number of findings buffered between calls of [`Auditor::take_findings`]. One bug often
 /// makes every later reply wrong.
@@ -152,12 +155,12 @@ impl Auditor {
             EventKind::Requested { attempts, .. } => *attempts == 0,
             EventKind::Replied { .. } | EventKind::SessionLost { .. } => true,
             EventKind::Noted { note, .. } => match note {
-                ProtocolEvent::Executed { .. } => true,
+                ProtocolEvent::Executed { .. } | ProtocolEvent::SessionEvicted { .. } => true,
                 ProtocolEvent::Mutated { .. } => is_local_read(note),
                 _ => false,
             },
-            EventKind::Sent { .. }
-            | EventKind::Ended { .. }
+            EventKind::Sent { .. } => Refusal::of(event).is_some(),
+            EventKind::Ended { .. }
             | EventKind::Acted(_)
             | EventKind::Skipped(_)
             | EventKind::Violated(_)
@@ -171,6 +174,9 @@ impl Auditor {
     pub fn observe(&mut self, event: &EventKind) {
         if self.has_lost_ops {
             return;
+        }
+        if let Some(refusal) = Refusal::of(event) {
+            return self.check_refusal(refusal);
         }
         match event {
             EventKind::Requested {
@@ -286,8 +292,7 @@ impl Auditor {
         }
         // Mirror the replica even if it was wrong to apply the entry, so that one bug is reported
         // once.
-        self.sessions
-            .record_execution(client, session, request, header.op);
+        self.sessions.record_execution(header);
         let expected = self.model.apply(prepare);
         self.match_request(prepare, status, expected);
     }

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use super::accounts::Accounts;
-use super::auditor::{AuditFinding, AuditInvariant, Auditor};
+use super::auditor::{AuditFinding, AuditInvariant, Auditor, Refusal};
 use crate::collections::{VecMap, sort_by};
 use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, Tick};
 use crate::machine::metadata::Command;
@@ -139,6 +139,11 @@ impl Auditors {
             self.track_deletions();
             self.update_accounts();
         }
+    }
+
+    /// Whether an event is an eviction or rejection that the group's auditor checks.
+    pub(crate) fn checks_refusal(&self, group: GroupId, event: &EventKind) -> bool {
+        Refusal::of(event).is_some() && self.get(group).is_some_and(|it| !it.is_out_of_sync)
     }
 
     /// Ends the audit of a group that has lost executed ops in a way that I4 permits.

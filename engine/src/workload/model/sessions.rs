@@ -1,12 +1,19 @@
 //! The reference model of client sessions. It must share no code with the real session table.
 
-use crate::ids::{ClientId, Op, RequestNumber};
+use crate::collections::VecMap;
+use crate::ids::{Checksum, ClientId, Op, RequestNumber};
+use crate::vsr::message::Header;
+
+/// How many replies per session a replica must be able to resend.
+const CACHED_REPLIES: usize = 5;
 
 /// The open client sessions and the highest request executed in each (protocol section 8).
 #[derive(Debug)]
 pub(in crate::workload) struct Sessions {
     max: u32,
     open: Vec<Session>,
+    /// The latest session of each client that was evicted.
+    evicted: VecMap<ClientId, Op>,
 }
 
 #[derive(Debug)]
@@ -15,6 +22,8 @@ struct Session {
     epoch: Op,
     highest: RequestNumber,
     last_commit: Op,
+    /// The number and body checksum of the latest requests, oldest first.
+    cached: Vec<(RequestNumber, Checksum)>,
 }
 
 /// Whether a committed request should be applied to the state machine.
@@ -29,22 +38,25 @@ pub(in crate::workload) enum RequestStatus {
 
 impl Sessions {
     pub(in crate::workload) fn new(max: u32) -> Self {
-        let open = Vec::new();
-        Self { max, open }
+        let (open, evicted) = (Vec::new(), VecMap::new());
+        Self { max, open, evicted }
     }
 
     /// Opens a session. If the table is full, evicts the session with the oldest last commit.
     pub(in crate::workload) fn register(&mut self, client: ClientId, epoch: Op) {
         self.open.retain(|session| session.client != client);
         let full = self.open.len() as u64 >= u64::from(self.max.max(1));
-        if full && let Some(oldest) = self.open.iter().map(|s| s.last_commit).min() {
-            self.open.retain(|session| session.last_commit != oldest);
+        let oldest = (0..self.open.len()).min_by_key(|&index| self.open[index].last_commit);
+        if full && let Some(index) = oldest {
+            let session = self.open.remove(index);
+            self.evicted.insert(session.client, session.epoch);
         }
         self.open.push(Session {
             client,
             epoch,
             highest: RequestNumber(0),
             last_commit: epoch,
+            cached: Vec::new(),
         });
     }
 
@@ -63,18 +75,53 @@ impl Sessions {
         }
     }
 
-    /// Records that a request was applied at `op`.
-    pub(in crate::workload) fn record_execution(
-        &mut self,
+    /// Records that an entry's request was applied.
+    pub(in crate::workload) fn record_execution(&mut self, header: &Header) {
+        let is_match = |it: &&mut Session| (it.client, it.epoch) == (header.client, header.session);
+        if let Some(session) = self.open.iter_mut().find(is_match) {
+            session.highest = session.highest.max(header.request);
+            session.last_commit = header.op;
+            if session.cached.len() == CACHED_REPLIES {
+                session.cached.remove(0);
+            }
+            session.cached.push((header.request, header.body_checksum));
+        }
+    }
+
+    fn find(&self, client: ClientId, epoch: Op) -> Option<&Session> {
+        self.open
+            .iter()
+            .find(|it| (it.client, it.epoch) == (client, epoch))
+    }
+
+    pub(in crate::workload) fn is_open(&self, client: ClientId, epoch: Op) -> bool {
+        self.find(client, epoch).is_some()
+    }
+
+    /// Whether this session of the client, or a later one, was evicted.
+    pub(in crate::workload) fn was_evicted_since(&self, client: ClientId, epoch: Op) -> bool {
+        self.evicted.get(&client).is_some_and(|&last| last >= epoch)
+    }
+
+    /// The body checksum of an executed request whose reply is still cached.
+    pub(in crate::workload) fn cached_body(
+        &self,
         client: ClientId,
         epoch: Op,
         request: RequestNumber,
-        op: Op,
-    ) {
-        let is_match = |session: &&mut Session| session.client == client && session.epoch == epoch;
-        if let Some(session) = self.open.iter_mut().find(is_match) {
-            session.highest = session.highest.max(request);
-            session.last_commit = op;
-        }
+    ) -> Option<Checksum> {
+        let mut cached = self.find(client, epoch)?.cached.iter();
+        cached.find(|it| it.0 == request).map(|it| it.1)
+    }
+
+    /// Whether a request is new, or has a cached reply.
+    pub(in crate::workload) fn must_answer(
+        &self,
+        client: ClientId,
+        epoch: Op,
+        request: RequestNumber,
+    ) -> bool {
+        self.request_status(client, epoch, request) == RequestStatus::New
+            || self.cached_body(client, epoch, request).is_some()
     }
 }

@@ -3,10 +3,11 @@
 use std::rc::Rc;
 
 use super::*;
-use crate::ids::{GROUP_PARTITION_0, ReplicaId, View};
+use crate::ids::{GROUP_PARTITION_0, Incarnation, Process, ReplicaId, Tick, View};
 use crate::machine::codec::{Answer, Command, send_messages};
 use crate::machine::{Partition, RETENTION_DEFAULT};
 use crate::vsr::io::StateMachine;
+use crate::vsr::message::{Frame, Message, Rejection};
 
 const C0: ClientId = ClientId(0);
 const C1: ClientId = ClientId(1);
@@ -625,4 +626,89 @@ fn observe_dispatches_events_to_the_auditor() {
             .values()
             .all(|sent| sent.abandoned)
     );
+}
+
+/// Whether the auditor accepts a rejection that is sent to C0.
+fn may_reject(fixture: &mut Fixture, request: u64, rejection: Rejection) -> bool {
+    let frame = Rc::new(Frame {
+        group: GROUP_PARTITION_0,
+        from: Process::Replica(ReplicaId(0)),
+        to: Process::Client(C0),
+        replica_count: 1,
+        view: View(0),
+        incarnation: Incarnation(1),
+        message: Message::Eviction {
+            session: Op(1),
+            request: RequestNumber(request),
+            rejection,
+        },
+    });
+    is_accepted(
+        fixture,
+        &EventKind::Sent {
+            frame,
+            packet: 1,
+            due: Tick(0),
+            cause: 0,
+            copy: false,
+        },
+    )
+}
+
+fn is_accepted(fixture: &mut Fixture, event: &EventKind) -> bool {
+    assert!(Auditor::is_relevant(event));
+    fixture.auditor.observe(event);
+    fixture.take_violations().is_empty()
+}
+
+#[test]
+fn session_may_be_rejected_only_for_the_way_it_ended() {
+    let reasons = |fixture: &mut Fixture| {
+        [Rejection::NoSession, Rejection::SessionTooOld].map(|it| may_reject(fixture, 1, it))
+    };
+    assert_eq!(reasons(&mut Fixture::new()), [false, false]);
+    let mut replaced = Fixture::new();
+    replaced.register(C0);
+    assert_eq!(reasons(&mut replaced), [false, true]);
+    let mut evicted = Fixture::new();
+    for client in 2..=8 {
+        evicted.register(ClientId(client));
+    }
+    assert_eq!(reasons(&mut evicted), [true, false]);
+}
+
+#[test]
+fn only_the_least_recently_used_session_may_be_evicted() {
+    let mut fixture = Fixture::new();
+    fixture.request_and_execute(C0, 1, &send("a"));
+    for client in 2..=8 {
+        fixture.register(ClientId(client));
+    }
+    let accepted = [C0, C1].map(|client| {
+        let session = Op(Fixture::session(client));
+        let note = ProtocolEvent::SessionEvicted { client, session };
+        let (replica, group) = (ReplicaId(0), GROUP_PARTITION_0);
+        is_accepted(
+            &mut fixture,
+            &EventKind::Noted {
+                replica,
+                group,
+                note,
+            },
+        )
+    });
+    assert_eq!(accepted, [false, true]);
+}
+
+#[test]
+fn request_may_be_rejected_only_if_its_reply_is_gone_or_its_number_was_reused() {
+    let mut fixture = Fixture::new();
+    for request in 1..=6 {
+        fixture.request_and_execute(C0, request, &send("a"));
+    }
+    let too_old = [1, 2, 7].map(|it| may_reject(&mut fixture, it, Rejection::RequestTooOld));
+    assert_eq!(too_old, [true, false, false]);
+    assert!(!may_reject(&mut fixture, 6, Rejection::NumberReused));
+    fixture.request(C0, 6, &send("b"));
+    assert!(may_reject(&mut fixture, 6, Rejection::NumberReused));
 }
