@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use super::canonical_log::CanonicalLog;
+use super::claims::Claims;
 use super::destroyed_copies::DestroyedCopies;
 use super::faults::DamagedOps;
 use super::liveness::active_faults::LazyConnectivity;
@@ -47,6 +48,7 @@ pub(super) struct Group {
     views: Vec<View>,
     /// Each replica's state as of its last change.
     seen: Vec<Option<MemberView>>,
+    pub(super) claims: Claims,
     agreement: Agreement,
     monotonic_commits: MonotonicCommits,
     pub(super) durability: Durability,
@@ -76,6 +78,7 @@ impl Group {
             destroyed_copies: DestroyedCopies::new(config.quorums.replication),
             views: vec![View(0); replicas],
             seen: vec![None; replicas],
+            claims: Claims::default(),
             agreement: Agreement::default(),
             monotonic_commits: MonotonicCommits::default(),
             durability: Durability::new(config.quorums.replication),
@@ -102,6 +105,7 @@ impl Group {
             self.stable_primary.on_vote_sent(replica, report.tick);
         }
         if let Message::DoViewChange(vote) = &frame.message {
+            self.durable_acks.on_do_view_change(frame.view);
             self.safe_truncation
                 .on_do_view_change(replica, frame.view, vote);
         }
@@ -128,6 +132,9 @@ impl Group {
 
     /// Called when a replica crashes, stops or begins to boot.
     pub(super) fn on_down_or_booting(&mut self, replica: ReplicaId) {
+        if self.is_replicated {
+            self.claims.lost_memory = self.claims.lost_memory.with(replica);
+        }
         self.durable_acks.on_down_or_booting(replica);
         self.monotonic_commits.on_down_or_booting(replica);
         self.repair_progress.reset(replica);
@@ -184,7 +191,8 @@ impl Group {
                 self.record_copy(replica, *op, *checksum);
             }
             ProtocolEvent::Acked { op, checksum, .. } => {
-                self.durable_acks.on_acked(replica, *op, *checksum);
+                let view = self.view_of(replica);
+                self.durable_acks.on_acked(replica, (*op, *checksum, view));
                 self.record_copy(replica, *op, *checksum);
             }
             ProtocolEvent::State(SnapshotEvent::TransferChunk { have, .. }) => {
@@ -240,11 +248,10 @@ impl Group {
                     self.stable_primary.on_primary_active(*view);
                 }
             }
-            ProtocolEvent::ViewEntered { from, view, cause } => {
+            ProtocolEvent::ViewEntered { from, view, .. } => {
                 self.set_view(replica, *view);
                 self.availability.on_view_entered(*view, report.tick);
-                self.stable_primary
-                    .on_view_entered(replica, *from, *view, *cause);
+                self.stable_primary.on_view_entered(replica, *from, *view);
             }
             ProtocolEvent::LeaveVoted { view, cause } => {
                 self.stable_primary
@@ -327,6 +334,7 @@ impl Group {
         self.destroyed_copies.retain(Op(0), head);
         self.durability.truncate_above(view, head);
         self.monotonic_commits.truncate_above(head);
+        self.claims.truncate_above(head);
         if self.canonical_log.truncate_above(head) {
             self.exactly_once.truncate_above(head);
             self.has_lost_executed_ops = true;
@@ -390,6 +398,8 @@ impl Group {
                 continue;
             }
             let before = seen.as_ref().map(|seen| (seen.checkpoint, seen.commit_min));
+            self.claims
+                .on_state_changed(seen.as_ref(), member, view.logs, report);
             *seen = Some(*member);
             checkpoint_moved |= before.map(|(checkpoint, _)| checkpoint) != Some(member.checkpoint);
             let executed = before.map(|(_, commit_min)| commit_min) != Some(member.commit_min);
@@ -398,6 +408,7 @@ impl Group {
         self.repair_progress
             .check_periodically(members, &self.canonical_log, view, report);
         let cluster = (view, connectivity);
+        self.claims.check_periodically(members, cluster, report);
         self.availability
             .check_periodically(members, cluster, report);
         self.stable_primary

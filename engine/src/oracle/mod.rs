@@ -9,6 +9,7 @@
 //! `explain` supplies the context.
 
 mod canonical_log;
+mod claims;
 mod compat;
 mod destroyed_copies;
 mod explain;
@@ -116,6 +117,8 @@ pub struct Oracles {
     past_ops_repaired: u64,
     /// Acknowledged ops lost by groups that have been removed.
     past_losses: Vec<(GroupId, Loss)>,
+    /// The replicas that a fault has left without a superblock in any group.
+    lost_disks: ReplicaSet,
     /// The group in which the latest event was a permitted loss of executed ops.
     rolled_back: Option<GroupId>,
     violation_log: ViolationLog,
@@ -136,6 +139,7 @@ impl Oracles {
             past_ops_compared: 0,
             past_ops_repaired: 0,
             past_losses: Vec::new(),
+            lost_disks: ReplicaSet::NONE,
             rolled_back: None,
             violation_log: ViolationLog::default(),
         }
@@ -256,6 +260,7 @@ impl Oracles {
         let scanned = self.ticks_checked % view.moved.len().max(1);
         let is_periodic_check = view.tick.0.is_multiple_of(active_faults::CHECK_INTERVAL);
         let connectivity = LazyConnectivity::new(view.weather, self.config.replica_count);
+        let lost_disks = self.lost_disks;
         for (index, (members, changed)) in view.groups().enumerate() {
             let needs_check = !changed.is_empty() || is_periodic_check;
             if !needs_check && index != scanned {
@@ -263,6 +268,7 @@ impl Oracles {
             }
             let (group, mut report) = self.group_and_report(view.tick, members[0].group);
             if needs_check {
+                group.claims.lost_disk = lost_disks;
                 group.end_of_tick(members, changed, (view, &connectivity), &mut report);
             }
             if index == scanned {
@@ -439,6 +445,7 @@ impl Oracles {
 
     /// Records that an ignored fsync lost a superblock write, so the replica's view may regress.
     pub fn superblock_lost(&mut self, replica: ReplicaId, group: GroupId) {
+        self.lost_disks = self.lost_disks.with(replica);
         self.group_and_report(Tick(0), group)
             .0
             .monotonic_views
@@ -448,7 +455,10 @@ impl Oracles {
     /// Records a disk wipe. The replica is released from its past acks and views, but acknowledged
     /// ops must still survive in the cluster.
     pub fn disk_wiped(&mut self, replica: ReplicaId) {
+        self.lost_disks = self.lost_disks.with(replica);
         for group in &mut self.groups {
+            let (_, executed) = group.canonical_log.range();
+            group.claims.on_disk_wiped(replica, executed);
             group.durability.on_disk_wiped(replica);
             group.durable_acks.on_disk_wiped(replica);
             group.monotonic_views.on_disk_wiped(replica);

@@ -65,6 +65,8 @@ pub(super) fn fork(header: &Header) -> Header {
 /// Entry checksums by replica and op. Memory and disk agree unless a test overrides one of them.
 #[derive(Default)]
 pub(super) struct FakeLogs {
+    /// Whether the disks have no snapshot and no operation in flight.
+    pub(super) is_disk_unused: bool,
     entries: Vec<Vec<Option<Checksum>>>,
     /// Overrides for what a disk read returns.
     stored: Vec<(u8, Op, Option<Checksum>)>,
@@ -108,6 +110,14 @@ impl FakeLogs {
 }
 
 impl Logs for FakeLogs {
+    fn was_snapshot_written(&self, _: ReplicaId, _: GroupId, _: Op) -> bool {
+        !self.is_disk_unused
+    }
+
+    fn is_disk_idle(&self, _: ReplicaId) -> bool {
+        self.is_disk_unused
+    }
+
     fn checksum_at(&self, replica: ReplicaId, _: GroupId, op: Op) -> Option<Checksum> {
         let is_in_memory = !self.forgotten.contains(&(replica.0, op));
         self.entry(replica, op).filter(|_| is_in_memory)

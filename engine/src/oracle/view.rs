@@ -172,6 +172,16 @@ pub trait Logs {
     /// Returns the checksum that a disk read would find now, including writes that are not yet
     /// durable or whose fsync was ignored.
     fn stored_checksum(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum>;
+
+    /// Whether a snapshot at `op` or later was written to the replica's disk, even if it is corrupt now.
+    fn was_snapshot_written(&self, _replica: ReplicaId, _group: GroupId, _op: Op) -> bool {
+        true
+    }
+
+    /// Whether the replica's disk is known to have no operation in flight.
+    fn is_disk_idle(&self, _replica: ReplicaId) -> bool {
+        false
+    }
 }
 
 /// The cluster at the end of a tick.

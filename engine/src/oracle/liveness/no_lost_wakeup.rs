@@ -5,10 +5,9 @@
 //! Exceptions:
 //!
 //! - A paused replica receives nothing, and a single-replica cluster has no peer to wait for.
-//! - A primary that abdicated has deliberately stopped its heartbeats.
 //! - A primary needs no timer to wait for its own disk. Nor does a restarted replica that is making its new
 //!   incarnation durable.
-//! - A replica that voted to leave its view resends the vote instead.
+//! - A replica that voted to leave its view resends the vote instead. That includes a primary that abdicated.
 //! - Entries above a missing body are unverified and may wait, as may everything during state transfer.
 //! - An op with no free WAL slot waits for the next checkpoint.
 
@@ -112,12 +111,8 @@ impl NoLostWakeup {
                 Some((Timer::RepairRetry, "is missing entries"))
             }
             Status::Normal if !primary => Some((Timer::HeartbeatWait, "is a backup")),
-            Status::Normal if !member.abdicated && missing(Timer::Heartbeat) => {
-                Some((Timer::Heartbeat, "leads"))
-            }
-            Status::Normal
-                if member.pipeline > 0 && member.writes_pending == 0 && !member.abdicated =>
-            {
+            Status::Normal if missing(Timer::Heartbeat) => Some((Timer::Heartbeat, "leads")),
+            Status::Normal if member.pipeline > 0 && member.writes_pending == 0 => {
                 Some((Timer::PrepareResend, "is waiting for acks"))
             }
             Status::Normal => None,
@@ -218,7 +213,7 @@ mod tests {
             }),
             (0, |m| {
                 m.abdicated = true;
-                m.timers = Timers::default();
+                m.timers = Timers::default().with(Timer::StartViewChangeResend);
             }),
             (0, |m| {
                 m.pipeline = 1;

@@ -19,7 +19,7 @@ use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{ClusterConfig, ClusterView, MemberView};
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::{EnterCause, LeaveCause};
+use crate::vsr::events::protocol::LeaveCause;
 use crate::vsr::io::Status;
 
 /// A view that ended in a view change, and the first replica to leave it.
@@ -102,18 +102,12 @@ impl StablePrimary {
     }
 
     /// Called when a replica enters a higher view. Only the first to enter it needs a cause.
-    pub(in crate::oracle) fn on_view_entered(
-        &mut self,
-        by: ReplicaId,
-        from: View,
-        view: View,
-        cause: EnterCause,
-    ) {
+    pub(in crate::oracle) fn on_view_entered(&mut self, by: ReplicaId, from: View, view: View) {
         if view <= self.newest {
             return;
         }
         self.newest = view;
-        if matches!(cause, EnterCause::Votes { .. }) && self.last_active_view == Some(from) {
+        if self.last_active_view == Some(from) {
             self.pending_exit = Some(ViewExit { view: from, by });
         }
     }

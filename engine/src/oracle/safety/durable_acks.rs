@@ -3,14 +3,15 @@
 //!
 //! Exceptions:
 //!
-//! - The replica dropped or replaced the entry, even if the newer view is not yet durable (TigerBeetle needed
+//! - The replica dropped or replaced the entry after a later view change began, even if that view is not yet
+//!   durable (TigerBeetle needed
 //!   both relaxations: pull requests 2654 and 3411). Truncation during recovery does not qualify.
 //! - Slots up to the durable checkpoint may be reused.
 //! - The entry was lost to an injected disk fault or a wipe.
 
 use std::collections::VecDeque;
 
-use crate::ids::{Checksum, Op, ReplicaId};
+use crate::ids::{Checksum, Op, ReplicaId, View};
 use crate::oracle::faults::DamagedOps;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{Logs, MemberView};
@@ -23,7 +24,8 @@ const ACKS_KEPT: usize = 64;
 /// The entries that one replica acked, in ascending op order.
 #[derive(Debug, Default)]
 struct Acks {
-    entries: VecDeque<(Op, Checksum)>,
+    /// Each with the view of its ack.
+    entries: VecDeque<(Op, Checksum, View)>,
     executed: Op,
     booting: bool,
     needs_check: bool,
@@ -34,6 +36,8 @@ struct Acks {
 pub(in crate::oracle) struct DurableAcks {
     acks: Vec<Acks>,
     pending_checks: u32,
+    /// The highest view for which any replica has sent a DoViewChange.
+    newest_view: View,
 }
 
 impl DurableAcks {
@@ -45,17 +49,21 @@ impl DurableAcks {
         &mut self.acks[index]
     }
 
-    pub(in crate::oracle) fn on_acked(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
+    pub(in crate::oracle) fn on_do_view_change(&mut self, view: View) {
+        self.newest_view = self.newest_view.max(view);
+    }
+
+    pub(in crate::oracle) fn on_acked(&mut self, replica: ReplicaId, ack: (Op, Checksum, View)) {
         let acks = self.acks_of(replica);
-        match acks.entries.binary_search_by_key(&op, |&(op, _)| op) {
-            Ok(index) => acks.entries[index].1 = checksum,
-            Err(index) => acks.entries.insert(index, (op, checksum)),
+        match acks.entries.binary_search_by_key(&ack.0, |&(op, ..)| op) {
+            Ok(index) => acks.entries[index] = ack,
+            Err(index) => acks.entries.insert(index, ack),
         }
         while acks.entries.len() > ACKS_KEPT
             && acks
                 .entries
                 .front()
-                .is_some_and(|&(op, _)| op <= acks.executed)
+                .is_some_and(|&(op, ..)| op <= acks.executed)
         {
             acks.entries.pop_front();
         }
@@ -88,12 +96,14 @@ impl DurableAcks {
     }
 
     fn release_ack_if(&mut self, replica: ReplicaId, op: Op, which: impl Fn(Checksum) -> bool) {
+        let newest_view = self.newest_view;
         let acks = self.acks_of(replica);
-        if acks.entries.back().is_none_or(|&(last, _)| last < op) {
+        if acks.entries.back().is_none_or(|&(last, ..)| last < op) {
             return;
         }
-        if let Ok(index) = acks.entries.binary_search_by_key(&op, |&(op, _)| op)
+        if let Ok(index) = acks.entries.binary_search_by_key(&op, |&(op, ..)| op)
             && which(acks.entries[index].1)
+            && acks.entries[index].2 < newest_view
         {
             acks.entries.remove(index);
         }
@@ -135,7 +145,7 @@ impl DurableAcks {
                 continue;
             }
             let mut lost = 0;
-            acks.entries.retain(|&(op, checksum)| {
+            acks.entries.retain(|&(op, checksum, _)| {
                 if op <= member.checkpoint {
                     return true;
                 }
@@ -181,7 +191,6 @@ impl DurableAcks {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::View;
     use crate::oracle::testing::{FakeCluster, GROUP, chain, fork};
     use crate::vsr::events::protocol::{AckDurability, ProtocolEvent};
 
@@ -269,10 +278,18 @@ mod tests {
     }
 
     #[test]
-    fn dropped_or_replaced_entry_need_not_stay_on_disk() {
+    fn entry_may_be_dropped_or_replaced_only_after_a_view_change() {
+        assert_eq!(violations_after_dropping_acked_entries(View(1)), 0);
+        assert_eq!(violations_after_dropping_acked_entries(View(0)), 1);
+    }
+
+    fn violations_after_dropping_acked_entries(newest: View) -> u64 {
         let mut world = FakeCluster::new(3);
         ack(&mut world, 1);
         ack(&mut world, 2);
+        world.oracles.groups[0]
+            .durable_acks
+            .on_do_view_change(newest);
         let headers = chain(2);
         world.protocol_event(
             1,
@@ -291,7 +308,7 @@ mod tests {
         );
         world.restart(1);
         world.tick();
-        assert_eq!(world.violation_count(Invariant::DurableAcks), 0);
+        world.violation_count(Invariant::DurableAcks)
     }
 
     #[test]
@@ -316,11 +333,11 @@ mod tests {
     fn only_acks_of_executed_ops_are_discarded() {
         let mut acks = DurableAcks::default();
         for op in 1..=500 {
-            acks.on_acked(ReplicaId(0), Op(op), Checksum(op));
+            acks.on_acked(ReplicaId(0), (Op(op), Checksum(op), View(0)));
         }
         assert_eq!(acks.acks[0].entries.len(), 500);
         acks.on_executed(ReplicaId(0), Op(500));
-        acks.on_acked(ReplicaId(0), Op(501), Checksum(501));
+        acks.on_acked(ReplicaId(0), (Op(501), Checksum(501), View(0)));
         assert_eq!(acks.acks[0].entries.len(), ACKS_KEPT);
     }
 }

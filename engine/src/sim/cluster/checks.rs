@@ -3,10 +3,12 @@
 use super::Cluster;
 use super::node::INBOX_FRAMES_MAX;
 use crate::ids::{Checksum, GROUP_METADATA, GroupId, Op, ReplicaId};
+use crate::journal::{self, Block, Zone};
 use crate::oracle::{ClusterView, FullestLink, Logs, MemberView, Timers};
 use crate::shard::{Group, GroupHandle};
 use crate::sim::world::SimBus;
 use crate::vsr::ReplicaSet;
+use crate::vsr::io::SNAPSHOT_AREAS;
 
 impl Cluster {
     /// Updates `groups` and `members` at the end of a tick. Returns whether a metadata op was
@@ -227,6 +229,23 @@ impl Logs for Cluster {
 
     fn stored_checksum(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum> {
         self.storage(replica, group).stored_checksum(op)
+    }
+
+    fn was_snapshot_written(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool {
+        let disk = self.disk(replica);
+        (0..SNAPSHOT_AREAS).any(|area| {
+            let address = journal::address(group, Zone::Snapshots, area);
+            let block = disk
+                .cached(address)
+                .or_else(|| disk.original_content(address));
+            block
+                .and_then(Block::snapshot)
+                .is_some_and(|it| it.op() >= op)
+        })
+    }
+
+    fn is_disk_idle(&self, replica: ReplicaId) -> bool {
+        self.disk(replica).pending() == 0
     }
 }
 

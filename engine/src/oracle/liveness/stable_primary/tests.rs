@@ -3,6 +3,7 @@
 use super::*;
 use crate::ids::Process;
 use crate::oracle::testing::FakeCluster;
+use crate::vsr::events::protocol::EnterCause;
 use crate::vsr::events::protocol::ProtocolEvent;
 
 /// Longer than the period in which a past fault can justify a view change.
@@ -169,8 +170,8 @@ fn backup_restart_does_not_mask_a_fault_on_the_primary() {
 fn only_an_established_primary_must_not_be_deposed() {
     for (since, found) in [(0, 0), (LONG, 1)] {
         let mut world = FakeCluster::new(3);
-        wait(&mut world, LONG);
         enter_view(&mut world, 1, 0, 1, EnterCause::Forfeit);
+        wait(&mut world, LONG);
         vote_and_leave_view(&mut world, 1, 1);
         assert_eq!(
             world.violation_count(Invariant::StablePrimary),
@@ -194,4 +195,13 @@ fn only_an_established_primary_must_not_be_deposed() {
             "{since} ticks later"
         );
     }
+}
+
+#[test]
+fn no_stated_cause_excuses_deposing_a_healthy_primary() {
+    let mut world = FakeCluster::new(3);
+    wait(&mut world, LONG);
+    enter_view(&mut world, 1, 0, 1, EnterCause::Forfeit);
+    world.tick();
+    assert_eq!(world.violation_count(Invariant::StablePrimary), 1);
 }

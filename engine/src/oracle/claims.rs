@@ -1,0 +1,208 @@
+//! Verifies what a replica says about itself, wherever another checker relies on that for an exception. A false
+//! claim violates the invariant that it would have switched off.
+
+use super::invariant::Invariant;
+use super::liveness::active_faults::{CHECK_INTERVAL, Connectivity, LazyConnectivity};
+use super::view::{ClusterView, Logs, MemberView};
+use super::violation::Report;
+use crate::ids::{Op, REPLICAS_MAX, ReplicaId, Tick};
+use crate::vsr::ReplicaSet;
+use crate::vsr::io::Status;
+
+/// Covers the retries of a write that found the disk full.
+const GRACE_TICKS: u64 = 400;
+
+/// The invariant that a claim suspends, and why the claim is false.
+type Objection = (Invariant, &'static str);
+
+#[derive(Debug, Default)]
+pub(super) struct Claims {
+    /// The replicas that have crashed in a `replicated` group.
+    pub(super) lost_memory: ReplicaSet,
+    /// The replicas that a fault has left without a superblock.
+    pub(super) lost_disk: ReplicaSet,
+    /// For a wiped replica, the last op that was executed before the wipe.
+    owed: [Op; REPLICAS_MAX as usize],
+    /// Since when each replica has made a false claim. `Tick(u64::MAX)` once it is reported.
+    false_since: [Option<Tick>; REPLICAS_MAX as usize],
+}
+
+impl Claims {
+    pub(super) fn on_disk_wiped(&mut self, replica: ReplicaId, executed: Op) {
+        self.owed[usize::from(replica.0)] = executed;
+    }
+
+    /// Called after a permitted loss of the ops above `head`.
+    pub(super) fn truncate_above(&mut self, head: Op) {
+        self.owed = self.owed.map(|op| op.min(head));
+    }
+
+    /// Checks a new checkpoint or loaded snapshot (I1, I10, I11, I18), and the end of a rebuild (I7).
+    pub(super) fn on_state_changed(
+        &mut self,
+        before: Option<&MemberView>,
+        member: &MemberView,
+        logs: &dyn Logs,
+        report: &mut Report,
+    ) {
+        let replica = member.replica;
+        let covered = |it: &MemberView| it.checkpoint.max(it.restored);
+        if before.is_some_and(|it| it.up && member.up && covered(it) < covered(member))
+            && !logs.was_snapshot_written(replica, member.group, covered(member))
+        {
+            let why = "relies on a snapshot that it never wrote";
+            object(replica, (Invariant::StorageConsistency, why), report);
+        }
+        let owed = &mut self.owed[usize::from(replica.0)];
+        if member.up && member.status != Status::Rebuilding && member.held < std::mem::take(owed) {
+            let why = "ended its rebuild without the ops committed before its disk was wiped";
+            object(replica, (Invariant::MonotonicViews, why), report);
+        }
+    }
+
+    /// Checks the reasons that replicas give for waiting. News takes time to arrive, so a reason may be outdated
+    /// for a few timeouts.
+    pub(super) fn check_periodically(
+        &mut self,
+        members: &[MemberView],
+        (view, connectivity): (&ClusterView, &LazyConnectivity),
+        report: &mut Report,
+    ) {
+        if !view.tick.0.is_multiple_of(CHECK_INTERVAL) {
+            return;
+        }
+        let connectivity = connectivity.get();
+        let timing = connectivity.timing;
+        let timeouts = u64::from(timing.probe_ticks) + u64::from(timing.view_change_wait_ticks);
+        for member in members {
+            let objection = self.objection(member, members, view.logs, connectivity);
+            let since = &mut self.false_since[usize::from(member.replica.0)];
+            *since = objection.and(since.or(Some(view.tick)));
+            if let (Some(objection), Some(since)) = (objection, since)
+                && view.tick.0.saturating_sub(since.0) > GRACE_TICKS + 4 * timeouts
+            {
+                *since = Tick(u64::MAX);
+                object(member.replica, objection, report);
+            }
+        }
+    }
+
+    fn objection(
+        &self,
+        member: &MemberView,
+        members: &[MemberView],
+        logs: &dyn Logs,
+        connectivity: &Connectivity,
+    ) -> Option<Objection> {
+        let (replica, timing) = (member.replica, connectivity.timing);
+        if !member.up || !connectivity.healthy.contains(replica) {
+            return None;
+        }
+        let peers = connectivity
+            .connected_to(replica)
+            .intersection(connectivity.healthy);
+        let primary = members.get(member.view.0 as usize % members.len())?;
+        let is_led = [member, primary]
+            .iter()
+            .all(|it| it.up && it.status == Status::Normal && it.view == member.view)
+            && peers.contains(primary.replica)
+            && !timing.lossy
+            && timing.has_low_latency();
+        let has_whole_log = is_led && !member.holes && !member.needs_state;
+        Some(if member.writes_pending > 0 && logs.is_disk_idle(replica) {
+            (
+                Invariant::NoLostWakeup,
+                "waits for a write, but its disk is idle",
+            )
+        } else if member.status == Status::Rebuilding {
+            let why = "is rebuilding, but its disk was never wiped";
+            (!self.lost_disk.contains(replica)).then_some((Invariant::Availability, why))?
+        } else if !member.trusted && (has_whole_log || !self.lost_memory.contains(replica)) {
+            (
+                Invariant::Availability,
+                "withholds its nacks, but lacks no op that it acked",
+            )
+        } else if member.needs_state
+            && is_led
+            && members.iter().all(|it| it.checkpoint <= member.commit_min)
+        {
+            (
+                Invariant::RepairProgress,
+                "waits for a snapshot, but no replica has a newer one",
+            )
+        } else {
+            return None;
+        })
+    }
+}
+
+fn object(replica: ReplicaId, (invariant, why): Objection, report: &mut Report) {
+    let text = format!("R{replica} {why}");
+    report.violated(
+        invariant,
+        None,
+        ReplicaSet::one(replica),
+        text.clone(),
+        |_| text,
+    );
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::oracle::testing::{FakeCluster, GROUP};
+    use crate::vsr::io::Timer;
+
+    /// Applies `change` to R1, waits, and returns the invariants that are violated.
+    fn violated(mut world: FakeCluster, change: fn(&mut MemberView)) -> Vec<Invariant> {
+        world.tick();
+        let timers = world.members[1].timers;
+        world.members[1].timers = timers.with(Timer::Probe).with(Timer::StateRetry);
+        change(&mut world.members[1]);
+        (0..4_000).for_each(|_| world.tick());
+        world.violations().iter().map(|it| it.property).collect()
+    }
+
+    #[test]
+    fn false_claims_are_violations() {
+        let cases: [(fn(&mut MemberView), _); 6] = [
+            (|it| it.checkpoint = Op(16), Invariant::StorageConsistency),
+            (|it| it.restored = Op(16), Invariant::StorageConsistency),
+            (|it| it.writes_pending = 1, Invariant::NoLostWakeup),
+            (|it| it.status = Status::Rebuilding, Invariant::Availability),
+            (|it| it.trusted = false, Invariant::Availability),
+            (|it| it.needs_state = true, Invariant::RepairProgress),
+        ];
+        for (change, invariant) in cases {
+            let mut world = FakeCluster::new(3);
+            world.logs.is_disk_unused = true;
+            assert_eq!(violated(world, change), [invariant]);
+        }
+    }
+
+    #[test]
+    fn replica_that_lost_its_memory_is_untrusted_only_until_a_primary_can_update_it() {
+        for (unhealthy, expected) in [(0, vec![]), (2, vec![Invariant::Availability])] {
+            let mut world = FakeCluster::new(3);
+            world.oracles.set_replicated(GROUP);
+            world.restart(1);
+            world.active_faults.unhealthy = vec![ReplicaId(unhealthy)];
+            assert_eq!(violated(world, |it| it.trusted = false), expected);
+        }
+    }
+
+    #[test]
+    fn rebuild_must_restore_the_ops_committed_before_the_wipe() {
+        for (held, violations) in [(3, 0), (2, 1)] {
+            let mut world = FakeCluster::new(3);
+            world.execute_everywhere(3);
+            world.crash(1);
+            world.oracles.disk_wiped(ReplicaId(1));
+            world.tick();
+            world.boot(1);
+            world.members[1].held = Op(held);
+            world.tick();
+            assert_eq!(world.violation_count(Invariant::MonotonicViews), violations);
+        }
+    }
+}
