@@ -156,7 +156,10 @@ fn when_checked(invariant: Invariant) -> &'static str {
         Invariant::Agreement | Invariant::NoGaps => {
             "At every execution, and by a background scan of the logs."
         }
-        Invariant::HashChain | Invariant::ExactlyOnce => "When an op is first executed.",
+        Invariant::HashChain => "When an op is first executed.",
+        Invariant::ExactlyOnce => {
+            "When an op is first executed, a session is evicted or a request is rejected."
+        }
         Invariant::MonotonicCommits => {
             "When a view starts, and after each tick in which a replica's state changed."
         }

@@ -411,7 +411,9 @@ fn reply_deadline_ticks(
         .iter()
         .filter(|member| core.contains(member.replica));
     let wait = waits.map(|member| member.view_change_wait).max();
-    let wait = u64::from(wait.unwrap_or(0).max(timing.view_change_wait_ticks));
+    // Backoff extends the deadline only up to its limit, whatever a replica reports.
+    let base = u64::from(timing.view_change_wait_ticks);
+    let wait = u64::from(wait.unwrap_or(0)).clamp(base, 16 * base);
     let turns = u64::from(replica_count) + 2;
     let probing = u64::from(timing.probe_ticks) * (u64::from(timing.probe_attempts_max) + 2);
     let allowed = 2 * wait * turns
