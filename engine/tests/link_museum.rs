@@ -13,7 +13,11 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
-use engine::scenario::{Run, Setting, decode, encode, write_acts, write_mutations, write_story};
+use engine::judge::{Judge, Outcome};
+use engine::scenario::challenge::CHALLENGES;
+use engine::scenario::{
+    ParsedStory, Run, Setting, decode, encode, write_acts, write_mutations, write_story,
+};
 
 /// Settings added after some fixtures were made, each with the value that matches the earlier
 /// behaviour.
@@ -126,10 +130,29 @@ fn check(name: &str, link: &str, expected: &str) {
 #[test]
 fn released_links_decode_to_the_same_values() {
     let all = fixtures();
-    assert!(all.len() >= 154, "fixtures are missing");
+    assert!(all.len() >= 191, "fixtures are missing");
     for (name, (link, expected)) in &all {
         check(name, link, expected);
     }
+}
+
+/// The judge rejects a solution whose setup differs from the challenge's, so this freezes the setups.
+#[test]
+fn released_solutions_still_solve_their_challenges() {
+    let mut solved = 0;
+    for (name, (link, _)) in fixtures() {
+        let Some((_, id)) = name.split_once("-challenge-") else {
+            continue;
+        };
+        let (_, text) = CHALLENGES.iter().find(|it| it.0 == id).unwrap();
+        let story = ParsedStory::read(text).unwrap();
+        let attempt = decode(&link).unwrap();
+        let judge = Judge::new(story.challenge().unwrap(), &story.run, &attempt);
+        let ruling = judge.unwrap().finish();
+        assert_eq!(ruling.outcome, Outcome::Solved, "{name}: {}", ruling.reason);
+        solved += 1;
+    }
+    assert!(solved >= 10, "fixtures are missing");
 }
 
 /// If the fixtures held only default values, they would not detect a URL key that is ignored.

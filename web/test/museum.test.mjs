@@ -40,6 +40,7 @@ const museums = await pieces();
 
 test("the museum has links of released builds", () => {
   assert.ok((museums.get("1") ?? []).length >= 84);
+  assert.ok((museums.get("3") ?? []).length >= 37);
 });
 
 for (const [epoch, links] of museums) {

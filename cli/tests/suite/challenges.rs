@@ -100,6 +100,20 @@ fn built_in_challenges_are_listed_and_verified_by_id() {
 }
 
 #[test]
+fn solution_url_copied_from_the_site_of_epoch_3_is_verified() {
+    let url = "https://example.org/vsr/#v=1&seed=211&delay-mean=1&load=0&retry=100&do=0.warm.1&epoch=3\
+               &act=53.crash.0&at=564&challenge=failover";
+    let output = run_cli(&format!("challenge failover {url}"));
+    assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
+    let wrong = url.replace("crash.0", "crash.2");
+    let output = run_cli(&format!("challenge failover {wrong} --json"));
+    let grade: Value = serde_json::from_str(&stdout(&output)).unwrap();
+    assert_eq!(grade["outcome"], "other-epoch");
+    let commit = engine::scenario::commit_of_epoch(3).unwrap();
+    assert!(grade["reason"].to_string().contains(commit), "{grade}");
+}
+
+#[test]
 fn invalid_challenges_and_lists_are_refused() {
     for (goal, message) in [("r0-primary", "doing nothing"), ("r2-primry", ".md:7")] {
         let file = TempFile::with_content(

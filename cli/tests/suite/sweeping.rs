@@ -141,6 +141,18 @@ const EARLIER: &[(u32, &str, &str, u64)] = &[
         "--ticks 1000 --faults swarm --replicas 3 --plane partition",
         0,
     ),
+    (
+        3,
+        include_str!("museum/epoch-3-swarm.jsonl"),
+        "--ticks 1000 --faults swarm --replicas 3 --mutations M23",
+        2,
+    ),
+    (
+        3,
+        include_str!("museum/epoch-3-actions.jsonl"),
+        "--ticks 600 --faults swarm --actions view-change",
+        0,
+    ),
 ];
 
 #[test]

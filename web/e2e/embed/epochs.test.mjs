@@ -34,6 +34,42 @@ for (const { name, html } of snippets) {
   });
 }
 
+/** Copied from the Share dialog of that commit, by name. @type {Record<string, string>} */
+const epoch3 = Object.fromEntries(JSON.parse(readFileSync(new URL("../data/embeds-74866c6.json", import.meta.url), "utf8")).map(({ name, html }) => [name, html]));
+const ARCHIVE_3 = 'iframe[src*="/v/3/"]';
+
+test("a run from 74866c6 plays in its archived build, with its hash", needs(3), async () => {
+  const { page, embed, close } = await host.post(epoch3["free run"]);
+  await page.evaluate('addEventListener("message", ({ data }) => (window["last_" + data.type] = data))');
+  await embed.getByRole("img", { name: /crashed/ }).waitFor();
+  await pressPlay(embed);
+  await page.waitForFunction("window.last_status?.status.tick > 900");
+  await page.evaluate('frames[0].postMessage({ app: "vsr-playground", version: 1, type: "seek", tick: 900 }, "*")');
+  await page.waitForFunction('window.last_state?.link.endsWith("epoch=3&hash=ea67d69b453bcff0")');
+  await replica(embed.frameLocator(ARCHIVE_3), 0, "crashed").waitFor();
+  await close();
+});
+
+for (const [name, text] of [
+  ["own story", "C0 sends a request."],
+  ["challenge", "0 of 1"],
+]) {
+  test(`a snippet from 74866c6 shows its cards: ${name}`, needs(3), async () => {
+    const { embed, close } = await host.post(epoch3[name]);
+    await pressPlay(embed);
+    await embed.frameLocator(ARCHIVE_3).getByText(text).first().waitFor();
+    await close();
+  });
+}
+
+test("a snippet from 74866c6 without its epoch plays on the current engine", async () => {
+  const { embed, close } = await host.post(epoch3["own story"].replace(/&amp;epoch=3&amp;hash=\w+/, ""));
+  await pressPlay(embed);
+  await embed.getByText("C0 sends a request.").first().waitFor();
+  assert.equal(await embed.locator("iframe").count(), 0);
+  await close();
+});
+
 test("an embed of epoch 2 obeys the element, and can move on to a current run", needs(2), async () => {
   const { page, embed, close } = await host.post('<vsr-playground id="v" link="v=1&seed=7&epoch=2"></vsr-playground>');
   await page.evaluate('v.seek(300); v.act("crash.0")');

@@ -94,6 +94,37 @@ test("a link of an earlier epoch is verified by its own build, which the address
   await person.close();
 });
 
+const needsEpoch3 = { skip: existsSync(join(dist, "v/3/index.html")) ? false : "the build of epoch 3 is not in dist/v/3" };
+
+test("a solution URL from 74866c6 is judged by that build, and by the current one", needsEpoch3, async () => {
+  const person = await Person.calm(site);
+  await person.page.goto(`${site.url}#v=1&seed=211&delay-mean=1&load=0&retry=100&do=0.warm.1&epoch=3&act=53.crash.0&at=564&challenge=failover`);
+  const card = 'article[aria-label="Challenge"]';
+  await frameOf(person).locator(card).getByText("Solved.").waitFor();
+  await person.page.getByRole("link", { name: "Open in the current build" }).click();
+  await person.stands();
+  await person.page.locator(card).getByText("Trigger a failover").waitFor();
+  assert.deepEqual((await person.place()).acts, ["53.crash.0"]);
+  await person.close();
+});
+
+test("a story URL from 74866c6 can be edited in that build, and in the current one", needsEpoch3, async () => {
+  const snippets = JSON.parse(await readFile(new URL("../data/embeds-74866c6.json", import.meta.url), "utf8"));
+  const link = /#([^"]*)/.exec(snippets.find(({ name }) => name === "own story").html)[1].replaceAll("&amp;", "&");
+  const person = await Person.calm(site, { viewport: { width: 1280, height: 1200 } });
+  const edit = async (root) => {
+    await root.getByRole("button", { name: "Edit this story" }).click();
+    await root.getByRole("textbox", { name: "Story Markdown" }).getByText("How many replicas were needed?").waitFor();
+    await root.getByText("No errors.").waitFor();
+  };
+  await person.page.goto(`${site.url}#${link}`);
+  await edit(frameOf(person));
+  await person.page.getByRole("link", { name: "Open in the current build" }).click();
+  await person.stands();
+  await edit(person.page);
+  await person.close();
+});
+
 test("the line above an earlier build takes its theme", needsEarlier, async () => {
   const person = await Person.calm(site);
   await person.page.goto(`${site.url}#${await earlierLink()}`);
