@@ -112,6 +112,22 @@ impl Condition {
         self.claim.holds(group, now, since) != self.is_denied
     }
 
+    /// Whether the condition is about one group. The others also work after the first topic
+    /// partition is deleted.
+    pub(crate) fn needs_group(&self) -> bool {
+        !matches!(
+            self.claim,
+            Predicate::Violation(_)
+                | Predicate::Replica(
+                    _,
+                    ReplicaCondition {
+                        what: ReplicaPredicate::Up | ReplicaPredicate::Down,
+                        in_view: None,
+                    }
+                )
+        )
+    }
+
     pub(crate) fn check(&self, cluster: Cluster) -> Result<(), Problem> {
         self.claim.check(cluster)
     }

@@ -5,7 +5,7 @@ use std::fmt;
 use super::condition::{Condition, GroupBaseline, ObservedCluster};
 use super::group_name::GroupName;
 use crate::error::InputError;
-use crate::ids::GroupId;
+use crate::ids::{GROUP_METADATA, GroupId};
 use crate::scenario::problem::Problem;
 use crate::scenario::values::Cluster;
 
@@ -42,10 +42,12 @@ impl Baseline {
 }
 
 impl GroupCondition {
-    /// Whether the condition holds now. Always false if its group does not exist.
+    /// Whether the condition holds now. Always false if it needs a group that does not exist.
     pub fn holds(&self, now: &impl ObservedCluster, baseline: &Baseline) -> bool {
         let name = self.group.unwrap_or(GroupName::Partition(0));
+        let needs_group = self.group.is_some() || self.condition.needs_group();
         now.group(name)
+            .or((!needs_group).then_some(GROUP_METADATA))
             .is_some_and(|group| self.condition.holds(group, now, &baseline.since(group)))
     }
 

@@ -196,7 +196,11 @@ impl Cluster {
     /// The group that an action applies to: by default the first topic partition. Actions that need
     /// no group still work after the last topic partition is deleted.
     pub(crate) fn target_group(&self, action: Action) -> Option<GroupId> {
-        let covers_all = matches!(action.verb, Verb::Filter(..) | Verb::Hold(..));
+        let covers_all = match action.verb {
+            Verb::Filter(..) | Verb::Hold(..) => true,
+            Verb::Expect(condition, _) | Verb::Never(condition, _) => !condition.needs_group(),
+            _ => false,
+        };
         let needs_group = action.group.is_some() || action.verb.takes_group() && !covers_all;
         self.group_by_name(action.group.unwrap_or(GroupName::Partition(0)))
             .or((!needs_group).then_some(GROUP_METADATA))
