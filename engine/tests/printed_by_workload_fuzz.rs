@@ -13,7 +13,9 @@ fn i4_holds_with_seed_211() {
     let run = decode(link).expect("the URL is valid for this build");
     let recorder = Recorder::new(Recording::Nothing, 0);
     let mut session = Session::new(run, recorder).expect("the run is valid for its cluster");
+    session.keep_histories();
     session.advance_ticks(3000);
+    session.search_histories();
     // A livelock stops the simulation early, so the check below would prove nothing.
     assert!(!session.has_failed(), "{}", session.verdict().text);
     let mut violations = session.violations();

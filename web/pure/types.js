@@ -224,7 +224,7 @@
 
 /**
  * @typedef {{ kind: "sweep", run: string, first: number, last: number, step: number, ticks: number, isSingle: boolean }
- *   | { kind: "shrink", run: string, seconds: number }
+ *   | { kind: "shrink", run: string, invariant?: string, seconds: number }
  *   | { kind: "odds", run: string, of: string, end: number, futures: number }} Order what an errand is to do
  */
 
@@ -242,9 +242,22 @@
 /** @typedef {{ before: number, after: number, events: { tick: number, step: number, text: string }[] }} Jump where a share jumps, and what happened there */
 
 /**
+ * @typedef {object} Shrunk a shrunk run, as the engine describes it
+ * @property {string} link
+ * @property {string[]} acts
+ * @property {string | null} test
+ * @property {boolean} isMinimal
+ * @property {number} replicas
+ * @property {number} clients
+ * @property {string[]} steps
+ * @property {string | null} failure
+ * @property {string[]} notes a changed failure, other violated invariants and remaining random faults
+ */
+
+/**
  * @typedef {{ kind: "played", seeds: number, found: Finding[], next: number }
  *   | { kind: "shrinking", stage: string, runs: number, left: number }
- *   | { kind: "shrunk", link: string, acts: string[], test: string | null, isMinimal: boolean }
+ *   | ({ kind: "shrunk" } & Shrunk)
  *   | { kind: "asked", moments: Moment[] } | { kind: "jumped", jumps: Jump[] }
  *   | { kind: "refused", text: string } | { kind: "over" }} Report of an errand
  */

@@ -3,11 +3,13 @@
 use std::time::{Duration, Instant};
 
 use engine::error::InputError;
+use engine::frame::ViolationFrame;
 use engine::fuzz::{
-    EngineFails, FirstFailure, Goal, Progress, Reaches, ShrinkError, ShrinkInput, Shrunk, shrink,
+    EngineFails, FirstFailure, Goal, Progress, Reaches, Reproduction, ShrinkError, ShrinkInput,
+    Shrunk, shrink_and_describe,
 };
-use engine::scenario::{Cluster, GroupCondition, LINK_BYTES_MAX, encode};
-use serde_json::json;
+use engine::scenario::{Cluster, GroupCondition, encode};
+use serde_json::{Value, json};
 
 use crate::args::analysis::ShrinkArgs;
 use crate::args::values;
@@ -15,6 +17,9 @@ use crate::output::out;
 use crate::output::summary::counted;
 use crate::stop::Stop;
 use crate::target::{Target, goal_not_reached};
+
+/// A longer action pushes its own description to the right, but not the others.
+const ACTION_COLUMNS_MAX: usize = 32;
 
 pub(crate) fn run(arguments: &ShrinkArgs) -> Result<u8, InputError> {
     let limit = values::seconds(&arguments.seconds)?;
@@ -25,27 +30,23 @@ pub(crate) fn run(arguments: &ShrinkArgs) -> Result<u8, InputError> {
         return Ok(stopped_early(&stop, arguments.json));
     };
     let mut printer = ProgressPrinter::new(began);
-    let hunt = ShrinkInput {
+    let input = ShrinkInput {
         run: &target.run,
         goal: &*goal,
         limit: target.limit,
         is_over: &|| stop.should_stop(),
     };
-    let shrunk = shrink(&hunt, &mut |progress| printer.update(progress));
-    let shrunk = match shrunk {
-        Ok(shrunk) => shrunk,
+    let result = shrink_and_describe(&input, &mut |progress| printer.update(progress));
+    let (shrunk, reproduction) = match result {
+        Ok(result) => result,
         Err(ShrinkError::Stopped) => return Ok(stopped_early(&stop, arguments.json)),
         Err(ShrinkError::Refused(error)) => return Err(error),
-        Err(ShrinkError::Never) => return Err(goal_not_reached(&goal.name())),
-        Err(ShrinkError::NotAsScript) => {
-            return Err(InputError::new(
-                "--link",
-                "scripted actions and random faults affect the same network links",
-                "a run whose random faults can be converted to a script",
-            ));
+        Err(ShrinkError::Never | ShrinkError::NotAsScript) => {
+            return Err(goal_not_reached(&goal.name()));
         }
     };
-    print(&shrunk, &goal.name(), began.elapsed(), arguments.json);
+    let took = began.elapsed();
+    print(&shrunk, &reproduction, &goal.name(), took, arguments.json);
     Ok(stop.exit_code(true))
 }
 
@@ -101,7 +102,7 @@ fn check_replica(text: &str, cluster: Cluster) -> Result<(), InputError> {
     Err(InputError::new("--until", text, expected))
 }
 
-fn print(shrunk: &Shrunk, goal: &str, took: Duration, as_json: bool) {
+fn print(shrunk: &Shrunk, reproduction: &Reproduction, goal: &str, took: Duration, as_json: bool) {
     let link = encode(&shrunk.run);
     let tick = shrunk.run.at.map_or(0, |at| at.tick.0);
     let seconds = took.as_secs_f64();
@@ -111,6 +112,10 @@ fn print(shrunk: &Shrunk, goal: &str, took: Duration, as_json: bool) {
             "goal": goal,
             "faults": shrunk.faults,
             "acts": acts,
+            "steps": reproduction.steps,
+            "failure": reproduction.failure.as_ref().map(failure_json),
+            "original_failure": reproduction.original_failure.as_ref().map(failure_json),
+            "notes": reproduction.notes,
             "tick": tick,
             "runs": shrunk.runs,
             "exact": shrunk.is_exact,
@@ -120,26 +125,43 @@ fn print(shrunk: &Shrunk, goal: &str, took: Duration, as_json: bool) {
         }));
     } else {
         out::line(format_args!("goal           {goal}, met at tick {tick}"));
+        let kept = match reproduction.random_faults {
+            0 => String::new(),
+            count => format!(" and {}", counted(count, "random fault", "random faults")),
+        };
         out::line(format_args!(
-            "shrunk         {} to {}, {} in {seconds:.1} s",
+            "shrunk         {} to {}{kept}, {} in {seconds:.1} s",
             counted(shrunk.faults as u64, "random fault", "random faults"),
-            counted(acts.len() as u64, "action", "actions"),
+            counted(reproduction.steps.len() as u64, "action", "actions"),
             counted(shrunk.runs, "run", "runs")
         ));
-        for act in acts {
-            out::line(format_args!("  {act}"));
+        let story = shrunk.run.story.actions().iter().map(ToString::to_string);
+        let script: Vec<String> = story.chain(acts).collect();
+        let width = script.iter().map(String::len).max().unwrap_or(0);
+        let width = width.min(ACTION_COLUMNS_MAX);
+        for (action, step) in script.iter().zip(&reproduction.steps) {
+            out::line(format_args!("  {action:width$}  {step}"));
+        }
+        if let Some(failure) = &reproduction.failure {
+            out::line(format_args!("failure        {}", failure.violation));
+        }
+        for note in &reproduction.notes {
+            out::line(format_args!("note           {note}"));
         }
         out::line(format_args!("link           {link}"));
     }
     if !shrunk.is_minimal {
         out::note!("stopped early: the script may not be minimal yet");
     }
-    if link.len() > LINK_BYTES_MAX {
-        out::note!(
-            "this share link exceeds the limit of {LINK_BYTES_MAX} bytes: shrink the original run \
-             with more --seconds"
-        );
-    }
+}
+
+fn failure_json(failure: &ViolationFrame) -> Value {
+    json!({
+        "property": failure.violation.property.id(),
+        "tick": failure.violation.tick,
+        "text": failure.violation.text,
+        "words": failure.words,
+    })
 }
 
 /// Prints shrink progress at each new stage and once per second.

@@ -16,6 +16,7 @@ mod messages;
 mod mutants;
 mod pasted;
 mod released;
+mod shrinking;
 mod stories;
 mod sweeping;
 #[cfg(unix)]

@@ -4,12 +4,13 @@
 use crate::ids::Tick;
 use crate::scenario::{Cluster, Run, Setting, Story, Workload};
 
-/// Returns candidates with settings reset to their defaults: first all at once, then one at a time.
-pub(super) fn default_settings(run: &Run) -> Vec<Run> {
+/// Returns candidates with the chosen settings reset to their defaults: first all at once, then one
+/// at a time.
+pub(super) fn default_settings(run: &Run, is_chosen: fn(Setting) -> bool) -> Vec<Run> {
     let defaults = Run::default();
     let changed: Vec<Setting> = Setting::ALL
         .into_iter()
-        .filter(|setting| setting.read(run) != setting.read(&defaults))
+        .filter(|&setting| is_chosen(setting) && setting.read(run) != setting.read(&defaults))
         .filter(|&setting| setting != Setting::Load || run.workload.load_per_million > 0)
         .collect();
     let reset = |settings: &[Setting]| {
@@ -46,24 +47,22 @@ pub(super) fn shorter_stories(run: &Run) -> Vec<Run> {
     candidates
 }
 
-/// Returns candidates that each move one action, and all later ones, to an earlier tick.
-pub(super) fn shorter_gaps(run: &Run) -> Vec<Run> {
+/// Returns candidates that move the action at `index`, and all later ones, to an earlier tick.
+pub(super) fn shorter_gaps(run: &Run, index: usize) -> Vec<Run> {
+    let before = index
+        .checked_sub(1)
+        .map_or(Tick(0), |before| run.acts[before].tick);
+    let gap = run.acts[index].tick.0 - before.0;
     let mut candidates = Vec::new();
-    for index in 0..run.acts.len() {
-        let before = index
-            .checked_sub(1)
-            .map_or(Tick(0), |before| run.acts[before].tick);
-        let gap = run.acts[index].tick.0 - before.0;
-        for less in [gap.saturating_sub(1), gap / 2, gap / 4, gap / 16] {
-            if less == 0 {
-                continue;
-            }
-            let mut candidate = run.clone();
-            for action in &mut candidate.acts[index..] {
-                action.tick = Tick(action.tick.0 - less);
-            }
-            candidates.push(candidate);
+    for less in [gap.saturating_sub(1), gap / 2, gap / 4, gap / 16] {
+        if less == 0 {
+            continue;
         }
+        let mut candidate = run.clone();
+        for action in &mut candidate.acts[index..] {
+            action.tick = Tick(action.tick.0 - less);
+        }
+        candidates.push(candidate);
     }
     candidates
 }
@@ -142,7 +141,7 @@ mod tests {
         assert_eq!(counts, [1, 2, 3]);
         assert!(fewer_shards(&Run::default()).is_empty());
         assert!(
-            default_settings(&run)
+            default_settings(&run, |_| true)
                 .iter()
                 .any(|run| run.shards.count == 1)
         );

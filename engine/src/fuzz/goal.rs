@@ -14,6 +14,10 @@ pub trait Goal {
     fn needs_histories(&self) -> bool {
         false
     }
+    /// The invariant whose violation meets the goal, if it is that kind of goal.
+    fn invariant(&self) -> Option<Invariant> {
+        None
+    }
 }
 
 /// The goal that a script condition holds, such as the violation of an invariant.
@@ -44,6 +48,11 @@ impl Goal for Reaches {
         let linearizability = Invariant::Linearizability as u8;
         matches!(self.0.condition.claim, Predicate::Violation(property)
             if property.is_none_or(|number| number == linearizability))
+    }
+
+    fn invariant(&self) -> Option<Invariant> {
+        let mut all = Invariant::CHECKED.into_iter();
+        all.find(|&invariant| Self::violation_of(invariant).0.condition == self.0.condition)
     }
 }
 

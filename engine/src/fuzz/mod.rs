@@ -1,14 +1,17 @@
 //! Fuzzing and shrinking: finds failing runs and reduces them to short scripts.
 //!
 //! `fuzz_run` executes a run as a sweep does, and `actions` fuzzes script actions. To shrink a
-//! failure, `goal` identifies it, `probe` tests whether a candidate reproduces it, `rewrite` turns
-//! random faults into explicit actions, and `shrink` applies the reductions in `candidates` and
-//! `weaken`. `mutants` pairs each mutation with a story that exposes it, `first_failure` finds a
+//! failure, `goal` identifies it, `probe` and `caveats` test whether a candidate reproduces it,
+//! `rewrite` turns random faults into explicit actions, `shrink` applies the reductions in
+//! `candidates` and `weaken`, and `reproduction` describes the result.
+//!
+//! `mutants` pairs each mutation with a story that exposes it, `first_failure` finds a
 //! run's first failure, and `odds` estimates failure probability over time. `coverage` names the
 //! protocol decisions that a run reached.
 
 mod actions;
 mod candidates;
+mod caveats;
 mod compat;
 mod coverage;
 mod first_failure;
@@ -19,6 +22,7 @@ mod mutants;
 mod odds;
 mod probe;
 mod regression_test;
+mod reproduction;
 mod rewrite;
 mod shrink;
 mod weaken;
@@ -32,8 +36,9 @@ pub use mutants::{MUTANTS, Mutant, Trial};
 pub use odds::{Jump, JumpSearch, OutcomeQuery, TickSample, fork_reseeded, jumps};
 pub use probe::{GoalMet, Limit, Probe, play, play_unless};
 pub use regression_test::{test_name, test_source};
+pub use reproduction::Reproduction;
 pub use rewrite::{faults_to_script, packet_faults_to_script};
-pub use shrink::{Progress, ShrinkError, ShrinkInput, Shrunk, shrink};
+pub use shrink::{Progress, ShrinkError, ShrinkInput, Shrunk, shrink, shrink_and_describe};
 
 // Names of earlier releases.
 #[doc(hidden)]
@@ -44,6 +49,8 @@ pub use self::{
     packet_faults_to_script as spell_out_packets,
 };
 
+#[cfg(test)]
+mod reproduction_tests;
 #[cfg(test)]
 mod rewrite_tests;
 #[cfg(test)]

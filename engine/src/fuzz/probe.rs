@@ -2,6 +2,7 @@
 
 use crate::error::InputError;
 use crate::fuzz::Goal;
+use crate::fuzz::caveats::Caveats;
 use crate::ids::Tick;
 use crate::run::Simulation;
 use crate::scenario::{Run, TimedAction};
@@ -74,6 +75,24 @@ pub fn play_unless(
     limit: Limit,
     stop: &dyn Fn() -> bool,
 ) -> Result<Option<Probe>, InputError> {
+    Ok(simulate(run, kept, goal, limit, stop)?.map(|attempt| attempt.probe))
+}
+
+/// A probe, with the simulation as it ended.
+pub(super) struct Attempt {
+    pub(super) probe: Probe,
+    pub(super) caveats: Caveats,
+    pub(super) session: Simulation,
+}
+
+/// Like [`play_unless`], with the details that shrinking needs.
+pub(super) fn simulate(
+    run: &Run,
+    kept: Option<&[TimedAction]>,
+    goal: &dyn Goal,
+    limit: Limit,
+    stop: &dyn Fn() -> bool,
+) -> Result<Option<Attempt>, InputError> {
     let recorder = Recorder::new(Recording::ActionsOnly, EVENTS_KEPT);
     let mut session = Simulation::new(run.clone(), recorder)?;
     if let Some(kept) = kept {
@@ -93,7 +112,8 @@ pub fn play_unless(
         next = collect_injected_faults(&session, next, &mut injected);
         is_met = goal.is_met(&session);
     }
-    if !is_met {
+    let needs_final_checks = !is_met;
+    if needs_final_checks {
         session.search_histories();
         is_met = goal.is_met(&session);
     }
@@ -101,7 +121,11 @@ pub fn play_unless(
         tick: session.cursor().tick,
         hash: session.hash(),
     });
-    Ok(Some(Probe { found, injected }))
+    Ok(Some(Attempt {
+        probe: Probe { found, injected },
+        caveats: Caveats::of(&session, goal, needs_final_checks),
+        session,
+    }))
 }
 
 fn has_reached_limit(session: &Simulation, limit: Limit) -> bool {

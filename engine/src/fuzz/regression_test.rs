@@ -24,14 +24,6 @@ pub fn test_source(run: &Run, invariant: Invariant, name: &str, ticks: u64) -> S
     };
     let link = wrap_url(&encode(&plain));
     let (id, title, meaning) = (invariant.id(), invariant.name(), invariant.meaning());
-    // Only linearizability needs a search of the client history.
-    let (keep, search) = match invariant {
-        Invariant::Linearizability => (
-            "\n    session.keep_histories();",
-            "\n    session.search_histories();",
-        ),
-        _ => ("", ""),
-    };
     format!(
         r#"//! Printed by `workload-fuzz test`: a regression test for a run that violated an invariant.
 
@@ -46,8 +38,10 @@ fn {name}() {{
     let link = "{link}";
     let run = decode(link).expect("the URL is valid for this build");
     let recorder = Recorder::new(Recording::Nothing, 0);
-    let mut session = Session::new(run, recorder).expect("the run is valid for its cluster");{keep}
-    session.advance_ticks({ticks});{search}
+    let mut session = Session::new(run, recorder).expect("the run is valid for its cluster");
+    session.keep_histories();
+    session.advance_ticks({ticks});
+    session.search_histories();
     // A livelock stops the simulation early, so the check below would prove nothing.
     assert!(!session.has_failed(), "{{}}", session.verdict().text);
     let mut violations = session.violations();

@@ -10,10 +10,8 @@
 use crate::error::InputError;
 use crate::ids::{Process, Tick};
 use crate::run::Simulation;
-use crate::scenario::network::NetworkOptions;
 use crate::scenario::{
-    Action, ClockFaults, DiskFaults, PacketName, Profile, Run, Setting, Story, StoryAction,
-    TimedAction, Trigger, Verb,
+    Action, PacketName, Profile, Run, Setting, Story, StoryAction, TimedAction, Trigger, Verb,
 };
 use crate::trace::{EventKind, PacketOutcome, Recorder, Recording};
 
@@ -31,29 +29,28 @@ pub fn faults_to_script(run: &Run, injected: &[TimedAction]) -> Run {
     script
 }
 
+/// Settings that only shape random faults, and so mean nothing in a script.
+const FAULT_PARAMETERS: [Setting; 9] = [
+    Setting::CrashPrimary,
+    Setting::CrashStability,
+    Setting::RestartStability,
+    Setting::Unpartition,
+    Setting::PartitionStability,
+    Setting::UnpartitionStability,
+    Setting::PartitionMode,
+    Setting::PartitionSymmetry,
+    Setting::ClogMean,
+];
+
+/// Resets the settings that inject random faults. Any other setting may affect the run, and stays.
 fn disable_random_faults(run: &mut Run) {
-    let faults = &mut run.faults;
-    let quiet = NetworkOptions::none();
-    faults.profile = Profile::None;
-    faults.crash_per_million = 0;
-    faults.restart_per_million = 0;
-    faults.cluster_crash_per_million = 0;
-    faults.cluster_restart_per_million = 0;
-    faults.crash_primary = false;
-    faults.min_survivors = None;
-    faults.clock = ClockFaults::default();
-    faults.disk = DiskFaults {
-        tear_per_million: faults.disk.tear_per_million,
-        ..DiskFaults::default()
-    };
-    faults.network = NetworkOptions {
-        delay_min_ticks: faults.network.delay_min_ticks,
-        delay_mean_ticks: faults.network.delay_mean_ticks,
-        loss_per_million: faults.network.loss_per_million,
-        replay_per_million: faults.network.replay_per_million,
-        link_capacity: faults.network.link_capacity,
-        ..quiet
-    };
+    let defaults = Run::default();
+    run.faults.profile = Profile::None;
+    for setting in Setting::ALL {
+        if setting.injects_faults() || FAULT_PARAMETERS.contains(&setting) {
+            setting.write(setting.read(&defaults), run);
+        }
+    }
 }
 
 /// After each action that enables random faults mid-run, inserts actions that disable them again.

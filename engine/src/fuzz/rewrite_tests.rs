@@ -61,7 +61,10 @@ fn assert_scripts_match_random_runs(seeds: std::ops::Range<u64>) {
             format!(
                 "replicas=5&{heavy}&do=100.crash.0_a300.restart.0_when-primary.pause.1_a90.resume.1"
             ),
-            "faults=swarm".to_owned(),
+            format!(
+                "faults={}",
+                ["swarm", "swarm-2", "swarm-3"][seed as usize % 3]
+            ),
             format!(
                 "replicas=3&partitions=3&{heavy}&{disks}&cluster-crash=0.01&cluster-restart=0.02\
                  &view-change-crash=0.02&hold=0.01&hold-all=0.01"

@@ -1,15 +1,21 @@
 //! Shrinks a failing run in three stages. First the run keeps its seed and random fault injection,
 //! and individual faults are suppressed. The few that remain are then converted to script actions,
 //! which preserves the run hash. Finally the script is reduced until no action can be removed.
-//! Every accepted candidate still meets the goal.
+//!
+//! The conversion fails if the script is too long for a URL, or if actions and random faults affect
+//! the same links. Such a run is first reduced with its random faults on, and keeps them if that does
+//! not help. So whenever shrinking stops, it has a URL that meets the goal.
 
 use crate::error::InputError;
+use crate::frame::ViolationFrame;
+use crate::fuzz::caveats::Caveats;
 use crate::fuzz::minimise::delta_debug;
-use crate::fuzz::probe::{GoalMet, Limit, Probe, play_unless};
+use crate::fuzz::probe::{Attempt, GoalMet, Limit, simulate};
+use crate::fuzz::reproduction::{Reproduction, failure_of};
 use crate::fuzz::rewrite::{faults_to_script, packet_faults_to_script};
 use crate::fuzz::{Goal, candidates, weaken};
 use crate::ids::Tick;
-use crate::scenario::{Cursor, EPOCH, Run, TimedAction};
+use crate::scenario::{Cursor, EPOCH, LINK_BYTES_MAX, Run, Setting, TimedAction, decode, encode};
 
 /// Suppressing random faults stops once this few remain, and they become script actions.
 const FEW_FAULTS: usize = 12;
@@ -55,8 +61,8 @@ pub struct Shrunk {
     pub faults: usize,
     /// The number of runs simulated.
     pub runs: u64,
-    /// Whether converting the random faults to actions preserved the run hash. It may not if user
-    /// actions and random faults affected the same links.
+    /// Whether the random faults were converted to actions with the same run hash. The hash may
+    /// change if user actions and random faults affected the same links.
     pub is_exact: bool,
     /// Whether shrinking ran to completion. False if it was stopped early.
     pub is_minimal: bool,
@@ -69,7 +75,7 @@ pub enum ShrinkError {
     Refused(InputError),
     /// The run never meets the goal.
     Never,
-    /// The run meets the goal, but not after its random faults are converted to actions.
+    /// No longer returned: a run whose random faults cannot be converted to actions keeps them.
     NotAsScript,
     /// The time limit or a signal came before the original run met the goal.
     Stopped,
@@ -84,52 +90,103 @@ pub fn shrink(
     input: &ShrinkInput<'_>,
     on_progress: &mut dyn FnMut(Progress),
 ) -> Result<Shrunk, ShrinkError> {
-    let first = play_unless(input.run, None, input.goal, input.limit, input.is_over);
+    shrink_run(input, on_progress).map(|(shrunk, _)| shrunk)
+}
+
+/// Like [`shrink`], and describes the result.
+///
+/// # Errors
+/// The same as [`shrink`].
+pub fn shrink_and_describe(
+    input: &ShrinkInput<'_>,
+    on_progress: &mut dyn FnMut(Progress),
+) -> Result<(Shrunk, Reproduction), ShrinkError> {
+    let (shrunk, original_failure) = shrink_run(input, on_progress)?;
+    let reproduction = Reproduction::of(&shrunk.run, input.goal, original_failure);
+    Ok((shrunk, reproduction.map_err(ShrinkError::Refused)?))
+}
+
+/// Returns the shrunk run, and the violation in the original one.
+fn shrink_run(
+    input: &ShrinkInput<'_>,
+    on_progress: &mut dyn FnMut(Progress),
+) -> Result<(Shrunk, Option<ViolationFrame>), ShrinkError> {
+    let first = simulate(input.run, None, input.goal, input.limit, input.is_over);
     let first = first
         .map_err(ShrinkError::Refused)?
         .ok_or(ShrinkError::Stopped)?;
-    let found = first.found.ok_or(ShrinkError::Never)?;
+    let original_failure = failure_of(&first.session, input.goal);
+    let best = Witness::new(input.run.clone(), first).ok_or(ShrinkError::Never)?;
+    let faults = best.injected.len();
     let mut shrinker = Shrinker {
         goal: input.goal,
-        run: input.run.clone(),
-        found,
+        original_caveats: best.caveats,
+        best,
         runs: 1,
         on_progress,
         should_stop: input.is_over,
         was_stopped: false,
     };
-    let faults = first.injected.len();
-    let masked = shrinker.suppress_faults(&first);
-    let is_exact = shrinker.convert_to_script(&masked)?;
-    shrinker.simplify();
-    let Shrinker {
-        mut run,
-        found,
-        runs,
-        was_stopped: was_ended,
-        ..
-    } = shrinker;
-    run.epoch = EPOCH;
-    run.at = Some(Cursor {
-        tick: found.tick,
-        step: 0,
-    });
-    run.expected_hash = Some(found.hash);
-    Ok(Shrunk {
+    let is_exact = shrinker.reduce();
+    let mut run = shrinker.best.run;
+    if encode(&run).len() > LINK_BYTES_MAX {
+        // The original URL was at the limit, and nothing could be removed from it in time.
+        run.expected_hash = None;
+    }
+    let shrunk = Shrunk {
         run,
         faults,
-        runs,
+        runs: shrinker.runs,
         is_exact,
-        is_minimal: !was_ended,
-    })
+        is_minimal: !shrinker.was_stopped,
+    };
+    Ok((shrunk, original_failure))
+}
+
+/// A run that meets the goal.
+#[derive(Clone)]
+struct Witness {
+    /// It ends where it meets the goal.
+    run: Run,
+    found: GoalMet,
+    caveats: Caveats,
+    /// The random faults that it injects.
+    injected: Vec<TimedAction>,
+}
+
+impl Witness {
+    fn new(mut run: Run, attempt: Attempt) -> Option<Self> {
+        let found = attempt.probe.found?;
+        let tick = found.tick;
+        run.acts.retain(|act| act.tick <= tick);
+        run.at = Some(Cursor { tick, step: 0 });
+        run.expected_hash = Some(found.hash);
+        run.epoch = EPOCH;
+        Some(Self {
+            run,
+            found,
+            caveats: attempt.caveats,
+            injected: attempt.probe.injected,
+        })
+    }
+
+    /// Returns the run with its random faults as actions.
+    fn script(&self) -> Run {
+        faults_to_script(&self.run, &self.injected)
+    }
+}
+
+/// Whether a share URL can hold the run.
+fn fits_in_url(run: &Run) -> bool {
+    decode(&encode(run)).is_ok_and(|decoded| decoded == *run)
 }
 
 struct Shrinker<'a> {
     goal: &'a dyn Goal,
+    /// A candidate may have only these.
+    original_caveats: Caveats,
     /// The smallest run so far.
-    run: Run,
-    /// The tick and hash at which `run` meets the goal.
-    found: GoalMet,
+    best: Witness,
     runs: u64,
     on_progress: &'a mut dyn FnMut(Progress),
     should_stop: &'a dyn Fn() -> bool,
@@ -137,21 +194,49 @@ struct Shrinker<'a> {
 }
 
 impl Shrinker<'_> {
-    fn limit(&self) -> Limit {
-        Limit::At(Tick(self.found.tick.0 + SLACK_TICKS))
+    /// Runs all stages. Returns whether the random faults became actions with the same run hash.
+    fn reduce(&mut self) -> bool {
+        self.end_earlier();
+        let whole_script = self.reduce_until_scriptable();
+        let fallback = whole_script.unwrap_or_else(|| self.best.clone());
+        let unmasked = self.best.found;
+        self.suppress_faults();
+        let masked = self.best.found;
+        // Without progress, the script is the one that was already tried.
+        let is_new = masked != unmasked;
+        if let Some(script) = is_new.then(|| self.convert_to_script()).flatten() {
+            let is_exact = script.found == masked;
+            self.best = script;
+            self.simplify();
+            if fits_in_url(&self.best.run) {
+                return is_exact;
+            }
+        }
+        let is_exact = fallback.injected.is_empty() && fallback.found == unmasked;
+        self.best = fallback.clone();
+        self.simplify();
+        let has_faults = !self.best.injected.is_empty();
+        if has_faults && !self.was_stopped && self.best.run != fallback.run {
+            // The simpler run may be scriptable.
+            return self.reduce();
+        }
+        is_exact
     }
 
-    fn report_progress(&mut self, stage: &'static str, left: usize) {
+    fn report_progress(&mut self, stage: &'static str) {
+        if self.was_stopped {
+            return;
+        }
         (self.on_progress)(Progress {
             stage,
             runs: self.runs,
-            left,
-            tick: self.found.tick,
+            left: self.best.run.acts.len() + self.best.injected.len(),
+            tick: self.best.found.tick,
         });
     }
 
-    /// Runs a candidate. Returns `None` if it does not meet the goal, or if time is up.
-    fn probe(&mut self, run: &Run, kept: Option<&[TimedAction]>) -> Option<Probe> {
+    /// Runs a candidate. Returns `None` if it does not reproduce the failure, or if time is up.
+    fn probe(&mut self, run: Run, kept: Option<&[TimedAction]>) -> Option<Witness> {
         self.was_stopped = self.was_stopped || (self.should_stop)();
         if self.was_stopped {
             return None;
@@ -164,34 +249,32 @@ impl Shrinker<'_> {
         (accepted || !self.was_stopped).then_some(accepted)
     }
 
-    /// Runs a candidate. Returns `None` if it is invalid, misses the goal or is ended by `stop`.
+    /// Runs a candidate. Returns `None` if it is invalid, misses the goal, adds a caveat or is ended
+    /// by `stop`.
     fn probe_unless(
         &mut self,
-        run: &Run,
+        run: Run,
         kept: Option<&[TimedAction]>,
         stop: &dyn Fn() -> bool,
-    ) -> Option<Probe> {
+    ) -> Option<Witness> {
         self.runs += 1;
-        let probe = play_unless(run, kept, self.goal, self.limit(), stop).ok()?;
-        self.was_stopped |= probe.is_none();
-        probe.filter(|probe| probe.found.is_some())
-    }
-
-    /// Makes a candidate the new best run if it meets the goal.
-    fn accept(&mut self, candidate: Run) -> bool {
-        let probe = self.probe(&candidate, None);
-        self.adopt_if_found(candidate, probe)
-    }
-
-    fn adopt_if_found(&mut self, candidate: Run, probe: Option<Probe>) -> bool {
-        let Some(found) = probe.and_then(|probe| probe.found) else {
-            return false;
+        // The final checks run at the limit, so slack would make every candidate longer.
+        let slack = if self.best.caveats.needs_final_checks {
+            0
+        } else {
+            SLACK_TICKS
         };
-        self.found = found;
-        self.run = candidate;
-        let tick = found.tick;
-        self.run.acts.retain(|act| act.tick <= tick);
-        true
+        let limit = Limit::At(Tick(self.best.found.tick.0 + slack));
+        let attempt = simulate(&run, kept, self.goal, limit, stop).ok()?;
+        self.was_stopped |= attempt.is_none();
+        Witness::new(run, attempt?).filter(|it| it.caveats.is_subset_of(self.original_caveats))
+    }
+
+    /// Makes a candidate the new best run if it reproduces the failure, and does not outgrow its URL.
+    fn accept(&mut self, candidate: Run) -> bool {
+        let witness = self.probe(candidate, None);
+        let witness = witness.filter(|it| fits_in_url(&it.run) || !fits_in_url(&self.best.run));
+        witness.map(|witness| self.best = witness).is_some()
     }
 
     /// Accepts the first candidate that meets the goal. Returns whether there was one.
@@ -203,43 +286,66 @@ impl Shrinker<'_> {
 
     // Reducing the random faults.
 
-    /// Suppresses random faults until few remain. Returns the result of the run with the fewest.
-    fn suppress_faults(&mut self, first: &Probe) -> Probe {
-        let run = self.run.clone();
-        let mut best = first.clone();
-        self.report_progress("removing random faults", best.injected.len());
-        delta_debug(first.injected.clone(), FEW_FAULTS, |kept| {
-            let Some(probe) = self.probe(&run, Some(kept)) else {
-                return self.unless_stopped(false);
-            };
-            if let Some(found) = probe.found {
-                self.found = found;
+    /// Reduces the run with its random faults on, until all of them can be written as a script that
+    /// fits in a URL and still fails. Returns that script.
+    fn reduce_until_scriptable(&mut self) -> Option<Witness> {
+        let steps: [fn(&mut Self); 4] = [
+            Self::disable_fault_types,
+            Self::shrink_cluster,
+            Self::remove_actions,
+            Self::shorten_gaps,
+        ];
+        let (mut steps, mut tried) = (steps.into_iter(), None);
+        loop {
+            let found = Some(self.best.found);
+            if std::mem::replace(&mut tried, found) != found
+                && fits_in_url(&self.best.script())
+                && let Some(script) = self.convert_to_script()
+                && fits_in_url(&script.run)
+            {
+                return Some(script);
             }
-            self.report_progress("removing random faults", probe.injected.len());
-            best = probe;
-            Some(true)
-        });
-        best
+            steps.next()?(self);
+        }
     }
 
-    /// Converts the remaining random faults to script actions. Ignores the time limit, because
-    /// there is no result without a script. Returns whether the run hash is unchanged.
-    fn convert_to_script(&mut self, masked: &Probe) -> Result<bool, ShrinkError> {
-        let before = self.found;
-        let mut script = faults_to_script(&self.run, &masked.injected);
-        script.acts.retain(|act| act.tick <= before.tick);
-        self.report_progress("converting faults to a script", script.acts.len());
-        let probe = self.probe_unless(&script, None, &|| false);
-        if !self.adopt_if_found(script, probe) {
-            return Err(ShrinkError::NotAsScript);
+    fn disable_fault_types(&mut self) {
+        let candidates = |run: &Run| candidates::default_settings(run, Setting::injects_faults);
+        loop {
+            self.report_progress("disabling types of random faults");
+            if !self.accept_any(candidates(&self.best.run)) {
+                return;
+            }
         }
-        Ok(self.found == before)
+    }
+
+    /// Suppresses random faults until few remain. No URL expresses that, so the best run must then
+    /// be converted to a script or replaced.
+    fn suppress_faults(&mut self) {
+        let run = self.best.run.clone();
+        self.report_progress("removing random faults");
+        delta_debug(self.best.injected.clone(), FEW_FAULTS, |kept| {
+            let Some(witness) = self.probe(run.clone(), Some(kept)) else {
+                return self.unless_stopped(false);
+            };
+            self.best = witness;
+            self.report_progress("removing random faults");
+            Some(true)
+        });
+    }
+
+    /// Returns the best run with its random faults as actions, if that still fails. Ignores the time
+    /// limit, because the faults suppressed so far would otherwise be lost.
+    fn convert_to_script(&mut self) -> Option<Witness> {
+        self.report_progress("converting faults to a script");
+        self.probe_unless(self.best.script(), None, &|| false)
     }
 
     // Reducing the script.
 
     fn simplify(&mut self) {
-        let steps: [fn(&mut Self); 8] = [
+        let steps: [fn(&mut Self); 9] = [
+            Self::end_earlier,
             Self::remove_story_actions,
             Self::disable_packet_faults,
             Self::reset_settings,
@@ -251,23 +357,22 @@ impl Shrinker<'_> {
         ];
         self.remove_actions();
         loop {
-            let before = self.run.clone();
+            let before = self.best.run.clone();
             for step in steps {
-                // Generating the candidates of a long script is slow, even if none of them is run.
                 if self.was_stopped {
                     return;
                 }
                 step(self);
             }
-            if self.run == before {
+            if self.best.run == before {
                 return;
             }
         }
     }
 
     fn remove_actions(&mut self) {
-        self.report_progress("removing actions", self.run.acts.len());
-        let run = self.run.clone();
+        self.report_progress("removing actions");
+        let run = self.best.run.clone();
         delta_debug(run.acts.clone(), 0, |acts| {
             let candidate = Run {
                 acts: acts.to_vec(),
@@ -275,62 +380,80 @@ impl Shrinker<'_> {
             };
             let accepted = self.accept(candidate);
             if accepted {
-                self.report_progress("removing actions", self.run.acts.len());
+                self.report_progress("removing actions");
             }
             self.unless_stopped(accepted)
         });
     }
 
+    /// Finds an earlier tick at which the final checks fail, if only they meet the goal.
+    fn end_earlier(&mut self) {
+        let mut less = self.best.found.tick.0 / 2;
+        while self.best.caveats.needs_final_checks && less > 0 && !self.was_stopped {
+            let before = self.best.clone();
+            self.best.found.tick.0 = before.found.tick.0.saturating_sub(less);
+            if !self.accept(before.run.clone()) {
+                self.best = before;
+            }
+            less /= 2;
+        }
+    }
+
     fn remove_story_actions(&mut self) {
-        while self.accept_any(candidates::shorter_stories(&self.run)) {
-            self.report_progress("removing story actions", self.run.acts.len());
+        while self.accept_any(candidates::shorter_stories(&self.best.run)) {
+            self.report_progress("removing story actions");
         }
     }
 
     /// Disables random packet loss and duplication, or scripts them if the goal depends on them.
     fn disable_packet_faults(&mut self) {
-        let network = &self.run.faults.network;
+        let network = &self.best.run.faults.network;
         if network.loss_per_million == 0 && network.replay_per_million == 0 {
             return;
         }
-        self.report_progress("disabling packet loss and duplication", self.run.acts.len());
-        let mut reliable = self.run.clone();
+        self.report_progress("disabling packet loss and duplication");
+        let mut reliable = self.best.run.clone();
         reliable.faults.network.loss_per_million = 0;
         reliable.faults.network.replay_per_million = 0;
         if self.accept(reliable) {
             return;
         }
-        let scripted = packet_faults_to_script(&self.run, self.found.tick);
-        if let Ok(scripted) = scripted
-            && scripted.acts.len() <= PACKET_ACTS_MAX
-        {
-            self.accept(scripted);
+        let scripted = packet_faults_to_script(&self.best.run, self.best.found.tick).ok();
+        let scripted = scripted.filter(|run| run.acts.len() <= PACKET_ACTS_MAX);
+        let Some(scripted) = scripted.and_then(|run| self.probe(run, None)) else {
+            return;
+        };
+        let random = std::mem::replace(&mut self.best, scripted);
+        self.remove_actions();
+        // Two rates are easier to read than a half-reduced list of packets.
+        if self.was_stopped || !fits_in_url(&self.best.run) {
+            self.best = random;
         }
     }
 
     fn reset_settings(&mut self) {
-        self.report_progress("resetting settings", self.run.acts.len());
-        while self.accept_any(candidates::default_settings(&self.run)) {}
-        while self.accept_any(candidates::fewer_mutations(&self.run)) {}
-        while self.accept_any(candidates::lower_load(&self.run)) {}
+        self.report_progress("resetting settings");
+        while self.accept_any(candidates::default_settings(&self.best.run, |_| true)) {}
+        while self.accept_any(candidates::fewer_mutations(&self.best.run)) {}
+        while self.accept_any(candidates::lower_load(&self.best.run)) {}
     }
 
     fn shrink_cluster(&mut self) {
-        self.report_progress("shrinking the cluster", self.run.acts.len());
-        while self.accept_any(candidates::smaller_clusters(&self.run)) {}
-        while self.accept_any(candidates::fewer_shards(&self.run)) {}
+        self.report_progress("shrinking the cluster");
+        while self.accept_any(candidates::smaller_clusters(&self.best.run)) {}
+        while self.accept_any(candidates::fewer_shards(&self.best.run)) {}
     }
 
     fn weaken_actions(&mut self) {
-        self.report_progress("simplifying actions", self.run.acts.len());
+        self.report_progress("simplifying actions");
         let mut index = 0;
         while !self.was_stopped
-            && let Some(act) = self.run.acts.get(index)
+            && let Some(act) = self.best.run.acts.get(index)
         {
             let milder = weaken::milder_variants(act.action)
                 .into_iter()
                 .map(|action| {
-                    let mut candidate = self.run.clone();
+                    let mut candidate = self.best.run.clone();
                     candidate.acts[index].action = action;
                     candidate
                 });
@@ -342,16 +465,14 @@ impl Shrinker<'_> {
 
     /// Moves actions closer together, as long as that also meets the goal earlier.
     fn shorten_gaps(&mut self) {
-        self.report_progress("shortening", self.run.acts.len());
-        loop {
-            let candidates = candidates::shorter_gaps(&self.run);
-            let (run, found) = (self.run.clone(), self.found);
-            if !self.accept_any(candidates) {
-                return;
-            }
-            if self.found.tick >= found.tick {
-                (self.run, self.found) = (run, found);
-                return;
+        self.report_progress("shortening");
+        let mut index = 0;
+        while !self.was_stopped && index < self.best.run.acts.len() {
+            let before = self.best.clone();
+            let is_accepted = self.accept_any(candidates::shorter_gaps(&before.run, index));
+            if !is_accepted || self.best.found.tick >= before.found.tick {
+                self.best = before;
+                index += 1;
             }
         }
     }

@@ -109,8 +109,8 @@ fn interrupted_shrink_still_meets_the_goal() {
         };
         let shrunk = shrink(&input, &mut |_| ()).unwrap();
         assert!(!shrunk.is_minimal);
-        // Two more: the original run, and the one that verifies the script.
-        assert_eq!(shrunk.runs, runs + 2);
+        // The original run, and the runs that verify a script, ignore the limit.
+        assert!((runs + 2..=runs + 3).contains(&shrunk.runs), "{shrunk:?}");
         let limit = Limit::At(shrunk.run.at.unwrap().tick);
         let found = play(&shrunk.run, None, &goal, limit).unwrap().found;
         assert_eq!(found.map(|found| found.hash), shrunk.run.expected_hash);
@@ -131,4 +131,46 @@ fn shrinking_fails_if_the_goal_is_never_met() {
         is_over: &|| false,
     };
     assert_eq!(shrink(&input, &mut |_| ()), Err(ShrinkError::Never));
+}
+
+#[test]
+fn shrinking_stays_within_the_fault_model() {
+    struct TwoDiskFaults;
+    impl Goal for TwoDiskFaults {
+        fn name(&self) -> String {
+            "two disk faults".into()
+        }
+
+        fn is_met(&self, session: &Simulation) -> bool {
+            session.totals().disk_faults >= 2
+        }
+    }
+    // The restart repairs R1's copy. Without it, two of three copies would be damaged at once.
+    let acts = "100.corrupt.1.op1.prepare_110.crash.1_120.restart.1_900.corrupt.2.op1.prepare";
+    let shrunk = shrink_url(&format!("v=1&load=0&act={acts}"), &TwoDiskFaults, 1_000);
+    let link = encode(&shrunk.run);
+    assert!(link.contains("restart.1"), "{link}");
+}
+
+#[test]
+fn failure_that_only_the_final_checks_find_ends_no_later() {
+    /// Like the linearizability search, this is met only when the histories are checked.
+    struct LongHistory;
+    impl Goal for LongHistory {
+        fn name(&self) -> String {
+            "a long history".into()
+        }
+
+        fn is_met(&self, session: &Simulation) -> bool {
+            session.totals().history_ops >= 3
+        }
+
+        fn needs_histories(&self) -> bool {
+            true
+        }
+    }
+    let link = "v=1&load=0.5&act=5.slow.1.2_6.slow.2.2";
+    let shrunk = shrink_url(link, &LongHistory, 2_000);
+    let tick = shrunk.run.at.unwrap().tick;
+    assert!(tick < Tick(1_000), "{}", encode(&shrunk.run));
 }

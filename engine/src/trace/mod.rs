@@ -21,8 +21,8 @@ pub use recorder::{EVENTS_KEPT_DEFAULT, Recorder, Recording};
 pub use series::{SecondStats, SlowReply, TimeSeries};
 pub(crate) use text::labels::group as group_label;
 pub use text::rules::rule_summary;
-pub(crate) use text::script::describe_awaited as condition_text;
 pub use text::script::{action_summary, describe_story_action as story_step};
+pub(crate) use text::script::{describe_awaited as condition_text, describe_packet_action};
 pub use text::{Context, Row, describe};
 
 // Names of earlier releases.

@@ -62,6 +62,11 @@ pub(super) enum Report {
         acts: Vec<String>,
         test: Option<String>,
         is_minimal: bool,
+        replicas: u32,
+        clients: u32,
+        steps: Vec<String>,
+        failure: Option<String>,
+        notes: Vec<String>,
     },
     /// The failure probabilities measured so far.
     Asked { moments: Vec<Sample> },

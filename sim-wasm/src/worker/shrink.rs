@@ -1,8 +1,8 @@
 //! The shrinking job: reduces a failing run to a minimal script within a time limit.
 
 use engine::fuzz::{
-    EngineFails, FirstFailure, Goal, Limit, Progress, Reaches, ShrinkError, ShrinkInput, Shrunk,
-    shrink, test_name, test_source,
+    EngineFails, FirstFailure, Goal, Limit, Progress, Reaches, Reproduction, ShrinkError,
+    ShrinkInput, Shrunk, shrink_and_describe, test_name, test_source,
 };
 use engine::ids::Tick;
 use engine::oracle::Invariant;
@@ -14,12 +14,16 @@ use super::{Job, now};
 
 pub(super) struct Shrink {
     run: Run,
+    /// The violated invariant to preserve. By default, the first one.
+    invariant: Option<Invariant>,
     deadline_ms: f64,
 }
 
 impl Shrink {
     pub(super) fn new(request: &JobRequest) -> Result<Self, JsError> {
+        let id = request.text("invariant").unwrap_or_default();
         Ok(Self {
+            invariant: Invariant::CHECKED.into_iter().find(|it| it.id() == id),
             run: decode(&request.text("run")?)?,
             deadline_ms: now() + request.number("seconds")? * 1000.0,
         })
@@ -29,16 +33,18 @@ impl Shrink {
 impl Job for Shrink {
     fn step(&mut self, emit: &mut dyn FnMut(&Report)) -> Result<bool, JsError> {
         let limit = Limit::At(self.run.at.map_or(Tick(0), |at| at.tick));
-        let property = match FirstFailure::find(&self.run, limit)? {
-            FirstFailure::Broken(property) => Some(property),
-            FirstFailure::EngineFault | FirstFailure::Nothing => None,
-        };
+        if self.invariant.is_none()
+            && let FirstFailure::Broken(first) = FirstFailure::find(&self.run, limit)?
+        {
+            self.invariant = Some(first);
+        }
+        let property = self.invariant;
         let goal: Box<dyn Goal> = match property {
             Some(property) => Box::new(Reaches::violation_of(property)),
             None => Box::new(EngineFails),
         };
         let end = self.deadline_ms;
-        let hunt = ShrinkInput {
+        let input = ShrinkInput {
             run: &self.run,
             goal: &*goal,
             limit,
@@ -47,22 +53,17 @@ impl Job for Shrink {
         let mut watch = |Progress {
                              stage, runs, left, ..
                          }| emit(&Report::Shrinking { stage, runs, left });
-        match shrink(&hunt, &mut watch) {
-            Ok(shrunk) => emit(&shrunk_report(&shrunk, property)),
+        match shrink_and_describe(&input, &mut watch) {
+            Ok((shrunk, reproduction)) => emit(&shrunk_report(&shrunk, reproduction, property)),
             Err(ShrinkError::Refused(error)) => return Err(error.into()),
             Err(ShrinkError::Stopped) => {
                 return Err(JsError::new(
                     "Time ran out before the run reached its failure.",
                 ));
             }
-            Err(ShrinkError::Never) => {
+            Err(ShrinkError::Never | ShrinkError::NotAsScript) => {
                 return Err(JsError::new(
                     "This run has no invariant violation up to this tick.",
-                ));
-            }
-            Err(ShrinkError::NotAsScript) => {
-                return Err(JsError::new(
-                    "This run's random faults cannot be combined with its manual actions into one script.",
                 ));
             }
         }
@@ -70,7 +71,11 @@ impl Job for Shrink {
     }
 }
 
-fn shrunk_report(shrunk: &Shrunk, property: Option<Invariant>) -> Report {
+fn shrunk_report(
+    shrunk: &Shrunk,
+    reproduction: Reproduction,
+    property: Option<Invariant>,
+) -> Report {
     let run = &shrunk.run;
     let ticks = run.at.map_or(0, |at| at.tick.0);
     Report::Shrunk {
@@ -78,5 +83,12 @@ fn shrunk_report(shrunk: &Shrunk, property: Option<Invariant>) -> Report {
         acts: run.acts.iter().map(ToString::to_string).collect(),
         test: property.map(|property| test_source(run, property, &test_name(run, property), ticks)),
         is_minimal: shrunk.is_minimal,
+        replicas: run.cluster.replicas.into(),
+        clients: run.cluster.clients.into(),
+        steps: reproduction.steps,
+        failure: reproduction
+            .failure
+            .map(|it| format!("At tick {}: {}", it.violation.tick, it.words)),
+        notes: reproduction.notes,
     }
 }

@@ -39,7 +39,8 @@ test("a disabled rule fails seeds, which shrink to steps in words, a URL that ve
   const steps = await finding.getByRole("listitem").allInnerTexts();
   assert.ok(summary.endsWith(` ${steps.length} steps.`));
   for (const step of steps) assert.match(step, /^At (tick \d+|the start): \w+ /);
-  await finding.getByText("was acknowledged and then lost").waitFor();
+  assert.doesNotMatch(steps.join("\n"), /packet #/);
+  await finding.getByText(/^At tick \d+: .*was acknowledged and then lost/).waitFor();
   await isClean(person, "a shrunk failure", { part: ".scene" });
   const clipboard = () => person.page.evaluate(() => navigator.clipboard.readText());
   await finding.getByRole("button", { name: "Copy Rust test" }).click();

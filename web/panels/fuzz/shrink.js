@@ -2,6 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { copyText } from "../../browser/clipboard.js";
+import { clusterOf, mergeLink, pairsOf } from "../../pure/link.js";
 import { Panel, shared } from "../panel.js";
 import { openRun, toolStyles } from "./tool.js";
 
@@ -80,14 +81,16 @@ export class Shrink extends Panel {
    * @param {Small["seed"]} seed
    * @param {NonNullable<Small["result"]>} result
    */
-  #result(seed, { link, steps, replicas, clients, settings, violation, test, isMinimal }) {
+  #result(seed, { link, steps, replicas, clients, failure, notes, test, isMinimal }) {
+    const settings = pairsOf(mergeLink(clusterOf(link), { v: null, seed: null, replicas: null, clients: null })).map((pair) => pair.join("="));
     return html`<div role="status">
         <b>Seed ${seed} ${steps.length === 0 ? "fails with these settings alone" : `shrank to ${counted(steps.length, "step")}`}.</b>
         ${isMinimal ? nothing : "Time ran out, so a shorter run may exist."}
         <p class="soft small">${counted(replicas, "replica")}, ${counted(clients, "client")} <code class="mono">${settings.join(" ")}</code></p>
       </div>
       <ol class="num" tabindex="0" aria-label="Steps" ?hidden=${steps.length === 0}>${steps.map((step) => html`<li>${step}</li>`)}</ol>
-      ${violation && html`<p class="bad">At tick ${violation.tick}: ${violation.words}</p>`}
+      ${failure && html`<p class="bad">${failure}</p>`}
+      ${notes.map((note) => html`<p class="soft small">${note}</p>`)}
       <p class="row">
         <button class="main" @click=${() => openRun(this.app, link)}>Open</button>
         <button @click=${() => this.#copy(`${location.href.split(/[?#]/)[0]}#${link}`)}>Copy URL</button>

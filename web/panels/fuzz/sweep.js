@@ -123,7 +123,7 @@ export class Sweep extends Panel {
           ${found.slice(0, SEEDS_LISTED).map(({ seed, tick }) => html`<option value=${seed} .selected=${seed === finding.seed}>seed ${seed}, tick ${tick}</option>`)}
         </select>
         <button aria-label="Open seed ${finding.seed}" @click=${() => openRun(this.app, finding.link)}>Open</button>
-        ${finding.property && html`<button aria-label="Shrink seed ${finding.seed}" @click=${() => this.app.hunter.shrink(finding)}>Shrink</button>`}
+        ${finding.property && html`<button aria-label="Shrink seed ${finding.seed}" @click=${() => this.app.hunter.shrink(finding, finding.property?.[0])}>Shrink</button>`}
       </div>
     </li>`;
   }

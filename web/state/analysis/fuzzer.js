@@ -1,10 +1,9 @@
 /** Fuzzes seeds and shrinks failures in the background, without changing the shown run. Results stay until fuzzing starts again. */
 
 import { huntedRun } from "../../pure/analysis/fuzzing.js";
+import { violatedProperties } from "../../pure/violations.js";
 import { send } from "../../sim/errands.js";
 import { linkOf } from "../branches.js";
-import { messageOf } from "../errors.js";
-import { describeRun } from "./reproduction.js";
 import { branchOf } from "../store.js";
 
 /** @typedef {import("../../pure/types.js").Finding} Finding */
@@ -26,7 +25,7 @@ import { branchOf } from "../store.js";
  * @property {number | string} seed
  * @property {string} stage what is being done; nothing once it is done
  * @property {number} left acts
- * @property {({ link: string, test: string | null, isMinimal: boolean } & import("./reproduction.js").Reproduction) | null} result
+ * @property {import("../../pure/types.js").Shrunk | null} result
  * @property {string} trouble
  */
 
@@ -115,15 +114,16 @@ export class Hunter {
   shrinkShown() {
     const { frame } = this.#store.state;
     const branch = branchOf(this.#store.state);
-    const violation = frame?.violations[0];
-    if (frame && branch && violation) this.shrink({ seed: frame.seed, link: linkOf(branch, { tick: violation.tick, step: 0 }) });
+    const violation = violatedProperties(frame?.violations ?? [])[0]?.first;
+    if (frame && branch && violation) this.shrink({ seed: frame.seed, link: linkOf(branch, { tick: violation.tick, step: 0 }) }, violation.property);
   }
 
   /**
    * Looks for the few acts that matter.
    * @param {{ seed: number | string, link: string }} run
+   * @param {string} [invariant] the id of the violated invariant that the user was shown
    */
-  shrink({ seed, link }) {
+  shrink({ seed, link }, invariant = "") {
     this.#endSmall();
     /** @type {Small} */
     const begun = { seed, stage: "replaying", left: 0, result: null, trouble: "" };
@@ -133,14 +133,9 @@ export class Hunter {
       const { small } = this.#store.state;
       if (small && !isCancelled) this.#store.change({ small: { ...small, ...change } });
     };
-    const finish = (/** @type {{ link: string, test: string | null, isMinimal: boolean }} */ shrunk) =>
-      describeRun(shrunk.link).then(
-        (reproduction) => change({ stage: "", result: { ...shrunk, ...reproduction } }),
-        (error) => change({ stage: "", trouble: messageOf(error) }),
-      );
-    const cancel = send({ kind: "shrink", run: link, seconds: SHRINK_SECONDS }, (report) => {
+    const cancel = send({ kind: "shrink", run: link, invariant, seconds: SHRINK_SECONDS }, (report) => {
       if (report.kind === "shrinking") change({ stage: report.stage, left: report.left });
-      else if (report.kind === "shrunk") void finish(report);
+      else if (report.kind === "shrunk") change({ stage: "", result: report });
       else if (report.kind === "refused") change({ stage: "", trouble: report.text });
       else if (report.kind === "trapped") change({ stage: "", trouble: "The engine crashed while shrinking." });
     });

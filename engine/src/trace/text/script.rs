@@ -9,6 +9,7 @@ use crate::scenario::{
     ReplicaPredicate, Skew, StoryAction, Trigger, Verb, WalPart, kinds_text, millionths_to_text,
 };
 use crate::vsr::kind::KindSet;
+use crate::vsr::message::Frame;
 
 /// Describes a story action with its trigger: `When R1 is primary of view 1: C3 writes to R1`.
 #[must_use]
@@ -38,6 +39,20 @@ pub(in crate::trace) fn describe_action(action: Action) -> String {
 #[must_use]
 pub fn action_summary(Action { verb, group }: Action) -> String {
     in_group(describe_verb(verb), group)
+}
+
+/// Describes an action on one packet by the message in it:
+/// `drop R0's message to R1: Prepare for op 5`.
+pub(crate) fn describe_packet_action(verb: Verb, frame: &Frame) -> Option<String> {
+    let what = match verb {
+        Verb::Drop(_) => "drop",
+        Verb::Dup(_) => "duplicate",
+        Verb::Deliver(_) => "immediately deliver",
+        _ => return None,
+    };
+    let (from, to) = (labels::process(frame.from), labels::process(frame.to));
+    let message = labels::message(frame);
+    Some(format!("{what} {from}'s message to {to}: {message}"))
 }
 
 fn describe_verb(verb: Verb) -> String {

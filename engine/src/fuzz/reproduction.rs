@@ -1,0 +1,117 @@
+//! Describes a shrunk run for the CLI and the page: its steps, its failure, and how that failure
+//! differs from the original one.
+
+use crate::error::InputError;
+use crate::frame::{ViolationFrame, violations};
+use crate::fuzz::Goal;
+use crate::run::Simulation;
+use crate::scenario::{Action, Run, StoryAction, Trigger, Verb};
+use crate::trace::{Recorder, Recording, describe_packet_action, story_step};
+
+/// A shrunk run in plain language.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Reproduction {
+    /// The story's actions and then the timed ones, each with its trigger.
+    pub steps: Vec<String>,
+    /// The violation that the run ends in. `None` if the goal is not a violation.
+    pub failure: Option<ViolationFrame>,
+    /// The same for the original run.
+    pub original_failure: Option<ViolationFrame>,
+    /// The number of random faults that the run still injects, besides its steps.
+    pub random_faults: u64,
+    /// Sentences on what the steps and the failure leave out: a changed failure, other violated
+    /// invariants and remaining random faults.
+    pub notes: Vec<String>,
+}
+
+impl Reproduction {
+    /// Replays a shrunk run to its `at` position, with the same checks as `workload-fuzz replay`.
+    pub(super) fn of(
+        run: &Run,
+        goal: &dyn Goal,
+        original_failure: Option<ViolationFrame>,
+    ) -> Result<Self, InputError> {
+        let mut session = Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0))?;
+        session.keep_histories();
+        let mut steps: Vec<String> = run.story.actions().iter().map(story_step).collect();
+        for act in &run.acts {
+            advance_to_tick(&mut session, act.tick.0.saturating_sub(1));
+            let (trigger, action) = (Trigger::At(act.tick), act.action);
+            steps.push(match packet_step(&session, action) {
+                Some(text) => format!("At tick {}: {text}", act.tick),
+                None => story_step(&StoryAction { trigger, action }),
+            });
+        }
+        advance_to_tick(&mut session, run.at.map_or(0, |at| at.tick.0));
+        session.search_histories();
+        let failure = failure_of(&session, goal);
+        let mut notes = Vec::new();
+        if let (Some(now), Some(before)) = (&failure, &original_failure)
+            && !are_alike(&now.violation.text, &before.violation.text)
+        {
+            let (id, tick) = (before.violation.property.id(), before.violation.tick);
+            notes.push(format!(
+                "The failure changed while shrinking. The original run violated {id} differently, \
+                 at tick {tick}: {}",
+                before.words
+            ));
+        }
+        let mut stated = Vec::from_iter(goal.invariant());
+        for other in session.violations() {
+            let (invariant, tick) = (other.property, other.tick);
+            if !stated.contains(&invariant) {
+                stated.push(invariant);
+                let (name, id) = (invariant.name(), invariant.id());
+                notes.push(format!("{name} ({id}) is also violated, at tick {tick}."));
+            }
+        }
+        let random_faults = session.totals().injected;
+        if random_faults > 0 {
+            notes.push(format!(
+                "Random faults that could not be written as steps in one URL: {random_faults}. \
+                 The seed reproduces them."
+            ));
+        }
+        Ok(Self {
+            steps,
+            failure,
+            original_failure,
+            random_faults,
+            notes,
+        })
+    }
+}
+
+/// Returns the first violation of the invariant that `goal` looks for.
+pub(super) fn failure_of(session: &Simulation, goal: &dyn Goal) -> Option<ViolationFrame> {
+    let invariant = goal.invariant()?;
+    let mut all = violations(session).into_iter();
+    all.find(|found| found.violation.property == invariant)
+}
+
+fn advance_to_tick(session: &mut Simulation, tick: u64) {
+    while session.cursor().tick.0 < tick && !session.has_failed() {
+        session.advance_ticks(1);
+    }
+}
+
+/// Describes an action on one packet by its message, if that packet is in flight.
+fn packet_step(session: &Simulation, action: Action) -> Option<String> {
+    let (Verb::Drop(name) | Verb::Dup(name) | Verb::Deliver(name)) = action.verb else {
+        return None;
+    };
+    let mut packets = session.simulator().network().packets();
+    let named = (name.from, name.to, name.number);
+    let found = packets.find(|it| (it.from, it.to, it.packet.number) == named)?;
+    describe_packet_action(action.verb, &found.packet.payload.frame)
+}
+
+/// Whether two reports differ only in their numbers, replicas and checksums.
+fn are_alike(one: &str, other: &str) -> bool {
+    fn words(text: &str) -> Vec<&str> {
+        let is_plain = |word: &&str| *word != "and" && !word.bytes().any(|it| it.is_ascii_digit());
+        text.split(' ').filter(is_plain).collect()
+    }
+    words(one) == words(other)
+}
